@@ -9,8 +9,10 @@ export const RELEASE = "f98fe97";
 
 /** A build of an earlier commit. */
 export interface ReleasedBuild {
-  /** The `coterie` program. */
+  /** The `coterie` program, started so that it cannot hang. That makes it slower. */
   readonly program: string;
+  /** The `coterie` program as it was released. */
+  readonly unchangedProgram: string;
   /** The SDK of that build. It has the types of the present one, as long as it is compatible. */
   readonly client: typeof import("@coterie/client");
 }
@@ -44,8 +46,10 @@ export async function releasedBuild(): Promise<ReleasedBuild> {
     });
     writeFileSync(stamp, abi);
   }
+  const unchangedProgram = join(directory, "apps/cli/bin/coterie");
   return {
-    program: carefulProgram(directory),
+    program: carefulProgram(unchangedProgram),
+    unchangedProgram,
     client: await import(join(directory, "packages/client/dist/index.js")),
   };
 }
@@ -55,9 +59,8 @@ export async function releasedBuild(): Promise<ReleasedBuild> {
  * compilations while they load WebAssembly. If a compilation then waits for the thread to collect garbage, the node
  * hangs before it serves (nodejs/node#54918). The present build never waits there.
  */
-function carefulProgram(directory: string): string {
-  const released = join(directory, "apps/cli/bin/coterie");
-  const careful = join(directory, "apps/cli/bin/coterie-careful");
+function carefulProgram(released: string): string {
+  const careful = `${released}-careful`;
   const started = /^exec node /m;
   const script = readFileSync(released, "utf8");
   if (!started.test(script)) throw new Error(`${released} does not start Node as expected`);

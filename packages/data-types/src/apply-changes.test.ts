@@ -1,14 +1,8 @@
 import { describe, expect, test } from "vitest";
 import { Replica, write } from "../test/replica.ts";
 import type { ChangedRow } from "./apply-changes.ts";
-import {
-  CHANGES_MAX,
-  type Change,
-  changeIdOf,
-  decodeChanges,
-  encodeChanges,
-  isChangeOf,
-} from "./change.ts";
+import { CHANGES_MAX, type Change, decodeChanges, encodeChanges } from "./change.ts";
+import { changeIdOf, isChangeOf } from "./change-ids.ts";
 import { encodeEntry } from "./entry.ts";
 import { FoundEntries, removedEntries } from "./removed-entries.ts";
 

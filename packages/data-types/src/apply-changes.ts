@@ -15,6 +15,7 @@ import { type Dot, IntervalClock } from "@coterie/vector-clock";
 import {
   EMPTY_VERSIONS,
   followedBy,
+  joinSeen,
   mergeVersions,
   mint,
   type OwnedRow,
@@ -23,10 +24,11 @@ import {
   type VersionSet,
   versionOf,
 } from "@coterie/versions";
-import { type Change, type CoveredEntries, changeIdOf, isChangeOf } from "./change.ts";
+import type { Change, CoveredEntries } from "./change.ts";
+import { changeIdsOf, isChangeOf } from "./change-ids.ts";
 import { decodeEntry, type Entry, entryOf, type Kind, type Place, placeOf } from "./entry.ts";
 import { Shape } from "./shape.ts";
-import { countOf } from "./tally.ts";
+import { countOf, isNote } from "./tally.ts";
 
 /** A client's changes of one key. */
 export interface ChangesRequest {
@@ -86,11 +88,12 @@ export function applyChanges(
   let superseded = false;
   let shape = new Shape(set);
   const { changes } = request;
+  const ids = changeIdsOf(request.operationId, changes);
   // A removal can note thousands of counters, behind all other changes. The first note is added like other entries.
   let notesFrom = changes.length;
   while (notesFrom > 0 && isNoteOf(changes[notesFrom - 1]!)) notesFrom--;
   for (const [index, change] of changes.slice(0, notesFrom + 1).entries()) {
-    const operationId = changeIdOf(request.operationId, index);
+    const operationId = ids[index]!;
     const known = set.siblings.find((version) => version.operationId === operationId);
     if (known !== undefined) {
       const { context, follows } = seen;
@@ -105,10 +108,7 @@ export function applyChanges(
       if (is !== undefined) return { type: "clash", entry: decodeEntry(change.entry), is };
     }
     const { replaced, met = NO_ENTRIES, stamp } = replacementOf(set, change, request);
-    seen = {
-      context: seen.context.join(met.context),
-      follows: followedBy([], [...met.follows, ...seen.follows]),
-    };
+    seen = joinSeen(seen, met);
     const isRemoval = change.type === "remove";
     // A removal names exact dots, so it does no harm twice. And whoever follows it has only seen that it was carried
     // out somewhere: this row may still have what it removes.
@@ -140,15 +140,11 @@ export function applyChanges(
     seen = { context: seen.context.add(last.dot), follows: followedBy([last], seen.follows) };
   }
   if (notesFrom + 1 >= changes.length) return { type: "changed", set, seen, last, superseded };
-  const noted = addNotes(set, request, notesFrom + 1);
-  const { context, follows } = noted.seen;
+  const noted = addNotes(set, request, ids, notesFrom + 1);
   return {
     type: "changed",
     set: noted.set,
-    seen: {
-      context: seen.context.join(context),
-      follows: followedBy([], [...follows, ...seen.follows]),
-    },
+    seen: joinSeen(seen, noted.seen),
     last: noted.last ?? last,
     superseded: superseded || noted.superseded,
   };
@@ -160,7 +156,8 @@ export function applyChanges(
  */
 function addNotes(
   set: VersionSet,
-  { changes, operationId: request, repeated, nextDot, stampAbove }: ChangesRequest,
+  { changes, repeated, nextDot, stampAbove }: ChangesRequest,
+  ids: readonly string[],
   from: number,
 ): Omit<ChangedRow, "type"> {
   const known = new Map(set.siblings.map((version) => [version.operationId, version]));
@@ -173,7 +170,7 @@ function addNotes(
   const found: Version[] = [];
   let superseded = false;
   for (let index = from; index < changes.length; index++) {
-    const operationId = changeIdOf(request, index);
+    const operationId = ids[index]!;
     const before = known.get(operationId);
     const stamp = stampAbove(undefined);
     if (before !== undefined) found.push({ ...before, repeated: true });
@@ -199,11 +196,6 @@ const NOTHING = new Uint8Array(0);
 
 function isNoteOf(change: Change): boolean {
   return change.type === "write" && isNote(change.entry);
-}
-
-/** Whether a removal has made this entry, to note what it took of a counter. It takes no place from anything else. */
-export function isNote(entry: Uint8Array): boolean {
-  return placeOf(entry).kind === "counter" && countOf(decodeEntry(entry).text).type === "noted";
 }
 
 interface Replacement {

@@ -1,25 +1,13 @@
-import {
-  ByteReader,
-  ByteWriter,
-  CodecError,
-  encodeUtf8,
-  fromHex,
-  toHex,
-  xxh64,
-} from "@coterie/core";
+import { ByteReader, ByteWriter, CodecError, fromHex, toHex } from "@coterie/core";
 import { IntervalClock } from "@coterie/vector-clock";
+import type { Seen } from "@coterie/versions";
 import { placeOf } from "./entry.ts";
 
 /**
  * Entries of a key: those that a client has seen, those that a change replaces, or those that a removal removes, which
  * `FoundEntries` finds.
  */
-export interface CoveredEntries {
-  /** Their dots. */
-  readonly context: IntervalClock;
-  /** Those of their operations that may arrive again under other dots (`Version.follows`). */
-  readonly follows: readonly string[];
-}
+export type CoveredEntries = Seen;
 
 /**
  * One change of a key.
@@ -87,25 +75,3 @@ function decodeChange(reader: ByteReader): Change {
 
 /** The most changes that one request may have. */
 export const CHANGES_MAX = 1_000;
-
-/** So many digits at the beginning are the same for all changes of a request. */
-const SHARED_DIGITS = 16;
-
-/**
- * The operation id of one change of a request. The first one has the id of the request. The others are hashed, because
- * clients may count their requests.
- */
-export function changeIdOf(request: string, index: number): string {
-  if (index === 0) return request;
-  const { high, low } = xxh64(encodeUtf8(`${request}/${index}`));
-  return request.slice(0, SHARED_DIGITS) + hex(high) + hex(low);
-}
-
-function hex(word: number): string {
-  return word.toString(16).padStart(8, "0");
-}
-
-/** Whether an operation may be a change of this request. */
-export function isChangeOf(operation: string, request: string): boolean {
-  return operation.startsWith(request.slice(0, SHARED_DIGITS));
-}

@@ -1,8 +1,9 @@
 import type { Dot, IntervalClock } from "@coterie/vector-clock";
 import type { Concern } from "@coterie/versions";
-import { type ChangesRequest, isNote } from "./apply-changes.ts";
-import { changeIdOf } from "./change.ts";
+import type { ChangesRequest } from "./apply-changes.ts";
+import { changeIdsOf } from "./change-ids.ts";
 import { placeOf, textStart } from "./entry.ts";
+import { isNote } from "./tally.ts";
 
 /** What is known of the entries of one place. */
 interface KnownPlace {
@@ -37,7 +38,7 @@ export class ConcernedEntries implements Concern {
     const removals = changes.flatMap((each) => (each.type === "remove" ? [each.removed] : []));
     this.#removed = removals.map(({ context }) => context);
     this.operations = [
-      ...changes.map((_, index) => changeIdOf(operationId, index)),
+      ...changeIdsOf(operationId, changes),
       ...seen.follows,
       ...removals.flatMap(({ follows }) => follows),
     ];

@@ -3,7 +3,6 @@ export {
   type ChangedRow,
   type ChangesRequest,
   coveredEntries,
-  isNote,
   type KindClash,
 } from "./apply-changes.ts";
 export { applyToEncoded, type EncodedRow } from "./apply-to-encoded.ts";
@@ -11,12 +10,11 @@ export {
   CHANGES_MAX,
   type Change,
   type CoveredEntries,
-  changeIdOf,
   decodeChanges,
   encodeChanges,
-  isChangeOf,
   setsRegister,
 } from "./change.ts";
+export { changeIdOf, changeIdsOf, isChangeOf } from "./change-ids.ts";
 export { type Entry, encodeEntry, type Kind, type Path } from "./entry.ts";
 export { jsonOf } from "./json-of.ts";
 export { type JsonText, jsonTextOf } from "./json-text.ts";
@@ -29,4 +27,4 @@ export {
   removedEntries,
 } from "./removed-entries.ts";
 export { type RenewalPorts, renewed } from "./renewed.ts";
-export { type Count, countOf, countText, type Tally } from "./tally.ts";
+export { type Count, countOf, countText, isNote, type Tally } from "./tally.ts";

@@ -1,4 +1,5 @@
-// Cases in which sets and maps of other systems went wrong, told anew: those of riak_dt and of Akka's distributed data.
+// Hard cases of other systems, told anew: from the issues of Riak's riak_dt, and from the tests of Akka's distributed
+// data. Where Akka's maps let removed contents return, these do not.
 import { beforeEach, describe, expect, test } from "vitest";
 import { Replica, write } from "../test/replica.ts";
 
@@ -11,7 +12,7 @@ beforeEach(() => {
 });
 
 describe("sets", () => {
-  test("an element that was added twice and removed twice does not come back from a third replica", () => {
+  test("an element that was added twice and removed twice does not come back from a third replica (Akka)", () => {
     a.add("x");
     b.add("x");
     c.merge(a);
@@ -39,7 +40,7 @@ describe("sets", () => {
     expect(b.merge(a).value).toEqual(["x"]);
   });
 
-  test("a removal at a replica that has nothing yet holds when the element arrives", () => {
+  test("a removal at a replica that has nothing yet holds when the element arrives (riak_dt 99)", () => {
     a.add("x");
     a.add("y");
     c.removeElement("x", [], a);
@@ -47,7 +48,7 @@ describe("sets", () => {
     expect(c.merge(a).value).toEqual(["y"]);
   });
 
-  test("a removal that waits is not forgotten when the whole value is removed meanwhile", () => {
+  test("a removal that waits is not forgotten when the whole value is removed meanwhile (riak_dt 99)", () => {
     b.add("x", ["f"]);
     a.removeElement("x", ["f"], b);
     a.remove({ type: "all", path: ["f"] });
@@ -56,7 +57,7 @@ describe("sets", () => {
 });
 
 describe("maps", () => {
-  test("removing a field removes what was seen in it, whether it is added again or not", () => {
+  test("removing a field removes what was seen in it, whether it is added again or not (riak_dt 92)", () => {
     a.add("old", ["f"]);
     b.merge(a);
     a.remove({ type: "all", path: ["f"] });
@@ -77,12 +78,50 @@ describe("maps", () => {
     expect(b.merge(a).value).toEqual(expected);
   });
 
+  test("a field that is removed and filled again does not get its old elements from an older row (Akka)", () => {
+    a.add("old", ["f"]);
+    b.merge(a);
+    a.remove({ type: "all", path: ["f"] });
+    a.add("new", ["f"]);
+    expect(b.merge(a).value).toEqual({ f: ["new"] });
+  });
+
   test("a removed element of a field that is updated elsewhere stays removed", () => {
     a.change([write("set", 1, ["f"]), write("set", 2, ["f"])]);
     b.merge(a);
     a.removeElement(1, ["f"]);
     b.add(3, ["f"]);
     expect(a.merge(b).value).toEqual({ f: [2, 3] });
+  });
+});
+
+describe("counters in maps", () => {
+  test("a node that counts while its counter is removed does not bring its old total back (riak_dt 98)", () => {
+    a.increment(5, ["likes"]);
+    b.merge(a);
+    b.remove({ type: "all", path: ["likes"] });
+    a.increment(1, ["likes"]);
+    expect(a.merge(b).value).toEqual({ likes: 1 });
+    expect(b.merge(a).value).toEqual({ likes: 1 });
+  });
+
+  test("a counter that is removed while another node counts has only that increment (Akka)", () => {
+    a.increment(3, ["likes"]);
+    a.increment(2, ["views"]);
+    b.merge(a);
+    a.remove({ type: "all", path: ["likes"] });
+    b.increment(10, ["likes"]);
+    b.increment(-7, ["views"]);
+    expect(c.merge(a, b).value).toEqual({ likes: 10, views: -5 });
+  });
+
+  test("a counter that is removed and counts again does not get its higher total from an older row (riak_dt 92)", () => {
+    a.increment(9, ["likes"]);
+    b.merge(a);
+    a.remove({ type: "all", path: ["likes"] });
+    expect(c.merge(a, b).value).toBeUndefined();
+    a.increment(1, ["likes"]);
+    expect(b.merge(a).value).toEqual({ likes: 1 });
   });
 });
 

@@ -1,7 +1,8 @@
 import { type DotInterval, IntervalClock } from "@coterie/vector-clock";
 import { FOLLOWS_MAX, followedBy, type Version, type VersionSet } from "@coterie/versions";
 import { coveredEntries, dotsOf, isSeen } from "./apply-changes.ts";
-import { type CoveredEntries, isChangeOf } from "./change.ts";
+import type { CoveredEntries } from "./change.ts";
+import { isChangeOf } from "./change-ids.ts";
 import { type Entry, entryOf, type Path } from "./entry.ts";
 import { Counter, countOf, countText } from "./tally.ts";
 
@@ -129,7 +130,8 @@ export function removedEntries(
 
 /**
  * What was removed from a key already. A removal that was carried out before takes this when it is sent again. So every
- * replica that confirms it has its effect, and nothing that was added since disappears.
+ * replica that confirms it has its effect, and nothing that was added since disappears. This includes entries that were
+ * only replaced. So `set` must come from a monotonic read, which has stored the entries that stand in their place.
  */
 export function removedBefore({ context, siblings }: VersionSet): CoveredEntries {
   const present = new Map<string, number[]>();

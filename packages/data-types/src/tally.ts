@@ -8,6 +8,7 @@
 // A removal notes the tallies that it takes. Their series may go on at the same time, and the next tally includes what
 // was removed. So readers subtract what was noted.
 import { CodecError } from "@coterie/core";
+import { decodeEntry, placeOf } from "./entry.ts";
 
 /** What one series has counted. */
 export interface Tally {
@@ -39,6 +40,11 @@ export function countOf(text: string): Count {
   return { type: "noted", tallies: text.slice(NOTED.length).split(" ").map(tallyOf) };
 }
 
+/** Whether a removal has made this entry, to note what it took of a counter. It takes no place from anything else. */
+export function isNote(entry: Uint8Array): boolean {
+  return placeOf(entry).kind === "counter" && countOf(decodeEntry(entry).text).type === "noted";
+}
+
 function tallyOf(text: string): Tally {
   const [, series, ...numbers] = /^([0-9a-f]{16}):([0-9]{1,16}):(-?[0-9]{1,16})$/.exec(text) ?? [];
   const [number, total] = numbers.map(Number);
@@ -58,15 +64,15 @@ export class Counter {
     else for (const tally of count.tallies) keepLatest(this.#noted, tally);
   }
 
-  /** Undefined if nothing was counted since the counter was removed. */
-  get value(): number | undefined {
+  /** Undefined if nothing was counted since the counter was removed. Each total is below 2^53, but not their sum. */
+  get value(): bigint | undefined {
     const counting = [...this.#tallies.values()].filter(
       ({ series, number }) => number > (this.#noted.get(series)?.number ?? 0),
     );
     if (counting.length === 0) return undefined;
     return counting.reduce(
-      (sum, { series, total }) => sum + total - (this.#noted.get(series)?.total ?? 0),
-      0,
+      (sum, { series, total }) => sum + BigInt(total) - BigInt(this.#noted.get(series)?.total ?? 0),
+      0n,
     );
   }
 

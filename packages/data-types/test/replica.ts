@@ -4,7 +4,8 @@ import type { ChangedRow, KindClash } from "../src/apply-changes.ts";
 import type { Change, CoveredEntries } from "../src/change.ts";
 import { encodeEntry, type Kind, type Path } from "../src/entry.ts";
 import { jsonOf } from "../src/json-of.ts";
-import { type Removal, removedEntries } from "../src/removed-entries.ts";
+import { FoundEntries, type Removal, removedEntries } from "../src/removed-entries.ts";
+import { countText } from "../src/tally.ts";
 import { applyBothWays } from "./both-ways.ts";
 
 const UNSEEN: CoveredEntries = { context: IntervalClock.EMPTY, follows: [] };
@@ -22,6 +23,8 @@ export class Replica {
   readonly #actor: string;
   #counter = 0;
   #ownedTo: number | undefined;
+  /** The totals of its one series of tallies, by path. */
+  readonly #totals = new Map<string, number>();
 
   constructor(number: number) {
     this.#actor = `${number}`.repeat(16);
@@ -57,9 +60,21 @@ export class Replica {
     this.change([write("set", element, path)]);
   }
 
+  increment(by: number, path: Path = []): void {
+    const total = (this.#totals.get(path.join()) ?? 0) + by;
+    this.#totals.set(path.join(), total);
+    const tally = { series: this.#actor, number: this.#counter + 1, total };
+    const text = countText({ type: "tally", tally });
+    this.change([{ type: "write", entry: encodeEntry({ kind: "counter", path, text }) }]);
+  }
+
   /** Finds what a removal takes in the row of `read`, and removes it here. */
   remove(removal: Removal, read: Replica = this): void {
-    this.change([{ type: "remove", removed: removedEntries(read.set, removal) }]);
+    const notes = new FoundEntries(read.set).talliesNotedBy(removal);
+    this.change([
+      { type: "remove", removed: removedEntries(read.set, removal) },
+      ...notes.map((note) => ({ type: "write", entry: encodeEntry(note) }) as const),
+    ]);
   }
 
   removeElement(element: unknown, path: Path = [], read?: Replica): void {

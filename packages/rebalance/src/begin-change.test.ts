@@ -1,6 +1,6 @@
 import { type RingRecord, stableRing } from "@coterie/hash-ring";
 import { describe, expect, test } from "vitest";
-import { beginChange, type ChangeRequest, type ChangeScene } from "./begin-change.ts";
+import { type BeginChangeOptions, beginChange, type ChangeRequest } from "./begin-change.ts";
 
 const owner = (id: string, weight = 1, zone = "") => ({ id, weight, zone });
 const ring = stableRing({
@@ -9,7 +9,7 @@ const ring = stableRing({
   owners: [owner("a"), owner("b", 2, "north"), owner("c")],
   removed: ["x"],
 });
-const scene: ChangeScene = {
+const scene: BeginChangeOptions = {
   id: "00c0ffee00c0ffee",
   acceptLoss: false,
   members: new Map([

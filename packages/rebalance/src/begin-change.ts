@@ -25,7 +25,7 @@ interface Replacement {
 }
 
 /** The options of a change, and what the node that begins it knows of the members. */
-export interface ChangeScene {
+export interface BeginChangeOptions {
   /** The id of the change: 16 hexadecimal digits that were never used before. */
   readonly id: string;
   /** Continue although too few old primaries are left to prove that a copy is complete. */
@@ -41,11 +41,14 @@ export interface ChangeScene {
   readonly throttle?: number;
 }
 
+/** @deprecated Use `BeginChangeOptions`. */
+export type ChangeScene = BeginChangeOptions;
+
 /** Returns the first record of a ring change, or a sentence that says why the change is refused. */
 export function beginChange(
   record: RingRecord,
   request: ChangeRequest,
-  scene: ChangeScene,
+  options: BeginChangeOptions,
 ): ChangeVerdict {
   if (record.phase !== "stable") {
     return refused(
@@ -53,10 +56,10 @@ export function beginChange(
     );
   }
   const nodes = nodesOf(request);
-  const fault = faultIn(record, request, nodes, scene);
+  const fault = faultIn(record, request, nodes, options);
   if (fault !== undefined) return refused(fault);
   const next = ownersAfter(record.owners, request);
-  const faultOfRing = faultOfOwners(record, next) ?? faultOfMajority(next, scene.members);
+  const faultOfRing = faultOfOwners(record, next) ?? faultOfMajority(next, options.members);
   if (faultOfRing !== undefined) return refused(faultOfRing);
   const epoch = record.epoch + 1;
   if (sameOwners(record.owners, next)) {
@@ -66,12 +69,12 @@ export function beginChange(
     return { type: "accepted", record: { ...record, epoch, removed } };
   }
   const change: RecordedChange = {
-    id: scene.id,
+    id: options.id,
     ...recordedAs(request),
-    acceptLoss: scene.acceptLoss,
+    acceptLoss: options.acceptLoss,
     aborting: false,
     paused: false,
-    ...(scene.throttle === undefined ? {} : { throttle: scene.throttle }),
+    ...(options.throttle === undefined ? {} : { throttle: options.throttle }),
   };
   return { type: "accepted", record: { ...record, epoch, phase: "joining", next, change } };
 }
@@ -107,7 +110,7 @@ function faultIn(
   record: RingRecord,
   request: ChangeRequest,
   nodes: readonly NodeId[],
-  { members, perhapsAlive }: ChangeScene,
+  { members, perhapsAlive }: BeginChangeOptions,
 ): string | undefined {
   if (nodes.length === 0) return "name at least one node";
   const twice = nodes.find((id, i) => nodes.indexOf(id) !== i);

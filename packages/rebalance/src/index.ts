@@ -1,4 +1,10 @@
-export { beginChange, type ChangeRequest, type ChangeScene, nodesOf } from "./begin-change.ts";
+export {
+  type BeginChangeOptions,
+  beginChange,
+  type ChangeRequest,
+  type ChangeScene,
+  nodesOf,
+} from "./begin-change.ts";
 export type { Blocker, ChangeBlocker } from "./blockers.ts";
 export type { ChangeVerdict } from "./change-orders.ts";
 export {

@@ -40,7 +40,7 @@ export function nextStep(
   givenUp: ReadonlySet<NodeId> = new Set(),
 ): ChangeStep {
   const { record } = ring;
-  const lost = new Set([...givenUp].filter((id) => !reports.has(id)));
+  const silentGivenUp = new Set([...givenUp].filter((id) => !reports.has(id)));
   const { phase, change } = record;
   if (change === undefined) {
     const blockers = [...leftoverBlockers(reports), ...hintBlockers(ring, reports)];
@@ -48,12 +48,15 @@ export function nextStep(
   }
   if (change.paused) return { type: "wait", blockers: [] };
   if (phase === "switched") {
-    const blockers = [...epochBlockers(ring, "old", reports, lost), ...hintBlockers(ring, reports)];
-    return advance(record, reports, blockers, () => withNewOwners(record), lost);
+    const blockers = [
+      ...epochBlockers(ring, "old", reports, silentGivenUp),
+      ...hintBlockers(ring, reports),
+    ];
+    return advance(record, reports, blockers, () => withNewOwners(record), silentGivenUp);
   }
   if (change.aborting) {
-    const blockers = epochBlockers(ring, "new", reports, lost);
-    return advance(record, reports, blockers, () => withOldOwners(record), lost);
+    const blockers = epochBlockers(ring, "new", reports, silentGivenUp);
+    return advance(record, reports, blockers, () => withOldOwners(record), silentGivenUp);
   }
   return advance(record, reports, copyBlockers(ring, reports), () => {
     return { ...record, epoch: record.epoch + 1, phase: "switched" };
@@ -65,9 +68,9 @@ function advance(
   reports: RingReports,
   blockers: readonly ChangeBlocker[],
   next: () => RingRecord,
-  lost: ReadonlySet<NodeId> = new Set(),
+  silentGivenUp: ReadonlySet<NodeId> = new Set(),
 ): ChangeStep {
-  const waitsFor = blockers.length > 0 ? blockers : bucketBlockers(record, reports, lost);
+  const waitsFor = blockers.length > 0 ? blockers : bucketBlockers(record, reports, silentGivenUp);
   if (waitsFor.length > 0) return { type: "wait", blockers: waitsFor };
   return { type: "advance", record: next() };
 }
@@ -81,11 +84,11 @@ function advance(
 function bucketBlockers(
   record: RingRecord,
   reports: RingReports,
-  lost: ReadonlySet<NodeId>,
+  silentGivenUp: ReadonlySet<NodeId>,
 ): readonly ChangeBlocker[] {
   const gone = record.change!.acceptLoss ? goneNodes(record) : [];
   const owners = record.owners.map(({ id }) => id).filter((id) => !gone.includes(id));
-  const left = owners.filter((id) => !lost.has(id));
+  const left = owners.filter((id) => !silentGivenUp.has(id));
   const unheard = left.filter((id) => (reports.get(id)?.epoch ?? 0) < record.epoch);
   if (unheard.length === 0 || 2 * (left.length - unheard.length) > owners.length) return [];
   return unheard.sort().map((node) => {
@@ -134,12 +137,12 @@ function epochBlockers(
   ring: RingView,
   side: "old" | "new",
   reports: RingReports,
-  lost: ReadonlySet<NodeId>,
+  silentGivenUp: ReadonlySet<NodeId>,
 ): readonly ChangeBlocker[] {
   const { record } = ring;
   const gone = record.change!.acceptLoss ? goneNodes(record) : [];
   const knows = (id: NodeId): boolean =>
-    gone.includes(id) || lost.has(id) || (reports.get(id)?.epoch ?? 0) >= record.epoch;
+    gone.includes(id) || silentGivenUp.has(id) || (reports.get(id)?.epoch ?? 0) >= record.epoch;
   const blockers = new BlockedPartitions();
   for (const { n, rMin } of weakestRules(reports)) {
     const ringOfSide = side === "old" ? ring.oldRing(n) : ring.nextRing(n)!;

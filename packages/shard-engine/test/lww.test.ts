@@ -77,8 +77,8 @@ describe("a last write wins by stamps", () => {
     const theirs = put(astray.engine, "from tomorrow", lww);
     const fields = { ...lww, operationId: operationId() };
     put(engine, "today", fields);
-    const rise = { above: theirs.stamp, isAcknowledged: true };
-    const again = { ...fields, retry: true, rise };
+    const restamp = { above: theirs.stamp, isAcknowledged: true };
+    const again = { ...fields, retry: true, restamp };
     const risen = put(engine, "today", again);
     const staged = merge(astray.engine, risen.versions, ROW, "lww");
     expect(staged.type === "merged" && values(staged.versions)).toEqual(["today"]);
@@ -87,7 +87,7 @@ describe("a last write wins by stamps", () => {
     time.advance(1_000);
     put(engine, "later", lww);
     const above = put(astray.engine, "from tomorrow again", lww).stamp;
-    const late = { ...again, rise: { above, isAcknowledged: true } };
+    const late = { ...again, restamp: { above, isAcknowledged: true } };
     expect(put(engine, "today", late)).toMatchObject({ superseded: true });
     expect(values(readRow(engine).versions)).toEqual(["later"]);
   });
@@ -105,7 +105,7 @@ describe("a last write wins by stamps", () => {
         ...fields,
         retry: true,
         contextStamp,
-        rise: { above: stamp, isAcknowledged },
+        restamp: { above: stamp, isAcknowledged },
       });
       expect(values(readRow(engine).versions)).toEqual([
         isAcknowledged ? "from tomorrow" : "today",

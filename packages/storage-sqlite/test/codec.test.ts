@@ -48,7 +48,7 @@ const put = whole<MintCommand>({
   retry: fc.boolean(),
   operationId: hex(32),
   begunAtMs: optional(fc.maxSafeNat()),
-  rise: optional(fc.record({ above: stamp, isAcknowledged: fc.boolean() })),
+  restamp: optional(fc.record({ above: stamp, isAcknowledged: fc.boolean() })),
   isUpdate: fc.constant(undefined),
   tombstone: fc.boolean(),
   encoding: fc.constantFrom("bytes", "utf8", "json"),

@@ -8,14 +8,12 @@ import {
 } from "@coterie/hybrid-clock";
 import { IntervalClock } from "@coterie/vector-clock";
 import { FOLLOWS_MAX, readFollows, writeFollows } from "./follows.ts";
+import { joinSeen, type Seen } from "./seen.ts";
 
-/** What a client has seen of a key. It gets this with every answer, and sends it with its next put. */
-export interface CausalContext {
-  readonly context: IntervalClock;
+/** What a context token holds. A client gets one with every answer, and sends it with its next put. */
+export interface CausalContext extends Seen {
   /** The highest stamp that the client has seen. A `lww` put gets a higher one. */
   readonly stamp: HlcStamp;
-  /** Ids of operations that the client has seen, and that may arrive again under dots that the clock does not cover. */
-  readonly follows: readonly string[];
 }
 
 /** `reason` is a sentence for the sender of the token. */
@@ -131,9 +129,8 @@ export function joinContextTokens(a: Uint8Array, b: Uint8Array): Uint8Array {
   if (one === undefined) return b;
   const other = readContextToken(b);
   if (other === undefined) return a;
-  const context = one.context.join(other.context);
+  const { context, follows } = joinSeen(other, one);
   const stamp = laterStamp(one.stamp, other.stamp);
-  const follows = [...new Set([...one.follows, ...other.follows])].slice(0, FOLLOWS_MAX);
   return encodeContextToken({ context, stamp, follows }, one.token);
 }
 

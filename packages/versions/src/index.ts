@@ -43,6 +43,7 @@ export { type Outline, outlineOf } from "./outline.ts";
 export { JoinedParts, partOfVersions, type VersionsPart } from "./part.ts";
 export { type Concern, PartlyDecoded } from "./partly-decoded.ts";
 export { RepeatedOperations } from "./repeated-operations.ts";
+export { joinSeen, type Seen } from "./seen.ts";
 export {
   type Encoding,
   isLive,

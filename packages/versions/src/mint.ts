@@ -3,6 +3,7 @@ import { compareStamps, type HlcStamp } from "@coterie/hybrid-clock";
 import { type ActorId, type Dot, type IntervalClock, putSibling } from "@coterie/vector-clock";
 import { followedBy } from "./follows.ts";
 import { collapse, EMPTY_VERSIONS, expand, highestStamp } from "./merge.ts";
+import type { Seen } from "./seen.ts";
 import type { Encoding, Mode, Version, VersionSet } from "./version.ts";
 
 /** A row as its replica has it. */
@@ -59,7 +60,7 @@ export function mint(mode: Mode, row: OwnedRow | undefined, request: MintRequest
   const before = row?.set ?? EMPTY_VERSIONS;
   const follows = followsOf(mode, before, request);
   const version = versionOf(request, follows);
-  const put = putSibling(expand(before), version, {
+  const { set, context: seenByClient } = putSibling(expand(before), version, {
     seen: request.requestContext,
     ownedTo: row?.ownedTo,
   });
@@ -68,16 +69,17 @@ export function mint(mode: Mode, row: OwnedRow | undefined, request: MintRequest
       compareStamps(version.stamp, highestStamp(before)) > 0,
       "a lww stamp is not above the row's: the write would be lost",
     );
+    const clockOfRow = set.context;
     return {
-      set: { context: put.set.context, siblings: [version] },
-      context: put.context,
+      set: { context: clockOfRow, siblings: [version] },
+      context: seenByClient,
       follows,
       version,
     };
   }
   return {
-    set: collapse(put.set),
-    context: put.context,
+    set: collapse(set),
+    context: seenByClient,
     follows: followedBy([version], request.follows),
     version,
   };
@@ -125,7 +127,7 @@ function followsOf(
 export function seenByRepeat(
   found: Version,
   { requestContext, follows }: Pick<MintRequest, "requestContext" | "follows">,
-): { readonly context: IntervalClock; readonly follows: readonly string[] } {
+): Seen {
   let context = requestContext.add(found.dot);
   for (const twin of found.twins ?? []) context = context.add(twin.dot);
   return { context, follows: followedBy([{ ...found, repeated: true }], follows) };

@@ -22,7 +22,7 @@ const LOOK_ROWS = 256;
 const ROUND_ROWS = 16_384;
 /** Stamps further ahead than this come from wrong clocks. */
 const AHEAD_MS = 60_000;
-/** Of so many deletes with such stamps, this node remembers when it first saw them, in about 20 MB. Others wait. */
+/** This node remembers when it first saw a delete with such a stamp, for at most this many (20 MB). Others wait. */
 const AHEAD_MAX = 262_144;
 
 /** A tree that must be looked through. Its root was taken before its rows are read, and is undefined if unknown. */

@@ -88,11 +88,8 @@ const INTERVAL_MS = 600_000;
 /** How long a node may take for a step. A sweep takes longer, because hints may have to be delivered first. */
 const STEP_TIMEOUT_MS = 3_000;
 const SWEEP_TIMEOUT_MS = 10_000;
-/**
- * Where passes follow one another sooner than this, the owners are asked for news only if there is something to
- * collect.
- */
-const NEWS_MS = 1_000;
+/** For this long, a pass that finds nothing to collect uses the owners' last list of minters, and does not ask them. */
+const MINTERS_REUSE_MS = 1_000;
 /** Pause between two partitions of a pass, which leaves time for clients. */
 const PAUSE_MS = 5;
 
@@ -114,7 +111,7 @@ export class CollectionLeader {
   #lastRound = "";
   #lastRoundMs = 0;
   /** Who may still mint, as the owners said last. Undefined `minters`: not all of them answered. */
-  #lastNews:
+  #lastMinters:
     | { readonly minters: readonly string[] | undefined; readonly untilMs: number }
     | undefined;
 
@@ -171,7 +168,7 @@ export class CollectionLeader {
     const { cluster, readiness, self, timers, clock, eraSync } = this.#parts;
     if (readiness.whyNotReady !== undefined || (await this.#hasNothingDue())) return;
     const { minters } = await eraSync.catchUp();
-    this.#lastNews = { minters, untilMs: clock.monotonicMs() + NEWS_MS };
+    this.#lastMinters = { minters, untilMs: clock.monotonicMs() + MINTERS_REUSE_MS };
     let tombstones = 0;
     const waiting = noneWaiting();
     for (const tree of await this.#collectable.changedTrees(this.#ledTrees(), minters)) {
@@ -196,10 +193,10 @@ export class CollectionLeader {
 
   /** The owners were asked lately, and no row that this node leads is to be collected yet. */
   async #hasNothingDue(): Promise<boolean> {
-    const news = this.#lastNews;
-    if (news === undefined || this.#parts.clock.monotonicMs() >= news.untilMs) return false;
-    for (const tree of await this.#collectable.changedTrees(this.#ledTrees(), news.minters)) {
-      const { due } = await this.#collectable.findDue(tree, news.minters);
+    const last = this.#lastMinters;
+    if (last === undefined || this.#parts.clock.monotonicMs() >= last.untilMs) return false;
+    for (const tree of await this.#collectable.changedTrees(this.#ledTrees(), last.minters)) {
+      const { due } = await this.#collectable.findDue(tree, last.minters);
       if (due.length > 0) return false;
     }
     return true;

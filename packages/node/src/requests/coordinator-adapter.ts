@@ -1,9 +1,14 @@
 import { create } from "@bufbuild/protobuf";
 import { type Clock, type Token, toHex } from "@coterie/core";
 import { encodeChanges } from "@coterie/data-types";
-import type { Coordinator, Failed, Replicas, WriteOutcome } from "@coterie/quorum";
+import type { Coordinator, Failed, Receipt, Replicas, WriteOutcome } from "@coterie/quorum";
 import { tokenOf } from "@coterie/shard-engine";
-import { decodeContextToken, decodeVersions, encodeContextToken } from "@coterie/versions";
+import {
+  decodeContextToken,
+  decodeVersions,
+  encodeContextToken,
+  type VersionSet,
+} from "@coterie/versions";
 import {
   type DeleteRequest,
   type DeleteResponse,
@@ -22,7 +27,7 @@ import type { Span } from "../spans.ts";
 import { type Failure, failure, isFailure } from "../wire/failure.ts";
 import { consistencyOf, encodingOf } from "../wire/request-checks.ts";
 import { receiptToWire, type WriteResponse } from "../wire/write-response.ts";
-import { lookUpRemovals, shardChangesOf } from "./data-type-changes.ts";
+import { lookUpRemovals, shardChangesOf, wasCarriedOut } from "./data-type-changes.ts";
 import { answerPart, readAnswer } from "./read-answer.ts";
 import type { RequestTarget } from "./routed-request.ts";
 import { typedAnswer } from "./typed-answer.ts";
@@ -100,19 +105,38 @@ export class CoordinatorAdapter {
     return isFailure(answer) ? answer : { ...answer, changes: [] };
   }
 
-  /** Reads the key of an update, and answers with what its removals take. Any node can do this. */
-  async lookUp(
-    request: UpdateRequest,
+  /**
+   * Reads the key of an update, and answers with what its removals take. Any node can do this.
+   *
+   * The replicas that carry out a removal may lack what the read has found. An entry that it takes may have replaced
+   * one that they still have, and that would show again. So a strict request reads monotonically. So does one that was
+   * carried out before, because it takes entries that were only replaced (`removedBefore`).
+   */
+  async lookUp(request: UpdateRequest, target: RequestTarget): Promise<UpdateResponse | Failure> {
+    let found = await this.#readEntries(target, request.strict);
+    if (!request.strict && "set" in found && wasCarriedOut(request, found.set)) {
+      found = await this.#readEntries(target, true);
+      if ("set" in found && !wasCarriedOut(request, found.set)) {
+        const why = "too few primaries have the earlier attempt of this request yet: try again";
+        return failure(Error_Code.UNAVAILABLE, why);
+      }
+    }
+    if (!("set" in found)) return found;
+    const changes = lookUpRemovals(request, found.set, tokenOf(target.row));
+    if ("fault" in changes) return invalid(changes.fault);
+    return create(UpdateResponseSchema, { changes, receipt: receiptToWire(found.receipt) });
+  }
+
+  async #readEntries(
     { row, bucket, deadlineMs, span }: RequestTarget,
-  ): Promise<UpdateResponse | Failure> {
-    const consistency = { count: undefined, level: undefined, strict: request.strict };
-    const read = { row, bucket, deadlineMs, consistency, monotonic: false };
+    monotonic: boolean,
+  ): Promise<{ readonly set: VersionSet; readonly receipt: Receipt } | Failure> {
+    const consistency = { count: undefined, level: undefined, strict: monotonic };
+    const read = { row, bucket, deadlineMs, consistency, monotonic };
     const outcome = await this.#coordinator.get(read, this.#watched(span));
     if (outcome.type === "invalid") return invalid(outcome.detail);
     if (outcome.type === "failed") return failed(outcome);
-    const changes = lookUpRemovals(request, decodeVersions(outcome.versions), tokenOf(row));
-    if ("fault" in changes) return invalid(changes.fault);
-    return create(UpdateResponseSchema, { changes, receipt: receiptToWire(outcome.receipt) });
+    return { set: decodeVersions(outcome.versions), receipt: outcome.receipt };
   }
 
   get(request: GetRequest, target: RequestTarget): Promise<GetResponse | Failure> {

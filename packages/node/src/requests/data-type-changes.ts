@@ -70,13 +70,14 @@ export function changesFault({ changes }: UpdateRequest): string | undefined {
  * of the request removes exactly that.
  */
 export function lookUpRemovals(
-  { changes, context, attemptedAgain, operationId }: UpdateRequest,
+  request: UpdateRequest,
   set: VersionSet,
   token: Token,
 ): WireChange[] | Fault {
+  const { changes, context, attemptedAgain } = request;
   const seen = context.length === 0 ? undefined : decodeContextToken(context, token);
   if (seen?.type === "invalid") return { fault: seen.reason };
-  const wasCarriedOut = hasOperation(set, toHex(operationId));
+  const isRepeat = wasCarriedOut(request, set);
   const options: RemovalOptions = { seen, repeated: attemptedAgain.map(toHex) };
   const stamp = highestStamp(set);
   const entries = new FoundEntries(set);
@@ -90,11 +91,11 @@ export function lookUpRemovals(
       continue;
     }
     const { removal } = intent;
-    const noted = wasCarriedOut ? [] : entries.talliesNotedBy(removal, options);
+    const noted = isRepeat ? [] : entries.talliesNotedBy(removal, options);
     for (const { path, text: value } of noted) {
       counts.push(create(ChangeSchema, { path: [...path], act: { case: "count", value } }));
     }
-    const parts = wasCarriedOut ? [removedBefore(set)] : entries.removedBy(removal, options);
+    const parts = isRepeat ? [removedBefore(set)] : entries.removedBy(removal, options);
     for (const removed of parts) {
       found.push({ ...change, removed: encodeContextToken({ ...removed, stamp }, token) });
     }
@@ -102,8 +103,9 @@ export function lookUpRemovals(
   return [...found, ...counts];
 }
 
-/** Whether a request was carried out, as far as a read shows. `operationId` is empty if it only asks. */
-function hasOperation({ siblings }: VersionSet, operationId: string): boolean {
+/** Whether a request was carried out, as far as a read shows. One that only asks may have no operation id. */
+export function wasCarriedOut(request: UpdateRequest, { siblings }: VersionSet): boolean {
+  const operationId = toHex(request.operationId);
   if (operationId === "") return false;
   const versions = siblings.flatMap((each) => [each, ...(each.twins ?? [])]);
   return versions.some(
@@ -111,7 +113,10 @@ function hasOperation({ siblings }: VersionSet, operationId: string): boolean {
   );
 }
 
-/** The changes for the shard. A removal also undoes what the same request has added before it. */
+/**
+ * The changes for the shard. A removal also undoes what the same request has added before it. Of several values for one
+ * register only the last is left: a late attempt would take the one before for a later write of somebody else.
+ */
 export function shardChangesOf(
   { changes }: UpdateRequest,
   token: Token,
@@ -120,9 +125,13 @@ export function shardChangesOf(
     | Extract<Change, { type: "remove" }>
     | { type: "write"; entry: Entry; untilMs: number }
   )[] = [];
+  const lastSets = new Map(
+    changes.flatMap((each) => (each.act.case === "set" ? [[nameOf(each.path), each]] : [])),
+  );
   for (const change of changes) {
     const intent = intentOf(change);
     if ("fault" in intent) return intent;
+    if (change.act.case === "set" && lastSets.get(nameOf(change.path)) !== change) continue;
     if (intent.type === "write") {
       shard.push({ ...intent, untilMs: change.untilMs });
       continue;
@@ -146,6 +155,10 @@ export function shardChangesOf(
     const entry = encodeEntry(each.entry);
     return untilMs === 0 ? { type: "write", entry } : { type: "write", entry, untilMs };
   });
+}
+
+function nameOf(path: Path): string {
+  return JSON.stringify(path);
 }
 
 function intentOf({ path, act }: WireChange): Intent | Fault {

@@ -71,7 +71,7 @@ export class RequestRouter {
     }
     return this.#forward(routed, primaries).then(({ answer, isInDoubt }) => {
       if (isNotPrimary(answer)) return this.#followRing({ ...routed, isInDoubt });
-      return isInDoubt ? withoutEffect(answer) : answer;
+      return isInDoubt ? withEffectUnknown(answer) : answer;
     });
   }
 
@@ -137,7 +137,7 @@ export class RequestRouter {
       } else {
         answer = await this.#coordinate(routed);
       }
-      if (!isNotPrimary(answer)) return isInDoubt ? withoutEffect(answer) : answer;
+      if (!isNotPrimary(answer)) return isInDoubt ? withEffectUnknown(answer) : answer;
     }
     if (isInDoubt) return inDoubt(first);
     const sentence = "the ring changed too often while the request ran: nothing was done";
@@ -168,8 +168,9 @@ export class RequestRouter {
       this.#coordinateAsFallback(again),
     );
     if (asked.answer !== undefined) return { answer: asked.answer, isInDoubt: asked.isInDoubt };
-    const isAnswer = !asked.isInDoubt || answer.code === Error_Code.IN_DOUBT;
-    return { answer: isAnswer ? answer : inDoubt(routed), isInDoubt: asked.isInDoubt };
+    // The failure of the primaries says most, but it may not claim that nothing was written if a fallback may have it.
+    const isFailureStillTrue = !asked.isInDoubt || answer.code === Error_Code.IN_DOUBT;
+    return { answer: isFailureStillTrue ? answer : inDoubt(routed), isInDoubt: asked.isInDoubt };
   }
 
   /** Coordinates the request as a fallback, because no primary can be reached. */
@@ -225,7 +226,7 @@ export function partitionUnder(row: Uint8Array, { record }: RingView): number {
  * Removes the effect from an answer. A lost attempt of this same request may have caused it, so it would mislead the
  * client.
  */
-function withoutEffect<Answer extends { readonly $typeName: string }>(answer: Answer): Answer {
+function withEffectUnknown<Answer extends { readonly $typeName: string }>(answer: Answer): Answer {
   return "effect" in answer ? { ...answer, effect: WriteEffect.UNSPECIFIED } : answer;
 }
 

@@ -37,11 +37,11 @@ export interface LeftoverRemoverParts {
   readonly isQuiet: () => boolean;
 }
 
-/** Partitions that are released in parallel if no client uses this node. Otherwise it is one at a time. */
+/** Partitions that are handled in parallel if no client uses this node. Otherwise it is one at a time. */
 const LANES_IF_QUIET = 64;
 /** Time between two passes, while something is left or the ring is new. */
 const PASS_MS = 1_000;
-/** After a pass that released nothing, the next one waits twice as long, but not longer than this. */
+/** After a pass that deleted nothing, the next one waits twice as long, but not longer than this. */
 const PASS_MS_MAX = 8_000;
 /** Pause between two partitions that had leftovers. */
 const PAUSE_MS = 2;
@@ -58,8 +58,8 @@ export class LeftoverRemover {
   #cleanEpoch = 0;
   /** The placement under which the last pass found nothing left. Epochs with the same placement need no pass. */
   #cleanPlacement: string | undefined;
-  /** How often rows may have become leftovers without a new ring. */
-  #moves = 0;
+  /** How often `lookAgain` was called. */
+  #rechecks = 0;
   /** Number of partitions with leftovers after the last pass. */
   #partitionsLeft = 0;
   #passMs = PASS_MS;
@@ -86,7 +86,7 @@ export class LeftoverRemover {
 
   /** Starts another pass, because rows may have become leftovers under the same ring. */
   lookAgain(): void {
-    this.#moves++;
+    this.#rechecks++;
     this.#cleanEpoch = 0;
     this.#cleanPlacement = undefined;
   }
@@ -115,26 +115,25 @@ export class LeftoverRemover {
       this.#cleanEpoch = epoch;
       return;
     }
-    const moves = this.#moves;
+    const rechecks = this.#rechecks;
     const passMs = this.#passMs;
     this.#passMs = PASS_MS;
     const obstacles = new Map<NodeId, string>();
     let left = 0;
-    const isLost = (partition: number, n: number): boolean => this.#isLeftover(ring, partition, n);
     const lanes = (): number => (this.#parts.isQuiet() ? LANES_IF_QUIET : 1);
     const isOver = (): boolean => this.#loop.isStopped || cluster.ring.record.epoch !== epoch;
-    const lost = this.#partitionsWhere(ring, isLost);
-    const empty = new Set(await this.#parts.store.emptyPartitions(epoch, lost));
-    const held = lost.filter((partition) => !empty.has(partition));
+    const givenAway = this.#partitionsGivenAway(ring);
+    const empty = new Set(await this.#parts.store.emptyPartitions(epoch, givenAway));
+    const held = givenAway.filter((partition) => !empty.has(partition));
     await inLanes(held, lanes, async (partition) => {
-      if (!isOver() && !(await this.#release(ring, partition, obstacles))) left++;
+      if (!isOver() && !(await this.#deleteIfCopied(ring, partition, obstacles))) left++;
     });
     if (isOver()) return;
     // Perhaps a primary is down. Then the same rows would be compared again and again.
     if (left > 0 && left === this.#partitionsLeft) this.#passMs = Math.min(2 * passMs, PASS_MS_MAX);
     this.#partitionsLeft = left;
     this.#obstacles = obstacles;
-    if (left > 0 || moves !== this.#moves) return;
+    if (left > 0 || rechecks !== this.#rechecks) return;
     this.#cleanEpoch = epoch;
     this.#cleanPlacement = placement;
   }
@@ -146,19 +145,19 @@ export class LeftoverRemover {
   }
 
   /** Deletes the partition's leftovers if their primaries have them. Returns whether nothing is left. */
-  async #release(
+  async #deleteIfCopied(
     ring: RingView,
     partition: number,
     obstacles: Map<NodeId, string>,
   ): Promise<boolean> {
     const { epoch } = ring.record;
     // If no primary can be reached, nothing need be read.
-    const lost = [...replicaNumbersOf(this.#parts.buckets.list())].filter((n) =>
+    const leftoverNs = [...replicaNumbersOf(this.#parts.buckets.list())].filter((n) =>
       this.#isLeftover(ring, partition, n),
     );
     const hasNoReachablePrimary = (n: number): boolean =>
       ring.oldAndNewPrimaries(partition, n).every((primary) => obstacles.has(primary));
-    if (lost.length > 0 && lost.every(hasNoReachablePrimary)) return false;
+    if (leftoverNs.length > 0 && leftoverNs.every(hasNoReachablePrimary)) return false;
     const rows = await this.#rowsOf(partition, epoch, (n) => this.#isLeftover(ring, partition, n));
     if (rows.length === 0) return true;
     const primaries = new Set(
@@ -167,9 +166,9 @@ export class LeftoverRemover {
     let isSafe = true;
     for (const primary of primaries) {
       const theirs = rows.filter(({ bucket }) => ring.isPrimary(primary, partition, bucket.n));
-      const exchange = () => this.#exchange(primary, partition, theirs);
+      const sendMissing = () => this.#sendMissing(primary, partition, theirs);
       const obstacle =
-        obstacles.get(primary) ?? (await guardDecoding(exchange, (reason) => reason));
+        obstacles.get(primary) ?? (await guardDecoding(sendMissing, (reason) => reason));
       if (obstacle === undefined) continue;
       obstacles.set(primary, obstacle);
       isSafe = false;
@@ -180,7 +179,7 @@ export class LeftoverRemover {
   }
 
   /** Sends the primary the rows that it lacks. Returns undefined, or half a sentence that says why this failed. */
-  async #exchange(
+  async #sendMissing(
     primary: NodeId,
     partition: number,
     rows: readonly Leftover[],
@@ -201,13 +200,13 @@ export class LeftoverRemover {
       const theirs = held.get(toHex(row.row));
       const ours = decodeCausality(row.versions);
       if (theirs !== undefined && subsumes(decodeCausality(theirs), ours)) continue;
-      if (!(await this.#give(primary, partition, row)))
+      if (!(await this.#sendRow(primary, partition, row)))
         return "it did not take a row that it lacks";
     }
     return undefined;
   }
 
-  async #give(primary: NodeId, partition: number, { row, bucket }: Leftover): Promise<boolean> {
+  async #sendRow(primary: NodeId, partition: number, { row, bucket }: Leftover): Promise<boolean> {
     const { store, replicas, cluster, clock } = this.#parts;
     const { epoch } = cluster.ring.record;
     const scan = { epoch, partition, from: row, limit: 1, want: "versions" as const };
@@ -264,14 +263,12 @@ export class LeftoverRemover {
     return !ring.isPrimary(this.#parts.self, partition, n);
   }
 
-  #partitionsWhere(
-    { record }: RingView,
-    isLeftover: (partition: number, n: number) => boolean,
-  ): number[] {
+  /** The partitions of which this node is no primary, for some N that is in use. */
+  #partitionsGivenAway(ring: RingView): number[] {
     const ns = replicaNumbersOf(this.#parts.buckets.list());
     const partitions: number[] = [];
-    for (let partition = 0; partition < record.partitions; partition++) {
-      if ([...ns].some((n) => isLeftover(partition, n))) partitions.push(partition);
+    for (let partition = 0; partition < ring.record.partitions; partition++) {
+      if ([...ns].some((n) => this.#isLeftover(ring, partition, n))) partitions.push(partition);
     }
     return partitions;
   }

@@ -15,7 +15,7 @@ export interface OutdoneWrite {
   /** False if another round has replaced this one. */
   isCurrent(round: WriteRound): boolean;
   /** Mints the write again with a higher stamp than `above`. A new round sends it to all nodes. */
-  mintAbove(above: HlcStamp): void;
+  restamp(above: HlcStamp): void;
 }
 
 /**
@@ -26,7 +26,7 @@ export interface OutdoneWrite {
 export class OutdoneCopies {
   readonly #write: OutdoneWrite;
   /** Nodes where another version had won over the write, which has got a higher stamp since. */
-  #risenAbove: readonly NodeId[] = [];
+  #restampedFor: readonly NodeId[] = [];
   #settling: Promise<void> | undefined;
 
   constructor(write: OutdoneWrite) {
@@ -46,24 +46,24 @@ export class OutdoneCopies {
    */
   settle(round: WriteRound, node: NodeId, then: (counts: boolean) => void): void {
     const before = this.#settling;
-    const riseOrCount = async (): Promise<void> => {
+    const restampOrCount = async (): Promise<void> => {
       await before;
       if (!this.#write.isCurrent(round)) return;
-      if (this.#risenAbove.includes(node) || this.#write.minted.superseded) then(true);
-      else if (!(await this.#rise(round, node))) then(!this.#write.isAwaited);
+      if (this.#restampedFor.includes(node) || this.#write.minted.superseded) then(true);
+      else if (!(await this.#restampAbove(round, node))) then(!this.#write.isAwaited);
     };
-    this.#settling = riseOrCount();
+    this.#settling = restampOrCount();
   }
 
   /** Returns false if the write must not get a higher stamp than the version of this node, or cannot. */
-  async #rise(round: WriteRound, node: NodeId): Promise<boolean> {
+  async #restampAbove(round: WriteRound, node: NodeId): Promise<boolean> {
     const above = await highestStampAt(round.target, node);
     const { isAwaited, minted } = this.#write;
     // After the answer, others may have written, with similar stamps. Their writes are later ones.
     const afterMs = isAwaited ? 0 : minted.stamp.wallMs + MUCH_LATER_MS;
     if (above === undefined || above.wallMs <= afterMs) return false;
-    this.#risenAbove = [...this.#risenAbove, node];
-    this.#write.mintAbove(above);
+    this.#restampedFor = [...this.#restampedFor, node];
+    this.#write.restamp(above);
     return true;
   }
 }

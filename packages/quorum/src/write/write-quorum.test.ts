@@ -5,9 +5,9 @@ import { WriteQuorum, type WriteReply, whyUnreachable } from "./write-quorum.ts"
 const PRIMARIES = ["a", "b", "c"];
 const KINDS = ["durable", "refused", "notSent", "lost"] as const;
 
-function quorum(required: number, mayHold = false): WriteQuorum {
+function quorum(required: number, mayBeStored = false): WriteQuorum {
   const shape = { groups: [{ primaries: PRIMARIES, required }], strict: true, fallbacks: [] };
-  return new WriteQuorum(shape, mayHold);
+  return new WriteQuorum(shape, mayBeStored);
 }
 
 function reply(node: string, type: WriteReply["type"]): WriteReply {

@@ -28,10 +28,10 @@ export class WriteQuorum {
   /** Number of nodes that were asked and may have the write. */
   #possibleHolders: number;
 
-  /** `mayHold`: an earlier round of this write, under another ring, may have stored it somewhere. */
-  constructor(shape: QuorumShape, mayHold = false) {
+  /** `mayBeStored`: an earlier round of this write, under another ring, may have stored it somewhere. */
+  constructor(shape: QuorumShape, mayBeStored = false) {
     this.#tally = new QuorumTally(shape);
-    this.#possibleHolders = mayHold ? 1 : 0;
+    this.#possibleHolders = mayBeStored ? 1 : 0;
   }
 
   get outcome(): QuorumOutcome {
@@ -49,14 +49,19 @@ export class WriteQuorum {
   }
 
   /** Whether any node may have the write, or may still get it. */
-  get mayHold(): boolean {
+  get mayBeStored(): boolean {
     return this.#possibleHolders > 0;
+  }
+
+  /** @deprecated Use `mayBeStored`. */
+  get mayHold(): boolean {
+    return this.mayBeStored;
   }
 
   /** `failed` promises that the write will never appear. If this cannot be proved, the write is in doubt. */
   get verdict(): WriteVerdict {
     if (this.outcome.type === "reached") return "ok";
-    return this.mayHold ? "inDoubt" : "failed";
+    return this.mayBeStored ? "inDoubt" : "failed";
   }
 
   /** To be called once for each node that is sent the write. From then on it may have it. */

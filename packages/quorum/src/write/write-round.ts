@@ -41,7 +41,7 @@ export interface WriteRoundOptions {
   /** This node coordinates the write as a fallback, because no primary could be reached. */
   readonly asFallback: boolean;
   /** An earlier round may have left the write somewhere. */
-  readonly mayHold: boolean;
+  readonly mayBeStored: boolean;
 }
 
 /** Who gets a copy: a primary, or a fallback. */
@@ -74,7 +74,7 @@ export class WriteRound {
 
   constructor(listener: WriteRoundListener, target: RowTarget, options: WriteRoundOptions) {
     const { placement } = target;
-    const { required, strict, mayHold } = options;
+    const { required, strict, mayBeStored } = options;
     this.#listener = listener;
     this.target = target;
     this.#options = options;
@@ -83,7 +83,7 @@ export class WriteRound {
       strict,
       fallbacks: strict ? NOBODY : placement.fallbacks,
     };
-    this.quorum = new WriteQuorum(this.shape, mayHold);
+    this.quorum = new WriteQuorum(this.shape, mayBeStored);
   }
 
   get placement(): Placement {

@@ -119,8 +119,8 @@ class WriteFlow implements TimedRequest, WriteRoundListener, OutdoneWrite {
     this.#evaluate();
   }
 
-  /** `mayHold`: an earlier round may have left the write at some node. This stays true in all later rounds. */
-  #newRound(mayHold = this.#round.quorum.mayHold): WriteRound {
+  /** `mayBeStored`: an earlier round may have left the write at some node. This stays true in later rounds. */
+  #newRound(mayBeStored = this.#round.quorum.mayBeStored): WriteRound {
     const { row, bucket, consistency } = this.#request;
     const { replicas } = this.#ports;
     const placement = replicas.placement(row, bucket);
@@ -135,7 +135,7 @@ class WriteFlow implements TimedRequest, WriteRoundListener, OutdoneWrite {
         strict: consistency.strict,
         // A later ring may have made this fallback a primary. Then it is sent a copy like the others.
         asFallback: !this.#mintsAsPrimary && !isPrimary,
-        mayHold,
+        mayBeStored,
       },
     );
   }
@@ -189,8 +189,8 @@ class WriteFlow implements TimedRequest, WriteRoundListener, OutdoneWrite {
       this.#mintUnderAnotherRing(epoch, detail);
     } else if (!isRequestFault(reason)) {
       this.#giveUp(reason, `${self}: ${detail}`);
-    } else if (this.#round.quorum.mayHold) {
-      // The write was minted and sent before (see `mintAbove`), so it is in doubt.
+    } else if (this.#round.quorum.mayBeStored) {
+      // The write was minted and sent before (see `restamp`), so it is in doubt.
       this.#giveUp("unreachable", `${self}: ${detail}`);
     } else {
       this.#answer({ type: "invalid", detail });
@@ -276,12 +276,12 @@ class WriteFlow implements TimedRequest, WriteRoundListener, OutdoneWrite {
     return this.#round === round;
   }
 
-  mintAbove(above: HlcStamp): void {
+  restamp(above: HlcStamp): void {
     const { stamp } = this.minted;
     const contextStamp = laterStamp(this.#request.contextStamp ?? stamp, stamp);
     // The write must get a higher stamp than the version that won, so its begin time is left out.
-    const rise = { above, isAcknowledged: !this.isAwaited };
-    const again = { rise, contextStamp, retry: true, begunAtMs: undefined };
+    const restamp = { above, isAcknowledged: !this.isAwaited };
+    const again = { restamp, contextStamp, retry: true, begunAtMs: undefined };
     this.#request = { ...this.#request, ...again };
     this.#round = this.#newRound();
     this.#mint();

@@ -20,8 +20,8 @@ export interface BucketRules {
   readonly mode: Mode;
 }
 
-/** See `MintCommand.rise`. */
-interface Rise {
+/** See `MintCommand.restamp`. */
+interface Restamp {
   readonly above: HlcStamp;
   readonly isAcknowledged: boolean;
 }
@@ -60,7 +60,7 @@ export interface MintCommand {
    * replica. So if this write still stands in the row, it gets a higher stamp than `above`. If the other version has
    * come here and has won as well, this write may replace it, but only while its client waits. See docs/decisions/0023.
    */
-  readonly rise?: Rise | undefined;
+  readonly restamp?: Restamp | undefined;
   readonly tombstone: boolean;
   readonly encoding: ValueEncoding;
   /** In milliseconds since the Unix epoch. */

@@ -47,7 +47,8 @@ export class HintMinter {
     const held = hints.held(transaction, row);
     const stored = held && { ...held, n: bucket.n };
     const write = command.isUpdate === true ? mintChanges : mintRow;
-    const written = write(command, stored, this.#openMinter(transaction), hybridClock, limits);
+    const minter = this.#openMinter(transaction);
+    const written = write(command, stored, { minter, hybridClock, limits });
     if (written.type === "refused") return written;
     const { dot, versions } = written;
     const isUnchanged = written.type === "unchanged";

@@ -6,13 +6,12 @@ import {
   isNote,
   type KindClash,
 } from "@coterie/data-types";
-import type { HlcStamp, HybridClock } from "@coterie/hybrid-clock";
+import type { HlcStamp } from "@coterie/hybrid-clock";
 import { claimsFuture, type Version } from "@coterie/versions";
 import { type Refused, refused } from "../commands/refusal.ts";
 import type { MintCommand } from "../commands/shard-commands.ts";
 import type { StoredRow } from "../row-format/row-codec.ts";
-import type { DotMinter } from "./dot-minter.ts";
-import type { MintOutcome, RowLimits } from "./mint-row.ts";
+import type { MintOutcome, MintTools } from "./mint-row.ts";
 import { laterWrite, mintStamp, tooFarAhead } from "./mint-stamp.ts";
 import { decodeContext, encodeContext } from "./request-context.ts";
 
@@ -23,9 +22,7 @@ import { decodeContext, encodeContext } from "./request-context.ts";
 export function mintChanges(
   command: MintCommand,
   stored: StoredRow | undefined,
-  minter: DotMinter,
-  hybridClock: HybridClock,
-  { valueBytesMax }: RowLimits,
+  { minter, hybridClock, limits: { valueBytesMax } }: MintTools,
 ): MintOutcome | Refused {
   const seen = decodeContext(command.context);
   const changes = decodeOrUndefined(command.value);

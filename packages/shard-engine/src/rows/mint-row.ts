@@ -1,4 +1,4 @@
-import { type CoveredEntries, coveredEntries } from "@coterie/data-types";
+import { coveredEntries } from "@coterie/data-types";
 import { compareStamps, type HybridClock } from "@coterie/hybrid-clock";
 import type { IntervalClock } from "@coterie/vector-clock";
 import {
@@ -9,9 +9,11 @@ import {
   findOperation,
   followedBy,
   isOperationAt,
+  joinSeen,
   loneClockOf,
   mint,
   type OwnedRow,
+  type Seen,
   seenByRepeat,
   type Version,
   type VersionSet,
@@ -47,63 +49,82 @@ export interface MintOutcome
   readonly type: "versionAdded" | "unchanged";
 }
 
+/** What a write needs of its shard. */
+export interface MintTools {
+  readonly minter: DotMinter;
+  readonly hybridClock: HybridClock;
+  readonly limits: RowLimits;
+}
+
 /** Applies a client's put or delete to a row. `stored` is undefined if the row is absent or damaged. */
 export function mintRow(
   command: MintCommand,
   stored: StoredRow | undefined,
-  minter: DotMinter,
-  hybridClock: HybridClock,
-  limits: RowLimits,
+  tools: MintTools,
 ): MintOutcome | Refused {
-  const { valueBytesMax } = limits;
-  if (command.value.length > valueBytesMax) {
+  const { minter, hybridClock } = tools;
+  const context = checkedContext(command, tools);
+  if ("reason" in context) return context;
+  let seen: Seen = { context, follows: command.follows };
+  if (stored === undefined) return addVersion(command, undefined, seen, tools);
+
+  let set =
+    emptySetIfReplaced(command, stored.versions, context) ?? decodeVersions(stored.versions);
+  const alreadyStored = findOperation(set, command.operationId);
+  if (alreadyStored !== undefined && needsHigherStamp(command, alreadyStored)) {
+    seen = { context, follows: followedBy([alreadyStored], seen.follows) };
+    set = { ...set, siblings: [] };
+  } else if (alreadyStored !== undefined) {
+    const known = seenByRepeat(alreadyStored, { requestContext: context, follows: seen.follows });
+    return unchanged(stored, alreadyStored, known, hasExpired(alreadyStored, hybridClock));
+  }
+  const laterWinner = laterWrite(command, set, hybridClock);
+  if (laterWinner !== undefined) return unchanged(stored, laterWinner, seen, true);
+  return addVersion(command, { set, ownedTo: minter.ownedTo(stored) }, seen, tools);
+}
+
+/** The context of the request, or the refusal of a request that no row could take. */
+function checkedContext(
+  { value, context }: MintCommand,
+  { minter, limits: { valueBytesMax } }: MintTools,
+): IntervalClock | Refused {
+  if (value.length > valueBytesMax) {
     return refused(
       "valueLimit",
-      `the value has ${command.value.length} bytes; the limit is ${valueBytesMax}`,
+      `the value has ${value.length} bytes; the limit is ${valueBytesMax}`,
     );
   }
-  const seen = decodeContext(command.context);
-  if (seen === undefined) return refused("invalid", "the request's context cannot be decoded");
-  if (claimsFuture(seen, minter.actor, minter.last)) {
-    return refused(
-      "contextFromFuture",
-      "the request's context covers writes of this node that were never made",
-    );
-  }
-  let row: OwnedRow | undefined = stored && {
-    set: emptySetIfReplaced(command, stored.versions, seen) ?? decodeVersions(stored.versions),
-    ownedTo: minter.ownedTo(stored),
-  };
-  let { follows } = command;
-  const alreadyStored = row && findOperation(row.set, command.operationId);
-  if (alreadyStored !== undefined && mustRise(command, alreadyStored)) {
-    follows = followedBy([alreadyStored], follows);
-    row = { ...row!, set: { ...row!.set, siblings: [] } };
-  } else if (alreadyStored !== undefined) {
-    const known = seenByRepeat(alreadyStored, { requestContext: seen, follows });
-    return unchanged(stored!, alreadyStored, known, hasExpired(alreadyStored, hybridClock));
-  }
-  const laterWinner = row && laterWrite(command, row.set, hybridClock);
-  if (laterWinner !== undefined) {
-    return unchanged(stored!, laterWinner, { context: seen, follows }, true);
-  }
+  const decoded = decodeContext(context);
+  if (decoded === undefined) return refused("invalid", "the request's context cannot be decoded");
+  if (!claimsFuture(decoded, minter.actor, minter.last)) return decoded;
+  return refused(
+    "contextFromFuture",
+    "the request's context covers writes of this node that were never made",
+  );
+}
 
-  let basis: CoveredEntries = { context: seen, follows };
+/** Adds the write as a version with a new dot, if the row has room for it and a stamp can be drawn. */
+function addVersion(
+  command: MintCommand,
+  row: OwnedRow | undefined,
+  seen: Seen,
+  { minter, hybridClock, limits }: MintTools,
+): MintOutcome | Refused {
+  let replaced = seen;
   const { siblings } = row?.set ?? EMPTY_VERSIONS;
-  if (siblingLimitRefusal(command, siblings, seen, limits) !== undefined) {
-    basis = withDead(basis, siblings, hybridClock);
-    const tooMuch = siblingLimitRefusal(command, siblings, basis.context, limits);
+  if (siblingLimitRefusal(command, siblings, seen.context, limits) !== undefined) {
+    replaced = withDead(seen, siblings, hybridClock);
+    const tooMuch = siblingLimitRefusal(command, siblings, replaced.context, limits);
     if (tooMuch !== undefined) return tooMuch;
   }
-
   const stamp = mintStamp(command, row?.set, hybridClock);
   if ("aheadMs" in stamp) return tooFarAhead(stamp);
   const mayBeRetry = command.retry;
   const minted = mint(command.bucket.mode, row, {
     dot: minter.next(),
     stamp,
-    requestContext: basis.context,
-    follows: basis.follows,
+    requestContext: replaced.context,
+    follows: replaced.follows,
     operationId: command.operationId,
     // The version keeps this mark, because an earlier attempt may have been carried out at another node.
     repeated: mayBeRetry,
@@ -124,16 +145,16 @@ export function mintRow(
   };
 }
 
-/** Whether the write needs a higher stamp than it has in its row. */
-function mustRise({ bucket, rise }: MintCommand, { stamp }: Version): boolean {
-  return bucket.mode === "lww" && rise !== undefined && compareStamps(stamp, rise.above) <= 0;
+/** Whether the write needs a higher stamp than it has in its row (`MintCommand.restamp`). */
+function needsHigherStamp({ bucket, restamp }: MintCommand, { stamp }: Version): boolean {
+  return bucket.mode === "lww" && restamp !== undefined && compareStamps(stamp, restamp.above) <= 0;
 }
 
 /** The result of an attempt that adds no version, because the row has this one. */
 function unchanged(
   { versions }: StoredRow,
   { stamp, dot }: Version,
-  seen: { readonly context: IntervalClock; readonly follows: readonly string[] },
+  seen: Seen,
   isSuperseded: boolean,
 ): MintOutcome {
   return {
@@ -173,17 +194,10 @@ function siblingLimitRefusal(
  * What a write replaces if there is no room for it otherwise: what its client has seen, and also what is deleted or has
  * expired.
  */
-function withDead(
-  { context, follows }: CoveredEntries,
-  siblings: readonly Version[],
-  hybridClock: HybridClock,
-): CoveredEntries {
+function withDead(seen: Seen, siblings: readonly Version[], hybridClock: HybridClock): Seen {
   const dead = siblings.filter((each) => each.tombstone || hasExpired(each, hybridClock));
-  const covered = coveredEntries(dead, () => false);
-  return {
-    context: context.join(covered.context),
-    follows: followedBy([], [...covered.follows, ...follows]),
-  };
+  const deadEntries = coveredEntries(dead, () => false);
+  return joinSeen(seen, deadEntries);
 }
 
 const SUPERSEDED: { readonly superseded: true } = { superseded: true };

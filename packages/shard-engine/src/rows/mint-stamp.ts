@@ -29,7 +29,7 @@ function isLate({ retry, begunAtMs }: MintCommand, hybridClock: HybridClock): bo
 /**
  * Returns the version in a row that an attempt must not overwrite, because its writer had seen the operation. In `lww`
  * also a version that was written after the operation began, if this attempt is late. If it is not late, the two writes
- * are concurrent and either may win. A write that only gets a higher stamp (`MintCommand.rise`) has the stamp that
+ * are concurrent and either may win. A write that only gets a higher stamp (`MintCommand.restamp`) has the stamp that
  * it had before in its context.
  */
 export function laterWrite(
@@ -37,14 +37,14 @@ export function laterWrite(
   { siblings }: VersionSet,
   hybridClock: HybridClock,
 ): Version | undefined {
-  const { bucket, operationId, contextStamp, begunAtMs, rise } = command;
+  const { bucket, operationId, contextStamp, begunAtMs, restamp } = command;
   const follower = siblings.find(({ follows }) => follows?.includes(operationId));
   if (follower !== undefined || bucket.mode !== "lww") return follower;
   const [last] = siblings;
   if (last === undefined) return undefined;
   const isSeen = contextStamp !== undefined && compareStamps(contextStamp, last.stamp) >= 0;
-  if (rise !== undefined) {
-    const isRival = !rise.isAcknowledged && compareStamps(rise.above, last.stamp) === 0;
+  if (restamp !== undefined) {
+    const isRival = !restamp.isAcknowledged && compareStamps(restamp.above, last.stamp) === 0;
     return isSeen || isRival ? undefined : last;
   }
   if (begunAtMs === undefined || !isLate(command, hybridClock)) return undefined;
@@ -64,13 +64,13 @@ export function laterWrite(
  * stamp that far ahead in a client's context is refused.
  */
 export function mintStamp(
-  { bucket, contextStamp, begunAtMs, rise }: MintCommand,
+  { bucket, contextStamp, begunAtMs, restamp }: MintCommand,
   set: VersionSet | undefined,
   hybridClock: HybridClock,
 ): HlcStamp | { readonly aheadMs: number } {
   if (bucket.mode !== "lww") return hybridClock.nearWallTime();
   const ofRow = laterStamp(
-    rise?.above ?? ZERO_STAMP,
+    restamp?.above ?? ZERO_STAMP,
     set === undefined ? ZERO_STAMP : highestStamp(set),
   );
   const floor = contextStamp === undefined ? ofRow : laterStamp(ofRow, contextStamp);

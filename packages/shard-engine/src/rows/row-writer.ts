@@ -94,7 +94,8 @@ export class RowWriter {
     if (refusal !== undefined) return refusal;
     const held = getRow(transaction, command.row);
     const write = command.isUpdate === true ? mintChanges : mintRow;
-    const written = write(command, held.stored, this.#minter, this.hybridClock, this.limits);
+    const tools = { minter: this.#minter, hybridClock: this.hybridClock, limits: this.limits };
+    const written = write(command, held.stored, tools);
     if (written.type === "refused") return written;
     if (written.type === "versionAdded") {
       const { dot, versions } = written;

@@ -41,7 +41,7 @@ const DROP_DAMAGED = 11;
 const SET_RECOVERY_EPOCH = 12;
 const LINEARIZABLE = 13;
 const READ_LINEARIZABLE = 14;
-/** A mint with `rise`. */
+/** A mint with `restamp`. */
 const MINT_AGAIN = 15;
 
 /** Flags of a read or scan. */
@@ -171,8 +171,8 @@ export function decodeCommand(frame: FrameReader): Command {
     case MINT:
       return decodeMint(frame);
     case MINT_AGAIN: {
-      const rise = { above: decodeStamp(frame), isAcknowledged: frame.uint8() === 1 };
-      return { ...decodeMint(frame), rise };
+      const restamp = { above: decodeStamp(frame), isAcknowledged: frame.uint8() === 1 };
+      return { ...decodeMint(frame), restamp };
     }
     case MERGE:
       return decodeMerge(frame);
@@ -231,11 +231,11 @@ function decodeRowFields(frame: FrameReader): RowFields {
 }
 
 function encodeMint(frame: FrameWriter, command: MintCommand): void {
-  const { contextStamp, expiresAtMs, begunAtMs, rise } = command;
-  frame.uint8(rise === undefined ? MINT : MINT_AGAIN);
-  if (rise !== undefined) {
-    encodeStamp(frame, rise.above);
-    frame.uint8(rise.isAcknowledged ? 1 : 0);
+  const { contextStamp, expiresAtMs, begunAtMs, restamp } = command;
+  frame.uint8(restamp === undefined ? MINT : MINT_AGAIN);
+  if (restamp !== undefined) {
+    encodeStamp(frame, restamp.above);
+    frame.uint8(restamp.isAcknowledged ? 1 : 0);
   }
   encodeRowFields(frame, command);
   encodeEra(frame, command.era);

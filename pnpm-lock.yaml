@@ -72,6 +72,9 @@ catalogs:
     commander:
       specifier: 14.0.3
       version: 14.0.3
+    esbuild:
+      specifier: 0.28.2
+      version: 0.28.2
     fast-check:
       specifier: 4.10.2
       version: 4.10.2
@@ -1105,6 +1108,9 @@ importers:
       '@typescript/native':
         specifier: 'catalog:'
         version: typescript@7.0.2
+      esbuild:
+        specifier: 'catalog:'
+        version: 0.28.2
       fast-check:
         specifier: 'catalog:'
         version: 4.10.2

@@ -2,12 +2,12 @@
 // .coterie/results/NAME.md with the commit and the kind of machine. Its row in docs/results.md says how it ended. Its
 // stderr is for progress.
 import { execFileSync, spawn } from "node:child_process";
-import { mkdirSync, readFileSync, writeFileSync } from "node:fs";
+import { existsSync, mkdirSync, readFileSync, writeFileSync } from "node:fs";
 import { cpus, homedir, platform, totalmem } from "node:os";
 import { join } from "node:path";
 import { parseArgs, stripVTControlCharacters } from "node:util";
 import { root } from "../workspace.ts";
-import { withRow } from "./results-table.ts";
+import { type Pieces, resultOf, withRow } from "./results-table.ts";
 
 interface Proof {
   readonly summary: string;
@@ -15,6 +15,8 @@ interface Proof {
   readonly command: readonly [string, ...string[]];
   /** Flags that may follow the name. `--turns NUMBER` takes a value. */
   readonly flags?: readonly string[];
+  /** The file that says how far the proof has come, if it can be run in pieces. */
+  readonly progress?: string;
 }
 
 const proofs = JSON.parse(readFileSync(join(root, "tools/proofs/proofs.json"), "utf8")) as Record<
@@ -27,7 +29,9 @@ function git(...args: string[]): string {
 }
 
 function commit(): string {
-  const changed = git("status", "--porcelain", "--untracked-files=no", "--", ".", ":!docs") !== "";
+  const results = [":!docs", ":!packages/simulator/proof/progress"];
+  const changed =
+    git("status", "--porcelain", "--untracked-files=no", "--", ".", ...results) !== "";
   return git("rev-parse", "--short=12", "HEAD") + (changed ? ", with uncommitted changes" : "");
 }
 
@@ -41,6 +45,8 @@ function run([program, ...args]: Proof["command"]): Promise<{ code: number; outp
   return new Promise((resolve, reject) => {
     const child = spawn(program, args, { cwd: root, stdio: ["inherit", "pipe", "inherit"] });
     let output = "";
+    // Ctrl-C reaches the proof as well. One that runs in pieces then saves how far it has come, and ends in order.
+    if (proof?.progress !== undefined) process.on("SIGINT", () => {});
     child.stdout.setEncoding("utf8").on("data", (text: string) => {
       process.stdout.write(text);
       output += text;
@@ -48,6 +54,11 @@ function run([program, ...args]: Proof["command"]): Promise<{ code: number; outp
     child.on("error", reject);
     child.on("close", (code) => resolve({ code: code ?? 1, output }));
   });
+}
+
+function piecesOf({ progress }: Proof): Pieces | undefined {
+  const file = progress && join(root, progress);
+  return file && existsSync(file) ? (JSON.parse(readFileSync(file, "utf8")) as Pieces) : undefined;
 }
 
 function takes({ flags = [] }: Proof, args: string[]): boolean {
@@ -79,7 +90,9 @@ const commitAtStart = commit();
 const { code, output } = await run([...proof.command, ...rest]);
 // The proof refused a value of a flag. That is no result.
 if (code === 2) process.exit(2);
-const seconds = Math.round((Date.now() - began.getTime()) / 1000);
+const pieces = piecesOf(proof);
+const seconds = pieces?.seconds ?? Math.round((Date.now() - began.getTime()) / 1000);
+const result = resultOf(code, pieces);
 const text = stripVTControlCharacters(output).replaceAll(root, ".").replaceAll(homedir(), "~");
 
 const page = `# ${name}
@@ -88,7 +101,7 @@ ${proof.summary}.
 
 | | |
 |---|---|
-| result | ${code === 0 ? "passed" : `**failed** (exit code ${code})`} |
+| result | ${result}${code === 0 ? "" : ` (exit code ${code})`} |
 | commit | ${commitAtStart} |
 | date | ${began.toISOString().slice(0, 10)} |
 | took | ${seconds} s |
@@ -106,7 +119,7 @@ const table = join(root, "docs/results.md");
 const cells: [string, ...(string | number)[]] = [
   name,
   proof.summary,
-  code === 0 ? "passed" : "**failed**",
+  result,
   commitAtStart.slice(0, 7),
   began.toISOString().slice(0, 10),
   seconds,

@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { withRow } from "./results-table.ts";
+import { resultOf, withRow } from "./results-table.ts";
 
 const page = `# Results
 
@@ -22,4 +22,11 @@ test("a proof that never ran gets a row in the order of the proofs", () => {
     "| merkle | passed |",
     "| chaos | passed |",
   ]);
+});
+
+test("a proof that was stopped before its end has not passed", () => {
+  const pieces = { done: 2_500, total: 10_000, seconds: 60 };
+  expect(resultOf(0, pieces)).toBe("unfinished: 2,500 of 10,000");
+  expect(resultOf(1, pieces)).toBe("**failed**");
+  expect(resultOf(0, { ...pieces, done: 10_000 })).toBe("passed");
 });

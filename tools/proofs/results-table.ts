@@ -15,3 +15,18 @@ export function withRow(
   const sorted = [...rows].sort(([a], [b]) => place(a) - place(b)).map(([, line]) => line);
   return `${[...lines.slice(0, begin), ...sorted].join("\n")}\n`;
 }
+
+/** How far a proof has come over all pieces in which it was run, and how long they took together. */
+export interface Pieces {
+  readonly done: number;
+  readonly total: number;
+  readonly seconds: number;
+}
+
+/** The cell "result" of a proof that ended with this exit code. Only a complete proof has passed. */
+export function resultOf(exitCode: number, pieces?: Pieces): string {
+  if (exitCode !== 0) return "**failed**";
+  if (pieces === undefined || pieces.done >= pieces.total) return "passed";
+  const [done, total] = [pieces.done, pieces.total].map((count) => count.toLocaleString("en"));
+  return `unfinished: ${done} of ${total}`;
+}

@@ -1,92 +1,96 @@
-// Runs many seeds with mixed faults on all cores:
-// tsx proof/simulate.ts [--deletes|--ambushes|--linearizable|--everything] [SEEDS] [OPERATIONS] [FIRST SEED]
-// The proof can be run in pieces. It ends after COTERIE_PROOF_MINUTES or on Ctrl-C, and the next run continues it, as
-// long as the sources that decide a run are the same (simulated-sources.ts). The output covers all pieces together.
+// Runs many seeds with mixed faults on all cores: tsx proof/simulate.ts NAME [--again]
+// The proof can be run in pieces (progress.ts). The output covers all pieces together.
 import { availableParallelism } from "node:os";
-import { Campaign, FAULT_KINDS, type SeedsOptions, simulateSeeds } from "@coterie/simulator";
-import { KINDS, type ProofKind, type ProofState, readState, writeState } from "./proof-state.ts";
+import {
+  Campaign,
+  type CampaignSums,
+  FAULT_KINDS,
+  type SimulationOptions,
+  simulateSeeds,
+} from "@coterie/simulator";
+import { progressOf, watchEndOfPiece } from "./progress.ts";
 
-/** How the runs of each kind of proof differ from the usual ones. */
-const RUNS: Readonly<Record<ProofKind, Pick<SeedsOptions, "nodes"> & Partial<SeedsOptions>>> = {
-  simulate: { nodes: 5 },
-  deletes: { nodes: 5, deletes: true },
-  // All ambushes on collection rounds, on ring changes, or on both.
-  ambushes: { nodes: 7, deletes: true, ringChanges: true, ambushes: true },
-  linearizable: { nodes: 5, linearizable: true },
-  everything: {
-    nodes: 7,
-    deletes: true,
-    ringChanges: true,
-    ambushes: true,
-    linearizable: true,
-    types: true,
-  },
+/** The runs of a proof. They have all faults, and their seeds begin with 1. */
+type Runs = Omit<SimulationOptions, "seed" | "faults"> & { readonly seeds: number };
+
+/** All ambushes on collection rounds, on ring changes, or on both. */
+const AMBUSHES = { nodes: 7, operations: 300, deletes: true, ringChanges: true, ambushes: true };
+
+const PROOFS: Readonly<Record<string, Runs>> = {
+  simulate: { seeds: 10_000, nodes: 5, operations: 1_000 },
+  deletes: { seeds: 3_000, nodes: 5, operations: 300, deletes: true },
+  ambushes: { seeds: 400, ...AMBUSHES },
+  linearizable: { seeds: 10_000, nodes: 5, operations: 300, linearizable: true },
+  types: { seeds: 10_000, nodes: 5, operations: 300, types: true },
+  everything: { seeds: 10_000, ...AMBUSHES, linearizable: true, types: true },
 };
 
-const kind = KINDS.find((each) => process.argv.includes(`--${each}`)) ?? "simulate";
-const { nodes, ...during } = RUNS[kind];
-const numbers = process.argv.slice(2).filter((argument) => !argument.startsWith("--"));
-const [seeds = 10_000, operations = 1_000, first = 1] = numbers.map(Number);
-const SAVE_SEEDS = 50;
-const minutesMax = Number(process.env["COTERIE_PROOF_MINUTES"] ?? Number.POSITIVE_INFINITY);
+interface Findings {
+  readonly violations: readonly Violation[];
+  readonly cpuSeconds: number;
+  readonly seeds: number;
+  readonly campaign: CampaignSums;
+}
 
-const state = readState({ seeds, operations, first, kind });
-const campaign = new Campaign(state.campaign);
-let stopped = false;
-process.once("SIGINT", () => {
-  stopped = true;
-});
-await run();
+interface Violation {
+  readonly seed: number;
+  readonly checker: string;
+  readonly detail: string;
+}
+
+const SAVE_SEEDS = 50;
+
+const name = process.argv[2] ?? "";
+const proof = PROOFS[name];
+if (proof === undefined) {
+  console.error(`usage: tsx proof/simulate.ts ${Object.keys(PROOFS).join("|")} [--again]`);
+  process.exit(2);
+}
+const { seeds, ...runs } = proof;
+const isOver = watchEndOfPiece();
+const progress = progressOf<Findings>(name, runs, seeds);
+const campaign = new Campaign(progress.findings?.campaign);
+const violations = [...(progress.findings?.violations ?? [])];
+let { seeds: done = 0, cpuSeconds = 0 } = progress.findings ?? {};
+if (done < seeds) await run();
 print();
 
 async function run(): Promise<void> {
-  const endMs = performance.now() + minutesMax * 60_000;
   const begun = process.cpuUsage();
-  const cpuBefore = state.cpuSeconds;
+  const cpuBefore = cpuSeconds;
   const save = (): void => {
     const { user, system } = process.cpuUsage(begun);
-    state.cpuSeconds = cpuBefore + (user + system) / 1e6;
-    state.campaign = campaign.sums;
-    writeState(state, kind);
+    cpuSeconds = cpuBefore + Math.round((user + system) / 1e6);
+    progress.save(done, { violations, cpuSeconds, seeds: done, campaign: campaign.sums });
   };
-  const count = first + seeds - state.next;
-  const jobs = availableParallelism();
-  const options = {
-    first: state.next,
-    count,
-    jobs,
-    nodes,
-    operations,
-    faults: FAULT_KINDS,
-    ...during,
-  };
-  for await (const { seed, report, fault } of simulateSeeds(options)) {
-    state.next = seed + 1;
+  const left = { first: done + 1, count: seeds - done, jobs: availableParallelism() };
+  const results = simulateSeeds({ ...runs, ...left, faults: FAULT_KINDS });
+  for await (const { seed, report, fault } of results) {
+    done = seed;
     if (report !== undefined) campaign.add(report);
     const found = report?.violations ?? [{ checker: "run", detail: fault ?? "" }];
-    for (const { checker, detail } of found) state.violations.push({ seed, checker, detail });
-    if (stopped || performance.now() > endMs) break;
-    if (state.next % SAVE_SEEDS > 0) continue;
+    for (const { checker, detail } of found) {
+      violations.push({ seed, checker, detail: detail.split("\n")[0]! });
+    }
+    if (isOver()) break;
+    if (done % SAVE_SEEDS > 0) continue;
     save();
-    const broken = new Set(state.violations.map((violation) => violation.seed));
-    console.error(
-      `${state.next - first} of ${seeds} seeds, violations in [${[...broken].join(" ")}]`,
-    );
+    const broken = new Set(violations.map((violation) => violation.seed));
+    console.error(`${done} of ${seeds} seeds, violations in [${[...broken].join(" ")}]`);
   }
   save();
 }
 
 function print(): void {
-  const { violations, cpuSeconds, next }: ProofState = state;
+  const { nodes, operations } = runs;
   const count = (value: number): string => Math.round(value).toLocaleString("en");
-  const done = next - first;
   const more = done < seeds ? `, of ${count(seeds)}: the same command goes on from there` : "";
   console.log(
-    `${count(done)} seeds from ${first}, ${nodes} nodes, ${count(operations)} operations each, all faults${more}`,
+    `${count(done)} seeds, ${nodes} nodes, ${count(operations)} operations each, all faults${more}`,
   );
   console.log(`violations: ${violations.length}`);
   for (const { seed, checker, detail } of violations.slice(0, 20)) {
-    console.log(`  seed ${seed}: ${checker}: ${detail.split("\n")[0]}`);
+    console.log(`  seed ${seed}: ${checker}: ${detail}`);
   }
   console.log(`cluster life: ${count(campaign.virtualSeconds / 3_600)} hours`);
   const speed = [
@@ -126,7 +130,7 @@ function print(): void {
   const never = all.filter(([, times]) => times === 0).map(([name]) => name);
   console.log(`never reached: ${never.join(", ") || "none"}`);
   // Ambushes need not reach every fault and state.
-  const hasAmbushes = RUNS[kind].ambushes === true;
+  const hasAmbushes = runs.ambushes === true;
   const isWeak = !hasAmbushes && done === seeds && never.length > 0;
   process.exitCode = violations.length === 0 && !isWeak ? 0 : 1;
 }

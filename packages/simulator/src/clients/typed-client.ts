@@ -8,7 +8,7 @@ import {
   type SeededRandom,
   toHex,
 } from "@coterie/core";
-import { type CoveredEntries, changeIdOf } from "@coterie/data-types";
+import { type CoveredEntries, changeIdsOf } from "@coterie/data-types";
 import type { CallResult } from "@coterie/peer-session";
 import { IntervalClock } from "@coterie/vector-clock";
 import { readContextToken } from "@coterie/versions";
@@ -55,6 +55,18 @@ export interface ChangeOptions {
 interface Asked {
   readonly case: "add" | "remove" | "set" | "clear";
   readonly element: string;
+}
+
+/** How a request has ended, over all its attempts so far. */
+type Ending = Pick<TypedChange, "endMs" | "outcome">;
+
+/** A request, ready to be sent. */
+interface Update extends Pick<UpdateRequest, "changes" | "context" | "strict"> {
+  readonly id: string;
+  /** For the log. */
+  readonly inWords: string;
+  /** Whether later requests name it if it is sent twice, so that a late copy does not count. */
+  readonly isNamed: boolean;
 }
 
 const NOTHING = new Uint8Array();
@@ -134,17 +146,48 @@ export class TypedClient {
   }
 
   /** Adds to a counter. As the SDK, it sends an increment again only if that was certainly not carried out. */
-  async increment(key: string, by: number): Promise<CallOutcome> {
+  async increment(
+    key: string,
+    by: number,
+    { path = [], strict = false }: { path?: readonly string[]; strict?: boolean } = {},
+  ): Promise<CallOutcome> {
     const { world, bucket, timeoutMs, name } = this.#options;
-    const changes = [create(ChangeSchema, { act: { case: "increment", value: by } })];
+    const changes = [
+      create(ChangeSchema, { path: [...path], act: { case: "increment", value: by } }),
+    ];
     for (let attempt = 1; ; attempt++) {
-      const request = { bucket, key: bytesOf(key), changes, timeoutMs };
+      const request = { bucket, key: bytesOf(key), changes, strict, timeoutMs };
       const body = { case: "update", value: create(UpdateRequestSchema, request) } as const;
       const { result, address } = await this.#call(body);
       const outcome = outcomeOf(result);
       world.log.add(name, `counts ${by} at ${address}: ${outcome}${describe(result)}`, key);
       if (outcome !== "failed" || attempt === ATTEMPTS_MAX) return outcome;
     }
+  }
+
+  /** Changes one field of a map. `lookedUntilMs`: after this time, no node looks up what the change removes. */
+  async updateField(
+    key: string,
+    change: Change,
+    { strict, isPlain }: { readonly strict: boolean; readonly isPlain: boolean },
+  ): Promise<Ending & { readonly lookedUntilMs: number }> {
+    const { time } = this.#options.world;
+    const isClear = change.act.case === "clear";
+    const changes = isClear && !isPlain ? await this.#lookUp(key, [change], strict) : [change];
+    const lookedUpMs = time.monotonicMs();
+    const ending: Ending = { endMs: lookedUpMs, outcome: changes ? "pending" : "failed" };
+    if (changes === undefined) return { ...ending, lookedUntilMs: lookedUpMs };
+    const update = {
+      id: toHex(randomBytes(this.#random, 16)),
+      inWords: `${change.act.case} ${change.path.join(".")}`,
+      changes,
+      context: isPlain ? NOTHING : this.#seen.of(key).context,
+      strict,
+      isNamed: !isPlain || isClear,
+    };
+    const isOver = await this.#send(key, update, [ending]);
+    const lastLookMs = isOver ? time.monotonicMs() : Number.POSITIVE_INFINITY;
+    return { ...ending, lookedUntilMs: isPlain ? lastLookMs : lookedUpMs };
   }
 
   async #change(
@@ -171,11 +214,17 @@ export class TypedClient {
     const request = toHex(randomBytes(this.#random, 16));
     const context = isPlain ? NOTHING : this.#seen.of(key).context;
     // A removal that was looked up can have become several.
+    const ids = changeIdsOf(
+      request,
+      changes.map(({ act }) => ({
+        type: act.case === "add" || act.case === "set" ? "write" : "remove",
+      })),
+    );
     const records = changes.map(({ act, removed }, index): TypedChange => {
       const isPlainRemoval = isPlain && isRemoval(asked[index]!);
       const taken = isPlainRemoval ? UNKNOWN : readContextToken(removed);
       return {
-        id: changeIdOf(request, index),
+        id: ids[index]!,
         client,
         element: act.value instanceof Uint8Array ? JSON.parse(textOf(act.value)) : EVERYTHING,
         ...(taken && { taken, isLimited }),
@@ -190,7 +239,10 @@ export class TypedClient {
     // Such a client does not name the additions that it has sent twice, so a late copy of one counts. Nodes recognise a
     // request that removes something.
     const isNamed = !isPlain || asked.some(isRemoval);
-    await this.#send(key, request, { changes, context, strict }, records, isNamed);
+    const inWords = records
+      .map(({ id, element, taken }) => `${taken ? "-" : "+"}${element} ${id}`)
+      .join(", ");
+    await this.#send(key, { id: request, inWords, changes, context, strict, isNamed }, records);
   }
 
   async #lookUp(
@@ -215,13 +267,12 @@ export class TypedClient {
     return body?.case === "update" ? body.value.changes : undefined;
   }
 
+  /** Sends a request, perhaps several times, and notes its end. Returns false if a copy may still be on its way. */
   async #send(
     key: string,
-    request: string,
-    content: Pick<UpdateRequest, "changes" | "context" | "strict">,
-    records: readonly TypedChange[],
-    isNamed: boolean,
-  ): Promise<void> {
+    { id: request, inWords, isNamed, ...content }: Update,
+    records: readonly Ending[],
+  ): Promise<boolean> {
     const { world, bucket, timeoutMs, nodesMs, name } = this.#options;
     const begunAtMs = nodesMs();
     const operationId = fromHex(request)!;
@@ -239,8 +290,7 @@ export class TypedClient {
       const { result, address } = await this.#call(bodyOf(retry));
       const outcome = outcomeOf(result);
       doubt ||= outcome === "inDoubt";
-      const what = records.map(({ id, element, taken }) => `${taken ? "-" : "+"}${element} ${id}`);
-      world.log.add(name, `${what.join(", ")} at ${address}: ${outcome}${describe(result)}`, key);
+      world.log.add(name, `${inWords} at ${address}: ${outcome}${describe(result)}`, key);
       for (const record of records) {
         if (record.outcome === "ok") {
           if (!isNamed && outcome === "inDoubt") record.outcome = "inDoubt";
@@ -259,9 +309,10 @@ export class TypedClient {
       }
       if (records[0]!.outcome === "inDoubt") this.#seen.doubted(key, request);
       const again = records[0]!.outcome === "ok" ? ECHO_SHARE : 0.7;
-      if (outcome === "invalid" || fraction(this.#random) >= again) return;
+      if (outcome === "invalid" || fraction(this.#random) >= again) break;
       await world.sleep(below(this.#random, 200));
     }
+    return !doubt;
   }
 
   /** Sends a copy to a second node. Half of the copies are on their way for long, while this client goes on. */

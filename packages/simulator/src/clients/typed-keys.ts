@@ -18,6 +18,7 @@ import type { SimulatedCluster } from "../cluster/simulated-cluster.ts";
 import type { World } from "../world/world.ts";
 import { createBucket } from "./create-bucket.ts";
 import { TypedClient } from "./typed-client.ts";
+import { TypedMap } from "./typed-map.ts";
 
 const BUCKET: Bucket = { name: "typed", n: 3, r: 2, w: 2, rMin: 2, wMin: 2, mode: "types" };
 const KEYS = ["s0", "s1"];
@@ -56,7 +57,7 @@ export interface TypedKeysOptions {
   readonly keepsDeletes: boolean;
 }
 
-/** Clients that change a few sets, a register and a counter, beside the other clients and under all their faults. */
+/** Clients that change a few sets, a register, a counter and two maps, beside the other clients and under all their faults. */
 export class TypedKeys {
   readonly #options: TypedKeysOptions;
   readonly #clients: readonly TypedClient[];
@@ -65,6 +66,7 @@ export class TypedKeys {
   );
   readonly #dots = new Map<string, Map<string, { actor: string; counter: number }>>();
   readonly #increments: Increment[] = [];
+  readonly #maps: readonly TypedMap[];
   readonly #working: Promise<unknown>;
   #isOver = false;
 
@@ -89,6 +91,9 @@ export class TypedKeys {
           onChange: (key, change) => this.#changes.get(key)!.push(change),
         }),
     );
+    this.#maps = [false, true].map(
+      (isPlain, i) => new TypedMap({ key: `m${i}`, world, random: options.random, isPlain }),
+    );
     const thinkMs = pick(options.random, THINK_MS);
     const workOf = (client: TypedClient, i: number): Promise<void> =>
       this.#work(client, thinkMs, i);
@@ -112,6 +117,7 @@ export class TypedKeys {
       const dice = below(random, 10);
       if (below(random, FORGETS_IN) === 0) client.vanish();
       if (below(random, 4) === 0) await this.#changeOwn(client, index);
+      else if (below(random, 6) === 0) await pick(random, this.#maps).change(client);
       else if (below(random, 8) === 0) await client.set(REGISTER);
       else if (below(random, 20) === 0) await client.clear(key);
       else if (below(random, 5) === 0) await this.#increment(client);
@@ -164,6 +170,8 @@ export class TypedKeys {
       }
     }
     for (const each of this.#increments) count("increment", each);
+    for (const each of this.#maps.flatMap(({ changes }) => changes))
+      count(`map ${each.type}`, each);
     return tally;
   }
 
@@ -175,7 +183,7 @@ export class TypedKeys {
   async judge(): Promise<Violation[]> {
     const { world, cluster, areClocksRight, keepsDeletes } = this.#options;
     await world.until(this.#working, CALL_MS);
-    const all = [...KEYS, ...OWN_KEYS, REGISTER, COUNTER];
+    const all = [...KEYS, ...OWN_KEYS, REGISTER, COUNTER, ...this.#maps.map(({ key }) => key)];
     let final = await cluster.finalState(BUCKET, all);
     for (let round = 1; round <= ROUNDS_MAX && checkConvergence(final).length > 0; round++) {
       await world.run(round * 500);
@@ -214,6 +222,11 @@ export class TypedKeys {
         ? UNREADABLE
         : faultOfCounter(this.#increments, Number(counted[0] ?? 0));
     if (wrong) violations.push({ checker: "counters", key: COUNTER, detail: wrong });
+    for (const map of this.#maps) {
+      const read = await world.until(this.#read(map.key), TRIES_MAX * CALL_MS);
+      const details = read === undefined ? [UNREADABLE] : map.faultsOf(read[0]);
+      for (const detail of details) violations.push({ checker: "maps", key: map.key, detail });
+    }
     for (const client of this.#clients) client.close();
     return violations;
   }

@@ -1,10 +1,12 @@
-import { edit, type Mutation, mutationIn, type Setting } from "./mutation.ts";
+import { edit, type Mutation, mutationIn, mutationShownBy, type Setting } from "./mutation.ts";
 
 const DELETES: Setting = { deletes: true };
 const DELETES_IN_AMBUSH: Setting = { deletes: true, ambushes: true };
 const RING: Setting = { ringChanges: true };
 /** Seven nodes, of which five are owners at first. So two owners can be away, and the others are a majority. */
 const RING_IN_AMBUSH: Setting = { ringChanges: true, ambushes: true, nodes: 7 };
+
+const COLLECTION = "collection.test.ts";
 
 /** The step of a collection round that all owners take before anybody deletes. */
 const CLOSE = 'this.#ask(owners, (to) => ({ type: "end", to, rows: [] }))';
@@ -18,8 +20,8 @@ export const CHANGE_MUTATIONS: readonly Mutation[] = [
     "a collection round collects tombstones that some primaries lack",
     edit("collection/collection-round.js", "all && holds[i] === true", "all || holds[i] === true"),
   ),
-  mutationIn(
-    DELETES_IN_AMBUSH,
+  mutationShownBy(
+    { file: COLLECTION, title: "a write that only fallbacks keep" },
     "a collection round sweeps and closes at the primaries only",
     edit(
       "collection/collection-round.js",
@@ -28,20 +30,23 @@ export const CHANGE_MUTATIONS: readonly Mutation[] = [
     ),
     edit("collection/collection-round.js", CLOSE, CLOSE.replace("owners", "primaries")),
   ),
-  mutationIn(
-    { ...RING_IN_AMBUSH, deletes: true },
+  mutationShownBy(
+    { file: COLLECTION, title: "a node that missed a collection round and a ring change" },
     "a collection round closes at the primaries only, and nobody tells the other owners",
     edit("collection/collection-round.js", CLOSE, CLOSE.replace("owners", "primaries")),
     edit("node/ring-changes/read-partition.js", ...PAGE_WITHOUT_ERA),
     edit("node/collection/era-sync.js", "await this.#hear(era);", "await undefined;"),
   ),
-  mutationIn(
-    { ...RING_IN_AMBUSH, deletes: true },
+  mutationShownBy(
+    { file: COLLECTION, title: "a node that left after it alone had answered the sweep" },
     "a new epoch of the ring does not raise the numbers of collection rounds",
     edit("collection/collection-round.js", "sweptBefore, lastBefore(epoch))", "sweptBefore)"),
   ),
-  mutationIn(
-    { ...RING_IN_AMBUSH, deletes: true },
+  mutationShownBy(
+    {
+      file: COLLECTION,
+      title: "a node that missed a collection round and gains the partition again",
+    },
     "a new primary does not learn which collection rounds were closed before",
     edit("node/ring-changes/read-partition.js", ...PAGE_WITHOUT_ERA),
     edit("node/collection/era-sync.js", "await this.#hear(era);", "await undefined;"),

@@ -1,5 +1,6 @@
-// Module hooks that change the text of built modules as this process loads them. The files on the disk stay as they
-// are.
+// Module hooks that plant a bug in the built modules as this process loads them.
+import { plant } from "./plant.mjs";
+
 let edits = [];
 
 export function initialize(data) {
@@ -8,13 +9,6 @@ export function initialize(data) {
 
 export async function load(url, context, next) {
   const loaded = await next(url, context);
-  let source;
-  for (const { module, find, replace } of edits) {
-    if (!url.endsWith(module)) continue;
-    source ??= String(loaded.source);
-    const parts = source.split(find);
-    if (parts.length !== 2) throw new Error(`${module} has ${parts.length - 1} times: ${find}`);
-    source = parts.join(replace);
-  }
-  return source === undefined ? loaded : { ...loaded, source };
+  if (!edits.some(({ module }) => url.endsWith(module))) return loaded;
+  return { ...loaded, source: plant(edits, url, String(loaded.source)) };
 }

@@ -1,52 +1,80 @@
-import { edit, type Mutation, mutationIn, type Setting } from "./mutation.ts";
+import {
+  edit,
+  type Mutation,
+  mutationIn,
+  mutationShownBy,
+  type ScenarioName,
+  type Setting,
+} from "./mutation.ts";
 
 const LINEARIZABLE: Setting = { linearizable: true };
-const LINEARIZABLE_IN_CHANGE: Setting = { linearizable: true, ringChanges: true };
-/** Only disks are lost, and messages held back, so that this happens often. */
-const LOSSES: Setting = {
-  linearizable: true,
-  ringChanges: false,
-  faults: ["wipe", "restore", "partition", "pause", "crash", "slowDisk"],
-};
 
 const RULES = "shard-engine/linearizable/rules.js";
 
-/** Rules of linearizable keys, taken away one by one (see `LINEARIZABLE_RULES`). */
+function scenarioOf(rule: number): ScenarioName {
+  return { file: "linearizable-rules.test.ts", title: `rule ${rule}:` };
+}
+
+/** The rules of linearizable keys, taken away one by one (see `LINEARIZABLE_RULES`). */
 export const LINEARIZABLE_MUTATIONS: readonly Mutation[] = [
-  mutationIn(
-    LINEARIZABLE_IN_CHANGE,
-    "rounds of linearizable keys go on in a new epoch",
+  mutationShownBy(
+    scenarioOf(1),
+    "rule 1: the ballots of a linearizable key do not begin with the epoch",
+    edit(
+      "quorum/linearizable/round.js",
+      "Math.max(LINEARIZABLE_RULES.firstCounter(epoch), told)",
+      "told",
+    ),
+  ),
+  mutationShownBy(
+    scenarioOf(2),
+    "rule 2: rounds of linearizable keys go on in a new epoch",
     edit(RULES, "return epochOfRound === epoch;", "return true;"),
   ),
   mutationIn(
     LINEARIZABLE,
-    "one acceptance is enough for a linearizable key",
+    "rule 3: one acceptance is enough for a linearizable key",
     edit(RULES, "return coversMajorities(writeGroups, accepted, n);", "return accepted.size > 0;"),
   ),
   mutationIn(
     LINEARIZABLE,
-    "one promise is enough for a linearizable key",
+    "rule 3: one promise is enough for a linearizable key",
     edit(RULES, "return coversMajorities(readGroups, promised, n);", "return promised.size > 0;"),
   ),
   mutationIn(
     LINEARIZABLE,
-    "a vote for a linearizable key is answered before it is durable",
+    "rule 4: a vote for a linearizable key is answered before it is durable",
     edit(
       "node/linearizable/own-linearizable-keys.js",
       "const committed = await write.committed;",
       'const committed = { type: "committed" };',
     ),
   ),
-  mutationIn(
-    LOSSES,
-    "a node that lost its disk votes for linearizable keys at once",
+  mutationShownBy(
+    scenarioOf(5),
+    "rule 5: a node that lost its disk votes for linearizable keys at once",
     edit(RULES, "recovery === undefined || (recovery > 0 && recovery <= epoch)", "true"),
+  ),
+  mutationShownBy(
+    scenarioOf(6),
+    "rule 6: a node that recovers answers reads of linearizable keys",
     edit(RULES, "return recovery === undefined;", "return true;"),
   ),
   mutationIn(
     LINEARIZABLE,
-    "a read of a linearizable key returns the newest of two answers",
+    "rule 7: a read of a linearizable key returns the newest of two answers",
     edit(RULES, "return coversMajorities(writeGroups, alike, n);", "return true;"),
     edit(RULES, "this.epochOf(ballot) !== epoch)", "false)"),
+  ),
+  mutationShownBy(
+    scenarioOf(8),
+    "rule 8: a copy of a linearizable key is taken in spite of a promise",
+    edit(RULES, "this.epochOf(copy) < epoch || compareBallots(copy, promised) >= 0", "true"),
+  ),
+  mutationShownBy(
+    scenarioOf(9),
+    "rule 9: a deleted linearizable key is dropped in the same epoch",
+    edit(RULES, "epoch > agreedIn && this.epochOf(promised) < epoch", "true"),
+    edit("node/linearizable/linearizable-upkeep.js", " || deleted.agreedIn >= epoch", ""),
   ),
 ];

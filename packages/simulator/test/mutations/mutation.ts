@@ -22,11 +22,20 @@ export interface Setting {
   readonly faults?: readonly FaultKind[];
 }
 
+/** A test in `test/scenarios`. */
+export interface ScenarioName {
+  readonly file: string;
+  /** A part of its title. */
+  readonly title: string;
+}
+
 /** A bug that is planted in the store. */
 export interface Mutation {
   readonly name: string;
   readonly edits: readonly Edit[];
   readonly setting: Setting;
+  /** The scenario that shows the bug. Undefined: seeds do. */
+  readonly scenario?: ScenarioName;
 }
 
 export function edit(module: string, find: string, replace: string): Edit {
@@ -40,4 +49,13 @@ export function mutation(name: string, ...edits: readonly Edit[]): Mutation {
 /** A bug that the usual runs do not show. */
 export function mutationIn(setting: Setting, name: string, ...edits: readonly Edit[]): Mutation {
   return { name, edits, setting };
+}
+
+/** A bug that needs an order of events which seeds draw too seldom. A scenario has that order. */
+export function mutationShownBy(
+  scenario: ScenarioName,
+  name: string,
+  ...edits: readonly Edit[]
+): Mutation {
+  return { name, edits, setting: {}, scenario };
 }

@@ -1,8 +1,6 @@
-import { execFile } from "node:child_process";
 import { readFileSync } from "node:fs";
-import { fileURLToPath } from "node:url";
-import { promisify } from "node:util";
 import { expect, it } from "vitest";
+import { findBug } from "./find-bug.ts";
 import { MUTATIONS } from "./mutations.ts";
 
 const packages = new URL("../../../", import.meta.url);
@@ -21,10 +19,13 @@ it.each([
   "the operation id of a retry is ignored",
   "W-1 copies are enough",
 ])("the simulator finds: %s", async (name) => {
-  const { edits } = MUTATIONS.find((mutation) => mutation.name === name)!;
-  const hunter = fileURLToPath(new URL("./hunt.mjs", import.meta.url));
-  const args = [hunter, JSON.stringify(edits), "1", "5", "300"];
-  const cwd = fileURLToPath(new URL("../..", import.meta.url));
-  const { stdout } = await promisify(execFile)(process.execPath, args, { cwd });
-  expect(JSON.parse(stdout)).toHaveProperty("found.seed");
+  const mutation = MUTATIONS.find((each) => each.name === name)!;
+  expect(await findBug(mutation, { seedsMax: 5, operations: 300 })).toMatchObject({ by: "seed" });
 });
+
+it.each(MUTATIONS.flatMap(({ scenario }) => scenario ?? []))(
+  "a scenario is still there: $title",
+  ({ file, title }) => {
+    expect(readFileSync(new URL(`../scenarios/${file}`, import.meta.url), "utf8")).toContain(title);
+  },
+);

@@ -39,12 +39,16 @@ export const MUTATIONS: readonly Mutation[] = [
     edit(
       "shard-engine/rows/mint-row.js",
       "unchanged(stored, alreadyStored, known,",
-      "unchanged(stored, alreadyStored, { ...known, context: row.set.context },",
+      "unchanged(stored, alreadyStored, { ...known, context: set.context },",
     ),
   ),
   mutation(
     "the operation id of a retry is ignored",
-    edit("shard-engine/rows/mint-row.js", "row && findOperation(", "undefined && findOperation("),
+    edit(
+      "shard-engine/rows/mint-row.js",
+      "= findOperation(set,",
+      "= undefined && findOperation(set,",
+    ),
   ),
   mutation(
     "a retry is acknowledged when one replica has the write",
@@ -174,7 +178,7 @@ export const MUTATIONS: readonly Mutation[] = [
   ),
   mutation(
     "a write in doubt is called failed",
-    edit("quorum/write/write-quorum.js", 'this.mayHold ? "inDoubt" : "failed"', '"failed"'),
+    edit("quorum/write/write-quorum.js", 'this.mayBeStored ? "inDoubt" : "failed"', '"failed"'),
   ),
   mutation(
     "a call without a reply counts as never sent",

@@ -1,24 +1,34 @@
-import { edit, type Mutation, mutationIn, type Setting } from "./mutation.ts";
+import { edit, type Mutation, mutationIn, mutationShownBy, type Setting } from "./mutation.ts";
 
 const TYPES: Setting = { types: true };
+
+const APPLY = "data-types/apply-changes.js";
+const CHANGES = "node/requests/data-type-changes.js";
+const IDS = "data-types/change-ids.js";
+const LOOK_UP = "node/requests/coordinator-adapter.js";
+const REMOVED = "data-types/removed-entries.js";
+const TALLIES = "node/requests/tallies.js";
+const TALLY = "data-types/tally.js";
+
+const MAPS = "typed-maps.test.ts";
 
 /** Bugs in data types. Only runs with clients that use them can find them. */
 export const TYPE_MUTATIONS: readonly Mutation[] = [
   mutationIn(
     TYPES,
     "an element that is added replaces elements that its client has not seen",
-    edit("data-types/apply-changes.js", "isSeen(each, seen)", "true"),
+    edit(APPLY, "isSeen(each, seen)", "true"),
   ),
   mutationIn(
     TYPES,
     "a removal does not name additions that were sent twice",
-    edit("data-types/apply-changes.js", "follows: followedBy(versions, again)", "follows: []"),
+    edit(APPLY, "follows: followedBy(versions, again)", "follows: []"),
   ),
-  mutationIn(
-    TYPES,
+  mutationShownBy(
+    { file: MAPS, title: "a late copy of several additions" },
     "an element that is added again names only the first change of a request that was sent twice",
     edit(
-      "data-types/apply-changes.js",
+      APPLY,
       "seen.follows.some((request) => isChangeOf(id, request))",
       "seen.follows.includes(id)",
     ),
@@ -27,7 +37,7 @@ export const TYPE_MUTATIONS: readonly Mutation[] = [
     TYPES,
     "a removal also removes what its client has not seen",
     edit(
-      "data-types/apply-changes.js",
+      APPLY,
       "replaced: change.removed,",
       "replaced: { ...change.removed, context: change.removed.context.join(set.context) },",
     ),
@@ -35,11 +45,7 @@ export const TYPE_MUTATIONS: readonly Mutation[] = [
   mutationIn(
     TYPES,
     "a removal removes nothing",
-    edit(
-      "data-types/removed-entries.js",
-      "coveredEntries(versions, mayReturn)",
-      "coveredEntries([], mayReturn)",
-    ),
+    edit(REMOVED, "coveredEntries(versions, mayReturn)", "coveredEntries([], mayReturn)"),
   ),
   mutationIn(
     TYPES,
@@ -49,17 +55,17 @@ export const TYPE_MUTATIONS: readonly Mutation[] = [
   mutationIn(
     TYPES,
     "all changes of a request have one operation id",
-    edit("data-types/change.js", "if (index === 0)", "if (true)"),
+    edit(IDS, "if (index === 0)", "if (true)"),
   ),
-  mutationIn(
-    TYPES,
+  mutationShownBy(
+    { file: MAPS, title: "a value of a register that arrives late" },
     "a change of a register that arrives late is stamped with the time of its arrival",
     edit("shard-engine/rows/mint-changes.js", "if (registers === undefined)", "if (true)"),
   ),
   mutationIn(
     TYPES,
     "two tallies of one node are written at the same time",
-    edit("node/requests/tallies.js", "if (series.isWriting)", "if (false)"),
+    edit(TALLIES, "if (series.isWriting)", "if (false)"),
   ),
   mutationIn(
     TYPES,
@@ -69,5 +75,89 @@ export const TYPE_MUTATIONS: readonly Mutation[] = [
       "replaces(outline, stored)",
       '(command.bucket.mode === "types" || replaces(outline, stored))',
     ),
+  ),
+  mutationIn(
+    TYPES,
+    "a removal that is limited to a read takes more than that",
+    edit(REMOVED, "(seen === undefined || isSeen(version, seen))", "true"),
+  ),
+  mutationIn(
+    TYPES,
+    "a removal of a field takes other fields",
+    edit(REMOVED, "path[i] === name", "true"),
+  ),
+  mutationIn(
+    TYPES,
+    "a register replaces those of other fields",
+    edit(APPLY, "place.kind === kind && place.encodedPath === encodedPath", "place.kind === kind"),
+  ),
+  mutationIn(
+    TYPES,
+    "a tally does not include the one before",
+    edit(TALLIES, "series.totals = totals;", ""),
+  ),
+  mutationIn(
+    TYPES,
+    "the number of a tally does not grow",
+    edit(TALLIES, "series.number++;", "series.number = 1;"),
+  ),
+  mutationIn(
+    TYPES,
+    "all series of tallies have one id",
+    edit(TALLIES, "toHex(randomBytes(this.#random, 8))", '"0".repeat(16)'),
+  ),
+  mutationIn(
+    TYPES,
+    "an increment that was refused stays in the total",
+    edit(
+      TALLIES,
+      "if (!mayHaveHappened(answer))",
+      "if (!mayHaveHappened(answer) && (series.totals = totals))",
+    ),
+  ),
+  mutationIn(
+    TYPES,
+    "a series of tallies goes on after a write in doubt",
+    edit(TALLIES, "this.#begin(series);", ""),
+  ),
+  mutationIn(
+    TYPES,
+    "a tally replaces those of other series",
+    edit(APPLY, "other.tally.series === count.tally.series", "true"),
+  ),
+  mutationIn(
+    TYPES,
+    "a removal does not note the tallies that it takes",
+    edit(CHANGES, "[...found, ...counts]", "found"),
+  ),
+  mutationIn(
+    TYPES,
+    "readers do not subtract what a removal has noted",
+    edit(TALLY, " - BigInt(this.#noted.get(series)?.total ?? 0)", ""),
+  ),
+  mutationShownBy(
+    { file: "repeated-removals.test.ts", title: "a delete that arrives a second time" },
+    "a removal that is sent again takes what was added since",
+    edit(CHANGES, "isRepeat = wasCarriedOut(request, set)", "isRepeat = false"),
+  ),
+  mutationShownBy(
+    { file: MAPS, title: "two attempts of one delete" },
+    "the notes of a removal are numbered by their place in the request",
+    edit(IDS, "placeOf(entry).encodedPath", '""'),
+  ),
+  mutationShownBy(
+    { file: MAPS, title: "of two values for one register" },
+    "a request writes every value that it has for one register",
+    edit(CHANGES, 'change.act.case === "set" && lastSets', "false && lastSets"),
+  ),
+  mutationShownBy(
+    { file: MAPS, title: "a removal that is sent again" },
+    "a removal that is sent again does not read monotonically",
+    edit(LOOK_UP, "found = await this.#readEntries(target, true);", ""),
+  ),
+  mutationShownBy(
+    { file: MAPS, title: "a strict removal is not acknowledged" },
+    "a strict removal does not read monotonically",
+    edit(LOOK_UP, "this.#readEntries(target, request.strict)", "this.#readEntries(target, false)"),
   ),
 ];

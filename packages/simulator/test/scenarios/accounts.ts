@@ -50,10 +50,15 @@ export class Accounts {
     expect(created).toMatchObject({ existed: false, bucket: { n } });
   }
 
-  async put(at: NodeId, key: string, value: string, options: WriteOptions = {}) {
+  put(at: NodeId, key: string, value: string, options: WriteOptions = {}) {
+    return this.#until(this.send(at, key, value, options));
+  }
+
+  /** Begins a put. Time does not pass by itself until its answer. */
+  async send(at: NodeId, key: string, value: string, options: WriteOptions = {}) {
     const place = { bucket: BUCKET.name, key: encodeUtf8(key), value: encodeUtf8(value) };
     const request = create(PutRequestSchema, { ...place, ...options });
-    return told(await this.#until(this.#node(at).clients.put(request)));
+    return told(await this.#node(at).clients.put(request));
   }
 
   async delete(at: NodeId, key: string, options: WriteOptions = {}) {

@@ -129,6 +129,22 @@ it("fallbacks can keep a write together even if one of them missed the last swee
   expect(eras.some(([, , collected]) => collected > 0)).toBe(true);
 });
 
+it("a write that only fallbacks keep is not lost to a round that the primaries begin without them", async () => {
+  const scenario = await Scenario.begin({ seed: 4, nodes: 5, collection: SLOW });
+  const nodes = scenario.nodesOf("cart");
+  const [first, , , fallback] = nodes;
+  const gone = besides("cart");
+  await scenario.via(first!).put(gone, "eggs", { w: 3 });
+  await scenario.via(first!).delete(gone, { w: 3 });
+  scenario.splitNetwork(nodes.slice(0, 3), nodes.slice(3));
+  await scenario.run(6_000);
+  expect(await scenario.via(fallback!).put("cart", "milk")).toMatchObject({ outcome: "ok" });
+  await scenario.run(ROUND_MS);
+  scenario.heal();
+  await scenario.run(ROUND_MS);
+  await expectReplicasAgree(scenario, "cart", ["milk"]);
+});
+
 it("a newcomer that has not heard yet what was collected takes writes as soon as the ring changes", async () => {
   const scenario = await Scenario.begin({ seed: 4, nodes: 6, owners: 5, collection: SLOW });
   const keys = Array.from({ length: 12 }, (_, i) => `key-${i}`);

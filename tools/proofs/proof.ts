@@ -19,6 +19,9 @@ interface Proof {
   readonly progress?: string;
 }
 
+/** The exit code of a program that Ctrl-C has ended. */
+const INTERRUPTED = 130;
+
 const proofs = JSON.parse(readFileSync(join(root, "tools/proofs/proofs.json"), "utf8")) as Record<
   string,
   Proof
@@ -35,25 +38,31 @@ function commit(): string {
   return git("rev-parse", "--short=12", "HEAD") + (changed ? ", with uncommitted changes" : "");
 }
 
-function machine(): string {
+function machine(nodeVersions: readonly string[] = [process.versions.node]): string {
   const processors = cpus();
   const gib = Math.round(totalmem() / 2 ** 30);
-  return `${processors.length} × ${processors[0]?.model.trim()}, ${gib} GiB, ${platform()}, Node ${process.versions.node}`;
+  return `${processors.length} × ${processors[0]?.model.trim()}, ${gib} GiB, ${platform()}, Node ${nodeVersions.join(" and ")}`;
 }
 
 function run([program, ...args]: Proof["command"]): Promise<{ code: number; output: string }> {
   return new Promise((resolve, reject) => {
     const child = spawn(program, args, { cwd: root, stdio: ["inherit", "pipe", "inherit"] });
     let output = "";
-    // Ctrl-C reaches the proof as well. One that runs in pieces then saves how far it has come, and ends in order.
-    if (proof?.progress !== undefined) process.on("SIGINT", () => {});
+    // A proof that runs in pieces saves how far it has come, and ends in order.
+    if (proof?.progress !== undefined) process.on("SIGINT", () => child.kill("SIGINT"));
     child.stdout.setEncoding("utf8").on("data", (text: string) => {
       process.stdout.write(text);
       output += text;
     });
     child.on("error", reject);
-    child.on("close", (code) => resolve({ code: code ?? 1, output }));
+    child.on("close", (code, signal) =>
+      resolve({ code: code ?? (signal === "SIGINT" ? INTERRUPTED : 1), output }),
+    );
   });
+}
+
+function asTyped(argument: string): string {
+  return /\s/.test(argument) ? JSON.stringify(argument) : argument;
 }
 
 function piecesOf({ progress }: Proof): Pieces | undefined {
@@ -88,8 +97,8 @@ if (proof === undefined || !takes(proof, rest)) {
 const began = new Date();
 const commitAtStart = commit();
 const { code, output } = await run([...proof.command, ...rest]);
-// The proof refused a value of a flag. That is no result.
-if (code === 2) process.exit(2);
+// The proof refused a value of a flag, or Ctrl-C has ended it. That is no result.
+if (code === 2 || code === INTERRUPTED) process.exit(code);
 const pieces = piecesOf(proof);
 const seconds = pieces?.seconds ?? Math.round((Date.now() - began.getTime()) / 1000);
 const result = resultOf(code, pieces);
@@ -105,8 +114,8 @@ ${proof.summary}.
 | commit | ${commitAtStart} |
 | date | ${began.toISOString().slice(0, 10)} |
 | took | ${seconds} s |
-| machine | ${machine()} |
-| again | \`npm run proof -- ${[name, ...rest].join(" ")}\` |
+| machine | ${machine(pieces?.nodeVersions)} |
+| again | \`npm run proof -- ${[name, ...rest].map(asTyped).join(" ")}\` |
 
 \`\`\`text
 ${text.trim()}

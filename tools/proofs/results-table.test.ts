@@ -25,7 +25,7 @@ test("a proof that never ran gets a row in the order of the proofs", () => {
 });
 
 test("a proof that was stopped before its end has not passed", () => {
-  const pieces = { done: 2_500, total: 10_000, seconds: 60 };
+  const pieces = { done: 2_500, total: 10_000, seconds: 60, nodeVersions: ["20.20.2"] };
   expect(resultOf(0, pieces)).toBe("unfinished: 2,500 of 10,000");
   expect(resultOf(1, pieces)).toBe("**failed**");
   expect(resultOf(0, { ...pieces, done: 10_000 })).toBe("passed");

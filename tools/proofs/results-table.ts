@@ -21,6 +21,7 @@ export interface Pieces {
   readonly done: number;
   readonly total: number;
   readonly seconds: number;
+  readonly nodeVersions: readonly string[];
 }
 
 /** The cell "result" of a proof that ended with this exit code. Only a complete proof has passed. */

@@ -15,7 +15,7 @@ interface IdentifiedChange {
 /**
  * The operation ids of the changes of a request. The first one has the id of the request.
  *
- * Versions with one id count as one, so an id must stand for the same thing in every attempt. The place in the list
+ * Versions with one id count as one, so an id must stand for the same entry in every attempt. The place in the list
  * would not do: if each attempt is looked up anew, a removal can become another number of tombstones, and can note
  * other counters. So writes, removals and the notes of each counter are numbered separately.
  */

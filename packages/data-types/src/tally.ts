@@ -64,7 +64,7 @@ export class Counter {
     else for (const tally of count.tallies) keepLatest(this.#noted, tally);
   }
 
-  /** Undefined if nothing was counted since the counter was removed. Each total is below 2^53, but not their sum. */
+  /** Undefined if nothing was counted since the counter was removed. The sum of the totals may be above 2^53. */
   get value(): bigint | undefined {
     const counting = [...this.#tallies.values()].filter(
       ({ series, number }) => number > (this.#noted.get(series)?.number ?? 0),

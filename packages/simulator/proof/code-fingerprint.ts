@@ -2,12 +2,13 @@ import { createHash } from "node:crypto";
 import { buildSync } from "esbuild";
 
 /**
- * A hash of all code that this built module runs, libraries included, as 16 hexadecimal digits. The code is bundled and
+ * A hash of all code that these built modules run, libraries included, as 16 hexadecimal digits. The code is bundled and
  * minified first, so comments, types, layout, the names of files and most other names do not count.
  */
-export function codeFingerprint(module: string): string {
+export function codeFingerprint(...modules: string[]): string {
   const { outputFiles } = buildSync({
-    entryPoints: [module],
+    entryPoints: modules,
+    outdir: "unused",
     bundle: true,
     minify: true,
     legalComments: "none",
@@ -15,5 +16,7 @@ export function codeFingerprint(module: string): string {
     format: "esm",
     write: false,
   });
-  return createHash("sha256").update(outputFiles[0]!.contents).digest("hex").slice(0, 16);
+  const hash = createHash("sha256");
+  for (const { contents } of outputFiles) hash.update(contents);
+  return hash.digest("hex").slice(0, 16);
 }

@@ -3,7 +3,7 @@ import { dirname } from "node:path";
 import { fileURLToPath } from "node:url";
 import { codeFingerprint } from "./code-fingerprint.ts";
 
-/** What a progress file holds. `npm run proof` reads `done`, `total` and `seconds` for its table of results. */
+/** What a progress file holds. `npm run proof` reads it for its table of results. */
 interface Saved<Findings> {
   /** The fingerprint of the code that ran. */
   readonly code: string;
@@ -83,7 +83,7 @@ export function progressOf<Findings>(
   const pathOf = (relative: string): string => fileURLToPath(new URL(relative, import.meta.url));
   const progress = new Progress<Findings>({
     file: pathOf(`progress/${name}.json`),
-    code: codeFingerprint(pathOf("../dist/index.js")),
+    code: codeFingerprint(pathOf("../dist/index.js"), pathOf("../dist/seed-worker.js")),
     options,
     total,
     again: process.argv.includes("--again"),
@@ -101,7 +101,7 @@ export function watchEndOfPiece(): () => boolean {
     process.exit(2);
   }
   let endMs = performance.now() + minutes * 60_000;
-  process.once("SIGINT", () => {
+  process.on("SIGINT", () => {
     endMs = 0;
   });
   return () => performance.now() > endMs;

@@ -1,7 +1,7 @@
 import type { IntervalClock } from "@coterie/vector-clock";
 import { followedBy } from "./follows.ts";
 
-/** What a client has seen of a key. Its next write replaces exactly these versions. */
+/** What a client has seen of a key. Its next write replaces these versions. */
 export interface Seen {
   /** Their dots. */
   readonly context: IntervalClock;

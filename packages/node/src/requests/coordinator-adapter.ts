@@ -109,16 +109,23 @@ export class CoordinatorAdapter {
    * Reads the key of an update, and answers with what its removals take. Any node can do this.
    *
    * The replicas that carry out a removal may lack what the read has found. An entry that it takes may have replaced
-   * one that they still have, and that would show again. So a strict request reads monotonically. So does one that was
-   * carried out before, because it takes entries that were only replaced (`removedBefore`).
+   * one that they still have, and that would show again. So a strict request reads monotonically, if the quorums of its
+   * bucket intersect. That needs no more primaries than its write. A request that was carried out before always does,
+   * because it takes entries that were only replaced (`removedBefore`).
    */
   async lookUp(request: UpdateRequest, target: RequestTarget): Promise<UpdateResponse | Failure> {
-    let found = await this.#readEntries(target, request.strict);
-    if (!request.strict && "set" in found && wasCarriedOut(request, found.set)) {
-      found = await this.#readEntries(target, true);
-      if ("set" in found && !wasCarriedOut(request, found.set)) {
-        const why = "too few primaries have the earlier attempt of this request yet: try again";
-        return failure(Error_Code.UNAVAILABLE, why);
+    const { strict, operationId } = request;
+    const { n, r, wMin } = target.bucket;
+    const monotonic = strict && r + wMin > n;
+    let found = await this.#readEntries(target, strict, monotonic);
+    if (!monotonic && "set" in found && wasCarriedOut(request, found.set)) {
+      found = await this.#readEntries(target, true, true);
+      if (!("set" in found && wasCarriedOut(request, found.set))) {
+        const why =
+          "an earlier attempt was carried out, but too few primaries confirm it: try again";
+        return request.lookUp
+          ? failure(Error_Code.UNAVAILABLE, why)
+          : failure(Error_Code.IN_DOUBT, why, { operationId });
       }
     }
     if (!("set" in found)) return found;
@@ -129,9 +136,10 @@ export class CoordinatorAdapter {
 
   async #readEntries(
     { row, bucket, deadlineMs, span }: RequestTarget,
+    strict: boolean,
     monotonic: boolean,
   ): Promise<{ readonly set: VersionSet; readonly receipt: Receipt } | Failure> {
-    const consistency = { count: undefined, level: undefined, strict: monotonic };
+    const consistency = { count: undefined, level: undefined, strict };
     const read = { row, bucket, deadlineMs, consistency, monotonic };
     const outcome = await this.#coordinator.get(read, this.#watched(span));
     if (outcome.type === "invalid") return invalid(outcome.detail);

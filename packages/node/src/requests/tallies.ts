@@ -117,11 +117,11 @@ export class Tallies {
       b.deadlineMs > a.deadlineMs ? b : a,
     );
     for (const each of together) each.writtenUntilMs = deadlineMs;
-    const sums = new Map<string, number>();
+    const sums = new Map<string, bigint>();
     for (const each of together) {
       for (const { path, act } of withoutCleared(each.request.changes)) {
         const name = JSON.stringify(path);
-        if (act.case === "increment") sums.set(name, (sums.get(name) ?? 0) + act.value);
+        if (act.case === "increment") sums.set(name, (sums.get(name) ?? 0n) + BigInt(act.value));
       }
     }
     const totals = totalsWith(series.totals, sums);
@@ -177,10 +177,10 @@ const EMPTY_CHANGE = { $typeName: "coterie.v1.Change", removed: NOTHING, untilMs
 /** Undefined if a total would not be a whole number up to 2^53. */
 function totalsWith(
   before: ReadonlyMap<string, number>,
-  sums: ReadonlyMap<string, number>,
+  sums: ReadonlyMap<string, bigint>,
 ): ReadonlyMap<string, number> | undefined {
   const totals = new Map(before);
-  for (const [name, sum] of sums) totals.set(name, (totals.get(name) ?? 0) + sum);
+  for (const [name, sum] of sums) totals.set(name, Number(BigInt(totals.get(name) ?? 0) + sum));
   return [...totals.values()].every(Number.isSafeInteger) ? totals : undefined;
 }
 

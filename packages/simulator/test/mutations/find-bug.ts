@@ -8,18 +8,16 @@ import type { Mutation, ScenarioName } from "./mutation.ts";
 /** What has shown a planted bug. */
 export type Finding =
   | { readonly by: "seed"; readonly seed: number; readonly checker: string }
-  | { readonly by: "scenario" };
+  | { readonly by: "scenario" | "nothing" };
 
-export const SEEDS_MAX = 500;
+/** How many seeds look for a bug, and how many operations each has. */
+export const SEARCH = { seedsMax: 500, operations: 500 };
 
 const pathOf = (relative: string): string => fileURLToPath(new URL(relative, import.meta.url));
 const cwd = pathOf("../..");
 
-/** Plants the bug in a process of its own, and runs its scenario or seeds there. Undefined if they show nothing. */
-export function findBug(
-  mutation: Mutation,
-  { seedsMax = SEEDS_MAX, operations = 500 } = {},
-): Promise<Finding | undefined> {
+/** Plants the bug in a process of its own, and runs its scenario or seeds there. */
+export function findBug(mutation: Mutation, { seedsMax, operations } = SEARCH): Promise<Finding> {
   const { scenario } = mutation;
   if (scenario !== undefined) return runScenario(mutation, scenario);
   return runSeeds(mutation, seedsMax, operations);
@@ -29,13 +27,13 @@ async function runSeeds(
   { edits, setting }: Mutation,
   seedsMax: number,
   operations: number,
-): Promise<Finding | undefined> {
+): Promise<Finding> {
   const args = [edits, 1, seedsMax, operations, setting].map((each) => JSON.stringify(each));
   const { stdout } = await promisify(execFile)(process.execPath, [pathOf("hunt.mjs"), ...args], {
     cwd,
   });
   const { found } = JSON.parse(stdout) as { found?: { seed: number; checker: string } };
-  return found && { by: "seed", seed: found.seed, checker: found.checker };
+  return found ? { by: "seed", seed: found.seed, checker: found.checker } : { by: "nothing" };
 }
 
 /** The part of vitest's JSON report that is needed here. */
@@ -49,11 +47,11 @@ interface Report {
   }[];
 }
 
-/** Only a failed expectation counts. A bug that breaks the program in some other way shows nothing. */
-async function runScenario(
-  { edits }: Mutation,
-  { file, title }: ScenarioName,
-): Promise<Finding | undefined> {
+/**
+ * Only a failed expectation or an assertion of the store counts. A bug that breaks the program in some other way shows
+ * nothing. That the scenario passes without the bug is seen by the usual tests.
+ */
+async function runScenario({ edits }: Mutation, { file, title }: ScenarioName): Promise<Finding> {
   const manifest = createRequire(import.meta.url).resolve("vitest/package.json");
   const args = [
     ...[join(dirname(manifest), "vitest.mjs"), "run", `test/scenarios/${file}`],
@@ -72,5 +70,5 @@ async function runScenario(
   }
   const failures = tests.flatMap(({ failureMessages }) => failureMessages);
   const isShown = failures.some((message) => message.startsWith("AssertionError"));
-  return isShown ? { by: "scenario" } : undefined;
+  return { by: isShown ? "scenario" : "nothing" };
 }

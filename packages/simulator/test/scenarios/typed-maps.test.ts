@@ -5,6 +5,7 @@ import {
   type Change,
   ChangeSchema,
   create,
+  Error_Code,
   GetRequestSchema,
   UpdateRequestSchema,
 } from "@coterie/wire";
@@ -145,6 +146,27 @@ it("a strict removal is not acknowledged while it would uncover the value before
   await writeAtN1Alone([set("title", "new")]);
   const outcome = await lookUpWithN1ThenLoseIt({ changes: [clear("title")], strict: true });
   expect([outcome, await valueAt("n2")]).toEqual(["refused", { title: "old" }]);
+});
+
+it("a removal that is sent again and finds too few primaries is in doubt, because it was carried out", async () => {
+  await update("n1", { changes: [add("tags", "x")], w: 3 });
+  const removal = { changes: [remove("tags", "x")], operationId: OPERATION };
+  scenario.isolate("n1");
+  const { changes } = await update("n2", { ...removal, lookUp: true });
+  await update("n1", { changes, operationId: OPERATION, w: 1 });
+  for (const node of ["n2", "n3"]) scenario.machine(node).disk.isFull = true;
+  scenario.heal();
+  await scenario.run(3_000);
+  expect(await send("n1", { ...removal, retry: true })).toMatchObject({
+    code: Error_Code.IN_DOUBT,
+    operationId: OPERATION,
+  });
+});
+
+it("increments of one request add up exactly, also if their sum passes 2^53 on its way", async () => {
+  const changes = [Number.MAX_SAFE_INTEGER, 2, -Number.MAX_SAFE_INTEGER].map((by) => count("", by));
+  await update("n1", { changes });
+  expect(await valueAt("n2")).toBe(2);
 });
 
 it("what several nodes have counted adds up exactly, also beyond 2^53", async () => {

@@ -204,3 +204,13 @@ it("a copy of a disk may take the place of a node that has lost its own meanwhil
   const run = { seed: 20_000_345, nodes: 7, operations: 300, faults: FAULT_KINDS };
   expect((await simulate({ ...run, ...during, ...clients })).violations).toEqual([]);
 });
+
+describe("the account of a set allows for what plain gRPC clients leave in doubt", () => {
+  it.each([
+    [641, "an addition was repeated, and the removal after it did not name it"],
+    [2_901, "a clear in doubt arrived late, and took an element that was new since"],
+  ])("seed %i: %s", async (seed) => {
+    const run = { seed, nodes: 5, operations: 300, faults: FAULT_KINDS, types: true };
+    expect((await simulate(run)).violations).toEqual([]);
+  });
+});

@@ -16,6 +16,8 @@ export interface TypedChange {
   readonly taken?: CoveredEntries;
   /** Whether a removal asked to take only what its client had seen. */
   readonly isLimited?: boolean;
+  /** Whether a node looks up what a removal takes. An attempt that arrives late then takes what is there at that time. */
+  readonly isLookedUpByNode?: boolean;
   /** What the client had seen of the key. If it adds the element again, it replaces those entries. */
   readonly seen: CoveredEntries | undefined;
   /** Whether only primaries counted, also when a removal asked what to take. */
@@ -23,6 +25,8 @@ export interface TypedChange {
   readonly beganMs: number;
   endMs: number;
   outcome: CallOutcome | "pending";
+  /** An attempt of this addition is in doubt, and later requests of its client do not name it. It may still count. */
+  mayComeAgain?: boolean;
 }
 
 /** The dots of each operation that was ever minted, as seen from outside. */
@@ -124,6 +128,7 @@ export function faultOfOwnSet(
   const [first] = changes;
   // A process that has died does not know which of its requests may arrive again.
   if (changes.some(({ client }) => client !== first?.client)) return undefined;
+  if (changes.some(mayClearAtAnyTime)) return undefined;
   const last = new Map<string, TypedChange>();
   const doubtful = new Set<string>();
   for (const change of changes) {
@@ -131,7 +136,7 @@ export function faultOfOwnSet(
     const concerned = element === EVERYTHING ? [...last.keys()] : [element];
     for (const each of concerned) {
       if (outcome === "ok") last.set(each, change);
-      else if (mayHaveHappened(change)) doubtful.add(each);
+      if (outcome === "ok" ? change.mayComeAgain : mayHaveHappened(change)) doubtful.add(each);
     }
   }
   for (const [element, { id, taken }] of last) {
@@ -140,6 +145,10 @@ export function faultOfOwnSet(
     return `${element} is ${isThere ? "missing" : "there"}, though ${id}, the last change of its only client, has ${isThere ? "added" : "removed"} it`;
   }
   return undefined;
+}
+
+function mayClearAtAnyTime({ element, isLookedUpByNode, outcome }: TypedChange): boolean {
+  return element === EVERYTHING && isLookedUpByNode === true && outcome === "inDoubt";
 }
 
 /**

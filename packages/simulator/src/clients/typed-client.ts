@@ -227,7 +227,7 @@ export class TypedClient {
         id: ids[index]!,
         client,
         element: act.value instanceof Uint8Array ? JSON.parse(textOf(act.value)) : EVERYTHING,
-        ...(taken && { taken, isLimited }),
+        ...(taken && { taken, isLimited, isLookedUpByNode: isPlainRemoval }),
         seen: readContextToken(context),
         strict,
         beganMs,
@@ -242,7 +242,9 @@ export class TypedClient {
     const inWords = records
       .map(({ id, element, taken }) => `${taken ? "-" : "+"}${element} ${id}`)
       .join(", ");
-    await this.#send(key, { id: request, inWords, changes, context, strict, isNamed }, records);
+    const update = { id: request, inWords, changes, context, strict, isNamed };
+    const isOver = await this.#send(key, update, records);
+    for (const record of records) record.mayComeAgain = !isNamed && !isOver;
   }
 
   async #lookUp(

@@ -2,7 +2,9 @@ import { IntervalClock } from "@coterie/vector-clock";
 import { describe, expect, test } from "vitest";
 import {
   type DotsOf,
+  EVERYTHING,
   faultOfCounter,
+  faultOfOwnSet,
   faultOfRegister,
   faultsOfSet,
   type TypedChange,
@@ -100,4 +102,28 @@ test("a counter has each acknowledged increment once, and those in doubt once at
 
 test("what a read shows must be what the rows have", () => {
   expect(faultsOfSet([add("A")], { live: ["A"] }, [], dotsOf)).toHaveLength(1);
+});
+
+describe("a set that only one client changes", () => {
+  const clear = (over: Partial<TypedChange>) => remove("C", [], { element: EVERYTHING, ...over });
+
+  test("has what its last changes say", () => {
+    expect(faultOfOwnSet([add("A"), remove("R", [1])], [])).toBeUndefined();
+    expect(faultOfOwnSet([add("A"), remove("R", [1])], ["milk"])).toContain("milk is there");
+    expect(faultOfOwnSet([clear({}), add("A")], [])).toContain("milk is missing");
+  });
+
+  test("may have an element again whose addition can still arrive", () => {
+    const changes = [add("A", { mayComeAgain: true }), remove("R", [1])];
+    expect(faultOfOwnSet(changes, ["milk"])).toBeUndefined();
+  });
+
+  test("may lose a later element to a clear in doubt, but only if a node looks that up", () => {
+    const after = (isLookedUpByNode: boolean) => [
+      clear({ outcome: "inDoubt", isLookedUpByNode }),
+      add("A"),
+    ];
+    expect(faultOfOwnSet(after(true), [])).toBeUndefined();
+    expect(faultOfOwnSet(after(false), [])).toContain("milk is missing");
+  });
 });

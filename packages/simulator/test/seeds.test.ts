@@ -209,6 +209,7 @@ describe("the account of a set allows for what plain gRPC clients leave in doubt
   it.each([
     [641, "an addition was repeated, and the removal after it did not name it"],
     [2_901, "a clear in doubt arrived late, and took an element that was new since"],
+    [7_781, "the copy of a clear that had failed three times was carried out seconds later"],
   ])("seed %i: %s", async (seed) => {
     const run = { seed, nodes: 5, operations: 300, faults: FAULT_KINDS, types: true };
     expect((await simulate(run)).violations).toEqual([]);

@@ -2,8 +2,8 @@ import { createHash } from "node:crypto";
 import { buildSync } from "esbuild";
 
 /**
- * A hash of all code that these built modules run, libraries included, as 16 hexadecimal digits. The code is bundled and
- * minified first, so comments, types, layout, the names of files and most other names do not count.
+ * A hash of all code that these built modules run, libraries included, as 16 hexadecimal digits. The code is bundled
+ * and minified first, so comments, types, layout, the names of files and most other names do not count.
  */
 export function codeFingerprint(...modules: string[]): string {
   const { outputFiles } = buildSync({

@@ -16,7 +16,7 @@ export interface TypedChange {
   readonly taken?: CoveredEntries;
   /** Whether a removal asked to take only what its client had seen. */
   readonly isLimited?: boolean;
-  /** Whether a node looks up what a removal takes. An attempt that arrives late then takes what is there at that time. */
+  /** Whether a node looks up what a removal takes. A late attempt then takes what is there at that time. */
   readonly isLookedUpByNode?: boolean;
   /** What the client had seen of the key. If it adds the element again, it replaces those entries. */
   readonly seen: CoveredEntries | undefined;

@@ -57,7 +57,7 @@ export interface TypedKeysOptions {
   readonly keepsDeletes: boolean;
 }
 
-/** Clients that change a few sets, a register, a counter and two maps, beside the other clients and under all their faults. */
+/** Clients that change a few sets, a register, a counter and two maps, beside the other clients. */
 export class TypedKeys {
   readonly #options: TypedKeysOptions;
   readonly #clients: readonly TypedClient[];

@@ -1,5 +1,5 @@
-// For each rule of `LINEARIZABLE_RULES` that seeds seldom need, an order of events in which a whole cluster gives a wrong
-// answer without it. `test/mutations/linearizable-mutations.ts` takes the rules away.
+// For each rule of `LINEARIZABLE_RULES` that seeds seldom need, an order of events in which a whole cluster gives a
+// wrong answer without it. `test/mutations/linearizable-mutations.ts` takes the rules away.
 import { encodeUtf8 } from "@coterie/core";
 import { partitionOfRow, rowKey } from "@coterie/shard-engine";
 import { Error_Code } from "@coterie/wire";
@@ -78,8 +78,8 @@ it("rule 2: a node that has missed two ring changes does not read from an owner 
 });
 
 /**
- * The first primary writes "0", and misses "1". Then the second one gets an old copy of its disk back, and only these two
- * reach each other. Returns the first primary, and the version of "0".
+ * The first primary writes "0", and misses "1". Then the second one gets an old copy of its disk back, and only these
+ * two reach each other. Returns the first primary, and the version of "0".
  */
 async function forgetAtSecondPrimary(): Promise<{ first: string; version: number }> {
   const [a, b, c] = await begin({ nodes: 5 });

@@ -57,9 +57,8 @@ export default defineConfig(({ mode }) => {
       chunkSizeWarningLimit: 1_000,
       rolldownOptions: {
         input: PAGES[name] ?? "index.html",
-        // Both make the script smaller: an object that is only written to is left out, and constants are inlined.
-        treeshake: { propertyWriteSideEffects: false },
-        optimization: { inlineConst: { mode: "all", pass: 2 } },
+        // Makes the script smaller: a property that is read and not used is left out.
+        treeshake: { propertyReadSideEffects: false },
         output: {
           format: "iife",
           entryFileNames: `${name}.js`,

@@ -1,6 +1,7 @@
 import { existsSync } from "node:fs";
 import { join } from "node:path";
 import { type Browser, chromium } from "playwright-core";
+import { expect } from "vitest";
 
 export type { Browser, Locator, Page } from "playwright-core";
 
@@ -27,4 +28,12 @@ const QUIET = [
 
 export function launch(): Promise<Browser> {
   return chromium.launch({ executablePath: executablePath!, args: QUIET });
+}
+
+/**
+ * Like `expect`, but looks again until the page shows what is expected. A page draws some time after an event, and its
+ * picture only when it has measured the room for it.
+ */
+export function expectShown<T>(look: () => T): ReturnType<typeof expect.poll<T>> {
+  return expect.poll(look, { timeout: 30_000 });
 }

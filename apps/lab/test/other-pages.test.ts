@@ -6,7 +6,7 @@ import { pathToFileURL } from "node:url";
 import { record } from "@coterie/simulator";
 import { afterAll, beforeAll, describe, expect, test, vi } from "vitest";
 import type { ClusterLook } from "../src/console/cluster-look.ts";
-import { type Browser, isMissing, launch, SKIPPED } from "./browser.ts";
+import { type Browser, expectShown, isMissing, launch, SKIPPED } from "./browser.ts";
 
 vi.setConfig({ testTimeout: 180_000, hookTimeout: 60_000 });
 
@@ -75,18 +75,21 @@ describe.skipIf(isMissing)(`in a browser${SKIPPED}`, () => {
 
     await page.getByRole("heading", { name: "Seed 3 breaks a promise" }).waitFor();
     const name = `#${operation.slice(0, 6)}`;
-    expect(await page.locator(".situation").textContent()).toBe(`Put ${name} <b>is lost</b>.`);
+    await expectShown(() => page.locator(".situation").textContent()).toBe(
+      `Put ${name} <b>is lost</b>.`,
+    );
     const present = page.locator(".events .now").last();
-    expect(await present.textContent()).toContain(`mints ${name}`);
+    await expectShown(() => present.textContent()).toContain(`mints ${name}`);
     const holders = page.locator(".node.keeper", { hasText: name });
-    expect(await holders.count()).toBeLessThan(3);
+    await page.locator(".node.keeper").first().waitFor();
+    await expectShown(() => holders.count()).toBeLessThan(3);
     await page.getByLabel("Moment").press("End");
     const isThere = recording.places.some(({ rows }) =>
       rows
         .findLast(({ key }) => key === put.key)
         ?.versions.some((version) => version.operation === operation),
     );
-    expect(await holders.count()).toBe(isThere ? 3 : 0);
+    await expectShown(() => holders.count()).toBe(isThere ? 3 : 0);
     await page.getByRole("button", { name: /^Machine n1/ }).click();
     await page.getByRole("heading", { name: "Machine n1" }).waitFor();
   });
@@ -104,7 +107,9 @@ describe.skipIf(isMissing)(`in a browser${SKIPPED}`, () => {
       const { port } = server.address() as AddressInfo;
       await page.goto(`http://127.0.0.1:${port}/console.html#secret`);
       await page.getByRole("heading", { name: "All 2 nodes are well" }).waitFor();
-      expect(await page.getByLabel("Bucket").locator("option").textContent()).toBe("<i>carts</i>");
+      await expectShown(() => page.getByLabel("Bucket").locator("option").textContent()).toBe(
+        "<i>carts</i>",
+      );
       answer = [200, look("dead")];
       await page.getByRole("heading", { name: "<b>n2</b> needs attention" }).waitFor();
       await page.getByText("<b>n2</b> is down, as far as the others can tell").waitFor();

@@ -8,7 +8,15 @@ import { scenes as all } from "../src/scenes/index.ts";
 import type { Scene } from "../src/scenes/scene.ts";
 import { Experiment } from "../src/world/experiment.ts";
 import { type Beat, Player } from "../src/world/player.ts";
-import { type Browser, isMissing, type Locator, launch, type Page, SKIPPED } from "./browser.ts";
+import {
+  type Browser,
+  expectShown,
+  isMissing,
+  type Locator,
+  launch,
+  type Page,
+  SKIPPED,
+} from "./browser.ts";
 
 const scenes = all.filter(({ steps }) => steps.length > 0);
 
@@ -113,11 +121,14 @@ describe.skipIf(isMissing)(`in a browser${SKIPPED}`, () => {
     "$title: a visitor sees the figures of the same cluster in Node",
     async (scene) => {
       await finish(scene);
-      const shown = await page.locator(".outcome dd").allInnerTexts();
+      const figures = async (): Promise<string[]> =>
+        (await page.locator(".outcome dd").allInnerTexts()).map((text) =>
+          text.replace(/ Watch it$/, ""),
+        );
       const player = surprising.get(scene)!;
       const expected = scene.surprise(player.experiment)!.map(({ text }) => text);
-      expect(shown.map((text) => text.replace(/ Watch it$/, ""))).toEqual(expected);
-      expect(new URL(page.url()).hash).toBe(addressOf(scene, player));
+      await expectShown(figures).toEqual(expected);
+      await expectShown(() => new URL(page.url()).hash).toBe(addressOf(scene, player));
       expect(errors).toEqual([]);
     },
   );
@@ -137,7 +148,7 @@ describe.skipIf(isMissing)(`in a browser${SKIPPED}`, () => {
         // A click of Playwright would scroll to it.
         await person.dispatchEvent("click");
         for (const control of [person, page.getByRole("button", { name: "Write", exact: true })]) {
-          await vi.waitFor(async () => expect(await isUncovered(control)).toBe(true));
+          await expectShown(() => isUncovered(control)).toBe(true);
         }
         await person.dispatchEvent("click");
       }
@@ -161,7 +172,7 @@ describe.skipIf(isMissing)(`in a browser${SKIPPED}`, () => {
     const read = page.getByRole("button", { name: "Read", exact: true });
     await read.waitFor();
     // What he was told before is no answer to anything that the visitor did.
-    expect(await page.locator(".answered").count()).toBe(0);
+    await expectShown(() => page.locator(".answered").count()).toBe(0);
     await read.click();
     await page.getByText("n3 and n4 answered. n4 answered in place of others").waitFor();
     await page.getByLabel("only the three machines").check();
@@ -171,7 +182,7 @@ describe.skipIf(isMissing)(`in a browser${SKIPPED}`, () => {
       await read.click();
       await why.waitFor({ timeout: 5_000 }).catch(() => {});
     }
-    expect(await page.locator(".answered").allTextContents()).toMatchObject([
+    await expectShown(() => page.locator(".answered").allTextContents()).toMatchObject([
       expect.stringContaining("Too few of n1, n2 and n3 could answer"),
     ]);
   });
@@ -181,10 +192,10 @@ describe.skipIf(isMissing)(`in a browser${SKIPPED}`, () => {
     await finish(scene!);
     await page.getByRole("button", { name: "Next:" }).click();
     await page.getByRole("heading", { name: next!.title }).waitFor();
-    expect(await page.evaluate("scrollY")).toBe(0);
+    await expectShown(() => page.evaluate("scrollY")).toBe(0);
     await page.getByLabel("Scene", { exact: true }).selectOption(scene!.id);
     await page.locator(".node").first().waitFor();
-    expect(await page.locator(".keeper").count()).toBe(0);
+    await expectShown(() => page.locator(".keeper").count()).toBe(0);
   });
 
   test("whoever changes the past keeps the result and the way on, and can return to it", async () => {
@@ -201,13 +212,15 @@ describe.skipIf(isMissing)(`in a browser${SKIPPED}`, () => {
     }
     await page.getByText("Your story is over. This is different now:").waitFor();
     await page.getByText("greeting: nothing on n1, n2 and n3.").waitFor();
-    expect(await page.getByRole("button", { name: "Next:" }).count()).toBe(1);
+    await expectShown(() => page.getByRole("button", { name: "Next:" }).count()).toBe(1);
 
     await page.getByRole("button", { name: "Return to the first result" }).click();
     await page.getByText("Your story is over.").waitFor({ state: "detached" });
-    expect(page.url()).toBe(address);
-    const shown = await page.locator(".outcome dd").first().textContent();
-    expect(shown).toContain(surprise(surprising.get(scenes[0]!)!.experiment)![0]!.text);
+    await expectShown(() => page.url()).toBe(address);
+    const figure = page.locator(".outcome dd").first();
+    await expectShown(() => figure.textContent()).toContain(
+      surprise(surprising.get(scenes[0]!)!.experiment)![0]!.text,
+    );
   });
 
   test("a moment that was watched again stands still, and gives way to the end when the visitor goes on", async () => {
@@ -216,13 +229,13 @@ describe.skipIf(isMissing)(`in a browser${SKIPPED}`, () => {
     const endMs = Number(await slider.getAttribute("max"));
     await page.getByRole("button", { name: "Watch it again: Alice" }).click();
     await page.getByText("That was the moment.").waitFor();
-    expect(Number(await slider.inputValue())).toBeLessThan(endMs);
+    await expectShown(async () => Number(await slider.inputValue())).toBeLessThan(endMs);
     await page.getByRole("button", { name: /^Machine n1/ }).click();
     await page.getByText("That was the moment.").waitFor({ state: "detached" });
-    await vi.waitFor(async () => expect(Number(await slider.inputValue())).toBe(endMs));
+    await expectShown(() => slider.inputValue()).toBe(String(endMs));
     await page.getByRole("button", { name: "Burn the disk" }).click();
-    expect(await page.getByText("a new story").count()).toBe(0);
-    expect(await page.getByRole("button", { name: "Next:" }).count()).toBe(1);
+    await expectShown(() => page.getByText("a new story").count()).toBe(0);
+    await expectShown(() => page.getByRole("button", { name: "Next:" }).count()).toBe(1);
   });
 
   test("a set has buttons of its own, and keeps what was added while somebody took it out", async () => {
@@ -252,7 +265,7 @@ describe.skipIf(isMissing)(`in a browser${SKIPPED}`, () => {
     await page.getByText("“silent?”: most other machines get no answer from n1 and n3").waitFor();
     await page.getByRole("button", { name: "Mend them, and let time run" }).click();
     await page.getByText("“silent?”: most").waitFor({ state: "detached" });
-    expect(await page.getByRole("button", { name: /^Wire .*, cut/ }).count()).toBe(0);
+    await expectShown(() => page.getByRole("button", { name: /^Wire .*, cut/ }).count()).toBe(0);
   });
 
   test("a finger that misses a wire cuts it all the same, and the panel of a machine mends it", async () => {
@@ -287,7 +300,7 @@ describe.skipIf(isMissing)(`in a browser${SKIPPED}`, () => {
     await page.getByRole("button", { name: "I cannot" }).click();
     await page.getByRole("button", { name: "Ask the judge" }).click();
     await page.getByText("There was no promise yet.").waitFor();
-    expect(await page.getByText("Every write that was answered").count()).toBe(0);
+    await expectShown(() => page.getByText("Every write that was answered").count()).toBe(0);
   });
 
   test("a link replays what somebody else did, here a scene without its cause", async () => {
@@ -295,7 +308,7 @@ describe.skipIf(isMissing)(`in a browser${SKIPPED}`, () => {
     // Only the part after "#" changes, so the page is not loaded again.
     await page.goto(`${url}${addressOf(scene!, harmless.get(scene!)!)}`);
     await page.getByText("This time it came out otherwise").waitFor();
-    expect(await page.locator(".outcome").count()).toBe(0);
+    await expectShown(() => page.locator(".outcome").count()).toBe(0);
     expect(errors).toEqual([]);
   });
 
@@ -309,7 +322,7 @@ describe.skipIf(isMissing)(`in a browser${SKIPPED}`, () => {
     await page.getByLabel("writes").press("Enter");
     await page.getByRole("button", { name: /^Alice, “ok”/ }).waitFor();
     await page.getByRole("button", { name: /^Machine n1.* It holds <b>hi<\/b>/ }).press(" ");
-    expect(await page.locator("td").allInnerTexts()).toContain("<b>hi</b>");
+    await expectShown(() => page.locator("td").allInnerTexts()).toContain("<b>hi</b>");
     await page.getByRole("button", { name: "Burn the disk" }).press("Enter");
     await page.getByRole("button", { name: "Ask the judge" }).press("Enter");
     await page.getByText("No promise was broken.").waitFor();

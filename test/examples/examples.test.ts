@@ -1,5 +1,5 @@
 import { execFile, spawnSync } from "node:child_process";
-import { mkdtempSync, readdirSync, rmSync, writeFileSync } from "node:fs";
+import { mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { basename, join } from "node:path";
 import { fileURLToPath } from "node:url";
@@ -50,6 +50,14 @@ test("the ten lines of the client's README do what they say", async () => {
   expect(await runBlock(readmeSnippet(join(root, "packages/client"))!)).toContain("[ 'milk' ]");
   await using store = await connect(cluster.addresses);
   expect((await store.bucket<string>("notes").get("n1")).kind).toBe("value");
+});
+
+test("the blocks of the page on the SDK are one program, which prints what their comments say", async () => {
+  const page = readFileSync(join(root, "docs/sdk.md"), "utf8");
+  const program = [...page.matchAll(/^```ts\n([\s\S]*?)^```/gm)].map(([, block]) => block).join("");
+  const promised = [...program.matchAll(/console\.log.*\/\/ (.*\n)/g)].map(([, line]) => line);
+  expect(promised).toHaveLength(4);
+  expect(await runBlock(program)).toBe(promised.join(""));
 });
 
 test("the shopping cart keeps what devices add at once, and what one takes out stays out", async () => {

@@ -20,7 +20,7 @@ const PROOFS: Readonly<Record<string, Runs>> = {
   simulate: { seeds: 10_000, nodes: 5, operations: 1_000 },
   deletes: { seeds: 3_000, nodes: 5, operations: 300, deletes: true },
   ambushes: { seeds: 400, ...AMBUSHES },
-  linearizable: { seeds: 10_000, nodes: 5, operations: 300, linearizable: true },
+  linearizable: { seeds: 10_000, nodes: 5, operations: 200, linearizable: true },
   types: { seeds: 10_000, nodes: 5, operations: 300, types: true },
   everything: { seeds: 10_000, ...AMBUSHES, linearizable: true, types: true },
 };

@@ -45,7 +45,7 @@ export type RoundAnswer =
       readonly folded: number;
       readonly kept: number;
     }
-  /** The node refused, or did not answer in time. The reason is a clause that begins with "it". */
+  /** The node refused, or did not answer in time. People read the reason after the name of the node. */
   | { readonly type: "no"; readonly reason: string };
 
 /** A node that has stopped a round, and its reason. */
@@ -87,8 +87,8 @@ export interface RoundOptions<Row> {
 /**
  * The leader's side of one collection round of one partition. It is pure: it returns the messages to send and takes the
  * answers. The caller, in a node `CollectionLeader`, owns time, retries and the choice of rows. Each step waits for
- * every node that was asked, and a node answers when the step is durable there. A node that does not answer ends the
- * round and is named as the blocker.
+ * every node that was asked, and a node answers when what the step changes is durable there. A node that does not
+ * answer ends the round and is named as the blocker.
  *
  * The steps are vote, sweep, close and delete. The table in docs/deletes-and-repair.md says what a node confirms in
  * each. The reasons for their order:
@@ -191,6 +191,7 @@ export class CollectionRound<Row> {
     }
     if (this.#step === "sweep") {
       this.#step = "close";
+      // Without rows, `end` only closes the round.
       return this.#ask(owners, (to) => ({ type: "end", to, rows: [] }));
     }
     if (this.#step === "close") {

@@ -14,8 +14,8 @@ import type { Owner } from "./owner.ts";
 /** The format of records of level 1. */
 const FORMAT_WITHOUT_LEVEL = 3;
 /**
- * The format of all later levels. The level follows at once, and decides what comes after it. So a later level can add
- * fields (such as definitions of buckets) and an older version can still say which level it lacks.
+ * The format of all later levels. The level follows at once, and decides what comes after it. So a level can add
+ * fields, as level 2 adds the linearizable buckets, and an older version can still say which level it lacks.
  */
 const FORMAT = 4;
 const PHASES = ["stable", "joining", "switched"] as const;
@@ -36,7 +36,10 @@ export interface RingRecord {
   readonly epoch: number;
   /** Q, the number of partitions: a power of two up to 65,536, fixed when the cluster is founded. */
   readonly partitions: number;
-  /** In `joining` and `switched` a change is in progress, and writes go to old and new owners. */
+  /**
+   * In `joining` and `switched` a change of any kind is in progress, and writes go to old and new owners. `joining` is
+   * the phase in which partitions are copied.
+   */
   readonly phase: (typeof PHASES)[number];
   /** The owners, by id. During a change these are the old ones. */
   readonly owners: readonly Owner[];

@@ -44,9 +44,7 @@ export class RingView {
     return next === undefined || sameNodes(old, next) ? [old] : [old, next];
   }
 
-  /**
-   * A read needs R nodes of each group. There is one: the old primaries, and the new ones after the ring has switched.
-   */
+  /** A read needs R nodes of one group: the old primaries until the ring has switched, then the new ones. */
   readGroups(partition: number, n: number): Groups {
     const ring = this.record.phase === "switched" ? this.nextRing(n)! : this.oldRing(n);
     return [ring.primaries(partition)];
@@ -81,7 +79,10 @@ export class RingView {
     return this.oldRing(n).primaries(partition)[0];
   }
 
-  /** The nodes that may take the place of primaries, in order. None of them is a primary itself, old or new. */
+  /**
+   * The nodes that are asked in place of primaries, in order. None of them is a primary itself, old or new. During a
+   * change, some of them refuse hints (`mayKeepHints`).
+   */
   fallbacks(partition: number, n: number): readonly NodeId[] {
     const old = this.oldRing(n);
     const next = this.nextRing(n);

@@ -33,9 +33,9 @@ import type { StorageNodeConfig } from "./storage-node-config.ts";
 import { VALUE_BYTES_LARGEST } from "./wire/message-room.ts";
 
 /** When the node stops, running requests have this long to finish. */
-const FINISH_MS = 5_000;
+const FINISH_TIMEOUT_MS = 5_000;
 /** The last messages to other members need so long to leave. */
-const GOODBYE_MS = 50;
+const GOODBYE_WAIT_MS = 50;
 
 /** A part that works in the background while the node serves. */
 interface Background {
@@ -281,9 +281,9 @@ export class StorageNode {
     const reason = "this node is stopping";
     await Promise.all([
       // The others must hear that this node leaves. Otherwise they wait for it until it counts as dead.
-      sleep(this.#timers, GOODBYE_MS),
-      this.clientSessions.finish(reason, FINISH_MS),
-      this.sessions.finish(reason, FINISH_MS),
+      sleep(this.#timers, GOODBYE_WAIT_MS),
+      this.clientSessions.finish(reason, FINISH_TIMEOUT_MS),
+      this.sessions.finish(reason, FINISH_TIMEOUT_MS),
     ]);
     this.#replication.coordinator.stop();
     this.#linearizable.linearizableCoordinator.stop();

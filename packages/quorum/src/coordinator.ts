@@ -22,8 +22,9 @@ export interface CoordinatorOptions {
 }
 
 /**
- * Coordinates requests on one node (Dynamo §4.5). No state of a request outlives the request. Any number of them may
- * run at the same time, and any node may coordinate any of them.
+ * Coordinates requests on one node (Dynamo §4.5). Any number of them may run at the same time. Any node can coordinate
+ * a read. A write needs a primary of its key, or a fallback if it allows that (`mayBeFallback`). After the answer,
+ * copies and read repairs go on for a limited time.
  */
 export class Coordinator {
   readonly #ports: Ports;

@@ -46,6 +46,7 @@ function listDuties(ring: RingView, rules: readonly QuorumRules[]): readonly Sca
         const holds = before.includes(node);
         if (holds && !shrinks) continue;
         const sources = before.filter((id) => id !== node);
+        // A node that holds the partition already counts as one of its sources.
         const lacking = Math.min(sources.length, holds ? required - 1 : required);
         if (lacking > 0) duties.push({ node, partition, sources, required: lacking });
       }

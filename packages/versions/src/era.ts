@@ -1,7 +1,7 @@
 /**
- * How far the collection rounds of a partition have come at one node. Versions carry the era in which they were read or
- * minted, wherever they may be merged later. So versions that were read before a collection round are never merged
- * after it.
+ * How far the collection rounds of a partition have come at one node. A version has no era of its own. A message with
+ * versions has the era in which they were read or minted. So versions that were read before a collection round are
+ * never merged after it.
  */
 export interface Era {
   /** The last round whose sweep this node has answered. What it reads and mints from then on belongs to that round. */

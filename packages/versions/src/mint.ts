@@ -53,8 +53,9 @@ export interface MintedSet {
 export type Minted = MintedSet;
 
 /**
- * Makes a write. It replaces what its client had seen, and in `lww` everything. Call `findOperation` first, to find a
- * retry.
+ * Adds a new version to a row, and returns the row's complete new version set. `putSibling` gives the version its dot,
+ * and drops the siblings that the client had seen. In `lww`, all other siblings are dropped. Call `findOperation`
+ * first, to find a retry.
  */
 export function mint(mode: Mode, row: OwnedRow | undefined, request: MintRequest): MintedSet {
   const before = row?.set ?? EMPTY_VERSIONS;

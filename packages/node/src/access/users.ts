@@ -9,7 +9,7 @@ import { type Failure, failure } from "../wire/failure.ts";
 import { joinUsers, normalized, patternFault } from "./rights.ts";
 
 const META = "user/";
-const ASK_MS = 500;
+const ASK_TIMEOUT_MS = 500;
 
 export interface UsersParts {
   readonly self: NodeId;
@@ -115,7 +115,7 @@ export class Users {
   /** Brings this node and another one to the same definitions. Returns false if the node did not answer. */
   async exchangeWith(peer: NodeId, ours: readonly User[] = this.list()): Promise<boolean> {
     const value = create(UserSyncSchema, { users: [...ours] });
-    const result = await this.#parts.peers.call(peer, { case: "users", value }, ASK_MS);
+    const result = await this.#parts.peers.call(peer, { case: "users", value }, ASK_TIMEOUT_MS);
     if (result.type !== "reply" || result.reply.body.case !== "users") return false;
     await this.learn(result.reply.body.value.users);
     this.#heard.add(peer);

@@ -65,7 +65,7 @@ interface ListedKeys {
 }
 
 /** How long a page of another node, or one key, may take. */
-const CALL_MS = 3_000;
+const CALL_TIMEOUT_MS = 3_000;
 const KEYS_AT_ONCE = 16;
 /** An answer ends after about this many bytes. */
 const PAGE_BYTES = 1 << 20;
@@ -130,7 +130,7 @@ export class LinearizableRows {
   async #valueOf(reading: Reading, key: LinearizableKey): Promise<MergedRow | string | undefined> {
     if (reading.lost.has(key.n)) return undefined;
     const { linearizableCoordinator, clock } = this.#parts;
-    const read = await linearizableCoordinator.read(key, clock.monotonicMs() + CALL_MS);
+    const read = await linearizableCoordinator.read(key, clock.monotonicMs() + CALL_TIMEOUT_MS);
     if (read.type === "failed") return this.#isLost(reading, key.n) ? undefined : read.detail;
     const content = read.state?.content;
     return content && { row: key.row, versions: asVersions(content, read.state!.version) };
@@ -224,7 +224,11 @@ export class LinearizableRows {
     if (node === self) {
       page = await ownLinearizableKeys.scan(value);
     } else {
-      const result = await peers.call(node, { case: "scanLinearizableKeys", value }, CALL_MS);
+      const result = await peers.call(
+        node,
+        { case: "scanLinearizableKeys", value },
+        CALL_TIMEOUT_MS,
+      );
       if (result.type !== "reply") return result.reason;
       if (result.reply.body.case !== "scanLinearizableKeys") return "it cannot answer";
       page = result.reply.body.value;

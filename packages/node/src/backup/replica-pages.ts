@@ -58,7 +58,7 @@ export interface NoPage {
  * How long another node may take for one page or one row. A node that stands still is given up sooner, because its
  * circuit opens.
  */
-const ASK_MS = 10_000;
+const PAGE_TIMEOUT_MS = 10_000;
 
 /** Reads pages of rows and hints at any node, this one included. */
 export class ReplicaPages {
@@ -75,7 +75,7 @@ export class ReplicaPages {
     if (node === self) {
       page = await partitionService.scan(value);
     } else {
-      const result = await peers.call(node, { case: "scan", value }, ASK_MS);
+      const result = await peers.call(node, { case: "scan", value }, PAGE_TIMEOUT_MS);
       if (result.type !== "reply") return { type: "none", reason: "it does not answer" };
       const { body } = result.reply;
       if (body.case !== "scan") return { type: "none", reason: "it cannot answer" };
@@ -114,7 +114,7 @@ export class ReplicaPages {
     if (found === undefined || found.versions.length > 0) return found?.versions;
     const bucket = bucketOfRow(this.#parts.buckets, row);
     if (bucket === undefined) return undefined;
-    const deadlineMs = this.#parts.clock.monotonicMs() + ASK_MS;
+    const deadlineMs = this.#parts.clock.monotonicMs() + PAGE_TIMEOUT_MS;
     const options = { epoch, deadlineMs, asFallback: hints };
     const read = await this.#parts.replicas.read(node, row, "versions", bucket, options);
     return read.type === "row" ? read.versions : undefined;

@@ -21,7 +21,7 @@ export interface RestoredRowsParts {
 }
 
 /** How long one attempt may take. A node that does not answer is no longer waited for after two seconds. */
-const TRY_MS = 5_000;
+const ATTEMPT_TIMEOUT_MS = 5_000;
 /** How often a row is sent again because the ring or an era was another one. */
 const TRIES = 5;
 
@@ -51,7 +51,7 @@ export class RestoredRows {
     let era: Era | undefined;
     let obstacle = "";
     for (let tries = 0; tries < TRIES && clock.monotonicMs() < untilMs; tries++) {
-      const deadlineMs = Math.min(untilMs, clock.monotonicMs() + TRY_MS);
+      const deadlineMs = Math.min(untilMs, clock.monotonicMs() + ATTEMPT_TIMEOUT_MS);
       const placement = replicas.placement(row, bucket);
       const { epoch, writeGroups } = placement;
       era ??= store.eraOf(partition);

@@ -20,9 +20,9 @@ import { SharedQuestions } from "./shared-questions.ts";
 /** Nodes of earlier feature levels do not know buckets with data types, and would store nothing for them. */
 const TYPES_LEVEL = 2;
 /** How long a new bucket waits for the newest ring if it can also be created without it. */
-const GUESS_MS = 500;
+const OPTIONAL_RING_WAIT_MS = 500;
 /** How long a request waits for the newest ring if it cannot go on without it. */
-const RING_MS = 2_000;
+const RING_WAIT_MS = 2_000;
 
 /** Which kind of bucket a request is meant for. `ordinary`: no linearizable bucket would take it. `any`: either. */
 export type WantedKind = "ordinary" | "any";
@@ -115,7 +115,7 @@ export class BucketFinder {
     if (this.#linearizable.areSupported) {
       const isNewest =
         (silent <= this.#silentMax && this.#buckets.hasNewestRing) ||
-        (await this.#linearizable.learn(RING_MS));
+        (await this.#linearizable.learn(RING_WAIT_MS));
       if (!isNewest || this.#linearizable.has(name)) return unclear;
     }
     const wouldBe = defaultBucket(name, this.#replicasDefault);
@@ -129,7 +129,7 @@ export class BucketFinder {
   async findForCondition(name: string): Promise<Bucket | "none" | "unknown"> {
     const found = await this.lookUp(name);
     if (found !== "none" || !this.#linearizable.areSupported) return found;
-    return (await this.#linearizable.learn(RING_MS)) ? "none" : "unknown";
+    return (await this.#linearizable.learn(RING_WAIT_MS)) ? "none" : "unknown";
   }
 
   /**
@@ -160,7 +160,9 @@ export class BucketFinder {
     if (this.#linearizable.areSupported) {
       const mayGuess = this.#mayGuess(wanted);
       const isAnswered = silent <= this.#owners.minority;
-      isNewest = isAnswered && (await this.#linearizable.learn(mayGuess ? GUESS_MS : RING_MS));
+      isNewest =
+        isAnswered &&
+        (await this.#linearizable.learn(mayGuess ? OPTIONAL_RING_WAIT_MS : RING_WAIT_MS));
       if (isNewest && this.#linearizable.isReserved(name) && (await this.#isLinearizableNow(name)))
         return undefined;
       if (this.#linearizable.has(name) || !(isNewest || mayGuess)) return undefined;
@@ -172,7 +174,11 @@ export class BucketFinder {
 
   /** Looks once more when a majority knows the new bucket (see `LinearizableBuckets`). */
   #isLinearizableNow(name: string): Promise<boolean> {
-    return this.#linearizable.hasNow(name, this.#clock.monotonicMs() + RING_MS, GUESS_MS);
+    return this.#linearizable.hasNow(
+      name,
+      this.#clock.monotonicMs() + RING_WAIT_MS,
+      OPTIONAL_RING_WAIT_MS,
+    );
   }
 
   /**
@@ -203,7 +209,7 @@ export class BucketFinder {
     const isNewest =
       known === undefined &&
       this.#linearizable.areSupported &&
-      (await this.#linearizable.learn(GUESS_MS));
+      (await this.#linearizable.learn(OPTIONAL_RING_WAIT_MS));
     const isReserved = isNewest && this.#linearizable.isReserved(name);
     if (this.#linearizable.has(name) || (isReserved && (await this.#isLinearizableNow(name)))) {
       return takenByLinearizable(name);

@@ -20,7 +20,7 @@ const META = "bucket/";
 const REDEFINED = "redefined/";
 
 /** How long a node has to answer when it is told of buckets. */
-const TOLD_MS = 500;
+const EXCHANGE_TIMEOUT_MS = 500;
 /** How often slow nodes are told again, until a majority of the owners has heard. */
 const TELLINGS = 4;
 
@@ -206,7 +206,7 @@ export class Buckets {
   async #spread(name: string): Promise<void> {
     const heard = new Set<NodeId>();
     const tell = async (peer: NodeId): Promise<void> => {
-      if (await this.exchangeWith(peer, TOLD_MS, [name])) heard.add(peer);
+      if (await this.exchangeWith(peer, EXCHANGE_TIMEOUT_MS, [name])) heard.add(peer);
     };
     for (let times = 0; times < TELLINGS; times++) {
       await Promise.all(
@@ -238,7 +238,7 @@ export class Buckets {
    */
   async exchangeWith(
     peer: NodeId,
-    timeoutMs = TOLD_MS,
+    timeoutMs = EXCHANGE_TIMEOUT_MS,
     names: readonly string[] = [],
   ): Promise<boolean> {
     const value = { ...this.#sync(names), names: [...names] };

@@ -7,7 +7,7 @@ import type { RingRegisterClient } from "../ring/ring-register-client.ts";
 const LINEARIZABLE_LEVEL = 2;
 
 /** Pause before looking again whether a reservation has ended. */
-const RESERVATION_MS = 20;
+const RESERVATION_PAUSE_MS = 20;
 
 /** What the ring record says about the names of linearizable buckets. An ordinary bucket may have none of them. */
 export class LinearizableNames {
@@ -73,7 +73,7 @@ export class LinearizableNames {
       await this.learn(learnMs);
       if (!this.isReserved(name)) return this.has(name);
       if (this.#clock.monotonicMs() >= untilMs) return true;
-      await sleep(this.#timers, RESERVATION_MS);
+      await sleep(this.#timers, RESERVATION_PAUSE_MS);
     }
   }
 }

@@ -5,9 +5,9 @@ import type { InstalledRing } from "../ring/installed-ring.ts";
 import type { Buckets } from "./buckets.ts";
 
 /** How long this node waits for the answers of the owners. */
-const ANSWERS_MS = 500;
+const ANSWERS_TIMEOUT_MS = 500;
 /** Pause before looking again for the address of an owner. */
-const ADDRESS_MS = 20;
+const ADDRESS_PAUSE_MS = 20;
 
 export interface OwnerInquiryParts {
   readonly self: NodeId;
@@ -58,7 +58,7 @@ export class OwnerInquiry {
   async #askAll(name: string, silentMax: number): Promise<readonly NodeId[]> {
     const { self, clock, timers, store, peers, buckets } = this.#parts;
     const owners = this.#owners.map(({ id }) => id);
-    const untilMs = clock.monotonicMs() + ANSWERS_MS;
+    const untilMs = clock.monotonicMs() + ANSWERS_TIMEOUT_MS;
     // A node that has lost its disk may have forgotten the bucket.
     const isWhole = (await store.recoveringPartitions()).length === 0;
     const heard = new Set<NodeId>(isWhole ? [self] : []);
@@ -73,7 +73,7 @@ export class OwnerInquiry {
           if (await buckets.exchangeWith(owner, leftMs, [name])) heard.add(owner);
           return;
         }
-        await sleep(timers, ADDRESS_MS);
+        await sleep(timers, ADDRESS_PAUSE_MS);
       }
     };
     const others = owners.filter((id) => id !== self);

@@ -18,11 +18,11 @@ export interface RedefinedRowMoverParts {
   readonly onMoved: () => void;
 }
 
-const PASS_MS = 1_000;
+const PASS_PAUSE_MS = 1_000;
 /** Requests that began under the old N have ended by then, because their deadlines are shorter. */
 const LATE_MS = 60_000;
 const PAGE_ROWS = 64;
-const MERGE_MS = 3_000;
+const MERGE_TIMEOUT_MS = 3_000;
 
 /**
  * Moves the rows of a bucket whose N has changed. If two nodes create one bucket with different N, one of the two
@@ -41,7 +41,7 @@ export class RedefinedRowMover {
   constructor(parts: RedefinedRowMoverParts) {
     this.#parts = parts;
     const { timers } = parts;
-    this.#loop = new PassLoop({ timers, pauseMs: () => PASS_MS, pass: () => this.#pass() });
+    this.#loop = new PassLoop({ timers, pauseMs: () => PASS_PAUSE_MS, pass: () => this.#pass() });
   }
 
   start(): void {
@@ -94,7 +94,7 @@ export class RedefinedRowMover {
         const { bucket: name } = parseRowKey(row);
         const bucket = names.has(name) ? buckets.get(name) : undefined;
         if (bucket === undefined || !ring.isPrimary(self, partition, bucket.n)) return true;
-        const deadlineMs = clock.monotonicMs() + MERGE_MS;
+        const deadlineMs = clock.monotonicMs() + MERGE_TIMEOUT_MS;
         const options = { epoch, deadlineMs, repair: true, era };
         return (await replicas.merge(self, row, versions, bucket, options)).type === "durable";
       });

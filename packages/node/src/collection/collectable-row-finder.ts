@@ -52,7 +52,7 @@ interface Idle {
 
 /**
  * Finds the rows that a collection round could take, and says whose grace period has ended. That is the time for which
- * a row must stand unchanged. It is a courtesy to clients that retry late, not a rule of safety.
+ * a row must stand unchanged. It protects clients that retry late. Among nodes, safety does not need it.
  */
 export class CollectableRowFinder {
   readonly #parts: CollectableRowFinderParts;
@@ -139,7 +139,7 @@ export class CollectableRowFinder {
     const nowMs = clock.nowMs();
     if (changedAtMs <= nowMs + AHEAD_MS) return Math.max(0, changedAtMs + this.#graceMs - nowMs);
     // The stamp comes from a clock that was wrong, and does not say when the row changed. For a delete, the period
-    // begins when it is first seen. The clocks of other rows are no courtesy to clients, and can be folded at once.
+    // begins when it is first seen. Only deletes need a grace period, so other rows are folded at once.
     if (!isDeletable(change)) return 0;
     const monotonicMs = clock.monotonicMs();
     const seenMs = this.#ahead.see(numberOf(change), monotonicMs) ?? monotonicMs;

@@ -51,7 +51,7 @@ export class CollectionParticipant {
           step.value.rows,
         );
       case "news":
-        return this.#news();
+        return this.#erasAndMinters();
       case undefined: {
         // The wire has no reason for this. The round ends whatever the reason is, and its leader reports the detail.
         const detail = "does not know this step: it runs an older release";
@@ -125,9 +125,10 @@ export class CollectionParticipant {
     return create(CollectionResultSchema, { epoch, deleted, folded, kept });
   }
 
-  async #news(): Promise<CollectionResult> {
+  async #erasAndMinters(): Promise<CollectionResult> {
     const { store, cluster, eraSync } = this.#parts;
-    // The epoch is read before the eras, because a node of this ring takes part in no round of an older one.
+    // The asker takes these eras as complete for all rings before this epoch. So the epoch is read first: once this
+    // node has that ring, it takes part in no round of an older one.
     const epoch = cluster.hasRing ? cluster.ring.record.epoch : 0;
     const knowledge = knowledgeToWire(await eraSync.knowledge());
     const actors = (await store.stats()).flatMap(({ actor }) => actor ?? []);

@@ -12,7 +12,7 @@ import { faultEvent, type NodeEvent } from "../node-event.ts";
 import { PassLoop } from "../pass-loop.ts";
 import { countOwnersToHear, type EraKnowledge } from "./owners-to-hear.ts";
 
-const ASK_MS = 3_000;
+const ASK_TIMEOUT_MS = 3_000;
 /** Used while too few owners have answered. */
 const ASK_AGAIN_MS = 250;
 
@@ -133,7 +133,11 @@ export class EraSync {
 
   async #ask(id: NodeId): Promise<CollectionResult | undefined> {
     const call = create(CollectionCallSchema, { step: { case: "news", value: {} } });
-    const result = await this.#parts.peers.call(id, { case: "collection", value: call }, ASK_MS);
+    const result = await this.#parts.peers.call(
+      id,
+      { case: "collection", value: call },
+      ASK_TIMEOUT_MS,
+    );
     if (result.type !== "reply" || result.reply.body.case !== "collection") return undefined;
     const news = result.reply.body.value;
     const { knowsEras, hasEverKnownEras } = knowledgeFromWire(news);

@@ -24,7 +24,7 @@ const START_BYTES = 8;
 /** A copy that was started more often than this can no longer be told from its original. */
 const LIVES_MAX = 32;
 /** Each beat is a commit. A copy that is younger than one beat cannot be told from its original. */
-const BEAT_MS = 10_000;
+const BEAT_INTERVAL_MS = 10_000;
 /**
  * Others hear of a beat only this many beats later. With `--durability normal`, a power cut can lose the last half
  * minute of a disk. The node must not fall behind what others know of it because of that.
@@ -159,7 +159,7 @@ export class Lives {
 
   /** Begins to write beats. */
   start(): void {
-    this.#timer = this.#parts.timers.after(BEAT_MS, () => {
+    this.#timer = this.#parts.timers.after(BEAT_INTERVAL_MS, () => {
       this.start();
       void this.#beat();
     });

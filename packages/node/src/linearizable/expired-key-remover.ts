@@ -11,7 +11,7 @@ export interface ExpiredKeysParts {
 
 /** Each deletion is a round, so clients notice more of them at once. */
 const AT_ONCE = 8;
-const READ_MS = 3_000;
+const READ_TIMEOUT_MS = 3_000;
 
 /**
  * Deletes values whose time is over, and that nobody reads any more. A read through the coordinator does that in a
@@ -34,7 +34,7 @@ export class ExpiredKeyRemover {
     const expired = keys.filter((key) => this.isExpired(key));
     for (let at = 0; at < expired.length && !isStopped(); at += AT_ONCE) {
       const reads = expired.slice(at, at + AT_ONCE).map(({ row }) => {
-        return linearizableCoordinator.read({ row, n }, clock.monotonicMs() + READ_MS);
+        return linearizableCoordinator.read({ row, n }, clock.monotonicMs() + READ_TIMEOUT_MS);
       });
       // Without a majority, the next pass tries again.
       if ((await Promise.all(reads)).some(({ type }) => type === "failed")) return;

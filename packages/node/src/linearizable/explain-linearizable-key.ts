@@ -26,7 +26,7 @@ export interface ExplainLinearizableKeyParts {
 }
 
 /** How long each replica may take to answer. */
-const ASK_MS = 1_000;
+const ASK_TIMEOUT_MS = 1_000;
 
 /**
  * Collects what each primary of a linearizable key has accepted. They may differ: the value of the key is the one that
@@ -43,7 +43,7 @@ export async function explainLinearizableKey(
   const partition = partitionOfRow(row, partitions);
   const linearizableKey: LinearizableKey = { row, n: bucket.n };
   const viewOf = async (nodeId: NodeId): Promise<ReplicaView> => {
-    const options = { epoch, deadlineMs: clock.monotonicMs() + ASK_MS };
+    const options = { epoch, deadlineMs: clock.monotonicMs() + ASK_TIMEOUT_MS };
     const told = await linearizableReplicas.readAccepted(nodeId, linearizableKey, "state", options);
     if (told.type === "accepted") return replicaView(nodeId, told.accepted);
     if (told.type === "refused" && told.reason === "recovering") {

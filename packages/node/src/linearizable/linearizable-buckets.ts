@@ -27,7 +27,7 @@ export interface LinearizableBucketsParts {
 }
 
 /** Later, the name may have been freed and used by others: see `AbandonedReservations`. */
-const CREATE_MS = 20_000;
+const CREATE_TIMEOUT_MS = 20_000;
 /** The ring record has all definitions, and every node has a copy. */
 const BUCKETS_MAX = 1_000;
 
@@ -113,7 +113,7 @@ export class LinearizableBuckets {
   async #create(wanted: LinearizableBucket): Promise<ReplaceOutcome | Failure> {
     const { clock, bucketFinder, ringRegister } = this.#parts;
     const { name } = wanted;
-    const untilMs = clock.monotonicMs() + CREATE_MS;
+    const untilMs = clock.monotonicMs() + CREATE_TIMEOUT_MS;
     const reserved = await ringRegister.replaceRecord((record) => withReservation(record, name));
     if (reserved.type !== "done" && !isReservedAlready(reserved)) return reserved;
     const found = await bucketFinder.lookUp(name);

@@ -31,7 +31,7 @@ interface OwnKey extends Pick<ScannedLinearizableKey, "row" | "ballot"> {
 }
 
 /** How long another node may take for one page. */
-const PAGE_MS = 3_000;
+const PAGE_TIMEOUT_MS = 3_000;
 const FORGOTTEN_AT_ONCE = 256;
 const NOTHING = new Uint8Array(0);
 
@@ -64,7 +64,11 @@ export class LinearizableCopier {
     do {
       const asked = { epoch, partition, from, acceptsLoss };
       const value = create(ScanLinearizableKeysSchema, asked);
-      const result = await peers.call(source, { case: "scanLinearizableKeys", value }, PAGE_MS);
+      const result = await peers.call(
+        source,
+        { case: "scanLinearizableKeys", value },
+        PAGE_TIMEOUT_MS,
+      );
       if (result.type !== "reply") return "it does not answer";
       const { body } = result.reply;
       if (body.case !== "scanLinearizableKeys") return "it cannot answer";

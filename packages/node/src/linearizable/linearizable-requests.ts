@@ -155,7 +155,7 @@ export class LinearizableRequests {
           // Under the newer ring, others may have to coordinate.
           candidates = [...candidates.slice(0, tried + 1), ...this.#coordinators(key)].slice(
             0,
-            RINGS_MAX,
+            ROUTINGS_MAX,
           );
         }
       }
@@ -245,7 +245,7 @@ export class LinearizableRequests {
 }
 
 /** How many coordinators one request may have, if the ring changes again and again. */
-const RINGS_MAX = 16;
+const ROUTINGS_MAX = 16;
 
 /** Says which option of a request only ordinary buckets have. Undefined if there is none. */
 export function ordinaryOptionFault(

@@ -49,7 +49,7 @@ interface DeletedKey {
   readonly primaries: string;
 }
 
-const CALL_MS = 3_000;
+const CALL_TIMEOUT_MS = 3_000;
 /** Rows without a value wait for a later epoch. If none comes by itself, this many are worth one. */
 const WORTH_AN_EPOCH = 10_000;
 const DELETED_MAX = 100_000;
@@ -179,7 +179,7 @@ export class LinearizableUpkeep {
       const result = await this.#parts.peers.call(
         peer,
         { case: "scanLinearizableKeys", value },
-        CALL_MS,
+        CALL_TIMEOUT_MS,
       );
       const page = result.type === "reply" ? result.reply.body : undefined;
       if (page?.case !== "scanLinearizableKeys" || page.value.refusal !== Refusal.UNSPECIFIED)
@@ -209,7 +209,7 @@ export class LinearizableUpkeep {
       if (!LINEARIZABLE_RULES.mayTake(their.ballot, our, promised, epoch)) continue;
       const step = LinearizableStep.READ;
       const value = create(LinearizableCallSchema, { epoch, row: their.row, step });
-      const result = await peers.call(peer, { case: "linearizableKey", value }, CALL_MS);
+      const result = await peers.call(peer, { case: "linearizableKey", value }, CALL_TIMEOUT_MS);
       const read = result.type === "reply" ? result.reply.body : undefined;
       if (read?.case !== "linearizableKey" || read.value.refusal !== Refusal.UNSPECIFIED) return;
       const { accepted, state } = read.value;
@@ -284,7 +284,7 @@ export class LinearizableUpkeep {
         const step = LinearizableStep.DROP;
         const drop = { epoch, row: key.row, step, ballot: ballotToWire(ballot), agreedIn };
         const value = create(LinearizableCallSchema, drop);
-        await peers.call(primary, { case: "linearizableKey", value }, CALL_MS);
+        await peers.call(primary, { case: "linearizableKey", value }, CALL_TIMEOUT_MS);
       }
     }
   }

@@ -68,12 +68,12 @@ export class Cluster {
     return ring;
   }
 
-  /** See `InstalledRing.rivals`. */
+  /** Nodes that follow another ring, which an operator has forced beside this one. */
   get rivals(): readonly NodeId[] {
     return [...this.#parts.installedRing.rivals.keys()].sort();
   }
 
-  /** See `InstalledRing.givenUp`. */
+  /** Owners that an operator has given up with `ring force`, and that have not come back. */
   get givenUp(): ReadonlySet<NodeId> {
     return this.#parts.installedRing.givenUp;
   }

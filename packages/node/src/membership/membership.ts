@@ -38,7 +38,7 @@ export interface MembershipParts {
 }
 
 /** A SWIM message that is not sent within this time is of no use any more. */
-const SEND_MS = 500;
+const SEND_TIMEOUT_MS = 500;
 /** If a tick of SWIM comes later than this, SWIM doubts this node's own health. */
 const LATE_MS = 250;
 
@@ -190,11 +190,11 @@ export class Membership {
     const value = create(SwimMessageSchema, { message, beat: lives.toldBeat });
     const body = { case: "swim" as const, value };
     if (id !== undefined && peers.addressOf(id) === address) {
-      void peers.call(id, body, SEND_MS, { urgent: true });
+      void peers.call(id, body, SEND_TIMEOUT_MS, { urgent: true });
     } else {
       const link = peers.openLink(address);
       void link
-        .call(create(PeerCallSchema, { body }), SEND_MS, true)
+        .call(create(PeerCallSchema, { body }), SEND_TIMEOUT_MS, true)
         .finally(() => link.close("said what there was to say"));
     }
   }
@@ -205,7 +205,7 @@ export class Membership {
       if (!this.#stopped) this.#carryOut(this.#swim.persisted(incarnation, this.#monotonicMs));
     } catch (error) {
       this.#fault(error);
-      this.#parts.timers.after(SEND_MS, () => {
+      this.#parts.timers.after(SEND_TIMEOUT_MS, () => {
         if (!this.#stopped) void this.#persist(incarnation);
       });
     }

@@ -54,7 +54,7 @@ export interface PeerHooks {
 }
 
 /** Assumed latency of a peer that has not answered yet. */
-const GUESS_MS = 2;
+const ASSUMED_LATENCY_MS = 2;
 
 /**
  * A peer is asked last if its silence is this surprising. A lower value avoids slow peers sooner, and is wrong more
@@ -130,7 +130,7 @@ export class Peers {
         onArrival(id);
       },
     });
-    this.#peers.set(id, { link, latency: new Latency(GUESS_MS), rhythm, cost: DOUBT_MS });
+    this.#peers.set(id, { link, latency: new Latency(ASSUMED_LATENCY_MS), rhythm, cost: DOUBT_MS });
     this.#ranked = RANKED_MAX;
     link.connect();
   }
@@ -294,7 +294,7 @@ export class Peers {
 
   /** The recent p95 of the node's latency. A guess until it has answered. */
   expectedLatencyMs(id: NodeId): number {
-    return this.#peers.get(id)?.latency.p95Ms ?? GUESS_MS;
+    return this.#peers.get(id)?.latency.p95Ms ?? ASSUMED_LATENCY_MS;
   }
 
   /** The moving average of the node's latency. A guess of 2 ms until it has answered, and 0 without a link. */

@@ -29,7 +29,7 @@ export interface ExplainKeyParts {
 }
 
 /** How long each replica may take to answer. */
-const ASK_MS = 1_000;
+const ASK_TIMEOUT_MS = 1_000;
 
 /** Collects everything about one key: its place on the ring, and what each of its primaries holds. */
 export async function explainKey(
@@ -66,7 +66,7 @@ async function viewOf(
     return { ...replicaView(id, result.versions, result.recovering), keptBecause };
   }
   const body = { case: "explain" as const, value: create(ExplainRowSchema, { row }) };
-  const result = await peers.call(id, body, ASK_MS);
+  const result = await peers.call(id, body, ASK_TIMEOUT_MS);
   if (result.type !== "reply") return unseen(id, result.reason);
   const { body: reply } = result.reply;
   if (reply.case === "error") return unseen(id, reply.value.message);

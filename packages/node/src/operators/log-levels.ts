@@ -28,7 +28,7 @@ export interface LogLevelsParts {
 
 const LEVELS: readonly string[] = ["debug", "info", "warn", "error", "silent"];
 /** How long each of the other nodes may take to answer. */
-const ASK_MS = 1_000;
+const ASK_TIMEOUT_MS = 1_000;
 /** The longest change, a day. Timers cannot wait for ever, and a longer change belongs in the settings. */
 const FOR_MS_MAX = 86_400_000;
 
@@ -95,7 +95,7 @@ export class LogLevels {
       const answer = this.answer(call);
       return answer.$typeName === "coterie.v1.Error" ? refused(answer) : answer;
     }
-    const result = await peers.call(id, { case: "logLevel", value: call }, ASK_MS);
+    const result = await peers.call(id, { case: "logLevel", value: call }, ASK_TIMEOUT_MS);
     if (result.type !== "reply") return refused(failure(Error_Code.UNAVAILABLE, result.reason));
     const { body } = result.reply;
     if (body.case === "logLevel") return body.value;

@@ -53,7 +53,7 @@ export interface NodeReporterParts {
 }
 
 /** Other nodes wait a second for the report. It is needed most when the disk is slow, so it does not wait for that. */
-const DISK_MS = 500;
+const DISK_TIMEOUT_MS = 500;
 
 /** Collects what this node reports about itself. */
 export class NodeReporter {
@@ -117,7 +117,7 @@ export class NodeReporter {
   async #inTime<T>(answer: Promise<T>): Promise<T | undefined> {
     let timer: Timer | undefined;
     const late = new Promise<undefined>((resolve) => {
-      timer = this.#parts.timers.after(DISK_MS, () => resolve(undefined));
+      timer = this.#parts.timers.after(DISK_TIMEOUT_MS, () => resolve(undefined));
     });
     try {
       return await Promise.race([answer, late]);

@@ -102,7 +102,7 @@ export interface OperatorServiceParts extends ExplainLinearizableKeyParts {
 
 const PARTITIONS = 1024;
 /** How long each of the other nodes may take to answer. */
-const ASK_MS = 1_000;
+const ASK_TIMEOUT_MS = 1_000;
 
 const CIRCUITS = { closed: "closed", open: "open", halfOpen: "half-open" } as const;
 
@@ -326,7 +326,7 @@ export class OperatorService {
       latencyP95Ms: peers.expectedLatencyMs(id),
       circuit: CIRCUITS[peers.circuitOf(id) ?? "open"],
     };
-    const facts = await this.#ask(id, state === "dead" ? ASK_MS / 4 : ASK_MS);
+    const facts = await this.#ask(id, state === "dead" ? ASK_TIMEOUT_MS / 4 : ASK_TIMEOUT_MS);
     if (typeof facts === "string") return create(NodeStatusSchema, seen);
     const { $typeName: _, $unknown: __, ...told } = facts.report;
     return create(NodeStatusSchema, { ...seen, ...told, roundTripMs: facts.latencyMs });
@@ -352,7 +352,7 @@ export class OperatorService {
       const bytes = shards.reduce((sum, shard) => sum + shard.hintBytes, 0);
       return create(HintCountSchema, { nodeId, hints, bytes });
     }
-    const facts = await this.#ask(nodeId, ASK_MS);
+    const facts = await this.#ask(nodeId, ASK_TIMEOUT_MS);
     const silence = typeof facts === "string" ? facts : "its disk does not answer";
     if (typeof facts === "string" || facts.report.diskSilent) {
       return create(HintCountSchema, { nodeId, error: failure(Error_Code.UNAVAILABLE, silence) });

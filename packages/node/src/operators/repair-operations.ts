@@ -32,7 +32,7 @@ export interface RepairOperationsParts {
 }
 
 /** How long each of the other nodes may take to answer. */
-const ASK_MS = 1_000;
+const ASK_TIMEOUT_MS = 1_000;
 
 /** Repairs that operators ask for: begun on every owner or on one, and watched from any node. */
 export class RepairOperations {
@@ -107,7 +107,7 @@ export class RepairOperations {
   async #tell(id: NodeId, call: RepairCall): Promise<RepairState> {
     const { self, peers } = this.#parts;
     if (id === self) return this.answer(call);
-    const result = await peers.call(id, { case: "repair", value: call }, ASK_MS);
+    const result = await peers.call(id, { case: "repair", value: call }, ASK_TIMEOUT_MS);
     if (result.type === "reply" && result.reply.body.case === "repair") {
       return result.reply.body.value;
     }

@@ -105,7 +105,7 @@ export class RingOperations {
       seenEpoch ||= record.epoch;
       if (record.change?.id === id) firstRecord = record;
       // An earlier attempt may have begun the change, and an abort may have ended it. Under the same id, nodes would
-      // count copies that they made before the abort.
+      // count copies that they made before the abort. A beginning and an abort take two epochs.
       else if (record.epoch >= seenEpoch + 2) return refusedAsMovedOn(record, seenEpoch);
       const verdict = this.#firstStep(record, asked, request);
       if (verdict.type === "accepted") firstRecord = verdict.record;
@@ -187,8 +187,8 @@ export class RingOperations {
     for (const owner of record.owners) {
       if (!members.has(owner.id) && peers.isUp(owner.id)) perhapsAlive.add(owner.id);
     }
-    const scene = { id, acceptLoss, members, perhapsAlive };
-    return beginChange(record, asked, throttle === 0 ? scene : { ...scene, throttle });
+    const options = { id, acceptLoss, members, perhapsAlive };
+    return beginChange(record, asked, throttle === 0 ? options : { ...options, throttle });
   }
 
   async #planOf(record: RingRecord) {

@@ -17,7 +17,7 @@ export interface DiskWatchParts {
   readonly onReadFault: (reason: string) => void;
 }
 
-const LOOK_MS = 5_000;
+const LOOK_PAUSE_MS = 5_000;
 /** With less free space, the disk is tested even if no write has failed. */
 const FREE_BYTES_MIN = 1 << 20;
 
@@ -36,7 +36,7 @@ export class DiskWatch {
   constructor(parts: DiskWatchParts) {
     this.#parts = parts;
     const { timers } = parts;
-    this.#loop = new PassLoop({ timers, pauseMs: () => LOOK_MS, pass: () => this.#look() });
+    this.#loop = new PassLoop({ timers, pauseMs: () => LOOK_PAUSE_MS, pass: () => this.#look() });
   }
 
   start(): void {

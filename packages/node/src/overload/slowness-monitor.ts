@@ -10,7 +10,7 @@ export interface SlownessMonitorParts {
   readonly onChange: (reason: string | undefined) => void;
 }
 
-const SAMPLE_MS = 250;
+const SAMPLE_INTERVAL_MS = 250;
 /** A stall counts for this time, up to twice as long. */
 const WINDOW_MS = 2_500;
 /**
@@ -79,8 +79,8 @@ export class SlownessMonitor {
 
   #sample(): void {
     const { clock, timers } = this.#parts;
-    const dueMs = clock.monotonicMs() + SAMPLE_MS;
-    this.#timer = timers.after(SAMPLE_MS, () => {
+    const dueMs = clock.monotonicMs() + SAMPLE_INTERVAL_MS;
+    this.#timer = timers.after(SAMPLE_INTERVAL_MS, () => {
       const monotonicMs = clock.monotonicMs();
       this.#judge(Math.max(0, monotonicMs - dueMs), monotonicMs);
       this.#sample();
@@ -99,7 +99,7 @@ export class SlownessMonitor {
     const diskMs = this.#diskMs(monotonicMs);
     const was = this.#degraded;
     if (diskMs >= DISK_DEGRADED_MS) {
-      onLag(SAMPLE_MS);
+      onLag(SAMPLE_INTERVAL_MS);
       this.#degraded = `its disk takes ${Math.round(diskMs)} ms to commit`;
     } else if (loopMs >= LOOP_DEGRADED_MS) {
       this.#degraded = `its event loop stood still for ${Math.round(loopMs)} ms`;

@@ -45,11 +45,11 @@ export interface HandoffParts {
 }
 
 /** How long one delivery may take. */
-const DELIVERY_MS = 2_000;
+const DELIVERY_TIMEOUT_MS = 2_000;
 
 /** How long, and how often, a hint waits until this node has the ring that its shard already has. */
 const RING_PAUSE_MS = 10;
-const RINGS_MAX = 100;
+const HINT_ATTEMPTS_MAX = 100;
 
 /** Keeps hints for primaries that missed a write, and delivers them. */
 export class Handoff {
@@ -133,7 +133,7 @@ export class Handoff {
     const hint = { type: "keepHint", row, bucket, versions, era, intendedFor: node } as const;
     const keepUnder = (epoch: number) => store.write({ ...hint, epoch }).staged;
     let staged = await keepUnder(cluster.ring.record.epoch);
-    for (let tries = 0; tries < RINGS_MAX && isOfOtherRing(staged); tries++) {
+    for (let tries = 0; tries < HINT_ATTEMPTS_MAX && isOfOtherRing(staged); tries++) {
       // The shard already has the next ring. This node will have it in a moment.
       await sleep(timers, RING_PAUSE_MS);
       staged = await keepUnder(cluster.ring.record.epoch);
@@ -190,7 +190,7 @@ export class Handoff {
   #handOver(keeper: NodeId, hint: Hint, primary: NodeId): Promise<Delivery> {
     const { cluster, clock } = this.#parts;
     const { epoch } = cluster.ring.record;
-    const deadlineMs = clock.monotonicMs() + DELIVERY_MS;
+    const deadlineMs = clock.monotonicMs() + DELIVERY_TIMEOUT_MS;
     return this.#send(keeper, hint, { epoch, deadlineMs, hintFor: primary });
   }
 
@@ -205,7 +205,7 @@ export class Handoff {
     const bucket = this.#bucketOf(row);
     if (bucket === undefined) return "later";
     const { epoch } = cluster.ring.record;
-    const deadlineMs = clock.monotonicMs() + DELIVERY_MS;
+    const deadlineMs = clock.monotonicMs() + DELIVERY_TIMEOUT_MS;
     const held = await replicas.read(to, row, "causality", bucket, { epoch, deadlineMs });
     if (held.type !== "row") return "later";
     if (held.era !== undefined && isOutdated(era ?? FIRST_ERA, held.era)) {

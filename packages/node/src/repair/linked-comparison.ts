@@ -58,7 +58,7 @@ export interface LinkedComparisonParts {
 }
 
 /** How long another node may take for one step, one page or one row. */
-const ASK_MS = 3_000;
+const ASK_TIMEOUT_MS = 3_000;
 /** Rows of a page that are merged in parallel. */
 const MERGES = 64;
 const PAGE_ROWS = 256;
@@ -221,7 +221,7 @@ export class LinkedComparison implements ComparePorts {
   }
 
   get #options(): { epoch: number; deadlineMs: number } {
-    return { epoch: this.#epoch, deadlineMs: this.clock.monotonicMs() + ASK_MS };
+    return { epoch: this.#epoch, deadlineMs: this.clock.monotonicMs() + ASK_TIMEOUT_MS };
   }
 
   #page(
@@ -271,7 +271,7 @@ export class LinkedComparison implements ComparePorts {
     body: PeerCall["body"],
     kind: K,
   ): Promise<{ type: "reply"; value: Replies[K] } | Unavailable> {
-    const result = await this.#parts.peers.call(peer, body, ASK_MS);
+    const result = await this.#parts.peers.call(peer, body, ASK_TIMEOUT_MS);
     if (result.type !== "reply") return { type: "unavailable", reason: result.reason };
     const reply = result.reply.body;
     if (reply.case !== kind) return { type: "unavailable", reason: "it could not answer" };

@@ -29,7 +29,7 @@ export interface RecoveryEpochsParts {
 const PAUSE_MS = 10_000;
 
 /** After a start: how often, and how many times, a node looks whether it has links to a majority of the owners. */
-const LOOK_MS = 10;
+const LOOK_PAUSE_MS = 10;
 const LOOKS = 50;
 
 /**
@@ -128,7 +128,7 @@ export class RecoveryEpochs {
       const { owners } = cluster.ring.record;
       const up = owners.filter(({ id }) => id !== self && peers.isUp(id));
       if (2 * up.length > owners.length) return;
-      await sleep(timers, LOOK_MS);
+      await sleep(timers, LOOK_PAUSE_MS);
     }
   }
 

@@ -12,7 +12,7 @@ export interface EmptyPartitionsParts {
 }
 
 /** How long another node may take. */
-const ASK_MS = 3_000;
+const ASK_TIMEOUT_MS = 3_000;
 
 /** Asks nodes about many partitions at once, so that empty ones need not be read one by one. */
 export class EmptyPartitions {
@@ -37,7 +37,7 @@ export class EmptyPartitions {
     const asked = { epoch, partition, limit: 1, perhapsEmpty: [...partitions] };
     const body = { case: "scan" as const, value: create(ScanRowsSchema, asked) };
     for (let isAgreed = false; ; isAgreed = true) {
-      const result = await peers.call(node, body, ASK_MS);
+      const result = await peers.call(node, body, ASK_TIMEOUT_MS);
       if (result.type !== "reply") return undefined;
       const reply = result.reply.body;
       if (reply.case !== "scan") return new Set();

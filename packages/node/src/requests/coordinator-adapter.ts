@@ -191,7 +191,7 @@ export class CoordinatorAdapter {
     const token = tokenOf(row);
     const seen = seenBy(request.context, token);
     if ("fault" in seen) return Promise.resolve(invalid(seen.fault));
-    // Field by field: see docs/decisions/0024.
+    // Field by field, because a spread is slow on this path (docs/decisions/0024).
     const write: Write = {
       row,
       bucket,

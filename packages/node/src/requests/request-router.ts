@@ -36,7 +36,7 @@ type Forwarded<Kind extends RequestKind> = Pick<PrimariesAsked<Kind>, "answer" |
 /**
  * How often a request may start again because the ring changed. Each time the two nodes have agreed on the newer ring.
  */
-const RINGS_MAX = 16;
+const ROUTINGS_MAX = 16;
 
 /**
  * Time that is reserved for fallbacks, as a share of the time that one primary gets. A larger share helps when several
@@ -125,7 +125,7 @@ export class RequestRouter {
     const { kind, target } = first;
     const { deadlineMs, bucket } = target;
     let { isInDoubt } = first;
-    for (let rings = 1; rings < RINGS_MAX; rings++) {
+    for (let routings = 1; routings < ROUTINGS_MAX; routings++) {
       if (this.#parts.clock.monotonicMs() >= deadlineMs) break;
       const routed = { ...first, isInDoubt };
       const primaries = this.#primaries(target);

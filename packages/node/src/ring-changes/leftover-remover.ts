@@ -40,13 +40,13 @@ export interface LeftoverRemoverParts {
 /** Partitions that are handled in parallel if no client uses this node. Otherwise it is one at a time. */
 const LANES_IF_QUIET = 64;
 /** Time between two passes, while something is left or the ring is new. */
-const PASS_MS = 1_000;
+const PASS_PAUSE_MS = 1_000;
 /** After a pass that deleted nothing, the next one waits twice as long, but not longer than this. */
-const PASS_MS_MAX = 8_000;
+const PASS_PAUSE_MS_MAX = 8_000;
 /** Pause between two partitions that had leftovers. */
 const PAUSE_MS = 2;
 const PAGE_ROWS = 256;
-const MERGE_MS = 3_000;
+const MERGE_TIMEOUT_MS = 3_000;
 
 type Leftover = ScannedRow & { readonly bucket: Bucket };
 
@@ -62,7 +62,7 @@ export class LeftoverRemover {
   #rechecks = 0;
   /** Number of partitions with leftovers after the last pass. */
   #partitionsLeft = 0;
-  #passMs = PASS_MS;
+  #passMs = PASS_PAUSE_MS;
   /** Primaries that kept the last pass from deleting leftovers, each with the reason as half a sentence. */
   #obstacles = new Map<NodeId, string>();
 
@@ -117,7 +117,7 @@ export class LeftoverRemover {
     }
     const rechecks = this.#rechecks;
     const passMs = this.#passMs;
-    this.#passMs = PASS_MS;
+    this.#passMs = PASS_PAUSE_MS;
     const obstacles = new Map<NodeId, string>();
     let left = 0;
     const lanes = (): number => (this.#parts.isQuiet() ? LANES_IF_QUIET : 1);
@@ -130,7 +130,8 @@ export class LeftoverRemover {
     });
     if (isOver()) return;
     // Perhaps a primary is down. Then the same rows would be compared again and again.
-    if (left > 0 && left === this.#partitionsLeft) this.#passMs = Math.min(2 * passMs, PASS_MS_MAX);
+    if (left > 0 && left === this.#partitionsLeft)
+      this.#passMs = Math.min(2 * passMs, PASS_PAUSE_MS_MAX);
     this.#partitionsLeft = left;
     this.#obstacles = obstacles;
     if (left > 0 || rechecks !== this.#rechecks) return;
@@ -138,7 +139,7 @@ export class LeftoverRemover {
     this.#cleanPlacement = placement;
   }
 
-  /** Everything on which it depends which rows a node keeps. */
+  /** A fingerprint of all that decides which rows this node keeps. */
   #placementOf({ phase, owners, next, featureLevel }: RingRecord): string {
     const ns = [...replicaNumbersOf(this.#parts.buckets.list())].sort();
     return JSON.stringify([phase, owners, next, featureLevel, ns]);
@@ -217,7 +218,7 @@ export class LeftoverRemover {
       return false;
     const merged = await replicas.merge(primary, row, first.versions, bucket, {
       epoch,
-      deadlineMs: clock.monotonicMs() + MERGE_MS,
+      deadlineMs: clock.monotonicMs() + MERGE_TIMEOUT_MS,
       repair: true,
       era: found.era,
     });

@@ -41,22 +41,22 @@ export interface PartitionCopierParts {
 }
 
 /** Time between two passes over the partitions to copy. */
-const PASS_MS = 500;
+const PASS_PAUSE_MS = 500;
 /** After a pass that completed nothing, the next one waits twice as long, but not longer than this. */
-const PASS_MS_MAX = 4_000;
+const PASS_PAUSE_MS_MAX = 4_000;
 /** Buckets are spread when they are created. So the copier rarely has to ask for those that it has missed. */
-const ASK_FOR_BUCKETS_MS = 5_000;
+const BUCKETS_INTERVAL_MS = 5_000;
 /** Partitions that are copied in parallel. With more, copying waits less for the disk, but takes more from clients. */
 const LANES = 4;
 /** Most partitions are small, and wait for the disk more than they use it. */
 const LANES_IF_QUIET = 64;
 /** Pause between two partitions of a lane. With a longer one, copying is slower, but disturbs clients less. */
-const PAUSE_MS = 2;
+const PARTITION_PAUSE_MS = 2;
 /** Rows of a partition that are stored in parallel. */
 const MERGES = 16;
-const FETCH_MS = 3_000;
+const FETCH_TIMEOUT_MS = 3_000;
 /** The longest pause before checking again whether the copy should go on. */
-const STEP_MS = 250;
+const CHECK_INTERVAL_MS = 250;
 
 /**
  * Copies what this node gains in a ring change. In the phase `joining`, it reads its new partitions from their old
@@ -69,7 +69,7 @@ export class PartitionCopier {
   readonly #copyThrottle: CopyThrottle;
   /** Sources that no client used when they were read last. */
   readonly #quiet = new Set<NodeId>();
-  #passMs = PASS_MS;
+  #passMs = PASS_PAUSE_MS;
   /** The epoch in which this node last asked the others for their buckets, and when. */
   #asked = { epoch: 0, atMs: 0 };
 
@@ -98,7 +98,7 @@ export class PartitionCopier {
     const { cluster, copiedPartitions } = this.#parts;
     const { change } = cluster.ring.record;
     const passMs = this.#passMs;
-    this.#passMs = PASS_MS;
+    this.#passMs = PASS_PAUSE_MS;
     await copiedPartitions.begin(change?.id);
     copiedPartitions.obstacles.clear();
     copiedPartitions.recovering.clear();
@@ -114,7 +114,7 @@ export class PartitionCopier {
     });
     // Perhaps a source is recovering, and would be read again and again.
     const madeNoProgress = duties.length > 0 && this.#openDuties().length === duties.length;
-    this.#passMs = madeNoProgress ? Math.min(2 * passMs, PASS_MS_MAX) : PASS_MS;
+    this.#passMs = madeNoProgress ? Math.min(2 * passMs, PASS_PAUSE_MS_MAX) : PASS_PAUSE_MS;
   }
 
   /** This node must also copy partitions of buckets that it does not know yet. */
@@ -122,7 +122,7 @@ export class PartitionCopier {
     const { cluster, buckets, peers, clock } = this.#parts;
     const { epoch } = cluster.ring.record;
     const atMs = clock.monotonicMs();
-    if (this.#asked.epoch === epoch && atMs - this.#asked.atMs < ASK_FOR_BUCKETS_MS) return;
+    if (this.#asked.epoch === epoch && atMs - this.#asked.atMs < BUCKETS_INTERVAL_MS) return;
     await Promise.all(peers.up().map((id) => buckets.exchangeWith(id)));
     this.#asked = { epoch, atMs };
   }
@@ -186,7 +186,7 @@ export class PartitionCopier {
         whole.push(source);
         left--;
       }
-      await sleep(timers, PAUSE_MS);
+      await sleep(timers, PARTITION_PAUSE_MS);
     }
     if (whole.length + partial.length > 0)
       await copiedPartitions.add(partition, { whole, partial });
@@ -265,7 +265,9 @@ export class PartitionCopier {
           ? yieldUntilMs - monotonicMs
           : this.#copyThrottle.debtMs(throttle, monotonicMs);
       if (leftMs <= 0) return;
-      await new Promise<void>((resolve) => timers.after(Math.min(leftMs, STEP_MS), resolve));
+      await new Promise<void>((resolve) =>
+        timers.after(Math.min(leftMs, CHECK_INTERVAL_MS), resolve),
+      );
     }
   }
 
@@ -278,7 +280,7 @@ export class PartitionCopier {
       cluster.ring.record.change?.throttle,
       monotonicMs,
     );
-    const options = { epoch, deadlineMs: monotonicMs + FETCH_MS, repair: true, era };
+    const options = { epoch, deadlineMs: monotonicMs + FETCH_TIMEOUT_MS, repair: true, era };
     const bucket = this.#bucketOf(row)!;
     return (await replicas.merge(self, row, versions, bucket, options)).type === "durable";
   }
@@ -288,7 +290,7 @@ export class PartitionCopier {
     const { self, replicas, cluster, clock } = this.#parts;
     const bucket = this.#bucketOf(row)!;
     const { epoch } = cluster.ring.record;
-    const options = { epoch, deadlineMs: clock.monotonicMs() + FETCH_MS };
+    const options = { epoch, deadlineMs: clock.monotonicMs() + FETCH_TIMEOUT_MS };
     const held = await replicas.read(self, row, "causality", bucket, options);
     if (held.type !== "row") return false;
     if (held.versions !== undefined && !held.recovering) {

@@ -17,7 +17,7 @@ export interface ReadPartitionParts {
 }
 
 /** How long another node may take for one page. */
-const PAGE_MS = 3_000;
+const PAGE_TIMEOUT_MS = 3_000;
 
 /** How a partition is read. */
 export interface ReadPartitionOptions {
@@ -63,7 +63,7 @@ export async function readPartition(
       case: "scan" as const,
       value: create(ScanRowsSchema, { epoch, partition, from, versions }),
     };
-    const result = await peers.call(source, body, PAGE_MS);
+    const result = await peers.call(source, body, PAGE_TIMEOUT_MS);
     if (result.type !== "reply") return { obstacle: "it does not answer", recovering };
     if (result.reply.body.case !== "scan") return { obstacle: "it cannot answer", recovering };
     const page = result.reply.body.value;

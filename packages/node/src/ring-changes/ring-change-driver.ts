@@ -24,9 +24,9 @@ export interface RingChangeDriverParts {
   readonly onEvent: (event: NodeEvent) => void;
 }
 
-const PASS_MS = 500;
+const PASS_PAUSE_MS = 500;
 /** If the first owner in the order of ids does nothing, the next one takes over after this time, and so on. */
-const TURN_MS = 2_000;
+const TAKEOVER_WAIT_MS = 2_000;
 const REGISTER_TIMEOUT_MS = 5_000;
 
 /**
@@ -39,7 +39,7 @@ export class RingChangeDriver {
   readonly #loop: PassLoop;
   /** The newest version of the ring register that this node has seen, and when it saw it first. */
   #version = 0;
-  #changedMs = 0;
+  #changedAtMs = 0;
 
   constructor(parts: RingChangeDriverParts) {
     this.#parts = parts;
@@ -48,7 +48,7 @@ export class RingChangeDriver {
     const report = (error: unknown): void => onEvent(faultEvent("changing the ring", error));
     this.#loop = new PassLoop({
       timers,
-      pauseMs: () => PASS_MS,
+      pauseMs: () => PASS_PAUSE_MS,
       pass: () => this.#pass().catch(report),
     });
   }
@@ -83,13 +83,13 @@ export class RingChangeDriver {
     const monotonicMs = clock.monotonicMs();
     if (version !== this.#version) {
       this.#version = version;
-      this.#changedMs = monotonicMs;
+      this.#changedAtMs = monotonicMs;
     }
     const alive = oldAndNewOwners(record)
       .filter((id) => id === self || membership.stateOf(id) === "alive")
       .sort();
     const turn = alive.indexOf(self);
-    return turn >= 0 && monotonicMs - this.#changedMs >= turn * TURN_MS;
+    return turn >= 0 && monotonicMs - this.#changedAtMs >= turn * TAKEOVER_WAIT_MS;
   }
 
   async #drive(record: RingRecord): Promise<void> {

@@ -29,7 +29,7 @@ export interface ConnectRingRegisterParts {
 }
 
 /** How long an acceptor may take to answer. The proposer asks again meanwhile. */
-const ACCEPTOR_MS = 2_000;
+const ACCEPTOR_TIMEOUT_MS = 2_000;
 
 /**
  * Connects a client of the ring register to the acceptors of all nodes. A state that is found there is put in force
@@ -53,7 +53,7 @@ export function connectRingRegister(parts: ConnectRingRegisterParts): RingRegist
     const node = nodeOf(request.acceptor);
     if (node === undefined) return undefined;
     const body = { case: "register" as const, value: create(RegisterCallSchema, request) };
-    const result = await peers.call(node, body, ACCEPTOR_MS);
+    const result = await peers.call(node, body, ACCEPTOR_TIMEOUT_MS);
     if (result.type !== "reply" || result.reply.body.case !== "register") return undefined;
     const { reply } = result.reply.body.value;
     return reply.length === 0 ? undefined : reply;

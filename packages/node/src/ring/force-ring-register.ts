@@ -20,7 +20,7 @@ export interface ForceRingRegisterParts {
 }
 
 /** How long the register may take to answer, before and after it is forced. */
-const STEP_MS = 5_000;
+const READ_TIMEOUT_MS = 5_000;
 
 /**
  * Starts a new ring register with the remaining owners, as the next generation. Nodes that know it ignore older ones.
@@ -42,7 +42,7 @@ export async function forceRingRegister(
   }: ForceRingRegisterParts,
   gone: readonly NodeId[],
 ): Promise<ReplaceOutcome> {
-  const alive = await ringRegisterClient.read(STEP_MS);
+  const alive = await ringRegisterClient.read(READ_TIMEOUT_MS);
   const isAlive = alive.type === "ok" || alive.type === "outdated";
   if (isAlive && installedRing.rivals.size === 0) {
     if (gone.length > 0 && isEnding(alive.value.record)) {
@@ -79,7 +79,7 @@ export async function forceRingRegister(
     return { type: "inDoubt", reason: `the disk of this node failed: ${error.message}` };
   }
   await ringGossip.spread();
-  const revived = await ringRegisterClient.read(STEP_MS);
+  const revived = await ringRegisterClient.read(READ_TIMEOUT_MS);
   if (revived.type === "ok" || revived.type === "outdated") return { type: "done", record };
   return {
     type: "inDoubt",
@@ -97,7 +97,7 @@ async function giveUpOwners(
   if (verdict.type === "refused") return verdict;
   const record = { ...value.record, epoch: value.record.epoch + 1 };
   const acceptors = new Map([...value.acceptors].filter(([id]) => !gone.includes(id)));
-  const swap = await ringRegisterClient.swap(value, { record, acceptors }, STEP_MS);
+  const swap = await ringRegisterClient.swap(value, { record, acceptors }, READ_TIMEOUT_MS);
   if (swap.type === "ok") return { type: "done", record };
   if (swap.type === "outdated")
     return { type: "failed", reason: "the ring has just changed: try again" };

@@ -36,9 +36,9 @@ export interface RingGossipParts {
 }
 
 /** How long to wait for another node when the rings differ. */
-const SYNC_MS = 500;
+const SYNC_TIMEOUT_MS = 500;
 /** How often a node asks a random other one for a newer ring. Nodes without requests learn of changes this way. */
-const GOSSIP_MS = 1_000;
+const GOSSIP_INTERVAL_MS = 1_000;
 
 /**
  * Spreads newer rings from node to node. Each message also has the sender's time and a digest of the users that it
@@ -54,7 +54,7 @@ export class RingGossip {
   }
 
   start(): void {
-    this.#timer = this.#parts.timers.after(GOSSIP_MS, () => {
+    this.#timer = this.#parts.timers.after(GOSSIP_INTERVAL_MS, () => {
       const up = this.#parts.peers.up();
       if (up.length > 0) void this.agreeWith(pick(this.#parts.random, up));
       this.start();
@@ -96,7 +96,7 @@ export class RingGossip {
     const body = { case: "ring" as const, value: this.#sync(withState) };
     const { peers, clock, clockCheck, installedRing, users } = this.#parts;
     const sentMs = clock.monotonicMs();
-    const result = await peers.call(node, body, SYNC_MS);
+    const result = await peers.call(node, body, SYNC_TIMEOUT_MS);
     if (result.type !== "reply" || result.reply.body.case !== "ring") return undefined;
     const theirs = result.reply.body.value;
     clockCheck.hear(node, theirs.wallMs, sentMs);

@@ -16,7 +16,7 @@ import { type Failure, failure } from "../wire/failure.ts";
 import type { FoundingGrants } from "./founding-grants.ts";
 
 /** How long a member waits for the founder's answer about a first owner. */
-const FOUNDER_MS = 2_000;
+const FOUNDER_TIMEOUT_MS = 2_000;
 
 export interface AdmissionServiceParts {
   readonly cluster: Cluster;
@@ -81,13 +81,13 @@ export class AdmissionService {
     if (!isFirstOwner) return false;
     if (founder === cluster.self) {
       // A founder that was cut off may have missed that this owner started without a grant, and has lost its data.
-      const newest = await newestRegister(FOUNDER_MS / 2);
+      const newest = await newestRegister(FOUNDER_TIMEOUT_MS / 2);
       if (newest?.record.epoch !== 1) return false;
       const hasStarted = newest.acceptors.has(newcomer.nodeId);
       return grants.grant(founder, newcomer.nodeId, newcomer.identity, hasStarted);
     }
     const body = { case: "join" as const, value: newcomer };
-    const result = await peers.call(founder, body, FOUNDER_MS);
+    const result = await peers.call(founder, body, FOUNDER_TIMEOUT_MS);
     if (result.type !== "reply" || result.reply.body.case !== "join") return false;
     const { founding, clusterId } = result.reply.body.value;
     return founding && bytesEqual(clusterId, cluster.clusterId);

@@ -3,7 +3,7 @@ import type { Cluster } from "../membership/cluster.ts";
 import type { Peers } from "../membership/peers.ts";
 
 /** How long the original of a copy has to come back. Enough for a restart, not for a repair of the machine. */
-const RETURN_MS = 5_000;
+const RETURN_WAIT_MS = 5_000;
 /**
  * Members that are away for longer are not waited for, so that a node that has moved can serve again without an
  * operator.
@@ -36,7 +36,7 @@ export async function askForObjection(
   const needed = Math.floor(others.length / 2) + 1;
   if (addresses.length === 0 || others.length === 0) return undefined;
   onWaiting(
-    `this node listens elsewhere than before, so it asks for ${RETURN_MS / 1000} s whether another process of its id has come back, and waits up to ${WAIT_MS / 1000} s until ${needed} other owner(s) answer`,
+    `this node listens elsewhere than before, so it asks for ${RETURN_WAIT_MS / 1000} s whether another process of its id has come back, and waits up to ${WAIT_MS / 1000} s until ${needed} other owner(s) answer`,
   );
   for (;;) {
     // Read before the others are asked, because answers from before a pause of this process are old.
@@ -47,12 +47,12 @@ export async function askForObjection(
       (theirs) => theirs !== undefined && bytesEqual(theirs.clusterId, cluster.clusterId),
     );
     const refused = members.find((theirs) => theirs?.refused !== undefined);
-    if (refused !== undefined && (refused.superseded || passedMs >= RETURN_MS)) {
+    if (refused !== undefined && (refused.superseded || passedMs >= RETURN_WAIT_MS)) {
       return refused.refused!.message;
     }
     const agreed = new Set(members.map((theirs) => theirs!.nodeId));
     const isEnough = others.filter((id) => agreed.has(id)).length >= needed;
-    if (passedMs >= (isEnough ? RETURN_MS : WAIT_MS)) return undefined;
+    if (passedMs >= (isEnough ? RETURN_WAIT_MS : WAIT_MS)) return undefined;
     await sleep(timers, ASK_MS);
   }
 }

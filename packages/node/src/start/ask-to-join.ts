@@ -13,7 +13,7 @@ import type { Cluster } from "../membership/cluster.ts";
 import type { Peers } from "../membership/peers.ts";
 import type { NodeEvent } from "../node-event.ts";
 
-const ATTEMPT_MS = 3_000;
+const ATTEMPT_TIMEOUT_MS = 3_000;
 const PAUSE_MS = 300;
 /**
  * A node gives up after this many refusals in a row. A refusal because of another process of the same id may end after
@@ -32,7 +32,7 @@ export interface AskToJoinParts {
 }
 
 /** The time to reach the seeds. Later, membership finds them. */
-const INTRODUCE_MS = 60_000;
+const INTRODUCE_TIMEOUT_MS = 60_000;
 
 /** The seeds refuse this node. It belongs to another cluster, runs another version, or its id is taken. */
 export class JoinRefused extends Error {
@@ -82,14 +82,16 @@ export async function introduce(seeds: readonly string[], parts: AskToJoinParts)
   const others = seeds.filter((seed) => seed !== parts.address);
   if (others.length === 0) return;
   let over = false;
-  const timer = parts.timers.after(INTRODUCE_MS, () => {
+  const timer = parts.timers.after(INTRODUCE_TIMEOUT_MS, () => {
     over = true;
   });
   try {
     await askToJoin(() => others, { ...parts, isStopped: () => over || parts.isStopped() });
   } catch (error) {
     if (!(error instanceof JoinRefused)) throw error;
-    const hellos = await Promise.all(others.map((seed) => parts.peers.helloAt(seed, ATTEMPT_MS)));
+    const hellos = await Promise.all(
+      others.map((seed) => parts.peers.helloAt(seed, ATTEMPT_TIMEOUT_MS)),
+    );
     const answered = hellos.filter((theirs) => theirs !== undefined);
     const isSecond = meetsSecondCluster(answered, parts);
     // The seeds may be nodes that were removed. If members speak with this one, it is in the right cluster.
@@ -132,7 +134,7 @@ async function ask(
     });
     const result = await link.call(
       create(PeerCallSchema, { body: { case: "join", value: request } }),
-      ATTEMPT_MS,
+      ATTEMPT_TIMEOUT_MS,
     );
     if (result.type !== "reply") return result.reason;
     const { body } = result.reply;

@@ -99,7 +99,7 @@ export type FoundingOutcome = "founded" | "existed" | { readonly reason: string 
  */
 const LISTEN_MS = 3_500;
 const PAUSE_MS = 300;
-const GREET_MS = 1_000;
+const HELLO_TIMEOUT_MS = 1_000;
 
 /** Starts a node: as the founder of a cluster, as a newcomer to one, or as a member that comes back. */
 export class NodeStart {
@@ -298,7 +298,7 @@ export class NodeStart {
     const met = await Promise.all(
       this.#others(seeds).map(async (seed) => {
         let fault: string | undefined;
-        const hello = await peers.helloAt(seed, GREET_MS, (reason) => {
+        const hello = await peers.helloAt(seed, HELLO_TIMEOUT_MS, (reason) => {
           fault = reason;
         });
         return { seed, hello, fault };

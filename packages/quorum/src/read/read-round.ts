@@ -11,7 +11,7 @@ import { type Candidate, ReadQuorum } from "./read-quorum.ts";
 /** The get that a round belongs to. Each call names the round, because the get may have begun another one since. */
 export interface ReadRoundListener {
   /** Whether the caller still waits. Only then are other replicas asked in place of those that fail. */
-  readonly isAwaited: boolean;
+  readonly isCallerWaiting: boolean;
   /** An answer has come, or will never come. */
   onReply(round: ReadRound): void;
   /** A replica has collected deleted keys since the merged versions were read. So the get reads again. */
@@ -123,7 +123,7 @@ export class ReadRound {
   }
 
   #askMore(): void {
-    if (!this.#listener.isAwaited || this.quorum.outcome.type !== "pending") return;
+    if (!this.#listener.isCallerWaiting || this.quorum.outcome.type !== "pending") return;
     for (const candidate of this.quorum.choose(this.#candidates)) {
       const enough = this.merge.hasVersions || this.#versionsAwaited > 0;
       this.#read(candidate, enough ? "causality" : "versions");

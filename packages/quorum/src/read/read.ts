@@ -128,7 +128,7 @@ class ReadFlow implements TimedRequest, ReadRoundListener {
 
   // The round calls these (`ReadRoundListener`).
 
-  get isAwaited(): boolean {
+  get isCallerWaiting(): boolean {
     return !this.#isAnswered;
   }
 

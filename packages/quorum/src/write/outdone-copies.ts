@@ -9,7 +9,7 @@ const MUCH_LATER_MS = 60_000;
 /** The write that `OutdoneCopies` sees to. */
 export interface OutdoneWrite {
   /** Whether the caller still waits for its answer. */
-  readonly isAwaited: boolean;
+  readonly isCallerWaiting: boolean;
   /** `superseded`: a later write had replaced this one when it was minted. */
   readonly minted: { readonly stamp: HlcStamp; readonly superseded?: true | undefined };
   /** False if another round has replaced this one. */
@@ -50,7 +50,7 @@ export class OutdoneCopies {
       await before;
       if (!this.#write.isCurrent(round)) return;
       if (this.#restampedFor.includes(node) || this.#write.minted.superseded) then(true);
-      else if (!(await this.#restampAbove(round, node))) then(!this.#write.isAwaited);
+      else if (!(await this.#restampAbove(round, node))) then(!this.#write.isCallerWaiting);
     };
     this.#settling = restampOrCount();
   }
@@ -58,9 +58,9 @@ export class OutdoneCopies {
   /** Returns false if the write must not get a higher stamp than the version of this node, or cannot. */
   async #restampAbove(round: WriteRound, node: NodeId): Promise<boolean> {
     const above = await highestStampAt(round.target, node);
-    const { isAwaited, minted } = this.#write;
+    const { isCallerWaiting, minted } = this.#write;
     // After the answer, others may have written, with similar stamps. Their writes are later ones.
-    const afterMs = isAwaited ? 0 : minted.stamp.wallMs + MUCH_LATER_MS;
+    const afterMs = isCallerWaiting ? 0 : minted.stamp.wallMs + MUCH_LATER_MS;
     if (above === undefined || above.wallMs <= afterMs) return false;
     this.#restampedFor = [...this.#restampedFor, node];
     this.#write.restamp(above);

@@ -14,7 +14,7 @@ const NOBODY: readonly NodeId[] = [];
  */
 export interface WriteRoundListener {
   /** Whether the caller still waits. Only then do fallbacks replace primaries that fail. */
-  readonly isAwaited: boolean;
+  readonly isCallerWaiting: boolean;
   /** A copy was confirmed, refused or lost. */
   onReply(round: WriteRound): void;
   /**
@@ -258,7 +258,7 @@ export class WriteRound {
         ? this.#assignments?.has(primary)
         : this.quorum.acknowledged.some((other) => other.node === primary);
     if (isReplaced) return;
-    if (this.#listener.isAwaited && this.#assignFallback(primary)) return;
+    if (this.#listener.isCallerWaiting && this.#assignFallback(primary)) return;
     this.#missed = [...this.#missed, primary];
   }
 

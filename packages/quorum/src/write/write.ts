@@ -67,7 +67,7 @@ class WriteFlow implements TimedRequest, WriteRoundListener, OutdoneWrite {
   readonly #resolve: (outcome: WriteOutcome) => void;
   /** How the caller was answered. Undefined while it still waits. */
   #answered: WriteOutcome["type"] | undefined;
-  // Kept by `RequestTimers`.
+  // `RequestTimers` keeps its notes on a request in these three fields, which saves it an object for each request.
   dueMs = 0;
   mayHedge = false;
   index = 0;
@@ -218,9 +218,9 @@ class WriteFlow implements TimedRequest, WriteRoundListener, OutdoneWrite {
   #mintUnderAnotherRing(epoch: number, detail: string): void {
     const { self } = this.#ports.replicas;
     // A write that was acknowledged and must be minted again has as much time as its copies.
-    const deadlineMs = this.isAwaited ? this.deadlineMs : this.#replicationDeadlineMs;
+    const deadlineMs = this.isCallerWaiting ? this.deadlineMs : this.#replicationDeadlineMs;
     this.#agreement.seek(self, epoch, deadlineMs, (agreed) => {
-      if (!this.isAwaited && this.#answered !== "ok") return;
+      if (!this.isCallerWaiting && this.#answered !== "ok") return;
       if (agreed) {
         this.#round = this.#newRound();
         this.#mint();
@@ -232,7 +232,7 @@ class WriteFlow implements TimedRequest, WriteRoundListener, OutdoneWrite {
 
   // The round calls these (`WriteRoundListener`).
 
-  get isAwaited(): boolean {
+  get isCallerWaiting(): boolean {
     return this.#answered === undefined;
   }
 
@@ -266,7 +266,7 @@ class WriteFlow implements TimedRequest, WriteRoundListener, OutdoneWrite {
     this.#outdoneCopies.settle(round, node, then);
   }
 
-  // `OutdoneCopies` uses these, and `isAwaited` (`OutdoneWrite`).
+  // `OutdoneCopies` uses these, and `isCallerWaiting` (`OutdoneWrite`).
 
   get minted(): Extract<MintStaged, { type: "minted" }> {
     return this.#minted!;
@@ -280,7 +280,7 @@ class WriteFlow implements TimedRequest, WriteRoundListener, OutdoneWrite {
     const { stamp } = this.minted;
     const contextStamp = laterStamp(this.#request.contextStamp ?? stamp, stamp);
     // The write must get a higher stamp than the version that won, so its begin time is left out.
-    const restamp = { above, isAcknowledged: !this.isAwaited };
+    const restamp = { above, isAcknowledged: !this.isCallerWaiting };
     const again = { restamp, contextStamp, retry: true, begunAtMs: undefined };
     this.#request = { ...this.#request, ...again };
     this.#round = this.#newRound();
@@ -289,7 +289,7 @@ class WriteFlow implements TimedRequest, WriteRoundListener, OutdoneWrite {
 
   #evaluate(): void {
     const { outcome } = this.#round.quorum;
-    if (this.isAwaited) {
+    if (this.isCallerWaiting) {
       if (outcome.type === "reached") this.#succeed();
       else if (outcome.type === "unreachable" || this.#round.isOver) {
         this.#giveUp("unreachable", "too few can take it");
@@ -331,7 +331,7 @@ class WriteFlow implements TimedRequest, WriteRoundListener, OutdoneWrite {
 
   /** Answers the caller. Only the first call has an effect. */
   #answer(outcome: WriteOutcome): void {
-    if (!this.isAwaited) return;
+    if (!this.isCallerWaiting) return;
     this.#answered = outcome.type;
     this.#tools.timers.end(this);
     this.#resolve(outcome);
@@ -343,7 +343,7 @@ class WriteFlow implements TimedRequest, WriteRoundListener, OutdoneWrite {
    */
   #reportMissed(): void {
     const { copy } = this.#round;
-    if (this.isAwaited || this.#answered === "failed" || copy === undefined) return;
+    if (this.isCallerWaiting || this.#answered === "failed" || copy === undefined) return;
     for (const node of this.#round.takeMissed()) {
       const { versions, era } = copy;
       void this.#ports.replicas.onMissed(node, this.#request.row, versions, era);

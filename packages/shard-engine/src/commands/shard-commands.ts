@@ -20,9 +20,11 @@ export interface BucketRules {
   readonly mode: Mode;
 }
 
-/** See `MintCommand.restamp`. */
+/** Asks for a higher stamp for an `lww` write that has lost to a version from a clock that ran ahead. */
 interface Restamp {
+  /** The stamp of the version that has won at another replica. */
   readonly above: HlcStamp;
+  /** Whether the client of the write was answered already. */
   readonly isAcknowledged: boolean;
 }
 
@@ -56,9 +58,9 @@ export interface MintCommand {
    */
   readonly begunAtMs?: number | undefined;
   /**
-   * In `lww`, if a clock ran ahead: another version, with the stamp `above`, has won over this write at another
-   * replica. So if this write still stands in the row, it gets a higher stamp than `above`. If the other version has
-   * come here and has won as well, this write may replace it, but only while its client waits. See docs/decisions/0023.
+   * Set if another replica has said that this write has lost there (docs/decisions/0023). There are two cases:
+   * - The write is still in the row here. It gets a stamp above the winner's.
+   * - The winner has replaced it here, too. It is written again only if it is not acknowledged yet.
    */
   readonly restamp?: Restamp | undefined;
   readonly tombstone: boolean;
@@ -90,8 +92,8 @@ export interface MergeCommand {
   /** `encodeVersions` of the set. */
   readonly versions: Uint8Array;
   /**
-   * The era in which the set was read or minted. Undefined: the first, so that the set cannot bring back what was
-   * collected.
+   * The era in which the set was read or minted. Undefined means `FIRST_ERA`, which is refused as soon as any round is
+   * closed.
    */
   readonly era?: Era | undefined;
 }

@@ -32,8 +32,8 @@ export interface RowLimits {
   /** A put may not leave more siblings than this, unless it does not add to their number. */
   readonly siblingsMax: number;
   /**
-   * Largest value in bytes. All siblings that a put leaves may have twice as many together, or more if the put does not
-   * add to them.
+   * Largest value in bytes. The siblings of a key may total twice as much. A put that makes their total no larger is
+   * always accepted.
    */
   readonly valueBytesMax: number;
 }
@@ -177,11 +177,11 @@ function siblingLimitRefusal(
   seen: IntervalClock,
   { siblingsMax, valueBytesMax }: RowLimits,
 ): Refused | undefined {
-  const blind = siblings.filter((sibling) => !seen.contains(sibling.dot));
-  if (command.bucket.mode !== "siblings" || blind.length === 0) return undefined;
-  const bytes = command.value.length + bytesOf(blind);
+  const unseen = siblings.filter((sibling) => !seen.contains(sibling.dot));
+  if (command.bucket.mode !== "siblings" || unseen.length === 0) return undefined;
+  const bytes = command.value.length + bytesOf(unseen);
   // The whole set goes to every replica in one message. A write that makes it no larger is always accepted.
-  const addsTooMany = blind.length >= siblingsMax && blind.length >= siblings.length;
+  const addsTooMany = unseen.length >= siblingsMax && unseen.length >= siblings.length;
   const addsTooMuch = bytes > 2 * valueBytesMax && bytes > bytesOf(siblings);
   if (!addsTooMany && !addsTooMuch) return undefined;
   const why = addsTooMany

@@ -78,7 +78,7 @@ export interface Answer {
   readonly id: number;
   readonly result:
     | {
-        readonly type: "seen";
+        readonly type: "answer";
         readonly answer: SeenAnswers[keyof SeenAnswers];
       }
     | { readonly type: "stats"; readonly stats: ShardStats }

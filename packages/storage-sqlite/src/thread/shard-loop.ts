@@ -185,23 +185,23 @@ export class ShardLoop {
   #answer({ id, ask }: Question): void {
     switch (ask.type) {
       case "meta":
-        this.#tell(id, { type: "seen", answer: this.#engine.meta(ask.prefix) });
+        this.#tell(id, { type: "answer", answer: this.#engine.meta(ask.prefix) });
         this.#engine.commit();
         break;
       case "hints":
-        this.#tell(id, { type: "seen", answer: this.#engine.hints(ask.scan) });
+        this.#tell(id, { type: "answer", answer: this.#engine.hints(ask.scan) });
         this.#engine.commit();
         break;
       case "merkle":
-        this.#tell(id, { type: "seen", answer: this.#engine.merkle(ask.question) });
+        this.#tell(id, { type: "answer", answer: this.#engine.merkle(ask.question) });
         this.#engine.commit();
         break;
       case "scanLinearizableKeys":
-        this.#tell(id, { type: "seen", answer: this.#engine.scanLinearizableKeys(ask.scan) });
+        this.#tell(id, { type: "answer", answer: this.#engine.scanLinearizableKeys(ask.scan) });
         this.#engine.commit();
         break;
       case "collection":
-        this.#tell(id, { type: "seen", answer: this.#engine.collection(ask.question) });
+        this.#tell(id, { type: "answer", answer: this.#engine.collection(ask.question) });
         this.#engine.commit();
         break;
       case "stats":

@@ -255,7 +255,7 @@ export class WorkerMailbox implements WatchableMailbox {
     const refused = this.#unavailable();
     if (refused !== undefined) return refused;
     const result = await this.#ask(ask);
-    return result?.type === "seen"
+    return result?.type === "answer"
       ? (result.answer as SeenAnswers[Type])
       : this.#refusal("closed", GONE);
   }

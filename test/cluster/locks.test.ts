@@ -120,6 +120,21 @@ test("updates from several clients all count, also while a node is killed and co
   await cluster.settled({ recovered: true });
 });
 
+test("when a leader's process ends without a word, another one leads and fences it off", async () => {
+  const first = await connect(cluster.addresses);
+  await using second = await connect(cluster.addresses);
+  const old = await first.election("scheduler", { ttlMs: 5_000 }).campaign("db1");
+  const election = second.election("scheduler");
+  expect(await election.leader()).toEqual({ about: "db1", token: old.token });
+  first.close();
+  await using lead = await election.campaign("db2");
+  expect(await election.leader()).toEqual({ about: "db2", token: lead.token });
+  const plans = second.bucket<string>("plans", { mode: "linearizable" });
+  await plans.put("today", "of db2", { fence: lead.token });
+  const late = plans.put("today", "of db1", { fence: old.token });
+  await expect(late).rejects.toMatchObject({ code: "FENCED" });
+});
+
 test("a command under a lock gets a token, and its exit code is that of `coterie lock`", async () => {
   const run = await lock(["job", "--", "sh", "-c", "echo $COTERIE_TOKEN; exit 7"]).finished;
   expect(run).toMatchObject({ code: 7, stderr: "" });
@@ -154,15 +169,29 @@ test("what a shell has started keeps the lock until it has ended, although the s
   expect(await first.finished).toMatchObject({ code: 143 });
 });
 
-test("without a majority, the command is stopped before anybody else can have the lock", async () => {
-  const ignoring = "trap '' TERM; echo started; while :; do sleep 0.1; done";
-  const holder = lock(["lost", "--ttl", "5s", "--", "sh", "-c", ignoring]);
+test("after a holder was killed, a command that does not wait takes over", async () => {
+  const untilOrphaned = "echo started; while kill -0 $PPID 2>/dev/null; do sleep 0.1; done";
+  const holder = lock(["cron", "--ttl", "2s", "--about", "db1", "--", "sh", "-c", untilOrphaned]);
   await holder.firstLine();
-  const killed = performance.now();
-  await cluster.kill("n2", "n3");
-  expect(await holder.finished).toMatchObject({
-    ...{ code: 137, stderr: expect.stringContaining("the lock may be lost") },
+  holder.signal("SIGKILL");
+  const told = await eventually(async () => {
+    const run = await lock(["cron", "--no-wait", "--", "echo", "taken over"]).finished;
+    expect(run).toMatchObject({ code: 0, stdout: "taken over\n" });
+    return run.stderr;
   });
-  expect(performance.now() - killed).toBeLessThan(10_000);
+  expect(told).toBe('waiting for lock "cron": db1 has it, and seems to have crashed\n');
+});
+
+test("without a majority, the command is stopped before anybody else has the lock", async () => {
+  const ignoring = "trap '' TERM; echo $$; while :; do sleep 0.1; done";
+  const holder = lock(["lost", "--ttl", "5s", "--", "sh", "-c", ignoring]);
+  const pid = (await holder.firstLine()).trim();
+  const look = `kill -0 ${pid} 2>/dev/null && echo both || echo alone`;
+  const contender = lock(["lost", "--", "sh", "-c", look]);
+  await eventually(() => expect(contender.stderr).toContain("waiting for lock"));
+  await cluster.kill("n2", "n3");
+  await eventually(() => expect(holder.stderr).toContain("the lock may be lost"));
   await cluster.restart("n2", "n3");
+  expect(await holder.finished).toMatchObject({ code: 137 });
+  expect(await contender.finished).toMatchObject({ code: 0, stdout: "alone\n" });
 });

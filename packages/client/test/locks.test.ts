@@ -59,8 +59,14 @@ test("a lock goes to one claim after the other, each with a higher token", async
   const { lock, tookMs } = await taken(waiting);
   expect(tookMs).toBeLessThanOrEqual(600);
   expect(lock.token).toBeGreaterThan(first.token);
-  expect(first.signal.aborted).toBe(false);
   await released(lock);
+});
+
+test("a release aborts the signal before anything is sent, and does not call the lock lost", async () => {
+  const { lock } = await taken(cluster.store.lock("job", { ttlMs: TTL_MS }));
+  const release = lock.release();
+  expect(lock.signal.reason).toMatchObject({ code: "ABORTED", message: 'lock "job" was released' });
+  await cluster.outcome(release);
 });
 
 test("the lock of a holder that has crashed is free after its own time", async () => {
@@ -174,6 +180,54 @@ test("who does not want to wait hears who holds the lock", async () => {
   expect(later.tookMs).toBeGreaterThanOrEqual(700);
   expect(later.tookMs).toBeLessThan(720);
   await released(lock);
+});
+
+test.each([
+  { clock: "right", offsetMs: 0, waitMs: 0 },
+  { clock: "right", offsetMs: 0, waitMs: TTL_MS / 2 },
+  { clock: "a day ahead", offsetMs: 86_400_000, waitMs: 0 },
+])(
+  "who waits for $waitMs ms gets the lock of a holder that has crashed, and whose clock was $clock",
+  async ({ offsetMs, waitMs }) => {
+    const renewedAtMs = cluster.time.nowMs() + offsetMs;
+    const record = { holder: "crashed", ttlMs: TTL_MS, renewedAtMs };
+    const locks = cluster.store.bucket("locks", { mode: "linearizable" });
+    await cluster.outcome(locks.put("job", record));
+    await cluster.time.run(2 * TTL_MS);
+    const askedBefore = cluster.asked.length;
+    const { lock, tookMs } = await taken(cluster.store.lock("job", { waitMs }));
+    // Whatever the wall clocks say, it has watched the lock for its whole time.
+    expect(tookMs).toBeGreaterThanOrEqual(TTL_MS);
+    expect(tookMs).toBeLessThan(TTL_MS + 100);
+    expect(cluster.asked.length - askedBefore).toBeLessThan(20);
+    await released(lock);
+  },
+);
+
+test("who does not want to wait gives up at the first renewal of a holder whose clock is wrong", async () => {
+  const locks = cluster.store.bucket("locks", { mode: "linearizable" });
+  const record = { holder: "alive", about: "db1", ttlMs: TTL_MS, renewedAtMs: -86_400_000 };
+  await cluster.outcome(locks.put("job", record));
+  cluster.time.after(TTL_MS / 3, () => void locks.put("job", record));
+  const { result, tookMs } = await cluster.outcome(cluster.store.lock("job", { waitMs: 0 }));
+  expect(result).toMatchObject({ code: "LOCKED" });
+  expect(tookMs).toBeLessThan(0.6 * TTL_MS);
+});
+
+test("a lock is renewed while its store refuses other calls, because too many are under way", async () => {
+  const busy = new ScriptedCluster({ callsMax: 1 });
+  for (const id of NODES) busy.scripts.set(id, obeyed);
+  await busy.open();
+  const accounts = busy.store.bucket("accounts", { mode: "linearizable" });
+  await busy.outcome(accounts.get("alice"));
+  const lock = (await busy.outcome(busy.store.lock("job", { ttlMs: TTL_MS }))).result as Lock;
+  const slowGets: Script = (call) => (call.body.case === "get" ? undefined : obeyed(call));
+  for (const id of NODES) busy.scripts.set(id, slowGets);
+  accounts.get("alice", { timeoutMs: 10 * TTL_MS }).catch(() => {});
+  await busy.time.run(2 * TTL_MS);
+  expect((await busy.outcome(accounts.get("bob"))).result).toMatchObject({ code: "OVERLOADED" });
+  expect(lock.signal.aborted).toBe(false);
+  busy.store.close();
 });
 
 test("a lock that was confirmed too late, and that another one has taken since, is waited for again", async () => {

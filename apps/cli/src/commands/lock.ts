@@ -52,7 +52,7 @@ export function define(command: Command, terminal: Terminal): void {
       "wait no longer than this while somebody else has the lock (default: no limit)",
       ttl,
     )
-    .option("--no-wait", "fail at once if somebody else has the lock")
+    .option("--no-wait", "fail at once if somebody else has the lock and renews it")
     .option(
       "--conflict-exit-code <n>",
       "exit code if somebody else has the lock (default: 4)",
@@ -68,8 +68,10 @@ export function define(command: Command, terminal: Terminal): void {
   command.addHelpText(
     "after",
     `
-Runs a command on one machine at a time. The exit code is that of the command. Exit code 4: somebody else has the lock,
-and the command did not run.
+Runs a command on one machine at a time. The exit code is that of the command. Exit code 4: the command did not run,
+because somebody else has the lock or the cluster does not answer. --conflict-exit-code tells the two apart.
+
+If the holder seems to have crashed, this waits for the holder's --ttl and takes over, also with --no-wait or --wait.
 
 The lock is renewed while the command runs. If the cluster does not confirm it in time, the command gets SIGTERM, and soon
 after it SIGKILL, before anybody else can have the lock. A machine that was paused may notice it too late. Only a fence
@@ -125,11 +127,11 @@ function tellWait(
   terminal: Terminal,
   name: string,
   { about, token }: LockHolder,
-  { json }: Options,
+  { json, wait }: Options,
 ): void {
-  if (json) note(terminal, JSON.stringify({ event: "waiting", holder: { about, token } }));
-  else
-    note(terminal, `waiting for lock "${visible(name)}": ${visible(about || "a process")} has it`);
+  const doubt = wait === false ? ", and seems to have crashed" : "";
+  const text = `waiting for lock "${visible(name)}": ${visible(about || "a process")} has it${doubt}`;
+  note(terminal, json ? JSON.stringify({ event: "waiting", holder: { about, token } }) : text);
 }
 
 /** Resolves to the exit code of the command. */

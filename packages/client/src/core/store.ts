@@ -51,7 +51,7 @@ export interface StoreOptions {
   readonly connectTimeoutMs?: number;
   /**
    * The highest number of calls at the same time. Further ones are refused as `OVERLOADED`. A higher limit takes more
-   * memory when the cluster is slow. Default 4096.
+   * memory when the cluster is slow. The calls that keep locks are never refused. Default 4096.
    */
   readonly callsMax?: number;
   /**
@@ -142,6 +142,8 @@ export class Store implements AsyncDisposable {
   readonly #sender: RequestSender;
   readonly #keyRequests: KeyRequests;
   readonly #linearizableKeyRequests: LinearizableKeyRequests;
+  /** For locks and elections. A holder must not lose its lock because its own work fills the store with calls. */
+  readonly #urgentKeyRequests: LinearizableKeyRequests;
   readonly #guard: BucketGuard;
   readonly #ports: LockPorts;
   /** What waits for longer than a call. */
@@ -186,7 +188,8 @@ export class Store implements AsyncDisposable {
     this.#ports = { ...ports, timeoutMs, whenClosed: this.#whenClosed };
     this.#running = new RunningFunctions(asyncStorage);
     const parts = { sender: this.#sender, view: this.#view, random, timers, timeoutMs };
-    this.#linearizableKeyRequests = new LinearizableKeyRequests(parts);
+    this.#linearizableKeyRequests = new LinearizableKeyRequests({ ...parts, isUrgent: false });
+    this.#urgentKeyRequests = new LinearizableKeyRequests({ ...parts, isUrgent: true });
     this.#guard = new BucketGuard({ ...parts, failFast, onWarning });
   }
 
@@ -393,7 +396,14 @@ export class Store implements AsyncDisposable {
   }
 
   #leases(bucket: string): LinearizableBucket<LockRecord> {
-    return this.bucket<LockRecord>(bucket, { mode: "linearizable" });
+    return new LinearizableBucket({
+      bucket,
+      linearizableKeyRequests: this.#urgentKeyRequests,
+      codec: new ValueCodec<LockRecord>(bucket, "json"),
+      scan: { keyRequests: this.#keyRequests, view: this.#view },
+      ready: this.#guard.readinessOf(bucket, "linearizable", {}),
+      running: this.#running,
+    });
   }
 
   /** A bucket's stored bytes. Its first write creates it, with the defaults, if it does not exist. */

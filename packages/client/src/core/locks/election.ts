@@ -14,7 +14,7 @@ import { fencingTokenOf, type LockRecord } from "./lock-claim.ts";
 export interface Leadership extends AsyncDisposable {
   /** Grows with each leader. Use it as the `fence` of writes. See `Lock`. */
   readonly token: number;
-  /** Aborts before anybody else can lead. The leader must stop its work then. */
+  /** Aborts before anybody else can lead, also after `resign`. The leader must stop its work then. */
   readonly signal: AbortSignal;
   /** Lets another process lead. Resolves when one can. */
   resign(): Promise<void>;

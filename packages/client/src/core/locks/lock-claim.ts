@@ -10,6 +10,17 @@ export interface LockRecord {
    * The version at which the lock was taken. Absent in the write that has taken it: then it is that write's version.
    */
   readonly token?: number;
+  /**
+   * When the holder has written this, by its own wall clock. It only tells others whether it is worth waiting, never
+   * whether they may take the lock.
+   */
+  readonly renewedAtMs?: number;
+}
+
+/** The record of somebody else who holds the lock, with the version at which it was seen. */
+export interface Rival extends LockRecord {
+  readonly token: number;
+  readonly version: number;
 }
 
 /** The token of the holder that a read has found. */
@@ -107,14 +118,12 @@ export class LockClaim {
   }
 
   /** Who holds the lock, as far as this claim has seen. Undefined: nobody, or it has not looked yet. */
-  get rival():
-    | (Required<Pick<LockRecord, "holder" | "token">> & Pick<LockRecord, "about">)
-    | undefined {
+  get rival(): Rival | undefined {
     const { record, version } = this.#sighting ?? {};
     if (record === undefined || version === undefined || this.#lease !== undefined)
       return undefined;
     if (record.holder === this.#options.holder) return undefined;
-    return { ...record, token: fencingTokenOf(record, version) };
+    return { ...record, version, token: fencingTokenOf(record, version) };
   }
 
   /** Until when the caller may rely on the lock. Undefined if the claim does not have it. */

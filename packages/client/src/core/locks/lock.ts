@@ -9,7 +9,7 @@ import {
 import type { LinearizableBucket } from "../buckets/linearizable-bucket.ts";
 import { CoterieError } from "../coterie-error.ts";
 import { checkLockOptions } from "../option-checks.ts";
-import { LockClaim, type LockRecord, type LockWrite } from "./lock-claim.ts";
+import { LockClaim, type LockRecord, type LockWrite, type Rival } from "./lock-claim.ts";
 
 /** Who holds a lock or leads an election. */
 export interface LockHolder {
@@ -28,7 +28,8 @@ export interface LockOptions {
   readonly about?: string | undefined;
   /**
    * How long to wait in milliseconds while somebody else holds the lock. Then the call fails with `LOCKED`. 0: do not
-   * wait. Default: without limit.
+   * wait. Default: without limit. A holder that seems to have crashed is waited for in any case, until its `ttlMs` has
+   * passed and the lock can be taken over. Only `signal` ends that wait.
    */
   readonly waitMs?: number | undefined;
   /**
@@ -51,8 +52,9 @@ export interface Lock extends AsyncDisposable {
    */
   readonly token: number;
   /**
-   * Aborts before anybody else can have the lock, if the cluster does not confirm it in time, and when the store is
-   * closed. The work under the lock must stop then. Its `reason` is a `CoterieError` with the code `LOCK_LOST`.
+   * Aborts before anybody else can have the lock. The work under the lock must stop then. Its `reason` is a
+   * `CoterieError`: `LOCK_LOST` if the cluster does not confirm the lock in time or the store is closed, and `ABORTED`
+   * after `release`.
    */
   readonly signal: AbortSignal;
   /** Gives the lock back. Resolves when others can have it. It never rejects, because a lock ends by itself. */
@@ -103,7 +105,7 @@ class LockKeeper {
   readonly #ports: LockPorts;
   readonly #caller: Caller;
   readonly #claim: LockClaim;
-  readonly #lost = new AbortController();
+  readonly #ended = new AbortController();
   /** `waiting`: the caller has no answer yet. `ending`: nobody relies on the lock, and it is given back. */
   #state: "waiting" | "held" | "ending" = "waiting";
   /** When the caller does not want to wait for another holder any longer. */
@@ -113,6 +115,8 @@ class LockKeeper {
   /** When the caller hears that the cluster fails, even if it has answered before. */
   readonly #answerEndsMs: number;
   #hasRead = false;
+  /** The version of a holder that seems to have crashed, which is watched although the caller's patience has ended. */
+  #watchedVersion: number | undefined;
   /** The claim of whose holder the caller was told last. */
   #toldOf = "";
   /** The last write that ended in doubt, and its operation id. */
@@ -209,7 +213,7 @@ class LockKeeper {
     }
     const { rival } = this.#claim;
     if (rival === undefined) return;
-    if (this.#monotonicMs >= this.#patienceEndsMs) {
+    if (this.#monotonicMs >= this.#patienceEndsMs && !this.#seemsCrashed(rival)) {
       const who = rival.about || "another process";
       const message = `${who} holds lock "${this.#name}": try again later, or wait longer`;
       this.#refuse(new CoterieError("LOCKED", message));
@@ -220,12 +224,26 @@ class LockKeeper {
     }
   }
 
+  /**
+   * A lock is taken over only by a claim that has watched it for its whole time. If nobody did, callers that do not
+   * wait would never get the lock of a holder that has crashed. Wall clocks give the hint. If they are wrong, the
+   * holder's next renewal ends the wait.
+   */
+  #seemsCrashed({ version, ttlMs, renewedAtMs = 0 }: Rival): boolean {
+    const ageMs = Math.abs(this.#ports.clock.nowMs() - renewedAtMs);
+    if (ageMs > ttlMs) this.#watchedVersion ??= version;
+    return this.#watchedVersion === version;
+  }
+
   #lockWith(token: number): Lock {
     const release = (): Promise<void> => {
-      if (this.#state === "held") this.#giveBack();
+      if (this.#state === "held") {
+        this.#giveBack();
+        this.#ended.abort(new CoterieError("ABORTED", `lock "${this.#name}" was released`));
+      }
       return this.#over;
     };
-    const { signal } = this.#lost;
+    const { signal } = this.#ended;
     return { name: this.#name, token, signal, release, [Symbol.asyncDispose]: release };
   }
 
@@ -274,11 +292,12 @@ class LockKeeper {
     // A lock that is held must outlive a slow spell of the cluster, however soon other calls of the store give up.
     const timeoutMs = this.#state === "waiting" ? Math.min(shareMs, this.#callMs) : shareMs;
     const options = { ifVersion, operationId, timeoutMs };
+    const renewedAtMs = this.#ports.clock.nowMs();
     try {
       const { version } =
         record === undefined
           ? await this.#bucket.delete(this.#name, options)
-          : await this.#bucket.put(this.#name, record, options);
+          : await this.#bucket.put(this.#name, { ...record, renewedAtMs }, options);
       this.#claim.wrote(version, this.#monotonicMs);
       this.#setAlarm();
     } catch (error) {
@@ -295,7 +314,8 @@ class LockKeeper {
   }
 
   async #waitUntil(untilMs: number): Promise<void> {
-    const isImpatient = this.#state === "waiting" && this.#claim.rival !== undefined;
+    const hasRival = this.#state === "waiting" && this.#claim.rival !== undefined;
+    const isImpatient = hasRival && this.#watchedVersion === undefined;
     const endMs = isImpatient ? Math.min(untilMs, this.#patienceEndsMs) : untilMs;
     const delayMs = Math.max(0, endMs - this.#monotonicMs);
     let timer: Timer | undefined;
@@ -321,7 +341,7 @@ class LockKeeper {
     this.#claim.abandon();
     this.#end();
     const message = `lock "${this.#name}" may go to another process, because ${why}: stop the work under it`;
-    this.#lost.abort(new CoterieError("LOCK_LOST", message, { cause: this.#failure }));
+    this.#ended.abort(new CoterieError("LOCK_LOST", message, { cause: this.#failure }));
   }
 }
 

@@ -72,6 +72,8 @@ export interface LinearizableKeysParts {
   readonly timers: Timers;
   /** The default time limit of a call. */
   readonly timeoutMs: number;
+  /** Whether these calls are sent however many others are under way. */
+  readonly isUrgent: boolean;
 }
 
 const NOTHING = new Uint8Array(0);
@@ -102,8 +104,9 @@ export class LinearizableKeyRequests {
   /** Throws if a call with these options would be refused at present. The calls check it again themselves. */
   throwIfRefused(options: LinearizablePutOptions): void {
     checkLinearizableOptions(options);
-    const { sender, timeoutMs } = this.#parts;
-    const refusal = sender.refusal({ ...options, timeoutMs: options.timeoutMs ?? timeoutMs });
+    const { sender, timeoutMs: defaultMs, isUrgent } = this.#parts;
+    const { timeoutMs = defaultMs } = options;
+    const refusal = sender.refusal({ ...options, timeoutMs, isUrgent });
     if (refusal !== undefined) throw refusal;
   }
 
@@ -320,10 +323,10 @@ export class LinearizableKeyRequests {
   }
 
   #routed(bucket: string, key: Uint8Array, { timeoutMs, signal }: LinearizableCallOptions) {
-    const { view, timeoutMs: defaultMs } = this.#parts;
+    const { view, timeoutMs: defaultMs, isUrgent } = this.#parts;
     const token = keyToken(bucket, key);
     const primaries = () => view.topology.primaries(bucket, token);
-    return { primaries, signal, timeoutMs: timeoutMs ?? defaultMs, accepts: hasVersion };
+    return { primaries, signal, timeoutMs: timeoutMs ?? defaultMs, isUrgent, accepts: hasVersion };
   }
 }
 

@@ -24,6 +24,7 @@ interface WantedCall {
   readonly timeoutMs: number;
   readonly signal?: AbortSignal | undefined;
   readonly operationId?: string | undefined;
+  readonly isUrgent?: boolean | undefined;
 }
 
 /**
@@ -167,10 +168,11 @@ export class RequestSender {
    * Says why a call cannot begin now. To be asked before anything else is done for the call, because a refusal must
    * cost almost nothing: otherwise refusals alone could overload the client.
    */
-  refusal({ timeoutMs, operationId, signal }: WantedCall): CoterieError | undefined {
+  refusal({ timeoutMs, operationId, signal, isUrgent }: WantedCall): CoterieError | undefined {
     const inDoubt = operationId !== undefined && this.#failed.get(operationId) === true;
     if (this.#closed) return closedError(inDoubt, operationId);
     if (signal?.aborted) return abortedBy(signal)(inDoubt, operationId);
+    if (isUrgent === true) return undefined;
     const calls = this.#active.size;
     const waitMs = this.#capacity.waitMs(calls);
     const isFull = calls >= this.#options.callsMax;

@@ -33,6 +33,8 @@ export interface Request {
    * Undefined for a write that nobody can repeat.
    */
   readonly operationId?: string;
+  /** It is sent however many other calls are under way. For the few calls that keep locks. */
+  readonly isUrgent?: boolean;
   readonly timeoutMs: number;
   readonly signal?: AbortSignal | undefined;
   /** The span of this request, if a trace is recorded. */

@@ -39,6 +39,8 @@ interface Violation {
 }
 
 const SAVE_SEEDS = 50;
+/** On average, each seed must have so many successful calls while another client wrote the same key. */
+const OVERLAPPING_MIN = 1;
 
 const name = process.argv[2] ?? "";
 const proof = PROOFS[name];
@@ -131,6 +133,10 @@ function print(): void {
   console.log(`never reached: ${never.join(", ") || "none"}`);
   // Ambushes need not reach every fault and state.
   const hasAmbushes = runs.ambushes === true;
-  const isWeak = !hasAmbushes && done === seeds && never.length > 0;
+  // Runs in which nearly every call fails break no promise, and prove none.
+  const overlapping = Math.min(campaign.overlapping, linearizable?.overlapping ?? Infinity);
+  const hasFewOverlaps = overlapping < done * OVERLAPPING_MIN;
+  if (hasFewOverlaps) console.log("too few successful calls have overlapped to prove anything");
+  const isWeak = hasFewOverlaps || (!hasAmbushes && done === seeds && never.length > 0);
   process.exitCode = violations.length === 0 && !isWeak ? 0 : 1;
 }

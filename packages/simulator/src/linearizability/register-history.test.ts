@@ -23,11 +23,12 @@ const written: RegisterInput = { type: "write", value: "a" };
 it("answered calls count as overlapping if another client wrote the same key meanwhile", () => {
   const read = (client: string, startMs: number) =>
     call(client, { type: "read" }, "a", startMs, startMs + 1);
-  const late = call("w", written, undefined, 5, Number.POSITIVE_INFINITY);
-  expect(historyOf(read("r", 4), late, read("r", 6), read("w", 7), read("r", 8)).overlapping).toBe(
-    2,
-  );
-  expect(historyOf(late, { ...read("r", 6), key: "other" }).overlapping).toBe(0);
+  const write = call("w", written, true, 5, 9);
+  const reads = [read("r", 4), read("r", 6), read("w", 7), read("r", 8), read("r", 9)];
+  expect(historyOf(write, ...reads).overlapping).toBe(2);
+  expect(historyOf(write, { ...read("r", 6), key: "other" }).overlapping).toBe(0);
+  const inDoubt = call("w", written, undefined, 5, Number.POSITIVE_INFINITY);
+  expect(historyOf(inDoubt, ...reads).overlapping).toBe(0);
 });
 
 it("a version with two values is a violation, and so is an answer that no order explains", () => {

@@ -37,11 +37,14 @@ export class RegisterHistory {
     this.#versions.set(name, value);
   }
 
-  /** Number of answered calls during which another client wrote or deleted the same key. */
+  /**
+   * Number of answered calls during which another client wrote or deleted the same key, and was answered, too. A write
+   * in doubt never ends, so it would overlap every later call.
+   */
   get overlapping(): number {
     const writes = new Map<string, KeyedOperation[]>();
     for (const call of this.#calls) {
-      if (call.input.type === "read") continue;
+      if (call.input.type === "read" || call.output === undefined) continue;
       const others = writes.get(call.key);
       if (others === undefined) writes.set(call.key, [call]);
       else others.push(call);

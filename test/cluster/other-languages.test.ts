@@ -35,6 +35,28 @@ describe("buf curl, which knows nothing but what reflection tells it,", () => {
     expect(get.answer.siblings).toEqual([expect.objectContaining({ value })]);
   });
 
+  test("compares and sets a linearizable key, and is fenced off", () => {
+    const bucket = { name: "balances", mode: "BUCKET_MODE_LINEARIZABLE" };
+    expect(buf("coterie.v1.AdminService/CreateBucket", { bucket }).stderr).toBe("");
+    const place = { bucket: "balances", key: base64("alice") };
+    const put = (text: string, conditions: object) =>
+      buf("coterie.v1.KvService/Put", { ...place, value: base64(text), ...conditions });
+    const get = () => buf("coterie.v1.KvService/Get", place).answer;
+
+    const { version } = put("10", { ifVersion: 0 }).answer;
+    expect(get()).toMatchObject({ version, siblings: [{ value: base64("10") }] });
+    expect(put("11", { ifVersion: 0 }).stderr).toContain('"code": "aborted"');
+    expect(put("12", { ifVersion: version, fence: 7 }).stderr).toBe("");
+    expect(put("13", { ifVersion: version }).stderr).toContain('"code": "aborted"');
+    expect(put("14", { fence: 6 }).stderr).toContain('"code": "failed_precondition"');
+    const last = get();
+    expect(last.siblings).toMatchObject([{ value: base64("12") }]);
+
+    const deleted = buf("coterie.v1.KvService/Delete", { ...place, ifVersion: last.version });
+    expect(deleted.stderr).toBe("");
+    expect(get().siblings).toBeUndefined();
+  });
+
   test("is told in a sentence what is wrong", () => {
     const { stderr } = buf("coterie.v1.KvService/Get", { bucket: "carts", key: "" });
     expect(stderr).toMatch(/invalid_argument/);

@@ -43,11 +43,11 @@ export function define(command: Command, terminal: Terminal): void {
     "after",
     `
 Nodes compare and repair their replicas all the time (\`coterie node --repair-interval-s\`). This command does it now and
-waits for the end. Linearizable buckets are left out: nodes compare them by themselves.
+waits for the end. It does not compare linearizable buckets: nodes do that by themselves.
 
 If W or more disks were lost at the same time, the recovering replicas may wait for each other for ever:
 \`${program} status\` shows them as recovering. --accept-loss lets them continue with the data that is left. Writes that
-only the lost disks had are lost.
+only the lost disks had are lost. Linearizable keys can go back to older values then, and a lock can have two holders.
 
 Examples:
   ${program} repair

@@ -64,7 +64,7 @@ export type RoundOutcome =
       readonly deleted: number;
       readonly folded: number;
     }
-  /** The primaries do not have the same version of any row. They must be repaired first. */
+  /** There is no row on which all primaries agree. They must be repaired first. */
   | { readonly type: "unequal" }
   /** The round has ended early, and a later one begins again. Rows that some primaries have deleted stay deleted. */
   | { readonly type: "blocked"; readonly at: RoundStep; readonly by: readonly RoundBlocker[] };
@@ -86,7 +86,7 @@ export interface RoundOptions<Row> {
 
 /**
  * The leader's side of one collection round of one partition. It is pure: it returns the messages to send and takes the
- * answers. The caller, in a node `CollectionLeader`, owns time, retries and the choice of rows. Each step waits for
+ * answers. The caller, in a node `runRound`, owns time, retries and the choice of rows. Each step waits for
  * every node that was asked, and a node answers when what the step changes is durable there. A node that does not
  * answer ends the round and is named as the blocker.
  *

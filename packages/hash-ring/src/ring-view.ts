@@ -61,7 +61,7 @@ export class RingView {
     return isIn(owners) && (phase !== "switched" || isIn(next));
   }
 
-  /** The nodes that may keep hints of the partition, in the order in which reads ask them. */
+  /** The nodes that may keep hints of the partition, in the order of the preference list. */
   hintKeepers(partition: number, n: number): readonly NodeId[] {
     const ring = this.record.phase === "switched" ? this.nextRing(n)! : this.oldRing(n);
     return ring.preferenceList(partition).filter((id) => this.mayKeepHints(id));

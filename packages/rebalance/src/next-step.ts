@@ -29,7 +29,8 @@ export type RingReports = ReadonlyMap<NodeId, NodeRingReport>;
 
 /**
  * Returns the next step of the ring change that `ring` shows. docs/ring-changes.md has the table of phases. The
- * function is pure, so every node gets the same answer from the same reports. Old reports are safe.
+ * function is pure, so every node gets the same answer from the same reports. Old reports are safe, because
+ * each names the epoch under which it was made.
  *
  * `givenUp` are owners that will never answer again, according to `ring force`. Nobody waits for them to learn of a
  * step, because a node that is off completes no read under an older phase. Complete copies may still need them.
@@ -76,10 +77,11 @@ function advance(
 }
 
 /**
- * Before each step, a majority of the old owners must report its buckets under the present phase. The first use of a
- * bucket tells a majority, too, so some node is in both. If that node was told before it reported, its report has the
- * bucket. If it was told later, its answer first brings the coordinator to the present phase. If so many owners are
- * lost that there is no majority, all others must report.
+ * A bucket that the driver does not know might not be copied. So before each step, a majority of the old owners must
+ * report its buckets under the present phase. If so many are lost that there is no majority, all others must report.
+ *
+ * A new bucket is announced to a majority before its first write, so one node is in both majorities. If it has heard of
+ * the bucket first, its report has the bucket. If it has reported first, it tells the writer of the present phase.
  */
 function bucketBlockers(
   record: RingRecord,
@@ -88,9 +90,9 @@ function bucketBlockers(
 ): readonly ChangeBlocker[] {
   const gone = record.change!.acceptLoss ? goneNodes(record) : [];
   const owners = record.owners.map(({ id }) => id).filter((id) => !gone.includes(id));
-  const left = owners.filter((id) => !silentGivenUp.has(id));
-  const unheard = left.filter((id) => (reports.get(id)?.epoch ?? 0) < record.epoch);
-  if (unheard.length === 0 || 2 * (left.length - unheard.length) > owners.length) return [];
+  const remaining = owners.filter((id) => !silentGivenUp.has(id));
+  const unheard = remaining.filter((id) => (reports.get(id)?.epoch ?? 0) < record.epoch);
+  if (unheard.length === 0 || 2 * (remaining.length - unheard.length) > owners.length) return [];
   return unheard.sort().map((node) => {
     const why = reports.has(node) ? "it has not learned of the phase" : "it does not answer";
     return {

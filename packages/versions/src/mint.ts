@@ -42,7 +42,7 @@ export interface MintedSet {
    * `ownedTo` is the counter of the dot.
    */
   readonly set: VersionSet;
-  /** For the client: what its request covered, and the new dot. Never a sibling that it has not seen. */
+  /** For the client: what its request covered, and the new dot. Never a sibling outside `requestContext`. */
   readonly context: IntervalClock;
   /** For the client, with the context. */
   readonly follows: readonly string[];

@@ -78,10 +78,10 @@ export class CollectableRowFinder {
     const { clock, store, cluster } = this.#parts;
     const roots = await store.roots(cluster.ring.record.epoch, trees);
     const nowMs = clock.nowMs();
-    const names = namesOf(minters);
+    const names = mintersKey(minters);
     return trees.flatMap((tree, i) => {
       const root = roots[i];
-      const idle = this.#idle.get(nameOf(tree));
+      const idle = this.#idle.get(treeKey(tree));
       const isAsItWas =
         root !== undefined && idle !== undefined && compareTokens(idle.root, root) === 0;
       const isIdle = isAsItWas && idle.minters === names && nowMs < idle.expiryMs;
@@ -99,7 +99,7 @@ export class CollectableRowFinder {
   ): Promise<DueRows> {
     const { store, cluster, buckets } = this.#parts;
     const { epoch } = cluster.ring.record;
-    const name = nameOf({ partition, n });
+    const name = treeKey({ partition, n });
     const due: CollectableRow[] = [];
     const found = { candidates: 0, tombstones: 0, inGrace: 0 };
     let expiryMs = Number.POSITIVE_INFINITY;
@@ -124,7 +124,7 @@ export class CollectableRowFinder {
     // A row of an unknown bucket may belong to this N. No leaf changes when the bucket becomes known, so the tree must
     // be read again.
     const isIdle = root !== undefined && found.candidates === 0;
-    if (isIdle) this.#idle.set(name, { root, minters: namesOf(minters), expiryMs });
+    if (isIdle) this.#idle.set(name, { root, minters: mintersKey(minters), expiryMs });
     else this.#idle.delete(name);
     const { tombstones, inGrace } = found;
     return { due, tombstones, inGrace };
@@ -142,21 +142,21 @@ export class CollectableRowFinder {
     // begins when it is first seen. Only deletes need a grace period, so other rows are folded at once.
     if (!isDeletable(change)) return 0;
     const monotonicMs = clock.monotonicMs();
-    const seenMs = this.#ahead.see(numberOf(change), monotonicMs) ?? monotonicMs;
+    const seenMs = this.#ahead.see(fingerprintOf(change), monotonicMs) ?? monotonicMs;
     return Math.max(0, seenMs + this.#graceMs - monotonicMs);
   }
 }
 
 /** A number for this state of this row, from a hash: two changes get the same one practically never. */
-function numberOf({ row, causality }: CollectableRow): number {
+function fingerprintOf({ row, causality }: CollectableRow): number {
   const { high, low } = xxh64(new Uint8Array([...row, ...causality]));
   return high * 2 ** 21 + (low >>> 11);
 }
 
-function nameOf({ partition, n }: TreeId): string {
+function treeKey({ partition, n }: TreeId): string {
   return `${partition}/${n}`;
 }
 
-function namesOf(minters: readonly string[] | undefined): string {
+function mintersKey(minters: readonly string[] | undefined): string {
   return minters?.toSorted().join() ?? "";
 }

@@ -88,7 +88,7 @@ export interface ClientLimits {
 /**
  * Serves clients' requests. Any node takes any request. Methods never throw: an error is returned as a `Failure`.
  *
- * A client's request passes `#serve`, `#answer` and `#send`. `RequestLocator` finds the destination. Then
+ * A client's request passes `#serve`, `#answer` and `#dispatch`. `RequestLocator` finds the destination. Then
  * `RequestRouter` finds the coordinator, which may be another node. That one gets the request at
  * `coordinateForwarded`, from where it takes the same path.
  */
@@ -184,12 +184,12 @@ export class ClientService {
     const deadlineMs = this.#parts.clock.monotonicMs() + this.#timeoutMs(request);
     const located = this.#locator.locate(request, deadlineMs, forwarded, span);
     return located instanceof Promise
-      ? located.then((destination) => this.#send(kind, request, destination, forwarded, span))
-      : this.#send(kind, request, located, forwarded, span);
+      ? located.then((destination) => this.#dispatch(kind, request, destination, forwarded, span))
+      : this.#dispatch(kind, request, located, forwarded, span);
   }
 
-  /** Sends a request to its destination, and returns the answer. */
-  #send<Kind extends RequestKind>(
+  /** Passes a request to the handler of its kind and bucket, and returns the answer. */
+  #dispatch<Kind extends RequestKind>(
     kind: Kind,
     request: RequestOf<Kind>,
     destination: Destination,

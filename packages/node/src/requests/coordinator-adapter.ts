@@ -188,8 +188,8 @@ export class CoordinatorAdapter {
     { tombstone, encoding, expiresAtMs, value, isUpdate }: Content,
   ): Promise<WriteResponse<Name> | Failure> {
     const consistency = consistencyOf(request.w, request.level, request.strict);
-    const token = tokenOf(row);
-    const seen = seenBy(request.context, token);
+    const keyToken = tokenOf(row);
+    const seen = seenBy(request.context, keyToken);
     if ("fault" in seen) return Promise.resolve(invalid(seen.fault));
     // Field by field, because a spread is slow on this path (docs/decisions/0024).
     const write: Write = {
@@ -213,14 +213,14 @@ export class CoordinatorAdapter {
     };
     return this.#coordinator
       .write(write, this.#watched(span))
-      .then((outcome) => answerOf($typeName, request, token, outcome));
+      .then((outcome) => answerOf($typeName, request, keyToken, outcome));
   }
 }
 
 function answerOf<Name extends string>(
   $typeName: Name,
   request: PutRequest | DeleteRequest | UpdateRequest,
-  token: Token,
+  keyToken: Token,
   outcome: WriteOutcome,
 ): WriteResponse<Name> | Failure {
   switch (outcome.type) {
@@ -237,7 +237,7 @@ function answerOf<Name extends string>(
     case "ok":
       return {
         $typeName,
-        context: encodeContextToken(outcome, token),
+        context: encodeContextToken(outcome, keyToken),
         receipt: receiptToWire(outcome.receipt),
         attemptedAgain: request.retry,
         effect: EFFECTS[outcome.effect],
@@ -246,11 +246,11 @@ function answerOf<Name extends string>(
 }
 
 function seenBy(
-  token: Uint8Array,
-  key: Token,
+  contextToken: Uint8Array,
+  keyToken: Token,
 ): Pick<Write, "context" | "contextStamp" | "follows"> | { fault: string } {
-  if (token.length === 0) return { context: NOTHING, contextStamp: undefined, follows: [] };
-  const decoded = decodeContextToken(token, key);
+  if (contextToken.length === 0) return { context: NOTHING, contextStamp: undefined, follows: [] };
+  const decoded = decodeContextToken(contextToken, keyToken);
   if (decoded.type === "invalid") return { fault: decoded.reason };
   return { context: decoded.encoded, contextStamp: decoded.stamp, follows: decoded.follows };
 }

@@ -183,7 +183,7 @@ export class RequestRouter {
     if (why !== undefined) return failure(Error_Code.UNAVAILABLE, `not written: ${self}: ${why}`);
     const target = { ...routed.target, mayBeFallback: true };
     const answer = await this.#coordinate({ ...routed, target });
-    // This node may reach a primary even though the node that asked did not.
+    // The hint is delivered at once if possible: this node may reach a primary that the asking node could not.
     onHintKept(listNodeIds(this.#primaries(target)));
     return answer;
   }

@@ -60,8 +60,8 @@ const CHECK_INTERVAL_MS = 250;
 
 /**
  * Copies what this node gains in a ring change. In the phase `joining`, it reads its new partitions from their old
- * primaries, and records which ones it has read completely from whom. Rows are durable before the record, and the
- * record before it is reported.
+ * primaries, and notes in `CopiedPartitions` which ones it has read completely from whom. Rows are durable before that
+ * note, and the note before it is reported.
  */
 export class PartitionCopier {
   readonly #parts: PartitionCopierParts;
@@ -157,7 +157,7 @@ export class PartitionCopier {
 
   /**
    * Reads sources until enough were read completely. Sources that are recovering are read, too, but do not count as
-   * complete. One record at the end says who was read.
+   * complete. One note at the end says who was read.
    *
    * Their linearizable keys are read only if an operator accepts the loss, because they may include keys that were
    * dropped. Until then such sources are not recorded. Otherwise the change would go on without these keys as soon as

@@ -135,7 +135,7 @@ export class LinkedRingRegister implements RingRegister {
 
 /**
  * First owners that no node has met yet, and that stay owners. The first ring may not change before they have started.
- * Only under that ring may a node count as whole that starts without data. Later, such a node counts as one that has
+ * Only under that ring does an empty disk count as a complete replica. Later, such a node counts as one that has
  * lost its data, and several of them would wait for each other for ever.
  */
 function neverStarted(

@@ -58,6 +58,9 @@ export function write(
  * Carries out one write: mints the version, starts a `WriteRound` that sends the copies, and answers the caller once.
  * After the answer, only copies and hints remain to be done. After each reply of a replica, `#evaluate` looks whether
  * the caller can be answered.
+ *
+ * The usual way is `begin`, `#mint`, `#onStaged`, `#evaluate`, `#answer`. Two things begin a new round: a replica has a
+ * newer ring (`onOtherEpoch`), or an `lww` write has lost to a stamp from the future (`restamp`).
  */
 class WriteFlow implements TimedRequest, WriteRoundListener, OutdoneWrite {
   readonly #ports: Ports;
@@ -170,6 +173,7 @@ class WriteFlow implements TimedRequest, WriteRoundListener, OutdoneWrite {
     }
   }
 
+  /** The own shard has minted the version, which is not durable yet, or has refused. Sends the copies, or gives up. */
   #onStaged(staged: MintStaged, durable: Promise<ReplicaWrite>): void {
     const { self } = this.#ports.replicas;
     if (staged.type === "minted") {
@@ -266,7 +270,7 @@ class WriteFlow implements TimedRequest, WriteRoundListener, OutdoneWrite {
     this.#outdoneCopies.settle(round, node, then);
   }
 
-  // `OutdoneCopies` uses these, and `isCallerWaiting` (`OutdoneWrite`).
+  // For `OutdoneCopies`, which decides what follows when an `lww` write has lost at a replica.
 
   get minted(): Extract<MintStaged, { type: "minted" }> {
     return this.#minted!;
@@ -276,6 +280,7 @@ class WriteFlow implements TimedRequest, WriteRoundListener, OutdoneWrite {
     return this.#round === round;
   }
 
+  /** Mints the write again with a stamp above that of the version to which it has lost, and sends it anew. */
   restamp(above: HlcStamp): void {
     const { stamp } = this.minted;
     const contextStamp = laterStamp(this.#request.contextStamp ?? stamp, stamp);

@@ -84,6 +84,7 @@ export class Collector {
     };
   }
 
+  /** Stores the number of the round as `swept`, if this node has nothing that could bring back a collected row. */
   #sweep(
     transaction: OrderedTransaction,
     command: SweepPartitionCommand,

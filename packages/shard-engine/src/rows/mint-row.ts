@@ -69,7 +69,7 @@ export function mintRow(
   if (stored === undefined) return addVersion(command, undefined, seen, tools);
 
   let set =
-    emptySetIfReplaced(command, stored.versions, context) ?? decodeVersions(stored.versions);
+    clockOnlyIfReplaced(command, stored.versions, context) ?? decodeVersions(stored.versions);
   const alreadyStored = findOperation(set, command.operationId);
   if (alreadyStored !== undefined && needsHigherStamp(command, alreadyStored)) {
     seen = { context, follows: followedBy([alreadyStored], seen.follows) };
@@ -211,7 +211,7 @@ function hasExpired({ expiresAtMs }: Version, hybridClock: HybridClock): boolean
  * completely: the client has seen that version, and no later version must name it. This is the most frequent put, and
  * no value needs to be decoded. Undefined in all other cases.
  */
-function emptySetIfReplaced(
+function clockOnlyIfReplaced(
   { bucket, operationId }: MintCommand,
   versions: Uint8Array,
   seen: IntervalClock,

@@ -57,7 +57,7 @@ export class RowWriter {
   readonly limits: RowLimits;
   /** Undefined until a new actor is durable. */
   #minter: DotMinter | undefined;
-  #staged: DotMinter | undefined;
+  #pendingMinter: DotMinter | undefined;
 
   constructor(
     meta: ShardMeta,
@@ -84,6 +84,7 @@ export class RowWriter {
     return this.#minter?.actor;
   }
 
+  /** Adds a client's write to its row as a new version. It checks the ring and the era first. */
   mint(transaction: OrderedTransaction, command: MintCommand): Staged {
     const partition = partitionIfPrimary(this.#meta, command);
     if (isRefused(partition)) return partition;
@@ -105,6 +106,7 @@ export class RowWriter {
     return this.#asMinted(written, recovering, partition);
   }
 
+  /** Merges another replica's version set into the row, after the same checks. */
   merge(transaction: OrderedTransaction, command: MergeCommand): Staged {
     const partition = partitionIfPrimary(this.#meta, command);
     if (isRefused(partition)) return partition;
@@ -129,7 +131,7 @@ export class RowWriter {
 
   /**
    * Deletes a row that this node lost in a ring change. Epoch and primaries are checked in the transaction, so a node
-   * that is a primary again keeps the row.
+   * that is a primary again keeps the row (unless the deprecated `regained` is set).
    */
   dropLeftover(transaction: OrderedTransaction, command: DropRowCommand): Staged {
     const { epoch, row, n, regained } = command;
@@ -193,8 +195,8 @@ export class RowWriter {
   /** Makes a new actor durable if there is none. To be called before each commit. */
   stageActor(transaction: OrderedTransaction): void {
     if (this.#minter !== undefined) return;
-    this.#staged = new DotMinter(this.#random);
-    this.#meta.stageActor(transaction, this.#staged.actor, this.#clock.nowMs());
+    this.#pendingMinter = new DotMinter(this.#random);
+    this.#meta.stageActor(transaction, this.#pendingMinter.actor, this.#clock.nowMs());
   }
 
   /**
@@ -204,8 +206,8 @@ export class RowWriter {
   afterTransaction(committed: boolean, inDoubt: boolean): void {
     if (inDoubt) this.#minter = undefined;
     else if (!committed) this.#minter?.voidOwned();
-    else if (this.#staged !== undefined) this.#minter = this.#staged;
-    this.#staged = undefined;
+    else if (this.#pendingMinter !== undefined) this.#minter = this.#pendingMinter;
+    this.#pendingMinter = undefined;
   }
 
   #put(

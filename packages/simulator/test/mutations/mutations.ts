@@ -9,8 +9,8 @@ export const MUTATIONS: readonly Mutation[] = [
     "a restarted process goes on with the actor of its last start",
     edit(
       "shard-engine/rows/row-writer.js",
-      "this.#staged = new DotMinter(this.#random);",
-      "this.#staged = new DotMinter(this.#random); if (this.#meta.actors.length > 0) this.#staged.actor = this.#meta.actors.at(-1);",
+      "this.#pendingMinter = new DotMinter(this.#random);",
+      "this.#pendingMinter = new DotMinter(this.#random); if (this.#meta.actors.length > 0) this.#pendingMinter.actor = this.#meta.actors.at(-1);",
     ),
     edit("shard-engine/rows/dot-minter.js", "#ownedFloor = 1;", "#ownedFloor = Infinity;"),
   ),

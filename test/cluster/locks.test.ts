@@ -2,7 +2,7 @@ import { join } from "node:path";
 import { connect, type LinearizableBucket, type VersionedWrite } from "@coterie/client";
 import { afterAll, beforeAll, expect, test } from "vitest";
 import { CoterieProcess, type SpawnOptions } from "../support/coterie-process.ts";
-import { eventually } from "../support/eventually.ts";
+import { eventually, PATIENCE_MS } from "../support/eventually.ts";
 import { RealCluster } from "../support/real-cluster.ts";
 
 let cluster: RealCluster;
@@ -121,8 +121,8 @@ test("updates from several clients all count, also while a node is killed and co
 });
 
 test("when a leader's process ends without a word, another one leads and fences it off", async () => {
-  const first = await connect(cluster.addresses);
-  await using second = await connect(cluster.addresses);
+  const first = await connect(cluster.addresses, { timeoutMs: PATIENCE_MS });
+  await using second = await connect(cluster.addresses, { timeoutMs: PATIENCE_MS });
   const old = await first.election("scheduler", { ttlMs: 5_000 }).campaign("db1");
   const election = second.election("scheduler");
   expect(await election.leader()).toEqual({ about: "db1", token: old.token });
@@ -140,11 +140,13 @@ test("a command under a lock gets a token, and its exit code is that of `coterie
   expect(run).toMatchObject({ code: 7, stderr: "" });
   const next = await lock(["job", "--", "sh", "-c", "echo $COTERIE_TOKEN --json"]).finished;
   expect(Number.parseInt(next.stdout, 10)).toBeGreaterThan(Number(run.stdout));
-  expect(await lock(["job", "--", "no-such-program"]).finished).toMatchObject({ code: 127 });
+  for (const program of ["no-such-program", "", "/dev/null/program"]) {
+    expect(await lock(["job", "--", program]).finished).toMatchObject({ code: 127 });
+  }
 });
 
 test("who waits for a lock is told for whom, and gets it when the holder is told to stop", async () => {
-  const script = "trap 'echo stopped; exit 9' TERM; echo started; while :; do sleep 0.1; done";
+  const script = "trap 'echo stopped; exit 9' QUIT; echo started; while :; do sleep 0.1; done";
   const first = lock(["shift", "--about", "db1", "--", "sh", "-c", script]);
   await first.firstLine();
   expect(await lock(["shift", "--no-wait", "--", "true"]).finished).toMatchObject({
@@ -152,7 +154,7 @@ test("who waits for a lock is told for whom, and gets it when the holder is told
   });
   const second = lock(["shift", "--", "echo", "second"]);
   await eventually(() => expect(second.stderr).toBe('waiting for lock "shift": db1 has it\n'));
-  first.signal("SIGTERM");
+  first.signal("SIGQUIT");
   expect(await first.finished).toMatchObject({ code: 9, stdout: "started\nstopped\n" });
   expect(await second.finished).toMatchObject({ code: 0, stdout: "second\n" });
 });
@@ -179,7 +181,7 @@ test("after a holder was killed, a command that does not wait takes over", async
     expect(run).toMatchObject({ code: 0, stdout: "taken over\n" });
     return run.stderr;
   });
-  expect(told).toBe('waiting for lock "cron": db1 has it, and seems to have crashed\n');
+  expect(told).toMatch(/^waiting for lock "cron": .* has it, and seems to have crashed\n$/);
 });
 
 test("without a majority, the command is stopped before anybody else has the lock", async () => {

@@ -204,6 +204,30 @@ test.each([
   },
 );
 
+test("an outage does not end the watch of a holder that has crashed", async () => {
+  const locks = cluster.store.bucket("locks", { mode: "linearizable" });
+  await cluster.outcome(locks.put("job", { holder: "crashed", ttlMs: 15_000, renewedAtMs: -1e9 }));
+  cluster.time.after(7_000, () => script(() => undefined));
+  cluster.time.after(10_000, () => script(obeyed));
+  const { lock, tookMs } = await taken(cluster.store.lock("job", { waitMs: 0 }));
+  expect(tookMs).toBeLessThan(15_100);
+  await released(lock);
+});
+
+test("a lock that is confirmed shortly before its end is renewed before the caller gets it", async () => {
+  await cluster.outcome(cluster.store.bucket("locks", { mode: "linearizable" }).get("job"));
+  const backMs = cluster.time.monotonicMs() + 0.6 * TTL_MS;
+  script((call) => {
+    const answer = registers.answer(call);
+    return call.body.case === "put" && cluster.time.monotonicMs() < backMs ? undefined : answer;
+  });
+  const taking = cluster.store.lock("job", { ttlMs: TTL_MS });
+  void taking.then(() => script(() => undefined));
+  const { lock } = await taken(taking);
+  await cluster.time.run(0.5 * TTL_MS);
+  expect(lock.signal.aborted).toBe(false);
+});
+
 test("who does not want to wait gives up at the first renewal of a holder whose clock is wrong", async () => {
   const locks = cluster.store.bucket("locks", { mode: "linearizable" });
   const record = { holder: "alive", about: "db1", ttlMs: TTL_MS, renewedAtMs: -86_400_000 };

@@ -103,6 +103,11 @@ async function lock(
         const held = await store.lock(name, claim).catch((error) => {
           const { signal } = forwarding;
           if (signal !== undefined) throw new CommandExit(128 + constants.signals[signal]);
+          // Only the write that takes the lock is in doubt. It is certain that the command has not run.
+          if (error.inDoubt) {
+            const text = `the cluster did not confirm lock "${visible(name)}" in time, and the command did not run: try again`;
+            throw new CliError("unavailable", text);
+          }
           const { conflictExitCode: exitCode } = options;
           if (exitCode === undefined || error.code !== "LOCKED") throw error;
           throw new CliError("locked", error.message, { exitCode });
@@ -143,12 +148,14 @@ async function runUnder(
   forwarding: SignalForwarding,
 ): Promise<number> {
   const env = { ...process.env, COTERIE_TOKEN: String(token) };
-  // A group of its own lets a signal reach everything that the command has started. At a terminal, it would lose it.
-  const child = spawn(program!, args, {
-    stdio: "inherit",
-    env,
-    detached: !forwarding.isAtTerminal,
-  });
+  let child: ChildProcess;
+  try {
+    // A group of its own lets a signal reach everything that the command has started. At a terminal, it would lose it.
+    child = spawn(program!, args, { stdio: "inherit", env, detached: !forwarding.isAtTerminal });
+  } catch (error) {
+    // Node.js throws some reasons at once, and reports others as an event.
+    throw notRun(program!, error as NodeJS.ErrnoException);
+  }
   forwarding.child = child;
   let killer: NodeJS.Timeout | undefined;
   const onLost = (): void => {
@@ -161,12 +168,7 @@ async function runUnder(
   if (lost.aborted) onLost();
   try {
     return await new Promise<number>((resolve, reject) => {
-      child.once("error", (error: NodeJS.ErrnoException) => {
-        const isMissing = error.code === "ENOENT";
-        const why = isMissing ? "there is no such program" : error.message;
-        const exitCode = isMissing ? NOT_FOUND : NOT_RUN;
-        reject(new CliError("usage", `"${visible(program!)}" was not run: ${why}`, { exitCode }));
-      });
+      child.once("error", (error) => reject(notRun(program!, error)));
       child.once("exit", (code, signal) => resolve(code ?? 128 + constants.signals[signal!]));
     });
   } finally {
@@ -174,6 +176,13 @@ async function runUnder(
     clearTimeout(killer);
     lost.removeEventListener("abort", onLost);
   }
+}
+
+function notRun(program: string, error: NodeJS.ErrnoException): CliError {
+  const isMissing = program === "" || error.code === "ENOENT" || error.code === "ENOTDIR";
+  const why = isMissing ? "there is no such program" : error.message;
+  const exitCode = isMissing ? NOT_FOUND : NOT_RUN;
+  return new CliError("usage", `"${visible(program)}" was not run: ${why}`, { exitCode });
 }
 
 /** How often to look whether processes of the command still run. */
@@ -195,7 +204,9 @@ async function isGroupRunning(group: number): Promise<boolean> {
   return (await Promise.all(ids.map(isRunning))).includes(true);
 }
 
-const SIGNALS = ["SIGTERM", "SIGINT", "SIGHUP"] as const;
+const SIGNALS = ["SIGTERM", "SIGINT", "SIGQUIT", "SIGHUP"] as const;
+/** A terminal sends these to the command as well. */
+const FROM_KEYBOARD: readonly NodeJS.Signals[] = ["SIGINT", "SIGQUIT"];
 
 /** Passes on to the command the signals that this process gets. Before the command runs, they end the wait. */
 class SignalForwarding {
@@ -210,8 +221,7 @@ class SignalForwarding {
     if (this.child === undefined) {
       this.signal = signal;
       this.#stop.abort();
-    } else if (signal !== "SIGINT" || !this.isAtTerminal) {
-      // A terminal sends Ctrl-C to the command as well.
+    } else if (!this.isAtTerminal || !FROM_KEYBOARD.includes(signal)) {
       this.send(signal);
     }
   };

@@ -392,7 +392,8 @@ export class Store implements AsyncDisposable {
    * await using lead = await store.election("scheduler").campaign("10.0.0.5:8080");
    */
   election(name: string, options: ElectionOptions = {}): Election {
-    return new Election(this.#leases("elections"), name, options, this.#ports);
+    const bucket = this.bucket<LockRecord>("elections", { mode: "linearizable" });
+    return new Election({ bucket, leases: this.#leases("elections") }, name, options, this.#ports);
   }
 
   #leases(bucket: string): LinearizableBucket<LockRecord> {

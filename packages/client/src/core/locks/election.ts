@@ -22,22 +22,32 @@ export interface Leadership extends AsyncDisposable {
 
 export type ElectionOptions = Pick<LockOptions, "ttlMs">;
 
+/** The bucket of elections, for two kinds of calls. */
+interface ElectionBuckets {
+  /** To ask who leads. These calls are refused like any others if too many are under way. */
+  readonly bucket: LinearizableBucket<LockRecord>;
+  /** To become the leader, and to remain it. */
+  readonly leases: LinearizableBucket<LockRecord>;
+}
+
 /** One process at a time leads. An election is a lock whose holder says who it is. */
 export class Election {
   readonly name: string;
   readonly #bucket: LinearizableBucket<LockRecord>;
+  readonly #leases: LinearizableBucket<LockRecord>;
   readonly #ttlMs: number;
   readonly #ports: LockPorts;
 
   /** Use `Store.election`. */
   constructor(
-    bucket: LinearizableBucket<LockRecord>,
+    { bucket, leases }: ElectionBuckets,
     name: string,
     { ttlMs = TTL_MS }: ElectionOptions,
     ports: LockPorts,
   ) {
     this.name = name;
     this.#bucket = bucket;
+    this.#leases = leases;
     this.#ttlMs = ttlMs;
     this.#ports = ports;
   }
@@ -48,7 +58,7 @@ export class Election {
     options: Pick<LockOptions, "waitMs" | "timeoutMs" | "signal" | "onWait"> = {},
   ): Promise<Leadership> {
     const lock: Lock = await takeLock(
-      this.#bucket,
+      this.#leases,
       this.name,
       { ...options, about, ttlMs: this.#ttlMs },
       this.#ports,

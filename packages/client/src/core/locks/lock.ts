@@ -29,7 +29,7 @@ export interface LockOptions {
   /**
    * How long to wait in milliseconds while somebody else holds the lock. Then the call fails with `LOCKED`. 0: do not
    * wait. Default: without limit. A holder that seems to have crashed is waited for in any case, until its `ttlMs` has
-   * passed and the lock can be taken over. Only `signal` ends that wait.
+   * passed and the lock can be taken over. Use `signal` for a fixed limit.
    */
   readonly waitMs?: number | undefined;
   /**
@@ -74,6 +74,8 @@ export interface LockPorts {
 export const TTL_MS = 10_000;
 /** One call gets this share of the lease. If a node hangs, there is time left to ask another one. */
 const CALL_SHARE = 1 / 6;
+/** If less than this share of the lease is left when it is confirmed, it is renewed before the caller gets the lock. */
+const FRESH_SHARE = 1 / 2;
 /** Each call gets this much, however little time the caller has left: the cluster must have time to answer. */
 const CALL_MS_MIN = 1_000;
 
@@ -113,7 +115,7 @@ class LockKeeper {
   /** The time limit of each call while the caller waits. */
   readonly #timeoutMs: number;
   /** When the caller hears that the cluster fails, even if it has answered before. */
-  readonly #answerEndsMs: number;
+  #answerEndsMs: number;
   #hasRead = false;
   /** The version of a holder that seems to have crashed, which is watched although the caller's patience has ended. */
   #watchedVersion: number | undefined;
@@ -204,7 +206,9 @@ class LockKeeper {
   /** Hands out the lock if the claim has it, or tells the caller who else does. */
   #answer(): void {
     if (this.#state !== "waiting") return;
-    const token = this.#claim.take(this.#monotonicMs);
+    const leftMs = (this.#claim.endsMs ?? 0) - this.#monotonicMs;
+    const isFresh = leftMs >= this.#ttlMs * FRESH_SHARE;
+    const token = isFresh ? this.#claim.take(this.#monotonicMs) : undefined;
     if (token !== undefined) {
       this.#state = "held";
       this.#setAlarm();
@@ -231,7 +235,11 @@ class LockKeeper {
    */
   #seemsCrashed({ version, ttlMs, renewedAtMs = 0 }: Rival): boolean {
     const ageMs = Math.abs(this.#ports.clock.nowMs() - renewedAtMs);
-    if (ageMs > ttlMs) this.#watchedVersion ??= version;
+    if (ageMs > ttlMs && this.#watchedVersion === undefined) {
+      this.#watchedVersion = version;
+      // A call that fails meanwhile must not end the watch, or the next caller would have to begin it again.
+      this.#answerEndsMs = this.#monotonicMs + ttlMs + this.#timeoutMs;
+    }
     return this.#watchedVersion === version;
   }
 

@@ -1198,9 +1198,6 @@ importers:
         specifier: workspace:*
         version: link:../wire
     devDependencies:
-      '@coterie/versions':
-        specifier: workspace:*
-        version: link:../versions
       '@types/node':
         specifier: 'catalog:'
         version: 20.19.43

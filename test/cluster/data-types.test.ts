@@ -46,11 +46,19 @@ describe("data types on the command line", () => {
     expect(await run("incr", "hits", "home", "0.5")).toMatch(/^2: .*whole number/i);
   });
 
+  test("a bucket of another mode is refused without advice for the SDK", async () => {
+    await run("put", "notes", "k", "v");
+    expect(await run("add", "notes", "k", "x")).toMatch(
+      /^2: .*has mode siblings: its nodes keep concurrent writes\. Take another name/,
+    );
+  });
+
   test.each([
     ["an item that is not there", ["remove", "baskets", "alice", "tea"], 3, 'has no "tea"'],
     ["a bucket that is not there", ["remove", "none", "k", "x"], 3, 'no bucket "none"'],
     ["a put", ["put", "baskets", "alice", "x"], 2, '"coterie add"'],
     ["a field that is a set", ["add", "posts", "p1", "x"], 2, "the key is a map, not a set"],
+    ["a removal without its field", ["remove", "posts", "p1", "new"], 2, "--field names a field"],
     [
       "a time to live",
       ["bucket", "create", "t", "--mode", "types", "--ttl", "1h"],

@@ -57,6 +57,18 @@ describe("buf curl, which knows nothing but what reflection tells it,", () => {
     expect(get().siblings).toBeUndefined();
   });
 
+  test("changes a map with a set and a counter, and reads it as JSON", () => {
+    const place = { bucket: "posts", key: base64("p1") };
+    const update = (...changes: object[]) =>
+      buf("coterie.v1.KvService/Update", { ...place, changes }).stderr;
+    const tag = (act: string, item: string) => ({ path: ["tags"], [act]: base64(`"${item}"`) });
+    const like = { path: ["likes"], increment: 10 };
+    expect(update(tag("add", "old"), tag("add", "new"), like)).toBe("");
+    expect(update(tag("remove", "old"), like)).toBe("");
+    const { siblings } = buf("coterie.v1.KvService/Get", place).answer;
+    expect(siblings).toMatchObject([{ value: base64('{"likes":20,"tags":["new"]}') }]);
+  });
+
   test("is told in a sentence what is wrong", () => {
     const { stderr } = buf("coterie.v1.KvService/Get", { bucket: "carts", key: "" });
     expect(stderr).toMatch(/invalid_argument/);

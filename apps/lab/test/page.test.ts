@@ -64,6 +64,13 @@ test.each(scenes)("$title: the surprise comes, and decides the bet", async (scen
   expect(scene.bet.choices[scene.bet.outcome(player.experiment)!]).toBeDefined();
 });
 
+test("in the scene on likes, the counter has the likes of both sides", () => {
+  const likes = scenes.find(({ id }) => id === "likes")!;
+  const findings = likes.surprise(surprising.get(likes)!.experiment);
+  const text = "The machines have counted 20 likes by themselves.";
+  expect(findings).toContainEqual({ subject: "Counter", text });
+});
+
 const twins = scenes.filter(({ twin }) => twin !== undefined);
 
 test.each(twins)("$title: the same clicks end otherwise in its twin world", async (scene) => {

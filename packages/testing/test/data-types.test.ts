@@ -9,7 +9,6 @@ import {
   set,
 } from "@coterie/client/core";
 import { type TestCluster, testCluster } from "@coterie/testing";
-import { readContextToken } from "@coterie/versions";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
 
 let cluster: TestCluster;
@@ -67,15 +66,21 @@ describe("a set", () => {
   });
 
   test("keeps few entries of an element that many clients add", async () => {
-    for (let i = 0; i < 20; i++) {
-      const other = await cluster.via("b");
-      const added = await other.bucket("carts", { type: set<string>() }).add("dave", "milk");
-      // The context of a first addition covers every entry of the element.
-      expect(readContextToken(added.context)?.context.intervals().length).toBeLessThan(10);
-      other.close();
-    }
-    await carts.remove("dave", "milk");
-    expect((await carts.get("dave")).kind).toBe("absent");
+    await using small = await testCluster({ valueBytesMax: 2_000 });
+    const type = set<string>();
+    const add = async (key: string, item: string): Promise<void> => {
+      await using other = await small.via("b");
+      await other.bucket("carts", { type }).add(key, item.padEnd(100));
+    };
+    const twenty = async (key: string, itemOf: (i: number) => string): Promise<void> => {
+      for (let i = 0; i < 20; i++) await add(key, itemOf(i));
+    };
+    // A key has no room for twenty such entries.
+    expect(await refusal(() => twenty("dave", String))).toContain("INVALID");
+    await twenty("erin", () => "milk");
+    const tiny = small.store.bucket("carts", { type });
+    await tiny.remove("erin", "milk".padEnd(100));
+    expect((await tiny.get("erin")).kind).toBe("absent");
   });
 });
 
@@ -171,9 +176,9 @@ test("a repeated call with the same operation id removes no more than the first 
   const operationId = "ab".repeat(16);
   await carts.add("erin", "milk");
   await carts.remove("erin", "milk", { operationId });
-  await carts.add("erin", "eggs");
+  await carts.add("erin", "milk");
   await carts.remove("erin", "milk", { operationId });
-  expect((await carts.get("erin")).value).toEqual(["eggs"]);
+  expect((await carts.get("erin")).value).toEqual(["milk"]);
 });
 
 describe("refused is", () => {

@@ -8,7 +8,7 @@ const CODES: Readonly<Record<CoterieError["code"], ErrorCode>> = {
   OVERLOADED: "overloaded",
   INVALID: "invalid",
   SCHEMA: "internal",
-  UNREADABLE: "internal",
+  UNREADABLE: "invalid",
   MODE_MISMATCH: "bucket_exists",
   VERSION_MISMATCH: "version_mismatch",
   FENCED: "fenced",
@@ -32,7 +32,9 @@ export const CLUSTER_ADVICE =
   "`npx coterie dev` starts a local cluster; for another one, check --cluster or COTERIE_CLUSTER";
 
 /** The message of an error of the SDK. Its advice is replaced by that for users of the command line. */
-function messageOf({ message }: CoterieError): string {
+function messageOf({ code, message }: CoterieError): string {
+  if (code === "MODE_MISMATCH") return message.replace(/Either open it .*, or take/, "Take");
+  if (code === "UNREADABLE") return `${message}. --field names a field of a map`;
   return message.replace(ADVICE_IF_SILENT, CLUSTER_ADVICE);
 }
 

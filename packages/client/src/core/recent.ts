@@ -9,6 +9,10 @@ export class Recent<V> {
     this.#max = max;
   }
 
+  get isEmpty(): boolean {
+    return this.#values.size === 0;
+  }
+
   has(name: string): boolean {
     return this.#values.has(name);
   }

@@ -1,7 +1,6 @@
 import { toHex } from "@coterie/core";
 import type { PutOptions, ReadOptions, WriteOptions } from "../call-options.ts";
-import { CoterieError } from "../coterie-error.ts";
-import { Recent } from "../recent.ts";
+import { Doubts } from "../doubts.ts";
 import type { Basis, Read, SettledRead, ValueRead, Written } from "../result.ts";
 import { type Key, keyBytes } from "../values/key.ts";
 import type { BucketCalls } from "./bucket-calls.ts";
@@ -53,7 +52,7 @@ export class MergedBucket<T> {
   readonly #turns: Turns;
   readonly #updates = new Updates<{ readonly basis: Basis; readonly value: T | undefined }>();
   /** The bases of writes in doubt. A retry is the same write, so it must replace no more than the first attempt. */
-  readonly #bases = new Recent<Basis>();
+  readonly #bases = new Doubts<Basis>();
 
   /** Use `Store.bucket`. */
   constructor(calls: BucketCalls<T>, merge: Merge<T>, running: RunningFunctions) {
@@ -119,10 +118,15 @@ export class MergedBucket<T> {
     return this.#turns.take(
       name,
       () =>
-        this.#updates.run(options, this.#calls.timeLeft(options), decide, ({ basis, value }) =>
-          value === undefined
-            ? this.delete(key, { ...asFirst(options), basis })
-            : this.put(key, value, { ...asFirst(options), basis }),
+        this.#updates.run(
+          key,
+          options,
+          this.#calls.timeLeft(options),
+          decide,
+          ({ basis, value }) =>
+            value === undefined
+              ? this.delete(key, { ...asFirst(options), basis })
+              : this.put(key, value, { ...asFirst(options), basis }),
         ),
       { signal: options.signal },
     );
@@ -183,20 +187,18 @@ export class MergedBucket<T> {
   async #write(key: Key, basis: Basis, write: () => Promise<Written>): Promise<Written> {
     try {
       const written = await write();
-      this.#bases.forget(written.operationId);
+      this.#bases.forget(key, written.operationId);
       this.#remember(key, written);
       return written;
     } catch (error) {
-      if (error instanceof CoterieError && error.inDoubt && error.operationId !== undefined) {
-        this.#bases.keep(error.operationId, lastingBasis(basis));
-      }
+      this.#bases.keep(key, error, () => lastingBasis(basis));
       throw error;
     }
   }
 
   /** In `lww` the stamp decides. The last stamp that this client has seen lets its next write win. */
   async #basis(key: Key, options: WriteOptions): Promise<Basis> {
-    const first = this.#bases.get(options.operationId?.toLowerCase() ?? "");
+    const first = this.#bases.get(key, options.operationId);
     if (first !== undefined) return first;
     if (this.#merge === "lww") return this.#lastSeen.of(keyBytes(key)) ?? "unseen";
     const { signal, timeoutMs, mode, level } = options;

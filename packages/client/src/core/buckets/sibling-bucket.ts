@@ -72,7 +72,7 @@ export class SiblingBucket<T> {
       return { value: await change(read), basis: lastingBasis(read) };
     };
     return this.#calls.inOperation(options, () =>
-      this.#updates.run(options, this.#calls.timeLeft(options), decide, ({ basis, value }) =>
+      this.#updates.run(key, options, this.#calls.timeLeft(options), decide, ({ basis, value }) =>
         value === undefined
           ? this.#calls.delete(key, basis, asFirst(options))
           : this.#calls.put(key, value, basis, asFirst(options)),

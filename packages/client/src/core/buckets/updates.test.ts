@@ -10,8 +10,9 @@ const inTime = () => ({ timeoutMs: 500 });
 function scripted(...ends: readonly (ErrorCode | undefined)[]) {
   const updates = new Updates<number>();
   const told = { decided: 0, written: [] as number[] };
-  const run = (options = {}, left = inTime) =>
+  const run = (options = {}, left = inTime, key = "k") =>
     updates.run(
+      key,
       options,
       left,
       async () => ++told.decided,
@@ -51,4 +52,12 @@ test("an update in doubt that is repeated by its operation id sends the same val
   expect(told.written).toEqual([1, 1, 1]);
   await run();
   expect(told.written).toEqual([1, 1, 1, 2]);
+});
+
+test("an update of another key with the operation id of one in doubt is decided anew", async () => {
+  const { told, run } = scripted("IN_DOUBT");
+  await expect(run({ operationId: ID })).rejects.toMatchObject({ code: "IN_DOUBT" });
+  await run({ operationId: ID }, inTime, "other");
+  await run({ operationId: ID });
+  expect(told.written).toEqual([1, 2, 1]);
 });

@@ -49,7 +49,7 @@ export function counter(): DataType<number, CounterChanges, CounterBucket> {
 
 /**
  * A set of JSON values. Two elements are the same if their JSON is, whatever the order of their fields. A reader gets
- * them as a sorted list.
+ * them as a list that is sorted by their JSON text, so 10 comes before 2.
  */
 export function set<T>(..._: Storable<T>): DataType<readonly T[], SetChanges<T>, SetBucket<T>> {
   const type: DataType<readonly T[], SetChanges<T>, SetBucket<T>> = {

@@ -90,7 +90,7 @@ const OUTRUNS_MAX = 2;
 export class LinearizableKeyRequests {
   readonly #parts: LinearizableKeysParts;
   readonly #versions = new Recent<Known>();
-  /** Writes that ended in doubt, by their operation ids, with the `ifVersion` of the caller. */
+  /** Writes that ended in doubt, by `doubtName`, with the `ifVersion` of the caller. */
   readonly #doubts = new Recent<Condition & { readonly asked: number | undefined }>();
 
   constructor(parts: LinearizableKeysParts) {
@@ -170,7 +170,9 @@ export class LinearizableKeyRequests {
     const { fence, ttlMs, ifVersion: asked } = options;
     const expiresAtMs = ttlMs === undefined ? (options.expiresAtMs ?? 0) : sender.wallMs + ttlMs;
     const operation = operationOf(options, random);
-    let condition = operation.isGiven ? this.#repeated(operation.id, options) : undefined;
+    let condition = operation.isGiven
+      ? this.#repeated(nameOfKey(bucket, bytes), operation.id, options)
+      : undefined;
     let mayBeDone = condition !== undefined;
     let outruns = 0;
     const decide = async (left: () => LinearizableCallOptions) => {
@@ -249,11 +251,12 @@ export class LinearizableKeyRequests {
    * attempt was carried out, so this one is like the first.
    */
   #repeated(
+    keyName: string,
     operationId: string,
     { ifVersion: asked, firstAttempt = false }: LinearizablePutOptions,
   ): Condition | undefined {
     if (this.#parts.sender.isUndone(operationId)) return undefined;
-    const first = this.#doubts.get(operationId);
+    const first = this.#doubts.get(doubtName(keyName, operationId));
     if (first === undefined && firstAttempt) return undefined;
     if (first !== undefined && first.asked === asked) return first;
     if (first === undefined && asked !== undefined) {
@@ -316,7 +319,8 @@ export class LinearizableKeyRequests {
       if (error instanceof CoterieError) {
         const { version } = error;
         if (version !== undefined) this.#versions.keep(name, { version, exact: version });
-        if (error.inDoubt) this.#doubts.keep(operation.id, { ...condition, asked });
+        if (error.inDoubt)
+          this.#doubts.keep(doubtName(name, operation.id), { ...condition, asked });
       }
       throw error;
     }
@@ -328,6 +332,11 @@ export class LinearizableKeyRequests {
     const primaries = () => view.topology.primaries(bucket, token);
     return { primaries, signal, timeoutMs: timeoutMs ?? defaultMs, isUrgent, accepts: hasVersion };
   }
+}
+
+/** A caller may use one operation id for several keys. */
+function doubtName(keyName: string, operationId: string): string {
+  return `${operationId} ${keyName}`;
 }
 
 /** Every answer for a linearizable key has its version. */

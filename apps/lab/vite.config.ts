@@ -57,8 +57,9 @@ export default defineConfig(({ mode }) => {
       chunkSizeWarningLimit: 1_000,
       rolldownOptions: {
         input: PAGES[name] ?? "index.html",
-        // Makes the script smaller: a property that is read and not used is left out.
+        // These make the script smaller: a property that is read and not used is left out, and constants are inlined.
         treeshake: { propertyReadSideEffects: false },
+        optimization: { inlineConst: { mode: "all", pass: 2 } },
         output: {
           format: "iife",
           entryFileNames: `${name}.js`,

@@ -65,6 +65,21 @@ describe("a set", () => {
       .toEqual(["eggs", "tea"]);
   });
 
+  test("loses by a removal with the level all what only one replica has", async () => {
+    const options = { type: set<string>(), definition: { r: 1, w: 1 } };
+    await store.bucket("quick", options).add("other", "tea", { level: "all" });
+    const here = (await cluster.via("a")).bucket("quick", options);
+    const there = (await cluster.via("b")).bucket("quick", options);
+    cluster.partition(["a"], ["b", "c"]);
+    await here.add("frank", "milk");
+    const removal = there.remove("frank", "milk", { level: "all", timeoutMs: 60_000 });
+    // The removal has had the time to look at its own side.
+    await there.get("frank", { r: 2 });
+    cluster.heal();
+    await removal;
+    expect((await there.get("frank", { level: "all" })).value).toEqual([]);
+  });
+
   test("keeps few entries of an element that many clients add", async () => {
     await using small = await testCluster({ valueBytesMax: 2_000 });
     const type = set<string>();

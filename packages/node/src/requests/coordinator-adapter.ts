@@ -1,7 +1,7 @@
 import { create } from "@bufbuild/protobuf";
 import { type Clock, type Token, toHex } from "@coterie/core";
 import { encodeChanges } from "@coterie/data-types";
-import type { Coordinator, Failed, Receipt, Replicas, WriteOutcome } from "@coterie/quorum";
+import type { Bucket, Coordinator, Failed, Receipt, Replicas, WriteOutcome } from "@coterie/quorum";
 import { tokenOf } from "@coterie/shard-engine";
 import {
   decodeContextToken,
@@ -15,6 +15,7 @@ import {
   Error_Code,
   type GetRequest,
   type GetResponse,
+  Level,
   type PutRequest,
   type PutResponse,
   type UpdateRequest,
@@ -115,11 +116,12 @@ export class CoordinatorAdapter {
    */
   async lookUp(request: UpdateRequest, target: RequestTarget): Promise<UpdateResponse | Failure> {
     const { strict, operationId } = request;
-    const { n, r, wMin } = target.bucket;
-    const monotonic = strict && r + wMin > n;
-    let found = await this.#readEntries(target, strict, monotonic);
+    const { n, wMin } = target.bucket;
+    const r = lookUpCount(request, target.bucket);
+    const monotonic = strict && (r ?? target.bucket.r) + wMin > n;
+    let found = await this.#readEntries(target, r, strict, monotonic);
     if (!monotonic && "set" in found && wasCarriedOut(request, found.set)) {
-      found = await this.#readEntries(target, true, true);
+      found = await this.#readEntries(target, undefined, true, true);
       if (!("set" in found && wasCarriedOut(request, found.set))) {
         const why =
           "an earlier attempt was carried out, but too few primaries confirm it: try again";
@@ -136,10 +138,11 @@ export class CoordinatorAdapter {
 
   async #readEntries(
     { row, bucket, deadlineMs, span }: RequestTarget,
+    count: number | undefined,
     strict: boolean,
     monotonic: boolean,
   ): Promise<{ readonly set: VersionSet; readonly receipt: Receipt } | Failure> {
-    const consistency = { count: undefined, level: undefined, strict };
+    const consistency = { count, level: undefined, strict };
     const read = { row, bucket, deadlineMs, consistency, monotonic };
     const outcome = await this.#coordinator.get(read, this.#watched(span));
     if (outcome.type === "invalid") return invalid(outcome.detail);
@@ -243,6 +246,15 @@ function answerOf<Name extends string>(
         effect: EFFECTS[outcome.effect],
       };
   }
+}
+
+/**
+ * How many replicas a look-up reads, if that is more than the reads of its bucket do. A removal with the level `quorum`
+ * must find what was added with that level, and one with `all` whatever was added with the bucket's W.
+ */
+function lookUpCount({ level }: UpdateRequest, { n, r, rMin, w }: Bucket): number | undefined {
+  if (level !== Level.QUORUM && level !== Level.ALL) return undefined;
+  return Math.max(r, rMin, Math.floor(n / 2) + 1, level === Level.ALL ? n - w + 1 : 1);
 }
 
 function seenBy(

@@ -266,6 +266,7 @@ export class KeyRequests {
     const asked = {
       bucket,
       key: common.key,
+      level: common.level,
       strict: common.strict,
       changes: [...changes],
       context,

@@ -1,9 +1,10 @@
 import { cpSync, rmSync } from "node:fs";
 import { join } from "node:path";
+import { connect } from "@coterie/client";
 import { freePorts } from "@coterie/local-cluster";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
 import { CoterieProcess, command, coterie, type Finished } from "../support/coterie-process.ts";
-import { eventually } from "../support/eventually.ts";
+import { eventually, PATIENCE_MS } from "../support/eventually.ts";
 import { RealCluster, temporaryDirectory } from "../support/real-cluster.ts";
 
 const directory = temporaryDirectory();
@@ -170,6 +171,43 @@ describe("a founder whose disk was lost, started by a service file that says --i
     await cluster.restart("n1", "n2", "n3");
     await expectIntact();
   });
+});
+
+test("a founder without --id whose disk was lost comes back to its cluster, too", async () => {
+  const [address, other] = (await freePorts(2)).map((port) => `127.0.0.1:${port}`) as [
+    string,
+    string,
+  ];
+  const founding = ["node", "--json", "--listen", address, "--data", at("unnamed"), "--init"];
+  const clusterOf = async (cluster: string): Promise<unknown> => {
+    await using store = await connect(cluster, { discover: false, connectTimeoutMs: PATIENCE_MS });
+    return store.clusterId;
+  };
+  const first = new CoterieProcess(founding);
+  await first.firstLine();
+  const member = new CoterieProcess([
+    "node",
+    "--id",
+    "member",
+    "--listen",
+    other,
+    "--data",
+    at("member"),
+    "--join",
+    address,
+  ]);
+  await member.firstLine();
+  expect(
+    (await command(["ring", "join", "member", "--cluster", address, "--timeout-ms", "120000"]))
+      .code,
+  ).toBe(0);
+  first.signal("SIGKILL");
+  await first.finished;
+  rmSync(at("unnamed"), { recursive: true });
+  const again = new CoterieProcess([...founding, "--init-wait-ms", "30000"]);
+  await eventually(async () => expect(await clusterOf(address)).toBe(await clusterOf(other)));
+  for (const node of [again, member]) node.signal("SIGKILL");
+  await Promise.all([again.finished, member.finished]);
 });
 
 describe.concurrent("a cluster is founded once:", () => {

@@ -1,3 +1,4 @@
+import { createHash } from "node:crypto";
 import { statfs } from "node:fs/promises";
 import { createServer } from "node:net";
 import {
@@ -194,6 +195,9 @@ function storageNodeConfig(
   const slowRequestMs = config["slow-request-ms"];
   return {
     ...(id === undefined ? {} : { id }),
+    ...(config.init && config.join.every((seed) => seed === address)
+      ? { idIfNew: founderIdAt(address) }
+      : {}),
     address,
     tls: certifiedId === undefined ? "off" : config["tls-optional"] ? "optional" : "required",
     replicasDefault: config["replicas-default"],
@@ -211,6 +215,14 @@ function storageNodeConfig(
       intervalMs: config["collect-interval-ms"],
     },
   };
+}
+
+/**
+ * The id of a founder that was given none. If it loses its disk and is started in the same way, it has the same id
+ * again. Only then can it tell that the members who call it are those of its own cluster, and it founds no second one.
+ */
+function founderIdAt(address: string): NodeId {
+  return `node-${createHash("sha256").update(address).digest("hex").slice(0, 8)}`;
 }
 
 async function begin(node: StorageNode, server: GrpcServer, config: NodeSettings): Promise<void> {

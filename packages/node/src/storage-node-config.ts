@@ -7,6 +7,8 @@ import type { ClientLimits } from "./requests/client-service.ts";
 export interface StorageNodeConfig {
   /** Only needed at the first start of a data directory, which draws an id if there is none. */
   readonly id?: NodeId;
+  /** What a new data directory takes in place of a drawn id. Unlike `id`, it need not fit one that exists. */
+  readonly idIfNew?: NodeId;
   /** Where others reach this node, `host:port`. */
   readonly address: string;
   readonly limits: ClientLimits;

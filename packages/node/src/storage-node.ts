@@ -212,7 +212,7 @@ export class StorageNode {
         `values of ${valueBytesMax} bytes do not fit into messages: the limit is ${VALUE_BYTES_LARGEST}`,
       );
     }
-    const local = await openLocalState(config.id, config.address, ports);
+    const local = await openLocalState(config, ports);
     const node = new StorageNode(config, ports, local);
     if (local.birth.cluster !== undefined) await node.#network.installedRing.restore();
     await node.#replication.buckets.load();

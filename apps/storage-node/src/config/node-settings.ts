@@ -53,7 +53,7 @@ export const nodeSettingsSchema = z.object({
     .describe("data directory of this node"),
   id: nodeId
     .optional()
-    .describe("permanent name of this node (default: a random one, chosen at the first start)"),
+    .describe("permanent name of this node (default: the node chooses one at its first start)"),
   init: z
     .boolean()
     .default(false)

@@ -32,15 +32,21 @@ export interface LocalState {
   readonly remembered: ReadonlyMap<NodeId, string>;
 }
 
+/** What the settings of a node say of its id and address (`StorageNodeConfig`). */
+interface NodeNames {
+  readonly id?: NodeId;
+  readonly idIfNew?: NodeId;
+  readonly address: string;
+}
+
 /** Reads the data directory, or sets up a new one. Throws `StartRefused` or `StoreFailure`. */
 export async function openLocalState(
-  id: NodeId | undefined,
-  address: string,
+  { id, idIfNew, address }: NodeNames,
   { shards, timers, random, onEvent }: LocalStateParts,
 ): Promise<LocalState> {
   const store = new NodeStore(shards);
   const facts = new NodeFacts(store);
-  const birth = await facts.openBirth(id, random);
+  const birth = await facts.openBirth(id, random, idIfNew);
   const incarnation = await facts.incarnation();
   const acceptor = await RingRegisterAcceptor.open(store, random);
   const startId = randomBytes(random, 16);

@@ -42,12 +42,12 @@ export class NodeFacts {
 
   /**
    * Reads the directory's birth record at a start, and creates it if there is none. Without an `id`, the node keeps the
-   * one that it has, or draws one. Throws `StartRefused`.
+   * one that it has. A new one takes `idIfNew`, or draws one. Throws `StartRefused`.
    */
-  async openBirth(id: NodeId | undefined, random: Random): Promise<NodeBirth> {
+  async openBirth(id: NodeId | undefined, random: Random, idIfNew?: NodeId): Promise<NodeBirth> {
     const [stored] = await this.#store.meta(BIRTH);
     if (stored === undefined) {
-      const birth = newBirth(id ?? drawNodeId(random), random);
+      const birth = newBirth(id ?? idIfNew ?? drawNodeId(random), random);
       await this.keepBirth(birth);
       return birth;
     }

@@ -1,3 +1,5 @@
+import { writeFileSync } from "node:fs";
+import { join } from "node:path";
 import { encodeUtf8 } from "@coterie/core";
 import { kvClient, type UnaryClient } from "@coterie/transport-grpc";
 import { Encoding, type GetResponse, type KvService } from "@coterie/wire";
@@ -81,4 +83,18 @@ test("100 clients doing 10 read-then-put rounds on one key leave at most 100 sib
   expect(found.siblings.length).toBeLessThanOrEqual(100);
   await put(clients[1]!, "hot", "settled", found.context);
   for (const client of clients) expect(values(await get(client, "hot"))).toEqual(["settled"]);
+});
+
+test("of 200 records of one key that are imported at once, none is called failed and is stored", async () => {
+  const records = Array.from({ length: 200 }, (_, n) => JSON.stringify({ id: "crowded", n }));
+  const file = join(cluster.directory, "crowded.ndjson");
+  writeFileSync(file, `${records.join("\n")}\n`);
+  const options = ["--key", "id", "--timeout-ms", "60000", "--json"];
+  const { stdout } = await cluster.run(["import", bucket, file, ...options]);
+  const { written, failed, inDoubt = 0 } = JSON.parse(stdout);
+  const { siblings } = await get(clients[0]!, "crowded");
+  // A key takes 128 siblings.
+  expect(failed).toBeGreaterThan(0);
+  expect(siblings.length).toBeGreaterThanOrEqual(written);
+  expect(siblings.length).toBeLessThanOrEqual(written + inDoubt);
 });

@@ -64,7 +64,8 @@ export class ImportTally {
     const { records, unchanged = 0, skipped = 0, expired = 0 } = this.#counts;
     const written = records - unchanged;
     const failed = this.faults;
-    return { records, written, unchanged, skipped, expired, failed, conflicts, seconds };
+    const doubt = this.#doubtful > 0 ? { inDoubt: this.#doubtful } : {};
+    return { records, written, unchanged, skipped, expired, failed, ...doubt, conflicts, seconds };
   }
 
   /** Throws the error with which the command ends, unless all records are written. */

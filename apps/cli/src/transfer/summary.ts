@@ -8,6 +8,8 @@ export interface Summary {
   /** For an import, the records that are in the store now. */
   readonly records: number;
   readonly failed: number;
+  /** Number of `failed` records that may have been written all the same. Absent if there are none. */
+  readonly inDoubt?: number;
   readonly seconds: number;
 }
 
@@ -62,9 +64,10 @@ export function conflictsText(
   return `${keys} more than one value now. ${show}${cure}`;
 }
 
-function sentence(done: string, { records, failed, seconds }: Summary): string {
+function sentence(done: string, { records, failed, inDoubt, seconds }: Summary): string {
+  const doubt = inDoubt === undefined ? "" : ` (${inDoubt} of them in doubt, and perhaps written)`;
   const rate = Math.round(records / Math.max(seconds, 0.001));
-  return `${records === 1 ? "1 record" : `${records} records`} ${done}, ${failed} failed, in ${seconds} s (${rate}/s)`;
+  return `${records === 1 ? "1 record" : `${records} records`} ${done}, ${failed} failed${doubt}, in ${seconds} s (${rate}/s)`;
 }
 
 function recordsWere(records: number): string {

@@ -10,8 +10,12 @@ import {
 } from "@coterie/simulator";
 import { progressOf, watchEndOfPiece } from "./progress.ts";
 
-/** The runs of a proof. They have all faults, and their seeds begin with 1. */
-type Runs = Omit<SimulationOptions, "seed" | "faults"> & { readonly seeds: number };
+/** The runs of a proof. They have all faults. */
+interface Runs extends Omit<SimulationOptions, "seed" | "faults"> {
+  readonly seeds: number;
+  /** Its seeds begin after this one. Default 0. */
+  readonly afterSeed?: number;
+}
 
 /** All ambushes on collection rounds, on ring changes, or on both. */
 const AMBUSHES = { nodes: 7, operations: 300, deletes: true, ringChanges: true, ambushes: true };
@@ -22,7 +26,8 @@ const PROOFS: Readonly<Record<string, Runs>> = {
   ambushes: { seeds: 400, ...AMBUSHES },
   linearizable: { seeds: 10_000, nodes: 5, operations: 200, linearizable: true },
   types: { seeds: 10_000, nodes: 5, operations: 300, types: true },
-  everything: { seeds: 10_000, ...AMBUSHES, linearizable: true, types: true },
+  // Fresh seeds: the store was mended with the help of the first thousands.
+  everything: { seeds: 10_000, afterSeed: 1_000_000, ...AMBUSHES, linearizable: true, types: true },
 };
 
 interface Findings {
@@ -41,6 +46,8 @@ interface Violation {
 const SAVE_SEEDS = 50;
 /** On average, each seed must have so many successful calls while another client wrote the same key. */
 const OVERLAPPING_MIN = 1;
+/** Each fault and state must be reached so often for each seed. */
+const REACHED_MIN = 1 / 1_000;
 
 const name = process.argv[2] ?? "";
 const proof = PROOFS[name];
@@ -48,9 +55,10 @@ if (proof === undefined) {
   console.error(`usage: tsx proof/simulate.ts ${Object.keys(PROOFS).join("|")} [--again]`);
   process.exit(2);
 }
-const { seeds, ...runs } = proof;
+const { seeds, ...options } = proof;
+const { afterSeed = 0, ...runs } = options;
 const isOver = watchEndOfPiece();
-const progress = progressOf<Findings>(name, runs, seeds);
+const progress = progressOf<Findings>(name, options, seeds);
 const campaign = new Campaign(progress.findings?.campaign);
 const violations = [...(progress.findings?.violations ?? [])];
 let { seeds: done = 0, cpuSeconds = 0 } = progress.findings ?? {};
@@ -65,10 +73,10 @@ async function run(): Promise<void> {
     cpuSeconds = cpuBefore + Math.round((user + system) / 1e6);
     progress.save(done, { violations, cpuSeconds, seeds: done, campaign: campaign.sums });
   };
-  const left = { first: done + 1, count: seeds - done, jobs: availableParallelism() };
+  const left = { first: afterSeed + done + 1, count: seeds - done, jobs: availableParallelism() };
   const results = simulateSeeds({ ...runs, ...left, faults: FAULT_KINDS });
   for await (const { seed, report, fault } of results) {
-    done = seed;
+    done = seed - afterSeed;
     if (report !== undefined) campaign.add(report);
     const found = report?.violations ?? [{ checker: "run", detail: fault ?? "" }];
     for (const { checker, detail } of found) {
@@ -129,14 +137,16 @@ function print(): void {
   console.log(`faults: ${listed(campaign.faults)}`);
   console.log(`states: ${listed(campaign.reached)}`);
   const all = [...campaign.faults, ...campaign.reached];
-  const never = all.filter(([, times]) => times === 0).map(([name]) => name);
-  console.log(`never reached: ${never.join(", ") || "none"}`);
+  const rare = all.filter(([, times]) => times < done * REACHED_MIN);
+  console.log(
+    `reached in less than one of ${count(1 / REACHED_MIN)} seeds: ${listed(rare) || "none"}`,
+  );
   // Ambushes need not reach every fault and state.
   const hasAmbushes = runs.ambushes === true;
   // Runs in which nearly every call fails break no promise, and prove none.
   const overlapping = Math.min(campaign.overlapping, linearizable?.overlapping ?? Infinity);
   const hasFewOverlaps = overlapping < done * OVERLAPPING_MIN;
   if (hasFewOverlaps) console.log("too few successful calls have overlapped to prove anything");
-  const isWeak = hasFewOverlaps || (!hasAmbushes && done === seeds && never.length > 0);
+  const isWeak = hasFewOverlaps || (!hasAmbushes && done === seeds && rare.length > 0);
   process.exitCode = violations.length === 0 && !isWeak ? 0 : 1;
 }

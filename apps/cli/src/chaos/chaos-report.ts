@@ -29,6 +29,8 @@ export function printChaos(terminal: Terminal, report: ChaosReport): void {
   const done = CHAOS_FAULTS.filter((kind) => (faults[kind] ?? 0) > 0);
   const listed = done.map((kind) => `${kind} ${countToText(faults[kind]!)}`).join(", ");
   print(terminal, `${bold("faults")} ${listed || "none"}`);
+  const never = CHAOS_FAULTS.filter((kind) => !done.includes(kind));
+  if (never.length > 0) print(terminal, dim(`never injected: ${never.join(", ")}`));
   for (const why of skipped) print(terminal, dim(`skipped ${why}`));
 }
 

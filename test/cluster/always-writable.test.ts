@@ -1,7 +1,7 @@
 import { encodeUtf8 } from "@coterie/core";
 import { adminClient } from "@coterie/transport-grpc";
 import { afterAll, beforeAll, expect, test } from "vitest";
-import { hintsDrained, missingCopies } from "../failures/on-all-primaries.ts";
+import { hintsDrained } from "../failures/on-all-primaries.ts";
 import { RealCluster } from "../support/real-cluster.ts";
 
 let cluster: RealCluster;
@@ -13,12 +13,12 @@ beforeAll(async () => {
 
 afterAll(() => cluster.stop());
 
-async function primariesOf(bucket: string, key: string): Promise<string[]> {
+async function replicasOf(bucket: string, key: string) {
   const client = adminClient(cluster.nodes[0]!.address);
   const explained = await client.explainKey({ bucket, key: encodeUtf8(key) });
   client.close();
   if (explained.type === "failed") throw new Error(explained.error.message);
-  return explained.response.replicas.map(({ nodeId }) => nodeId);
+  return explained.response.replicas;
 }
 
 async function json(...args: string[]) {
@@ -30,7 +30,7 @@ async function json(...args: string[]) {
 test("with all three primaries dead, two fallbacks take puts, gets and deletes; the primaries have them when they return", async () => {
   await json("put", "carts", "bob", "milk");
   await json("add", "baskets", "alice", "milk");
-  const primaries = await primariesOf("carts", "alice");
+  const primaries = (await replicasOf("carts", "alice")).map(({ nodeId }) => nodeId);
   expect(primaries).toHaveLength(3);
   await cluster.kill(...primaries);
 
@@ -52,7 +52,7 @@ test("with all three primaries dead, two fallbacks take puts, gets and deletes; 
     const { code, stderr } = await cluster.run([...words, "--strict", "--level", "all"]);
     expect({ code, stderr }).toEqual({ code: 4, stderr: expect.stringContaining("strict") });
   }
-  await json("put", "carts", "alice", "eggs", ...ownsNothing);
+  await json("put", "carts", "alice", "butter", ...ownsNothing);
   // Nobody has used this bucket before.
   await json("put", "unheard", "alice", "bread");
 
@@ -62,7 +62,10 @@ test("with all three primaries dead, two fallbacks take puts, gets and deletes; 
   await cluster.restart(...primaries);
   await cluster.settled();
   await hintsDrained(cluster);
-  expect(await missingCopies(cluster, "carts", ["alice"])).toEqual([]);
-  expect((await json("get", "carts", "alice", "--strict")).values).toEqual(["eggs"]);
+  const sizes = (await replicasOf("carts", "alice")).map(({ versions }) =>
+    versions.filter(({ tombstone }) => !tombstone).map(({ valueBytes }) => valueBytes),
+  );
+  expect(sizes).toEqual(primaries.map(() => ["butter".length]));
+  expect((await json("get", "carts", "alice", "--strict")).values).toEqual(["butter"]);
   expect((await json("get", "unheard", "alice", "--strict")).values).toEqual(["bread"]);
 });

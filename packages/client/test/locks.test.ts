@@ -245,7 +245,8 @@ test("a lock is renewed while its store refuses other calls, because too many ar
   const accounts = busy.store.bucket("accounts", { mode: "linearizable" });
   await busy.outcome(accounts.get("alice"));
   const lock = (await busy.outcome(busy.store.lock("job", { ttlMs: TTL_MS }))).result as Lock;
-  const slowGets: Script = (call) => (call.body.case === "get" ? undefined : obeyed(call));
+  const slowGets: Script = (call) =>
+    call.body.case === "get" ? undefined : registers.answer(call);
   for (const id of NODES) busy.scripts.set(id, slowGets);
   accounts.get("alice", { timeoutMs: 10 * TTL_MS }).catch(() => {});
   await busy.time.run(2 * TTL_MS);

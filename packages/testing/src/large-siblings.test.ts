@@ -40,3 +40,24 @@ test("the largest siblings that the sides of a network partition leave are read,
   await files.put("large", "settled", await files.get("large", PATIENCE), PATIENCE);
   expect(await files.get("large")).toMatchObject({ kind: "value", value: "settled" });
 }, 200_000);
+
+test("a hint that is larger than one message is handed over", async () => {
+  await using cluster = await testCluster({ nodes: 4, valueBytesMax: VALUE_BYTES_MAX });
+  const files = cluster.store.bucket<string>("files");
+  const first = await files.put("large", "small", "unseen", { w: 3, mode: "strict", ...PATIENCE });
+  const [away, ...others] = first.receipt.acknowledged as [string, ...string[]];
+  cluster.crash(away);
+  for (const name of ["a0", "a1"]) {
+    const value = name.padEnd(VALUE_BYTES_MAX - 2, ".");
+    await files.put("large", value, first, { w: 3, ...PATIENCE });
+  }
+  // Now only the fallback can bring the values.
+  for (const node of others) cluster.crash(node);
+  await cluster.restart(away);
+  const own = (await cluster.via(away)).bucket<string>("files");
+  const readAlone = async () => {
+    const { kind, receipt } = await own.get("large", { r: 1, ...PATIENCE });
+    return { kind, from: receipt.acknowledged };
+  };
+  await expect.poll(readAlone, { timeout: 60_000 }).toEqual({ kind: "siblings", from: [away] });
+}, 200_000);

@@ -30,12 +30,13 @@ async function loseDisk(scenario: Scenario, id: string): Promise<void> {
 }
 
 it.each([
-  { n: 5, timeoutMs: 5_000, lateMs: 2_600 },
-  { n: 3, timeoutMs: 5_000, lateMs: 2_600 },
-  { n: 5, timeoutMs: 2_900, lateMs: 2_450 },
+  { n: 5, timeoutMs: 5_000, lateMs: 2_600, ends: ["ok", "ok", ["milk"]] },
+  // Here the lost confirmation was needed, so the write is not acknowledged.
+  { n: 3, timeoutMs: 5_000, lateMs: 2_600, ends: ["inDoubt", "failed", []] },
+  { n: 5, timeoutMs: 2_900, lateMs: 2_450, ends: ["ok", "ok", ["milk"]] },
 ])(
-  "a replica confirms a write, loses its disk and recovers before the last copy arrives: no strict read misses the write (%o)",
-  async ({ n, timeoutMs, lateMs }) => {
+  "a replica confirms a write, loses its disk and recovers before the last copy arrives: no strict read misses the write (N=$n, $timeoutMs ms)",
+  async ({ n, timeoutMs, lateMs, ends }) => {
     const most = (n + 1) / 2;
     const bucket = { n, r: most, w: most, rMin: most, wMin: most };
     const scenario = await Scenario.begin({ timeoutMs, bucket });
@@ -61,7 +62,7 @@ it.each([
     );
     scenario.machine(coordinator).disk.heal();
     const read = await scenario.client("bob").via(lost).get("cart", { strict: true });
-    if (written === "ok" && read.outcome === "ok") expect(read.values).toContain("milk");
+    expect([written, read.outcome, read.values]).toEqual(ends);
     scenario.heal();
     expect(await scenario.settle()).toEqual([]);
   },

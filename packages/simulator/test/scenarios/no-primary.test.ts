@@ -117,6 +117,24 @@ describe("after a full stop of the cluster", () => {
     await expectReplicasAgree(scenario, "cart", ["new"]);
   });
 
+  it("a fallback that has lost its disk keeps no hint, and the answer says at once for whom it waits", async () => {
+    const scenario = await Scenario.begin({ seed: 8 });
+    const nodes = scenario.nodesOf("cart");
+    const [a] = nodes;
+    const fallback = nodes.slice(3).find((node) => node !== "n1")!;
+    scenario.crash(...nodes);
+    scenario.machine(fallback).wipe();
+    await scenario.start(a!, fallback);
+    await scenario.run(NOTICED_MS);
+    const beganMs = scenario.world.time.monotonicMs();
+    const put = await scenario.via(a!).put("cart", "new");
+    expect(put.outcome).toBe("inDoubt");
+    expect(put.reason).toMatch(
+      /has not heard yet what was collected .* it waits for 1 of n\d, n\d, n\d/,
+    );
+    expect(scenario.world.time.monotonicMs() - beganMs).toBeLessThan(100);
+  });
+
   it("two fallbacks that are back take writes, too", async () => {
     const scenario = await Scenario.begin({ seed: 9 });
     const nodes = scenario.nodesOf("cart");

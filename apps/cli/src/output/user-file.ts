@@ -43,7 +43,11 @@ export async function writeUserFile<T>(
     return result;
   } catch (error) {
     output?.destroy();
-    if (partial !== undefined) await rm(partial, { force: true });
+    if (partial !== undefined) {
+      // The stream may still be opening the file, and would create it after it was deleted.
+      if (output?.closed === false) await new Promise((resolve) => output!.once("close", resolve));
+      await rm(partial, { force: true });
+    }
     if (error instanceof CliError || !(error instanceof Error) || !("syscall" in error))
       throw error;
     throw new CliError("usage", `cannot write ${file}: ${error.message}`);

@@ -153,11 +153,11 @@ export const TYPE_MUTATIONS: readonly Mutation[] = [
   mutationShownBy(
     { file: MAPS, title: "a removal that is sent again" },
     "a removal that is sent again does not read monotonically",
-    edit(LOOK_UP, "found = await this.#readEntries(target, true, true);", ""),
+    edit(LOOK_UP, "found = await this.#readEntries(target, undefined, true, true);", ""),
   ),
   mutationShownBy(
     { file: MAPS, title: "a strict removal is not acknowledged" },
     "a strict removal does not read monotonically",
-    edit(LOOK_UP, "strict && r + wMin > n", "false"),
+    edit(LOOK_UP, "strict && (r ?? target.bucket.r) + wMin > n", "false"),
   ),
 ];

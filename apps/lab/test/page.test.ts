@@ -179,7 +179,7 @@ describe.skipIf(isMissing)(`in a browser${SKIPPED}`, () => {
     const read = page.getByRole("button", { name: "Read", exact: true });
     await read.waitFor();
     // What he was told before is no answer to anything that the visitor did.
-    await expectShown(() => page.locator(".answered").count()).toBe(0);
+    expect(await page.locator(".answered").count()).toBe(0);
     await read.click();
     await page.getByText("n3 and n4 answered. n4 answered in place of others").waitFor();
     await page.getByLabel("only the three machines").check();
@@ -202,7 +202,7 @@ describe.skipIf(isMissing)(`in a browser${SKIPPED}`, () => {
     await expectShown(() => page.evaluate("scrollY")).toBe(0);
     await page.getByLabel("Scene", { exact: true }).selectOption(scene!.id);
     await page.locator(".node").first().waitFor();
-    await expectShown(() => page.locator(".keeper").count()).toBe(0);
+    expect(await page.locator(".keeper").count()).toBe(0);
   });
 
   test("whoever changes the past keeps the result and the way on, and can return to it", async () => {
@@ -241,7 +241,7 @@ describe.skipIf(isMissing)(`in a browser${SKIPPED}`, () => {
     await page.getByText("That was the moment.").waitFor({ state: "detached" });
     await expectShown(() => slider.inputValue()).toBe(String(endMs));
     await page.getByRole("button", { name: "Burn the disk" }).click();
-    await expectShown(() => page.getByText("a new story").count()).toBe(0);
+    expect(await page.getByText("a new story").count()).toBe(0);
     await expectShown(() => page.getByRole("button", { name: "Next:" }).count()).toBe(1);
   });
 
@@ -272,7 +272,7 @@ describe.skipIf(isMissing)(`in a browser${SKIPPED}`, () => {
     await page.getByText("“silent?”: most other machines get no answer from n1 and n3").waitFor();
     await page.getByRole("button", { name: "Mend them, and let time run" }).click();
     await page.getByText("“silent?”: most").waitFor({ state: "detached" });
-    await expectShown(() => page.getByRole("button", { name: /^Wire .*, cut/ }).count()).toBe(0);
+    expect(await page.getByRole("button", { name: /^Wire .*, cut/ }).count()).toBe(0);
   });
 
   test("a finger that misses a wire cuts it all the same, and the panel of a machine mends it", async () => {
@@ -307,7 +307,7 @@ describe.skipIf(isMissing)(`in a browser${SKIPPED}`, () => {
     await page.getByRole("button", { name: "I cannot" }).click();
     await page.getByRole("button", { name: "Ask the judge" }).click();
     await page.getByText("There was no promise yet.").waitFor();
-    await expectShown(() => page.getByText("Every write that was answered").count()).toBe(0);
+    expect(await page.getByText("Every write that was answered").count()).toBe(0);
   });
 
   test("a link replays what somebody else did, here a scene without its cause", async () => {
@@ -315,7 +315,7 @@ describe.skipIf(isMissing)(`in a browser${SKIPPED}`, () => {
     // Only the part after "#" changes, so the page is not loaded again.
     await page.goto(`${url}${addressOf(scene!, harmless.get(scene!)!)}`);
     await page.getByText("This time it came out otherwise").waitFor();
-    await expectShown(() => page.locator(".outcome").count()).toBe(0);
+    expect(await page.locator(".outcome").count()).toBe(0);
     expect(errors).toEqual([]);
   });
 

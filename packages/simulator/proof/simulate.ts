@@ -24,9 +24,9 @@ const PROOFS: Readonly<Record<string, Runs>> = {
   simulate: { seeds: 10_000, nodes: 5, operations: 1_000 },
   deletes: { seeds: 3_000, nodes: 5, operations: 300, deletes: true },
   ambushes: { seeds: 400, ...AMBUSHES },
-  linearizable: { seeds: 10_000, nodes: 5, operations: 200, linearizable: true },
+  linearizable: { seeds: 10_000, nodes: 5, operations: 300, linearizable: true },
   types: { seeds: 10_000, nodes: 5, operations: 300, types: true },
-  // Fresh seeds: the store was mended with the help of the first thousands.
+  // Other seeds than those of tests and of daily work, which the code is known to pass.
   everything: { seeds: 10_000, afterSeed: 1_000_000, ...AMBUSHES, linearizable: true, types: true },
 };
 
@@ -46,7 +46,7 @@ interface Violation {
 const SAVE_SEEDS = 50;
 /** On average, each seed must have so many successful calls while another client wrote the same key. */
 const OVERLAPPING_MIN = 1;
-/** Each fault and state must be reached so often for each seed. */
+/** On average, each seed must reach each fault and state so often. */
 const REACHED_MIN = 1 / 1_000;
 
 const name = process.argv[2] ?? "";

@@ -185,16 +185,20 @@ describe("clusters whose writes are ambushed keep what they promise", () => {
 describe("clients of a linearizable bucket have one order that explains every answer", () => {
   const run = { nodes: 5, operations: 200, faults: FAULT_KINDS, linearizable: true };
 
-  it.each([1, 2, 3])("under all faults at once, seed %i", async (seed) => {
+  it("under all faults at once, seed 2, in which answered calls hardly overlap", async () => {
+    expect((await simulate({ ...run, seed: 2, ringChanges: false })).violations).toEqual([]);
+  });
+
+  it.each([1, 3, 6])("under all faults at once, seed %i", async (seed) => {
     const { violations, linearizable } = await simulate({ ...run, seed, ringChanges: false });
     expect(violations).toEqual([]);
-    expect(linearizable!.overlapping).toBeGreaterThan(0);
+    expect(linearizable!.overlapping).toBeGreaterThan(5);
   });
 
   it.each([100, 101, 102])("while the ring changes all the time, seed %i", async (seed) => {
     const { violations, linearizable } = await simulate({ ...run, seed, ringChanges: true });
     expect(violations).toEqual([]);
-    expect(linearizable!.overlapping).toBeGreaterThan(0);
+    expect(linearizable!.overlapping).toBeGreaterThan(5);
   });
 });
 

@@ -4,7 +4,7 @@ import { Recent } from "./recent.ts";
 import { type Key, keyBytes } from "./values/key.ts";
 
 /**
- * What the last writes of one bucket that ended in doubt have sent. If the caller repeats such a write, the same is
+ * Remembers what was sent for the latest writes in doubt of one bucket. If the caller repeats such a write, the same is
  * sent again. A write is named by its key and its operation id, because a caller may use one id for several keys.
  */
 export class Doubts<Sent> {

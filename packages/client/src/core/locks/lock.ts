@@ -217,7 +217,9 @@ class LockKeeper {
     }
     const { rival } = this.#claim;
     if (rival === undefined) return;
-    if (this.#monotonicMs >= this.#patienceEndsMs && !this.#seemsCrashed(rival)) {
+    const isPatient = this.#monotonicMs < this.#patienceEndsMs;
+    if (!isPatient) this.#watchIfOverdue(rival);
+    if (!isPatient && rival.version !== this.#watchedVersion) {
       const who = rival.about || "another process";
       const message = `${who} holds lock "${this.#name}": try again later, or wait longer`;
       this.#refuse(new CoterieError("LOCKED", message));
@@ -229,18 +231,17 @@ class LockKeeper {
   }
 
   /**
-   * A lock is taken over only by a claim that has watched it for its whole time. If nobody did, callers that do not
-   * wait would never get the lock of a holder that has crashed. Wall clocks give the hint. If they are wrong, the
-   * holder's next renewal ends the wait.
+   * Waits on for a holder whose renewal is overdue by the wall clocks. A lock is taken over only after it was watched
+   * for its whole time, so callers that do not wait would otherwise never get it after a crash. If the clocks are
+   * wrong, the holder's next renewal ends the wait.
    */
-  #seemsCrashed({ version, ttlMs, renewedAtMs = 0 }: Rival): boolean {
+  #watchIfOverdue({ version, ttlMs, renewedAtMs = 0 }: Rival): void {
     const ageMs = Math.abs(this.#ports.clock.nowMs() - renewedAtMs);
     if (ageMs > ttlMs && this.#watchedVersion === undefined) {
       this.#watchedVersion = version;
       // A call that fails meanwhile must not end the watch, or the next caller would have to begin it again.
       this.#answerEndsMs = this.#monotonicMs + ttlMs + this.#timeoutMs;
     }
-    return this.#watchedVersion === version;
   }
 
   #lockWith(token: number): Lock {

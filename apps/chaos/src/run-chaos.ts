@@ -8,6 +8,7 @@ import {
   type LoggedEvent,
   type Violation,
 } from "@coterie/simulator";
+import { checkProgress } from "./check-progress.ts";
 import { ClientLoad } from "./clients/client-load.ts";
 import { LagWatch } from "./clients/lag-watch.ts";
 import { LinearizableLoad } from "./clients/linearizable-load.ts";
@@ -130,7 +131,9 @@ export async function runChaos(options: ChaosOptions): Promise<ChaosReport> {
         return mended;
       },
     });
+    let faultsMs = 0;
     await waitDuringFaults(minutes * 60_000, cancelled, (elapsedMs) => {
+      faultsMs = elapsedMs;
       onProgress(elapsedMs, load.operations, sum(injector.counts));
       return injector.isActive;
     });
@@ -151,9 +154,7 @@ export async function runChaos(options: ChaosOptions): Promise<ChaosReport> {
       },
       unhandled: fallen,
     });
-    return {
-      seed,
-      violations: [...violations, ...(linearizableLoad?.history.judge() ?? [])],
+    const achieved = {
       calls: history.tally(),
       overlapping: history.overlapping(),
       ...(linearizableLoad && {
@@ -163,6 +164,15 @@ export async function runChaos(options: ChaosOptions): Promise<ChaosReport> {
           history: linearizableLoad.history.calls,
         },
       }),
+    };
+    return {
+      seed,
+      violations: [
+        ...violations,
+        ...(linearizableLoad?.history.judge() ?? []),
+        ...checkProgress(achieved, faultsMs / 60_000),
+      ],
+      ...achieved,
       faults: injector.counts,
       skipped: [...skipped.values()],
       keys: history.keys.length,

@@ -1,6 +1,6 @@
 import type { GetOutcome, WriteOutcome } from "./outcomes.ts";
 import { HedgeBudget, type HedgeOptions } from "./read/hedge-budget.ts";
-import { type ReadRequest, type ReadTools, read } from "./read/read.ts";
+import { areReadsAlike, type ReadRequest, type ReadTools, read } from "./read/read.ts";
 import { ReadRepair, type ReadRepairOptions } from "./read/read-repair.ts";
 import { SharedReads } from "./read/shared-reads.ts";
 import type { Ports, Replicas } from "./replicas.ts";
@@ -29,7 +29,7 @@ export interface CoordinatorOptions {
 export class Coordinator {
   readonly #ports: Ports;
   readonly #tools: ReadTools & WriteTools;
-  readonly #reads: SharedReads;
+  readonly #reads: SharedReads<ReadRequest, GetOutcome>;
 
   constructor(ports: Ports, options: CoordinatorOptions = {}) {
     this.#ports = ports;
@@ -46,9 +46,11 @@ export class Coordinator {
         ...options.readRepair,
       }),
     };
-    this.#reads = new SharedReads(ports.timers, (request, answer, replicas) =>
-      read(this.#portsWith(replicas), this.#tools, request, answer),
-    );
+    this.#reads = new SharedReads(ports.timers, {
+      read: (request, answer, replicas) =>
+        read(this.#portsWith(replicas), this.#tools, request, answer),
+      areAlike: areReadsAlike,
+    });
   }
 
   /**

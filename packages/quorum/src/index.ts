@@ -6,6 +6,7 @@ export {
   type LinearizablePorts,
 } from "./linearizable/linearizable-coordinator.ts";
 export type {
+  AcceptedRead,
   LinearizableKey,
   LinearizableReplicas,
   NoAnswer,

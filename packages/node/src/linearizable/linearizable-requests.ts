@@ -103,18 +103,22 @@ export class LinearizableRequests {
     };
   }
 
-  async answer<Kind extends RequestKind>(
+  /** Not `async`, because each further promise shows in the rate of gets. */
+  answer<Kind extends RequestKind>(
     asked: LinearizableRequest<Kind>,
   ): Promise<AnswerOf<Kind> | Failure> {
     const { request } = asked;
     const fault = faultOf(request);
-    if (fault !== undefined) return failure(Error_Code.INVALID, fault);
+    if (fault !== undefined) return Promise.resolve(failure(Error_Code.INVALID, fault));
     this.#completeWrite(request);
     const { isForwarded, key, kind } = asked;
     const { self } = this.#parts;
-    if (!isForwarded) return await this.#route(asked);
-    if (this.#primaries(key).includes(self)) return await this.#coordinate[kind](asked);
-    return failure(Error_Code.NOT_PRIMARY, `node ${self} keeps no copy of the key under its ring`);
+    const isPrimary = this.#primaries(key).includes(self);
+    if (!isForwarded)
+      return isPrimary && kind === "get" ? this.#readHere(asked) : this.#route(asked);
+    if (isPrimary) return this.#coordinate[kind](asked);
+    const why = `node ${self} keeps no copy of the key under its ring`;
+    return Promise.resolve(failure(Error_Code.NOT_PRIMARY, why));
   }
 
   /** Lets one primary after the other coordinate the request, until one has an answer. */
@@ -124,11 +128,6 @@ export class LinearizableRequests {
     const { self, clock, ringGossip } = this.#parts;
     const { key, deadlineMs, kind } = asked;
     let { request } = asked;
-    if (kind === "get" && this.#primaries(key).includes(self)) {
-      const read = await this.#readHere(key, deadlineMs);
-      const answer = read && answerIn(kind, { case: "get", value: read });
-      if (answer !== undefined) return answer;
-    }
     let refusal: Failure | undefined;
     const wasTried = "retry" in request && request.retry;
     let isInDoubt = false;
@@ -172,15 +171,19 @@ export class LinearizableRequests {
     );
   }
 
-  /** Any primary can read, as long as the replicas agree. */
-  async #readHere(key: LinearizableKey, deadlineMs: number): Promise<GetResponse | undefined> {
+  /** Any primary can read, as long as the replicas agree. Otherwise the get goes to the key's coordinator. */
+  #readHere<Kind extends RequestKind>(
+    asked: LinearizableRequest<Kind>,
+  ): Promise<AnswerOf<Kind> | Failure> {
+    const { kind, key, deadlineMs } = asked;
     const { linearizableCoordinator, clock } = this.#parts;
     const monotonicMs = clock.monotonicMs();
     const untilMs = monotonicMs + (deadlineMs - monotonicMs) / 2;
-    const outcome = await linearizableCoordinator.readQuietly(key, untilMs);
-    if (outcome?.type !== "ok") return undefined;
-    const answer = answerToRead(outcome);
-    return isFailure(answer) ? undefined : answer;
+    return linearizableCoordinator.readQuietly(key, untilMs).then((outcome) => {
+      const read = outcome && answerToRead(outcome);
+      const isRead = read !== undefined && !isFailure(read);
+      return (isRead && answerIn(kind, { case: "get", value: read })) || this.#route(asked);
+    });
   }
 
   async #forward<Kind extends RequestKind>(

@@ -1,6 +1,7 @@
 import type { Clock, NodeId, Timers } from "@coterie/core";
 import type { CallResult } from "@coterie/peer-session";
 import type {
+  AcceptedRead,
   LinearizableKey,
   LinearizablePlacement,
   LinearizableReplicas,
@@ -9,7 +10,7 @@ import type {
 } from "@coterie/quorum";
 import type { RingRegister } from "@coterie/rebalance";
 import {
-  type LinearizableProposal,
+  type LinearizableRead,
   partitionOfRow,
   type RoundReply,
   type RoundRequest,
@@ -76,13 +77,13 @@ export class LinkedLinearizableReplicas implements LinearizableReplicas {
     key: LinearizableKey,
     want: "state" | "ballot",
     options: ReplicaCallOptions,
-  ): Promise<{ type: "accepted"; accepted: LinearizableProposal | undefined } | NoAnswer> {
+  ): AcceptedRead | Promise<AcceptedRead> {
     const { self, ownLinearizableKeys } = this.#parts;
     if (from === self) {
       const reading = ownLinearizableKeys.read(key, want, options.epoch);
-      return this.#inTime(reading, options).then((read) =>
-        read.type === "key" ? { type: "accepted", accepted: read.accepted } : read,
-      );
+      return reading instanceof Promise
+        ? this.#inTime(reading, options).then(acceptedOf)
+        : acceptedOf(reading);
     }
     const call = callToWire(options.epoch, key.row, { type: want });
     return this.#call(from, call, options, (result) => {
@@ -159,4 +160,8 @@ export class LinkedLinearizableReplicas implements LinearizableReplicas {
     const reason = body.case === "error" ? body.value.message : `an answer of kind ${body.case}`;
     return { type: "lost", reason };
   }
+}
+
+function acceptedOf(read: LinearizableRead | NoAnswer): AcceptedRead {
+  return read.type === "key" ? { type: "accepted", accepted: read.accepted } : read;
 }

@@ -76,23 +76,34 @@ export class OwnLinearizableKeys {
     return result.type === "refused" ? result : undefined;
   }
 
-  async read({ row, n }: LinearizableKey, want: "state" | "ballot", epoch: number) {
-    const read = await this.#store.readLinearizableKey({ epoch, row, n, want });
-    if (read.type === "refused" && read.reason === "storage") this.#heal(row, n, epoch);
-    return read;
+  /** Synchronous if the key is in memory. */
+  read(
+    { row, n }: LinearizableKey,
+    want: "state" | "ballot",
+    epoch: number,
+  ): LinearizableRead | Promise<LinearizableRead> {
+    const reading = this.#store.readLinearizableKey({ epoch, row, n, want });
+    if (!(reading instanceof Promise)) return reading;
+    return reading.then((read) => {
+      if (read.type === "refused" && read.reason === "storage") this.#heal(row, n, epoch);
+      return read;
+    });
   }
 
-  /** Answers another node. */
-  async answer(call: LinearizableCall): Promise<LinearizableResult> {
-    const { epoch, row, step, ballot: wireBallot, state } = call;
+  /** Answers another node. Synchronous for a read of a key that is in memory. */
+  answer(call: LinearizableCall): LinearizableResult | Promise<LinearizableResult> {
+    const { epoch, row, step } = call;
     const key = this.#keyOf(row);
     if ("reason" in key) return refused(key);
-    if (step === LinearizableStep.READ || step === LinearizableStep.READ_BALLOT) {
-      const want = step === LinearizableStep.READ ? "state" : "ballot";
-      const read: LinearizableRead = await this.read(key, want, epoch);
-      if (read.type === "refused") return refused(read);
-      return resultToWire(read.epoch, { type: "told", accepted: read.accepted });
+    if (step !== LinearizableStep.READ && step !== LinearizableStep.READ_BALLOT) {
+      return this.#answerWrite(key, call);
     }
+    const read = this.read(key, step === LinearizableStep.READ ? "state" : "ballot", epoch);
+    return read instanceof Promise ? read.then(readToWire) : readToWire(read);
+  }
+
+  async #answerWrite(key: LinearizableKey, call: LinearizableCall): Promise<LinearizableResult> {
+    const { epoch, step, ballot: wireBallot, state } = call;
     if (step === LinearizableStep.DROP && wireBallot !== undefined) {
       const ballot = ballotFromWire(wireBallot);
       const dropped = await this.drop(key, ballot, call.agreedIn, epoch);
@@ -182,6 +193,11 @@ export class OwnLinearizableKeys {
 }
 
 const NOTHING = new Uint8Array(0);
+
+function readToWire(read: LinearizableRead): LinearizableResult {
+  if (read.type === "refused") return refused(read);
+  return resultToWire(read.epoch, { type: "told", accepted: read.accepted });
+}
 
 function refused(refusal: Refused): LinearizableResult {
   return create(LinearizableResultSchema, refusalToWire(refusal));

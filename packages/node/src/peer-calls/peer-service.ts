@@ -3,6 +3,8 @@ import { assertNever } from "@coterie/core";
 import type { Rejection } from "@coterie/peer-session";
 import {
   Error_Code,
+  type LinearizableCall,
+  type LinearizableResult,
   type MergeRow,
   NodeReportSchema,
   type PeerCall,
@@ -60,7 +62,6 @@ const NEED_A_RING: readonly PeerCall["body"]["case"][] = [
   "leaves",
   "repair",
   "explain",
-  "linearizableKey",
   "scanLinearizableKeys",
 ];
 
@@ -85,22 +86,29 @@ export class PeerService {
         return traceparent === undefined
           ? ownRows.read(body.value, id)
           : this.#watch("read", traceparent, async () => ownRows.read(body.value, id));
+      case "linearizableKey":
+        return this.#answerForKey(body.value, id);
       default:
         return this.#answerBody(body, call, from).then((answered) => replyOf(id, answered));
     }
   }
 
-  /** Answers all calls but merges and reads, which go with every put and get. */
+  #answerForKey(call: LinearizableCall, id: number): PeerReply | Promise<PeerReply> {
+    const { installedRing, ownLinearizableKeys } = this.#parts;
+    if (installedRing.ring === undefined) return replyOf(id, withoutRing());
+    const reply = (value: LinearizableResult) => replyOf(id, { case: "linearizableKey", value });
+    const result = ownLinearizableKeys.answer(call);
+    return result instanceof Promise ? result.then(reply) : reply(result);
+  }
+
+  /** Answers all calls but those that go with every put and get. */
   async #answerBody(
-    body: Exclude<PeerCall["body"], { case: "merge" | "read" }>,
+    body: Exclude<PeerCall["body"], { case: "merge" | "read" | "linearizableKey" }>,
     { era, asFallback, traceparent }: Pick<PeerCall, "era" | "asFallback" | "traceparent">,
     from: string,
   ): Promise<PeerReply["body"]> {
     const { installedRing } = this.#parts;
-    if (installedRing.ring === undefined && NEED_A_RING.includes(body.case)) {
-      const why = "this node has no ring yet";
-      return { case: "error", value: failure(Error_Code.NOT_READY, why) };
-    }
+    if (installedRing.ring === undefined && NEED_A_RING.includes(body.case)) return withoutRing();
     const receivedInEra = era && eraFromWire(era);
     const forwarded = { receivedInEra, asFallback: asFallback === true, traceparent };
     switch (body.case) {
@@ -170,11 +178,6 @@ export class PeerService {
         const value = this.#parts.logLevels.answer(body.value);
         return isFailure(value) ? { case: "error", value } : { case: "logLevel", value };
       }
-      case "linearizableKey":
-        return {
-          case: "linearizableKey",
-          value: await this.#parts.ownLinearizableKeys.answer(body.value),
-        };
       case "scanLinearizableKeys":
         return {
           case: "scanLinearizableKeys",
@@ -233,4 +236,8 @@ function replyOf(id: number, body: PeerReply["body"]): PeerReply {
 export function rejectedCall({ id }: PeerCall, { type, detail }: Rejection): PeerReply {
   const code = type === "draining" ? Error_Code.NOT_READY : Error_Code.INTERNAL;
   return create(PeerReplySchema, { id, body: { case: "error", value: failure(code, detail) } });
+}
+
+function withoutRing(): PeerReply["body"] {
+  return { case: "error", value: failure(Error_Code.NOT_READY, "this node has no ring yet") };
 }

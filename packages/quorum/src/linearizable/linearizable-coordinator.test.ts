@@ -213,3 +213,16 @@ test("a node that does not lead a key reads it without a round, or leaves it to 
   expect(await cluster.until(b.readQuietly(KEY, FAR_MS))).toBeUndefined();
   expect(cluster.sent).not.toContain("b prepare a");
 });
+
+test("gets of a hot key share a read, but never one that began before them", async () => {
+  const cluster = new LinearizableCluster();
+  const [a, b] = [cluster.coordinator("a"), cluster.coordinator("b")];
+  await cluster.until(a.change(KEY, changeTo("x"), FAR_MS));
+  await cluster.time.advance(50);
+  const gets = Array.from({ length: 20 }, () => b.readQuietly(KEY, FAR_MS));
+  const [first, ...later] = await cluster.until(Promise.all(gets));
+  expect(later.map((read) => read && valueIn(read))).toEqual(Array(19).fill("x"));
+  // Gets that have shared a read have the same outcome, also by identity.
+  expect(new Set(later).size).toBe(1);
+  expect(later[0]).not.toBe(first);
+});

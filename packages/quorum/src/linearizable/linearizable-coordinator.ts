@@ -1,6 +1,7 @@
 import { toHex } from "@coterie/core";
 import { majorityOf } from "@coterie/shard-engine";
 import { EpochAgreement } from "../epoch-agreement.ts";
+import { SharedReads } from "../read/shared-reads.ts";
 import type { Ports } from "../replicas.ts";
 import { RequestTimers } from "../request-timers.ts";
 import { ChosenStates } from "./chosen-states.ts";
@@ -27,6 +28,11 @@ export interface LinearizableCoordinatorOptions {
   readonly memoryBytes?: number;
 }
 
+/** A read that takes no round. */
+interface QuietRead extends LinearizableKey {
+  readonly deadlineMs: number;
+}
+
 const MEMORY_BYTES = 64 << 20;
 /** Replicas that are expected to answer sooner count as if they took this long. */
 const LATENCY_MS_MIN = 5;
@@ -42,6 +48,7 @@ export class LinearizableCoordinator {
   readonly #timers: RequestTimers;
   readonly #tools: RoundTools;
   readonly #keys = new Map<string, LinearizableRounds>();
+  readonly #quietReads: SharedReads<QuietRead, ReadOutcome | undefined>;
   #ballots = 0;
   /** The highest counter of any ballot that this node knows of. A lower one would probably be outvoted. */
   #highest = 0;
@@ -53,6 +60,10 @@ export class LinearizableCoordinator {
     const { clock, timers, random, replicas } = ports;
     this.#ports = ports;
     this.#timers = new RequestTimers(ports);
+    this.#quietReads = new SharedReads(timers, {
+      read: (request, answer) => this.#readQuietly(request, answer),
+      areAlike: () => true,
+    });
     this.#tools = {
       clock,
       timers,
@@ -91,7 +102,7 @@ export class LinearizableCoordinator {
     return new Promise((resolve) => {
       const request = new PendingRead(deadlineMs, this.#timers, resolve);
       const running = this.#keys.get(toHex(key.row));
-      request.hedgeAfterMs = this.#hedgeAfterMs(key);
+      request.hedgeAfterMs = this.#hedgeAfterMs(this.#ports.replicas.placement(key));
       this.#timers.begin(request, this.#ports.clock.monotonicMs());
       if (running !== undefined) running.add(request);
       else this.#readAtOnce(key, request);
@@ -100,24 +111,27 @@ export class LinearizableCoordinator {
 
   /**
    * Reads the value if that takes no round. Undefined if it would. A round disturbs the node that leads those of this
-   * key, so that node should read then.
+   * key, so that node should read then. Gets of a hot key share their reads.
    */
-  readQuietly(key: LinearizableKey, deadlineMs: number): Promise<ReadOutcome | undefined> {
-    return new Promise((resolve) => {
-      const request = new PendingRead(deadlineMs, this.#timers, resolve);
-      request.hedgeAfterMs = this.#hedgeAfterMs(key);
-      request.onUnsettled = () => {
-        this.#timers.end(request);
-        resolve(undefined);
-      };
-      this.#timers.begin(request, this.#ports.clock.monotonicMs());
-      this.#readAtOnce(key, request);
-    });
+  readQuietly({ row, n }: LinearizableKey, deadlineMs: number): Promise<ReadOutcome | undefined> {
+    return new Promise((resolve) => this.#quietReads.get({ row, n, deadlineMs }, resolve));
   }
 
   /** Cancels the timer. To be called when no request is running and none will come. */
   stop(): void {
     this.#timers.stop();
+  }
+
+  #readQuietly(read: QuietRead, answer: (outcome: ReadOutcome | undefined) => void): void {
+    const placement = this.#ports.replicas.placement(read);
+    const request = new PendingRead(read.deadlineMs, this.#timers, answer);
+    request.hedgeAfterMs = this.#hedgeAfterMs(placement);
+    request.onUnsettled = () => {
+      this.#timers.end(request);
+      answer(undefined);
+    };
+    this.#timers.begin(request, this.#ports.clock.monotonicMs());
+    this.#readAtOnce(read, request, placement);
   }
 
   #roundsOf(key: LinearizableKey): LinearizableRounds {
@@ -134,9 +148,12 @@ export class LinearizableCoordinator {
    * Answers the read if a majority has accepted the same state in this epoch. Otherwise a round makes sure that some
    * state is chosen, and returns that.
    */
-  #readAtOnce(key: LinearizableKey, request: PendingRead): void {
+  #readAtOnce(
+    key: LinearizableKey,
+    request: PendingRead,
+    placement = this.#ports.replicas.placement(key),
+  ): void {
     const { replicas, clock } = this.#ports;
-    const placement = replicas.placement(key);
     const slowMs = clock.monotonicMs() + PATIENCE * request.hedgeAfterMs;
     const read = new MajorityRead({
       clock,
@@ -179,14 +196,14 @@ export class LinearizableCoordinator {
   }
 
   /** Twice the time in which all primaries but the slowest usually answer, and at least 10 ms. */
-  #hedgeAfterMs(key: LinearizableKey): number {
+  #hedgeAfterMs({ writeGroups }: LinearizablePlacement): number {
     const { replicas } = this.#ports;
-    const [primaries] = replicas.placement(key).writeGroups;
-    let [slowest, second] = [0, 0];
-    for (const id of primaries!) {
+    let slowest = 0;
+    let second = 0;
+    for (const id of writeGroups[0]!) {
       const latencyMs = replicas.expectedLatencyMs(id);
-      if (latencyMs > slowest) [slowest, second] = [latencyMs, slowest];
-      else if (latencyMs > second) second = latencyMs;
+      second = Math.max(second, Math.min(slowest, latencyMs));
+      slowest = Math.max(slowest, latencyMs);
     }
     return 2 * Math.max(LATENCY_MS_MIN, second);
   }

@@ -15,6 +15,11 @@ export interface LinearizableKey {
 /** No answer to a question. */
 export type NoAnswer = ReplicaRefused | Unanswered;
 
+/** What a replica has accepted last. */
+export type AcceptedRead =
+  | { readonly type: "accepted"; readonly accepted: LinearizableProposal | undefined }
+  | NoAnswer;
+
 export interface ReplicaCallOptions {
   readonly epoch: number;
   /** On the monotonic clock, in milliseconds. The port settles its promise by then. */
@@ -33,15 +38,13 @@ export interface LinearizableReplicas
     request: RoundRequest,
     options: ReplicaCallOptions,
   ): Promise<RoundReply | NoAnswer>;
-  /** Reads what a node has accepted. `ballot`: the state is left out. */
+  /** Reads what a node has accepted. `ballot`: the state is left out. Synchronous if it is in this node's memory. */
   readAccepted(
     from: NodeId,
     key: LinearizableKey,
     want: "state" | "ballot",
     options: ReplicaCallOptions,
-  ): Promise<
-    { readonly type: "accepted"; readonly accepted: LinearizableProposal | undefined } | NoAnswer
-  >;
+  ): AcceptedRead | Promise<AcceptedRead>;
   /** Asks for a later epoch of the ring, because a key has nearly used up the ballots of this one. */
   requestEpoch(): void;
 }

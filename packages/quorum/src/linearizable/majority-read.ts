@@ -1,7 +1,11 @@
 import type { Ballot } from "@coterie/caspaxos";
 import type { Clock, NodeId } from "@coterie/core";
 import { coversMajorities, type LinearizableProposal } from "@coterie/shard-engine";
-import type { LinearizableKey, LinearizableReplicas, NoAnswer } from "./linearizable-replicas.ts";
+import type {
+  AcceptedRead,
+  LinearizableKey,
+  LinearizableReplicas,
+} from "./linearizable-replicas.ts";
 import { isExpired, type LinearizableState, readableState } from "./linearizable-state.ts";
 import { type LinearizablePlacement, readVerdict } from "./round.ts";
 
@@ -77,18 +81,19 @@ export class MajorityRead {
     const { replicas, key, placement, deadlineMs } = this.#parts;
     const want = node === this.#teller ? "state" : "ballot";
     const { epoch } = placement;
-    replicas.readAccepted(node, key, want, { epoch, deadlineMs }).then(
+    const read = replicas.readAccepted(node, key, want, { epoch, deadlineMs });
+    // The read must not end before `begin` has returned. It cannot while it needs another answer.
+    if (!(read instanceof Promise) && read.type === "accepted" && this.#open > 1) {
+      this.#take(node, read);
+      return;
+    }
+    Promise.resolve(read).then(
       (answer) => this.#take(node, answer),
       (error: unknown) => this.#take(node, { type: "lost", reason: String(error) }),
     );
   }
 
-  #take(
-    node: NodeId,
-    answer:
-      | { readonly type: "accepted"; readonly accepted: LinearizableProposal | undefined }
-      | NoAnswer,
-  ): void {
+  #take(node: NodeId, answer: AcceptedRead): void {
     if (this.#hasEnded) return;
     this.#open--;
     if (answer.type === "accepted") {
@@ -125,7 +130,10 @@ export class MajorityRead {
       return UNSETTLED;
     }
     const state = readableState(told.state);
-    const isUsable = state !== undefined && !isExpired(state, this.#parts.clock.nowMs());
+    // The time of the cluster is not cheap, and few values expire.
+    const expires = state?.content?.expiresAtMs !== undefined;
+    const isUsable =
+      state !== undefined && !(expires && isExpired(state, this.#parts.clock.nowMs()));
     return isUsable ? { type: "settled", state, acknowledged } : UNSETTLED;
   }
 

@@ -37,6 +37,17 @@ export interface ReadTools {
   readonly timers: RequestTimers;
 }
 
+/** Whether two reads of one row may get the same result. */
+export function areReadsAlike(a: ReadRequest, b: ReadRequest): boolean {
+  return (
+    a.bucket === b.bucket &&
+    a.monotonic === b.monotonic &&
+    a.consistency.strict === b.consistency.strict &&
+    a.consistency.count === b.consistency.count &&
+    a.consistency.level === b.consistency.level
+  );
+}
+
 /**
  * Carries out one read (Dynamo §4.5). It asks the R best replicas, one for the version set and the others for its
  * causality only. When a replica fails, the next one is asked at once. When one is silent for longer than its recent

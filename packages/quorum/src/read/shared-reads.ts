@@ -1,28 +1,39 @@
 import { type Timer, type Timers, toHex } from "@coterie/core";
-import type { GetOutcome } from "../outcomes.ts";
 import type { Replicas } from "../replicas.ts";
-import type { ReadRequest } from "./read.ts";
 
-type Answer = (outcome: GetOutcome) => void;
-type Read = (request: ReadRequest, answer: Answer, replicas: Replicas | undefined) => void;
+/** What every get has. */
+interface Get {
+  readonly row: Uint8Array;
+  /** On the monotonic clock, in milliseconds. */
+  readonly deadlineMs: number;
+}
+
+type Answer<Outcome> = (outcome: Outcome) => void;
+
+/** How the gets of one kind are carried out. */
+interface Reader<Request, Outcome> {
+  read(request: Request, answer: Answer<Outcome>, replicas: Replicas | undefined): void;
+  /** Whether two gets of one row ask for the same, apart from their deadlines. */
+  areAlike(a: Request, b: Request): boolean;
+}
 
 /** Gets that will share one read, which was not sent yet. */
-interface Gathering {
-  readonly request: ReadRequest;
-  readonly waiting: Answer[];
+interface Gathering<Request, Outcome> {
+  readonly request: Request;
+  readonly waiting: Answer<Outcome>[];
   /** The access to the replicas that one of the waiting gets has brought. */
   replicas: Replicas | undefined;
 }
 
 /** The reads of one row that are running, and the gets that wait for one of them to end. */
-interface RowReads {
+interface RowReads<Request, Outcome> {
   readonly row: string;
   underWay: number;
-  gatherings: readonly Gathering[];
+  gatherings: readonly Gathering<Request, Outcome>[];
   timer: Timer | undefined;
 }
 
-const NONE: readonly Gathering[] = [];
+const NONE: readonly never[] = [];
 
 /**
  * How long a get waits at most for the read before it. If this is longer, more gets share a read while replicas are
@@ -38,18 +49,19 @@ const DEADLINE_SLACK_MS = 50;
  *
  * *A get never joins a read that was already sent.* That read may have asked a replica just before a write reached it.
  * A get that begins after that write was acknowledged would miss it. A read that is sent after the get has begun asks
- * every replica after that moment, like a read of the get's own. So it keeps the same promises (R + W > N, monotonic).
+ * every replica after that moment, like a read of the get's own. So it keeps the same promises: R + W > N, monotonic,
+ * linearizable.
  */
-export class SharedReads {
+export class SharedReads<Request extends Get, Outcome> {
   readonly #timers: Timers;
-  readonly #read: Read;
-  readonly #byRow = new Map<string, RowReads>();
+  readonly #reader: Reader<Request, Outcome>;
+  readonly #byRow = new Map<string, RowReads<Request, Outcome>>();
   #sent = 0;
   #shared = 0;
 
-  constructor(timers: Timers, read: Read) {
+  constructor(timers: Timers, reader: Reader<Request, Outcome>) {
     this.#timers = timers;
-    this.#read = read;
+    this.#reader = reader;
   }
 
   /** Number of reads that were sent. */
@@ -63,25 +75,30 @@ export class SharedReads {
   }
 
   /** `replicas`: see `Coordinator.write`. */
-  get(request: ReadRequest, answer: Answer, replicas?: Replicas): void {
+  get(request: Request, answer: Answer<Outcome>, replicas?: Replicas): void {
     const row = toHex(request.row);
     const reads = this.#byRow.get(row);
     if (reads !== undefined) {
       this.#gather(reads, request, answer, replicas);
       return;
     }
-    const fresh: RowReads = { row, underWay: 0, gatherings: NONE, timer: undefined };
+    const fresh: RowReads<Request, Outcome> = {
+      row,
+      underWay: 0,
+      gatherings: NONE,
+      timer: undefined,
+    };
     this.#byRow.set(row, fresh);
     this.#send(fresh, request, answer, replicas);
   }
 
   #gather(
-    reads: RowReads,
-    request: ReadRequest,
-    answer: Answer,
+    reads: RowReads<Request, Outcome>,
+    request: Request,
+    answer: Answer<Outcome>,
     replicas: Replicas | undefined,
   ): void {
-    const gathering = reads.gatherings.find((other) => fits(request, other.request));
+    const gathering = reads.gatherings.find((other) => this.#fits(request, other.request));
     if (gathering === undefined) {
       reads.gatherings = [...reads.gatherings, { request, waiting: [answer], replicas }];
     } else {
@@ -93,48 +110,38 @@ export class SharedReads {
   }
 
   #send(
-    reads: RowReads,
-    request: ReadRequest,
-    answer: Answer,
+    reads: RowReads<Request, Outcome>,
+    request: Request,
+    answer: Answer<Outcome>,
     replicas: Replicas | undefined,
   ): void {
     reads.underWay++;
     this.#sent++;
-    const onAnswer: Answer = (outcome) => {
+    const onAnswer: Answer<Outcome> = (outcome) => {
       answer(outcome);
       reads.underWay--;
       this.#release(reads);
     };
-    this.#read(request, onAnswer, replicas);
+    this.#reader.read(request, onAnswer, replicas);
   }
 
   /** Sends the reads of the gets that waited: a read has ended, or they have waited long enough. */
-  #release(reads: RowReads): void {
+  #release(reads: RowReads<Request, Outcome>): void {
     reads.timer?.cancel();
     reads.timer = undefined;
     const { gatherings } = reads;
     reads.gatherings = NONE;
     for (const { request, waiting, replicas } of gatherings) {
-      const answerAll: Answer = (outcome) => {
+      const answerAll: Answer<Outcome> = (outcome) => {
         for (const answer of waiting) answer(outcome);
       };
       this.#send(reads, request, answerAll, replicas);
     }
     if (reads.underWay === 0) this.#byRow.delete(reads.row);
   }
-}
 
-function fits(request: ReadRequest, other: ReadRequest): boolean {
-  const { consistency: ours, deadlineMs } = request;
-  const { consistency: theirs } = other;
-  const slackMs = deadlineMs - other.deadlineMs;
-  return (
-    request.bucket === other.bucket &&
-    request.monotonic === other.monotonic &&
-    ours.strict === theirs.strict &&
-    ours.count === theirs.count &&
-    ours.level === theirs.level &&
-    slackMs >= 0 &&
-    slackMs <= DEADLINE_SLACK_MS
-  );
+  #fits(request: Request, other: Request): boolean {
+    const slackMs = request.deadlineMs - other.deadlineMs;
+    return slackMs >= 0 && slackMs <= DEADLINE_SLACK_MS && this.#reader.areAlike(request, other);
+  }
 }

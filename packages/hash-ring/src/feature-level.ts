@@ -8,8 +8,17 @@
  * | level | from release | nodes may write |
  * |--:|---|---|
  * | 1 | 0.1.0 | ring records of format 3, shards of format 2 |
- * | 2 | 0.2.0 | ring records of format 4, which have the level and linearizable buckets, shards of format 3, buckets with data types |
+ * | 2 | 0.2.0 | ring records of format 4, which have the level and linearizable buckets, shards of format 3, buckets with data types, versions with a time beside their stamp |
  *
  * Readers do not ask for the level: they read every format that a release ever wrote.
  */
 export const FEATURE_LEVEL = 2;
+
+/** Whether a version may have a time beside its stamp (`Version.writtenAtMs`) under this ring record. */
+export function allowsDatedVersions({
+  featureLevel = 1,
+}: {
+  readonly featureLevel?: number;
+}): boolean {
+  return featureLevel >= 2;
+}

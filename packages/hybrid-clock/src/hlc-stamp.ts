@@ -25,6 +25,13 @@ export function laterStamp(a: HlcStamp, b: HlcStamp): HlcStamp {
   return compareStamps(a, b) >= 0 ? a : b;
 }
 
+/** The earliest stamp that is later than this one. If the logical part is full, the milliseconds grow by one. */
+export function nextStamp({ wallMs, logical }: HlcStamp): HlcStamp {
+  return logical === MAX_LOGICAL
+    ? { wallMs: wallMs + 1, logical: 0 }
+    : { wallMs, logical: logical + 1 };
+}
+
 /** Appends 8 bytes that sort like the stamps: 48 bits of milliseconds, then 16 bits of the logical part. */
 export function encodeStamp(writer: ByteWriter, { wallMs, logical }: HlcStamp): void {
   assert(

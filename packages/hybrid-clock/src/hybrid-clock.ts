@@ -3,8 +3,8 @@ import {
   compareStamps,
   type HlcStamp,
   laterStamp,
-  MAX_LOGICAL,
   MAX_WALL_MS,
+  nextStamp,
   ZERO_STAMP,
 } from "./hlc-stamp.ts";
 
@@ -109,8 +109,5 @@ export class HybridClock {
 /** The earliest stamp that is later than `floor` and not before `nowMs`. */
 function above(floor: HlcStamp, nowMs: number): HlcStamp {
   const wallMs = Math.floor(nowMs);
-  if (wallMs > floor.wallMs) return { wallMs, logical: 0 };
-  // If the logical part is full, the milliseconds grow by one. It must not wrap round to an earlier stamp.
-  if (floor.logical === MAX_LOGICAL) return { wallMs: floor.wallMs + 1, logical: 0 };
-  return { wallMs: floor.wallMs, logical: floor.logical + 1 };
+  return wallMs > floor.wallMs ? { wallMs, logical: 0 } : nextStamp(floor);
 }

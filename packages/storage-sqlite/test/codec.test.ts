@@ -83,7 +83,13 @@ const write: fc.Arbitrary<WriteCommand> = fc.oneof(
     partition: fc.nat(65_535),
     before: epoch,
   }),
-  whole<Command<"merge">>({ type: fc.constant("merge"), ...onRow, versions: bytes, era }),
+  whole<Command<"merge">>({
+    type: fc.constant("merge"),
+    ...onRow,
+    versions: bytes,
+    era,
+    mayRestamp: optional(fc.constant(true)),
+  }),
   whole<Command<"keepHint">>({
     type: fc.constant("keepHint"),
     ...onRow,

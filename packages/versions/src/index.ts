@@ -49,6 +49,7 @@ export {
   isLive,
   live,
   type Mode,
+  timeOfWrite,
   type ValueEncoding,
   type Version,
   type VersionSet,

@@ -33,6 +33,8 @@ export interface MintRequest {
   readonly encoding: Encoding;
   readonly expiresAtMs: number | undefined;
   readonly value: Uint8Array;
+  /** See `Version.writtenAtMs`. */
+  readonly writtenAtMs?: number | undefined;
 }
 
 /** What `mint` has made. */
@@ -104,6 +106,7 @@ export function versionOf(
   // two kinds of objects.
   if (request.repeated) version.repeated = true;
   if (follows.length > 0) version.follows = follows;
+  if (request.writtenAtMs !== undefined) version.writtenAtMs = request.writtenAtMs;
   assert(!version.tombstone || version.value.length === 0, "a tombstone has no value");
   return version;
 }

@@ -15,7 +15,8 @@ export const TOMBSTONE = 4;
 export const EXPIRES = 8;
 export const REPEATED = 16;
 export const FOLLOWS = 32;
-export const KNOWN_FLAGS = 63;
+export const DATED = 64;
+export const KNOWN_FLAGS = 127;
 
 /** Size of an encoded stamp. */
 export const STAMP_BYTES = 8;
@@ -24,7 +25,8 @@ const NO_VALUE = new Uint8Array(0);
 
 /**
  * Encodes a set in canonical form: first its causality (see `causalityOf`), then for each dot, ascending: flags, stamp,
- * operation id, expiry if any, followed operations if any, and value. Equal sets have equal bytes.
+ * operation id, expiry if any, followed operations if any, time of writing if any, and value. Equal sets have equal
+ * bytes.
  */
 export function encodeVersions(set: VersionSet): Uint8Array {
   const flat = expandTwins(set.siblings);
@@ -76,6 +78,7 @@ export function operationsOf(encoded: Uint8Array): Operations {
       followed.push(...follows);
       crowded ||= follows.length === FOLLOWS_MAX;
     }
+    if ((flags & DATED) !== 0) reader.varint();
     if ((flags & TOMBSTONE) === 0) reader.block();
   }
   return { present, followed, crowded };
@@ -85,17 +88,20 @@ export function operationsOf(encoded: Uint8Array): Operations {
 export function writePayload(writer: ByteWriter, version: Version): void {
   const { stamp, operationId, tombstone, encoding, expiresAtMs, repeated, follows, value } =
     version;
+  const { writtenAtMs } = version;
   writer.uint8(
     ENCODINGS.indexOf(encoding) +
       (tombstone ? TOMBSTONE : 0) +
       (expiresAtMs === undefined ? 0 : EXPIRES) +
       (repeated ? REPEATED : 0) +
-      (follows === undefined ? 0 : FOLLOWS),
+      (follows === undefined ? 0 : FOLLOWS) +
+      (writtenAtMs === undefined ? 0 : DATED),
   );
   encodeStamp(writer, stamp);
   writeOperationId(writer, operationId);
   if (expiresAtMs !== undefined) writer.varint(expiresAtMs);
   if (follows !== undefined) writeFollows(writer, follows);
+  if (writtenAtMs !== undefined) writer.varint(writtenAtMs);
   if (!tombstone) writer.block(value);
 }
 
@@ -117,6 +123,7 @@ export function readPayload(reader: ByteReader, dot: Dot): Version {
   // Set one by one instead of spread: see docs/decisions/0024.
   if ((flags & REPEATED) !== 0) version.repeated = true;
   if ((flags & FOLLOWS) !== 0) version.follows = readSomeFollows(reader);
+  if ((flags & DATED) !== 0) version.writtenAtMs = reader.varint();
   if (!tombstone) version.value = reader.block();
   return version;
 }

@@ -40,10 +40,20 @@ export interface Version {
    * operation is already replaced, whether the context covers its dot or not. See `dropFollowed`.
    */
   readonly follows?: readonly string[];
+  /**
+   * When it was written, in milliseconds since the Unix epoch. Only present if the stamp does not tell this, because it
+   * had to be above one from the future (docs/decisions/0023). See `timeOfWrite`.
+   */
+  readonly writtenAtMs?: number;
 }
 
 /** Everything that a replica stores for a key: its siblings, ascending by dot, one for each operation. */
 export type VersionSet = SiblingSet<Version>;
+
+/** When a version was written, by the clock of its coordinator. In milliseconds since the Unix epoch. */
+export function timeOfWrite({ writtenAtMs, stamp }: Version): number {
+  return writtenAtMs ?? stamp.wallMs;
+}
 
 /** Whether a reader sees a value at `nowMs`: it is neither deleted nor expired. */
 export function isLive(

@@ -52,6 +52,7 @@ export function versionOf({ actor, counter }: Dot, over: Partial<Version> = {}):
     expiresAtMs: mixed % 4 === 0 ? 2_000 + mixed : undefined,
     value: tombstone ? new Uint8Array(0) : new Uint8Array(mixed % 7).fill(mixed),
     ...(mixed % 3 === 0 ? { repeated: true } : {}),
+    ...(mixed % 7 === 0 ? { writtenAtMs: 500 + mixed } : {}),
     ...over,
   };
 }

@@ -156,6 +156,7 @@ export function buildNodeServices(parts: NodeServicesParts): NodeServices {
   );
   const ownRows = new OwnRows({
     clock,
+    clockCheck,
     store,
     buckets,
     cluster,

@@ -1,4 +1,5 @@
 import type { Clock, NodeId } from "@coterie/core";
+import { allowsDatedVersions } from "@coterie/hash-ring";
 import {
   type Bucket,
   detailOf,
@@ -7,7 +8,7 @@ import {
   reasonOf,
 } from "@coterie/quorum";
 import { partitionOfRow } from "@coterie/shard-engine";
-import type { Era } from "@coterie/versions";
+import { decodeVersions, type Era, encodeVersions } from "@coterie/versions";
 import type { NodeStore } from "../data-directory/node-store.ts";
 import type { Cluster } from "../membership/cluster.ts";
 import type { Obstacle } from "../obstacle.ts";
@@ -42,12 +43,14 @@ export class RestoredRows {
    */
   async store(
     row: Uint8Array,
-    versions: Uint8Array,
+    saved: Uint8Array,
     bucket: Bucket,
     untilMs: number,
   ): Promise<Obstacle | undefined> {
     const { clock, cluster, replicas, store } = this.#parts;
     const partition = partitionOfRow(row, cluster.ring.record.partitions);
+    const isReadable = bucket.mode !== "lww" || allowsDatedVersions(cluster.ring.record);
+    const versions = isReadable ? saved : withoutTimes(saved);
     let era: Era | undefined;
     let obstacle = "";
     for (let tries = 0; tries < TRIES && clock.monotonicMs() < untilMs; tries++) {
@@ -81,6 +84,12 @@ export class RestoredRows {
     }
     return obstacle;
   }
+}
+
+/** The set as nodes of release 0.1.0 can read it. */
+function withoutTimes(encoded: Uint8Array): Uint8Array {
+  const { context, siblings } = decodeVersions(encoded);
+  return encodeVersions({ context, siblings: siblings.map(({ writtenAtMs: _, ...rest }) => rest) });
 }
 
 function isEnough(

@@ -3,7 +3,7 @@ import { fromHex, type NodeId } from "@coterie/core";
 import type { Bucket } from "@coterie/quorum";
 import { partitionOfRow, rowKey } from "@coterie/shard-engine";
 import type { IntervalClock } from "@coterie/vector-clock";
-import { decodeVersions, type VersionSet } from "@coterie/versions";
+import { decodeVersions, timeOfWrite, type VersionSet } from "@coterie/versions";
 import {
   Error_Code,
   type ExplainKeyResponse,
@@ -90,7 +90,7 @@ function replicaView(
     clock: describeClock(set.context),
     versions: set.siblings.map((version) => ({
       dot: `${version.dot.actor}:${version.dot.counter}`,
-      writtenAtMs: version.stamp.wallMs,
+      writtenAtMs: timeOfWrite(version),
       tombstone: version.tombstone,
       encoding: encodingToWire(version.encoding),
       valueBytes: version.value.length,

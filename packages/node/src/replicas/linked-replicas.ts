@@ -40,6 +40,7 @@ import type { RingGossip } from "../ring/ring-gossip.ts";
 import { eraFromWire, wireEraOf } from "../wire/era.ts";
 import { ROOM_BYTES } from "../wire/message-room.ts";
 import { refusalFromWire } from "../wire/refusal.ts";
+import { mayRestamp } from "./outdone.ts";
 import { type PartialRead, readInParts } from "./read-in-parts.ts";
 
 export interface LinkedReplicasParts {
@@ -147,8 +148,9 @@ export class LinkedReplicas implements Replicas {
     if (to === this.self) {
       const { epoch, era, hintFor: intendedFor } = options;
       const versioned = { epoch, row, bucket, versions, era };
+      const restamps = mayRestamp(bucket, options.repair, this.#clockCheck);
       return intendedFor === undefined
-        ? this.#writeHere({ type: "merge", ...versioned })
+        ? this.#writeHere({ type: "merge", ...versioned, mayRestamp: restamps })
         : this.#writeHere({ type: "keepHint", ...versioned, intendedFor });
     }
     return versions.length > ROOM_BYTES

@@ -1,6 +1,7 @@
 import { bytesEqual } from "@coterie/core";
-import type { Staged } from "@coterie/shard-engine";
+import type { BucketRules, Staged } from "@coterie/shard-engine";
 import { decodeVersions, type Version, type VersionSet } from "@coterie/versions";
+import type { ClockCheck } from "../membership/clock-check.ts";
 
 /** A copy never takes this long to arrive. If stamps differ by more, a clock is wrong. */
 const OUTDONE_MS = 60_000;
@@ -25,6 +26,18 @@ export function isOutdone(sent: Uint8Array, staged: Staged, nowMs: number): bool
   }
   const { wallMs } = winner.stamp;
   return wallMs - written.stamp.wallMs > OUTDONE_MS || wallMs > nowMs;
+}
+
+/**
+ * Whether the shard may itself mint a write again that loses to a stamp from the future (`MergeCommand.mayRestamp`). A
+ * copy that is no repair has a coordinator, which does this. A node whose clock is behind takes right stamps for such.
+ */
+export function mayRestamp(
+  { mode }: BucketRules,
+  isRepair: boolean,
+  clockCheck: Pick<ClockCheck, "whyUntrusted">,
+): boolean {
+  return isRepair && mode === "lww" && clockCheck.whyUntrusted === undefined;
 }
 
 /** An `lww` row keeps one version. */

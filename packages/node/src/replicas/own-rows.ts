@@ -23,14 +23,16 @@ import {
 } from "@coterie/wire";
 import type { Buckets } from "../buckets/buckets.ts";
 import type { NodeStore } from "../data-directory/node-store.ts";
+import type { ClockCheck } from "../membership/clock-check.ts";
 import type { Cluster } from "../membership/cluster.ts";
 import { eraFromWire, wireEraOf } from "../wire/era.ts";
 import { ROOM_BYTES } from "../wire/message-room.ts";
 import { refusalToWire } from "../wire/refusal.ts";
-import { isOutdone } from "./outdone.ts";
+import { isOutdone, mayRestamp } from "./outdone.ts";
 
 export interface OwnRowsParts {
   readonly clock: Pick<Clock, "nowMs">;
+  readonly clockCheck: Pick<ClockCheck, "whyUntrusted">;
   readonly store: Pick<NodeStore, "read" | "write">;
   readonly buckets: Pick<Buckets, "get">;
   readonly cluster: Pick<Cluster, "ring">;
@@ -59,7 +61,7 @@ export class OwnRows {
 
   /** Resolves when the versions are durable here, in the row or as a hint. */
   merge(
-    { epoch, row, versions, hintFor: intendedFor, era: theirs }: MergeRow,
+    { epoch, row, versions, repair, hintFor: intendedFor, era: theirs }: MergeRow,
     id: number,
   ): Promise<PeerReply> {
     const bucket = this.#bucketOf(row);
@@ -71,9 +73,10 @@ export class OwnRows {
       const refused = { type: "refused", reason: "recovering", epoch, detail: obstacle } as const;
       return Promise.resolve(mergeRefused(id, refused));
     }
+    const restamps = mayRestamp(bucket, repair, this.#parts.clockCheck);
     const write = this.#parts.store.write(
       intendedFor === ""
-        ? { type: "merge", epoch, row, bucket, versions, era }
+        ? { type: "merge", epoch, row, bucket, versions, era, mayRestamp: restamps }
         : { type: "keepHint", epoch, row, bucket, versions, intendedFor, era },
     );
     // `committed` settles after `staged`, also if the write was refused. So it is enough to wait for `committed`.

@@ -6,6 +6,7 @@ import {
   followedBy,
   highestStamp,
   live,
+  timeOfWrite,
   type Version,
   type VersionSet,
 } from "@coterie/versions";
@@ -40,12 +41,13 @@ export function readAnswer(
   return { $typeName, siblings, context, receipt, next: NOTHING, continues: false };
 }
 
-function siblingOf({ value, encoding, stamp, expiresAtMs }: Version): Sibling {
+function siblingOf(version: Version): Sibling {
+  const { value, encoding, expiresAtMs } = version;
   return {
     $typeName: "coterie.v1.Sibling",
     value,
     encoding: encodingToWire(encoding),
-    writtenAtMs: stamp.wallMs,
+    writtenAtMs: timeOfWrite(version),
     expiresAtMs: expiresAtMs ?? 0,
   };
 }

@@ -1,7 +1,8 @@
 import { type NodeId, type Timer, toHex } from "@coterie/core";
-import type { Era } from "@coterie/versions";
+import { decodeVersions, type Era, highestStamp } from "@coterie/versions";
 import type { Bucket } from "../bucket.ts";
 import type { Ports, Replicas } from "../replicas.ts";
+import { MUCH_LATER_MS } from "../write/outdone-copies.ts";
 
 /** How fast stale replicas are repaired after reads. */
 export interface ReadRepairOptions {
@@ -57,6 +58,7 @@ export class ReadRepair {
   }
 
   add(repair: Repair): void {
+    if (this.#isFromTheFuture(repair)) return;
     const key = `${repair.node} ${toHex(repair.row)}`;
     const waiting = this.#waiting.get(key);
     if (waiting === undefined && this.#waiting.size >= this.#options.queueMax) {
@@ -67,6 +69,16 @@ export class ReadRepair {
     const { node, row, bucket, versions, era, replicas = this.#ports.replicas } = repair;
     this.#waiting.set(key, { node, row, bucket, versions, era, replicas, dueMs });
     this.#pump();
+  }
+
+  /**
+   * The result of a read has seen all versions that lost in it. A later write that lost only to a stamp from the future
+   * would then count as replaced, and not be minted again when its hint arrives (docs/decisions/0023).
+   */
+  #isFromTheFuture({ bucket, versions }: Repair): boolean {
+    if (bucket.mode !== "lww") return false;
+    const { wallMs } = highestStamp(decodeVersions(versions));
+    return wallMs > this.#ports.clock.nowMs() + MUCH_LATER_MS;
   }
 
   #pump(): void {

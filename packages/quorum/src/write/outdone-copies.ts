@@ -4,7 +4,7 @@ import { highestStampAt } from "./highest-stamp-at.ts";
 import type { WriteRound } from "./write-round.ts";
 
 /** Correct clocks differ by less than this. */
-const MUCH_LATER_MS = 60_000;
+export const MUCH_LATER_MS = 60_000;
 
 /** The write that `OutdoneCopies` sees to. */
 export interface OutdoneWrite {

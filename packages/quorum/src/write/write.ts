@@ -284,9 +284,8 @@ class WriteFlow implements TimedRequest, WriteRoundListener, OutdoneWrite {
   restamp(above: HlcStamp): void {
     const { stamp } = this.minted;
     const contextStamp = laterStamp(this.#request.contextStamp ?? stamp, stamp);
-    // The write must get a higher stamp than the version that won, so its begin time is left out.
     const restamp = { above, isAcknowledged: !this.isCallerWaiting };
-    const again = { restamp, contextStamp, retry: true, begunAtMs: undefined };
+    const again = { restamp, contextStamp, retry: true };
     this.#request = { ...this.#request, ...again };
     this.#round = this.#newRound();
     this.#mint();

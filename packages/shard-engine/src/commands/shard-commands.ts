@@ -96,6 +96,11 @@ export interface MergeCommand {
    * closed.
    */
   readonly era?: Era | undefined;
+  /**
+   * In `lww`: if a write loses in the merge only because the other stamp is from the future, it is minted again here.
+   * The node sets this when no coordinator sees to the write any more, and only while its own clock is right.
+   */
+  readonly mayRestamp?: boolean | undefined;
 }
 
 /** Installs a ring of a higher epoch. The ring is in force when it is durable. */

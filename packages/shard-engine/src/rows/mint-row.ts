@@ -22,7 +22,7 @@ import { type Refused, refused } from "../commands/refusal.ts";
 import type { MintCommand, Minted } from "../commands/shard-commands.ts";
 import type { StoredRow } from "../row-format/row-codec.ts";
 import type { DotMinter } from "./dot-minter.ts";
-import { laterWrite, mintStamp, tooFarAhead } from "./mint-stamp.ts";
+import { laterWrite, mintStamp, timeBeside, tooFarAhead } from "./mint-stamp.ts";
 import { decodeContext, encodeContext } from "./request-context.ts";
 
 /**
@@ -54,6 +54,8 @@ export interface MintTools {
   readonly minter: DotMinter;
   readonly hybridClock: HybridClock;
   readonly limits: RowLimits;
+  /** Whether all nodes can read a version that has a time beside its stamp. */
+  readonly mayDate?: boolean;
 }
 
 /** Applies a client's put or delete to a row. `stored` is undefined if the row is absent or damaged. */
@@ -108,7 +110,7 @@ function addVersion(
   command: MintCommand,
   row: OwnedRow | undefined,
   seen: Seen,
-  { minter, hybridClock, limits }: MintTools,
+  { minter, hybridClock, limits, mayDate }: MintTools,
 ): MintOutcome | Refused {
   let replaced = seen;
   const { siblings } = row?.set ?? EMPTY_VERSIONS;
@@ -132,6 +134,7 @@ function addVersion(
     encoding: command.encoding,
     expiresAtMs: command.expiresAtMs,
     value: command.value,
+    writtenAtMs: mayDate ? timeBeside(stamp, command, hybridClock) : undefined,
   });
   return {
     type: "versionAdded",

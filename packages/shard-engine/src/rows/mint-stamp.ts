@@ -5,7 +5,7 @@ import {
   laterStamp,
   ZERO_STAMP,
 } from "@coterie/hybrid-clock";
-import { highestStamp, type Version, type VersionSet } from "@coterie/versions";
+import { highestStamp, timeOfWrite, type Version, type VersionSet } from "@coterie/versions";
 import { type Refused, refused } from "../commands/refusal.ts";
 import type { MintCommand } from "../commands/shard-commands.ts";
 
@@ -48,9 +48,9 @@ export function laterWrite(
     return isSeen || isRival ? undefined : last;
   }
   if (begunAtMs === undefined || !isLate(command, hybridClock)) return undefined;
-  const { wallMs } = last.stamp;
-  // A stamp from the future does not tell the time.
-  return !isSeen && wallMs > begunAtMs && hybridClock.hasReached(wallMs) ? last : undefined;
+  const lastMs = timeOfWrite(last);
+  // A time in the future comes from a wrong clock, and tells nothing.
+  return !isSeen && lastMs > begunAtMs && hybridClock.hasReached(lastMs) ? last : undefined;
 }
 
 /**
@@ -85,6 +85,17 @@ export function mintStamp(
     minted = hybridClock.mintBeyondDrift(floor);
   }
   return minted.type === "stamp" ? minted.stamp : minted;
+}
+
+/** The time to keep beside a stamp that does not tell it (`Version.writtenAtMs`). Undefined for all other stamps. */
+export function timeBeside(
+  stamp: HlcStamp,
+  { begunAtMs }: MintCommand,
+  hybridClock: HybridClock,
+): number | undefined {
+  if (!hybridClock.isAhead(stamp)) return undefined;
+  const isBegun = begunAtMs !== undefined && hybridClock.hasReached(begunAtMs);
+  return Math.max(0, isBegun ? Math.floor(begunAtMs) : hybridClock.nearWallTime().wallMs);
 }
 
 /** The refusal of a write for which `mintStamp` found no stamp. */

@@ -1,7 +1,8 @@
 import type { Clock, Random } from "@coterie/core";
+import { allowsDatedVersions } from "@coterie/hash-ring";
 import { HybridClock } from "@coterie/hybrid-clock";
 import type { ActorId, Dot } from "@coterie/vector-clock";
-import type { Era } from "@coterie/versions";
+import { decodeVersions, type Era, encodeVersions } from "@coterie/versions";
 import { isRefused, type Refused, refused } from "../commands/refusal.ts";
 import type {
   DropDamagedCommand,
@@ -20,6 +21,7 @@ import { partitionOfRow, partitionsOfDamagedKey } from "../row-format/row-key.ts
 import type { OrderedTransaction } from "../store/ordered-store.ts";
 import { deleteRow, type RowIndexes } from "./delete-row.ts";
 import { DotMinter } from "./dot-minter.ts";
+import { laterLoser, restampLoser } from "./later-loser.ts";
 import { mergeRow } from "./merge-row.ts";
 import { mintChanges } from "./mint-changes.ts";
 import { type MintOutcome, mintRow, type RowLimits } from "./mint-row.ts";
@@ -88,14 +90,13 @@ export class RowWriter {
   mint(transaction: OrderedTransaction, command: MintCommand): Staged {
     const partition = partitionIfPrimary(this.#meta, command);
     if (isRefused(partition)) return partition;
-    if (this.#minter === undefined) {
-      return refused("storage", "another process minted as this one: try again with a new actor");
-    }
+    if (this.#minter === undefined) return withoutActor();
     const refusal = this.#eraGuard.admitRow(transaction, partition, command.era);
     if (refusal !== undefined) return refusal;
     const held = getRow(transaction, command.row);
     const write = command.isUpdate === true ? mintChanges : mintRow;
-    const tools = { minter: this.#minter, hybridClock: this.hybridClock, limits: this.limits };
+    const { hybridClock, limits } = this;
+    const tools = { minter: this.#minter, hybridClock, limits, mayDate: this.#mayDate };
     const written = write(command, held.stored, tools);
     if (written.type === "refused") return written;
     if (written.type === "versionAdded") {
@@ -119,12 +120,24 @@ export class RowWriter {
     // Another process mints with our actor, for example because a machine image was started twice. So this process
     // stops using it.
     if (merged.actorCopied) this.#minter = undefined;
-    // The row may be stored under an old N, if the bucket got another definition.
-    if (merged.changed || (stored !== undefined && stored.n !== command.bucket.n)) {
-      this.#put(transaction, command, partition, held, stored?.ownDot, merged.versions);
+    let { versions } = merged;
+    const mayRestamp = command.mayRestamp === true && this.#mayDate && merged.changed;
+    const loser =
+      mayRestamp && stored !== undefined
+        ? laterLoser(stored.versions, command.versions, this.hybridClock)
+        : undefined;
+    if (loser !== undefined) {
+      if (this.#minter === undefined) return withoutActor();
+      const row = { set: decodeVersions(versions), ownedTo: this.#minter.ownedTo(stored!) };
+      const dot = this.#minter.next();
+      versions = encodeVersions(restampLoser(loser, row, dot));
+      this.#put(transaction, command, partition, held, dot, versions);
+    } else if (merged.changed || (stored !== undefined && stored.n !== command.bucket.n)) {
+      // The row may be stored under an old N, if the bucket got another definition.
+      this.#put(transaction, command, partition, held, stored?.ownDot, versions);
     }
     const recovering = this.#isRecovering(partition, held);
-    const { versions, covered } = merged;
+    const { covered } = merged;
     const staged = { type: "merged" as const, versions, recovering, ...this.#era(partition) };
     return covered ? { ...staged, covered } : staged;
   }
@@ -240,6 +253,11 @@ export class RowWriter {
     return superseded ? { ...minted, superseded } : minted;
   }
 
+  get #mayDate(): boolean {
+    const { installedRing } = this.#meta;
+    return installedRing !== undefined && allowsDatedVersions(installedRing.ring.record);
+  }
+
   #era(partition: number): { readonly era?: Era } {
     const era = this.#eraStore.current(partition);
     return era.swept === 0 ? NO_ERA : { era };
@@ -248,4 +266,8 @@ export class RowWriter {
   #isRecovering(partition: number, held: HeldRow): boolean {
     return held.state === "damaged" || this.#meta.isCurrentlyRecovering(partition);
   }
+}
+
+function withoutActor(): Refused {
+  return refused("storage", "another process minted as this one: try again with a new actor");
 }

@@ -1,6 +1,6 @@
 import { CHANGE_MUTATIONS } from "./change-mutations.ts";
 import { LINEARIZABLE_MUTATIONS } from "./linearizable-mutations.ts";
-import { edit, type Mutation, mutation, mutationIn } from "./mutation.ts";
+import { edit, type Mutation, mutation, mutationIn, mutationShownBy } from "./mutation.ts";
 import { TYPE_MUTATIONS } from "./type-mutations.ts";
 
 /** Each bug breaks a rule of the design, and the simulator has to notice it. */
@@ -167,6 +167,21 @@ export const MUTATIONS: readonly Mutation[] = [
     "a write that loses to a version with a stamp from the future is acknowledged",
     edit("node/replicas/outdone.js", "return wallMs -", "return false && wallMs -"),
     edit("node/replicas/outdone.js", "|| wallMs > nowMs", ""),
+  ),
+  mutationShownBy(
+    { file: "clocks.test.ts", title: "takes a put that only fallbacks have acknowledged" },
+    "a write that only fallbacks took loses to a stamp from the future",
+    edit("shard-engine/rows/later-loser.js", "isLater && !isKnown", "false"),
+  ),
+  mutationShownBy(
+    { file: "clocks.test.ts", title: "ends with the later of two writes in a network partition" },
+    "a hint wins over a later write, because their stamps from the future do not tell the time",
+    edit("shard-engine/rows/mint-row.js", "mayDate ?", "false ?"),
+  ),
+  mutationShownBy(
+    { file: "clocks.test.ts", title: "takes a write whose hint arrives after a read has met" },
+    "a read repair hides a write behind a stamp from the future",
+    edit("quorum/read/read-repair.js", "if (this.#isFromTheFuture(repair))", "if (false)"),
   ),
   mutation(
     "after a commit that may have succeeded, the actor goes on as if nothing had been written",
@@ -340,16 +355,7 @@ export const MUTATIONS: readonly Mutation[] = [
   ),
   mutation(
     "read repair overwrites",
-    edit(
-      "node/replicas/own-rows.js",
-      "merge({ epoch, row, versions, hintFor: intendedFor, era: theirs }, id) {",
-      "merge({ epoch, row, versions, hintFor: intendedFor, era: theirs, repair }, id) {",
-    ),
-    edit(
-      "node/replicas/own-rows.js",
-      '{ type: "merge", epoch, row, bucket, versions, era }',
-      '{ type: "merge", epoch, row, bucket, versions, era, repair }',
-    ),
+    edit("node/replicas/own-rows.js", "mayRestamp: restamps }", "mayRestamp: restamps, repair }"),
     edit(
       "shard-engine/rows/merge-row.js",
       "mergeVersions(command.bucket.mode, ours, theirs)",

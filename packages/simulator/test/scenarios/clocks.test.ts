@@ -1,5 +1,5 @@
 import { isFailure } from "@coterie/node";
-import { expect, it } from "vitest";
+import { describe, expect, it } from "vitest";
 import { Scenario } from "../../src/scenario/scenario.ts";
 
 const HOUR_MS = 3_600_000;
@@ -89,4 +89,114 @@ it("a node with a wrong clock refuses writes that are decided by stamps, and say
   expect(wrong?.degraded).toBe("its clock is 7200 s ahead of those of most nodes");
   scenario.machine(a).clock.offsetMs -= 2 * HOUR_MS;
   expect(await scenario.via(a).put("cart", "again")).toMatchObject({ outcome: "ok" });
+});
+
+describe("a key that is stamped two hours ahead", () => {
+  const BLIND = { blind: true };
+  const STRICT = { strict: true, blind: true };
+  /** After this time, nodes know who is away, and hints are delivered to those who are back. */
+  const NOTICED_MS = 15_000;
+
+  async function stampedAhead(): Promise<{
+    scenario: Scenario;
+    primaries: string[];
+    fallbacks: string[];
+  }> {
+    const scenario = await Scenario.begin({ bucket: LWW });
+    const nodes = scenario.nodesOf("cart");
+    await jumpAll(scenario, 2 * HOUR_MS);
+    await scenario.client("early").via(nodes[0]!).put("cart", "future", { w: 3 });
+    await jumpAll(scenario, -2 * HOUR_MS);
+    return { scenario, primaries: nodes.slice(0, 3), fallbacks: nodes.slice(3) };
+  }
+
+  async function expectEverywhere(scenario: Scenario, values: string[]): Promise<void> {
+    await scenario.run(NOTICED_MS);
+    expect(Object.values(await scenario.replicas("cart"))).toEqual([values, values, values]);
+  }
+
+  it("takes a put that only fallbacks have acknowledged", async () => {
+    const { scenario, primaries, fallbacks } = await stampedAhead();
+    scenario.crash(...primaries);
+    await scenario.run(NOTICED_MS);
+    const put = await scenario.via(fallbacks[0]!).put("cart", "now", BLIND);
+    expect(put).toMatchObject({ outcome: "ok", primaries: 0 });
+    await scenario.start(...primaries);
+    await expectEverywhere(scenario, ["now"]);
+  });
+
+  it("takes a delete that only fallbacks have acknowledged", async () => {
+    const { scenario, primaries, fallbacks } = await stampedAhead();
+    scenario.splitNetwork(primaries, fallbacks);
+    await scenario.run(NOTICED_MS);
+    const deleted = await scenario.via(fallbacks[0]!).delete("cart", BLIND);
+    expect(deleted).toMatchObject({ outcome: "ok", primaries: 0 });
+    scenario.heal();
+    await scenario.run(NOTICED_MS);
+    expect((await scenario.via(primaries[0]!).get("cart", { r: 3 })).values).toEqual([]);
+  });
+
+  it.each(["fallbacks", "primaries"])(
+    "ends with the later of two writes in a network partition, which the %s took",
+    async (last) => {
+      const { scenario, primaries, fallbacks } = await stampedAhead();
+      scenario.splitNetwork(primaries, fallbacks);
+      await scenario.run(NOTICED_MS);
+      const [earlier, later] =
+        last === "fallbacks" ? [primaries, fallbacks] : [fallbacks, primaries];
+      await scenario.client("bob").via(earlier[0]!).put("cart", "earlier", BLIND);
+      await scenario.run(100);
+      await scenario.client("carol").via(later[0]!).put("cart", "later", BLIND);
+      scenario.heal();
+      await expectEverywhere(scenario, ["later"]);
+    },
+  );
+
+  it("keeps a write of a primary that came after a hint was minted again", async () => {
+    const { scenario, primaries, fallbacks } = await stampedAhead();
+    const [a, b, c] = primaries as [string, string, string];
+    scenario.crash(...primaries);
+    await scenario.run(NOTICED_MS);
+    await scenario.via(fallbacks[0]!).put("cart", "hinted", BLIND);
+    await scenario.start(a, b);
+    await scenario.run(NOTICED_MS);
+    const put = await scenario.client("bob").via(a).put("cart", "last", STRICT);
+    expect(put.outcome).toBe("ok");
+    await scenario.start(c);
+    await expectEverywhere(scenario, ["last"]);
+  });
+
+  it("takes a write whose hint arrives after a read has met both versions", async () => {
+    const scenario = await Scenario.begin({ bucket: LWW });
+    const [a, b, c, ...fallbacks] = scenario.nodesOf("cart") as [string, string, string];
+    // `a` misses the version from the future. The hint for it is at `b`.
+    scenario.machine(a).disk.isFull = true;
+    await jumpAll(scenario, 2 * HOUR_MS);
+    await scenario.client("early").via(b).put("cart", "future", STRICT);
+    scenario.crash(a, b, c);
+    await jumpAll(scenario, -2 * HOUR_MS);
+    scenario.machine(a).disk.heal();
+    await scenario.start(a);
+    await scenario.run(NOTICED_MS);
+    const put = await scenario.via(a).put("cart", "now", BLIND);
+    expect(put).toMatchObject({ outcome: "ok", primaries: 1 });
+    scenario.splitNetwork([a, b, c], fallbacks);
+    await scenario.start(b, c);
+    await scenario.client("reader").via(b).get("cart", { r: 3 });
+    await scenario.run(1_000);
+    scenario.heal();
+    await expectEverywhere(scenario, ["now"]);
+  });
+
+  it("is not replaced by an old version that it had replaced", async () => {
+    const scenario = await Scenario.begin({ bucket: LWW });
+    const [a, , c] = scenario.nodesOf("cart") as [string, string, string];
+    await scenario.via(a).put("cart", "old", { w: 3 });
+    scenario.crash(c);
+    await jumpAll(scenario, 2 * HOUR_MS);
+    await scenario.via(a).put("cart", "future");
+    await jumpAll(scenario, -2 * HOUR_MS);
+    await scenario.start(c);
+    await expectEverywhere(scenario, ["future"]);
+  });
 });

@@ -43,6 +43,8 @@ const LINEARIZABLE = 13;
 const READ_LINEARIZABLE = 14;
 /** A mint with `restamp`. */
 const MINT_AGAIN = 15;
+/** A merge with `mayRestamp`. */
+const MERGE_OR_RESTAMP = 16;
 
 /** Flags of a read or scan. */
 const CAUSALITY = 1;
@@ -95,7 +97,7 @@ export function encodeWriteCommand(frame: FrameWriter, command: WriteCommand): v
       encodeMint(frame, command);
       break;
     case "merge":
-      frame.uint8(MERGE);
+      frame.uint8(command.mayRestamp ? MERGE_OR_RESTAMP : MERGE);
       encodeRowFields(frame, command);
       encodeEra(frame, command.era);
       frame.block(command.versions);
@@ -176,6 +178,8 @@ export function decodeCommand(frame: FrameReader): Command {
     }
     case MERGE:
       return decodeMerge(frame);
+    case MERGE_OR_RESTAMP:
+      return { ...decodeMerge(frame), mayRestamp: true };
     case KEEP_HINT:
       return decodeKeepHint(frame);
     case DROP_HINT:

@@ -34,6 +34,19 @@ const plainDescriptors: Plugin = {
       : undefined,
 };
 
+/** TypeScript builds an enum in a function call, which a bundler must keep. Marked as pure, an unused one is left out. */
+const pureEnums: Plugin = {
+  name: "pure-enums",
+  apply: "build",
+  transform: (code, id) =>
+    id.endsWith("_pb.js")
+      ? code.replace(
+          /export var (\w+);\s*\(function \(\1\) \{([\s\S]*?)\}\)\(\1 \|\| \(\1 = \{\}\)\);/g,
+          "export const $1 = /* @__PURE__ */ (($1) => {$2 return $1; })({});",
+        )
+      : undefined,
+};
+
 /**
  * Each page is built for itself, because a classic script has one entry. The mode names it; "production" is the lab.
  */
@@ -43,7 +56,7 @@ export default defineConfig(({ mode }) => {
   const name = mode in PAGES ? mode : "lab";
   return {
     base: "./",
-    plugins: [noNodeModules, classicScript, plainDescriptors],
+    plugins: [noNodeModules, classicScript, plainDescriptors, pureEnums],
     build: {
       outDir: "dist/page",
       emptyOutDir: name === "lab",

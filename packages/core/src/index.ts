@@ -18,6 +18,7 @@ export {
   shuffle,
 } from "./random.ts";
 export { RecentPeak } from "./recent-peak.ts";
+export { surplusKeys } from "./surplus-keys.ts";
 export { systemClock, systemTimers } from "./system-clock.ts";
 export { systemRandom } from "./system-random.ts";
 export { compareTokens, type Token, xxh64 } from "./token.ts";

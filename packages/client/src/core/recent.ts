@@ -1,6 +1,8 @@
+import { surplusKeys } from "@coterie/core";
+
 const REMEMBERED_MAX = 10_000;
 
-/** Remembers this many values. The one that was kept longest ago is forgotten first. */
+/** Remembers at least this many values. The one that was kept longest ago is forgotten first. */
 export class Recent<V> {
   readonly #values = new Map<string, V>();
   readonly #max: number;
@@ -24,9 +26,7 @@ export class Recent<V> {
   keep(name: string, value: V): void {
     this.#values.delete(name);
     this.#values.set(name, value);
-    if (this.#values.size > this.#max) {
-      this.#values.delete(this.#values.keys().next().value!);
-    }
+    for (const oldest of surplusKeys(this.#values, this.#max)) this.#values.delete(oldest);
   }
 
   forget(name: string): void {

@@ -2,6 +2,7 @@ import {
   type Clock,
   type Random,
   randomBytes,
+  surplusKeys,
   type Timer,
   type Timers,
   toHex,
@@ -157,9 +158,8 @@ export class Tallies {
     const series = this.#series.get(key) ?? this.#begin({ waiting: new Set(), isWriting: false });
     this.#series.delete(key);
     this.#series.set(key, series);
-    if (this.#series.size > KEYS_MAX) {
-      const [oldest, { isWriting }] = this.#series.entries().next().value!;
-      if (!isWriting) this.#series.delete(oldest);
+    for (const oldest of surplusKeys(this.#series, KEYS_MAX)) {
+      if (!this.#series.get(oldest)!.isWriting) this.#series.delete(oldest);
     }
     return series;
   }

@@ -1,4 +1,4 @@
-import type { Clock } from "@coterie/core";
+import { type Clock, surplusKeys } from "@coterie/core";
 import { readContextToken } from "@coterie/versions";
 import type { Written } from "../result.ts";
 import type { RawRead, RawValue } from "../values/raw-value.ts";
@@ -55,9 +55,8 @@ export class OwnWrites {
       expiresAtMs,
     });
     this.#bytes += bytes.length;
-    while (this.#writes.size > KEYS_MAX || this.#bytes > BYTES_MAX) {
-      this.#remove(this.#writes.keys().next().value!);
-    }
+    for (const oldest of surplusKeys(this.#writes, KEYS_MAX)) this.#remove(oldest);
+    while (this.#bytes > BYTES_MAX) this.#remove(this.#writes.keys().next().value!);
   }
 
   /** Whether nothing is kept for the key that this context has not seen. */

@@ -105,8 +105,8 @@ export class LinearizableKeyRequests {
   throwIfRefused(options: LinearizablePutOptions): void {
     checkLinearizableOptions(options);
     const { sender, timeoutMs: defaultMs, isUrgent } = this.#parts;
-    const { timeoutMs = defaultMs } = options;
-    const refusal = sender.refusal({ ...options, timeoutMs, isUrgent });
+    const { timeoutMs = defaultMs, operationId, signal } = options;
+    const refusal = sender.refusal({ timeoutMs, operationId, signal, isUrgent });
     if (refusal !== undefined) throw refusal;
   }
 
@@ -127,16 +127,22 @@ export class LinearizableKeyRequests {
     key: Uint8Array,
     options: LinearizableCallOptions,
   ): Promise<Known & { readonly answer: GetResponse }> {
+    // Field by field, because a spread is slow on this path (docs/decisions/0024).
+    const { primaries, signal, timeoutMs, isUrgent, accepts } = this.#routed(bucket, key, options);
     const { body } = await this.#parts.sender.perform({
-      ...this.#routed(bucket, key, options),
+      primaries,
+      signal,
+      timeoutMs,
+      isUrgent,
+      accepts,
       writes: false,
-      body: (timeoutMs) => ({
+      body: (leftMs) => ({
         case: "get",
         value: {
           $typeName: "coterie.v1.GetRequest",
           bucket,
           key,
-          timeoutMs,
+          timeoutMs: leftMs,
           level: Level.UNSPECIFIED,
           strict: false,
           r: 0,
@@ -147,9 +153,9 @@ export class LinearizableKeyRequests {
     });
     if (body.case !== "get") throw unexpectedAnswer("get", body);
     const { version = 0, lastVersion = 0 } = body.value;
-    const known = { version, exact: version || lastVersion };
-    this.#versions.keep(nameOfKey(bucket, key), known);
-    return { ...known, answer: body.value };
+    const exact = version || lastVersion;
+    this.#versions.keep(nameOfKey(bucket, key), { version, exact });
+    return { version, exact, answer: body.value };
   }
 
   /**

@@ -19,7 +19,8 @@ export class LatencyWindow {
     this.#next = (this.#next + 1) % SAMPLES_MAX;
     if (++this.#unseen < FRESH) return;
     this.#unseen = 0;
-    const sorted = [...this.#samples].sort((a, b) => a - b);
+    // A typed array sorts numbers without calling a function for each pair.
+    const sorted = new Float64Array(this.#samples).sort();
     this.#p95Ms = sorted[Math.floor(sorted.length * 0.95)]!;
   }
 

@@ -7,7 +7,7 @@ import { cpus, homedir, platform, totalmem } from "node:os";
 import { join } from "node:path";
 import { parseArgs, stripVTControlCharacters } from "node:util";
 import { root } from "../workspace.ts";
-import { type Pieces, resultOf, withRow } from "./results-table.ts";
+import { isWholeRun, type Pieces, resultOf, withRow } from "./results-table.ts";
 
 interface Proof {
   readonly summary: string;
@@ -124,6 +124,10 @@ ${text.trim()}
 const folder = join(root, ".coterie/results");
 mkdirSync(folder, { recursive: true });
 writeFileSync(join(folder, `${name}.md`), page);
+if (!isWholeRun(rest)) {
+  console.error(`.coterie/results/${name}.md written. Only a whole run changes docs/results.md`);
+  process.exit(code);
+}
 const table = join(root, "docs/results.md");
 const cells: [string, ...(string | number)[]] = [
   name,

@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { resultOf, withRow } from "./results-table.ts";
+import { isWholeRun, resultOf, withRow } from "./results-table.ts";
 
 const page = `# Results
 
@@ -29,4 +29,9 @@ test("a proof that was stopped before its end has not passed", () => {
   expect(resultOf(0, pieces)).toBe("unfinished: 2,500 of 10,000");
   expect(resultOf(1, pieces)).toBe("**failed**");
   expect(resultOf(0, { ...pieces, done: 10_000 })).toBe("passed");
+});
+
+test("a run of some rows, or a quick one, does not stand for its proof", () => {
+  const runs = [[], ["--turns", "3"], ["--rows", "cas"], ["--rows=cas"], ["--quick"]];
+  expect(runs.map(isWholeRun)).toEqual([true, true, false, false, false]);
 });

@@ -31,3 +31,11 @@ export function resultOf(exitCode: number, pieces?: Pieces): string {
   const [done, total] = [pieces.done, pieces.total].map((count) => count.toLocaleString("en"));
   return `unfinished: ${done} of ${total}`;
 }
+
+/** Flags with which a proof runs only a part of itself. */
+const PARTIAL = /^--(quick|rows)(=|$)/;
+
+/** Whether a run with these arguments may stand for its proof in the table. A part may pass where the whole fails. */
+export function isWholeRun(args: readonly string[]): boolean {
+  return !args.some((argument) => PARTIAL.test(argument));
+}

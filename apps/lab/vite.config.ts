@@ -34,7 +34,7 @@ const plainDescriptors: Plugin = {
       : undefined,
 };
 
-/** TypeScript builds an enum in a function call, which a bundler must keep. Marked as pure, an unused one is left out. */
+/** TypeScript builds an enum in a call, which a bundler must keep. Marked as pure, an unused one is left out. */
 const pureEnums: Plugin = {
   name: "pure-enums",
   apply: "build",

@@ -56,7 +56,7 @@ export interface RoundBlocker {
 
 export type RoundOutcome =
   | { readonly type: "pending" }
-  /** All primaries have deleted the rows. */
+  /** All primaries have deleted or folded the rows that had not changed. */
   | {
       readonly type: "collected";
       readonly swept: number;
@@ -210,7 +210,7 @@ export class CollectionRound<Row> {
 
 /** Number of round numbers that each epoch of the ring has. */
 const ROUNDS_PER_EPOCH = 2 ** 15;
-/** Epochs above this one share their numbers. An era has 32 bits, and half of the range is reserved for this. */
+/** Round numbers have 32 bits. So many epochs fill their lower half. Later ones go on counting in the upper half. */
 const EPOCHS = 2 ** 16;
 
 /**

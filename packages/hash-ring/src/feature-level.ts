@@ -15,7 +15,7 @@
 export const FEATURE_LEVEL = 2;
 
 /** Whether a version may have a time beside its stamp (`Version.writtenAtMs`) under this ring record. */
-export function allowsDatedVersions({
+export function allowsWriteTimes({
   featureLevel = 1,
 }: {
   readonly featureLevel?: number;

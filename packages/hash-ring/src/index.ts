@@ -1,5 +1,5 @@
 export { compareRings, type RingChange } from "./compare-rings.ts";
-export { allowsDatedVersions, FEATURE_LEVEL } from "./feature-level.ts";
+export { allowsWriteTimes, FEATURE_LEVEL } from "./feature-level.ts";
 export { keyToken } from "./key-token.ts";
 export type { Owner, OwnerInput } from "./owner.ts";
 export { partitionOf } from "./partition.ts";

@@ -12,7 +12,7 @@ export interface HlcStamp {
 /** Earlier than every stamp that a clock gives. */
 export const ZERO_STAMP: HlcStamp = { wallMs: 0, logical: 0 };
 
-export const MAX_LOGICAL = 0xffff;
+const MAX_LOGICAL = 0xffff;
 export const MAX_WALL_MS = 2 ** 48 - 1;
 
 /** Compares two stamps. The result is negative if `a` is earlier, zero if they are equal, else positive. */

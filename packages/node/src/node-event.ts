@@ -1,7 +1,7 @@
 import type { NodeId } from "@coterie/core";
 import type { RingRecord } from "@coterie/hash-ring";
 import type { MemberChange } from "@coterie/swim";
-import type { ClientOperation, RequestLevel } from "./requests/answered-request.ts";
+import type { ClientOperation, RequestLevel } from "./requests/observation/answered-request.ts";
 import type { SpanName } from "./spans.ts";
 
 /** Events of a node that an operator may want to know. Observing them changes nothing. */

@@ -1,5 +1,5 @@
 import type { NodeId } from "@coterie/core";
-import type { ClientOperation, RequestLevel } from "./requests/answered-request.ts";
+import type { ClientOperation, RequestLevel } from "./requests/observation/answered-request.ts";
 
 /**
  * A piece of work. Requests of clients have the name of their operation. Within them, a node asks another one to

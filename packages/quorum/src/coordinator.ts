@@ -11,8 +11,9 @@ import { type WriteRequest, type WriteTools, write } from "./write/write.ts";
 /** What an operator may tune; every number has a default. */
 export interface CoordinatorOptions {
   /**
-   * How long the copies of a write go on after its caller was answered. Default 10,000 ms. A higher value bridges
-   * longer stalls without a hint; a lower one frees memory sooner when a replica is away.
+   * How long after the start of a write its copies may be under way, also if its caller was answered. Default 10,000
+   * ms, and never less than the request's own time. A higher value bridges longer stalls without a hint; a lower one
+   * frees memory sooner when a replica is away.
    */
   readonly replicationTimeoutMs?: number;
   /** Default: 0.1 hedges for each read, and up to 10 at once. */
@@ -61,11 +62,6 @@ export class Coordinator {
     return write(this.#portsWith(replicas), this.#tools, request);
   }
 
-  /** @deprecated Use `write`. */
-  put(request: WriteRequest, replicas?: Replicas): Promise<WriteOutcome> {
-    return this.write(request, replicas);
-  }
-
   /**
    * Reads a key. Gets of the same key at the same time share reads. Always resolves by the request's deadline.
    * `replicas`: as for a write.
@@ -94,6 +90,11 @@ export class Coordinator {
       repairs: repairs.counts.sent,
       repairsDropped: repairs.counts.dropped,
     };
+  }
+
+  /** @deprecated Use `write`. */
+  put(request: WriteRequest, replicas?: Replicas): Promise<WriteOutcome> {
+    return this.write(request, replicas);
   }
 }
 

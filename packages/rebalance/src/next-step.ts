@@ -48,6 +48,7 @@ export function nextStep(
     return blockers.length === 0 ? { type: "rest" } : { type: "wait", blockers };
   }
   if (change.paused) return { type: "wait", blockers: [] };
+  // From `switched` to stable, with the new owners.
   if (phase === "switched") {
     const blockers = [
       ...epochBlockers(ring, "old", reports, silentGivenUp),
@@ -55,10 +56,12 @@ export function nextStep(
     ];
     return advance(record, reports, blockers, () => withNewOwners(record), silentGivenUp);
   }
+  // From `joining` back to stable, with the old owners.
   if (change.aborting) {
     const blockers = epochBlockers(ring, "new", reports, silentGivenUp);
     return advance(record, reports, blockers, () => withOldOwners(record), silentGivenUp);
   }
+  // From `joining` to `switched`, when all copies are complete.
   return advance(record, reports, copyBlockers(ring, reports), () => {
     return { ...record, epoch: record.epoch + 1, phase: "switched" };
   });

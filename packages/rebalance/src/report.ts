@@ -2,8 +2,9 @@ import type { NodeId } from "@coterie/core";
 import type { QuorumRules } from "./quorum-rules.ts";
 
 /**
- * What one node reports about a ring change. The facts are durable at that node, and only grow while the change runs.
- * So an old report may delay a step, but never causes one too early.
+ * What one node reports about a ring change. Its epoch and its scans are durable there, and only grow while the change
+ * runs. Hints and leftovers are counted under that epoch. So an old report may delay a step, but never causes one too
+ * early.
  */
 export interface NodeRingReport {
   /** The epoch of the ring under which the node serves. */

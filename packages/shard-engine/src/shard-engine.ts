@@ -1,6 +1,6 @@
 import { assert, type Clock, CodecError } from "@coterie/core";
-import { Collector } from "./collection/collector.ts";
 import { EraGuard } from "./collection/era-guard.ts";
+import { ShardCollector } from "./collection/shard-collector.ts";
 import type { CollectionAnswer, CollectionQuestion } from "./commands/collection-commands.ts";
 import type {
   LinearizableRead,
@@ -108,7 +108,7 @@ export class ShardEngine {
   readonly #hintMinter: HintMinter;
   readonly #eraStore: EraStore;
   readonly #eraGuard: EraGuard;
-  readonly #collector: Collector;
+  readonly #collector: ShardCollector;
   readonly #linearizable: LinearizableStore;
   #transaction: OrderedTransaction | undefined;
   #writing = false;
@@ -168,7 +168,13 @@ export class ShardEngine {
     const eraGuard = new EraGuard(eraStore, meta, indexes);
     this.#eraGuard = eraGuard;
     const actor = () => this.#writer.actor;
-    const collector = new Collector({ ...indexes, meta, eraStore, clock: options.clock, actor });
+    const collector = new ShardCollector({
+      ...indexes,
+      meta,
+      eraStore,
+      clock: options.clock,
+      actor,
+    });
     this.#collector = collector;
     this.#scrub = new Scrub(leaves, this.#damagedRows, options, options.clock);
     const writer = new RowWriter(meta, indexes, { eraStore, eraGuard }, options);

@@ -22,9 +22,9 @@ export function mergeVersions(mode: Mode, a: VersionSet, b: VersionSet): Version
 }
 
 function mergeAll(a: VersionSet, b: VersionSet): VersionSet {
-  const flatA = expand(a);
-  const merged = mergeSiblings(flatA, expand(b));
-  return merged === flatA ? a : collapse(merged);
+  const flatA = withTwinsApart(a);
+  const merged = mergeSiblings(flatA, withTwinsApart(b));
+  return merged === flatA ? a : withTwinsJoined(merged);
 }
 
 function mergeLastWrite(a: VersionSet, b: VersionSet): VersionSet {
@@ -49,13 +49,13 @@ function isLaterWrite(a: Version, b: Version): boolean {
 }
 
 /** Returns the set with each twin on its own. The algebra of dots needs it in this form. */
-export function expand(set: VersionSet): VersionSet {
+export function withTwinsApart(set: VersionSet): VersionSet {
   const siblings = expandTwins(set.siblings);
   return siblings === set.siblings ? set : { context: set.context, siblings };
 }
 
-/** The inverse of `expand`. Removes versions that another one follows (`dropFollowed`). */
-export function collapse(flat: VersionSet): VersionSet {
+/** Drops the versions that another one follows, and joins the twins of each operation into one version. */
+export function withTwinsJoined(flat: VersionSet): VersionSet {
   if (flat.siblings.length < 2) return flat;
   const siblings = collapseTwins(dropFollowed(flat.siblings));
   return siblings === flat.siblings ? flat : { context: flat.context, siblings };

@@ -2,7 +2,7 @@ import { assert } from "@coterie/core";
 import { compareStamps, type HlcStamp } from "@coterie/hybrid-clock";
 import { type ActorId, type Dot, type IntervalClock, putSibling } from "@coterie/vector-clock";
 import { followedBy } from "./follows.ts";
-import { collapse, EMPTY_VERSIONS, expand, highestStamp } from "./merge.ts";
+import { EMPTY_VERSIONS, highestStamp, withTwinsApart, withTwinsJoined } from "./merge.ts";
 import type { Seen } from "./seen.ts";
 import type { Encoding, Mode, Version, VersionSet } from "./version.ts";
 
@@ -63,7 +63,7 @@ export function mint(mode: Mode, row: OwnedRow | undefined, request: MintRequest
   const before = row?.set ?? EMPTY_VERSIONS;
   const follows = followsOf(mode, before, request);
   const version = versionOf(request, follows);
-  const { set, context: seenByClient } = putSibling(expand(before), version, {
+  const { set, context: seenByClient } = putSibling(withTwinsApart(before), version, {
     seen: request.requestContext,
     ownedTo: row?.ownedTo,
   });
@@ -81,7 +81,7 @@ export function mint(mode: Mode, row: OwnedRow | undefined, request: MintRequest
     };
   }
   return {
-    set: collapse(set),
+    set: withTwinsJoined(set),
     context: seenByClient,
     follows: followedBy([version], request.follows),
     version,

@@ -3,12 +3,12 @@ import { decodeStamp, type HlcStamp, laterStamp, ZERO_STAMP } from "@coterie/hyb
 import { type Causality, readCausality } from "./causality.ts";
 import { OPERATION_ID_BYTES } from "./operation-id.ts";
 import {
-  DATED,
   EXPIRES,
   FOLLOWS,
   KNOWN_FLAGS,
   readSomeFollows,
   TOMBSTONE,
+  WRITE_TIME,
 } from "./version-codec.ts";
 
 /** A version set without its operations and values. */
@@ -32,7 +32,7 @@ export function outlineOf(encoded: Uint8Array): Outline {
     reader.skip(OPERATION_ID_BYTES);
     if ((flags & EXPIRES) !== 0) reader.varint();
     if ((flags & FOLLOWS) !== 0) readSomeFollows(reader);
-    if ((flags & DATED) !== 0) reader.varint();
+    if ((flags & WRITE_TIME) !== 0) reader.varint();
     if ((flags & TOMBSTONE) === 0) reader.skip(reader.varint());
   }
   reader.end();

@@ -2,7 +2,7 @@ import type { IntervalClock } from "@coterie/vector-clock";
 import fc from "fast-check";
 import { describe, expect, test } from "vitest";
 import { versionSet } from "../test/arbitraries.ts";
-import { expand, mergeVersions } from "./merge.ts";
+import { mergeVersions, withTwinsApart } from "./merge.ts";
 import { JoinedParts, partOfVersions } from "./part.ts";
 import type { VersionSet } from "./version.ts";
 import { decodeVersions, encodeVersions } from "./version-codec.ts";
@@ -65,8 +65,8 @@ describe("parts of a version set", () => {
     fc.assert(
       fc.property(versionSet, versionSet, bytesMax, (set, other, most) => {
         const some = partsOf(set, most).slice(0, -1).reduce(merge, other);
-        const present = expand(some).siblings.map(({ dot }) => dot);
-        for (const { dot } of expand(other).siblings) expect(present).toContainEqual(dot);
+        const present = withTwinsApart(some).siblings.map(({ dot }) => dot);
+        for (const { dot } of withTwinsApart(other).siblings) expect(present).toContainEqual(dot);
       }),
       { numRuns: 500 },
     );

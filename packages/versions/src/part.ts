@@ -1,5 +1,5 @@
 import { type Dot, IntervalClock } from "@coterie/vector-clock";
-import { EMPTY_VERSIONS, expand, mergeVersions } from "./merge.ts";
+import { EMPTY_VERSIONS, mergeVersions, withTwinsApart } from "./merge.ts";
 import type { Version, VersionSet } from "./version.ts";
 import { decodeVersions, encodeVersions } from "./version-codec.ts";
 
@@ -29,7 +29,7 @@ export function partOfVersions(
   bytesMax: number,
 ): VersionsPart {
   if (have.isEmpty && encoded.length <= bytesMax) return { versions: encoded, more: false };
-  const { context, siblings } = expand(decodeVersions(encoded));
+  const { context, siblings } = withTwinsApart(decodeVersions(encoded));
   const part: Version[] = [];
   const others: Dot[] = [];
   let bytes = 0;

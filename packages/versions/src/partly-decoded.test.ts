@@ -1,7 +1,7 @@
 import fc from "fast-check";
 import { expect, test } from "vitest";
 import { ACTORS, clockOf, operation, versionOf, versionSet } from "../test/arbitraries.ts";
-import { expand } from "./merge.ts";
+import { withTwinsApart } from "./merge.ts";
 import { PartlyDecoded } from "./partly-decoded.ts";
 import { expandTwins } from "./twins.ts";
 import { decodeVersions, encodeVersions } from "./version-codec.ts";
@@ -20,7 +20,7 @@ test("whatever is decoded, the whole set is encoded again", () => {
       });
       expect(part.encode(part.concerned)).toEqual(encoded);
       const decoded = expandTwins(part.concerned.siblings);
-      expect(expand(set).siblings).toEqual(expect.arrayContaining([...decoded]));
+      expect(withTwinsApart(set).siblings).toEqual(expect.arrayContaining([...decoded]));
     }),
   );
 });

@@ -1,7 +1,7 @@
 import { ByteReader, ByteWriter } from "@coterie/core";
 import { compareDots, type Dot, type IntervalClock } from "@coterie/vector-clock";
 import { readCausality, writeCausality } from "./causality.ts";
-import { collapse } from "./merge.ts";
+import { withTwinsJoined } from "./merge.ts";
 import { OPERATION_ID_BYTES, operationTailAt, operationTailOf } from "./operation-id.ts";
 import { expandTwins } from "./twins.ts";
 import type { Version, VersionSet } from "./version.ts";
@@ -49,7 +49,7 @@ export class PartlyDecoded {
     untouched: readonly Untouched[],
   ) {
     this.#encoded = encoded;
-    this.concerned = collapse({ context, siblings: decoded });
+    this.concerned = withTwinsJoined({ context, siblings: decoded });
     this.#untouched = untouched;
   }
 

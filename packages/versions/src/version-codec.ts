@@ -3,7 +3,7 @@ import { decodeStamp, encodeStamp } from "@coterie/hybrid-clock";
 import type { Dot } from "@coterie/vector-clock";
 import { readCausality, skipCausality, writeCausality } from "./causality.ts";
 import { FOLLOWS_MAX, readFollows, writeFollows } from "./follows.ts";
-import { collapse } from "./merge.ts";
+import { withTwinsJoined } from "./merge.ts";
 import { readOperationId, writeOperationId } from "./operation-id.ts";
 import { expandTwins } from "./twins.ts";
 import type { Encoding, Version, VersionSet } from "./version.ts";
@@ -15,7 +15,7 @@ export const TOMBSTONE = 4;
 export const EXPIRES = 8;
 export const REPEATED = 16;
 export const FOLLOWS = 32;
-export const DATED = 64;
+export const WRITE_TIME = 64;
 export const KNOWN_FLAGS = 127;
 
 /** Size of an encoded stamp. */
@@ -49,7 +49,7 @@ export function decodeVersions(bytes: Uint8Array): VersionSet {
   const { context, dots } = readCausality(reader);
   const siblings = dots.map((dot) => readPayload(reader, dot));
   reader.end();
-  return collapse({ context, siblings });
+  return withTwinsJoined({ context, siblings });
 }
 
 /** The operations of an encoded version set. */
@@ -78,7 +78,7 @@ export function operationsOf(encoded: Uint8Array): Operations {
       followed.push(...follows);
       crowded ||= follows.length === FOLLOWS_MAX;
     }
-    if ((flags & DATED) !== 0) reader.varint();
+    if ((flags & WRITE_TIME) !== 0) reader.varint();
     if ((flags & TOMBSTONE) === 0) reader.block();
   }
   return { present, followed, crowded };
@@ -95,7 +95,7 @@ export function writePayload(writer: ByteWriter, version: Version): void {
       (expiresAtMs === undefined ? 0 : EXPIRES) +
       (repeated ? REPEATED : 0) +
       (follows === undefined ? 0 : FOLLOWS) +
-      (writtenAtMs === undefined ? 0 : DATED),
+      (writtenAtMs === undefined ? 0 : WRITE_TIME),
   );
   encodeStamp(writer, stamp);
   writeOperationId(writer, operationId);
@@ -123,7 +123,7 @@ export function readPayload(reader: ByteReader, dot: Dot): Version {
   // Set one by one instead of spread: see docs/decisions/0024.
   if ((flags & REPEATED) !== 0) version.repeated = true;
   if ((flags & FOLLOWS) !== 0) version.follows = readSomeFollows(reader);
-  if ((flags & DATED) !== 0) version.writtenAtMs = reader.varint();
+  if ((flags & WRITE_TIME) !== 0) version.writtenAtMs = reader.varint();
   if (!tombstone) version.value = reader.block();
   return version;
 }

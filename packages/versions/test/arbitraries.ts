@@ -1,7 +1,7 @@
 import type { HlcStamp } from "@coterie/hybrid-clock";
 import { type ActorId, type Dot, IntervalClock } from "@coterie/vector-clock";
 import fc from "fast-check";
-import { collapse } from "../src/merge.ts";
+import { withTwinsJoined } from "../src/merge.ts";
 import type { Encoding, Version, VersionSet } from "../src/version.ts";
 
 export const ACTORS: readonly ActorId[] = [
@@ -71,7 +71,7 @@ export function setOf(present: readonly Dot[], context: IntervalClock): VersionS
   const flat = [...byName.values()]
     .sort((a, b) => (a.actor === b.actor ? a.counter - b.counter : a.actor < b.actor ? -1 : 1))
     .map((one) => versionOf(one));
-  return collapse({ context, siblings: flat });
+  return withTwinsJoined({ context, siblings: flat });
 }
 
 export function nameOf({ actor, counter }: Dot): string {

@@ -1,5 +1,5 @@
 import type { Clock, NodeId } from "@coterie/core";
-import { allowsDatedVersions } from "@coterie/hash-ring";
+import { allowsWriteTimes } from "@coterie/hash-ring";
 import {
   type Bucket,
   detailOf,
@@ -49,7 +49,7 @@ export class RestoredRows {
   ): Promise<Obstacle | undefined> {
     const { clock, cluster, replicas, store } = this.#parts;
     const partition = partitionOfRow(row, cluster.ring.record.partitions);
-    const isReadable = bucket.mode !== "lww" || allowsDatedVersions(cluster.ring.record);
+    const isReadable = bucket.mode !== "lww" || allowsWriteTimes(cluster.ring.record);
     const versions = isReadable ? saved : withoutTimes(saved);
     let era: Era | undefined;
     let obstacle = "";

@@ -139,7 +139,7 @@ export class CollectableRowFinder {
     const nowMs = clock.nowMs();
     if (changedAtMs <= nowMs + AHEAD_MS) return Math.max(0, changedAtMs + this.#graceMs - nowMs);
     // The stamp comes from a clock that was wrong, and does not say when the row changed. For a delete, the period
-    // begins when it is first seen. Only deletes need a grace period, so other rows are folded at once.
+    // begins when it is first seen. Such a row that is only to be folded does not wait: only deletes need the period.
     if (!isDeletable(change)) return 0;
     const monotonicMs = clock.monotonicMs();
     const seenMs = this.#ahead.see(fingerprintOf(change), monotonicMs) ?? monotonicMs;

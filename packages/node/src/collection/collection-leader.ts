@@ -164,6 +164,7 @@ export class CollectionLeader {
     return whyKept(graceLeftMs, this.#obstacles.get(partition));
   }
 
+  /** Learns which rounds were closed, and then leads a round for each of its partitions that has rows due. */
   async #pass(): Promise<void> {
     const { cluster, readiness, self, timers, clock, eraSync } = this.#parts;
     if (readiness.whyNotReady !== undefined || (await this.#hasNothingDue())) return;

@@ -11,7 +11,7 @@ import {
 import type { NodeStore } from "../data-directory/node-store.ts";
 import type { Cluster } from "../membership/cluster.ts";
 import { roundIdFromWire, rowFromWire } from "../wire/collection-call.ts";
-import { eraToWire } from "../wire/era.ts";
+import { eraField } from "../wire/era.ts";
 import { refusalToWire } from "../wire/refusal.ts";
 import { type EraSync, knowledgeToWire } from "./era-sync.ts";
 
@@ -73,7 +73,7 @@ export class CollectionParticipant {
     return create(CollectionResultSchema, {
       epoch,
       holds: [...answer.holds],
-      ...eraToWire(answer.era),
+      ...eraField(answer.era),
       // Without an actor, nobody can mint here now. The sweep is refused then, as after a restart.
       voter: answer.actor ?? "none",
     });
@@ -138,7 +138,7 @@ export class CollectionParticipant {
   }
 
   #refused(refused: Refused, partition: number): CollectionResult {
-    const era = eraToWire(this.#parts.store.eraOf(partition));
+    const era = eraField(this.#parts.store.eraOf(partition));
     return create(CollectionResultSchema, { ...refusalToWire(refused), ...era });
   }
 }

@@ -30,8 +30,8 @@ export interface EraSyncParts {
 /**
  * Learns which collection rounds were closed. A node may have missed a round: it was away, its disk was lost or
  * restored, or it is a new owner. It can still be a fallback for the partition. If it kept a hint under too old an era,
- * the primaries would refuse the hint later, although it had counted for the quorum. So a node keeps no hints before it
- * has heard from enough owners.
+ * the primaries would refuse the hint later, although it had counted for the quorum. So a node keeps no hints as a
+ * fallback before it has heard from enough owners.
  */
 export class EraSync {
   readonly #parts: EraSyncParts;

@@ -83,6 +83,10 @@ export class RingOperations {
     this.#parts = parts;
   }
 
+  /**
+   * Writes the first record of a change, or with `plan` only says what would move. A request that is repeated with the
+   * same id succeeds, and begins nothing.
+   */
   async begin(request: BeginRingChangeRequest): Promise<BeginRingChangeResponse | Failure> {
     const { cluster, readiness, ringRegister } = this.#parts;
     if (readiness.whyNotReady !== undefined)

@@ -37,7 +37,7 @@ import type { Cluster } from "../membership/cluster.ts";
 import type { Membership } from "../membership/membership.ts";
 import type { Peers } from "../membership/peers.ts";
 import type { RingGossip } from "../ring/ring-gossip.ts";
-import { eraFromWire, wireEraOf } from "../wire/era.ts";
+import { eraFromWire, eraToWire } from "../wire/era.ts";
 import { ROOM_BYTES } from "../wire/message-room.ts";
 import { refusalFromWire } from "../wire/refusal.ts";
 import { mayRestamp } from "./outdone.ts";
@@ -111,8 +111,8 @@ export class LinkedReplicas implements Replicas {
     }
     placements[partition] ??= {
       epoch,
-      writeGroups: ring.writeGroups(partition, bucket.n).map(thawed),
-      readGroups: ring.readGroups(partition, bucket.n).map(thawed),
+      writeGroups: ring.writeGroups(partition, bucket.n).map(unfrozenCopy),
+      readGroups: ring.readGroups(partition, bucket.n).map(unfrozenCopy),
       fallbacks: ring.fallbacks(partition, bucket.n),
     };
     return placements[partition];
@@ -173,7 +173,7 @@ export class LinkedReplicas implements Replicas {
       repair,
       hintFor,
     };
-    const wireEra = wireEraOf(era);
+    const wireEra = eraToWire(era);
     if (wireEra !== undefined) value.era = wireEra;
     return this.#callKnowingBucket(
       to,
@@ -336,7 +336,7 @@ function hasMore(result: CallResult<PeerReply>): boolean {
 }
 
 /** Copies a frozen list. Every request copies and filters these lists. See docs/decisions/0024. */
-function thawed(nodes: readonly NodeId[]): readonly NodeId[] {
+function unfrozenCopy(nodes: readonly NodeId[]): readonly NodeId[] {
   return [...nodes];
 }
 

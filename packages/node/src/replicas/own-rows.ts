@@ -25,7 +25,7 @@ import type { Buckets } from "../buckets/buckets.ts";
 import type { NodeStore } from "../data-directory/node-store.ts";
 import type { ClockCheck } from "../membership/clock-check.ts";
 import type { Cluster } from "../membership/cluster.ts";
-import { eraFromWire, wireEraOf } from "../wire/era.ts";
+import { eraFromWire, eraToWire } from "../wire/era.ts";
 import { ROOM_BYTES } from "../wire/message-room.ts";
 import { refusalToWire } from "../wire/refusal.ts";
 import { isOutdone, mayRestamp } from "./outdone.ts";
@@ -184,7 +184,7 @@ function readResultOf(result: ReadResult, have: Uint8Array | undefined): ReadRow
     detail: "",
     more: part?.more ?? false,
   };
-  const era = wireEraOf(result.era);
+  const era = eraToWire(result.era);
   if (era !== undefined) answer.era = era;
   return answer;
 }

@@ -15,7 +15,7 @@ import {
   ScanRowsResultSchema,
 } from "@coterie/wire";
 import type { NodeStore } from "../data-directory/node-store.ts";
-import { eraToWire } from "../wire/era.ts";
+import { eraField } from "../wire/era.ts";
 import { ROOM_BYTES } from "../wire/message-room.ts";
 import { refusalToWire } from "../wire/refusal.ts";
 import { tokensOf } from "../wire/tokens.ts";
@@ -105,7 +105,7 @@ export class PartitionService {
         : result.rows.map(({ row, versions: causality }) => ({ row, causality })),
       next: result.next ?? new Uint8Array(),
       recovering: result.recovering,
-      ...eraToWire(result.era),
+      ...eraField(result.era),
       quiet: this.#isQuiet(),
     });
   }
@@ -132,7 +132,7 @@ export class PartitionService {
       rows: fitting(result.hints),
       next: result.next ?? new Uint8Array(),
       hints: true,
-      ...eraToWire(result.hints[0]?.era),
+      ...eraField(result.hints[0]?.era),
     });
   }
 }

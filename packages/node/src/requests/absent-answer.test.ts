@@ -15,7 +15,7 @@ import {
 import { expect, test } from "vitest";
 import { defaultBucket } from "../buckets/bucket-definition.ts";
 import { absentAnswer } from "./absent-answer.ts";
-import { lookUpRemovals } from "./data-type-changes.ts";
+import { lookUpRemovals } from "./data-types/data-type-changes.ts";
 
 test("a removal limited to a read of a bucket that did not exist removes nothing", () => {
   const row = rowKey("carts", encodeUtf8("alice"));

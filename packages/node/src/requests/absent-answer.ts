@@ -19,8 +19,8 @@ import type { AbsentBucket } from "../buckets/bucket-finder.ts";
 import { type Failure, failure } from "../wire/failure.ts";
 import { consistencyOf } from "../wire/request-checks.ts";
 import { isSloppy } from "../wire/request-kinds.ts";
-import { lookUpRemovals } from "./data-type-changes.ts";
-import { contextOfAbsent } from "./typed-answer.ts";
+import { lookUpRemovals } from "./data-types/data-type-changes.ts";
+import { contextOfAbsent } from "./data-types/typed-answer.ts";
 
 /**
  * Answers a read of a bucket that does not exist, as if the key were absent. No replica is asked for the row: the

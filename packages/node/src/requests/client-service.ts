@@ -34,25 +34,25 @@ import { bucketToWire } from "../wire/bucket.ts";
 import { type Failure, failure } from "../wire/failure.ts";
 import { requestFault } from "../wire/request-checks.ts";
 import type { AnswerOf, RequestKind, RequestOf } from "../wire/request-kinds.ts";
+import { changesFault } from "./data-types/data-type-changes.ts";
+import type { DataTypeRequests } from "./data-types/data-type-requests.ts";
+import { listKeys } from "./list-keys.ts";
 import {
   type AnsweredRequest,
   type ClientOperation,
   observed,
   type RequestLevel,
   requestLevelOf,
-} from "./answered-request.ts";
-import { changesFault } from "./data-type-changes.ts";
-import type { DataTypeRequests } from "./data-type-requests.ts";
-import { listKeys } from "./list-keys.ts";
+} from "./observation/answered-request.ts";
+import { beginRequest, endRequest } from "./observation/request-span.ts";
 import {
   type Destination,
   type ForwardingFacts,
   RequestLocator,
   type RequestLocatorParts,
 } from "./request-locator.ts";
-import type { RequestRouter } from "./request-router.ts";
-import { beginRequest, endRequest } from "./request-span.ts";
-import { type RequestHandlers, routedRequest } from "./routed-request.ts";
+import type { RequestRouter } from "./routing/request-router.ts";
+import { type RequestHandlers, routedRequest } from "./routing/routed-request.ts";
 
 export interface ClientServiceParts extends RequestLocatorParts {
   readonly random: Random;
@@ -157,15 +157,6 @@ export class ClientService {
     const span = this.#beginSpan(kind, levelOf(request), request, forwarded.traceparent, true);
     const answer = this.#admit(request, () => this.#answer(kind, request, forwarded, span));
     return span === undefined ? answer : endRequest(span, answer);
-  }
-
-  /** @deprecated Use `coordinateForwarded`. */
-  lead<Kind extends RequestKind>(
-    kind: Kind,
-    request: RequestOf<Kind>,
-    forwarded: ForwardingFacts,
-  ): Promise<AnswerOf<Kind> | Failure> {
-    return this.coordinateForwarded(kind, request, forwarded);
   }
 
   /**
@@ -331,6 +322,15 @@ export class ClientService {
     const { clock, random } = this.#parts;
     if (request.begunAtMs === 0) request.begunAtMs = clock.nowMs();
     if (request.operationId.length === 0) request.operationId = randomBytes(random, 16);
+  }
+
+  /** @deprecated Use `coordinateForwarded`. */
+  lead<Kind extends RequestKind>(
+    kind: Kind,
+    request: RequestOf<Kind>,
+    forwarded: ForwardingFacts,
+  ): Promise<AnswerOf<Kind> | Failure> {
+    return this.coordinateForwarded(kind, request, forwarded);
   }
 }
 

@@ -28,10 +28,10 @@ import type { Span } from "../spans.ts";
 import { type Failure, failure, isFailure } from "../wire/failure.ts";
 import { consistencyOf, encodingOf } from "../wire/request-checks.ts";
 import { receiptToWire, type WriteResponse } from "../wire/write-response.ts";
-import { lookUpRemovals, shardChangesOf, wasCarriedOut } from "./data-type-changes.ts";
+import { lookUpRemovals, shardChangesOf, wasCarriedOut } from "./data-types/data-type-changes.ts";
+import { typedAnswer } from "./data-types/typed-answer.ts";
 import { answerPart, readAnswer } from "./read-answer.ts";
-import type { RequestTarget } from "./routed-request.ts";
-import { typedAnswer } from "./typed-answer.ts";
+import type { RequestTarget } from "./routing/routed-request.ts";
 
 /** An overloaded node asks its clients to wait this long, in milliseconds. */
 const RETRY_AFTER_MS = 100;

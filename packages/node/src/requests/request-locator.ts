@@ -31,8 +31,7 @@ import {
   type RequestOf,
 } from "../wire/request-kinds.ts";
 import { absentAnswer } from "./absent-answer.ts";
-import { partitionUnder } from "./request-router.ts";
-import type { RequestTarget } from "./routed-request.ts";
+import { partitionUnder, type RequestTarget } from "./routing/routed-request.ts";
 
 export interface RequestLocatorParts {
   readonly clock: Clock;

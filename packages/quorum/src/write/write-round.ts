@@ -126,6 +126,7 @@ export class WriteRound {
     else if (own !== undefined) this.#awaitOwnReply(own, { node: replicas.self });
     for (const node of primaries) {
       if (node === replicas.self && own !== undefined) continue;
+      // A primary that seems to be down is asked all the same, because it may be back. Its fallback is asked at once.
       this.#ask({ node });
       if (node === replicas.self || !replicas.isDown(node)) continue;
       if (this.#assignments?.has(node) !== true) this.#assignFallback(node);

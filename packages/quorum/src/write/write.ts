@@ -29,7 +29,7 @@ export type PutRequest = WriteRequest;
 export interface WriteTools {
   readonly timers: RequestTimers;
   readonly uncommittedWrites: UncommittedWrites;
-  /** How long copies go on after the caller was answered. */
+  /** How long after the start of a write its copies may be under way. */
   readonly replicationTimeoutMs: number;
 }
 
@@ -37,7 +37,7 @@ export interface WriteTools {
  * Carries out one write (Dynamo §4.5). This node's shard mints the version. As soon as it is staged, and before it is
  * durable here, the row's complete new version set goes to all other primaries in parallel. The promise resolves when W
  * distinct nodes have the write durable, when that has become impossible, or at the deadline. Copies that are still on
- * their way then go on for `replicationTimeoutMs`.
+ * their way then go on, until `replicationTimeoutMs` after the start.
  *
  * When no primary can be reached, a fallback may coordinate a sloppy write: it mints the version in a hint, and other
  * fallbacks keep copies of that hint.

@@ -43,7 +43,7 @@ export class EraGuard {
   /**
    * Admits versions of an era as a hint, or returns why not: the versions are too old, or this node has missed a round.
    * If the versions are older than its last sweep, it takes back its answer to that sweep. Then the round cannot be
-   * closed, and nobody deletes in it. This is rule 2 in docs/deletes-and-repair.md.
+   * closed, and nobody deletes in it. See "Old hints can stop a round" in docs/deletes-and-repair.md.
    */
   admitHint(
     transaction: OrderedTransaction,
@@ -78,7 +78,10 @@ export class EraGuard {
     return undefined;
   }
 
-  /** Notes the number of the last closed round. If this node has missed the sweep of that round, it starts again. */
+  /**
+   * Notes the number of the last closed round. If this node has missed the sweep of that round, it discards its copy of
+   * the partition, and recovers it.
+   */
   #adoptClosedRound(transaction: OrderedTransaction, partition: number, lastClosed: number): void {
     const ours = this.#eraStore.current(partition);
     if (lastClosed <= ours.collected) return;

@@ -1,5 +1,5 @@
 import { type Clock, listNodeIds, type Random } from "@coterie/core";
-import { allowsDatedVersions } from "@coterie/hash-ring";
+import { allowsWriteTimes } from "@coterie/hash-ring";
 import type { HybridClock } from "@coterie/hybrid-clock";
 import type { Era } from "@coterie/versions";
 import { isRefused, type Refused } from "../commands/refusal.ts";
@@ -49,8 +49,8 @@ export class HintMinter {
     const stored = held && { ...held, n: bucket.n };
     const write = command.isUpdate === true ? mintChanges : mintRow;
     const minter = this.#openMinter(transaction);
-    const mayDate = allowsDatedVersions(ring.record);
-    const written = write(command, stored, { minter, hybridClock, limits, mayDate });
+    const keepsWriteTimes = allowsWriteTimes(ring.record);
+    const written = write(command, stored, { minter, hybridClock, limits, keepsWriteTimes });
     if (written.type === "refused") return written;
     const { dot, versions } = written;
     const isUnchanged = written.type === "unchanged";

@@ -21,7 +21,7 @@ import type { StoredRow } from "../row-format/row-codec.ts";
 import type { DotMinter } from "./dot-minter.ts";
 
 /** What merging has done to the row. The caller makes the shard's answer (`Merged`) of it. */
-export interface MergeOutcome {
+export interface RowMergeResult {
   readonly type: "mergedRow";
   readonly versions: Uint8Array;
   /** False if the row already had every version of the set. */
@@ -41,7 +41,7 @@ export function mergeRow(
   stored: StoredRow | undefined,
   minter: DotMinter | undefined,
   hybridClock: HybridClock,
-): MergeOutcome | Refused {
+): RowMergeResult | Refused {
   if (stored !== undefined && bytesEqual(stored.versions, command.versions)) {
     return {
       type: "mergedRow",

@@ -11,7 +11,7 @@ import { claimsFuture, type Version } from "@coterie/versions";
 import { type Refused, refused } from "../commands/refusal.ts";
 import type { MintCommand } from "../commands/shard-commands.ts";
 import type { StoredRow } from "../row-format/row-codec.ts";
-import type { MintOutcome, MintTools } from "./mint-row.ts";
+import type { MintTools, RowMintResult } from "./mint-row.ts";
 import { laterWrite, mintStamp, tooFarAhead } from "./mint-stamp.ts";
 import { decodeContext, encodeContext } from "./request-context.ts";
 
@@ -23,7 +23,7 @@ export function mintChanges(
   command: MintCommand,
   stored: StoredRow | undefined,
   { minter, hybridClock, limits: { valueBytesMax } }: MintTools,
-): MintOutcome | Refused {
+): RowMintResult | Refused {
   const seen = decodeContext(command.context);
   const changes = decodeOrUndefined(command.value);
   if (seen === undefined || changes === undefined) {

@@ -39,7 +39,7 @@ export interface RowLimits {
 }
 
 /** What an attempt to write has done to the row. The caller makes the shard's answer (`Minted`) of it. */
-export interface MintOutcome
+export interface RowMintResult
   extends Pick<Minted, "versions" | "context" | "follows" | "stamp" | "dot" | "superseded"> {
   /**
    * - `versionAdded`: the caller stores `versions`, with `dot` as `ownDot`.
@@ -55,7 +55,7 @@ export interface MintTools {
   readonly hybridClock: HybridClock;
   readonly limits: RowLimits;
   /** Whether all nodes can read a version that has a time beside its stamp. */
-  readonly mayDate?: boolean;
+  readonly keepsWriteTimes?: boolean;
 }
 
 /** Applies a client's put or delete to a row. `stored` is undefined if the row is absent or damaged. */
@@ -63,7 +63,7 @@ export function mintRow(
   command: MintCommand,
   stored: StoredRow | undefined,
   tools: MintTools,
-): MintOutcome | Refused {
+): RowMintResult | Refused {
   const { minter, hybridClock } = tools;
   const context = checkedContext(command, tools);
   if ("reason" in context) return context;
@@ -74,12 +74,15 @@ export function mintRow(
     clockOnlyIfReplaced(command, stored.versions, context) ?? decodeVersions(stored.versions);
   const alreadyStored = findOperation(set, command.operationId);
   if (alreadyStored !== undefined && needsHigherStamp(command, alreadyStored)) {
+    // This `lww` write has lost to a stamp from the future. Its first version is dropped, and it is minted again.
     seen = { context, follows: followedBy([alreadyStored], seen.follows) };
     set = { ...set, siblings: [] };
   } else if (alreadyStored !== undefined) {
+    // A retry: the row has this operation, so nothing is minted.
     const known = seenByRepeat(alreadyStored, { requestContext: context, follows: seen.follows });
     return unchanged(stored, alreadyStored, known, hasExpired(alreadyStored, hybridClock));
   }
+  // An attempt that comes late must not replace what was written after its operation.
   const laterWinner = laterWrite(command, set, hybridClock);
   if (laterWinner !== undefined) return unchanged(stored, laterWinner, seen, true);
   return addVersion(command, { set, ownedTo: minter.ownedTo(stored) }, seen, tools);
@@ -110,12 +113,12 @@ function addVersion(
   command: MintCommand,
   row: OwnedRow | undefined,
   seen: Seen,
-  { minter, hybridClock, limits, mayDate }: MintTools,
-): MintOutcome | Refused {
+  { minter, hybridClock, limits, keepsWriteTimes }: MintTools,
+): RowMintResult | Refused {
   let replaced = seen;
   const { siblings } = row?.set ?? EMPTY_VERSIONS;
   if (siblingLimitRefusal(command, siblings, seen.context, limits) !== undefined) {
-    replaced = withDead(seen, siblings, hybridClock);
+    replaced = seenWithDeadSiblings(seen, siblings, hybridClock);
     const tooMuch = siblingLimitRefusal(command, siblings, replaced.context, limits);
     if (tooMuch !== undefined) return tooMuch;
   }
@@ -134,7 +137,7 @@ function addVersion(
     encoding: command.encoding,
     expiresAtMs: command.expiresAtMs,
     value: command.value,
-    writtenAtMs: mayDate ? timeBeside(stamp, command, hybridClock) : undefined,
+    writtenAtMs: keepsWriteTimes ? timeBeside(stamp, command, hybridClock) : undefined,
   });
   return {
     type: "versionAdded",
@@ -159,7 +162,7 @@ function unchanged(
   { stamp, dot }: Version,
   seen: Seen,
   isSuperseded: boolean,
-): MintOutcome {
+): RowMintResult {
   return {
     type: "unchanged",
     versions,
@@ -197,7 +200,11 @@ function siblingLimitRefusal(
  * What a write replaces if there is no room for it otherwise: what its client has seen, and also what is deleted or has
  * expired.
  */
-function withDead(seen: Seen, siblings: readonly Version[], hybridClock: HybridClock): Seen {
+function seenWithDeadSiblings(
+  seen: Seen,
+  siblings: readonly Version[],
+  hybridClock: HybridClock,
+): Seen {
   const dead = siblings.filter((each) => each.tombstone || hasExpired(each, hybridClock));
   const deadEntries = coveredEntries(dead, () => false);
   return joinSeen(seen, deadEntries);

@@ -1,5 +1,5 @@
 import type { Clock, Random } from "@coterie/core";
-import { allowsDatedVersions } from "@coterie/hash-ring";
+import { allowsWriteTimes } from "@coterie/hash-ring";
 import { HybridClock } from "@coterie/hybrid-clock";
 import type { ActorId, Dot } from "@coterie/vector-clock";
 import { decodeVersions, type Era, encodeVersions } from "@coterie/versions";
@@ -24,7 +24,7 @@ import { DotMinter } from "./dot-minter.ts";
 import { laterLoser, restampLoser } from "./later-loser.ts";
 import { mergeRow } from "./merge-row.ts";
 import { mintChanges } from "./mint-changes.ts";
-import { type MintOutcome, mintRow, type RowLimits } from "./mint-row.ts";
+import { mintRow, type RowLimits, type RowMintResult } from "./mint-row.ts";
 
 /** The part of `EraGuard` that writes of rows need. */
 interface RowGuard {
@@ -96,7 +96,12 @@ export class RowWriter {
     const held = getRow(transaction, command.row);
     const write = command.isUpdate === true ? mintChanges : mintRow;
     const { hybridClock, limits } = this;
-    const tools = { minter: this.#minter, hybridClock, limits, mayDate: this.#mayDate };
+    const tools = {
+      minter: this.#minter,
+      hybridClock,
+      limits,
+      keepsWriteTimes: this.#keepsWriteTimes,
+    };
     const written = write(command, held.stored, tools);
     if (written.type === "refused") return written;
     if (written.type === "versionAdded") {
@@ -121,7 +126,8 @@ export class RowWriter {
     // stops using it.
     if (merged.actorCopied) this.#minter = undefined;
     let { versions } = merged;
-    const mayRestamp = command.mayRestamp === true && this.#mayDate && merged.changed;
+    // In `lww`, the later write may have lost to a stamp from the future. Then it is minted again, so that it wins.
+    const mayRestamp = command.mayRestamp === true && this.#keepsWriteTimes && merged.changed;
     const loser =
       mayRestamp && stored !== undefined
         ? laterLoser(stored.versions, command.versions, this.hybridClock)
@@ -242,7 +248,7 @@ export class RowWriter {
 
   /** Names each field, which is up to 2 µs faster than to spread the outcome (docs/decisions/0024). */
   #asMinted(
-    { type: outcome, versions, context, follows, stamp, dot, superseded }: MintOutcome,
+    { type: outcome, versions, context, follows, stamp, dot, superseded }: RowMintResult,
     recovering: boolean,
     partition: number,
   ): Minted {
@@ -253,9 +259,9 @@ export class RowWriter {
     return superseded ? { ...minted, superseded } : minted;
   }
 
-  get #mayDate(): boolean {
+  get #keepsWriteTimes(): boolean {
     const { installedRing } = this.#meta;
-    return installedRing !== undefined && allowsDatedVersions(installedRing.ring.record);
+    return installedRing !== undefined && allowsWriteTimes(installedRing.ring.record);
   }
 
   #era(partition: number): { readonly era?: Era } {

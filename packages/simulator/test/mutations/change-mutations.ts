@@ -61,7 +61,7 @@ export const CHANGE_MUTATIONS: readonly Mutation[] = [
       'this.#ask(primaries, (to) => ({ type: "end", to, rows: this.#rows }) || ({\n                type: "sweep"',
     ),
     edit(
-      "shard-engine/collection/collector.js",
+      "shard-engine/collection/shard-collector.js",
       "eraStore.currentRoundId(partition) !== roundId",
       "false",
     ),

@@ -73,7 +73,7 @@ export const MUTATIONS: readonly Mutation[] = [
   ),
   mutation(
     "a write is called failed because one node refused it, although an earlier attempt may have succeeded",
-    edit("node/requests/routed-request.js", "isRefused && routed.isInDoubt", "false"),
+    edit("node/requests/routing/routed-request.js", "isRefused && routed.isInDoubt", "false"),
   ),
   mutationIn(
     { upgrades: true },
@@ -176,7 +176,7 @@ export const MUTATIONS: readonly Mutation[] = [
   mutationShownBy(
     { file: "clocks.test.ts", title: "ends with the later of two writes in a network partition" },
     "a hint wins over a later write, because their stamps from the future do not tell the time",
-    edit("shard-engine/rows/mint-row.js", "mayDate ?", "false ?"),
+    edit("shard-engine/rows/mint-row.js", "keepsWriteTimes ?", "false ?"),
   ),
   mutationShownBy(
     { file: "clocks.test.ts", title: "takes a write whose hint arrives after a read has met" },

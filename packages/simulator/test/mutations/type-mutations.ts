@@ -3,11 +3,11 @@ import { edit, type Mutation, mutationIn, mutationShownBy, type Setting } from "
 const TYPES: Setting = { types: true };
 
 const APPLY = "data-types/apply-changes.js";
-const CHANGES = "node/requests/data-type-changes.js";
+const CHANGES = "node/requests/data-types/data-type-changes.js";
 const IDS = "data-types/change-ids.js";
 const LOOK_UP = "node/requests/coordinator-adapter.js";
 const REMOVED = "data-types/removed-entries.js";
-const TALLIES = "node/requests/tallies.js";
+const TALLIES = "node/requests/data-types/tallies.js";
 const TALLY = "data-types/tally.js";
 
 const MAPS = "typed-maps.test.ts";
@@ -50,7 +50,7 @@ export const TYPE_MUTATIONS: readonly Mutation[] = [
   mutationIn(
     TYPES,
     "later removals do not name a request whose removals a node has looked up",
-    edit("node/requests/data-type-requests.js", "request.retry = true", "void 0"),
+    edit("node/requests/data-types/data-type-requests.js", "request.retry = true", "void 0"),
   ),
   mutationIn(
     TYPES,

@@ -269,3 +269,25 @@ it("partitions without data cost a backup no calls of their own", async () => {
   // Each partition that is read takes four: n1 asks two others for hints and for rows.
   expect(calls).toBeLessThan(100);
 });
+
+it("a version with a time beside its stamp is restored without it while nodes of release 0.1.0 may run", async () => {
+  const bucket = { mode: "lww" } as const;
+  const scenario = await Scenario.begin({ nodes: 3, bucket });
+  const [a] = scenario.nodesOf("cart") as [NodeId];
+  for (const [byMs, value] of [
+    [HOUR_MS, "future"],
+    [-HOUR_MS, "now"],
+  ] as const) {
+    for (const { clock } of scenario.cluster.nodes) clock.offsetMs += byMs;
+    await scenario.run(20_000);
+    await scenario.via(a).put("cart", value, { w: 3 });
+  }
+  const hasTime = ({ rows }: Backup): boolean[] =>
+    rows.map(({ versions }) => decodeVersions(versions).siblings[0]!.writtenAtMs !== undefined);
+  const backup = await backUp(scenario, a);
+  expect(hasTime(backup)).toEqual([true]);
+
+  const older = await Scenario.begin({ nodes: 3, bucket, featureLevel: 1 });
+  expect(await restore(older, a, backup.rows)).toMatchObject(RESTORED);
+  expect(hasTime(await backUp(older, a))).toEqual([false]);
+});

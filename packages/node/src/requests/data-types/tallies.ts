@@ -10,7 +10,7 @@ import {
 import { countText } from "@coterie/data-types";
 import { joinContextTokens } from "@coterie/versions";
 import { type Change, Error_Code, type UpdateRequest, type UpdateResponse } from "@coterie/wire";
-import { type Failure, failure, isFailure } from "../wire/failure.ts";
+import { type Failure, failure, isFailure } from "../../wire/failure.ts";
 
 type Answer = UpdateResponse | Failure;
 

@@ -7,7 +7,7 @@ import {
   highestStamp,
 } from "@coterie/versions";
 import { Encoding, type GetResponse, type Receipt } from "@coterie/wire";
-import { contextOf } from "./read-answer.ts";
+import { contextOf } from "../read-answer.ts";
 
 /**
  * The context of a key that was never written. It is not empty: a removal that is limited to it removes nothing, while

@@ -1,6 +1,6 @@
 import type { Clock, NodeId, Timer, Timers } from "@coterie/core";
-import type { NodeEvent, SlowRequest } from "../node-event.ts";
-import type { Span, SpanFacts, SpanName, Spans } from "../spans.ts";
+import type { NodeEvent, SlowRequest } from "../../node-event.ts";
+import type { Span, SpanFacts, SpanName, Spans } from "../../spans.ts";
 import type { ClientOperation } from "./answered-request.ts";
 
 export interface SlowRequestsParts {

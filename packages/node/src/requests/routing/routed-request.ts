@@ -1,9 +1,11 @@
+import type { RingView } from "@coterie/hash-ring";
 import type { Bucket } from "@coterie/quorum";
+import { partitionOfRow } from "@coterie/shard-engine";
 import type { Era } from "@coterie/versions";
 import { Error_Code } from "@coterie/wire";
-import type { Span } from "../spans.ts";
-import { type Failure, failure, isFailure } from "../wire/failure.ts";
-import type { AnswerOf, RequestKind, RequestOf } from "../wire/request-kinds.ts";
+import type { Span } from "../../spans.ts";
+import { type Failure, failure, isFailure } from "../../wire/failure.ts";
+import type { AnswerOf, RequestKind, RequestOf } from "../../wire/request-kinds.ts";
 
 /** The bucket, row and deadline of a request, and when it came. Without a fault as far as `requestFault` can tell. */
 export interface RequestTarget {
@@ -70,4 +72,8 @@ export function inDoubt({ request, target }: RoutedRequest): Failure {
       ...("operationId" in request ? { operationId: request.operationId } : {}),
     },
   );
+}
+
+export function partitionUnder(row: Uint8Array, { record }: RingView): number {
+  return partitionOfRow(row, record.partitions);
 }

@@ -1,7 +1,7 @@
 import { CodecError, decodeUtf8, listNodeIds, toHex } from "@coterie/core";
 import type { Receipt } from "@coterie/wire";
-import type { Span, SpanFacts, Spans } from "../spans.ts";
-import { isFailure } from "../wire/failure.ts";
+import type { Span, SpanFacts, Spans } from "../../spans.ts";
+import { isFailure } from "../../wire/failure.ts";
 import { type ClientOperation, type RequestLevel, resultOf } from "./answered-request.ts";
 
 /** What the span of a request says about it from the beginning. */

@@ -2,20 +2,15 @@ import { bytesEqual, type Clock } from "@coterie/core";
 import type { ActorId } from "@coterie/vector-clock";
 import {
   causalityOf,
-  changedAtMs,
   decodeCausality,
   decodeVersions,
-  encodeCausality,
   encodeVersions,
   FIRST_ERA,
-  foldClock,
   isBehind,
   isFoldOf,
   isLive,
-  type VersionSet,
 } from "@coterie/versions";
 import {
-  type Candidate,
   type CollectableRow,
   type Collected,
   type CollectionAnswer,
@@ -29,14 +24,14 @@ import type { EraStore } from "../meta/era-store.ts";
 import { ringOfEpoch } from "../meta/ring-check.ts";
 import type { ShardMeta, ShardRing } from "../meta/shard-meta.ts";
 import { getRow } from "../row-format/held-row.ts";
-import { decodeFoundRow, encodeRow } from "../row-format/row-codec.ts";
+import { encodeRow } from "../row-format/row-codec.ts";
 import { partitionOfRow, partitionRange } from "../row-format/row-key.ts";
 import { deleteRow } from "../rows/delete-row.ts";
-import { entriesOf } from "../store/entries-of.ts";
 import type { OrderedTransaction } from "../store/ordered-store.ts";
+import { candidatesIn } from "./candidate-search.ts";
 import type { PartitionIndexes } from "./discard.ts";
 
-export interface CollectorParts extends PartitionIndexes {
+export interface ShardCollectorParts extends PartitionIndexes {
   readonly meta: ShardMeta;
   readonly eraStore: EraStore;
   readonly clock: Pick<Clock, "nowMs">;
@@ -45,10 +40,10 @@ export interface CollectorParts extends PartitionIndexes {
 }
 
 /** Carries out the steps of collection rounds at one shard. Each step checks its conditions in its own transaction. */
-export class Collector {
-  readonly #parts: CollectorParts;
+export class ShardCollector {
+  readonly #parts: ShardCollectorParts;
 
-  constructor(parts: CollectorParts) {
+  constructor(parts: ShardCollectorParts) {
     this.#parts = parts;
   }
 
@@ -77,7 +72,7 @@ export class Collector {
     const { partition, rows } = question;
     return {
       type: "vote",
-      holds: rows.map((each) => isHeld(transaction, each, nowMs)),
+      holds: rows.map((each) => hasExactly(transaction, each, nowMs)),
       era: eraStore.committed(partition) ?? FIRST_ERA,
       recovering: meta.isCommittedAsRecovering(partition),
       actor: actor(),
@@ -153,6 +148,7 @@ export class Collector {
     return { type: "collected", ...done };
   }
 
+  /** Forgets a deleted key for good, or shortens the clock of a live one. A row that has changed is kept. */
   #deleteOrFold(
     transaction: OrderedTransaction,
     partition: number,
@@ -189,60 +185,8 @@ function ringIfStable(meta: ShardMeta, epoch: number): ShardRing | Refused {
   return refused("epoch", "a ring change is on its way");
 }
 
-/** All writes of the shard wait while rows of about so many bytes are looked at. */
-const LOOK_BYTES_MAX = 1 << 20;
-
-/** Finds the rows of a range that a round may delete or fold. */
-function candidatesIn(
-  transaction: OrderedTransaction,
-  range: ReturnType<typeof partitionRange>,
-  question: Extract<CollectionQuestion, { type: "candidates" }>,
-  nowMs: number,
-): CollectionAnswer {
-  const { from = range.from, limit } = question;
-  const minters = question.living && new Set(question.living);
-  const rows: Candidate[] = [];
-  let expiryMs: number | undefined;
-  let next: Uint8Array | undefined;
-  const seen = { rows: 0, bytes: 0 };
-  for (const { key, value } of entriesOf(transaction, "rows", from, range.to)) {
-    if (seen.rows === limit || seen.bytes > LOOK_BYTES_MAX) {
-      next = key;
-      break;
-    }
-    seen.rows++;
-    seen.bytes += value.length;
-    const stored = decodeFoundRow(key, value);
-    if (stored === undefined) continue;
-    const set = decodeVersions(stored.versions);
-    for (const { expiresAtMs = 0 } of set.siblings) {
-      if (expiresAtMs > nowMs) expiryMs = Math.min(expiryMs ?? expiresAtMs, expiresAtMs);
-    }
-    const found = candidateOf(key, stored.versions, set, nowMs, minters);
-    if (found !== undefined) rows.push(found);
-  }
-  const tombstones = rows.filter(isDeletable).length;
-  return { type: "candidates", rows, tombstones, next, expiryMs };
-}
-
-/** A row without live versions may be deleted. For other rows, the clock may be shortened. */
-function candidateOf(
-  row: Uint8Array,
-  versions: Uint8Array,
-  set: VersionSet,
-  nowMs: number,
-  minters: ReadonlySet<ActorId> | undefined,
-): Candidate | undefined {
-  const found = { row, causality: causalityOf(versions), changedAtMs: changedAtMs(set, nowMs) };
-  if (!set.siblings.some((version) => isLive(version, nowMs))) {
-    return { ...found, folded: undefined };
-  }
-  if (minters === undefined) return undefined;
-  const folded = foldClock(decodeCausality(found.causality), (actor) => minters.has(actor));
-  return folded && { ...found, folded: encodeCausality(folded) };
-}
-
-function isHeld(
+/** Whether the shard has the row exactly as the leader of the round has it. */
+function hasExactly(
   transaction: OrderedTransaction,
   collectable: CollectableRow,
   nowMs: number,

@@ -1,7 +1,7 @@
 import { VirtualTime } from "@coterie/core/testing";
 import { Error_Code, Level } from "@coterie/wire";
 import { expect, test } from "vitest";
-import { failure } from "../wire/failure.ts";
+import { failure } from "../../wire/failure.ts";
 import { type AnsweredRequest, observed, requestLevelOf } from "./answered-request.ts";
 
 function scene() {

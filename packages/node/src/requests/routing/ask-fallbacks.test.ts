@@ -9,8 +9,8 @@ import {
   PutResponseSchema,
 } from "@coterie/wire";
 import { expect, test } from "vitest";
-import { defaultBucket } from "../buckets/bucket-definition.ts";
-import { failure } from "../wire/failure.ts";
+import { defaultBucket } from "../../buckets/bucket-definition.ts";
+import { failure } from "../../wire/failure.ts";
 import { type AskFallbacksParts, askFallbacks } from "./ask-fallbacks.ts";
 
 const WRITTEN = { case: "put", value: create(PutResponseSchema) } as const;

@@ -1,6 +1,6 @@
 import type { Clock } from "@coterie/core";
 import { Error_Code, Level } from "@coterie/wire";
-import { isFailure } from "../wire/failure.ts";
+import { isFailure } from "../../wire/failure.ts";
 
 export type ClientOperation = "put" | "get" | "delete" | "update" | "list_keys";
 

@@ -1,7 +1,7 @@
 import { VirtualTime } from "@coterie/core/testing";
 import { expect, test } from "vitest";
-import type { NodeEvent } from "../node-event.ts";
-import type { Span, SpanFacts, SpanName, Spans } from "../spans.ts";
+import type { NodeEvent } from "../../node-event.ts";
+import type { Span, SpanFacts, SpanName, Spans } from "../../spans.ts";
 import { SlowRequests } from "./slow-requests.ts";
 
 const PUT: SpanFacts = { bucket: "carts", level: "quorum", forwarded: false };

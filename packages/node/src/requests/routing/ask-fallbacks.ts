@@ -1,10 +1,10 @@
 import type { Clock, NodeId } from "@coterie/core";
 import { Error_Code } from "@coterie/wire";
-import type { Cluster } from "../membership/cluster.ts";
-import type { Peers } from "../membership/peers.ts";
-import type { RingGossip } from "../ring/ring-gossip.ts";
-import { type Failure, isFailure } from "../wire/failure.ts";
-import { type AnswerOf, answerIn, type RequestKind } from "../wire/request-kinds.ts";
+import type { Cluster } from "../../membership/cluster.ts";
+import type { Peers } from "../../membership/peers.ts";
+import type { RingGossip } from "../../ring/ring-gossip.ts";
+import { type Failure, isFailure } from "../../wire/failure.ts";
+import { type AnswerOf, answerIn, type RequestKind } from "../../wire/request-kinds.ts";
 import { callCoordinator, mayBeAcceptedElsewhere } from "./call-coordinator.ts";
 import { inDoubt, type RoutedRequest } from "./routed-request.ts";
 

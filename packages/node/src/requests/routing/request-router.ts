@@ -1,16 +1,15 @@
 import { listNodeIds, type NodeId, type NodeIdList } from "@coterie/core";
-import type { RingView } from "@coterie/hash-ring";
-import { partitionOfRow } from "@coterie/shard-engine";
 import { Error_Code, WriteEffect } from "@coterie/wire";
-import type { NodeStore } from "../data-directory/node-store.ts";
-import { type Failure, failure, isFailure } from "../wire/failure.ts";
-import { type AnswerOf, isSloppy, type RequestKind } from "../wire/request-kinds.ts";
+import type { NodeStore } from "../../data-directory/node-store.ts";
+import { type Failure, failure, isFailure } from "../../wire/failure.ts";
+import { type AnswerOf, isSloppy, type RequestKind } from "../../wire/request-kinds.ts";
 import { askFallbacks } from "./ask-fallbacks.ts";
 import { type EraOfPrimariesParts, eraOfPrimaries } from "./era-of-primaries.ts";
 import { forwardToPrimaries, type PrimariesAsked } from "./forward-to-primaries.ts";
 import {
   afterAttempts,
   inDoubt,
+  partitionUnder,
   type RequestHandlers,
   type RequestTarget,
   type RoutedRequest,
@@ -216,10 +215,6 @@ export class RequestRouter {
     const { ring } = this.#parts.cluster;
     return ring.fallbacks(partitionUnder(row, ring), bucket.n);
   }
-}
-
-export function partitionUnder(row: Uint8Array, { record }: RingView): number {
-  return partitionOfRow(row, record.partitions);
 }
 
 /**

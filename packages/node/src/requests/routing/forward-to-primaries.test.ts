@@ -10,9 +10,9 @@ import {
   PutResponseSchema,
 } from "@coterie/wire";
 import { expect, test } from "vitest";
-import { defaultBucket } from "../buckets/bucket-definition.ts";
-import { rejectedCall } from "../peer-calls/peer-service.ts";
-import { failure } from "../wire/failure.ts";
+import { defaultBucket } from "../../buckets/bucket-definition.ts";
+import { rejectedCall } from "../../peer-calls/peer-service.ts";
+import { failure } from "../../wire/failure.ts";
 import { RequestRouter, type RequestRouterParts } from "./request-router.ts";
 
 type Answer = CallResult<PeerReply>;

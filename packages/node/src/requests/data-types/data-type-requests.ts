@@ -13,11 +13,11 @@ import {
   UpdateRequestSchema,
   type UpdateResponse,
 } from "@coterie/wire";
-import { type Failure, failure, isFailure } from "../wire/failure.ts";
-import type { CoordinatorAdapter } from "./coordinator-adapter.ts";
+import { type Failure, failure, isFailure } from "../../wire/failure.ts";
+import type { CoordinatorAdapter } from "../coordinator-adapter.ts";
+import type { RequestRouter } from "../routing/request-router.ts";
+import { type RequestTarget, routedRequest } from "../routing/routed-request.ts";
 import { isRemoval, mustLookUp } from "./data-type-changes.ts";
-import type { RequestRouter } from "./request-router.ts";
-import { type RequestTarget, routedRequest } from "./routed-request.ts";
 import type { Tallies } from "./tallies.ts";
 
 export interface DataTypeRequestsParts {

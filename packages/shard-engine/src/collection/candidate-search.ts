@@ -1,0 +1,74 @@
+import type { ActorId } from "@coterie/vector-clock";
+import {
+  causalityOf,
+  changedAtMs,
+  decodeCausality,
+  decodeVersions,
+  encodeCausality,
+  foldClock,
+  isLive,
+  type VersionSet,
+} from "@coterie/versions";
+import {
+  type Candidate,
+  type CollectionAnswer,
+  type CollectionQuestion,
+  isDeletable,
+} from "../commands/collection-commands.ts";
+import { decodeFoundRow } from "../row-format/row-codec.ts";
+import type { partitionRange } from "../row-format/row-key.ts";
+import { entriesOf } from "../store/entries-of.ts";
+import type { OrderedTransaction } from "../store/ordered-store.ts";
+
+/** All writes of the shard wait while rows of about so many bytes are looked at. */
+const LOOK_BYTES_MAX = 1 << 20;
+
+/** Finds the rows of a range that a round may delete or fold. */
+export function candidatesIn(
+  transaction: OrderedTransaction,
+  range: ReturnType<typeof partitionRange>,
+  question: Extract<CollectionQuestion, { type: "candidates" }>,
+  nowMs: number,
+): CollectionAnswer {
+  const { from = range.from, limit } = question;
+  const minters = question.living && new Set(question.living);
+  const rows: Candidate[] = [];
+  let expiryMs: number | undefined;
+  let next: Uint8Array | undefined;
+  const seen = { rows: 0, bytes: 0 };
+  for (const { key, value } of entriesOf(transaction, "rows", from, range.to)) {
+    if (seen.rows === limit || seen.bytes > LOOK_BYTES_MAX) {
+      next = key;
+      break;
+    }
+    seen.rows++;
+    seen.bytes += value.length;
+    const stored = decodeFoundRow(key, value);
+    if (stored === undefined) continue;
+    const set = decodeVersions(stored.versions);
+    for (const { expiresAtMs = 0 } of set.siblings) {
+      if (expiresAtMs > nowMs) expiryMs = Math.min(expiryMs ?? expiresAtMs, expiresAtMs);
+    }
+    const found = candidateOf(key, stored.versions, set, nowMs, minters);
+    if (found !== undefined) rows.push(found);
+  }
+  const tombstones = rows.filter(isDeletable).length;
+  return { type: "candidates", rows, tombstones, next, expiryMs };
+}
+
+/** A row without live versions may be deleted. For other rows, the clock may be shortened. */
+function candidateOf(
+  row: Uint8Array,
+  versions: Uint8Array,
+  set: VersionSet,
+  nowMs: number,
+  minters: ReadonlySet<ActorId> | undefined,
+): Candidate | undefined {
+  const found = { row, causality: causalityOf(versions), changedAtMs: changedAtMs(set, nowMs) };
+  if (!set.siblings.some((version) => isLive(version, nowMs))) {
+    return { ...found, folded: undefined };
+  }
+  if (minters === undefined) return undefined;
+  const folded = foldClock(decodeCausality(found.causality), (actor) => minters.has(actor));
+  return folded && { ...found, folded: encodeCausality(folded) };
+}

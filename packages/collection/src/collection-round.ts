@@ -86,9 +86,9 @@ export interface RoundOptions<Row> {
 
 /**
  * The leader's side of one collection round of one partition. It is pure: it returns the messages to send and takes the
- * answers. The caller, in a node `runRound`, owns time, retries and the choice of rows. Each step waits for
- * every node that was asked, and a node answers when what the step changes is durable there. A node that does not
- * answer ends the round and is named as the blocker.
+ * answers. In a node, `runRound` sends them, and `CollectionLeader` decides when a round begins and for which rows.
+ * Each step waits for every node that was asked, and a node answers when what the step changes is durable there. A node
+ * that does not answer ends the round and is named as the blocker.
  *
  * The steps are vote, sweep, close and delete. The table in docs/deletes-and-repair.md says what a node confirms in
  * each. The reasons for their order:

@@ -3,7 +3,7 @@ export { AssertionError, assert, assertNever } from "./assert.ts";
 export { ByteReader, ByteWriter, CodecError } from "./byte-codec.ts";
 export { bytesEqual, compareBytes, fromHex, toHex } from "./bytes.ts";
 export { Capacity } from "./capacity.ts";
-export { type Clock, sleep, type Timer, type Timers } from "./clock.ts";
+export { CLOCK_DIFFERENCE_MS_MAX, type Clock, sleep, type Timer, type Timers } from "./clock.ts";
 export { cutBytes } from "./cut-bytes.ts";
 export { type Identity, identityInWords, identityOfUris, urisOfIdentity } from "./identity.ts";
 export { inLanes } from "./in-lanes.ts";

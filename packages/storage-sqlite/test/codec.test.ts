@@ -196,7 +196,7 @@ const staged: fc.Arbitrary<Staged> = fc.oneof(
     versions: bytes,
     recovering: fc.boolean(),
     era,
-    covered: fc.constantFrom(true as const, undefined),
+    wasAlreadySeen: fc.constantFrom(true as const, undefined),
   }),
   whole<Result<"minted">>({
     type: fc.constant("minted"),

@@ -32,7 +32,8 @@ test("the clock of a lone version is the same as after decoding the set, also fo
       const right = decodeOrNothing(bytes);
       const [one, another] = right?.siblings ?? [];
       const told = loneClockOf(bytes);
-      if (right === undefined || one === undefined || another || one.twins || one.follows) {
+      const isPlain = !(another || one?.twins || one?.follows) && one?.writtenAtMs === undefined;
+      if (right === undefined || one === undefined || !isPlain) {
         expect(told).toBeUndefined();
         return;
       }

@@ -21,8 +21,8 @@ const PLAIN_MAX = FOLLOWS - 1;
 
 /**
  * Decodes what a shard needs to overwrite a set or to keep it as it is, without its value. Works for sets with one
- * version that follows no operation, which is nearly all. Undefined for other sets and for invalid bytes. It checks as
- * much as `decodeVersions`.
+ * version that follows no operation and has no time beside its stamp, which is nearly all. Undefined for other sets and
+ * for invalid bytes. It checks as much as `decodeVersions`.
  */
 export function loneClockOf(encoded: Uint8Array): LoneClock | undefined {
   try {

@@ -13,6 +13,7 @@ function expectedOf({ context, siblings }: VersionSet) {
   if (only === undefined || others.length > 0) return undefined;
   const { stamp, tombstone, encoding, expiresAtMs, value, repeated, twins, follows } = only;
   if (repeated !== undefined || twins !== undefined || follows !== undefined) return undefined;
+  if (only.writtenAtMs !== undefined) return undefined;
   const writer = new ByteWriter();
   context.encode(writer);
   return { context: writer.finish(), stamp, tombstone, encoding, expiresAtMs, value };

@@ -17,9 +17,10 @@ export interface LoneVersion
 const PLAIN = 3 | TOMBSTONE | EXPIRES;
 
 /**
- * Decodes a set that has one version, without a twin or followed operations, and was sent once. Most keys have such a
- * set. Undefined for all other sets. Use `decodeVersions` for these. It takes a third of the time, because it skips the
- * clock, the dot and the operation id, which readers do not get. The bytes must have been checked before.
+ * Decodes a set that has one version, which was sent once and has no twin, no followed operations and no time beside
+ * its stamp. Most keys have such a set. Undefined for all other sets. Use `decodeVersions` for these. It takes a third
+ * of the time, because it skips the clock, the dot and the operation id, which readers do not get. The bytes must have
+ * been checked before.
  */
 export function loneVersionOf(encoded: Uint8Array): LoneVersion | undefined {
   const reader = new ByteReader(encoded);

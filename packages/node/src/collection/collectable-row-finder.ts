@@ -1,4 +1,10 @@
-import { type Clock, compareTokens, type Token, xxh64 } from "@coterie/core";
+import {
+  CLOCK_DIFFERENCE_MS_MAX,
+  type Clock,
+  compareTokens,
+  type Token,
+  xxh64,
+} from "@coterie/core";
 import type { TreeId } from "@coterie/merkle-tree";
 import { type CollectableRow, isDeletable } from "@coterie/shard-engine";
 import { bucketOfRow } from "../buckets/bucket-of-row.ts";
@@ -20,8 +26,6 @@ export interface CollectableRowFinderParts {
 const LOOK_ROWS = 256;
 /** Rows that one round collects at most. The leader keeps their clocks in memory. */
 const ROUND_ROWS = 16_384;
-/** Stamps further ahead than this come from wrong clocks. */
-const AHEAD_MS = 60_000;
 /** This node remembers when it first saw a delete with such a stamp, for at most this many (20 MB). Others wait. */
 const AHEAD_MAX = 262_144;
 
@@ -137,7 +141,8 @@ export class CollectableRowFinder {
     if (clockCheck.whyUntrusted !== undefined) return this.#graceMs;
     const { changedAtMs } = change;
     const nowMs = clock.nowMs();
-    if (changedAtMs <= nowMs + AHEAD_MS) return Math.max(0, changedAtMs + this.#graceMs - nowMs);
+    if (changedAtMs <= nowMs + CLOCK_DIFFERENCE_MS_MAX)
+      return Math.max(0, changedAtMs + this.#graceMs - nowMs);
     // The stamp comes from a clock that was wrong, and does not say when the row changed. For a delete, the period
     // begins when it is first seen. Such a row that is only to be folded does not wait: only deletes need the period.
     if (!isDeletable(change)) return 0;

@@ -1,4 +1,4 @@
-import type { Clock, NodeId } from "@coterie/core";
+import { CLOCK_DIFFERENCE_MS_MAX, type Clock, type NodeId } from "@coterie/core";
 
 /** Older readings do not say whether this clock is wrong, because the peer's may have been put right since. */
 const FRESH_MS = 60_000;
@@ -9,8 +9,6 @@ const FRESH_MS = 60_000;
 const KEPT_MS = 24 * 3_600_000;
 /** From this difference on, the node reports that its clock is wrong. */
 const NOTABLE_MS = 10_000;
-/** From this difference on, the node refuses writes that are decided by their stamps. */
-const WRONG_MS = 60_000;
 
 interface Heard {
   /** The peer's wall clock minus this node's monotonic clock. */
@@ -50,7 +48,7 @@ export class ClockCheck {
   /** Why stamps of this node cannot be trusted, as a sentence. Undefined if they can. */
   get whyUntrusted(): string | undefined {
     const aheadMs = this.#aheadMs();
-    return Math.abs(aheadMs) > WRONG_MS ? sentence(aheadMs) : undefined;
+    return Math.abs(aheadMs) > CLOCK_DIFFERENCE_MS_MAX ? sentence(aheadMs) : undefined;
   }
 
   /** Why the clock should be looked at, as a sentence. Undefined if it is right. */

@@ -215,6 +215,7 @@ export class Handoff {
       await this.#parts.store.adoptClosedRound(partition, held.era.collected);
       return "later";
     }
+    // In `lww` the primary may have seen the write without keeping it. That is final (docs/decisions/0023).
     const hinted = decodeCausalityOf(versions);
     if (held.versions !== undefined && subsumes(decodeCausality(held.versions), hinted)) {
       return "durable";

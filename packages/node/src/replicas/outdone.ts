@@ -1,10 +1,7 @@
-import { bytesEqual } from "@coterie/core";
+import { bytesEqual, CLOCK_DIFFERENCE_MS_MAX } from "@coterie/core";
 import type { BucketRules, Staged } from "@coterie/shard-engine";
 import { decodeVersions, type Version, type VersionSet } from "@coterie/versions";
 import type { ClockCheck } from "../membership/clock-check.ts";
-
-/** A copy never takes this long to arrive. If stamps differ by more, a clock is wrong. */
-const OUTDONE_MS = 60_000;
 
 /**
  * Whether a write to an `lww` row has lost against a version that its coordinator cannot have known. (Had it known the
@@ -17,7 +14,7 @@ export function isOutdone(sent: Uint8Array, staged: Staged, nowMs: number): bool
   if (staged.type !== "merged" || bytesEqual(sent, staged.versions)) return false;
   // Either the winner's writer has seen this write and should win. Or the copy has arrived a second time, and the first
   // answer was the right one.
-  if (staged.covered) return false;
+  if (staged.wasAlreadySeen) return false;
   const written = lastOf(decodeVersions(sent));
   const winner = lastOf(decodeVersions(staged.versions));
   if (written === undefined || winner === undefined) return false;
@@ -25,12 +22,13 @@ export function isOutdone(sent: Uint8Array, staged: Staged, nowMs: number): bool
     return false;
   }
   const { wallMs } = winner.stamp;
-  return wallMs - written.stamp.wallMs > OUTDONE_MS || wallMs > nowMs;
+  return wallMs - written.stamp.wallMs > CLOCK_DIFFERENCE_MS_MAX || wallMs > nowMs;
 }
 
 /**
  * Whether the shard may itself mint a write again that loses to a stamp from the future (`MergeCommand.mayRestamp`). A
- * copy that is no repair has a coordinator, which does this. A node whose clock is behind takes right stamps for such.
+ * copy that is no repair has a coordinator, which does this. A node whose clock is behind would mistake correct
+ * stamps for stamps from the future, so it never does.
  */
 export function mayRestamp(
   { mode }: BucketRules,

@@ -1,8 +1,7 @@
-import { type NodeId, type Timer, toHex } from "@coterie/core";
+import { CLOCK_DIFFERENCE_MS_MAX, type NodeId, type Timer, toHex } from "@coterie/core";
 import { decodeVersions, type Era, highestStamp } from "@coterie/versions";
 import type { Bucket } from "../bucket.ts";
 import type { Ports, Replicas } from "../replicas.ts";
-import { MUCH_LATER_MS } from "../write/outdone-copies.ts";
 
 /** How fast stale replicas are repaired after reads. */
 export interface ReadRepairOptions {
@@ -78,7 +77,7 @@ export class ReadRepair {
   #isFromTheFuture({ bucket, versions }: Repair): boolean {
     if (bucket.mode !== "lww") return false;
     const { wallMs } = highestStamp(decodeVersions(versions));
-    return wallMs > this.#ports.clock.nowMs() + MUCH_LATER_MS;
+    return wallMs > this.#ports.clock.nowMs() + CLOCK_DIFFERENCE_MS_MAX;
   }
 
   #pump(): void {

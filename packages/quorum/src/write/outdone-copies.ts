@@ -1,10 +1,7 @@
-import type { NodeId } from "@coterie/core";
+import { CLOCK_DIFFERENCE_MS_MAX, type NodeId } from "@coterie/core";
 import type { HlcStamp } from "@coterie/hybrid-clock";
 import { highestStampAt } from "./highest-stamp-at.ts";
 import type { WriteRound } from "./write-round.ts";
-
-/** Correct clocks differ by less than this. */
-export const MUCH_LATER_MS = 60_000;
 
 /** The write that `OutdoneCopies` sees to. */
 export interface OutdoneWrite {
@@ -49,8 +46,10 @@ export class OutdoneCopies {
     const restampOrCount = async (): Promise<void> => {
       await before;
       if (!this.#write.isCurrent(round)) return;
-      if (this.#restampedFor.includes(node) || this.#write.minted.superseded) then(true);
-      else if (!(await this.#restampAbove(round, node))) then(!this.#write.isCallerWaiting);
+      const hasComeAfter = this.#restampedFor.includes(node) || this.#write.minted.superseded;
+      if (hasComeAfter) return then(true); // case 1
+      const isRestamped = await this.#restampAbove(round, node); // case 2
+      if (!isRestamped) then(!this.#write.isCallerWaiting); // case 3
     };
     this.#settling = restampOrCount();
   }
@@ -60,7 +59,7 @@ export class OutdoneCopies {
     const above = await highestStampAt(round.target, node);
     const { isCallerWaiting, minted } = this.#write;
     // After the answer, others may have written, with similar stamps. Their writes are later ones.
-    const afterMs = isCallerWaiting ? 0 : minted.stamp.wallMs + MUCH_LATER_MS;
+    const afterMs = isCallerWaiting ? 0 : minted.stamp.wallMs + CLOCK_DIFFERENCE_MS_MAX;
     if (above === undefined || above.wallMs <= afterMs) return false;
     this.#restampedFor = [...this.#restampedFor, node];
     this.#write.restamp(above);

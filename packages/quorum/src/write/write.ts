@@ -37,7 +37,7 @@ export interface WriteTools {
  * Carries out one write (Dynamo §4.5). This node's shard mints the version. As soon as it is staged, and before it is
  * durable here, the row's complete new version set goes to all other primaries in parallel. The promise resolves when W
  * distinct nodes have the write durable, when that has become impossible, or at the deadline. Copies that are still on
- * their way then go on, until `replicationTimeoutMs` after the start.
+ * their way then go on, until `replicationTimeoutMs` after the start, or the deadline if that is later.
  *
  * When no primary can be reached, a fallback may coordinate a sloppy write: it mints the version in a hint, and other
  * fallbacks keep copies of that hint.
@@ -283,6 +283,7 @@ class WriteFlow implements TimedRequest, WriteRoundListener, OutdoneWrite {
   /** Mints the write again with a stamp above that of the version to which it has lost, and sends it anew. */
   restamp(above: HlcStamp): void {
     const { stamp } = this.minted;
+    // With its old stamp in the context, the shard does not take the write's first version for a later write.
     const contextStamp = laterStamp(this.#request.contextStamp ?? stamp, stamp);
     const restamp = { above, isAcknowledged: !this.isCallerWaiting };
     const again = { restamp, contextStamp, retry: true };

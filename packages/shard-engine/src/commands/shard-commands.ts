@@ -260,7 +260,7 @@ export interface Merged {
   /**
    * In `lww`: the row's clock already covered the version that was sent, because it had arrived before or was replaced.
    */
-  readonly covered?: true | undefined;
+  readonly wasAlreadySeen?: true | undefined;
   /** The era of the row's partition now. Undefined: the first. */
   readonly era?: Era | undefined;
 }

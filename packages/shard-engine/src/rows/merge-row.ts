@@ -26,8 +26,8 @@ export interface RowMergeResult {
   readonly versions: Uint8Array;
   /** False if the row already had every version of the set. */
   readonly changed: boolean;
-  /** In `lww`: see `Merged.covered`. */
-  readonly covered?: true;
+  /** In `lww`: see `Merged.wasAlreadySeen`. */
+  readonly wasAlreadySeen?: true;
   /** The set has dots of this actor that this node never minted, so another process uses the same actor. */
   readonly actorCopied: boolean;
 }
@@ -65,9 +65,15 @@ export function mergeRow(
   const changed = merged !== ours;
   const versions = changed || stored === undefined ? encodeVersions(merged) : stored.versions;
   const [last] = theirs.siblings;
-  const isCovered =
+  const wasSeen =
     command.bucket.mode === "lww" && last !== undefined && ours.context.contains(last.dot);
-  return { type: "mergedRow", versions, changed, actorCopied, ...(isCovered && { covered: true }) };
+  return {
+    type: "mergedRow",
+    versions,
+    changed,
+    actorCopied,
+    ...(wasSeen && { wasAlreadySeen: true }),
+  };
 }
 
 /**

@@ -12,7 +12,7 @@ import { type Refused, refused } from "../commands/refusal.ts";
 import type { MintCommand } from "../commands/shard-commands.ts";
 import type { StoredRow } from "../row-format/row-codec.ts";
 import type { MintTools, RowMintResult } from "./mint-row.ts";
-import { laterWrite, mintStamp, tooFarAhead } from "./mint-stamp.ts";
+import { mintStamp, supersedingVersion, tooFarAhead } from "./mint-stamp.ts";
 import { decodeContext, encodeContext } from "./request-context.ts";
 
 /**
@@ -45,7 +45,7 @@ export function mintChanges(
   const stampAbove = (registers: readonly Version[] | undefined): HlcStamp | undefined => {
     if (registers === undefined) return hybridClock.nearWallTime();
     const setsOfOne = registers.map((each) => ({ context: seen, siblings: [each] }));
-    if (setsOfOne.some((set) => laterWrite(asLww, set, hybridClock) !== undefined))
+    if (setsOfOne.some((set) => supersedingVersion(asLww, set, hybridClock) !== undefined))
       return undefined;
     const stamp = mintStamp(asLww, { context: seen, siblings: registers }, hybridClock);
     if (!("aheadMs" in stamp)) return stamp;

@@ -22,7 +22,7 @@ import { type Refused, refused } from "../commands/refusal.ts";
 import type { MintCommand, Minted } from "../commands/shard-commands.ts";
 import type { StoredRow } from "../row-format/row-codec.ts";
 import type { DotMinter } from "./dot-minter.ts";
-import { laterWrite, mintStamp, timeBeside, tooFarAhead } from "./mint-stamp.ts";
+import { mintStamp, supersedingVersion, tooFarAhead, writeTimeToKeep } from "./mint-stamp.ts";
 import { decodeContext, encodeContext } from "./request-context.ts";
 
 /**
@@ -83,7 +83,7 @@ export function mintRow(
     return unchanged(stored, alreadyStored, known, hasExpired(alreadyStored, hybridClock));
   }
   // An attempt that comes late must not replace what was written after its operation.
-  const laterWinner = laterWrite(command, set, hybridClock);
+  const laterWinner = supersedingVersion(command, set, hybridClock);
   if (laterWinner !== undefined) return unchanged(stored, laterWinner, seen, true);
   return addVersion(command, { set, ownedTo: minter.ownedTo(stored) }, seen, tools);
 }
@@ -137,7 +137,7 @@ function addVersion(
     encoding: command.encoding,
     expiresAtMs: command.expiresAtMs,
     value: command.value,
-    writtenAtMs: keepsWriteTimes ? timeBeside(stamp, command, hybridClock) : undefined,
+    writtenAtMs: keepsWriteTimes ? writeTimeToKeep(stamp, command, hybridClock) : undefined,
   });
   return {
     type: "versionAdded",

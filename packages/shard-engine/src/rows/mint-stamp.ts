@@ -27,12 +27,14 @@ function isLate({ retry, begunAtMs }: MintCommand, hybridClock: HybridClock): bo
 }
 
 /**
- * Returns the version in a row that an attempt must not overwrite, because its writer had seen the operation. In `lww`
- * also a version that was written after the operation began, if this attempt is late. If it is not late, the two writes
- * are concurrent and either may win. A write that only gets a higher stamp (`MintCommand.restamp`) has the stamp that
- * it had before in its context.
+ * Returns the version in a row that an attempt must not overwrite:
+ * - In any mode, one whose writer had seen the operation.
+ * - For a write that only gets a higher stamp (`MintCommand.restamp`), one that has replaced it here. But while the
+ *   write is not acknowledged, it may overwrite the version to which it has lost.
+ * - For an `lww` attempt that is late, one that was written after the operation began. If the attempt is not late, the
+ *   two writes are concurrent, and either may win.
  */
-export function laterWrite(
+export function supersedingVersion(
   command: MintCommand,
   { siblings }: VersionSet,
   hybridClock: HybridClock,
@@ -88,7 +90,7 @@ export function mintStamp(
 }
 
 /** The time to keep beside a stamp that does not tell it (`Version.writtenAtMs`). Undefined for all other stamps. */
-export function timeBeside(
+export function writeTimeToKeep(
   stamp: HlcStamp,
   { begunAtMs }: MintCommand,
   hybridClock: HybridClock,

@@ -1,4 +1,4 @@
-import type { Clock, Random } from "@coterie/core";
+import { CLOCK_DIFFERENCE_MS_MAX, type Clock, type Random } from "@coterie/core";
 import { allowsWriteTimes } from "@coterie/hash-ring";
 import { HybridClock } from "@coterie/hybrid-clock";
 import type { ActorId, Dot } from "@coterie/vector-clock";
@@ -21,10 +21,10 @@ import { partitionOfRow, partitionsOfDamagedKey } from "../row-format/row-key.ts
 import type { OrderedTransaction } from "../store/ordered-store.ts";
 import { deleteRow, type RowIndexes } from "./delete-row.ts";
 import { DotMinter } from "./dot-minter.ts";
-import { laterLoser, restampLoser } from "./later-loser.ts";
 import { mergeRow } from "./merge-row.ts";
 import { mintChanges } from "./mint-changes.ts";
 import { mintRow, type RowLimits, type RowMintResult } from "./mint-row.ts";
+import { outdoneVersion, restampOutdone } from "./outdone-version.ts";
 
 /** The part of `EraGuard` that writes of rows need. */
 interface RowGuard {
@@ -45,7 +45,6 @@ export interface RowWriterOptions extends Partial<RowLimits> {
 const NO_ERA: { readonly era?: Era } = {};
 const SIBLINGS_MAX = 128;
 const VALUE_BYTES_MAX = 1 << 20;
-const DRIFT_MS_MAX = 60_000;
 
 /** Writes rows: mints versions, merges version sets, and drops rows. Its actor is durable before its first dot. */
 export class RowWriter {
@@ -74,7 +73,10 @@ export class RowWriter {
     this.#indexes = indexes;
     this.#clock = clock;
     this.#random = random;
-    this.hybridClock = new HybridClock({ clock, maxDriftMs: maxDriftMs ?? DRIFT_MS_MAX });
+    this.hybridClock = new HybridClock({
+      clock,
+      maxDriftMs: maxDriftMs ?? CLOCK_DIFFERENCE_MS_MAX,
+    });
     this.limits = {
       siblingsMax: siblingsMax ?? SIBLINGS_MAX,
       valueBytesMax: valueBytesMax ?? VALUE_BYTES_MAX,
@@ -128,24 +130,24 @@ export class RowWriter {
     let { versions } = merged;
     // In `lww`, the later write may have lost to a stamp from the future. Then it is minted again, so that it wins.
     const mayRestamp = command.mayRestamp === true && this.#keepsWriteTimes && merged.changed;
-    const loser =
+    const outdone =
       mayRestamp && stored !== undefined
-        ? laterLoser(stored.versions, command.versions, this.hybridClock)
+        ? outdoneVersion(stored.versions, command.versions, this.hybridClock)
         : undefined;
-    if (loser !== undefined) {
+    if (outdone !== undefined) {
       if (this.#minter === undefined) return withoutActor();
       const row = { set: decodeVersions(versions), ownedTo: this.#minter.ownedTo(stored!) };
       const dot = this.#minter.next();
-      versions = encodeVersions(restampLoser(loser, row, dot));
+      versions = encodeVersions(restampOutdone(outdone, row, dot));
       this.#put(transaction, command, partition, held, dot, versions);
     } else if (merged.changed || (stored !== undefined && stored.n !== command.bucket.n)) {
       // The row may be stored under an old N, if the bucket got another definition.
       this.#put(transaction, command, partition, held, stored?.ownDot, versions);
     }
     const recovering = this.#isRecovering(partition, held);
-    const { covered } = merged;
+    const { wasAlreadySeen } = merged;
     const staged = { type: "merged" as const, versions, recovering, ...this.#era(partition) };
-    return covered ? { ...staged, covered } : staged;
+    return wasAlreadySeen ? { ...staged, wasAlreadySeen } : staged;
   }
 
   /**

@@ -171,7 +171,7 @@ export const MUTATIONS: readonly Mutation[] = [
   mutationShownBy(
     { file: "clocks.test.ts", title: "takes a put that only fallbacks have acknowledged" },
     "a write that only fallbacks took loses to a stamp from the future",
-    edit("shard-engine/rows/later-loser.js", "isLater && !isKnown", "false"),
+    edit("shard-engine/rows/outdone-version.js", "isLater && !isKnown", "false"),
   ),
   mutationShownBy(
     { file: "clocks.test.ts", title: "ends with the later of two writes in a network partition" },

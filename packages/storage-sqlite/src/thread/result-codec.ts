@@ -34,7 +34,7 @@ const LINEARIZABLE_READ = 9;
 const REPEATED = 1;
 const RECOVERING = 2;
 const SUPERSEDED = 4;
-const COVERED = 8;
+const ALREADY_SEEN = 8;
 
 export function encodeReadResult(frame: FrameWriter, result: ReadResult): void {
   if (result.type === "refused") {
@@ -208,15 +208,15 @@ function encodeMerged(frame: FrameWriter, merged: Merged, sent: Uint8Array | und
   const { versions } = merged;
   const asSent = sent === versions || (sent !== undefined && Buffer.compare(sent, versions) === 0);
   frame.uint8(asSent ? MERGED_AS_SENT : MERGED);
-  frame.uint8((merged.recovering ? RECOVERING : 0) + (merged.covered ? COVERED : 0));
+  frame.uint8((merged.recovering ? RECOVERING : 0) + (merged.wasAlreadySeen ? ALREADY_SEEN : 0));
   encodeEra(frame, merged.era);
   if (!asSent) frame.block(versions);
 }
 
-function decodeMergedFlags(frame: FrameReader): Pick<Merged, "recovering" | "covered"> {
+function decodeMergedFlags(frame: FrameReader): Pick<Merged, "recovering" | "wasAlreadySeen"> {
   const flags = frame.uint8();
   const recovering = (flags & RECOVERING) !== 0;
-  return (flags & COVERED) === 0 ? { recovering } : { recovering, covered: true };
+  return (flags & ALREADY_SEEN) === 0 ? { recovering } : { recovering, wasAlreadySeen: true };
 }
 
 function decodeMinted(frame: FrameReader): Minted {

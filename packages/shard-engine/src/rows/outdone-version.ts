@@ -18,7 +18,7 @@ import {
  * Returns the version that loses in the merge of two encoded sets, if it was written later than the winner. A version
  * that the winner's set has seen, or whose operation it knows, has rightly been replaced.
  */
-export function laterLoser(
+export function outdoneVersion(
   ours: Uint8Array,
   theirs: Uint8Array,
   hybridClock: HybridClock,
@@ -26,15 +26,15 @@ export function laterLoser(
   const [a, b] = [decodeVersions(ours), decodeVersions(theirs)];
   const [winner] = mergeVersions("lww", a, b).siblings;
   const [winning, losing] = winner === a.siblings[0] ? [a, b] : [b, a];
-  const [loser] = losing.siblings;
-  if (winner === undefined || loser === undefined) return undefined;
+  const [outdone] = losing.siblings;
+  if (winner === undefined || outdone === undefined) return undefined;
   const isKnown =
-    winning.context.contains(loser.dot) ||
-    winner.operationId === loser.operationId ||
-    winner.follows?.includes(loser.operationId) === true;
-  const isLater = believedTime(loser, hybridClock) > believedTime(winner, hybridClock);
+    winning.context.contains(outdone.dot) ||
+    winner.operationId === outdone.operationId ||
+    winner.follows?.includes(outdone.operationId) === true;
+  const isLater = believedTime(outdone, hybridClock) > believedTime(winner, hybridClock);
   const hasRoomAbove = winner.stamp.wallMs < MAX_WALL_MS;
-  return isLater && !isKnown && hasRoomAbove ? loser : undefined;
+  return isLater && !isKnown && hasRoomAbove ? outdone : undefined;
 }
 
 /** A time in the future comes from a clock that was wrong. Such a write counts as earlier than all others. */
@@ -44,17 +44,18 @@ function believedTime(version: Version, hybridClock: HybridClock): number {
 }
 
 /**
- * Mints the loser again in the merged row. It keeps its operation and its time. Its stamp is the next one after the
- * row's, and not the present time, which may have passed that: it must not win over what was written meanwhile.
+ * Mints the version again in the merged row. It keeps its operation and its time. Its stamp is the next one after the
+ * row's. If it took the present time, and that is past the row's stamp by now, this old write would win over
+ * newer ones.
  */
-export function restampLoser(loser: Version, merged: OwnedRow, dot: Dot): VersionSet {
+export function restampOutdone(outdone: Version, merged: OwnedRow, dot: Dot): VersionSet {
   return mint("lww", merged, {
-    ...loser,
+    ...outdone,
     dot,
     stamp: nextStamp(highestStamp(merged.set)),
-    writtenAtMs: timeOfWrite(loser),
+    writtenAtMs: timeOfWrite(outdone),
     requestContext: IntervalClock.EMPTY,
-    follows: loser.follows ?? [],
+    follows: outdone.follows ?? [],
     // Other primaries may mint it again as well.
     repeated: true,
   }).set;

@@ -189,6 +189,10 @@ describe("clients of a linearizable bucket have one order that explains every an
     expect((await simulate({ ...run, seed: 2, ringChanges: false })).violations).toEqual([]);
   });
 
+  it("seed 6449, in which most writes are in doubt", async () => {
+    expect((await simulate({ ...run, operations: 300, seed: 6449 })).violations).toEqual([]);
+  });
+
   it.each([1, 3, 6])("under all faults at once, seed %i", async (seed) => {
     const { violations, linearizable } = await simulate({ ...run, seed, ringChanges: false });
     expect(violations).toEqual([]);

@@ -158,3 +158,11 @@ it("a long history of a real register, with many clients at once, is checked qui
   }
   expect(checkLinearizable(registerModel, calls)).toEqual({ type: "linearizable" });
 });
+
+it("many writes in doubt that nobody has read do not make the search too long", () => {
+  const inDoubt = Array.from({ length: 60 }, (_, i) => {
+    return { ...write(`lost ${i}`, i, Number.POSITIVE_INFINITY), output: undefined };
+  });
+  const calls = [write("a", -2, -1), ...inDoubt, read("a", 100, 101)];
+  expect(checkRegisters(calls.map((call) => ({ ...call, key: "k" }))).size).toBe(0);
+});

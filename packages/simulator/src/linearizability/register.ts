@@ -52,8 +52,30 @@ export function checkRegisters(
   }
   const faults = new Map();
   for (const [key, each] of byKey) {
+    const isExplained = shorterHistories(each).some(
+      (shorter) => checkLinearizable(registerModel, shorter).type === "linearizable",
+    );
+    if (isExplained) continue;
     const result = checkLinearizable(registerModel, each);
     if (result.type !== "linearizable") faults.set(key, result);
   }
   return faults;
+}
+
+/**
+ * The history without calls in doubt that probably had no effect: first without deletes, then with them. Each call in
+ * doubt can double the search. It may also take effect after all others. So an order of a shorter history, with the
+ * missing calls at its end, is an order of the whole one.
+ */
+function shorterHistories(calls: readonly KeyedOperation[]): readonly KeyedOperation[][] {
+  const seen = new Set<RegisterOutput | undefined>();
+  for (const { input, output } of calls) {
+    seen.add(input.type === "compareAndSet" ? input.expected : output);
+  }
+  return [false, true].map((withDeletes) =>
+    calls.filter(({ input, output, endMs }) => {
+      if (output !== undefined || endMs !== Number.POSITIVE_INFINITY) return true;
+      return input.type !== "read" && (input.value === "" ? withDeletes : seen.has(input.value));
+    }),
+  );
 }

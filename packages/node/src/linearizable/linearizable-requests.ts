@@ -103,7 +103,7 @@ export class LinearizableRequests {
     };
   }
 
-  /** Not `async`, because each further promise shows in the rate of gets. */
+  /** Answers a request here, or lets the coordinator of its key answer it. */
   answer<Kind extends RequestKind>(
     asked: LinearizableRequest<Kind>,
   ): Promise<AnswerOf<Kind> | Failure> {

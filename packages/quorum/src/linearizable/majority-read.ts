@@ -82,7 +82,7 @@ export class MajorityRead {
     const want = node === this.#teller ? "state" : "ballot";
     const { epoch } = placement;
     const read = replicas.readAccepted(node, key, want, { epoch, deadlineMs });
-    // The read must not end before `begin` has returned. It cannot while it needs another answer.
+    // An answer from memory is taken at once if another one is still needed. So `onFound` never comes within `begin`.
     if (!(read instanceof Promise) && read.type === "accepted" && this.#open > 1) {
       this.#take(node, read);
       return;
@@ -130,7 +130,7 @@ export class MajorityRead {
       return UNSETTLED;
     }
     const state = readableState(told.state);
-    // The time of the cluster is not cheap, and few values expire.
+    // `nowMs` compares the clocks of all nodes, so it is called only for a value that can expire.
     const expires = state?.content?.expiresAtMs !== undefined;
     const isUsable =
       state !== undefined && !(expires && isExpired(state, this.#parts.clock.nowMs()));

@@ -47,6 +47,31 @@ const pureEnums: Plugin = {
       : undefined,
 };
 
+/** Parts of protobuf's own description that only compilers use. Generated code has none of these messages. */
+const COMPILER_MESSAGES = [
+  "SourceCodeInfo",
+  "GeneratedCodeInfo",
+  "UninterpretedOption",
+  "FeatureSetDefaults",
+  "ExtensionRangeOptions",
+];
+
+/** Leaves out the fields of those messages. Their names stay, because messages are found by their position. */
+const noCompilerMessages: Plugin = {
+  name: "no-compiler-messages",
+  apply: "build",
+  transform: (code, id) =>
+    id.endsWith("/google/protobuf/descriptor_pb.js")
+      ? code.replace(/\bboot\((\{.*\})\)/, (_, json: string) => {
+          const file = JSON.parse(json) as { messageType: { name: string }[] };
+          const messageType = file.messageType.map((message) =>
+            COMPILER_MESSAGES.includes(message.name) ? { name: message.name } : message,
+          );
+          return `boot(${JSON.stringify({ ...file, messageType })})`;
+        })
+      : undefined,
+};
+
 /**
  * Each page is built for itself, because a classic script has one entry. The mode names it; "production" is the lab.
  */
@@ -56,7 +81,7 @@ export default defineConfig(({ mode }) => {
   const name = mode in PAGES ? mode : "lab";
   return {
     base: "./",
-    plugins: [noNodeModules, classicScript, plainDescriptors, pureEnums],
+    plugins: [noNodeModules, classicScript, plainDescriptors, pureEnums, noCompilerMessages],
     build: {
       outDir: "dist/page",
       emptyOutDir: name === "lab",

@@ -1,8 +1,9 @@
 import { setTimeout as pause } from "node:timers/promises";
+import { FailedAttempts, judgeFailure } from "@coterie/client/core";
 import type { UnaryCallOptions, UnaryResult } from "@coterie/transport-grpc/client";
 import { Error_Code } from "@coterie/wire";
 import { CliError } from "../cli-error.ts";
-import { refusedBy } from "../cluster/ask-cluster.ts";
+import { cliErrorOf } from "../cluster/client-error.ts";
 import type { Admin, ClusterAdmin } from "../cluster/cluster-admin.ts";
 
 /** How long one node may take for one answer. */
@@ -11,23 +12,10 @@ const PAUSE_MS = 500;
 /** A node that has not answered is asked last for this long. */
 const DOUBT_MS = 10_000;
 
-/** Whether another node, or the same one later, may answer after this error. */
-const IS_PASSING: Readonly<Record<Error_Code, boolean>> = {
-  [Error_Code.UNSPECIFIED]: false,
-  [Error_Code.INVALID]: false,
-  [Error_Code.UNAVAILABLE]: true,
-  [Error_Code.IN_DOUBT]: true,
-  [Error_Code.OVERLOADED]: true,
-  [Error_Code.BUCKET_EXISTS]: false,
-  [Error_Code.BUCKET_UNKNOWN]: false,
-  [Error_Code.NOT_READY]: true,
-  [Error_Code.WRONG_CLUSTER]: false,
-  [Error_Code.INTERNAL]: false,
-  [Error_Code.NOT_PRIMARY]: false,
-  [Error_Code.VERSION_MISMATCH]: false,
-  [Error_Code.FENCED]: false,
-  [Error_Code.FORBIDDEN]: false,
-};
+/** Besides refusals, these errors do not pass by waiting. A node that lacks a call answers with one of them. */
+const LASTING: ReadonlySet<Error_Code> = new Set([Error_Code.UNSPECIFIED, Error_Code.INTERNAL]);
+
+type AdminCall<T> = (admin: Admin, options: UnaryCallOptions) => Promise<UnaryResult<T>>;
 
 /**
  * Open connections to the nodes of a cluster, for commands that ask thousands of times. Each question may go to any
@@ -46,19 +34,31 @@ export class NodePool {
   }
 
   /** Asks another node each time, and then the others until one answers. Throws `CliError`. */
-  async ask<T>(
-    call: (admin: Admin, options: UnaryCallOptions) => Promise<UnaryResult<T>>,
-  ): Promise<T> {
+  ask<T>(call: AdminCall<T>): Promise<T> {
+    return this.#untilAnswered(call, false);
+  }
+
+  /** The same for a call that changes something. If no node confirms it, the error says whether it is in doubt. */
+  write<T>(call: AdminCall<T>): Promise<T> {
+    return this.#untilAnswered(call, true);
+  }
+
+  async #untilAnswered<T>(call: AdminCall<T>, writes: boolean): Promise<T> {
     const untilMs = performance.now() + this.#patienceMs;
+    const attempts = new FailedAttempts();
     for (;;) {
-      let result: UnaryResult<T> | undefined;
+      let reason = "";
       for (const address of this.#inOrder()) {
-        result = await call(this.#clients.get(address)!, { timeoutMs: ANSWER_MS });
+        const result = await call(this.#clients.get(address)!, { timeoutMs: ANSWER_MS });
         if (result.type === "ok") return result.response;
-        if (!IS_PASSING[result.error.code]) throw refusedBy(result.error);
+        reason = result.error.message;
+        attempts.add(judgeFailure(result.error, writes));
+        if (attempts.isRefused || LASTING.has(result.error.code)) {
+          throw cliErrorOf(attempts.error({}), reason);
+        }
         if (result.isSilent) this.#doubtedUntil.set(address, performance.now() + DOUBT_MS);
       }
-      if (performance.now() > untilMs && result?.type === "failed") throw refusedBy(result.error);
+      if (performance.now() > untilMs) throw cliErrorOf(attempts.error({}), reason);
       await pause(PAUSE_MS);
     }
   }

@@ -87,7 +87,7 @@ async function restoreInto(options: RestoreOptions, store: Store | undefined): P
   const buckets = options.buckets && new Set(options.buckets);
   const pool = new NodePool(cluster, [...clusterAddresses(access.cluster), ...owners], patienceMs);
   const send = async (rows: BackupRow[]): Promise<void> => {
-    await onNewNodes(() => pool.ask((admin, call) => admin.restoreRows({ rows }, call)));
+    await onNewNodes(() => pool.write((admin, call) => admin.restoreRows({ rows }, call)));
   };
   const merging = { merge: (row: Row) => send([create(BackupRowSchema, row)]), undelete };
   const undeleter =
@@ -179,7 +179,7 @@ async function createBuckets(
     if (there === undefined) {
       // Some releases have stored a time to live for data types. It never had an effect, and is refused.
       const asked = bucket.mode === BucketMode.TYPES ? { ...bucket, ttlMs: 0 } : bucket;
-      await pool.ask((admin, call) => admin.createBucket({ bucket: asked }, call));
+      await pool.write((admin, call) => admin.createBucket({ bucket: asked }, call));
     } else if (JSON.stringify(bucketToJson(there)) !== JSON.stringify(bucketToJson(bucket))) {
       onNote(`bucket "${bucket.name}" exists with other settings, and keeps them`);
     }

@@ -28,7 +28,7 @@ export async function restoreUsers(
   for (const user of restored) {
     // If the cluster knows the user, it has these very rights.
     if (present.has(user.name)) continue;
-    const told = await pool.ask((admin, call) => admin.setUser({ user }, call));
+    const told = await pool.write((admin, call) => admin.setUser({ user }, call));
     for (const node of told.unheard) unheard.add(node);
   }
   return { restored: restored.map(({ name }) => name), kept, unheard: [...unheard] };

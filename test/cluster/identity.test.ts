@@ -56,6 +56,18 @@ describe("a copy for staging never takes a node's place in production:", () => {
     await expectIntact();
   });
 
+  test("a clone of the machine that advertises the address of the node, with its data or without", async () => {
+    const { address } = cluster.node("n2");
+    cpSync(at("volume"), at("clone"), { recursive: true });
+    const settings = ["--id", "n2", "--advertise", address, "--join", cluster.addresses];
+    for (const data of ["clone", "clone-without-data"]) {
+      const ended = await (await startCopy(at(data), ...settings)).finished;
+      expect(ended.code).toBe(6);
+      expect(ended.stderr).toContain(`another process runs as node n2 at ${address}`);
+    }
+    await expectIntact();
+  });
+
   test("a copy of an older life, started while the node is down", async () => {
     await cluster.kill("n2");
     const copy = await startCopy(at("volume"));

@@ -1,5 +1,6 @@
 import { writeFileSync } from "node:fs";
 import { join } from "node:path";
+import { connect, type WriteOptions } from "@coterie/client";
 import { encodeUtf8 } from "@coterie/core";
 import { kvClient, type UnaryClient } from "@coterie/transport-grpc";
 import { Encoding, type GetResponse, type KvService } from "@coterie/wire";
@@ -97,4 +98,29 @@ test("of 200 records of one key that are imported at once, none is called failed
   expect(failed).toBeGreaterThan(0);
   expect(siblings.length).toBeGreaterThanOrEqual(written);
   expect(siblings.length).toBeLessThanOrEqual(written + inDoubt);
+});
+
+test("a retry from another process that meets too many siblings is in doubt, a first attempt has failed", async () => {
+  // Below the limit, the key would take the write.
+  const { siblings } = await get(clients[0]!, "crowded");
+  for (let n = siblings.length; n < 128; n++)
+    await put(clients[0]!, "crowded", `${n}`, new Uint8Array());
+  const everywhere = { bucket, key: encodeUtf8("crowded"), r: 3, monotonic: true };
+  expect((await clients[0]!.get(everywhere)).type).toBe("ok");
+  const store = await connect(cluster.addresses.split(","));
+  const write = (options: WriteOptions): Promise<unknown> =>
+    store.bucket(bucket).put("crowded", "one more", "unseen", options);
+  try {
+    await expect(write({ operationId: "5".repeat(32) })).rejects.toMatchObject({
+      code: "INVALID",
+      inDoubt: true,
+      retryable: false,
+    });
+    await expect(write({ operationId: "6".repeat(32), firstAttempt: true })).rejects.toMatchObject({
+      code: "INVALID",
+      inDoubt: false,
+    });
+  } finally {
+    store.close();
+  }
 });

@@ -199,6 +199,7 @@ function storageNodeConfig(
       ? { idIfNew: founderIdAt(address) }
       : {}),
     address,
+    listensElsewhere: config.advertise !== undefined && config.advertise !== config.listen,
     tls: certifiedId === undefined ? "off" : config["tls-optional"] ? "optional" : "required",
     replicasDefault: config["replicas-default"],
     ...(slowRequestMs === undefined ? {} : { slowRequestMs }),

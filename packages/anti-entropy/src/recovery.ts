@@ -202,10 +202,10 @@ export async function recoverPartition(
     for (const source of recovering) {
       if (needed.includes(source)) blockers.push(`${source}: it is recovering itself`);
     }
-    const vain = unmet.find(({ others, required }) => others.length < required);
-    if (vain !== undefined) {
+    const unmeetable = unmet.find(({ others, required }) => others.length < required);
+    if (unmeetable !== undefined) {
       const way = "`coterie repair --accept-loss` goes on without what was lost";
-      blockers.push(`no other node has a copy of the keys with N=${vain.n}: ${way}`);
+      blockers.push(`no other node has a copy of the keys with N=${unmeetable.n}: ${way}`);
     }
     if (obstacle !== undefined) blockers.push(obstacle);
     return { type: "blocked", fetched, blockers };

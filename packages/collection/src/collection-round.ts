@@ -60,8 +60,9 @@ export type RoundOutcome =
   | {
       readonly type: "collected";
       readonly swept: number;
-      /** Numbers of the primary that has deleted or shortened the most rows. */
+      /** The most rows that one primary has deleted. */
       readonly deleted: number;
+      /** The most rows whose clocks one primary has shortened. */
       readonly folded: number;
     }
   /** There is no row on which all primaries agree. They must be repaired first. */
@@ -210,7 +211,7 @@ export class CollectionRound<Row> {
 
 /** Number of round numbers that each epoch of the ring has. */
 const ROUNDS_PER_EPOCH = 2 ** 15;
-/** Round numbers have 32 bits. So many epochs fill their lower half. Later ones go on counting in the upper half. */
+/** The number of epochs that have round numbers of their own. They take 31 bits, and later epochs share the rest. */
 const EPOCHS = 2 ** 16;
 
 /**

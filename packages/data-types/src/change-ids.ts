@@ -2,7 +2,7 @@ import { encodeUtf8, xxh64 } from "@coterie/core";
 import { placeOf } from "./entry.ts";
 import { isNote } from "./tally.ts";
 
-/** So many digits at the beginning are the same for all changes of a request. */
+/** This many digits at the beginning are the same for all changes of a request. */
 const SHARED_DIGITS = 16;
 
 /** What the id of a change depends on. */

@@ -3,7 +3,7 @@ import type { Owner } from "./owner.ts";
 import { Ring } from "./ring.ts";
 import { oldAndNewOwners, type RingRecord } from "./ring-record.ts";
 
-/** Lists of primaries. A request needs its number from each of them. */
+/** Lists of primaries. A read needs R answers from each list, and a write W. */
 export type Groups = readonly (readonly NodeId[])[];
 
 /**

@@ -33,15 +33,16 @@ export interface DrainReport {
 const SLICE = 128;
 
 /**
- * A pass reads all hints. If it could deliver none, the next one waits one more interval for each `REST_HINTS` hints
- * that are left, up to `REST_MAX`. A primary that comes back starts a pass at once.
+ * A pass reads all hints. If it could deliver none, the next one waits one more interval for each `HINTS_PER_INTERVAL`
+ * hints that are left, up to `INTERVALS_MAX`. A primary that comes back starts a pass at once.
  */
-const REST_HINTS = 50_000;
-const REST_MAX = 10;
+const HINTS_PER_INTERVAL = 50_000;
+const INTERVALS_MAX = 10;
 /**
- * The pause for each hint that a pass leaves. To read one takes up to 0.015 ms, so passes take a quarter of the time.
+ * The pause for each hint that a pass leaves. Reading a hint takes up to 0.015 ms. With a pause of three times that, a
+ * node spends at most a quarter of its time on hints that it cannot deliver.
  */
-const REST_MS_PER_HINT = 0.05;
+const PAUSE_MS_PER_HINT = 0.05;
 
 /**
  * Delivers hints (Dynamo §4.6). It makes one pass after the other over all hints of this node. Each hint goes to every
@@ -73,8 +74,8 @@ export class HintDrainer {
   #oldestSinceMs: number | undefined;
   /** Number of hints that the last pass left. */
   #left = 0;
-  /** The next pass starts after so many intervals. */
-  #rest = 1;
+  /** The next pass starts after this many intervals. */
+  #intervals = 1;
 
   constructor(ports: HandoffPorts, options: HintDrainerOptions = {}) {
     this.#ports = ports;
@@ -159,8 +160,8 @@ export class HintDrainer {
   }
 
   #scheduleNext(): void {
-    const restMs = Math.min(REST_MAX * this.#intervalMs, REST_MS_PER_HINT * this.#left);
-    const delayMs = Math.max(restMs, this.#soonMs ?? this.#intervalMs * this.#rest);
+    const pauseMs = Math.min(INTERVALS_MAX * this.#intervalMs, PAUSE_MS_PER_HINT * this.#left);
+    const delayMs = Math.max(pauseMs, this.#soonMs ?? this.#intervalMs * this.#intervals);
     this.#timer = this.#ports.timers.after(delayMs, () => this.passNow());
   }
 
@@ -192,7 +193,9 @@ export class HintDrainer {
     this.#oldestSinceMs = oldestSinceMs;
     this.#left = report.waiting;
     const isIdle = report.drained === 0;
-    this.#rest = isIdle ? Math.min(REST_MAX, Math.ceil(report.waiting / REST_HINTS) || 1) : 1;
+    this.#intervals = isIdle
+      ? Math.min(INTERVALS_MAX, Math.ceil(report.waiting / HINTS_PER_INTERVAL) || 1)
+      : 1;
     if (report.drained + report.waiting > 0) this.#onPass(report);
     return report;
   }

@@ -6,7 +6,7 @@ export interface PassLoopParts {
   readonly pass: () => Promise<void>;
   /** The pause before the next pass, in milliseconds. Undefined if none is due until `start` or `passNow` is called. */
   readonly pauseMs: () => number | undefined;
-  /** Called when a pass has ended with a `StoreFailure`, for work of which somebody waits for the end. */
+  /** Called when a pass has ended with a `StoreFailure`. It can tell an operator who waits for the work. */
   readonly onStoreFailure?: (failure: StoreFailure) => void;
 }
 

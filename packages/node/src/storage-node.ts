@@ -34,7 +34,7 @@ import { VALUE_BYTES_LARGEST } from "./wire/message-room.ts";
 
 /** When the node stops, running requests have this long to finish. */
 const FINISH_TIMEOUT_MS = 5_000;
-/** The last messages to other members need so long to leave. */
+/** How long the last messages to other members have to leave. */
 const GOODBYE_WAIT_MS = 50;
 
 /** A part that works in the background while the node serves. */
@@ -55,7 +55,9 @@ interface Background {
  * something, `connect` links the two.
  */
 export class StorageNode {
-  /** What clients may do. The services of this node ask it, `clients` and `operators` do not. */
+  /**
+   * What a caller may do. `clients` and `operators` check no rights, so whoever calls them for a user asks this first.
+   */
   readonly access: Access;
   /** Requests of clients. */
   readonly clients: ClientService;
@@ -128,6 +130,8 @@ export class StorageNode {
     const nodeStart = new NodeStart({
       birth,
       address,
+      listensElsewhere: config.listensElsewhere === true,
+      startId: local.startId,
       facts,
       lives,
       remembered,

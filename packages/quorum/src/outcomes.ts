@@ -11,7 +11,7 @@ export type FailureReason =
   | "deadline"
   | Exclude<ReplicaRefusalReason, RequestFault>;
 
-/** Refusals that are the fault of the request. Another coordinator would refuse it as well. */
+/** Refusals that are the fault of the request. It makes no sense to ask another coordinator. */
 export type RequestFault = "contextFromFuture" | "siblingLimit" | "valueLimit" | "invalid";
 
 /** A request that has failed. For a write: no replica has the write, and none will get it. */
@@ -29,6 +29,8 @@ export interface Invalid {
   readonly type: "invalid";
   /** A sentence for people. */
   readonly detail: string;
+  /** This node's replica has refused the write. Another one, with another row, may have taken an earlier attempt. */
+  readonly byReplica?: true;
 }
 
 /**

@@ -33,6 +33,10 @@ export type ReplicaWrite =
       readonly type: "durable";
       /** In `lww`: a version that the coordinator did not know has won over the write, because some clock is wrong. */
       readonly outdone?: true;
+      /**
+       * The replica has lost data, and no majority has told it the newest ring since. Strict writes do not count it.
+       */
+      readonly ringMayBeOld?: true;
     }
   | ReplicaFailure;
 

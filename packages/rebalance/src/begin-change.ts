@@ -56,11 +56,11 @@ export function beginChange(
     );
   }
   const nodes = nodesOf(request);
-  const fault = faultIn(record, request, nodes, options);
-  if (fault !== undefined) return refused(fault);
+  const objection = whyInvalid(record, request, nodes, options);
+  if (objection !== undefined) return refused(objection);
   const next = ownersAfter(record.owners, request);
-  const faultOfRing = faultOfOwners(record, next) ?? faultOfMajority(next, options.members);
-  if (faultOfRing !== undefined) return refused(faultOfRing);
+  const unfit = whyOwnersUnfit(record, next) ?? whyNoMajority(next, options.members);
+  if (unfit !== undefined) return refused(unfit);
   const epoch = record.epoch + 1;
   if (sameOwners(record.owners, next)) {
     if (request.kind !== "remove") return refused("nothing would change");
@@ -106,7 +106,7 @@ export function nodesOf(request: ChangeRequest): readonly NodeId[] {
   }
 }
 
-function faultIn(
+function whyInvalid(
   record: RingRecord,
   request: ChangeRequest,
   nodes: readonly NodeId[],
@@ -116,7 +116,7 @@ function faultIn(
   const twice = nodes.find((id, i) => nodes.indexOf(id) !== i);
   if (twice !== undefined) return `${twice} is named twice`;
   const owns = (id: NodeId): boolean => record.owners.some((owner) => owner.id === id);
-  const faultOfNewcomer = (id: NodeId): string | undefined => {
+  const whyCannotJoin = (id: NodeId): string | undefined => {
     if (owns(id)) return `${id} is an owner already`;
     if (record.removed.includes(id)) {
       return `${id} was removed for ever: give the node an empty directory and another id`;
@@ -124,13 +124,13 @@ function faultIn(
     if (!members.has(id)) return `${id} is not a member: start it with --join first`;
     return members.get(id) ? undefined : `${id} does not answer: start it first`;
   };
-  const faultOfOwner = (id: NodeId): string | undefined => {
+  const whyNoOwner = (id: NodeId): string | undefined => {
     if (owns(id)) return undefined;
     return members.has(id)
       ? `${id} owns nothing`
       : `${id} is not an owner: \`coterie ring\` lists them`;
   };
-  const faultOfGone = (id: NodeId): string | undefined => {
+  const whyNotRemovable = (id: NodeId): string | undefined => {
     if (record.removed.includes(id)) return `${id} was removed already`;
     if (!owns(id) && !members.has(id)) {
       return `the node that was asked does not know ${id}: \`coterie members\` lists the nodes that it knows`;
@@ -144,35 +144,35 @@ function faultIn(
   };
   switch (request.kind) {
     case "join":
-      return firstFault(nodes, faultOfNewcomer);
+      return firstObjection(nodes, whyCannotJoin);
     case "leave":
     case "weight":
-      return firstFault(nodes, faultOfOwner);
+      return firstObjection(nodes, whyNoOwner);
     case "replace":
     case "replaceAll": {
       const pairs = request.kind === "replace" ? [request] : request.pairs;
       const old = pairs.map((pair) => pair.old);
-      const fault = firstFault(old, (id) => faultOfOwner(id) ?? faultOfGone(id));
+      const objection = firstObjection(old, (id) => whyNoOwner(id) ?? whyNotRemovable(id));
       return (
-        fault ??
-        firstFault(
+        objection ??
+        firstObjection(
           pairs.map(({ by }) => by),
-          faultOfNewcomer,
+          whyCannotJoin,
         )
       );
     }
     case "remove":
-      return firstFault(nodes, faultOfGone);
+      return firstObjection(nodes, whyNotRemovable);
   }
 }
 
-function firstFault(
+function firstObjection(
   nodes: readonly NodeId[],
-  faultOf: (id: NodeId) => string | undefined,
+  objectionTo: (id: NodeId) => string | undefined,
 ): string | undefined {
   for (const id of nodes) {
-    const fault = faultOf(id);
-    if (fault !== undefined) return fault;
+    const objection = objectionTo(id);
+    if (objection !== undefined) return objection;
   }
   return undefined;
 }
@@ -202,7 +202,7 @@ function ownersAfter(owners: readonly Owner[], request: ChangeRequest): readonly
   }
 }
 
-function faultOfOwners({ partitions }: RingRecord, next: readonly Owner[]): string | undefined {
+function whyOwnersUnfit({ partitions }: RingRecord, next: readonly Owner[]): string | undefined {
   if (next.length === 0) return "the last owner cannot go: no node would have the data";
   try {
     Ring.build(next, { partitions: Math.min(partitions, 2), replicas: 1 });
@@ -214,7 +214,7 @@ function faultOfOwners({ partitions }: RingRecord, next: readonly Owner[]): stri
 }
 
 /** Refuses a ring in which too few owners are alive for the next step of the register. */
-function faultOfMajority(
+function whyNoMajority(
   next: readonly Owner[],
   members: ReadonlyMap<NodeId, boolean>,
 ): string | undefined {

@@ -33,7 +33,8 @@ export type RingReports = ReadonlyMap<NodeId, NodeRingReport>;
  * each names the epoch under which it was made.
  *
  * `givenUp` are owners that will never answer again, according to `ring force`. Nobody waits for them to learn of a
- * step, because a node that is off completes no read under an older phase. Complete copies may still need them.
+ * step, because a node that is off completes no read under an older phase. But a gainer still waits for them if it
+ * cannot copy a partition from enough other nodes.
  */
 export function nextStep(
   ring: RingView,

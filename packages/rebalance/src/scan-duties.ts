@@ -41,7 +41,7 @@ function listDuties(ring: RingView, rules: readonly QuorumRules[]): readonly Sca
       const before = old.primaries(partition);
       const after = next.primaries(partition);
       const shrinks = after.length < before.length;
-      // N − wMin + 1: so many old primaries include one of every write quorum.
+      // N − wMin + 1: this many old primaries include one of every write quorum.
       const required = countMeetingEveryQuorum(before.length, wMin);
       for (const node of after) {
         const holds = before.includes(node);

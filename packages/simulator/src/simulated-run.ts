@@ -41,7 +41,7 @@ const PARTING_SHARE = 4;
 /** One client is enough if faults are at least this many milliseconds apart on average. */
 const BUSY_CLIENTS_MS = 1_600;
 const PARTITIONS = 16;
-/** In one of so many seeds with data types, no delete is forgotten. */
+/** In one of this many seeds with data types, no delete is forgotten. */
 const KEEPING_SHARE = 5;
 const GRACE_MS_MAX = 30 * 86_400_000;
 /** Few, so that several keys share a partition and a collection round for one of them affects the others. */

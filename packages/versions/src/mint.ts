@@ -22,7 +22,7 @@ export interface MintRequest {
   readonly dot: Dot;
   /** In `lww` it must be higher than the stamps of the row and of the request's context (`HybridClock.mintAbove`). */
   readonly stamp: HlcStamp;
-  /** What the client had seen. Refuse it before if `claimsFuture` is true. */
+  /** What the client had seen. The caller of `mint` must refuse a request for which `claimsFuture` is true. */
   readonly requestContext: IntervalClock;
   /** Ids of operations that the client has replaced, now or before, and that may arrive again. */
   readonly follows: readonly string[];

@@ -3,7 +3,9 @@ import type { IntervalClock } from "@coterie/vector-clock";
 import { followInContextToken, readContextToken } from "./context-token.ts";
 import { FOLLOWS_MAX } from "./follows.ts";
 
-/** So many operations are remembered of all keys together. The key that was repeated longest ago is forgotten first. */
+/**
+ * This many operations are remembered of all keys together. The key that was repeated longest ago is forgotten first.
+ */
 const OPERATIONS_MAX = 50_000;
 
 interface Repeated {

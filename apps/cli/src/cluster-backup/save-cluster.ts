@@ -39,7 +39,9 @@ export interface SavedCluster {
   readonly missing: { readonly partitions: readonly number[]; readonly buckets: readonly string[] };
 }
 
-/** A backup has at most so many files with rows. One that was stopped continues with the first file that is missing. */
+/**
+ * A backup has at most this many files with rows. One that was stopped continues with the first file that is missing.
+ */
 const FILES_MAX = 64;
 /** Files that are written at the same time, from different partitions. More would take more from clients. */
 const FILES_AT_ONCE = 4;

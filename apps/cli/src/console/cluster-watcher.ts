@@ -13,11 +13,11 @@ import { type Admin, ClusterAdmin } from "../cluster/cluster-admin.ts";
 import type { ClusterOptions } from "../cluster/cluster-options.ts";
 import { encodeKey } from "../output/key-value-text.ts";
 
-/** So many nodes are asked for their own view. In larger clusters, these speak for all. */
+/** This many nodes are asked for their own view. In larger clusters, these speak for all. */
 const VIEWS_MAX = 9;
 /** How long one node may take. Nodes ask one another for a second before they answer. */
 const VIEW_MS = 2_000;
-/** So many hints of a node are read to learn for whom they are. */
+/** This many hints of a node are read to learn for whom they are. */
 const HINTS_READ = 20;
 const REPLICAS = 3;
 

@@ -13,7 +13,7 @@ import { endOfNewStory } from "./new-story.ts";
 /** Longer pauses, such as those of a page in the background, do not count as time. */
 const FRAME_SECONDS_MAX = 0.1;
 const SPEEDS = [0.3, 1, 3] as const;
-/** So long the machines need until they have noticed who is out of reach, or is back. */
+/** How long the machines need to notice who is out of reach, or is back. */
 const NOTICED_MS = 8_000;
 
 /** What the page shows, and what its controls do. */

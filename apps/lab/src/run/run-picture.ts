@@ -147,7 +147,7 @@ function shortened(lines: readonly Line[]): readonly Line[] {
   return [...shown, { text, isMarked: false, hintFor: [] }];
 }
 
-/** A client stays on the stage for so many moments after its answer. */
+/** A client stays on the stage for this many moments after its answer. */
 const LINGERS = 3;
 
 /** The clients with a call of this key now or just before, each beside the machine that it asked last. */

@@ -95,7 +95,7 @@ export interface Scene {
   readonly isCause: (act: Act) => boolean;
 }
 
-/** The scene with what the stage shows when so many steps have begun. */
+/** The scene with what the stage shows when this many steps have begun. */
 export function sceneAfter(scene: Scene, steps: number): Scene {
   const last = scene.steps.slice(0, steps).findLast(({ shows }) => shows !== undefined);
   if (last === undefined) return scene;

@@ -2,8 +2,8 @@
 const LETTERS_MIN = 7;
 
 /**
- * The rows in which a machine shows a value, with so many letters in each. The note at its end says for whom the value
- * is kept. It stays when the text is cut, unless there is room for little else.
+ * The rows in which a machine shows a value, with this many letters in each. The note at its end says for whom the
+ * value is kept. It stays when the text is cut, unless there is room for little else.
  */
 export function rowsOf(text: string, note: string, letters: number, rowsMax: 1 | 2): string[] {
   if (text.length + note.length <= letters) return [text + note];

@@ -41,6 +41,8 @@ export interface NodeRefusal {
   /** The name of the code in the wire contract: `NOT_READY`, `BUCKET_UNKNOWN`, … Newer nodes may have others. */
   readonly code: string;
   readonly message: string;
+  /** One replica has refused because of what it holds, such as too many siblings. Others may hold something else. */
+  readonly byReplica?: true;
 }
 
 export interface ErrorDetail {

@@ -48,7 +48,7 @@ async function* iterate<T>(items: Iterable<T> | AsyncIterable<T>): AsyncGenerato
   yield* items;
 }
 
-/** An item that need not wait for anything outside comes within so many microtasks. */
+/** An item that need not wait for anything outside comes within this many microtasks. */
 const MICROTASKS_MAX = 32;
 
 /** An item that is there has priority over a result. So as many calls as possible are under way. */

@@ -30,7 +30,7 @@ export interface AccessParts {
   readonly onEvent: (event: NodeEvent) => void;
 }
 
-/** So much of a bucket's name stands in a message. */
+/** This much of a bucket's name stands in a message. */
 const BUCKET_SHOWN = 80;
 
 const VERBS: Readonly<Record<Right, string>> = {

@@ -89,7 +89,7 @@ export function buildNodeServices(parts: NodeServicesParts): NodeServices {
           onEvent,
           traces: ports.spans,
         });
-  const coordinatorAdapter = new CoordinatorAdapter(coordinator, clock, replicas);
+  const coordinatorAdapter = new CoordinatorAdapter(coordinator, clockCheck, replicas);
   const router = new RequestRouter({
     self,
     clock,

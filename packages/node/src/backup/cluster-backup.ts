@@ -52,10 +52,10 @@ interface CompletedPage extends MergedPage {
 
 /** The most bytes of versions in one answer. Larger version sets are sent in parts. */
 const PART_BYTES = 4 << 20;
-/** About so many bytes, and at most so many partitions, are read together with a small first one. */
+/** About this many bytes, and at most this many partitions, are read together with a small first one. */
 const FURTHER_BYTES = 1 << 20;
 const PARTITIONS_MAX = 32;
-/** So many partitions are looked at, because empty ones cost next to nothing. */
+/** This many partitions are looked at, because empty ones cost next to nothing. */
 const AHEAD_MAX = 128;
 /** A partition of which no node has anything. */
 const EMPTY_PAGE: MergedPage = { rows: [], next: undefined, gaps: new Map() };

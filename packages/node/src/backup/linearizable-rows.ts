@@ -165,7 +165,7 @@ export class LinearizableRows {
   }
 
   /**
-   * Lists the next keys before `end`. Asks so many replicas that one of them has each key. The list ends where the
+   * Lists the next keys before `end`. Asks enough replicas that one of them has each key. The list ends where the
    * first of them stopped, because behind that it may lack keys.
    */
   async #list(reading: Reading, from: Uint8Array): Promise<ListedKeys | string> {

@@ -12,7 +12,7 @@ import type { Buckets } from "../buckets/buckets.ts";
 import type { NodeStore } from "../data-directory/node-store.ts";
 import type { ClockCheck } from "../membership/clock-check.ts";
 import type { Cluster } from "../membership/cluster.ts";
-import { FirstSights } from "./first-sights.ts";
+import { FirstSeenTimes } from "./first-seen-times.ts";
 
 export interface CollectableRowFinderParts {
   readonly clock: Clock;
@@ -63,12 +63,12 @@ export class CollectableRowFinder {
   readonly #graceMs: number;
   readonly #idle = new Map<string, Idle>();
   /** Deletes whose stamps are ahead of the clock. */
-  readonly #ahead: FirstSights;
+  readonly #ahead: FirstSeenTimes;
 
   constructor(parts: CollectableRowFinderParts, graceMs: number) {
     this.#parts = parts;
     this.#graceMs = graceMs;
-    this.#ahead = new FirstSights(graceMs, AHEAD_MAX);
+    this.#ahead = new FirstSeenTimes(graceMs, AHEAD_MAX);
   }
 
   /**

@@ -1,5 +1,5 @@
 import { describe, expect, test } from "vitest";
-import { countOwnersToHear, type Hearing } from "./owners-to-hear.ts";
+import { countOwnersToHear, type EraAnswers } from "./owners-to-hear.ts";
 
 /**
  * The state of a node after the whole cluster was stopped, some time after a collection. `joined`: it has just become
@@ -24,7 +24,7 @@ interface Node {
   readonly isKnowing: boolean;
 }
 
-type Rule = (hearing: Hearing) => number;
+type Rule = (hearing: EraAnswers) => number;
 
 /**
  * Starts the owners in any order, and lets each hear any of those that run. Looks for wMin nodes that would acknowledge

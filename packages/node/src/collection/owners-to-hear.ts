@@ -6,7 +6,8 @@ export interface EraKnowledge {
   readonly hasEverKnownEras: boolean;
 }
 
-export interface Hearing {
+/** What this node knows after it has asked the other owners which rounds were closed. */
+export interface EraAnswers {
   /** Whether this node's own directory has the mark. */
   readonly hasEverKnownEras: boolean;
   readonly heard: readonly EraKnowledge[];
@@ -23,7 +24,7 @@ export interface Hearing {
  * directories, this node's own among them. One of those is sound. An owner that lost nothing has missed no collection,
  * because no node deletes before every owner has answered its sweep.
  */
-export function countOwnersToHear({ hasEverKnownEras, heard, others, wMin }: Hearing): number {
+export function countOwnersToHear({ hasEverKnownEras, heard, others, wMin }: EraAnswers): number {
   const knowing = heard.filter(({ knowsEras }) => knowsEras).length;
   const marked = heard.filter((owner) => owner.hasEverKnownEras).length;
   const missingKnowing = Math.min(wMin - 1, others) - knowing;

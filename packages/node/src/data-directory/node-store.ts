@@ -16,6 +16,7 @@ import {
   type MerkleAnswer,
   type MerkleQuestion,
   type MetaEntry,
+  partitionOfRow,
   partitionRange,
   type ReadCommand,
   type ReadLinearizableCommand,
@@ -64,6 +65,14 @@ const CONFIRMS: Readonly<Record<WriteCommand["type"], boolean>> = {
   noteDroppedKeys: false,
 };
 
+/** The commit of a row. `ringMayBeOld`: its epoch was checked while `NodeStore.distrustRing` was in force. */
+export type RowCommit = CommitResult & { readonly ringMayBeOld?: true };
+
+/** A write of a row. */
+export interface RowWrite extends ShardWrite {
+  readonly committed: Promise<RowCommit>;
+}
+
 /** A partition of which this replica may lack data. */
 export interface RecoveringPartition {
   readonly partition: number;
@@ -91,6 +100,8 @@ export class NodeStore {
   #held: Promise<void> | undefined;
   /** Why writes that count towards a quorum are refused now. */
   #whyRefused: string | undefined;
+  /** See `distrustRing`. */
+  readonly #distrusted = new Set<number>();
   #onCommit: ((committed: Promise<CommitResult>) => void) | undefined;
   #lastStats: readonly ShardStats[] | undefined;
 
@@ -239,7 +250,7 @@ export class NodeStore {
   }
 
   /** Writes one row. */
-  write(command: Extract<WriteCommand, { row: Uint8Array }>): ShardWrite {
+  write(command: Extract<WriteCommand, { row: Uint8Array }>): RowWrite {
     const write =
       this.#held === undefined || !CONFIRMS[command.type]
         ? this.#writeNow(command)
@@ -248,10 +259,14 @@ export class NodeStore {
     return write;
   }
 
-  #writeNow(command: Extract<WriteCommand, { row: Uint8Array }>): ShardWrite {
-    return this.#whyRefused === undefined || !CONFIRMS[command.type]
-      ? this.#shardOf(command.row).write(command)
-      : refusedWrite(this.#whyRefused);
+  #writeNow(command: Extract<WriteCommand, { row: Uint8Array }>): RowWrite {
+    if (this.#whyRefused !== undefined && CONFIRMS[command.type]) {
+      return refusedWrite(this.#whyRefused);
+    }
+    const write = this.#shardOf(command.row).write(command);
+    if (this.#distrusted.size === 0) return write;
+    const partition = partitionOfRow(command.row, this.#partitions);
+    return this.#distrusted.has(partition) ? underOldRing(write) : write;
   }
 
   /** Holds back later writes that count towards a quorum, until `until` has settled. */
@@ -265,6 +280,17 @@ export class NodeStore {
   /** Refuses later writes that count towards a quorum, so that other nodes take them at once. Undefined: no longer. */
   refuseWrites(why: string | undefined): void {
     this.#whyRefused = why;
+  }
+
+  /**
+   * Marks later commits in these partitions with `ringMayBeOld`, until `trustRing` is called or their recovery ends.
+   */
+  distrustRing(recovering: readonly RecoveringPartition[]): void {
+    for (const { partition } of recovering) this.#distrusted.add(partition);
+  }
+
+  trustRing(): void {
+    this.#distrusted.clear();
   }
 
   /** Passes each later write of a row to `watch`, which can time it. */
@@ -316,6 +342,7 @@ export class NodeStore {
   async endRecovery(partition: number, mark: number): Promise<void> {
     const command = { type: "setRecovering", partition, recovering: false, mark } as const;
     await durable(this.#shardWith(partition).write(command));
+    this.#distrusted.delete(partition);
   }
 
   /**
@@ -433,7 +460,11 @@ export class NodeStore {
   }
 }
 
-function afterwards(write: Promise<ShardWrite>): ShardWrite {
+function underOldRing({ staged, committed }: ShardWrite): RowWrite {
+  return { staged, committed: committed.then((commit) => ({ ...commit, ringMayBeOld: true })) };
+}
+
+function afterwards(write: Promise<RowWrite>): RowWrite {
   return {
     staged: write.then(({ staged }) => staged),
     committed: write.then(({ committed }) => committed),

@@ -70,6 +70,22 @@ export class ClockCheck {
     return this.#clock.nowMs() - (aheadMs > 0 || aheadMs < -NOTABLE_MS ? aheadMs : 0);
   }
 
+  /**
+   * The earlier of two times: that on this node's clock, and that on most clocks if they disagree with it. Either may
+   * be right, because all clocks may have jumped since the others were heard. A value has expired if it has by this
+   * time.
+   */
+  get earliestMs(): number {
+    const aheadMs = this.#aheadMs();
+    return this.#clock.nowMs() - (aheadMs > NOTABLE_MS ? aheadMs : 0);
+  }
+
+  /** The later of the two times. A time to live counts from it, so that a wrong clock does not shorten it. */
+  get latestMs(): number {
+    const aheadMs = this.#aheadMs();
+    return this.#clock.nowMs() - (aheadMs < -NOTABLE_MS ? aheadMs : 0);
+  }
+
   /** How far this clock is ahead of most clocks. Of two medians, the nearer one counts. */
   #aheadMs(): number {
     const [low, high] = this.#mediansMs(FRESH_MS);

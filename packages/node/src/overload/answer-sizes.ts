@@ -1,6 +1,6 @@
 import type { GetResponse } from "@coterie/wire";
 
-/** The mean is over about so many answers. */
+/** The mean is over about this many answers. */
 const ANSWERS = 16;
 
 /**

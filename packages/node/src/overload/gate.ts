@@ -13,7 +13,7 @@ interface Reply {
 }
 
 /** What a request needs. */
-export interface Claim {
+export interface RequestCost {
   /** Size of its key, and of the value that it brings or will return, roughly. */
   readonly bytes: number;
   /** The time left until its deadline. */
@@ -39,8 +39,8 @@ const RETRY_MS_MAX = 5_000;
 /**
  * Limits the requests that a node works on for clients, and refuses the others before anything is done. A request is
  * accepted if the requests before it will end well within its deadline, at the recent rate. A queue of fixed length
- * would be too short on one machine and too long on another. Requests from other replicas do not pass the gate, because
- * a client's request elsewhere already waits for them.
+ * would be too short on one machine and too long on another. Reads and merges that a coordinator asks of this replica
+ * bypass the gate, because the coordinator has already accepted their request.
  */
 export class Gate {
   readonly #requestsMax: number;
@@ -77,34 +77,34 @@ export class Gate {
   }
 
   /** Does the work, or returns why it is refused now. */
-  pass<T extends Reply>(claim: Claim, work: () => Promise<T>): Promise<T | Failure> {
-    const refusal = this.#refusal(claim);
+  pass<T extends Reply>(cost: RequestCost, work: () => Promise<T>): Promise<T | Failure> {
+    const refusal = this.#refusal(cost);
     if (refusal !== undefined) return Promise.resolve(refusal);
     this.#requests++;
-    this.#bytes += claim.bytes;
+    this.#bytes += cost.bytes;
     this.#capacity.began(this.#requests);
     const beganMs = this.#clock.monotonicMs();
     this.#lastMs = beganMs;
-    return begun(work).then(
+    return rejectOnThrow(work).then(
       (result) => {
         const isDone = !isFailure(result);
-        this.#leave(claim, isDone ? this.#clock.monotonicMs() - beganMs : undefined);
+        this.#leave(cost, isDone ? this.#clock.monotonicMs() - beganMs : undefined);
         return result;
       },
       (error) => {
-        this.#leave(claim, undefined);
+        this.#leave(cost, undefined);
         throw error;
       },
     );
   }
 
-  #leave({ bytes }: Claim, tookMs: number | undefined): void {
+  #leave({ bytes }: RequestCost, tookMs: number | undefined): void {
     this.#requests--;
     this.#bytes -= bytes;
     this.#capacity.ended(this.#requests, tookMs);
   }
 
-  #refusal({ bytes, timeoutMs }: Claim): Failure | undefined {
+  #refusal({ bytes, timeoutMs }: RequestCost): Failure | undefined {
     const requestsMax = this.#requestsMax;
     const isFull = this.#requests >= requestsMax || this.#bytes + bytes > BYTES_MAX;
     // A few are accepted however slow the node is. So the clock is read only when there are many.
@@ -130,7 +130,7 @@ export class Gate {
 }
 
 /** Turns a thrown error into a rejection, so that the request always leaves the gate. */
-function begun<T>(work: () => Promise<T>): Promise<T> {
+function rejectOnThrow<T>(work: () => Promise<T>): Promise<T> {
   try {
     return work();
   } catch (error) {

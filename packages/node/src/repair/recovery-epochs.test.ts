@@ -38,6 +38,8 @@ describe("the epoch that a recovery waits for", () => {
       recoveringPartitions: async (): Promise<readonly RecoveringPartition[]> =>
         [...marks].map(([partition, epoch]) => ({ partition, epoch, mark: 1 })),
       endAllRecovery: async () => marks.clear(),
+      distrustRing: () => {},
+      trustRing: () => {},
       setRecoveryEpoch: async (epoch: number, of: readonly RecoveringPartition[]) => {
         writes++;
         for (const { partition } of of) marks.set(partition, epoch);

@@ -15,7 +15,10 @@ export interface RecoveryEpochsParts {
   readonly self: NodeId;
   readonly clock: Clock;
   readonly timers: Pick<Timers, "after">;
-  readonly store: Pick<NodeStore, "recoveringPartitions" | "setRecoveryEpoch" | "endAllRecovery">;
+  readonly store: Pick<
+    NodeStore,
+    "recoveringPartitions" | "setRecoveryEpoch" | "endAllRecovery" | "distrustRing" | "trustRing"
+  >;
   readonly cluster: Pick<Cluster, "ring">;
   readonly peers: Pick<Peers, "isUp">;
   readonly installedRing: Pick<InstalledRing, "untilInstalled">;
@@ -55,6 +58,8 @@ export class RecoveryEpochs {
   #epochs: ReadonlyMap<number, number> = new Map();
   /** Why this pass has not got a new epoch, as a sentence. */
   #failure: string | undefined;
+  /** Whether a majority has told this process the newest ring. */
+  #hasAskedMajority = false;
 
   constructor(parts: RecoveryEpochsParts) {
     this.#parts = parts;
@@ -63,31 +68,31 @@ export class RecoveryEpochs {
   /**
    * Asks a majority for the newest ring at a start. A node whose disk was lost or restored may know an older ring than
    * before. It would then confirm writes in a phase in which it no longer counts. If no majority can be reached, the
-   * node continues with its ring. Otherwise writes would have one replica less.
+   * node takes writes under the ring that it has. But only sloppy writes count it, until `prepare` reaches a majority.
    *
    * Each new node asks, too, because the member that let it in may not know yet that it is an owner.
    */
   async catchUp(): Promise<void> {
-    const { store, cluster, installedRing } = this.#parts;
+    const { store, cluster } = this.#parts;
     const recovering = await store.recoveringPartitions();
     const { epoch: ours } = cluster.ring.record;
     if (recovering.every(({ epoch }) => epoch > 0 && epoch <= ours)) return;
+    // A partition gets its epoch only after the newest ring is installed.
+    if (!this.#hasAskedMajority) store.distrustRing(recovering.filter(({ epoch }) => epoch === 0));
     await this.#linked();
-    const newest = await this.#newestEpoch();
-    await installedRing.untilInstalled();
+    const newest = await this.#installNewestRing();
     if (newest !== undefined) await this.#endWithoutOwnership(recovering, newest);
   }
 
   /** Returns the recovering partitions, after it has done what it can for their epochs. Throws `StoreFailure`. */
   async prepare(isOwned: (partition: number) => boolean): Promise<readonly RecoveringPartition[]> {
-    const { store, clock, cluster, installedRing } = this.#parts;
+    const { store, clock, cluster } = this.#parts;
     let recovering = await store.recoveringPartitions();
     this.#failure = undefined;
     const unset = recovering.filter(({ epoch }) => epoch === 0);
     if (unset.length > 0 && clock.monotonicMs() >= this.#pausedUntilMs) {
-      const newest = await this.#newestEpoch();
+      const newest = await this.#installNewestRing();
       if (newest !== undefined) {
-        await installedRing.untilInstalled();
         if (await this.#endWithoutOwnership(recovering, newest)) return [];
         // Durable before the step is requested, so that a crash in between does not cause a second step.
         await store.setRecoveryEpoch(newest + 1, unset);
@@ -146,10 +151,16 @@ export class RecoveryEpochs {
     return true;
   }
 
-  async #newestEpoch(): Promise<number | undefined> {
-    const newest = await this.#parts.ringRegister.newestRecord();
+  /** Asks a majority for the newest ring, and returns its epoch. Undefined if no majority has answered. */
+  async #installNewestRing(): Promise<number | undefined> {
+    const { store, ringRegister, installedRing } = this.#parts;
+    const newest = await ringRegister.newestRecord();
     this.#note(newest);
-    return newest.type === "ok" ? newest.record.epoch : undefined;
+    await installedRing.untilInstalled();
+    if (newest.type !== "ok") return undefined;
+    this.#hasAskedMajority = true;
+    store.trustRing();
+    return newest.record.epoch;
   }
 
   async #stepTo(epoch: number): Promise<void> {

@@ -14,12 +14,7 @@ import type {
   ReplicaWrite,
   Want,
 } from "@coterie/quorum";
-import {
-  type CommitResult,
-  type KeepHintCommand,
-  type MergeCommand,
-  partitionOfRow,
-} from "@coterie/shard-engine";
+import { type KeepHintCommand, type MergeCommand, partitionOfRow } from "@coterie/shard-engine";
 import { IntervalClock } from "@coterie/vector-clock";
 import { causalityOf, decodeCausality, partOfVersions } from "@coterie/versions";
 import {
@@ -31,7 +26,7 @@ import {
 } from "@coterie/wire";
 import { bucketNameOf } from "../buckets/bucket-of-row.ts";
 import type { Buckets } from "../buckets/buckets.ts";
-import type { NodeStore } from "../data-directory/node-store.ts";
+import type { NodeStore, RowCommit } from "../data-directory/node-store.ts";
 import type { ClockCheck } from "../membership/clock-check.ts";
 import type { Cluster } from "../membership/cluster.ts";
 import type { Membership } from "../membership/membership.ts";
@@ -342,14 +337,16 @@ function unfrozenCopy(nodes: readonly NodeId[]): readonly NodeId[] {
 
 // Translates the answers of shards and other nodes into the coordinator's types.
 
-const DURABLE: ReplicaWrite = { type: "durable" };
-const OUTDONE: ReplicaWrite = { type: "durable", outdone: true };
+const DURABLE = { type: "durable" } as const;
+const OUTDONE = { type: "durable", outdone: true } as const;
 
 function mergeResultOf(result: CallResult<PeerReply>): ReplicaWrite {
   if (result.type !== "reply") return result;
   const { body } = result.reply;
   if (body.case !== "merge") return unexpected(body);
-  return refusalFromWire(body.value) ?? (body.value.outdone ? OUTDONE : DURABLE);
+  const { outdone, ringMayBeOld } = body.value;
+  const durable = outdone ? OUTDONE : DURABLE;
+  return refusalFromWire(body.value) ?? (ringMayBeOld ? { ...durable, ringMayBeOld } : durable);
 }
 
 function readResultOf(result: CallResult<PeerReply>): ReplicaRead {
@@ -363,8 +360,10 @@ function readResultOf(result: CallResult<PeerReply>): ReplicaRead {
   );
 }
 
-function durabilityOf(committed: CommitResult): ReplicaWrite {
-  if (committed.type === "committed") return DURABLE;
+function durabilityOf(committed: RowCommit): ReplicaWrite {
+  if (committed.type === "committed") {
+    return committed.ringMayBeOld ? { ...DURABLE, ringMayBeOld: true } : DURABLE;
+  }
   if (committed.kind === "closed" || committed.inDoubt) {
     return { type: "lost", reason: committed.detail };
   }

@@ -5,10 +5,12 @@ import type { ClockCheck } from "../membership/clock-check.ts";
 
 /**
  * Whether a write to an `lww` row has lost against a version that its coordinator cannot have known. (Had it known the
- * version, the write would have a higher stamp.) There are two cases. The other version has a much later stamp, because
- * its clock was ahead or the coordinator's is behind. Or the other version is stamped in the future, be it by little.
- * There, stamps only count writes, so the later of two writes may lose. If the clocks only differ a little, the two
- * writes have come at the same time, and either may win.
+ * version, the write would have a higher stamp.) There are two cases:
+ * - The winner's stamp is much later. Its clock was ahead, or the coordinator's is behind.
+ * - The winner's stamp is in the future. Then it says nothing about the time of its write: each write over a future
+ *   stamp gets that stamp plus one tick. So the winner may well be the earlier write.
+ *
+ * In all other cases the two writes came at about the same time, and either may win.
  */
 export function isOutdone(sent: Uint8Array, staged: Staged, nowMs: number): boolean {
   if (staged.type !== "merged" || bytesEqual(sent, staged.versions)) return false;

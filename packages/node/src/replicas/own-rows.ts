@@ -95,6 +95,7 @@ export class OwnRows {
         epoch,
         detail: isDurable ? "" : committed.detail,
         outdone: false,
+        ringMayBeOld: committed.ringMayBeOld === true,
       };
       const reply = mergeReplyOf(id, value);
       if (!isDurable || bucket.mode !== "lww") return reply;
@@ -170,7 +171,7 @@ function readReplyOf(id: number, value: ReadRowResult): PeerReply {
 
 const NOTHING = new Uint8Array(0);
 
-/** `have`: see `ReadRow`. */
+/** `have` is the clock of the versions that the caller already has. Undefined if it cannot take a row in parts. */
 function readResultOf(result: ReadResult, have: Uint8Array | undefined): ReadRowResult {
   if (result.type === "refused") return readRefused(result);
   const isPart = have !== undefined && (have.length > 0 || sizeOf(result) > ROOM_BYTES);

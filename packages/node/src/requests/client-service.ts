@@ -96,7 +96,7 @@ export class ClientService {
   readonly #parts: ClientServiceParts;
   readonly #locator: RequestLocator;
   readonly #answerSizes = new AnswerSizes();
-  /** How clients' requests for ordinary buckets go on. */
+  /** What carries out each kind of request for an ordinary bucket, after the checks. */
   readonly #handlers: RequestHandlers;
 
   constructor(parts: ClientServiceParts) {
@@ -142,7 +142,7 @@ export class ClientService {
     const level = levelOf(request);
     const span = this.#beginSpan(kind, level, request, traceparent);
     return this.#observe(kind, level, span, () => {
-      const fault = this.#sizeFault(request);
+      const fault = this.#whyTooLarge(request);
       if (fault !== undefined) return Promise.resolve(failure(Error_Code.INVALID, fault));
       return this.#admit(request, () => this.#answer(kind, request, undefined, span));
     });
@@ -262,7 +262,7 @@ export class ClientService {
   }
 
   /** Says that a value is too large. Undefined if it is not. */
-  #sizeFault(request: RequestOf<RequestKind>): string | undefined {
+  #whyTooLarge(request: RequestOf<RequestKind>): string | undefined {
     const { valueBytesMax } = this.#parts.limits;
     if (!("value" in request) || request.value.length <= valueBytesMax) return undefined;
     const size = `${request.value.length} bytes; this node takes values up to ${valueBytesMax}`;

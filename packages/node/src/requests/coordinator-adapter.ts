@@ -1,5 +1,5 @@
 import { create } from "@bufbuild/protobuf";
-import { type Clock, type Token, toHex } from "@coterie/core";
+import { type Token, toHex } from "@coterie/core";
 import { encodeChanges } from "@coterie/data-types";
 import type { Bucket, Coordinator, Failed, Receipt, Replicas, WriteOutcome } from "@coterie/quorum";
 import { tokenOf } from "@coterie/shard-engine";
@@ -23,6 +23,7 @@ import {
   UpdateResponseSchema,
   WriteEffect,
 } from "@coterie/wire";
+import type { ClockCheck } from "../membership/clock-check.ts";
 import { TracedReplicas } from "../replicas/traced-replicas.ts";
 import type { Span } from "../spans.ts";
 import { type Failure, failure, isFailure } from "../wire/failure.ts";
@@ -61,12 +62,17 @@ const TOMBSTONE: Content = {
  */
 export class CoordinatorAdapter {
   readonly #coordinator: Coordinator;
-  readonly #clock: Clock;
+  /** Tells when a value expires, and whether it has. */
+  readonly #clockCheck: Pick<ClockCheck, "earliestMs" | "latestMs">;
   readonly #replicas: Replicas;
 
-  constructor(coordinator: Coordinator, clock: Clock, replicas: Replicas) {
+  constructor(
+    coordinator: Coordinator,
+    clockCheck: Pick<ClockCheck, "earliestMs" | "latestMs">,
+    replicas: Replicas,
+  ) {
     this.#coordinator = coordinator;
-    this.#clock = clock;
+    this.#clockCheck = clockCheck;
     this.#replicas = replicas;
   }
 
@@ -79,7 +85,8 @@ export class CoordinatorAdapter {
         ),
       );
     }
-    const byBucket = ttlMs === undefined ? undefined : Math.floor(this.#clock.nowMs()) + ttlMs;
+    const byBucket =
+      ttlMs === undefined ? undefined : Math.floor(this.#clockCheck.latestMs) + ttlMs;
     const expiresAtMs = request.expiresAtMs === 0 ? byBucket : request.expiresAtMs;
     const { value } = request;
     const encoding = encodingOf(request.encoding)!; // `requestFault` has checked it
@@ -170,7 +177,7 @@ export class CoordinatorAdapter {
                 request.attemptedAgain,
                 tokenOf(row),
                 receiptToWire(outcome.receipt),
-                this.#clock.nowMs(),
+                this.#clockCheck.earliestMs,
               ),
               outcome.versions,
               request,
@@ -228,7 +235,7 @@ function answerOf<Name extends string>(
 ): WriteResponse<Name> | Failure {
   switch (outcome.type) {
     case "invalid":
-      return invalid(outcome.detail);
+      return failure(Error_Code.INVALID, outcome.detail, { byReplica: outcome.byReplica === true });
     case "failed":
       return failed(outcome);
     case "inDoubt":

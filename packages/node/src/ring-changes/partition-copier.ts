@@ -159,9 +159,9 @@ export class PartitionCopier {
    * Reads sources until enough were read completely. Sources that are recovering are read, too, but do not count as
    * complete. One note at the end says who was read.
    *
-   * Their linearizable keys are read only if an operator accepts the loss, because they may include keys that were
-   * dropped. Until then such sources are not recorded. Otherwise the change would go on without these keys as soon as
-   * the loss is accepted.
+   * A recovering source may still have linearizable keys that the others have dropped. So its linearizable keys are
+   * copied only after an operator has accepted the loss. Until then the source is not noted as read, so that it is read
+   * again at that time.
    */
   async #fulfil({ partition, sources, required }: ScanDuty): Promise<void> {
     const { cluster, copiedPartitions, timers, linearizableCopier } = this.#parts;
@@ -176,6 +176,7 @@ export class PartitionCopier {
       if (isWhole(source) || copiedPartitions.obstacles.has(source)) continue;
       const { recovering, ...rows } = await this.#copy(source, partition);
       const mustWaitForRecovery = recovering && linearizable !== undefined && !acceptsLoss;
+      // A recovering source is asked for them only if the loss is accepted, or if there are no linearizable buckets.
       const copyKeys = () =>
         linearizableCopier.copy(source, partition, { acceptsLoss: recovering });
       const obstacle = rows.obstacle ?? (mustWaitForRecovery ? undefined : await copyKeys());

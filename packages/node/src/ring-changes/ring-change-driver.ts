@@ -44,7 +44,7 @@ export class RingChangeDriver {
   constructor(parts: RingChangeDriverParts) {
     this.#parts = parts;
     const { timers, onEvent } = parts;
-    // Perhaps this node cannot read a record. If that ended the process, it would end all owners, one after the other.
+    // An error is only reported. If an unreadable record ended the process, it would end one owner after the other.
     const report = (error: unknown): void => onEvent(faultEvent("changing the ring", error));
     this.#loop = new PassLoop({
       timers,
@@ -73,7 +73,7 @@ export class RingChangeDriver {
       return;
     }
     // An owner that was given up and is back must count again before the next step of a change.
-    if (!(await ringRegister.renewAcceptors(state.value))) return;
+    if ((await ringRegister.renewAcceptors(state.value)) === "attempted") return;
     if (record.change !== undefined && !record.change.paused) await this.#drive(record);
   }
 

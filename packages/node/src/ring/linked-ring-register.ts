@@ -98,21 +98,21 @@ export class LinkedRingRegister implements RingRegister {
   }
 
   /**
-   * Lets new owners decide on the register, and replaces the acceptors of owners that lost their disks. Returns whether
-   * there was nothing to do.
+   * Makes new owners acceptors of the register, and replaces the acceptors of owners that lost their disks. Returns
+   * `current` if there was nothing to do, and `attempted` if the register may have changed.
    */
-  async renewAcceptors(value: RingRegisterValue): Promise<boolean> {
+  async renewAcceptors(value: RingRegisterValue): Promise<"current" | "attempted"> {
     const acceptors = this.#acceptorsOf(value.record, value);
     const isCurrent =
       acceptors.size === value.acceptors.size &&
       [...acceptors].every(([id, acceptor]) => value.acceptors.get(id) === acceptor);
-    if (isCurrent) return true;
+    if (isCurrent) return "current";
     await this.#parts.ringRegisterClient.swap(
       value,
       { record: value.record, acceptors },
       REGISTER_TIMEOUT_MS,
     );
-    return false;
+    return "attempted";
   }
 
   /**

@@ -12,6 +12,8 @@ export interface FailureDetail {
   operationId?: Uint8Array;
   /** The version of a linearizable key, if it is the reason. */
   version?: number;
+  /** One replica has refused the write because of what it holds. */
+  byReplica?: boolean;
 }
 
 /** Makes a failure as a message. `message` is a sentence that says what failed and what to do. */

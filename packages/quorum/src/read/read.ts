@@ -258,6 +258,7 @@ class ReadFlow implements TimedRequest, ReadRoundListener {
     return Math.max(delayMs, this.#slowAtMs - this.#ports.clock.monotonicMs());
   }
 
+  /** Asks one more node, unless it is a fallback and the primaries are not slow yet. False: no more can be asked. */
   hedge(): boolean {
     const { spare } = this.#round;
     if (spare === undefined) return false;

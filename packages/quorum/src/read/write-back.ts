@@ -32,7 +32,7 @@ export interface WriteBackRequest {
 }
 
 /**
- * Stores the result of a monotonic read on so many primaries of every group that every later read of R replicas asks
+ * Stores the result of a monotonic read on enough primaries of every group that every later read of R replicas asks
  * one of them. So a later read never returns an older state. This takes N-R+1 primaries, and at least wMin, because a
  * ring change reads N-wMin+1 of them and must find the result like an acknowledged write. Recovering primaries count:
  * no read counts on them while they recover, and afterwards they have the result.

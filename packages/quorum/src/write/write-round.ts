@@ -7,6 +7,8 @@ import { type Copy, type RowTarget, renewCopy } from "./renew-copy.ts";
 import { WriteQuorum } from "./write-quorum.ts";
 
 const NOBODY: readonly NodeId[] = [];
+const RING_MAY_BE_OLD =
+  "it has lost data, and counts for strict writes again when it reaches a majority of the owners";
 
 /**
  * What a round tells the write that it belongs to. Each call names the round, because late replies can come when the
@@ -206,6 +208,10 @@ export class WriteRound {
       });
     } else if (reason === "collected" && sent !== undefined) {
       void this.#sendRenewed(receiver, reply, sent);
+    } else if (reply.type === "durable" && reply.ringMayBeOld && this.shape.strict) {
+      // Before its loss, the replica may have agreed to a ring whose reads do not ask these nodes
+      // (docs/decisions/0025).
+      this.#count(receiver, { type: "lost", reason: RING_MAY_BE_OLD });
     } else if (reply.type === "durable" && reply.outdone) {
       const reason = "it keeps a version that is stamped later";
       this.#listener.onOutdone(this, receiver.node, (counts) =>
@@ -233,10 +239,10 @@ export class WriteRound {
     const { node, inPlaceOf } = receiver;
     this.#underWay--;
     const role = inPlaceOf === undefined ? "primary" : "fallback";
-    this.quorum.add({ node, role, type: this.#isProof(node, reply) ? reply.type : "lost" });
+    this.quorum.add({ node, role, type: this.#isConclusive(node, reply) ? reply.type : "lost" });
     if (reply.type !== "durable") {
       this.#failures = [...this.#failures, `${node}: ${detailOf(reply)}`];
-      this.#replace(receiver);
+      this.#askFallbackOrKeepHint(receiver);
     }
     this.#listener.onReply(this);
   }
@@ -246,13 +252,13 @@ export class WriteRound {
    * failure, another write that the peer minted on the same row may have sent the version on in its set. For this node,
    * `UncommittedWrites` knows whether that happened.
    */
-  #isProof(node: NodeId, reply: ReplicaWrite): boolean {
+  #isConclusive(node: NodeId, reply: ReplicaWrite): boolean {
     const isFailedCommit = reply.type === "refused" && reasonOf(reply) === "storage";
     return !isFailedCommit || node === this.target.replicas.self;
   }
 
   /** Handles a copy that failed. While the caller waits, the next fallback is asked; later the primary gets a hint. */
-  #replace({ node, inPlaceOf }: Receiver): void {
+  #askFallbackOrKeepHint({ node, inPlaceOf }: Receiver): void {
     const primary = inPlaceOf ?? node;
     const isReplaced =
       inPlaceOf === undefined

@@ -59,8 +59,9 @@ export function write(
  * After the answer, only copies and hints remain to be done. After each reply of a replica, `#evaluate` looks whether
  * the caller can be answered.
  *
- * The usual way is `begin`, `#mint`, `#onStaged`, `#evaluate`, `#answer`. Two things begin a new round: a replica has a
- * newer ring (`onOtherEpoch`), or an `lww` write has lost to a stamp from the future (`restamp`).
+ * The usual way is `begin`, `#mint`, `#onStaged`, `#evaluate`, `#answer`. A new round begins if the own shard has a
+ * newer ring (`#mintUnderAnotherRing`), if another replica has one (`onOtherEpoch`), or if an `lww` write has lost to a
+ * stamp from the future (`restamp`).
  */
 class WriteFlow implements TimedRequest, WriteRoundListener, OutdoneWrite {
   readonly #ports: Ports;
@@ -79,7 +80,7 @@ class WriteFlow implements TimedRequest, WriteRoundListener, OutdoneWrite {
   readonly #replicationDeadlineMs: number;
   readonly #agreement: EpochAgreement;
   #round: WriteRound;
-  /** Undefined for nearly all writes. */
+  /** Handles copies that have lost to a stamp from the future. Made when the first one has. */
   #outdoneCopies: OutdoneCopies | undefined;
   #minted: Extract<MintStaged, { type: "minted" }> | undefined;
 
@@ -197,13 +198,14 @@ class WriteFlow implements TimedRequest, WriteRoundListener, OutdoneWrite {
       // The write was minted and sent before (see `restamp`), so it is in doubt.
       this.#giveUp("unreachable", `${self}: ${detail}`);
     } else {
-      this.#answer({ type: "invalid", detail });
+      this.#answer({ type: "invalid", detail, byReplica: true });
     }
   }
 
   /**
-   * Waits for this node's own commit. A failed commit counts as `refused` only if it proves that the version is
-   * nowhere. It does not when the version was there before, or when another write has already sent it on in its set.
+   * Waits for this node's own commit. A failed commit counts as `refused` only if it proves that no node has the
+   * version. It counts as `lost` in two cases: an earlier attempt had stored the version, or a later write of the same
+   * row has sent the version to other nodes as a sibling of its own.
    */
   #onceCommitted(
     { repeated: wasThere }: { readonly repeated: boolean },

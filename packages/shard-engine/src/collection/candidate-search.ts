@@ -20,7 +20,7 @@ import type { partitionRange } from "../row-format/row-key.ts";
 import { entriesOf } from "../store/entries-of.ts";
 import type { OrderedTransaction } from "../store/ordered-store.ts";
 
-/** All writes of the shard wait while rows of about so many bytes are looked at. */
+/** All writes of the shard wait while rows of about this many bytes are looked at. */
 const LOOK_BYTES_MAX = 1 << 20;
 
 /** Finds the rows of a range that a round may delete or fold. */

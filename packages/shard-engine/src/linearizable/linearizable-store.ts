@@ -33,7 +33,7 @@ import {
 } from "./votes.ts";
 
 const SLICE_BYTES_MAX = 1 << 20;
-/** So many other keys are passed over in one slice, because everybody else waits for the shard meanwhile. */
+/** This many other keys are passed over in one slice, because everybody else waits for the shard meanwhile. */
 const PASSED_MAX = 4_096;
 const STEP_ROWS = 64;
 /** What a key takes in a slice besides its row and state, about. */

@@ -102,7 +102,7 @@ export const LINEARIZABLE_RULES = {
 
   /**
    * Rule 6: while a replica recovers, its acceptances count, but it makes no promise and answers no read. It has
-   * recovered when it has read so many other whole primaries that one of them has each chosen value, all in one epoch.
+   * recovered when it has read enough other whole primaries that one of them has each chosen value, all in one epoch.
    *
    * If there are not enough of them for good, an operator can accept the loss. Then primaries that recover count as
    * well, and a key goes on with the newest value that one of them has. Rule 5 holds all the same.

@@ -119,7 +119,7 @@ function eraOf(era: Era | undefined): { readonly era?: Era } {
 }
 
 const BYTES_MAX = 1 << 20;
-/** So many rows of another N are passed over in one slice, because everybody else waits for the shard meanwhile. */
+/** This many rows of another N are passed over in one slice, because everybody else waits for the shard meanwhile. */
 const PASSED_MAX = 4_096;
 
 interface ScanSlice {

@@ -15,7 +15,7 @@ export class DotMinter {
   /**
    * For counters below this one, later dots of the same key may exist at other nodes that were never committed here.
    */
-  #ownedFloor = 1;
+  #extendableFrom = 1;
 
   /** Draws a new actor. It must be durable before the first dot is used. */
   constructor(random: Random) {
@@ -38,14 +38,14 @@ export class DotMinter {
    */
   ownedTo({ ownDot }: StoredRow): number | undefined {
     if (ownDot === undefined || ownDot.actor !== this.actor) return undefined;
-    return ownDot.counter >= this.#ownedFloor ? ownDot.counter : undefined;
+    return ownDot.counter >= this.#extendableFrom ? ownDot.counter : undefined;
   }
 
   /**
    * To be called after a failed commit. Its dots may be stored on other nodes, so intervals are no longer extended from
    * earlier dots. This applies to all rows, because nobody knows which ones were in the commit.
    */
-  voidOwned(): void {
-    this.#ownedFloor = this.#last + 1;
+  stopExtendingIntervals(): void {
+    this.#extendableFrom = this.#last + 1;
   }
 }

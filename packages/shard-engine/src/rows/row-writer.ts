@@ -226,7 +226,7 @@ export class RowWriter {
    */
   afterTransaction(committed: boolean, inDoubt: boolean): void {
     if (inDoubt) this.#minter = undefined;
-    else if (!committed) this.#minter?.voidOwned();
+    else if (!committed) this.#minter?.stopExtendingIntervals();
     else if (this.#pendingMinter !== undefined) this.#minter = this.#pendingMinter;
     this.#pendingMinter = undefined;
   }
@@ -277,5 +277,8 @@ export class RowWriter {
 }
 
 function withoutActor(): Refused {
-  return refused("storage", "another process minted as this one: try again with a new actor");
+  return refused(
+    "storage",
+    "the shard takes writes again when it has stored a new actor: try again",
+  );
 }

@@ -34,10 +34,10 @@ const ELEMENTS = ["a", "b", "c"];
 /** The longest pause of a client between two changes is one of these. */
 const THINK_MS = [100, 300, 900];
 const TIMEOUT_MS = 1_000;
-/** Up to so long after a request, its copy to a second node arrives. */
+/** Up to this long after a request, its copy to a second node arrives. */
 const COPY_DELAY_MS = 3_000;
 const CALL_MS = 60_000;
-/** A client forgets what it has seen before one in so many changes. */
+/** A client forgets what it has seen before one in this many changes. */
 const FORGETS_IN = 40;
 /** Number of rounds of waiting, each half a second longer than the last. */
 const ROUNDS_MAX = 16;

@@ -12,11 +12,11 @@ export const MUTATIONS: readonly Mutation[] = [
       "this.#pendingMinter = new DotMinter(this.#random);",
       "this.#pendingMinter = new DotMinter(this.#random); if (this.#meta.actors.length > 0) this.#pendingMinter.actor = this.#meta.actors.at(-1);",
     ),
-    edit("shard-engine/rows/dot-minter.js", "#ownedFloor = 1;", "#ownedFloor = Infinity;"),
+    edit("shard-engine/rows/dot-minter.js", "#extendableFrom = 1;", "#extendableFrom = Infinity;"),
   ),
   mutation(
     "after a failed commit, an actor extends intervals whose dots were lost",
-    edit("shard-engine/rows/dot-minter.js", "ownDot.counter >= this.#ownedFloor", "true"),
+    edit("shard-engine/rows/dot-minter.js", "ownDot.counter >= this.#extendableFrom", "true"),
   ),
   mutation(
     "a clock keeps only the highest counter of each actor",
@@ -182,6 +182,16 @@ export const MUTATIONS: readonly Mutation[] = [
     { file: "clocks.test.ts", title: "takes a write whose hint arrives after a read has met" },
     "a read repair hides a write behind a stamp from the future",
     edit("quorum/read/read-repair.js", "if (this.#isFromTheFuture(repair))", "if (false)"),
+  ),
+  mutationShownBy(
+    { file: "clocks.test.ts", title: "a node with a wrong clock refuses writes" },
+    "a node that knows its clock to be wrong stamps writes all the same",
+    edit("node/replicas/linked-replicas.js", "if (wrong !== undefined)", "if (false)"),
+  ),
+  mutationShownBy(
+    { file: "lost-disks.test.ts", title: "counts for no strict write under the old ring" },
+    "a strict write counts a replica that lost its disk and has not learned the newest ring",
+    edit("quorum/write/write-round.js", "reply.ringMayBeOld &&", "false &&"),
   ),
   mutation(
     "after a commit that may have succeeded, the actor goes on as if nothing had been written",

@@ -91,6 +91,21 @@ it("a node with a wrong clock refuses writes that are decided by stamps, and say
   expect(await scenario.via(a).put("cart", "again")).toMatchObject({ outcome: "ok" });
 });
 
+it.each([-2, 2])("a node whose clock is %i hours off lets no value expire early", async (hours) => {
+  const scenario = await Scenario.begin({ bucket: { ttlMs: HOUR_MS } });
+  const [wrong, right] = scenario.nodesOf("cart") as [string, string];
+  await scenario.run(10_000);
+  scenario.machine(wrong).clock.offsetMs += hours * HOUR_MS;
+  expect(await scenario.via(wrong).put("cart", "milk")).toMatchObject({ outcome: "ok" });
+  const read = async (): Promise<unknown[]> => [
+    (await scenario.via(wrong).get("cart")).values,
+    (await scenario.via(right).get("cart")).values,
+  ];
+  expect(await read()).toEqual([["milk"], ["milk"]]);
+  await jumpAll(scenario, 3 * HOUR_MS);
+  expect(await read()).toEqual([[], []]);
+});
+
 describe("a key that is stamped two hours ahead", () => {
   const BLIND = { blind: true };
   const STRICT = { strict: true, blind: true };

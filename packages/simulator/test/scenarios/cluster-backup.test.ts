@@ -201,6 +201,8 @@ it("a node whose clock is a day ahead leaves out no values; those that are expir
   await restore(other, first!, rows);
   expect((await get(other, first!)).values).toEqual(["milk"]);
   for (const { clock } of other.cluster.nodes) clock.offsetMs += 2 * HOUR_MS;
+  // Until the nodes have heard one another, each doubts its own clock.
+  await other.run(20_000);
   await restore(other, first!, rows);
   expect((await get(other, first!)).values).toEqual([]);
   expect(other.stored(first!)).toHaveLength(1);

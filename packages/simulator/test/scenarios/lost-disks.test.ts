@@ -107,7 +107,7 @@ it("a disk that is lost while a ring change is paused is filled, and the change 
   expect(await scenario.settle()).toEqual([]);
 });
 
-it("without a majority of the owners a lost disk stays recovering, takes writes and names who is missing, until they are back or the loss is accepted", async () => {
+it("without a majority of the owners a lost disk stays recovering, counts for sloppy writes and names who is missing, until they are back or the loss is accepted", async () => {
   const scenario = await Scenario.begin({ timeoutMs: 5_000 });
   const [a, b, c, ...others] = scenario.nodesOf("cart");
   const primaries = [a!, b!, c!];
@@ -119,9 +119,9 @@ it("without a majority of the owners a lost disk stays recovering, takes writes 
   const blocked = await recoveryOf(scenario, lost);
   expect(blocked.recoveringPartitions).toBeGreaterThan(0);
   for (const id of others) expect(blocked.recoveryWaitsFor).toContain(id);
-  expect(await scenario.via(a!).put("cart", "eggs", { strict: true, w: 3 })).toMatchObject({
-    outcome: "ok",
-  });
+  const putToAll = (strict: boolean) => scenario.via(a!).put("cart", "eggs", { strict, w: 3 });
+  expect(await putToAll(false)).toMatchObject({ outcome: "ok" });
+  expect(await putToAll(true)).toMatchObject({ outcome: "inDoubt" });
   const partition = partitionOfRow(rowKey("story", encodeUtf8("cart")), 16);
   const acceptLoss: RepairRequest = create(RepairRequestSchema, { acceptLoss: true, partition });
   await scenario.world.until(
@@ -131,6 +131,7 @@ it("without a majority of the owners a lost disk stays recovering, takes writes 
   await scenario.run(15_000);
   const accepted = await recoveryOf(scenario, lost);
   expect(accepted.recoveringPartitions).toBe(blocked.recoveringPartitions - 1);
+  expect(await putToAll(true)).toMatchObject({ outcome: "ok" });
   await scenario.start(...others);
   await scenario.run(20_000);
   expect(await recoveryOf(scenario, lost)).toMatchObject({
@@ -361,6 +362,36 @@ describe("a disk that is lost beside a member that has not heard of the newest r
     await scenario.start("n5");
     await scenario.run(3_000);
     await expectNoMiss(scenario, written);
+  });
+
+  it("counts for no strict write under the old ring of that member, but for sloppy ones", async () => {
+    const scenario = await joinWithoutN2();
+    const old = scenario.machine("n2").storageNode!.ring!;
+    // n2 was a primary of this key, and n5 has taken its place.
+    const key = Array.from({ length: 999 }, (_, i) => `k${i}`).find((each) => {
+      const partition = partitionOfRow(rowKey("story", encodeUtf8(each)), 16);
+      const primaries = scenario.nodesOf(each).slice(0, 3);
+      const hadBoth = ["n2", "n3"].every((id) => old.isPrimary(id, partition, 3));
+      return hadBoth && primaries.includes("n3") && !primaries.includes("n2");
+    })!;
+    scenario.crash("n3");
+    scenario.machine("n3").wipe();
+    scenario.machine("n3").beginWith({ type: "join", seeds: ["n2"] });
+    scenario.heal();
+    scenario.splitNetwork(["n2", "n3"], ["n1", "n4", "n5"]);
+    await scenario.start("n3");
+    await scenario.run(10_000);
+    // A strict read on the other side would ask neither of the two.
+    for (const coordinator of ["n2", "n3"]) {
+      const put = await scenario.via(coordinator).put(key, "milk", { strict: true });
+      expect(put).toMatchObject({ outcome: "inDoubt" });
+    }
+    expect(await scenario.via("n2").put(key, "eggs")).toMatchObject({ outcome: "ok" });
+    scenario.heal();
+    await scenario.run(15_000);
+    const toAll = await scenario.via("n3").put(key, "tea", { strict: true, w: 3 });
+    expect(toAll).toMatchObject({ outcome: "ok" });
+    expect(await scenario.settle()).toEqual([]);
   });
 
   it("answers no strict read of what the node had gained, though it was alone with that member for long", async () => {

@@ -10,7 +10,7 @@ const SIZE_AT = 4;
 const SALTS_AT = 8;
 const SUM_AT = 16;
 
-/** After so many frames with other salts, the rest is from before the log began anew, and not damaged. */
+/** After this many frames with other salts, the rest is from before the log began anew, and not damaged. */
 const STRANGE_MAX = 4;
 
 /** A checksum of SQLite. */

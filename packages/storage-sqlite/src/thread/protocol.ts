@@ -55,7 +55,8 @@ export interface Question {
  * - COMMITTED: the outcome of the last batch with writes.
  * - RESULTS: the number of command frames that are answered, then the results of all their reads and scans, then those
  *   of their writes.
- * - READS: a number, then the results of so many further reads and scans. The frame with their RESULTS leaves them out.
+ * - READS: a number, then the results of this many further reads and scans. The frame with their RESULTS leaves them
+ *   out.
  *
  * COMMITTED comes before the others.
  */

@@ -1,8 +1,8 @@
 import { toHex } from "@coterie/core";
 import type { PutOptions, ReadOptions, WriteOptions } from "../call-options.ts";
-import { Doubts } from "../doubts.ts";
 import type { Basis, Read, SettledRead, ValueRead, Written } from "../result.ts";
 import { type Key, keyBytes } from "../values/key.ts";
+import { WritesInDoubt } from "../writes-in-doubt.ts";
 import type { BucketCalls } from "./bucket-calls.ts";
 import type { Merge } from "./bucket-options.ts";
 import type { ClearOptions, EntriesOptions, KeysOptions } from "./key-range.ts";
@@ -52,7 +52,7 @@ export class MergedBucket<T> {
   readonly #turns: Turns;
   readonly #updates = new Updates<{ readonly basis: Basis; readonly value: T | undefined }>();
   /** The bases of writes in doubt. A retry is the same write, so it must replace no more than the first attempt. */
-  readonly #bases = new Doubts<Basis>();
+  readonly #bases = new WritesInDoubt<Basis>();
 
   /** Use `Store.bucket`. */
   constructor(calls: BucketCalls<T>, merge: Merge<T>, running: RunningFunctions) {

@@ -175,7 +175,7 @@ function isCircle(around: Running, wait: Wait): boolean {
 
 /** A function that does not wait for the update that it has called usually ends sooner. Less than a call may take. */
 const STUCK_MS = 4_000;
-/** After so many looks, a wait without a circle ends as well. */
+/** After this many looks, a wait without a circle ends as well. */
 const LOOKS_MAX = 15;
 const LATE = "earlier updates of this key take too long: nothing was done";
 const CIRCLE = `an update was called in the function of another one, and for ${STUCK_MS / 1_000} s each has waited for the other: nothing was done. Return the whole change of a key from one function, and update other keys after that`;

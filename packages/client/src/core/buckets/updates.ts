@@ -1,10 +1,10 @@
 import type { PutOptions, ReadOptions } from "../call-options.ts";
 import { CoterieError } from "../coterie-error.ts";
-import { Doubts } from "../doubts.ts";
 import { checkBound } from "../option-checks.ts";
 import { TIME_MS_MIN } from "../requests/call-time.ts";
 import type { Written } from "../result.ts";
 import type { Key } from "../values/key.ts";
+import { WritesInDoubt } from "../writes-in-doubt.ts";
 
 export interface UpdateOptions extends ReadOptions, PutOptions {
   /** How often to read and change again if the write was refused. Default 3. None begins after `timeoutMs`. */
@@ -31,7 +31,7 @@ const DOUBTS_MAX = 100;
  * repeats the update with its operation id, the same decision is sent again.
  */
 export class Updates<Decision> {
-  readonly #doubts = new Doubts<Decision>(DOUBTS_MAX);
+  readonly #inDoubt = new WritesInDoubt<Decision>(DOUBTS_MAX);
 
   /** Reads and writes a key, again if nothing was written. `left` tells how much time the whole update has left. */
   async run(
@@ -42,16 +42,16 @@ export class Updates<Decision> {
     write: (decision: Decision) => Promise<Written>,
   ): Promise<Written> {
     checkBound("retries", retries, 0);
-    const doubted = this.#doubts.get(key, operationId);
+    const doubted = this.#inDoubt.get(key, operationId);
     for (let again = operationId === undefined ? retries : 0; ; again--) {
       const decision = doubted ?? (await decide());
       try {
         const written = await write(decision);
-        this.#doubts.forget(key, written.operationId);
+        this.#inDoubt.forget(key, written.operationId);
         return written;
       } catch (error) {
         if (!(error instanceof CoterieError)) throw error;
-        this.#doubts.keep(key, error, () => decision);
+        this.#inDoubt.keep(key, error, () => decision);
         const isOver = again <= 0 || left().timeoutMs <= TIME_MS_MIN;
         if (error.code !== "UNAVAILABLE" || isOver) throw error;
       }

@@ -4,10 +4,10 @@ import type { Readiness } from "../buckets/bucket-guard.ts";
 import { LastSeen } from "../buckets/last-seen.ts";
 import type { WriteOptions } from "../call-options.ts";
 import { CoterieError } from "../coterie-error.ts";
-import { Doubts } from "../doubts.ts";
 import type { KeyRequests } from "../requests/key-requests.ts";
 import type { Seen, Written } from "../result.ts";
 import { type Key, keyBytes } from "../values/key.ts";
+import { WritesInDoubt } from "../writes-in-doubt.ts";
 
 export interface ChangeOptions extends WriteOptions {
   /**
@@ -36,7 +36,7 @@ export class TypeUpdates {
   /** With the last context that it has seen, this client's next value of a register wins over the one before. */
   readonly #lastSeen = new LastSeen();
   /** Writes in doubt. A retry is the same write, so it must remove and replace no more than the first attempt. */
-  readonly #doubts = new Doubts<Attempt>();
+  readonly #inDoubt = new WritesInDoubt<Attempt>();
 
   constructor(parts: TypeUpdatesParts) {
     this.#parts = parts;
@@ -61,7 +61,7 @@ export class TypeUpdates {
       throw new CoterieError("INVALID", why);
     }
     await ready(options);
-    const attempt: Attempt = this.#doubts.get(key, options.operationId) ?? {
+    const attempt: Attempt = this.#inDoubt.get(key, options.operationId) ?? {
       changes: recorded.some(isRemoval)
         ? await keyRequests.lookUp(bucket, key, recorded, options.seen, left())
         : recorded,
@@ -70,13 +70,13 @@ export class TypeUpdates {
     const { changes, before } = attempt;
     try {
       const written = await keyRequests.update(bucket, key, changes, before, left());
-      this.#doubts.forget(key, written.operationId);
+      this.#inDoubt.forget(key, written.operationId);
       this.remember(key, written);
       return written;
     } catch (error) {
       // The bytes of changes that were looked up are views of the message in which they came.
       const lasting = (change: Change): Change => clone(ChangeSchema, change);
-      this.#doubts.keep(key, error, () => ({ changes: changes.map(lasting), before }));
+      this.#inDoubt.keep(key, error, () => ({ changes: changes.map(lasting), before }));
       throw error;
     }
   }

@@ -4,7 +4,10 @@ import { type CoterieError, type ErrorCode, stacklessError } from "../coterie-er
 /** The options that say whether a write may repeat an earlier call. */
 export type RepeatOptions = Pick<LinearizableWriteOptions, "operationId" | "firstAttempt">;
 
-/** What is wrong with the write itself was also wrong with the earlier call. Nodes know what became of a version. */
+/**
+ * These errors also hold for an earlier call of the same write: the write itself is wrong, or a linearizable key knows
+ * that it was never carried out. That is not so if one replica has refused because of what it holds.
+ */
 const TRUE_OF_ALL: ReadonlySet<ErrorCode> = new Set([
   "INVALID",
   "SCHEMA",
@@ -16,10 +19,10 @@ const TRUE_OF_ALL: ReadonlySet<ErrorCode> = new Set([
 /** The error of a call that has done nothing, if an earlier call of the same write may have been carried out. */
 export function errorOfRepeat(error: CoterieError, operationId: string): CoterieError {
   const { code, message, refusal, required, received, retryAfterMs, retryable } = error;
-  if (error.inDoubt || TRUE_OF_ALL.has(code)) return error;
+  if (error.inDoubt || (TRUE_OF_ALL.has(code) && !refusal?.byReplica)) return error;
   return stacklessError(
     code === "UNAVAILABLE" ? "IN_DOUBT" : code,
-    `${message}. But an earlier call with operationId "${operationId}" may have been carried out: call again, which is safe, or read`,
+    `${message}. But an earlier call with operationId "${operationId}" may have been carried out: ${retryable ? "call again, which is safe, or read" : "read the key to see"}`,
     {
       operationId,
       inDoubt: true,

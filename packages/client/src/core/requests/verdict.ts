@@ -83,7 +83,11 @@ export function judgeFailure(
   writes: boolean,
 ): Exclude<Verdict, { type: "done" }> {
   const { message: detail, required, received } = failure;
-  const refusal = { code: Error_Code[failure.code] ?? String(failure.code), message: detail };
+  const refusal: NodeRefusal = {
+    code: Error_Code[failure.code] ?? String(failure.code),
+    message: detail,
+    ...(failure.byReplica && { byReplica: true }),
+  };
   const final = { type: "final", detail, refusal } as const;
   const again = {
     type: "again",

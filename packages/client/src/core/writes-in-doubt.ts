@@ -7,7 +7,7 @@ import { type Key, keyBytes } from "./values/key.ts";
  * Remembers what was sent for the latest writes in doubt of one bucket. If the caller repeats such a write, the same is
  * sent again. A write is named by its key and its operation id, because a caller may use one id for several keys.
  */
-export class Doubts<Sent> {
+export class WritesInDoubt<Sent> {
   readonly #sent: Recent<Sent>;
 
   constructor(max?: number) {

@@ -1,4 +1,4 @@
-import type { Clock, NodeId, Timers, Token } from "@coterie/core";
+import type { Clock, NodeId, RowKey, Timers, Token } from "@coterie/core";
 import type {
   ExchangeReply,
   ExchangeRequest,
@@ -65,7 +65,7 @@ export interface ComparePorts {
    */
   readonly repairRow: (
     peer: NodeId,
-    row: Uint8Array,
+    row: RowKey,
     direction: "pull" | "push" | "both",
   ) => Promise<RepairedRow>;
   /** Copies all rows of the leaves `from` … `to` - 1, page by page. */

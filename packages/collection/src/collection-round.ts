@@ -1,5 +1,5 @@
 import { assert, type NodeId } from "@coterie/core";
-import { type Era, FIRST_ERA } from "@coterie/versions";
+import { type Era, FIRST_ERA, type RoundNumber } from "@coterie/versions";
 
 /**
  * The messages that a round sends. Each gets one answer, which goes to `CollectionRound.receive`. The steps of a round
@@ -11,9 +11,9 @@ export type RoundEffect<Row> =
       readonly type: "sweep";
       readonly to: NodeId;
       /** The round's number. */
-      readonly swept: number;
+      readonly swept: RoundNumber;
       /** The last closed round that any primary knows of. */
-      readonly collected: number;
+      readonly collected: RoundNumber;
       /**
        * The actor that minted at this node when it voted. If another process has started since, its disk may be an
        * older copy, and it refuses. Undefined if the node had no vote.
@@ -59,7 +59,7 @@ export type RoundOutcome =
   /** All primaries have deleted or folded the rows that had not changed. */
   | {
       readonly type: "collected";
-      readonly swept: number;
+      readonly swept: RoundNumber;
       /** The most rows that one primary has deleted. */
       readonly deleted: number;
       /** The most rows whose clocks one primary has shortened. */

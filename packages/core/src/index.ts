@@ -18,6 +18,7 @@ export {
   shuffle,
 } from "./random.ts";
 export { RecentPeak } from "./recent-peak.ts";
+export type { RowKey } from "./row-key.ts";
 export { surplusKeys } from "./surplus-keys.ts";
 export { systemClock, systemTimers } from "./system-clock.ts";
 export { systemRandom } from "./system-random.ts";

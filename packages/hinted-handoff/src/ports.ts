@@ -1,10 +1,10 @@
-import type { Clock, NodeId, NodeIdList, Timers } from "@coterie/core";
+import type { Clock, NodeId, NodeIdList, RowKey, Timers } from "@coterie/core";
 import type { Era } from "@coterie/versions";
 
 /** A write that a primary has missed. It is kept until all primaries have it. */
 export interface Hint {
   /** The row's key. */
-  readonly row: Uint8Array;
+  readonly row: RowKey;
   /** The version set for the primaries, encoded. */
   readonly versions: Uint8Array;
   /** The primaries that missed it. When one of them is back, the hint is sent to all that lack it. */
@@ -41,12 +41,12 @@ export interface HandoffPorts {
    */
   readonly drop: (hint: Hint, stillFor?: string) => Promise<void>;
   /** The primaries of the row under the present ring. Empty if the bucket is not known yet. */
-  readonly primaries: (row: Uint8Array) => readonly NodeId[];
+  readonly primaries: (row: RowKey) => readonly NodeId[];
   /**
    * For a node that is leaving the ring, or has left it: the other nodes that may keep a hint of the row, in order.
    * Undefined if this node stays and keeps its hints until they are delivered.
    */
-  readonly otherKeepers?: (row: Uint8Array) => readonly NodeId[] | undefined;
+  readonly otherKeepers?: (row: RowKey) => readonly NodeId[] | undefined;
   /** Lets `keeper` keep the hint for a primary that lacks it, and waits until it is durable there. */
   readonly handOver?: (keeper: NodeId, hint: Hint, primary: NodeId) => Promise<Delivery>;
   /** Whether it makes sense to send anything to the node. */

@@ -1,4 +1,4 @@
-import type { Clock, NodeId, NodeIdList, Random, Timers } from "@coterie/core";
+import type { Clock, NodeId, NodeIdList, Random, RowKey, Timers } from "@coterie/core";
 import type { Minted, RowRead, MintCommand as ShardMintCommand } from "@coterie/shard-engine";
 import type { Era } from "@coterie/versions";
 import type { Bucket } from "./bucket.ts";
@@ -79,7 +79,7 @@ export interface ReadOptions {
 export interface Replicas {
   readonly self: NodeId;
   /** The nodes of the row under the newest ring that this node has made durable. */
-  placement(row: Uint8Array, bucket: Bucket): Placement;
+  placement(row: RowKey, bucket: Bucket): Placement;
   /** `durable` settles after `staged`. Ignore `durable` if `staged` is refused. */
   mint(command: LocalMint): {
     readonly staged: Promise<MintStaged>;
@@ -91,7 +91,7 @@ export interface Replicas {
    */
   merge(
     to: NodeId,
-    row: Uint8Array,
+    row: RowKey,
     versions: Uint8Array,
     bucket: Bucket,
     options: MergeOptions,
@@ -99,7 +99,7 @@ export interface Replicas {
   /** Reads the committed row of a node, this one included. Synchronous if the row is in memory. */
   read(
     from: NodeId,
-    row: Uint8Array,
+    row: RowKey,
     want: Want,
     bucket: Bucket,
     options: ReadOptions,
@@ -121,7 +121,7 @@ export interface Replicas {
    */
   onMissed(
     node: NodeId,
-    row: Uint8Array,
+    row: RowKey,
     versions: Uint8Array,
     era: Era | undefined,
   ): void | Promise<void>;

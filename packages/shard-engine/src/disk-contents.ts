@@ -1,4 +1,4 @@
-import { type NodeId, nodeIdsIn } from "@coterie/core";
+import { type NodeId, nodeIdsIn, type RowKey } from "@coterie/core";
 import { decodeVersions, type VersionSet } from "@coterie/versions";
 import type { LinearizableProposal } from "./commands/linearizable-commands.ts";
 import { decodeHint } from "./hints/hint-store.ts";
@@ -11,7 +11,7 @@ import type { Entry, Space } from "./store/ordered-store.ts";
 /** A row, or a hint of a row, as it is on a disk. */
 export interface DiskRow {
   /** Token, bucket and key. */
-  readonly row: Uint8Array;
+  readonly row: RowKey;
   readonly bucket: string;
   readonly key: Uint8Array;
   /** Undefined if the row is damaged. */

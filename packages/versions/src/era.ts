@@ -1,3 +1,6 @@
+/** The number of a collection round of a partition. Later rounds have higher numbers, and 0 means none. */
+export type RoundNumber = number;
+
 /**
  * How far the collection rounds of a partition have come at one node. A version has no era of its own. A message with
  * versions has the era in which they were read or minted. So versions that were read before a collection round are
@@ -5,12 +8,12 @@
  */
 export interface Era {
   /** The last round whose sweep this node has answered. What it reads and mints from then on belongs to that round. */
-  readonly swept: number;
+  readonly swept: RoundNumber;
   /**
    * The last round that is known to be closed. Primaries may have collected rows in it, so this node refuses anything
    * older. Where the number stands alone, it is called `lastClosed`.
    */
-  readonly collected: number;
+  readonly collected: RoundNumber;
 }
 
 /** The era of a partition in which nothing was ever collected, and of versions whose era is not known. */

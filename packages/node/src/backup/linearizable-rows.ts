@@ -4,6 +4,7 @@ import {
   compareBytes,
   type NodeId,
   type Random,
+  type RowKey,
   randomBytes,
   toHex,
 } from "@coterie/core";
@@ -237,14 +238,14 @@ export class LinearizableRows {
   }
 
   /** The key of a row from a backup, if its bucket is linearizable here. Throws `CodecError`. */
-  keyOf(row: Uint8Array): LinearizableKey | undefined {
+  keyOf(row: RowKey): LinearizableKey | undefined {
     const n = this.#parts.linearizableBuckets.get(parseRowKey(row).bucket)?.n;
     return n === undefined ? undefined : { row, n };
   }
 }
 
 /** Without `end`, every row is before it. */
-function isBefore(row: Uint8Array, end: Uint8Array | undefined): boolean {
+function isBefore(row: RowKey, end: Uint8Array | undefined): boolean {
   return end === undefined || compareBytes(row, end) < 0;
 }
 

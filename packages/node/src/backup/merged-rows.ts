@@ -1,4 +1,11 @@
-import { bytesEqual, compareBytes, type NodeId, sleep, type Timers } from "@coterie/core";
+import {
+  bytesEqual,
+  compareBytes,
+  type NodeId,
+  type RowKey,
+  sleep,
+  type Timers,
+} from "@coterie/core";
 import { oldAndNewOwners, type RingView } from "@coterie/hash-ring";
 import { parseRowKey } from "@coterie/shard-engine";
 import {
@@ -29,7 +36,7 @@ export interface MergedRowsParts {
 }
 
 export interface MergedRow {
-  readonly row: Uint8Array;
+  readonly row: RowKey;
   /** Everything that any node has of the row (`encodeVersions`). */
   readonly versions: Uint8Array;
 }
@@ -229,7 +236,7 @@ export class MergedRows {
     return { row, versions: isDeleted ? NOTHING : merged! };
   }
 
-  async #bucketOf(row: Uint8Array, holder: NodeId): Promise<ReturnType<Buckets["get"]>> {
+  async #bucketOf(row: RowKey, holder: NodeId): Promise<ReturnType<Buckets["get"]>> {
     const { buckets, self } = this.#parts;
     const { bucket } = parseRowKey(row);
     const known = buckets.get(bucket);
@@ -254,7 +261,7 @@ function adds(theirs: Uint8Array, merged: Uint8Array): boolean {
 
 /** One row, and what each node has of it. Sets whose versions are at hand come first. */
 interface AlignedRow {
-  readonly row: Uint8Array;
+  readonly row: RowKey;
   readonly held: readonly {
     readonly source: Source;
     readonly causality: Uint8Array;
@@ -269,7 +276,7 @@ function* alignRows(
 ): Generator<AlignedRow> {
   const indices = sources.map(() => 0);
   for (;;) {
-    let row: Uint8Array | undefined;
+    let row: RowKey | undefined;
     for (const [at, { page }] of sources.entries()) {
       const head = page.rows[indices[at]!]?.row;
       if (head !== undefined && (row === undefined || compareBytes(head, row) < 0)) row = head;

@@ -1,5 +1,5 @@
 import { create } from "@bufbuild/protobuf";
-import { bytesEqual, type Clock, type NodeId } from "@coterie/core";
+import { bytesEqual, type Clock, type NodeId, type RowKey } from "@coterie/core";
 import type { Replicas } from "@coterie/quorum";
 import type { Era } from "@coterie/versions";
 import { Refusal, type RowClock, ScanRowsSchema } from "@coterie/wire";
@@ -104,7 +104,7 @@ export class ReplicaPages {
    */
   async versionsOf(
     node: NodeId,
-    row: Uint8Array,
+    row: RowKey,
     { epoch, partition, hints = false }: PageRequest,
   ): Promise<Uint8Array | undefined> {
     const question = { epoch, partition, from: row, versions: true, hints, limit: 1 };

@@ -1,4 +1,4 @@
-import type { Clock, NodeId } from "@coterie/core";
+import type { Clock, NodeId, RowKey } from "@coterie/core";
 import { allowsWriteTimes } from "@coterie/hash-ring";
 import {
   type Bucket,
@@ -42,7 +42,7 @@ export class RestoredRows {
    * Stores a version set on as many primaries as an acknowledged write of the bucket, and keeps hints for the others.
    */
   async store(
-    row: Uint8Array,
+    row: RowKey,
     saved: Uint8Array,
     bucket: Bucket,
     untilMs: number,

@@ -3,6 +3,7 @@ import {
   type Clock,
   type NodeId,
   type Random,
+  type RowKey,
   randomBytes,
   sleep,
   type Timers,
@@ -148,7 +149,7 @@ export class CollectionLeader {
    * Why a deleted row is still kept, as a sentence. Undefined if it is not deleted, or if this node does not lead its
    * partition.
    */
-  explain(row: Uint8Array, n: number, versions: Uint8Array | undefined): string | undefined {
+  explain(row: RowKey, n: number, versions: Uint8Array | undefined): string | undefined {
     const { cluster, self, clock } = this.#parts;
     if (versions === undefined) return undefined;
     const set = decodeVersions(versions);

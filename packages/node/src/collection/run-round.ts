@@ -7,6 +7,7 @@ import {
 } from "@coterie/collection";
 import type { NodeId } from "@coterie/core";
 import type { CollectableRow, RoundId } from "@coterie/shard-engine";
+import type { RoundNumber } from "@coterie/versions";
 import {
   type CollectionCall,
   CollectionCallSchema,
@@ -28,7 +29,7 @@ export interface LedRound {
   /** Asks one node, or this one. A string says why there is no answer. */
   readonly ask: (to: NodeId, call: CollectionCall) => Promise<CollectionResult | string>;
   /** Called when a node refuses a sweep, with the last one that it has answered. */
-  readonly onSweptBefore: (swept: number) => void;
+  readonly onSweptBefore: (swept: RoundNumber) => void;
   readonly isStopped: () => boolean;
 }
 

@@ -1,4 +1,4 @@
-import { assert, compareBytes, type NodeId, type Token } from "@coterie/core";
+import { assert, compareBytes, type NodeId, type RowKey, type Token } from "@coterie/core";
 import { encodeRingRecord, type RingRecord } from "@coterie/hash-ring";
 import type { TreeId } from "@coterie/merkle-tree";
 import {
@@ -31,7 +31,7 @@ import {
   shardOfRow,
   type WriteCommand,
 } from "@coterie/shard-engine";
-import { type Era, FIRST_ERA } from "@coterie/versions";
+import { type Era, FIRST_ERA, type RoundNumber } from "@coterie/versions";
 
 const PROBE = "probe";
 /** Partitions that a shard looks at in one go. All its writes wait meanwhile. */
@@ -84,7 +84,7 @@ export interface RecoveringPartition {
 
 /** A hint that cannot be delivered, and the shard that keeps it. */
 export interface DamagedHint {
-  readonly row: Uint8Array;
+  readonly row: RowKey;
   readonly shard: number;
 }
 
@@ -161,7 +161,7 @@ export class NodeStore {
   }
 
   /** Called when this node has heard that a collection round was closed, and that it may have missed it. */
-  adoptClosedRound(partition: number, lastClosed: number): Promise<Staged> {
+  adoptClosedRound(partition: number, lastClosed: RoundNumber): Promise<Staged> {
     return this.adoptEra({ partition, swept: lastClosed, collected: lastClosed });
   }
 
@@ -239,7 +239,7 @@ export class NodeStore {
     const result = await this.#shardWith(partition).hints({ from: from ?? range.from, limit });
     if (result.type === "refused") return result;
     const { to } = range;
-    const isWithin = (row: Uint8Array): boolean => to === undefined || compareBytes(row, to) < 0;
+    const isWithin = (row: RowKey): boolean => to === undefined || compareBytes(row, to) < 0;
     const { damaged = [], next } = result;
     return {
       type: "hints",
@@ -250,7 +250,7 @@ export class NodeStore {
   }
 
   /** Writes one row. */
-  write(command: Extract<WriteCommand, { row: Uint8Array }>): RowWrite {
+  write(command: Extract<WriteCommand, { row: RowKey }>): RowWrite {
     const write =
       this.#held === undefined || !CONFIRMS[command.type]
         ? this.#writeNow(command)
@@ -259,7 +259,7 @@ export class NodeStore {
     return write;
   }
 
-  #writeNow(command: Extract<WriteCommand, { row: Uint8Array }>): RowWrite {
+  #writeNow(command: Extract<WriteCommand, { row: RowKey }>): RowWrite {
     if (this.#whyRefused !== undefined && CONFIRMS[command.type]) {
       return refusedWrite(this.#whyRefused);
     }
@@ -451,7 +451,7 @@ export class NodeStore {
     return this.#shards[partition % this.#shards.length]!;
   }
 
-  #shardOf(row: Uint8Array): ShardMailbox {
+  #shardOf(row: RowKey): ShardMailbox {
     return this.#shards[shardOfRow(row, this.#partitions, this.#shards.length)]!;
   }
 

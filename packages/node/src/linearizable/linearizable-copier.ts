@@ -1,4 +1,4 @@
-import type { Clock, NodeId } from "@coterie/core";
+import type { Clock, NodeId, RowKey } from "@coterie/core";
 import type { LinearizableBucket, RingView } from "@coterie/hash-ring";
 import { LINEARIZABLE_RULES, type ScannedLinearizableKey } from "@coterie/shard-engine";
 import { type AcceptedKey, create, Refusal, ScanLinearizableKeysSchema } from "@coterie/wire";
@@ -22,7 +22,7 @@ export interface LinearizableCopierParts {
 
 interface CopyOptions {
   readonly acceptsLoss?: boolean;
-  readonly onKey?: (row: Uint8Array) => void;
+  readonly onKey?: (row: RowKey) => void;
 }
 
 /** A key that this replica had before it recovers. */
@@ -100,7 +100,7 @@ export class LinearizableCopier {
     const { epoch, linearizable } = ring.record;
     if (linearizable === undefined) return undefined;
     const ownOnly = new Map<string, OwnKey>();
-    const onKey = (row: Uint8Array): void => void ownOnly.delete(nameOf(row));
+    const onKey = (row: RowKey): void => void ownOnly.delete(nameOf(row));
     const whole = new Sources((source) => this.copy(source, partition, { onKey }));
     const all = new Sources((source) => this.copy(source, partition, { acceptsLoss }));
     const groups = [...new Set(linearizable.map(({ n }) => n))].flatMap((n) => {
@@ -217,6 +217,6 @@ class Sources {
   }
 }
 
-function nameOf(row: Uint8Array): string {
+function nameOf(row: RowKey): string {
   return String.fromCharCode(...row);
 }

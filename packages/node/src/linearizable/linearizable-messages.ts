@@ -1,4 +1,5 @@
 // Translates between the messages of linearizable keys and the types of `@coterie/quorum` and `@coterie/shard-engine`.
+import type { RowKey } from "@coterie/core";
 import type { LinearizableProposal, RoundReply, RoundRequest } from "@coterie/shard-engine";
 import {
   type KeyBallot,
@@ -22,7 +23,7 @@ export function ballotFromWire({ counter, proposer }: KeyBallot): Ballot {
 
 export function callToWire(
   epoch: number,
-  row: Uint8Array,
+  row: RowKey,
   request: RoundRequest | { readonly type: "state" | "ballot" },
 ): LinearizableCall {
   const call: LinearizableCall = {

@@ -1,4 +1,4 @@
-import { bytesEqual, CodecError } from "@coterie/core";
+import { bytesEqual, CodecError, type RowKey } from "@coterie/core";
 import type { LinearizableKey } from "@coterie/quorum";
 import {
   type LinearizableProposal,
@@ -164,7 +164,7 @@ export class OwnLinearizableKeys {
   /**
    * A damaged key is deleted by its next write, which also lets its partition recover. This one writes nothing else.
    */
-  #heal(row: Uint8Array, n: number, epoch: number): void {
+  #heal(row: RowKey, n: number, epoch: number): void {
     const nobody = { counter: 0, proposer: "" };
     this.#store.write({
       type: "linearizable",
@@ -177,7 +177,7 @@ export class OwnLinearizableKeys {
     });
   }
 
-  #keyOf(row: Uint8Array): LinearizableKey | Refused {
+  #keyOf(row: RowKey): LinearizableKey | Refused {
     try {
       const { bucket } = parseRowKey(row);
       const known = this.#buckets.get(bucket);

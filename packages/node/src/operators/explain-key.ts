@@ -1,5 +1,5 @@
 import { create } from "@bufbuild/protobuf";
-import { fromHex, type NodeId } from "@coterie/core";
+import { fromHex, type NodeId, type RowKey } from "@coterie/core";
 import type { Bucket } from "@coterie/quorum";
 import { partitionOfRow, rowKey } from "@coterie/shard-engine";
 import type { IntervalClock } from "@coterie/vector-clock";
@@ -55,7 +55,7 @@ export async function explainKey(
 async function viewOf(
   { self, store, cluster, peers, collectionLeader }: ExplainKeyParts,
   id: NodeId,
-  row: Uint8Array,
+  row: RowKey,
   bucket: Bucket,
 ): Promise<ReplicaView> {
   if (id === self) {

@@ -3,6 +3,7 @@ import {
   type NodeId,
   type NodeIdList,
   nodeIdsIn,
+  type RowKey,
   sleep,
   type Timers,
 } from "@coterie/core";
@@ -123,7 +124,7 @@ export class Handoff {
    */
   async keepHint(
     node: NodeId,
-    row: Uint8Array,
+    row: RowKey,
     versions: Uint8Array,
     era: Era | undefined,
   ): Promise<void> {
@@ -167,7 +168,7 @@ export class Handoff {
   }
 
   /** A node that leaves the ring delivers its hints to the new primaries only. */
-  #primaries(row: Uint8Array): readonly NodeId[] {
+  #primaries(row: RowKey): readonly NodeId[] {
     const bucket = this.#bucketOf(row);
     if (bucket === undefined) return [];
     const { self, cluster } = this.#parts;
@@ -177,7 +178,7 @@ export class Handoff {
     return ring.readGroups(partition, bucket.n).flat();
   }
 
-  #otherKeepers(row: Uint8Array): readonly NodeId[] | undefined {
+  #otherKeepers(row: RowKey): readonly NodeId[] | undefined {
     const { self, cluster } = this.#parts;
     const { ring } = cluster;
     const bucket = this.#bucketOf(row);
@@ -194,7 +195,7 @@ export class Handoff {
     return this.#send(keeper, hint, { epoch, deadlineMs, hintFor: primary });
   }
 
-  #bucketOf(row: Uint8Array): Bucket | undefined {
+  #bucketOf(row: RowKey): Bucket | undefined {
     return bucketOfRow(this.#parts.buckets, row);
   }
 

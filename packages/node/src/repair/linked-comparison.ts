@@ -12,6 +12,7 @@ import {
   CodecError,
   inLanes,
   type NodeId,
+  type RowKey,
   type Timers,
   type Token,
 } from "@coterie/core";
@@ -131,7 +132,7 @@ export class LinkedComparison implements ComparePorts {
 
   repairRow = async (
     peer: NodeId,
-    row: Uint8Array,
+    row: RowKey,
     direction: "pull" | "push" | "both",
   ): Promise<RepairedRow> => {
     const bucket = this.#bucketOf(row);
@@ -251,7 +252,7 @@ export class LinkedComparison implements ComparePorts {
 
   async #merge(
     to: NodeId,
-    row: Uint8Array,
+    row: RowKey,
     versions: Uint8Array,
     bucket: Bucket,
     era: Era | undefined,
@@ -261,7 +262,7 @@ export class LinkedComparison implements ComparePorts {
     return merged.type === "durable";
   }
 
-  #bucketOf(row: Uint8Array): Bucket | undefined {
+  #bucketOf(row: RowKey): Bucket | undefined {
     return bucketOfRow(this.#parts.buckets, row);
   }
 

@@ -1,4 +1,4 @@
-import type { Clock, NodeId } from "@coterie/core";
+import type { Clock, NodeId, RowKey } from "@coterie/core";
 import { setsRegister } from "@coterie/data-types";
 import type { RingView } from "@coterie/hash-ring";
 import type { CallResult } from "@coterie/peer-session";
@@ -94,7 +94,7 @@ export class LinkedReplicas implements Replicas {
     this.#membership = membership;
   }
 
-  placement(row: Uint8Array, bucket: Bucket): Placement {
+  placement(row: RowKey, bucket: Bucket): Placement {
     const { ring } = this.#cluster;
     const { epoch, partitions } = ring.record;
     const partition = partitionOfRow(row, partitions);
@@ -135,7 +135,7 @@ export class LinkedReplicas implements Replicas {
 
   merge(
     to: NodeId,
-    row: Uint8Array,
+    row: RowKey,
     versions: Uint8Array,
     bucket: Bucket,
     options: MergeOptions,
@@ -155,7 +155,7 @@ export class LinkedReplicas implements Replicas {
 
   #mergeThere(
     to: NodeId,
-    row: Uint8Array,
+    row: RowKey,
     versions: Uint8Array,
     { epoch, deadlineMs, repair, hintFor = "", era, traceparent }: MergeOptions,
   ): Promise<ReplicaWrite> {
@@ -187,7 +187,7 @@ export class LinkedReplicas implements Replicas {
    */
   async #mergeInParts(
     to: NodeId,
-    row: Uint8Array,
+    row: RowKey,
     versions: Uint8Array,
     bucket: Bucket,
     options: MergeOptions,
@@ -215,7 +215,7 @@ export class LinkedReplicas implements Replicas {
 
   read(
     from: NodeId,
-    row: Uint8Array,
+    row: RowKey,
     want: Want,
     bucket: Bucket,
     { epoch, deadlineMs, asFallback = false, traceparent }: ReadOptions,

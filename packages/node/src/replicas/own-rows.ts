@@ -1,5 +1,12 @@
 import { create } from "@bufbuild/protobuf";
-import { assert, ByteReader, type Clock, CodecError, type NodeIdList } from "@coterie/core";
+import {
+  assert,
+  ByteReader,
+  type Clock,
+  CodecError,
+  type NodeIdList,
+  type RowKey,
+} from "@coterie/core";
 import type { ReplicaRefused } from "@coterie/quorum";
 import {
   type BucketRules,
@@ -42,7 +49,7 @@ export interface OwnRowsParts {
   readonly onHintKept: (intendedFor: NodeIdList) => void;
   /** Why a deleted row is still kept: see `CollectionLeader.explain`. */
   readonly whyKept: (
-    row: Uint8Array,
+    row: RowKey,
     n: number,
     versions: Uint8Array | undefined,
   ) => string | undefined;
@@ -121,7 +128,7 @@ export class OwnRows {
   }
 
   /** The row as it is here, for an operator. */
-  async explain(row: Uint8Array): Promise<ExplainRowResult> {
+  async explain(row: RowKey): Promise<ExplainRowResult> {
     const bucket = this.#bucketOf(row);
     const epoch = this.#parts.cluster.ring.record.epoch;
     if ("reason" in bucket) return create(ExplainRowResultSchema, { epoch });
@@ -136,7 +143,7 @@ export class OwnRows {
   }
 
   /** The bucket of a row from another node, or why there is none. */
-  #bucketOf(row: Uint8Array): BucketRules | ReplicaRefused {
+  #bucketOf(row: RowKey): BucketRules | ReplicaRefused {
     try {
       const { bucket } = parseRowKey(row);
       const known = this.#parts.buckets.get(bucket);

@@ -1,4 +1,4 @@
-import { listNodeIds, type NodeId } from "@coterie/core";
+import { listNodeIds, type NodeId, type RowKey } from "@coterie/core";
 import {
   type Bucket,
   type LocalMint,
@@ -44,7 +44,7 @@ export class TracedReplicas implements Replicas {
 
   merge(
     to: NodeId,
-    row: Uint8Array,
+    row: RowKey,
     versions: Uint8Array,
     bucket: Bucket,
     options: MergeOptions,
@@ -63,7 +63,7 @@ export class TracedReplicas implements Replicas {
 
   read(
     from: NodeId,
-    row: Uint8Array,
+    row: RowKey,
     want: Want,
     bucket: Bucket,
     options: ReadOptions,
@@ -76,12 +76,7 @@ export class TracedReplicas implements Replicas {
     return read;
   }
 
-  onMissed(
-    node: NodeId,
-    row: Uint8Array,
-    versions: Uint8Array,
-    era: Era | undefined,
-  ): Promise<void> {
+  onMissed(node: NodeId, row: RowKey, versions: Uint8Array, era: Era | undefined): Promise<void> {
     const span = this.#requestSpan.begin("hint", {
       node: this.self,
       intendedFor: listNodeIds([node]),
@@ -94,7 +89,7 @@ export class TracedReplicas implements Replicas {
     return kept;
   }
 
-  placement(row: Uint8Array, bucket: Bucket): Placement {
+  placement(row: RowKey, bucket: Bucket): Placement {
     return this.#replicas.placement(row, bucket);
   }
 

@@ -1,4 +1,4 @@
-import type { NodeId } from "@coterie/core";
+import type { NodeId, RowKey } from "@coterie/core";
 import type { RingView } from "@coterie/hash-ring";
 import { requiredCount } from "@coterie/quorum";
 import { partitionOfRow, tokenOf } from "@coterie/shard-engine";
@@ -29,7 +29,7 @@ import { contextOfAbsent } from "./data-types/typed-answer.ts";
  */
 export function absentAnswer(
   request: GetRequest | UpdateRequest,
-  row: Uint8Array,
+  row: RowKey,
   { toldBy, wouldBe }: AbsentBucket,
   { self, ring }: { readonly self: NodeId; readonly ring: RingView },
 ): GetResponse | UpdateResponse | Failure {

@@ -1,5 +1,5 @@
 import { findEmptyPartitions } from "@coterie/anti-entropy";
-import { type Clock, inLanes, type NodeId, sleep, type Timers } from "@coterie/core";
+import { type Clock, inLanes, type NodeId, type RowKey, sleep, type Timers } from "@coterie/core";
 import type { Bucket, Replicas } from "@coterie/quorum";
 import { type ScanDuty, scanDuties, weakestRules } from "@coterie/rebalance";
 import { decodeCausality, subsumes } from "@coterie/versions";
@@ -215,7 +215,7 @@ export class PartitionCopier {
    * Whether to copy the row: this node gains it, and the source owned it. The partition also has rows of buckets for
    * which this is not so.
    */
-  #isWanted(row: Uint8Array, source: NodeId, partition: number): boolean {
+  #isWanted(row: RowKey, source: NodeId, partition: number): boolean {
     const { self } = this.#parts;
     const { n } = this.#bucketOf(row)!;
     const { ring } = this.#parts.cluster;
@@ -306,7 +306,7 @@ export class PartitionCopier {
     return (await replicas.merge(self, row, read.versions, bucket, repair)).type === "durable";
   }
 
-  #bucketOf(row: Uint8Array): Bucket | undefined {
+  #bucketOf(row: RowKey): Bucket | undefined {
     return bucketOfRow(this.#parts.buckets, row);
   }
 }

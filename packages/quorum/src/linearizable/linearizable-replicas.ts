@@ -1,4 +1,4 @@
-import type { NodeId } from "@coterie/core";
+import type { NodeId, RowKey } from "@coterie/core";
 import type { LinearizableProposal, RoundReply, RoundRequest } from "@coterie/shard-engine";
 import type { ReplicaRefused, Unanswered } from "../replica-failure.ts";
 import type { Replicas } from "../replicas.ts";
@@ -7,7 +7,7 @@ import type { LinearizablePlacement } from "./round.ts";
 /** One linearizable key. */
 export interface LinearizableKey {
   /** See `rowKey`. */
-  readonly row: Uint8Array;
+  readonly row: RowKey;
   /** The N of its bucket. */
   readonly n: number;
 }

@@ -1,4 +1,4 @@
-import { commonEra, type Era, FIRST_ERA } from "@coterie/versions";
+import { commonEra, type Era, FIRST_ERA, type RoundNumber } from "@coterie/versions";
 
 /**
  * Decides which replies of a read may be merged. A replica that has collected deleted keys knows nothing of them any
@@ -7,7 +7,7 @@ import { commonEra, type Era, FIRST_ERA } from "@coterie/versions";
  */
 export class ReadEra {
   #era: Era | undefined;
-  #lastClosed: number;
+  #lastClosed: RoundNumber;
 
   /** `lastClosed`: the last closed collection round that the reader knows of. Older replies do not count. */
   constructor(lastClosed = 0) {

@@ -1,4 +1,10 @@
-import { CLOCK_DIFFERENCE_MS_MAX, type NodeId, type Timer, toHex } from "@coterie/core";
+import {
+  CLOCK_DIFFERENCE_MS_MAX,
+  type NodeId,
+  type RowKey,
+  type Timer,
+  toHex,
+} from "@coterie/core";
 import { decodeVersions, type Era, highestStamp } from "@coterie/versions";
 import type { Bucket } from "../bucket.ts";
 import type { Ports, Replicas } from "../replicas.ts";
@@ -21,7 +27,7 @@ export interface ReadRepairOptions {
 /** A primary that lacks a part of a row's version set. */
 export interface Repair {
   readonly node: NodeId;
-  readonly row: Uint8Array;
+  readonly row: RowKey;
   readonly bucket: Bucket;
   /** The result of the read, encoded. */
   readonly versions: Uint8Array;

@@ -1,5 +1,5 @@
-import { CodecError, type NodeId } from "@coterie/core";
-import type { Era } from "@coterie/versions";
+import { CodecError, type NodeId, type RowKey } from "@coterie/core";
+import type { Era, RoundNumber } from "@coterie/versions";
 import type { Bucket } from "../bucket.ts";
 import { groupsOf } from "../quorum-tally.ts";
 import { detailOf, reasonOf } from "../replica-failure.ts";
@@ -15,7 +15,7 @@ export interface ReadRoundListener {
   /** An answer has come, or will never come. */
   onReply(round: ReadRound): void;
   /** A replica has collected deleted keys since the merged versions were read. So the get reads again. */
-  onCollected(round: ReadRound, lastClosed: number): void;
+  onCollected(round: ReadRound, lastClosed: RoundNumber): void;
   /**
    * `node` serves under another ring. Calls `then` with true when both nodes have the same ring, or with false when
    * time has run out. Never calls it after the round was replaced.
@@ -31,7 +31,7 @@ export interface ReadRoundListener {
 /** The row that a round reads, and the nodes that it may ask. */
 export interface ReadRoundOptions {
   readonly replicas: Replicas;
-  readonly row: Uint8Array;
+  readonly row: RowKey;
   readonly bucket: Bucket;
   readonly placement: Placement;
   readonly required: number;
@@ -39,7 +39,7 @@ export interface ReadRoundOptions {
   /** On the monotonic clock, in milliseconds. */
   readonly deadlineMs: number;
   /** Replies from before this collection round do not count. */
-  readonly lastClosed: number;
+  readonly lastClosed: RoundNumber;
 }
 
 /**

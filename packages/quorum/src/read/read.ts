@@ -1,4 +1,5 @@
-import type { NodeId } from "@coterie/core";
+import type { NodeId, RowKey } from "@coterie/core";
+import type { RoundNumber } from "@coterie/versions";
 import type { Bucket } from "../bucket.ts";
 import { EpochAgreement } from "../epoch-agreement.ts";
 import type { FailureReason, GetOutcome } from "../outcomes.ts";
@@ -14,7 +15,7 @@ import { WriteBack } from "./write-back.ts";
 
 /** A read of one row. */
 export interface ReadRequest {
-  readonly row: Uint8Array;
+  readonly row: RowKey;
   readonly bucket: Bucket;
   /** Chooses r, and whether fallbacks count. */
   readonly consistency: Consistency;
@@ -147,7 +148,7 @@ class ReadFlow implements TimedRequest, ReadRoundListener {
     if (this.#round === round) this.#evaluate();
   }
 
-  onCollected(round: ReadRound, lastClosed: number): void {
+  onCollected(round: ReadRound, lastClosed: RoundNumber): void {
     if (this.#round === round) this.#beginAnew(lastClosed);
   }
 
@@ -176,7 +177,7 @@ class ReadFlow implements TimedRequest, ReadRoundListener {
    * Reads again, because the rows that were read have been collected meanwhile. If the caller was already answered, the
    * old result must at least not be used for repairs.
    */
-  #beginAnew(lastClosed: number): void {
+  #beginAnew(lastClosed: RoundNumber): void {
     this.#round = this.#newRound(lastClosed);
     if (this.#isAnswered) return;
     this.#writeBack = undefined;

@@ -1,9 +1,9 @@
-import { type Timer, type Timers, toHex } from "@coterie/core";
+import { type RowKey, type Timer, type Timers, toHex } from "@coterie/core";
 import type { Replicas } from "../replicas.ts";
 
 /** What every get has. */
 interface Get {
-  readonly row: Uint8Array;
+  readonly row: RowKey;
   /** On the monotonic clock, in milliseconds. */
   readonly deadlineMs: number;
 }

@@ -1,4 +1,4 @@
-import type { NodeId } from "@coterie/core";
+import type { NodeId, RowKey } from "@coterie/core";
 import type { Era } from "@coterie/versions";
 import type { Bucket } from "../bucket.ts";
 import type { QuorumOutcome } from "../quorum-tally.ts";
@@ -10,7 +10,7 @@ import { WriteQuorum } from "../write/write-quorum.ts";
 export interface WriteBackRequest {
   readonly replicas: Replicas;
   readonly placement: Placement;
-  readonly row: Uint8Array;
+  readonly row: RowKey;
   readonly bucket: Bucket;
   /** The r of the read. */
   readonly r: number;

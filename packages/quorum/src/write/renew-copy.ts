@@ -1,3 +1,4 @@
+import type { RowKey } from "@coterie/core";
 import {
   type Causality,
   decodeCausalityOf,
@@ -17,7 +18,7 @@ export interface Copy {
 /** A row with its placement under one ring, as its coordinator needs it. */
 export interface RowTarget {
   readonly replicas: Replicas;
-  readonly row: Uint8Array;
+  readonly row: RowKey;
   readonly bucket: Bucket;
   readonly placement: Placement;
   /** Monotonic milliseconds. */

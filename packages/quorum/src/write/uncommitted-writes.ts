@@ -1,4 +1,4 @@
-import { toHex } from "@coterie/core";
+import { type RowKey, toHex } from "@coterie/core";
 
 /** A write that this node has minted, and whose commit has not ended yet. */
 export interface UncommittedWrite {
@@ -46,7 +46,7 @@ export class UncommittedWrites {
   readonly #rows = new Map<string, OpenRow>();
 
   /** A write to `row` was minted. The result is to be passed to `leave`. */
-  enter(row: Uint8Array): UncommittedWrite {
+  enter(row: RowKey): UncommittedWrite {
     const name = toHex(row);
     const openRow = this.#rows.get(name) ?? { count: 0, last: 0 };
     this.#rows.set(name, openRow);

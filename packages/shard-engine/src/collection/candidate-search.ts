@@ -1,3 +1,4 @@
+import type { RowKey } from "@coterie/core";
 import type { ActorId } from "@coterie/vector-clock";
 import {
   causalityOf,
@@ -58,7 +59,7 @@ export function candidatesIn(
 
 /** A row without live versions may be deleted. For other rows, the clock may be shortened. */
 function candidateOf(
-  row: Uint8Array,
+  row: RowKey,
   versions: Uint8Array,
   set: VersionSet,
   nowMs: number,

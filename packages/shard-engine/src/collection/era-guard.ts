@@ -1,4 +1,4 @@
-import { type Era, FIRST_ERA, isBehind, isOutdated } from "@coterie/versions";
+import { type Era, FIRST_ERA, isBehind, isOutdated, type RoundNumber } from "@coterie/versions";
 import type { AdoptEraCommand } from "../commands/collection-commands.ts";
 import { isRefused, type Refused, refused } from "../commands/refusal.ts";
 import type { EraStore } from "../meta/era-store.ts";
@@ -82,7 +82,11 @@ export class EraGuard {
    * Notes the number of the last closed round. If this node has missed the sweep of that round, it discards its copy of
    * the partition, and recovers it.
    */
-  #adoptClosedRound(transaction: OrderedTransaction, partition: number, lastClosed: number): void {
+  #adoptClosedRound(
+    transaction: OrderedTransaction,
+    partition: number,
+    lastClosed: RoundNumber,
+  ): void {
     const ours = this.#eraStore.current(partition);
     if (lastClosed <= ours.collected) return;
     if (ours.swept < lastClosed) {
@@ -95,7 +99,11 @@ export class EraGuard {
   }
 
   /** Every owner has answered the sweep of a closed round. A node that has not answered may hold an old copy. */
-  #discardAndRecover(transaction: OrderedTransaction, partition: number, lastClosed: number): void {
+  #discardAndRecover(
+    transaction: OrderedTransaction,
+    partition: number,
+    lastClosed: RoundNumber,
+  ): void {
     const { ring, self } = this.#meta.installedRing!;
     const { partitions, phase, owners } = ring.record;
     const isNew = phase === "joining" && owners.every(({ id }) => id !== self);

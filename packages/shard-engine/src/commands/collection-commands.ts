@@ -1,5 +1,6 @@
+import type { RowKey } from "@coterie/core";
 import type { ActorId } from "@coterie/vector-clock";
-import type { Era } from "@coterie/versions";
+import type { Era, RoundNumber } from "@coterie/versions";
 import type { Refused } from "./refusal.ts";
 
 /**
@@ -13,9 +14,9 @@ export interface SweepPartitionCommand {
   /** The id of the round. */
   readonly round: RoundId;
   /** The number of the round. It is higher than every sweep that a primary has answered for this partition. */
-  readonly swept: number;
+  readonly swept: RoundNumber;
   /** The last closed round that any primary knows. */
-  readonly collected: number;
+  readonly collected: RoundNumber;
   /**
    * The actor that minted at this node when it voted. If another process has started since, its disk may be an older
    * copy, so it refuses. Undefined if the node had no vote.
@@ -30,7 +31,7 @@ export interface SweepPartitionCommand {
 export type CollectableRow = DeletableRow | FoldableRow;
 
 interface RowAtVote {
-  readonly row: Uint8Array;
+  readonly row: RowKey;
   /** The row's clocks (`causalityOf`) when the primaries voted. If they have changed, the row stays as it is. */
   readonly causality: Uint8Array;
 }
@@ -80,9 +81,9 @@ export interface AdoptEraCommand {
   readonly type: "adoptEra";
   readonly partition: number;
   /** The number of the last closed round. */
-  readonly collected: number;
+  readonly collected: RoundNumber;
   /** The `swept` of the other nodes. It counts for this node only if it gains the partition from them. */
-  readonly swept: number;
+  readonly swept: RoundNumber;
   /**
    * Set while this node copies the partition from an old primary, in the phase `joining` of this epoch. In this phase
    * no round of the old ring is closed any more, and the gainer holds nothing that the old primary would refuse.

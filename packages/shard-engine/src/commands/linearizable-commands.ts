@@ -1,4 +1,5 @@
 import type { Ballot } from "@coterie/caspaxos";
+import type { RowKey } from "@coterie/core";
 import type { Refused } from "./refusal.ts";
 
 /**
@@ -32,7 +33,7 @@ interface OfLinearizableKey {
   /** The epoch of the ring in which the round, the read or the copy belongs. */
   readonly epoch: number;
   /** See `rowKey`. */
-  readonly row: Uint8Array;
+  readonly row: RowKey;
   /** The N of its bucket. */
   readonly n: number;
 }
@@ -115,7 +116,7 @@ export interface LinearizableScan {
 }
 
 export interface ScannedLinearizableKey extends LinearizableProposal {
-  readonly row: Uint8Array;
+  readonly row: RowKey;
 }
 
 export type LinearizableScanResult =

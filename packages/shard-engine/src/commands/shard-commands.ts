@@ -1,4 +1,4 @@
-import type { NodeId, NodeIdList } from "@coterie/core";
+import type { NodeId, NodeIdList, RowKey } from "@coterie/core";
 import type { HlcStamp } from "@coterie/hybrid-clock";
 import type { Dot } from "@coterie/vector-clock";
 import type { Era, Mode, ValueEncoding } from "@coterie/versions";
@@ -37,7 +37,7 @@ export interface MintCommand {
   /** The epoch of the ring under which the coordinator chose this replica. */
   readonly epoch: number;
   /** A row key (`rowKey`, or checked by `parseRowKey`). */
-  readonly row: Uint8Array;
+  readonly row: RowKey;
   readonly bucket: BucketRules;
   /**
    * The causal context of the read that the write is based on, an encoded `IntervalClock`. Empty if the client has seen
@@ -87,7 +87,7 @@ export interface MintCommand {
 export interface MergeCommand {
   readonly type: "merge";
   readonly epoch: number;
-  readonly row: Uint8Array;
+  readonly row: RowKey;
   readonly bucket: BucketRules;
   /** `encodeVersions` of the set. */
   readonly versions: Uint8Array;
@@ -127,7 +127,7 @@ export interface PutMetaCommand {
 export interface KeepHintCommand {
   readonly type: "keepHint";
   readonly epoch: number;
-  readonly row: Uint8Array;
+  readonly row: RowKey;
   readonly bucket: BucketRules;
   /** `encodeVersions` of the set. */
   readonly versions: Uint8Array;
@@ -140,7 +140,7 @@ export interface KeepHintCommand {
 /** Removes a hint that all primaries have durable, unless it has grown since it was read. */
 export interface DropHintCommand {
   readonly type: "dropHint";
-  readonly row: Uint8Array;
+  readonly row: RowKey;
   /** The versions that were delivered. */
   readonly versions: Uint8Array;
   /** The primaries that still miss it. The hint then stays, for them only. */
@@ -151,7 +151,7 @@ export interface DropHintCommand {
 export interface DropRowCommand {
   readonly type: "dropRow";
   readonly epoch: number;
-  readonly row: Uint8Array;
+  readonly row: RowKey;
   /** The N of its bucket now. It may have grown since the row was written. */
   readonly n: number;
   /** @deprecated Deletes the row even if this node is a primary of it again. */
@@ -175,7 +175,7 @@ export type WriteCommand =
 /** Reads one row. */
 export interface ReadCommand {
   readonly epoch: number;
-  readonly row: Uint8Array;
+  readonly row: RowKey;
   readonly bucket: BucketRules;
   /** `causality`: only the context and the dots (`causalityOf`), without values. */
   readonly want: "versions" | "causality";
@@ -192,7 +192,7 @@ export interface HintScan {
 }
 
 export interface KeptHint {
-  readonly row: Uint8Array;
+  readonly row: RowKey;
   readonly versions: Uint8Array;
   /** The primaries that missed the versions. */
   readonly intendedFor: NodeIdList;
@@ -304,7 +304,7 @@ export interface RowRead {
 export type ReadResult = RowRead | Refused;
 
 export interface ScannedRow {
-  readonly row: Uint8Array;
+  readonly row: RowKey;
   readonly versions: Uint8Array;
 }
 

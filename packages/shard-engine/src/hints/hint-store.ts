@@ -7,6 +7,7 @@ import {
   encodeUtf8,
   listNodeIds,
   nodeIdsIn,
+  type RowKey,
 } from "@coterie/core";
 import type { RingView } from "@coterie/hash-ring";
 import {
@@ -129,7 +130,7 @@ export class HintStore {
   }
 
   /** Reads the hint of a row in the open transaction. Undefined if there is none or it is damaged. */
-  held(transaction: OrderedTransaction, row: Uint8Array): StoredHint | undefined {
+  held(transaction: OrderedTransaction, row: RowKey): StoredHint | undefined {
     const value = transaction.get("hints", row);
     return value === undefined ? undefined : decodeHint(row, value);
   }
@@ -139,7 +140,7 @@ export class HintStore {
    */
   put(
     transaction: OrderedTransaction,
-    row: Uint8Array,
+    row: RowKey,
     hint: Omit<StoredHint, "sinceMs">,
   ): Refused | undefined {
     const before = transaction.get("hints", row);
@@ -234,11 +235,11 @@ export class HintStore {
   }
 
   /** The primaries that a hint is for, as far as it can be read. */
-  intendedFor(row: Uint8Array, value: Uint8Array): string {
+  intendedFor(row: RowKey, value: Uint8Array): string {
     return decodeHint(row, value)?.intendedFor ?? "a node that a damaged hint does not name";
   }
 
-  #eraOf(row: Uint8Array): Pick<KeptHint, "era"> {
+  #eraOf(row: RowKey): Pick<KeptHint, "era"> {
     const { installedRing } = this.#meta;
     if (installedRing === undefined) return {};
     const era = this.#eraStore.committed(partitionOfRow(row, this.#meta.partitions));
@@ -270,7 +271,7 @@ export interface StoredHint extends Pick<StoredRow, "ownDot"> {
 }
 
 /** A hint is stored like a row, with the same checksum. Its receivers and its time come before the versions. */
-function encodeHint(row: Uint8Array, hint: StoredHint): Uint8Array {
+function encodeHint(row: RowKey, hint: StoredHint): Uint8Array {
   const body = new ByteWriter(32 + hint.versions.length)
     .block(encodeUtf8(hint.intendedFor))
     .varint(hint.sinceMs)
@@ -280,7 +281,7 @@ function encodeHint(row: Uint8Array, hint: StoredHint): Uint8Array {
 }
 
 /** Undefined if the hint is damaged. */
-export function decodeHint(row: Uint8Array, value: Uint8Array): StoredHint | undefined {
+export function decodeHint(row: RowKey, value: Uint8Array): StoredHint | undefined {
   const stored = decodeFoundRow(row, value);
   if (stored === undefined) return undefined;
   const reader = new ByteReader(stored.versions);

@@ -1,4 +1,4 @@
-import type { Token } from "@coterie/core";
+import type { RowKey, Token } from "@coterie/core";
 import {
   decodeExchangeRequest,
   encodeExchangeReply,
@@ -27,7 +27,7 @@ export function answerMerkle(
   transaction: OrderedTransaction,
   leaves: MerkleLeaves,
   question: Exclude<MerkleQuestion, { type: "empty" }>,
-  noteDamaged: (row: Uint8Array) => void,
+  noteDamaged: (row: RowKey) => void,
   isRecovering: (partition: number) => boolean,
 ): MerkleAnswer {
   if (question.type === "roots") {
@@ -72,7 +72,7 @@ function itemsOf(
   leaves: MerkleLeaves,
   { partition, n }: TreeId,
   leaf: number,
-  noteDamaged: (row: Uint8Array) => void,
+  noteDamaged: (row: RowKey) => void,
 ): Item[] {
   const { from, to } = leafRange(leaves, partition, leaf, leaf + 1);
   const items: Item[] = [];

@@ -1,4 +1,4 @@
-import { toHex } from "@coterie/core";
+import { type RowKey, toHex } from "@coterie/core";
 import { isRowKey, partitionOfRow } from "../row-format/row-key.ts";
 
 /** The keys of at most this many damaged rows are remembered. */
@@ -37,7 +37,7 @@ export class DamagedRows {
   }
 
   /** Returns false if the row is known already. */
-  add(row: Uint8Array): boolean {
+  add(row: RowKey): boolean {
     this.#onMet();
     const before = this.#rows.size;
     if (before < DAMAGED_ROWS_MAX) this.#rows.set(toHex(row), row.slice());
@@ -45,7 +45,7 @@ export class DamagedRows {
   }
 
   /** To be called when the row is overwritten or deleted. */
-  forget(row: Uint8Array): void {
+  forget(row: RowKey): void {
     if (this.#rows.size > 0) this.#forgotten.push(toHex(row));
   }
 

@@ -1,4 +1,4 @@
-import { encodeUtf8 } from "@coterie/core";
+import { encodeUtf8, type RowKey } from "@coterie/core";
 import { LeafSpace, type TreeShape } from "@coterie/merkle-tree";
 import { decodeMeta, encodeMeta, LEAVES } from "../meta/meta-space.ts";
 import type { HeldRow } from "../row-format/held-row.ts";
@@ -16,7 +16,7 @@ export interface WrittenRow {
 
 interface StagedChange {
   readonly partition: number;
-  readonly row: Uint8Array;
+  readonly row: RowKey;
   readonly leaf: number;
   readonly before: CountedRow | undefined;
   readonly after: CountedRow | undefined;
@@ -131,7 +131,7 @@ export class MerkleLeaves {
   stage(
     transaction: OrderedTransaction,
     partition: number,
-    row: Uint8Array,
+    row: RowKey,
     held: HeldRow,
     after: WrittenRow | undefined,
   ): void {

@@ -1,4 +1,4 @@
-import { ByteReader, ByteWriter, type Token } from "@coterie/core";
+import { ByteReader, ByteWriter, type RowKey, type Token } from "@coterie/core";
 import { itemHash, MerkleTree, type TreeShape } from "@coterie/merkle-tree";
 import { causalityOf } from "@coterie/versions";
 
@@ -116,7 +116,7 @@ export class PartitionLeaves {
  * store with a row, and an expired version changes nothing.
  */
 export function countedRow(
-  row: Uint8Array,
+  row: RowKey,
   n: number,
   versions: Uint8Array,
   valueBytes: number,

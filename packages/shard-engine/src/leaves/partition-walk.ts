@@ -1,4 +1,4 @@
-import { compareBytes } from "@coterie/core";
+import { compareBytes, type RowKey } from "@coterie/core";
 import type { LeafSpace, TreeShape } from "@coterie/merkle-tree";
 import { decodeFoundRow } from "../row-format/row-codec.ts";
 import { partitionRange, tokenOf } from "../row-format/row-key.ts";
@@ -36,7 +36,7 @@ export class PartitionWalk {
   step(
     transaction: OrderedTransaction,
     rowsMax: number,
-    noteDamaged: (row: Uint8Array) => void,
+    noteDamaged: (row: RowKey) => void,
   ): { readonly rows: number; readonly bytes: number; readonly ended: boolean } {
     const limit = Math.min(this.#rowsNext, rowsMax);
     const entries = transaction.range("rows", this.#cursor, this.#end, limit);
@@ -72,7 +72,7 @@ export class PartitionWalk {
    * are then.
    */
   replace(
-    row: Uint8Array,
+    row: RowKey,
     leaf: number,
     before: CountedRow | undefined,
     after: CountedRow | undefined,

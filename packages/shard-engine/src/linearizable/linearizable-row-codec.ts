@@ -1,5 +1,5 @@
 import { type Ballot, compareBallots, NO_BALLOT } from "@coterie/caspaxos";
-import { ByteReader, ByteWriter, decodeUtf8, encodeUtf8 } from "@coterie/core";
+import { ByteReader, ByteWriter, decodeUtf8, encodeUtf8, type RowKey } from "@coterie/core";
 import type { LinearizableProposal } from "../commands/linearizable-commands.ts";
 import { decodeFoundRow, encodeRow } from "../row-format/row-codec.ts";
 import { ballotAfter, type LinearizableRow } from "./votes.ts";
@@ -13,11 +13,7 @@ const ACCEPTED = 2;
 const NOTHING = new Uint8Array(0);
 
 /** The result is valid until the next row is encoded. */
-export function encodeLinearizableRow(
-  row: Uint8Array,
-  n: number,
-  held: LinearizableRow,
-): Uint8Array {
+export function encodeLinearizableRow(row: RowKey, n: number, held: LinearizableRow): Uint8Array {
   const { promised, accepted } = held;
   const implied = accepted === undefined ? NO_BALLOT : ballotAfter(accepted.ballot);
   const isPromised = compareBallots(promised, implied) > 0;
@@ -30,7 +26,7 @@ export function encodeLinearizableRow(
 
 /** Undefined if the checksum does not match. `state` is a view of the stored value. */
 export function decodeLinearizableRow(
-  row: Uint8Array,
+  row: RowKey,
   value: Uint8Array,
 ): (LinearizableRow & { readonly n: number }) | undefined {
   const stored = decodeFoundRow(row, value);

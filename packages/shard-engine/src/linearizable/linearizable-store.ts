@@ -1,5 +1,5 @@
 import { compareBallots } from "@coterie/caspaxos";
-import type { NodeId } from "@coterie/core";
+import type { NodeId, RowKey } from "@coterie/core";
 import type { RingView } from "@coterie/hash-ring";
 import type {
   ClearLinearizableCommand,
@@ -177,7 +177,7 @@ export class LinearizableStore {
    * Lets the partition of a lost key recover. If the row's key itself is damaged, nobody knows which one is missing
    * instead, so several partitions may recover.
    */
-  #recoverLost(transaction: OrderedTransaction, row: Uint8Array): void {
+  #recoverLost(transaction: OrderedTransaction, row: RowKey): void {
     const { partitions, shard, shards } = this.#meta;
     for (const partition of partitionsOfDamagedKey(row, partitions)) {
       if (partition % shards === shard) this.#meta.stageRecovering(transaction, partition, true);
@@ -223,7 +223,7 @@ export class LinearizableStore {
   #held(
     transaction: OrderedTransaction,
     partition: number,
-    row: Uint8Array,
+    row: RowKey,
   ): LinearizableRow | Refused {
     const value = transaction.get("linearizableKeys", row);
     if (value === undefined) return EMPTY_LINEARIZABLE_ROW;
@@ -303,7 +303,7 @@ export function discardBeforeGain(
   }
 }
 
-function deleteKey(transaction: OrderedTransaction, meta: ShardMeta, row: Uint8Array): void {
+function deleteKey(transaction: OrderedTransaction, meta: ShardMeta, row: RowKey): void {
   transaction.delete("linearizableKeys", row);
   meta.countLinearizableKey(transaction, -1);
 }
@@ -313,7 +313,7 @@ function deleteWhere(
   transaction: OrderedTransaction,
   meta: ShardMeta,
   { from, to }: ReturnType<typeof partitionRange>,
-  isDeleted: (held: ReturnType<typeof decodeLinearizableRow>, row: Uint8Array) => boolean,
+  isDeleted: (held: ReturnType<typeof decodeLinearizableRow>, row: RowKey) => boolean,
 ): void {
   let next: Uint8Array | undefined = from;
   while (next !== undefined) {

@@ -1,3 +1,4 @@
+import type { RowKey } from "@coterie/core";
 import type {
   Entry,
   OrderedStore,
@@ -76,7 +77,7 @@ export class CachedStore implements OrderedStore {
     this.#written = false;
   }
 
-  #keep(row: Uint8Array, value: Uint8Array | undefined): void {
+  #keep(row: RowKey, value: Uint8Array | undefined): void {
     if (value !== undefined && value.length > VALUE_BYTES_MAX) this.#rows.drop(row);
     else this.#rows.keep({ row, value: value, n: 0, era: undefined });
   }

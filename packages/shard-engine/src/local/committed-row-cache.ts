@@ -1,3 +1,4 @@
+import type { RowKey } from "@coterie/core";
 import { decodeRingRecord } from "@coterie/hash-ring";
 import { causalityOf } from "@coterie/versions";
 import type { CollectionAnswer, CollectionQuestion } from "../commands/collection-commands.ts";
@@ -77,7 +78,7 @@ function roundShownBy(command: MintCommand | MergeCommand, { reason }: Refused):
 }
 
 /** The first 16 bits of a row's token. No partition is smaller than that. */
-function placeOf(row: Uint8Array): number {
+function placeOf(row: RowKey): number {
   return row[0]! * 256 + row[1]!;
 }
 
@@ -244,7 +245,7 @@ export class CommittedRowCache implements ShardMailbox {
 
   #find(
     rows: RowSlab,
-    row: Uint8Array,
+    row: RowKey,
     n: number,
     cut?: (versions: Uint8Array) => Uint8Array,
   ): ReadResult | undefined {
@@ -348,7 +349,7 @@ export class CommittedRowCache implements ShardMailbox {
   }
 
   /** The shard can have discarded the partition only once for each round. */
-  #learnRound(row: Uint8Array, round: number): void {
+  #learnRound(row: RowKey, round: number): void {
     const where = placeOf(row);
     if ((this.#rounds.get(where) ?? 0) >= round) return;
     this.#rounds.set(where, round);
@@ -362,7 +363,7 @@ export class CommittedRowCache implements ShardMailbox {
   }
 
   /** Clears the cache once for each place, because rows of a recovering partition are not cached again. */
-  #clearFor(row: Uint8Array): void {
+  #clearFor(row: RowKey): void {
     const where = placeOf(row);
     if (this.#recovering.has(where)) return;
     this.#recovering.add(where);

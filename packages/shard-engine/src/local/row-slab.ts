@@ -1,10 +1,10 @@
-import { cutBytes } from "@coterie/core";
+import { cutBytes, type RowKey } from "@coterie/core";
 import type { Era } from "@coterie/versions";
 import { readUint32 } from "../row-format/uint32.ts";
 
 /** A row in the cache. */
 export interface KeptRow {
-  readonly row: Uint8Array;
+  readonly row: RowKey;
   /** Undefined if there is no such row. */
   readonly value: Uint8Array | undefined;
   /** The N for which this node owns the row. */
@@ -79,7 +79,7 @@ export class RowSlab {
   }
 
   /** The offset of the row, which is valid until something is kept. Undefined if the row is not here. */
-  find(row: Uint8Array): number | undefined {
+  find(row: RowKey): number | undefined {
     const place = this.#placeOf(row);
     if (place < 0) return undefined;
     const position = this.#index[place]!;
@@ -142,7 +142,7 @@ export class RowSlab {
     if (versions !== undefined) this.#bytes.set(versions, at + HEAD_BYTES + row.length);
   }
 
-  drop(row: Uint8Array): void {
+  drop(row: RowKey): void {
     const place = this.#placeOf(row);
     if (place >= 0) this.#index[place] = 0;
   }
@@ -195,7 +195,7 @@ export class RowSlab {
   }
 
   /** The place of the row in the index, or of another row with the same tag. -1 if there is none. */
-  #placeOf(row: Uint8Array): number {
+  #placeOf(row: RowKey): number {
     const first = this.#firstPlace(row);
     const tag = readUint32(row, 0);
     for (let place = first; place < first + WAYS; place++) {
@@ -205,7 +205,7 @@ export class RowSlab {
   }
 
   /** The place for this row that was not used for the longest time. */
-  #freePlace(row: Uint8Array): number {
+  #freePlace(row: RowKey): number {
     const first = this.#firstPlace(row);
     let oldest = first;
     for (let place = first + 1; place < first + WAYS; place++) {
@@ -214,11 +214,11 @@ export class RowSlab {
     return oldest;
   }
 
-  #firstPlace(row: Uint8Array): number {
+  #firstPlace(row: RowKey): number {
     return (readUint32(row, 4) * WAYS) & (this.#index.length - 1);
   }
 
-  #holds(at: number, row: Uint8Array): boolean {
+  #holds(at: number, row: RowKey): boolean {
     if (this.#words[at >> 2] !== row.length) return false;
     const bytes = this.#bytes;
     const from = at + HEAD_BYTES;

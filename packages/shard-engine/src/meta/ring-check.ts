@@ -1,4 +1,4 @@
-import { assert } from "@coterie/core";
+import { assert, type RowKey } from "@coterie/core";
 import { isRefused, type Refused, refused } from "../commands/refusal.ts";
 import type { BucketRules } from "../commands/shard-commands.ts";
 import { partitionOfRow } from "../row-format/row-key.ts";
@@ -7,7 +7,7 @@ import type { ShardMeta, ShardRing } from "./shard-meta.ts";
 /** The fields that every command on a row has. */
 interface RowCommand {
   readonly epoch: number;
-  readonly row: Uint8Array;
+  readonly row: RowKey;
   readonly bucket: BucketRules;
 }
 

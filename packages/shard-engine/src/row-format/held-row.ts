@@ -1,3 +1,4 @@
+import type { RowKey } from "@coterie/core";
 import type { OrderedTransaction } from "../store/ordered-store.ts";
 import { decodeRow, type StoredRow } from "./row-codec.ts";
 
@@ -12,7 +13,7 @@ export interface HeldRow {
 
 const ABSENT: HeldRow = { state: "absent", stored: undefined, valueBytes: 0 };
 
-export function getRow(transaction: OrderedTransaction, row: Uint8Array): HeldRow {
+export function getRow(transaction: OrderedTransaction, row: RowKey): HeldRow {
   const value = transaction.get("rows", row);
   if (value === undefined) return ABSENT;
   const stored = decodeRow(row, value);

@@ -1,4 +1,4 @@
-import { assert, CodecError, cutBytes, type Token, xxh64 } from "@coterie/core";
+import { assert, CodecError, cutBytes, type RowKey, type Token, xxh64 } from "@coterie/core";
 import { partitionOf } from "@coterie/hash-ring";
 import { readUint32, writeUint32 } from "./uint32.ts";
 
@@ -33,7 +33,7 @@ export function rowKey(bucket: string, key: Uint8Array): Uint8Array {
 let lastNamed = "";
 
 /** The token that a row key begins with. */
-export function tokenOf(row: Uint8Array): Token {
+export function tokenOf(row: RowKey): Token {
   return { high: readUint32(row, 0), low: readUint32(row, 4) };
 }
 
@@ -48,13 +48,13 @@ export function isRowKey(row: Uint8Array): boolean {
  * The partitions of which a row may be missing, if this key was found on the disk and is damaged: that of its token and
  * that of its hash. One of the two is right, and nobody can tell which.
  */
-export function partitionsOfDamagedKey(row: Uint8Array, partitions: number): number[] {
+export function partitionsOfDamagedKey(row: RowKey, partitions: number): number[] {
   const hash = xxh64(row.subarray(TOKEN_BYTES));
   return [...new Set([partitionOfRow(row, partitions), partitionOf(hash, partitions)])];
 }
 
 /** The inverse of `rowKey`, for row keys from other nodes. Throws `CodecError` unless every byte is right. */
-export function parseRowKey(row: Uint8Array): { bucket: string; key: Uint8Array } {
+export function parseRowKey(row: RowKey): { bucket: string; key: Uint8Array } {
   const bucketLength = row[TOKEN_BYTES] ?? 0;
   const keyAt = TOKEN_BYTES + 1 + bucketLength;
   const keyLength = row.length - keyAt;
@@ -71,7 +71,7 @@ export function parseRowKey(row: Uint8Array): { bucket: string; key: Uint8Array 
 // Consecutive rows are mostly of the same bucket, so its name is decoded and checked once.
 let lastBucket = "";
 
-function bucketOf(row: Uint8Array, length: number): string {
+function bucketOf(row: RowKey, length: number): string {
   let same = length === lastBucket.length;
   for (let i = 0; same && i < length; i++) {
     same = row[TOKEN_BYTES + 1 + i] === lastBucket.charCodeAt(i);
@@ -85,12 +85,12 @@ function bucketOf(row: Uint8Array, length: number): string {
 }
 
 /** The partition of a row. `partitions` is a power of two. */
-export function partitionOfRow(row: Uint8Array, partitions: number): number {
+export function partitionOfRow(row: RowKey, partitions: number): number {
   return partitionOf(tokenOf(row), partitions);
 }
 
 /** The shard of a node that stores the row. */
-export function shardOfRow(row: Uint8Array, partitions: number, shards: number): number {
+export function shardOfRow(row: RowKey, partitions: number, shards: number): number {
   return partitionOfRow(row, partitions) % shards;
 }
 

@@ -1,3 +1,4 @@
+import type { RowKey } from "@coterie/core";
 import { causalityOf, type Era } from "@coterie/versions";
 import type { MerkleAnswer, MerkleQuestion } from "../commands/merkle-question.ts";
 import { isRefused } from "../commands/refusal.ts";
@@ -107,7 +108,7 @@ export class CommittedRows {
    * Remembers a damaged row. If it is a new one, the sums of its partition still include it, so the partition is read
    * again.
    */
-  #noteDamaged(row: Uint8Array, partition: number): void {
+  #noteDamaged(row: RowKey, partition: number): void {
     if (this.#damagedRows.add(row)) this.#leaves.doubt(partition);
   }
 }

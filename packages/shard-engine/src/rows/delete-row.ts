@@ -1,3 +1,4 @@
+import type { RowKey } from "@coterie/core";
 import type { DamagedRows } from "../leaves/damaged-rows.ts";
 import type { MerkleLeaves } from "../leaves/merkle-leaves.ts";
 import type { HeldRow } from "../row-format/held-row.ts";
@@ -14,7 +15,7 @@ export function deleteRow(
   transaction: OrderedTransaction,
   { leaves, damagedRows }: RowIndexes,
   partition: number,
-  row: Uint8Array,
+  row: RowKey,
   held: HeldRow,
 ): void {
   leaves.stage(transaction, partition, row, held, undefined);

@@ -1,3 +1,4 @@
+import type { RowKey } from "@coterie/core";
 import type { RingView } from "@coterie/hash-ring";
 import { nextStep } from "@coterie/rebalance";
 import { parseRowKey, partitionOfRow } from "@coterie/shard-engine";
@@ -55,7 +56,7 @@ export async function disagreementsOf(
  * leftovers does not report them.
  */
 function isAtHome(
-  row: Uint8Array,
+  row: RowKey,
   id: string,
   { operators }: NonNullable<SimulatedMachine["storageNode"]>,
   ring: RingView,

@@ -1,4 +1,4 @@
-import { bytesEqual, type NodeId } from "@coterie/core";
+import { bytesEqual, type NodeId, type RowKey } from "@coterie/core";
 import { partitionOfRow, type ShardMailbox } from "@coterie/shard-engine";
 import { causalityOf, decodeCausality, subsumes } from "@coterie/versions";
 
@@ -20,7 +20,7 @@ export interface HintWatchParts {
   readonly lookAtPrimaries: (
     key: string,
     node: NodeId,
-    row: Uint8Array,
+    row: RowKey,
   ) => readonly Promise<Held | undefined>[];
   /** Whether the node is leaving the ring, and so may hand its hints to owners that stay: to one for each primary. */
   readonly mayHandOver: (node: NodeId) => boolean;
@@ -63,7 +63,7 @@ export class HintWatch {
    * answered. It answers none while it has hints, and discards its hints when it learns of a later sweep. So a hint is
    * delivered under the sweep under which it came, or not at all.
    */
-  async checkShard(row: Uint8Array, mailbox: ShardMailbox): Promise<number> {
+  async checkShard(row: RowKey, mailbox: ShardMailbox): Promise<number> {
     const { partitions, bytesMax } = this.#parts;
     const { eras, hintBytes } = await mailbox.stats();
     if (hintBytes > bytesMax) {
@@ -92,7 +92,7 @@ export class HintWatch {
   }
 
   /** A drop is durable. The shard says whether it removed the hint, because a hint that has grown stays. */
-  async dropped(node: NodeId, key: string, row: Uint8Array, mailbox: ShardMailbox): Promise<void> {
+  async dropped(node: NodeId, key: string, row: RowKey, mailbox: ShardMailbox): Promise<void> {
     const { lookAtPrimaries, mayHandOver } = this.#parts;
     const additions = this.#additions(node, key);
     const [present, sweep] = await Promise.all([

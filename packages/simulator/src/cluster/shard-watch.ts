@@ -1,4 +1,4 @@
-import { bytesEqual, type NodeId } from "@coterie/core";
+import { bytesEqual, type NodeId, type RowKey } from "@coterie/core";
 import { decodeRingRecord } from "@coterie/hash-ring";
 import {
   type CommitResult,
@@ -16,7 +16,7 @@ import type { HintWatch } from "./hint-watch.ts";
 import type { ProtocolState } from "./protocol-state.ts";
 import { statesOfStep } from "./step-state.ts";
 
-type RowWrite = Exclude<Extract<WriteCommand, { row: Uint8Array }>, { type: "linearizable" }>;
+type RowWrite = Exclude<Extract<WriteCommand, { row: RowKey }>, { type: "linearizable" }>;
 
 /**
  * Watches every write to a shard from outside. It knows which nodes durably hold an operation. It reports a dot that is
@@ -285,7 +285,7 @@ export class ShardWatch {
    * The name of the key in the workload. Runs use few keys again and again, so names are cached by 53 bits of their
    * hash.
    */
-  #nameOf(row: Uint8Array): string {
+  #nameOf(row: RowKey): string {
     const { high, low } = tokenOf(row);
     const hash = high * 0x20_0000 + (low >>> 11);
     let key = this.#keys.get(hash);

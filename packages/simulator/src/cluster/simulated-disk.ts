@@ -1,4 +1,4 @@
-import { bytesEqual, fraction, type NodeId, type Random, toHex } from "@coterie/core";
+import { bytesEqual, fraction, type NodeId, type Random, type RowKey, toHex } from "@coterie/core";
 import { birthOfRestoredNode } from "@coterie/node";
 import {
   copyMeta,
@@ -133,13 +133,13 @@ export class SimulatedDisk {
   }
 
   /** Flips one bit in the key of a row. The row is then found under another key, or not at all. */
-  rotKey(row: Uint8Array, bit: number): void {
+  rotKey(row: RowKey, bit: number): void {
     this.#everRotted = true;
     this.#store.flipKeyBit("rows", row, bit);
   }
 
   /** The page with this row cannot be read any more. */
-  breakPage(row: Uint8Array): void {
+  breakPage(row: RowKey): void {
     this.#everRotted = true;
     this.#store.breakPage("rows", row, row);
   }

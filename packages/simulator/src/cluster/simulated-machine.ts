@@ -1,4 +1,11 @@
-import { assert, fraction, type NodeId, type SeededRandom, toHex } from "@coterie/core";
+import {
+  assert,
+  fraction,
+  type NodeId,
+  type RowKey,
+  type SeededRandom,
+  toHex,
+} from "@coterie/core";
 import { FEATURE_LEVEL } from "@coterie/hash-ring";
 import { type Beginning, type CollectionOptions, type NodeEvent, StorageNode } from "@coterie/node";
 import type { ChannelEvents, Listener } from "@coterie/peer-session";
@@ -220,7 +227,7 @@ export class SimulatedMachine {
   /**
    * What this replica holds of a row. The read bypasses the network, and does not depend on the epochs of other nodes.
    */
-  async replicaState(bucket: Bucket, row: Uint8Array): Promise<ReplicaState> {
+  async replicaState(bucket: Bucket, row: RowKey): Promise<ReplicaState> {
     const { versions } = (this.isRunning && (await this.held(bucket, row))) || {};
     if (versions === undefined) {
       return { node: this.id, operations: undefined, live: [], causality: "" };
@@ -240,7 +247,7 @@ export class SimulatedMachine {
    */
   async held(
     bucket: Bucket,
-    row: Uint8Array,
+    row: RowKey,
   ): Promise<{ readonly versions: Uint8Array | undefined } | undefined> {
     assert(this.isRunning && this.#mailbox !== undefined, `${this.id} does not run`);
     const { epoch } = await this.#mailbox.stats();

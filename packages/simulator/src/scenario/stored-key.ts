@@ -1,4 +1,4 @@
-import type { NodeId, Token } from "@coterie/core";
+import type { NodeId, RowKey, Token } from "@coterie/core";
 import { jsonOf } from "@coterie/data-types";
 import { itemHash } from "@coterie/merkle-tree";
 import { readableLinearizableState } from "@coterie/quorum";
@@ -87,7 +87,7 @@ function storedLinearizableKeys(
   });
 }
 
-function checksumOf(row: Uint8Array, versions: VersionSet): string {
+function checksumOf(row: RowKey, versions: VersionSet): string {
   return digestText(itemHash(row, causalityOf(encodeVersions(versions))));
 }
 

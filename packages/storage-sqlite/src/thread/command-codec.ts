@@ -1,3 +1,4 @@
+import type { RowKey } from "@coterie/core";
 import type {
   BucketRules,
   KeepHintCommand,
@@ -215,7 +216,7 @@ export function decodeCommand(frame: FrameReader): Command {
 
 interface RowFields {
   readonly epoch: number;
-  readonly row: Uint8Array;
+  readonly row: RowKey;
   readonly bucket: BucketRules;
 }
 

@@ -1,6 +1,7 @@
 import {
   type Clock,
   type Random,
+  type RowKey,
   randomBytes,
   surplusKeys,
   type Timer,
@@ -68,7 +69,7 @@ export class Tallies {
 
   /** Answers a request that has increments. */
   count(
-    row: Uint8Array,
+    row: RowKey,
     request: UpdateRequest,
     deadlineMs: number,
     send: Waiting["send"],

@@ -1,3 +1,4 @@
+import type { RowKey } from "@coterie/core";
 import type { RingView } from "@coterie/hash-ring";
 import type { Bucket } from "@coterie/quorum";
 import { partitionOfRow } from "@coterie/shard-engine";
@@ -10,7 +11,7 @@ import type { AnswerOf, RequestKind, RequestOf } from "../../wire/request-kinds.
 /** The bucket, row and deadline of a request, and when it came. Without a fault as far as `requestFault` can tell. */
 export interface RequestTarget {
   readonly bucket: Bucket;
-  readonly row: Uint8Array;
+  readonly row: RowKey;
   /** On the monotonic clock, in milliseconds. */
   readonly deadlineMs: number;
   /**
@@ -74,6 +75,6 @@ export function inDoubt({ request, target }: RoutedRequest): Failure {
   );
 }
 
-export function partitionUnder(row: Uint8Array, { record }: RingView): number {
+export function partitionUnder(row: RowKey, { record }: RingView): number {
   return partitionOfRow(row, record.partitions);
 }

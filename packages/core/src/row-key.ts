@@ -1,0 +1,2 @@
+/** The bytes under which a row is stored: the token of a key, its bucket, and the key. */
+export type RowKey = Uint8Array;

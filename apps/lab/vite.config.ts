@@ -47,13 +47,17 @@ const pureEnums: Plugin = {
       : undefined,
 };
 
-/** Parts of protobuf's own description that only compilers use. Generated code has none of these messages. */
+/** Parts of protobuf's own description that only compilers use. They do not affect how messages are encoded. */
 const COMPILER_MESSAGES = [
   "SourceCodeInfo",
   "GeneratedCodeInfo",
   "UninterpretedOption",
   "FeatureSetDefaults",
   "ExtensionRangeOptions",
+  "EnumOptions",
+  "EnumValueOptions",
+  "OneofOptions",
+  "ServiceOptions",
 ];
 
 /** Leaves out the fields of those messages. Their names stay, because messages are found by their position. */

@@ -53,7 +53,9 @@ test("five nodes under load are saved while one of them dies", async () => {
   await visits.increment("alice", 2);
   await visits.increment("alice");
   for (const words of ["set till --write carts", "set bob --admin *", "revoke eve"]) {
-    expect(await cluster.run(["user", ...words.split(" ")])).toMatchObject({ code: 0 });
+    expect(await cluster.run(["user", ...words.split(" "), "--timeout-ms", "60000"])).toMatchObject(
+      { code: 0 },
+    );
   }
   await load.acknowledge(500);
   before = new Map(load.acknowledged);

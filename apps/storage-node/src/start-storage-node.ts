@@ -154,6 +154,11 @@ async function start(
       .finally(() => certificates?.close());
     return stopping;
   };
+  const failStart = async (error: unknown): Promise<never> => {
+    await stop();
+    throw startFailure(error);
+  };
+  if (address !== listen) await node.checkOwnAddress().catch(failStart);
   const bound = await server.bind(listen);
   if (bound.type === "failed") {
     await stop();
@@ -161,10 +166,7 @@ async function start(
   }
   if (bound.warning !== undefined) onEvent({ type: "hidden", reason: bound.warning });
   certificates?.watch();
-  const serving = begin(node, server, config).catch(async (error: unknown) => {
-    await stop();
-    throw startFailure(error);
-  });
+  const serving = begin(node, server, config).catch(failStart);
   return {
     id: node.id,
     address,
@@ -199,7 +201,6 @@ function storageNodeConfig(
       ? { idIfNew: founderIdAt(address) }
       : {}),
     address,
-    listensElsewhere: config.advertise !== undefined && config.advertise !== config.listen,
     tls: certifiedId === undefined ? "off" : config["tls-optional"] ? "optional" : "required",
     replicasDefault: config["replicas-default"],
     ...(slowRequestMs === undefined ? {} : { slowRequestMs }),

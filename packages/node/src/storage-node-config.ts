@@ -11,8 +11,6 @@ export interface StorageNodeConfig {
   readonly idIfNew?: NodeId;
   /** Where others reach this node, `host:port`. */
   readonly address: string;
-  /** Whether the process listens at another address than `address`. Then `address` may lead to another process. */
-  readonly listensElsewhere?: boolean;
   readonly limits: ClientLimits;
   /** Default: off. Then everybody who can connect may do everything. */
   readonly tls?: TlsMode;

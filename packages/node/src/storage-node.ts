@@ -27,6 +27,7 @@ import type { ClientService } from "./requests/client-service.ts";
 import type { ClientSessions } from "./requests/client-sessions.ts";
 import type { RingReportCollector } from "./ring-changes/ring-report-collector.ts";
 import { AdmissionService } from "./start/admission-service.ts";
+import { checkOwnAddress } from "./start/check-own-address.ts";
 import { FoundingGrants } from "./start/founding-grants.ts";
 import { type Beginning, NodeStart } from "./start/node-start.ts";
 import type { StorageNodeConfig } from "./storage-node-config.ts";
@@ -75,6 +76,7 @@ export class StorageNode {
   readonly clientSessions: ClientSessions;
   /** Sessions that other nodes opened to this one. */
   readonly sessions: SessionServer<NodeHello, PeerCall, PeerReply>;
+  readonly #address: string;
   readonly #local: LocalState;
   readonly #network: NodeNetwork;
   readonly #cluster: Cluster;
@@ -130,8 +132,6 @@ export class StorageNode {
     const nodeStart = new NodeStart({
       birth,
       address,
-      listensElsewhere: config.listensElsewhere === true,
-      startId: local.startId,
       facts,
       lives,
       remembered,
@@ -180,6 +180,7 @@ export class StorageNode {
       force: (gone) => this.ringRegister.force(gone),
       reports: () => this.reportCollector.collect(),
     };
+    this.#address = address;
     this.#local = local;
     this.#network = network;
     this.#cluster = cluster;
@@ -223,6 +224,9 @@ export class StorageNode {
     await node.#network.users.load();
     await node.#replication.copiedPartitions.load();
     await local.store.refreshEras();
+    // A recovery gets its epoch only when a majority has told the newest ring: see `RecoveryEpochs`.
+    const unasked = (await local.store.recoveringPartitions()).filter(({ epoch }) => epoch === 0);
+    local.store.distrustRing(unasked.map(({ partition }) => partition));
     return node;
   }
 
@@ -258,6 +262,20 @@ export class StorageNode {
   /** Whether the node already belongs to a cluster. `begin` then needs no argument. */
   get belongs(): boolean {
     return this.#local.birth.cluster !== undefined;
+  }
+
+  /**
+   * For a process that will listen at another address than it advertises, before it listens. Throws `JoinRefused` if
+   * this node already runs there.
+   */
+  checkOwnAddress(): Promise<void> {
+    const { peers } = this.#network;
+    return checkOwnAddress({
+      self: this.id,
+      address: this.#address,
+      peers,
+      lives: this.#local.lives,
+    });
   }
 
   /**

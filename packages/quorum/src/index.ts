@@ -66,6 +66,7 @@ export {
   type RequiredCount,
   requiredCount,
 } from "./required-count.ts";
+export { forStrictQuorum } from "./strict-reply.ts";
 export type { PutRequest, WriteRequest } from "./write/write.ts";
 export {
   type Acknowledgement,

@@ -249,7 +249,7 @@ export class ClusterBackup {
     const obstacle = obstacles.find((each) => each !== undefined);
     if (obstacle === undefined) return create(RestoreRowsResponseSchema);
     const detail = `too few replicas have taken a row (${obstacle}). Sending it again does no harm`;
-    return failure(Error_Code.UNAVAILABLE, detail);
+    return failure(Error_Code.IN_DOUBT, detail);
   }
 
   async #check({ row, versions }: BackupRow): Promise<Bucket | LinearizableKey | Failure> {

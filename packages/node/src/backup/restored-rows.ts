@@ -3,6 +3,7 @@ import { allowsWriteTimes } from "@coterie/hash-ring";
 import {
   type Bucket,
   detailOf,
+  forStrictQuorum,
   type Placement,
   type ReplicaWrite,
   reasonOf,
@@ -63,7 +64,10 @@ export class RestoredRows {
       const replies = new Map<NodeId, ReplicaWrite>();
       await Promise.all(
         nodes.map(async (node) => {
-          replies.set(node, await replicas.merge(node, row, versions, bucket, options));
+          replies.set(
+            node,
+            forStrictQuorum(await replicas.merge(node, row, versions, bucket, options)),
+          );
         }),
       );
       const missed = nodes.filter((node) => replies.get(node)!.type !== "durable");

@@ -282,11 +282,13 @@ export class NodeStore {
     this.#whyRefused = why;
   }
 
-  /**
-   * Marks later commits in these partitions with `ringMayBeOld`, until `trustRing` is called or their recovery ends.
-   */
-  distrustRing(recovering: readonly RecoveringPartition[]): void {
-    for (const { partition } of recovering) this.#distrusted.add(partition);
+  /** Marks later commits in these partitions with `ringMayBeOld`, until `trustRing` or the end of their recovery. */
+  distrustRing(partitions: Iterable<number>): void {
+    for (const partition of partitions) this.#distrusted.add(partition);
+  }
+
+  get isRingDistrusted(): boolean {
+    return this.#distrusted.size > 0;
   }
 
   trustRing(): void {

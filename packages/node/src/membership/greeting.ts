@@ -8,7 +8,7 @@ import type { HelloCheck } from "./hello-check.ts";
 import type { Peers } from "./peers.ts";
 
 export interface GreetingParts {
-  readonly cluster: Pick<Cluster, "self" | "clusterId" | "hello">;
+  readonly cluster: Pick<Cluster, "clusterId" | "hello">;
   readonly helloCheck: Pick<HelloCheck, "faultOf" | "remember">;
   readonly lives: Lives;
   readonly peers: Pick<Peers, "up">;
@@ -34,7 +34,7 @@ export class Greeting {
    * is the node that was dialled, and `identity` is what the other end has proved to be.
    */
   check(theirs: NodeHello, identity: Identity | undefined, meant?: NodeId): string | undefined {
-    const { cluster, helloCheck, lives, onEvent } = this.#parts;
+    const { helloCheck, lives, onEvent } = this.#parts;
     const { nodeId: id, refused, superseded, knownLife, endedLives } = theirs;
     const impostor = this.#impostorFault(theirs, identity);
     if (impostor === undefined) {
@@ -42,14 +42,11 @@ export class Greeting {
       else this.#deniedBy.delete(id);
     }
     const fault = refused?.message ?? impostor ?? helloCheck.faultOf(theirs, meant);
-    if (fault !== undefined) {
-      onEvent({ type: "peerRefused", id, reason: fault });
-    } else if (id !== cluster.self) {
-      // A process that has dialled itself, at a seed or at its advertised address, learns nothing.
+    if (fault === undefined) {
       helloCheck.remember(theirs, meant);
       lives.outbid(knownLife);
       lives.follow(endedLives);
-    }
+    } else onEvent({ type: "peerRefused", id, reason: fault });
     return fault;
   }
 

@@ -38,7 +38,7 @@ describe("the epoch that a recovery waits for", () => {
       recoveringPartitions: async (): Promise<readonly RecoveringPartition[]> =>
         [...marks].map(([partition, epoch]) => ({ partition, epoch, mark: 1 })),
       endAllRecovery: async () => marks.clear(),
-      distrustRing: () => {},
+      isRingDistrusted: false,
       trustRing: () => {},
       setRecoveryEpoch: async (epoch: number, of: readonly RecoveringPartition[]) => {
         writes++;

@@ -9,6 +9,7 @@ import {
 import type { NodeStore, RecoveringPartition } from "../data-directory/node-store.ts";
 import type { Cluster } from "../membership/cluster.ts";
 import type { Peers } from "../membership/peers.ts";
+import { PassLoop } from "../pass-loop.ts";
 import type { InstalledRing } from "../ring/installed-ring.ts";
 
 export interface RecoveryEpochsParts {
@@ -17,7 +18,11 @@ export interface RecoveryEpochsParts {
   readonly timers: Pick<Timers, "after">;
   readonly store: Pick<
     NodeStore,
-    "recoveringPartitions" | "setRecoveryEpoch" | "endAllRecovery" | "distrustRing" | "trustRing"
+    | "recoveringPartitions"
+    | "setRecoveryEpoch"
+    | "endAllRecovery"
+    | "isRingDistrusted"
+    | "trustRing"
   >;
   readonly cluster: Pick<Cluster, "ring">;
   readonly peers: Pick<Peers, "isUp">;
@@ -34,6 +39,7 @@ const PAUSE_MS = 10_000;
 /** After a start: how often, and how many times, a node looks whether it has links to a majority of the owners. */
 const LOOK_PAUSE_MS = 10;
 const LOOKS = 50;
+const ASK_AGAIN_MS = 1_000;
 
 /**
  * Finds the ring epoch in which a recovery may end, and asks for a step to that epoch if no ring change brings it.
@@ -58,17 +64,31 @@ export class RecoveryEpochs {
   #epochs: ReadonlyMap<number, number> = new Map();
   /** Why this pass has not got a new epoch, as a sentence. */
   #failure: string | undefined;
-  /** Whether a majority has told this process the newest ring. */
-  #hasAskedMajority = false;
+  /**
+   * Asks again while strict writes do not count this node. A pass of the recovery can take hours, so it does not wait
+   * for one.
+   */
+  readonly #asking: PassLoop;
 
   constructor(parts: RecoveryEpochsParts) {
     this.#parts = parts;
+    this.#asking = new PassLoop({
+      timers: parts.timers,
+      pauseMs: () => (parts.store.isRingDistrusted ? ASK_AGAIN_MS : undefined),
+      pass: async () => {
+        if (parts.store.isRingDistrusted) await this.#installNewestRing();
+      },
+    });
+  }
+
+  stop(): void {
+    this.#asking.stop();
   }
 
   /**
    * Asks a majority for the newest ring at a start. A node whose disk was lost or restored may know an older ring than
    * before. It would then confirm writes in a phase in which it no longer counts. If no majority can be reached, the
-   * node takes writes under the ring that it has. But only sloppy writes count it, until `prepare` reaches a majority.
+   * node takes writes under the ring that it has. But only sloppy writes count it, until a majority answers.
    *
    * Each new node asks, too, because the member that let it in may not know yet that it is an owner.
    */
@@ -77,11 +97,10 @@ export class RecoveryEpochs {
     const recovering = await store.recoveringPartitions();
     const { epoch: ours } = cluster.ring.record;
     if (recovering.every(({ epoch }) => epoch > 0 && epoch <= ours)) return;
-    // A partition gets its epoch only after the newest ring is installed.
-    if (!this.#hasAskedMajority) store.distrustRing(recovering.filter(({ epoch }) => epoch === 0));
     await this.#linked();
     const newest = await this.#installNewestRing();
-    if (newest !== undefined) await this.#endWithoutOwnership(recovering, newest);
+    if (newest === undefined) this.#asking.start();
+    else await this.#endWithoutOwnership(recovering, newest);
   }
 
   /** Returns the recovering partitions, after it has done what it can for their epochs. Throws `StoreFailure`. */
@@ -158,7 +177,6 @@ export class RecoveryEpochs {
     this.#note(newest);
     await installedRing.untilInstalled();
     if (newest.type !== "ok") return undefined;
-    this.#hasAskedMajority = true;
     store.trustRing();
     return newest.record.epoch;
   }

@@ -89,6 +89,7 @@ export class ReplicaRecovery {
 
   stop(): void {
     this.#recovery.stop();
+    this.#epochs.stop();
   }
 
   /** What the recovery waits for, as a sentence. Empty if it does not wait. */

@@ -2,7 +2,6 @@
 import { founders } from "@coterie/caspaxos";
 import {
   assert,
-  bytesEqual,
   type Clock,
   type NodeId,
   type Random,
@@ -54,10 +53,6 @@ export interface Founding {
 export interface NodeStartParts {
   readonly birth: NodeBirth;
   readonly address: string;
-  /** Whether the process listens at another address than `address`. */
-  readonly listensElsewhere: boolean;
-  /** 16 random bytes of this process. */
-  readonly startId: Uint8Array;
   readonly facts: NodeFacts;
   readonly lives: Lives;
   /** Last known addresses of the other members. */
@@ -124,9 +119,8 @@ export class NodeStart {
    * Resolves when the node serves clients, or was stopped. Throws `StartRefused` or `JoinRefused` if it cannot go on.
    */
   async begin(beginning: Beginning | undefined): Promise<void> {
-    const { birth, listensElsewhere } = this.#parts;
+    const { birth } = this.#parts;
     const seeds = beginning?.seeds ?? [];
-    if (listensElsewhere) await this.#checkOwnAddress();
     if (birth.cluster !== undefined) {
       await this.#comeBack(birth.cluster, seeds);
       return;
@@ -166,20 +160,6 @@ export class NodeStart {
       this.#parts.cluster.intendToFound(true);
       this.#order = { founding, answer };
     });
-  }
-
-  /**
-   * Refuses to start if another process of this id answers at the advertised address, as on a clone of its machine. The
-   * other nodes could not tell: to them, a new process at a known address is a restart.
-   */
-  async #checkOwnAddress(): Promise<void> {
-    const { birth, address, startId, peers, lives } = this.#parts;
-    const there = await peers.helloAt(address, HELLO_TIMEOUT_MS);
-    if (there?.nodeId !== birth.nodeId || bytesEqual(there.startId, startId)) return;
-    await lives.giveUp();
-    throw new JoinRefused(
-      `another process runs as node ${birth.nodeId} at ${address}, which this one advertises: were its settings copied? To test with a copy, make it with \`coterie restore --new-cluster\`, and give it its own --advertise`,
-    );
   }
 
   async #comeBack(cluster: JoinedCluster, seeds: readonly string[]): Promise<void> {
@@ -372,7 +352,10 @@ export class NodeStart {
     ).includes(birth.nodeId);
     const recovering = isOldOrNewOwner && !admitted.founding;
     // Marked even if this node is no owner, because that member's ring may be old. `RecoveryEpochs` asks a majority.
-    if (!admitted.founding) await store.markAllRecovering();
+    if (!admitted.founding) {
+      await store.markAllRecovering();
+      store.distrustRing(new Array(admitted.partitions).keys());
+    }
     await buckets.merge(definitionsFromWire(admitted.buckets));
     await users.learn(admitted.users);
     const { clusterId: id, partitions, founder } = admitted;

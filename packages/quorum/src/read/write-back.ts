@@ -4,6 +4,7 @@ import type { Bucket } from "../bucket.ts";
 import type { QuorumOutcome } from "../quorum-tally.ts";
 import { detailOf, reasonOf } from "../replica-failure.ts";
 import type { Placement, Replicas, ReplicaWrite } from "../replicas.ts";
+import { forStrictQuorum } from "../strict-reply.ts";
 import { WriteQuorum } from "../write/write-quorum.ts";
 
 /** The result that a monotonic read must store on enough primaries before it answers. */
@@ -103,7 +104,8 @@ export class WriteBack {
     });
   }
 
-  #count(node: NodeId, reply: ReplicaWrite): void {
+  #count(node: NodeId, answer: ReplicaWrite): void {
+    const reply = forStrictQuorum(answer);
     const outcome = this.#quorum.add({ node, role: "primary", type: reply.type });
     if (reply.type !== "durable") this.#failures.push(`${node}: ${detailOf(reply)}`);
     if (this.#done || outcome.type === "pending") return;

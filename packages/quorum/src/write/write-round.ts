@@ -2,13 +2,12 @@ import { listNodeIds, type NodeId, type NodeIdList } from "@coterie/core";
 import { groupsOf, type QuorumShape } from "../quorum-tally.ts";
 import { detailOf, reasonOf } from "../replica-failure.ts";
 import type { MergeOptions, Placement, ReplicaWrite } from "../replicas.ts";
+import { forStrictQuorum } from "../strict-reply.ts";
 import { FallbackAssignments } from "./fallback-assignments.ts";
 import { type Copy, type RowTarget, renewCopy } from "./renew-copy.ts";
 import { WriteQuorum } from "./write-quorum.ts";
 
 const NOBODY: readonly NodeId[] = [];
-const RING_MAY_BE_OLD =
-  "it has lost data, and counts for strict writes again when it reaches a majority of the owners";
 
 /**
  * What a round tells the write that it belongs to. Each call names the round, because late replies can come when the
@@ -199,7 +198,8 @@ export class WriteRound {
     );
   }
 
-  #onReply(receiver: Receiver, reply: ReplicaWrite, sent?: Copy): void {
+  #onReply(receiver: Receiver, answer: ReplicaWrite, sent?: Copy): void {
+    const reply = this.shape.strict ? forStrictQuorum(answer) : answer;
     const reason = reply.type === "refused" ? reasonOf(reply) : undefined;
     if (reply.type === "refused" && reason === "epoch") {
       this.#listener.onOtherEpoch(this, receiver.node, reply.epoch, (agreed) => {
@@ -208,10 +208,6 @@ export class WriteRound {
       });
     } else if (reason === "collected" && sent !== undefined) {
       void this.#sendRenewed(receiver, reply, sent);
-    } else if (reply.type === "durable" && reply.ringMayBeOld && this.shape.strict) {
-      // Before its loss, the replica may have agreed to a ring whose reads do not ask these nodes
-      // (docs/decisions/0025).
-      this.#count(receiver, { type: "lost", reason: RING_MAY_BE_OLD });
     } else if (reply.type === "durable" && reply.outdone) {
       const reason = "it keeps a version that is stamped later";
       this.#listener.onOutdone(this, receiver.node, (counts) =>

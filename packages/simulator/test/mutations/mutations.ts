@@ -191,7 +191,7 @@ export const MUTATIONS: readonly Mutation[] = [
   mutationShownBy(
     { file: "lost-disks.test.ts", title: "counts for no strict write under the old ring" },
     "a strict write counts a replica that lost its disk and has not learned the newest ring",
-    edit("quorum/write/write-round.js", "reply.ringMayBeOld &&", "false &&"),
+    edit("quorum/strict-reply.js", "&& reply.ringMayBeOld", "&& false"),
   ),
   mutation(
     "after a commit that may have succeeded, the actor goes on as if nothing had been written",

@@ -388,7 +388,7 @@ describe("a disk that is lost beside a member that has not heard of the newest r
     }
     expect(await scenario.via("n2").put(key, "eggs")).toMatchObject({ outcome: "ok" });
     scenario.heal();
-    await scenario.run(15_000);
+    await scenario.run(10_000);
     const toAll = await scenario.via("n3").put(key, "tea", { strict: true, w: 3 });
     expect(toAll).toMatchObject({ outcome: "ok" });
     expect(await scenario.settle()).toEqual([]);

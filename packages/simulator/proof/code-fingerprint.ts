@@ -1,5 +1,5 @@
 import { createHash } from "node:crypto";
-import { buildSync } from "esbuild";
+import { buildSync, transformSync } from "esbuild";
 
 /**
  * A hash of all code that these built modules run, libraries included, as 16 hexadecimal digits. The code is bundled
@@ -17,6 +17,10 @@ export function codeFingerprint(...modules: string[]): string {
     write: false,
   });
   const hash = createHash("sha256");
-  for (const { contents } of outputFiles) hash.update(contents);
+  // The first pass chooses its short names by the letters of all sources, unused code included. The second forgets
+  // that.
+  for (const { text } of outputFiles) {
+    hash.update(transformSync(text, { minify: true, format: "esm" }).code);
+  }
   return hash.digest("hex").slice(0, 16);
 }

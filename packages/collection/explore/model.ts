@@ -1,4 +1,4 @@
-import { commonEra, FIRST_ERA, isBehind, isOutdated } from "@coterie/versions";
+import { commonEra, FIRST_ERA, hasMissedRound, predatesClosedRound } from "@coterie/versions";
 import { CollectionRound, type RoundAnswer, type RoundEffect } from "../src/collection-round.ts";
 import {
   type Copy,
@@ -75,13 +75,13 @@ export class Model {
 
   /** The replica after it has merged versions of an era, or refused them. */
   #merged(replica: Replica, { row, hasOther, era }: Omit<Copy, "to">): Replica {
-    if (this.#has("versions of old eras are refused") && isOutdated(era, replica.era)) {
+    if (this.#has("versions of old eras are refused") && predatesClosedRound(era, replica.era)) {
       return replica;
     }
     const collected = Math.max(era.collected, replica.era.collected);
     const swept = Math.max(replica.era.swept, collected);
     const discards =
-      isBehind(replica.era, era) && this.#has("a node that missed a round discards its rows");
+      hasMissedRound(replica.era, era) && this.#has("a node that missed a round discards its rows");
     const held = discards ? { row: NOTHING, hasOther: false } : replica;
     return {
       ...replica,
@@ -105,7 +105,7 @@ export class Model {
   /** The copy that `a` sends in place of one that `b` refuses as too old. Undefined if it sends none. */
   #renewed({ a, b }: State, copy: Copy): Copy | undefined {
     const { to, row, hasOther, era } = copy;
-    const isRefused = to === "b" && !hasOther && isOutdated(era, b.era);
+    const isRefused = to === "b" && !hasOther && predatesClosedRound(era, b.era);
     if (!isRefused || a.era.swept <= era.swept) return undefined;
     if (!this.#has("a refused copy is renewed from the sender's row")) {
       return { ...copy, era: a.era };
@@ -120,7 +120,7 @@ export class Model {
     const hasHint = (node: Primary): boolean =>
       state[node].hasOther && subsumes(state[node].row, hint.row);
     // If a primary has collected since, the hint comes from an old copy of the disk.
-    const isOld = PRIMARIES.some((node) => isOutdated(era, state[node].era));
+    const isOld = PRIMARIES.some((node) => predatesClosedRound(era, state[node].era));
     if (PRIMARIES.every(hasHint) || isOld) return [{ ...state, c: { ...state.c, hint: null } }];
     return PRIMARIES.flatMap((to) => {
       const copy = { ...hint, to, era };
@@ -136,7 +136,7 @@ export class Model {
     const { mayHappen, c } = state;
     if (mayHappen.hint === 0) return [];
     const after = { ...state, mayHappen: { ...mayHappen, hint: 0 } };
-    if (isOutdated(FIRST_ERA, c.era)) return [after];
+    if (predatesClosedRound(FIRST_ERA, c.era)) return [after];
     const held = c.hint ?? { to: "b", row: WRITTEN, hasOther: false, era: FIRST_ERA };
     const hint = { ...held, row: merge(held.row, WRITTEN) };
     const takesBack = this.#has("an older hint takes back the answer to the sweep");

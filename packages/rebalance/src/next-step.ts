@@ -84,8 +84,10 @@ function advance(
  * A bucket that the driver does not know might not be copied. So before each step, a majority of the old owners must
  * report its buckets under the present phase. If so many are lost that there is no majority, all others must report.
  *
- * A new bucket is announced to a majority before its first write, so one node is in both majorities. If it has heard of
- * the bucket first, its report has the bucket. If it has reported first, it tells the writer of the present phase.
+ * A new bucket is announced to a majority before its first write, so some node X is in both majorities. If the
+ * announcement reached X before its report, the report has the bucket. Otherwise X is already in the present phase, and
+ * says so in its answer to the announcement. The first write then follows that phase, and goes to the new primaries
+ * too.
  */
 function bucketBlockers(
   record: RingRecord,

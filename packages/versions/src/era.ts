@@ -32,7 +32,7 @@ export function commonEra(a: Era, b: Era): Era {
  * Whether versions of the era `theirs` may bring back rows that were collected: they were read before a round that is
  * closed by now. `ours` or `theirs` may be the first to know of that round.
  */
-export function isOutdated(theirs: Era, ours: Era): boolean {
+export function predatesClosedRound(theirs: Era, ours: Era): boolean {
   return theirs.swept < Math.max(ours.collected, theirs.collected);
 }
 
@@ -40,6 +40,16 @@ export function isOutdated(theirs: Era, ours: Era): boolean {
  * Whether a node with the era `ours` has missed a round that `theirs` knows to be closed. Every owner answers the sweep
  * before a round is closed. So the rows of such a node are an old copy, or it became an owner later and has none.
  */
-export function isBehind(ours: Era, theirs: Era): boolean {
+export function hasMissedRound(ours: Era, theirs: Era): boolean {
   return ours.swept < theirs.collected;
+}
+
+/** @deprecated Use `predatesClosedRound`. */
+export function isOutdated(theirs: Era, ours: Era): boolean {
+  return predatesClosedRound(theirs, ours);
+}
+
+/** @deprecated Use `hasMissedRound`. */
+export function isBehind(ours: Era, theirs: Era): boolean {
+  return hasMissedRound(ours, theirs);
 }

@@ -16,7 +16,16 @@ export {
   joinContextTokens,
   readContextToken,
 } from "./context-token.ts";
-export { commonEra, type Era, FIRST_ERA, isBehind, isOutdated, type RoundNumber } from "./era.ts";
+export {
+  commonEra,
+  type Era,
+  FIRST_ERA,
+  hasMissedRound,
+  isBehind,
+  isOutdated,
+  predatesClosedRound,
+  type RoundNumber,
+} from "./era.ts";
 export { foldClock, isFoldOf } from "./fold.ts";
 export { FOLLOWS_MAX, followedBy } from "./follows.ts";
 export { type LoneClock, loneClockOf } from "./lone-clock.ts";

@@ -12,8 +12,8 @@ export const EMPTY_VERSIONS: VersionSet = EMPTY_SET;
  * nothing.
  *
  * - `siblings` and `types`: merges dotted version vector sets. Siblings of one operation become one, with the lowest
- *   dot. Siblings that another one follows are removed. The context covers all of them.
- * - `lww`: the highest stamp wins. For equal stamps, the higher dot wins. The context covers all dots. Dots
+ *   dot. Siblings that another one follows are removed. The merged clock covers all of them.
+ * - `lww`: the highest stamp wins. For equal stamps, the higher dot wins. The merged clock covers all dots. Dots
  *   are not compared otherwise: a put's stamp is higher than those that it has seen, so the order of stamps
  *   includes the causal order.
  */

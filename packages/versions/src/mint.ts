@@ -55,7 +55,7 @@ export interface MintedSet {
 export type Minted = MintedSet;
 
 /**
- * Adds a new version to a row, and returns the row's complete new version set. `putSibling` gives the version its dot,
+ * Adds a new version to a row, and returns the row's complete new version set. `putSibling` adds its dot to the clock,
  * and drops the siblings that the client had seen. In `lww`, all other siblings are dropped. Call `findOperation`
  * first, to find a retry.
  */

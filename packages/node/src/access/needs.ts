@@ -19,7 +19,7 @@ const ofBucket =
     return { right, bucket: (typeof named === "object" ? named.name : named) ?? String(name) };
   };
 
-/** What a request needs that any known user may send. The others are for administrators. */
+/** What each method demands of its caller. Methods that are not listed are for administrators. */
 const NEEDS: Partial<Record<Methods, (request: AnyRequest) => Need>> = {
   put: ofBucket("write"),
   get: ofBucket("read"),

@@ -14,8 +14,8 @@ import {
   decodeVersions,
   EMPTY_VERSIONS,
   encodeVersions,
-  isOutdated,
   mergeVersions,
+  predatesClosedRound,
   subsumes,
 } from "@coterie/versions";
 import { replicaNumbersOf } from "../buckets/bucket-rules.ts";
@@ -142,7 +142,7 @@ export class MergedRows {
     }
     const collected = Math.max(0, ...sources.map(({ page }) => page.era.collected));
     const isCurrent = ({ page }: Source): boolean =>
-      page.rows.length === 0 || !isOutdated(page.era, { swept: 0, collected });
+      page.rows.length === 0 || !predatesClosedRound(page.era, { swept: 0, collected });
     for (const { node } of sources.filter((source) => !isCurrent(source))) {
       if (!ring.isOldOrNewOwner(node)) continue;
       // It learns of the round in a moment. If not, it is an old copy, and every owner refuses what it has.

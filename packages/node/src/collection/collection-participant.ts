@@ -1,6 +1,6 @@
 import { create } from "@bufbuild/protobuf";
 import type { Refused, RoundId, SweepPartitionCommand } from "@coterie/shard-engine";
-import { isBehind } from "@coterie/versions";
+import { hasMissedRound } from "@coterie/versions";
 import {
   type CollectionCall,
   type CollectionResult,
@@ -103,7 +103,7 @@ export class CollectionParticipant {
       staged = await store.takeCollectionStep(command);
     }
     if (staged.type !== "refused") return create(CollectionResultSchema, { epoch });
-    if (isBehind(store.eraOf(partition), command))
+    if (hasMissedRound(store.eraOf(partition), command))
       await store.adoptClosedRound(partition, command.collected);
     return this.#refused(staged, partition);
   }

@@ -47,7 +47,7 @@ interface KnownLife {
   readonly ended: readonly string[];
 }
 
-interface Kept {
+interface StoredLives {
   readonly address: string;
   readonly number: number;
   readonly lives: readonly Life[];
@@ -56,7 +56,13 @@ interface Kept {
   readonly ended: readonly string[];
 }
 
-const NOTHING_KEPT: Kept = { address: "", number: 0, lives: [], known: new Map(), ended: [] };
+const NOTHING_STORED: StoredLives = {
+  address: "",
+  number: 0,
+  lives: [],
+  known: new Map(),
+  ended: [],
+};
 
 export interface LivesParts {
   readonly store: Pick<NodeStore, "meta" | "putMeta">;
@@ -73,9 +79,10 @@ export interface LivesParts {
  * durable. Every node remembers the last life that it knows of each other node. A process that has this life in its
  * past is the same node, wherever it listens now. A process that lacks it, or a part of it, runs on an older copy.
  *
- * A new directory, or one that an operator has put in the place of another, has no such past. It is believed, but only
- * until another life follows. So the nodes also remember which lives have ended, and tell each other through the node
- * itself: it learns from the others whom it has followed, and says so in each hello.
+ * A new directory, or one that an operator has put in the place of another, has no such past. The others accept it, and
+ * note that the life before it has ended. Example: n2 is cut off and is started anew on an empty disk. n1 meets the new
+ * process and tells it which life has ended. The new process names that life in each hello. So n3, too, refuses the old
+ * process when it comes back.
  *
  * A copy that is as new as its original cannot be told from an original that has moved. So a node that has moved asks
  * the others before it serves (see `askForObjection`), and its original has that time to come back.
@@ -83,13 +90,13 @@ export interface LivesParts {
 export class Lives {
   readonly #parts: LivesParts;
   /** What the previous life has left on disk. */
-  readonly #before: Kept;
+  readonly #before: StoredLives;
   readonly #known: Map<NodeId, KnownLife>;
   /** What is on disk now. */
   #keptKnown: ReadonlyMap<NodeId, KnownLife>;
   readonly #lives: Life[];
   #ended: readonly string[];
-  /** Of this life. A later life of the same node has a higher one. */
+  /** The number of this life. A later life of the same node has a higher one. */
   #number: number;
   /** Whether this life does not follow from earlier ones, because the directory is new or a replacement. */
   readonly #startsNewLineage: boolean;
@@ -98,7 +105,7 @@ export class Lives {
   #hasBegun = false;
   #timer: Timer | undefined;
 
-  private constructor(parts: LivesParts, before: Kept, hasReplacementMark: boolean) {
+  private constructor(parts: LivesParts, before: StoredLives, hasReplacementMark: boolean) {
     this.#parts = parts;
     this.#before = before;
     this.#known = new Map(before.known);
@@ -117,7 +124,7 @@ export class Lives {
   static async open(parts: LivesParts): Promise<Lives> {
     const [kept] = await parts.store.meta(KEY);
     const hasReplacementMark = (await parts.store.meta(REPLACED)).length > 0;
-    const before = kept === undefined ? NOTHING_KEPT : decode(kept.value);
+    const before = kept === undefined ? NOTHING_STORED : decode(kept.value);
     const lives = new Lives(parts, before, hasReplacementMark);
     if (!lives.mayBeCopy) await lives.begin();
     return lives;
@@ -154,7 +161,7 @@ export class Lives {
     this.stop();
     const { store } = this.#parts;
     await store.putMeta(REPLACED, undefined);
-    await store.putMeta(KEY, this.#before === NOTHING_KEPT ? undefined : encode(this.#before));
+    await store.putMeta(KEY, this.#before === NOTHING_STORED ? undefined : encode(this.#before));
   }
 
   /** Begins to write beats. */
@@ -309,7 +316,7 @@ function startsOf({ lives }: Lineage): string[] {
   return lives.map(({ start }) => toHex(start));
 }
 
-function encode({ address, number, lives, known, ended }: Kept): Uint8Array {
+function encode({ address, number, lives, known, ended }: StoredLives): Uint8Array {
   const writer = new ByteWriter(256).uint8(FORMAT).block(encodeUtf8(address)).varint(number);
   writer.varint(lives.length);
   for (const { start, beat } of lives) writer.raw(start).varint(beat);
@@ -327,9 +334,9 @@ function encode({ address, number, lives, known, ended }: Kept): Uint8Array {
 }
 
 /** An unknown format counts as nothing kept. A node that does not know the past refuses nobody. */
-function decode(bytes: Uint8Array): Kept {
+function decode(bytes: Uint8Array): StoredLives {
   const reader = new ByteReader(bytes);
-  if (reader.uint8() !== FORMAT) return NOTHING_KEPT;
+  if (reader.uint8() !== FORMAT) return NOTHING_STORED;
   const address = decodeUtf8(reader.block());
   const number = reader.varint();
   const lives: Life[] = [];

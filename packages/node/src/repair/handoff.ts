@@ -22,7 +22,7 @@ import {
   decodeCausalityOf,
   type Era,
   FIRST_ERA,
-  isOutdated,
+  predatesClosedRound,
   subsumes,
 } from "@coterie/versions";
 import { bucketOfRow } from "../buckets/bucket-of-row.ts";
@@ -209,7 +209,7 @@ export class Handoff {
     const deadlineMs = clock.monotonicMs() + DELIVERY_TIMEOUT_MS;
     const held = await replicas.read(to, row, "causality", bucket, { epoch, deadlineMs });
     if (held.type !== "row") return "later";
-    if (held.era !== undefined && isOutdated(era ?? FIRST_ERA, held.era)) {
+    if (held.era !== undefined && predatesClosedRound(era ?? FIRST_ERA, held.era)) {
       // The primary has collected since. It could not do that while these hints were kept, so they come from an old
       // copy of the disk.
       const partition = partitionOfRow(row, cluster.ring.record.partitions);

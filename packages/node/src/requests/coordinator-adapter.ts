@@ -114,12 +114,13 @@ export class CoordinatorAdapter {
   }
 
   /**
-   * Reads the key of an update, and answers with what its removals take. Any node can do this.
+   * Reads the key of an update, and answers with the entries that its removals are to remove. Any node can do this.
    *
-   * The replicas that carry out a removal may lack what the read has found. An entry that it takes may have replaced
-   * one that they still have, and that would show again. So a strict request reads monotonically, if the quorums of its
-   * bucket intersect. That needs no more primaries than its write. A request that was carried out before always does,
-   * because it takes entries that were only replaced (`removedBefore`).
+   * The replicas that carry out the removal may be behind the read. Example: "milk" was added as A:1, and again as A:2,
+   * which replaced A:1. The read finds A:2. A replica that has only A:1 removes A:2, and still shows "milk". So a
+   * strict request reads monotonically, if the quorums of its bucket intersect. That needs no more primaries than its
+   * write. The repetition of a request that was carried out always reads so, because it also removes entries that were
+   * only replaced (`removedBefore`).
    */
   async lookUp(request: UpdateRequest, target: RequestTarget): Promise<UpdateResponse | Failure> {
     const { strict, operationId } = request;

@@ -53,7 +53,7 @@ const LANES_IF_QUIET = 64;
 /** Pause between two partitions of a lane. With a longer one, copying is slower, but disturbs clients less. */
 const PARTITION_PAUSE_MS = 2;
 /** Rows of a partition that are stored in parallel. */
-const MERGES = 16;
+const PARALLEL_MERGES = 16;
 const FETCH_TIMEOUT_MS = 3_000;
 /** The longest pause before checking again whether the copy should go on. */
 const CHECK_INTERVAL_MS = 250;
@@ -69,7 +69,7 @@ export class PartitionCopier {
   readonly #copyThrottle: CopyThrottle;
   /** Sources that no client used when they were read last. */
   readonly #quiet = new Set<NodeId>();
-  #passMs = PASS_PAUSE_MS;
+  #pauseMs = PASS_PAUSE_MS;
   /** The epoch in which this node last asked the others for their buckets, and when. */
   #asked = { epoch: 0, atMs: 0 };
 
@@ -79,7 +79,7 @@ export class PartitionCopier {
     const { timers, onEvent } = parts;
     this.#loop = new PassLoop({
       timers,
-      pauseMs: () => this.#passMs,
+      pauseMs: () => this.#pauseMs,
       pass: () => this.#pass(),
       onStoreFailure: ({ message: detail }) =>
         onEvent({ type: "fault", doing: "copying partitions", detail }),
@@ -97,8 +97,8 @@ export class PartitionCopier {
   async #pass(): Promise<void> {
     const { cluster, copiedPartitions } = this.#parts;
     const { change } = cluster.ring.record;
-    const passMs = this.#passMs;
-    this.#passMs = PASS_PAUSE_MS;
+    const passMs = this.#pauseMs;
+    this.#pauseMs = PASS_PAUSE_MS;
     await copiedPartitions.begin(change?.id);
     copiedPartitions.obstacles.clear();
     copiedPartitions.recovering.clear();
@@ -114,7 +114,7 @@ export class PartitionCopier {
     });
     // Perhaps a source is recovering, and would be read again and again.
     const madeNoProgress = duties.length > 0 && this.#openDuties().length === duties.length;
-    this.#passMs = madeNoProgress ? Math.min(2 * passMs, PASS_PAUSE_MS_MAX) : PASS_PAUSE_MS;
+    this.#pauseMs = madeNoProgress ? Math.min(2 * passMs, PASS_PAUSE_MS_MAX) : PASS_PAUSE_MS;
   }
 
   /** This node must also copy partitions of buckets that it does not know yet. */
@@ -175,8 +175,8 @@ export class PartitionCopier {
       if (left <= 0 || this.#loop.isStopped) break;
       if (isWhole(source) || copiedPartitions.obstacles.has(source)) continue;
       const { recovering, ...rows } = await this.#copy(source, partition);
+      // A recovering source gets past this only if its loss is accepted, or if there are no linearizable keys to copy.
       const mustWaitForRecovery = recovering && linearizable !== undefined && !acceptsLoss;
-      // A recovering source is asked for them only if the loss is accepted, or if there are no linearizable buckets.
       const copyKeys = () =>
         linearizableCopier.copy(source, partition, { acceptsLoss: recovering });
       const obstacle = rows.obstacle ?? (mustWaitForRecovery ? undefined : await copyKeys());
@@ -212,8 +212,8 @@ export class PartitionCopier {
   }
 
   /**
-   * Whether to copy the row: this node gains it, and the source owned it. The partition also has rows of buckets for
-   * which this is not so.
+   * Whether to copy the row: this node is an old or new primary of it, and the source an old one. That depends on the
+   * N of the row's bucket, so it can differ between the rows of one partition.
    */
   #isWanted(row: RowKey, source: NodeId, partition: number): boolean {
     const { self } = this.#parts;
@@ -229,7 +229,7 @@ export class PartitionCopier {
     let missing = 0;
     await inLanes(
       page.rows,
-      () => MERGES,
+      () => PARALLEL_MERGES,
       async (row) => {
         // The change may be resumed before this partition is judged, so a row that is left out counts as missing.
         if (!this.#mayCopy(changeId)) {

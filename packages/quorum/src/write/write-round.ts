@@ -238,7 +238,7 @@ export class WriteRound {
     this.quorum.add({ node, role, type: this.#isConclusive(node, reply) ? reply.type : "lost" });
     if (reply.type !== "durable") {
       this.#failures = [...this.#failures, `${node}: ${detailOf(reply)}`];
-      this.#askFallbackOrKeepHint(receiver);
+      this.#askFallbackOrNoteMissed(receiver);
     }
     this.#listener.onReply(this);
   }
@@ -254,7 +254,7 @@ export class WriteRound {
   }
 
   /** Handles a copy that failed. While the caller waits, the next fallback is asked; later the primary gets a hint. */
-  #askFallbackOrKeepHint({ node, inPlaceOf }: Receiver): void {
+  #askFallbackOrNoteMissed({ node, inPlaceOf }: Receiver): void {
     const primary = inPlaceOf ?? node;
     const isReplaced =
       inPlaceOf === undefined

@@ -1,4 +1,10 @@
-import { type Era, FIRST_ERA, isBehind, isOutdated, type RoundNumber } from "@coterie/versions";
+import {
+  type Era,
+  FIRST_ERA,
+  hasMissedRound,
+  predatesClosedRound,
+  type RoundNumber,
+} from "@coterie/versions";
 import type { AdoptEraCommand } from "../commands/collection-commands.ts";
 import { isRefused, type Refused, refused } from "../commands/refusal.ts";
 import type { EraStore } from "../meta/era-store.ts";
@@ -35,7 +41,7 @@ export class EraGuard {
     theirs: Era = FIRST_ERA,
   ): Refused | undefined {
     const ours = this.#eraStore.current(partition);
-    if (isOutdated(theirs, ours)) return outdated(partition, theirs, ours);
+    if (predatesClosedRound(theirs, ours)) return outdated(partition, theirs, ours);
     this.#adoptClosedRound(transaction, partition, theirs.collected);
     return undefined;
   }
@@ -51,8 +57,8 @@ export class EraGuard {
     theirs: Era = FIRST_ERA,
   ): Refused | undefined {
     const ours = this.#eraStore.current(partition);
-    const isNodeBehind = isBehind(ours, theirs);
-    if (isNodeBehind || isOutdated(theirs, ours)) {
+    const isNodeBehind = hasMissedRound(ours, theirs);
+    if (isNodeBehind || predatesClosedRound(theirs, ours)) {
       return isNodeBehind ? behind(partition, theirs) : outdated(partition, theirs, ours);
     }
     if (theirs.swept < ours.swept) this.#eraStore.voidRound(transaction, partition);

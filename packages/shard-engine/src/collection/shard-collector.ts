@@ -6,7 +6,7 @@ import {
   decodeVersions,
   encodeVersions,
   FIRST_ERA,
-  isBehind,
+  hasMissedRound,
   isFoldOf,
   isLive,
 } from "@coterie/versions";
@@ -92,7 +92,7 @@ export class ShardCollector {
     // This sweep was answered before, and that answer was lost. The hints were checked then, so the answer still holds.
     if (ours.swept === swept && eraStore.currentRoundId(partition) === roundId)
       return { type: "accepted" };
-    if (isBehind(ours, command)) {
+    if (hasMissedRound(ours, command)) {
       return refused(
         "collected",
         `it has missed collection ${command.collected} of partition ${partition}`,

@@ -207,7 +207,10 @@ export class RowWriter {
     }
   }
 
-  /** Rows of the partition are gone from the disk. Its sums may still include them, so they are read again. */
+  /**
+   * Rows of the partition are gone from the disk. Its Merkle leaves may still include them, so these are computed
+   * again.
+   */
   recoverLost(transaction: OrderedTransaction, partition: number): void {
     this.#indexes.leaves.stageDoubt(transaction, partition);
     this.#meta.stageRecovering(transaction, partition, true);

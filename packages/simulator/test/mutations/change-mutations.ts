@@ -69,7 +69,11 @@ export const CHANGE_MUTATIONS: readonly Mutation[] = [
   mutationIn(
     DELETES_IN_AMBUSH,
     "versions that were read before a collection are merged after it",
-    edit("shard-engine/collection/era-guard.js", "if (isOutdated(theirs, ours))", "if (false)"),
+    edit(
+      "shard-engine/collection/era-guard.js",
+      "if (predatesClosedRound(theirs, ours))",
+      "if (false)",
+    ),
   ),
   mutationIn(
     DELETES,

@@ -13,7 +13,7 @@ export interface AsyncStorage {
 }
 
 /** A function of an update that is running. */
-interface Running {
+interface RunningUpdate {
   isOver: boolean;
   /** The turns of the updates that it has called and that have not ended. */
   readonly waitsFor: Set<Wait>;
@@ -34,7 +34,7 @@ export class RunningFunctions {
     this.#storage = storage;
   }
 
-  async run<T>(running: Running, work: () => T | Promise<T>): Promise<T> {
+  async run<T>(running: RunningUpdate, work: () => T | Promise<T>): Promise<T> {
     this.#count++;
     try {
       return await this.#storage.run(running, work);
@@ -46,8 +46,8 @@ export class RunningFunctions {
   }
 
   /** The function in which the present code runs. */
-  get innermost(): Running | undefined {
-    return this.#storage.getStore() as Running | undefined;
+  get innermost(): RunningUpdate | undefined {
+    return this.#storage.getStore() as RunningUpdate | undefined;
   }
 }
 
@@ -76,7 +76,7 @@ export class Turns {
   readonly #timers: Timers;
   readonly #running: RunningFunctions;
   readonly #last = new Map<string, Promise<unknown>>();
-  readonly #holders = new Map<string, Running>();
+  readonly #holders = new Map<string, RunningUpdate>();
 
   constructor(timers: Timers, running: RunningFunctions) {
     this.#timers = timers;
@@ -84,8 +84,8 @@ export class Turns {
   }
 
   /**
-   * The limits end the wait for the turn, and then `work` is not done. Neither is it if the function of another update
-   * has called this, and each seems to wait for the other.
+   * Runs `work` when all earlier work for the key `name` has ended. It rejects without running `work` if the timeout or
+   * the signal in `limits` ends the wait, or if two updates that call each other seem to be deadlocked.
    */
   take<T>(name: string, work: () => Promise<T>, limits: CallLimits): Promise<T> {
     const around = this.#running.innermost;
@@ -119,7 +119,7 @@ export class Turns {
 
   /** Runs a function of the caller within its turn. */
   async run<T>(name: string, change: () => T | Promise<T>): Promise<T> {
-    const running: Running = { isOver: false, waitsFor: new Set() };
+    const running: RunningUpdate = { isOver: false, waitsFor: new Set() };
     this.#holders.set(name, running);
     try {
       return await this.#running.run(running, change);
@@ -134,7 +134,7 @@ export class Turns {
    */
   #endOf(
     ended: Promise<unknown>,
-    around: Running,
+    around: RunningUpdate,
     wait: Wait,
     isGivenUp: () => boolean,
   ): Promise<void> {
@@ -156,13 +156,13 @@ export class Turns {
   }
 
   /** The function that runs in the present turn of a key. */
-  holderOf(name: string): Running | undefined {
+  holderOf(name: string): RunningUpdate | undefined {
     return this.#holders.get(name);
   }
 }
 
 /** Whether the function `around` waits for a turn whose holder waits for `around`, perhaps through others. */
-function isCircle(around: Running, wait: Wait): boolean {
+function isCircle(around: RunningUpdate, wait: Wait): boolean {
   if (around.isOver) return false;
   const waits = new Set([wait]);
   for (const { turns, name } of waits) {
@@ -173,7 +173,10 @@ function isCircle(around: Running, wait: Wait): boolean {
   return false;
 }
 
-/** A function that does not wait for the update that it has called usually ends sooner. Less than a call may take. */
+/**
+ * How long two updates wait for each other before this counts as a deadlock. It need not be one: a function may call an
+ * update without awaiting it. The time is below the default timeout of a call, so that the error names the true cause.
+ */
 const STUCK_MS = 4_000;
 /** After this many looks, a wait without a circle ends as well. */
 const LOOKS_MAX = 15;

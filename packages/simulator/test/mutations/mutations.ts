@@ -62,8 +62,8 @@ export const MUTATIONS: readonly Mutation[] = [
     "merging keeps only the newest sibling",
     edit("versions/merge.js", 'mode === "lww" ? mergeLastWrite', "true ? mergeLastWrite"),
   ),
-  mutationIn(
-    { ambushes: true },
+  mutationShownBy(
+    { file: "damaged-disks.test.ts", title: "two writes over a damaged row in one commit" },
     "of two writes to a damaged row in one commit, the second does not know that the replica is recovering",
     edit(
       "shard-engine/rows/row-writer.js",

@@ -44,3 +44,24 @@ it("a page that a disk cannot return is reported, and its rows come back when th
   await scenario.run(60_000);
   await expectReplicasAgree(scenario, "cart", ["eggs"]);
 });
+
+it("two writes over a damaged row in one commit do not make the row look complete", async () => {
+  const scenario = await Scenario.begin({ nodes: 3 });
+  scenario.crash("n3");
+  const strict = { strict: true };
+  expect(await scenario.via("n1").put("cart", "milk", strict)).toMatchObject({ outcome: "ok" });
+  // Only n1 still has the milk, and n1 is away.
+  scenario.crash("n1", "n2");
+  scenario.machine("n2").rot([0]);
+  await scenario.start("n2", "n3");
+  await scenario.run(300);
+  const puts = ["eggs", "tea", "salt"].map((value) =>
+    scenario.client(value).via("n2").put("cart", value, strict),
+  );
+  expect(await Promise.all(puts)).toMatchObject(puts.map(() => ({ outcome: "ok" })));
+  const read = await scenario.client("bob").via("n2").get("cart", strict);
+  expect(read).toMatchObject({ outcome: "failed" });
+  await scenario.start("n1");
+  await scenario.run(60_000);
+  await expectReplicasAgree(scenario, "cart", ["eggs", "milk", "salt", "tea"]);
+});

@@ -286,8 +286,8 @@ export const MUTATIONS: readonly Mutation[] = [
     "a node at a new address does not ask whether another process has its id",
     edit("node/data-directory/lives.js", "if (this.#hasBegun || this.#parts.isNew)", "if (true)"),
   ),
-  mutationIn(
-    { faults: ["refound"], operations: 3_000 },
+  mutationShownBy(
+    { file: "identity.test.ts", title: "a founder that lost its disk and starts as it once did" },
     "a founder that lost its disk comes back as if nothing had been written",
     edit(
       "node/start/node-start.js",

@@ -96,6 +96,8 @@ it.each([-2, 2])("a node whose clock is %i hours off lets no value expire early"
   const [wrong, right] = scenario.nodesOf("cart") as [string, string];
   await scenario.run(10_000);
   scenario.machine(wrong).clock.offsetMs += hours * HOUR_MS;
+  expect(await scenario.via(right).put("cart", "eggs")).toMatchObject({ outcome: "ok" });
+  expect((await scenario.via(wrong).get("cart")).values).toEqual(["eggs"]);
   expect(await scenario.via(wrong).put("cart", "milk")).toMatchObject({ outcome: "ok" });
   const read = async (): Promise<unknown[]> => [
     (await scenario.via(wrong).get("cart")).values,

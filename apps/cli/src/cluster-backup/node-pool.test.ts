@@ -1,0 +1,40 @@
+import { create } from "@bufbuild/protobuf";
+import type { UnaryResult } from "@coterie/transport-grpc/client";
+import { Error_Code, ErrorSchema } from "@coterie/wire";
+import { expect, test } from "vitest";
+import { ClusterAdmin } from "../cluster/cluster-admin.ts";
+import { NodePool } from "./node-pool.ts";
+
+const ADDRESSES = ["127.0.0.1:1", "127.0.0.1:2"];
+
+/** Lets the nodes answer with these errors, one after the other. Nothing is sent. */
+async function errorAfter(how: "ask" | "write", ...codes: Error_Code[]): Promise<unknown> {
+  const cluster = new ClusterAdmin({ cluster: ADDRESSES.join(","), timeoutMs: 1_000 });
+  const pool = new NodePool(cluster, ADDRESSES, -1);
+  const answer = async (): Promise<UnaryResult<never>> => {
+    return {
+      type: "failed",
+      error: create(ErrorSchema, { code: codes.shift()! }),
+      isSilent: false,
+    };
+  };
+  return pool[how](answer)
+    .catch((error: unknown) => error)
+    .finally(() => pool.close());
+}
+
+test("a write that one node may have carried out stays in doubt, whatever the next node says", async () => {
+  for (const next of [Error_Code.UNAVAILABLE, Error_Code.INVALID]) {
+    expect(await errorAfter("write", Error_Code.IN_DOUBT, next)).toMatchObject({
+      code: "in_doubt",
+    });
+  }
+});
+
+test("a write that no node has carried out has failed, and a read is never in doubt", async () => {
+  const { UNAVAILABLE, IN_DOUBT } = Error_Code;
+  expect(await errorAfter("write", UNAVAILABLE, UNAVAILABLE)).toMatchObject({
+    code: "unavailable",
+  });
+  expect(await errorAfter("ask", IN_DOUBT, UNAVAILABLE)).toMatchObject({ code: "unavailable" });
+});

@@ -15,7 +15,7 @@ async function errorAfter(how: "ask" | "write", ...codes: Error_Code[]): Promise
     return {
       type: "failed",
       error: create(ErrorSchema, { code: codes.shift()! }),
-      isSilent: false,
+      status: 14,
     };
   };
   return pool[how](answer)

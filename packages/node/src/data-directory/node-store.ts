@@ -100,7 +100,7 @@ export class NodeStore {
   #held: Promise<void> | undefined;
   /** Why writes that count towards a quorum are refused now. */
   #whyRefused: string | undefined;
-  /** See `distrustRing`. */
+  /** The partitions whose commits do not count for strict writes: see `distrustRing`. */
   readonly #distrusted = new Set<number>();
   #onCommit: ((committed: Promise<CommitResult>) => void) | undefined;
   #lastStats: readonly ShardStats[] | undefined;
@@ -291,6 +291,7 @@ export class NodeStore {
     return this.#distrusted.size > 0;
   }
 
+  /** To be called when the newest ring of a majority is installed. */
   trustRing(): void {
     this.#distrusted.clear();
   }

@@ -65,8 +65,8 @@ export class RecoveryEpochs {
   /** Why this pass has not got a new epoch, as a sentence. */
   #failure: string | undefined;
   /**
-   * Asks again while strict writes do not count this node. A pass of the recovery can take hours, so it does not wait
-   * for one.
+   * Asks a majority again and again while strict writes do not count this node. `prepare` asks only once in each pass
+   * of the recovery, and a pass may copy the whole disk.
    */
   readonly #asking: PassLoop;
 

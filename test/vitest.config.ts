@@ -1,5 +1,8 @@
+import { existsSync, statfsSync } from "node:fs";
+import { tmpdir } from "node:os";
 import { defineConfig } from "vitest/config";
 import { BaseSequencer, type TestSpecification } from "vitest/node";
+import { PATIENCE_MS } from "./support/eventually.ts";
 
 /** Runs the longest file first. Otherwise it would run alone at the end. */
 class LongestFirst extends BaseSequencer {
@@ -9,6 +12,17 @@ class LongestFirst extends BaseSequencer {
       moduleId.endsWith("/releases/mixed-builds.test.ts");
     return [...sorted.filter(isLongest), ...sorted.filter((file) => !isLongest(file))];
   }
+}
+
+/**
+ * A file system in memory, if there is one with enough room. On a disk that other tests and builds keep busy, one fsync
+ * can take seconds. The tests of `@coterie/storage-sqlite` and the proofs use the disk.
+ */
+function parentOfData(): string {
+  const memory = "/dev/shm";
+  if (!existsSync(memory)) return tmpdir();
+  const { bavail, bsize } = statfsSync(memory);
+  return bavail * bsize >= 4 * 2 ** 30 ? memory : tmpdir();
 }
 
 export default defineConfig({
@@ -22,7 +36,12 @@ export default defineConfig({
     // Limits tests that never end. It must be long enough for a busy machine.
     testTimeout: 600_000,
     hookTimeout: 600_000,
-    // With few partitions, nodes recover and compare their data in a moment.
-    env: { TEST_PARTITIONS: "64" },
+    env: {
+      // With few partitions, nodes recover and compare their data in a moment.
+      TEST_PARTITIONS: "64",
+      TEST_DATA_PARENT: parentOfData(),
+      // For commands that run in the test's process. A test that expects a deadline to pass names a short one.
+      COTERIE_TIMEOUT_MS: String(PATIENCE_MS),
+    },
   },
 });

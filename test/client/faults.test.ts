@@ -78,7 +78,7 @@ test("after close the process holds nothing of the store", async () => {
   const held = () => process.getActiveResourcesInfo().filter((kind) => kind !== "PipeWrap").length;
   const before = held();
   for (let i = 0; i < 3; i++) {
-    const store = await connect(cluster.addresses);
+    const store = await cluster.connect();
     await store.bucket<number>("load").put("x", i, "unseen");
     store.close();
   }

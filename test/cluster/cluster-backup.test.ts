@@ -1,6 +1,6 @@
 import { readFileSync, renameSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { connect, counter, type Store, set } from "@coterie/client";
+import { counter, type Store, set } from "@coterie/client";
 import { encodeUtf8 } from "@coterie/core";
 import { afterAll, beforeAll, expect, test } from "vitest";
 import { readFacts } from "../../apps/cli/src/cluster-backup/backup-directory.ts";
@@ -16,7 +16,7 @@ const monday = join(directory.path, "monday");
 
 beforeAll(async () => {
   cluster = await RealCluster.start(5);
-  store = await connect(cluster.addresses);
+  store = await cluster.connect();
   load = new WriteLoad(cluster.nodes.map(({ address }) => address));
 });
 
@@ -53,9 +53,7 @@ test("five nodes under load are saved while one of them dies", async () => {
   await visits.increment("alice", 2);
   await visits.increment("alice");
   for (const words of ["set till --write carts", "set bob --admin *", "revoke eve"]) {
-    expect(await cluster.run(["user", ...words.split(" "), "--timeout-ms", "60000"])).toMatchObject(
-      { code: 0 },
-    );
+    expect(await cluster.run(["user", ...words.split(" ")])).toMatchObject({ code: 0 });
   }
   await load.acknowledge(500);
   before = new Map(load.acknowledged);
@@ -123,7 +121,7 @@ test("three new nodes get all that was acknowledged before the backup, also when
       { name: "till", read: [], write: ["carts"], admin: [] },
     ]);
 
-    await using other = await connect(smaller.addresses);
+    await using other = await smaller.connect();
     const loaded = other.bucket<string>("load", { encoding: "utf8" });
     const read = await loaded.getMany([...before.keys()]);
     const lost = [...before].filter(([key, value]) => {
@@ -148,7 +146,7 @@ test("three new nodes get all that was acknowledged before the backup, also when
 test("a cluster with nothing but linearizable keys has data, and is refused", async () => {
   const single = await RealCluster.start(1);
   try {
-    await using other = await connect(single.addresses);
+    await using other = await single.connect();
     await other.bucket<number>("accounts", { mode: "linearizable" }).put("alice", 1);
     const refused = await single.run(["restore", monday]);
     expect(refused).toMatchObject({ code: 2, stderr: expect.stringMatching(/has data already/) });
@@ -186,7 +184,7 @@ test("what was deleted by mistake comes back from the backup, and only where it 
 test("a deleted key comes back with all its concurrent values, also if they are too large for one message", async () => {
   const single = await RealCluster.start(1, ["--value-bytes-max", String(4 << 20)]);
   try {
-    await using other = await connect(single.addresses);
+    await using other = await single.connect();
     const drafts = other.bucket<string>("drafts", { encoding: "utf8" });
     for (const letter of "abc") await drafts.put("long", letter.repeat(2_600_000), "unseen");
     const saved = join(directory.path, "drafts");

@@ -1,7 +1,6 @@
 import { mkdtemp, rm, writeFile } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { connect } from "@coterie/client";
 import { afterAll, beforeAll, expect, test } from "vitest";
 import { PARTITIONS, RealCluster } from "../support/real-cluster.ts";
 
@@ -181,7 +180,7 @@ test("commands that read a key before they write it can be strict in a bucket wi
 test("strict calls that name no number are met in buckets with quick reads or quick writes", async () => {
   await json("bucket", "create", "quick-reads", "--r", "1", "--w", "3");
   await json("bucket", "create", "quick-writes", "--r", "3", "--w", "1");
-  await using store = await connect(cluster.addresses.split(","));
+  await using store = await cluster.connect();
   const mode = "strict";
   for (const [name, r, w] of [
     ["quick-reads", 2, 3],

@@ -1,4 +1,3 @@
-import { connect } from "@coterie/client";
 import { afterAll, beforeAll, expect, test } from "vitest";
 import { coterie } from "../support/coterie-process.ts";
 import { RealCluster } from "../support/real-cluster.ts";
@@ -19,7 +18,7 @@ afterAll(() => cluster.stop());
 
 /** The tests of `@coterie/testing` cover how such siblings are sent between nodes. */
 test("siblings that are too large for one answer are read by SDK and command line, and resolved", async () => {
-  await using store = await connect(cluster.addresses.split(","));
+  await using store = await cluster.connect();
   const files = store.bucket<string>("files");
   for (const name of ["a", "b"]) {
     // With its quotes, the value is as long as it may be.

@@ -1,8 +1,8 @@
 import { join } from "node:path";
-import { connect, type LinearizableBucket, type VersionedWrite } from "@coterie/client";
+import type { LinearizableBucket, VersionedWrite } from "@coterie/client";
 import { afterAll, beforeAll, expect, test } from "vitest";
 import { CoterieProcess, type SpawnOptions } from "../support/coterie-process.ts";
-import { eventually, PATIENCE_MS } from "../support/eventually.ts";
+import { eventually } from "../support/eventually.ts";
 import { RealCluster } from "../support/real-cluster.ts";
 
 let cluster: RealCluster;
@@ -95,14 +95,14 @@ test("linearizable keys are listed, exported and imported again, without writing
   expect(await json("get", "copy", "ada")).toMatchObject({ values: ["2"] });
   expect(await json("import", "copy", file, "--replace")).toMatchObject({ code: 0, written: 1 });
   expect(await json("get", "copy", "ada")).toMatchObject({ values: ["1"] });
-  await using store = await connect(cluster.addresses);
+  await using store = await cluster.connect();
   const keys = [];
   for await (const { key } of store.bucket("copy", { mode: "linearizable" }).keys()) keys.push(key);
   expect(keys).toEqual(["ada"]);
 });
 
 test("updates from several clients all count, also while a node is killed and comes back", async () => {
-  const stores = await Promise.all([1, 2, 3].map(() => connect(cluster.addresses)));
+  const stores = await Promise.all([1, 2, 3].map(() => cluster.connect()));
   const counters = stores.map(
     (store): LinearizableBucket<number> => store.bucket("counters", { mode: "linearizable" }),
   );
@@ -121,8 +121,8 @@ test("updates from several clients all count, also while a node is killed and co
 });
 
 test("when a leader's process ends without a word, another one leads and fences it off", async () => {
-  const first = await connect(cluster.addresses, { timeoutMs: PATIENCE_MS });
-  await using second = await connect(cluster.addresses, { timeoutMs: PATIENCE_MS });
+  const first = await cluster.connect();
+  await using second = await cluster.connect();
   const old = await first.election("scheduler", { ttlMs: 5_000 }).campaign("db1");
   const election = second.election("scheduler");
   expect(await election.leader()).toEqual({ about: "db1", token: old.token });

@@ -8,7 +8,7 @@ import { resourceFromAttributes } from "@opentelemetry/resources";
 import { BasicTracerProvider, BatchSpanProcessor } from "@opentelemetry/sdk-trace-base";
 import { afterAll, beforeAll, expect, test } from "vitest";
 import { CoterieProcess } from "../support/coterie-process.ts";
-import { eventually } from "../support/eventually.ts";
+import { eventually, PATIENCE_MS } from "../support/eventually.ts";
 import { RealCluster } from "../support/real-cluster.ts";
 import { type ReceivedSpan, TraceReceiver } from "../support/trace-receiver.ts";
 
@@ -49,6 +49,7 @@ test("one trace leads from the program through the node that forwards and the co
   await using store = await connect(cluster.node("n4").address, {
     tracer: provider.getTracer("shop"),
     discover: false,
+    timeoutMs: PATIENCE_MS,
   });
   const carts = store.bucket<string>("carts", { merge: "lww" });
   await carts.put("before", "milk"); // creates the bucket
@@ -130,7 +131,10 @@ function events(message: string, ids = ["n1", "n2", "n4"]) {
 test("a request that waits for a frozen replica is in the log with the reason, without its key and value", async () => {
   const frozen = cluster.process("n3").pid!;
   // This store is connected already, so the put is there before anybody notices that n3 stands still.
-  await using store = await connect(cluster.node("n1").address, { discover: false });
+  await using store = await connect(cluster.node("n1").address, {
+    discover: false,
+    timeoutMs: PATIENCE_MS,
+  });
   const bucket = store.bucket<string>("frozen", { merge: "lww" });
   await bucket.put("before", "milk", { level: "all", timeoutMs: 60_000 });
   process.kill(frozen, "SIGSTOP");
@@ -190,7 +194,10 @@ test("the console shows a node that dies and the writes that wait for it, but on
     ["n1", "n2", "n3", "n4"].map((id) => `${id} alive`),
   );
 
-  await using store = await connect(cluster.node("n1").address, { discover: false });
+  await using store = await connect(cluster.node("n1").address, {
+    discover: false,
+    timeoutMs: PATIENCE_MS,
+  });
   const bucket = store.bucket<string>("console", { merge: "lww" });
   await cluster.kill("n3");
   await bucket.put("<b>late</b>", "milk", { timeoutMs: 60_000 });

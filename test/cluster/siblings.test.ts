@@ -1,6 +1,6 @@
 import { writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { connect, type WriteOptions } from "@coterie/client";
+import type { WriteOptions } from "@coterie/client";
 import { encodeUtf8 } from "@coterie/core";
 import { kvClient, type UnaryClient } from "@coterie/transport-grpc";
 import { Encoding, type GetResponse, type KvService } from "@coterie/wire";
@@ -107,7 +107,7 @@ test("a retry from another process that meets too many siblings is in doubt, a f
     await put(clients[0]!, "crowded", `${n}`, new Uint8Array());
   const everywhere = { bucket, key: encodeUtf8("crowded"), r: 3, monotonic: true };
   expect((await clients[0]!.get(everywhere)).type).toBe("ok");
-  const store = await connect(cluster.addresses.split(","));
+  const store = await cluster.connect();
   const write = (options: WriteOptions): Promise<unknown> =>
     store.bucket(bucket).put("crowded", "one more", "unseen", options);
   try {

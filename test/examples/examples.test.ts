@@ -4,7 +4,6 @@ import { tmpdir } from "node:os";
 import { basename, join } from "node:path";
 import { fileURLToPath } from "node:url";
 import { promisify } from "node:util";
-import { connect } from "@coterie/client";
 import { afterAll, beforeAll, expect, test } from "vitest";
 import { readmeSnippet } from "../../tools/checks/readme-snippet.ts";
 import { RealCluster } from "../support/real-cluster.ts";
@@ -48,7 +47,7 @@ test("the quick start of the README ends with the conflict resolved", async () =
 
 test("the ten lines of the client's README do what they say", async () => {
   expect(await runBlock(readmeSnippet(join(root, "packages/client"))!)).toContain("[ 'milk' ]");
-  await using store = await connect(cluster.addresses);
+  await using store = await cluster.connect();
   expect((await store.bucket<string>("notes").get("n1")).kind).toBe("value");
 });
 
@@ -122,7 +121,7 @@ test.skipIf(!hasPythonGrpc)(
       const to = [`--python_out=${generated}`, `--grpc_out=${generated}`];
       const through = `--plugin=protoc-gen-grpc=${plugin}`;
       await run("protoc", ["-I", proto, ...to, through, ...files], { cwd: proto });
-      await using store = await connect(cluster.addresses);
+      await using store = await cluster.connect();
       const book = store.bucket<string[]>("guestbook");
       await book.put("entries", ["ada"], "unseen");
       await book.put("entries", ["grace"], "unseen");

@@ -1,7 +1,6 @@
 import { deepStrictEqual } from "node:assert/strict";
 import { closeSync, openSync, readdirSync, readFileSync, rmSync, writeSync } from "node:fs";
 import { join } from "node:path";
-import { connect } from "@coterie/client";
 import { eventually } from "../support/eventually.ts";
 import { RealCluster } from "../support/real-cluster.ts";
 
@@ -49,7 +48,7 @@ export class RepairCluster {
     const cluster = await RealCluster.start(3, ["--repair-interval-s", "86400"]);
     try {
       const keys = Array.from({ length: count }, (_, i) => `key-${i.toString().padStart(7, "0")}`);
-      await using store = await connect(cluster.addresses.split(","));
+      await using store = await cluster.connect();
       const bucket = store.bucket<string>(BUCKET);
       const queue = keys.values();
       const writer = async (): Promise<void> => {

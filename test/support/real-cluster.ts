@@ -1,6 +1,7 @@
 import { mkdtempSync, readFileSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
+import { type ConnectOptions, connect, type Store } from "@coterie/client";
 import { freePorts, LocalCluster, type NodeProcess } from "@coterie/local-cluster";
 import {
   cleanEnvironment,
@@ -18,9 +19,12 @@ import { PATIENCE_MS } from "./eventually.ts";
  */
 export const PARTITIONS = Number(process.env["TEST_PARTITIONS"] ?? 1_024);
 
+/** Where clusters keep their data. Tests prefer memory (see `vitest.config.ts`), and proofs use the disk. */
+const DATA_PARENT = process.env["TEST_DATA_PARENT"] ?? tmpdir();
+
 /** Creates a temporary directory. `remove` deletes it. */
-export function temporaryDirectory(): { path: string; remove: () => void } {
-  const path = mkdtempSync(join(tmpdir(), "coterie-test-"));
+export function temporaryDirectory(parent = tmpdir()): { path: string; remove: () => void } {
+  const path = mkdtempSync(join(parent, "coterie-test-"));
   return { path, remove: () => rmSync(path, { recursive: true, force: true }) };
 }
 
@@ -44,7 +48,7 @@ export interface Place {
  */
 export class RealCluster {
   readonly nodes: readonly RealNode[];
-  readonly #directory = temporaryDirectory();
+  readonly #directory = temporaryDirectory(DATA_PARENT);
   readonly #cluster: LocalCluster;
   /** Options of the nodes that are started from now on. */
   options: readonly string[];
@@ -181,6 +185,11 @@ export class RealCluster {
   ): Promise<Finished> {
     if (other === undefined) return command(args, this.addresses, stdin);
     return coterie(args, { program: other, env: { COTERIE_CLUSTER: this.addresses } });
+  }
+
+  /** Connects the SDK to all nodes. Its calls have more time than by default, because the machine may be very busy. */
+  connect(options: ConnectOptions = {}): Promise<Store> {
+    return connect(this.addresses, { timeoutMs: PATIENCE_MS, ...options });
   }
 
   /** Stops all nodes and removes all data. */

@@ -19,7 +19,10 @@ export interface RestoredRowsParts {
   readonly clock: Clock;
   readonly cluster: Pick<Cluster, "ring">;
   readonly store: Pick<NodeStore, "eraOf">;
-  readonly replicas: LinkedReplicas;
+  readonly replicas: Pick<
+    LinkedReplicas,
+    "placement" | "merge" | "read" | "onMissed" | "agreeOnEpoch"
+  >;
 }
 
 /** How long one attempt may take. A node that does not answer is no longer waited for after two seconds. */

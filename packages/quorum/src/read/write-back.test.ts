@@ -85,6 +85,15 @@ describe("monotonic", () => {
     expect(await flow.get({ monotonic: true })).toMatchObject({ type: "failed" });
   });
 
+  test("a replica that has lost its disk and may have an old ring does not count", async () => {
+    const flow = new Flow();
+    flow.replicas.holds("a", NEW);
+    flow.replicas.holds("b", OLD);
+    flow.replicas.node("b").merge = () => after(9, DURABLE);
+    flow.replicas.node("c").merge = () => after(2, { type: "durable", ringMayBeOld: true });
+    expect(await flow.get({ monotonic: true })).toMatchObject({ type: "ok", atMs: 10 });
+  });
+
   test("while the ring changes it writes back to the old and the new owners", async () => {
     const flow = new Flow({
       writeGroups: [

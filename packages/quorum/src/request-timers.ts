@@ -8,11 +8,11 @@ const HEDGE_DELAY_MS_MIN = 1;
 export interface TimedRequest {
   /** Monotonic milliseconds. */
   readonly deadlineMs: number;
-  /**
-   * Kept by `RequestTimers`: when to look at the request next, whether a hedge is due then, and its index in the list.
-   */
+  /** When to look at the request next. Only `RequestTimers` sets this field and the next two. */
   dueMs: number;
+  /** Whether a hedge may be sent at `dueMs`. Otherwise `dueMs` is the deadline. */
   mayHedge: boolean;
+  /** The place of the request in the list of open requests. */
   index: number;
   /** How long to wait before the next hedge, in milliseconds. A request without it is never hedged. */
   hedgeDelayMs?(): number;

@@ -83,10 +83,11 @@ export interface PutBasis {
 /**
  * Adds a new value. It replaces what its writer has seen, and nothing else.
  *
- * The actor counts over all its keys, so its counters of one key have gaps. If the row has held the actor's latest dot
- * of this key ever since, no write to this key can lie in the gap. Then the interval is extended over the gap, so that
- * a clock needs only one interval for an actor. Otherwise the gap may contain a write that was sent but never committed
- * here. Then the dot begins a new interval. If the clock covered the gap, that write would be erased on every replica.
+ * An actor has one counter for all its keys, so the dots of one key have gaps. Say that A wrote this key with A:3, and
+ * mints A:7 now:
+ * - Usually A knows that 4 to 6 went to other keys (`ownedTo` is 3). The clock becomes A:3-7, which is one interval.
+ * - After a failed commit it does not know. A:5 may be a write of this key that only other replicas have. A clock of
+ *   A:3-7 would erase that write there. So the clock becomes A:3, A:7.
  *
  * The result has two clocks. `set.context` is the new clock of the row. `context` is for the writer: it covers what the
  * writer had seen and the new dot, but no sibling that the writer has not seen.

@@ -58,6 +58,10 @@ export type Minted = MintedSet;
  * Adds a new version to a row, and returns the row's complete new version set. `putSibling` adds its dot to the clock,
  * and drops the siblings that the client had seen. In `lww`, all other siblings are dropped. Call `findOperation`
  * first, to find a retry.
+ *
+ * `follows` and twins matter only for retries, and can be skipped on a first reading. A write that two coordinators
+ * have minted has two dots, its *twins*. `follows` names such writes once they are replaced, so that a twin that
+ * arrives late is not taken for a new value.
  */
 export function mint(mode: Mode, row: OwnedRow | undefined, request: MintRequest): MintedSet {
   const before = row?.set ?? EMPTY_VERSIONS;

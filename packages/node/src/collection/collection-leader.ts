@@ -193,7 +193,10 @@ export class CollectionLeader {
     this.#waiting = waiting;
   }
 
-  /** The owners were asked lately, and no row that this node leads is to be collected yet. */
+  /**
+   * Whether no row that this node leads is due, judged by what the owners said lately. If so, this pass need not ask
+   * all owners again.
+   */
   async #hasNothingDue(): Promise<boolean> {
     const last = this.#lastMinters;
     if (last === undefined || this.#parts.clock.monotonicMs() >= last.untilMs) return false;

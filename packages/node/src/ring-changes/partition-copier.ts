@@ -175,7 +175,7 @@ export class PartitionCopier {
       if (left <= 0 || this.#loop.isStopped) break;
       if (isWhole(source) || copiedPartitions.obstacles.has(source)) continue;
       const { recovering, ...rows } = await this.#copy(source, partition);
-      // A recovering source gets past this only if its loss is accepted, or if there are no linearizable keys to copy.
+      // The linearizable keys of a recovering source are copied later: when it has recovered, or its loss is accepted.
       const mustWaitForRecovery = recovering && linearizable !== undefined && !acceptsLoss;
       const copyKeys = () =>
         linearizableCopier.copy(source, partition, { acceptsLoss: recovering });

@@ -198,17 +198,21 @@ export class WriteRound {
     );
   }
 
+  /** Counts a reply, unless it is one of the three that need another step first. */
   #onReply(receiver: Receiver, answer: ReplicaWrite, sent?: Copy): void {
     const reply = this.shape.strict ? forStrictQuorum(answer) : answer;
     const reason = reply.type === "refused" ? reasonOf(reply) : undefined;
     if (reply.type === "refused" && reason === "epoch") {
+      // The replica has another ring. Send the copy again once both have the same.
       this.#listener.onOtherEpoch(this, receiver.node, reply.epoch, (agreed) => {
         if (agreed) this.#send(receiver);
         else this.#count(receiver, reply);
       });
     } else if (reason === "collected" && sent !== undefined) {
+      // A collection round was closed after the copy was made. Send the row as it is now.
       void this.#sendRenewed(receiver, reply, sent);
     } else if (reply.type === "durable" && reply.outdone) {
+      // In an `lww` bucket, the replica kept its own version, whose stamp is higher. That clock may have been wrong.
       const reason = "it keeps a version that is stamped later";
       this.#listener.onOutdone(this, receiver.node, (counts) =>
         this.#count(receiver, counts ? { type: "durable" } : { type: "lost", reason }),
@@ -256,11 +260,12 @@ export class WriteRound {
   /** Handles a copy that failed. While the caller waits, the next fallback is asked; later the primary gets a hint. */
   #askFallbackOrNoteMissed({ node, inPlaceOf }: Receiver): void {
     const primary = inPlaceOf ?? node;
-    const isReplaced =
+    // If a primary failed, it may have a fallback already. If a fallback failed, its primary may have confirmed since.
+    const needsNoFallback =
       inPlaceOf === undefined
         ? this.#assignments?.has(primary)
         : this.quorum.acknowledged.some((other) => other.node === primary);
-    if (isReplaced) return;
+    if (needsNoFallback) return;
     if (this.#listener.isCallerWaiting && this.#assignFallback(primary)) return;
     this.#missed = [...this.#missed, primary];
   }

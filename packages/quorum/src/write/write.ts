@@ -71,7 +71,7 @@ class WriteFlow implements TimedRequest, WriteRoundListener, OutdoneWrite {
   readonly #resolve: (outcome: WriteOutcome) => void;
   /** How the caller was answered. Undefined while it still waits. */
   #answered: WriteOutcome["type"] | undefined;
-  // `RequestTimers` keeps its notes on a request in these three fields, which saves it an object for each request.
+  // Only `RequestTimers` uses these three (see `TimedRequest`). They stand here to save an object for each request.
   dueMs = 0;
   mayHedge = false;
   index = 0;
@@ -226,6 +226,7 @@ class WriteFlow implements TimedRequest, WriteRoundListener, OutdoneWrite {
     // A write that was acknowledged and must be minted again has as much time as its copies.
     const deadlineMs = this.isCallerWaiting ? this.deadlineMs : this.#replicationDeadlineMs;
     this.#agreement.seek(self, epoch, deadlineMs, (agreed) => {
+      // After `ok`, this is a restamp. It must go on, or the acknowledged write would lose to a future stamp.
       if (!this.isCallerWaiting && this.#answered !== "ok") return;
       if (agreed) {
         this.#round = this.#newRound();
@@ -285,7 +286,8 @@ class WriteFlow implements TimedRequest, WriteRoundListener, OutdoneWrite {
   /** Mints the write again with a stamp above that of the version to which it has lost, and sends it anew. */
   restamp(above: HlcStamp): void {
     const { stamp } = this.minted;
-    // With its old stamp in the context, the shard does not take the write's first version for a later write.
+    // The row still has our first version. Say that we have seen its stamp. Otherwise the shard would take that version
+    // for a later write of somebody else, and mint nothing.
     const contextStamp = laterStamp(this.#request.contextStamp ?? stamp, stamp);
     const restamp = { above, isAcknowledged: !this.isCallerWaiting };
     const again = { restamp, contextStamp, retry: true };

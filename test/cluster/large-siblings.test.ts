@@ -1,5 +1,7 @@
+import { rmSync } from "node:fs";
 import { afterAll, beforeAll, expect, test } from "vitest";
 import { coterie } from "../support/coterie-process.ts";
+import { eventually } from "../support/eventually.ts";
 import { RealCluster } from "../support/real-cluster.ts";
 
 /** The largest limit that can be set. */
@@ -16,7 +18,6 @@ beforeAll(async () => {
 
 afterAll(() => cluster.stop());
 
-/** The tests of `@coterie/testing` cover how such siblings are sent between nodes. */
 test("siblings that are too large for one answer are read by SDK and command line, and resolved", async () => {
   await using store = await cluster.connect();
   const files = store.bucket<string>("files");
@@ -41,6 +42,43 @@ test("siblings that are too large for one answer are read by SDK and command lin
   expect(siblings.map((value) => value.slice(0, 2)).sort()).toEqual(["a.", "b."]);
   await files.put("large", "settled", read, WRITE);
   expect(await files.get("large", READ)).toMatchObject({ kind: "value", value: "settled" });
+});
+
+/** The tests of `@coterie/testing` cover copies, hints and read repair. */
+test("siblings that are too large for one message reach a node that gains them, and one that has lost its disk", async () => {
+  const four = await RealCluster.start(4, ["--value-bytes-max", `${VALUE_BYTES_MAX}`], 3);
+  try {
+    await using store = await four.connect();
+    for (const name of ["a", "b"]) {
+      const value = name.padEnd(VALUE_BYTES_MAX - 2, ".");
+      await store.bucket<string>("files").put("large", value, "unseen", { w: 3, mode: "strict" });
+    }
+    // Nobody reads the key, so read repair cannot help. And n1 is gone before it could hand over its leftovers.
+    await four.end("n1");
+    // Without a limit of its own, copying pauses on a busy machine.
+    const replace = ["ring", "replace", "n1", "n4", "--throttle", "100MB"];
+    await eventually(async () => expect(await four.run(replace)).toMatchObject({ code: 0 }));
+    await four.end("n3");
+    rmSync(four.node("n3").dataDirectory, { recursive: true });
+    await four.restart("n3");
+    for (const id of ["n3", "n4"]) {
+      await eventually(async () => {
+        const { nodes } = JSON.parse((await four.run(["status", "--json"])).stdout);
+        expect(nodes).toContainEqual(
+          expect.objectContaining({ id, rows: 1, recoveringPartitions: 0 }),
+        );
+      });
+    }
+    await four.kill("n2", "n4");
+    const read = await store.bucket<string>("files").get("large", READ);
+    const siblings = read.kind === "siblings" ? read.siblings : [];
+    expect(siblings.map((value) => [value[0], value.length]).sort()).toEqual([
+      ["a", VALUE_BYTES_MAX - 2],
+      ["b", VALUE_BYTES_MAX - 2],
+    ]);
+  } finally {
+    await four.stop();
+  }
 });
 
 test("a setting that no message carries is refused with the largest that is taken", async () => {

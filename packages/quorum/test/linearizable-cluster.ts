@@ -48,6 +48,7 @@ export class LinearizableCluster {
   readonly #shards = new Map<NodeId, LocalMailbox>();
   readonly #down = new Set<NodeId>();
   readonly #hanging = new Set<NodeId>();
+  readonly #failingSyncs = new Set<NodeId>();
   #epoch = 1;
   /** The messages that were sent, such as "a prepare b". */
   sent: string[] = [];
@@ -76,6 +77,11 @@ export class LinearizableCluster {
   /** These nodes get messages, and never answer. */
   hang(...nodes: readonly NodeId[]): void {
     for (const id of nodes) this.#hanging.add(id);
+  }
+
+  /** These nodes store what they are sent, and then answer that the sync of their commit has failed. */
+  failSyncs(...nodes: readonly NodeId[]): void {
+    for (const id of nodes) this.#failingSyncs.add(id);
   }
 
   coordinator(self: NodeId): LinearizableCoordinator {
@@ -151,6 +157,9 @@ export class LinearizableCluster {
     const staged = await write.staged;
     if (staged.type === "refused") return staged;
     await write.committed;
+    if (this.#failingSyncs.has(to)) {
+      return { type: "refused", reason: "storage", epoch, detail: "disk I/O error" };
+    }
     return staged.type === "voted" ? staged.reply : { type: "lost", reason: staged.type };
   }
 

@@ -23,7 +23,7 @@ async function namesAt(cluster: TestCluster, node: string, r: number): Promise<s
   return values.map((value) => value.slice(0, 2)).sort();
 }
 
-test("the largest siblings that the sides of a network partition leave are read, repaired, handed over and resolved", async () => {
+test("the largest siblings that the sides of a network partition leave are read, repaired by reads, and resolved", async () => {
   await using cluster = await testCluster({ valueBytesMax: VALUE_BYTES_MAX });
   await cluster.store.bucket<string>("files").put("small", "creates the bucket", "unseen");
   cluster.partition(["a"], ["b"], ["c"]);

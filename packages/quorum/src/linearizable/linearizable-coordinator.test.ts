@@ -132,6 +132,15 @@ describe("a change", () => {
     expect(outcome.type).toBe("inDoubt");
   });
 
+  test("is in doubt if the commit of its proposal has failed at every replica, because it may be there", async () => {
+    const cluster = new LinearizableCluster();
+    const a = cluster.coordinator("a");
+    await cluster.until(a.change(KEY, changeTo("x"), FAR_MS));
+    cluster.failSyncs("a", "b", "c");
+    const outcome = await cluster.until(a.change(KEY, changeTo("y"), 500));
+    expect(outcome.type).toBe("inDoubt");
+  });
+
   test("has failed for certain if every replica has refused its proposal", async () => {
     const cluster = new LinearizableCluster();
     const a = cluster.coordinator("a");

@@ -58,17 +58,16 @@ test("siblings that are too large for one message reach a node that gains them, 
     // Without a limit of its own, copying pauses on a busy machine.
     const replace = ["ring", "replace", "n1", "n4", "--throttle", "100MB"];
     await eventually(async () => expect(await four.run(replace)).toMatchObject({ code: 0 }));
+    const expectRowAt = async (id: string): Promise<void> => {
+      const { nodes } = JSON.parse((await four.run(["status", "--json"])).stdout);
+      const whole = { id, rows: 1, recoveringPartitions: 0 };
+      expect(nodes).toContainEqual(expect.objectContaining(whole));
+    };
+    await expectRowAt("n4");
     await four.end("n3");
     rmSync(four.node("n3").dataDirectory, { recursive: true });
     await four.restart("n3");
-    for (const id of ["n3", "n4"]) {
-      await eventually(async () => {
-        const { nodes } = JSON.parse((await four.run(["status", "--json"])).stdout);
-        expect(nodes).toContainEqual(
-          expect.objectContaining({ id, rows: 1, recoveringPartitions: 0 }),
-        );
-      });
-    }
+    await eventually(() => expectRowAt("n3"));
     await four.kill("n2", "n4");
     const read = await store.bucket<string>("files").get("large", READ);
     const siblings = read.kind === "siblings" ? read.siblings : [];

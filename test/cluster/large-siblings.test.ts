@@ -1,7 +1,8 @@
 import { rmSync } from "node:fs";
+import { connect } from "@coterie/client";
 import { afterAll, beforeAll, expect, test } from "vitest";
 import { coterie } from "../support/coterie-process.ts";
-import { eventually } from "../support/eventually.ts";
+import { eventually, PATIENCE_MS } from "../support/eventually.ts";
 import { RealCluster } from "../support/real-cluster.ts";
 
 /** The largest limit that can be set. */
@@ -48,7 +49,9 @@ test("siblings that are too large for one answer are read by SDK and command lin
 test("siblings that are too large for one message reach a node that gains them, and one that has lost its disk", async () => {
   const four = await RealCluster.start(4, ["--value-bytes-max", `${VALUE_BYTES_MAX}`], 3);
   try {
-    await using store = await four.connect();
+    // One coordinator: a hedge to another one could leave a hint, which would bring the row to n4 by itself.
+    const options = { discover: false, timeoutMs: PATIENCE_MS };
+    await using store = await connect(four.node("n3").address, options);
     for (const name of ["a", "b"]) {
       const value = name.padEnd(VALUE_BYTES_MAX - 2, ".");
       await store.bucket<string>("files").put("large", value, "unseen", { w: 3, mode: "strict" });
@@ -59,7 +62,8 @@ test("siblings that are too large for one message reach a node that gains them, 
     const replace = ["ring", "replace", "n1", "n4", "--throttle", "100MB"];
     await eventually(async () => expect(await four.run(replace)).toMatchObject({ code: 0 }));
     const expectRowAt = async (id: string): Promise<void> => {
-      const { nodes } = JSON.parse((await four.run(["status", "--json"])).stdout);
+      const status = await four.run(["status", "--json", "--cluster", four.node(id).address]);
+      const { nodes } = JSON.parse(status.stdout);
       const whole = { id, rows: 1, recoveringPartitions: 0 };
       expect(nodes).toContainEqual(expect.objectContaining(whole));
     };

@@ -10,20 +10,22 @@ import { StatefulSet } from "./stateful-set.ts";
 
 // It takes minutes, so it is a proof: `npm run proof -- kubernetes`.
 const isProof = process.env["COTERIE_PROOFS"] === "1";
-const whyNot = isProof ? PodNetwork.whyNot() : "it is one of the long proofs";
-const skipped = whyNot === undefined ? "" : ` (skipped: ${whyNot})`;
+const skipped = isProof ? "" : " (skipped: it is one of the long proofs)";
 
 /**
  * Runs what packaging/kubernetes would run: the same programs with the same environment, names and probes. A pod has an
  * address of its own, which changes with each start. There is no Kubernetes and no container engine.
  */
-describe.skipIf(whyNot !== undefined)(`the manifests for Kubernetes${skipped}`, () => {
+describe.runIf(isProof)(`the manifests for Kubernetes${skipped}`, () => {
   const directory = temporaryDirectory();
   let network: PodNetwork;
   let nodes: StatefulSet;
   let client: CoterieProcess;
 
   beforeAll(() => {
+    // A proof that cannot run must not count as passed.
+    const whyNot = PodNetwork.whyNot();
+    if (whyNot !== undefined) throw new Error(`this proof ${whyNot}`);
     network = new PodNetwork(directory.path);
     nodes = new StatefulSet(network, directory.path);
   });

@@ -40,7 +40,7 @@ export default defineConfig({
       // With few partitions, nodes recover and compare their data in a moment.
       TEST_PARTITIONS: "64",
       TEST_DATA_PARENT: parentOfData(),
-      // For commands that run in the test's process. A test that expects a deadline to pass names a short one.
+      // For commands that run in the test's process. A test that expects a timeout names a short deadline.
       COTERIE_TIMEOUT_MS: String(PATIENCE_MS),
     },
   },

@@ -1,7 +1,7 @@
 import { mkdtempSync, readFileSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { type ConnectOptions, connect, type Store } from "@coterie/client";
+import { connect, type Store } from "@coterie/client";
 import { freePorts, LocalCluster, type NodeProcess } from "@coterie/local-cluster";
 import {
   cleanEnvironment,
@@ -188,8 +188,8 @@ export class RealCluster {
   }
 
   /** Connects the SDK to all nodes. Its calls have more time than by default, because the machine may be very busy. */
-  connect(options: ConnectOptions = {}): Promise<Store> {
-    return connect(this.addresses, { timeoutMs: PATIENCE_MS, ...options });
+  connect(): Promise<Store> {
+    return connect(this.addresses, { timeoutMs: PATIENCE_MS });
   }
 
   /** Stops all nodes and removes all data. */

@@ -27,9 +27,9 @@ function parentOfData(): string {
 
 export default defineConfig({
   test: {
-    // Clusters of real processes often wait for one another and for their timers. So three files at a time keep two
-    // cores busy.
-    maxWorkers: 3,
+    // Clusters of real processes often wait for one another and for their timers, so two files at a time keep two cores
+    // busy. With more, nodes get so little CPU that their calls to one another time out.
+    maxWorkers: 2,
     // Loading the command line takes a second of CPU, and once for each worker is enough.
     isolate: false,
     sequence: { sequencer: LongestFirst },

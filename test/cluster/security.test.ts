@@ -88,17 +88,9 @@ test("a running cluster changes over to TLS by restarts of single nodes, and no 
     expect(logs).toMatch(/does not know user till.*"isEnforced":false/);
   });
   const admin = ["--tls-cert", certificate("admin")];
-  const set = await cluster.run([
-    "user",
-    "set",
-    "till",
-    "--write",
-    "carts",
-    "--read",
-    "carts",
-    ...admin,
-  ]);
-  expect(set).toMatchObject({ code: 0, stdout: "user till may read carts; write carts\n" });
+  const rights = ["--write", "carts", "--read", "carts"];
+  const printed = await cluster.changeUser("set", "till", ...rights, ...admin);
+  expect(printed).toBe("user till may read carts; write carts\n");
   cluster.options = [];
   await roll();
 });
@@ -156,8 +148,7 @@ test("who may only read creates no bucket", async () => {
   await make("client guest");
   await make("client boss --admin");
   const admin = ["--tls-cert", certificate("boss")];
-  const set = await cluster.run(["user", "set", "guest", "--read", "*", ...admin]);
-  expect(set.code, set.stderr).toBe(0);
+  await cluster.changeUser("set", "guest", "--read", "*", ...admin);
   const guest = ["--tls-cert", certificate("guest")];
   const absent = await cluster.run(["get", "plans", "k", ...guest]);
   expect(absent.code, absent.stderr).toBe(3);

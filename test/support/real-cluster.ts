@@ -11,7 +11,7 @@ import {
   program,
   type SpawnOptions,
 } from "./coterie-process.ts";
-import { PATIENCE_MS } from "./eventually.ts";
+import { eventually, PATIENCE_MS } from "./eventually.ts";
 
 /**
  * Number of partitions if the options name none. Tests use few (see `vitest.config.ts`), and proofs the default of the
@@ -185,6 +185,20 @@ export class RealCluster {
   ): Promise<Finished> {
     if (other === undefined) return command(args, this.addresses, stdin);
     return coterie(args, { program: other, env: { COTERIE_CLUSTER: this.addresses } });
+  }
+
+  /**
+   * Carries out `user set` or `user revoke`, and repeats it until every node has heard of it. A node that is slow for a
+   * moment leaves the command in doubt. Resolves to what the command has printed.
+   */
+  async changeUser(...args: string[]): Promise<string> {
+    const { code, stdout, stderr } = await eventually(async () => {
+      const ended = await this.run(["user", ...args]);
+      if (/did not answer|too few nodes answer/.test(ended.stderr)) throw new Error(ended.stderr);
+      return ended;
+    });
+    if (code !== 0) throw new Error(`user ${args.join(" ")} ended with ${code}: ${stderr}`);
+    return stdout;
   }
 
   /** Connects the SDK to all nodes. Its calls have more time than by default, because the machine may be very busy. */

@@ -17,6 +17,11 @@ const checks = [
   "packages",
 ];
 const suites = ["test", "test:tools"];
+/**
+ * The package whose tests start clusters of real processes. It runs alone, after all others. A node waits only half a
+ * second for some answers of its peers, so next to compilers and simulations it would take them for unreachable.
+ */
+const realClusters = "@coterie/test";
 
 /** @typedef {import("./count.mjs").Count} Count */
 /** @typedef {{ taskId: string, task: string, logFile: string, execution?: { exitCode: number | null }, cache: { status: string } }} Task */
@@ -33,16 +38,14 @@ export async function runTests(env) {
     if (!(error instanceof Failure) || error.exitCode !== 1) throw error;
   }
   linkCommand();
-  const summaries = join(root, ".turbo/runs");
-  rmSync(summaries, { recursive: true, force: true });
-  const flags = ["--continue=dependencies-successful", "--summarize", "--output-logs=new-only"];
-  const order = process.stdout.isTTY ? "stream" : "grouped";
-  const code = await run(
-    "turbo",
-    ["run", ...suites, ...checks, ...flags, `--log-order=${order}`, ...turboFlags],
-    { env, stopAfterSignal: true },
-  );
-  const tasks = readTasks(summaries);
+  const runs = [
+    await runTasks(env, [...suites, ...checks, `--filter=!${realClusters}`]),
+    await runTasks(env, ["test", `--filter=${realClusters}`]),
+  ];
+  const hasFailed = runs.some(({ code }) => code !== 0);
+  // Both runs list the builds.
+  const byId = new Map(runs.flatMap((ran) => ran.tasks).map((task) => [task.taskId, task]));
+  const tasks = [...byId.values()];
   const total = { passed: 0, failed: 0 };
   for (const task of tasks) {
     const { passed, failed } = count(task);
@@ -55,12 +58,27 @@ export async function runTests(env) {
   }
   const ours = tasks.filter(({ task }) => [...suites, ...checks].includes(task));
   const cached = ours.filter(({ cache }) => cache.status === "HIT").length;
-  if (code !== 0 && total.failed === 0) total.failed = 1; // turbo itself has failed and has printed the reason
+  if (hasFailed && total.failed === 0) total.failed = 1; // turbo itself has failed and has printed the reason
   console.log(
     `${ours.length} suites and checks, ${cached} of them unchanged since they last passed`,
   );
   console.log(`${total.passed} passed, ${total.failed} failed`);
-  return code !== 0 || total.failed > 0 ? 1 : 0;
+  return total.failed > 0 ? 1 : 0;
+}
+
+/**
+ * @param {NodeJS.ProcessEnv} env
+ * @param {string[]} selection Names of tasks, and a filter of packages.
+ * @returns {Promise<{ code: number, tasks: Task[] }>}
+ */
+async function runTasks(env, selection) {
+  const summaries = join(root, ".turbo/runs");
+  rmSync(summaries, { recursive: true, force: true });
+  const flags = ["--continue=dependencies-successful", "--summarize", "--output-logs=new-only"];
+  const order = process.stdout.isTTY ? "stream" : "grouped";
+  const args = ["run", ...selection, ...flags, `--log-order=${order}`, ...turboFlags];
+  const code = await run("turbo", args, { env, stopAfterSignal: true });
+  return { code, tasks: readTasks(summaries) };
 }
 
 /** @param {string} folder @returns {Task[]} */

@@ -216,9 +216,11 @@ const EPOCHS = 2 ** 16;
 
 /**
  * The number before the first round of a ring. It is above all rounds of earlier rings, also those of which no node of
- * this ring knows. Otherwise the old rows of a node that was swept in such a round would count as swept here. This
- * holds up to epoch 65,536, as long as no earlier epoch had more than 32,768 rounds. After that, numbers only continue
- * from the highest that a primary knows.
+ * this ring knows. Say that n1 answered the sweep of round 9, the round was given up, and n1 left the ring. If the new
+ * primaries went on from 7 and closed round 8, the old rows of n1, with `swept` 9, would pass as newer than that.
+ *
+ * This holds up to epoch 65,536, as long as no earlier epoch had more than 32,768 rounds. After that, numbers only
+ * continue from the highest that a primary knows.
  */
 function lastBefore(epoch: number): number {
   return Math.min(epoch, EPOCHS) * ROUNDS_PER_EPOCH;

@@ -41,13 +41,13 @@ export interface RingRecord {
    * the phase in which partitions are copied.
    */
   readonly phase: (typeof PHASES)[number];
-  /** The owners, by id. During a change these are the old ones. */
+  /** The owners, sorted by id. During a change these are the old ones. */
   readonly owners: readonly Owner[];
-  /** The new owners, by id. Empty if the phase is stable, and only then. */
+  /** The new owners, sorted by id. Empty if the phase is stable, and only then. */
   readonly next: readonly Owner[];
   /** Undefined if the phase is stable, and only then. */
   readonly change: RecordedChange | undefined;
-  /** Nodes that were removed for good, by id. They are always refused. */
+  /** Nodes that were removed for good, sorted by id. They are always refused. */
   readonly removed: readonly NodeId[];
   /**
    * The feature level that is in force in the cluster (see `FEATURE_LEVEL`). Absent: 1. Ring changes keep it. Only a

@@ -7,7 +7,10 @@ export type RoundNumber = number;
  * never merged after it.
  */
 export interface Era {
-  /** The last round whose sweep this node has answered. What it reads and mints from then on belongs to that round. */
+  /**
+   * The last round whose sweep this node has answered. What it reads and mints from then on belongs to that round. A
+   * node that copies or discards the partition takes over the number without answering.
+   */
   readonly swept: RoundNumber;
   /**
    * The last round that is known to be closed. Primaries may have collected rows in it, so this node refuses anything

@@ -26,7 +26,10 @@ export interface CollectableRowFinderParts {
 const LOOK_ROWS = 256;
 /** Rows that one round collects at most. The leader keeps their clocks in memory. */
 const ROUND_ROWS = 16_384;
-/** This node remembers when it first saw a delete with such a stamp, for at most this many (20 MB). Others wait. */
+/**
+ * The grace period of a tombstone that is dated in the future begins when this node first sees it. The node remembers
+ * that moment for at most this many tombstones (20 MB). Further ones wait.
+ */
 const AHEAD_MAX = 262_144;
 
 /** A tree that must be looked through. Its root was taken before its rows are read, and is undefined if unknown. */

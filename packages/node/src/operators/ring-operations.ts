@@ -104,6 +104,7 @@ export class RingOperations {
     if (!isThrottle(request.throttle)) return badThrottle(request.throttle);
     const before = cluster.ring.record;
     let firstRecord: RingRecord | undefined;
+    // The epoch at which the operator first asked. `decide` may run several times, each time on a newer record.
     let { seenEpoch } = request;
     const decide = (record: RingRecord): ChangeVerdict => {
       seenEpoch ||= record.epoch;

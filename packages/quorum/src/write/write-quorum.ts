@@ -20,7 +20,7 @@ export type WriteVerdict = "ok" | "failed" | "inDoubt";
 
 /**
  * Decides when a write is complete (Dynamo §4.5): W distinct nodes of every group have it on disk. Pure. A recovering
- * replica counts for writes like any other; only reads cannot count on it.
+ * replica counts like any other. (For strict writes there is one exception, which `forStrictQuorum` applies before.)
  */
 export class WriteQuorum {
   readonly #tally: QuorumTally;

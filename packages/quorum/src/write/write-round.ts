@@ -248,9 +248,9 @@ export class WriteRound {
   }
 
   /**
-   * Whether the reply proves what it says. A peer's failed commit does not prove that the write is nowhere: before the
-   * failure, another write that the peer minted on the same row may have sent the version on in its set. For this node,
-   * `UncommittedWrites` knows whether that happened.
+   * Whether the reply proves what it says. A peer's failed commit does not prove that the write is nowhere. Say that
+   * the peer merged our version, and then minted a write of its own on that row. It sent the whole set, with our
+   * version, to other nodes before its commit failed. For this node, `UncommittedWrites` knows whether that happened.
    */
   #isConclusive(node: NodeId, reply: ReplicaWrite): boolean {
     const isFailedCommit = reply.type === "refused" && reasonOf(reply) === "storage";

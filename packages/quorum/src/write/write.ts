@@ -129,6 +129,7 @@ class WriteFlow implements TimedRequest, WriteRoundListener, OutdoneWrite {
     const { replicas } = this.#ports;
     const placement = replicas.placement(row, bucket);
     const isPrimary = placement.writeGroups.some((group) => group.includes(replicas.self));
+    // A primary mints into its row, a fallback into a hint. Once the version is minted, no later ring changes that.
     if (this.#minted === undefined) this.#mintsAsPrimary = isPrimary;
     const deadlineMs = this.#replicationDeadlineMs;
     return new WriteRound(
@@ -204,8 +205,8 @@ class WriteFlow implements TimedRequest, WriteRoundListener, OutdoneWrite {
 
   /**
    * Waits for this node's own commit. A failed commit counts as `refused` only if it proves that no node has the
-   * version. It counts as `lost` in two cases: an earlier attempt had stored the version, or a later write of the same
-   * row has sent the version to other nodes as a sibling of its own.
+   * version. It counts as `lost` in two cases: an earlier attempt had stored the version, or other nodes may have it.
+   * They may, if a later write of the same row was minted before the commit: the set that it sent has this version.
    */
   #onceCommitted(
     { repeated: wasThere }: { readonly repeated: boolean },

@@ -18,7 +18,8 @@ import { discardPartition, type PartitionIndexes } from "./discard.ts";
  * Keeps deleted keys from coming back. It compares the era of versions with the era of this node, in the transaction
  * that writes them. Versions from before the last closed round are refused. If a node hears of a closed round whose
  * sweep it has missed, its rows and hints of the partition may be old. It then discards all of them, and recovers the
- * partition. See "Eras keep old versions out" in docs/deletes-and-repair.md.
+ * partition; a hint that tells of such a round is only refused. See "Eras keep old versions out" in
+ * docs/deletes-and-repair.md.
  */
 export class EraGuard {
   readonly #eraStore: EraStore;

@@ -24,7 +24,7 @@ import type { DotMinter } from "./dot-minter.ts";
 export interface RowMergeResult {
   readonly type: "mergedRow";
   readonly versions: Uint8Array;
-  /** False if the row already had every version of the set. */
+  /** False if the row is as it was: the set had no new version, and its clock no new dot. */
   readonly changed: boolean;
   /** In `lww`: see `Merged.wasAlreadySeen`. */
   readonly wasAlreadySeen?: true;
@@ -34,7 +34,7 @@ export interface RowMergeResult {
 
 /**
  * Merges a version set from another replica into a row. `stored` is undefined if the row is absent or damaged. It
- * refuses only bytes that are not a version set: limits hold for clients, never for merges. The row keeps its `ownDot`.
+ * refuses only bytes that are not a version set: limits hold for clients, never for merges.
  */
 export function mergeRow(
   command: MergeCommand,

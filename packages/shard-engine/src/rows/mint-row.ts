@@ -196,10 +196,7 @@ function siblingLimitRefusal(
   return refused("siblingLimit", `${why}. Read the key and write with the context of that read`);
 }
 
-/**
- * What a write replaces if there is no room for it otherwise: what its client has seen, and also what is deleted or has
- * expired.
- */
+/** At the limit of siblings, a write replaces tombstones and expired siblings, too, beside what its client has seen. */
 function seenWithDeadSiblings(
   seen: Seen,
   siblings: readonly Version[],

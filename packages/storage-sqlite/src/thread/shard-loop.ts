@@ -162,6 +162,7 @@ export class ShardLoop {
         }
         reads++;
         if (reply.length < PART_BYTES_MAX) continue;
+        // The reply is full. It goes out now, marked as a part that has only results of reads.
         reply.patchUint8(0, part.contents - RESULTS + READS);
         reply.patchUint32(part.countAt, reads);
         this.#post(reply);

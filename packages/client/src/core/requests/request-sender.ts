@@ -113,7 +113,8 @@ export class RequestSender {
         if (!error.inDoubt) this.#remember(id, false);
         throw error;
       }
-      // This attempt has done nothing, but only what nodes know of the key says anything about the earlier ones.
+      // This attempt has written nothing, but one of another process may have. So the operation must not be remembered
+      // as undone, unless the nodes have said that no attempt was carried out.
       if (known === undefined && !error.inDoubt && !SETTLING.has(error.code)) {
         this.#failed.forget(id);
       }

@@ -5,7 +5,6 @@ import { encodeUtf8 } from "@coterie/core";
 import { afterAll, beforeAll, expect, test } from "vitest";
 import { readFacts } from "../../apps/cli/src/cluster-backup/backup-directory.ts";
 import { restoreCluster } from "../../apps/cli/src/cluster-backup/restore-cluster.ts";
-import { eventually } from "../support/eventually.ts";
 import { RealCluster, temporaryDirectory } from "../support/real-cluster.ts";
 import { WriteLoad } from "../support/write-load.ts";
 
@@ -110,20 +109,17 @@ test("three new nodes get all that was acknowledged before the backup, also when
     await smaller.changeUser("set", "bob", "--read", "notes");
     const restored = await smaller.run(["restore", monday]);
     expect(restored).toMatchObject({
-      // A slow node hears of the users a little later.
-      code: restored.stderr.includes("all is restored, but") ? 5 : 0,
+      code: 0,
       stdout: expect.stringMatching(/ and 3 users restored in /),
     });
     expect(restored.stderr).toMatch(/continuing: 63 of 64 files are done/);
     expect(restored.stderr).toMatch(/other rights than in the backup stay in force for bob: /);
-    await eventually(async () => {
-      const { stdout: users } = await smaller.run(["user", "list", "--json"]);
-      expect(JSON.parse(users).users).toEqual([
-        { name: "bob", read: ["notes"], write: [], admin: [] },
-        { name: "eve", read: [], write: [], admin: [] },
-        { name: "till", read: [], write: ["carts"], admin: [] },
-      ]);
-    });
+    const { stdout: users } = await smaller.run(["user", "list", "--json"]);
+    expect(JSON.parse(users).users).toEqual([
+      { name: "bob", read: ["notes"], write: [], admin: [] },
+      { name: "eve", read: [], write: [], admin: [] },
+      { name: "till", read: [], write: ["carts"], admin: [] },
+    ]);
 
     await using other = await smaller.connect();
     const loaded = other.bucket<string>("load", { encoding: "utf8" });

@@ -14,7 +14,7 @@ export function define(command: Command, terminal: Terminal): void {
     "after",
     `
 Only one change can run at a time. Reads and writes continue meanwhile. The command shows the progress; if you stop
-it, the change continues. docs/ring-changes.md explains what can block a change and what to do then.
+it, the change continues. docs/add-and-remove-nodes.md says what to do when a change waits.
 
 Examples:
   ${program} ring

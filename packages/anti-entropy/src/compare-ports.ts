@@ -7,9 +7,6 @@ import type {
   TreeId,
 } from "@coterie/merkle-tree";
 
-/** @deprecated Use `TreeId` of `@coterie/merkle-tree`. */
-export type TreeName = TreeId;
-
 /** Why something could not be done now, as a sentence. */
 export interface Unavailable {
   readonly type: "unavailable";

@@ -11,7 +11,6 @@ export type {
   MovedRows,
   PeerAnswer,
   RepairedRow,
-  TreeName,
   Unavailable,
 } from "./compare-ports.ts";
 export {
@@ -20,6 +19,7 @@ export {
   type Comparison,
   compareReplicas,
 } from "./compare-replicas.ts";
+export type { RecoveryRound, TreeName } from "./deprecated.ts";
 export { type AskEmpty, findEmptyPartitions, type PartitionToRead } from "./empty-partitions.ts";
 export {
   type Blocker,
@@ -37,7 +37,6 @@ export {
   type RecoveryOutcome,
   type RecoveryPass,
   type RecoveryPorts,
-  type RecoveryRound,
   recoverPartition,
   type SourceDemand,
 } from "./recovery.ts";

@@ -243,6 +243,3 @@ async function readSource(
   }
   return { fetched, recovering, blocker };
 }
-
-/** @deprecated Use `RecoveryPass`. */
-export type RecoveryRound = RecoveryPass;

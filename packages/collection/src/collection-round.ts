@@ -211,7 +211,7 @@ export class CollectionRound<Row> {
 
 /** Number of round numbers that each epoch of the ring has. */
 const ROUNDS_PER_EPOCH = 2 ** 15;
-/** The number of epochs that have round numbers of their own. They take 31 bits, and later epochs share the rest. */
+/** How many epochs have round numbers of their own. A number has 32 bits, and those above 2^31 are for later epochs. */
 const EPOCHS = 2 ** 16;
 
 /**

@@ -3,7 +3,7 @@ import type { Owner } from "./owner.ts";
 import { Ring } from "./ring.ts";
 import { oldAndNewOwners, type RingRecord } from "./ring-record.ts";
 
-/** Lists of primaries. A read needs R answers from each list, and a write W. */
+/** Lists of primaries. A write needs W nodes of each list, and has two during a ring change. A read always has one. */
 export type Groups = readonly (readonly NodeId[])[];
 
 /**
@@ -26,7 +26,7 @@ export class RingView {
     return this.#oldAndNewOwners.has(id);
   }
 
-  /** The ring of the owners. During a change these are the old ones. */
+  /** The ring of `record.owners`. While the ring is stable, it is the only one. During a change it is the old one. */
   oldRing(n: number): Ring {
     return this.#built(this.#rings, this.record.owners, n);
   }
@@ -155,9 +155,9 @@ function sameNodes(a: readonly NodeId[], b: readonly NodeId[]): boolean {
 }
 
 /** A ring change has two sets of owners, and buckets rarely have more than three different N. */
-const KEPT_MAX = 8;
+const CACHED_RINGS_MAX = 8;
 
-const kept = new Map<string, Ring>();
+const cache = new Map<string, Ring>();
 
 /**
  * Returns the ring of these owners. The last ones that were used are cached: most records have the same owners as the
@@ -165,11 +165,11 @@ const kept = new Map<string, Ring>();
  * arguments.
  */
 function builtRing(owners: readonly Owner[], partitions: number, replicas: number): Ring {
-  const name = `${partitions} ${replicas} ${JSON.stringify(owners)}`;
-  const ring = kept.get(name) ?? Ring.build(owners, { partitions, replicas });
+  const cacheKey = `${partitions} ${replicas} ${JSON.stringify(owners)}`;
+  const ring = cache.get(cacheKey) ?? Ring.build(owners, { partitions, replicas });
   // The last entry of the map is the one that was used last.
-  kept.delete(name);
-  kept.set(name, ring);
-  if (kept.size > KEPT_MAX) kept.delete(kept.keys().next().value!);
+  cache.delete(cacheKey);
+  cache.set(cacheKey, ring);
+  if (cache.size > CACHED_RINGS_MAX) cache.delete(cache.keys().next().value!);
   return ring;
 }

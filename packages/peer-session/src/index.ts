@@ -2,6 +2,7 @@
 export { Capacity } from "@coterie/core";
 export type { CallResult } from "./call-table.ts";
 export type { CircuitState } from "./circuit.ts";
+export type { InFrame, OutFrame } from "./deprecated.ts";
 export {
   LINK_LIMITS,
   type LinkLimits,
@@ -16,9 +17,7 @@ export type {
   Channel,
   ChannelEvents,
   Dialer,
-  InFrame,
   Listener,
-  OutFrame,
   RequestFrame,
   ResponseFrame,
 } from "./ports.ts";

@@ -16,12 +16,6 @@ export interface ResponseFrame<Hello, Reply> {
   responses: Reply[];
 }
 
-/** @deprecated Use `RequestFrame`. */
-export type OutFrame<Hello, Call> = RequestFrame<Hello, Call>;
-
-/** @deprecated Use `ResponseFrame`. */
-export type InFrame<Hello, Reply> = ResponseFrame<Hello, Reply>;
-
 /** What a link needs in a call. It sets both fields in its own copy, and does not change the caller's object. */
 export interface AnyCall {
   /** Unique among the calls in flight of one session. 32 bits, unsigned. */

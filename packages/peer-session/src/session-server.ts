@@ -283,9 +283,9 @@ class ServerSession<Hello, Call extends AnyCall, Reply extends AnyReply, Theirs>
   }
 
   /**
-   * Carries out one call. A call without a timeout gets the default one. No function that a primary runs for an
-   * ordinary put or get is `async`, because async functions and their promises caused more than a third of the memory
-   * that a node's event loop allocated for a put.
+   * Carries out one call. A call without a timeout gets the default one. This and the functions that coordinate a
+   * client's own put or get avoid `async`. With it, promises are more than a third of the memory that a node's event
+   * loop allocates for a put.
    */
   #carryOut(call: Call, callBytes: number, monotonicMs: number): void {
     const { handle, reject } = this.#options;

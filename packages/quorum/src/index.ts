@@ -1,5 +1,13 @@
 export type { Bucket } from "./bucket.ts";
 export { Coordinator, type CoordinatorCounts, type CoordinatorOptions } from "./coordinator.ts";
+export type {
+  GetRequest,
+  MintCommand,
+  MintRefusal,
+  PutOutcome,
+  PutRequest,
+  Refusal,
+} from "./deprecated.ts";
 export {
   LinearizableCoordinator,
   type LinearizableCoordinatorOptions,
@@ -28,13 +36,12 @@ export type {
   FailureReason,
   GetOutcome,
   Invalid,
-  PutOutcome,
   RequestFault,
   WriteOutcome,
 } from "./outcomes.ts";
 export type { QuorumOutcome, QuorumShape, ReplicaGroup, Role } from "./quorum-tally.ts";
 export { HedgeBudget, type HedgeOptions } from "./read/hedge-budget.ts";
-export type { GetRequest, ReadRequest } from "./read/read.ts";
+export type { ReadRequest } from "./read/read.ts";
 export { type Candidate, ReadQuorum, type ReadReply } from "./read/read-quorum.ts";
 export type { ReadRepairOptions } from "./read/read-repair.ts";
 export type { Receipt } from "./receipt.ts";
@@ -48,13 +55,10 @@ export {
 export type {
   LocalMint,
   MergeOptions,
-  MintCommand,
-  MintRefusal,
   MintStaged,
   Placement,
   Ports,
   ReadOptions,
-  Refusal,
   ReplicaRead,
   Replicas,
   ReplicaWrite,
@@ -67,7 +71,7 @@ export {
   requiredCount,
 } from "./required-count.ts";
 export { forStrictQuorum } from "./strict-reply.ts";
-export type { PutRequest, WriteRequest } from "./write/write.ts";
+export type { WriteRequest } from "./write/write.ts";
 export {
   type Acknowledgement,
   WriteQuorum,

@@ -64,9 +64,6 @@ export type WriteOutcome =
     }
   | Invalid;
 
-/** @deprecated Use `WriteOutcome`. */
-export type PutOutcome = WriteOutcome;
-
 /** The outcome of a get. */
 export type GetOutcome =
   | {

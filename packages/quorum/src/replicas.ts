@@ -2,7 +2,7 @@ import type { Clock, NodeId, NodeIdList, Random, RowKey, Timers } from "@coterie
 import type { Minted, RowRead, MintCommand as ShardMintCommand } from "@coterie/shard-engine";
 import type { Era } from "@coterie/versions";
 import type { Bucket } from "./bucket.ts";
-import type { ReplicaFailure, ReplicaRefusalReason } from "./replica-failure.ts";
+import type { ReplicaFailure } from "./replica-failure.ts";
 
 /** The nodes of one row under one epoch of the ring. During a ring change there are two write groups. */
 export interface Placement {
@@ -134,12 +134,3 @@ export interface Ports {
   readonly timers: Timers;
   readonly random: Random;
 }
-
-/** @deprecated Use `LocalMint`. */
-export type MintCommand = LocalMint;
-
-/** @deprecated Use `ReplicaRefusalReason`. */
-export type Refusal = ReplicaRefusalReason;
-
-/** @deprecated Use `ReplicaRefusalReason`. */
-export type MintRefusal = ReplicaRefusalReason;

@@ -41,9 +41,6 @@ export interface BeginChangeOptions {
   readonly throttle?: number;
 }
 
-/** @deprecated Use `BeginChangeOptions`. */
-export type ChangeScene = BeginChangeOptions;
-
 /** Returns the first record of a ring change, or a sentence that says why the change is refused. */
 export function beginChange(
   record: RingRecord,

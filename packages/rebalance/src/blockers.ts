@@ -9,9 +9,6 @@ export interface ChangeBlocker {
   readonly reason: string;
 }
 
-/** @deprecated Use `ChangeBlocker`. */
-export type Blocker = ChangeBlocker;
-
 /** Groups blocked partitions into one line for each node and reason. */
 export class BlockedPartitions {
   readonly #partitions = new Map<NodeId, Map<string, Set<number>>>();
@@ -36,7 +33,7 @@ export class BlockedPartitions {
 }
 
 /** The owners that will not come back. The operator said so with `remove` or `replace`. */
-export function goneNodes({ change }: RingRecord): readonly NodeId[] {
+export function nodesToRemove({ change }: RingRecord): readonly NodeId[] {
   if (change?.kind === "remove") return change.nodes;
   return change?.kind === "replace" ? change.nodes.slice(0, 1) : [];
 }
@@ -68,7 +65,7 @@ export function hintBlockers(
   reports: ReadonlyMap<NodeId, NodeRingReport>,
 ): readonly ChangeBlocker[] {
   const { change, epoch } = ring.record;
-  const gone = goneNodes(ring.record);
+  const gone = nodesToRemove(ring.record);
   const blockers: ChangeBlocker[] = [];
   const block = (node: NodeId, reason: string) => blockers.push({ node, reason });
   for (const node of nodesBarredFromHints(ring, reports)) {

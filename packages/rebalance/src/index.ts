@@ -2,10 +2,9 @@ export {
   type BeginChangeOptions,
   beginChange,
   type ChangeRequest,
-  type ChangeScene,
   nodesOf,
 } from "./begin-change.ts";
-export type { Blocker, ChangeBlocker } from "./blockers.ts";
+export type { ChangeBlocker } from "./blockers.ts";
 export type { ChangeVerdict } from "./change-orders.ts";
 export {
   abortChange,
@@ -15,9 +14,10 @@ export {
   stepToEpoch,
   throttleChange,
 } from "./change-orders.ts";
+export type { Amendment, Blocker, ChangeScene, Step } from "./deprecated.ts";
 export { forceRing, STEPS_UNHEARD } from "./force-ring.ts";
 export { gainsAnew } from "./gains-anew.ts";
-export { type ChangeStep, nextStep, type RingReports, type Step } from "./next-step.ts";
+export { type ChangeStep, nextStep, type RingReports } from "./next-step.ts";
 export { type ChangePlan, type NodePlan, type PlacementPlan, planChange } from "./plan-change.ts";
 export { countMeetingEveryQuorum, type QuorumRules, weakestRules } from "./quorum-rules.ts";
 export type {
@@ -27,7 +27,6 @@ export type {
   ScanReport,
 } from "./report.ts";
 export type {
-  Amendment,
   NewestRecord,
   ReplaceOutcome,
   RingChanges,

@@ -3,9 +3,9 @@ import type { RingRecord, RingView } from "@coterie/hash-ring";
 import {
   BlockedPartitions,
   type ChangeBlocker,
-  goneNodes,
   hintBlockers,
   leftoverBlockers,
+  nodesToRemove,
 } from "./blockers.ts";
 import { withOldOwners } from "./change-orders.ts";
 import { countMeetingEveryQuorum, weakestRules } from "./quorum-rules.ts";
@@ -20,9 +20,6 @@ export type ChangeStep =
   | { readonly type: "wait"; readonly blockers: readonly ChangeBlocker[] }
   /** The ring is stable. No node has rows that it gave up, and only owners keep hints. */
   | { readonly type: "rest" };
-
-/** @deprecated Use `ChangeStep`. */
-export type Step = ChangeStep;
 
 /** The last report of each node. Nodes that have not reported are absent. */
 export type RingReports = ReadonlyMap<NodeId, NodeRingReport>;
@@ -42,7 +39,8 @@ export function nextStep(
   givenUp: ReadonlySet<NodeId> = new Set(),
 ): ChangeStep {
   const { record } = ring;
-  const silentGivenUp = new Set([...givenUp].filter((id) => !reports.has(id)));
+  // An owner that was given up, but has sent a report after all, is waited for like any other.
+  const skipped = new Set([...givenUp].filter((id) => !reports.has(id)));
   const { phase, change } = record;
   if (change === undefined) {
     const blockers = [...leftoverBlockers(reports), ...hintBlockers(ring, reports)];
@@ -52,15 +50,15 @@ export function nextStep(
   // From `switched` to stable, with the new owners.
   if (phase === "switched") {
     const blockers = [
-      ...epochBlockers(ring, "old", reports, silentGivenUp),
+      ...epochBlockers(ring, "old", reports, skipped),
       ...hintBlockers(ring, reports),
     ];
-    return advance(record, reports, blockers, () => withNewOwners(record), silentGivenUp);
+    return advance(record, reports, blockers, () => withNewOwners(record), skipped);
   }
   // From `joining` back to stable, with the old owners.
   if (change.aborting) {
-    const blockers = epochBlockers(ring, "new", reports, silentGivenUp);
-    return advance(record, reports, blockers, () => withOldOwners(record), silentGivenUp);
+    const blockers = epochBlockers(ring, "new", reports, skipped);
+    return advance(record, reports, blockers, () => withOldOwners(record), skipped);
   }
   // From `joining` to `switched`, when all copies are complete.
   return advance(record, reports, copyBlockers(ring, reports), () => {
@@ -73,9 +71,9 @@ function advance(
   reports: RingReports,
   blockers: readonly ChangeBlocker[],
   next: () => RingRecord,
-  silentGivenUp: ReadonlySet<NodeId> = new Set(),
+  skipped: ReadonlySet<NodeId> = new Set(),
 ): ChangeStep {
-  const waitsFor = blockers.length > 0 ? blockers : bucketBlockers(record, reports, silentGivenUp);
+  const waitsFor = blockers.length > 0 ? blockers : bucketBlockers(record, reports, skipped);
   if (waitsFor.length > 0) return { type: "wait", blockers: waitsFor };
   return { type: "advance", record: next() };
 }
@@ -92,11 +90,12 @@ function advance(
 function bucketBlockers(
   record: RingRecord,
   reports: RingReports,
-  silentGivenUp: ReadonlySet<NodeId>,
+  skipped: ReadonlySet<NodeId>,
 ): readonly ChangeBlocker[] {
-  const gone = record.change!.acceptLoss ? goneNodes(record) : [];
-  const owners = record.owners.map(({ id }) => id).filter((id) => !gone.includes(id));
-  const remaining = owners.filter((id) => !silentGivenUp.has(id));
+  // With `--accept-loss`, the nodes that are being removed count as no owners at all.
+  const lost = record.change!.acceptLoss ? nodesToRemove(record) : [];
+  const owners = record.owners.map(({ id }) => id).filter((id) => !lost.includes(id));
+  const remaining = owners.filter((id) => !skipped.has(id));
   const unheard = remaining.filter((id) => (reports.get(id)?.epoch ?? 0) < record.epoch);
   if (unheard.length === 0 || 2 * (remaining.length - unheard.length) > owners.length) return [];
   return unheard.sort().map((node) => {
@@ -111,7 +110,7 @@ function bucketBlockers(
 /** The stable ring after a change is complete. Removed and replaced nodes are refused from now on. */
 function withNewOwners(record: RingRecord): RingRecord {
   const { epoch, next } = record;
-  const removed = [...new Set([...record.removed, ...goneNodes(record)])].sort();
+  const removed = [...new Set([...record.removed, ...nodesToRemove(record)])].sort();
   return {
     ...record,
     epoch: epoch + 1,
@@ -145,22 +144,22 @@ function epochBlockers(
   ring: RingView,
   side: "old" | "new",
   reports: RingReports,
-  silentGivenUp: ReadonlySet<NodeId>,
+  skipped: ReadonlySet<NodeId>,
 ): readonly ChangeBlocker[] {
   const { record } = ring;
-  const gone = record.change!.acceptLoss ? goneNodes(record) : [];
+  const lost = record.change!.acceptLoss ? nodesToRemove(record) : [];
   const knows = (id: NodeId): boolean =>
-    gone.includes(id) || silentGivenUp.has(id) || (reports.get(id)?.epoch ?? 0) >= record.epoch;
+    lost.includes(id) || skipped.has(id) || (reports.get(id)?.epoch ?? 0) >= record.epoch;
   const blockers = new BlockedPartitions();
   for (const { n, rMin } of weakestRules(reports)) {
     const ringOfSide = side === "old" ? ring.oldRing(n) : ring.nextRing(n)!;
     for (let partition = 0; partition < record.partitions; partition++) {
       if (ring.gainers(partition, n).length + ring.losers(partition, n).length === 0) continue;
       const primaries = ringOfSide.primaries(partition);
-      const ignorant = primaries.filter((id) => !knows(id));
-      if (primaries.length - ignorant.length >= countMeetingEveryQuorum(primaries.length, rMin))
+      const behind = primaries.filter((id) => !knows(id));
+      if (primaries.length - behind.length >= countMeetingEveryQuorum(primaries.length, rMin))
         continue;
-      for (const id of ignorant) {
+      for (const id of behind) {
         const reason = reports.has(id)
           ? `it has not learned of epoch ${record.epoch}, and must know it for`
           : "it does not answer, and must know of the change for";

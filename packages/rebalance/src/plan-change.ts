@@ -1,7 +1,7 @@
 import type { NodeId } from "@coterie/core";
 import type { RingView } from "@coterie/hash-ring";
 import { compareRings } from "@coterie/hash-ring";
-import { goneNodes } from "./blockers.ts";
+import { nodesToRemove } from "./blockers.ts";
 import type { QuorumRules } from "./quorum-rules.ts";
 import { scanDuties } from "./scan-duties.ts";
 
@@ -80,7 +80,7 @@ export function planChange(
 }
 
 function unprovenCopies(ring: RingView, rules: QuorumRules): number {
-  const gone = goneNodes(ring.record);
+  const gone = nodesToRemove(ring.record);
   return scanDuties(ring, [rules]).filter(
     ({ sources, required }) => sources.filter((id) => !gone.includes(id)).length < required,
   ).length;

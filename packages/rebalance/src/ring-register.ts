@@ -38,9 +38,6 @@ export interface RingRegister {
   readonly force: (gone: readonly NodeId[]) => Promise<ReplaceOutcome>;
 }
 
-/** @deprecated Use `ReplaceOutcome`. */
-export type Amendment = ReplaceOutcome;
-
 /** @deprecated Use `RingRegister`. */
 export interface RingChanges extends Pick<RingRegister, "force"> {
   readonly reports: () => Promise<RingReports>;

@@ -20,11 +20,11 @@ export interface ScanDuty {
  * leaving and one staying node acknowledged would have fewer copies after each change.
  */
 export function scanDuties(ring: RingView, rules: readonly QuorumRules[]): readonly ScanDuty[] {
-  const name = rules.map(({ n, wMin }) => `${n} ${wMin}`).join();
-  const known = lastDuties.get(ring.record);
-  if (known?.name === name) return known.duties;
+  const cacheKey = rules.map(({ n, wMin }) => `${n} ${wMin}`).join();
+  const cached = lastDuties.get(ring.record);
+  if (cached?.name === cacheKey) return cached.duties;
   const duties = listDuties(ring, rules);
-  lastDuties.set(ring.record, { name, duties });
+  lastDuties.set(ring.record, { name: cacheKey, duties });
   return duties;
 }
 

@@ -1,7 +1,7 @@
 import type { NodeId } from "@coterie/core";
 import type { RingRecord, RingView } from "@coterie/hash-ring";
 import type { ChangeBlocker } from "./blockers.ts";
-import { goneNodes } from "./blockers.ts";
+import { nodesToRemove } from "./blockers.ts";
 import { weakestRules } from "./quorum-rules.ts";
 import type { NodeRingReport, ScanReport } from "./report.ts";
 import { type ScanDuty, scanDuties } from "./scan-duties.ts";
@@ -26,7 +26,7 @@ export function openDuties(
   ring: RingView,
   reports: ReadonlyMap<NodeId, NodeRingReport>,
 ): readonly OpenDuty[] {
-  const gone = goneNodes(ring.record);
+  const gone = nodesToRemove(ring.record);
   return scanDuties(ring, weakestRules(reports)).flatMap((duty) => {
     const open = openDutyOf(ring.record, gone, duty, reports);
     return open === undefined ? [] : [open];

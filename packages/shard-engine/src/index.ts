@@ -12,7 +12,6 @@ export {
   type Candidate,
   type CollectableRow,
   type Collected,
-  type CollectedRow,
   type CollectionAnswer,
   type CollectionQuestion,
   type CollectRowsCommand,
@@ -34,7 +33,7 @@ export type {
   Voted,
   WriteLinearizableCommand,
 } from "./commands/linearizable-commands.ts";
-export type { MerkleAnswer, MerkleQuestion, TreeName } from "./commands/merkle-question.ts";
+export type { MerkleAnswer, MerkleQuestion } from "./commands/merkle-question.ts";
 export type { RefusalReason, Refused } from "./commands/refusal.ts";
 export type {
   BucketRules,
@@ -69,6 +68,7 @@ export type {
   WatchableMailbox,
   WriteWatch,
 } from "./commands/shard-mailbox.ts";
+export type { CollectedRow, TreeName } from "./deprecated.ts";
 export {
   type DiskLinearizableKey,
   type DiskRow,

@@ -103,10 +103,12 @@ export function putSibling<V extends { readonly dot: Dot }>(
     !set.context.contains(dot) && !seen.contains(dot),
     "the dot of a new write is already covered: the write would be lost",
   );
-  const unbroken =
+  // The gap holds only dots of other keys if the actor knows its last dot of this key, and neither the row nor the
+  // writer has a later one.
+  const mayFillGap =
     ownedTo !== undefined && set.context.lastOf(actor) === ownedTo && seen.lastOf(actor) <= ownedTo;
   const withDot = (clock: IntervalClock): IntervalClock =>
-    unbroken && clock.contains({ actor, counter: ownedTo })
+    mayFillGap && clock.contains({ actor, counter: ownedTo })
       ? clock.extend(actor, ownedTo, counter)
       : clock.add(dot);
 

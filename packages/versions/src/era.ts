@@ -14,7 +14,7 @@ export interface Era {
   readonly swept: RoundNumber;
   /**
    * The last round that is known to be closed. Primaries may have collected rows in it, so this node refuses anything
-   * older. Where the number stands alone, it is called `lastClosed`.
+   * older.
    */
   readonly collected: RoundNumber;
 }

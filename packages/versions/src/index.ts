@@ -16,6 +16,7 @@ export {
   joinContextTokens,
   readContextToken,
 } from "./context-token.ts";
+export type { Minted } from "./deprecated.ts";
 export {
   commonEra,
   type Era,
@@ -39,7 +40,6 @@ export {
 } from "./merge.ts";
 export {
   claimsFuture,
-  type Minted,
   type MintedSet,
   type MintRequest,
   mint,

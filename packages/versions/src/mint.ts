@@ -51,9 +51,6 @@ export interface MintedSet {
   readonly version: Version;
 }
 
-/** @deprecated Use `MintedSet`. */
-export type Minted = MintedSet;
-
 /**
  * Adds a new version to a row, and returns the row's complete new version set. `putSibling` adds its dot to the clock,
  * and drops the siblings that the client had seen. In `lww`, all other siblings are dropped. Call `findOperation`

@@ -11,8 +11,8 @@ export {
   PROTOCOLS,
   type ProtocolRange,
   type ProtocolsInHello,
-  protocolFault,
   protocolsInHello,
+  whyNoCommonProtocol,
 } from "./protocol-version.ts";
 export {
   weighChanges,

@@ -1,5 +1,5 @@
 import { describe, expect, test } from "vitest";
-import { commonProtocol, protocolFault, protocolsInHello } from "./protocol-version.ts";
+import { commonProtocol, protocolsInHello, whyNoCommonProtocol } from "./protocol-version.ts";
 
 const range = (lowest: number, highest: number) => ({ lowest, highest });
 const helloOf = (lowest: number, highest: number) => protocolsInHello(range(lowest, highest));
@@ -16,10 +16,10 @@ describe("two sides of a session", () => {
   });
 
   test("say which of them to upgrade if they have no version in common", () => {
-    expect(protocolFault("the client", FIRST_RELEASE, "node n1", range(2, 4))).toBe(
+    expect(whyNoCommonProtocol("the client", FIRST_RELEASE, "node n1", range(2, 4))).toBe(
       "the client speaks protocol 1, and node n1 speaks 2 to 4: upgrade the client",
     );
-    expect(protocolFault("the client", helloOf(5, 5), "node n1", range(2, 4))).toBe(
+    expect(whyNoCommonProtocol("the client", helloOf(5, 5), "node n1", range(2, 4))).toBe(
       "the client speaks protocol 5, and node n1 speaks 2 to 4: upgrade node n1",
     );
   });

@@ -32,7 +32,7 @@ export function commonProtocol(
 }
 
 /** Says that the two sides have no version in common, and which of them to upgrade. `they` and `we` are their names. */
-export function protocolFault(
+export function whyNoCommonProtocol(
   they: string,
   hello: ProtocolsInHello,
   we: string,

@@ -2,7 +2,7 @@ import { create } from "@bufbuild/protobuf";
 import { type User, UserSchema } from "@coterie/wire";
 import fc from "fast-check";
 import { describe, expect, test } from "vitest";
-import { hasRight, joinUsers, normalized, patternFault, type Right } from "./rights.ts";
+import { hasRight, joinUsers, normalized, type Right, whyInvalidPatterns } from "./rights.ts";
 
 const patterns = fc.subarray(["*", "carts", "shop-*", "shop-eu"]);
 const anyUser = fc
@@ -48,6 +48,7 @@ test("a right covers a name, the names with a beginning, or all", () => {
 });
 
 test("an invalid pattern of bucket names is refused with a sentence", () => {
-  expect(patternFault(["carts", "shop-*", "*"])).toBeUndefined();
-  for (const bad of ["", "a b", "*-eu", "a**"]) expect(patternFault([bad])).toMatch(/neither/);
+  expect(whyInvalidPatterns(["carts", "shop-*", "*"])).toBeUndefined();
+  for (const bad of ["", "a b", "*-eu", "a**"])
+    expect(whyInvalidPatterns([bad])).toMatch(/neither/);
 });

@@ -7,7 +7,7 @@ export type Right = "read" | "write" | "create" | "admin" | "any";
 const PATTERN = /^[A-Za-z0-9._-]{0,64}\*?$/;
 
 /** Says what is wrong with a list of buckets in a user's definition. Undefined if nothing is. */
-export function patternFault(patterns: readonly string[]): string | undefined {
+export function whyInvalidPatterns(patterns: readonly string[]): string | undefined {
   const bad = patterns.find((pattern) => pattern === "" || !PATTERN.test(pattern));
   return bad === undefined
     ? undefined

@@ -6,7 +6,7 @@ import type { Peers } from "../membership/peers.ts";
 import type { NodeEvent } from "../node-event.ts";
 import type { InstalledRing } from "../ring/installed-ring.ts";
 import { type Failure, failure } from "../wire/failure.ts";
-import { joinUsers, normalized, patternFault } from "./rights.ts";
+import { joinUsers, normalized, whyInvalidPatterns } from "./rights.ts";
 
 const META = "user/";
 const ASK_TIMEOUT_MS = 500;
@@ -89,8 +89,8 @@ export class Users {
       const form = "use 1 to 64 characters of A-Z a-z 0-9 . _ -";
       return failure(Error_Code.INVALID, `"${shown}" cannot name a user: ${form}`);
     }
-    const fault = patternFault([...read, ...write, ...admin]);
-    if (fault !== undefined) return failure(Error_Code.INVALID, fault);
+    const why = whyInvalidPatterns([...read, ...write, ...admin]);
+    if (why !== undefined) return failure(Error_Code.INVALID, why);
     // The new revision must be above all that exist, so the others are asked first.
     const before = await this.#tellAll([]);
     if (!this.#isMajority(before)) {

@@ -1,7 +1,7 @@
 import type { Bucket } from "@coterie/quorum";
 import type { Mode } from "@coterie/versions";
 import { BucketMode, type Bucket as WireBucket } from "@coterie/wire";
-import { bucketNameFault, modeFromWire } from "../wire/bucket.ts";
+import { modeFromWire, whyInvalidBucketName } from "../wire/bucket.ts";
 
 /** A bucket, and the parts of its definition that nobody chose. */
 export interface Definition extends Bucket {
@@ -49,8 +49,8 @@ export function definitionFromWire(
   asked: WireBucket,
   replicas = REPLICAS_DEFAULT,
 ): Definition | string {
-  const nameFault = bucketNameFault(asked.name);
-  if (nameFault !== undefined) return nameFault;
+  const badName = whyInvalidBucketName(asked.name);
+  if (badName !== undefined) return badName;
   const mode = modeFromWire(asked.mode);
   if (mode === undefined)
     return `bucket mode ${asked.mode} is not known: use siblings, lww or types`;

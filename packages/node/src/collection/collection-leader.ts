@@ -182,8 +182,9 @@ export class CollectionLeader {
       waiting.grace += found.inGrace;
       if (found.due.length > 0) {
         const obstacle = await this.#leadRound(partition, n, found.due);
-        const taken = obstacle === undefined ? found.due.filter(isDeletable).length : 0;
-        waiting[obstacle ?? "queued"] += found.tombstones - found.inGrace - taken;
+        const deleted = obstacle === undefined ? found.due.filter(isDeletable).length : 0;
+        // Tombstones that are past their grace period and still there: the round failed, or had no room for them.
+        waiting[obstacle ?? "queued"] += found.tombstones - found.inGrace - deleted;
       } else if (found.tombstones === 0) {
         this.#obstacles.delete(partition);
       }

@@ -14,7 +14,7 @@ import type { Cluster } from "../membership/cluster.ts";
 import { featureLevelOf } from "../membership/feature-levels.ts";
 import type { Peers } from "../membership/peers.ts";
 import type { RingGossip } from "../ring/ring-gossip.ts";
-import { bucketNameFault } from "../wire/bucket.ts";
+import { whyInvalidBucketName } from "../wire/bucket.ts";
 import { type Failure, failure, isFailure } from "../wire/failure.ts";
 
 export interface LinearizableBucketsParts {
@@ -75,8 +75,8 @@ export class LinearizableBuckets {
    */
   async define(asked: WireBucket): Promise<{ bucket: WireBucket; existed: boolean } | Failure> {
     const { cluster } = this.#parts;
-    const fault = faultOf(asked);
-    if (fault !== undefined) return failure(Error_Code.INVALID, fault);
+    const why = whyInvalid(asked);
+    if (why !== undefined) return failure(Error_Code.INVALID, why);
     if (featureLevelOf(cluster.ring.record) < 2) {
       return failure(
         Error_Code.INVALID,
@@ -140,9 +140,9 @@ export class LinearizableBuckets {
   }
 }
 
-function faultOf({ name, n, r, w, rMin, wMin, ttlMs }: WireBucket): string | undefined {
-  const nameFault = bucketNameFault(name);
-  if (nameFault !== undefined) return nameFault;
+function whyInvalid({ name, n, r, w, rMin, wMin, ttlMs }: WireBucket): string | undefined {
+  const badName = whyInvalidBucketName(name);
+  if (badName !== undefined) return badName;
   if (n > REPLICAS_MAX) {
     return `n=${n} is above ${REPLICAS_MAX}, the most replicas a bucket may have`;
   }

@@ -108,8 +108,8 @@ export class LinearizableRequests {
     asked: LinearizableRequest<Kind>,
   ): Promise<AnswerOf<Kind> | Failure> {
     const { request } = asked;
-    const fault = faultOf(request);
-    if (fault !== undefined) return Promise.resolve(failure(Error_Code.INVALID, fault));
+    const why = whyInvalid(request);
+    if (why !== undefined) return Promise.resolve(failure(Error_Code.INVALID, why));
     this.#completeWrite(request);
     const { isForwarded, key, kind } = asked;
     const { self } = this.#parts;
@@ -117,8 +117,8 @@ export class LinearizableRequests {
     if (!isForwarded)
       return isPrimary && kind === "get" ? this.#readHere(asked) : this.#route(asked);
     if (isPrimary) return this.#coordinate[kind](asked);
-    const why = `node ${self} keeps no copy of the key under its ring`;
-    return Promise.resolve(failure(Error_Code.NOT_PRIMARY, why));
+    const sentence = `node ${self} keeps no copy of the key under its ring`;
+    return Promise.resolve(failure(Error_Code.NOT_PRIMARY, sentence));
   }
 
   /** Lets one primary after the other coordinate the request, until one has an answer. */
@@ -251,7 +251,7 @@ export class LinearizableRequests {
 const ROUTINGS_MAX = 16;
 
 /** Says which option of a request only ordinary buckets have. Undefined if there is none. */
-export function ordinaryOptionFault(
+export function whyNotForLinearizableKey(
   request: Pick<GetRequest, "r" | "level"> | Pick<PutRequest, "w" | "level" | "context">,
 ): string | undefined {
   const count = "r" in request ? request.r : request.w;
@@ -265,7 +265,7 @@ export function ordinaryOptionFault(
 }
 
 /** Says which option of a write only linearizable buckets have. Undefined if there is none. */
-export function linearizableOptionFault(
+export function whyNotForOrdinaryKey(
   request: PutRequest | DeleteRequest | UpdateRequest,
 ): string | undefined {
   // A field that the client has left out is no property of the request.
@@ -274,10 +274,10 @@ export function linearizableOptionFault(
   return `bucket "${request.bucket}" is not linearizable, so a write cannot ask for a version or have a fence`;
 }
 
-/** Says what is wrong with a request for a linearizable key, after `requestFault` has found nothing. */
-function faultOf(request: RequestOf<RequestKind>): string | undefined {
+/** Says what is wrong with a request for a linearizable key, after `whyInvalidRequest` has found nothing. */
+function whyInvalid(request: RequestOf<RequestKind>): string | undefined {
   if ("changes" in request) return noDataTypes(request);
-  const ordinary = ordinaryOptionFault(request);
+  const ordinary = whyNotForLinearizableKey(request);
   if (ordinary !== undefined || !("context" in request)) return ordinary;
   for (const [name, value] of [
     ["if_version", request.ifVersion],

@@ -36,7 +36,7 @@ export class Greeting {
   check(theirs: NodeHello, identity: Identity | undefined, meant?: NodeId): string | undefined {
     const { helloCheck, lives, onEvent } = this.#parts;
     const { nodeId: id, refused, superseded, knownLife, endedLives } = theirs;
-    const impostor = this.#impostorFault(theirs, identity);
+    const impostor = this.#whyImpostor(theirs, identity);
     if (impostor === undefined) {
       if (superseded) this.#hearDenial(id, refused?.message ?? "");
       else this.#deniedBy.delete(id);
@@ -68,7 +68,7 @@ export class Greeting {
   }
 
   /** Says why the other end is not the node that its hello names. Undefined if it is, or need not prove it. */
-  #impostorFault({ nodeId }: NodeHello, identity: Identity | undefined): string | undefined {
+  #whyImpostor({ nodeId }: NodeHello, identity: Identity | undefined): string | undefined {
     if (identity === undefined) {
       return this.#parts.needsIdentity
         ? `node ${nodeId} has not proved who it is: give it a certificate`

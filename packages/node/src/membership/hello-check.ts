@@ -1,5 +1,5 @@
 import { bytesEqual, type Clock, type NodeId } from "@coterie/core";
-import { commonProtocol, type NodeHello, protocolFault } from "@coterie/wire";
+import { commonProtocol, type NodeHello, whyNoCommonProtocol } from "@coterie/wire";
 import type { Lives } from "../data-directory/lives.ts";
 import type { Cluster } from "./cluster.ts";
 import { featureLevelKnownBy, featureLevelOf, releaseOf } from "./feature-levels.ts";
@@ -36,14 +36,15 @@ export class HelloCheck {
       return `node ${theirs.nodeId} was removed from the cluster for good: to come back, it needs an empty data directory and another id`;
     }
     const who = `node ${theirs.nodeId} at ${theirs.address}`;
-    if (commonProtocol(theirs) === undefined) return protocolFault(who, theirs, `node ${self}`);
+    if (commonProtocol(theirs) === undefined)
+      return whyNoCommonProtocol(who, theirs, `node ${self}`);
     if (theirs.nodeId === self && !bytesEqual(theirs.startId, startId)) {
       if (theirs.clusterId.length === 0) return idTaken(who, address);
       return `another process, at ${theirs.address}, runs under this node's id ${self}: was its data directory copied? Stop one of them. ${CURE_OF_COPIES}`;
     }
     const areMembers = cluster.clusterId.length > 0 && theirs.clusterId.length > 0;
     if (areMembers && !bytesEqual(theirs.clusterId, cluster.clusterId)) {
-      return this.#clusterFault(theirs, who);
+      return this.#whyOtherCluster(theirs, who);
     }
     if (meant !== undefined && theirs.nodeId !== meant) {
       return `${theirs.address} is node ${theirs.nodeId}, not ${meant}`;
@@ -51,7 +52,7 @@ export class HelloCheck {
     if (areMembers && theirs.partitions !== cluster.partitions) {
       return `${who} splits the hash space into ${theirs.partitions} partitions, and ${self} into ${cluster.partitions}`;
     }
-    return this.#releaseFault(theirs, who) ?? this.#twinFault(theirs, who);
+    return this.#whyUnfitRelease(theirs, who) ?? this.#whySameIdTwice(theirs, who);
   }
 
   /** Remembers a process whose hello has no fault. */
@@ -71,7 +72,7 @@ export class HelloCheck {
    * at that address, that member has lost its disk and founded a second cluster. The same may have happened to this
    * node if it has founded a cluster and met nobody yet.
    */
-  #clusterFault(theirs: NodeHello, who: string): string {
+  #whyOtherCluster(theirs: NodeHello, who: string): string {
     const { address, cluster } = this.#parts;
     const { self } = cluster;
     const lost = cluster.memberAt(theirs.address);
@@ -85,7 +86,7 @@ export class HelloCheck {
   }
 
   /** Refuses a node of a release that cannot read what this cluster writes since its upgrade was finalized. */
-  #releaseFault(theirs: NodeHello, who: string): string | undefined {
+  #whyUnfitRelease(theirs: NodeHello, who: string): string | undefined {
     const { cluster } = this.#parts;
     const level = cluster.hasRing ? featureLevelOf(cluster.ring.record) : 1;
     if (featureLevelKnownBy(theirs) >= level) return undefined;
@@ -93,7 +94,7 @@ export class HelloCheck {
   }
 
   /** Two processes run under one id. The one that was here first stays, and an older copy is refused. */
-  #twinFault(theirs: NodeHello, who: string): string | undefined {
+  #whySameIdTwice(theirs: NodeHello, who: string): string | undefined {
     const { processes, lives, peers, clock } = this.#parts;
     const known = processes.of(theirs.nodeId);
     // Two processes cannot listen at one address. So the other process has restarted there.

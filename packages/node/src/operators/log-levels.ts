@@ -46,8 +46,8 @@ export class LogLevels {
   }
 
   async set({ level, nodes, forMs }: SetLogLevelRequest): Promise<SetLogLevelResponse | Failure> {
-    const fault = faultOf(level, forMs);
-    if (fault !== undefined) return failure(Error_Code.INVALID, fault);
+    const why = whyInvalid(level, forMs);
+    if (why !== undefined) return failure(Error_Code.INVALID, why);
     const known = this.#nodeIds();
     const stranger = nodes.find((id) => !known.includes(id));
     if (stranger !== undefined) {
@@ -65,8 +65,8 @@ export class LogLevels {
   answer({ level, forMs }: LogLevelCall): NodeLogLevel | Failure {
     const { self, clock, log } = this.#parts;
     if (log === undefined) return failure(Error_Code.INVALID, "this node has no log of its own");
-    const fault = faultOf(level, forMs);
-    if (fault !== undefined) return failure(Error_Code.INVALID, fault);
+    const why = whyInvalid(level, forMs);
+    if (why !== undefined) return failure(Error_Code.INVALID, why);
     if (level !== "") this.#change(log, level, forMs);
     const { endMs } = this.#limited ?? {};
     const leftMs = endMs === undefined ? 0 : endMs - clock.monotonicMs();
@@ -112,7 +112,7 @@ export class LogLevels {
   }
 }
 
-function faultOf(level: string, forMs: number): string | undefined {
+function whyInvalid(level: string, forMs: number): string | undefined {
   if (level !== "" && !LEVELS.includes(level)) {
     return `"${level.slice(0, 80)}" is no log level: use ${LEVELS.join(", ")}`;
   }

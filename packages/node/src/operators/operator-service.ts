@@ -68,7 +68,7 @@ import type { RingReportCollector } from "../ring-changes/ring-report-collector.
 import type { NodeStart } from "../start/node-start.ts";
 import { bucketToWire } from "../wire/bucket.ts";
 import { type Failure, failure } from "../wire/failure.ts";
-import { keyFault } from "../wire/request-checks.ts";
+import { whyInvalidKey } from "../wire/request-checks.ts";
 import { explainKey } from "./explain-key.ts";
 import type { LogLevels } from "./log-levels.ts";
 import type { NodeReporter } from "./node-reporter.ts";
@@ -188,8 +188,8 @@ export class OperatorService {
   }
 
   async explain({ bucket: name, key }: ExplainKeyRequest): Promise<ExplainKeyResponse | Failure> {
-    const fault = keyFault(name, key);
-    if (fault !== undefined) return failure(Error_Code.INVALID, fault);
+    const why = whyInvalidKey(name, key);
+    if (why !== undefined) return failure(Error_Code.INVALID, why);
     const refusal = this.#startRefusal();
     if (refusal !== undefined) return refusal;
     const linearizable = this.#linearizableBucket(name);

@@ -24,7 +24,7 @@ import type { NodeStore } from "../data-directory/node-store.ts";
 import type { LinearizableBuckets } from "../linearizable/linearizable-buckets.ts";
 import {
   type LinearizableRequests,
-  linearizableOptionFault,
+  whyNotForOrdinaryKey,
 } from "../linearizable/linearizable-requests.ts";
 import { listLinearizableKeys } from "../linearizable/list-linearizable-keys.ts";
 import { AnswerSizes } from "../overload/answer-sizes.ts";
@@ -32,9 +32,9 @@ import type { Gate } from "../overload/gate.ts";
 import type { Span, Spans } from "../spans.ts";
 import { bucketToWire } from "../wire/bucket.ts";
 import { type Failure, failure } from "../wire/failure.ts";
-import { requestFault } from "../wire/request-checks.ts";
+import { whyInvalidRequest } from "../wire/request-checks.ts";
 import type { AnswerOf, RequestKind, RequestOf } from "../wire/request-kinds.ts";
-import { changesFault } from "./data-types/data-type-changes.ts";
+import { whyInvalidChanges } from "./data-types/data-type-changes.ts";
 import type { DataTypeRequests } from "./data-types/data-type-requests.ts";
 import { listKeys } from "./list-keys.ts";
 import {
@@ -142,8 +142,8 @@ export class ClientService {
     const level = levelOf(request);
     const span = this.#beginSpan(kind, level, request, traceparent);
     return this.#observe(kind, level, span, () => {
-      const fault = this.#whyTooLarge(request);
-      if (fault !== undefined) return Promise.resolve(failure(Error_Code.INVALID, fault));
+      const why = this.#whyTooLarge(request);
+      if (why !== undefined) return Promise.resolve(failure(Error_Code.INVALID, why));
       return this.#admit(request, () => this.#answer(kind, request, undefined, span));
     });
   }
@@ -160,8 +160,8 @@ export class ClientService {
   }
 
   /**
-   * Answers a request that the node has admitted. `forwarded`: set if it comes from another node. Not `async`, because
-   * promises cost much memory here (see `SessionServer`), and the bucket is mostly known.
+   * Answers a request that the node has admitted. `forwarded`: set if it comes from another node. Not `async`: the
+   * bucket is mostly known, so there is nothing to wait for, and a promise would only cost memory.
    */
   #answer<Kind extends RequestKind>(
     kind: Kind,
@@ -170,8 +170,9 @@ export class ClientService {
     span: Span | undefined,
   ): Promise<AnswerOf<Kind> | Failure> {
     const mustCheckChanges = forwarded === undefined && "changes" in request;
-    const fault = requestFault(request) ?? (mustCheckChanges ? changesFault(request) : undefined);
-    if (fault !== undefined) return Promise.resolve(failure(Error_Code.INVALID, fault));
+    const why =
+      whyInvalidRequest(request) ?? (mustCheckChanges ? whyInvalidChanges(request) : undefined);
+    if (why !== undefined) return Promise.resolve(failure(Error_Code.INVALID, why));
     const deadlineMs = this.#parts.clock.monotonicMs() + this.#timeoutMs(request);
     const located = this.#locator.locate(request, deadlineMs, forwarded, span);
     return located instanceof Promise
@@ -198,11 +199,12 @@ export class ClientService {
       return linearizableRequests.answer({ kind, request, key, deadlineMs, isForwarded });
     }
     const { target } = destination;
-    const fault = "operationId" in request ? linearizableOptionFault(request) : undefined;
-    if (fault !== undefined) {
-      // A node that forwards such a write knows a newer ring, in which the bucket is linearizable. It tells this node.
+    const why = "operationId" in request ? whyNotForOrdinaryKey(request) : undefined;
+    if (why !== undefined) {
+      // A node that forwards such a write has a newer ring, in which the bucket is linearizable. After `NOT_PRIMARY` it
+      // gives that ring to this node, and tries again.
       const code = forwarded === undefined ? Error_Code.INVALID : Error_Code.NOT_PRIMARY;
-      return Promise.resolve(failure(code, fault));
+      return Promise.resolve(failure(code, why));
     }
     if (forwarded !== undefined)
       return router.takeForwarded(routedRequest(kind, request, target), forwarded.asFallback);

@@ -7,12 +7,12 @@ import {
   type ClientReply,
   commonProtocol,
   Error_Code,
-  protocolFault,
   protocolsInHello,
   type ServerHello,
   ServerHelloSchema,
   weighClientCall,
   weighClientReply,
+  whyNoCommonProtocol,
 } from "@coterie/wire";
 import type { Access, Caller } from "../access/access.ts";
 import type { Cluster } from "../membership/cluster.ts";
@@ -100,15 +100,15 @@ function greet(cluster: Cluster, theirs: ClientHello): { hello: ServerHello; ref
     nodeId: cluster.self,
     epoch: cluster.hasRing ? cluster.ring.record.epoch : 0,
   };
-  const refused = faultOf(cluster, theirs);
+  const refused = whyRefused(cluster, theirs);
   if (refused === undefined) return { hello: create(ServerHelloSchema, hello) };
   const reason = failure(Error_Code.WRONG_CLUSTER, refused);
   return { hello: create(ServerHelloSchema, { ...hello, refused: reason }), refused };
 }
 
-function faultOf(cluster: Cluster, theirs: ClientHello): string | undefined {
+function whyRefused(cluster: Cluster, theirs: ClientHello): string | undefined {
   if (commonProtocol(theirs) === undefined) {
-    return protocolFault("the client", theirs, `node ${cluster.self}`);
+    return whyNoCommonProtocol("the client", theirs, `node ${cluster.self}`);
   }
   if (theirs.clusterId.length > 0 && !bytesEqual(theirs.clusterId, cluster.clusterId)) {
     return `node ${cluster.self} belongs to cluster ${toHex(cluster.clusterId)}, and the client looks for ${toHex(theirs.clusterId)}`;

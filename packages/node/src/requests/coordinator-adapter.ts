@@ -58,7 +58,7 @@ const TOMBSTONE: Content = {
 
 /**
  * Connects `RequestRouter` and `DataTypeRequests` with the `Coordinator` of `@coterie/quorum`. It turns wire messages
- * into calls of the coordinator, and its outcomes into answers. `requestFault` has found no fault in the messages.
+ * into calls of the coordinator, and its outcomes into answers. `whyInvalidRequest` has accepted the messages.
  */
 export class CoordinatorAdapter {
   readonly #coordinator: Coordinator;
@@ -89,7 +89,7 @@ export class CoordinatorAdapter {
       ttlMs === undefined ? undefined : Math.floor(this.#clockCheck.latestMs) + ttlMs;
     const expiresAtMs = request.expiresAtMs === 0 ? byBucket : request.expiresAtMs;
     const { value } = request;
-    const encoding = encodingOf(request.encoding)!; // `requestFault` has checked it
+    const encoding = encodingOf(request.encoding)!; // `whyInvalidRequest` has checked it
     const content = { tombstone: false, encoding, expiresAtMs, value };
     return this.#write("coterie.v1.PutResponse", request, target, content);
   }

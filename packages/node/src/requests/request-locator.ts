@@ -17,8 +17,8 @@ import type { Buckets } from "../buckets/buckets.ts";
 import type { NodeStore } from "../data-directory/node-store.ts";
 import type { LinearizableBuckets } from "../linearizable/linearizable-buckets.ts";
 import {
-  linearizableOptionFault,
-  ordinaryOptionFault,
+  whyNotForLinearizableKey,
+  whyNotForOrdinaryKey,
 } from "../linearizable/linearizable-requests.ts";
 import type { Cluster } from "../membership/cluster.ts";
 import type { NodeReadiness } from "../node-readiness.ts";
@@ -117,7 +117,7 @@ export class RequestLocator {
   async #findBucket(request: RequestOf<RequestKind>, place: Place): Promise<Destination> {
     if (isRead(request))
       return (await this.#findForRead(request, place)) ?? this.#findOrCreate(request, place);
-    return linearizableOptionFault(request) === undefined
+    return whyNotForOrdinaryKey(request) === undefined
       ? this.#findOrCreate(request, place)
       : this.#findForCondition(request, place);
   }
@@ -175,7 +175,7 @@ export class RequestLocator {
       if (isFailure(defined) && buckets.get(name) === undefined)
         return { type: "refused", failure: defined };
     }
-    const isOrdinary = isTyped || ordinaryOptionFault(request) !== undefined;
+    const isOrdinary = isTyped || whyNotForLinearizableKey(request) !== undefined;
     const bucket = await bucketFinder.findOrCreate(name, isOrdinary ? "ordinary" : "any");
     return bucket === undefined ? unknown(request) : ordinary(bucket, place);
   }

@@ -145,7 +145,7 @@ export class PartitionCopier {
     });
   }
 
-  /** Records the partitions of which enough sources have nothing. Nothing is left to read there. */
+  /** Records those partitions as copied that are empty at enough sources. */
   async #skipEmpty(changeId: string): Promise<void> {
     const { cluster, copiedPartitions, emptyPartitions } = this.#parts;
     const { epoch } = cluster.ring.record;
@@ -168,11 +168,11 @@ export class PartitionCopier {
     const { change, linearizable } = cluster.ring.record;
     const acceptsLoss = change?.acceptLoss === true;
     const isWhole = (source: NodeId): boolean => copiedPartitions.has(source, partition, "whole");
-    let left = required - sources.filter(isWhole).length;
+    let stillToRead = required - sources.filter(isWhole).length;
     const whole: NodeId[] = [];
     const partial: NodeId[] = [];
     for (const source of sources) {
-      if (left <= 0 || this.#loop.isStopped) break;
+      if (stillToRead <= 0 || this.#loop.isStopped) break;
       if (isWhole(source) || copiedPartitions.obstacles.has(source)) continue;
       const { recovering, ...rows } = await this.#copy(source, partition);
       // The linearizable keys of a recovering source are copied later: when it has recovered, or its loss is accepted.
@@ -185,7 +185,7 @@ export class PartitionCopier {
       else if (recovering) partial.push(source);
       else {
         whole.push(source);
-        left--;
+        stillToRead--;
       }
       await sleep(timers, PARTITION_PAUSE_MS);
     }

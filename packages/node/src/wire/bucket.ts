@@ -6,7 +6,7 @@ import { BucketMode, BucketSchema, type Bucket as WireBucket } from "@coterie/wi
 const NAME = /^[A-Za-z0-9._-]{1,64}$/;
 
 /** Why `name` cannot be the name of a bucket, as a sentence. Undefined if it can. */
-export function bucketNameFault(name: string): string | undefined {
+export function whyInvalidBucketName(name: string): string | undefined {
   if (name === lastFaultless) return undefined;
   if (name === "") return "a bucket needs a name of 1 to 64 characters of A-Z a-z 0-9 . _ -";
   if (!NAME.test(name)) {

@@ -1,7 +1,7 @@
 import type { Consistency, Level } from "@coterie/quorum";
 import type { Encoding, ValueEncoding } from "@coterie/versions";
 import { type PutRequest, Encoding as WireEncoding, Level as WireLevel } from "@coterie/wire";
-import { bucketNameFault } from "./bucket.ts";
+import { whyInvalidBucketName } from "./bucket.ts";
 import type { RequestKind, RequestOf } from "./request-kinds.ts";
 
 /** Largest size of a key in bytes. */
@@ -11,30 +11,31 @@ const KEY_BYTES_MAX = 4096;
  * Says what is wrong with a request, whatever its bucket is like. Undefined if nothing is. This comes before the bucket
  * is found, because the first write creates it. What depends on the bucket or on the row is checked where it is known.
  */
-export function requestFault(request: RequestOf<RequestKind>): string | undefined {
-  const fault = keyFault(request.bucket, request.key) ?? levelFault(request.level);
-  if (fault !== undefined || !("operationId" in request)) return fault;
+export function whyInvalidRequest(request: RequestOf<RequestKind>): string | undefined {
+  const why = whyInvalidKey(request.bucket, request.key) ?? whyInvalidLevel(request.level);
+  if (why !== undefined || !("operationId" in request)) return why;
   return (
-    operationIdFault(request.operationId) ?? ("value" in request ? valueFault(request) : undefined)
+    whyInvalidOperationId(request.operationId) ??
+    ("value" in request ? whyInvalidValue(request) : undefined)
   );
 }
 
-function valueFault({ encoding, expiresAtMs }: PutRequest): string | undefined {
+function whyInvalidValue({ encoding, expiresAtMs }: PutRequest): string | undefined {
   if (encodingOf(encoding) === undefined)
     return `encoding ${encoding} is not known to this node: use bytes, utf8 or json`;
   if (expiresAtMs === 0 || (Number.isSafeInteger(expiresAtMs) && expiresAtMs > 0)) return undefined;
   return "expires_at_ms is not a whole number of milliseconds since the Unix epoch";
 }
 
-function levelFault(level: WireLevel): string | undefined {
+function whyInvalidLevel(level: WireLevel): string | undefined {
   if (level === WireLevel.UNSPECIFIED || LEVELS[level] !== undefined) return undefined;
   return `level ${level} is not known: use one, quorum or all`;
 }
 
 /** Says what is wrong with a bucket's name or a key. Undefined if both are valid. */
-export function keyFault(bucket: string, key: Uint8Array): string | undefined {
-  const nameFault = bucketNameFault(bucket);
-  if (nameFault !== undefined) return nameFault;
+export function whyInvalidKey(bucket: string, key: Uint8Array): string | undefined {
+  const badName = whyInvalidBucketName(bucket);
+  if (badName !== undefined) return badName;
   if (key.length === 0) return `a key has 1 to ${KEY_BYTES_MAX} bytes; this one is empty`;
   if (key.length > KEY_BYTES_MAX) {
     return `a key has 1 to ${KEY_BYTES_MAX} bytes; this one has ${key.length}. Put what is long into the value`;
@@ -43,7 +44,7 @@ export function keyFault(bucket: string, key: Uint8Array): string | undefined {
 }
 
 /** Says what is wrong with the id of an operation. Undefined if it is valid, or if the node has to draw one. */
-function operationIdFault({ length }: Uint8Array): string | undefined {
+function whyInvalidOperationId({ length }: Uint8Array): string | undefined {
   if (length === 0 || length === 16) return undefined;
   return `an operation id has 16 bytes; this one has ${length}`;
 }
@@ -58,7 +59,7 @@ const LEVELS: Readonly<Record<number, Level | undefined>> = {
 const SLOPPY: Consistency = { count: undefined, level: undefined, strict: false };
 const STRICT: Consistency = { count: undefined, level: undefined, strict: true };
 
-/** The quorum that a request asks for, after `requestFault` has checked its level. */
+/** The quorum that a request asks for, after `whyInvalidRequest` has checked its level. */
 export function consistencyOf(count: number, level: WireLevel, strict: boolean): Consistency {
   if (count === 0 && level === WireLevel.UNSPECIFIED) return strict ? STRICT : SLOPPY;
   return { count: count === 0 ? undefined : count, level: LEVELS[level], strict };

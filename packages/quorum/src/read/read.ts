@@ -28,9 +28,6 @@ export interface ReadRequest {
   readonly deadlineMs: number;
 }
 
-/** @deprecated Use `ReadRequest`. */
-export type GetRequest = ReadRequest;
-
 /** What the reads of one coordinator share. */
 export interface ReadTools {
   readonly hedges: HedgeBudget;

@@ -47,10 +47,10 @@ export class UncommittedWrites {
 
   /** A write to `row` was minted. The result is to be passed to `leave`. */
   enter(row: RowKey): UncommittedWrite {
-    const name = toHex(row);
-    const openRow = this.#rows.get(name) ?? { count: 0, last: 0 };
-    this.#rows.set(name, openRow);
-    return new Open(name, openRow);
+    const hexKey = toHex(row);
+    const openRow = this.#rows.get(hexKey) ?? { count: 0, last: 0 };
+    this.#rows.set(hexKey, openRow);
+    return new Open(hexKey, openRow);
   }
 
   /** The commit of this write has succeeded or failed. */

@@ -22,9 +22,6 @@ export interface WriteRequest extends Omit<LocalMint, "type" | "epoch" | "asFall
   readonly deadlineMs: number;
 }
 
-/** @deprecated Use `WriteRequest`. */
-export type PutRequest = WriteRequest;
-
 /** What the writes of one coordinator share. */
 export interface WriteTools {
   readonly timers: RequestTimers;
@@ -62,6 +59,9 @@ export function write(
  * The usual way is `begin`, `#mint`, `#onStaged`, `#evaluate`, `#answer`. A new round begins if the own shard has a
  * newer ring (`#mintUnderAnotherRing`), if another replica has one (`onOtherEpoch`), or if an `lww` write has lost to a
  * stamp from the future (`restamp`).
+ *
+ * It is a class with callbacks, and not an `async` function, for two reasons. Replies, the deadline and a new ring can
+ * come in any order. And each promise costs memory, on a path that every put takes.
  */
 class WriteFlow implements TimedRequest, WriteRoundListener, OutdoneWrite {
   readonly #ports: Ports;
@@ -104,6 +104,7 @@ class WriteFlow implements TimedRequest, WriteRoundListener, OutdoneWrite {
     this.#round = this.#newRound(false);
   }
 
+  /** Starts the timer of the deadline, and mints. */
   begin(): void {
     const monotonicMs = this.#ports.clock.monotonicMs();
     if (this.deadlineMs <= monotonicMs) {
@@ -145,6 +146,7 @@ class WriteFlow implements TimedRequest, WriteRoundListener, OutdoneWrite {
     );
   }
 
+  /** Asks the own shard for the new version, unless it is clear already that the write cannot succeed here. */
   #mint(): void {
     const { replicas } = this.#ports;
     const { self } = replicas;
@@ -204,9 +206,11 @@ class WriteFlow implements TimedRequest, WriteRoundListener, OutdoneWrite {
   }
 
   /**
-   * Waits for this node's own commit. A failed commit counts as `refused` only if it proves that no node has the
-   * version. It counts as `lost` in two cases: an earlier attempt had stored the version, or other nodes may have it.
-   * They may, if a later write of the same row was minted before the commit: the set that it sent has this version.
+   * Waits for this node's own commit. `refused` tells the quorum that the version is not stored, and `lost` that it may
+   * be. A failed commit becomes `lost` in two cases:
+   * - An earlier attempt of this write had stored the version.
+   * - Another write has spread it. Say that A and then B are staged for one row. B sends the whole row to the other
+   *   primaries, with A in it. If the commit fails now, and A's own copies are refused, they may still have A.
    */
   #onceCommitted(
     { repeated: wasThere }: { readonly repeated: boolean },
@@ -297,6 +301,7 @@ class WriteFlow implements TimedRequest, WriteRoundListener, OutdoneWrite {
     this.#mint();
   }
 
+  /** Answers the caller if W is reached, or can no longer be reached. */
   #evaluate(): void {
     const { outcome } = this.#round.quorum;
     if (this.isCallerWaiting) {

@@ -57,9 +57,6 @@ export type Candidate = CollectableRow & {
   readonly changedAtMs: number;
 };
 
-/** @deprecated Use `CollectableRow`. */
-export type CollectedRow = CollectableRow;
-
 /**
  * Closes a round at one owner, which must have answered the sweep of this round. It refuses older versions from now on.
  * When all owners have closed the round, a primary gets the command again, with the rows to delete or shorten.

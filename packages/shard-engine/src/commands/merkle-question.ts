@@ -2,9 +2,6 @@ import type { Token } from "@coterie/core";
 import type { Item, TreeId, TreeShape } from "@coterie/merkle-tree";
 import type { Refused } from "./refusal.ts";
 
-/** @deprecated Use `TreeId` of `@coterie/merkle-tree`. */
-export type TreeName = TreeId;
-
 /** What a comparison of replicas asks a shard about its leaves. */
 export type MerkleQuestion =
   /** The roots of these trees, in this order. */

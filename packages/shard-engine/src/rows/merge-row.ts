@@ -53,13 +53,13 @@ export function mergeRow(
   const outline = outlineToReplace(command);
   if (outline !== undefined && replaces(outline, stored)) {
     observe(hybridClock, outline.highestStamp);
-    const actorCopied = claimsOurs(outline.context, minter);
+    const actorCopied = isOurActorCopied(outline.context, minter);
     return { type: "mergedRow", versions: command.versions, changed: true, actorCopied };
   }
   const theirs = unlessInvalid(() => decodeVersions(command.versions));
   if (theirs === undefined) return refused("invalid", "the versions to merge cannot be decoded");
   observe(hybridClock, highestStamp(theirs));
-  const actorCopied = claimsOurs(theirs.context, minter);
+  const actorCopied = isOurActorCopied(theirs.context, minter);
   const ours = stored === undefined ? EMPTY_VERSIONS : decodeVersions(stored.versions);
   const merged = mergeVersions(command.bucket.mode, ours, theirs);
   const changed = merged !== ours;
@@ -102,7 +102,7 @@ function observe(hybridClock: HybridClock, stamp: HlcStamp): void {
 }
 
 /** Whether another process mints dots with this node's actor. */
-function claimsOurs(context: IntervalClock, minter: DotMinter | undefined): boolean {
+function isOurActorCopied(context: IntervalClock, minter: DotMinter | undefined): boolean {
   return minter !== undefined && claimsFuture(context, minter.actor, minter.last);
 }
 

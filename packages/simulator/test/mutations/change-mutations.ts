@@ -108,7 +108,7 @@ export const CHANGE_MUTATIONS: readonly Mutation[] = [
     "a ring change goes on although owners have not heard of its phase",
     edit(
       "rebalance/next-step.js",
-      "if (primaries.length - ignorant.length >= countMeetingEveryQuorum(primaries.length, rMin))",
+      "if (primaries.length - behind.length >= countMeetingEveryQuorum(primaries.length, rMin))",
       "if (true)",
     ),
   ),

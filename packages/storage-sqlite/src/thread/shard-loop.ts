@@ -14,6 +14,7 @@ import {
   type Question,
   READS,
   RESULTS,
+  type SeenAnswers,
   type ToThread,
 } from "./protocol.ts";
 import {
@@ -30,7 +31,7 @@ const REPLY_BYTES = 16 << 10;
 const COMMITTED_BYTES = 256;
 /** Results of reads are sent when they are this large, and not only with those of the whole batch. */
 const PART_BYTES_MAX = 1 << 20;
-const SPENT_MAX = 2;
+const REUSABLE_BUFFERS_MAX = 2;
 /**
  * Number of batches before the thread returns to Node's event loop. (Node hands on up to 1,000 waiting messages before
  * it runs timers.)
@@ -40,7 +41,7 @@ const BATCHES_A_TURN = 16;
  * Before a batch larger than this, the outcome of the last commit is sent at once, not with the results of the batch.
  * Those can take some milliseconds.
  */
-const TOLD_TOGETHER_BYTES_MAX = 128 << 10;
+const PIGGYBACK_BYTES_MAX = 128 << 10;
 
 /** Rows that one step of the scrub checks, in about a millisecond. */
 const SCRUB_ROWS = 256;
@@ -51,6 +52,7 @@ const BACKUP_STEP_PAGES = 256;
 /** A frame of results that has begun. */
 interface Part {
   readonly reply: FrameWriter;
+  /** The first byte of the frame: flags that say what it contains. */
   readonly contents: number;
   /** Where the number of answered frames stands. */
   readonly countAt: number;
@@ -67,9 +69,9 @@ export class ShardLoop {
   readonly #store: SqliteStore;
   readonly #engine: ShardEngine;
   /** Frames that were carried out. Their memory is used for the next replies, which are about as large. */
-  #spent: ArrayBuffer[] = [];
+  #reusableBuffers: ArrayBuffer[] = [];
   /** The outcome of the last batch with writes, if it has not been sent yet. */
-  #untold: CommitResult | undefined;
+  #unsentCommit: CommitResult | undefined;
   #closed = false;
 
   constructor(port: MessagePort, store: SqliteStore, engine: ShardEngine) {
@@ -79,24 +81,24 @@ export class ShardLoop {
   }
 
   run(): void {
-    this.#port.on("message", (message: ToThread) => this.#batches(message));
+    this.#port.on("message", (message: ToThread) => this.#runBatches(message));
     this.#scrub();
   }
 
-  #batches(first: ToThread): void {
+  #runBatches(first: ToThread): void {
     let message: ToThread | undefined = first;
     for (let batches = 1; message !== undefined; batches++) {
-      this.#batch(message);
+      this.#runBatch(message);
       message = batches < BATCHES_A_TURN ? this.#next() : undefined;
     }
-    this.#tellCommitted();
+    this.#sendCommitted();
   }
 
   #next(): ToThread | undefined {
     return receiveMessageOnPort(this.#port)?.message as ToThread | undefined;
   }
 
-  #batch(first: ToThread): void {
+  #runBatch(first: ToThread): void {
     const frames: ArrayBuffer[] = [];
     const questions: Question[] = [];
     let bytes = 0;
@@ -107,9 +109,9 @@ export class ShardLoop {
       if (bytes > BATCH_BYTES_MAX) break;
       message = this.#next();
     }
-    if (bytes > TOLD_TOGETHER_BYTES_MAX) this.#tellCommitted();
+    if (bytes > PIGGYBACK_BYTES_MAX) this.#sendCommitted();
     if (frames.length > 0) this.#carryOut(frames);
-    if (questions.length > 0) this.#tellCommitted();
+    if (questions.length > 0) this.#sendCommitted();
     for (const question of questions) this.#answer(question);
   }
 
@@ -121,22 +123,22 @@ export class ShardLoop {
       encodeStaged(reply, staged, sent);
     }
     this.#post(reply);
-    this.#spent = frames.slice(-SPENT_MAX);
+    this.#reusableBuffers = frames.slice(-REUSABLE_BUFFERS_MAX);
     const result = this.#engine.commit();
-    if (writes.length > 0) this.#untold = result;
+    if (writes.length > 0) this.#unsentCommit = result;
   }
 
-  #tellCommitted(): void {
-    if (this.#untold === undefined) return;
+  #sendCommitted(): void {
+    if (this.#unsentCommit === undefined) return;
     const frame = new FrameWriter(new ArrayBuffer(COMMITTED_BYTES));
-    this.#writeCommitted(frame, COMMITTED, this.#untold);
+    this.#writeCommitted(frame, COMMITTED, this.#unsentCommit);
     this.#post(frame);
   }
 
   #writeCommitted(frame: FrameWriter, contents: number, result: CommitResult): void {
     frame.uint8(contents);
     encodeCommitted(frame, result);
-    this.#untold = undefined;
+    this.#unsentCommit = undefined;
   }
 
   /**
@@ -162,8 +164,8 @@ export class ShardLoop {
         }
         reads++;
         if (reply.length < PART_BYTES_MAX) continue;
-        // The reply is full. It goes out now, marked as a part that has only results of reads.
-        reply.patchUint8(0, part.contents - RESULTS + READS);
+        // The reply is full, and goes out now. Its first byte says READS instead of RESULTS (see `FromThread`).
+        reply.patchUint8(0, (part.contents & ~RESULTS) | READS);
         reply.patchUint32(part.countAt, reads);
         this.#post(reply);
         part = this.#beginResults(frames.length);
@@ -174,10 +176,10 @@ export class ShardLoop {
   }
 
   #beginResults(frames: number): Part {
-    const reply = new FrameWriter(this.#spent.pop() ?? new ArrayBuffer(REPLY_BYTES));
-    const contents = this.#untold === undefined ? RESULTS : COMMITTED + RESULTS;
-    if (this.#untold === undefined) reply.uint8(contents);
-    else this.#writeCommitted(reply, contents, this.#untold);
+    const reply = new FrameWriter(this.#reusableBuffers.pop() ?? new ArrayBuffer(REPLY_BYTES));
+    const contents = this.#unsentCommit === undefined ? RESULTS : COMMITTED + RESULTS;
+    if (this.#unsentCommit === undefined) reply.uint8(contents);
+    else this.#writeCommitted(reply, contents, this.#unsentCommit);
     const countAt = reply.length;
     reply.uint32(frames);
     return { reply, contents, countAt };
@@ -186,47 +188,48 @@ export class ShardLoop {
   #answer({ id, ask }: Question): void {
     switch (ask.type) {
       case "meta":
-        this.#tell(id, { type: "answer", answer: this.#engine.meta(ask.prefix) });
-        this.#engine.commit();
+        this.#sendRead(id, this.#engine.meta(ask.prefix));
         break;
       case "hints":
-        this.#tell(id, { type: "answer", answer: this.#engine.hints(ask.scan) });
-        this.#engine.commit();
+        this.#sendRead(id, this.#engine.hints(ask.scan));
         break;
       case "merkle":
-        this.#tell(id, { type: "answer", answer: this.#engine.merkle(ask.question) });
-        this.#engine.commit();
+        this.#sendRead(id, this.#engine.merkle(ask.question));
         break;
       case "scanLinearizableKeys":
-        this.#tell(id, { type: "answer", answer: this.#engine.scanLinearizableKeys(ask.scan) });
-        this.#engine.commit();
+        this.#sendRead(id, this.#engine.scanLinearizableKeys(ask.scan));
         break;
       case "collection":
-        this.#tell(id, { type: "answer", answer: this.#engine.collection(ask.question) });
-        this.#engine.commit();
+        this.#sendRead(id, this.#engine.collection(ask.question));
         break;
       case "stats":
-        this.#tell(id, { type: "stats", stats: this.#engine.stats() });
+        this.#sendAnswer(id, { type: "stats", stats: this.#engine.stats() });
         break;
       case "backUp":
         void this.#backUp(id, ask.file);
         break;
       case "close":
         this.#closed = true;
-        this.#tell(id, { type: "stats", stats: this.#engine.stats() });
+        this.#sendAnswer(id, { type: "stats", stats: this.#engine.stats() });
         this.#engine.close();
         this.#port.close();
     }
   }
 
+  /** Sends what a question has read, and ends the transaction in which it was read. */
+  #sendRead(id: number, answer: SeenAnswers[keyof SeenAnswers]): void {
+    this.#sendAnswer(id, { type: "answer", answer });
+    this.#engine.commit();
+  }
+
   async #backUp(id: number, file: string): Promise<void> {
     try {
       await this.#store.backUp(file, BACKUP_STEP_PAGES);
-      this.#tell(id, { type: "done" });
+      this.#sendAnswer(id, { type: "done" });
     } catch (error) {
       // Whatever the error is, it must not end the shard.
       const kind = error instanceof StorageError ? error.kind : "io";
-      this.#tell(id, { type: "failed", kind, message: (error as Error).message });
+      this.#sendAnswer(id, { type: "failed", kind, message: (error as Error).message });
     }
   }
 
@@ -240,7 +243,7 @@ export class ShardLoop {
     this.#port.postMessage(frame.buffer, [frame.buffer]);
   }
 
-  #tell(id: number, result: Answer["result"]): void {
+  #sendAnswer(id: number, result: Answer["result"]): void {
     this.#port.postMessage({ id, result } satisfies Answer);
   }
 }

@@ -16,10 +16,10 @@ import {
   type ConnectResponse,
   commonProtocol,
   Error_Code,
-  protocolFault,
   protocolsInHello,
   type ServerHello,
   weighClientCall,
+  whyNoCommonProtocol,
 } from "@coterie/wire";
 import { PeakEwma } from "./peak-ewma.ts";
 
@@ -73,7 +73,7 @@ export class NodeLink {
         if (theirs.refused !== undefined) return theirs.refused.message;
         if (commonProtocol(theirs) === undefined) {
           this.#refusal = Error_Code.WRONG_CLUSTER;
-          return protocolFault(`node ${theirs.nodeId}`, theirs, "this client");
+          return whyNoCommonProtocol(`node ${theirs.nodeId}`, theirs, "this client");
         }
         if (identity === undefined || identity.name === theirs.nodeId) return undefined;
         return `the node calls itself ${theirs.nodeId}, and has the certificate of ${identityInWords(identity)}`;

@@ -49,7 +49,7 @@ export function isRemoval({ act }: WireChange): boolean {
 }
 
 /** Says what is wrong with the changes of a request. Undefined if nothing is. */
-export function changesFault({ changes }: UpdateRequest): string | undefined {
+export function whyInvalidChanges({ changes }: UpdateRequest): string | undefined {
   if (changes.length === 0) return "the update has no changes";
   // A removal that was looked up may have become several, and may take any number of counters.
   const asked = changes.filter(
@@ -162,7 +162,7 @@ function nameOf(path: Path): string {
 }
 
 function intentOf({ path, act }: WireChange): Intent | Fault {
-  const why = pathFault(path);
+  const why = whyInvalidPath(path);
   if (why !== undefined) return { fault: why };
   switch (act.case) {
     case "set":
@@ -217,7 +217,7 @@ function withValue(
   return { fault: `${what} is refused: ${json.fault}` };
 }
 
-function pathFault(path: Path): string | undefined {
+function whyInvalidPath(path: Path): string | undefined {
   if (path.length > NAMES_MAX) {
     return `a path has ${path.length} names; the limit is ${NAMES_MAX}`;
   }

@@ -167,7 +167,7 @@ export class RequestRouter {
       this.#coordinateAsFallback(again),
     );
     if (asked.answer !== undefined) return { answer: asked.answer, isInDoubt: asked.isInDoubt };
-    // The failure of the primaries says most, but it may not claim that nothing was written if a fallback may have it.
+    // Return the error of the primaries, unless it says "not written" and a fallback may have stored the write.
     const isFailureStillTrue = !asked.isInDoubt || answer.code === Error_Code.IN_DOUBT;
     return { answer: isFailureStillTrue ? answer : inDoubt(routed), isInDoubt: asked.isInDoubt };
   }

@@ -8,7 +8,7 @@ import type { Span } from "../../spans.ts";
 import { type Failure, failure, isFailure } from "../../wire/failure.ts";
 import type { AnswerOf, RequestKind, RequestOf } from "../../wire/request-kinds.ts";
 
-/** The bucket, row and deadline of a request, and when it came. Without a fault as far as `requestFault` can tell. */
+/** The bucket, row and deadline of a request, and when it came. `whyInvalidRequest` has accepted it. */
 export interface RequestTarget {
   readonly bucket: Bucket;
   readonly row: RowKey;

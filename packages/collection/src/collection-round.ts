@@ -180,7 +180,7 @@ export class CollectionRound<Row> {
         this.#outcome = { type: "unequal" };
         return [];
       }
-      const swept = Math.max(this.#era.swept, sweptBefore, lastBefore(epoch)) + 1;
+      const swept = Math.max(this.#era.swept, sweptBefore, lastRoundBeforeEpoch(epoch)) + 1;
       this.#era = { ...this.#era, swept };
       this.#step = "sweep";
       return this.#ask(owners, (to) => ({
@@ -222,6 +222,6 @@ const EPOCHS = 2 ** 16;
  * This holds up to epoch 65,536, as long as no earlier epoch had more than 32,768 rounds. After that, numbers only
  * continue from the highest that a primary knows.
  */
-function lastBefore(epoch: number): number {
+function lastRoundBeforeEpoch(epoch: number): number {
   return Math.min(epoch, EPOCHS) * ROUNDS_PER_EPOCH;
 }

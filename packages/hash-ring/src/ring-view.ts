@@ -3,7 +3,7 @@ import type { Owner } from "./owner.ts";
 import { Ring } from "./ring.ts";
 import { oldAndNewOwners, type RingRecord } from "./ring-record.ts";
 
-/** Lists of primaries. A write needs W nodes of each list, and has two during a ring change. A read always has one. */
+/** Lists of primaries. A request needs its quorum in each. Only a write during a ring change has more than one list. */
 export type Groups = readonly (readonly NodeId[])[];
 
 /**

@@ -208,6 +208,7 @@ export class CollectionLeader {
     return true;
   }
 
+  /** What this node leads: pairs of a partition and an N. Each has a Merkle tree, whose root shows any change. */
   #ledTrees(): TreeId[] {
     const { cluster, buckets, self } = this.#parts;
     const { ring } = cluster;
@@ -220,7 +221,7 @@ export class CollectionLeader {
     return trees;
   }
 
-  /** Returns why the rows are still kept. Undefined if they were collected. */
+  /** Leads one round for these rows. Returns why they are still kept, or undefined if they were collected. */
   async #leadRound(
     partition: number,
     n: number,
@@ -247,6 +248,7 @@ export class CollectionLeader {
       },
       isStopped: () => this.#loop.isStopped,
     });
+    // The node has stopped before the round was over.
     if (outcome.type === "pending") return "queued";
     const sentence = sentenceOf(outcome);
     if (outcome.type === "collected") this.#obstacles.delete(partition);

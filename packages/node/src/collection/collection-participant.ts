@@ -87,7 +87,7 @@ export class CollectionParticipant {
     const { epoch, partition } = command;
     const { store, drainHints, leftovers, cluster } = this.#parts;
     const present = cluster.hasRing ? cluster.ring.record.epoch : 0;
-    // A shard may know the next ring already. Under that, this node may have leftovers that nobody has counted yet.
+    // `leftovers` counts under the ring of the event loop. The shard may have a newer one, so check the epoch here too.
     if (epoch !== present) {
       const detail = `serves under epoch ${present}`;
       return this.#refused({ type: "refused", reason: "epoch", epoch: present, detail }, partition);

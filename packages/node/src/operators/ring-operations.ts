@@ -109,8 +109,8 @@ export class RingOperations {
     const decide = (record: RingRecord): ChangeVerdict => {
       seenEpoch ||= record.epoch;
       if (record.change?.id === id) firstRecord = record;
-      // An earlier attempt may have begun the change, and an abort may have ended it. Under the same id, nodes would
-      // count copies that they made before the abort. A beginning and an abort take two epochs.
+      // Refuse if the ring has moved by two epochs. An earlier attempt may have begun this change, and an abort may
+      // have ended it. If it began again under the same id, nodes would count their copies from before the abort.
       else if (record.epoch >= seenEpoch + 2) return refusedAsMovedOn(record, seenEpoch);
       const verdict = this.#firstStep(record, asked, request);
       if (verdict.type === "accepted") firstRecord = verdict.record;

@@ -115,9 +115,10 @@ export class LinkedReplicas implements Replicas {
 
   mint(command: LocalMint): { staged: Promise<MintStaged>; durable: Promise<ReplicaWrite> } {
     const { mode } = command.bucket;
-    const wrong =
+    const whyUntrusted =
       mode === "siblings" || !isOrdered(command) ? undefined : this.#clockCheck.whyUntrusted;
-    if (wrong !== undefined) return clockRefusal(`${wrong}, and stamps decide in this bucket`);
+    if (whyUntrusted !== undefined)
+      return clockRefusal(`${whyUntrusted}, and stamps decide in this bucket`);
     const write = this.#store.write(command);
     return {
       staged: write.staged.then((staged): MintStaged => {
@@ -335,7 +336,8 @@ function unfrozenCopy(nodes: readonly NodeId[]): readonly NodeId[] {
   return [...nodes];
 }
 
-// Translates the answers of shards and other nodes into the coordinator's types.
+// Translates the answers of shards and other nodes into the coordinator's types. Only refusals with the reason `epoch`
+// need an epoch, so the others have 0.
 
 const DURABLE = { type: "durable" } as const;
 const OUTDONE = { type: "durable", outdone: true } as const;

@@ -76,7 +76,7 @@ export class OwnRows {
     const era = eraFromWire(theirs);
     const obstacle = intendedFor === "" ? undefined : this.#parts.whyNoHints();
     if (obstacle !== undefined) {
-      // The wire has no refusal of its own for this. After `recovering`, too, the coordinator asks the next fallback.
+      // The wire has no code for "keeps no hints yet". `recovering` makes the coordinator ask the next fallback.
       const refused = { type: "refused", reason: "recovering", epoch, detail: obstacle } as const;
       return Promise.resolve(mergeRefused(id, refused));
     }

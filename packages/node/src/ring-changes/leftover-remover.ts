@@ -50,7 +50,10 @@ const MERGE_TIMEOUT_MS = 3_000;
 
 type Leftover = ScannedRow & { readonly bucket: Bucket };
 
-/** Deletes rows of partitions that this node gave up. First it makes sure that their primaries lack none of them. */
+/**
+ * Deletes rows of partitions that this node gave up. First it makes sure that their primaries lack none of them. During
+ * a ring change the old primaries still count as primaries, so a row becomes a leftover only when the ring is stable.
+ */
 export class LeftoverRemover {
   readonly #parts: LeftoverRemoverParts;
   readonly #loop: PassLoop;
@@ -94,7 +97,8 @@ export class LeftoverRemover {
   /** To be called with each new ring. A node that owned more for a while may have leftovers under its old placement. */
   onRing(record: RingRecord): void {
     if (this.#cleanPlacement === undefined) return;
-    if (this.#placementOf(record) !== this.#cleanPlacement) this.#cleanPlacement = undefined;
+    if (this.#placementFingerprint(record) !== this.#cleanPlacement)
+      this.#cleanPlacement = undefined;
   }
 
   /** Until all rows were checked under the present ring, the node counts as having leftovers. */
@@ -110,7 +114,7 @@ export class LeftoverRemover {
     const { ring } = cluster;
     const { epoch } = ring.record;
     if (epoch === this.#cleanEpoch) return;
-    const placement = this.#placementOf(ring.record);
+    const placement = this.#placementFingerprint(ring.record);
     if (placement === this.#cleanPlacement) {
       this.#cleanEpoch = epoch;
       return;
@@ -140,7 +144,7 @@ export class LeftoverRemover {
   }
 
   /** A fingerprint of all that decides which rows this node keeps. */
-  #placementOf({ phase, owners, next, featureLevel }: RingRecord): string {
+  #placementFingerprint({ phase, owners, next, featureLevel }: RingRecord): string {
     const ns = [...replicaNumbersOf(this.#parts.buckets.list())].sort();
     return JSON.stringify([phase, owners, next, featureLevel, ns]);
   }

@@ -193,7 +193,8 @@ export class PartitionCopier {
       await copiedPartitions.add(partition, { whole, partial });
   }
 
-  async #copy(source: NodeId, partition: number) {
+  /** Reads one partition from one source, page by page, and stores the rows that this node lacks. */
+  async #copy(source: NodeId, partition: number): ReturnType<typeof readPartition> {
     const { cluster, copiedPartitions } = this.#parts;
     const changeId = cluster.ring.record.change?.id;
     // The first source gives whole rows. After that, most rows are here, and the clocks show which are not.
@@ -222,7 +223,7 @@ export class PartitionCopier {
     return ring.isPrimary(self, partition, n) && ring.oldRing(n).isPrimary(source, partition);
   }
 
-  /** Returns how many of the rows could not be fetched or stored. */
+  /** Stores the rows of a page, and fetches those that came without values. Returns how many of them are missing. */
   async #storePage(source: NodeId, page: PartitionPage): Promise<number> {
     const { clock, cluster } = this.#parts;
     const changeId = cluster.ring.record.change?.id;
@@ -231,7 +232,7 @@ export class PartitionCopier {
       page.rows,
       () => PARALLEL_MERGES,
       async (row) => {
-        // The change may be resumed before this partition is judged, so a row that is left out counts as missing.
+        // The change was paused. Count the row as missing, or the page would pass as complete after a quick resume.
         if (!this.#mayCopy(changeId)) {
           missing++;
           return;

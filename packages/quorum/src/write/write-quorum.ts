@@ -20,7 +20,8 @@ export type WriteVerdict = "ok" | "failed" | "inDoubt";
 
 /**
  * Decides when a write is complete (Dynamo §4.5): W distinct nodes of every group have it on disk. Pure. A recovering
- * replica counts like any other. (For strict writes there is one exception, which `forStrictQuorum` applies before.)
+ * replica counts like any other. The exception is a replica that has lost its disk and may have an old ring: a strict
+ * write does not count it (`forStrictQuorum`).
  */
 export class WriteQuorum {
   readonly #tally: QuorumTally;

@@ -53,12 +53,15 @@ export function write(
 
 /**
  * Carries out one write: mints the version, starts a `WriteRound` that sends the copies, and answers the caller once.
- * After the answer, only copies and hints remain to be done. After each reply of a replica, `#evaluate` looks whether
- * the caller can be answered.
+ * After the answer, only copies and hints remain to be done.
  *
- * The usual way is `begin`, `#mint`, `#onStaged`, `#evaluate`, `#answer`. A new round begins if the own shard has a
- * newer ring (`#mintUnderAnotherRing`), if another replica has one (`onOtherEpoch`), or if an `lww` write has lost to a
- * stamp from the future (`restamp`).
+ * The usual way:
+ * 1. `#mint` asks the own shard for the new version.
+ * 2. `#onStaged` gets it, and has `WriteRound.replicate` send the copies.
+ * 3. The round calls `onReply` for each answer. When W nodes have the write, `#evaluate` calls `#succeed`.
+ *
+ * A new round begins if the own shard has a newer ring (`#mintUnderAnotherRing`), if another replica has one
+ * (`onOtherEpoch`), or if an `lww` write has lost to a stamp from the future (`restamp`).
  *
  * It is a class with callbacks, and not an `async` function, for two reasons. Replies, the deadline and a new ring can
  * come in any order. And each promise costs memory, on a path that every put takes.
@@ -124,7 +127,7 @@ class WriteFlow implements TimedRequest, WriteRoundListener, OutdoneWrite {
     this.#evaluate();
   }
 
-  /** `mayBeStored`: an earlier round may have left the write at some node. This stays true in later rounds. */
+  /** Makes a round under the present ring. `mayBeStored`: an earlier round may have left the write at some node. */
   #newRound(mayBeStored = this.#round.quorum.mayBeStored): WriteRound {
     const { row, bucket, consistency } = this.#request;
     const { replicas } = this.#ports;

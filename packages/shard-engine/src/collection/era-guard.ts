@@ -18,7 +18,7 @@ import { discardPartition, type PartitionIndexes } from "./discard.ts";
  * Keeps deleted keys from coming back. It compares the era of versions with the era of this node, in the transaction
  * that writes them. Versions from before the last closed round are refused. If a node hears of a closed round whose
  * sweep it has missed, its rows and hints of the partition may be old. It then discards all of them, and recovers the
- * partition; a hint that tells of such a round is only refused. See "Eras keep old versions out" in
+ * partition. (If it hears of that round from a hint, it just refuses the hint.) See "Eras keep old versions out" in
  * docs/deletes-and-repair.md.
  */
 export class EraGuard {
@@ -105,7 +105,7 @@ export class EraGuard {
     this.#eraStore.stage(transaction, partition, era, roundId);
   }
 
-  /** Every owner has answered the sweep of a closed round. A node that has not answered may hold an old copy. */
+  /** Deletes all rows and hints of the partition, because some may have been collected, and marks it as recovering. */
   #discardAndRecover(
     transaction: OrderedTransaction,
     partition: number,

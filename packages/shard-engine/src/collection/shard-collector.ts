@@ -59,7 +59,7 @@ export class ShardCollector {
     }
   }
 
-  /** Answers a question from the committed rows. */
+  /** Answers from the committed rows: which rows may be collected, or the vote, which is the first step of a round. */
   answer(transaction: OrderedTransaction, question: CollectionQuestion): CollectionAnswer {
     const { meta, eraStore, clock, actor } = this.#parts;
     const installedRing = ringOfEpoch(meta, question.epoch);

@@ -40,7 +40,11 @@ export const CHANGE_MUTATIONS: readonly Mutation[] = [
   mutationShownBy(
     { file: COLLECTION, title: "a node that left after it alone had answered the sweep" },
     "a new epoch of the ring does not raise the numbers of collection rounds",
-    edit("collection/collection-round.js", "sweptBefore, lastBefore(epoch))", "sweptBefore)"),
+    edit(
+      "collection/collection-round.js",
+      "sweptBefore, lastRoundBeforeEpoch(epoch))",
+      "sweptBefore)",
+    ),
   ),
   mutationShownBy(
     {

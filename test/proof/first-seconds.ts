@@ -15,9 +15,6 @@ const RECORDS = isQuick ? 10_000 : 100_000;
 const SECONDS = isQuick ? { cold: 3, between: 3, warm: 3 } : { cold: 30, between: 45, warm: 30 };
 const COMMANDS = 11;
 
-// Node reads these certificates at each start, before it runs any program. That can take longer than the command.
-delete process.env["NODE_EXTRA_CA_CERTS"];
-
 const cluster = await RealCluster.start(3);
 try {
   console.error(`writing ${thousands(RECORDS)} keys`);

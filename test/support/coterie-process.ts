@@ -144,10 +144,13 @@ export async function command(
   return { code, stdout: out, stderr: err };
 }
 
-/** The environment without variables that would change the behaviour of a command. */
+/**
+ * The environment without variables that would change the behaviour of a command. Extra certificates are left out as
+ * well: Node reads them at each start, which can take as long as the whole command.
+ */
 export function cleanEnvironment(): NodeJS.ProcessEnv {
   const kept = Object.entries(process.env).filter(
-    ([name]) => !/^(COTERIE_|npm_|FORCE_COLOR$|NODE_OPTIONS$|VITEST)/.test(name),
+    ([name]) => !/^(COTERIE_|npm_|FORCE_COLOR$|NODE_(OPTIONS|EXTRA_CA_CERTS)$|VITEST)/.test(name),
   );
   return Object.fromEntries(kept);
 }

@@ -186,7 +186,7 @@ export const MUTATIONS: readonly Mutation[] = [
   mutationShownBy(
     { file: "clocks.test.ts", title: "a node with a wrong clock refuses writes" },
     "a node that knows its clock to be wrong stamps writes all the same",
-    edit("node/replicas/linked-replicas.js", "if (wrong !== undefined)", "if (false)"),
+    edit("node/replicas/linked-replicas.js", "if (whyUntrusted !== undefined)", "if (false)"),
   ),
   mutationShownBy(
     { file: "lost-disks.test.ts", title: "counts for no strict write under the old ring" },

@@ -8,7 +8,7 @@ export const V8_FLAGS: readonly string[] = [
   // for puts.
   "--no-flush-bytecode",
   "--no-memory-reducer",
-  // By default, V8 lets the heap grow to four times what was alive at the last full collection. A node's caches are
+  // By default, V8 lets the heap grow to several times what was alive at the last full collection. Cached rows are
   // outside of the heap, so a full collection is short, and may come more often.
   "--heap-growing-percent=50",
 ];

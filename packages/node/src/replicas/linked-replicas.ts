@@ -337,7 +337,7 @@ function unfrozenCopy(nodes: readonly NodeId[]): readonly NodeId[] {
 }
 
 // Translates the answers of shards and other nodes into the coordinator's types. Only refusals with the reason `epoch`
-// need an epoch, so the others have 0.
+// need an epoch, so those that are made here have 0.
 
 const DURABLE = { type: "durable" } as const;
 const OUTDONE = { type: "durable", outdone: true } as const;

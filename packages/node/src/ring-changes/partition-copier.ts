@@ -232,7 +232,7 @@ export class PartitionCopier {
       page.rows,
       () => PARALLEL_MERGES,
       async (row) => {
-        // The change was paused. Count the row as missing, or the page would pass as complete after a quick resume.
+        // Copying has stopped. Count the row as missing, or the page would pass as complete after a quick resume.
         if (!this.#mayCopy(changeId)) {
           missing++;
           return;

@@ -1,20 +1,116 @@
 // In version 0.1.0 (commit f98fe97), collection rounds were a part of this package. They have moved to
-// `@coterie/collection`. Programs of that version still find them here, under their old names.
-import type { RoundBlocker, RoundStep } from "@coterie/collection";
+// `@coterie/collection`. Programs of that version still find them here, with their old messages.
+import * as collection from "@coterie/collection";
+import type { NodeId } from "@coterie/core";
 
-export {
-  CollectionRound,
-  type RoundAnswer,
-  type RoundEffect,
-  type RoundOptions,
-  type RoundOutcome,
-} from "@coterie/collection";
+type Era = Extract<collection.RoundAnswer, { type: "vote" }>["era"];
+
+/** @deprecated Use `RoundOptions` of `@coterie/collection`. */
+export type RoundOptions<Row> = collection.RoundOptions<Row>;
+
+/** @deprecated Use `RoundMessage` of `@coterie/collection`. `end` is its `close` without rows, and else its `delete`. */
+export type RoundEffect<Row> =
+  | { readonly type: "vote"; readonly to: NodeId; readonly rows: readonly Row[] }
+  | {
+      readonly type: "sweep";
+      readonly to: NodeId;
+      readonly swept: number;
+      readonly collected: number;
+      readonly voter: string | undefined;
+    }
+  | { readonly type: "end"; readonly to: NodeId; readonly rows: readonly Row[] };
+
+/** @deprecated Use `RoundAnswer` of `@coterie/collection`. */
+export type RoundAnswer =
+  | {
+      readonly type: "vote";
+      readonly holds: readonly boolean[];
+      readonly era: Era;
+      readonly recovering: boolean;
+      readonly voter: string;
+    }
+  | { readonly type: "swept" }
+  | {
+      readonly type: "ended";
+      readonly deleted: number;
+      readonly folded: number;
+      readonly kept: number;
+    }
+  | { readonly type: "no"; readonly reason: string };
+
+/** @deprecated Use `RoundOutcome` of `@coterie/collection`. */
+export type RoundOutcome =
+  | Exclude<collection.RoundOutcome, { type: "collected" }>
+  | {
+      readonly type: "collected";
+      readonly swept: number;
+      readonly deleted: number;
+      readonly folded: number;
+    };
+
+/** @deprecated Use `CollectionRound` of `@coterie/collection`. */
+export class CollectionRound<Row> {
+  readonly #round: collection.CollectionRound<Row>;
+
+  constructor(options: RoundOptions<Row>) {
+    this.#round = new collection.CollectionRound(options);
+  }
+
+  get outcome(): RoundOutcome {
+    const { outcome } = this.#round;
+    if (outcome.type !== "collected") return outcome;
+    const { roundNumber, ...rest } = outcome;
+    return { ...rest, swept: roundNumber };
+  }
+
+  get step(): Step {
+    return this.#round.step;
+  }
+
+  begin(): RoundEffect<Row>[] {
+    return this.#round.begin().map(effectOf);
+  }
+
+  receive(from: NodeId, answer: RoundAnswer): RoundEffect<Row>[] {
+    return this.#round.receive(from, presentAnswer(answer, this.step)).map(effectOf);
+  }
+}
+
+function effectOf<Row>(message: collection.RoundMessage<Row>): RoundEffect<Row> {
+  switch (message.type) {
+    case "vote":
+      return message;
+    case "sweep": {
+      const { to, roundNumber, lastClosed, actor } = message;
+      return { type: "sweep", to, swept: roundNumber, collected: lastClosed, voter: actor };
+    }
+    case "close":
+      return { type: "end", to: message.to, rows: [] };
+    case "delete":
+      return { ...message, type: "end" };
+  }
+}
+
+function presentAnswer(answer: RoundAnswer, step: Step): collection.RoundAnswer {
+  switch (answer.type) {
+    case "vote":
+      return answer.recovering
+        ? { type: "no", reason: "it is recovering the partition" }
+        : { ...answer, actor: answer.voter };
+    case "swept":
+      return { type: "sweep" };
+    case "ended":
+      return step === "close" ? { type: "close" } : { ...answer, type: "delete" };
+    case "no":
+      return answer;
+  }
+}
 
 /** @deprecated Use `RoundBlocker` of `@coterie/collection`. */
-export type Blocker = RoundBlocker;
+export type Blocker = collection.RoundBlocker;
 
 /** @deprecated Use `RoundStep` of `@coterie/collection`. */
-export type Step = RoundStep;
+export type Step = collection.RoundStep;
 
 interface Watched {
   readonly clock: string;

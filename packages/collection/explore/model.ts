@@ -1,5 +1,5 @@
 import { commonEra, FIRST_ERA, hasMissedRound, predatesClosedRound } from "@coterie/versions";
-import { CollectionRound, type RoundAnswer, type RoundEffect } from "../src/collection-round.ts";
+import { CollectionRound, type RoundAnswer, type RoundMessage } from "../src/collection-round.ts";
 import {
   type Copy,
   DELETED,
@@ -199,19 +199,19 @@ export class Model {
   }
 
   /** The round after all answers so far, and the messages that have no answer yet. */
-  #round(state: State): { round: CollectionRound<Row>; effects: RoundEffect<Row>[] } {
+  #round(state: State): { round: CollectionRound<Row>; messages: RoundMessage<Row>[] } {
     const round = new CollectionRound<Row>({
       primaries: this.#has("all primaries vote") ? PRIMARIES : ["a"],
       owners: this.#has("every owner is swept") ? ["a", "b", "c"] : PRIMARIES,
       rows: [DELETED],
       sweptBefore: 0,
     });
-    let effects = round.begin();
+    let messages = round.begin();
     for (const [from, answer] of state.answers!) {
       const more = round.receive(from, answer);
-      effects = effects.filter(({ to }) => to !== from).concat(more);
+      messages = messages.filter(({ to }) => to !== from).concat(more);
     }
-    return { round, effects };
+    return { round, messages };
   }
 
   /** Node `a` begins the round when it has the tombstone. Then any message that waits may be answered. */
@@ -219,12 +219,12 @@ export class Model {
     if (state.answers === null) {
       return isDeleted(state.a.row) ? [{ ...state, answers: [] }] : [];
     }
-    const { round, effects } = this.#round(state);
+    const { round, messages } = this.#round(state);
     const step = STEPS.indexOf(round.step);
-    return effects.flatMap((effect) => {
-      const answered = this.#answered(state, effect);
+    return messages.flatMap((message) => {
+      const answered = this.#answered(state, message);
       if (answered === undefined) return [];
-      const entry = [effect.to as Owner, answered.answer, step] as const;
+      const entry = [message.to as Owner, answered.answer, step] as const;
       return [{ ...answered.state, answers: [...state.answers!, entry] }];
     });
   }
@@ -232,30 +232,31 @@ export class Model {
   /** How a node answers a message of the round, and the state after that. Undefined if it cannot answer yet. */
   #answered(
     state: State,
-    effect: RoundEffect<Row>,
+    message: RoundMessage<Row>,
   ): { state: State; answer: RoundAnswer } | undefined {
-    switch (effect.type) {
+    switch (message.type) {
       case "vote":
-        return { state, answer: this.#vote(state[effect.to as Primary]) };
+        return { state, answer: this.#vote(state[message.to as Primary]) };
       case "sweep":
-        return this.#sweep(state, effect);
-      case "end":
-        return this.#end(state, effect);
+        return this.#sweep(state, message);
+      case "close":
+      case "delete":
+        return this.#closeOrDelete(state, message);
     }
   }
 
   #vote({ row, era, start }: Replica): RoundAnswer {
     // Without the rule, the vote may come from before the delete.
     const holds = isDeleted(row) || !this.#has("primaries vote before they are swept");
-    return { type: "vote", holds: [holds], era, recovering: false, voter: `${start}` };
+    return { type: "vote", holds: [holds], era, actor: `${start}` };
   }
 
   #sweep(
     state: State,
-    { to, swept, collected, voter }: Extract<RoundEffect<Row>, { type: "sweep" }>,
+    { to, roundNumber: swept, lastClosed, actor }: Extract<RoundMessage<Row>, { type: "sweep" }>,
   ): { state: State; answer: RoundAnswer } | undefined {
     const no = (reason: string) => ({ state, answer: { type: "no", reason } as const });
-    const answer = { type: "swept" } as const;
+    const answer = { type: "sweep" } as const;
     if (to === "c") {
       const { c } = state;
       const waits = this.#has("hints are delivered before a sweep is answered");
@@ -264,8 +265,8 @@ export class Model {
       return { state: { ...state, c: { ...c, era, round: ROUND } }, answer };
     }
     const replica = state[to as Primary];
-    if (replica.era.swept < collected || replica.era.swept >= swept) return no("is behind");
-    const hasRestarted = voter !== undefined && voter !== `${replica.start}`;
+    if (replica.era.swept < lastClosed || replica.era.swept >= swept) return no("is behind");
+    const hasRestarted = actor !== undefined && actor !== `${replica.start}`;
     if (
       hasRestarted &&
       this.#has("a primary that has restarted since its vote refuses the sweep")
@@ -276,12 +277,12 @@ export class Model {
     return { state: { ...state, [to]: { ...replica, era, round: ROUND } }, answer };
   }
 
-  #end(
+  #closeOrDelete(
     state: State,
-    { to, rows }: Extract<RoundEffect<Row>, { type: "end" }>,
+    { type, to }: Extract<RoundMessage<Row>, { type: "close" | "delete" }>,
   ): { state: State; answer: RoundAnswer } {
     const no = { state, answer: { type: "no", reason: "was not swept" } as const };
-    const closed = { type: "ended", deleted: 0, folded: 0, kept: 0 } as const;
+    const closed = { type: "close" } as const;
     const era = { swept: 1, collected: 1 };
     if (to === "c") {
       const mayRefuse = this.#has("an older hint takes back the answer to the sweep");
@@ -293,9 +294,10 @@ export class Model {
     if (replica.round !== ROUND && mayRefuse) return no;
     const isUnchanged = isDeleted(replica.row);
     const deletes =
-      rows.length > 0 && (isUnchanged || !this.#has("only rows that have not changed are deleted"));
+      type === "delete" &&
+      (isUnchanged || !this.#has("only rows that have not changed are deleted"));
     const row = deletes ? NOTHING : replica.row;
-    const answer = { ...closed, deleted: deletes ? 1 : 0 };
+    const answer = type === "close" ? closed : { type, deleted: deletes ? 1 : 0, folded: 0 };
     return { state: { ...state, [to]: { ...replica, row, era } }, answer };
   }
 }

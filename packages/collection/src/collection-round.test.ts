@@ -16,12 +16,12 @@ function start(options: { rows?: string[]; sweptBefore?: number; epoch?: number 
   return round;
 }
 
-function vote(holds: boolean[], era: Partial<Era> = {}, recovering = false): RoundAnswer {
-  return { type: "vote", holds, era: { swept: 0, collected: 0, ...era }, recovering, voter: "p" };
+function vote(holds: boolean[], era: Partial<Era> = {}): RoundAnswer {
+  return { type: "vote", holds, era: { swept: 0, collected: 0, ...era }, actor: "p" };
 }
 
-const SWEPT: RoundAnswer = { type: "swept" };
-const CLOSED: RoundAnswer = { type: "ended", deleted: 0, folded: 0, kept: 0 };
+const SWEPT: RoundAnswer = { type: "sweep" };
+const CLOSED: RoundAnswer = { type: "close" };
 
 describe("a collection round", () => {
   test("asks every primary whether it holds exactly these rows", () => {
@@ -42,8 +42,8 @@ describe("a collection round", () => {
     expect(round.receive("a", vote([true, true], { swept: 4, collected: 2 }))).toEqual([]);
     expect(round.receive("b", vote([true, true], { swept: 3, collected: 3 }))).toEqual(
       ["a", "b", "c"].map((to) => {
-        const voter = to === "c" ? undefined : "p";
-        return { type: "sweep", to, swept: 5, collected: 3, voter };
+        const actor = to === "c" ? undefined : "p";
+        return { type: "sweep", to, roundNumber: 5, lastClosed: 3, actor };
       }),
     );
   });
@@ -51,17 +51,17 @@ describe("a collection round", () => {
   test("goes on with the rows on which all agree", () => {
     const round = start({ sweptBefore: 8 });
     round.receive("a", vote([true, true]));
-    expect(round.receive("b", vote([false, true]))[0]).toMatchObject({ swept: 9 });
+    expect(round.receive("b", vote([false, true]))[0]).toMatchObject({ roundNumber: 9 });
     for (const node of ["a", "b"]) round.receive(node, SWEPT);
     round.receive("c", SWEPT);
     for (const node of ["a", "b"]) round.receive(node, CLOSED);
     expect(round.receive("c", CLOSED)).toEqual([
-      { type: "end", to: "a", rows: ["k2"] },
-      { type: "end", to: "b", rows: ["k2"] },
+      { type: "delete", to: "a", rows: ["k2"] },
+      { type: "delete", to: "b", rows: ["k2"] },
     ]);
-    round.receive("a", { type: "ended", deleted: 1, folded: 0, kept: 0 });
-    round.receive("b", { type: "ended", deleted: 0, folded: 0, kept: 1 });
-    expect(round.outcome).toEqual({ type: "collected", swept: 9, deleted: 1, folded: 0 });
+    round.receive("a", { type: "delete", deleted: 1, folded: 0 });
+    round.receive("b", { type: "delete", deleted: 0, folded: 0 });
+    expect(round.outcome).toEqual({ type: "collected", roundNumber: 9, deleted: 1, folded: 0 });
   });
 
   test("ends without a sweep when the primaries agree on no row", () => {
@@ -69,17 +69,6 @@ describe("a collection round", () => {
     round.receive("a", vote([true, false]));
     expect(round.receive("b", vote([false, true]))).toEqual([]);
     expect(round.outcome).toEqual({ type: "unequal" });
-  });
-
-  test("is blocked by a recovering primary, whatever it votes", () => {
-    const round = start();
-    round.receive("a", vote([true, true], {}, true));
-    expect(round.receive("b", vote([true, true]))).toEqual([]);
-    expect(round.outcome).toEqual({
-      type: "blocked",
-      at: "vote",
-      by: [{ node: "a", reason: "it is recovering the partition" }],
-    });
   });
 
   test("deletes nothing anywhere while one owner has not answered the sweep, and names it", () => {
@@ -99,9 +88,7 @@ describe("a collection round", () => {
     const round = start();
     for (const node of ["a", "b"]) round.receive(node, vote([true, true]));
     for (const node of ["a", "b"]) round.receive(node, SWEPT);
-    expect(round.receive("c", SWEPT)).toEqual(
-      ["a", "b", "c"].map((to) => ({ type: "end", to, rows: [] })),
-    );
+    expect(round.receive("c", SWEPT)).toEqual(["a", "b", "c"].map((to) => ({ type: "close", to })));
     for (const node of ["a", "b"]) expect(round.receive(node, CLOSED)).toEqual([]);
     expect(round.outcome).toEqual({ type: "pending" });
     expect(round.receive("c", { type: "no", reason: "it did not answer" })).toEqual([]);
@@ -113,8 +100,8 @@ describe("a collection round", () => {
     const numberIn = (epoch: number, swept: number): number => {
       const round = start({ epoch });
       round.receive("a", vote([true, true], { swept }));
-      const [effect] = round.receive("b", vote([true, true]));
-      return effect?.type === "sweep" ? effect.swept : 0;
+      const [message] = round.receive("b", vote([true, true]));
+      return message?.type === "sweep" ? message.roundNumber : 0;
     };
     const first = numberIn(7, 0);
     expect(numberIn(7, first)).toBe(first + 1);

@@ -1,50 +1,41 @@
 import { assert, type NodeId } from "@coterie/core";
-import { type Era, FIRST_ERA, type RoundNumber } from "@coterie/versions";
+import type { Era, RoundNumber } from "@coterie/versions";
 
-/**
- * The messages that a round sends. Each gets one answer, which goes to `CollectionRound.receive`. The steps of a round
- * are vote, sweep, close and delete.
- */
-export type RoundEffect<Row> =
+/** The messages that a round sends, one kind for each step. Each answer goes to `CollectionRound.receive`. */
+export type RoundMessage<Row> =
+  /** Does the primary have exactly these rows? */
   | { readonly type: "vote"; readonly to: NodeId; readonly rows: readonly Row[] }
+  /** Does the owner keep nothing else that could bring them back? */
   | {
       readonly type: "sweep";
       readonly to: NodeId;
-      /** The round's number. */
-      readonly swept: RoundNumber;
+      readonly roundNumber: RoundNumber;
       /** The last closed round that any primary knows of. */
-      readonly collected: RoundNumber;
+      readonly lastClosed: RoundNumber;
       /**
        * The actor that minted at this node when it voted. If another process has started since, its disk may be an
        * older copy, and it refuses. Undefined if the node had no vote.
        */
-      readonly voter: string | undefined;
+      readonly actor: string | undefined;
     }
-  /**
-   * The message for the steps close and delete. It closes the round at an owner, which stores the round's number as
-   * `Era.collected` and refuses older versions from then on. A primary gets the message a second time, with the rows to
-   * delete.
-   */
-  | { readonly type: "end"; readonly to: NodeId; readonly rows: readonly Row[] };
+  /** The owner refuses older versions from now on. */
+  | { readonly type: "close"; readonly to: NodeId }
+  /** The primary deletes or folds these rows, unless they have changed since the vote. */
+  | { readonly type: "delete"; readonly to: NodeId; readonly rows: readonly Row[] };
 
-/** The answer of one node to its last message. */
+/** The answer of one node to its last message. It has the type of that message, unless it is `no`. */
 export type RoundAnswer =
   | {
       readonly type: "vote";
       /** One answer for each row: whether the node has exactly this row on disk. */
       readonly holds: readonly boolean[];
       readonly era: Era;
-      readonly recovering: boolean;
       /** The actor that mints at the node. It changes with each start of the process. */
-      readonly voter: string;
+      readonly actor: string;
     }
-  | { readonly type: "swept" }
-  | {
-      readonly type: "ended";
-      readonly deleted: number;
-      readonly folded: number;
-      readonly kept: number;
-    }
+  | { readonly type: "sweep" }
+  | { readonly type: "close" }
+  | { readonly type: "delete"; readonly deleted: number; readonly folded: number }
   /** The node refused, or did not answer in time. People read the reason after the name of the node. */
   | { readonly type: "no"; readonly reason: string };
 
@@ -59,7 +50,7 @@ export type RoundOutcome =
   /** All primaries have deleted or folded the rows that had not changed. */
   | {
       readonly type: "collected";
-      readonly swept: RoundNumber;
+      readonly roundNumber: RoundNumber;
       /** The most rows that one primary has deleted. */
       readonly deleted: number;
       /** The most rows whose clocks one primary has shortened. */
@@ -104,12 +95,18 @@ export class CollectionRound<Row> {
   readonly #options: RoundOptions<Row>;
   readonly #waiting = new Set<NodeId>();
   readonly #blockers: RoundBlocker[] = [];
-  readonly #voters = new Map<NodeId, string>();
+  /** The actor of each primary at its vote. */
+  readonly #actors = new Map<NodeId, string>();
   readonly #done = { deleted: 0, folded: 0 };
   #step: RoundStep = "vote";
   #rows: readonly Row[];
+  /** For each row: whether all primaries that have voted so far have it. */
   #holds: boolean[];
-  #era: Era = FIRST_ERA;
+  /** The highest sweep, and the last closed round, that any vote has named. */
+  #lastSwept: RoundNumber = 0;
+  #lastClosed: RoundNumber = 0;
+  /** The number of this round. It is chosen after the vote. */
+  #roundNumber: RoundNumber = 0;
   #outcome: RoundOutcome = { type: "pending" };
 
   constructor(options: RoundOptions<Row>) {
@@ -128,12 +125,12 @@ export class CollectionRound<Row> {
     return this.#step;
   }
 
-  begin(): RoundEffect<Row>[] {
+  begin(): RoundMessage<Row>[] {
     return this.#ask(this.#options.primaries, (to) => ({ type: "vote", to, rows: this.#rows }));
   }
 
   /** Takes the answer of `from` to its last question. Returns the next messages when all have answered. */
-  receive(from: NodeId, answer: RoundAnswer): RoundEffect<Row>[] {
+  receive(from: NodeId, answer: RoundAnswer): RoundMessage<Row>[] {
     if (this.#outcome.type !== "pending" || !this.#waiting.delete(from)) return [];
     this.#take(from, answer);
     if (this.#waiting.size > 0) return [];
@@ -145,67 +142,63 @@ export class CollectionRound<Row> {
   }
 
   #take(from: NodeId, answer: RoundAnswer): void {
-    const expected = { vote: "vote", sweep: "swept", close: "ended", delete: "ended" } as const;
-    if (answer.type === "no") this.#blockers.push({ node: from, reason: answer.reason });
-    else if (answer.type !== expected[this.#step]) {
+    if (answer.type === "no") {
+      this.#blockers.push({ node: from, reason: answer.reason });
+    } else if (answer.type !== this.#step) {
       this.#blockers.push({ node: from, reason: "its answer does not belong to the question" });
-    } else if (answer.type === "vote") this.#count(from, answer);
-    else if (answer.type === "ended") {
+    } else if (answer.type === "vote") {
+      const { holds, era, actor } = answer;
+      this.#actors.set(from, actor);
+      this.#holds = this.#holds.map((all, i) => all && holds[i] === true);
+      this.#lastSwept = Math.max(this.#lastSwept, era.swept);
+      this.#lastClosed = Math.max(this.#lastClosed, era.collected);
+    } else if (answer.type === "delete") {
       this.#done.deleted = Math.max(this.#done.deleted, answer.deleted);
       this.#done.folded = Math.max(this.#done.folded, answer.folded);
     }
   }
 
-  #count(
-    from: NodeId,
-    { holds, era, recovering, voter }: Extract<RoundAnswer, { readonly type: "vote" }>,
-  ): void {
-    if (recovering) {
-      this.#blockers.push({ node: from, reason: "it is recovering the partition" });
-      return;
-    }
-    this.#voters.set(from, voter);
-    this.#holds = this.#holds.map((all, i) => all && holds[i] === true);
-    this.#era = {
-      swept: Math.max(this.#era.swept, era.swept),
-      collected: Math.max(this.#era.collected, era.collected),
-    };
-  }
-
-  #advance(): RoundEffect<Row>[] {
-    const { primaries, owners, epoch = 0, sweptBefore } = this.#options;
-    if (this.#step === "vote") {
-      this.#rows = this.#rows.filter((_, i) => this.#holds[i]);
-      if (this.#rows.length === 0) {
+  /** Begins the next step, after all nodes have confirmed the present one. */
+  #advance(): RoundMessage<Row>[] {
+    const { primaries, owners } = this.#options;
+    switch (this.#step) {
+      case "vote":
+        this.#rows = this.#rows.filter((_, i) => this.#holds[i]);
+        if (this.#rows.length > 0) return this.#sweep();
         this.#outcome = { type: "unequal" };
         return [];
-      }
-      const swept = Math.max(this.#era.swept, sweptBefore, lastRoundBeforeEpoch(epoch)) + 1;
-      this.#era = { ...this.#era, swept };
-      this.#step = "sweep";
-      return this.#ask(owners, (to) => ({
-        type: "sweep",
-        to,
-        ...this.#era,
-        voter: this.#voters.get(to),
-      }));
+      case "sweep":
+        this.#step = "close";
+        return this.#ask(owners, (to) => ({ type: "close", to }));
+      case "close":
+        this.#step = "delete";
+        return this.#ask(primaries, (to) => ({ type: "delete", to, rows: this.#rows }));
+      case "delete":
+        this.#outcome = { type: "collected", roundNumber: this.#roundNumber, ...this.#done };
+        return [];
     }
-    if (this.#step === "sweep") {
-      this.#step = "close";
-      // Without rows, `end` only closes the round.
-      return this.#ask(owners, (to) => ({ type: "end", to, rows: [] }));
-    }
-    if (this.#step === "close") {
-      this.#step = "delete";
-      return this.#ask(primaries, (to) => ({ type: "end", to, rows: this.#rows }));
-    }
-    this.#outcome = { type: "collected", swept: this.#era.swept, ...this.#done };
-    return [];
   }
 
-  #ask(nodes: readonly NodeId[], effectOf: (to: NodeId) => RoundEffect<Row>): RoundEffect<Row>[] {
+  /** Gives the round a number above all earlier ones, and sweeps all owners. */
+  #sweep(): RoundMessage<Row>[] {
+    const { owners, epoch = 0, sweptBefore } = this.#options;
+    this.#roundNumber = Math.max(this.#lastSwept, sweptBefore, lastRoundBeforeEpoch(epoch)) + 1;
+    this.#step = "sweep";
+    return this.#ask(owners, (to) => ({
+      type: "sweep",
+      to,
+      roundNumber: this.#roundNumber,
+      lastClosed: this.#lastClosed,
+      actor: this.#actors.get(to),
+    }));
+  }
+
+  #ask(
+    nodes: readonly NodeId[],
+    messageFor: (to: NodeId) => RoundMessage<Row>,
+  ): RoundMessage<Row>[] {
     for (const node of nodes) this.#waiting.add(node);
-    return nodes.map(effectOf);
+    return nodes.map(messageFor);
   }
 }
 

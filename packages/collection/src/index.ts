@@ -2,7 +2,7 @@ export {
   CollectionRound,
   type RoundAnswer,
   type RoundBlocker,
-  type RoundEffect,
+  type RoundMessage,
   type RoundOptions,
   type RoundOutcome,
   type RoundStep,

@@ -4,6 +4,7 @@ import type { SessionServer } from "@coterie/peer-session";
 import type { RingChanges, RingRegister } from "@coterie/rebalance";
 import type { NodeHello, PeerCall, PeerReply } from "@coterie/wire";
 import type { Access } from "./access/access.ts";
+import { connectCallbacks } from "./assembly/connect-callbacks.ts";
 import { buildNodeHealth } from "./assembly/node-health.ts";
 import {
   buildNodeLinearizableKeys,
@@ -165,7 +166,7 @@ export class StorageNode {
       admissionService,
       nodeStart,
     });
-    connect(network, replication, linearizable);
+    connectCallbacks(network, replication, linearizable);
     this.access = network.access;
     this.clients = services.clients;
     this.clientSessions = services.clientSessions;
@@ -327,47 +328,4 @@ export class StorageNode {
     this.#replication.eraSync.start(isFounding);
     this.#replication.collectionLeader.start();
   }
-}
-
-/** Lets earlier parts of the node tell later ones something. */
-function connect(
-  {
-    peers,
-    installedRing,
-    ringGossip,
-    membership,
-    cluster,
-    processes,
-    greeting,
-    ringRegisterClient,
-    users,
-  }: NodeNetwork,
-  { buckets, replicas, handoff, eraSync, leftoverRemover, unrecordedStart }: NodeReplication,
-  { linearizableUpkeep, abandonedReservations }: NodeLinearizableKeys,
-): void {
-  peers.hooks = {
-    hello: () => cluster.hello(),
-    check: (id, theirs, identity) => greeting.check(theirs, identity, id),
-    onUp: (id) => {
-      processes.heard(id);
-      void buckets.exchangeWith(id);
-      void users.exchangeWith(id);
-      if (cluster.hasRing) void ringGossip.agreeWith(id);
-      handoff.passNow();
-    },
-    onArrival: (id) => processes.heard(id),
-  };
-  installedRing.onState = (state) => {
-    ringRegisterClient.learn(state);
-    eraSync.onRing(state.value.record);
-    leftoverRemover.onRing(state.value.record);
-    buckets.withhold();
-    unrecordedStart.onRing();
-    linearizableUpkeep.onRing();
-    abandonedReservations.onRing();
-    membership.forget(state.value.record.removed);
-    // Hints may now belong to other primaries, and a node that leaves must deliver the hints that it keeps.
-    handoff.passNow();
-  };
-  replicas.onMissed = (node, row, versions, era) => handoff.keepHint(node, row, versions, era);
 }

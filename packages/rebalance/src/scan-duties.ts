@@ -22,14 +22,14 @@ export interface ScanDuty {
 export function scanDuties(ring: RingView, rules: readonly QuorumRules[]): readonly ScanDuty[] {
   const cacheKey = rules.map(({ n, wMin }) => `${n} ${wMin}`).join();
   const cached = lastDuties.get(ring.record);
-  if (cached?.name === cacheKey) return cached.duties;
+  if (cached?.cacheKey === cacheKey) return cached.duties;
   const duties = listDuties(ring, rules);
-  lastDuties.set(ring.record, { name: cacheKey, duties });
+  lastDuties.set(ring.record, { cacheKey, duties });
   return duties;
 }
 
 /** Several parts of a node ask for the duties of the same record again and again. Records are immutable. */
-const lastDuties = new WeakMap<RingRecord, { name: string; duties: readonly ScanDuty[] }>();
+const lastDuties = new WeakMap<RingRecord, { cacheKey: string; duties: readonly ScanDuty[] }>();
 
 function listDuties(ring: RingView, rules: readonly QuorumRules[]): readonly ScanDuty[] {
   const duties: ScanDuty[] = [];

@@ -16,6 +16,7 @@ export {
   type CollectionQuestion,
   type CollectRowsCommand,
   isDeletable,
+  type RoundCommand,
   type RoundId,
   type SweepPartitionCommand,
 } from "./commands/collection-commands.ts";

@@ -33,6 +33,7 @@ import { LinearizableStore } from "./linearizable/linearizable-store.ts";
 import { EraStore } from "./meta/era-store.ts";
 import { ShardMeta } from "./meta/shard-meta.ts";
 import { CommittedRows } from "./rows/committed-rows.ts";
+import { RowDropper } from "./rows/row-dropper.ts";
 import { RowWriter, type RowWriterOptions } from "./rows/row-writer.ts";
 import { type OrderedStore, type OrderedTransaction, StorageError } from "./store/ordered-store.ts";
 
@@ -63,6 +64,7 @@ const MUST_BE_SYNCED: Readonly<Record<WriteCommand["type"], boolean>> = {
   setRecovering: true,
   dropDamaged: false,
   sweepPartition: true,
+  closeRound: true,
   collectRows: true,
   adoptEra: true,
   linearizable: true,
@@ -104,6 +106,7 @@ export class ShardEngine {
   readonly #clock: Pick<Clock, "nowMs">;
   readonly #sums = { minted: 0, merged: 0, read: 0, refused: 0, batches: 0, failedBatches: 0 };
   readonly #writer: RowWriter;
+  readonly #dropper: RowDropper;
   readonly #hints: HintStore;
   readonly #hintMinter: HintMinter;
   readonly #eraStore: EraStore;
@@ -179,6 +182,7 @@ export class ShardEngine {
     this.#scrub = new Scrub(leaves, this.#damagedRows, options, options.clock);
     const writer = new RowWriter(meta, indexes, { eraStore, eraGuard }, options);
     this.#writer = writer;
+    this.#dropper = new RowDropper(meta, indexes);
     const { hybridClock, limits } = writer;
     const { random, clock } = options;
     this.#hintMinter = new HintMinter({
@@ -305,20 +309,21 @@ export class ShardEngine {
       case "dropHint":
         return this.#hints.drop(transaction, command);
       case "dropRow":
-        return this.#writer.dropLeftover(transaction, command);
+        return this.#dropper.dropLeftover(transaction, command);
       case "installRing":
         return installRing(this.#meta, transaction, command) ?? { type: "accepted" };
       case "putMeta":
         this.#meta.stageNodeEntry(transaction, command.key, command.value);
         return { type: "accepted" };
       case "dropDamaged":
-        return this.#writer.dropDamaged(transaction, command);
+        return this.#dropper.dropDamaged(transaction, command);
       case "setRecovering":
         return this.#meta.setRecovering(transaction, command) ?? { type: "accepted" };
       case "setRecoveryEpoch":
         this.#meta.setRecoveryEpoch(transaction, command);
         return { type: "accepted" };
       case "sweepPartition":
+      case "closeRound":
       case "collectRows":
         return this.#collector.stage(transaction, command);
       case "linearizable":
@@ -369,8 +374,8 @@ export class ShardEngine {
     const { lost } = this.#leaves;
     if (lost.size === 0 && this.#damagedRows.withDamagedKeys.length === 0) return;
     this.#commitOwn((transaction) => {
-      this.#writer.dropRowsWithDamagedKeys(transaction);
-      for (const partition of lost) this.#writer.recoverLost(transaction, partition);
+      this.#dropper.dropRowsWithDamagedKeys(transaction);
+      for (const partition of lost) this.#dropper.recoverLost(transaction, partition);
     });
   }
 

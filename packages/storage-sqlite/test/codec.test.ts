@@ -138,6 +138,12 @@ const write: fc.Arbitrary<WriteCommand> = fc.oneof(
     collected: epoch,
     actor: optional(hex(16)),
   }),
+  whole<Command<"closeRound">>({
+    type: fc.constant("closeRound"),
+    epoch,
+    partition: fc.nat(65_535),
+    round: hex(16),
+  }),
   whole<Command<"collectRows">>({
     type: fc.constant("collectRows"),
     epoch,

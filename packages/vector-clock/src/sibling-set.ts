@@ -13,7 +13,7 @@ import { IntervalClock } from "./interval-clock.ts";
  * In a set, a dot is first not seen, then present, then gone. Merging takes the later state of the two.
  */
 export interface SiblingSet<V extends { readonly dot: Dot }> {
-  /** The clock of the row: all dots ever seen for the key. Not to be confused with what one reader has seen. */
+  /** What this replica has seen of the key: the dots of its siblings, and of all that they have replaced. */
   readonly context: IntervalClock;
   readonly siblings: readonly V[];
 }
@@ -81,43 +81,51 @@ export interface PutBasis {
 }
 
 /**
- * Adds a new value. It replaces what its writer has seen, and nothing else.
- *
- * An actor has one counter for all its keys, so the dots of one key have gaps. Say that A wrote this key with A:3, and
- * mints A:7 now:
- * - Usually A knows that 4 to 6 went to other keys (`ownedTo` is 3). The clock becomes A:3-7, which is one interval.
- * - After a failed commit it does not know. A:5 may be a write of this key that only other replicas have. A clock of
- *   A:3-7 would erase that write there. So the clock becomes A:3, A:7.
- *
- * The result has two clocks. `set.context` is the new clock of the row. `context` is for the writer: it covers what the
- * writer had seen and the new dot, but no sibling that the writer has not seen.
+ * Adds a new value. It replaces what its writer has seen, and nothing else. Returns the new set, and the writer's new
+ * context: what it had seen and the new dot, but no sibling that it has not seen.
  */
 export function putSibling<V extends { readonly dot: Dot }>(
   set: SiblingSet<V>,
   sibling: V,
-  { seen, ownedTo }: PutBasis,
+  basis: PutBasis,
 ): { readonly set: SiblingSet<V>; readonly context: IntervalClock } {
+  const { seen } = basis;
   const { dot } = sibling;
-  const { actor, counter } = dot;
   assert(
     !set.context.contains(dot) && !seen.contains(dot),
     "the dot of a new write is already covered: the write would be lost",
   );
-  // The gap holds only dots of other keys if the actor knows its last dot of this key, and neither the row nor the
-  // writer has a later one.
-  const mayFillGap =
-    ownedTo !== undefined && set.context.lastOf(actor) === ownedTo && seen.lastOf(actor) <= ownedTo;
-  const withDot = (clock: IntervalClock): IntervalClock =>
-    mayFillGap && clock.contains({ actor, counter: ownedTo })
-      ? clock.extend(actor, ownedTo, counter)
-      : clock.add(dot);
+  const siblings = withSibling(replaceSeen(set, seen).siblings, sibling);
+  const gapFrom = startOfGap(set, dot, basis);
+  const seenByRow = withDot(set.context.join(seen), dot, gapFrom);
+  const seenByWriter = withDot(seen, dot, gapFrom);
+  return { set: { context: seenByRow, siblings }, context: seenByWriter };
+}
 
-  const kept = replaceSeen(set, seen).siblings;
-  const rowClock = withDot(set.context.join(seen));
-  return {
-    set: { context: rowClock, siblings: withSibling(kept, sibling) },
-    context: withDot(seen),
-  };
+/**
+ * An actor has one counter for all its keys, so the dots of one key have gaps. Returns the counter after which the gap
+ * before `dot` holds only dots of other keys. Undefined if that is not certain. Say that A wrote this key with A:3, and
+ * mints A:7 now:
+ * - Usually A knows that 4 to 6 went to other keys (`ownedTo` is 3). The clock becomes A:3-7, which is one interval.
+ * - After a failed commit it does not know. A:5 may be a write of this key that only other replicas have. A clock of
+ *   A:3-7 would erase that write there. So the clock becomes A:3, A:7.
+ */
+function startOfGap(
+  { context }: SiblingSet<{ readonly dot: Dot }>,
+  { actor }: Dot,
+  { seen, ownedTo }: PutBasis,
+): number | undefined {
+  if (ownedTo === undefined) return undefined;
+  const isLastOfKey = context.lastOf(actor) === ownedTo && seen.lastOf(actor) <= ownedTo;
+  return isLastOfKey ? ownedTo : undefined;
+}
+
+/** Adds the dot to a clock, and with it the gap before the dot if the clock has the start of that gap. */
+function withDot(clock: IntervalClock, dot: Dot, gapFrom: number | undefined): IntervalClock {
+  const { actor, counter } = dot;
+  return gapFrom !== undefined && clock.contains({ actor, counter: gapFrom })
+    ? clock.extend(actor, gapFrom, counter)
+    : clock.add(dot);
 }
 
 function withSibling<V extends { readonly dot: Dot }>(

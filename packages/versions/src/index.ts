@@ -62,6 +62,7 @@ export {
   type ValueEncoding,
   type Version,
   type VersionSet,
+  type WriteContent,
 } from "./version.ts";
 export {
   decodeVersions,

@@ -4,7 +4,7 @@ import { type ActorId, type Dot, type IntervalClock, putSibling } from "@coterie
 import { followedBy } from "./follows.ts";
 import { EMPTY_VERSIONS, highestStamp, withTwinsApart, withTwinsJoined } from "./merge.ts";
 import type { Seen } from "./seen.ts";
-import type { Encoding, Mode, Version, VersionSet } from "./version.ts";
+import type { Mode, Version, VersionSet, WriteContent } from "./version.ts";
 
 /** A row as its replica has it. */
 export interface OwnedRow {
@@ -17,7 +17,7 @@ export interface OwnedRow {
 }
 
 /** A client's put or delete, with the dot and the stamp that it gets. */
-export interface MintRequest {
+export interface MintRequest extends WriteContent {
   /** A new dot, higher than every counter that its actor has used. */
   readonly dot: Dot;
   /** In `lww` it must be higher than the stamps of the row and of the request's context (`HybridClock.mintAbove`). */
@@ -29,20 +29,13 @@ export interface MintRequest {
   readonly operationId: string;
   /** Whether an earlier attempt of the operation may have been carried out. */
   readonly repeated: boolean;
-  readonly tombstone: boolean;
-  readonly encoding: Encoding;
-  readonly expiresAtMs: number | undefined;
-  readonly value: Uint8Array;
   /** See `Version.writtenAtMs`. */
   readonly writtenAtMs?: number | undefined;
 }
 
 /** What `mint` has made. */
 export interface MintedSet {
-  /**
-   * The complete new set, to commit and to send to the replicas. Its `context` is the clock of the row. The row's new
-   * `ownedTo` is the counter of the dot.
-   */
+  /** The complete new set, to commit and to send to the replicas. The row's new `ownedTo` is the counter of the dot. */
   readonly set: VersionSet;
   /** For the client: what its request covered, and the new dot. Never a sibling outside `requestContext`. */
   readonly context: IntervalClock;
@@ -103,8 +96,7 @@ export function versionOf(
     expiresAtMs: request.expiresAtMs,
     value: request.value,
   };
-  // The fields must have the same order as in `decodeVersions`. Otherwise V8 compiles all code that reads versions for
-  // two kinds of objects.
+  // In the same order as in `decodeVersions`, for speed (docs/decisions/0024).
   if (request.repeated) version.repeated = true;
   if (follows.length > 0) version.follows = follows;
   if (request.writtenAtMs !== undefined) version.writtenAtMs = request.writtenAtMs;

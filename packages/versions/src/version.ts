@@ -16,18 +16,23 @@ export type Encoding = ValueEncoding | "entry";
  */
 export type Mode = "siblings" | "lww" | "types";
 
-/** One write of a key. Immutable. `value` may be a view of a larger buffer that never changes. */
-export interface Version {
+/** What a client writes: a value, or a tombstone. Each record of a write has these fields, from request to version. */
+export interface WriteContent {
+  /** Whether the write deletes the key. Then `value` is empty. */
+  readonly tombstone: boolean;
+  readonly encoding: Encoding;
+  /** From this time on the value counts as a tombstone, in milliseconds since the Unix epoch. Undefined: never. */
+  readonly expiresAtMs: number | undefined;
+  /** May be a view of a larger buffer that never changes. */
+  readonly value: Uint8Array;
+}
+
+/** One write of a key. Immutable. */
+export interface Version extends WriteContent {
   readonly dot: Dot;
   readonly stamp: HlcStamp;
   /** 32 lower-case hexadecimal digits, drawn by the client. A retry has the same id. */
   readonly operationId: string;
-  /** Whether the write deleted the key. Then `value` is empty. */
-  readonly tombstone: boolean;
-  readonly encoding: Encoding;
-  /** From this time on the version counts as a tombstone, in milliseconds since the Unix epoch. Undefined: never. */
-  readonly expiresAtMs: number | undefined;
-  readonly value: Uint8Array;
   /**
    * Versions of the same operation with higher dots, ascending. They arise when a retry was minted by a node that did
    * not know the first attempt. Absent if there are none. A twin has no twins. See `collapseTwins`.

@@ -181,10 +181,16 @@ export class CollectionLeader {
       tombstones += found.tombstones;
       waiting.grace += found.inGrace;
       if (found.due.length > 0) {
-        const obstacle = await this.#leadRound(partition, n, found.due);
-        const deleted = obstacle === undefined ? found.due.filter(isDeletable).length : 0;
-        // Tombstones that are past their grace period and still there: the round failed, or had no room for them.
-        waiting[obstacle ?? "queued"] += found.tombstones - found.inGrace - deleted;
+        const result = await this.#leadRound(partition, n, found.due);
+        const pastGrace = found.tombstones - found.inGrace;
+        if (typeof result === "string") {
+          waiting[result] += pastGrace;
+        } else {
+          // The round had no room for some, and has left out those on which the primaries differ.
+          const offered = found.due.filter(isDeletable).length;
+          waiting.queued += pastGrace - offered;
+          waiting.unequal += offered - result.deleted;
+        }
       } else if (found.tombstones === 0) {
         this.#obstacles.delete(partition);
       }
@@ -221,12 +227,12 @@ export class CollectionLeader {
     return trees;
   }
 
-  /** Leads one round for these rows. Returns why they are still kept, or undefined if they were collected. */
+  /** Leads one round for these rows. Returns how many it has deleted, or why all are still kept. */
   async #leadRound(
     partition: number,
     n: number,
     rows: readonly CollectableRow[],
-  ): Promise<TombstoneWait | undefined> {
+  ): Promise<{ readonly deleted: number } | TombstoneWait> {
     const { cluster, random, clock, onEvent } = this.#parts;
     const { record } = cluster.ring;
     if (record.phase !== "stable") {
@@ -260,7 +266,7 @@ export class CollectionLeader {
       this.#sums.foldedClocks += outcome.folded;
     }
     onEvent({ type: "collectionRound", partition, outcome: outcome.type, detail: sentence });
-    return outcome.type === "collected" ? undefined : outcome.type;
+    return outcome.type === "collected" ? outcome : outcome.type;
   }
 
   async #ask(to: NodeId, call: CollectionCall): Promise<CollectionResult | string> {

@@ -1,18 +1,12 @@
 import { create } from "@bufbuild/protobuf";
-import type { Refused, RoundId, SweepPartitionCommand } from "@coterie/shard-engine";
+import type { RoundCommand, SweepPartitionCommand } from "@coterie/shard-engine";
 import { hasMissedRound } from "@coterie/versions";
-import {
-  type CollectionCall,
-  type CollectionResult,
-  CollectionResultSchema,
-  type CollectionRow,
-  Refusal,
-} from "@coterie/wire";
+import { type CollectionCall, type CollectionResult, CollectionResultSchema } from "@coterie/wire";
 import type { NodeStore } from "../data-directory/node-store.ts";
 import type { Cluster } from "../membership/cluster.ts";
-import { roundIdFromWire, rowFromWire } from "../wire/collection-call.ts";
+import { type CollectionRequest, collectionRequestOf } from "../wire/collection-call.ts";
 import { eraField } from "../wire/era.ts";
-import { refusalToWire } from "../wire/refusal.ts";
+import { type NodeRefusal, refusalToWire } from "../wire/refusal.ts";
 import { type EraSync, knowledgeToWire } from "./era-sync.ts";
 
 export interface CollectionParticipantParts {
@@ -33,42 +27,34 @@ export class CollectionParticipant {
     this.#parts = parts;
   }
 
-  answer({ epoch, partition, step }: CollectionCall): Promise<CollectionResult> {
-    switch (step.case) {
+  answer(call: CollectionCall): Promise<CollectionResult> {
+    const request = collectionRequestOf(call);
+    switch (request.type) {
       case "vote":
-        return this.#vote(epoch, partition, step.value.rows);
-      case "sweep": {
-        const { round, swept, collected, voter } = step.value;
-        const actor = voter === "" ? undefined : voter;
-        const sweep = { epoch, partition, round: roundIdFromWire(round), swept, collected, actor };
-        return this.#sweep({ type: "sweepPartition", ...sweep });
-      }
-      case "end":
-        return this.#closeAndDelete(
-          epoch,
-          partition,
-          roundIdFromWire(step.value.round),
-          step.value.rows,
-        );
-      case "news":
+        return this.#vote(request);
+      case "sweepPartition":
+        return this.#sweep(request);
+      case "closeRound":
+      case "collectRows":
+        return this.#closeOrDelete(request);
+      case "erasAndMinters":
         return this.#erasAndMinters();
-      case undefined: {
-        // The wire has no reason for this. The round ends whatever the reason is, and its leader reports the detail.
+      case "unknown": {
+        const { epoch, partition } = call;
         const detail = "does not know this step: it runs an older release";
-        const refused = { type: "refused", reason: "storage", epoch, detail } as const;
-        return Promise.resolve(this.#refused(refused, partition));
+        return Promise.resolve(this.#refused({ reason: "unknownStep", epoch, detail }, partition));
       }
     }
   }
 
-  async #vote(epoch: number, partition: number, rows: CollectionRow[]): Promise<CollectionResult> {
-    const question = { type: "vote" as const, epoch, partition, rows: rows.map(rowFromWire) };
+  async #vote(question: Extract<CollectionRequest, { type: "vote" }>): Promise<CollectionResult> {
+    const { epoch, partition } = question;
     const answer = await this.#parts.store.answerCollectionQuestion(question);
     if (answer.type === "refused") return this.#refused(answer, partition);
     if (answer.type !== "vote") throw new Error("a shard answered a vote with something else");
     if (answer.recovering) {
       const detail = "it is recovering the partition";
-      return create(CollectionResultSchema, { refusal: Refusal.RECOVERING, epoch, detail });
+      return this.#refused({ reason: "recovering", epoch, detail }, partition);
     }
     return create(CollectionResultSchema, {
       epoch,
@@ -80,8 +66,8 @@ export class CollectionParticipant {
   }
 
   /**
-   * The shard refuses a sweep while it has hints of the partition. Then the hints are delivered, and the shard is asked
-   * once more.
+   * Checks that this node has no leftovers, and lets the shard check the rest. If the shard has hints of the partition,
+   * they are delivered, and it is asked once more.
    */
   async #sweep(command: SweepPartitionCommand): Promise<CollectionResult> {
     const { epoch, partition } = command;
@@ -90,12 +76,11 @@ export class CollectionParticipant {
     // `leftovers` counts under the ring of the event loop. The shard may have a newer one, so check the epoch here too.
     if (epoch !== present) {
       const detail = `serves under epoch ${present}`;
-      return this.#refused({ type: "refused", reason: "epoch", epoch: present, detail }, partition);
+      return this.#refused({ reason: "epoch", epoch: present, detail }, partition);
     }
-    // Leftovers can bring a deleted key back as hints can, and have no reason of their own on the wire.
     if (leftovers() > 0) {
       const detail = "still holds rows that a ring change took from it";
-      return create(CollectionResultSchema, { refusal: Refusal.HINTS, epoch, detail });
+      return this.#refused({ reason: "leftovers", epoch, detail }, partition);
     }
     let staged = await store.takeCollectionStep(command);
     if (staged.type === "refused" && staged.reason === "hints") {
@@ -108,19 +93,12 @@ export class CollectionParticipant {
     return this.#refused(staged, partition);
   }
 
-  async #closeAndDelete(
-    epoch: number,
-    partition: number,
-    roundId: RoundId,
-    rows: CollectionRow[],
-  ): Promise<CollectionResult> {
-    const command = { type: "collectRows", epoch, partition, round: roundId } as const;
-    const staged = await this.#parts.store.takeCollectionStep({
-      ...command,
-      rows: rows.map(rowFromWire),
-    });
+  /** The shard does all the work of these two steps (`ShardCollector`). */
+  async #closeOrDelete(command: RoundCommand): Promise<CollectionResult> {
+    const { epoch, partition } = command;
+    const staged = await this.#parts.store.takeCollectionStep(command);
     if (staged.type === "refused") return this.#refused(staged, partition);
-    if (staged.type !== "collected") throw new Error("a shard closed a round with something else");
+    if (staged.type !== "collected") return create(CollectionResultSchema, { epoch });
     const { deleted, folded, kept } = staged;
     return create(CollectionResultSchema, { epoch, deleted, folded, kept });
   }
@@ -137,7 +115,7 @@ export class CollectionParticipant {
     return create(CollectionResultSchema, { epoch, eras, actors, ...knowledge });
   }
 
-  #refused(refused: Refused, partition: number): CollectionResult {
+  #refused(refused: NodeRefusal, partition: number): CollectionResult {
     const era = eraField(this.#parts.store.eraOf(partition));
     return create(CollectionResultSchema, { ...refusalToWire(refused), ...era });
   }

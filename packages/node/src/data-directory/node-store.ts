@@ -6,7 +6,6 @@ import {
   type ClearLinearizableCommand,
   type CollectionAnswer,
   type CollectionQuestion,
-  type CollectRowsCommand,
   type CommitResult,
   type HintScanResult,
   type KeptHint,
@@ -21,13 +20,13 @@ import {
   type ReadCommand,
   type ReadLinearizableCommand,
   type ReadResult,
+  type RoundCommand,
   type ScanCommand,
   type ScanResult,
   type ShardMailbox,
   type ShardStats,
   type ShardWrite,
   type Staged,
-  type SweepPartitionCommand,
   shardOfRow,
   type WriteCommand,
 } from "@coterie/shard-engine";
@@ -58,6 +57,7 @@ const CONFIRMS: Readonly<Record<WriteCommand["type"], boolean>> = {
   setRecovering: false,
   dropDamaged: false,
   sweepPartition: false,
+  closeRound: false,
   collectRows: false,
   adoptEra: false,
   linearizable: true,
@@ -150,8 +150,8 @@ export class NodeStore {
     return this.#shardWith(question.partition).collection(question);
   }
 
-  /** Takes a step of a collection round in one partition: answers its sweep, or closes it and deletes rows. */
-  takeCollectionStep(command: SweepPartitionCommand | CollectRowsCommand): Promise<Staged> {
+  /** Takes a step of a collection round in one partition: sweep, close or delete. */
+  takeCollectionStep(command: RoundCommand): Promise<Staged> {
     return this.#changeEra(command);
   }
 
@@ -165,9 +165,7 @@ export class NodeStore {
     return this.adoptEra({ partition, swept: lastClosed, collected: lastClosed });
   }
 
-  async #changeEra(
-    command: SweepPartitionCommand | CollectRowsCommand | AdoptEraCommand,
-  ): Promise<Staged> {
+  async #changeEra(command: RoundCommand | AdoptEraCommand): Promise<Staged> {
     const write = this.#shardWith(command.partition).write(command);
     const staged = await write.staged;
     if (staged.type === "refused") return staged;

@@ -28,7 +28,7 @@ function refusalOf(identity: Identity | undefined, needsIdentity = true): string
   };
   const greeting = new Greeting({
     cluster,
-    helloCheck: { faultOf: () => undefined, remember: () => {} },
+    helloCheck: { whyRefused: () => undefined, remember: () => {} },
     lives: lives as Lives,
     peers: { up: () => [] },
     needsIdentity,

@@ -9,7 +9,7 @@ import type { Peers } from "./peers.ts";
 
 export interface GreetingParts {
   readonly cluster: Pick<Cluster, "clusterId" | "hello">;
-  readonly helloCheck: Pick<HelloCheck, "faultOf" | "remember">;
+  readonly helloCheck: Pick<HelloCheck, "whyRefused" | "remember">;
   readonly lives: Lives;
   readonly peers: Pick<Peers, "up">;
   /** Whether other nodes must prove who they are. */
@@ -41,7 +41,7 @@ export class Greeting {
       if (superseded) this.#hearDenial(id, refused?.message ?? "");
       else this.#deniedBy.delete(id);
     }
-    const fault = refused?.message ?? impostor ?? helloCheck.faultOf(theirs, meant);
+    const fault = refused?.message ?? impostor ?? helloCheck.whyRefused(theirs, meant);
     if (fault === undefined) {
       helloCheck.remember(theirs, meant);
       lives.outbid(knownLife);

@@ -29,7 +29,7 @@ export class HelloCheck {
    * Why this node does not speak with the process that sent this hello. Undefined if it does. `meant` is the node that
    * was dialled.
    */
-  faultOf(theirs: NodeHello, meant?: NodeId): string | undefined {
+  whyRefused(theirs: NodeHello, meant?: NodeId): string | undefined {
     const { address, startId, cluster } = this.#parts;
     const { self } = cluster;
     if (cluster.hasRing && cluster.ring.record.removed.includes(theirs.nodeId)) {

@@ -87,7 +87,7 @@ const NO_OPTIONS: PeerCallOptions = {};
 
 /** The links to all other members, and how fast each has answered lately. */
 export class Peers {
-  /** Must be set before the first link is opened. */
+  /** `connectCallbacks` sets them, before the first link is opened. */
   hooks!: PeerHooks;
   readonly #parts: PeersParts;
   readonly #peers = new Map<NodeId, Peer>();

@@ -56,7 +56,7 @@ export interface LinkedReplicasParts {
  */
 export class LinkedReplicas implements Replicas {
   readonly self: NodeId;
-  /** Keeps a hint for a primary that missed a write. `StorageNode` sets it to `Handoff.keepHint` before any write. */
+  /** Keeps a hint for a primary that missed a write. `connectCallbacks` sets it to `Handoff.keepHint`. */
   onMissed!: Replicas["onMissed"];
   readonly #clock: Clock;
   readonly #clockCheck: Pick<ClockCheck, "whyUntrusted">;
@@ -253,6 +253,10 @@ export class LinkedReplicas implements Replicas {
     return this.#peers.expectedLatencyMs(node);
   }
 
+  /**
+   * A node is down if calls to it fail at once, because its circuit is open. Gossip alone is not enough: it may still
+   * call a node dead to which this one has a session again.
+   */
   isDown(node: NodeId): boolean {
     if (node === this.self) return false;
     if (this.#peers.refuses(node)) return true;

@@ -34,7 +34,7 @@ import type { ClockCheck } from "../membership/clock-check.ts";
 import type { Cluster } from "../membership/cluster.ts";
 import { eraFromWire, eraToWire } from "../wire/era.ts";
 import { ROOM_BYTES } from "../wire/message-room.ts";
-import { refusalToWire } from "../wire/refusal.ts";
+import { type NodeRefusal, refusalToWire } from "../wire/refusal.ts";
 import { isOutdone, mayRestamp } from "./outdone.ts";
 
 export interface OwnRowsParts {
@@ -76,9 +76,7 @@ export class OwnRows {
     const era = eraFromWire(theirs);
     const obstacle = intendedFor === "" ? undefined : this.#parts.whyNoHints();
     if (obstacle !== undefined) {
-      // The wire has no code for "keeps no hints yet". `recovering` makes the coordinator ask the next fallback.
-      const refused = { type: "refused", reason: "recovering", epoch, detail: obstacle } as const;
-      return Promise.resolve(mergeRefused(id, refused));
+      return Promise.resolve(mergeRefused(id, { reason: "keepsNoHints", epoch, detail: obstacle }));
     }
     const restamps = mayRestamp(bucket, repair, this.#parts.clockCheck);
     const write = this.#parts.store.write(
@@ -159,7 +157,7 @@ function unknownBucket(detail: string): ReplicaRefused {
   return { type: "refused", reason: "bucket", epoch: 0, detail };
 }
 
-function mergeRefused(id: number, refused: ReplicaRefused): PeerReply {
+function mergeRefused(id: number, refused: NodeRefusal): PeerReply {
   const value = create(MergeRowResultSchema, refusalToWire(refused));
   return mergeReplyOf(id, value);
 }

@@ -1,13 +1,22 @@
 import { create } from "@bufbuild/protobuf";
 import { type Token, toHex } from "@coterie/core";
 import { encodeChanges } from "@coterie/data-types";
-import type { Bucket, Coordinator, Failed, Receipt, Replicas, WriteOutcome } from "@coterie/quorum";
+import type {
+  Bucket,
+  Coordinator,
+  Failed,
+  Receipt,
+  Replicas,
+  WriteOutcome,
+  WriteRequest,
+} from "@coterie/quorum";
 import { tokenOf } from "@coterie/shard-engine";
 import {
   decodeContextToken,
   decodeVersions,
   encodeContextToken,
   type VersionSet,
+  type WriteContent,
 } from "@coterie/versions";
 import {
   type DeleteRequest,
@@ -39,9 +48,7 @@ const RETRY_AFTER_MS = 100;
 
 const NOTHING = new Uint8Array(0);
 
-/** The coordinator's type of a write. */
-type Write = Parameters<Coordinator["write"]>[0];
-type Content = Pick<Write, "tombstone" | "encoding" | "expiresAtMs" | "value" | "isUpdate">;
+type Content = Pick<WriteRequest, keyof WriteContent | "isUpdate">;
 
 const EFFECTS = {
   written: WriteEffect.WRITTEN,
@@ -98,7 +105,7 @@ export class CoordinatorAdapter {
     return this.#write("coterie.v1.DeleteResponse", request, target, TOMBSTONE);
   }
 
-  /** Changes a key of a bucket with data types. What its removals take must have been looked up. */
+  /** Changes a key of a bucket with data types. Each removal must name its entries: `lookUp` finds them first. */
   async update(request: UpdateRequest, target: RequestTarget): Promise<UpdateResponse | Failure> {
     const changes = shardChangesOf(request, tokenOf(target.row));
     if ("fault" in changes) return invalid(changes.fault);
@@ -202,8 +209,8 @@ export class CoordinatorAdapter {
     const keyToken = tokenOf(row);
     const seen = seenBy(request.context, keyToken);
     if ("fault" in seen) return Promise.resolve(invalid(seen.fault));
-    // Field by field, because a spread is slow on this path (docs/decisions/0024).
-    const write: Write = {
+    // Field by field, for speed (docs/decisions/0024).
+    const write: WriteRequest = {
       row,
       bucket,
       deadlineMs,
@@ -268,7 +275,7 @@ function lookUpCount({ level }: UpdateRequest, { n, r, rMin, w }: Bucket): numbe
 function seenBy(
   contextToken: Uint8Array,
   keyToken: Token,
-): Pick<Write, "context" | "contextStamp" | "follows"> | { fault: string } {
+): Pick<WriteRequest, "context" | "contextStamp" | "follows"> | { fault: string } {
   if (contextToken.length === 0) return { context: NOTHING, contextStamp: undefined, follows: [] };
   const decoded = decodeContextToken(contextToken, keyToken);
   if (decoded.type === "invalid") return { fault: decoded.reason };

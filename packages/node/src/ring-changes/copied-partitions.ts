@@ -1,6 +1,7 @@
 import { ByteReader, ByteWriter, decodeUtf8, encodeUtf8, type NodeId } from "@coterie/core";
 import type { ScanReport } from "@coterie/rebalance";
 import type { NodeStore } from "../data-directory/node-store.ts";
+import type { Obstacle } from "../obstacle.ts";
 
 /** Keys under `once/` are dropped from a restored copy, because the copy lacks what was copied later. */
 const PREFIX = "once/copied/";
@@ -27,8 +28,8 @@ export class CopiedPartitions {
   readonly #copied = new Map<number, Copied>();
   /** The numbers of the entries on disk. */
   readonly #entries = new Set<number>();
-  /** Sources that the present pass could not read, each with the reason as half a sentence. */
-  readonly obstacles = new Map<NodeId, string>();
+  /** Sources that the present pass could not read. */
+  readonly obstacles = new Map<NodeId, Obstacle>();
   /** Sources that were recovering, and are not recorded because their linearizable keys cannot be copied yet. */
   readonly recovering = new Set<NodeId>();
 

@@ -18,6 +18,7 @@ import type { Buckets } from "../buckets/buckets.ts";
 import { type NodeStore, StoreFailure } from "../data-directory/node-store.ts";
 import type { Cluster } from "../membership/cluster.ts";
 import type { Peers } from "../membership/peers.ts";
+import type { Obstacle } from "../obstacle.ts";
 import { PassLoop } from "../pass-loop.ts";
 import type { RingGossip } from "../ring/ring-gossip.ts";
 import { guardDecoding } from "../wire/guard-decoding.ts";
@@ -66,8 +67,8 @@ export class LeftoverRemover {
   /** Number of partitions with leftovers after the last pass. */
   #partitionsLeft = 0;
   #passMs = PASS_PAUSE_MS;
-  /** Primaries that kept the last pass from deleting leftovers, each with the reason as half a sentence. */
-  #obstacles = new Map<NodeId, string>();
+  /** Primaries that kept the last pass from deleting leftovers. */
+  #obstacles = new Map<NodeId, Obstacle>();
 
   constructor(parts: LeftoverRemoverParts) {
     this.#parts = parts;
@@ -94,7 +95,10 @@ export class LeftoverRemover {
     this.#cleanPlacement = undefined;
   }
 
-  /** To be called with each new ring. A node that owned more for a while may have leftovers under its old placement. */
+  /**
+   * To be called with each new ring, also with one that no pass sees. Say that a change gives this node more
+   * partitions, and is aborted. The placement is the old one again, but the copied rows are leftovers.
+   */
   onRing(record: RingRecord): void {
     if (this.#cleanPlacement === undefined) return;
     if (this.#placementFingerprint(record) !== this.#cleanPlacement)
@@ -122,7 +126,7 @@ export class LeftoverRemover {
     const rechecks = this.#rechecks;
     const passMs = this.#passMs;
     this.#passMs = PASS_PAUSE_MS;
-    const obstacles = new Map<NodeId, string>();
+    const obstacles = new Map<NodeId, Obstacle>();
     let left = 0;
     const lanes = (): number => (this.#parts.isQuiet() ? LANES_IF_QUIET : 1);
     const isOver = (): boolean => this.#loop.isStopped || cluster.ring.record.epoch !== epoch;
@@ -153,7 +157,7 @@ export class LeftoverRemover {
   async #deleteIfCopied(
     ring: RingView,
     partition: number,
-    obstacles: Map<NodeId, string>,
+    obstacles: Map<NodeId, Obstacle>,
   ): Promise<boolean> {
     const { epoch } = ring.record;
     // If no primary can be reached, nothing need be read.
@@ -183,12 +187,12 @@ export class LeftoverRemover {
     return isSafe;
   }
 
-  /** Sends the primary the rows that it lacks. Returns undefined, or half a sentence that says why this failed. */
+  /** Sends the primary the rows that it lacks. Returns undefined if it has them all now. */
   async #sendMissing(
     primary: NodeId,
     partition: number,
     rows: readonly Leftover[],
-  ): Promise<string | undefined> {
+  ): Promise<Obstacle | undefined> {
     const held = new Map<string, Uint8Array>();
     const read = await readPartition(
       this.#parts,

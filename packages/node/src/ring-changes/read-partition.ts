@@ -5,6 +5,7 @@ import { Refusal, type RowClock, ScanRowsSchema } from "@coterie/wire";
 import type { NodeStore } from "../data-directory/node-store.ts";
 import type { Cluster } from "../membership/cluster.ts";
 import type { Peers } from "../membership/peers.ts";
+import type { Obstacle } from "../obstacle.ts";
 import type { RingGossip } from "../ring/ring-gossip.ts";
 import { eraFromWire } from "../wire/era.ts";
 import { guardDecoding } from "../wire/guard-decoding.ts";
@@ -21,7 +22,10 @@ const PAGE_TIMEOUT_MS = 3_000;
 
 /** How a partition is read. */
 export interface ReadPartitionOptions {
-  /** A `gainer` copies the partition, and takes over the source's sweeps as well. */
+  /**
+   * Both learn of the source's last closed collection round. A `gainer` takes over the source's whole era, because its
+   * rows will be copies of the source's rows.
+   */
   readonly as: "gainer" | "loser";
   /** Reads whole version sets, as far as they fit into a page, and not only clocks. */
   readonly versions?: boolean;
@@ -38,8 +42,8 @@ export interface PartitionPage {
 
 /** The result of reading a partition at another node. */
 export interface ReadPartitionResult {
-  /** Why the partition could not be read to its end, as half a sentence. Undefined if it was. */
-  readonly obstacle: string | undefined;
+  /** Why the partition could not be read to its end. Undefined if it was. */
+  readonly obstacle: Obstacle | undefined;
   /** The other node may lack rows of the partition. */
   readonly recovering: boolean;
 }
@@ -53,7 +57,7 @@ export async function readPartition(
   source: NodeId,
   partition: number,
   { as, versions = false }: ReadPartitionOptions,
-  onPage: (page: PartitionPage) => Promise<string | undefined>,
+  onPage: (page: PartitionPage) => Promise<Obstacle | undefined>,
 ): Promise<ReadPartitionResult> {
   let recovering = false;
   let from = new Uint8Array();

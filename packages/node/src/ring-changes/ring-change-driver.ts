@@ -2,7 +2,6 @@ import type { Clock, NodeId, Timers } from "@coterie/core";
 import { oldAndNewOwners, type RingRecord, RingView } from "@coterie/hash-ring";
 import { nextStep } from "@coterie/rebalance";
 import type { RingRegisterAcceptor } from "../data-directory/ring-register-acceptor.ts";
-import type { RingRegisterValue } from "../data-directory/ring-register-state.ts";
 import type { Membership } from "../membership/membership.ts";
 import { faultEvent, type NodeEvent } from "../node-event.ts";
 import { PassLoop } from "../pass-loop.ts";
@@ -38,8 +37,7 @@ export class RingChangeDriver {
   readonly #parts: RingChangeDriverParts;
   readonly #loop: PassLoop;
   /** The newest version of the ring register that this node has seen, and when it saw it first. */
-  #version = 0;
-  #changedAtMs = 0;
+  #lastSeen = { version: 0, monotonicMs: 0 };
 
   constructor(parts: RingChangeDriverParts) {
     this.#parts = parts;
@@ -64,8 +62,9 @@ export class RingChangeDriver {
   async #pass(): Promise<void> {
     const { installedRing, acceptor, ringRegister, ringRegisterClient } = this.#parts;
     const { state } = installedRing;
-    if (state === undefined || !this.#isOurTurn(state.value)) return;
+    if (state === undefined) return;
     const { record, version } = state.value;
+    if (!this.#isOurTurn(record, this.#unchangedForMs(version))) return;
     // This node has accepted a newer record, whose proposer may have crashed before it told anybody. A read finds out
     // whether the record was chosen.
     if (acceptor.acceptedVersion > version) {
@@ -77,19 +76,20 @@ export class RingChangeDriver {
     if (record.change !== undefined && !record.change.paused) await this.#drive(record);
   }
 
-  #isOurTurn(value: RingRegisterValue): boolean {
-    const { self, clock, membership } = this.#parts;
-    const { record, version } = value;
-    const monotonicMs = clock.monotonicMs();
-    if (version !== this.#version) {
-      this.#version = version;
-      this.#changedAtMs = monotonicMs;
-    }
+  /** Notes the version of the register, and returns for how long this node has seen no other. */
+  #unchangedForMs(version: number): number {
+    const monotonicMs = this.#parts.clock.monotonicMs();
+    if (version !== this.#lastSeen.version) this.#lastSeen = { version, monotonicMs };
+    return monotonicMs - this.#lastSeen.monotonicMs;
+  }
+
+  #isOurTurn(record: RingRecord, unchangedForMs: number): boolean {
+    const { self, membership } = this.#parts;
     const alive = oldAndNewOwners(record)
       .filter((id) => id === self || membership.stateOf(id) === "alive")
       .sort();
     const turn = alive.indexOf(self);
-    return turn >= 0 && monotonicMs - this.#changedAtMs >= turn * TAKEOVER_WAIT_MS;
+    return turn >= 0 && unchangedForMs >= turn * TAKEOVER_WAIT_MS;
   }
 
   async #drive(record: RingRecord): Promise<void> {

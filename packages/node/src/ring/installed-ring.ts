@@ -23,7 +23,7 @@ export interface InstalledRingParts {
  * rings of other nodes.
  */
 export class InstalledRing {
-  /** Called when a newer state is durable and in force here. Must be set before the first one is. */
+  /** Called when a newer state is durable and in force here. `connectCallbacks` sets it. */
   onState!: (state: RingRegisterState) => void;
   readonly #parts: InstalledRingParts;
   #state: RingRegisterState | undefined;

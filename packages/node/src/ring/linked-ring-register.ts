@@ -46,6 +46,10 @@ export class LinkedRingRegister implements RingRegister {
     return { type: "ok", record: now.value.record };
   }
 
+  /**
+   * Compare-and-set on the ring record: reads the register, lets `decide` make the next record, and writes that one if
+   * the register is still the same. If another node was faster, it begins again with that node's record.
+   */
   async replaceRecord(
     decide: Parameters<RingRegister["replaceRecord"]>[0],
   ): Promise<ReplaceOutcome> {

@@ -1,20 +1,88 @@
+// The steps of collection rounds on the wire, which has the names of release 0.1.0. Its message `end` stands for two
+// steps: without rows it closes the round, and with rows it deletes them.
 import { create } from "@bufbuild/protobuf";
+import type { RoundMessage } from "@coterie/collection";
 import { fromHex, toHex } from "@coterie/core";
-import type { CollectableRow, RoundId } from "@coterie/shard-engine";
-import { type CollectionRow, CollectionRowSchema } from "@coterie/wire";
+import type { CollectableRow, RoundCommand, RoundId } from "@coterie/shard-engine";
+import {
+  type CollectionCall,
+  CollectionCallSchema,
+  type CollectionRow,
+  CollectionRowSchema,
+} from "@coterie/wire";
 
-export function rowToWire({ row, causality, folded }: CollectableRow): CollectionRow {
+/** What all messages of one round have in common. */
+export interface RoundIdentity {
+  readonly epoch: number;
+  readonly partition: number;
+  readonly roundId: RoundId;
+}
+
+/** What a `CollectionCall` asks of its receiver. */
+export type CollectionRequest =
+  | {
+      readonly type: "vote";
+      readonly epoch: number;
+      readonly partition: number;
+      readonly rows: readonly CollectableRow[];
+    }
+  | RoundCommand
+  /** Outside of any round: which rounds were closed, and which actors may still mint? */
+  | { readonly type: "erasAndMinters" }
+  /** A step of a newer release. */
+  | { readonly type: "unknown" };
+
+export function collectionCallOf(
+  { epoch, partition, roundId }: RoundIdentity,
+  message: RoundMessage<CollectableRow>,
+): CollectionCall {
+  const step = stepToWire(fromHex(roundId)!, message);
+  return create(CollectionCallSchema, { epoch, partition, step });
+}
+
+function stepToWire(round: Uint8Array, message: RoundMessage<CollectableRow>) {
+  switch (message.type) {
+    case "vote":
+      return { case: "vote" as const, value: { rows: message.rows.map(rowToWire) } };
+    case "sweep": {
+      const { roundNumber: swept, lastClosed: collected, actor: voter = "" } = message;
+      return { case: "sweep" as const, value: { round, swept, collected, voter } };
+    }
+    case "close":
+      return { case: "end" as const, value: { round, rows: [] } };
+    case "delete":
+      return { case: "end" as const, value: { round, rows: message.rows.map(rowToWire) } };
+  }
+}
+
+export function collectionRequestOf({ epoch, partition, step }: CollectionCall): CollectionRequest {
+  switch (step.case) {
+    case "vote":
+      return { type: "vote", epoch, partition, rows: step.value.rows.map(rowFromWire) };
+    case "sweep": {
+      const { swept, collected, voter } = step.value;
+      const round = toHex(step.value.round);
+      const actor = voter === "" ? undefined : voter;
+      return { type: "sweepPartition", epoch, partition, round, swept, collected, actor };
+    }
+    case "end": {
+      const round = toHex(step.value.round);
+      const rows = step.value.rows.map(rowFromWire);
+      return rows.length === 0
+        ? { type: "closeRound", epoch, partition, round }
+        : { type: "collectRows", epoch, partition, round, rows };
+    }
+    case "news":
+      return { type: "erasAndMinters" };
+    case undefined:
+      return { type: "unknown" };
+  }
+}
+
+function rowToWire({ row, causality, folded }: CollectableRow): CollectionRow {
   return create(CollectionRowSchema, { row, causality, folded: folded ?? new Uint8Array() });
 }
 
-export function rowFromWire({ row, causality, folded }: CollectionRow): CollectableRow {
+function rowFromWire({ row, causality, folded }: CollectionRow): CollectableRow {
   return { row, causality, folded: folded.length === 0 ? undefined : folded };
-}
-
-export function roundIdToWire(roundId: RoundId): Uint8Array {
-  return fromHex(roundId)!;
-}
-
-export function roundIdFromWire(roundId: Uint8Array): RoundId {
-  return toHex(roundId);
 }

@@ -1,8 +1,19 @@
 import type { ReplicaRefusalReason, ReplicaRefused } from "@coterie/quorum";
 import { Refusal } from "@coterie/wire";
 
-/** A reason without a number of its own is sent as `STORAGE`, and `detail` says what it is. */
-const NUMBERS: Readonly<Record<ReplicaRefusalReason, Refusal>> = {
+/** Why this node refuses a call of another node. */
+export interface NodeRefusal extends Omit<ReplicaRefused, "type" | "reason"> {
+  /**
+   * The reason of a replica, or one of these:
+   * - `keepsNoHints`: it does not know yet which collection rounds were closed.
+   * - `leftovers`: it has rows that a ring change took from it, so a collection round must wait.
+   * - `unknownStep`: the call is of a newer release.
+   */
+  readonly reason: ReplicaRefusalReason | "keepsNoHints" | "leftovers" | "unknownStep";
+}
+
+/** The reasons that have a number of their own on the wire. */
+const OWN_NUMBERS = {
   epoch: Refusal.EPOCH,
   notOwner: Refusal.NOT_OWNER,
   overloaded: Refusal.OVERLOADED,
@@ -11,6 +22,14 @@ const NUMBERS: Readonly<Record<ReplicaRefusalReason, Refusal>> = {
   collected: Refusal.COLLECTED,
   recovering: Refusal.RECOVERING,
   hints: Refusal.HINTS,
+} as const;
+
+/** Each other reason is sent with the number that makes the caller do the right thing. `detail` says what it is. */
+const NUMBERS: Readonly<Record<NodeRefusal["reason"], Refusal>> = {
+  ...OWN_NUMBERS,
+  keepsNoHints: Refusal.RECOVERING,
+  leftovers: Refusal.HINTS,
+  unknownStep: Refusal.STORAGE,
   invalid: Refusal.STORAGE,
   contextFromFuture: Refusal.STORAGE,
   drift: Refusal.STORAGE,
@@ -20,11 +39,9 @@ const NUMBERS: Readonly<Record<ReplicaRefusalReason, Refusal>> = {
   clock: Refusal.STORAGE,
 };
 
-/** The reasons by their numbers, `storage` aside. Newer nodes may send other numbers, which count as `storage`, too. */
-const REASONS: ReadonlyMap<Refusal, ReplicaRefusalReason> = new Map(
-  (Object.keys(NUMBERS) as ReplicaRefusalReason[])
-    .filter((reason) => NUMBERS[reason] !== Refusal.STORAGE)
-    .map((reason) => [NUMBERS[reason], reason]),
+/** The reasons by their numbers. Newer nodes may send other numbers, which count as `storage`. */
+const REASONS = new Map<Refusal, ReplicaRefusalReason>(
+  Object.entries(OWN_NUMBERS).map(([reason, number]) => [number, reason as ReplicaRefusalReason]),
 );
 
 /** The fields of a result that say why nothing was done. */
@@ -34,7 +51,7 @@ interface WireRefusal {
   detail: string;
 }
 
-export function refusalToWire({ reason, epoch, detail }: ReplicaRefused): WireRefusal {
+export function refusalToWire({ reason, epoch, detail }: NodeRefusal): WireRefusal {
   return { refusal: NUMBERS[reason], epoch, detail };
 }
 

@@ -65,13 +65,13 @@ export class WriteBack {
     const primaries = new Set(this.#request.placement.writeGroups.flat());
     for (const node of primaries) {
       if (!this.#request.holds(node)) continue;
-      this.#quorum.ask();
+      this.#quorum.noteSent();
       this.#count(node, { type: "durable" });
       primaries.delete(node);
     }
     for (const node of primaries) {
       if (this.#done) return;
-      this.#quorum.ask();
+      this.#quorum.noteSent();
       this.#send(node);
     }
   }

@@ -1,11 +1,5 @@
 import type { RowKey } from "@coterie/core";
-import {
-  type Causality,
-  decodeCausalityOf,
-  type Era,
-  FIRST_ERA,
-  subsumes,
-} from "@coterie/versions";
+import { decodeCausalityOf, type Era, FIRST_ERA, subsumes } from "@coterie/versions";
 import type { Bucket } from "../bucket.ts";
 import type { Placement, Replicas } from "../replicas.ts";
 
@@ -39,10 +33,6 @@ export async function renewCopy(
   if (own.type !== "row" || own.versions === undefined || own.recovering) return undefined;
   const { versions, era = FIRST_ERA } = own;
   if (era.swept <= (late.era?.swept ?? 0)) return undefined;
-  const holds = subsumes(decodedCausality(versions), decodedCausality(late.versions));
+  const holds = subsumes(decodeCausalityOf(versions), decodeCausalityOf(late.versions));
   return holds ? { versions, era } : undefined;
-}
-
-function decodedCausality(versions: Uint8Array): Causality {
-  return decodeCausalityOf(versions);
 }

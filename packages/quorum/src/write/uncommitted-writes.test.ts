@@ -8,7 +8,7 @@ test("a later mint on the same row sends an earlier version on while the earlier
   const first = writes.enter(row(1));
   const elsewhere = writes.enter(row(2));
   const second = writes.enter(row(1));
-  expect([first, second, elsewhere].map(({ isCarried }) => isCarried)).toEqual([
+  expect([first, second, elsewhere].map(({ isInLaterWrite }) => isInLaterWrite)).toEqual([
     true,
     false,
     false,
@@ -16,7 +16,7 @@ test("a later mint on the same row sends an earlier version on while the earlier
   writes.leave(second);
   writes.leave(first);
   const third = writes.enter(row(1));
-  expect([second.isCarried, third.isCarried]).toEqual([false, false]);
+  expect([second.isInLaterWrite, third.isInLaterWrite]).toEqual([false, false]);
 });
 
 test("a mint whose commit has ended is not affected by later ones", () => {
@@ -27,5 +27,9 @@ test("a mint whose commit has ended is not affected by later ones", () => {
   writes.enter(row(1));
   writes.leave(second);
   const third = writes.enter(row(1));
-  expect([first, second, third].map(({ isCarried }) => isCarried)).toEqual([true, true, false]);
+  expect([first, second, third].map(({ isInLaterWrite }) => isInLaterWrite)).toEqual([
+    true,
+    true,
+    false,
+  ]);
 });

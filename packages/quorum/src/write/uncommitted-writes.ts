@@ -4,7 +4,7 @@ import { type RowKey, toHex } from "@coterie/core";
 export interface UncommittedWrite {
   readonly row: string;
   /** A later write to the same row had this one in its version set, and has sent it to other nodes. */
-  readonly isCarried: boolean;
+  readonly isInLaterWrite: boolean;
 }
 
 /** The open writes of one row. */
@@ -18,7 +18,7 @@ class Open implements UncommittedWrite {
   readonly row: string;
   readonly #number: number;
   readonly #openRow: OpenRow;
-  #wasCarried: boolean | undefined;
+  #wasInLaterWrite: boolean | undefined;
 
   constructor(row: string, openRow: OpenRow) {
     this.row = row;
@@ -27,13 +27,13 @@ class Open implements UncommittedWrite {
     this.#number = ++openRow.last;
   }
 
-  get isCarried(): boolean {
-    return this.#wasCarried ?? this.#openRow.last > this.#number;
+  get isInLaterWrite(): boolean {
+    return this.#wasInLaterWrite ?? this.#openRow.last > this.#number;
   }
 
   /** Later writes do not carry this one any more. */
   close(): void {
-    this.#wasCarried = this.isCarried;
+    this.#wasInLaterWrite = this.isInLaterWrite;
   }
 }
 

@@ -16,7 +16,7 @@ function reply(node: string, type: WriteReply["type"]): WriteReply {
 
 test("W durable copies make it ok, and the receipt's nodes are those that have it", () => {
   const write = quorum(2);
-  for (const _ of PRIMARIES) write.ask();
+  for (const _ of PRIMARIES) write.noteSent();
   write.add(reply("c", "durable"));
   write.add(reply("b", "lost"));
   expect(write.verdict).toBe("inDoubt");
@@ -31,7 +31,7 @@ test("before anyone is asked a write can only have failed", () => {
 
 test("a node that was asked and is silent leaves a doubt", () => {
   const write = quorum(2);
-  write.ask();
+  write.noteSent();
   expect(write.verdict).toBe("inDoubt");
 });
 
@@ -45,7 +45,7 @@ test("failed is said exactly when every node that was asked has proved that it d
   fc.assert(
     fc.property(kinds, orders, fc.integer({ min: 1, max: 3 }), (types, order, required) => {
       const write = quorum(required);
-      for (const _ of PRIMARIES) write.ask();
+      for (const _ of PRIMARIES) write.noteSent();
       for (const node of order) write.add(reply(node, types[PRIMARIES.indexOf(node)]!));
       const durable = types.filter((type) => type === "durable").length;
       const proven = types.every((type) => type === "refused" || type === "notSent");

@@ -54,11 +54,6 @@ export class WriteQuorum {
     return this.#possibleHolders > 0;
   }
 
-  /** @deprecated Use `mayBeStored`. */
-  get mayHold(): boolean {
-    return this.mayBeStored;
-  }
-
   /** `failed` promises that the write will never appear. If this cannot be proved, the write is in doubt. */
   get verdict(): WriteVerdict {
     if (this.outcome.type === "reached") return "ok";
@@ -66,7 +61,7 @@ export class WriteQuorum {
   }
 
   /** To be called once for each node that is sent the write. From then on it may have it. */
-  ask(): void {
+  noteSent(): void {
     this.#possibleHolders++;
   }
 
@@ -84,6 +79,16 @@ export class WriteQuorum {
       this.#possibleHolders--;
     }
     return this.outcome;
+  }
+
+  /** @deprecated Use `mayBeStored`. */
+  get mayHold(): boolean {
+    return this.mayBeStored;
+  }
+
+  /** @deprecated Use `noteSent`. */
+  ask(): void {
+    this.noteSent();
   }
 }
 

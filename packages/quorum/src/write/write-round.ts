@@ -161,7 +161,7 @@ export class WriteRound {
   }
 
   #ask(receiver: Receiver): void {
-    this.quorum.ask();
+    this.quorum.noteSent();
     this.#underWay++;
     this.#send(receiver);
   }

@@ -60,11 +60,10 @@ export function write(
  * 2. `#onStaged` gets it, and has `WriteRound.replicate` send the copies.
  * 3. The round calls `onReply` for each answer. When W nodes have the write, `#evaluate` calls `#succeed`.
  *
- * A new round begins if the own shard has a newer ring (`#mintUnderAnotherRing`), if another replica has one
- * (`onOtherEpoch`), or if an `lww` write has lost to a stamp from the future (`restamp`).
+ * The methods stand in this order. Those after them are for failures, ring changes and wrong clocks.
  *
- * It is a class with callbacks, and not an `async` function, for two reasons. Replies, the deadline and a new ring can
- * come in any order. And each promise costs memory, on a path that every put takes.
+ * It is a class with callbacks, and not an `async` function, because replies, the deadline and a new ring can come in
+ * any order.
  */
 class WriteFlow implements TimedRequest, WriteRoundListener, OutdoneWrite {
   readonly #ports: Ports;
@@ -118,37 +117,6 @@ class WriteFlow implements TimedRequest, WriteRoundListener, OutdoneWrite {
     this.#mint();
   }
 
-  get deadlineMs(): number {
-    return this.#request.deadlineMs;
-  }
-
-  onDeadline(): void {
-    this.#giveUp("deadline", "the deadline passed");
-    this.#evaluate();
-  }
-
-  /** Makes a round under the present ring. `mayBeStored`: an earlier round may have left the write at some node. */
-  #newRound(mayBeStored = this.#round.quorum.mayBeStored): WriteRound {
-    const { row, bucket, consistency } = this.#request;
-    const { replicas } = this.#ports;
-    const placement = replicas.placement(row, bucket);
-    const isPrimary = placement.writeGroups.some((group) => group.includes(replicas.self));
-    // A primary mints into its row, a fallback into a hint. Once the version is minted, no later ring changes that.
-    if (this.#minted === undefined) this.#mintsAsPrimary = isPrimary;
-    const deadlineMs = this.#replicationDeadlineMs;
-    return new WriteRound(
-      this,
-      { replicas, row, bucket, placement, deadlineMs },
-      {
-        required: this.#required,
-        strict: consistency.strict,
-        // A later ring may have made this fallback a primary. Then it is sent a copy like the others.
-        asFallback: !this.#mintsAsPrimary && !isPrimary,
-        mayBeStored,
-      },
-    );
-  }
-
   /** Asks the own shard for the new version, unless it is clear already that the write cannot succeed here. */
   #mint(): void {
     const { replicas } = this.#ports;
@@ -165,7 +133,7 @@ class WriteFlow implements TimedRequest, WriteRoundListener, OutdoneWrite {
     } else if (unreachable !== undefined) {
       this.#giveUp("unreachable", unreachable);
     } else {
-      quorum.ask();
+      quorum.noteSent();
       const { epoch } = placement;
       const { staged, durable } = replicas.mint({
         type: "mint",
@@ -180,128 +148,19 @@ class WriteFlow implements TimedRequest, WriteRoundListener, OutdoneWrite {
     }
   }
 
-  /** The own shard has minted the version, which is not durable yet, or has refused. Sends the copies, or gives up. */
+  /** The own shard has minted the version, which is not durable yet. Sends the copies. */
   #onStaged(staged: MintStaged, durable: Promise<ReplicaWrite>): void {
-    const { self } = this.#ports.replicas;
     if (staged.type === "minted") {
       this.#minted = staged;
       this.#round.replicate(staged, this.#onceCommitted(staged, durable));
-      return;
-    }
-    const role = this.#mintsAsPrimary ? "primary" : "fallback";
-    this.#round.quorum.add({ node: self, role, type: staged.type });
-    if (staged.type === "lost") {
-      this.#giveUp("unreachable", `${self}: ${staged.reason}`);
-      return;
-    }
-    const { epoch, detail } = staged;
-    const reason = reasonOf(staged);
-    if (reason === "epoch") {
-      this.#mintUnderAnotherRing(epoch, detail);
-    } else if (!isRequestFault(reason)) {
-      this.#giveUp(reason, `${self}: ${detail}`);
-    } else if (this.#round.quorum.mayBeStored) {
-      // The write was minted and sent before (see `restamp`), so it is in doubt.
-      this.#giveUp("unreachable", `${self}: ${detail}`);
     } else {
-      this.#answer({ type: "invalid", detail, byReplica: true });
+      this.#onNotMinted(staged);
     }
   }
 
-  /**
-   * Waits for this node's own commit. `refused` tells the quorum that the version is not stored, and `lost` that it may
-   * be. A failed commit becomes `lost` in two cases:
-   * - An earlier attempt of this write had stored the version.
-   * - Another write has spread it. Say that A and then B are staged for one row. B sends the whole row to the other
-   *   primaries, with A in it. If the commit fails now, and A's own copies are refused, they may still have A.
-   */
-  #onceCommitted(
-    { repeated: wasThere }: { readonly repeated: boolean },
-    durable: Promise<ReplicaWrite>,
-  ): Promise<ReplicaWrite> {
-    const { uncommittedWrites } = this.#tools;
-    const uncommitted = uncommittedWrites.enter(this.#request.row);
-    const onReply = (reply: ReplicaWrite): ReplicaWrite => {
-      uncommittedWrites.leave(uncommitted);
-      if (reply.type !== "refused" || !(wasThere || uncommitted.isCarried)) return reply;
-      return { type: "lost", reason: reply.detail };
-    };
-    return durable.then(onReply, (error) => onReply({ type: "lost", reason: String(error) }));
-  }
-
-  #mintUnderAnotherRing(epoch: number, detail: string): void {
-    const { self } = this.#ports.replicas;
-    // A write that was acknowledged and must be minted again has as much time as its copies.
-    const deadlineMs = this.isCallerWaiting ? this.deadlineMs : this.#replicationDeadlineMs;
-    this.#agreement.seek(self, epoch, deadlineMs, (agreed) => {
-      // After `ok`, this is a restamp. It must go on, or the acknowledged write would lose to a future stamp.
-      if (!this.isCallerWaiting && this.#answered !== "ok") return;
-      if (agreed) {
-        this.#round = this.#newRound();
-        this.#mint();
-      } else {
-        this.#giveUp("epoch", detail);
-      }
-    });
-  }
-
-  // The round calls these (`WriteRoundListener`).
-
-  get isCallerWaiting(): boolean {
-    return this.#answered === undefined;
-  }
-
+  /** A copy was confirmed, refused or lost. */
   onReply(round: WriteRound): void {
-    if (this.#round === round) this.#evaluate();
-  }
-
-  /** If the other node had the older ring, it alone is asked again. Otherwise a new round asks all nodes. */
-  onOtherEpoch(
-    round: WriteRound,
-    node: NodeId,
-    epoch: number,
-    then: (agreed: boolean) => void,
-  ): void {
-    if (this.#round !== round) return;
-    this.#agreement.seek(node, epoch, this.#replicationDeadlineMs, (agreed) => {
-      if (this.#round !== round) return;
-      const next = this.#newRound();
-      if (!agreed || next.placement.epoch === round.placement.epoch) {
-        then(agreed);
-      } else {
-        this.#round = next;
-        next.replicate(this.#minted!);
-        this.#evaluate();
-      }
-    });
-  }
-
-  onOutdone(round: WriteRound, node: NodeId, then: (counts: boolean) => void): void {
-    this.#outdoneCopies ??= new OutdoneCopies(this);
-    this.#outdoneCopies.settle(round, node, then);
-  }
-
-  // For `OutdoneCopies`, which decides what follows when an `lww` write has lost at a replica.
-
-  get minted(): Extract<MintStaged, { type: "minted" }> {
-    return this.#minted!;
-  }
-
-  isCurrent(round: WriteRound): boolean {
-    return this.#round === round;
-  }
-
-  /** Mints the write again with a stamp above that of the version to which it has lost, and sends it anew. */
-  restamp(above: HlcStamp): void {
-    const { stamp } = this.minted;
-    // The row still has our first version. Say that we have seen its stamp. Otherwise the shard would take that version
-    // for a later write of somebody else, and mint nothing.
-    const contextStamp = laterStamp(this.#request.contextStamp ?? stamp, stamp);
-    const restamp = { above, isAcknowledged: !this.isCallerWaiting };
-    const again = { restamp, contextStamp, retry: true };
-    this.#request = { ...this.#request, ...again };
-    this.#round = this.#newRound();
-    this.#mint();
+    if (this.isCurrent(round)) this.#evaluate();
   }
 
   /** Answers the caller if W is reached, or can no longer be reached. */
@@ -332,21 +191,6 @@ class WriteFlow implements TimedRequest, WriteRoundListener, OutdoneWrite {
     this.#answer({ type: "ok", context, follows, stamp, effect, receipt });
   }
 
-  /** Answers that W cannot be reached: `failed` if it is certain that nothing was written, otherwise `inDoubt`. */
-  #giveUp(reason: FailureReason, why: string): void {
-    const { quorum, failures } = this.#round;
-    const { required, received } = quorum.progress;
-    const because = [why, ...failures].join("; ");
-    if (quorum.verdict === "failed") {
-      const detail = `not written: the write needs ${required} durable copies (${because})`;
-      this.#answer({ type: "failed", reason, required, received, detail });
-    } else {
-      const { operationId } = this.#request;
-      const detail = `in doubt: the write needs ${required} durable copies and ${received} confirmed (${because}). Some replica may have it. A retry with the same operation id is safe`;
-      this.#answer({ type: "inDoubt", required, received, operationId, detail });
-    }
-  }
-
   /** Answers the caller. Only the first call has an effect. */
   #answer(outcome: WriteOutcome): void {
     if (!this.isCallerWaiting) return;
@@ -366,5 +210,169 @@ class WriteFlow implements TimedRequest, WriteRoundListener, OutdoneWrite {
       const { versions, era } = copy;
       void this.#ports.replicas.onMissed(node, this.#request.row, versions, era);
     }
+  }
+
+  /** Makes a round under the present ring. `mayBeStored`: an earlier round may have left the write at some node. */
+  #newRound(mayBeStored = this.#round.quorum.mayBeStored): WriteRound {
+    const { row, bucket, consistency } = this.#request;
+    const { replicas } = this.#ports;
+    const placement = replicas.placement(row, bucket);
+    const isPrimary = placement.writeGroups.some((group) => group.includes(replicas.self));
+    // A primary mints into its row, a fallback into a hint. Once the version is minted, no later ring changes that.
+    if (this.#minted === undefined) this.#mintsAsPrimary = isPrimary;
+    const deadlineMs = this.#replicationDeadlineMs;
+    return new WriteRound(
+      this,
+      { replicas, row, bucket, placement, deadlineMs },
+      {
+        required: this.#required,
+        strict: consistency.strict,
+        // A later ring may have made this fallback a primary. Then it is sent a copy like the others.
+        asFallback: !this.#mintsAsPrimary && !isPrimary,
+        mayBeStored,
+      },
+    );
+  }
+
+  isCurrent(round: WriteRound): boolean {
+    return this.#round === round;
+  }
+
+  get isCallerWaiting(): boolean {
+    return this.#answered === undefined;
+  }
+
+  // When the write fails.
+
+  get deadlineMs(): number {
+    return this.#request.deadlineMs;
+  }
+
+  onDeadline(): void {
+    this.#giveUp("deadline", "the deadline passed");
+    this.#evaluate();
+  }
+
+  /** The own shard has refused the write, or has not answered. */
+  #onNotMinted(failure: Exclude<MintStaged, { type: "minted" }>): void {
+    const { self } = this.#ports.replicas;
+    const role = this.#mintsAsPrimary ? "primary" : "fallback";
+    this.#round.quorum.add({ node: self, role, type: failure.type });
+    if (failure.type === "lost") {
+      this.#giveUp("unreachable", `${self}: ${failure.reason}`);
+      return;
+    }
+    const { epoch, detail } = failure;
+    const reason = reasonOf(failure);
+    if (reason === "epoch") {
+      this.#mintUnderAnotherRing(epoch, detail);
+    } else if (!isRequestFault(reason)) {
+      this.#giveUp(reason, `${self}: ${detail}`);
+    } else if (this.#round.quorum.mayBeStored) {
+      // The write was minted and sent before (see `restamp`), so it is in doubt.
+      this.#giveUp("unreachable", `${self}: ${detail}`);
+    } else {
+      this.#answer({ type: "invalid", detail, byReplica: true });
+    }
+  }
+
+  /**
+   * Waits for this node's own commit. `refused` tells the quorum that the version is not stored, and `lost` that it may
+   * be. A failed commit becomes `lost` in two cases:
+   * - An earlier attempt of this write had stored the version.
+   * - Another write has spread it. Say that A and then B are staged for one row. B sends the whole row to the other
+   *   primaries, with A in it. If the commit fails now, and A's own copies are refused, they may still have A.
+   */
+  #onceCommitted(
+    { repeated: wasThere }: { readonly repeated: boolean },
+    durable: Promise<ReplicaWrite>,
+  ): Promise<ReplicaWrite> {
+    const { uncommittedWrites } = this.#tools;
+    const uncommitted = uncommittedWrites.enter(this.#request.row);
+    const onReply = (reply: ReplicaWrite): ReplicaWrite => {
+      uncommittedWrites.leave(uncommitted);
+      if (reply.type !== "refused" || !(wasThere || uncommitted.isInLaterWrite)) return reply;
+      return { type: "lost", reason: reply.detail };
+    };
+    return durable.then(onReply, (error) => onReply({ type: "lost", reason: String(error) }));
+  }
+
+  /** Answers that W cannot be reached: `failed` if it is certain that nothing was written, otherwise `inDoubt`. */
+  #giveUp(reason: FailureReason, why: string): void {
+    const { quorum, failures } = this.#round;
+    const { required, received } = quorum.progress;
+    const because = [why, ...failures].join("; ");
+    if (quorum.verdict === "failed") {
+      const detail = `not written: the write needs ${required} durable copies (${because})`;
+      this.#answer({ type: "failed", reason, required, received, detail });
+    } else {
+      const { operationId } = this.#request;
+      const detail = `in doubt: the write needs ${required} durable copies and ${received} confirmed (${because}). Some replica may have it. A retry with the same operation id is safe`;
+      this.#answer({ type: "inDoubt", required, received, operationId, detail });
+    }
+  }
+
+  // When the ring has changed.
+
+  /** The own shard has a newer ring than this write. Mints again once this node has that ring in force. */
+  #mintUnderAnotherRing(epoch: number, detail: string): void {
+    const { self } = this.#ports.replicas;
+    // A write that was acknowledged and must be minted again has as much time as its copies.
+    const deadlineMs = this.isCallerWaiting ? this.deadlineMs : this.#replicationDeadlineMs;
+    this.#agreement.seek(self, epoch, deadlineMs, (agreed) => {
+      // After `ok`, this is a restamp. It must go on, or the acknowledged write would lose to a future stamp.
+      if (!this.isCallerWaiting && this.#answered !== "ok") return;
+      if (agreed) {
+        this.#round = this.#newRound();
+        this.#mint();
+      } else {
+        this.#giveUp("epoch", detail);
+      }
+    });
+  }
+
+  /** A replica has another ring. If it is the older one, that replica is asked again. Otherwise a new round asks all. */
+  onOtherEpoch(
+    round: WriteRound,
+    node: NodeId,
+    epoch: number,
+    then: (agreed: boolean) => void,
+  ): void {
+    if (!this.isCurrent(round)) return;
+    this.#agreement.seek(node, epoch, this.#replicationDeadlineMs, (agreed) => {
+      if (!this.isCurrent(round)) return;
+      const next = this.#newRound();
+      if (!agreed || next.placement.epoch === round.placement.epoch) {
+        then(agreed);
+      } else {
+        this.#round = next;
+        next.replicate(this.#minted!);
+        this.#evaluate();
+      }
+    });
+  }
+
+  // When an `lww` write has lost to a stamp from the future. `OutdoneCopies` decides what follows.
+
+  onOutdone(round: WriteRound, node: NodeId, then: (counts: boolean) => void): void {
+    this.#outdoneCopies ??= new OutdoneCopies(this);
+    this.#outdoneCopies.settle(round, node, then);
+  }
+
+  get minted(): Extract<MintStaged, { type: "minted" }> {
+    return this.#minted!;
+  }
+
+  /** Mints the write again with a stamp above that of the version to which it has lost, and sends it anew. */
+  restamp(above: HlcStamp): void {
+    const { stamp } = this.minted;
+    // The row still has our first version. Say that we have seen its stamp. Otherwise the shard would take that version
+    // for a later write of somebody else, and mint nothing.
+    const contextStamp = laterStamp(this.#request.contextStamp ?? stamp, stamp);
+    const restamp = { above, isAcknowledged: !this.isCallerWaiting };
+    const again = { restamp, contextStamp, retry: true };
+    this.#request = { ...this.#request, ...again };
+    this.#round = this.#newRound();
+    this.#mint();
   }
 }

@@ -17,12 +17,13 @@ import {
   type CollectionQuestion,
   type CollectRowsCommand,
   isDeletable,
+  type RoundCommand,
   type SweepPartitionCommand,
 } from "../commands/collection-commands.ts";
 import { isRefused, type Refused, refused } from "../commands/refusal.ts";
 import type { EraStore } from "../meta/era-store.ts";
 import { ringOfEpoch } from "../meta/ring-check.ts";
-import type { ShardMeta, ShardRing } from "../meta/shard-meta.ts";
+import type { ShardMeta } from "../meta/shard-meta.ts";
 import { getRow } from "../row-format/held-row.ts";
 import { encodeRow } from "../row-format/row-codec.ts";
 import { partitionOfRow, partitionRange } from "../row-format/row-key.ts";
@@ -39,6 +40,9 @@ export interface ShardCollectorParts extends PartitionIndexes {
   readonly actor: () => ActorId | undefined;
 }
 
+type Accepted = typeof ACCEPTED;
+const ACCEPTED = { type: "accepted" } as const;
+
 /** Carries out the steps of collection rounds at one shard. Each step checks its conditions in its own transaction. */
 export class ShardCollector {
   readonly #parts: ShardCollectorParts;
@@ -47,29 +51,41 @@ export class ShardCollector {
     this.#parts = parts;
   }
 
-  stage(
-    transaction: OrderedTransaction,
-    command: SweepPartitionCommand | CollectRowsCommand,
-  ): Collected | { readonly type: "accepted" } | Refused {
+  /** Answers from the committed rows: which rows may be collected, or the vote. */
+  answer(transaction: OrderedTransaction, question: CollectionQuestion): CollectionAnswer {
+    const { meta, clock } = this.#parts;
+    const installedRing = ringOfEpoch(meta, question.epoch);
+    if (isRefused(installedRing)) return installedRing;
+    const { partition } = question;
+    if (question.type === "vote") return this.#vote(transaction, partition, question.rows);
+    const range = partitionRange(partition, meta.partitions);
+    return candidatesIn(transaction, range, question, clock.nowMs());
+  }
+
+  /** Carries out one of the steps after the vote. A round must begin and end under the same stable ring. */
+  stage(transaction: OrderedTransaction, command: RoundCommand): Collected | Accepted | Refused {
+    const installedRing = ringOfEpoch(this.#parts.meta, command.epoch);
+    if (isRefused(installedRing)) return installedRing;
+    const { phase } = installedRing.ring.record;
+    if (phase !== "stable") return refused("epoch", "a ring change is on its way");
     switch (command.type) {
       case "sweepPartition":
         return this.#sweep(transaction, command);
+      case "closeRound":
+        return this.#close(transaction, command) ?? ACCEPTED;
       case "collectRows":
-        return this.#closeAndDelete(transaction, command);
+        return this.#close(transaction, command) ?? this.#delete(transaction, command);
     }
   }
 
-  /** Answers from the committed rows: which rows may be collected, or the vote, which is the first step of a round. */
-  answer(transaction: OrderedTransaction, question: CollectionQuestion): CollectionAnswer {
+  /** Step 1: says of each row whether this shard has it exactly as the leader has it. */
+  #vote(
+    transaction: OrderedTransaction,
+    partition: number,
+    rows: readonly CollectableRow[],
+  ): CollectionAnswer {
     const { meta, eraStore, clock, actor } = this.#parts;
-    const installedRing = ringOfEpoch(meta, question.epoch);
-    if (isRefused(installedRing)) return installedRing;
     const nowMs = clock.nowMs();
-    if (question.type === "candidates") {
-      const range = partitionRange(question.partition, meta.partitions);
-      return candidatesIn(transaction, range, question, nowMs);
-    }
-    const { partition, rows } = question;
     return {
       type: "vote",
       holds: rows.map((each) => hasExactly(transaction, each, nowMs)),
@@ -79,32 +95,27 @@ export class ShardCollector {
     };
   }
 
-  /** Stores the number of the round as `swept`, if this node has nothing that could bring back a collected row. */
-  #sweep(
-    transaction: OrderedTransaction,
-    command: SweepPartitionCommand,
-  ): { readonly type: "accepted" } | Refused {
-    const { epoch, partition, round: roundId, swept, actor } = command;
+  /** Step 2: stores the number of the round, if this node has nothing that could bring back a collected row. */
+  #sweep(transaction: OrderedTransaction, command: SweepPartitionCommand): Accepted | Refused {
+    const { partition, round: roundId, swept: roundNumber, actor: actorAtVote } = command;
     const { meta, eraStore, hints } = this.#parts;
-    const installedRing = ringIfStable(meta, epoch);
-    if (isRefused(installedRing)) return installedRing;
     const ours = eraStore.current(partition);
     // This sweep was answered before, and that answer was lost. The hints were checked then, so the answer still holds.
-    if (ours.swept === swept && eraStore.currentRoundId(partition) === roundId)
-      return { type: "accepted" };
+    if (ours.swept === roundNumber && eraStore.currentRoundId(partition) === roundId)
+      return ACCEPTED;
     if (hasMissedRound(ours, command)) {
       return refused(
         "collected",
         `it has missed collection ${command.collected} of partition ${partition}`,
       );
     }
-    if (actor !== undefined && actor !== this.#parts.actor()) {
+    if (actorAtVote !== undefined && actorAtVote !== this.#parts.actor()) {
       return refused("recovering", "it was restarted since it voted");
     }
     if (meta.isCurrentlyRecovering(partition)) {
       return refused("recovering", `it is recovering partition ${partition}`);
     }
-    if (swept <= ours.swept) {
+    if (roundNumber <= ours.swept) {
       return refused("collected", `it has answered round ${ours.swept} of partition ${partition}`);
     }
     const { from, to } = partitionRange(partition, meta.partitions);
@@ -113,22 +124,16 @@ export class ShardCollector {
       const whom = hints.intendedFor(hint.key, hint.value);
       return refused("hints", `it keeps hints of partition ${partition} for ${whom}`);
     }
-    eraStore.stage(transaction, partition, { swept, collected: ours.collected }, roundId);
-    return { type: "accepted" };
+    eraStore.stage(transaction, partition, { ...ours, swept: roundNumber }, roundId);
+    return ACCEPTED;
   }
 
-  /**
-   * Closes the round: from now on this node refuses older versions. A primary gets the command a second time, with the
-   * rows to delete.
-   */
-  #closeAndDelete(
+  /** Step 3: closes the round that this node was swept for. From now on, `EraGuard` refuses older versions. */
+  #close(
     transaction: OrderedTransaction,
-    { epoch, partition, round: roundId, rows }: CollectRowsCommand,
-  ): Collected | Refused {
+    { partition, round: roundId }: RoundCommand,
+  ): Refused | undefined {
     const { meta, eraStore } = this.#parts;
-    const installedRing = ringIfStable(meta, epoch);
-    if (isRefused(installedRing)) return installedRing;
-    const ours = eraStore.current(partition);
     if (eraStore.currentRoundId(partition) !== roundId) {
       return refused(
         "collected",
@@ -138,13 +143,18 @@ export class ShardCollector {
     if (meta.isCurrentlyRecovering(partition)) {
       return refused("recovering", `it is recovering partition ${partition}`);
     }
+    const { swept } = eraStore.current(partition);
+    eraStore.stage(transaction, partition, { swept, collected: swept }, roundId);
+    return undefined;
+  }
+
+  /** Step 4: deletes or folds the rows. */
+  #delete(transaction: OrderedTransaction, { partition, rows }: CollectRowsCommand): Collected {
     const done = { deleted: 0, folded: 0, kept: 0 };
     for (const each of rows) {
-      const isHere = partitionOfRow(each.row, meta.partitions) === partition;
+      const isHere = partitionOfRow(each.row, this.#parts.meta.partitions) === partition;
       done[isHere ? this.#deleteOrFold(transaction, partition, each) : "kept"]++;
     }
-    const { swept } = ours;
-    eraStore.stage(transaction, partition, { swept, collected: swept }, roundId);
     return { type: "collected", ...done };
   }
 
@@ -175,14 +185,6 @@ export class ShardCollector {
     leaves.stage(transaction, partition, row, held, written);
     return "folded";
   }
-}
-
-/** Returns the ring if no change of it is in progress. A round must begin and end under the same stable ring. */
-function ringIfStable(meta: ShardMeta, epoch: number): ShardRing | Refused {
-  const installedRing = ringOfEpoch(meta, epoch);
-  if (isRefused(installedRing) || installedRing.ring.record.phase === "stable")
-    return installedRing;
-  return refused("epoch", "a ring change is on its way");
 }
 
 /** Whether the shard has the row exactly as the leader of the round has it. */

@@ -11,7 +11,6 @@ export interface SweepPartitionCommand {
   readonly type: "sweepPartition";
   readonly epoch: number;
   readonly partition: number;
-  /** The id of the round. */
   readonly round: RoundId;
   /** The number of the round. It is higher than every sweep that a primary has answered for this partition. */
   readonly swept: RoundNumber;
@@ -57,15 +56,22 @@ export type Candidate = CollectableRow & {
   readonly changedAtMs: number;
 };
 
+/** Closes a round at one owner, which must have answered the sweep of this round. It refuses older versions from now on. */
+export interface CloseRoundCommand {
+  readonly type: "closeRound";
+  readonly epoch: number;
+  readonly partition: number;
+  readonly round: RoundId;
+}
+
 /**
- * Closes a round at one owner, which must have answered the sweep of this round. It refuses older versions from now on.
- * When all owners have closed the round, a primary gets the command again, with the rows to delete or shorten.
+ * The last step of a round, at a primary: deletes or folds the rows that have not changed since the vote. It closes the
+ * round as well, for leaders of release 0.1.0, which have no step for that.
  */
 export interface CollectRowsCommand {
   readonly type: "collectRows";
   readonly epoch: number;
   readonly partition: number;
-  /** The id of the round. */
   readonly round: RoundId;
   readonly rows: readonly CollectableRow[];
 }
@@ -88,7 +94,10 @@ export interface AdoptEraCommand {
   readonly gainedIn?: number | undefined;
 }
 
-export type CollectionCommand = SweepPartitionCommand | CollectRowsCommand | AdoptEraCommand;
+/** The steps of a round that change something. The vote is a `CollectionQuestion`. */
+export type RoundCommand = SweepPartitionCommand | CloseRoundCommand | CollectRowsCommand;
+
+export type CollectionCommand = RoundCommand | AdoptEraCommand;
 
 /** The result of a collection round at one primary. */
 export interface Collected {

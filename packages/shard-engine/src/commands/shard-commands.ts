@@ -1,7 +1,7 @@
 import type { NodeId, NodeIdList, RowKey } from "@coterie/core";
 import type { HlcStamp } from "@coterie/hybrid-clock";
 import type { Dot } from "@coterie/vector-clock";
-import type { Era, Mode, ValueEncoding } from "@coterie/versions";
+import type { Era, Mode, ValueEncoding, WriteContent } from "@coterie/versions";
 import type { StorageErrorKind } from "../store/ordered-store.ts";
 import type { Collected, CollectionCommand } from "./collection-commands.ts";
 import type {
@@ -32,7 +32,7 @@ interface Restamp {
  * A client's put, delete (`tombstone`) or update (`isUpdate`). Coordinators pass the same record to the shard that
  * mints the version.
  */
-export interface MintCommand {
+export interface MintCommand extends WriteContent {
   readonly type: "mint";
   /** The epoch of the ring under which the coordinator chose this replica. */
   readonly epoch: number;
@@ -63,12 +63,7 @@ export interface MintCommand {
    * - The winner has replaced it here, too. It is written again only if it is not acknowledged yet.
    */
   readonly restamp?: Restamp | undefined;
-  readonly tombstone: boolean;
   readonly encoding: ValueEncoding;
-  /** In milliseconds since the Unix epoch. */
-  readonly expiresAtMs: number | undefined;
-  /** Empty for a tombstone. */
-  readonly value: Uint8Array;
   /**
    * The value is a list of changes (`encodeChanges` of `@coterie/data-types`), which are applied to a key with data
    * types. `encoding` means nothing then.

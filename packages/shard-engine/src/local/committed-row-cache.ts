@@ -99,6 +99,7 @@ const FORGETS: Readonly<Record<WriteCommand["type"], boolean>> = {
   setRecovering: true,
   dropDamaged: true,
   sweepPartition: true,
+  closeRound: true,
   collectRows: true,
   adoptEra: true,
   linearizable: false,

@@ -4,22 +4,14 @@ import { HybridClock } from "@coterie/hybrid-clock";
 import type { ActorId, Dot } from "@coterie/vector-clock";
 import { decodeVersions, type Era, encodeVersions } from "@coterie/versions";
 import { isRefused, type Refused, refused } from "../commands/refusal.ts";
-import type {
-  DropDamagedCommand,
-  DropRowCommand,
-  MergeCommand,
-  MintCommand,
-  Minted,
-  Staged,
-} from "../commands/shard-commands.ts";
+import type { MergeCommand, MintCommand, Minted, Staged } from "../commands/shard-commands.ts";
 import type { EraStore } from "../meta/era-store.ts";
-import { partitionIfPrimary, ringOfEpoch } from "../meta/ring-check.ts";
+import { partitionIfPrimary } from "../meta/ring-check.ts";
 import type { ShardMeta } from "../meta/shard-meta.ts";
 import { getRow, type HeldRow } from "../row-format/held-row.ts";
-import { encodeRow } from "../row-format/row-codec.ts";
-import { partitionOfRow, partitionsOfDamagedKey } from "../row-format/row-key.ts";
+import { encodeRow, type StoredRow } from "../row-format/row-codec.ts";
 import type { OrderedTransaction } from "../store/ordered-store.ts";
-import { deleteRow, type RowIndexes } from "./delete-row.ts";
+import type { RowIndexes } from "./delete-row.ts";
 import { DotMinter } from "./dot-minter.ts";
 import { mergeRow } from "./merge-row.ts";
 import { mintChanges } from "./mint-changes.ts";
@@ -46,7 +38,7 @@ const NO_ERA: { readonly era?: Era } = {};
 const SIBLINGS_MAX = 128;
 const VALUE_BYTES_MAX = 1 << 20;
 
-/** Writes rows: mints versions, merges version sets, and drops rows. Its actor is durable before its first dot. */
+/** Writes rows: mints versions, and merges version sets. Its actor is durable before its first dot. */
 export class RowWriter {
   readonly #meta: ShardMeta;
   readonly #indexes: RowIndexes;
@@ -127,93 +119,17 @@ export class RowWriter {
     // Another process mints with our actor, for example because a machine image was started twice. So this process
     // stops using it.
     if (merged.actorCopied) this.#minter = undefined;
-    let { versions } = merged;
-    // In `lww`, the later write may have lost to a stamp from the future. Then it is minted again, so that it wins.
-    const mayRestamp = command.mayRestamp === true && this.#keepsWriteTimes && merged.changed;
-    const outdone =
-      mayRestamp && stored !== undefined
-        ? outdoneVersion(stored.versions, command.versions, this.hybridClock)
-        : undefined;
-    if (outdone !== undefined) {
-      if (this.#minter === undefined) return withoutActor();
-      const row = { set: decodeVersions(versions), ownedTo: this.#minter.ownedTo(stored!) };
-      const dot = this.#minter.next();
-      versions = encodeVersions(restampOutdone(outdone, row, dot));
-      this.#put(transaction, command, partition, held, dot, versions);
-    } else if (merged.changed || (stored !== undefined && stored.n !== command.bucket.n)) {
-      // The row may be stored under an old N, if the bucket got another definition.
-      this.#put(transaction, command, partition, held, stored?.ownDot, versions);
+    const restamped = merged.changed ? this.#restamp(command, stored, merged.versions) : undefined;
+    if (isRefused(restamped)) return restamped;
+    const versions = restamped?.versions ?? merged.versions;
+    // The row may be stored under an old N, if the bucket got another definition.
+    if (merged.changed || (stored !== undefined && stored.n !== command.bucket.n)) {
+      this.#put(transaction, command, partition, held, restamped?.dot ?? stored?.ownDot, versions);
     }
     const recovering = this.#isRecovering(partition, held);
     const { wasAlreadySeen } = merged;
     const staged = { type: "merged" as const, versions, recovering, ...this.#era(partition) };
     return wasAlreadySeen ? { ...staged, wasAlreadySeen } : staged;
-  }
-
-  /**
-   * Deletes a row that this node lost in a ring change. Epoch and primaries are checked in the transaction, so a node
-   * that is a primary again keeps the row (unless the deprecated `regained` is set).
-   */
-  dropLeftover(transaction: OrderedTransaction, command: DropRowCommand): Staged {
-    const { epoch, row, n, regained } = command;
-    const installedRing = ringOfEpoch(this.#meta, epoch);
-    if (isRefused(installedRing)) return installedRing;
-    const { ring, self } = installedRing;
-    const held = getRow(transaction, row);
-    if (held.state === "absent") return { type: "accepted" };
-    if (held.stored === undefined) {
-      return refused("invalid", "the row is damaged: nobody can tell whose it is");
-    }
-    const partition = partitionOfRow(row, ring.record.partitions);
-    if (!regained && ring.isPrimary(self, partition, n)) {
-      return refused("invalid", `${self} is a primary of partition ${partition} in epoch ${epoch}`);
-    }
-    deleteRow(transaction, this.#indexes, partition, row, held);
-    return { type: "accepted" };
-  }
-
-  /** Deletes the damaged rows of a partition that were found. Their contents are lost, so the partition recovers. */
-  dropDamaged(transaction: OrderedTransaction, { partition }: DropDamagedCommand): Staged {
-    for (const row of this.#indexes.damagedRows.in(partition, this.#meta.partitions)) {
-      const held = getRow(transaction, row);
-      if (held.state !== "damaged") {
-        this.#indexes.damagedRows.forget(row);
-        continue;
-      }
-      deleteRow(transaction, this.#indexes, partition, row, held);
-      this.#meta.stageRecovering(transaction, partition, true);
-    }
-    return { type: "accepted" };
-  }
-
-  /**
-   * Deletes the rows with damaged keys that were found. Nobody knows which rows are missing instead of them, so whole
-   * partitions recover.
-   *
-   * If other keys beside such a row are damaged, too, no search finds it, and it stays. The store reports those keys
-   * when they are read. The partition is not read again at once, because that would only find the same row.
-   */
-  dropRowsWithDamagedKeys(transaction: OrderedTransaction): void {
-    const { shard, shards, partitions } = this.#meta;
-    for (const row of this.#indexes.damagedRows.withDamagedKeys) {
-      const isFound = transaction.get("rows", row) !== undefined;
-      transaction.delete("rows", row);
-      this.#indexes.damagedRows.forget(row);
-      for (const partition of partitionsOfDamagedKey(row, partitions)) {
-        if (partition % shards !== shard) continue;
-        if (isFound) this.recoverLost(transaction, partition);
-        else this.#meta.stageRecovering(transaction, partition, true);
-      }
-    }
-  }
-
-  /**
-   * Rows of the partition are gone from the disk. Its Merkle leaves may still include them, so these are computed
-   * again.
-   */
-  recoverLost(transaction: OrderedTransaction, partition: number): void {
-    this.#indexes.leaves.stageDoubt(transaction, partition);
-    this.#meta.stageRecovering(transaction, partition, true);
   }
 
   /** Makes a new actor durable if there is none. To be called before each commit. */
@@ -251,7 +167,26 @@ export class RowWriter {
     if (held.state === "damaged") this.#meta.stageRecovering(transaction, partition, true);
   }
 
-  /** Names each field, which is up to 2 µs faster than to spread the outcome (docs/decisions/0024). */
+  /**
+   * In `lww`, the later of two writes may have lost the merge to a stamp from the future. Then it is minted again, so
+   * that it wins (docs/decisions/0023). Undefined if `merged` is right as it is, which is nearly always so.
+   */
+  #restamp(
+    command: MergeCommand,
+    stored: StoredRow | undefined,
+    merged: Uint8Array,
+  ): { readonly versions: Uint8Array; readonly dot: Dot } | Refused | undefined {
+    if (command.mayRestamp !== true || !this.#keepsWriteTimes || stored === undefined)
+      return undefined;
+    const outdone = outdoneVersion(stored.versions, command.versions, this.hybridClock);
+    if (outdone === undefined) return undefined;
+    if (this.#minter === undefined) return withoutActor();
+    const row = { set: decodeVersions(merged), ownedTo: this.#minter.ownedTo(stored) };
+    const dot = this.#minter.next();
+    return { versions: encodeVersions(restampOutdone(outdone, row, dot)), dot };
+  }
+
+  /** The shard's answer. Field by field, for speed (docs/decisions/0024). */
   #asMinted(
     { type: outcome, versions, context, follows, stamp, dot, superseded }: RowMintResult,
     recovering: boolean,

@@ -9,7 +9,7 @@ const RING_IN_AMBUSH: Setting = { ringChanges: true, ambushes: true, nodes: 7 };
 const COLLECTION = "collection.test.ts";
 
 /** The step of a collection round that all owners take before anybody deletes. */
-const CLOSE = 'this.#ask(owners, (to) => ({ type: "end", to, rows: [] }))';
+const CLOSE = 'this.#ask(owners, (to) => ({ type: "close", to }))';
 
 const PAGE_WITHOUT_ERA = ["if (era.collected > ours.collected ||", "if (false &&"] as const;
 
@@ -25,8 +25,8 @@ export const CHANGE_MUTATIONS: readonly Mutation[] = [
     "a collection round sweeps and closes at the primaries only",
     edit(
       "collection/collection-round.js",
-      'this.#ask(owners, (to) => ({\n                type: "sweep"',
-      'this.#ask(primaries, (to) => ({\n                type: "sweep"',
+      'this.#ask(owners, (to) => ({\n            type: "sweep"',
+      'this.#ask(primaries, (to) => ({\n            type: "sweep"',
     ),
     edit("collection/collection-round.js", CLOSE, CLOSE.replace("owners", "primaries")),
   ),
@@ -61,8 +61,8 @@ export const CHANGE_MUTATIONS: readonly Mutation[] = [
     edit("collection/collection-round.js", 'this.#step = "sweep";', 'this.#step = "delete";'),
     edit(
       "collection/collection-round.js",
-      'this.#ask(owners, (to) => ({\n                type: "sweep"',
-      'this.#ask(primaries, (to) => ({ type: "end", to, rows: this.#rows }) || ({\n                type: "sweep"',
+      'this.#ask(owners, (to) => ({\n            type: "sweep"',
+      'this.#ask(primaries, (to) => ({ type: "delete", to, rows: this.#rows }) || ({\n            type: "sweep"',
     ),
     edit(
       "shard-engine/collection/shard-collector.js",

@@ -147,7 +147,7 @@ export const MUTATIONS: readonly Mutation[] = [
   mutationIn(
     { ambushes: true },
     "a write is called failed because one commit failed, although copies of it were sent",
-    edit("quorum/write/write.js", "!(wasThere || uncommitted.isCarried)", "true"),
+    edit("quorum/write/write.js", "!(wasThere || uncommitted.isInLaterWrite)", "true"),
     edit(
       "quorum/write/write-round.js",
       "return !isFailedCommit || node === this.target.replicas.self;",

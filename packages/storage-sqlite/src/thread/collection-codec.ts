@@ -6,12 +6,13 @@ type Era = NonNullable<MergeCommand["era"]>;
 /** The commands of collection rounds. */
 export type CollectionCommand = Extract<
   WriteCommand,
-  { readonly type: "sweepPartition" | "collectRows" | "adoptEra" }
+  { readonly type: "sweepPartition" | "closeRound" | "collectRows" | "adoptEra" }
 >;
 
 const SWEEP = 0;
 const COLLECT = 1;
 const ADOPT = 2;
+const CLOSE = 3;
 
 const NO_ERA: { readonly era?: Era } = {};
 
@@ -37,6 +38,12 @@ export function encodeCollection(frame: FrameWriter, command: CollectionCommand)
       frame.uint32(command.swept);
       frame.uint32(command.collected);
       frame.text(command.actor ?? "");
+      break;
+    case "closeRound":
+      frame.uint8(CLOSE);
+      frame.uint32(command.epoch);
+      frame.uint32(command.partition);
+      frame.ascii(command.round);
       break;
     case "collectRows":
       frame.uint8(COLLECT);
@@ -77,6 +84,7 @@ export function decodeCollection(frame: FrameReader): CollectionCommand {
     const actor = frame.text();
     return { type: "sweepPartition", ...sweep, ...(actor === "" ? {} : { actor }) };
   }
+  if (type === CLOSE) return { type: "closeRound", epoch, partition, round };
   const rows = Array.from({ length: frame.uint32() }, () => ({
     row: frame.block(),
     causality: frame.block(),

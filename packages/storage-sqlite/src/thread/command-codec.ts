@@ -111,6 +111,7 @@ export function encodeWriteCommand(frame: FrameWriter, command: WriteCommand): v
       frame.text(command.intendedFor);
       break;
     case "sweepPartition":
+    case "closeRound":
     case "collectRows":
     case "adoptEra":
       frame.uint8(COLLECTION);

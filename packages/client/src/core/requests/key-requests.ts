@@ -413,7 +413,8 @@ export class KeyRequests {
       receipt: receiptOf(receipt, operation),
       operationId,
     };
-    // If there were several attempts, the operation that a node has found may be the first attempt of this call.
+    // After several attempts, the effect would mislead: a node may say `unchanged` because the first attempt of this
+    // very call has written the value.
     const known = operation.isGiven && attempts === 1 ? EFFECTS[effect] : undefined;
     return known === undefined ? written : { ...written, effect: known };
   }

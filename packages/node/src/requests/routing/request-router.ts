@@ -59,6 +59,7 @@ export class RequestRouter {
 
   /** Routes a client's request, and routes it again if the ring changes meanwhile. */
   route<Kind extends RequestKind>(routed: RoutedRequest<Kind>): Promise<AnswerOf<Kind> | Failure> {
+    // Rare: a write needs an era, and this node knows none yet.
     if (routed.target.era === undefined && routed.kind !== "get") {
       return this.#routeWithoutEra(routed);
     }

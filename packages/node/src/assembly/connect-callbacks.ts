@@ -1,0 +1,49 @@
+import type { NodeLinearizableKeys } from "./node-linearizable-keys.ts";
+import type { NodeNetwork } from "./node-network.ts";
+import type { NodeReplication } from "./node-replication.ts";
+
+/**
+ * Sets the three callbacks through which earlier parts of the node tell later ones something. They cannot be passed to
+ * the constructors, because the later parts need the earlier ones first.
+ */
+export function connectCallbacks(
+  {
+    peers,
+    installedRing,
+    ringGossip,
+    membership,
+    cluster,
+    processes,
+    greeting,
+    ringRegisterClient,
+    users,
+  }: NodeNetwork,
+  { buckets, replicas, handoff, eraSync, leftoverRemover, unrecordedStart }: NodeReplication,
+  { linearizableUpkeep, abandonedReservations }: NodeLinearizableKeys,
+): void {
+  peers.hooks = {
+    hello: () => cluster.hello(),
+    check: (id, theirs, identity) => greeting.check(theirs, identity, id),
+    onUp: (id) => {
+      processes.heard(id);
+      void buckets.exchangeWith(id);
+      void users.exchangeWith(id);
+      if (cluster.hasRing) void ringGossip.agreeWith(id);
+      handoff.passNow();
+    },
+    onArrival: (id) => processes.heard(id),
+  };
+  installedRing.onState = (state) => {
+    ringRegisterClient.learn(state);
+    eraSync.onRing(state.value.record);
+    leftoverRemover.onRing(state.value.record);
+    buckets.withhold();
+    unrecordedStart.onRing();
+    linearizableUpkeep.onRing();
+    abandonedReservations.onRing();
+    membership.forget(state.value.record.removed);
+    // Hints may now belong to other primaries, and a node that leaves must deliver the hints that it keeps.
+    handoff.passNow();
+  };
+  replicas.onMissed = (node, row, versions, era) => handoff.keepHint(node, row, versions, era);
+}

@@ -1,28 +1,42 @@
-// The proof `profile`. It shows where three nodes spend their time during puts and during gets, with 64 in flight. The
+// The proof `profile`. It shows where three nodes spend their time under three loads, with 64 requests in flight. The
 // flame graphs are in .coterie/profile. Open them in speedscope or in Chrome's DevTools.
 import { mkdirSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { join, resolve } from "node:path";
-import { PLAN_DEFAULTS, runBench } from "@coterie/bench";
+import { type BenchPlan, PLAN_DEFAULTS, runBench } from "@coterie/bench";
 import { freePorts } from "@coterie/local-cluster";
 import { RealCluster, temporaryDirectory } from "../support/real-cluster.ts";
 import { type CpuProfile, slice, stagesOf } from "./report/cpu-profile.ts";
 import { textTable } from "./report/text-table.ts";
 
 interface Phase {
-  readonly workload: "put" | "get";
+  readonly load: string;
   readonly fromUs: number;
   readonly operations: number;
 }
 
 const SECONDS = process.argv.includes("--quick") ? 2 : 10;
 const RECORDS = process.argv.includes("--quick") ? 2_000 : 20_000;
+const LOADS: Readonly<Record<string, Partial<BenchPlan>>> = {
+  put: { workload: "put" },
+  get: { workload: "get", load: false },
+  "half and half, 1 KiB": { workload: "a", bucket: "large", fieldBytes: 1_024 },
+};
 const THREADS = ["event loop", "shard thread"] as const;
 
 const profiles = temporaryDirectory();
-// `coterie` runs the `node` on the path. Here this is one that writes profiles.
+// `coterie` runs the `node` on the path. Here this is one that writes profiles. It runs the files of the packages
+// and not their bundle, so that a profile says to which package a function belongs.
 const path = temporaryDirectory();
 const flags = `--cpu-prof --cpu-prof-dir=${profiles.path}`;
-const shim = `#!/bin/sh\nexec "${process.execPath}" ${flags} "$@"\n`;
+const main = resolve(import.meta.dirname, "../../apps/cli/dist/main.js");
+const shim = `#!/bin/sh
+for word; do
+  shift
+  case "$word" in */compiled-command.cjs) word="${main}" ;; esac
+  set -- "$@" "$word"
+done
+exec "${process.execPath}" ${flags} "$@"
+`;
 writeFileSync(join(path.path, "node"), shim, { mode: 0o755 });
 const via = ["sh", "-c", `PATH="${path.path}:$PATH" exec "$0" "$@"`];
 const places = (await freePorts(3)).map((port) => {
@@ -32,15 +46,14 @@ const places = (await freePorts(3)).map((port) => {
 const cluster = await RealCluster.startAt(places);
 const phases: Phase[] = [];
 try {
-  for (const workload of ["put", "get"] as const) {
+  for (const [load, plan] of Object.entries(LOADS)) {
     let fromUs = 0;
     const { operations } = await runBench(
       {
         ...PLAN_DEFAULTS,
-        workload,
+        ...plan,
         addresses: cluster.nodes.map(({ address }) => address),
         records: RECORDS,
-        load: workload === "put",
         seconds: SECONDS,
       },
       {
@@ -49,7 +62,7 @@ try {
         },
       },
     );
-    phases.push({ workload, fromUs, operations });
+    phases.push({ load, fromUs, operations });
   }
 } finally {
   // The profiles are written when the nodes end.
@@ -65,10 +78,10 @@ for (const name of readdirSync(profiles.path)) {
   const isMain = /\.0\.\d+\.cpuprofile$/.test(name);
   const thread = THREADS[isMain ? 0 : 1];
   const whole = JSON.parse(readFileSync(join(profiles.path, name), "utf8")) as CpuProfile;
-  for (const [index, { workload, fromUs, operations }] of phases.entries()) {
+  for (const [index, { load, fromUs, operations }] of phases.entries()) {
     const part = slice(whole, fromUs, fromUs + SECONDS * 1_000_000);
     writeFileSync(
-      join(kept, `${workload}-${thread.replace(" ", "-")}-${name}`),
+      join(kept, `${load} ${thread} ${name}`.replaceAll(/[ ,]+/g, "-")),
       JSON.stringify(part),
     );
     for (const [stage, us] of stagesOf(part)) {
@@ -89,8 +102,9 @@ const totals = phases.map((_, index) =>
   [...cells.values()].reduce((sum, row) => sum + row[index]!, 0),
 );
 rows.push(["all", ...totals.map((us) => us.toFixed(1))]);
-console.log(textTable(["all three nodes together", "µs a put", "µs a get"], rows));
+console.log(textTable(["µs a request, all three nodes", ...Object.keys(LOADS)], rows));
 console.log(
   "\nSampled time, not CPU: what a thread waits inside a call (a commit for its disk) counts, idle time does not; on a busy machine waiting for a processor counts, too. The profiler itself slows the nodes.",
 );
-if (totals.some((us) => !(us > 0))) process.exitCode = 1;
+// Without this stage, the profiles do not name the packages.
+if (totals.some((us) => !(us > 0)) || !cells.has("event loop: quorum")) process.exitCode = 1;

@@ -26,9 +26,9 @@ export async function bundleCompiledCommands(output, external) {
   await bundle("node", ["node"], output, external);
   await bundle("data-commands", dataCommands, output, external);
   // V8 takes the code only under the flags that it was compiled with.
-  const flags = text.match(/(?<=^ {2})--\S+/gm) ?? [];
+  const flagsOf = { node: text.match(/(?<= )--\S+/g) ?? [], get: [] };
   const program = join(root, "apps/cli/bin/compiled-command.cjs");
-  for (const command of ["node", "get"]) {
+  for (const [command, flags] of Object.entries(flagsOf)) {
     execFileSync("node", [...flags, "--eval", SAVE, program, command], { stdio: "inherit" });
   }
 }

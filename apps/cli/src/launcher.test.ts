@@ -1,5 +1,7 @@
 import { execFileSync } from "node:child_process";
-import { readFileSync } from "node:fs";
+import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
 import { fileURLToPath } from "node:url";
 import { V8_FLAGS } from "@coterie/storage-node/v8-flags";
 import { expect, test } from "vitest";
@@ -7,8 +9,28 @@ import { expect, test } from "vitest";
 const pathOf = (file: string) => fileURLToPath(new URL(file, import.meta.url));
 const launcher = pathOf("../bin/coterie");
 
-test("the launcher gives V8 the flags that a node of a local cluster gets", () => {
-  expect(readFileSync(launcher, "utf8").match(/(?<=^ {2})--\S+/gm)).toEqual(V8_FLAGS);
+/** The flags with which the launcher starts Node for this command. */
+function flagsOf(command: string): string[] {
+  const path = mkdtempSync(join(tmpdir(), "coterie-launcher-"));
+  try {
+    writeFileSync(join(path, "node"), '#!/bin/sh
+printf "%s\n" "$@"
+', { mode: 0o755 });
+    const env = { PATH: `${path}:${process.env.PATH}` };
+    const words = execFileSync(launcher, [command], { encoding: "utf8", env }).split("
+");
+    return words.filter((word) => word.startsWith("--"));
+  } finally {
+    rmSync(path, { recursive: true });
+  }
+}
+
+test("the launcher gives a node the flags that a node of a local cluster gets", () => {
+  expect(flagsOf("node")).toEqual(V8_FLAGS);
+});
+
+test.each(["get", "put", "status"])("`coterie %s` has no flags, which would slow its start", (name) => {
+  expect(flagsOf(name)).toEqual([]);
 });
 
 test.each([
@@ -21,7 +43,7 @@ test.each([
     const { cachedDataRejected } = run(file, require("node:fs").readFileSync(compiled));
     process.exitCode = cachedDataRejected === false ? 0 : 1;`;
   const args = ["--eval", program, "--", pathOf("../bin/compiled-command.cjs"), command, "--help"];
-  expect(execFileSync("node", [...V8_FLAGS, ...args], { encoding: "utf8" })).toContain(inItsHelp);
+  expect(execFileSync("node", [...flagsOf(command), ...args], { encoding: "utf8" })).toContain(inItsHelp);
 });
 
 test("these commands are those of the usual program", () => {

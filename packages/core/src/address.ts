@@ -5,8 +5,11 @@ export interface Address {
   readonly port: number;
 }
 
-/** By the rules of DNS, `_` is not allowed in a host name. But Docker Compose makes such names. */
-const ADDRESS = /^(?:\[([\da-f:.]+(?:%[\w.-]+)?)\]|([\p{L}\p{M}\p{N}._-]+)):(\d{1,5})$/iu;
+/**
+ * By the rules of DNS, `_` is not allowed in a host name. But Docker Compose makes such names. There is no flag `i`,
+ * because with it V8 takes milliseconds to compile `\p{L}`.
+ */
+const ADDRESS = /^(?:\[([\dA-Fa-f:.]+(?:%[\w.-]+)?)\]|([\p{L}\p{M}\p{N}._-]+)):(\d{1,5})$/u;
 
 /** The form that `parseAddress` accepts, for messages. */
 export const ADDRESS_FORM = "HOST:PORT, such as 127.0.0.1:7400, db1:7400 or, with IPv6, [::1]:7400";

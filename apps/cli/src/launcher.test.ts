@@ -13,12 +13,9 @@ const launcher = pathOf("../bin/coterie");
 function flagsOf(command: string): string[] {
   const path = mkdtempSync(join(tmpdir(), "coterie-launcher-"));
   try {
-    writeFileSync(join(path, "node"), '#!/bin/sh
-printf "%s\n" "$@"
-', { mode: 0o755 });
+    writeFileSync(join(path, "node"), '#!/bin/sh\nprintf "%s\\n" "$@"\n', { mode: 0o755 });
     const env = { PATH: `${path}:${process.env.PATH}` };
-    const words = execFileSync(launcher, [command], { encoding: "utf8", env }).split("
-");
+    const words = execFileSync(launcher, [command], { encoding: "utf8", env }).split("\n");
     return words.filter((word) => word.startsWith("--"));
   } finally {
     rmSync(path, { recursive: true });
@@ -29,9 +26,12 @@ test("the launcher gives a node the flags that a node of a local cluster gets", 
   expect(flagsOf("node")).toEqual(V8_FLAGS);
 });
 
-test.each(["get", "put", "status"])("`coterie %s` has no flags, which would slow its start", (name) => {
-  expect(flagsOf(name)).toEqual([]);
-});
+test.each(["get", "put", "status"])(
+  "`coterie %s` has no flags, which would slow its start",
+  (name) => {
+    expect(flagsOf(name)).toEqual([]);
+  },
+);
 
 test.each([
   ["get", "<key>"],
@@ -43,7 +43,9 @@ test.each([
     const { cachedDataRejected } = run(file, require("node:fs").readFileSync(compiled));
     process.exitCode = cachedDataRejected === false ? 0 : 1;`;
   const args = ["--eval", program, "--", pathOf("../bin/compiled-command.cjs"), command, "--help"];
-  expect(execFileSync("node", [...flagsOf(command), ...args], { encoding: "utf8" })).toContain(inItsHelp);
+  expect(execFileSync("node", [...flagsOf(command), ...args], { encoding: "utf8" })).toContain(
+    inItsHelp,
+  );
 });
 
 test("these commands are those of the usual program", () => {

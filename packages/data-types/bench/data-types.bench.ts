@@ -18,9 +18,9 @@ const idOf = (number: number): string => number.toString(16).padStart(28, "0").p
 
 function add(set: VersionSet, element: string): VersionSet {
   const entry = encodeEntry({ kind: "set", path: [], text: JSON.stringify(element) });
-  const ownedTo = counter === 0 ? undefined : counter;
+  const lastOwnCounter = counter === 0 ? undefined : counter;
   const result = applyChanges(
-    { set, ownedTo },
+    { set, lastOwnCounter },
     {
       changes: [{ type: "write", entry }],
       seen: { context: IntervalClock.EMPTY, follows: [] },
@@ -38,7 +38,7 @@ function put(set: VersionSet, value: Uint8Array): VersionSet {
   const dot = { actor, counter: ++counter };
   return mint(
     "siblings",
-    { set, ownedTo: undefined },
+    { set, lastOwnCounter: undefined },
     {
       dot,
       stamp,

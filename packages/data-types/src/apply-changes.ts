@@ -82,7 +82,7 @@ export function applyChanges(
   request: ChangesRequest,
 ): ChangedRow | KindClash {
   let set = row?.set ?? EMPTY_VERSIONS;
-  let ownedTo = row?.ownedTo;
+  let lastOwnCounter = row?.lastOwnCounter;
   let { seen } = request;
   let last: Version | undefined;
   let superseded = false;
@@ -119,7 +119,7 @@ export function applyChanges(
     }
     const minted = mint(
       "siblings",
-      { set, ownedTo },
+      { set, lastOwnCounter },
       {
         dot: request.nextDot(),
         stamp,
@@ -136,7 +136,7 @@ export function applyChanges(
     last = minted.version;
     if (!isRemoval) shape.add(last);
     set = minted.set;
-    ownedTo = last.dot.counter;
+    lastOwnCounter = last.dot.counter;
     seen = { context: seen.context.add(last.dot), follows: followedBy([last], seen.follows) };
   }
   if (notesFrom + 1 >= changes.length) return { type: "changed", set, seen, last, superseded };

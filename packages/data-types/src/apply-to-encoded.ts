@@ -11,7 +11,7 @@ import { ConcernedEntries } from "./concerned-entries.ts";
 export interface EncodedRow {
   readonly versions: Uint8Array;
   /** See `OwnedRow`. */
-  readonly ownedTo: number | undefined;
+  readonly lastOwnCounter: number | undefined;
 }
 
 /**
@@ -28,11 +28,11 @@ export function applyToEncoded(
       ? changed
       : { ...changed, versions: encodeVersions(changed.set) };
   }
-  const { versions, ownedTo } = row;
+  const { versions, lastOwnCounter } = row;
   const concerned = new ConcernedEntries(request);
   const part = PartlyDecoded.decode(versions, concerned);
   const set = concerned.isUnclear ? decodeVersions(versions) : part.concerned;
-  const changed = applyChanges({ set, ownedTo }, request);
+  const changed = applyChanges({ set, lastOwnCounter }, request);
   if (changed.type === "clash") return changed;
   if (changed.last === undefined) return { ...changed, versions };
   const encoded = concerned.isUnclear ? encodeVersions(changed.set) : part.encode(changed.set);

@@ -21,7 +21,7 @@ export function applyBothWays(row: OwnedRow, request: ChangesRequest): ChangedRo
       return dots.at(-1)!;
     },
   });
-  const encoded = { versions: encodeVersions(row.set), ownedTo: row.ownedTo };
+  const encoded = { versions: encodeVersions(row.set), lastOwnCounter: row.lastOwnCounter };
   const again = applyToEncoded(encoded, { ...request, nextDot: () => dots.shift()! });
   if (whole.type === "clash" || again.type === "clash") {
     deepStrictEqual(again, whole);

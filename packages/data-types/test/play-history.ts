@@ -56,7 +56,7 @@ interface Row {
 
 interface Replica extends Row {
   readonly actor: string;
-  ownedTo: number | undefined;
+  lastOwnCounter: number | undefined;
 }
 
 interface Attempt {
@@ -82,7 +82,7 @@ export function playHistory(seed: number, rules: Rules = RULES): string | undefi
     (n): Replica => ({
       actor: `${n}`.repeat(16),
       set: EMPTY_VERSIONS,
-      ownedTo: undefined,
+      lastOwnCounter: undefined,
       account: new Account(),
     }),
   );
@@ -114,7 +114,7 @@ export function playHistory(seed: number, rules: Rules = RULES): string | undefi
       : result.set;
     // Otherwise the row knew the operation already.
     if (result.last !== undefined) {
-      replica.ownedTo = result.last.dot.counter;
+      replica.lastOwnCounter = result.last.dot.counter;
       record(replica.account);
     }
     copies.push({ set: replica.set, account: replica.account.copy() });

@@ -22,7 +22,7 @@ export class Replica {
   set: VersionSet = EMPTY_VERSIONS;
   readonly #actor: string;
   #counter = 0;
-  #ownedTo: number | undefined;
+  #lastOwnCounter: number | undefined;
   /** The totals of its one series of tallies, by path. */
   readonly #totals = new Map<string, number>();
 
@@ -40,7 +40,7 @@ export class Replica {
     { wallMs = 1, seen = UNSEEN, operation = ++operations } = {},
   ): ChangedRow | KindClash {
     const result = applyBothWays(
-      { set: this.set, ownedTo: this.#ownedTo },
+      { set: this.set, lastOwnCounter: this.#lastOwnCounter },
       {
         changes,
         seen,
@@ -52,7 +52,7 @@ export class Replica {
     );
     if (result.type === "clash") return result;
     this.set = result.set;
-    this.#ownedTo = this.#counter;
+    this.#lastOwnCounter = this.#counter;
     return result;
   }
 

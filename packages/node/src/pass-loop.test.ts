@@ -1,7 +1,7 @@
 import { VirtualTime } from "@coterie/core/testing";
 import { expect, test } from "vitest";
-import { StoreFailure } from "./data-directory/node-store.ts";
 import { PassLoop } from "./pass-loop.ts";
+import { StoreFailure } from "./store-failure.ts";
 
 /** A loop whose passes begin every 10 ms, and take as long as the test says. */
 function looping() {

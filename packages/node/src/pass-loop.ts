@@ -1,5 +1,5 @@
 import type { Timer, Timers } from "@coterie/core";
-import { StoreFailure } from "./data-directory/node-store.ts";
+import { StoreFailure } from "./store-failure.ts";
 
 export interface PassLoopParts {
   readonly timers: Pick<Timers, "after">;

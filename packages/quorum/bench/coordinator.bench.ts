@@ -22,7 +22,7 @@ const operationId = "00112233445566778899aabbccddeeff";
 function set(counter: number): Uint8Array {
   const minted = mint(
     "siblings",
-    { set: EMPTY_VERSIONS, ownedTo: undefined },
+    { set: EMPTY_VERSIONS, lastOwnCounter: undefined },
     {
       dot: { actor: "0123456789abcdef", counter },
       stamp: { wallMs: 1_700_000_000_000, logical: 0 },

@@ -19,9 +19,12 @@ export function sweep(engine: ShardEngine, swept = 1, round = ROUND, collected =
   return write(engine, { type: "sweepPartition", ...where, round, swept, collected });
 }
 
-export function candidates(engine: ShardEngine, minters?: string[]): readonly CollectableRow[] {
+export function candidates(
+  engine: ShardEngine,
+  livingActors?: string[],
+): readonly CollectableRow[] {
   const where = { epoch: 1, partition: PARTITION, from: undefined, limit: 100 };
-  const answer = engine.collection({ type: "candidates", ...where, living: minters });
+  const answer = engine.collection({ type: "candidates", ...where, living: livingActors });
   engine.commit();
   if (answer.type !== "candidates") throw new Error(JSON.stringify(answer));
   return answer.rows;

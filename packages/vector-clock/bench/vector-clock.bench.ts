@@ -69,13 +69,13 @@ row("putSibling over what was read", (clock) => {
   const { actor, counter } = lastDot(clock);
   const set = { context: clock, siblings: [{ dot: { actor, counter } }] };
   const sibling = { dot: { actor, counter: counter + 5 } };
-  return () => putSibling(set, sibling, { seen: clock, ownedTo: counter });
+  return () => putSibling(set, sibling, { seen: clock, lastOwnCounter: counter });
 });
 row("mergeSiblings of that", (clock) => {
   const { actor, counter } = lastDot(clock);
   const set = { context: clock, siblings: [{ dot: { actor, counter } }] };
   const sibling = { dot: { actor, counter: counter + 5 } };
-  const next = putSibling(set, sibling, { seen: clock, ownedTo: counter }).set;
+  const next = putSibling(set, sibling, { seen: clock, lastOwnCounter: counter }).set;
   return () => mergeSiblings(set, next);
 });
 row("encode", (clock) => () => encoded(clock));

@@ -12,7 +12,7 @@ class Replicas {
   readonly rows: Row[] = [EMPTY_SET, EMPTY_SET, EMPTY_SET];
   readonly #random: SeededRandom;
   readonly #counters = [0, 0, 0];
-  readonly #ownedTo: (number | undefined)[] = [undefined, undefined, undefined];
+  readonly #lastOwnCounter: (number | undefined)[] = [undefined, undefined, undefined];
   readonly #late: { to: number; set: Row }[] = [];
 
   constructor(seed: number) {
@@ -36,9 +36,9 @@ class Replicas {
     ];
     this.#counters[coordinator]! += 1 + below(this.#random, 4);
     const dot = { actor: ACTORS[coordinator]!, counter: this.#counters[coordinator]! };
-    const ownedTo = this.#ownedTo[coordinator];
-    const { set, context } = putSibling(this.rows[coordinator]!, { dot }, { seen, ownedTo });
-    this.#ownedTo[coordinator] = dot.counter;
+    const lastOwnCounter = this.#lastOwnCounter[coordinator];
+    const { set, context } = putSibling(this.rows[coordinator]!, { dot }, { seen, lastOwnCounter });
+    this.#lastOwnCounter[coordinator] = dot.counter;
     this.rows[coordinator] = set;
     this.#merge(second, set);
     this.#late.push({ to: third, set });

@@ -13,7 +13,7 @@ import { VersionVector } from "./version-vector.ts";
 const intervals: Rules<IntervalClock> = {
   nothing: EMPTY_SET,
   merge: mergeSiblings,
-  put: (row, dot, seen, ownedTo) => putSibling(row, { dot }, { seen, ownedTo }),
+  put: (row, dot, seen, lastOwnCounter) => putSibling(row, { dot }, { seen, lastOwnCounter }),
 };
 
 /** The counterexample: the same sets with version vectors as contexts. Their maxima also cover gaps. */
@@ -40,11 +40,11 @@ const maxima: Rules<VersionVector> = {
   }),
 };
 
-/** The rules of intervals without `ownedTo`. They always extend from the last counter that the row knows. */
+/** The rules of intervals without `lastOwnCounter`. They always extend from the last counter that the row knows. */
 const alwaysExtending: Rules<IntervalClock> = {
   ...intervals,
   put: (row, dot, seen) =>
-    putSibling(row, { dot }, { seen, ownedTo: row.context.lastOf(dot.actor) || undefined }),
+    putSibling(row, { dot }, { seen, lastOwnCounter: row.context.lastOf(dot.actor) || undefined }),
 };
 
 const none: Faults = { crash: false, failedCommit: false, droppedRow: false };
@@ -68,7 +68,7 @@ function firstLoss<C>(rules: Rules<C>, faults: Faults, careless?: Carelessness) 
 
 describe("no write that two replicas hold is lost unseen", () => {
   for (const [name, faults] of Object.entries({ "no fault": none, ...mixes })) {
-    test(`with intervals and ownedTo, under ${name}`, () => {
+    test(`with intervals and lastOwnCounter, under ${name}`, () => {
       expect(firstLoss(intervals, faults)).toBeUndefined();
     });
   }
@@ -80,12 +80,12 @@ describe("the same schedules catch rules that are wrong", () => {
       expect(firstLoss(maxima, faults)).toBeDefined();
     });
 
-    test(`intervals that are extended without ownedTo lose writes under ${name}`, () => {
+    test(`intervals that are extended without lastOwnCounter lose writes under ${name}`, () => {
       expect(firstLoss(alwaysExtending, faults)).toBeDefined();
     });
   }
 
-  test("a node that keeps ownedTo over a failed commit loses writes", () => {
+  test("a node that keeps lastOwnCounter over a failed commit loses writes", () => {
     const careless = { keepsOwnedToOverFailedCommit: true };
     expect(firstLoss(intervals, { ...none, failedCommit: true }, careless)).toBeDefined();
   });

@@ -69,7 +69,7 @@ describe("replaceSeen", () => {
 });
 
 describe("putSibling", () => {
-  const blind = { seen: IntervalClock.EMPTY, ownedTo: undefined };
+  const blind = { seen: IntervalClock.EMPTY, lastOwnCounter: undefined };
 
   test("a blind put stands beside what is there", () => {
     const before = setOf([at(B, 4).dot], run(B, 4, 4));
@@ -81,21 +81,21 @@ describe("putSibling", () => {
 
   test("a put replaces what its writer has seen", () => {
     const before = setOf([at(A, 1).dot, at(B, 4).dot], run(A, 1, 1).join(run(B, 4, 4)));
-    const put = putSibling(before, at(A, 2), { seen: run(B, 4, 4), ownedTo: undefined });
+    const put = putSibling(before, at(A, 2), { seen: run(B, 4, 4), lastOwnCounter: undefined });
     expect(put.set.siblings).toEqual([at(A, 1), at(A, 2)]);
     expect(put.context).toEqual(run(B, 4, 4).join(run(A, 2, 2)));
   });
 
   test("the interval of an unbroken row is extended over the counters of other keys", () => {
     const before = setOf([at(A, 3).dot], run(A, 1, 3));
-    const put = putSibling(before, at(A, 9), { seen: run(A, 1, 3), ownedTo: 3 });
+    const put = putSibling(before, at(A, 9), { seen: run(A, 1, 3), lastOwnCounter: 3 });
     expect(put.set).toEqual(setOf([at(A, 9).dot], run(A, 1, 9)));
     expect(put.context).toEqual(run(A, 1, 9));
   });
 
   test("a broken row opens a new interval at the dot", () => {
     const before = setOf([at(A, 3).dot], run(A, 1, 3));
-    const put = putSibling(before, at(A, 9), { seen: run(A, 1, 3), ownedTo: undefined });
+    const put = putSibling(before, at(A, 9), { seen: run(A, 1, 3), lastOwnCounter: undefined });
     expect(put.set.context).toEqual(run(A, 1, 3).add(at(A, 9).dot));
   });
 
@@ -104,18 +104,18 @@ describe("putSibling", () => {
     expect(
       putSibling(later, at(A, 9), {
         seen: IntervalClock.EMPTY,
-        ownedTo: 3,
+        lastOwnCounter: 3,
       }).set.context.intervals(),
     ).toHaveLength(3);
     const row = setOf([at(A, 3).dot], run(A, 1, 3));
     expect(
-      putSibling(row, at(A, 9), { seen: run(A, 5, 5), ownedTo: 3 }).set.context.intervals(),
+      putSibling(row, at(A, 9), { seen: run(A, 5, 5), lastOwnCounter: 3 }).set.context.intervals(),
     ).toHaveLength(3);
   });
 
   test("the writer's context is extended only from the owned dot that the writer has seen", () => {
     const before = setOf([at(A, 3).dot], run(A, 1, 3));
-    const unaware = putSibling(before, at(A, 9), { seen: run(A, 1, 2), ownedTo: 3 });
+    const unaware = putSibling(before, at(A, 9), { seen: run(A, 1, 2), lastOwnCounter: 3 });
     expect(unaware.set.context).toEqual(run(A, 1, 9));
     expect(unaware.set.siblings).toEqual([at(A, 3), at(A, 9)]);
     expect(unaware.context).toEqual(run(A, 1, 2).add(at(A, 9).dot));
@@ -127,8 +127,11 @@ describe("putSibling", () => {
       fc.property(unseen, dots, ({ set, seen, owned, gap }, asked) => {
         const last = Math.max(set.context.lastOf(A), seen.lastOf(A));
         fc.pre(last < 2 ** 53 - 10);
-        const ownedTo = owned && last > 0 ? last : undefined;
-        const { context, set: after } = putSibling(set, at(A, last + 1 + gap), { seen, ownedTo });
+        const lastOwnCounter = owned && last > 0 ? last : undefined;
+        const { context, set: after } = putSibling(set, at(A, last + 1 + gap), {
+          seen,
+          lastOwnCounter,
+        });
         for (const sibling of set.siblings) {
           const covered = seen.contains(sibling.dot);
           expect(after.siblings.includes(sibling)).toBe(!covered);
@@ -148,7 +151,13 @@ describe("putSibling", () => {
     const before = setOf([at(A, 3).dot], run(A, 1, 3));
     expect(() => putSibling(before, at(A, 2), blind)).toThrow("the write would be lost");
     expect(() =>
-      putSibling(EMPTY_SET, at(A, 2), { seen: run(A, 1, 3), ownedTo: undefined }),
+      putSibling(EMPTY_SET, at(A, 2), { seen: run(A, 1, 3), lastOwnCounter: undefined }),
     ).toThrow("the write would be lost");
   });
+});
+
+test("`ownedTo` of release 0.1.0 still extends an interval", () => {
+  const set = { context: run(A, 3, 3), siblings: [at(A, 3)] };
+  const put = putSibling(set, at(A, 7), { seen: set.context, ownedTo: 3 });
+  expect(put.set.context).toEqual(run(A, 3, 7));
 });

@@ -74,10 +74,12 @@ export interface PutBasis {
   /** The context of the read that the put is based on. Empty for a blind put. */
   readonly seen: IntervalClock;
   /**
-   * Where an interval of the clock may be extended: the counter of the last dot that the sibling's actor minted for
-   * this key, if this row has held that dot ever since. Undefined after a restart, a dropped row or a failed commit.
+   * The counter of the last dot that the sibling's actor minted for this key, if this row has held that dot ever since.
+   * Undefined after a restart, a dropped row or a failed commit. It keeps the clock short: see `startOfGap`.
    */
-  readonly ownedTo: number | undefined;
+  readonly lastOwnCounter?: number | undefined;
+  /** @deprecated Use `lastOwnCounter`. */
+  readonly ownedTo?: number | undefined;
 }
 
 /**
@@ -106,18 +108,19 @@ export function putSibling<V extends { readonly dot: Dot }>(
  * An actor has one counter for all its keys, so the dots of one key have gaps. Returns the counter after which the gap
  * before `dot` holds only dots of other keys. Undefined if that is not certain. Say that A wrote this key with A:3, and
  * mints A:7 now:
- * - Usually A knows that 4 to 6 went to other keys (`ownedTo` is 3). The clock becomes A:3-7, which is one interval.
+ * - Usually A knows that 4 to 6 went to other keys (`lastOwnCounter` is 3). The clock becomes one interval, A:3-7.
  * - After a failed commit it does not know. A:5 may be a write of this key that only other replicas have. A clock of
  *   A:3-7 would erase that write there. So the clock becomes A:3, A:7.
  */
 function startOfGap(
   { context }: SiblingSet<{ readonly dot: Dot }>,
   { actor }: Dot,
-  { seen, ownedTo }: PutBasis,
+  basis: PutBasis,
 ): number | undefined {
-  if (ownedTo === undefined) return undefined;
-  const isLastOfKey = context.lastOf(actor) === ownedTo && seen.lastOf(actor) <= ownedTo;
-  return isLastOfKey ? ownedTo : undefined;
+  const last = basis.lastOwnCounter ?? basis.ownedTo;
+  if (last === undefined) return undefined;
+  const isLastOfKey = context.lastOf(actor) === last && basis.seen.lastOf(actor) <= last;
+  return isLastOfKey ? last : undefined;
 }
 
 /** Adds the dot to a clock, and with it the gap before the dot if the clock has the start of that gap. */

@@ -13,7 +13,12 @@ export interface Row<C> {
 export interface Rules<C> {
   readonly nothing: Row<C>;
   merge(a: Row<C>, b: Row<C>): Row<C>;
-  put(row: Row<C>, dot: Dot, seen: C, ownedTo: number | undefined): { set: Row<C>; context: C };
+  put(
+    row: Row<C>,
+    dot: Dot,
+    seen: C,
+    lastOwnCounter: number | undefined,
+  ): { set: Row<C>; context: C };
 }
 
 export interface Faults {
@@ -34,7 +39,7 @@ interface Node<C> {
   actor: string;
   counter: number;
   row: Row<C> | undefined;
-  ownedTo: number | undefined;
+  lastOwnCounter: number | undefined;
 }
 
 /** A context that a client holds, and the writes that the client has really seen. */
@@ -65,7 +70,7 @@ export function lostWrite<C>(
     actor: letter.repeat(16),
     counter: 0,
     row: undefined,
-    ownedTo: undefined,
+    lastOwnCounter: undefined,
   }));
   const messages: { to: Node<C>; set: Row<C>; dot: Dot }[] = [];
   const clients: Held<C>[] = [];
@@ -95,7 +100,7 @@ export function lostWrite<C>(
     // The counters in between belong to other keys.
     node.counter += 1 + below(random, 3);
     const dot: Dot = { actor: node.actor, counter: node.counter };
-    const minted = rules.put(node.row ?? rules.nothing, dot, context, node.ownedTo);
+    const minted = rules.put(node.row ?? rules.nothing, dot, context, node.lastOwnCounter);
     for (const name of seen) replaced.add(name);
     for (const to of nodes) {
       if (to !== node && chance(70)) messages.push({ to, set: minted.set, dot });
@@ -106,14 +111,14 @@ export function lostWrite<C>(
       // as if it had leased them. This is harder, because writes before and after the crash have the same actor.
       if (chance(50)) node.actor = drawActor(random);
       node.counter += 10;
-      node.ownedTo = undefined;
+      node.lastOwnCounter = undefined;
       log.push("  crash before the local commit");
     } else if (faults.failedCommit && chance(15)) {
-      if (!careless.keepsOwnedToOverFailedCommit) node.ownedTo = undefined;
+      if (!careless.keepsOwnedToOverFailedCommit) node.lastOwnCounter = undefined;
       log.push("  the local commit fails");
     } else {
       node.row = minted.set;
-      node.ownedTo = dot.counter;
+      node.lastOwnCounter = dot.counter;
       hold(dot, node);
       clients.push({ context: minted.context, seen: [...seen, nameOf(dot)] });
     }
@@ -133,7 +138,7 @@ export function lostWrite<C>(
     const primary = pick(random, nodes.slice(0, FALLBACK));
     primary.row = rules.merge(primary.row ?? rules.nothing, fallback.row ?? rules.nothing);
     fallback.row = undefined;
-    fallback.ownedTo = undefined;
+    fallback.lastOwnCounter = undefined;
     log.push(`the fallback hands off to ${primary.actor[0]} and drops its row`);
   };
 

@@ -40,9 +40,9 @@ function put(row: OwnedRow | undefined, requestContext: IntervalClock, at = 0) {
 /** A key that three coordinators have written in turn, followed by `siblings` concurrent writes. */
 function sample(siblings: number): VersionSet {
   let set = EMPTY_VERSIONS;
-  for (let i = 0; i < 3; i++) set = put({ set, ownedTo: undefined }, set.context, i).set;
+  for (let i = 0; i < 3; i++) set = put({ set, lastOwnCounter: undefined }, set.context, i).set;
   const seen = set.context;
-  for (let i = 0; i < siblings; i++) set = put({ set, ownedTo: undefined }, seen, i % 3).set;
+  for (let i = 0; i < siblings; i++) set = put({ set, lastOwnCounter: undefined }, seen, i % 3).set;
   return set;
 }
 
@@ -82,16 +82,16 @@ row("mergeVersions, nothing new", (set) => {
   return () => mergeVersions("siblings", set, same);
 });
 row("mergeVersions, a put that replaces all", (set) => {
-  const next = put({ set, ownedTo: set.context.lastOf(actors[0]!) }, set.context).set;
+  const next = put({ set, lastOwnCounter: set.context.lastOf(actors[0]!) }, set.context).set;
   return () => mergeVersions("siblings", set, next);
 });
 row("mint over what was read", (set) => {
-  const ownedTo = set.context.lastOf(actors[0]!);
-  return () => put({ set, ownedTo }, set.context);
+  const lastOwnCounter = set.context.lastOf(actors[0]!);
+  return () => put({ set, lastOwnCounter }, set.context);
 });
 row("mint blindly", (set) => {
-  const ownedTo = set.context.lastOf(actors[0]!);
-  return () => put({ set, ownedTo }, IntervalClock.EMPTY);
+  const lastOwnCounter = set.context.lastOf(actors[0]!);
+  return () => put({ set, lastOwnCounter }, IntervalClock.EMPTY);
 });
 row("encodeContextToken", (set) => {
   const stamp = set.siblings[0]!.stamp;

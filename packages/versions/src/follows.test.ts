@@ -12,7 +12,7 @@ const [A, B] = [ACTORS[0]!, ACTORS[1]!];
 const ONCE = operation(1);
 
 function put(actor: string, over: Partial<Parameters<typeof mint>[2]> = {}, set?: VersionSet) {
-  return mint("siblings", set && { set, ownedTo: undefined }, {
+  return mint("siblings", set && { set, lastOwnCounter: undefined }, {
     dot: { actor, counter: 1 },
     stamp: stampAt(1_000),
     requestContext: IntervalClock.EMPTY,

@@ -49,7 +49,7 @@ describe("mint", () => {
     const other = mint("siblings", undefined, request(B, 2));
     const set = mergeVersions("siblings", mine.set, other.set);
     const next = request(A, 8, { requestContext: mine.context });
-    const minted = mint("siblings", { set, ownedTo: 5 }, next);
+    const minted = mint("siblings", { set, lastOwnCounter: 5 }, next);
     expect(minted.set.siblings).toEqual([versionFrom(next), other.version]);
     expect(minted.set.context.intervals()).toEqual([
       { actor: A, from: 5, to: 8 },
@@ -81,11 +81,11 @@ describe("mint", () => {
       siblings: [{ ...first, twins: [twin] }],
     };
     const seesBoth = request(A, 2, { requestContext: set.context });
-    expect(mint("siblings", { set, ownedTo: 1 }, seesBoth).set.siblings).toEqual([
+    expect(mint("siblings", { set, lastOwnCounter: 1 }, seesBoth).set.siblings).toEqual([
       versionFrom({ ...seesBoth, follows: [first.operationId] }),
     ]);
     const seesOne = request(A, 2, { requestContext: clockOf([first.dot]) });
-    expect(mint("siblings", { set, ownedTo: 1 }, seesOne).set.siblings).toEqual([
+    expect(mint("siblings", { set, lastOwnCounter: 1 }, seesOne).set.siblings).toEqual([
       versionFrom({ ...seesOne, follows: [first.operationId] }),
     ]);
   });
@@ -95,7 +95,7 @@ describe("mint in lww", () => {
   test("a write replaces everything and covers it, its client's context still only what was seen", () => {
     const before = mint("lww", undefined, request(A, 5)).set;
     const blind = request(B, 1, { stamp: stampAt(2_000) });
-    const minted = mint("lww", { set: before, ownedTo: undefined }, blind);
+    const minted = mint("lww", { set: before, lastOwnCounter: undefined }, blind);
     expect(minted.set).toEqual({
       context: clockOf([{ actor: A, counter: 5 }, blind.dot]),
       siblings: [versionFrom(blind)],
@@ -106,7 +106,9 @@ describe("mint in lww", () => {
   test("a stamp that is not above the row's is a bug", () => {
     const before = mint("lww", undefined, request(A, 5)).set;
     const late = request(A, 6, { stamp: stampAt(1_005) });
-    expect(() => mint("lww", { set: before, ownedTo: 5 }, late)).toThrow("not above the row's");
+    expect(() => mint("lww", { set: before, lastOwnCounter: 5 }, late)).toThrow(
+      "not above the row's",
+    );
   });
 
   test("one client's later write wins through any node, however their clocks differ", () => {
@@ -159,4 +161,10 @@ describe("claimsFuture", () => {
     expect(claimsFuture(context, A, 7)).toBe(false);
     expect(claimsFuture(IntervalClock.EMPTY, A, 0)).toBe(false);
   });
+});
+
+test("`ownedTo` of release 0.1.0 still extends an interval", () => {
+  const { set } = mint("siblings", undefined, request(A, 3));
+  const next = mint("siblings", { set, ownedTo: 3 }, request(A, 7));
+  expect(next.set.context.contains({ actor: A, counter: 5 })).toBe(true);
 });

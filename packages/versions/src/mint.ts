@@ -13,7 +13,9 @@ export interface OwnedRow {
    * The counter of the last dot that this actor minted for this key, if the row has held it ever since. Undefined after
    * a restart, a deleted row or a failed commit. It is never sent to other nodes.
    */
-  readonly ownedTo: number | undefined;
+  readonly lastOwnCounter?: number | undefined;
+  /** @deprecated Use `lastOwnCounter`. */
+  readonly ownedTo?: number | undefined;
 }
 
 /** A client's put or delete, with the dot and the stamp that it gets. */
@@ -35,7 +37,7 @@ export interface MintRequest extends WriteContent {
 
 /** What `mint` has made. */
 export interface MintedSet {
-  /** The complete new set, to commit and to send to the replicas. The row's new `ownedTo` is the counter of the dot. */
+  /** The complete new set, to commit and to send to the replicas. */
   readonly set: VersionSet;
   /** For the client: what its request covered, and the new dot. Never a sibling outside `requestContext`. */
   readonly context: IntervalClock;
@@ -59,16 +61,15 @@ export function mint(mode: Mode, row: OwnedRow | undefined, request: MintRequest
   const version = versionOf(request, follows);
   const { set, context: seenByClient } = putSibling(withTwinsApart(before), version, {
     seen: request.requestContext,
-    ownedTo: row?.ownedTo,
+    lastOwnCounter: row?.lastOwnCounter ?? row?.ownedTo,
   });
   if (mode === "lww") {
     assert(
       compareStamps(version.stamp, highestStamp(before)) > 0,
       "a lww stamp is not above the row's: the write would be lost",
     );
-    const clockOfRow = set.context;
     return {
-      set: { context: clockOfRow, siblings: [version] },
+      set: { context: set.context, siblings: [version] },
       context: seenByClient,
       follows,
       version,

@@ -41,9 +41,9 @@ export interface History {
  */
 export function playHistory(mode: Mode, seed: number, { foreseen = false } = {}): History {
   const random = new SeededRandom(seed);
-  const rows: { set: VersionSet; ownedTo: number | undefined }[] = ACTORS.map(() => ({
+  const rows: { set: VersionSet; lastOwnCounter: number | undefined }[] = ACTORS.map(() => ({
     set: EMPTY_VERSIONS,
-    ownedTo: undefined,
+    lastOwnCounter: undefined,
   }));
   const sets: VersionSet[] = [];
   const minted: Version[] = [];
@@ -91,7 +91,7 @@ export function playHistory(mode: Mode, seed: number, { foreseen = false } = {})
       expiresAtMs: undefined,
       value: new Uint8Array([minted.length]),
     });
-    rows[at] = { set, ownedTo: counter };
+    rows[at] = { set, lastOwnCounter: counter };
     sets.push(set);
     minted.push(version);
     const operations = [...seen.operations, operationId];

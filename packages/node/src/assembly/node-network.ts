@@ -14,7 +14,7 @@ import type { NodePorts } from "../node-ports.ts";
 import { connectRingRegister } from "../ring/connect-ring-register.ts";
 import { InstalledRing } from "../ring/installed-ring.ts";
 import { RingGossip } from "../ring/ring-gossip.ts";
-import type { RingRegisterClient } from "../ring/ring-register-client.ts";
+import type { RingRegisterClient } from "../ring-register/ring-register-client.ts";
 import type { StorageNodeConfig } from "../storage-node-config.ts";
 
 /** How a node takes part in its cluster: its links to other nodes, the members, the ring in force, the users. */

@@ -11,8 +11,9 @@ import {
   PeerReplySchema,
 } from "@coterie/wire";
 import { expect, test } from "vitest";
-import { type NodeStore, StoreFailure } from "../data-directory/node-store.ts";
+import type { NodeStore } from "../data-directory/node-store.ts";
 import type { Peers } from "../membership/peers.ts";
+import { StoreFailure } from "../store-failure.ts";
 import { bucketToWire } from "../wire/bucket.ts";
 import { defaultBucket } from "./bucket-definition.ts";
 import { BucketFinder } from "./bucket-finder.ts";

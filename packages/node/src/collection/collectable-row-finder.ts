@@ -52,7 +52,7 @@ type RowChange = CollectableRow & { readonly changedAtMs: number };
 /** The state of a tree in which nothing was found. */
 interface Idle {
   readonly root: Token;
-  readonly minters: string;
+  readonly livingActors: string;
   /** A version may expire from then on. */
   readonly expiryMs: number;
 }
@@ -80,29 +80,29 @@ export class CollectableRowFinder {
    */
   async changedTrees(
     trees: readonly TreeId[],
-    minters: readonly string[] | undefined,
+    livingActors: readonly string[] | undefined,
   ): Promise<readonly ChangedTree[]> {
     const { clock, store, cluster } = this.#parts;
     const roots = await store.roots(cluster.ring.record.epoch, trees);
     const nowMs = clock.nowMs();
-    const names = mintersKey(minters);
+    const names = mintersKey(livingActors);
     return trees.flatMap((tree, i) => {
       const root = roots[i];
       const idle = this.#idle.get(treeKey(tree));
       const isAsItWas =
         root !== undefined && idle !== undefined && compareTokens(idle.root, root) === 0;
-      const isIdle = isAsItWas && idle.minters === names && nowMs < idle.expiryMs;
+      const isIdle = isAsItWas && idle.livingActors === names && nowMs < idle.expiryMs;
       return isIdle ? [] : [{ ...tree, root }];
     });
   }
 
   /**
-   * The rows of buckets with this N whose grace period has ended, as many as one round takes. `minters`: who may still
-   * mint. If it is undefined, no clock is folded.
+   * The rows of buckets with this N whose grace period has ended, as many as one round takes. If `livingActors` is
+   * undefined, no clock is folded.
    */
   async findDue(
     { partition, n, root }: ChangedTree,
-    minters: readonly string[] | undefined,
+    livingActors: readonly string[] | undefined,
   ): Promise<DueRows> {
     const { store, cluster, buckets } = this.#parts;
     const { epoch } = cluster.ring.record;
@@ -113,7 +113,7 @@ export class CollectableRowFinder {
     let from: Uint8Array | undefined;
     do {
       const question = { type: "candidates", epoch, partition, from, limit: LOOK_ROWS } as const;
-      const page = await store.answerCollectionQuestion({ ...question, living: minters });
+      const page = await store.answerCollectionQuestion({ ...question, living: livingActors });
       if (page.type !== "candidates") return { due: [], tombstones: 0, inGrace: 0 };
       for (const candidate of page.rows) {
         found.candidates++;
@@ -131,7 +131,7 @@ export class CollectableRowFinder {
     // A row of an unknown bucket may belong to this N. No leaf changes when the bucket becomes known, so the tree must
     // be read again.
     const isIdle = root !== undefined && found.candidates === 0;
-    if (isIdle) this.#idle.set(name, { root, minters: mintersKey(minters), expiryMs });
+    if (isIdle) this.#idle.set(name, { root, livingActors: mintersKey(livingActors), expiryMs });
     else this.#idle.delete(name);
     const { tombstones, inGrace } = found;
     return { due, tombstones, inGrace };
@@ -165,6 +165,6 @@ function treeKey({ partition, n }: TreeId): string {
   return `${partition}/${n}`;
 }
 
-function mintersKey(minters: readonly string[] | undefined): string {
-  return minters?.toSorted().join() ?? "";
+function mintersKey(livingActors: readonly string[] | undefined): string {
+  return livingActors?.toSorted().join() ?? "";
 }

@@ -89,8 +89,8 @@ const INTERVAL_MS = 600_000;
 /** How long a node may take for a step. A sweep takes longer, because hints may have to be delivered first. */
 const STEP_TIMEOUT_MS = 3_000;
 const SWEEP_TIMEOUT_MS = 10_000;
-/** For this long, a pass that finds nothing to collect uses the owners' last list of minters, and does not ask them. */
-const MINTERS_REUSE_MS = 1_000;
+/** For this long, a pass that finds nothing to collect uses the last list of living actors, and asks no owner. */
+const LIVING_ACTORS_REUSE_MS = 1_000;
 /** Pause between two partitions of a pass, which leaves time for clients. */
 const PAUSE_MS = 5;
 
@@ -111,9 +111,9 @@ export class CollectionLeader {
   #waiting: Readonly<Record<TombstoneWait, number>> = noneWaiting();
   #lastRound = "";
   #lastRoundMs = 0;
-  /** Who may still mint, as the owners said last. Undefined `minters`: not all of them answered. */
-  #lastMinters:
-    | { readonly minters: readonly string[] | undefined; readonly untilMs: number }
+  /** Who may still mint, as the owners said last. Undefined `livingActors`: not all of them answered. */
+  #lastLivingActors:
+    | { readonly livingActors: readonly string[] | undefined; readonly untilMs: number }
     | undefined;
 
   constructor(parts: CollectionLeaderParts) {
@@ -169,15 +169,18 @@ export class CollectionLeader {
   async #pass(): Promise<void> {
     const { cluster, readiness, self, timers, clock, eraSync } = this.#parts;
     if (readiness.whyNotReady !== undefined || (await this.#hasNothingDue())) return;
-    const { minters } = await eraSync.catchUp();
-    this.#lastMinters = { minters, untilMs: clock.monotonicMs() + MINTERS_REUSE_MS };
+    const { livingActors } = await eraSync.catchUp();
+    this.#lastLivingActors = {
+      livingActors,
+      untilMs: clock.monotonicMs() + LIVING_ACTORS_REUSE_MS,
+    };
     let tombstones = 0;
     const waiting = noneWaiting();
-    for (const tree of await this.#collectable.changedTrees(this.#ledTrees(), minters)) {
+    for (const tree of await this.#collectable.changedTrees(this.#ledTrees(), livingActors)) {
       if (this.#loop.isStopped) return;
       const { partition, n } = tree;
       if (cluster.ring.firstPrimary(partition, n) !== self) continue;
-      const found = await this.#collectable.findDue(tree, minters);
+      const found = await this.#collectable.findDue(tree, livingActors);
       tombstones += found.tombstones;
       waiting.grace += found.inGrace;
       if (found.due.length > 0) {
@@ -205,10 +208,10 @@ export class CollectionLeader {
    * all owners again.
    */
   async #hasNothingDue(): Promise<boolean> {
-    const last = this.#lastMinters;
+    const last = this.#lastLivingActors;
     if (last === undefined || this.#parts.clock.monotonicMs() >= last.untilMs) return false;
-    for (const tree of await this.#collectable.changedTrees(this.#ledTrees(), last.minters)) {
-      const { due } = await this.#collectable.findDue(tree, last.minters);
+    for (const tree of await this.#collectable.changedTrees(this.#ledTrees(), last.livingActors)) {
+      const { due } = await this.#collectable.findDue(tree, last.livingActors);
       if (due.length > 0) return false;
     }
     return true;

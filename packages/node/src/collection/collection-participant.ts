@@ -37,8 +37,8 @@ export class CollectionParticipant {
       case "closeRound":
       case "collectRows":
         return this.#closeOrDelete(request);
-      case "erasAndMinters":
-        return this.#erasAndMinters();
+      case "erasAndLivingActors":
+        return this.#erasAndLivingActors();
       case "unknown": {
         const { epoch, partition } = call;
         const detail = "does not know this step: it runs an older release";
@@ -103,7 +103,7 @@ export class CollectionParticipant {
     return create(CollectionResultSchema, { epoch, deleted, folded, kept });
   }
 
-  async #erasAndMinters(): Promise<CollectionResult> {
+  async #erasAndLivingActors(): Promise<CollectionResult> {
     const { store, cluster, eraSync } = this.#parts;
     // The asker takes these eras as complete for all rings before this epoch. So the epoch is read first: once this
     // node has that ring, it takes part in no round of an older one.

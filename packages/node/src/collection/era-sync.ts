@@ -5,11 +5,12 @@ import { CollectionCallSchema, type CollectionResult, type PartitionEra } from "
 import { rulesOf } from "../buckets/bucket-rules.ts";
 import type { Buckets } from "../buckets/buckets.ts";
 import type { NodeFacts } from "../data-directory/node-facts.ts";
-import { type NodeStore, StoreFailure } from "../data-directory/node-store.ts";
+import type { NodeStore } from "../data-directory/node-store.ts";
 import type { Cluster } from "../membership/cluster.ts";
 import type { Peers } from "../membership/peers.ts";
 import { faultEvent, type NodeEvent } from "../node-event.ts";
 import { PassLoop } from "../pass-loop.ts";
+import { StoreFailure } from "../store-failure.ts";
 import { countOwnersToHear, type EraKnowledge } from "./owners-to-hear.ts";
 
 const ASK_TIMEOUT_MS = 3_000;
@@ -92,20 +93,19 @@ export class EraSync {
 
   /**
    * Asks every owner for the closed rounds. If this node has missed a round, it deletes what it holds of that
-   * partition. The owners also say who may mint: `minters` are the actors of all nodes, or undefined if an owner did
-   * not answer.
+   * partition. The owners also say who may still mint: `livingActors` is undefined if one of them did not answer.
    */
-  async catchUp(): Promise<{ readonly minters: readonly string[] | undefined }> {
+  async catchUp(): Promise<{ readonly livingActors: readonly string[] | undefined }> {
     const { self, store, cluster, facts } = this.#parts;
     this.#hasEverKnownEras = await facts.hasEverKnownEras();
     const { epoch, owners } = cluster.ring.record;
     const others = owners.flatMap(({ id }) => (id === self ? [] : id));
-    const minters = (await store.stats()).flatMap(({ actor }) => actor ?? []);
+    const livingActors = (await store.stats()).flatMap(({ actor }) => actor ?? []);
     const heard = (await Promise.all(others.map((id) => this.#ask(id)))).filter(
       (news) => news !== undefined,
     );
     for (const { eras, actors } of heard) {
-      minters.push(...actors);
+      livingActors.push(...actors);
       for (const era of eras) await this.#hear(era);
     }
     // An owner of this ring takes part in no round of an older one. So it has closed every round in which anything was
@@ -114,7 +114,7 @@ export class EraSync {
     const isOwner = cluster.ring.record.owners.some(({ id }) => id === self);
     if (isOwner && this.#isEnough(current, others.length)) this.#knowsEras = true;
     if (this.#knowsEras) await this.#tryToNote(facts.markErasKnown());
-    return { minters: heard.length === others.length ? minters : undefined };
+    return { livingActors: heard.length === others.length ? livingActors : undefined };
   }
 
   #isEnough(news: readonly CollectionResult[], others: number): boolean {

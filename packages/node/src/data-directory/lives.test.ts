@@ -167,3 +167,15 @@ test("a node at its own address is accepted, even if a power cut lost its last b
   peer.remember(hello(await start(disk)));
   expect(peer.addressOfLaterLife(hello(await start(rolledBack)))).toBeUndefined();
 });
+
+test("a hello that arrives after the stop writes nothing, because the store may be closed", async () => {
+  const disk: Disk = new Map();
+  const lives = await start(disk);
+  const before = new Map(disk);
+  lives.stop();
+  lives.outbid(lives.number);
+  lives.follow([new Uint8Array(8).fill(9)]);
+  lives.remember(hello(await start(new Map())));
+  await settled();
+  expect(disk).toEqual(before);
+});

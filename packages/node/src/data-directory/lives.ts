@@ -103,6 +103,7 @@ export class Lives {
   /** Whether the store is still marked as a replacement. */
   #hasReplacementMark: boolean;
   #hasBegun = false;
+  #isStopped = false;
   #timer: Timer | undefined;
 
   private constructor(parts: LivesParts, before: StoredLives, hasReplacementMark: boolean) {
@@ -168,11 +169,13 @@ export class Lives {
   start(): void {
     this.#timer = this.#parts.timers.after(BEAT_INTERVAL_MS, () => {
       this.start();
-      void this.#beat();
+      this.#inBackground(() => this.#beat());
     });
   }
 
+  /** Nothing is written from now on. Other nodes may still say hello when the store is closed. */
   stop(): void {
+    this.#isStopped = true;
     this.#timer?.cancel();
   }
 
@@ -215,8 +218,7 @@ export class Lives {
     if (!this.#startsNewLineage || !this.#hasBegun) return;
     const isBeaten = known >= this.#number;
     if (isBeaten) this.#number = known + 1;
-    if (isBeaten || this.#hasReplacementMark)
-      void this.#keepOutbid().catch((error) => this.#fault(error));
+    if (isBeaten || this.#hasReplacementMark) this.#inBackground(() => this.#keepOutbid());
   }
 
   /** Called when another node has accepted this one. It knows that these lives have ended under this node's id. */
@@ -225,7 +227,7 @@ export class Lives {
     const news = ended.map(toHex).filter((start) => !known.has(start));
     if (news.length === 0) return;
     this.#ended = [...news, ...this.#ended].slice(0, LIVES_MAX);
-    if (this.#hasBegun) void this.#keep().catch((error) => this.#fault(error));
+    if (this.#hasBegun) this.#inBackground(() => this.#keep());
   }
 
   async #keepOutbid(): Promise<void> {
@@ -275,7 +277,7 @@ export class Lives {
     ended.delete(present!);
     const newest = [...ended].slice(0, LIVES_MAX);
     this.#known.set(nodeId, { address, number, start, beat, ended: newest });
-    if (isNew && this.#hasBegun) void this.#keep().catch((error) => this.#fault(error));
+    if (isNew && this.#hasBegun) this.#inBackground(() => this.#keep());
   }
 
   /** Called when a running process has reported its beat. */
@@ -289,12 +291,8 @@ export class Lives {
 
   async #beat(): Promise<void> {
     const [{ start, beat }] = this.#lives as [Life];
-    try {
-      await this.#keep([{ start, beat: beat + 1 }, ...this.#lives.slice(1)]);
-      this.#lives[0] = { start, beat: beat + 1 };
-    } catch (error) {
-      this.#fault(error);
-    }
+    await this.#keep([{ start, beat: beat + 1 }, ...this.#lives.slice(1)]);
+    this.#lives[0] = { start, beat: beat + 1 };
   }
 
   async #keep(lives: readonly Life[] = this.#lives): Promise<void> {
@@ -305,9 +303,13 @@ export class Lives {
     this.#keptKnown = known;
   }
 
-  #fault(error: unknown): void {
-    const doing = "keeping the lives of nodes";
-    this.#parts.onEvent({ type: "fault", doing, detail: String(error) });
+  /** Begins a write for which nobody waits, and reports it if it fails. */
+  #inBackground(write: () => Promise<void>): void {
+    if (this.#isStopped) return;
+    write().catch((error) => {
+      const doing = "keeping the lives of nodes";
+      this.#parts.onEvent({ type: "fault", doing, detail: String(error) });
+    });
   }
 }
 

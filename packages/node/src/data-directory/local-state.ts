@@ -1,11 +1,11 @@
 import { type NodeId, type Random, randomBytes, type Timers } from "@coterie/core";
 import type { ShardMailbox } from "@coterie/shard-engine";
 import type { NodeEvent } from "../node-event.ts";
+import { RingRegisterAcceptor } from "../ring-register/ring-register-acceptor.ts";
 import { Lives } from "./lives.ts";
 import type { NodeBirth } from "./node-birth.ts";
 import { NodeFacts } from "./node-facts.ts";
 import { NodeStore } from "./node-store.ts";
-import { RingRegisterAcceptor } from "./ring-register-acceptor.ts";
 
 export interface LocalStateParts {
   readonly shards: readonly ShardMailbox[];

@@ -8,13 +8,13 @@ import {
   type Random,
 } from "@coterie/core";
 import { decodeRingRecord, type RingRecord } from "@coterie/hash-ring";
-import { decodeBirth, drawNodeId, encodeBirth, type NodeBirth, newBirth } from "./node-birth.ts";
-import type { NodeStore } from "./node-store.ts";
 import {
   decodeRingRegisterState,
   encodeRingRegisterState,
   type RingRegisterState,
-} from "./ring-register-state.ts";
+} from "../ring-register/ring-register-state.ts";
+import { decodeBirth, drawNodeId, encodeBirth, type NodeBirth, newBirth } from "./node-birth.ts";
+import type { NodeStore } from "./node-store.ts";
 
 /** The node cannot start. The message is a sentence for the operator. */
 export class StartRefused extends Error {

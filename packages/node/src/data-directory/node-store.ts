@@ -31,18 +31,11 @@ import {
   type WriteCommand,
 } from "@coterie/shard-engine";
 import { type Era, FIRST_ERA, type RoundNumber } from "@coterie/versions";
+import { StoreFailure } from "../store-failure.ts";
 
 const PROBE = "probe";
 /** Partitions that a shard looks at in one go. All its writes wait meanwhile. */
 const EMPTY_AT_ONCE = 128;
-
-/**
- * The disk or a shard does not do what the node needs. Thrown while a node starts or changes its own state, never by a
- * client's request.
- */
-export class StoreFailure extends Error {
-  override readonly name = "StoreFailure";
-}
 
 /** Whether a write is counted towards a quorum. */
 const CONFIRMS: Readonly<Record<WriteCommand["type"], boolean>> = {

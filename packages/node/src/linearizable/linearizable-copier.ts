@@ -3,11 +3,12 @@ import type { LinearizableBucket, RingView } from "@coterie/hash-ring";
 import { LINEARIZABLE_RULES, type ScannedLinearizableKey } from "@coterie/shard-engine";
 import { type AcceptedKey, create, Refusal, ScanLinearizableKeysSchema } from "@coterie/wire";
 import { bucketNameOf } from "../buckets/bucket-of-row.ts";
-import { type NodeStore, StoreFailure } from "../data-directory/node-store.ts";
+import type { NodeStore } from "../data-directory/node-store.ts";
 import type { Cluster } from "../membership/cluster.ts";
 import type { Peers } from "../membership/peers.ts";
 import type { Obstacle } from "../obstacle.ts";
 import type { RingGossip } from "../ring/ring-gossip.ts";
+import { StoreFailure } from "../store-failure.ts";
 import { ballotFromWire } from "./linearizable-messages.ts";
 import { scanWholePartition } from "./list-linearizable-keys.ts";
 

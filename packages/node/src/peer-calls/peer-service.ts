@@ -16,7 +16,6 @@ import {
 import type { Users } from "../access/users.ts";
 import type { Buckets } from "../buckets/buckets.ts";
 import type { CollectionParticipant } from "../collection/collection-participant.ts";
-import type { RingRegisterAcceptor } from "../data-directory/ring-register-acceptor.ts";
 import type { OwnLinearizableKeys } from "../linearizable/own-linearizable-keys.ts";
 import type { Membership } from "../membership/membership.ts";
 import type { LogLevels } from "../operators/log-levels.ts";
@@ -28,6 +27,7 @@ import type { ClientService } from "../requests/client-service.ts";
 import type { InstalledRing } from "../ring/installed-ring.ts";
 import type { RingGossip } from "../ring/ring-gossip.ts";
 import type { RingChangeReporter } from "../ring-changes/ring-change-reporter.ts";
+import type { RingRegisterAcceptor } from "../ring-register/ring-register-acceptor.ts";
 import type { SpanName, Spans } from "../spans.ts";
 import type { AdmissionService } from "../start/admission-service.ts";
 import { eraFromWire } from "../wire/era.ts";

@@ -3,15 +3,12 @@ import type { NodeId, Timers } from "@coterie/core";
 import { countMeetingEveryQuorum, type QuorumRules } from "@coterie/rebalance";
 import { linearizableQuorumRules, rulesOf } from "../buckets/bucket-rules.ts";
 import type { Buckets } from "../buckets/buckets.ts";
-import {
-  type NodeStore,
-  type RecoveringPartition,
-  StoreFailure,
-} from "../data-directory/node-store.ts";
+import type { NodeStore, RecoveringPartition } from "../data-directory/node-store.ts";
 import type { LinearizableCopier } from "../linearizable/linearizable-copier.ts";
 import type { Peers } from "../membership/peers.ts";
 import type { NodeEvent } from "../node-event.ts";
 import type { EmptyPartitions } from "../replicas/empty-partitions.ts";
+import { StoreFailure } from "../store-failure.ts";
 import { RecoveryEpochs, type RecoveryEpochsParts } from "./recovery-epochs.ts";
 import type { UnrecordedStart } from "./unrecorded-start.ts";
 

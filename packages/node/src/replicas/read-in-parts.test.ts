@@ -20,7 +20,7 @@ function siblings(...counters: readonly number[]): Uint8Array {
     const dot = { actor: ACTOR, counter };
     const operationId = `${counter}`.padStart(32, "0");
     const value = new Uint8Array(100);
-    ({ set } = mint("siblings", set && { set, ownedTo: undefined }, {
+    ({ set } = mint("siblings", set && { set, lastOwnCounter: undefined }, {
       ...{ dot, operationId, value, encoding: "bytes", tombstone: false, repeated: false },
       ...{ stamp: { wallMs: 1, logical: 0 }, expiresAtMs: undefined, follows: [] },
       requestContext: IntervalClock.EMPTY,

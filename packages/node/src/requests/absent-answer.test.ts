@@ -30,7 +30,7 @@ test("a removal limited to a read of a bucket that did not exist removes nothing
 
   const milk = { kind: "set", path: [], text: '"milk"' } as const;
   const added = applyChanges(
-    { set: EMPTY_VERSIONS, ownedTo: undefined },
+    { set: EMPTY_VERSIONS, lastOwnCounter: undefined },
     {
       changes: [{ type: "write", entry: encodeEntry(milk) }],
       seen: { context: IntervalClock.EMPTY, follows: [] },

@@ -15,12 +15,13 @@ import { decodeCausality, subsumes } from "@coterie/versions";
 import { bucketOfRow } from "../buckets/bucket-of-row.ts";
 import { replicaNumbersOf } from "../buckets/bucket-rules.ts";
 import type { Buckets } from "../buckets/buckets.ts";
-import { type NodeStore, StoreFailure } from "../data-directory/node-store.ts";
+import type { NodeStore } from "../data-directory/node-store.ts";
 import type { Cluster } from "../membership/cluster.ts";
 import type { Peers } from "../membership/peers.ts";
 import type { Obstacle } from "../obstacle.ts";
 import { PassLoop } from "../pass-loop.ts";
 import type { RingGossip } from "../ring/ring-gossip.ts";
+import { StoreFailure } from "../store-failure.ts";
 import { guardDecoding } from "../wire/guard-decoding.ts";
 import { readPartition } from "./read-partition.ts";
 

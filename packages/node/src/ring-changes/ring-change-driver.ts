@@ -1,13 +1,13 @@
 import type { Clock, NodeId, Timers } from "@coterie/core";
 import { oldAndNewOwners, type RingRecord, RingView } from "@coterie/hash-ring";
 import { nextStep } from "@coterie/rebalance";
-import type { RingRegisterAcceptor } from "../data-directory/ring-register-acceptor.ts";
 import type { Membership } from "../membership/membership.ts";
 import { faultEvent, type NodeEvent } from "../node-event.ts";
 import { PassLoop } from "../pass-loop.ts";
 import type { InstalledRing } from "../ring/installed-ring.ts";
 import type { LinkedRingRegister } from "../ring/linked-ring-register.ts";
-import type { RingRegisterClient } from "../ring/ring-register-client.ts";
+import type { RingRegisterAcceptor } from "../ring-register/ring-register-acceptor.ts";
+import type { RingRegisterClient } from "../ring-register/ring-register-client.ts";
 import type { RingReportCollector } from "./ring-report-collector.ts";
 
 export interface RingChangeDriverParts {

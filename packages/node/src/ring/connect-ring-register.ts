@@ -1,18 +1,18 @@
 import { create } from "@bufbuild/protobuf";
 import { type Clock, CodecError, type NodeId, type Random, type Timers } from "@coterie/core";
 import { RegisterCallSchema } from "@coterie/wire";
-import { StoreFailure } from "../data-directory/node-store.ts";
-import type {
-  RingRegisterAcceptor,
-  RingRegisterRequest,
-} from "../data-directory/ring-register-acceptor.ts";
-import type { RingRegisterState } from "../data-directory/ring-register-state.ts";
 import type { KnownProcesses } from "../membership/known-processes.ts";
 import type { Peers } from "../membership/peers.ts";
 import type { NodeEvent } from "../node-event.ts";
+import type {
+  RingRegisterAcceptor,
+  RingRegisterRequest,
+} from "../ring-register/ring-register-acceptor.ts";
+import { RingRegisterClient } from "../ring-register/ring-register-client.ts";
+import type { RingRegisterState } from "../ring-register/ring-register-state.ts";
+import { StoreFailure } from "../store-failure.ts";
 import type { InstalledRing } from "./installed-ring.ts";
 import type { RingGossip } from "./ring-gossip.ts";
-import { RingRegisterClient } from "./ring-register-client.ts";
 
 export interface ConnectRingRegisterParts {
   readonly clock: Clock;

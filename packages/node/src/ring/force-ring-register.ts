@@ -2,12 +2,12 @@ import { founders } from "@coterie/caspaxos";
 import { type NodeId, type Random, randomBytes, toHex } from "@coterie/core";
 import type { RingRecord } from "@coterie/hash-ring";
 import { forceRing, type ReplaceOutcome, type RingReports } from "@coterie/rebalance";
-import { StoreFailure } from "../data-directory/node-store.ts";
-import { acceptorSetsOf, type RingRegisterValue } from "../data-directory/ring-register-state.ts";
 import type { KnownProcesses } from "../membership/known-processes.ts";
+import type { RingRegisterClient } from "../ring-register/ring-register-client.ts";
+import { acceptorSetsOf, type RingRegisterValue } from "../ring-register/ring-register-state.ts";
+import { StoreFailure } from "../store-failure.ts";
 import type { InstalledRing } from "./installed-ring.ts";
 import type { RingGossip } from "./ring-gossip.ts";
-import type { RingRegisterClient } from "./ring-register-client.ts";
 
 export interface ForceRingRegisterParts {
   readonly processes: Pick<KnownProcesses, "acceptorOf">;

@@ -2,13 +2,13 @@ import { CodecError, type NodeId } from "@coterie/core";
 import { RingView } from "@coterie/hash-ring";
 import type { RingSync } from "@coterie/wire";
 import { type NodeFacts, StartRefused } from "../data-directory/node-facts.ts";
+import { featureLevelOf, releaseOf } from "../membership/feature-levels.ts";
+import type { NodeEvent } from "../node-event.ts";
 import {
   givenUpOwners,
   isNewerState,
   type RingRegisterState,
-} from "../data-directory/ring-register-state.ts";
-import { featureLevelOf, releaseOf } from "../membership/feature-levels.ts";
-import type { NodeEvent } from "../node-event.ts";
+} from "../ring-register/ring-register-state.ts";
 
 export interface InstalledRingParts {
   readonly self: NodeId;

@@ -1,14 +1,14 @@
 import type { NodeId, Random } from "@coterie/core";
 import type { RingRecord } from "@coterie/hash-ring";
 import type { NewestRecord, ReplaceOutcome, RingRegister, RingReports } from "@coterie/rebalance";
-import type { RingRegisterValue } from "../data-directory/ring-register-state.ts";
 import type { KnownProcesses } from "../membership/known-processes.ts";
 import type { Membership } from "../membership/membership.ts";
 import type { Peers } from "../membership/peers.ts";
+import type { RingRegisterClient } from "../ring-register/ring-register-client.ts";
+import type { RingRegisterValue } from "../ring-register/ring-register-state.ts";
 import { forceRingRegister } from "./force-ring-register.ts";
 import type { InstalledRing } from "./installed-ring.ts";
 import type { RingGossip } from "./ring-gossip.ts";
-import type { RingRegisterClient } from "./ring-register-client.ts";
 
 export interface LinkedRingRegisterParts {
   readonly self: NodeId;

@@ -9,14 +9,14 @@ import {
   type Timers,
 } from "@coterie/core";
 import { type RingSync, RingSyncSchema } from "@coterie/wire";
-import { StoreFailure } from "../data-directory/node-store.ts";
-import {
-  decodeRingRegisterState,
-  encodeRingRegisterState,
-} from "../data-directory/ring-register-state.ts";
 import type { ClockCheck } from "../membership/clock-check.ts";
 import type { Peers } from "../membership/peers.ts";
 import type { NodeEvent } from "../node-event.ts";
+import {
+  decodeRingRegisterState,
+  encodeRingRegisterState,
+} from "../ring-register/ring-register-state.ts";
+import { StoreFailure } from "../store-failure.ts";
 import type { InstalledRing } from "./installed-ring.ts";
 
 export interface RingGossipParts {

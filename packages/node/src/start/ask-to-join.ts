@@ -8,10 +8,10 @@ import {
 } from "@coterie/wire";
 import type { NodeBirth } from "../data-directory/node-birth.ts";
 import { StartRefused } from "../data-directory/node-facts.ts";
-import { decodeRingRegisterState } from "../data-directory/ring-register-state.ts";
 import type { Cluster } from "../membership/cluster.ts";
 import type { Peers } from "../membership/peers.ts";
 import type { NodeEvent } from "../node-event.ts";
+import { decodeRingRegisterState } from "../ring-register/ring-register-state.ts";
 
 const ATTEMPT_TIMEOUT_MS = 3_000;
 const PAUSE_MS = 300;

@@ -28,7 +28,7 @@ export type CollectionRequest =
     }
   | RoundCommand
   /** Outside of any round: which rounds were closed, and which actors may still mint? */
-  | { readonly type: "erasAndMinters" }
+  | { readonly type: "erasAndLivingActors" }
   /** A step of a newer release. */
   | { readonly type: "unknown" };
 
@@ -73,7 +73,7 @@ export function collectionRequestOf({ epoch, partition, step }: CollectionCall):
         : { type: "collectRows", epoch, partition, round, rows };
     }
     case "news":
-      return { type: "erasAndMinters" };
+      return { type: "erasAndLivingActors" };
     case undefined:
       return { type: "unknown" };
   }

@@ -331,7 +331,7 @@ class WriteFlow implements TimedRequest, WriteRoundListener, OutdoneWrite {
     });
   }
 
-  /** A replica has another ring. If it is the older one, that replica is asked again. Otherwise a new round asks all. */
+  /** If the replica had the older ring, it alone is asked again. Otherwise a new round asks all nodes. */
   onOtherEpoch(
     round: WriteRound,
     node: NodeId,

@@ -32,7 +32,7 @@ export function candidatesIn(
   nowMs: number,
 ): CollectionAnswer {
   const { from = range.from, limit } = question;
-  const minters = question.living && new Set(question.living);
+  const livingActors = question.living && new Set(question.living);
   const rows: Candidate[] = [];
   let expiryMs: number | undefined;
   let next: Uint8Array | undefined;
@@ -50,7 +50,7 @@ export function candidatesIn(
     for (const { expiresAtMs = 0 } of set.siblings) {
       if (expiresAtMs > nowMs) expiryMs = Math.min(expiryMs ?? expiresAtMs, expiresAtMs);
     }
-    const found = candidateOf(key, stored.versions, set, nowMs, minters);
+    const found = candidateOf(key, stored.versions, set, nowMs, livingActors);
     if (found !== undefined) rows.push(found);
   }
   const tombstones = rows.filter(isDeletable).length;
@@ -63,13 +63,13 @@ function candidateOf(
   versions: Uint8Array,
   set: VersionSet,
   nowMs: number,
-  minters: ReadonlySet<ActorId> | undefined,
+  livingActors: ReadonlySet<ActorId> | undefined,
 ): Candidate | undefined {
   const found = { row, causality: causalityOf(versions), changedAtMs: changedAtMs(set, nowMs) };
   if (!set.siblings.some((version) => isLive(version, nowMs))) {
     return { ...found, folded: undefined };
   }
-  if (minters === undefined) return undefined;
-  const folded = foldClock(decodeCausality(found.causality), (actor) => minters.has(actor));
+  if (livingActors === undefined) return undefined;
+  const folded = foldClock(decodeCausality(found.causality), (actor) => livingActors.has(actor));
   return folded && { ...found, folded: encodeCausality(folded) };
 }

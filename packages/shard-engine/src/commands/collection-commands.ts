@@ -56,7 +56,7 @@ export type Candidate = CollectableRow & {
   readonly changedAtMs: number;
 };
 
-/** Closes a round at one owner, which must have answered the sweep of this round. It refuses older versions from now on. */
+/** Closes a round at an owner that has answered its sweep. The owner refuses older versions from now on. */
 export interface CloseRoundCommand {
   readonly type: "closeRound";
   readonly epoch: number;
@@ -118,7 +118,7 @@ export type CollectionQuestion =
       readonly from: Uint8Array | undefined;
       /** The highest number of rows that are looked at. */
       readonly limit: number;
-      /** The minters: actors that may still mint. Clocks can forget dots of others. Undefined if they are not known. */
+      /** The actors that may still mint. Clocks can forget dots of others. Undefined if they are not known. */
       readonly living: readonly ActorId[] | undefined;
     }
   /**

@@ -11,7 +11,7 @@ export interface StoredRow {
   readonly n: number;
   /**
    * The last dot that this node minted for the key, if the row has held it ever since. It is never sent to other nodes.
-   * See `DotMinter.ownedTo`.
+   * See `DotMinter.lastOwnCounter`.
    */
   readonly ownDot: Dot | undefined;
   /** The version set, a view of the stored value. */

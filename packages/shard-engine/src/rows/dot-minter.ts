@@ -7,7 +7,7 @@ import type { StoredRow } from "../row-format/row-codec.ts";
  *
  * Invariants:
  * 1. No counter is used twice, whatever happens to its write.
- * 2. `ownedTo` has a result only if the row has held this actor's latest dot of its key ever since.
+ * 2. `lastOwnCounter` has a result only if the row has held this actor's latest dot of its key ever since.
  */
 export class DotMinter {
   readonly actor: ActorId;
@@ -36,7 +36,7 @@ export class DotMinter {
    * The counter from which the interval of this actor in the row may be extended. Undefined if the row's last dot is
    * from another start, or from before a failed commit.
    */
-  ownedTo({ ownDot }: StoredRow): number | undefined {
+  lastOwnCounter({ ownDot }: StoredRow): number | undefined {
     if (ownDot === undefined || ownDot.actor !== this.actor) return undefined;
     return ownDot.counter >= this.#extendableFrom ? ownDot.counter : undefined;
   }

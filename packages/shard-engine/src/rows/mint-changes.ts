@@ -52,7 +52,10 @@ export function mintChanges(
     drift = tooFarAhead(stamp);
     return undefined;
   };
-  const row = stored && { versions: stored.versions, ownedTo: minter.ownedTo(stored) };
+  const row = stored && {
+    versions: stored.versions,
+    lastOwnCounter: minter.lastOwnCounter(stored),
+  };
   const changed = applyToEncoded(row, {
     changes,
     seen: { context: seen, follows: command.follows },

@@ -59,7 +59,7 @@ describe("a put replaces what its context covers and nothing else", () => {
       if (second.type !== "minted") throw new Error(JSON.stringify(second));
       const right = mintVersion(
         "siblings",
-        { set: setOf(first.versions), ownedTo: first.dot.counter },
+        { set: setOf(first.versions), lastOwnCounter: first.dot.counter },
         {
           ...command,
           dot: second.dot,

@@ -85,7 +85,7 @@ export function mintRow(
   // An attempt that comes late must not replace what was written after its operation.
   const laterWinner = supersedingVersion(command, set, hybridClock);
   if (laterWinner !== undefined) return unchanged(stored, laterWinner, seen, true);
-  return addVersion(command, { set, ownedTo: minter.ownedTo(stored) }, seen, tools);
+  return addVersion(command, { set, lastOwnCounter: minter.lastOwnCounter(stored) }, seen, tools);
 }
 
 /** The context of the request, or the refusal of a request that no row could take. */

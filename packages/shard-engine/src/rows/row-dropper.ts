@@ -7,7 +7,7 @@ import { partitionOfRow, partitionsOfDamagedKey } from "../row-format/row-key.ts
 import type { OrderedTransaction } from "../store/ordered-store.ts";
 import { deleteRow, type RowIndexes } from "./delete-row.ts";
 
-/** Drops rows that this replica must not keep: leftovers of a ring change, and damaged rows. Other replicas have them. */
+/** Drops rows that this replica must not keep: leftovers of a ring change, and damaged rows. */
 export class RowDropper {
   readonly #meta: ShardMeta;
   readonly #indexes: RowIndexes;

@@ -181,7 +181,10 @@ export class RowWriter {
     const outdone = outdoneVersion(stored.versions, command.versions, this.hybridClock);
     if (outdone === undefined) return undefined;
     if (this.#minter === undefined) return withoutActor();
-    const row = { set: decodeVersions(merged), ownedTo: this.#minter.ownedTo(stored) };
+    const row = {
+      set: decodeVersions(merged),
+      lastOwnCounter: this.#minter.lastOwnCounter(stored),
+    };
     const dot = this.#minter.next();
     return { versions: encodeVersions(restampOutdone(outdone, row, dot)), dot };
   }

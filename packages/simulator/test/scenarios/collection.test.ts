@@ -166,3 +166,26 @@ it("a newcomer that has not heard yet what was collected takes writes as soon as
   await atRest(scenario);
   for (const key of keys) await expectReplicasAgree(scenario, key, ["milk"]);
 });
+
+it("a tombstone that one primary lacks counts as waiting, although the round has collected another", async () => {
+  let onRound = (): void => {};
+  const scenario = await Scenario.begin({
+    seed: 5,
+    nodes: 3,
+    collection: SLOW,
+    onMessage: ({ kind }) => kind === "collection" && onRound(),
+  });
+  const [leader, , behind] = scenario.nodesOf("cart") as [string, string, string];
+  const gone = besides("cart");
+  for (const key of [gone, "cart"]) await scenario.via(leader).put(key, "milk", { w: 3 });
+  await scenario.via(leader).delete(gone, { w: 3 });
+  // The disk is back just in time for the round, too late for the hint to arrive before the vote.
+  const { disk } = scenario.machine(behind);
+  disk.isFull = true;
+  await scenario.via(leader).delete("cart", { w: 2 });
+  onRound = () => disk.heal();
+  await scenario.run(ROUND_MS);
+  const { collectedRows, tombstones } = scenario.machine(leader).storageNode!.monitoring.node();
+  expect(collectedRows).toBe(1);
+  expect(tombstones).toEqual({ grace: 0, queued: 0, ring_change: 0, unequal: 1, blocked: 0 });
+});

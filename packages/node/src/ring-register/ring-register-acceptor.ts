@@ -17,11 +17,17 @@ import {
   randomBytes,
   toHex,
 } from "@coterie/core";
-import { type NodeStore, StoreFailure } from "./node-store.ts";
+import { StoreFailure } from "../store-failure.ts";
 import { decodeWithoutRecord } from "./ring-register-state.ts";
 
 /** Keys under `once/` are dropped from a restored copy. So the copy starts with a fresh acceptor. */
 const KEY = "once/acceptor";
+
+/** Where an acceptor keeps its promises. In a node, this is `NodeStore`. Both methods may throw `StoreFailure`. */
+interface AcceptorStore {
+  meta(prefix: string): Promise<readonly { readonly value: Uint8Array }[]>;
+  putMeta(key: string, value: Uint8Array): Promise<void>;
+}
 
 /** A message to one acceptor of the ring register. */
 export interface RingRegisterRequest {
@@ -38,14 +44,14 @@ export interface RingRegisterRequest {
  */
 export class RingRegisterAcceptor {
   readonly id: string;
-  readonly #store: NodeStore;
+  readonly #store: AcceptorStore;
   /** The generation of the ring register that it decides on, and what it has promised and accepted there: durable. */
   #generation: number;
   #state: AcceptorState;
   /** Requests are answered one after the other. */
   #last: Promise<unknown> = Promise.resolve();
 
-  private constructor(store: NodeStore, id: string, generation: number, state: AcceptorState) {
+  private constructor(store: AcceptorStore, id: string, generation: number, state: AcceptorState) {
     this.id = id;
     this.#store = store;
     this.#generation = generation;
@@ -53,7 +59,7 @@ export class RingRegisterAcceptor {
   }
 
   /** Reads the directory's acceptor, or creates one. */
-  static async open(store: NodeStore, random: Random): Promise<RingRegisterAcceptor> {
+  static async open(store: AcceptorStore, random: Random): Promise<RingRegisterAcceptor> {
     const [stored] = await store.meta(KEY);
     if (stored === undefined) {
       const acceptor = new RingRegisterAcceptor(

@@ -6,14 +6,14 @@ import { MemoryStore, markAllRecovering, ShardEngine } from "@coterie/shard-engi
 import { LocalMailbox } from "@coterie/shard-engine/local";
 import { describe, expect, test } from "vitest";
 import { NodeStore } from "../data-directory/node-store.ts";
-import { RingRegisterAcceptor } from "../data-directory/ring-register-acceptor.ts";
+import { RingRegisterAcceptor } from "./ring-register-acceptor.ts";
+import { RingRegisterClient, type RingRegisterOutcome } from "./ring-register-client.ts";
 import {
   decodeRingRegisterState,
   encodeRingRegisterState,
   type RingRegisterState,
   type RingRegisterValue,
-} from "../data-directory/ring-register-state.ts";
-import { RingRegisterClient, type RingRegisterOutcome } from "./ring-register-client.ts";
+} from "./ring-register-state.ts";
 
 const time = new VirtualTime();
 const random = new SeededRandom(5);

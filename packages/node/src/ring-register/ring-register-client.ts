@@ -14,7 +14,7 @@ import {
   type Timer,
   type Timers,
 } from "@coterie/core";
-import type { RingRegisterRequest } from "../data-directory/ring-register-acceptor.ts";
+import type { RingRegisterRequest } from "./ring-register-acceptor.ts";
 import {
   acceptorSetsOf,
   decodeRingRegisterValue,
@@ -22,7 +22,7 @@ import {
   isNewerState,
   type RingRegisterState,
   type RingRegisterValue,
-} from "../data-directory/ring-register-state.ts";
+} from "./ring-register-state.ts";
 
 export interface RingRegisterClientParts {
   readonly clock: Clock;

@@ -14,7 +14,7 @@ function flagsOf(command: string): string[] {
   const path = mkdtempSync(join(tmpdir(), "coterie-launcher-"));
   try {
     writeFileSync(join(path, "node"), '#!/bin/sh\nprintf "%s\\n" "$@"\n', { mode: 0o755 });
-    const env = { PATH: `${path}:${process.env.PATH}` };
+    const env = { PATH: `${path}:${process.env["PATH"]}` };
     const words = execFileSync(launcher, [command], { encoding: "utf8", env }).split("\n");
     return words.filter((word) => word.startsWith("--"));
   } finally {

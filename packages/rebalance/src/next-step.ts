@@ -55,7 +55,8 @@ export function nextStep(
     ];
     return advance(record, reports, blockers, () => withNewOwners(record), skipped);
   }
-  // From `joining` back to stable, with the old owners.
+  // An abort has led from `switched` back to `joining`. Now to stable, with the old owners. (An abort in `joining` is
+  // stable at once: see `abortChange`.)
   if (change.aborting) {
     const blockers = epochBlockers(ring, "new", reports, skipped);
     return advance(record, reports, blockers, () => withOldOwners(record), skipped);

@@ -52,7 +52,8 @@ type RowChange = CollectableRow & { readonly changedAtMs: number };
 /** The state of a tree in which nothing was found. */
 interface Idle {
   readonly root: Token;
-  readonly livingActors: string;
+  /** The actors that were living. If one has ended since, clocks can be folded. */
+  readonly actorsKey: string;
   /** A version may expire from then on. */
   readonly expiryMs: number;
 }
@@ -85,25 +86,25 @@ export class CollectableRowFinder {
     const { clock, store, cluster } = this.#parts;
     const roots = await store.roots(cluster.ring.record.epoch, trees);
     const nowMs = clock.nowMs();
-    const names = mintersKey(livingActors);
+    const actorsKey = keyOfActors(livingActors);
     return trees.flatMap((tree, i) => {
       const root = roots[i];
       const idle = this.#idle.get(treeKey(tree));
       const isAsItWas =
         root !== undefined && idle !== undefined && compareTokens(idle.root, root) === 0;
-      const isIdle = isAsItWas && idle.livingActors === names && nowMs < idle.expiryMs;
+      const isIdle = isAsItWas && idle.actorsKey === actorsKey && nowMs < idle.expiryMs;
       return isIdle ? [] : [{ ...tree, root }];
     });
   }
 
   /**
    * The rows of buckets with this N whose grace period has ended, as many as one round takes. If `livingActors` is
-   * undefined, no clock is folded.
+   * undefined, no clock is folded. Returns undefined if the shard refuses, for example because the ring has changed.
    */
   async findDue(
     { partition, n, root }: ChangedTree,
     livingActors: readonly string[] | undefined,
-  ): Promise<DueRows> {
+  ): Promise<DueRows | undefined> {
     const { store, cluster, buckets } = this.#parts;
     const { epoch } = cluster.ring.record;
     const name = treeKey({ partition, n });
@@ -114,7 +115,7 @@ export class CollectableRowFinder {
     do {
       const question = { type: "candidates", epoch, partition, from, limit: LOOK_ROWS } as const;
       const page = await store.answerCollectionQuestion({ ...question, living: livingActors });
-      if (page.type !== "candidates") return { due: [], tombstones: 0, inGrace: 0 };
+      if (page.type !== "candidates") return undefined;
       for (const candidate of page.rows) {
         found.candidates++;
         if (bucketOfRow(buckets, candidate.row)?.n !== n) continue;
@@ -131,7 +132,7 @@ export class CollectableRowFinder {
     // A row of an unknown bucket may belong to this N. No leaf changes when the bucket becomes known, so the tree must
     // be read again.
     const isIdle = root !== undefined && found.candidates === 0;
-    if (isIdle) this.#idle.set(name, { root, livingActors: mintersKey(livingActors), expiryMs });
+    if (isIdle) this.#idle.set(name, { root, actorsKey: keyOfActors(livingActors), expiryMs });
     else this.#idle.delete(name);
     const { tombstones, inGrace } = found;
     return { due, tombstones, inGrace };
@@ -161,10 +162,10 @@ function fingerprintOf({ row, causality }: CollectableRow): number {
   return high * 2 ** 21 + (low >>> 11);
 }
 
-function treeKey({ partition, n }: TreeId): string {
+export function treeKey({ partition, n }: TreeId): string {
   return `${partition}/${n}`;
 }
 
-function mintersKey(livingActors: readonly string[] | undefined): string {
+function keyOfActors(livingActors: readonly string[] | undefined): string {
   return livingActors?.toSorted().join() ?? "";
 }

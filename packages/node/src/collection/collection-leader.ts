@@ -23,7 +23,7 @@ import type { NodeEvent } from "../node-event.ts";
 import type { NodeReadiness } from "../node-readiness.ts";
 import { PassLoop } from "../pass-loop.ts";
 import type { RingGossip } from "../ring/ring-gossip.ts";
-import { CollectableRowFinder } from "./collectable-row-finder.ts";
+import { type ChangedTree, CollectableRowFinder, treeKey } from "./collectable-row-finder.ts";
 import type { CollectionParticipant } from "./collection-participant.ts";
 import type { EraSync } from "./era-sync.ts";
 import { runRound } from "./run-round.ts";
@@ -79,7 +79,7 @@ export interface CollectionFacts {
  * - `queued`: a round takes only so many rows. A later pass takes these.
  * - `ring_change`: no round begins during a ring change.
  * - `unequal`: the primaries do not have the same versions yet.
- * - `blocked`: an owner did not answer, or refused a step of the round.
+ * - `blocked`: an owner did not answer or refused a step of the round, or this node could not read the rows.
  */
 export type TombstoneWait = "grace" | "queued" | "ring_change" | "unequal" | "blocked";
 
@@ -102,8 +102,10 @@ export class CollectionLeader {
   readonly #parts: CollectionLeaderParts;
   readonly #loop: PassLoop;
   readonly #collectable: CollectableRowFinder;
-  /** By partition: why its last round did not end well. */
-  readonly #obstacles = new Map<number, string>();
+  /** By `treeKey`, because each N of a partition has rounds of its own: why the last one did not end well. */
+  readonly #obstacles = new Map<string, string>();
+  /** By `treeKey`: the tombstones that the last pass has left. */
+  readonly #left = new Map<string, number>();
   /** By partition: the highest sweep that a node is known to have answered. */
   readonly #sweptBefore = new Map<number, number>();
   readonly #sums = { collectedRows: 0, foldedClocks: 0 };
@@ -162,7 +164,7 @@ export class CollectionLeader {
       folded: undefined,
       changedAtMs: changedAtMs(set, clock.nowMs()),
     });
-    return whyKept(graceLeftMs, this.#obstacles.get(partition));
+    return whyKept(graceLeftMs, this.#obstacles.get(treeKey({ partition, n })));
   }
 
   /** Learns which rounds were closed, and then leads a round for each of its partitions that has rows due. */
@@ -178,25 +180,8 @@ export class CollectionLeader {
     const waiting = noneWaiting();
     for (const tree of await this.#collectable.changedTrees(this.#ledTrees(), livingActors)) {
       if (this.#loop.isStopped) return;
-      const { partition, n } = tree;
-      if (cluster.ring.firstPrimary(partition, n) !== self) continue;
-      const found = await this.#collectable.findDue(tree, livingActors);
-      tombstones += found.tombstones;
-      waiting.grace += found.inGrace;
-      if (found.due.length > 0) {
-        const result = await this.#leadRound(partition, n, found.due);
-        const pastGrace = found.tombstones - found.inGrace;
-        if (typeof result === "string") {
-          waiting[result] += pastGrace;
-        } else {
-          // The round had no room for some, and has left out those on which the primaries differ.
-          const offered = found.due.filter(isDeletable).length;
-          waiting.queued += pastGrace - offered;
-          waiting.unequal += offered - result.deleted;
-        }
-      } else if (found.tombstones === 0) {
-        this.#obstacles.delete(partition);
-      }
+      if (cluster.ring.firstPrimary(tree.partition, tree.n) !== self) continue;
+      tombstones += await this.#collect(tree, livingActors, waiting);
       await sleep(timers, PAUSE_MS);
     }
     this.#tombstones = tombstones;
@@ -204,15 +189,49 @@ export class CollectionLeader {
   }
 
   /**
+   * Leads a round for one partition and N if rows are due. Returns how many tombstones it has found, and adds those
+   * that stay to `waiting`.
+   */
+  async #collect(
+    tree: ChangedTree,
+    livingActors: readonly string[] | undefined,
+    waiting: Record<TombstoneWait, number>,
+  ): Promise<number> {
+    const key = treeKey(tree);
+    const found = await this.#collectable.findDue(tree, livingActors);
+    if (found === undefined) {
+      // The rows cannot be read now, so the last count stands.
+      const left = this.#left.get(key) ?? 0;
+      waiting.blocked += left;
+      return left;
+    }
+    const { due, tombstones, inGrace } = found;
+    if (tombstones === 0) this.#obstacles.delete(key);
+    const result = due.length === 0 ? { deleted: 0 } : await this.#leadRound(tree, due);
+    waiting.grace += inGrace;
+    if (typeof result === "string") {
+      waiting[result] += tombstones - inGrace;
+      this.#left.set(key, tombstones);
+    } else {
+      // The round had no room for some, and has left out those on which the primaries differ.
+      const offered = due.filter(isDeletable).length;
+      waiting.queued += tombstones - inGrace - offered;
+      waiting.unequal += offered - result.deleted;
+      this.#left.set(key, tombstones - result.deleted);
+    }
+    return tombstones;
+  }
+
+  /**
    * Whether no row that this node leads is due, judged by what the owners said lately. If so, this pass need not ask
-   * all owners again.
+   * all owners again. It matters only if passes are less than `LIVING_ACTORS_REUSE_MS` apart.
    */
   async #hasNothingDue(): Promise<boolean> {
     const last = this.#lastLivingActors;
     if (last === undefined || this.#parts.clock.monotonicMs() >= last.untilMs) return false;
     for (const tree of await this.#collectable.changedTrees(this.#ledTrees(), last.livingActors)) {
-      const { due } = await this.#collectable.findDue(tree, last.livingActors);
-      if (due.length > 0) return false;
+      const found = await this.#collectable.findDue(tree, last.livingActors);
+      if (found !== undefined && found.due.length > 0) return false;
     }
     return true;
   }
@@ -232,14 +251,14 @@ export class CollectionLeader {
 
   /** Leads one round for these rows. Returns how many it has deleted, or why all are still kept. */
   async #leadRound(
-    partition: number,
-    n: number,
+    { partition, n }: TreeId,
     rows: readonly CollectableRow[],
   ): Promise<{ readonly deleted: number } | TombstoneWait> {
     const { cluster, random, clock, onEvent } = this.#parts;
+    const key = treeKey({ partition, n });
     const { record } = cluster.ring;
     if (record.phase !== "stable") {
-      this.#obstacles.set(partition, "a ring change is on its way");
+      this.#obstacles.set(key, "a ring change is on its way");
       return "ring_change";
     }
     const outcome = await runRound({
@@ -260,8 +279,8 @@ export class CollectionLeader {
     // The node has stopped before the round was over.
     if (outcome.type === "pending") return "queued";
     const sentence = sentenceOf(outcome);
-    if (outcome.type === "collected") this.#obstacles.delete(partition);
-    else this.#obstacles.set(partition, sentence);
+    if (outcome.type === "collected") this.#obstacles.delete(key);
+    else this.#obstacles.set(key, sentence);
     this.#lastRound = `partition ${partition}: ${sentence}`;
     this.#lastRoundMs = clock.nowMs();
     if (outcome.type === "collected") {

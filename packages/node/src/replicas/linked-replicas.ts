@@ -113,6 +113,7 @@ export class LinkedReplicas implements Replicas {
     return placements[partition];
   }
 
+  /** Passes a write to this node's shard. If stamps decide its fate and this node's clock is wrong, it is refused. */
   mint(command: LocalMint): { staged: Promise<MintStaged>; durable: Promise<ReplicaWrite> } {
     const { mode } = command.bucket;
     const whyUntrusted =
@@ -320,7 +321,7 @@ function clockRefusal(detail: string): ReturnType<LinkedReplicas["mint"]> {
   return { staged: Promise.resolve(refused), durable: Promise.resolve(NOT_SENT) };
 }
 
-/** The durability of a mint that the shard has refused: there is no commit to wait for. */
+/** The durability of a mint that never reached the shard: there is no commit to wait for. */
 const NOT_SENT: ReplicaWrite = { type: "notSent", reason: "the write was refused" };
 const NOTHING = new Uint8Array(0);
 

@@ -88,9 +88,8 @@ export interface ClientLimits {
 /**
  * Serves clients' requests. Any node takes any request. Methods never throw: an error is returned as a `Failure`.
  *
- * A client's request passes `#serve`, `#answer` and `#dispatch`. `RequestLocator` finds the destination. Then
- * `RequestRouter` finds the coordinator, which may be another node. That one gets the request at
- * `coordinateForwarded`, from where it takes the same path.
+ * A client's request passes `#serve`, `#admit`, `#checkAndLocate` and `#dispatch`. Then `RequestRouter` finds the
+ * coordinator, which may be another node. That one gets the request at `coordinateForwarded`, and goes on at `#admit`.
  */
 export class ClientService {
   readonly #parts: ClientServiceParts;
@@ -133,7 +132,7 @@ export class ClientService {
     return this.#serve("update", request, traceparent);
   }
 
-  /** Answers a client's request, unless its value is too large or the node has too much to do. */
+  /** Answers a client's request, and tells metrics and traces about it. */
   #serve<Kind extends RequestKind>(
     kind: Kind,
     request: RequestOf<Kind>,
@@ -141,11 +140,7 @@ export class ClientService {
   ): Promise<AnswerOf<Kind> | Failure> {
     const level = levelOf(request);
     const span = this.#beginSpan(kind, level, request, traceparent);
-    return this.#observe(kind, level, span, () => {
-      const why = this.#whyTooLarge(request);
-      if (why !== undefined) return Promise.resolve(failure(Error_Code.INVALID, why));
-      return this.#admit(request, () => this.#answer(kind, request, undefined, span));
-    });
+    return this.#observe(kind, level, span, () => this.#admit(kind, request, undefined, span));
   }
 
   /** Coordinates a request that another node has forwarded, or refuses it. */
@@ -155,15 +150,31 @@ export class ClientService {
     forwarded: ForwardingFacts,
   ): Promise<AnswerOf<Kind> | Failure> {
     const span = this.#beginSpan(kind, levelOf(request), request, forwarded.traceparent, true);
-    const answer = this.#admit(request, () => this.#answer(kind, request, forwarded, span));
+    const answer = this.#admit(kind, request, forwarded, span);
     return span === undefined ? answer : endRequest(span, answer);
   }
 
   /**
-   * Answers a request that the node has admitted. `forwarded`: set if it comes from another node. Not `async`: the
-   * bucket is mostly known, so there is nothing to wait for, and a promise would only cost memory.
+   * Refuses a request whose value is too large, or for which the node has no room. `forwarded`: set if it comes from
+   * another node, which has checked its size.
    */
-  #answer<Kind extends RequestKind>(
+  #admit<Kind extends RequestKind>(
+    kind: Kind,
+    request: RequestOf<Kind>,
+    forwarded: ForwardingFacts | undefined,
+    span: Span | undefined,
+  ): Promise<AnswerOf<Kind> | Failure> {
+    const why = forwarded === undefined ? this.#whyTooLarge(request) : undefined;
+    if (why !== undefined) return Promise.resolve(failure(Error_Code.INVALID, why));
+    const bytes = request.key.length + this.#contentBytes(request);
+    const answer = this.#parts.gate.pass({ bytes, timeoutMs: this.#timeoutMs(request) }, () =>
+      this.#checkAndLocate(kind, request, forwarded, span),
+    );
+    return "r" in request ? answer.then(this.#answerSizes.note) : answer;
+  }
+
+  /** Checks the fields of a request, and finds its row and bucket. It waits only if the bucket is not known here. */
+  #checkAndLocate<Kind extends RequestKind>(
     kind: Kind,
     request: RequestOf<Kind>,
     forwarded: ForwardingFacts | undefined,
@@ -295,16 +306,6 @@ export class ClientService {
     const answer =
       onRequest === undefined ? work() : observed(clock, onRequest, operation, level, work);
     return span === undefined ? answer : endRequest(span, answer);
-  }
-
-  /** Does the work of a request, or refuses it if the node has too much to do. */
-  #admit<Kind extends RequestKind>(
-    request: RequestOf<Kind>,
-    work: () => Promise<AnswerOf<Kind> | Failure>,
-  ): Promise<AnswerOf<Kind> | Failure> {
-    const bytes = request.key.length + this.#contentBytes(request);
-    const answer = this.#parts.gate.pass({ bytes, timeoutMs: this.#timeoutMs(request) }, work);
-    return "r" in request ? answer.then(this.#answerSizes.note) : answer;
   }
 
   /** Size of what the request brings, or will return. */

@@ -67,7 +67,7 @@ export class LeftoverRemover {
   #rechecks = 0;
   /** Number of partitions with leftovers after the last pass. */
   #partitionsLeft = 0;
-  #passMs = PASS_PAUSE_MS;
+  #pauseMs = PASS_PAUSE_MS;
   /** Primaries that kept the last pass from deleting leftovers. */
   #obstacles = new Map<NodeId, Obstacle>();
 
@@ -76,7 +76,7 @@ export class LeftoverRemover {
     const { timers } = parts;
     this.#loop = new PassLoop({
       timers,
-      pauseMs: () => this.#passMs,
+      pauseMs: () => this.#pauseMs,
       pass: () => this.#pass(),
     });
   }
@@ -114,6 +114,10 @@ export class LeftoverRemover {
     return { partitions, obstacles: new Map(this.#obstacles) };
   }
 
+  /**
+   * Goes through the partitions that this node has given up, and deletes their rows. It does nothing if a pass has found
+   * none under the same placement.
+   */
   async #pass(): Promise<void> {
     const { cluster } = this.#parts;
     const { ring } = cluster;
@@ -125,8 +129,8 @@ export class LeftoverRemover {
       return;
     }
     const rechecks = this.#rechecks;
-    const passMs = this.#passMs;
-    this.#passMs = PASS_PAUSE_MS;
+    const lastPauseMs = this.#pauseMs;
+    this.#pauseMs = PASS_PAUSE_MS;
     const obstacles = new Map<NodeId, Obstacle>();
     let left = 0;
     const lanes = (): number => (this.#parts.isQuiet() ? LANES_IF_QUIET : 1);
@@ -140,7 +144,7 @@ export class LeftoverRemover {
     if (isOver()) return;
     // Perhaps a primary is down. Then the same rows would be compared again and again.
     if (left > 0 && left === this.#partitionsLeft)
-      this.#passMs = Math.min(2 * passMs, PASS_PAUSE_MS_MAX);
+      this.#pauseMs = Math.min(2 * lastPauseMs, PASS_PAUSE_MS_MAX);
     this.#partitionsLeft = left;
     this.#obstacles = obstacles;
     if (left > 0 || rechecks !== this.#rechecks) return;
@@ -211,7 +215,7 @@ export class LeftoverRemover {
       const ours = decodeCausality(row.versions);
       if (theirs !== undefined && subsumes(decodeCausality(theirs), ours)) continue;
       if (!(await this.#sendRow(primary, partition, row)))
-        return "it did not take a row that it lacks";
+        return "it lacks a row that could not be sent to it";
     }
     return undefined;
   }

@@ -94,10 +94,11 @@ export class PartitionCopier {
     this.#loop.stop();
   }
 
+  /** Makes the scans that this node still owes to the present change. Empty partitions are done first, all at once. */
   async #pass(): Promise<void> {
     const { cluster, copiedPartitions } = this.#parts;
     const { change } = cluster.ring.record;
-    const passMs = this.#pauseMs;
+    const lastPauseMs = this.#pauseMs;
     this.#pauseMs = PASS_PAUSE_MS;
     await copiedPartitions.begin(change?.id);
     copiedPartitions.obstacles.clear();
@@ -114,7 +115,7 @@ export class PartitionCopier {
     });
     // Perhaps a source is recovering, and would be read again and again.
     const madeNoProgress = duties.length > 0 && this.#openDuties().length === duties.length;
-    this.#pauseMs = madeNoProgress ? Math.min(2 * passMs, PASS_PAUSE_MS_MAX) : PASS_PAUSE_MS;
+    this.#pauseMs = madeNoProgress ? Math.min(2 * lastPauseMs, PASS_PAUSE_MS_MAX) : PASS_PAUSE_MS;
   }
 
   /** This node must also copy partitions of buckets that it does not know yet. */
@@ -160,13 +161,12 @@ export class PartitionCopier {
    * complete. One note at the end says who was read.
    *
    * A recovering source may still have linearizable keys that the others have dropped. So its linearizable keys are
-   * copied only after an operator has accepted the loss. Until then the source is not noted as read, so that it is read
-   * again at that time.
+   * copied only when it has recovered, or an operator has accepted the loss. Until then the source is not noted as read.
    */
   async #fulfil({ partition, sources, required }: ScanDuty): Promise<void> {
     const { cluster, copiedPartitions, timers, linearizableCopier } = this.#parts;
     const { change, linearizable } = cluster.ring.record;
-    const acceptsLoss = change?.acceptLoss === true;
+    const isLossAccepted = change?.acceptLoss === true;
     const isWhole = (source: NodeId): boolean => copiedPartitions.has(source, partition, "whole");
     let stillToRead = required - sources.filter(isWhole).length;
     const whole: NodeId[] = [];
@@ -175,8 +175,7 @@ export class PartitionCopier {
       if (stillToRead <= 0 || this.#loop.isStopped) break;
       if (isWhole(source) || copiedPartitions.obstacles.has(source)) continue;
       const { recovering, ...rows } = await this.#copy(source, partition);
-      // The linearizable keys of a recovering source are copied later: when it has recovered, or its loss is accepted.
-      const mustWaitForRecovery = recovering && linearizable !== undefined && !acceptsLoss;
+      const mustWaitForRecovery = recovering && linearizable !== undefined && !isLossAccepted;
       const copyKeys = () =>
         linearizableCopier.copy(source, partition, { acceptsLoss: recovering });
       const obstacle = rows.obstacle ?? (mustWaitForRecovery ? undefined : await copyKeys());

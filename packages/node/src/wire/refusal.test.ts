@@ -14,7 +14,7 @@ test("reasons with a number of their own reach the other node", () => {
 });
 
 test("other reasons, and those of newer nodes, count as a fault of the storage", () => {
-  const closed = refusalToWire({ type: "refused", reason: "closed", ...about });
+  const closed = refusalToWire({ reason: "closed", ...about });
   for (const sent of [closed, { refusal: 999 as Refusal, ...about }]) {
     expect(refusalFromWire(sent)).toEqual({ type: "refused", reason: "storage", ...about });
   }

@@ -2,7 +2,7 @@ import type { ReplicaRefusalReason, ReplicaRefused } from "@coterie/quorum";
 import { Refusal } from "@coterie/wire";
 
 /** Why this node refuses a call of another node. */
-export interface NodeRefusal extends Omit<ReplicaRefused, "type" | "reason"> {
+export interface NodeRefusal extends Pick<ReplicaRefused, "epoch" | "detail"> {
   /**
    * The reason of a replica, or one of these:
    * - `keepsNoHints`: it does not know yet which collection rounds were closed.

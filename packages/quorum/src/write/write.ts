@@ -60,7 +60,7 @@ export function write(
  * 2. `#onStaged` gets it, and has `WriteRound.replicate` send the copies.
  * 3. The round calls `onReply` for each answer. When W nodes have the write, `#evaluate` calls `#succeed`.
  *
- * The methods stand in this order. Those after them are for failures, ring changes and wrong clocks.
+ * The methods stand in this order, followed by their helpers. Failures, ring changes and wrong clocks come last.
  *
  * It is a class with callbacks, and not an `async` function, because replies, the deadline and a new ring can come in
  * any order.
@@ -212,6 +212,27 @@ class WriteFlow implements TimedRequest, WriteRoundListener, OutdoneWrite {
     }
   }
 
+  /**
+   * Waits for this node's own commit. `refused` tells the quorum that the version is not stored, and `lost` that it may
+   * be. A failed commit becomes `lost` in two cases:
+   * - An earlier attempt of this write had stored the version.
+   * - Another write has spread it. Say that A and then B are staged for one row. B sends the whole row to the other
+   *   primaries, with A in it. If the commit fails now, and A's own copies are refused, they may still have A.
+   */
+  #onceCommitted(
+    { repeated: wasThere }: { readonly repeated: boolean },
+    durable: Promise<ReplicaWrite>,
+  ): Promise<ReplicaWrite> {
+    const { uncommittedWrites } = this.#tools;
+    const uncommitted = uncommittedWrites.enter(this.#request.row);
+    const onReply = (reply: ReplicaWrite): ReplicaWrite => {
+      uncommittedWrites.leave(uncommitted);
+      if (reply.type !== "refused" || !(wasThere || uncommitted.isInLaterWrite)) return reply;
+      return { type: "lost", reason: reply.detail };
+    };
+    return durable.then(onReply, (error) => onReply({ type: "lost", reason: String(error) }));
+  }
+
   /** Makes a round under the present ring. `mayBeStored`: an earlier round may have left the write at some node. */
   #newRound(mayBeStored = this.#round.quorum.mayBeStored): WriteRound {
     const { row, bucket, consistency } = this.#request;
@@ -274,27 +295,6 @@ class WriteFlow implements TimedRequest, WriteRoundListener, OutdoneWrite {
     } else {
       this.#answer({ type: "invalid", detail, byReplica: true });
     }
-  }
-
-  /**
-   * Waits for this node's own commit. `refused` tells the quorum that the version is not stored, and `lost` that it may
-   * be. A failed commit becomes `lost` in two cases:
-   * - An earlier attempt of this write had stored the version.
-   * - Another write has spread it. Say that A and then B are staged for one row. B sends the whole row to the other
-   *   primaries, with A in it. If the commit fails now, and A's own copies are refused, they may still have A.
-   */
-  #onceCommitted(
-    { repeated: wasThere }: { readonly repeated: boolean },
-    durable: Promise<ReplicaWrite>,
-  ): Promise<ReplicaWrite> {
-    const { uncommittedWrites } = this.#tools;
-    const uncommitted = uncommittedWrites.enter(this.#request.row);
-    const onReply = (reply: ReplicaWrite): ReplicaWrite => {
-      uncommittedWrites.leave(uncommitted);
-      if (reply.type !== "refused" || !(wasThere || uncommitted.isInLaterWrite)) return reply;
-      return { type: "lost", reason: reply.detail };
-    };
-    return durable.then(onReply, (error) => onReply({ type: "lost", reason: String(error) }));
   }
 
   /** Answers that W cannot be reached: `failed` if it is certain that nothing was written, otherwise `inDoubt`. */

@@ -136,7 +136,7 @@ function holdsAnything(
 function outdated(partition: number, theirs: Era, ours: Era): Refused {
   return refused(
     "collected",
-    `it was read before round ${theirs.swept + 1} of partition ${partition}, and this node is at round ${ours.swept} and has collected round ${ours.collected}`,
+    `it was read before collection round ${Math.max(ours.collected, theirs.collected)} of partition ${partition}, which is closed`,
   );
 }
 

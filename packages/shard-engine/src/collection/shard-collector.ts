@@ -74,6 +74,7 @@ export class ShardCollector {
       case "closeRound":
         return this.#close(transaction, command) ?? ACCEPTED;
       case "collectRows":
+        // Closing again checks that the sweep still holds here. A leader of release 0.1.0 has not closed the round yet.
         return this.#close(transaction, command) ?? this.#delete(transaction, command);
     }
   }
@@ -95,7 +96,10 @@ export class ShardCollector {
     };
   }
 
-  /** Step 2: stores the number of the round, if this node has nothing that could bring back a collected row. */
+  /**
+   * Step 2: stores the number and the id of the round, if this node has nothing that could bring back a collected row:
+   * no old copy of its disk, and no hints. `CollectionParticipant` has checked that it has no leftovers.
+   */
   #sweep(transaction: OrderedTransaction, command: SweepPartitionCommand): Accepted | Refused {
     const { partition, round: roundId, swept: roundNumber, actor: actorAtVote } = command;
     const { meta, eraStore, hints } = this.#parts;
@@ -137,7 +141,7 @@ export class ShardCollector {
     if (eraStore.currentRoundId(partition) !== roundId) {
       return refused(
         "collected",
-        `it has not answered this round's sweep of partition ${partition}`,
+        `its answer to this round's sweep of partition ${partition} does not hold: it has got an older hint since, or another sweep`,
       );
     }
     if (meta.isCurrentlyRecovering(partition)) {

@@ -57,7 +57,7 @@ export type Candidate = CollectableRow & {
 };
 
 /** Closes a round at an owner that has answered its sweep. The owner refuses older versions from now on. */
-export interface CloseRoundCommand {
+interface CloseRoundCommand {
   readonly type: "closeRound";
   readonly epoch: number;
   readonly partition: number;

@@ -124,7 +124,6 @@ function addVersion(
   }
   const stamp = mintStamp(command, row?.set, hybridClock);
   if ("aheadMs" in stamp) return tooFarAhead(stamp);
-  const mayBeRetry = command.retry;
   const minted = mint(command.bucket.mode, row, {
     dot: minter.next(),
     stamp,
@@ -132,7 +131,7 @@ function addVersion(
     follows: replaced.follows,
     operationId: command.operationId,
     // The version keeps this mark, because an earlier attempt may have been carried out at another node.
-    repeated: mayBeRetry,
+    repeated: command.retry,
     tombstone: command.tombstone,
     encoding: command.encoding,
     expiresAtMs: command.expiresAtMs,
@@ -147,7 +146,7 @@ function addVersion(
     stamp,
     dot: minted.version.dot,
     // A version that follows this operation (`Version.follows`) replaces it at once.
-    ...(mayBeRetry && !findOperation(minted.set, command.operationId) ? SUPERSEDED : undefined),
+    ...(command.retry && !findOperation(minted.set, command.operationId) ? SUPERSEDED : undefined),
   };
 }
 

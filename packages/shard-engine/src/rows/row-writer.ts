@@ -88,7 +88,6 @@ export class RowWriter {
     const refusal = this.#eraGuard.admitRow(transaction, partition, command.era);
     if (refusal !== undefined) return refusal;
     const held = getRow(transaction, command.row);
-    const write = command.isUpdate === true ? mintChanges : mintRow;
     const { hybridClock, limits } = this;
     const tools = {
       minter: this.#minter,
@@ -96,7 +95,9 @@ export class RowWriter {
       limits,
       keepsWriteTimes: this.#keepsWriteTimes,
     };
-    const written = write(command, held.stored, tools);
+    const written = command.isUpdate
+      ? mintChanges(command, held.stored, tools)
+      : mintRow(command, held.stored, tools);
     if (written.type === "refused") return written;
     if (written.type === "versionAdded") {
       const { dot, versions } = written;

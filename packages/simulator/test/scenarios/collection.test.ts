@@ -1,5 +1,6 @@
 import { encodeUtf8 } from "@coterie/core";
 import { partitionOfRow, rowKey } from "@coterie/shard-engine";
+import { CreateBucketRequestSchema, create, ExplainKeyRequestSchema } from "@coterie/wire";
 import { expect, it } from "vitest";
 import { Scenario } from "../../src/scenario/scenario.ts";
 import { expectReplicasAgree } from "./agreement.ts";
@@ -188,4 +189,21 @@ it("a tombstone that one primary lacks counts as waiting, although the round has
   const { collectedRows, tombstones } = scenario.machine(leader).storageNode!.monitoring.node();
   expect(collectedRows).toBe(1);
   expect(tombstones).toEqual({ grace: 0, queued: 0, ring_change: 0, unequal: 1, blocked: 0 });
+});
+
+it("`explain` names the owner that blocks a tombstone, also beside a bucket with another N", async () => {
+  const scenario = await Scenario.begin({ seed: 6, nodes: 3, collection: SLOW });
+  const [leader, , down] = scenario.nodesOf("cart") as [string, string, string];
+  const { operators } = scenario.machine(leader).storageNode!;
+  const another = create(CreateBucketRequestSchema, { bucket: { name: "wide", n: 5 } });
+  await scenario.world.until(operators.createBucket(another), 1_000);
+  await scenario.via(leader).put("cart", "milk", { w: 3 });
+  await scenario.via(leader).delete("cart", { w: 3 });
+  scenario.crash(down);
+  await scenario.run(ROUND_MS + 5_000);
+  const asked = create(ExplainKeyRequestSchema, { bucket: "story", key: encodeUtf8("cart") });
+  const explained = await scenario.world.until(operators.explain(asked), 10_000);
+  expect(explained).toMatchObject({
+    replicas: [{ keptBecause: expect.stringContaining(`blocked at the vote: ${down}`) }, {}, {}],
+  });
 });

@@ -103,19 +103,21 @@ export class RequestSender {
   ): Promise<T> {
     if (operationId === undefined) return work();
     const id = String(operationId).toLowerCase();
-    const known = this.#failed.get(id);
+    // Undefined if this client knows of no earlier attempt that has failed.
+    const wasInDoubt = this.#failed.get(id);
+    const mayHaveRunBefore = wasInDoubt ?? !firstAttempt;
     try {
       return await work();
     } catch (error) {
       if (!(error instanceof CoterieError)) throw error;
-      if (!(known ?? !firstAttempt)) {
+      if (!mayHaveRunBefore) {
         // It may have failed before anything was sent for this operation, such as in a read.
         if (!error.inDoubt) this.#remember(id, false);
         throw error;
       }
-      // This attempt has written nothing, but one of another process may have. So the operation must not be remembered
-      // as undone, unless the nodes have said that no attempt was carried out.
-      if (known === undefined && !error.inDoubt && !SETTLING.has(error.code)) {
+      // Say that a process dies during a put, and this one repeats the put with its id. This attempt fails and writes
+      // nothing, but the first may have written. So `isUndone` must not say yes, unless the nodes have ruled that out.
+      if (wasInDoubt === undefined && !error.inDoubt && !SETTLING.has(error.code)) {
         this.#failed.forget(id);
       }
       throw errorOfRepeat(error, id);

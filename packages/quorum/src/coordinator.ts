@@ -6,7 +6,7 @@ import { SharedReads } from "./read/shared-reads.ts";
 import type { Ports, Replicas } from "./replicas.ts";
 import { RequestTimers } from "./request-timers.ts";
 import { UncommittedWrites } from "./write/uncommitted-writes.ts";
-import { type WriteRequest, type WriteTools, write } from "./write/write.ts";
+import { type WriteRequest, type WriteTools, write } from "./write/write-flow.ts";
 
 /** What an operator may tune; every number has a default. */
 export interface CoordinatorOptions {

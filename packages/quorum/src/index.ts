@@ -71,7 +71,7 @@ export {
   requiredCount,
 } from "./required-count.ts";
 export { forStrictQuorum } from "./strict-reply.ts";
-export type { WriteRequest } from "./write/write.ts";
+export type { WriteRequest } from "./write/write-flow.ts";
 export {
   type Acknowledgement,
   WriteQuorum,

@@ -78,7 +78,7 @@ export interface CollectionFacts {
  * - `grace`: their grace period has not ended.
  * - `queued`: a round takes only so many rows. A later pass takes these.
  * - `ring_change`: no round begins during a ring change.
- * - `unequal`: the primaries do not have the same versions yet.
+ * - `unequal`: the primaries do not have the same versions yet, or the row was written during the round.
  * - `blocked`: an owner did not answer or refused a step of the round, or this node could not read the rows.
  */
 export type TombstoneWait = "grace" | "queued" | "ring_change" | "unequal" | "blocked";

@@ -55,10 +55,7 @@ export interface OwnRowsParts {
   ) => string | undefined;
 }
 
-/**
- * This node as a replica of rows, for other nodes. `OwnLinearizableKeys` does the same for linearizable keys. `id` is
- * the number of the call, which the reply repeats.
- */
+/** This node as a replica of rows, for other nodes. `OwnLinearizableKeys` does the same for linearizable keys. */
 export class OwnRows {
   readonly #parts: OwnRowsParts;
 
@@ -66,7 +63,7 @@ export class OwnRows {
     this.#parts = parts;
   }
 
-  /** Resolves when the versions are durable here, in the row or as a hint. */
+  /** Resolves when the versions are durable here, in the row or as a hint. `id` is the number of the call. */
   merge(
     { epoch, row, versions, repair, hintFor: intendedFor, era: theirs }: MergeRow,
     id: number,

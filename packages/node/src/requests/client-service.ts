@@ -113,8 +113,7 @@ export class ClientService {
     };
   }
 
-  // `traceparent` is the span of the client, if it records a trace.
-
+  /** `traceparent` is the span of the client, if it records a trace. */
   put(request: PutRequest, traceparent?: string): Promise<PutResponse | Failure> {
     return this.#serve("put", request, traceparent);
   }

@@ -118,7 +118,10 @@ export class PartitionCopier {
     this.#pauseMs = madeNoProgress ? Math.min(2 * lastPauseMs, PASS_PAUSE_MS_MAX) : PASS_PAUSE_MS;
   }
 
-  /** This node must also copy partitions of buckets that it does not know yet. */
+  /**
+   * Exchanges buckets with all other nodes. A bucket that this node does not know may have an N that gives it more
+   * to copy.
+   */
   async #askForBuckets(): Promise<void> {
     const { cluster, buckets, peers, clock } = this.#parts;
     const { epoch } = cluster.ring.record;

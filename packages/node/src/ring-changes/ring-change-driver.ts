@@ -24,20 +24,22 @@ export interface RingChangeDriverParts {
 }
 
 const PASS_PAUSE_MS = 500;
-/** If the first owner in the order of ids does nothing, the next one takes over after this time, and so on. */
+/** The second living owner in the order of ids waits this long before each try, the third twice as long, and so on. */
 const TAKEOVER_WAIT_MS = 2_000;
 const REGISTER_TIMEOUT_MS = 5_000;
 
 /**
  * Drives ring changes (docs/ring-changes.md) in the background. Any old or new owner may do so: each step is a
  * compare-and-set on the ring register, so two drivers do no harm. Normally the first one that is alive does it. The
- * others take over if nothing moves.
+ * others try in longer intervals, in case that one cannot.
  */
 export class RingChangeDriver {
   readonly #parts: RingChangeDriverParts;
   readonly #loop: PassLoop;
-  /** The newest version of the ring register that this node has seen, and when it saw it first. */
-  #lastSeen = { version: 0, monotonicMs: 0 };
+  /** The newest version of the ring register that this node has seen. */
+  #version = 0;
+  /** When this node first saw that version, or last tried a step. On the monotonic clock. */
+  #waitingSinceMs = 0;
 
   constructor(parts: RingChangeDriverParts) {
     this.#parts = parts;
@@ -59,41 +61,40 @@ export class RingChangeDriver {
     this.#loop.stop();
   }
 
+  /** If it is this node's turn: brings the register up to date, and tries the next step of a running change. */
   async #pass(): Promise<void> {
-    const { installedRing, acceptor, ringRegister, ringRegisterClient } = this.#parts;
+    const { clock, installedRing, acceptor, ringRegister, ringRegisterClient } = this.#parts;
     const { state } = installedRing;
     if (state === undefined) return;
     const { record, version } = state.value;
-    if (!this.#isOurTurn(record, this.#unchangedForMs(version))) return;
+    if (version !== this.#version) this.#waitingSinceMs = clock.monotonicMs();
+    this.#version = version;
+    if (!this.#isOurTurn(record)) return;
     // This node has accepted a newer record, whose proposer may have crashed before it told anybody. A read finds out
     // whether the record was chosen.
     if (acceptor.acceptedVersion > version) {
       await ringRegisterClient.read(REGISTER_TIMEOUT_MS);
       return;
     }
-    // An owner that was given up and is back must count again before the next step of a change.
+    // Owners that are new, or back, get their say in the register before it decides the next step.
     if ((await ringRegister.renewAcceptors(state.value)) === "attempted") return;
     if (record.change !== undefined && !record.change.paused) await this.#drive(record);
   }
 
-  /** Notes the version of the register, and returns for how long this node has seen no other. */
-  #unchangedForMs(version: number): number {
-    const monotonicMs = this.#parts.clock.monotonicMs();
-    if (version !== this.#lastSeen.version) this.#lastSeen = { version, monotonicMs };
-    return monotonicMs - this.#lastSeen.monotonicMs;
-  }
-
-  #isOurTurn(record: RingRecord, unchangedForMs: number): boolean {
-    const { self, membership } = this.#parts;
+  #isOurTurn(record: RingRecord): boolean {
+    const { self, clock, membership } = this.#parts;
     const alive = oldAndNewOwners(record)
       .filter((id) => id === self || membership.stateOf(id) === "alive")
       .sort();
     const turn = alive.indexOf(self);
-    return turn >= 0 && unchangedForMs >= turn * TAKEOVER_WAIT_MS;
+    return turn >= 0 && clock.monotonicMs() - this.#waitingSinceMs >= turn * TAKEOVER_WAIT_MS;
   }
 
+  /** Asks all nodes for their reports, and writes the next phase if they allow it. */
   async #drive(record: RingRecord): Promise<void> {
-    const { ringRegister, reportCollector, installedRing } = this.#parts;
+    const { clock, ringRegister, reportCollector, installedRing } = this.#parts;
+    // A long copy changes nothing in the register. Without this, every owner would soon ask every other in each pass.
+    this.#waitingSinceMs = clock.monotonicMs();
     const reports = await reportCollector.collect();
     const step = nextStep(new RingView(record), reports, installedRing.givenUp);
     if (step.type !== "advance" || this.#loop.isStopped) return;

@@ -145,7 +145,8 @@ function addVersion(
     follows: minted.follows,
     stamp,
     dot: minted.version.dot,
-    // A version that follows this operation (`Version.follows`) replaces it at once.
+    // A retry can come so late that the row has a write which has replaced its first attempt (`Version.follows`).
+    // Then the new version is dropped at once.
     ...(command.retry && !findOperation(minted.set, command.operationId) ? SUPERSEDED : undefined),
   };
 }

@@ -2,7 +2,7 @@ import type { FaultKind } from "../../src/faults/fault.ts";
 
 /** One change to a built module, as text that occurs there exactly once. */
 interface Edit {
-  /** Package and file, such as "quorum/dist/write/write.js". */
+  /** Package and file, such as "quorum/dist/write/write-flow.js". */
   readonly module: string;
   readonly find: string;
   readonly replace: string;

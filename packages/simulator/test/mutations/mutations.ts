@@ -53,7 +53,7 @@ export const MUTATIONS: readonly Mutation[] = [
   mutation(
     "a retry is acknowledged when one replica has the write",
     edit(
-      "quorum/write/write.js",
+      "quorum/write/write-flow.js",
       'if (outcome.type === "reached")',
       'if (outcome.type === "reached" || (this.#minted?.repeated && this.#round.quorum.acknowledged.length > 0))',
     ),
@@ -147,7 +147,7 @@ export const MUTATIONS: readonly Mutation[] = [
   mutationIn(
     { ambushes: true },
     "a write is called failed because one commit failed, although copies of it were sent",
-    edit("quorum/write/write.js", "!(wasThere || uncommitted.isInLaterWrite)", "true"),
+    edit("quorum/write/write-flow.js", "!(wasThere || uncommitted.isInLaterWrite)", "true"),
     edit(
       "quorum/write/write-round.js",
       "return !isFailedCommit || node === this.target.replicas.self;",
@@ -216,7 +216,7 @@ export const MUTATIONS: readonly Mutation[] = [
   mutation(
     "W-1 copies are enough",
     edit(
-      "quorum/write/write.js",
+      "quorum/write/write-flow.js",
       "request, required.count, resolve)",
       "request, required.count - 1, resolve)",
     ),

@@ -240,3 +240,24 @@ it("partitions without data cost a ring change no calls of their own", async () 
   expect((await scenario.via("n4").get("lock")).values).toEqual(["held"]);
   expect(await scenario.settle()).toEqual([]);
 });
+
+it("while a change waits, one owner asks for the reports, and the others only now and then", async () => {
+  const asked = new Map<string, number>();
+  const scenario = await Scenario.begin({
+    nodes: 6,
+    owners: 5,
+    onMessage: ({ kind, isReply, from, to }) => {
+      const isAskingN5 = kind === "ringReport" && !isReply && to === "n5";
+      if (isAskingN5) asked.set(from, (asked.get(from) ?? 0) + 1);
+    },
+  });
+  scenario.machine("n6").disk.isFull = true;
+  expect(await scenario.changeRing("n1", { kind: "join", nodes: [owner("n6")] })).toBe("done");
+  await scenario.run(10_000);
+  asked.clear();
+  await scenario.run(20_000);
+  expect(scenario.cluster.ring.record.phase).toBe("joining");
+  const [first, ...others] = ["n1", "n2", "n3", "n4"].map((id) => asked.get(id) ?? 0);
+  expect(Math.min(...others)).toBeGreaterThan(0);
+  expect(others.reduce((sum, count) => sum + count)).toBeLessThan(first!);
+});

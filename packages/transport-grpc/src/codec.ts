@@ -5,6 +5,7 @@ import {
   type MessageShape,
   toBinary,
 } from "@bufbuild/protobuf";
+import { frameCodecOf } from "@coterie/wire";
 import { MESSAGE_BYTES_MAX } from "./channel-options.ts";
 
 /**
@@ -23,8 +24,9 @@ export type Plain<T> = Omit<T, "$typeName" | "$unknown">;
 
 /** grpc-js wants a Buffer. This one is a view and not a copy. */
 export function serializer<D extends DescMessage>(schema: D): (message: MessageShape<D>) => Buffer {
+  const frameCodec = frameCodecOf(schema);
   return (message) => {
-    const bytes = toBinary(schema, message);
+    const bytes = frameCodec?.encode(message) ?? toBinary(schema, message);
     return Buffer.from(bytes.buffer, bytes.byteOffset, bytes.byteLength);
   };
 }
@@ -49,10 +51,13 @@ export const asItIs = (bytes: Buffer): Buffer => bytes;
 
 /** Throws if the bytes are malformed. Byte fields of the message are views of its frame. */
 export function deserializer<D extends DescMessage>(schema: D): (bytes: Buffer) => MessageShape<D> {
-  // A plain Uint8Array, because byte fields are cut from it. Cut from a Buffer, they would compare and print
-  // differently.
-  return (bytes) =>
-    fromBinary(schema, new Uint8Array(bytes.buffer, bytes.byteOffset, bytes.byteLength));
+  const frameCodec = frameCodecOf(schema);
+  return ({ buffer, byteOffset, byteLength }) => {
+    // A plain Uint8Array, because byte fields are cut from it. Cut from a Buffer, they would compare and print
+    // differently.
+    const bytes = new Uint8Array(buffer, byteOffset, byteLength);
+    return frameCodec?.decode(bytes) ?? fromBinary(schema, bytes);
+  };
 }
 
 /** For the server side. If a deserializer throws there, grpc-js answers without saying what was wrong. */

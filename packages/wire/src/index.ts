@@ -1,5 +1,6 @@
 // The functions that create, encode and decode messages must have the same version as the generated code.
 export { create, fromBinary, toBinary } from "@bufbuild/protobuf";
+export { type FrameCodec, frameCodecOf } from "./frame-codec.ts";
 export * from "./gen/coterie/v1/admin_pb.ts";
 export * from "./gen/coterie/v1/common_pb.ts";
 export * from "./gen/coterie/v1/kv_pb.ts";

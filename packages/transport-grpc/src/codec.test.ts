@@ -1,0 +1,133 @@
+import {
+  create,
+  type DescField,
+  type DescMessage,
+  fromBinary,
+  type Message,
+  ScalarType,
+  toBinary,
+} from "@bufbuild/protobuf";
+import {
+  ConnectRequestSchema,
+  ConnectResponseSchema,
+  ExchangeRequestSchema,
+  ExchangeResponseSchema,
+  frameCodecOf,
+  PutRequestSchema,
+} from "@coterie/wire";
+import fc from "fast-check";
+import { describe, expect, test } from "vitest";
+import { deserializer, serializer } from "./codec.ts";
+
+const FRAMES: readonly DescMessage[] = [
+  ConnectRequestSchema,
+  ConnectResponseSchema,
+  ExchangeRequestSchema,
+  ExchangeResponseSchema,
+];
+const RUNS = { seed: 1, numRuns: 200 };
+
+const uint32 = fc.oneof(fc.nat(3), fc.nat(2 ** 32 - 1));
+const SCALARS: Partial<Record<ScalarType, fc.Arbitrary<unknown>>> = {
+  [ScalarType.UINT32]: uint32,
+  [ScalarType.FIXED32]: uint32,
+  [ScalarType.INT32]: fc.integer(),
+  [ScalarType.BOOL]: fc.boolean(),
+  [ScalarType.DOUBLE]: fc.oneof(fc.constantFrom(0, -0), fc.double()),
+  [ScalarType.STRING]: fc.string({ unit: "grapheme", maxLength: 40 }),
+  [ScalarType.BYTES]: fc.oneof(fc.uint8Array(), fc.uint8Array({ minLength: 120, maxLength: 140 })),
+};
+
+function hasMap(schema: DescMessage | undefined): boolean {
+  return schema?.fields.some(({ fieldKind }) => fieldKind === "map") ?? false;
+}
+
+/** Any message of this type, but for those parts that have a map. */
+function anyMessage(schema: DescMessage): fc.Arbitrary<Message> {
+  const members = schema.members.flatMap((member) => {
+    if (member.kind === "oneof") {
+      const cases = member.fields.map((field) =>
+        fc.record({ case: fc.constant(field.localName), value: anyValue(field) }),
+      );
+      return [[member.localName, fc.oneof(...cases)] as const];
+    }
+    if (hasMap(member.message)) return [];
+    const value = anyValue(member);
+    const isList = member.fieldKind === "list";
+    return [[member.localName, isList ? fc.array(value, { maxLength: 3 }) : value] as const];
+  });
+  const fields = fc.record(Object.fromEntries(members), { requiredKeys: [] });
+  return fields.map((init) => create(schema, init));
+}
+
+function anyValue({ message, scalar }: DescField): fc.Arbitrary<unknown> {
+  return message === undefined ? SCALARS[scalar ?? ScalarType.INT32]! : anyMessage(message);
+}
+
+function outcomeOf(work: () => unknown): unknown {
+  try {
+    return work();
+  } catch (error) {
+    return String(error);
+  }
+}
+
+describe.each(FRAMES)("the generated codec of $name", (schema) => {
+  const codec = frameCodecOf(schema)!;
+  const frames = anyMessage(schema);
+
+  test("writes the bytes that the library writes, and reads what the library reads", () => {
+    fc.assert(
+      fc.property(frames, (frame) => {
+        const bytes = toBinary(schema, frame);
+        expect(codec.encode(frame)).toEqual(bytes);
+        expect(codec.decode(bytes)).toStrictEqual(fromBinary(schema, bytes));
+      }),
+      RUNS,
+    );
+  });
+
+  test("makes of damaged, cut or joined bytes what the library makes of them", () => {
+    const damage = fc.array(fc.tuple(fc.nat(), fc.nat(255)), { maxLength: 2 });
+    fc.assert(
+      fc.property(frames, frames, damage, fc.nat(2), (first, second, changes, cut) => {
+        const whole = Uint8Array.from([...toBinary(schema, first), ...toBinary(schema, second)]);
+        for (const [at, byte] of changes) whole[at % whole.length] = byte;
+        const bytes = whole.slice(0, cut === 2 ? -1 : undefined);
+        const expected = outcomeOf(() => fromBinary(schema, bytes));
+        expect(outcomeOf(() => deserializer(schema)(Buffer.from(bytes)))).toStrictEqual(expected);
+      }),
+      RUNS,
+    );
+  });
+});
+
+describe("a frame", () => {
+  const frameWith = (put: Message) => {
+    const value = put as ReturnType<typeof create<typeof PutRequestSchema>>;
+    return create(ConnectRequestSchema, { requests: [{ id: 1, body: { case: "put", value } }] });
+  };
+  const encode = serializer(ConnectRequestSchema);
+
+  test("keeps a field of a newer release", () => {
+    const newer = fromBinary(PutRequestSchema, Uint8Array.of(0xf8, 0x7f, 7));
+    const decoded = deserializer(ConnectRequestSchema)(encode(frameWith(newer)));
+    expect(decoded.requests[0]!.body.value!.$unknown).toHaveLength(1);
+  });
+
+  test("that cannot be written gets the error of the library, and spoils no later frame", () => {
+    const wrong = frameWith(create(PutRequestSchema, { bucket: "carts", w: -1 }));
+    expect(() => encode(wrong)).toThrow("coterie.v1.PutRequest.w");
+    const right = frameWith(create(PutRequestSchema, { bucket: "carts" }));
+    expect(new Uint8Array(encode(right))).toEqual(toBinary(ConnectRequestSchema, right));
+  });
+
+  test("does not change when the next one is written", () => {
+    const [first, second] = ["a", "b"].map((bucket) =>
+      frameWith(create(PutRequestSchema, { bucket })),
+    );
+    const bytes = encode(first!);
+    encode(second!);
+    expect(deserializer(ConnectRequestSchema)(bytes)).toEqual(first);
+  });
+});

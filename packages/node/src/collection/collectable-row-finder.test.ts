@@ -111,7 +111,7 @@ test("however many rows are in their grace period, those whose period has ended 
   is.rows = rows;
   const found = await collectable.findDue({ partition: 3, n: 3, root: is.root }, []);
   expect(found).toMatchObject({ tombstones: 200_000, inGrace: 198_000 });
-  expect(found.due).toHaveLength(2_000);
+  expect(found!.due).toHaveLength(2_000);
 });
 
 test("a tombstone whose stamp is ahead is due a grace period after it was first seen, not at once, and not years later", async () => {

@@ -115,8 +115,8 @@ export class LeftoverRemover {
   }
 
   /**
-   * Goes through the partitions that this node has given up, and deletes their rows. It does nothing if a pass has found
-   * none under the same placement.
+   * Goes through the partitions that this node has given up, and deletes their rows. It does nothing if a pass has
+   * found none under the same placement.
    */
   async #pass(): Promise<void> {
     const { cluster } = this.#parts;

@@ -164,7 +164,7 @@ export class PartitionCopier {
    * complete. One note at the end says who was read.
    *
    * A recovering source may still have linearizable keys that the others have dropped. So its linearizable keys are
-   * copied only when it has recovered, or an operator has accepted the loss. Until then the source is not noted as read.
+   * copied only when it has recovered, or an operator has accepted the loss. Until then the source does not count.
    */
   async #fulfil({ partition, sources, required }: ScanDuty): Promise<void> {
     const { cluster, copiedPartitions, timers, linearizableCopier } = this.#parts;

@@ -8,8 +8,7 @@ const root = join(import.meta.dirname, "..");
 
 if (!process.env["npm_config_user_agent"]?.startsWith("pnpm/")) {
   linkPackages();
-  run("packages/core", "node", "generate.mjs");
-  run("packages/wire", "buf", "generate");
+  for (const folder of ["packages/core", "packages/wire"]) run(folder, "node", "generate.mjs");
   run(".", "tsc", "-b", "packages/client", "packages/testing", "apps/cli");
   run("apps/lab", "node", "build.mjs");
   run(".", "node", "tools/packing/bundle-program.mjs");

@@ -54,6 +54,7 @@ const COMPILER_MESSAGES = [
   "UninterpretedOption",
   "FeatureSetDefaults",
   "ExtensionRangeOptions",
+  "FileOptions",
   "EnumOptions",
   "EnumValueOptions",
   "OneofOptions",

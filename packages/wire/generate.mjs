@@ -1,8 +1,8 @@
-// Writes src/gen/frame-codecs.ts: for each message that can be in a frame of a session, one function that writes it and
-// one that reads it. src/frame-codec.ts says what they are for. This reads the descriptors of `buf build` from stdin.
+// Generates src/gen from proto/: the messages, by protobuf-es, and then frame-codecs.ts. That file has two functions
+// for each message that can be in a frame of a session: one writes it, one reads it. src/frame-codec.ts says what for.
+import { execFileSync } from "node:child_process";
 import { writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { buffer } from "node:stream/consumers";
 import { createFileRegistry, fromBinary, ScalarType } from "@bufbuild/protobuf";
 import { WireType } from "@bufbuild/protobuf/wire";
 import { FeatureSet_FieldPresence, FileDescriptorSetSchema } from "@bufbuild/protobuf/wkt";
@@ -73,9 +73,14 @@ function endOf(r: BinaryReader): number {
   return r.uint32() + r.pos;
 }`;
 
-const registry = createFileRegistry(
-  fromBinary(FileDescriptorSetSchema, await buffer(process.stdin)),
+const cwd = import.meta.dirname;
+execFileSync("buf", ["generate"], { cwd, stdio: "inherit" });
+const image = execFileSync(
+  "buf",
+  ["build", "../../proto", "--exclude-source-info", "--output", "-"],
+  { cwd },
 );
+const registry = createFileRegistry(fromBinary(FileDescriptorSetSchema, image));
 const frames = [...registry]
   .flatMap((each) => (each.kind === "service" ? each.methods : []))
   .filter(({ methodKind }) => methodKind === "bidi_streaming")
@@ -103,7 +108,7 @@ const source = [
   ),
   "};\n",
 ];
-writeFileSync(join(import.meta.dirname, "src/gen/frame-codecs.ts"), source.join("\n"));
+writeFileSync(join(cwd, "src/gen/frame-codecs.ts"), source.join("\n"));
 
 /**
  * False if the message has a map, or a scalar that is not listed above. No frequent message has.

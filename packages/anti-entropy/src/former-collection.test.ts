@@ -10,7 +10,7 @@ test("the grace period of a deleted row can still be used under its old name", (
 const OPTIONS = { primaries: ["a"], owners: ["a"], rows: ["k"], sweptBefore: 0 };
 const VOTE = { type: "vote", holds: [true], era: { swept: 4, collected: 3 }, voter: "p" } as const;
 
-test("a collection round still sends and takes the messages of release 0.1.0", () => {
+test("a collection round still has the kinds of messages and steps of release 0.1.0", () => {
   const round = new CollectionRound(OPTIONS);
   const ended: RoundAnswer = { type: "ended", deleted: 1, folded: 2, kept: 0 };
   const answers: RoundAnswer[] = [{ ...VOTE, recovering: false }, { type: "swept" }, ended, ended];
@@ -20,6 +20,7 @@ test("a collection round still sends and takes the messages of release 0.1.0", (
     { type: "end", to: "a", rows: [] },
     { type: "end", to: "a", rows: ["k"] },
   ]);
+  expect(round.step).toBe("end");
   expect(round.outcome).toEqual({ type: "collected", swept: 5, deleted: 1, folded: 2 });
 });
 

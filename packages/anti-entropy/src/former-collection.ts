@@ -40,7 +40,8 @@ export type RoundAnswer =
 
 /** @deprecated Use `RoundOutcome` of `@coterie/collection`. */
 export type RoundOutcome =
-  | Exclude<collection.RoundOutcome, { type: "collected" }>
+  | Exclude<collection.RoundOutcome, { type: "collected" | "blocked" }>
+  | { readonly type: "blocked"; readonly at: Step; readonly by: readonly Blocker[] }
   | {
       readonly type: "collected";
       readonly swept: number;
@@ -48,7 +49,11 @@ export type RoundOutcome =
       readonly folded: number;
     };
 
-/** @deprecated Use `CollectionRound` of `@coterie/collection`. */
+/**
+ * Unlike in 0.1.0, the step `end` first goes to all owners, without rows. Otherwise a deleted value could come back.
+ *
+ * @deprecated Use `CollectionRound` of `@coterie/collection`.
+ */
 export class CollectionRound<Row> {
   readonly #round: collection.CollectionRound<Row>;
 
@@ -58,13 +63,15 @@ export class CollectionRound<Row> {
 
   get outcome(): RoundOutcome {
     const { outcome } = this.#round;
+    if (outcome.type === "blocked") return { ...outcome, at: this.step };
     if (outcome.type !== "collected") return outcome;
     const { roundNumber, ...rest } = outcome;
     return { ...rest, swept: roundNumber };
   }
 
   get step(): Step {
-    return this.#round.step;
+    const { step } = this.#round;
+    return step === "vote" || step === "sweep" ? step : "end";
   }
 
   begin(): RoundEffect<Row>[] {
@@ -72,10 +79,11 @@ export class CollectionRound<Row> {
   }
 
   receive(from: NodeId, answer: RoundAnswer): RoundEffect<Row>[] {
-    return this.#round.receive(from, presentAnswer(answer, this.step)).map(effectOf);
+    return this.#round.receive(from, presentAnswer(answer, this.#round.step)).map(effectOf);
   }
 }
 
+/** @deprecated Serves the former `CollectionRound` only. */
 function effectOf<Row>(message: collection.RoundMessage<Row>): RoundEffect<Row> {
   switch (message.type) {
     case "vote":
@@ -91,7 +99,8 @@ function effectOf<Row>(message: collection.RoundMessage<Row>): RoundEffect<Row> 
   }
 }
 
-function presentAnswer(answer: RoundAnswer, step: Step): collection.RoundAnswer {
+/** @deprecated Serves the former `CollectionRound` only. */
+function presentAnswer(answer: RoundAnswer, step: collection.RoundStep): collection.RoundAnswer {
   switch (answer.type) {
     case "vote":
       return answer.recovering
@@ -110,7 +119,7 @@ function presentAnswer(answer: RoundAnswer, step: Step): collection.RoundAnswer 
 export type Blocker = collection.RoundBlocker;
 
 /** @deprecated Use `RoundStep` of `@coterie/collection`. */
-export type Step = collection.RoundStep;
+export type Step = "vote" | "sweep" | "end";
 
 interface Watched {
   readonly clock: string;

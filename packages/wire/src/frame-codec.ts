@@ -6,8 +6,8 @@ import { GENERATED } from "./gen/frame-codecs.ts";
  * A faster `toBinary` and `fromBinary` for the frames of sessions, which carry every request. The library finds fields
  * by name at run time. These functions are generated for each message (docs/decisions/0024 has the gain).
  *
- * They give what the library gives, or undefined. The caller then asks the library. So the library alone handles all
- * that is unusual: fields of a newer release, a message that is sent in two pieces, and every error.
+ * For any bytes, and any frame whose fields have their types, they give what the library gives, or undefined. The
+ * caller then asks the library. So it alone handles fields of a newer release, a message in two pieces, and errors.
  */
 export interface FrameCodec<Frame> {
   encode(frame: Frame): Uint8Array | undefined;

@@ -173,7 +173,7 @@ export class Lives {
     });
   }
 
-  /** Nothing is written from now on. Other nodes may still say hello when the store is closed. */
+  /** Ends all writes in the background. Other nodes may still say hello when the store is closed. */
   stop(): void {
     this.#isStopped = true;
     this.#timer?.cancel();

@@ -141,7 +141,7 @@ export class ShardCollector {
     if (eraStore.currentRoundId(partition) !== roundId) {
       return refused(
         "collected",
-        `its answer to this round's sweep of partition ${partition} does not hold: it has got an older hint since, or another sweep`,
+        `it has not answered this round's sweep of partition ${partition}, or no longer holds to it`,
       );
     }
     if (meta.isCurrentlyRecovering(partition)) {

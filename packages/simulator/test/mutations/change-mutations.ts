@@ -26,7 +26,7 @@ export const CHANGE_MUTATIONS: readonly Mutation[] = [
     edit(
       "collection/collection-round.js",
       'this.#ask(owners, (to) => ({\n            type: "sweep"',
-      'this.#ask(primaries, (to) => ({\n            type: "sweep"',
+      'this.#ask(this.#options.primaries, (to) => ({\n            type: "sweep"',
     ),
     edit("collection/collection-round.js", CLOSE, CLOSE.replace("owners", "primaries")),
   ),
@@ -62,7 +62,7 @@ export const CHANGE_MUTATIONS: readonly Mutation[] = [
     edit(
       "collection/collection-round.js",
       'this.#ask(owners, (to) => ({\n            type: "sweep"',
-      'this.#ask(primaries, (to) => ({ type: "delete", to, rows: this.#rows }) || ({\n            type: "sweep"',
+      'this.#ask(this.#options.primaries, (to) => ({ type: "delete", to, rows: this.#rows }) || ({\n            type: "sweep"',
     ),
     edit(
       "shard-engine/collection/shard-collector.js",

@@ -40,6 +40,8 @@ it.each(["goes on", "is taken back"])(
     const operator = operatorAt(scenario, "n1");
     await operator.begin({ change: JOIN });
     await until(scenario, operator, ({ phase }) => phase === "switched");
+    // Otherwise the change may be complete before the abort arrives.
+    if (how === "is taken back") await operator.amend(Order.PAUSE);
     scenario.crash("n2", "n3");
     await scenario.run(30_000);
     expect(await operator.status()).toMatchObject({ phase: "switched" });

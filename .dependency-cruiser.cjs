@@ -44,11 +44,19 @@ const directions = packages
     to: { path: "^packages/", pathNot: folder(mayImport(name)) },
   }));
 
+/** The folders of `source` that are not listed. If `a/b` is listed, everything else in `a` must be listed, too. */
+function withoutLayer(source, listed, within = "") {
+  return readdirSync(join(source, within), { withFileTypes: true }).flatMap((entry) => {
+    const path = within + entry.name;
+    if (listed.includes(path) || (within === "" && !entry.isDirectory())) return [];
+    const hasListed = listed.some((each) => each.startsWith(`${path}/`));
+    return hasListed ? withoutLayer(source, listed, `${path}/`) : [path];
+  });
+}
+
 /** Within a package: each folder imports folders of lower layers only. The uppermost may import all. */
 const directionsWithin = Object.entries(folders).flatMap(([name, lowestFirst]) => {
-  const stray = readdirSync(join(__dirname, "packages", name, "src"), { withFileTypes: true })
-    .filter((entry) => entry.isDirectory() && !lowestFirst.flat().includes(entry.name))
-    .map((entry) => entry.name);
+  const stray = withoutLayer(join(__dirname, "packages", name, "src"), lowestFirst.flat());
   if (stray.length > 0) {
     throw new Error(`no layer for ${stray.join(", ")} in ${name}: see tools/layers.json`);
   }

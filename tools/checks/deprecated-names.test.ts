@@ -26,6 +26,7 @@ const KEPT = [
   "packages/node/src/storage-node.ts: repairs",
   "packages/node/src/storage-node.ts: ringChanges",
   "packages/quorum/src/replica-failure.ts: refusal",
+  "packages/shard-engine/src/commands/former-commands.ts: standIn",
   "packages/shard-engine/src/rows/row-dropper.ts: regained",
   "packages/storage-sqlite/src/thread/command-codec.ts: regained",
   "packages/vector-clock/src/sibling-set.ts: ownedTo",

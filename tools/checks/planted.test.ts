@@ -85,7 +85,8 @@ describe("the cruiser of imports", () => {
       const highest = lowestFirst.at(-1)![0]!;
       plant(`packages/${name}/src/${highest}/high.ts`, "export const high = 1;");
       for (const folder of lowestFirst.slice(0, -1).flat()) {
-        plant(`packages/${name}/src/${folder}/planted.ts`, `import "../${highest}/high.ts";`);
+        const up = "../".repeat(folder.split("/").length);
+        plant(`packages/${name}/src/${folder}/planted.ts`, `import "${up}${highest}/high.ts";`);
       }
     }
     const outOfReach: Record<string, string> = {

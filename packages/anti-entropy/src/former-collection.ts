@@ -8,7 +8,9 @@ type Era = Extract<collection.RoundAnswer, { type: "vote" }>["era"];
 /** @deprecated Use `RoundOptions` of `@coterie/collection`. */
 export type RoundOptions<Row> = collection.RoundOptions<Row>;
 
-/** @deprecated Use `RoundMessage` of `@coterie/collection`. `end` is its `close` without rows, and else its `delete`. */
+/**
+ * @deprecated Use `RoundMessage` of `@coterie/collection`. `end` is its `close` without rows, and else its `delete`.
+ */
 export type RoundEffect<Row> =
   | { readonly type: "vote"; readonly to: NodeId; readonly rows: readonly Row[] }
   | {
@@ -89,8 +91,8 @@ function effectOf<Row>(message: collection.RoundMessage<Row>): RoundEffect<Row> 
     case "vote":
       return message;
     case "sweep": {
-      const { to, roundNumber, lastClosed, actor } = message;
-      return { type: "sweep", to, swept: roundNumber, collected: lastClosed, voter: actor };
+      const { to, roundNumber, lastClosed, actorAtVote } = message;
+      return { type: "sweep", to, swept: roundNumber, collected: lastClosed, voter: actorAtVote };
     }
     case "close":
       return { type: "end", to: message.to, rows: [] };

@@ -81,7 +81,8 @@ export class Model {
     const collected = Math.max(era.collected, replica.era.collected);
     const swept = Math.max(replica.era.swept, collected);
     const discards =
-      hasMissedRound(replica.era, era) && this.#has("a node that missed a round discards its rows");
+      hasMissedRound(replica.era, era.collected) &&
+      this.#has("a node that missed a round discards its rows");
     const held = discards ? { row: NOTHING, hasOther: false } : replica;
     return {
       ...replica,
@@ -253,7 +254,12 @@ export class Model {
 
   #sweep(
     state: State,
-    { to, roundNumber: swept, lastClosed, actor }: Extract<RoundMessage<Row>, { type: "sweep" }>,
+    {
+      to,
+      roundNumber: swept,
+      lastClosed,
+      actorAtVote: actor,
+    }: Extract<RoundMessage<Row>, { type: "sweep" }>,
   ): { state: State; answer: RoundAnswer } | undefined {
     const no = (reason: string) => ({ state, answer: { type: "no", reason } as const });
     const answer = { type: "sweep" } as const;

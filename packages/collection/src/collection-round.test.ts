@@ -43,7 +43,7 @@ describe("a collection round", () => {
     expect(round.receive("b", vote([true, true], { swept: 3, collected: 3 }))).toEqual(
       ["a", "b", "c"].map((to) => {
         const actor = to === "c" ? undefined : "p";
-        return { type: "sweep", to, roundNumber: 5, lastClosed: 3, actor };
+        return { type: "sweep", to, roundNumber: 5, lastClosed: 3, actorAtVote: actor };
       }),
     );
   });

@@ -16,7 +16,7 @@ export type RoundMessage<Row> =
        * The actor that minted at this node when it voted. If another process has started since, its disk may be an
        * older copy, and it refuses. Undefined if the node had no vote.
        */
-      readonly actor: string | undefined;
+      readonly actorAtVote: string | undefined;
     }
   /** The owner refuses older versions from now on. */
   | { readonly type: "close"; readonly to: NodeId }
@@ -82,7 +82,7 @@ export interface RoundOptions<Row> {
  * Each step waits for every node that was asked, and a node answers when what the step changes is durable there. A node
  * that does not answer ends the round and is named as the blocker.
  *
- * The steps are vote, sweep, close and delete. The table in docs/deletes-and-repair.md says what a node confirms in
+ * The steps are vote, sweep, close and delete. docs/deletes.md says what a node confirms in
  * each. The reasons for their order:
  * - The vote comes first, so that what an owner reads, mints or keeps after its sweep is based on the complete rows.
  * - When a primary deletes a row, every owner has closed the round and refuses older versions of it. This includes
@@ -189,7 +189,7 @@ export class CollectionRound<Row> {
       to,
       roundNumber: this.#roundNumber,
       lastClosed: this.#lastClosed,
-      actor: this.#actors.get(to),
+      actorAtVote: this.#actors.get(to),
     }));
   }
 
@@ -204,7 +204,10 @@ export class CollectionRound<Row> {
 
 /** Number of round numbers that each epoch of the ring has. */
 const ROUNDS_PER_EPOCH = 2 ** 15;
-/** How many epochs have round numbers of their own. A number has 32 bits, and those above 2^31 are for later epochs. */
+/**
+ * How many epochs have round numbers of their own. They use the lower half of the 32 bits. Later epochs share the upper
+ * half.
+ */
 const EPOCHS = 2 ** 16;
 
 /**

@@ -68,7 +68,7 @@ export class RingView {
   }
 
   /** Every node that should hold the partition: the members of all write groups. */
-  oldAndNewPrimaries(partition: number, n: number): readonly NodeId[] {
+  allPrimaries(partition: number, n: number): readonly NodeId[] {
     const old = this.oldRing(n).primaries(partition);
     const gainers = this.gainers(partition, n);
     return gainers.length === 0 ? old : [...old, ...gainers];
@@ -88,7 +88,7 @@ export class RingView {
     const next = this.nextRing(n);
     const beyond = old.preferenceList(partition).slice(old.primaries(partition).length);
     if (next === undefined) return beyond;
-    const primaries = this.oldAndNewPrimaries(partition, n);
+    const primaries = this.allPrimaries(partition, n);
     const all = new Set([...beyond, ...next.preferenceList(partition)]);
     return [...all].filter((id) => !primaries.includes(id));
   }
@@ -127,9 +127,9 @@ export class RingView {
     return ring;
   }
 
-  /** @deprecated Use `oldAndNewPrimaries`. */
+  /** @deprecated Use `allPrimaries`. */
   primaries(partition: number, n: number): readonly NodeId[] {
-    return this.oldAndNewPrimaries(partition, n);
+    return this.allPrimaries(partition, n);
   }
 
   /** @deprecated Use `isOldOrNewOwner`. */

@@ -1,8 +1,8 @@
 import type { NodeId } from "@coterie/core";
 import type { RingRecord } from "@coterie/hash-ring";
 import type { MemberChange } from "@coterie/swim";
-import type { ClientOperation, RequestLevel } from "./requests/observation/answered-request.ts";
-import type { SpanName } from "./spans.ts";
+import type { ClientOperation, RequestLevel } from "./observation/answered-request.ts";
+import type { SpanName } from "./observation/spans.ts";
 
 /** Events of a node that an operator may want to know. Observing them changes nothing. */
 export type NodeEvent =

@@ -3,8 +3,8 @@ import type { Dialer } from "@coterie/peer-session";
 import type { ShardMailbox } from "@coterie/shard-engine";
 import type { ExchangeRequest, ExchangeResponse } from "@coterie/wire";
 import type { NodeEvent } from "./node-event.ts";
-import type { AnsweredRequest } from "./requests/observation/answered-request.ts";
-import type { Spans } from "./spans.ts";
+import type { AnsweredRequest } from "./observation/answered-request.ts";
+import type { Spans } from "./observation/spans.ts";
 
 /** Everything that a node needs from outside. The app passes sockets and disks, the simulator virtual ones. */
 export interface NodePorts {

@@ -13,24 +13,24 @@ import {
 import { buildNodeNetwork, type NodeNetwork } from "./assembly/node-network.ts";
 import { buildNodeReplication, type NodeReplication } from "./assembly/node-replication.ts";
 import { buildNodeServices } from "./assembly/node-services.ts";
-import type { Lives } from "./data-directory/lives.ts";
-import { type LocalState, openLocalState } from "./data-directory/local-state.ts";
-import type { JoinedCluster } from "./data-directory/node-birth.ts";
-import { StartRefused } from "./data-directory/node-facts.ts";
-import type { Cluster } from "./membership/cluster.ts";
+import type { Cluster } from "./cluster/cluster.ts";
+import type { NodeReadiness } from "./cluster/node-readiness.ts";
 import type { NodePorts } from "./node-ports.ts";
-import type { NodeReadiness } from "./node-readiness.ts";
 import type { Monitoring } from "./operators/monitoring.ts";
 import type { OperatorService } from "./operators/operator-service.ts";
 import type { RepairOperations } from "./operators/repair-operations.ts";
 import type { ClientService } from "./requests/client-service.ts";
 import type { ClientSessions } from "./requests/client-sessions.ts";
-import type { RingReportCollector } from "./ring-changes/ring-report-collector.ts";
-import type { RingRegisterState } from "./ring-register/ring-register-state.ts";
+import type { RingReportPoller } from "./ring/changes/ring-report-poller.ts";
 import { AdmissionService } from "./start/admission-service.ts";
 import { checkOwnAddress } from "./start/check-own-address.ts";
 import { FoundingGrants } from "./start/founding-grants.ts";
 import { type Beginning, NodeStart } from "./start/node-start.ts";
+import type { Lives } from "./storage/lives.ts";
+import { type LocalState, openLocalState } from "./storage/local-state.ts";
+import type { JoinedCluster } from "./storage/node-birth.ts";
+import { StartRefused } from "./storage/node-facts.ts";
+import type { RingRegisterState } from "./storage/ring-register-state.ts";
 import type { StorageNodeConfig } from "./storage-node-config.ts";
 import { VALUE_BYTES_LARGEST } from "./wire/message-room.ts";
 
@@ -70,8 +70,8 @@ export class StorageNode {
   readonly repairs: RepairOperations;
   readonly ringRegister: RingRegister;
   /** Asks the nodes how far a ring change has come. */
-  readonly reportCollector: RingReportCollector;
-  /** @deprecated Use `ringRegister` and `reportCollector`. */
+  readonly reportPoller: RingReportPoller;
+  /** @deprecated Use `ringRegister` and `reportPoller`. */
   readonly ringChanges: RingChanges;
   /** Sessions that SDKs opened to this node. */
   readonly clientSessions: ClientSessions;
@@ -175,11 +175,11 @@ export class StorageNode {
     this.repairs = services.operators.repairs;
     this.sessions = services.sessions;
     this.ringRegister = replication.ringRegister;
-    this.reportCollector = replication.reportCollector;
+    this.reportPoller = replication.reportPoller;
     this.ringChanges = {
       amend: (decide) => this.ringRegister.replaceRecord(decide),
       force: (gone) => this.ringRegister.force(gone),
-      reports: () => this.reportCollector.collect(),
+      reports: () => this.reportPoller.poll(),
     };
     this.#address = address;
     this.#local = local;
@@ -227,7 +227,7 @@ export class StorageNode {
     await local.store.refreshEras();
     // A recovery gets its epoch only when a majority has told the newest ring: see `RecoveryEpochs`.
     const unasked = (await local.store.recoveringPartitions()).filter(({ epoch }) => epoch === 0);
-    local.store.distrustRing(unasked.map(({ partition }) => partition));
+    local.store.writeGate.distrustRing(unasked.map(({ partition }) => partition));
     return node;
   }
 

@@ -1,4 +1,5 @@
 import type { HlcStamp } from "@coterie/hybrid-clock";
+import { NOT_PRIMARY, WRONG_ERA } from "@coterie/shard-engine";
 import type { Receipt } from "./receipt.ts";
 import type { ReplicaRefusalReason } from "./replica-failure.ts";
 
@@ -80,7 +81,7 @@ const IS_REQUEST_FAULT: {
   readonly [Reason in ReplicaRefusalReason]: Reason extends RequestFault ? true : false;
 } = {
   epoch: false,
-  notOwner: false,
+  [NOT_PRIMARY]: false,
   storage: false,
   overloaded: false,
   invalid: true,
@@ -88,7 +89,7 @@ const IS_REQUEST_FAULT: {
   drift: false,
   siblingLimit: true,
   valueLimit: true,
-  collected: false,
+  [WRONG_ERA]: false,
   recovering: false,
   hints: false,
   closed: false,

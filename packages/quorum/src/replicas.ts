@@ -73,8 +73,8 @@ export interface ReadOptions {
 }
 
 /**
- * A coordinator's access to the replicas: this node's own shard and the peers. In a node this is `LinkedReplicas`, in a
- * test a script. Errors are results (`notSent` or `lost`). If a promise rejects all the same, this counts as `lost`.
+ * A coordinator's access to the replicas: this node's own shard and the peers. In a node this is `ClusterReplicas`, in
+ * a test a script. Errors are results (`notSent` or `lost`). If a promise rejects all the same, this counts as `lost`.
  */
 export interface Replicas {
   readonly self: NodeId;

@@ -7,8 +7,9 @@ const UNCOUNTED: ReplicaWrite = {
 };
 
 /**
- * What a reply is worth to a write that later strict reads must find. A replica that has lost its disk may have
- * forgotten that the key has moved to other nodes (docs/decisions/0025). It has the write, but does not count.
+ * What a reply is worth to a strict write. A recovering replica counts like any other, with one exception: if it has
+ * lost its disk, it may have forgotten that the key has moved to other nodes (docs/decisions/0025). It has the write,
+ * but does not count.
  */
 export function forStrictQuorum(reply: ReplicaWrite): ReplicaWrite {
   return reply.type === "durable" && reply.ringMayBeOld ? UNCOUNTED : reply;

@@ -3,10 +3,10 @@ import { VirtualTime } from "@coterie/core/testing";
 import {
   encodeRingRecord,
   MemoryStore,
+  type PaxosReply,
+  type PaxosRequest,
   partitionOfRow,
   RingView,
-  type RoundReply,
-  type RoundRequest,
   rowKey,
   ShardEngine,
   stableRing,
@@ -124,7 +124,7 @@ export class LinearizableCluster {
       vote: (to, key, request, { epoch, deadlineMs }) =>
         this.#hanging.has(to)
           ? this.#loseAt(deadlineMs)
-          : this.#send<RoundReply>(self, to, request.type, () =>
+          : this.#send<PaxosReply>(self, to, request.type, () =>
               this.#vote(to, key, request, epoch),
             ),
       readAccepted: (from, key, want, { epoch }: ReplicaCallOptions) =>
@@ -143,9 +143,9 @@ export class LinearizableCluster {
   async #vote(
     to: NodeId,
     { row, n }: LinearizableKey,
-    request: RoundRequest,
+    request: PaxosRequest,
     epoch: number,
-  ): Promise<RoundReply | NoAnswer> {
+  ): Promise<PaxosReply | NoAnswer> {
     const proposal =
       request.type === "accept"
         ? request.proposal

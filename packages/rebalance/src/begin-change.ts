@@ -53,8 +53,8 @@ export function beginChange(
     );
   }
   const nodes = nodesOf(request);
-  const objection = whyInvalid(record, request, nodes, options);
-  if (objection !== undefined) return refused(objection);
+  const why = whyInvalid(record, request, nodes, options);
+  if (why !== undefined) return refused(why);
   const next = ownersAfter(record.owners, request);
   const unfit = whyOwnersUnfit(record, next) ?? whyNoMajority(next, options.members);
   if (unfit !== undefined) return refused(unfit);
@@ -141,35 +141,35 @@ function whyInvalid(
   };
   switch (request.kind) {
     case "join":
-      return firstObjection(nodes, whyCannotJoin);
+      return firstReason(nodes, whyCannotJoin);
     case "leave":
     case "weight":
-      return firstObjection(nodes, whyNoOwner);
+      return firstReason(nodes, whyNoOwner);
     case "replace":
     case "replaceAll": {
       const pairs = request.kind === "replace" ? [request] : request.pairs;
       const old = pairs.map((pair) => pair.old);
-      const objection = firstObjection(old, (id) => whyNoOwner(id) ?? whyNotRemovable(id));
+      const why = firstReason(old, (id) => whyNoOwner(id) ?? whyNotRemovable(id));
       return (
-        objection ??
-        firstObjection(
+        why ??
+        firstReason(
           pairs.map(({ by }) => by),
           whyCannotJoin,
         )
       );
     }
     case "remove":
-      return firstObjection(nodes, whyNotRemovable);
+      return firstReason(nodes, whyNotRemovable);
   }
 }
 
-function firstObjection(
+function firstReason(
   nodes: readonly NodeId[],
-  objectionTo: (id: NodeId) => string | undefined,
+  whyNot: (id: NodeId) => string | undefined,
 ): string | undefined {
   for (const id of nodes) {
-    const objection = objectionTo(id);
-    if (objection !== undefined) return objection;
+    const why = whyNot(id);
+    if (why !== undefined) return why;
   }
   return undefined;
 }
@@ -187,7 +187,8 @@ function ownersAfter(owners: readonly Owner[], request: ChangeRequest): readonly
       return byId(
         owners.map((owner) => {
           const by = pairs.find(({ old }) => old === owner.id)?.by;
-          // The new owner takes over the tokens, so only the data of the old one moves.
+          // The new owner takes the seat of the old one, so only that owner's data moves. An owner without a `seat`
+          // sits at its own id.
           return by === undefined ? owner : { seat: owner.id, ...owner, id: by };
         }),
       );
@@ -202,6 +203,7 @@ function ownersAfter(owners: readonly Owner[], request: ChangeRequest): readonly
 function whyOwnersUnfit({ partitions }: RingRecord, next: readonly Owner[]): string | undefined {
   if (next.length === 0) return "the last owner cannot go: no node would have the data";
   try {
+    // `Ring.build` checks ids, weights and zones. A ring of two partitions is enough for that, and is built at once.
     Ring.build(next, { partitions: Math.min(partitions, 2), replicas: 1 });
     return undefined;
   } catch (error) {

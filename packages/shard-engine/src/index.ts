@@ -14,12 +14,13 @@ export {
   type Collected,
   type CollectionAnswer,
   type CollectionQuestion,
-  type CollectRowsCommand,
   isDeletable,
   type RoundCommand,
   type RoundId,
-  type SweepPartitionCommand,
+  type RoundIdentity,
+  type SweepCommand,
 } from "./commands/collection-commands.ts";
+export { fromFormerCommand, isFallbackRead } from "./commands/former-commands.ts";
 export type {
   ClearLinearizableCommand,
   LinearizableProposal,
@@ -27,15 +28,21 @@ export type {
   LinearizableScan,
   LinearizableScanResult,
   NoteDroppedKeysCommand,
+  PaxosReply,
+  PaxosRequest,
   ReadLinearizableCommand,
-  RoundReply,
-  RoundRequest,
   ScannedLinearizableKey,
   Voted,
   WriteLinearizableCommand,
 } from "./commands/linearizable-commands.ts";
 export type { MerkleAnswer, MerkleQuestion } from "./commands/merkle-question.ts";
-export type { RefusalReason, Refused } from "./commands/refusal.ts";
+export {
+  NOT_PRIMARY,
+  type RefusalReason,
+  type Refused,
+  refused,
+  WRONG_ERA,
+} from "./commands/refusal.ts";
 export type {
   BucketRules,
   CommitResult,
@@ -69,7 +76,12 @@ export type {
   WatchableMailbox,
   WriteWatch,
 } from "./commands/shard-mailbox.ts";
-export type { CollectedRow, TreeName } from "./deprecated.ts";
+export type {
+  CollectedRow,
+  CollectRowsCommand,
+  SweepPartitionCommand,
+  TreeName,
+} from "./deprecated.ts";
 export {
   type DiskLinearizableKey,
   type DiskRow,

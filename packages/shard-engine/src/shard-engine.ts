@@ -2,6 +2,7 @@ import { assert, type Clock, CodecError } from "@coterie/core";
 import { EraGuard } from "./collection/era-guard.ts";
 import { ShardCollector } from "./collection/shard-collector.ts";
 import type { CollectionAnswer, CollectionQuestion } from "./commands/collection-commands.ts";
+import { fromFormerCommand, isFallbackRead } from "./commands/former-commands.ts";
 import type {
   LinearizableRead,
   LinearizableScan,
@@ -25,13 +26,13 @@ import type {
 } from "./commands/shard-commands.ts";
 import { HintMinter } from "./hints/hint-minter.ts";
 import { HintStore } from "./hints/hint-store.ts";
-import { installRing } from "./install-ring.ts";
 import { DamagedRows } from "./leaves/damaged-rows.ts";
 import { MerkleLeaves } from "./leaves/merkle-leaves.ts";
 import { Scrub } from "./leaves/scrub.ts";
 import { LinearizableStore } from "./linearizable/linearizable-store.ts";
 import { EraStore } from "./meta/era-store.ts";
 import { ShardMeta } from "./meta/shard-meta.ts";
+import { installRing } from "./ring/install-ring.ts";
 import { CommittedRows } from "./rows/committed-rows.ts";
 import { RowDropper } from "./rows/row-dropper.ts";
 import { RowWriter, type RowWriterOptions } from "./rows/row-writer.ts";
@@ -41,16 +42,20 @@ const HINT_BYTES_MAX = 256 << 20;
 /** The background work waits this long, in milliseconds, before it repeats a step that it could not do. */
 const BUSY_PAUSE_MS = 20;
 const FAILED_PAUSE_MS = 1_000;
-/** A batch is staged again at most this many times. If more of its writes fail, the disk has failed as a whole. */
-const LEFT_OUT_MAX = 64;
+/**
+ * When the disk fails for one write, the batch is staged again without it. If that happens this often in one batch, the
+ * disk has failed as a whole.
+ */
+const RESTAGINGS_MAX = 64;
 /**
  * How long an error of the disk is reported after a read. The scrub tries again sooner, so an error that lasts is
  * reported all the time.
  */
 const READ_FAULT_MS = 120_000;
 /**
- * Other nodes rely on these writes, or this node must not forget what it lacks. They wait for the disk, whatever the
- * store's own commits do.
+ * Normally every commit waits for the disk, and this table does not matter. With `--durability normal`, commits do not
+ * wait. The writes with `true` are synced even then, because other nodes rely on them, or because this node must not
+ * forget that it lacks data.
  */
 const MUST_BE_SYNCED: Readonly<Record<WriteCommand["type"], boolean>> = {
   mint: false,
@@ -63,13 +68,15 @@ const MUST_BE_SYNCED: Readonly<Record<WriteCommand["type"], boolean>> = {
   setRecoveryEpoch: true,
   setRecovering: true,
   dropDamaged: false,
-  sweepPartition: true,
-  closeRound: true,
-  collectRows: true,
+  sweep: true,
+  close: true,
+  delete: true,
   adoptEra: true,
   linearizable: true,
   clearLinearizableKeys: true,
   noteDroppedKeys: true,
+  sweepPartition: true,
+  collectRows: true,
 };
 
 export interface ShardEngineOptions extends RowWriterOptions {
@@ -115,8 +122,8 @@ export class ShardEngine {
   readonly #linearizable: LinearizableStore;
   #transaction: OrderedTransaction | undefined;
   #writing = false;
-  /** Whether the store has something that this node must not forget, and that a power cut could still take. */
-  #hasUnsynced = false;
+  /** Whether a write that must be synced (`MUST_BE_SYNCED`) has not been synced yet. */
+  #mustSync = false;
   /** Why this batch can no longer commit. Undefined if it can. */
   #failure: StorageError | undefined;
   /** The command that has met this failure. Undefined if no command has, but the disk as a whole. */
@@ -205,16 +212,16 @@ export class ShardEngine {
 
   /** Reads a committed row. The writes of the same batch are not seen. */
   read(command: ReadCommand): ReadResult {
-    return this.#look((transaction) => {
+    return this.#readCommitted((transaction) => {
       this.#sums.read++;
-      if (command.standIn === true) return this.#hints.read(transaction, command);
+      if (isFallbackRead(command)) return this.#hints.read(transaction, command);
       return this.#rows.read(transaction, command);
     });
   }
 
   /** Reads the next hints that this node keeps. */
   hints(scan: HintScan): HintScanResult {
-    return this.#look((transaction) => ({
+    return this.#readCommitted((transaction) => ({
       type: "hints" as const,
       ...this.#hints.scan(transaction, scan),
     }));
@@ -222,32 +229,32 @@ export class ShardEngine {
 
   /** Reads the next committed rows of a partition, also of one that this node no longer owns. */
   scan(command: ScanCommand): ScanResult {
-    return this.#look((transaction) => this.#rows.scan(transaction, command));
+    return this.#readCommitted((transaction) => this.#rows.scan(transaction, command));
   }
 
   /** Answers questions about the Merkle leaves of the committed rows. */
   merkle(question: MerkleQuestion): MerkleAnswer {
-    return this.#look((transaction) => this.#rows.merkle(transaction, question));
+    return this.#readCommitted((transaction) => this.#rows.merkle(transaction, question));
   }
 
   /** Answers what a collection round asks about the committed rows. */
   collection(question: CollectionQuestion): CollectionAnswer {
-    return this.#look((transaction) => this.#collector.answer(transaction, question));
+    return this.#readCommitted((transaction) => this.#collector.answer(transaction, question));
   }
 
   /** Reads what this replica has accepted for a linearizable key. */
   readLinearizableKey(command: ReadLinearizableCommand): LinearizableRead {
-    return this.#look((transaction) => this.#linearizable.read(transaction, command));
+    return this.#readCommitted((transaction) => this.#linearizable.read(transaction, command));
   }
 
   /** Reads the next linearizable keys of a partition. */
   scanLinearizableKeys(scan: LinearizableScan): LinearizableScanResult {
-    return this.#look((transaction) => this.#linearizable.scan(transaction, scan));
+    return this.#readCommitted((transaction) => this.#linearizable.scan(transaction, scan));
   }
 
   /** Reads the node's own entries whose keys start with `prefix`. */
   meta(prefix: string): MetaResult {
-    return this.#look((transaction) => ({
+    return this.#readCommitted((transaction) => ({
       type: "meta",
       entries: this.#meta.nodeEntries(transaction, prefix),
     }));
@@ -263,7 +270,7 @@ export class ShardEngine {
     for (;;) {
       const results = commands.map((command) => refused.get(command) ?? this.stage(command));
       const failed = this.#failedCommand;
-      if (failed === undefined || refused.size >= LEFT_OUT_MAX) return results;
+      if (failed === undefined || refused.size >= RESTAGINGS_MAX) return results;
       refused.set(failed, results[commands.indexOf(failed)]!);
       this.#endBatch();
     }
@@ -274,7 +281,7 @@ export class ShardEngine {
    * the command's bytes after the batch.
    */
   stage(command: WriteCommand): Staged {
-    if (this.#inDoubt && !this.#writing) this.#writeOver();
+    if (this.#inDoubt && !this.#writing) this.#overwriteCommitInDoubt();
     if (this.#failure !== undefined) return this.#refuse(refusedByStore(this.#failure));
     try {
       this.#transaction ??= this.#store.begin();
@@ -294,8 +301,9 @@ export class ShardEngine {
     }
   }
 
+  /** Passes a write to the part that carries it out. */
   #write(transaction: OrderedTransaction, command: WriteCommand): Staged {
-    this.#hasUnsynced ||= MUST_BE_SYNCED[command.type];
+    this.#mustSync ||= MUST_BE_SYNCED[command.type];
     switch (command.type) {
       case "mint":
         this.#sums.minted++;
@@ -322,9 +330,9 @@ export class ShardEngine {
       case "setRecoveryEpoch":
         this.#meta.setRecoveryEpoch(transaction, command);
         return { type: "accepted" };
-      case "sweepPartition":
-      case "closeRound":
-      case "collectRows":
+      case "sweep":
+      case "close":
+      case "delete":
         return this.#collector.stage(transaction, command);
       case "linearizable":
         return this.#linearizable.stage(transaction, command);
@@ -334,6 +342,9 @@ export class ShardEngine {
         return this.#linearizable.noteDropped(transaction, command);
       case "adoptEra":
         return this.#eraGuard.adopt(transaction, command) ?? { type: "accepted" };
+      case "sweepPartition":
+      case "collectRows":
+        return this.#collector.stage(transaction, fromFormerCommand(command));
     }
   }
 
@@ -359,7 +370,7 @@ export class ShardEngine {
    */
   scrub(rowsMax: number): number {
     if (this.#writing) return BUSY_PAUSE_MS;
-    const failed = this.#look((transaction) => this.#scrub.step(transaction, rowsMax));
+    const failed = this.#readCommitted((transaction) => this.#scrub.step(transaction, rowsMax));
     this.commit();
     this.#recoverLost();
     if (this.#scrub.flushIsDue) this.#commitOwn((transaction) => this.#scrub.flush(transaction));
@@ -420,7 +431,7 @@ export class ShardEngine {
    * already as wanted would be reported as durable, while the next start could find the row as the commit in doubt left
    * it. While the disk does not accept the actor, every write of the batch is refused.
    */
-  #writeOver(): void {
+  #overwriteCommitInDoubt(): void {
     this.#transaction?.rollback();
     this.#transaction = undefined;
     this.#failure = this.#commitOwn(() => {});
@@ -442,9 +453,12 @@ export class ShardEngine {
     return failure;
   }
 
+  /**
+   * Commits the batch unless it has failed already, and tells every part how it has ended. Returns the error, if any.
+   */
   #endBatch(): StorageError | undefined {
     const failure = this.#failure ?? this.#commitIn(this.#transaction!);
-    const unkept = failure === undefined ? this.#syncNow() : undefined;
+    const syncFailure = failure === undefined ? this.#syncNow() : undefined;
     this.#afterTransaction(failure === undefined, failure?.inDoubt);
     // A doubt remains until a later commit succeeds.
     this.#inDoubt = failure !== undefined && (this.#inDoubt || failure.inDoubt);
@@ -452,7 +466,7 @@ export class ShardEngine {
     this.#writing = false;
     this.#failure = undefined;
     this.#failedCommand = undefined;
-    return failure ?? unkept;
+    return failure ?? syncFailure;
   }
 
   #afterTransaction(committed: boolean, inDoubt = false): void {
@@ -463,8 +477,8 @@ export class ShardEngine {
     this.#hints.afterTransaction(committed);
     this.#hintMinter.afterTransaction(committed);
     this.#leaves.afterTransaction(committed, this.#clock.nowMs());
-    const { installedRing } = this.#meta;
-    if (installedRing !== undefined) this.#leaves.allocate(installedRing.ring.record.partitions);
+    const { shardRing } = this.#meta;
+    if (shardRing !== undefined) this.#leaves.allocate(shardRing.ring.record.partitions);
   }
 
   #commitIn(transaction: OrderedTransaction): StorageError | undefined {
@@ -479,14 +493,14 @@ export class ShardEngine {
   }
 
   /**
-   * Returns the error if the disk does not take the promises. The store has them all the same, so only the callers hear
-   * of it. The next commit tries again.
+   * Syncs the store if a write needs that. If the sync fails, the commit stands in the store, but its callers get the
+   * error. The next commit tries again.
    */
   #syncNow(): StorageError | undefined {
-    if (!this.#hasUnsynced) return undefined;
+    if (!this.#mustSync) return undefined;
     try {
       this.#store.sync?.();
-      this.#hasUnsynced = false;
+      this.#mustSync = false;
       return undefined;
     } catch (error) {
       if (error instanceof StorageError) return error;
@@ -495,7 +509,7 @@ export class ShardEngine {
   }
 
   /** Runs a read, which must come before the writes of the batch. */
-  #look<T>(reading: (transaction: OrderedTransaction) => T | Refused): T | Refused {
+  #readCommitted<T>(reading: (transaction: OrderedTransaction) => T | Refused): T | Refused {
     assert(!this.#writing, "a batch reads before it writes");
     try {
       this.#transaction ??= this.#store.begin();

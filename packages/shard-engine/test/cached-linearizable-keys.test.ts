@@ -1,13 +1,13 @@
 import { VirtualTime } from "@coterie/core/testing";
 import fc from "fast-check";
 import { expect, test } from "vitest";
+import { CommittedRowCache } from "../src/cache/committed-row-cache.ts";
 import type {
   ReadLinearizableCommand,
   WriteLinearizableCommand,
 } from "../src/commands/linearizable-commands.ts";
 import type { WriteCommand } from "../src/commands/shard-commands.ts";
 import { COUNTERS } from "../src/linearizable/rules.ts";
-import { CommittedRowCache } from "../src/local/committed-row-cache.ts";
 import { LocalMailbox } from "../src/local/local-mailbox.ts";
 import { rowKey } from "../src/row-format/row-key.ts";
 import { mintOf, ringOf, start } from "./fixture.ts";

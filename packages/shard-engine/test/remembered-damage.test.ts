@@ -1,7 +1,7 @@
 import { SeededRandom } from "@coterie/core";
 import { VirtualTime } from "@coterie/core/testing";
 import { describe, expect, test } from "vitest";
-import { CachedStore } from "../src/local/cached-store.ts";
+import { CachedStore } from "../src/cache/cached-store.ts";
 import { ShardEngine } from "../src/shard-engine.ts";
 import { MemoryStore } from "../src/store/memory-store.ts";
 import { merge, put, ROW, readRow, ringOf, values } from "./fixture.ts";

@@ -111,8 +111,8 @@ export class SqliteStore implements OrderedStore {
       let isNew = checkFile(database, file);
       const { durability = "full" } = options;
       if (secureLog(database, file, durability)) {
-        // The next commits must not be written over what SQLite could not read. So it takes over the rest, and gives up
-        // this log.
+        // The log is damaged, and new commits must not overwrite the evidence. So what SQLite can read of it goes into
+        // the main file, and the log is put aside.
         const damaged = database;
         setLogAside(file, () => damaged.pragma("wal_checkpoint(PASSIVE)"));
         damaged.close();
@@ -171,6 +171,7 @@ export class SqliteStore implements OrderedStore {
     this.#database.close();
   }
 
+  /** Waits until all commits are on the disk. With `full`, each commit has done that already. */
   sync(): void {
     if (this.#durability === "full") return;
     try {
@@ -244,6 +245,7 @@ export class SqliteStore implements OrderedStore {
     }
   }
 
+  /** Here writes become durable: with `full`, `COMMIT` returns when the log is synced to the disk. */
   #commitWrites(writes: number): void {
     const startedMs = performance.now();
     try {

@@ -1,5 +1,16 @@
-// Names of types in version 0.1.0. Programs of that version still compile with them. Our own code does not use them.
+// Names in version 0.1.0. Programs of that version still work with them. Our own code does not use them.
+import { type Era, hasMissedRound, predatesClosedRound } from "./era.ts";
 import type { MintedSet } from "./mint.ts";
 
 /** @deprecated Use `MintedSet`. */
 export type Minted = MintedSet;
+
+/** @deprecated Use `predatesClosedRound`. */
+export function isOutdated(theirs: Era, ours: Era): boolean {
+  return predatesClosedRound(theirs, ours);
+}
+
+/** @deprecated Use `hasMissedRound`. */
+export function isBehind(ours: Era, theirs: Era): boolean {
+  return hasMissedRound(ours, theirs.collected);
+}

@@ -40,19 +40,9 @@ export function predatesClosedRound(theirs: Era, ours: Era): boolean {
 }
 
 /**
- * Whether a node with the era `ours` has missed a round that `theirs` knows to be closed. Every owner answers the sweep
- * before a round is closed. So the rows of such a node are an old copy, or it became an owner later and has none.
+ * Whether a node with the era `ours` has missed the round `lastClosed`. Every owner answers the sweep before a round is
+ * closed. So the rows of such a node are an old copy, or it became an owner later and has none.
  */
-export function hasMissedRound(ours: Era, theirs: Era): boolean {
-  return ours.swept < theirs.collected;
-}
-
-/** @deprecated Use `predatesClosedRound`. */
-export function isOutdated(theirs: Era, ours: Era): boolean {
-  return predatesClosedRound(theirs, ours);
-}
-
-/** @deprecated Use `hasMissedRound`. */
-export function isBehind(ours: Era, theirs: Era): boolean {
-  return hasMissedRound(ours, theirs);
+export function hasMissedRound(ours: Era, lastClosed: RoundNumber): boolean {
+  return ours.swept < lastClosed;
 }

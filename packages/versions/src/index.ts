@@ -16,14 +16,12 @@ export {
   joinContextTokens,
   readContextToken,
 } from "./context-token.ts";
-export type { Minted } from "./deprecated.ts";
+export { isBehind, isOutdated, type Minted } from "./deprecated.ts";
 export {
   commonEra,
   type Era,
   FIRST_ERA,
   hasMissedRound,
-  isBehind,
-  isOutdated,
   predatesClosedRound,
   type RoundNumber,
 } from "./era.ts";

@@ -97,7 +97,7 @@ export function versionOf(
     expiresAtMs: request.expiresAtMs,
     value: request.value,
   };
-  // In the same order as in `decodeVersions`, for speed (docs/decisions/0024).
+  // The same order as in `decodeVersions`, so that V8 sees one shape of object.
   if (request.repeated) version.repeated = true;
   if (follows.length > 0) version.follows = follows;
   if (request.writtenAtMs !== undefined) version.writtenAtMs = request.writtenAtMs;

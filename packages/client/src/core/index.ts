@@ -72,7 +72,7 @@ export {
 } from "./requests/attempts-in-words.ts";
 export { CallQueue } from "./requests/call-queue.ts";
 export { FailedAttempts } from "./requests/failed-attempts.ts";
-export type { VersionedWrite } from "./requests/linearizable-key-requests.ts";
+export type { VersionedWrite } from "./requests/linearizable-kv-client.ts";
 export type { ClientDialer } from "./requests/node-link.ts";
 export type { Tracer, TracerSpan } from "./requests/traced-request-sender.ts";
 export { judgeFailure } from "./requests/verdict.ts";

@@ -8,7 +8,6 @@ import {
   toHex,
 } from "@coterie/core";
 import type { LinkLimits } from "@coterie/peer-session";
-import { BucketCalls } from "./buckets/bucket-calls.ts";
 import { BucketGuard, modeName } from "./buckets/bucket-guard.ts";
 import type {
   BucketDefinition,
@@ -16,6 +15,7 @@ import type {
   BucketOptions,
   Merge,
 } from "./buckets/bucket-options.ts";
+import { BucketWithCodec } from "./buckets/bucket-with-codec.ts";
 import { LinearizableBucket, type LinearizableOptions } from "./buckets/linearizable-bucket.ts";
 import { MergedBucket } from "./buckets/merged-bucket.ts";
 import { OwnWrites } from "./buckets/own-writes.ts";
@@ -35,8 +35,8 @@ import {
   mergeOf,
 } from "./option-checks.ts";
 import { ClusterView } from "./requests/cluster-view.ts";
-import { KeyRequests } from "./requests/key-requests.ts";
-import { LinearizableKeyRequests } from "./requests/linearizable-key-requests.ts";
+import { KvClient } from "./requests/kv-client.ts";
+import { LinearizableKvClient } from "./requests/linearizable-kv-client.ts";
 import type { ClientDialer } from "./requests/node-link.ts";
 import { RequestSender } from "./requests/request-sender.ts";
 import { TracedRequestSender, type Tracer } from "./requests/traced-request-sender.ts";
@@ -140,10 +140,10 @@ export async function openStore(
 export class Store implements AsyncDisposable {
   readonly #view: ClusterView;
   readonly #sender: RequestSender;
-  readonly #keyRequests: KeyRequests;
-  readonly #linearizableKeyRequests: LinearizableKeyRequests;
+  readonly #kvClient: KvClient;
+  readonly #linearizableKvClient: LinearizableKvClient;
   /** For locks and elections. A holder must not lose its lock because its own work fills the store with calls. */
-  readonly #urgentKeyRequests: LinearizableKeyRequests;
+  readonly #urgentKvClient: LinearizableKvClient;
   readonly #guard: BucketGuard;
   readonly #ports: LockPorts;
   /** What waits for longer than a call. */
@@ -184,12 +184,12 @@ export class Store implements AsyncDisposable {
       tracer === undefined
         ? new RequestSender(senderOptions)
         : new TracedRequestSender(senderOptions, tracer);
-    this.#keyRequests = new KeyRequests(this.#sender, this.#view, random, timeoutMs);
+    this.#kvClient = new KvClient(this.#sender, this.#view, random, timeoutMs);
     this.#ports = { ...ports, timeoutMs, whenClosed: this.#whenClosed };
     this.#running = new RunningFunctions(asyncStorage);
     const parts = { sender: this.#sender, view: this.#view, random, timers, timeoutMs };
-    this.#linearizableKeyRequests = new LinearizableKeyRequests({ ...parts, isUrgent: false });
-    this.#urgentKeyRequests = new LinearizableKeyRequests({ ...parts, isUrgent: true });
+    this.#linearizableKvClient = new LinearizableKvClient({ ...parts, isUrgent: false });
+    this.#urgentKvClient = new LinearizableKvClient({ ...parts, isUrgent: true });
     this.#guard = new BucketGuard({ ...parts, failFast, onWarning });
   }
 
@@ -330,12 +330,12 @@ export class Store implements AsyncDisposable {
     const { encoding = "json", schema, definition = {} } = options as BucketOptions<T>;
     checkEncoding(encoding);
     const codec = new ValueCodec(name, encoding, schema);
-    const scan = { keyRequests: this.#keyRequests, view: this.#view };
+    const scan = { kvClient: this.#kvClient, view: this.#view };
     if ("mode" in options && options.mode !== undefined) {
       checkLinearizableBucket(options);
       return new LinearizableBucket({
         bucket: name,
-        linearizableKeyRequests: this.#linearizableKeyRequests,
+        linearizableKvClient: this.#linearizableKvClient,
         codec,
         scan,
         ready: this.#guard.readinessOf(name, "linearizable", definition),
@@ -344,12 +344,12 @@ export class Store implements AsyncDisposable {
     }
     const merge = mergeOf<T>(options as { merge?: unknown });
     const mode = merge === "lww" ? "lww" : "siblings";
-    const calls = new BucketCalls<T>({
+    const calls = new BucketWithCodec<T>({
       bucket: name,
-      keyRequests: this.#keyRequests,
+      kvClient: this.#kvClient,
       codec,
       scan,
-      ...(typeof merge === "function" && { own: this.#ownWrites() }),
+      ...(typeof merge === "function" && { ownWrites: this.#ownWrites() }),
       ready: this.#guard.readinessOf(name, mode, definition),
     });
     return merge === undefined
@@ -362,13 +362,13 @@ export class Store implements AsyncDisposable {
   }
 
   #typedBucket<Bucket>(name: string, { type, definition = {} }: TypeOptions<Bucket>): Bucket {
-    const keyRequests = this.#keyRequests;
+    const kvClient = this.#kvClient;
     const ready = this.#guard.readinessOf(name, "types", definition);
     const codec = new ValueCodec<unknown>(name, "json");
-    const scan = { keyRequests, view: this.#view };
+    const scan = { kvClient, view: this.#view };
     return type.open({
-      calls: new BucketCalls({ bucket: name, keyRequests, codec, scan, ready }),
-      updates: new TypeUpdates({ bucket: name, keyRequests, ready }),
+      calls: new BucketWithCodec({ bucket: name, kvClient, codec, scan, ready }),
+      updates: new TypeUpdates({ bucket: name, kvClient, ready }),
     });
   }
 
@@ -399,9 +399,9 @@ export class Store implements AsyncDisposable {
   #leases(bucket: string): LinearizableBucket<LockRecord> {
     return new LinearizableBucket({
       bucket,
-      linearizableKeyRequests: this.#urgentKeyRequests,
+      linearizableKvClient: this.#urgentKvClient,
       codec: new ValueCodec<LockRecord>(bucket, "json"),
-      scan: { keyRequests: this.#keyRequests, view: this.#view },
+      scan: { kvClient: this.#kvClient, view: this.#view },
       ready: this.#guard.readinessOf(bucket, "linearizable", {}),
       running: this.#running,
     });
@@ -410,9 +410,9 @@ export class Store implements AsyncDisposable {
   /** A bucket's stored bytes. Its first write creates it, with the defaults, if it does not exist. */
   rawBucket(name: string): RawBucket {
     return new RawBucket(name, {
-      keyRequests: this.#keyRequests,
+      kvClient: this.#kvClient,
       view: this.#view,
-      linearizableKeyRequests: this.#linearizableKeyRequests,
+      linearizableKvClient: this.#linearizableKvClient,
     });
   }
 

@@ -4,7 +4,7 @@ import { RingView, stableRing } from "@coterie/hash-ring";
 import type { MetaEntry } from "@coterie/shard-engine";
 import { Error_Code, PeerReplySchema, UserSchema, type UserSync } from "@coterie/wire";
 import { expect, test } from "vitest";
-import { StoreFailure } from "../store-failure.ts";
+import { StoreFailure } from "../storage/store-failure.ts";
 import { isFailure } from "../wire/failure.ts";
 import { Users } from "./users.ts";
 

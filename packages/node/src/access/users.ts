@@ -1,11 +1,11 @@
 import { create, equals, fromBinary, toBinary } from "@bufbuild/protobuf";
 import { ByteWriter, bytesEqual, isNodeId, type NodeId, xxh64 } from "@coterie/core";
 import { Error_Code, type User, UserSchema, type UserSync, UserSyncSchema } from "@coterie/wire";
-import type { NodeStore } from "../data-directory/node-store.ts";
-import type { Peers } from "../membership/peers.ts";
+import type { Peers } from "../cluster/peers.ts";
 import type { NodeEvent } from "../node-event.ts";
-import type { InstalledRing } from "../ring/installed-ring.ts";
-import { StoreFailure } from "../store-failure.ts";
+import type { InstalledRing } from "../ring/installed/installed-ring.ts";
+import type { NodeStore } from "../storage/node-store.ts";
+import { StoreFailure } from "../storage/store-failure.ts";
 import { type Failure, failure } from "../wire/failure.ts";
 import { joinUsers, normalized, whyInvalidPatterns } from "./rights.ts";
 

@@ -37,7 +37,7 @@ export function connectCallbacks(
     ringRegisterClient.learn(state);
     eraSync.onRing(state.value.record);
     leftoverRemover.onRing(state.value.record);
-    buckets.withhold();
+    buckets.hideLinearizableNames();
     unrecordedStart.onRing();
     linearizableUpkeep.onRing();
     abandonedReservations.onRing();

@@ -1,9 +1,9 @@
-import type { LocalState } from "../data-directory/local-state.ts";
+import { NodeReadiness } from "../cluster/node-readiness.ts";
 import type { NodePorts } from "../node-ports.ts";
-import { NodeReadiness } from "../node-readiness.ts";
 import { DiskWatch } from "../overload/disk-watch.ts";
 import { Gate } from "../overload/gate.ts";
 import { SlownessMonitor } from "../overload/slowness-monitor.ts";
+import type { LocalState } from "../storage/local-state.ts";
 import type { StorageNodeConfig } from "../storage-node-config.ts";
 import type { NodeNetwork } from "./node-network.ts";
 

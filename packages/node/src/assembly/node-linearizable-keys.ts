@@ -1,15 +1,15 @@
 import { INTERVAL_MS as COMPARISON_INTERVAL_MS } from "@coterie/anti-entropy";
 import { type Clock, toHex } from "@coterie/core";
 import { LinearizableCoordinator } from "@coterie/quorum";
-import type { LocalState } from "../data-directory/local-state.ts";
 import { AbandonedReservations } from "../linearizable/abandoned-reservations.ts";
+import { ClusterLinearizableReplicas } from "../linearizable/cluster-linearizable-replicas.ts";
 import { ExpiredKeyRemover } from "../linearizable/expired-key-remover.ts";
 import { LinearizableBuckets } from "../linearizable/linearizable-buckets.ts";
+import { LinearizableKeyService } from "../linearizable/linearizable-key-service.ts";
 import { LinearizableRequests } from "../linearizable/linearizable-requests.ts";
 import { LinearizableUpkeep } from "../linearizable/linearizable-upkeep.ts";
-import { LinkedLinearizableReplicas } from "../linearizable/linked-linearizable-replicas.ts";
-import { OwnLinearizableKeys } from "../linearizable/own-linearizable-keys.ts";
 import type { NodePorts } from "../node-ports.ts";
+import type { LocalState } from "../storage/local-state.ts";
 import type { StorageNodeConfig } from "../storage-node-config.ts";
 import type { NodeNetwork } from "./node-network.ts";
 import type { NodeReplication } from "./node-replication.ts";
@@ -17,8 +17,8 @@ import type { NodeReplication } from "./node-replication.ts";
 /** The linearizable keys of a node: their buckets, this node as a replica, and the requests that it leads. */
 export interface NodeLinearizableKeys {
   readonly linearizableBuckets: LinearizableBuckets;
-  readonly ownLinearizableKeys: OwnLinearizableKeys;
-  readonly linearizableReplicas: LinkedLinearizableReplicas;
+  readonly linearizableKeyService: LinearizableKeyService;
+  readonly linearizableReplicas: ClusterLinearizableReplicas;
   readonly linearizableCoordinator: LinearizableCoordinator;
   readonly linearizableRequests: LinearizableRequests;
   readonly linearizableUpkeep: LinearizableUpkeep;
@@ -44,15 +44,15 @@ export function buildNodeLinearizableKeys(
     ringGossip,
     peers,
   });
-  const ownLinearizableKeys = new OwnLinearizableKeys(store, linearizableBuckets);
-  const linearizableReplicas = new LinkedLinearizableReplicas({
+  const linearizableKeyService = new LinearizableKeyService(store, linearizableBuckets);
+  const linearizableReplicas = new ClusterLinearizableReplicas({
     self,
     clock,
     timers,
     cluster,
     ringGossip,
     peers,
-    ownLinearizableKeys,
+    linearizableKeyService,
     ringRegister,
   });
   const clusterClock: Clock = {
@@ -79,14 +79,14 @@ export function buildNodeLinearizableKeys(
     cluster,
     peers,
     store,
-    ownLinearizableKeys,
+    linearizableKeyService,
     linearizableReplicas,
     expiredKeys: new ExpiredKeyRemover({ clock, clockCheck, linearizableCoordinator }),
     intervalMs: antiEntropy?.intervalMs ?? COMPARISON_INTERVAL_MS,
   });
   return {
     linearizableBuckets,
-    ownLinearizableKeys,
+    linearizableKeyService,
     linearizableReplicas,
     linearizableCoordinator,
     linearizableRequests,

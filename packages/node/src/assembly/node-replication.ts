@@ -6,23 +6,23 @@ import { RedefinedRowMover } from "../buckets/redefined-row-mover.ts";
 import { CollectionLeader } from "../collection/collection-leader.ts";
 import { CollectionParticipant } from "../collection/collection-participant.ts";
 import { EraSync } from "../collection/era-sync.ts";
-import type { LocalState } from "../data-directory/local-state.ts";
 import { LinearizableCopier } from "../linearizable/linearizable-copier.ts";
 import type { NodePorts } from "../node-ports.ts";
 import { Handoff } from "../repair/handoff.ts";
-import { LinkedComparison } from "../repair/linked-comparison.ts";
+import { PeerComparison } from "../repair/peer-comparison.ts";
 import { ReplicaComparison } from "../repair/replica-comparison.ts";
 import { ReplicaRecovery } from "../repair/replica-recovery.ts";
 import { UnrecordedStart } from "../repair/unrecorded-start.ts";
+import { ClusterReplicas } from "../replicas/cluster-replicas.ts";
 import { EmptyPartitions } from "../replicas/empty-partitions.ts";
-import { LinkedReplicas } from "../replicas/linked-replicas.ts";
-import { LinkedRingRegister } from "../ring/linked-ring-register.ts";
-import { CopiedPartitions } from "../ring-changes/copied-partitions.ts";
-import { LeftoverRemover } from "../ring-changes/leftover-remover.ts";
-import { PartitionCopier } from "../ring-changes/partition-copier.ts";
-import { RingChangeDriver } from "../ring-changes/ring-change-driver.ts";
-import { RingChangeReporter } from "../ring-changes/ring-change-reporter.ts";
-import { RingReportCollector } from "../ring-changes/ring-report-collector.ts";
+import { CopiedPartitions } from "../ring/changes/copied-partitions.ts";
+import { LeftoverRemover } from "../ring/changes/leftover-remover.ts";
+import { PartitionCopier } from "../ring/changes/partition-copier.ts";
+import { RingChangeDriver } from "../ring/changes/ring-change-driver.ts";
+import { RingChangeReporter } from "../ring/changes/ring-change-reporter.ts";
+import { RingReportPoller } from "../ring/changes/ring-report-poller.ts";
+import { ClusterRingRegister } from "../ring/register/cluster-ring-register.ts";
+import type { LocalState } from "../storage/local-state.ts";
 import type { StorageNodeConfig } from "../storage-node-config.ts";
 import type { NodeHealth } from "./node-health.ts";
 import type { NodeNetwork } from "./node-network.ts";
@@ -31,7 +31,7 @@ import type { NodeNetwork } from "./node-network.ts";
 export interface NodeReplication {
   readonly buckets: Buckets;
   readonly bucketFinder: BucketFinder;
-  readonly replicas: LinkedReplicas;
+  readonly replicas: ClusterReplicas;
   readonly emptyPartitions: EmptyPartitions;
   readonly coordinator: Coordinator;
   readonly handoff: Handoff;
@@ -40,8 +40,8 @@ export interface NodeReplication {
   readonly leftoverRemover: LeftoverRemover;
   readonly redefinedRowMover: RedefinedRowMover;
   readonly changeReporter: RingChangeReporter;
-  readonly reportCollector: RingReportCollector;
-  readonly ringRegister: LinkedRingRegister;
+  readonly reportPoller: RingReportPoller;
+  readonly ringRegister: ClusterRingRegister;
   readonly ringChangeDriver: RingChangeDriver;
   readonly unrecordedStart: UnrecordedStart;
   readonly recovery: ReplicaRecovery;
@@ -84,7 +84,7 @@ export function buildNodeReplication(
     ringRegisterClient,
     replicasDefault,
   });
-  const replicas = new LinkedReplicas({
+  const replicas = new ClusterReplicas({
     self,
     clock,
     clockCheck,
@@ -165,14 +165,14 @@ export function buildNodeReplication(
     leftoverRemover,
     hints: () => handoff.report(),
   });
-  const reportCollector = new RingReportCollector({
+  const reportPoller = new RingReportPoller({
     self,
     cluster,
     membership,
     peers,
     changeReporter,
   });
-  const ringRegister = new LinkedRingRegister({
+  const ringRegister = new ClusterRingRegister({
     self,
     random,
     processes,
@@ -181,7 +181,7 @@ export function buildNodeReplication(
     ringRegisterClient,
     peers,
     membership,
-    reports: () => reportCollector.collect(),
+    reports: () => reportPoller.poll(),
   });
   const ringChangeDriver = new RingChangeDriver({
     self,
@@ -189,7 +189,7 @@ export function buildNodeReplication(
     timers,
     installedRing,
     ringRegister,
-    reportCollector,
+    reportPoller,
     ringRegisterClient,
     acceptor,
     membership,
@@ -197,7 +197,7 @@ export function buildNodeReplication(
   });
 
   // Repair, and the removal of what was deleted.
-  const linkedComparison = new LinkedComparison({
+  const peerComparison = new PeerComparison({
     self,
     clock,
     timers,
@@ -219,7 +219,7 @@ export function buildNodeReplication(
     peers,
     installedRing,
     ringRegister,
-    linkedComparison,
+    peerComparison,
     emptyPartitions,
     linearizableCopier,
     unrecordedStart,
@@ -230,7 +230,7 @@ export function buildNodeReplication(
     self,
     cluster,
     buckets,
-    linkedComparison,
+    peerComparison,
     options: antiEntropy,
     isSlow: () => slowness.trouble !== undefined,
     onEvent,
@@ -272,7 +272,7 @@ export function buildNodeReplication(
     leftoverRemover,
     redefinedRowMover,
     changeReporter,
-    reportCollector,
+    reportPoller,
     ringRegister,
     ringChangeDriver,
     unrecordedStart,

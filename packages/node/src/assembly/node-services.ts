@@ -9,26 +9,27 @@ import {
 } from "@coterie/wire";
 import { ClusterBackup } from "../backup/cluster-backup.ts";
 import { GRACE_MS } from "../collection/collection-leader.ts";
-import type { LocalState } from "../data-directory/local-state.ts";
 import { faultEvent } from "../node-event.ts";
 import type { NodePorts } from "../node-ports.ts";
+import { SlowRequests } from "../observation/slow-requests.ts";
 import { LogLevels } from "../operators/log-levels.ts";
 import { Monitoring } from "../operators/monitoring.ts";
 import { NodeReporter } from "../operators/node-reporter.ts";
 import { OperatorService } from "../operators/operator-service.ts";
 import { RepairOperations } from "../operators/repair-operations.ts";
 import { PeerService, rejectedCall } from "../peer-calls/peer-service.ts";
-import { OwnRows } from "../replicas/own-rows.ts";
 import { PartitionService } from "../replicas/partition-service.ts";
+import { RowService } from "../replicas/row-service.ts";
 import { ClientService } from "../requests/client-service.ts";
 import { type ClientSessions, clientSessions } from "../requests/client-sessions.ts";
 import { CoordinatorAdapter } from "../requests/coordinator-adapter.ts";
 import { DataTypeRequests } from "../requests/data-types/data-type-requests.ts";
+import { RemovalFinder } from "../requests/data-types/removal-finder.ts";
 import { Tallies } from "../requests/data-types/tallies.ts";
-import { SlowRequests } from "../requests/observation/slow-requests.ts";
 import { RequestRouter } from "../requests/routing/request-router.ts";
 import type { AdmissionService } from "../start/admission-service.ts";
 import type { NodeStart } from "../start/node-start.ts";
+import type { LocalState } from "../storage/local-state.ts";
 import type { StorageNodeConfig } from "../storage-node-config.ts";
 import type { NodeHealth } from "./node-health.ts";
 import type { NodeLinearizableKeys } from "./node-linearizable-keys.ts";
@@ -66,12 +67,12 @@ export function buildNodeServices(parts: NodeServicesParts): NodeServices {
   const {
     linearizableBuckets,
     linearizableRequests,
-    ownLinearizableKeys,
+    linearizableKeyService,
     linearizableCoordinator,
   } = linearizable;
   const { clock, timers, random, onEvent } = ports;
   const { buckets, bucketFinder, replicas, emptyPartitions, coordinator, handoff } = replication;
-  const { changeReporter, reportCollector, ringRegister } = replication;
+  const { changeReporter, reportPoller, ringRegister } = replication;
   const { recovery, replicaComparison, eraSync, collectionParticipant, collectionLeader } =
     replication;
   const { limits } = config;
@@ -98,12 +99,13 @@ export function buildNodeServices(parts: NodeServicesParts): NodeServices {
     peers,
     ringGossip,
     replicas,
-    localCoordinator: coordinatorAdapter,
+    coordinatorAdapter,
     whyNoHints: () => eraSync.whyNoHints,
     onHintKept: (intendedFor) => handoff.onHintKept(intendedFor),
   });
   const tallies = new Tallies(clock, timers, random);
-  const typeRequests = new DataTypeRequests({ clock, random, coordinatorAdapter, tallies, router });
+  const removalFinder = new RemovalFinder(coordinatorAdapter);
+  const dataTypeRequests = new DataTypeRequests({ clock, random, removalFinder, tallies, router });
   const clients = new ClientService({
     clock,
     random,
@@ -115,7 +117,7 @@ export function buildNodeServices(parts: NodeServicesParts): NodeServices {
     linearizableRequests,
     store,
     router,
-    typeRequests,
+    dataTypeRequests,
     gate,
     limits,
     collectGraceMs: config.collection?.graceMs ?? GRACE_MS,
@@ -154,7 +156,7 @@ export function buildNodeServices(parts: NodeServicesParts): NodeServices {
     () => cluster.ring.record.epoch,
     () => gate.isQuiet,
   );
-  const ownRows = new OwnRows({
+  const rowService = new RowService({
     clock,
     clockCheck,
     store,
@@ -166,8 +168,8 @@ export function buildNodeServices(parts: NodeServicesParts): NodeServices {
   });
   const peerService = new PeerService({
     buckets,
-    ownRows,
-    ownLinearizableKeys,
+    rowService,
+    linearizableKeyService,
     users,
     clients,
     collectionParticipant,
@@ -184,7 +186,7 @@ export function buildNodeServices(parts: NodeServicesParts): NodeServices {
     spans,
   });
   const clusterBackup = new ClusterBackup({
-    ownLinearizableKeys,
+    linearizableKeyService,
     linearizableBuckets,
     linearizableCoordinator,
     self,
@@ -220,7 +222,7 @@ export function buildNodeServices(parts: NodeServicesParts): NodeServices {
     reporter,
     handoff,
     ringRegister,
-    reportCollector,
+    reportPoller,
     collectionLeader,
     backUp: ports.backUp,
     clusterBackup,

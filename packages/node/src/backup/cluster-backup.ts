@@ -18,8 +18,8 @@ import {
   type Bucket as WireBucket,
 } from "@coterie/wire";
 import type { Buckets } from "../buckets/buckets.ts";
-import type { ClockCheck } from "../membership/clock-check.ts";
-import type { NodeReadiness } from "../node-readiness.ts";
+import type { ClockCheck } from "../cluster/clock-check.ts";
+import type { NodeReadiness } from "../cluster/node-readiness.ts";
 import { yieldMs } from "../overload/yield-ms.ts";
 import { bucketToWire } from "../wire/bucket.ts";
 import { type Failure, failure } from "../wire/failure.ts";

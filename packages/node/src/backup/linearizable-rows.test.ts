@@ -56,7 +56,9 @@ class Partition {
           return { type: "reply", reply: { body }, latencyMs: 1 };
         },
       },
-      ownLinearizableKeys: { scan: async (asked: ScanLinearizableKeys) => this.#scan("a", asked) },
+      linearizableKeyService: {
+        scan: async (asked: ScanLinearizableKeys) => this.#scan("a", asked),
+      },
       linearizableBuckets: { get: () => bucket, list: () => [bucket] },
       linearizableCoordinator: {
         read: async () => ({ type: "ok", state: { version: 1, content } }),

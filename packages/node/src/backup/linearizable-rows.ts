@@ -22,11 +22,11 @@ import {
   type ScanLinearizableKeysResult,
   ScanLinearizableKeysSchema,
 } from "@coterie/wire";
+import type { Obstacle } from "../background/obstacle.ts";
+import type { Cluster } from "../cluster/cluster.ts";
+import type { Peers } from "../cluster/peers.ts";
 import type { LinearizableBuckets } from "../linearizable/linearizable-buckets.ts";
-import type { OwnLinearizableKeys } from "../linearizable/own-linearizable-keys.ts";
-import type { Cluster } from "../membership/cluster.ts";
-import type { Peers } from "../membership/peers.ts";
-import type { Obstacle } from "../obstacle.ts";
+import type { LinearizableKeyService } from "../linearizable/linearizable-key-service.ts";
 import type { MergedRow } from "./merged-rows.ts";
 
 export interface LinearizableRowsParts {
@@ -35,7 +35,7 @@ export interface LinearizableRowsParts {
   readonly random: Random;
   readonly cluster: Pick<Cluster, "ring">;
   readonly peers: Pick<Peers, "call">;
-  readonly ownLinearizableKeys: Pick<OwnLinearizableKeys, "scan">;
+  readonly linearizableKeyService: Pick<LinearizableKeyService, "scan">;
   readonly linearizableBuckets: Pick<LinearizableBuckets, "get" | "list">;
   readonly linearizableCoordinator: Pick<LinearizableCoordinator, "read" | "change">;
 }
@@ -219,11 +219,11 @@ export class LinearizableRows {
     node: NodeId,
     question: MessageInitShape<typeof ScanLinearizableKeysSchema>,
   ): Promise<ScanLinearizableKeysResult | string> {
-    const { self, peers, ownLinearizableKeys } = this.#parts;
+    const { self, peers, linearizableKeyService } = this.#parts;
     const value = create(ScanLinearizableKeysSchema, question);
     let page: ScanLinearizableKeysResult;
     if (node === self) {
-      page = await ownLinearizableKeys.scan(value);
+      page = await linearizableKeyService.scan(value);
     } else {
       const result = await peers.call(
         node,

@@ -20,8 +20,8 @@ import {
 } from "@coterie/versions";
 import { replicaNumbersOf } from "../buckets/bucket-rules.ts";
 import type { Buckets } from "../buckets/buckets.ts";
-import type { Cluster } from "../membership/cluster.ts";
-import type { Peers } from "../membership/peers.ts";
+import type { Cluster } from "../cluster/cluster.ts";
+import type { Peers } from "../cluster/peers.ts";
 import type { EmptyPartitions } from "../replicas/empty-partitions.ts";
 import type { NoPage, Page, PageRequest, ReplicaPages } from "./replica-pages.ts";
 

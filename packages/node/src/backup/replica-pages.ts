@@ -5,10 +5,10 @@ import type { Era } from "@coterie/versions";
 import { Refusal, type RowClock, ScanRowsSchema } from "@coterie/wire";
 import { bucketOfRow } from "../buckets/bucket-of-row.ts";
 import type { Buckets } from "../buckets/buckets.ts";
-import type { Cluster } from "../membership/cluster.ts";
-import type { Peers } from "../membership/peers.ts";
+import type { Cluster } from "../cluster/cluster.ts";
+import type { Peers } from "../cluster/peers.ts";
 import type { PartitionService } from "../replicas/partition-service.ts";
-import type { RingGossip } from "../ring/ring-gossip.ts";
+import type { RingGossip } from "../ring/installed/ring-gossip.ts";
 import { eraFromWire } from "../wire/era.ts";
 
 export interface ReplicaPagesParts {

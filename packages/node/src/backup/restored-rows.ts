@@ -8,19 +8,19 @@ import {
   type ReplicaWrite,
   reasonOf,
 } from "@coterie/quorum";
-import { partitionOfRow } from "@coterie/shard-engine";
+import { partitionOfRow, WRONG_ERA } from "@coterie/shard-engine";
 import { decodeVersions, type Era, encodeVersions } from "@coterie/versions";
-import type { NodeStore } from "../data-directory/node-store.ts";
-import type { Cluster } from "../membership/cluster.ts";
-import type { Obstacle } from "../obstacle.ts";
-import type { LinkedReplicas } from "../replicas/linked-replicas.ts";
+import type { Obstacle } from "../background/obstacle.ts";
+import type { Cluster } from "../cluster/cluster.ts";
+import type { ClusterReplicas } from "../replicas/cluster-replicas.ts";
+import type { NodeStore } from "../storage/node-store.ts";
 
 export interface RestoredRowsParts {
   readonly clock: Clock;
   readonly cluster: Pick<Cluster, "ring">;
   readonly store: Pick<NodeStore, "eraOf">;
   readonly replicas: Pick<
-    LinkedReplicas,
+    ClusterReplicas,
     "placement" | "merge" | "read" | "onMissed" | "agreeOnEpoch"
   >;
 }
@@ -83,7 +83,7 @@ export class RestoredRows {
         const reason = reply.type === "refused" ? reasonOf(reply) : undefined;
         obstacle = `${node}: ${describe(reply)}`;
         if (reply.type === "refused" && reason === "epoch") await replicas.agreeOnEpoch(node);
-        if (reason !== "collected") continue;
+        if (reason !== WRONG_ERA) continue;
         // Rows of a backup are as new as this request, whatever was collected before.
         const held = await replicas.read(node, row, "causality", bucket, { epoch, deadlineMs });
         if (held.type === "row") era = held.era;

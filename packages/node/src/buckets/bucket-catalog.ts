@@ -46,7 +46,7 @@ export class BucketCatalog {
    * Clients cannot use buckets of these names, whether they are known or not. Their rows are still replicated. Returns
    * the buckets that clients could use until now.
    */
-  withhold(names: ReadonlySet<string>): readonly Definition[] {
+  hideLinearizableNames(names: ReadonlySet<string>): readonly Definition[] {
     this.#withheld = names;
     const before = [...this.#forClients.values()];
     this.#forClients.clear();

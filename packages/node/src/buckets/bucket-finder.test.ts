@@ -11,9 +11,9 @@ import {
   PeerReplySchema,
 } from "@coterie/wire";
 import { expect, test } from "vitest";
-import type { NodeStore } from "../data-directory/node-store.ts";
-import type { Peers } from "../membership/peers.ts";
-import { StoreFailure } from "../store-failure.ts";
+import type { Peers } from "../cluster/peers.ts";
+import type { NodeStore } from "../storage/node-store.ts";
+import { StoreFailure } from "../storage/store-failure.ts";
 import { bucketToWire } from "../wire/bucket.ts";
 import { defaultBucket } from "./bucket-definition.ts";
 import { BucketFinder } from "./bucket-finder.ts";

@@ -1,9 +1,9 @@
 import type { Clock, NodeId, Timers } from "@coterie/core";
 import type { Bucket } from "@coterie/quorum";
 import { Error_Code, type Bucket as WireBucket } from "@coterie/wire";
-import { featureLevelOf } from "../membership/feature-levels.ts";
-import type { InstalledRing } from "../ring/installed-ring.ts";
-import type { RingRegisterClient } from "../ring-register/ring-register-client.ts";
+import { featureLevelOf } from "../cluster/feature-levels.ts";
+import type { InstalledRing } from "../ring/installed/installed-ring.ts";
+import type { RingRegisterClient } from "../ring/register/ring-register-client.ts";
 import { type Failure, failure } from "../wire/failure.ts";
 import {
   type Definition,

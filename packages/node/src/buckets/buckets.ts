@@ -2,13 +2,13 @@ import { create, fromBinary, toBinary } from "@bufbuild/protobuf";
 import type { NodeId } from "@coterie/core";
 import type { Bucket } from "@coterie/quorum";
 import { BucketSchema, type BucketSync, BucketSyncSchema } from "@coterie/wire";
-import type { NodeStore } from "../data-directory/node-store.ts";
-import type { Peers } from "../membership/peers.ts";
+import type { Obstacle } from "../background/obstacle.ts";
+import type { Peers } from "../cluster/peers.ts";
 import type { NodeEvent } from "../node-event.ts";
-import type { Obstacle } from "../obstacle.ts";
-import type { InstalledRing } from "../ring/installed-ring.ts";
-import type { RingGossip } from "../ring/ring-gossip.ts";
-import { StoreFailure } from "../store-failure.ts";
+import type { InstalledRing } from "../ring/installed/installed-ring.ts";
+import type { RingGossip } from "../ring/installed/ring-gossip.ts";
+import type { NodeStore } from "../storage/node-store.ts";
+import { StoreFailure } from "../storage/store-failure.ts";
 import { bucketToWire } from "../wire/bucket.ts";
 import { BucketCatalog } from "./bucket-catalog.ts";
 import { type Definition, definitionsFromWire, knownDefinition } from "./bucket-definition.ts";
@@ -70,7 +70,7 @@ export class Buckets {
   async load(): Promise<void> {
     const entries = await this.#store.meta(META);
     this.#catalog.merge(entries.map(({ value }) => decode(value)));
-    this.withhold();
+    this.hideLinearizableNames();
     for (const { key } of await this.#store.meta(REDEFINED)) {
       this.#redefined.add(key.slice(REDEFINED.length));
     }
@@ -108,9 +108,11 @@ export class Buckets {
    * Hides the buckets from clients whose names the ring has given to linearizable buckets. Called when the ring has
    * changed. A node that was cut off from the majority may have created such a bucket at its first use.
    */
-  withhold(): void {
+  hideLinearizableNames(): void {
     const linearizable = this.#installedRing.ring?.record.linearizable ?? [];
-    for (const { name } of this.#catalog.withhold(new Set(linearizable.map(({ name }) => name)))) {
+    for (const { name } of this.#catalog.hideLinearizableNames(
+      new Set(linearizable.map(({ name }) => name)),
+    )) {
       const detail = `bucket "${name}" was created twice at the same time, as a linearizable and as an ordinary one: clients use the linearizable one, and what they have written to the other is hidden`;
       this.#onEvent({ type: "bucketConflict", name, detail });
     }

@@ -1,7 +1,7 @@
 import { type Clock, sleep, type Timers } from "@coterie/core";
-import { featureLevelOf } from "../membership/feature-levels.ts";
-import type { InstalledRing } from "../ring/installed-ring.ts";
-import type { RingRegisterClient } from "../ring-register/ring-register-client.ts";
+import { featureLevelOf } from "../cluster/feature-levels.ts";
+import type { InstalledRing } from "../ring/installed/installed-ring.ts";
+import type { RingRegisterClient } from "../ring/register/ring-register-client.ts";
 
 /** There are no linearizable buckets below this feature level. */
 const LINEARIZABLE_LEVEL = 2;

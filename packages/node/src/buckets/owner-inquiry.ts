@@ -1,7 +1,7 @@
 import { type Clock, type NodeId, sleep, type Timers } from "@coterie/core";
-import type { NodeStore } from "../data-directory/node-store.ts";
-import type { Peers } from "../membership/peers.ts";
-import type { InstalledRing } from "../ring/installed-ring.ts";
+import type { Peers } from "../cluster/peers.ts";
+import type { InstalledRing } from "../ring/installed/installed-ring.ts";
+import type { NodeStore } from "../storage/node-store.ts";
 import type { Buckets } from "./buckets.ts";
 
 /** How long this node waits for the answers of the owners. */

@@ -1,9 +1,9 @@
 import type { Clock, NodeId, Timers } from "@coterie/core";
 import type { Replicas } from "@coterie/quorum";
 import { parseRowKey } from "@coterie/shard-engine";
-import type { NodeStore } from "../data-directory/node-store.ts";
-import type { Cluster } from "../membership/cluster.ts";
-import { PassLoop } from "../pass-loop.ts";
+import { PassLoop } from "../background/pass-loop.ts";
+import type { Cluster } from "../cluster/cluster.ts";
+import type { NodeStore } from "../storage/node-store.ts";
 import type { Buckets } from "./buckets.ts";
 
 export interface RedefinedRowMoverParts {

@@ -50,8 +50,8 @@ function partition() {
   const look = async (living: readonly string[] = ["a"]) => {
     const before = is.reads;
     let tombstones = 0;
-    for (const tree of await collectable.changedTrees([{ partition: 3, n: 3 }], living)) {
-      tombstones += (await collectable.findDue(tree, living))!.tombstones;
+    for (const scope of await collectable.changedScopes([{ partition: 3, n: 3 }], living)) {
+      tombstones += (await collectable.findDue(scope, living))!.tombstones;
     }
     return { tombstones, read: is.reads > before };
   };
@@ -93,13 +93,13 @@ test("a tombstone is due when its grace period has ended, and until then it is c
   const { is, time, collectable } = partition();
   const row = { ...DEAD, changedAtMs: time.nowMs() };
   is.rows = [row];
-  const tree = { partition: 3, n: 3, root: is.root };
-  expect(await collectable.findDue(tree, []))!.toEqual({ due: [], tombstones: 1, inGrace: 1 });
+  const scope = { partition: 3, n: 3, root: is.root };
+  expect(await collectable.findDue(scope, []))!.toEqual({ due: [], tombstones: 1, inGrace: 1 });
   time.advance(1_000);
   is.wrongClock = "its clock is 90 s ahead of those of most nodes";
-  expect(await collectable.findDue(tree, []))!.toEqual({ due: [], tombstones: 1, inGrace: 1 });
+  expect(await collectable.findDue(scope, []))!.toEqual({ due: [], tombstones: 1, inGrace: 1 });
   is.wrongClock = undefined;
-  expect(await collectable.findDue(tree, []))!.toEqual({ due: [row], tombstones: 1, inGrace: 0 });
+  expect(await collectable.findDue(scope, []))!.toEqual({ due: [row], tombstones: 1, inGrace: 0 });
 });
 
 test("however many rows are in their grace period, those whose period has ended are due", async () => {
@@ -118,15 +118,15 @@ test("a tombstone whose stamp is ahead is due a grace period after it was first 
   const { is, time, collectable } = partition();
   const row = { ...DEAD, changedAtMs: time.nowMs() + 365 * 86_400_000 };
   is.rows = [row];
-  const tree = { partition: 3, n: 3, root: is.root };
-  expect(await collectable.findDue(tree, []))!.toEqual({ due: [], tombstones: 1, inGrace: 1 });
+  const scope = { partition: 3, n: 3, root: is.root };
+  expect(await collectable.findDue(scope, []))!.toEqual({ due: [], tombstones: 1, inGrace: 1 });
   time.advance(999);
-  expect(await collectable.findDue(tree, []))!.toEqual({ due: [], tombstones: 1, inGrace: 1 });
+  expect(await collectable.findDue(scope, []))!.toEqual({ due: [], tombstones: 1, inGrace: 1 });
   // It was deleted again, with the same wall time.
   const later = { ...row, causality: Uint8Array.of(9, 9) };
   is.rows = [row, later];
   time.advance(1);
-  expect(await collectable.findDue(tree, []))!.toEqual({ due: [row], tombstones: 2, inGrace: 1 });
+  expect(await collectable.findDue(scope, []))!.toEqual({ due: [row], tombstones: 2, inGrace: 1 });
 });
 
 test("a clock can be folded at once where a stamp is ahead", async () => {

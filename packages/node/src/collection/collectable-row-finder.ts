@@ -9,9 +9,9 @@ import type { TreeId } from "@coterie/merkle-tree";
 import { type CollectableRow, isDeletable } from "@coterie/shard-engine";
 import { bucketOfRow } from "../buckets/bucket-of-row.ts";
 import type { Buckets } from "../buckets/buckets.ts";
-import type { NodeStore } from "../data-directory/node-store.ts";
-import type { ClockCheck } from "../membership/clock-check.ts";
-import type { Cluster } from "../membership/cluster.ts";
+import type { ClockCheck } from "../cluster/clock-check.ts";
+import type { Cluster } from "../cluster/cluster.ts";
+import type { NodeStore } from "../storage/node-store.ts";
 import { FirstSeenTimes } from "./first-seen-times.ts";
 
 export interface CollectableRowFinderParts {
@@ -32,12 +32,18 @@ const ROUND_ROWS = 16_384;
  */
 const AHEAD_MAX = 262_144;
 
-/** A tree that must be looked through. Its root was taken before its rows are read, and is undefined if unknown. */
-export interface ChangedTree extends TreeId {
+/**
+ * What one round covers: the rows of a partition whose buckets have the same N, and so the same primaries. These rows
+ * have one Merkle tree, whose root shows whether any of them has changed.
+ */
+export type RoundScope = TreeId;
+
+/** A scope whose rows must be read. Its root was taken before that, and is undefined if unknown. */
+export interface ChangedScope extends RoundScope {
   readonly root: Token | undefined;
 }
 
-/** What could be collected in one tree. */
+/** What could be collected in one scope. */
 export interface DueRows {
   readonly due: readonly CollectableRow[];
   /** Number of deleted rows, due or not. */
@@ -49,7 +55,7 @@ export interface DueRows {
 /** A row that could be collected, and when it changed last. */
 type RowChange = CollectableRow & { readonly changedAtMs: number };
 
-/** The state of a tree in which nothing was found. */
+/** The state of a scope in which nothing was found. */
 interface Idle {
   readonly root: Token;
   /** The actors that were living. If one has ended since, clocks can be folded. */
@@ -76,24 +82,24 @@ export class CollectableRowFinder {
   }
 
   /**
-   * Returns the trees that may have something to collect, in the same order. Trees are skipped if nothing was found
+   * Returns the scopes that may have something to collect, in the same order. Scopes are skipped if nothing was found
    * last time and the root is the same. So a pass over data at rest reads no rows.
    */
-  async changedTrees(
-    trees: readonly TreeId[],
+  async changedScopes(
+    scopes: readonly RoundScope[],
     livingActors: readonly string[] | undefined,
-  ): Promise<readonly ChangedTree[]> {
+  ): Promise<readonly ChangedScope[]> {
     const { clock, store, cluster } = this.#parts;
-    const roots = await store.roots(cluster.ring.record.epoch, trees);
+    const roots = await store.roots(cluster.ring.record.epoch, scopes);
     const nowMs = clock.nowMs();
     const actorsKey = keyOfActors(livingActors);
-    return trees.flatMap((tree, i) => {
+    return scopes.flatMap((scope, i) => {
       const root = roots[i];
-      const idle = this.#idle.get(treeKey(tree));
+      const idle = this.#idle.get(scopeKey(scope));
       const isAsItWas =
         root !== undefined && idle !== undefined && compareTokens(idle.root, root) === 0;
       const isIdle = isAsItWas && idle.actorsKey === actorsKey && nowMs < idle.expiryMs;
-      return isIdle ? [] : [{ ...tree, root }];
+      return isIdle ? [] : [{ ...scope, root }];
     });
   }
 
@@ -102,12 +108,12 @@ export class CollectableRowFinder {
    * undefined, no clock is folded. Returns undefined if the shard refuses, for example because the ring has changed.
    */
   async findDue(
-    { partition, n, root }: ChangedTree,
+    { partition, n, root }: ChangedScope,
     livingActors: readonly string[] | undefined,
   ): Promise<DueRows | undefined> {
     const { store, cluster, buckets } = this.#parts;
     const { epoch } = cluster.ring.record;
-    const name = treeKey({ partition, n });
+    const name = scopeKey({ partition, n });
     const due: CollectableRow[] = [];
     const found = { candidates: 0, tombstones: 0, inGrace: 0 };
     let expiryMs = Number.POSITIVE_INFINITY;
@@ -129,8 +135,8 @@ export class CollectableRowFinder {
       expiryMs = Math.min(expiryMs, page.expiryMs ?? expiryMs);
       from = page.next;
     } while (from !== undefined);
-    // A row of an unknown bucket may belong to this N. No leaf changes when the bucket becomes known, so the tree must
-    // be read again.
+    // The next pass may skip the scope only if the partition has no candidate of any N. A candidate of an unknown
+    // bucket may turn out to have this N, and the root would not show that.
     const isIdle = root !== undefined && found.candidates === 0;
     if (isIdle) this.#idle.set(name, { root, actorsKey: keyOfActors(livingActors), expiryMs });
     else this.#idle.delete(name);
@@ -162,7 +168,7 @@ function fingerprintOf({ row, causality }: CollectableRow): number {
   return high * 2 ** 21 + (low >>> 11);
 }
 
-export function treeKey({ partition, n }: TreeId): string {
+export function scopeKey({ partition, n }: RoundScope): string {
   return `${partition}/${n}`;
 }
 

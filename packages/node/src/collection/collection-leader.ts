@@ -9,21 +9,25 @@ import {
   type Timers,
   toHex,
 } from "@coterie/core";
-import type { TreeId } from "@coterie/merkle-tree";
 import { type CollectableRow, isDeletable, partitionOfRow } from "@coterie/shard-engine";
 import { causalityOf, changedAtMs, decodeVersions, live } from "@coterie/versions";
 import { type CollectionCall, type CollectionResult, Refusal } from "@coterie/wire";
+import { PassLoop } from "../background/pass-loop.ts";
 import { replicaNumbersOf } from "../buckets/bucket-rules.ts";
 import type { Buckets } from "../buckets/buckets.ts";
-import type { NodeStore } from "../data-directory/node-store.ts";
-import type { ClockCheck } from "../membership/clock-check.ts";
-import type { Cluster } from "../membership/cluster.ts";
-import type { Peers } from "../membership/peers.ts";
+import type { ClockCheck } from "../cluster/clock-check.ts";
+import type { Cluster } from "../cluster/cluster.ts";
+import type { NodeReadiness } from "../cluster/node-readiness.ts";
+import type { Peers } from "../cluster/peers.ts";
 import type { NodeEvent } from "../node-event.ts";
-import type { NodeReadiness } from "../node-readiness.ts";
-import { PassLoop } from "../pass-loop.ts";
-import type { RingGossip } from "../ring/ring-gossip.ts";
-import { type ChangedTree, CollectableRowFinder, treeKey } from "./collectable-row-finder.ts";
+import type { RingGossip } from "../ring/installed/ring-gossip.ts";
+import type { NodeStore } from "../storage/node-store.ts";
+import {
+  type ChangedScope,
+  CollectableRowFinder,
+  type RoundScope,
+  scopeKey,
+} from "./collectable-row-finder.ts";
 import type { CollectionParticipant } from "./collection-participant.ts";
 import type { EraSync } from "./era-sync.ts";
 import { runRound } from "./run-round.ts";
@@ -95,17 +99,20 @@ const LIVING_ACTORS_REUSE_MS = 1_000;
 const PAUSE_MS = 5;
 
 /**
- * Leads collection rounds for the partitions of which this node is the first primary, one round at a time. What one
- * pass leaves is taken by the next.
+ * Decides when a collection round begins, and for which rows. Each node does this for the partitions of which it is the
+ * first primary, one round at a time.
+ *
+ * `#pass` goes through these partitions. For each, `CollectableRowFinder` finds the rows whose grace period is over,
+ * and `#leadRound` has `runRound` take them through the four steps. What one pass leaves is taken by the next.
  */
 export class CollectionLeader {
   readonly #parts: CollectionLeaderParts;
   readonly #loop: PassLoop;
-  readonly #collectable: CollectableRowFinder;
-  /** By `treeKey`, because each N of a partition has rounds of its own: why the last one did not end well. */
+  readonly #rowFinder: CollectableRowFinder;
+  /** By `scopeKey`, because each N of a partition has rounds of its own: why the last one did not end well. */
   readonly #obstacles = new Map<string, string>();
-  /** By `treeKey`: the tombstones that the last pass has left. */
-  readonly #left = new Map<string, number>();
+  /** By `scopeKey`: the tombstones that the last pass has left. */
+  readonly #tombstonesLeft = new Map<string, number>();
   /** By partition: the highest sweep that a node is known to have answered. */
   readonly #sweptBefore = new Map<number, number>();
   readonly #sums = { collectedRows: 0, foldedClocks: 0 };
@@ -120,7 +127,7 @@ export class CollectionLeader {
 
   constructor(parts: CollectionLeaderParts) {
     this.#parts = parts;
-    this.#collectable = new CollectableRowFinder(parts, parts.graceMs ?? GRACE_MS);
+    this.#rowFinder = new CollectableRowFinder(parts, parts.graceMs ?? GRACE_MS);
     const { timers, intervalMs = INTERVAL_MS } = parts;
     this.#loop = new PassLoop({ timers, pauseMs: () => intervalMs, pass: () => this.#pass() });
   }
@@ -158,13 +165,13 @@ export class CollectionLeader {
     if (live(set, clock.nowMs()).length > 0) return undefined;
     const partition = partitionOfRow(row, cluster.ring.record.partitions);
     if (cluster.ring.firstPrimary(partition, n) !== self) return undefined;
-    const graceLeftMs = this.#collectable.graceLeftMs({
+    const graceLeftMs = this.#rowFinder.graceLeftMs({
       row,
       causality: causalityOf(versions),
       folded: undefined,
       changedAtMs: changedAtMs(set, clock.nowMs()),
     });
-    return whyKept(graceLeftMs, this.#obstacles.get(treeKey({ partition, n })));
+    return whyKept(graceLeftMs, this.#obstacles.get(scopeKey({ partition, n })));
   }
 
   /** Learns which rounds were closed, and then leads a round for each of its partitions that has rows due. */
@@ -178,10 +185,10 @@ export class CollectionLeader {
     };
     let tombstones = 0;
     const waiting = noneWaiting();
-    for (const tree of await this.#collectable.changedTrees(this.#ledTrees(), livingActors)) {
+    for (const scope of await this.#rowFinder.changedScopes(this.#ownScopes(), livingActors)) {
       if (this.#loop.isStopped) return;
-      if (cluster.ring.firstPrimary(tree.partition, tree.n) !== self) continue;
-      tombstones += await this.#collect(tree, livingActors, waiting);
+      if (cluster.ring.firstPrimary(scope.partition, scope.n) !== self) continue;
+      tombstones += await this.#collect(scope, livingActors, waiting);
       await sleep(timers, PAUSE_MS);
     }
     this.#tombstones = tombstones;
@@ -193,31 +200,31 @@ export class CollectionLeader {
    * that stay to `waiting`.
    */
   async #collect(
-    tree: ChangedTree,
+    scope: ChangedScope,
     livingActors: readonly string[] | undefined,
     waiting: Record<TombstoneWait, number>,
   ): Promise<number> {
-    const key = treeKey(tree);
-    const found = await this.#collectable.findDue(tree, livingActors);
+    const key = scopeKey(scope);
+    const found = await this.#rowFinder.findDue(scope, livingActors);
     if (found === undefined) {
       // The rows cannot be read now, so the last count stands.
-      const left = this.#left.get(key) ?? 0;
-      waiting.blocked += left;
-      return left;
+      const tombstonesLeft = this.#tombstonesLeft.get(key) ?? 0;
+      waiting.blocked += tombstonesLeft;
+      return tombstonesLeft;
     }
     const { due, tombstones, inGrace } = found;
     if (tombstones === 0) this.#obstacles.delete(key);
-    const result = due.length === 0 ? { deleted: 0 } : await this.#leadRound(tree, due);
+    const result = due.length === 0 ? { deleted: 0 } : await this.#leadRound(scope, due);
     waiting.grace += inGrace;
     if (typeof result === "string") {
       waiting[result] += tombstones - inGrace;
-      this.#left.set(key, tombstones);
+      this.#tombstonesLeft.set(key, tombstones);
     } else {
       // The round had no room for some, and has left out those on which the primaries differ.
       const offered = due.filter(isDeletable).length;
       waiting.queued += tombstones - inGrace - offered;
       waiting.unequal += offered - result.deleted;
-      this.#left.set(key, tombstones - result.deleted);
+      this.#tombstonesLeft.set(key, tombstones - result.deleted);
     }
     return tombstones;
   }
@@ -229,33 +236,33 @@ export class CollectionLeader {
   async #hasNothingDue(): Promise<boolean> {
     const last = this.#lastLivingActors;
     if (last === undefined || this.#parts.clock.monotonicMs() >= last.untilMs) return false;
-    for (const tree of await this.#collectable.changedTrees(this.#ledTrees(), last.livingActors)) {
-      const found = await this.#collectable.findDue(tree, last.livingActors);
+    for (const scope of await this.#rowFinder.changedScopes(this.#ownScopes(), last.livingActors)) {
+      const found = await this.#rowFinder.findDue(scope, last.livingActors);
       if (found !== undefined && found.due.length > 0) return false;
     }
     return true;
   }
 
-  /** What this node leads: pairs of a partition and an N. Each has a Merkle tree, whose root shows any change. */
-  #ledTrees(): TreeId[] {
+  /** The pairs of a partition and an N for which this node is the first primary. */
+  #ownScopes(): RoundScope[] {
     const { cluster, buckets, self } = this.#parts;
     const { ring } = cluster;
-    const ns = replicaNumbersOf(buckets.list());
-    const trees: TreeId[] = [];
+    const replicaNumbers = replicaNumbersOf(buckets.list());
+    const scopes: RoundScope[] = [];
     for (let partition = 0; partition < ring.record.partitions; partition++) {
-      for (const n of ns)
-        if (ring.firstPrimary(partition, n) === self) trees.push({ partition, n });
+      for (const n of replicaNumbers)
+        if (ring.firstPrimary(partition, n) === self) scopes.push({ partition, n });
     }
-    return trees;
+    return scopes;
   }
 
   /** Leads one round for these rows. Returns how many it has deleted, or why all are still kept. */
   async #leadRound(
-    { partition, n }: TreeId,
+    { partition, n }: RoundScope,
     rows: readonly CollectableRow[],
   ): Promise<{ readonly deleted: number } | TombstoneWait> {
     const { cluster, random, clock, onEvent } = this.#parts;
-    const key = treeKey({ partition, n });
+    const key = scopeKey({ partition, n });
     const { record } = cluster.ring;
     if (record.phase !== "stable") {
       this.#obstacles.set(key, "a ring change is on its way");
@@ -265,7 +272,7 @@ export class CollectionLeader {
       epoch: record.epoch,
       partition,
       roundId: toHex(randomBytes(random, 8)),
-      primaries: cluster.ring.oldAndNewPrimaries(partition, n),
+      primaries: cluster.ring.allPrimaries(partition, n),
       owners: record.owners.map(({ id }) => id),
       rows,
       sweptBefore: this.#sweptBefore.get(partition) ?? 0,
@@ -327,7 +334,7 @@ function sentenceOf(outcome: Exclude<RoundOutcome, { type: "pending" }>): string
 /** Says why a deleted row is still there. */
 function whyKept(graceLeftMs: number, obstacle: string | undefined): string {
   if (graceLeftMs > 0) {
-    return `deleted; ${Math.ceil(graceLeftMs / 1_000)} s of grace are left, then it is collected`;
+    return `deleted; ${Math.ceil(graceLeftMs / 1_000)} s of grace are tombstonesLeft, then it is collected`;
   }
   if (obstacle === undefined) return "deleted; the next pass of collection takes it";
   return `deleted; the last round of its partition was not ended: ${obstacle}`;

@@ -1,9 +1,9 @@
 import { create } from "@bufbuild/protobuf";
-import type { RoundCommand, SweepPartitionCommand } from "@coterie/shard-engine";
+import type { RoundCommand, SweepCommand } from "@coterie/shard-engine";
 import { hasMissedRound } from "@coterie/versions";
 import { type CollectionCall, type CollectionResult, CollectionResultSchema } from "@coterie/wire";
-import type { NodeStore } from "../data-directory/node-store.ts";
-import type { Cluster } from "../membership/cluster.ts";
+import type { Cluster } from "../cluster/cluster.ts";
+import type { NodeStore } from "../storage/node-store.ts";
 import { type CollectionRequest, collectionRequestOf } from "../wire/collection-call.ts";
 import { eraField } from "../wire/era.ts";
 import { type NodeRefusal, refusalToWire } from "../wire/refusal.ts";
@@ -19,7 +19,11 @@ export interface CollectionParticipantParts {
   readonly leftovers: () => number;
 }
 
-/** Answers the steps of collection rounds, which this node or another one leads. */
+/**
+ * Answers the steps of collection rounds at this node, whichever node leads them. The shard does most of the work
+ * (`ShardCollector`). This class adds what only the whole node knows or can do: it checks for leftovers, and delivers
+ * hints.
+ */
 export class CollectionParticipant {
   readonly #parts: CollectionParticipantParts;
 
@@ -32,10 +36,10 @@ export class CollectionParticipant {
     switch (request.type) {
       case "vote":
         return this.#vote(request);
-      case "sweepPartition":
+      case "sweep":
         return this.#sweep(request);
-      case "closeRound":
-      case "collectRows":
+      case "close":
+      case "delete":
         return this.#closeOrDelete(request);
       case "erasAndLivingActors":
         return this.#erasAndLivingActors();
@@ -47,6 +51,7 @@ export class CollectionParticipant {
     }
   }
 
+  /** Says for each row whether this node has exactly the same. A node that is recovering has no vote. */
   async #vote(question: Extract<CollectionRequest, { type: "vote" }>): Promise<CollectionResult> {
     const { epoch, partition } = question;
     const answer = await this.#parts.store.answerCollectionQuestion(question);
@@ -69,8 +74,8 @@ export class CollectionParticipant {
    * Checks that this node has no leftovers, and lets the shard check the rest. If the shard has hints of the partition,
    * they are delivered, and it is asked once more.
    */
-  async #sweep(command: SweepPartitionCommand): Promise<CollectionResult> {
-    const { epoch, partition } = command;
+  async #sweep(command: SweepCommand): Promise<CollectionResult> {
+    const { epoch, partition, lastClosed } = command;
     const { store, drainHints, leftovers, cluster } = this.#parts;
     const present = cluster.hasRing ? cluster.ring.record.epoch : 0;
     // `leftovers` counts under the ring of the event loop. The shard may have a newer one, so check the epoch here too.
@@ -78,6 +83,8 @@ export class CollectionParticipant {
       const detail = `serves under epoch ${present}`;
       return this.#refused({ reason: "epoch", epoch: present, detail }, partition);
     }
+    // A leftover may be an old value of a deleted key. The node knows only how many partitions have leftovers, not
+    // which, so any leftover stops the sweep.
     if (leftovers() > 0) {
       const detail = "still holds rows that a ring change took from it";
       return this.#refused({ reason: "leftovers", epoch, detail }, partition);
@@ -88,8 +95,8 @@ export class CollectionParticipant {
       staged = await store.takeCollectionStep(command);
     }
     if (staged.type !== "refused") return create(CollectionResultSchema, { epoch });
-    if (hasMissedRound(store.eraOf(partition), command))
-      await store.adoptClosedRound(partition, command.collected);
+    if (hasMissedRound(store.eraOf(partition), lastClosed))
+      await store.adoptClosedRound(partition, lastClosed);
     return this.#refused(staged, partition);
   }
 
@@ -103,10 +110,11 @@ export class CollectionParticipant {
     return create(CollectionResultSchema, { epoch, deleted, folded, kept });
   }
 
+  /** Says which rounds this node knows to be closed, and which actors may still mint here. `EraSync` asks this. */
   async #erasAndLivingActors(): Promise<CollectionResult> {
     const { store, cluster, eraSync } = this.#parts;
-    // The asker takes these eras as complete for all rings before this epoch. So the epoch is read first: once this
-    // node has that ring, it takes part in no round of an older one.
+    // The answer promises that these eras include every round that this node has closed under an earlier epoch. So the
+    // epoch is read first: a node that has this ring takes part in no round of an older one.
     const epoch = cluster.hasRing ? cluster.ring.record.epoch : 0;
     const knowledge = knowledgeToWire(await eraSync.knowledge());
     const actors = (await store.stats()).flatMap(({ actor }) => actor ?? []);

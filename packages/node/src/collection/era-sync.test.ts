@@ -5,7 +5,7 @@ import { type Era, FIRST_ERA } from "@coterie/versions";
 import { CollectionResultSchema, create, PeerReplySchema } from "@coterie/wire";
 import { expect, test } from "vitest";
 import { defaultBucket } from "../buckets/bucket-definition.ts";
-import { StoreFailure } from "../store-failure.ts";
+import { StoreFailure } from "../storage/store-failure.ts";
 import { EraSync, type EraSyncParts } from "./era-sync.ts";
 
 interface Told {

@@ -5,14 +5,14 @@ import {
   type RoundOutcome,
 } from "@coterie/collection";
 import type { NodeId } from "@coterie/core";
-import type { CollectableRow } from "@coterie/shard-engine";
+import type { CollectableRow, RoundIdentity } from "@coterie/shard-engine";
 import type { RoundNumber } from "@coterie/versions";
 import { type CollectionCall, type CollectionResult, Refusal } from "@coterie/wire";
-import { collectionCallOf, type RoundIdentity } from "../wire/collection-call.ts";
+import { collectionCallOf } from "../wire/collection-call.ts";
 import { eraFromWire } from "../wire/era.ts";
 
-/** A round that this node leads. */
-export interface LedRound extends RoundIdentity {
+/** What a round that this node leads is about, and how it reaches the nodes. */
+export interface RoundPlan extends RoundIdentity {
   readonly primaries: readonly NodeId[];
   readonly owners: readonly NodeId[];
   readonly rows: readonly CollectableRow[];
@@ -30,12 +30,12 @@ type Message = RoundMessage<CollectableRow>;
 const MESSAGE_ROWS = 512;
 
 /** Sends the messages of each step in parallel, until the round has a result. */
-export async function runRound(led: LedRound): Promise<RoundOutcome> {
-  const round = new CollectionRound<CollectableRow>(led);
+export async function runRound(plan: RoundPlan): Promise<RoundOutcome> {
+  const round = new CollectionRound<CollectableRow>(plan);
   let messages = round.begin();
-  while (messages.length > 0 && !led.isStopped()) {
+  while (messages.length > 0 && !plan.isStopped()) {
     const answers = await Promise.all(
-      messages.map(async (message) => ({ from: message.to, answer: await ask(led, message) })),
+      messages.map(async (message) => ({ from: message.to, answer: await ask(plan, message) })),
     );
     messages = answers.flatMap(({ from, answer }) => round.receive(from, answer));
   }
@@ -43,12 +43,12 @@ export async function runRound(led: LedRound): Promise<RoundOutcome> {
 }
 
 /** Sends a message of a round, in several parts if it names many rows. */
-async function ask(led: LedRound, message: Message): Promise<RoundAnswer> {
-  if (!("rows" in message) || message.rows.length <= MESSAGE_ROWS) return askOnce(led, message);
+async function ask(plan: RoundPlan, message: Message): Promise<RoundAnswer> {
+  if (!("rows" in message) || message.rows.length <= MESSAGE_ROWS) return askOnce(plan, message);
   let whole: RoundAnswer | undefined;
   for (let at = 0; at < message.rows.length; at += MESSAGE_ROWS) {
     const rows = message.rows.slice(at, at + MESSAGE_ROWS);
-    const answer = await askOnce(led, { ...message, rows });
+    const answer = await askOnce(plan, { ...message, rows });
     whole = whole === undefined ? answer : joined(whole, answer);
     if (whole.type === "no") return whole;
   }
@@ -68,12 +68,12 @@ function joined(before: RoundAnswer, answer: RoundAnswer): RoundAnswer {
   return answer;
 }
 
-async function askOnce(led: LedRound, message: Message): Promise<RoundAnswer> {
-  const result = await led.ask(message.to, collectionCallOf(led, message));
+async function askOnce(plan: RoundPlan, message: Message): Promise<RoundAnswer> {
+  const result = await plan.ask(message.to, collectionCallOf(plan, message));
   if (typeof result === "string") return { type: "no", reason: result };
   const era = eraFromWire(result.era);
   if (result.refusal !== Refusal.UNSPECIFIED) {
-    if (message.type === "sweep") led.onSweptBefore(era.swept);
+    if (message.type === "sweep") plan.onSweptBefore(era.swept);
     return { type: "no", reason: result.detail };
   }
   switch (message.type) {

@@ -1,6 +1,6 @@
 import type { Timer, Timers } from "@coterie/core";
 import type { RingRegister } from "@coterie/rebalance";
-import type { Cluster } from "../membership/cluster.ts";
+import type { Cluster } from "../cluster/cluster.ts";
 import { withoutReservation } from "./linearizable-buckets.ts";
 
 export interface AbandonedReservationsParts {

@@ -1,7 +1,7 @@
 import type { Clock } from "@coterie/core";
 import { type LinearizableCoordinator, summaryOfLinearizableState } from "@coterie/quorum";
 import type { ScannedLinearizableKey } from "@coterie/shard-engine";
-import type { ClockCheck } from "../membership/clock-check.ts";
+import type { ClockCheck } from "../cluster/clock-check.ts";
 
 export interface ExpiredKeysParts {
   readonly clock: Pick<Clock, "monotonicMs">;

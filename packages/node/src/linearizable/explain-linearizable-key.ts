@@ -15,7 +15,7 @@ import {
   ReplicaViewSchema,
   type Bucket as WireBucket,
 } from "@coterie/wire";
-import type { Cluster } from "../membership/cluster.ts";
+import type { Cluster } from "../cluster/cluster.ts";
 import { failure } from "../wire/failure.ts";
 import { encodingToWire } from "../wire/request-checks.ts";
 
@@ -58,7 +58,7 @@ export async function explainLinearizableKey(
     epoch,
     bucket,
     preferenceList: [...ring.oldRing(bucket.n).preferenceList(partition)],
-    replicas: await Promise.all(ring.oldAndNewPrimaries(partition, bucket.n).map(viewOf)),
+    replicas: await Promise.all(ring.allPrimaries(partition, bucket.n).map(viewOf)),
   });
 }
 

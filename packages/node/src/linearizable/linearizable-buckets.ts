@@ -10,10 +10,10 @@ import {
 } from "@coterie/wire";
 import { REPLICAS_DEFAULT, REPLICAS_MAX } from "../buckets/bucket-definition.ts";
 import type { BucketFinder } from "../buckets/bucket-finder.ts";
-import type { Cluster } from "../membership/cluster.ts";
-import { featureLevelOf } from "../membership/feature-levels.ts";
-import type { Peers } from "../membership/peers.ts";
-import type { RingGossip } from "../ring/ring-gossip.ts";
+import type { Cluster } from "../cluster/cluster.ts";
+import { featureLevelOf } from "../cluster/feature-levels.ts";
+import type { Peers } from "../cluster/peers.ts";
+import type { RingGossip } from "../ring/installed/ring-gossip.ts";
 import { whyInvalidBucketName } from "../wire/bucket.ts";
 import { type Failure, failure, isFailure } from "../wire/failure.ts";
 

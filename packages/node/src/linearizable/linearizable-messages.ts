@@ -1,6 +1,6 @@
 // Translates between the messages of linearizable keys and the types of `@coterie/quorum` and `@coterie/shard-engine`.
 import type { RowKey } from "@coterie/core";
-import type { LinearizableProposal, RoundReply, RoundRequest } from "@coterie/shard-engine";
+import type { LinearizableProposal, PaxosReply, PaxosRequest } from "@coterie/shard-engine";
 import {
   type KeyBallot,
   type LinearizableCall,
@@ -24,7 +24,7 @@ export function ballotFromWire({ counter, proposer }: KeyBallot): Ballot {
 export function callToWire(
   epoch: number,
   row: RowKey,
-  request: RoundRequest | { readonly type: "state" | "ballot" },
+  request: PaxosRequest | { readonly type: "state" | "ballot" },
 ): LinearizableCall {
   const call: LinearizableCall = {
     $typeName: "coterie.v1.LinearizableCall",
@@ -53,7 +53,7 @@ const STEPS = {
 export function resultToWire(
   epoch: number,
   reply:
-    | RoundReply
+    | PaxosReply
     | { readonly type: "told"; readonly accepted: LinearizableProposal | undefined },
 ): LinearizableResult {
   const result: LinearizableResult = {
@@ -84,7 +84,7 @@ export function acceptedFromWire({
 }
 
 /** `asked` is the request that the result answers. */
-export function replyFromWire(result: LinearizableResult, asked: RoundRequest["type"]): RoundReply {
+export function replyFromWire(result: LinearizableResult, asked: PaxosRequest["type"]): PaxosReply {
   const { outvotedBy, droppedBefore } = result;
   if (outvotedBy !== undefined) return { type: "outvoted", promised: ballotFromWire(outvotedBy) };
   if (asked === "accept") return { type: "accepted" };

@@ -6,7 +6,7 @@ import type { LinearizableCoordinator } from "@coterie/quorum";
 import { rowKey } from "@coterie/shard-engine";
 import { PeerReplySchema, PutRequestSchema, PutResponseSchema } from "@coterie/wire";
 import { expect, test } from "vitest";
-import type { Peers } from "../membership/peers.ts";
+import type { Peers } from "../cluster/peers.ts";
 import { LinearizableRequests } from "./linearizable-requests.ts";
 
 test("an answer without a version is of an ordinary bucket: the node is told of the newer ring, and another one is asked", async () => {

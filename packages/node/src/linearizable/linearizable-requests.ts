@@ -19,9 +19,9 @@ import {
   type UpdateRequest,
   WriteEffect,
 } from "@coterie/wire";
-import type { Cluster } from "../membership/cluster.ts";
-import type { Peers } from "../membership/peers.ts";
-import type { RingGossip } from "../ring/ring-gossip.ts";
+import type { Cluster } from "../cluster/cluster.ts";
+import type { Peers } from "../cluster/peers.ts";
+import type { RingGossip } from "../ring/installed/ring-gossip.ts";
 import { type Failure, failure, isFailure } from "../wire/failure.ts";
 import { encodingOf, encodingToWire } from "../wire/request-checks.ts";
 import {
@@ -110,7 +110,7 @@ export class LinearizableRequests {
     const { request } = asked;
     const why = whyInvalid(request);
     if (why !== undefined) return Promise.resolve(failure(Error_Code.INVALID, why));
-    this.#completeWrite(request);
+    this.#fillInIdAndTime(request);
     const { isForwarded, key, kind } = asked;
     const { self } = this.#parts;
     const isPrimary = this.#primaries(key).includes(self);
@@ -239,7 +239,7 @@ export class LinearizableRequests {
   }
 
   /** Gives a write the id and the epoch that all its attempts have, if the client has not. */
-  #completeWrite(request: RequestOf<RequestKind>): void {
+  #fillInIdAndTime(request: RequestOf<RequestKind>): void {
     if (!("operationId" in request) || "changes" in request) return;
     const { cluster, random } = this.#parts;
     if (!request.retry) request.sinceEpoch ??= cluster.ring.record.epoch;

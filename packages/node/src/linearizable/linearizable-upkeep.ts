@@ -17,14 +17,14 @@ import {
   Refusal,
   ScanLinearizableKeysSchema,
 } from "@coterie/wire";
-import type { NodeStore } from "../data-directory/node-store.ts";
-import type { Cluster } from "../membership/cluster.ts";
-import type { Peers } from "../membership/peers.ts";
-import { PassLoop } from "../pass-loop.ts";
+import { PassLoop } from "../background/pass-loop.ts";
+import type { Cluster } from "../cluster/cluster.ts";
+import type { Peers } from "../cluster/peers.ts";
+import type { NodeStore } from "../storage/node-store.ts";
 import type { ExpiredKeyRemover } from "./expired-key-remover.ts";
+import type { LinearizableKeyService } from "./linearizable-key-service.ts";
 import { ballotFromWire, ballotToWire } from "./linearizable-messages.ts";
 import { digestOf, scanWholePartition } from "./list-linearizable-keys.ts";
-import type { OwnLinearizableKeys } from "./own-linearizable-keys.ts";
 
 export interface LinearizableUpkeepParts {
   readonly self: NodeId;
@@ -33,7 +33,7 @@ export interface LinearizableUpkeepParts {
   readonly cluster: Pick<Cluster, "hasRing" | "ring">;
   readonly peers: Pick<Peers, "call" | "isUp">;
   readonly store: NodeStore;
-  readonly ownLinearizableKeys: OwnLinearizableKeys;
+  readonly linearizableKeyService: LinearizableKeyService;
   readonly linearizableReplicas: Pick<LinearizableReplicas, "requestEpoch">;
   readonly expiredKeys: Pick<ExpiredKeyRemover, "isExpired" | "deleteExpired">;
   /** Every partition is looked at once in this time, in milliseconds. */
@@ -228,7 +228,7 @@ export class LinearizableUpkeep {
     alike: ReadonlySet<string>,
   ): void {
     const { epoch } = ring.record;
-    const primaries = ring.oldAndNewPrimaries(partition, n).join();
+    const primaries = ring.allPrimaries(partition, n).join();
     for (const each of ours) {
       if (!alike.has(nameOf(each))) continue;
       if (this.#deleted.has(keyOf(each)) || this.#deleted.size >= DELETED_MAX) continue;
@@ -267,18 +267,18 @@ export class LinearizableUpkeep {
 
   /** Lets all primaries drop the deleted keys of a partition about which they agreed in an earlier epoch. */
   async #dropDeleted(ring: RingView, partition: number): Promise<void> {
-    const { self, ownLinearizableKeys, peers } = this.#parts;
+    const { self, linearizableKeyService, peers } = this.#parts;
     const { epoch, phase } = ring.record;
     for (const [name, deleted] of this.#deleted) {
       if (deleted.partition !== partition || deleted.agreedIn >= epoch) continue;
       this.#deleted.delete(name);
       const { key, ballot, agreedIn } = deleted;
-      const primaries = ring.oldAndNewPrimaries(partition, key.n);
+      const primaries = ring.allPrimaries(partition, key.n);
       const isSame = phase === "stable" && primaries.join() === deleted.primaries;
       if (!isSame) continue;
       for (const primary of primaries) {
         if (primary === self) {
-          await ownLinearizableKeys.drop(key, ballot, agreedIn, epoch);
+          await linearizableKeyService.drop(key, ballot, agreedIn, epoch);
           continue;
         }
         const step = LinearizableStep.DROP;

@@ -12,8 +12,8 @@ import {
   type ListKeysResponse,
   ListKeysResponseSchema,
 } from "@coterie/wire";
-import type { NodeStore } from "../data-directory/node-store.ts";
-import type { Cluster } from "../membership/cluster.ts";
+import type { Cluster } from "../cluster/cluster.ts";
+import type { NodeStore } from "../storage/node-store.ts";
 import { type Failure, failure } from "../wire/failure.ts";
 
 interface ListLinearizableKeysParts {

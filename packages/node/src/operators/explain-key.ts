@@ -12,10 +12,10 @@ import {
   type ReplicaView,
   ReplicaViewSchema,
 } from "@coterie/wire";
+import type { Cluster } from "../cluster/cluster.ts";
+import type { Peers } from "../cluster/peers.ts";
 import type { CollectionLeader } from "../collection/collection-leader.ts";
-import type { NodeStore } from "../data-directory/node-store.ts";
-import type { Cluster } from "../membership/cluster.ts";
-import type { Peers } from "../membership/peers.ts";
+import type { NodeStore } from "../storage/node-store.ts";
 import { bucketToWire } from "../wire/bucket.ts";
 import { failure } from "../wire/failure.ts";
 import { encodingToWire } from "../wire/request-checks.ts";
@@ -41,7 +41,7 @@ export async function explainKey(
   const { record } = ring;
   const row = rowKey(bucket.name, key);
   const partition = partitionOfRow(row, record.partitions);
-  const primaries = ring.oldAndNewPrimaries(partition, bucket.n);
+  const primaries = ring.allPrimaries(partition, bucket.n);
   return create(ExplainKeyResponseSchema, {
     token: row.subarray(0, 8),
     partition,

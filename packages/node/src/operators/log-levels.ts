@@ -10,9 +10,9 @@ import {
   type SetLogLevelResponse,
   SetLogLevelResponseSchema,
 } from "@coterie/wire";
-import type { Cluster } from "../membership/cluster.ts";
-import type { Membership } from "../membership/membership.ts";
-import type { Peers } from "../membership/peers.ts";
+import type { Cluster } from "../cluster/cluster.ts";
+import type { Membership } from "../cluster/membership.ts";
+import type { Peers } from "../cluster/peers.ts";
 import type { LogLevelPort } from "../node-ports.ts";
 import { type Failure, failure } from "../wire/failure.ts";
 

@@ -3,15 +3,15 @@ import type { RingRecord } from "@coterie/hash-ring";
 import { copyProgress } from "@coterie/rebalance";
 import type { ShardStats } from "@coterie/shard-engine";
 import type { MemberState } from "@coterie/swim";
+import type { Cluster } from "../cluster/cluster.ts";
+import type { Membership } from "../cluster/membership.ts";
+import type { NodeReadiness } from "../cluster/node-readiness.ts";
+import type { Peers } from "../cluster/peers.ts";
 import type { CollectionLeader, TombstoneWait } from "../collection/collection-leader.ts";
-import type { NodeStore } from "../data-directory/node-store.ts";
-import type { Cluster } from "../membership/cluster.ts";
-import type { Membership } from "../membership/membership.ts";
-import type { Peers } from "../membership/peers.ts";
-import type { NodeReadiness } from "../node-readiness.ts";
 import type { Handoff } from "../repair/handoff.ts";
 import type { ReplicaComparison } from "../repair/replica-comparison.ts";
-import type { RingChangeReporter } from "../ring-changes/ring-change-reporter.ts";
+import type { RingChangeReporter } from "../ring/changes/ring-change-reporter.ts";
+import type { NodeStore } from "../storage/node-store.ts";
 
 /** What is wrong with a degraded node. A disk that is only slow counts as `slow`. */
 export type Trouble = "disk" | "clock" | "slow";

@@ -1,10 +1,10 @@
 import type { Clock, Timer, Timers } from "@coterie/core";
+import type { Membership } from "../cluster/membership.ts";
 import type { CollectionFacts, CollectionLeader } from "../collection/collection-leader.ts";
-import type { NodeStore } from "../data-directory/node-store.ts";
-import type { Membership } from "../membership/membership.ts";
 import type { NodePorts } from "../node-ports.ts";
 import type { ComparisonFacts, ReplicaComparison } from "../repair/replica-comparison.ts";
 import type { ReplicaRecovery } from "../repair/replica-recovery.ts";
+import type { NodeStore } from "../storage/node-store.ts";
 import { VERSION } from "../version.ts";
 
 /** What a node reports about itself to operators. */

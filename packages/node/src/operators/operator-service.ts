@@ -50,22 +50,22 @@ import type { ClusterBackup } from "../backup/cluster-backup.ts";
 import { REPLICAS_MAX } from "../buckets/bucket-definition.ts";
 import type { BucketFinder } from "../buckets/bucket-finder.ts";
 import type { Buckets } from "../buckets/buckets.ts";
+import type { Cluster } from "../cluster/cluster.ts";
+import type { KnownProcesses } from "../cluster/known-processes.ts";
+import type { Membership } from "../cluster/membership.ts";
+import type { NodeReadiness } from "../cluster/node-readiness.ts";
+import type { Peers } from "../cluster/peers.ts";
 import type { CollectionLeader } from "../collection/collection-leader.ts";
-import type { NodeStore } from "../data-directory/node-store.ts";
 import {
   type ExplainLinearizableKeyParts,
   explainLinearizableKey,
 } from "../linearizable/explain-linearizable-key.ts";
 import type { LinearizableBuckets } from "../linearizable/linearizable-buckets.ts";
-import type { Cluster } from "../membership/cluster.ts";
-import type { KnownProcesses } from "../membership/known-processes.ts";
-import type { Membership } from "../membership/membership.ts";
-import type { Peers } from "../membership/peers.ts";
 import type { NodePorts } from "../node-ports.ts";
-import type { NodeReadiness } from "../node-readiness.ts";
 import type { Handoff } from "../repair/handoff.ts";
-import type { RingReportCollector } from "../ring-changes/ring-report-collector.ts";
+import type { RingReportPoller } from "../ring/changes/ring-report-poller.ts";
 import type { NodeStart } from "../start/node-start.ts";
+import type { NodeStore } from "../storage/node-store.ts";
 import { bucketToWire } from "../wire/bucket.ts";
 import { type Failure, failure } from "../wire/failure.ts";
 import { whyInvalidKey } from "../wire/request-checks.ts";
@@ -91,7 +91,7 @@ export interface OperatorServiceParts extends ExplainLinearizableKeyParts {
   readonly reporter: NodeReporter;
   readonly handoff: Handoff;
   readonly ringRegister: RingRegister;
-  readonly reportCollector: RingReportCollector;
+  readonly reportPoller: RingReportPoller;
   readonly collectionLeader: CollectionLeader;
   readonly backUp: NodePorts["backUp"];
   readonly clusterBackup: ClusterBackup;
@@ -252,7 +252,7 @@ export class OperatorService {
   async listHints({ limit }: ListHintsRequest): Promise<ListHintsResponse | Failure> {
     const refusal = this.#startRefusal();
     if (refusal !== undefined) return refusal;
-    const { hints } = await this.#parts.store.hints(undefined, limit === 0 ? 100 : limit);
+    const { hints } = await this.#parts.store.hints.list(undefined, limit === 0 ? 100 : limit);
     return create(ListHintsResponseSchema, {
       hints: hints.map(({ row, intendedFor, sinceMs, versions }) => {
         const { bucket, key } = parseRowKey(row);

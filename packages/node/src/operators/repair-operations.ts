@@ -14,9 +14,9 @@ import {
   type RepairRequest as WireRepairRequest,
 } from "@coterie/wire";
 import type { Buckets } from "../buckets/buckets.ts";
-import type { Cluster } from "../membership/cluster.ts";
-import type { Peers } from "../membership/peers.ts";
-import type { NodeReadiness } from "../node-readiness.ts";
+import type { Cluster } from "../cluster/cluster.ts";
+import type { NodeReadiness } from "../cluster/node-readiness.ts";
+import type { Peers } from "../cluster/peers.ts";
 import type { ReplicaComparison } from "../repair/replica-comparison.ts";
 import type { ReplicaRecovery } from "../repair/replica-recovery.ts";
 import { type Failure, failure } from "../wire/failure.ts";

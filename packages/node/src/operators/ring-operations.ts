@@ -37,11 +37,11 @@ import {
 } from "@coterie/wire";
 import { linearizableQuorumRules, rulesOf } from "../buckets/bucket-rules.ts";
 import type { Buckets } from "../buckets/buckets.ts";
-import type { Cluster } from "../membership/cluster.ts";
-import type { Membership } from "../membership/membership.ts";
-import type { Peers } from "../membership/peers.ts";
-import type { NodeReadiness } from "../node-readiness.ts";
-import type { RingReportCollector } from "../ring-changes/ring-report-collector.ts";
+import type { Cluster } from "../cluster/cluster.ts";
+import type { Membership } from "../cluster/membership.ts";
+import type { NodeReadiness } from "../cluster/node-readiness.ts";
+import type { Peers } from "../cluster/peers.ts";
+import type { RingReportPoller } from "../ring/changes/ring-report-poller.ts";
 import { type Failure, failure, isFailure } from "../wire/failure.ts";
 
 export interface RingOperationsParts {
@@ -52,7 +52,7 @@ export interface RingOperationsParts {
   readonly membership: Membership;
   readonly peers: Pick<Peers, "isUp">;
   readonly ringRegister: RingRegister;
-  readonly reportCollector: Pick<RingReportCollector, "collect">;
+  readonly reportPoller: Pick<RingReportPoller, "poll">;
   /** Used to estimate how much each node holds. */
   readonly status: () => Promise<GetStatusResponse | Failure>;
 }
@@ -103,15 +103,15 @@ export class RingOperations {
     if (typeof asked === "string") return failure(Error_Code.INVALID, asked);
     if (!isThrottle(request.throttle)) return badThrottle(request.throttle);
     const before = cluster.ring.record;
+    /** The record with which the change begins, whether this call or an earlier attempt has made it. */
     let firstRecord: RingRecord | undefined;
-    // The epoch at which the operator first asked. `decide` may run several times, each time on a newer record.
+    /** The epoch of the ring when the operator first asked. */
     let { seenEpoch } = request;
+    // The register calls this again, with a newer record, each time another node has written first.
     const decide = (record: RingRecord): ChangeVerdict => {
       seenEpoch ||= record.epoch;
       if (record.change?.id === id) firstRecord = record;
-      // Refuse if the ring has moved by two epochs. An earlier attempt may have begun this change, and an abort may
-      // have ended it. If it began again under the same id, nodes would count their copies from before the abort.
-      else if (record.epoch >= seenEpoch + 2) return refusedAsMovedOn(record, seenEpoch);
+      else if (mayHaveComeAndGone(record, seenEpoch)) return refusedAsMovedOn(record, seenEpoch);
       const verdict = this.#firstStep(record, asked, request);
       if (verdict.type === "accepted") firstRecord = verdict.record;
       return verdict;
@@ -124,12 +124,13 @@ export class RingOperations {
     }
     const outcome = await ringRegister.replaceRecord(decide);
     // If this is a repeated request, it is refused now, because the first one has begun the change.
-    const again = outcome.type === "refused" && firstRecord?.change?.id === id;
-    if (!again && outcome.type !== "done") return this.#failureOf(outcome);
+    const hasBegunBefore = outcome.type === "refused" && firstRecord?.change?.id === id;
+    if (!hasBegunBefore && outcome.type !== "done") return this.#failureOf(outcome);
     const plan = await this.#planOf(firstRecord!);
     return create(BeginRingChangeResponseSchema, { plan, state: await this.#state() });
   }
 
+  /** Pauses, resumes, throttles or aborts the running change, or forces a ring. */
   async amend(request: AmendRingChangeRequest): Promise<AmendRingChangeResponse | Failure> {
     const { cluster, readiness, ringRegister } = this.#parts;
     if (readiness.whyNotReady !== undefined)
@@ -176,6 +177,7 @@ export class RingOperations {
     return failureOf(outcome, status === undefined || isFailure(status) ? [] : status.nodes);
   }
 
+  /** Lets `beginChange` decide, with what this node knows of the members. */
   #firstStep(
     record: RingRecord,
     asked: ChangeRequest,
@@ -246,8 +248,8 @@ export class RingOperations {
   }
 
   async #state(): Promise<RingChangeState> {
-    const { cluster, reportCollector } = this.#parts;
-    const reports = await reportCollector.collect();
+    const { cluster, reportPoller } = this.#parts;
+    const reports = await reportPoller.poll();
     const { ring } = cluster;
     const { epoch, phase, change } = ring.record;
     const step = nextStep(ring, reports, cluster.givenUp);
@@ -272,10 +274,19 @@ export function forcedTwice(rivals: readonly NodeId[]): Failure {
   );
 }
 
+/**
+ * Whether an earlier attempt may have begun the change, and an abort may have ended it. These are two steps, of one
+ * epoch each. The change must not begin again under the same id, or nodes would count their copies from before the
+ * abort.
+ */
+function mayHaveComeAndGone({ epoch }: RingRecord, seenEpoch: number): boolean {
+  return epoch >= seenEpoch + 2;
+}
+
 function refusedAsMovedOn({ epoch }: RingRecord, seenEpoch: number): ChangeVerdict {
   return {
     type: "refused",
-    reason: `the ring has gone on from epoch ${seenEpoch} to ${epoch} since you asked. Perhaps the change took place, or was taken back: see \`coterie ring status\`, and ask again if you still need it`,
+    reason: `the ring has gone on from epoch ${seenEpoch} to ${epoch} since you asked. Perhaps the change took place, or was taken back: see \`coterie ring status\`, and ask hasBegunBefore if you still need it`,
   };
 }
 
@@ -294,13 +305,16 @@ function badThrottle(throttle: number): Failure {
 type Unchanged = Exclude<ReplaceOutcome, { type: "done" }>;
 
 /**
- * Names the nodes that say what is wrong with them, because an owner with a full disk runs and cannot decide on the
- * ring: its promise must be durable.
+ * The error for a step that was not taken. It names the nodes that report a problem. An owner with a full disk, for
+ * example, is alive but cannot take part, because it must store its vote.
  */
 export function failureOf(outcome: Unchanged, nodes: readonly NodeStatus[]): Failure {
   if (outcome.type === "refused") return failure(Error_Code.INVALID, outcome.reason);
-  const ill = nodes.filter(({ degraded }) => degraded !== "");
-  const reasons = [outcome.reason, ...ill.map(({ id, degraded }) => `${id} says: ${degraded}`)];
+  const degradedNodes = nodes.filter(({ degraded }) => degraded !== "");
+  const reasons = [
+    outcome.reason,
+    ...degradedNodes.map(({ id, degraded }) => `${id} says: ${degraded}`),
+  ];
   const reason = reasons.join(". ");
   return outcome.type === "failed"
     ? failure(Error_Code.UNAVAILABLE, `the ring was not changed: ${reason}`)

@@ -10,8 +10,8 @@ import {
   type RingBlocker,
   RingBlockerSchema,
 } from "@coterie/wire";
-import type { Cluster } from "../membership/cluster.ts";
-import { featureLevelKnownBy, featureLevelOf, releaseOf } from "../membership/feature-levels.ts";
+import type { Cluster } from "../cluster/cluster.ts";
+import { featureLevelKnownBy, featureLevelOf, releaseOf } from "../cluster/feature-levels.ts";
 import { type Failure, isFailure } from "../wire/failure.ts";
 import { failureOf, forcedTwice } from "./ring-operations.ts";
 

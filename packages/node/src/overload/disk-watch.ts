@@ -1,6 +1,6 @@
 import type { Timers } from "@coterie/core";
 import type { ShardStats } from "@coterie/shard-engine";
-import { PassLoop } from "../pass-loop.ts";
+import { PassLoop } from "../background/pass-loop.ts";
 
 export interface DiskWatchParts {
   readonly timers: Timers;

@@ -15,29 +15,29 @@ import {
 } from "@coterie/wire";
 import type { Users } from "../access/users.ts";
 import type { Buckets } from "../buckets/buckets.ts";
+import type { Membership } from "../cluster/membership.ts";
 import type { CollectionParticipant } from "../collection/collection-participant.ts";
-import type { OwnLinearizableKeys } from "../linearizable/own-linearizable-keys.ts";
-import type { Membership } from "../membership/membership.ts";
+import type { LinearizableKeyService } from "../linearizable/linearizable-key-service.ts";
+import type { SpanName, Spans } from "../observation/spans.ts";
 import type { LogLevels } from "../operators/log-levels.ts";
 import type { NodeReporter } from "../operators/node-reporter.ts";
 import type { RepairOperations } from "../operators/repair-operations.ts";
-import type { OwnRows } from "../replicas/own-rows.ts";
 import type { PartitionService } from "../replicas/partition-service.ts";
+import type { RowService } from "../replicas/row-service.ts";
 import type { ClientService } from "../requests/client-service.ts";
-import type { InstalledRing } from "../ring/installed-ring.ts";
-import type { RingGossip } from "../ring/ring-gossip.ts";
-import type { RingChangeReporter } from "../ring-changes/ring-change-reporter.ts";
-import type { RingRegisterAcceptor } from "../ring-register/ring-register-acceptor.ts";
-import type { SpanName, Spans } from "../spans.ts";
+import type { RingChangeReporter } from "../ring/changes/ring-change-reporter.ts";
+import type { InstalledRing } from "../ring/installed/installed-ring.ts";
+import type { RingGossip } from "../ring/installed/ring-gossip.ts";
 import type { AdmissionService } from "../start/admission-service.ts";
+import type { RingRegisterAcceptor } from "../storage/ring-register-acceptor.ts";
 import { eraFromWire } from "../wire/era.ts";
 import { failure, isFailure } from "../wire/failure.ts";
 import { reportToWire } from "../wire/ring-report.ts";
 
 export interface PeerServiceParts {
   readonly buckets: Pick<Buckets, "exchange">;
-  readonly ownRows: OwnRows;
-  readonly ownLinearizableKeys: OwnLinearizableKeys;
+  readonly rowService: RowService;
+  readonly linearizableKeyService: LinearizableKeyService;
   readonly users: Pick<Users, "exchange">;
   readonly clients: ClientService;
   readonly collectionParticipant: Pick<CollectionParticipant, "answer">;
@@ -76,16 +76,18 @@ export class PeerService {
   /** `from` is the address at which the calling node listens. */
   answer(call: PeerCall, from: string): PeerReply | Promise<PeerReply> {
     const { id, body, traceparent } = call;
-    const { ownRows } = this.#parts;
+    const { rowService } = this.#parts;
     switch (body.case) {
       case "merge":
         return traceparent === undefined
-          ? ownRows.merge(body.value, id)
-          : this.#watch(mergeKindOf(body.value), traceparent, () => ownRows.merge(body.value, id));
+          ? rowService.merge(body.value, id)
+          : this.#watch(mergeKindOf(body.value), traceparent, () =>
+              rowService.merge(body.value, id),
+            );
       case "read":
         return traceparent === undefined
-          ? ownRows.read(body.value, id)
-          : this.#watch("read", traceparent, async () => ownRows.read(body.value, id));
+          ? rowService.read(body.value, id)
+          : this.#watch("read", traceparent, async () => rowService.read(body.value, id));
       case "linearizableKey":
         return this.#answerForKey(body.value, id);
       default:
@@ -94,10 +96,10 @@ export class PeerService {
   }
 
   #answerForKey(call: LinearizableCall, id: number): PeerReply | Promise<PeerReply> {
-    const { installedRing, ownLinearizableKeys } = this.#parts;
+    const { installedRing, linearizableKeyService } = this.#parts;
     if (installedRing.ring === undefined) return replyOf(id, withoutRing());
     const reply = (value: LinearizableResult) => replyOf(id, { case: "linearizableKey", value });
-    const result = ownLinearizableKeys.answer(call);
+    const result = linearizableKeyService.answer(call);
     return result instanceof Promise ? result.then(reply) : reply(result);
   }
 
@@ -181,7 +183,7 @@ export class PeerService {
       case "scanLinearizableKeys":
         return {
           case: "scanLinearizableKeys",
-          value: await this.#parts.ownLinearizableKeys.scan(body.value),
+          value: await this.#parts.linearizableKeyService.scan(body.value),
         };
       case "collection":
         return {
@@ -189,7 +191,7 @@ export class PeerService {
           value: await this.#parts.collectionParticipant.answer(body.value),
         };
       case "explain":
-        return { case: "explain", value: await this.#parts.ownRows.explain(body.value.row) };
+        return { case: "explain", value: await this.#parts.rowService.explain(body.value.row) };
       case "report":
         return {
           case: "report",

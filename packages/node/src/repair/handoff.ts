@@ -16,7 +16,7 @@ import {
 } from "@coterie/hinted-handoff";
 import type { Bucket, MergeOptions, Replicas } from "@coterie/quorum";
 import type { HintReport } from "@coterie/rebalance";
-import { partitionOfRow, type Staged } from "@coterie/shard-engine";
+import { NOT_PRIMARY, partitionOfRow, type Staged } from "@coterie/shard-engine";
 import {
   decodeCausality,
   decodeCausalityOf,
@@ -27,10 +27,10 @@ import {
 } from "@coterie/versions";
 import { bucketOfRow } from "../buckets/bucket-of-row.ts";
 import type { Buckets } from "../buckets/buckets.ts";
-import type { NodeStore } from "../data-directory/node-store.ts";
-import type { Cluster } from "../membership/cluster.ts";
-import type { Peers } from "../membership/peers.ts";
+import type { Cluster } from "../cluster/cluster.ts";
+import type { Peers } from "../cluster/peers.ts";
 import type { NodeEvent } from "../node-event.ts";
+import type { NodeStore } from "../storage/node-store.ts";
 import { guardDecoding } from "../wire/guard-decoding.ts";
 
 export interface HandoffParts {
@@ -139,7 +139,7 @@ export class Handoff {
       await sleep(timers, RING_PAUSE_MS);
       staged = await keepUnder(cluster.ring.record.epoch);
     }
-    if (staged.type === "refused" && staged.reason === "notOwner") return;
+    if (staged.type === "refused" && staged.reason === NOT_PRIMARY) return;
     if (staged.type === "refused") {
       onEvent({ type: "fault", doing: `keeping a hint for ${node}`, detail: staged.detail });
     } else {
@@ -157,10 +157,10 @@ export class Handoff {
 
   async #slice(from: Uint8Array | undefined, limit: number): Promise<HintSlice> {
     const { store, onEvent } = this.#parts;
-    const { hints, damaged, next } = await store.hints(from, limit);
+    const { hints, damaged, next } = await store.hints.list(from, limit);
     // A damaged hint would block every ring change and collection round that waits until this node keeps no hints.
     for (const each of damaged) {
-      store.dropDamagedHint(each);
+      store.hints.dropDamaged(each);
       const detail = "a hint is damaged, and was dropped: the write may lack a copy";
       onEvent({ type: "fault", doing: "delivering hints", detail });
     }
@@ -174,7 +174,7 @@ export class Handoff {
     const { self, cluster } = this.#parts;
     const { ring } = cluster;
     const partition = partitionOfRow(row, ring.record.partitions);
-    if (ring.mayKeepHints(self)) return ring.oldAndNewPrimaries(partition, bucket.n);
+    if (ring.mayKeepHints(self)) return ring.allPrimaries(partition, bucket.n);
     return ring.readGroups(partition, bucket.n).flat();
   }
 

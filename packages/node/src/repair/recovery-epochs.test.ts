@@ -1,7 +1,7 @@
 import { type RingRecord, RingView, stableRing } from "@coterie/hash-ring";
 import type { ChangeVerdict } from "@coterie/rebalance";
 import { beforeEach, describe, expect, test } from "vitest";
-import type { RecoveringPartition } from "../data-directory/node-store.ts";
+import type { RecoveringPartition } from "../storage/node-store.ts";
 import { RecoveryEpochs } from "./recovery-epochs.ts";
 
 const OWNERS = ["a", "b", "c"].map((id) => ({ id, weight: 1, zone: "" }));
@@ -38,8 +38,7 @@ describe("the epoch that a recovery waits for", () => {
       recoveringPartitions: async (): Promise<readonly RecoveringPartition[]> =>
         [...marks].map(([partition, epoch]) => ({ partition, epoch, mark: 1 })),
       endAllRecovery: async () => marks.clear(),
-      isRingDistrusted: false,
-      trustRing: () => {},
+      writeGate: { isRingDistrusted: false, trustRing: () => {} },
       setRecoveryEpoch: async (epoch: number, of: readonly RecoveringPartition[]) => {
         writes++;
         for (const { partition } of of) marks.set(partition, epoch);

@@ -6,11 +6,11 @@ import {
   type RingRegister,
   stepToEpoch,
 } from "@coterie/rebalance";
-import type { NodeStore, RecoveringPartition } from "../data-directory/node-store.ts";
-import type { Cluster } from "../membership/cluster.ts";
-import type { Peers } from "../membership/peers.ts";
-import { PassLoop } from "../pass-loop.ts";
-import type { InstalledRing } from "../ring/installed-ring.ts";
+import { PassLoop } from "../background/pass-loop.ts";
+import type { Cluster } from "../cluster/cluster.ts";
+import type { Peers } from "../cluster/peers.ts";
+import type { InstalledRing } from "../ring/installed/installed-ring.ts";
+import type { NodeStore, RecoveringPartition } from "../storage/node-store.ts";
 
 export interface RecoveryEpochsParts {
   readonly self: NodeId;
@@ -18,12 +18,8 @@ export interface RecoveryEpochsParts {
   readonly timers: Pick<Timers, "after">;
   readonly store: Pick<
     NodeStore,
-    | "recoveringPartitions"
-    | "setRecoveryEpoch"
-    | "endAllRecovery"
-    | "isRingDistrusted"
-    | "trustRing"
-  >;
+    "recoveringPartitions" | "setRecoveryEpoch" | "endAllRecovery"
+  > & { readonly writeGate: Pick<NodeStore["writeGate"], "isRingDistrusted" | "trustRing"> };
   readonly cluster: Pick<Cluster, "ring">;
   readonly peers: Pick<Peers, "isUp">;
   readonly installedRing: Pick<InstalledRing, "untilInstalled">;
@@ -74,9 +70,9 @@ export class RecoveryEpochs {
     this.#parts = parts;
     this.#asking = new PassLoop({
       timers: parts.timers,
-      pauseMs: () => (parts.store.isRingDistrusted ? ASK_AGAIN_MS : undefined),
+      pauseMs: () => (parts.store.writeGate.isRingDistrusted ? ASK_AGAIN_MS : undefined),
       pass: async () => {
-        if (parts.store.isRingDistrusted) await this.#installNewestRing();
+        if (parts.store.writeGate.isRingDistrusted) await this.#installNewestRing();
       },
     });
   }
@@ -177,7 +173,7 @@ export class RecoveryEpochs {
     this.#note(newest);
     await installedRing.untilInstalled();
     if (newest.type !== "ok") return undefined;
-    store.trustRing();
+    store.writeGate.trustRing();
     return newest.record.epoch;
   }
 

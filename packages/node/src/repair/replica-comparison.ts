@@ -10,7 +10,7 @@ import type { NodeId } from "@coterie/core";
 import { Error_Code, type RepairState, RepairStateSchema } from "@coterie/wire";
 import { replicaNumbersOf } from "../buckets/bucket-rules.ts";
 import type { Buckets } from "../buckets/buckets.ts";
-import type { Cluster } from "../membership/cluster.ts";
+import type { Cluster } from "../cluster/cluster.ts";
 import type { NodeEvent } from "../node-event.ts";
 import { failure } from "../wire/failure.ts";
 
@@ -18,7 +18,7 @@ export interface ReplicaComparisonParts {
   readonly self: NodeId;
   readonly cluster: Cluster;
   readonly buckets: Buckets;
-  readonly linkedComparison: ComparePorts;
+  readonly peerComparison: ComparePorts;
   readonly options: AntiEntropyOptions;
   /** Whether this node is slow. Then comparisons wait. */
   readonly isSlow: () => boolean;
@@ -41,12 +41,12 @@ export class ReplicaComparison {
   #asked: RepairState;
 
   constructor(parts: ReplicaComparisonParts) {
-    const { self, cluster, linkedComparison, options, onEvent } = parts;
+    const { self, cluster, peerComparison, options, onEvent } = parts;
     this.#parts = parts;
     this.#asked = create(RepairStateSchema, { nodeId: self });
     this.#comparer = new AntiEntropy(
       {
-        ...linkedComparison,
+        ...peerComparison,
         partitions: () => (cluster.hasRing ? cluster.ring.record.partitions : 0),
         comparisons: (partition, all) => this.#comparisons(partition, all),
         isStrained: parts.isSlow,

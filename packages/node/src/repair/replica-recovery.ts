@@ -3,12 +3,12 @@ import type { NodeId, Timers } from "@coterie/core";
 import { countMeetingEveryQuorum, type QuorumRules } from "@coterie/rebalance";
 import { linearizableQuorumRules, rulesOf } from "../buckets/bucket-rules.ts";
 import type { Buckets } from "../buckets/buckets.ts";
-import type { NodeStore, RecoveringPartition } from "../data-directory/node-store.ts";
+import type { Peers } from "../cluster/peers.ts";
 import type { LinearizableCopier } from "../linearizable/linearizable-copier.ts";
-import type { Peers } from "../membership/peers.ts";
 import type { NodeEvent } from "../node-event.ts";
 import type { EmptyPartitions } from "../replicas/empty-partitions.ts";
-import { StoreFailure } from "../store-failure.ts";
+import type { NodeStore, RecoveringPartition } from "../storage/node-store.ts";
+import { StoreFailure } from "../storage/store-failure.ts";
 import { RecoveryEpochs, type RecoveryEpochsParts } from "./recovery-epochs.ts";
 import type { UnrecordedStart } from "./unrecorded-start.ts";
 
@@ -17,7 +17,7 @@ export interface ReplicaRecoveryParts extends RecoveryEpochsParts {
   readonly store: NodeStore;
   readonly peers: Pick<Peers, "isUp" | "up">;
   readonly buckets: Buckets;
-  readonly linkedComparison: ComparePorts;
+  readonly peerComparison: ComparePorts;
   readonly emptyPartitions: Pick<EmptyPartitions, "at">;
   readonly linearizableCopier: Pick<LinearizableCopier, "recover">;
   readonly unrecordedStart: Pick<UnrecordedStart, "check">;
@@ -63,7 +63,7 @@ export class ReplicaRecovery {
         demands: (partition) => this.#demands(partition),
         obstacle: (partition) => this.#epochs.obstacle(partition),
         acceptsLoss: (partition) => this.#accepted.has(partition),
-        compare: parts.linkedComparison,
+        compare: parts.peerComparison,
         askEmpty: (source, partitions) =>
           parts.emptyPartitions.at(source, parts.cluster.ring.record.epoch, partitions),
         recovered: (partition) => this.#recovered(partition),
@@ -80,7 +80,7 @@ export class ReplicaRecovery {
 
   start(): void {
     const { store, unrecordedStart } = this.#parts;
-    store.holdWrites(unrecordedStart.check().then(() => this.#epochs.catchUp()));
+    store.writeGate.hold(unrecordedStart.check().then(() => this.#epochs.catchUp()));
     this.#recovery.start();
   }
 

@@ -1,13 +1,13 @@
 import type { NodeId } from "@coterie/core";
-import type { NodeStore } from "../data-directory/node-store.ts";
-import type { InstalledRing } from "../ring/installed-ring.ts";
+import type { InstalledRing } from "../ring/installed/installed-ring.ts";
+import type { NodeStore } from "../storage/node-store.ts";
 
 const WHY =
   "this node first started while the founder of its cluster was away: it takes writes when it reaches a majority of the owners that had started before";
 
 export interface UnrecordedStartParts {
   readonly self: NodeId;
-  readonly store: Pick<NodeStore, "recoveringPartitions" | "refuseWrites">;
+  readonly store: Pick<NodeStore, "recoveringPartitions" | "writeGate">;
   readonly installedRing: Pick<InstalledRing, "state">;
 }
 
@@ -30,7 +30,7 @@ export class UnrecordedStart {
     const { store } = this.#parts;
     if (this.#isRecorded) return;
     this.#refuses = true;
-    store.refuseWrites(WHY);
+    store.writeGate.refuse(WHY);
     if ((await store.recoveringPartitions()).length === 0) this.#endRefusal();
   }
 
@@ -41,7 +41,7 @@ export class UnrecordedStart {
 
   #endRefusal(): void {
     this.#refuses = false;
-    this.#parts.store.refuseWrites(undefined);
+    this.#parts.store.writeGate.stopRefusing();
   }
 
   get #isRecorded(): boolean {

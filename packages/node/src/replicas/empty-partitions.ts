@@ -1,8 +1,8 @@
 import type { NodeId } from "@coterie/core";
 import { create, Refusal, ScanRowsSchema } from "@coterie/wire";
-import type { NodeStore } from "../data-directory/node-store.ts";
-import type { Peers } from "../membership/peers.ts";
-import type { RingGossip } from "../ring/ring-gossip.ts";
+import type { Peers } from "../cluster/peers.ts";
+import type { RingGossip } from "../ring/installed/ring-gossip.ts";
+import type { NodeStore } from "../storage/node-store.ts";
 
 export interface EmptyPartitionsParts {
   readonly self: NodeId;

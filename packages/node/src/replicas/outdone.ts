@@ -1,7 +1,7 @@
 import { bytesEqual, CLOCK_DIFFERENCE_MS_MAX } from "@coterie/core";
 import type { BucketRules, Staged } from "@coterie/shard-engine";
 import { decodeVersions, type Version, type VersionSet } from "@coterie/versions";
-import type { ClockCheck } from "../membership/clock-check.ts";
+import type { ClockCheck } from "../cluster/clock-check.ts";
 
 /**
  * Whether a write to an `lww` row has lost against a version that its coordinator cannot have known. (Had it known the

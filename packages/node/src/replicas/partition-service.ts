@@ -14,7 +14,7 @@ import {
   type ScanRowsResult,
   ScanRowsResultSchema,
 } from "@coterie/wire";
-import type { NodeStore } from "../data-directory/node-store.ts";
+import type { NodeStore } from "../storage/node-store.ts";
 import { eraField } from "../wire/era.ts";
 import { ROOM_BYTES } from "../wire/message-room.ts";
 import { refusalToWire } from "../wire/refusal.ts";
@@ -125,7 +125,7 @@ export class PartitionService {
   async #scanHints({ epoch, partition, from, limit }: ScanRows): Promise<ScanRowsResult> {
     if (epoch !== this.#epoch()) return this.#refuseEpoch(epoch);
     const start = from.length === 0 ? undefined : from;
-    const result = await this.#store.hintsOf(partition, start, limitOf(limit));
+    const result = await this.#store.hints.inPartition(partition, start, limitOf(limit));
     if (result.type === "refused") return create(ScanRowsResultSchema, refusalToWire(result));
     return create(ScanRowsResultSchema, {
       epoch,

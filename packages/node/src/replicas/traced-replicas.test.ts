@@ -1,6 +1,6 @@
 import type { Replicas, ReplicaWrite } from "@coterie/quorum";
 import { expect, test } from "vitest";
-import type { Span } from "../spans.ts";
+import type { Span } from "../observation/spans.ts";
 import { TracedReplicas } from "./traced-replicas.ts";
 
 const BUCKET = { name: "b", n: 3, r: 2, w: 2, rMin: 2, wMin: 2, mode: "siblings" } as const;

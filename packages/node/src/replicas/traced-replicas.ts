@@ -13,7 +13,7 @@ import {
   type Want,
 } from "@coterie/quorum";
 import type { Era } from "@coterie/versions";
-import type { Span } from "../spans.ts";
+import type { Span } from "../observation/spans.ts";
 
 /** The replicas as one request sees them whose work is observed. Each call to a replica becomes a part of its span. */
 export class TracedReplicas implements Replicas {

@@ -45,7 +45,7 @@ test("a removal limited to a read of a bucket that did not exist removes nothing
     const clear = create(ChangeSchema, { act: { case: "clear", value: true } });
     const request = create(UpdateRequestSchema, { changes: [clear], context });
     const found = lookUpRemovals(request, added.set, token);
-    if ("fault" in found) throw new Error(found.fault);
+    if ("whyInvalid" in found) throw new Error(found.whyInvalid);
     const removed = decodeContextToken(found[0]!.removed, token);
     return removed.type !== "invalid" && !removed.context.isEmpty;
   };

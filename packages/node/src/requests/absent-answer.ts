@@ -58,6 +58,6 @@ export function absentAnswer(
     return create(GetResponseSchema, { context: contextOfAbsent(token), receipt });
   }
   const changes = lookUpRemovals(request, EMPTY_VERSIONS, token);
-  if ("fault" in changes) return failure(Error_Code.INVALID, changes.fault);
+  if ("whyInvalid" in changes) return failure(Error_Code.INVALID, changes.whyInvalid);
   return create(UpdateResponseSchema, { changes, receipt });
 }

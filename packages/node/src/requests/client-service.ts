@@ -1,4 +1,3 @@
-import { create } from "@bufbuild/protobuf";
 import { type Random, randomBytes } from "@coterie/core";
 import {
   BucketMode,
@@ -8,7 +7,6 @@ import {
   type GetRequest,
   type GetResponse,
   type GetTopologyResponse,
-  GetTopologyResponseSchema,
   type ListKeysRequest,
   type ListKeysResponse,
   type PutRequest,
@@ -20,48 +18,55 @@ import {
 } from "@coterie/wire";
 import { partsLeftOut } from "../buckets/bucket-definition.ts";
 import type { Buckets } from "../buckets/buckets.ts";
-import type { NodeStore } from "../data-directory/node-store.ts";
 import type { LinearizableBuckets } from "../linearizable/linearizable-buckets.ts";
 import {
   type LinearizableRequests,
   whyNotForOrdinaryKey,
 } from "../linearizable/linearizable-requests.ts";
 import { listLinearizableKeys } from "../linearizable/list-linearizable-keys.ts";
-import { AnswerSizes } from "../overload/answer-sizes.ts";
-import type { Gate } from "../overload/gate.ts";
-import type { Span, Spans } from "../spans.ts";
-import { bucketToWire } from "../wire/bucket.ts";
-import { type Failure, failure } from "../wire/failure.ts";
-import { whyInvalidRequest } from "../wire/request-checks.ts";
-import type { AnswerOf, RequestKind, RequestOf } from "../wire/request-kinds.ts";
-import { whyInvalidChanges } from "./data-types/data-type-changes.ts";
-import type { DataTypeRequests } from "./data-types/data-type-requests.ts";
-import { listKeys } from "./list-keys.ts";
 import {
   type AnsweredRequest,
   type ClientOperation,
   observed,
   type RequestLevel,
   requestLevelOf,
-} from "./observation/answered-request.ts";
-import { beginRequest, endRequest } from "./observation/request-span.ts";
+} from "../observation/answered-request.ts";
+import { beginRequest, endRequest } from "../observation/request-span.ts";
+import type { Span, Spans } from "../observation/spans.ts";
+import { AnswerSizes } from "../overload/answer-sizes.ts";
+import type { Gate } from "../overload/gate.ts";
+import type { NodeStore } from "../storage/node-store.ts";
+import { bucketToWire } from "../wire/bucket.ts";
+import { type Failure, failure } from "../wire/failure.ts";
+import { whyInvalidRequest } from "../wire/request-checks.ts";
+import {
+  type AnswerOf,
+  isGet,
+  isWrite,
+  type RequestKind,
+  type RequestOf,
+} from "../wire/request-kinds.ts";
+import { whyInvalidChanges } from "./data-types/data-type-changes.ts";
+import { type DataTypeRequests, needsDataTypes } from "./data-types/data-type-requests.ts";
+import { listKeys } from "./list-keys.ts";
+import type { RequestRouter } from "./routing/request-router.ts";
+import { routedRequest } from "./routing/routed-request.ts";
 import {
   type Destination,
   type ForwardingFacts,
-  RequestLocator,
-  type RequestLocatorParts,
-} from "./request-locator.ts";
-import type { RequestRouter } from "./routing/request-router.ts";
-import { type RequestHandlers, routedRequest } from "./routing/routed-request.ts";
+  TargetResolver,
+  type TargetResolverParts,
+} from "./target-resolver.ts";
+import { topologyOf } from "./topology.ts";
 
-export interface ClientServiceParts extends RequestLocatorParts {
+export interface ClientServiceParts extends TargetResolverParts {
   readonly random: Random;
   readonly linearizableBuckets: LinearizableBuckets;
   readonly linearizableRequests: LinearizableRequests;
   readonly store: NodeStore;
   readonly buckets: Buckets;
   readonly router: RequestRouter;
-  readonly typeRequests: DataTypeRequests;
+  readonly dataTypeRequests: DataTypeRequests;
   readonly gate: Gate;
   readonly limits: ClientLimits;
   /** How long a deleted key is remembered at least. */
@@ -88,32 +93,20 @@ export interface ClientLimits {
 /**
  * Serves clients' requests. Any node takes any request. Methods never throw: an error is returned as a `Failure`.
  *
- * A client's request passes `#serve`, `#admit`, `#checkAndLocate` and `#dispatch`. Then `RequestRouter` finds the
+ * A client's request passes `#serve`, `#admit`, `#checkAndResolve` and `#dispatch`. Then `RequestRouter` finds the
  * coordinator, which may be another node. That one gets the request at `coordinateForwarded`, and goes on at `#admit`.
  */
 export class ClientService {
   readonly #parts: ClientServiceParts;
-  readonly #locator: RequestLocator;
+  readonly #resolver: TargetResolver;
   readonly #answerSizes = new AnswerSizes();
-  /** What carries out each kind of request for an ordinary bucket, after the checks. */
-  readonly #handlers: RequestHandlers;
 
   constructor(parts: ClientServiceParts) {
     this.#parts = parts;
-    this.#locator = new RequestLocator(parts);
-    const { router, typeRequests } = parts;
-    this.#handlers = {
-      put: (request, target) => router.route(routedRequest("put", request, target)),
-      get: (request, target) => router.route(routedRequest("get", request, target)),
-      delete: (request, target) =>
-        target.bucket.mode === "types"
-          ? typeRequests.delete(request, target)
-          : router.route(routedRequest("delete", request, target)),
-      update: (request, target) => typeRequests.update(request, target),
-    };
+    this.#resolver = new TargetResolver(parts);
   }
 
-  /** `traceparent` is the span of the client, if it records a trace. */
+  /** Stores a value. In all these methods, `traceparent` names the span of a client that records a trace. */
   put(request: PutRequest, traceparent?: string): Promise<PutResponse | Failure> {
     return this.#serve("put", request, traceparent);
   }
@@ -167,13 +160,13 @@ export class ClientService {
     if (why !== undefined) return Promise.resolve(failure(Error_Code.INVALID, why));
     const bytes = request.key.length + this.#contentBytes(request);
     const answer = this.#parts.gate.pass({ bytes, timeoutMs: this.#timeoutMs(request) }, () =>
-      this.#checkAndLocate(kind, request, forwarded, span),
+      this.#checkAndResolve(kind, request, forwarded, span),
     );
-    return "r" in request ? answer.then(this.#answerSizes.note) : answer;
+    return isGet(request) ? answer.then(this.#answerSizes.note) : answer;
   }
 
   /** Checks the fields of a request, and finds its row and bucket. It waits only if the bucket is not known here. */
-  #checkAndLocate<Kind extends RequestKind>(
+  #checkAndResolve<Kind extends RequestKind>(
     kind: Kind,
     request: RequestOf<Kind>,
     forwarded: ForwardingFacts | undefined,
@@ -184,13 +177,13 @@ export class ClientService {
       whyInvalidRequest(request) ?? (mustCheckChanges ? whyInvalidChanges(request) : undefined);
     if (why !== undefined) return Promise.resolve(failure(Error_Code.INVALID, why));
     const deadlineMs = this.#parts.clock.monotonicMs() + this.#timeoutMs(request);
-    const located = this.#locator.locate(request, deadlineMs, forwarded, span);
-    return located instanceof Promise
-      ? located.then((destination) => this.#dispatch(kind, request, destination, forwarded, span))
-      : this.#dispatch(kind, request, located, forwarded, span);
+    const resolved = this.#resolver.resolve(request, deadlineMs, forwarded, span);
+    return resolved instanceof Promise
+      ? resolved.then((destination) => this.#dispatch(kind, request, destination, forwarded, span))
+      : this.#dispatch(kind, request, resolved, forwarded, span);
   }
 
-  /** Passes a request to the handler of its kind and bucket, and returns the answer. */
+  /** Passes a request on: for an ordinary bucket to `RequestRouter`, which finds its coordinator. */
   #dispatch<Kind extends RequestKind>(
     kind: Kind,
     request: RequestOf<Kind>,
@@ -198,7 +191,7 @@ export class ClientService {
     forwarded: ForwardingFacts | undefined,
     span: Span | undefined,
   ): Promise<AnswerOf<Kind> | Failure> {
-    const { linearizableRequests, router } = this.#parts;
+    const { linearizableRequests, router, dataTypeRequests } = this.#parts;
     if (destination.type === "refused") return Promise.resolve(destination.failure);
     if (destination.type !== "ordinary") span?.tell({ answeredAs: destination.type });
     if (destination.type === "absentBucket")
@@ -209,39 +202,78 @@ export class ClientService {
       return linearizableRequests.answer({ kind, request, key, deadlineMs, isForwarded });
     }
     const { target } = destination;
-    const why = "operationId" in request ? whyNotForOrdinaryKey(request) : undefined;
+    const why = isWrite(request) ? whyNotForOrdinaryKey(request) : undefined;
     if (why !== undefined) {
       // A node that forwards such a write has a newer ring, in which the bucket is linearizable. After `NOT_PRIMARY` it
       // gives that ring to this node, and tries again.
       const code = forwarded === undefined ? Error_Code.INVALID : Error_Code.NOT_PRIMARY;
       return Promise.resolve(failure(code, why));
     }
-    if (forwarded !== undefined)
-      return router.takeForwarded(routedRequest(kind, request, target), forwarded.asFallback);
-    if ("operationId" in request) this.#completeWrite(request);
-    return this.#handlers[kind](request, target);
+    const routed = routedRequest(kind, request, target);
+    if (forwarded !== undefined) return router.takeForwarded(routed, forwarded.asFallback);
+    if (isWrite(request)) this.#fillInIdAndTime(request);
+    return needsDataTypes(routed) ? dataTypeRequests.answer(routed) : router.route(routed);
   }
+
+  /** Says that a value is too large. Undefined if it is not. */
+  #whyTooLarge(request: RequestOf<RequestKind>): string | undefined {
+    const { valueBytesMax } = this.#parts.limits;
+    if (!("value" in request) || request.value.length <= valueBytesMax) return undefined;
+    const size = `${request.value.length} bytes; this node takes values up to ${valueBytesMax}`;
+    return `the value has ${size}. Split it, or raise value-bytes-max`;
+  }
+
+  /** Begins the span of a request. Undefined if nobody observes it. */
+  #beginSpan(
+    operation: ClientOperation,
+    level: RequestLevel,
+    request: { readonly bucket: string; readonly key?: Uint8Array },
+    traceparent: string | undefined,
+    forwarded = false,
+  ): Span | undefined {
+    const { spans, showKeys } = this.#parts;
+    if (spans === undefined) return undefined;
+    const origin = { operation, level, forwarded, traceparent };
+    return beginRequest(spans, origin, request, showKeys);
+  }
+
+  /** Runs the work, and tells metrics and the span how it has ended. */
+  #observe<T extends { readonly $typeName: string }>(
+    operation: ClientOperation,
+    level: RequestLevel,
+    span: Span | undefined,
+    work: () => Promise<T>,
+  ): Promise<T> {
+    const { clock, onRequest } = this.#parts;
+    const answer =
+      onRequest === undefined ? work() : observed(clock, onRequest, operation, level, work);
+    return span === undefined ? answer : endRequest(span, answer);
+  }
+
+  /** Size of what the request brings, or will return. */
+  #contentBytes(request: RequestOf<RequestKind>): number {
+    if ("value" in request) return request.value.length;
+    if ("changes" in request) return weighChanges(request.changes);
+    return isGet(request) ? this.#answerSizes.expected : 0;
+  }
+
+  #timeoutMs({ timeoutMs }: { timeoutMs: number }): number {
+    const { requestTimeoutMs, requestTimeoutMsMax } = this.#parts.limits;
+    return Math.min(timeoutMs === 0 ? requestTimeoutMs : timeoutMs, requestTimeoutMsMax);
+  }
+
+  /** Gives a write the id and the time that all its attempts have, if the client has not. */
+  #fillInIdAndTime(request: PutRequest | DeleteRequest | UpdateRequest): void {
+    const { clock, random } = this.#parts;
+    if (request.begunAtMs === 0) request.begunAtMs = clock.nowMs();
+    if (request.operationId.length === 0) request.operationId = randomBytes(random, 16);
+  }
+
+  // The other calls of clients. They are not routed to a coordinator.
 
   /** The ring and the addresses, for clients that send requests straight to a replica. */
   topology(): GetTopologyResponse | Failure {
-    const { cluster, buckets, readiness } = this.#parts;
-    if (!cluster.hasRing) return failure(Error_Code.NOT_READY, readiness.whyNotReady ?? "");
-    const { epoch, partitions, phase, next, owners: old } = cluster.ring.record;
-    // The owners that answer reads. During a ring change they take writes as well.
-    const owners = phase === "switched" ? next : old;
-    return create(GetTopologyResponseSchema, {
-      clusterId: cluster.clusterId,
-      epoch,
-      partitions,
-      owners: owners.map(({ id, weight, zone, seat = id }) => ({ id, weight, zone, seat })),
-      addresses: cluster.addressesForClients(),
-      buckets: [
-        ...buckets.listForClients().map(bucketToWire),
-        ...this.#parts.linearizableBuckets.list(),
-      ],
-      wallMs: this.#parts.clock.nowMs(),
-      collectGraceMs: this.#parts.collectGraceMs,
-    });
+    return topologyOf(this.#parts);
   }
 
   /** Creates a bucket, or refuses because another definition exists under its name. */
@@ -273,59 +305,6 @@ export class ClientService {
     );
   }
 
-  /** Says that a value is too large. Undefined if it is not. */
-  #whyTooLarge(request: RequestOf<RequestKind>): string | undefined {
-    const { valueBytesMax } = this.#parts.limits;
-    if (!("value" in request) || request.value.length <= valueBytesMax) return undefined;
-    const size = `${request.value.length} bytes; this node takes values up to ${valueBytesMax}`;
-    return `the value has ${size}. Split it, or raise value-bytes-max`;
-  }
-
-  /** Begins the span of a request. Undefined if nobody observes it. */
-  #beginSpan(
-    operation: ClientOperation,
-    level: RequestLevel,
-    request: { readonly bucket: string; readonly key?: Uint8Array },
-    traceparent: string | undefined,
-    forwarded = false,
-  ): Span | undefined {
-    const { spans, showKeys } = this.#parts;
-    if (spans === undefined) return undefined;
-    const origin = { operation, level, forwarded, traceparent };
-    return beginRequest(spans, origin, request, showKeys);
-  }
-
-  #observe<T extends { readonly $typeName: string }>(
-    operation: ClientOperation,
-    level: RequestLevel,
-    span: Span | undefined,
-    work: () => Promise<T>,
-  ): Promise<T> {
-    const { clock, onRequest } = this.#parts;
-    const answer =
-      onRequest === undefined ? work() : observed(clock, onRequest, operation, level, work);
-    return span === undefined ? answer : endRequest(span, answer);
-  }
-
-  /** Size of what the request brings, or will return. */
-  #contentBytes(request: RequestOf<RequestKind>): number {
-    if ("value" in request) return request.value.length;
-    if ("changes" in request) return weighChanges(request.changes);
-    return "r" in request ? this.#answerSizes.expected : 0;
-  }
-
-  #timeoutMs({ timeoutMs }: { timeoutMs: number }): number {
-    const { requestTimeoutMs, requestTimeoutMsMax } = this.#parts.limits;
-    return Math.min(timeoutMs === 0 ? requestTimeoutMs : timeoutMs, requestTimeoutMsMax);
-  }
-
-  /** Gives a write the id and the time that all its attempts have, if the client has not. */
-  #completeWrite(request: PutRequest | DeleteRequest | UpdateRequest): void {
-    const { clock, random } = this.#parts;
-    if (request.begunAtMs === 0) request.begunAtMs = clock.nowMs();
-    if (request.operationId.length === 0) request.operationId = randomBytes(random, 16);
-  }
-
   /** @deprecated Use `coordinateForwarded`. */
   lead<Kind extends RequestKind>(
     kind: Kind,
@@ -338,5 +317,5 @@ export class ClientService {
 
 /** How many replicas the client asked for. */
 function levelOf(request: RequestOf<RequestKind>): RequestLevel {
-  return requestLevelOf("r" in request ? request.r : request.w, request.level);
+  return requestLevelOf(isGet(request) ? request.r : request.w, request.level);
 }

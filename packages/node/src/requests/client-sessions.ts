@@ -15,8 +15,8 @@ import {
   whyNoCommonProtocol,
 } from "@coterie/wire";
 import type { Access, Caller } from "../access/access.ts";
-import type { Cluster } from "../membership/cluster.ts";
-import type { NodeReadiness } from "../node-readiness.ts";
+import type { Cluster } from "../cluster/cluster.ts";
+import type { NodeReadiness } from "../cluster/node-readiness.ts";
 import { type Failure, failure, isFailure } from "../wire/failure.ts";
 import type { ClientService } from "./client-service.ts";
 

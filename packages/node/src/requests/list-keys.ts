@@ -7,9 +7,9 @@ import {
   type ListKeysResponse,
   ListKeysResponseSchema,
 } from "@coterie/wire";
-import type { NodeStore } from "../data-directory/node-store.ts";
-import type { Cluster } from "../membership/cluster.ts";
-import type { NodeReadiness } from "../node-readiness.ts";
+import type { Cluster } from "../cluster/cluster.ts";
+import type { NodeReadiness } from "../cluster/node-readiness.ts";
+import type { NodeStore } from "../storage/node-store.ts";
 import { type Failure, failure } from "../wire/failure.ts";
 
 const ROWS_DEFAULT = 256;

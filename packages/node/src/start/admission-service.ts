@@ -3,14 +3,11 @@ import { bytesEqual, type NodeId } from "@coterie/core";
 import { Error_Code, type JoinRequest, type JoinResponse, JoinResponseSchema } from "@coterie/wire";
 import type { Users } from "../access/users.ts";
 import type { Buckets } from "../buckets/buckets.ts";
-import type { Cluster } from "../membership/cluster.ts";
-import type { Peers } from "../membership/peers.ts";
-import type { NodeReadiness } from "../node-readiness.ts";
-import type { InstalledRing } from "../ring/installed-ring.ts";
-import {
-  encodeRingRegisterState,
-  type RingRegisterValue,
-} from "../ring-register/ring-register-state.ts";
+import type { Cluster } from "../cluster/cluster.ts";
+import type { NodeReadiness } from "../cluster/node-readiness.ts";
+import type { Peers } from "../cluster/peers.ts";
+import type { InstalledRing } from "../ring/installed/installed-ring.ts";
+import { encodeRingRegisterState, type RingRegisterValue } from "../storage/ring-register-state.ts";
 import { bucketToWire } from "../wire/bucket.ts";
 import { type Failure, failure } from "../wire/failure.ts";
 import type { FoundingGrants } from "./founding-grants.ts";

@@ -1,6 +1,6 @@
 import { bytesEqual, type Clock, type NodeId, sleep, type Timers } from "@coterie/core";
-import type { Cluster } from "../membership/cluster.ts";
-import type { Peers } from "../membership/peers.ts";
+import type { Cluster } from "../cluster/cluster.ts";
+import type { Peers } from "../cluster/peers.ts";
 
 /** How long the original of a copy has to come back. Enough for a restart, not for a repair of the machine. */
 const RETURN_WAIT_MS = 5_000;

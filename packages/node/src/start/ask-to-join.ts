@@ -6,12 +6,12 @@ import {
   type NodeHello,
   PeerCallSchema,
 } from "@coterie/wire";
-import type { NodeBirth } from "../data-directory/node-birth.ts";
-import { StartRefused } from "../data-directory/node-facts.ts";
-import type { Cluster } from "../membership/cluster.ts";
-import type { Peers } from "../membership/peers.ts";
+import type { Cluster } from "../cluster/cluster.ts";
+import type { Peers } from "../cluster/peers.ts";
 import type { NodeEvent } from "../node-event.ts";
-import { decodeRingRegisterState } from "../ring-register/ring-register-state.ts";
+import type { NodeBirth } from "../storage/node-birth.ts";
+import { StartRefused } from "../storage/node-facts.ts";
+import { decodeRingRegisterState } from "../storage/ring-register-state.ts";
 
 const ATTEMPT_TIMEOUT_MS = 3_000;
 const PAUSE_MS = 300;

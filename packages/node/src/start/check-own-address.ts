@@ -1,6 +1,6 @@
 import type { NodeId } from "@coterie/core";
-import type { Lives } from "../data-directory/lives.ts";
-import type { Peers } from "../membership/peers.ts";
+import type { Peers } from "../cluster/peers.ts";
+import type { Lives } from "../storage/lives.ts";
 import { JoinRefused } from "./ask-to-join.ts";
 
 const ASK_MS = 1_000;

@@ -1,5 +1,5 @@
 import { bytesEqual, type NodeId } from "@coterie/core";
-import type { NodeStore } from "../data-directory/node-store.ts";
+import type { NodeStore } from "../storage/node-store.ts";
 
 const META = "founding/";
 

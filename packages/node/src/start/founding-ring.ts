@@ -1,6 +1,6 @@
 import { assert, type NodeId } from "@coterie/core";
 import { type Owner, Ring, type RingRecord, stableRing } from "@coterie/hash-ring";
-import { StartRefused } from "../data-directory/node-facts.ts";
+import { StartRefused } from "../storage/node-facts.ts";
 
 /** The first ring of a new cluster. Throws `StartRefused` if it cannot have these owners. */
 export function foundingRing(

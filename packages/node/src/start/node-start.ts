@@ -15,19 +15,19 @@ import type { JoinResponse, NodeHello } from "@coterie/wire";
 import type { Users } from "../access/users.ts";
 import { definitionsFromWire } from "../buckets/bucket-definition.ts";
 import type { Buckets } from "../buckets/buckets.ts";
-import type { Lives } from "../data-directory/lives.ts";
-import type { JoinedCluster, NodeBirth } from "../data-directory/node-birth.ts";
-import { type NodeFacts, StartRefused } from "../data-directory/node-facts.ts";
-import type { NodeStore } from "../data-directory/node-store.ts";
-import type { Cluster } from "../membership/cluster.ts";
-import { featureLevelKnownBy } from "../membership/feature-levels.ts";
-import type { Greeting } from "../membership/greeting.ts";
-import type { Peers } from "../membership/peers.ts";
+import type { Cluster } from "../cluster/cluster.ts";
+import { featureLevelKnownBy } from "../cluster/feature-levels.ts";
+import type { Greeting } from "../cluster/greeting.ts";
+import type { NodeReadiness } from "../cluster/node-readiness.ts";
+import type { Peers } from "../cluster/peers.ts";
 import type { NodeEvent } from "../node-event.ts";
-import type { NodeReadiness } from "../node-readiness.ts";
-import type { InstalledRing } from "../ring/installed-ring.ts";
-import type { RingRegisterAcceptor } from "../ring-register/ring-register-acceptor.ts";
-import { decodeRingRegisterState } from "../ring-register/ring-register-state.ts";
+import type { InstalledRing } from "../ring/installed/installed-ring.ts";
+import type { Lives } from "../storage/lives.ts";
+import type { JoinedCluster, NodeBirth } from "../storage/node-birth.ts";
+import { type NodeFacts, StartRefused } from "../storage/node-facts.ts";
+import type { NodeStore } from "../storage/node-store.ts";
+import type { RingRegisterAcceptor } from "../storage/ring-register-acceptor.ts";
+import { decodeRingRegisterState } from "../storage/ring-register-state.ts";
 import { askForObjection } from "./ask-for-objection.ts";
 import { type AskToJoinParts, askToJoin, introduce, JoinRefused } from "./ask-to-join.ts";
 import type { FoundingGrants } from "./founding-grants.ts";
@@ -354,7 +354,7 @@ export class NodeStart {
     // Marked even if this node is no owner, because that member's ring may be old. `RecoveryEpochs` asks a majority.
     if (!admitted.founding) {
       await store.markAllRecovering();
-      store.distrustRing(new Array(admitted.partitions).keys());
+      store.writeGate.distrustRing(new Array(admitted.partitions).keys());
     }
     await buckets.merge(definitionsFromWire(admitted.buckets));
     await users.learn(admitted.users);

@@ -3,20 +3,13 @@
 import { create } from "@bufbuild/protobuf";
 import type { RoundMessage } from "@coterie/collection";
 import { fromHex, toHex } from "@coterie/core";
-import type { CollectableRow, RoundCommand, RoundId } from "@coterie/shard-engine";
+import type { CollectableRow, RoundCommand, RoundIdentity } from "@coterie/shard-engine";
 import {
   type CollectionCall,
   CollectionCallSchema,
   type CollectionRow,
   CollectionRowSchema,
 } from "@coterie/wire";
-
-/** What all messages of one round have in common. */
-export interface RoundIdentity {
-  readonly epoch: number;
-  readonly partition: number;
-  readonly roundId: RoundId;
-}
 
 /** What a `CollectionCall` asks of its receiver. */
 export type CollectionRequest =
@@ -45,7 +38,7 @@ function stepToWire(round: Uint8Array, message: RoundMessage<CollectableRow>) {
     case "vote":
       return { case: "vote" as const, value: { rows: message.rows.map(rowToWire) } };
     case "sweep": {
-      const { roundNumber: swept, lastClosed: collected, actor: voter = "" } = message;
+      const { roundNumber: swept, lastClosed: collected, actorAtVote: voter = "" } = message;
       return { case: "sweep" as const, value: { round, swept, collected, voter } };
     }
     case "close":
@@ -60,17 +53,17 @@ export function collectionRequestOf({ epoch, partition, step }: CollectionCall):
     case "vote":
       return { type: "vote", epoch, partition, rows: step.value.rows.map(rowFromWire) };
     case "sweep": {
-      const { swept, collected, voter } = step.value;
-      const round = toHex(step.value.round);
-      const actor = voter === "" ? undefined : voter;
-      return { type: "sweepPartition", epoch, partition, round, swept, collected, actor };
+      const { swept: roundNumber, collected: lastClosed, voter } = step.value;
+      const roundId = toHex(step.value.round);
+      const actorAtVote = voter === "" ? undefined : voter;
+      return { type: "sweep", epoch, partition, roundId, roundNumber, lastClosed, actorAtVote };
     }
     case "end": {
-      const round = toHex(step.value.round);
+      const roundId = toHex(step.value.round);
       const rows = step.value.rows.map(rowFromWire);
       return rows.length === 0
-        ? { type: "closeRound", epoch, partition, round }
-        : { type: "collectRows", epoch, partition, round, rows };
+        ? { type: "close", epoch, partition, roundId }
+        : { type: "delete", epoch, partition, roundId, rows };
     }
     case "news":
       return { type: "erasAndLivingActors" };

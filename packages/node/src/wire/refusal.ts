@@ -1,4 +1,5 @@
 import type { ReplicaRefusalReason, ReplicaRefused } from "@coterie/quorum";
+import { NOT_PRIMARY, WRONG_ERA } from "@coterie/shard-engine";
 import { Refusal } from "@coterie/wire";
 
 /** Why this node refuses a call of another node. */
@@ -15,11 +16,11 @@ export interface NodeRefusal extends Pick<ReplicaRefused, "epoch" | "detail"> {
 /** The reasons that have a number of their own on the wire. */
 const OWN_NUMBERS = {
   epoch: Refusal.EPOCH,
-  notOwner: Refusal.NOT_OWNER,
+  [NOT_PRIMARY]: Refusal.NOT_OWNER,
   overloaded: Refusal.OVERLOADED,
   storage: Refusal.STORAGE,
   bucket: Refusal.BUCKET,
-  collected: Refusal.COLLECTED,
+  [WRONG_ERA]: Refusal.COLLECTED,
   recovering: Refusal.RECOVERING,
   hints: Refusal.HINTS,
 } as const;
@@ -64,3 +65,6 @@ export function refusalFromWire({
   if (refusal === Refusal.UNSPECIFIED) return undefined;
   return { type: "refused", reason: REASONS.get(refusal) ?? "storage", epoch, detail };
 }
+
+/** The epoch of a refusal that has nothing to do with the ring. No ring has this epoch. */
+export const NO_EPOCH = 0;

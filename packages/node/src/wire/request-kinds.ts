@@ -22,6 +22,7 @@ interface RequestKinds {
 }
 
 export type RequestKind = keyof RequestKinds;
+type WriteKind = Exclude<RequestKind, "get">;
 export type RequestOf<Kind extends RequestKind> = RequestKinds[Kind][0];
 export type AnswerOf<Kind extends RequestKind> = RequestKinds[Kind][1];
 
@@ -54,4 +55,12 @@ export function answerIn<Kind extends RequestKind>(
 /** Whether fallbacks count for the request's quorum. */
 export function isSloppy(request: RequestOf<RequestKind>): boolean {
   return !request.strict && !("monotonic" in request && request.monotonic);
+}
+
+export function isGet(request: RequestOf<RequestKind>): request is GetRequest {
+  return "r" in request;
+}
+
+export function isWrite(request: RequestOf<RequestKind>): request is RequestOf<WriteKind> {
+  return "operationId" in request;
 }

@@ -1,4 +1,5 @@
 import type { NodeId } from "@coterie/core";
+import { NOT_PRIMARY } from "@coterie/shard-engine";
 import type { NoAnswer } from "./linearizable-replicas.ts";
 
 /** Why too few replicas have answered as it was hoped. */
@@ -56,7 +57,7 @@ export function gather<Good extends { readonly type: string }, Result>(
           failures.push(`${node} has promised a later round`);
           break;
         case "refused":
-          if (answer.reason === "epoch" || answer.reason === "notOwner") {
+          if (answer.reason === "epoch" || answer.reason === NOT_PRIMARY) {
             otherRing = { node, epoch: answer.epoch };
           }
           failures.push(`${node}: ${answer.detail}`);

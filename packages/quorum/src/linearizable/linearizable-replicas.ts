@@ -1,5 +1,5 @@
 import type { NodeId, RowKey } from "@coterie/core";
-import type { LinearizableProposal, RoundReply, RoundRequest } from "@coterie/shard-engine";
+import type { LinearizableProposal, PaxosReply, PaxosRequest } from "@coterie/shard-engine";
 import type { ReplicaRefused, Unanswered } from "../replica-failure.ts";
 import type { Replicas } from "../replicas.ts";
 import type { LinearizablePlacement } from "./round.ts";
@@ -35,9 +35,9 @@ export interface LinearizableReplicas
   vote(
     to: NodeId,
     key: LinearizableKey,
-    request: RoundRequest,
+    request: PaxosRequest,
     options: ReplicaCallOptions,
-  ): Promise<RoundReply | NoAnswer>;
+  ): Promise<PaxosReply | NoAnswer>;
   /** Reads what a node has accepted. `ballot`: the state is left out. Synchronous if it is in this node's memory. */
   readAccepted(
     from: NodeId,

@@ -59,7 +59,7 @@ const STATE_BYTES = 512;
 interface Prepared {
   /** The present state of the key. Undefined: it was never written, or its row was dropped. */
   readonly accepted: LinearizableProposal | undefined;
-  /** If nothing was accepted: see `RoundReply`. */
+  /** If nothing was accepted: see `PaxosReply`. */
   readonly droppedBefore: number;
 }
 

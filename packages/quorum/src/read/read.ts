@@ -9,8 +9,8 @@ import type { RequestTimers, TimedRequest } from "../request-timers.ts";
 import { type Consistency, requiredCount } from "../required-count.ts";
 import { tooFewOwners } from "../write/write-quorum.ts";
 import type { HedgeBudget } from "./hedge-budget.ts";
+import { ReadFanOut, type ReadFanOutListener } from "./read-fan-out.ts";
 import type { ReadRepair } from "./read-repair.ts";
-import { ReadRound, type ReadRoundListener } from "./read-round.ts";
 import { WriteBack } from "./write-back.ts";
 
 /** A read of one row. */
@@ -69,10 +69,10 @@ export function read(
 const SLOW_MS = 500;
 
 /**
- * Carries out one read. A `ReadRound` asks the replicas. The result of a monotonic read is written back. The caller is
+ * Carries out one read. A `ReadFanOut` asks the replicas. The result of a monotonic read is written back. The caller is
  * answered once, and stale replicas are repaired. Every event ends in `#evaluate`.
  */
-class ReadFlow implements TimedRequest, ReadRoundListener {
+class ReadFlow implements TimedRequest, ReadFanOutListener {
   readonly #ports: Ports;
   readonly #tools: ReadTools;
   readonly #request: ReadRequest;
@@ -83,7 +83,7 @@ class ReadFlow implements TimedRequest, ReadRoundListener {
   mayHedge = false;
   index = 0;
   readonly #agreement: EpochAgreement;
-  #round: ReadRound;
+  #fanOut: ReadFanOut;
   #writeBack: WriteBack | undefined;
   #isAnswered = false;
   /** A fallback knows only what was written while a primary was away. So slow primaries have time until then. */
@@ -102,7 +102,7 @@ class ReadFlow implements TimedRequest, ReadRoundListener {
     this.#required = required;
     this.#answer = answer;
     this.#agreement = new EpochAgreement(ports);
-    this.#round = this.#newRound();
+    this.#fanOut = this.#newFanOut();
   }
 
   begin(): void {
@@ -113,7 +113,7 @@ class ReadFlow implements TimedRequest, ReadRoundListener {
     }
     this.#slowAtMs = monotonicMs + Math.min(SLOW_MS, (this.deadlineMs - monotonicMs) / 2);
     this.#tools.hedges.deposit();
-    this.#round.begin();
+    this.#fanOut.begin();
     if (!this.#isAnswered) this.#tools.timers.begin(this, monotonicMs);
   }
 
@@ -121,9 +121,9 @@ class ReadFlow implements TimedRequest, ReadRoundListener {
     return this.#request.deadlineMs;
   }
 
-  #newRound(lastClosed = 0): ReadRound {
+  #newFanOut(lastClosed = 0): ReadFanOut {
     const { row, bucket, consistency, monotonic, deadlineMs } = this.#request;
-    return new ReadRound(this, {
+    return new ReadFanOut(this, {
       replicas: this.#ports.replicas,
       row,
       bucket,
@@ -135,35 +135,35 @@ class ReadFlow implements TimedRequest, ReadRoundListener {
     });
   }
 
-  // The round calls these (`ReadRoundListener`).
+  // The fan-out calls these (`ReadFanOutListener`).
 
   get isCallerWaiting(): boolean {
     return !this.#isAnswered;
   }
 
-  onReply(round: ReadRound): void {
-    if (this.#round === round) this.#evaluate();
+  onReply(fanOut: ReadFanOut): void {
+    if (this.#fanOut === fanOut) this.#evaluate();
   }
 
-  onCollected(round: ReadRound, lastClosed: RoundNumber): void {
-    if (this.#round === round) this.#beginAnew(lastClosed);
+  onCollected(fanOut: ReadFanOut, lastClosed: RoundNumber): void {
+    if (this.#fanOut === fanOut) this.#beginAnew(lastClosed);
   }
 
   /** If the other node had the older ring, it alone is asked again. Otherwise the read starts again. */
   onOtherEpoch(
-    round: ReadRound,
+    fanOut: ReadFanOut,
     node: NodeId,
     epoch: number,
-    then: (agreed: boolean) => void,
+    resume: (agreed: boolean) => void,
   ): void {
-    if (this.#round !== round) return;
+    if (this.#fanOut !== fanOut) return;
     this.#agreement.seek(node, epoch, this.#request.deadlineMs, (agreed) => {
-      if (this.#round !== round || this.#isAnswered) return;
-      const next = this.#newRound();
-      if (!agreed || next.placement.epoch === round.placement.epoch) {
-        then(agreed);
+      if (this.#fanOut !== fanOut || this.#isAnswered) return;
+      const next = this.#newFanOut();
+      if (!agreed || next.placement.epoch === fanOut.placement.epoch) {
+        resume(agreed);
       } else {
-        this.#round = next;
+        this.#fanOut = next;
         this.#writeBack = undefined;
         next.begin();
       }
@@ -175,32 +175,32 @@ class ReadFlow implements TimedRequest, ReadRoundListener {
    * old result must at least not be used for repairs.
    */
   #beginAnew(lastClosed: RoundNumber): void {
-    this.#round = this.#newRound(lastClosed);
+    this.#fanOut = this.#newFanOut(lastClosed);
     if (this.#isAnswered) return;
     this.#writeBack = undefined;
-    this.#round.begin();
+    this.#fanOut.begin();
   }
 
   #evaluate(): void {
     if (this.#isAnswered) {
       this.#repair();
     } else if (this.#writeBack === undefined) {
-      const { outcome } = this.#round.quorum;
-      if (outcome.type === "reached" && !this.#round.isBlank) this.#conclude();
-      else if (outcome.type === "reached" && !this.#round.askOneMore())
+      const { outcome } = this.#fanOut.quorum;
+      if (outcome.type === "reached" && !this.#fanOut.isBlank) this.#conclude();
+      else if (outcome.type === "reached" && !this.#fanOut.askOneMore())
         this.#fail("unreachable", []);
       if (outcome.type === "unreachable") this.#fail("unreachable", [this.#whyTooFew()]);
     }
   }
 
   #whyTooFew(): string {
-    const sizes = this.#round.placement.readGroups.map((group) => group.length);
+    const sizes = this.#fanOut.placement.readGroups.map((group) => group.length);
     const fewest = Math.min(...sizes);
     return fewest < this.#required ? tooFewOwners(fewest) : "too few can answer";
   }
 
   #conclude(): void {
-    const { quorum, merge, placement } = this.#round;
+    const { quorum, merge, placement } = this.#fanOut;
     const receipt = receiptOf({
       kind: "r",
       epoch: placement.epoch,
@@ -216,8 +216,8 @@ class ReadFlow implements TimedRequest, ReadRoundListener {
 
   #startWriteBack(receipt: Receipt): void {
     const { row, bucket, deadlineMs } = this.#request;
-    const round = this.#round;
-    const { merge, placement, era } = round;
+    const fanOut = this.#fanOut;
+    const { merge, placement, era } = fanOut;
     const versions = merge.encoded;
     const writeBack = new WriteBack({
       replicas: this.#ports.replicas,
@@ -229,7 +229,7 @@ class ReadFlow implements TimedRequest, ReadRoundListener {
       era,
       deadlineMs,
       holds: (node) => merge.holds(node),
-      onOtherEpoch: (node, epoch, then) => this.onOtherEpoch(round, node, epoch, then),
+      onOtherEpoch: (node, epoch, resume) => this.onOtherEpoch(fanOut, node, epoch, resume),
       onCollected: () => {
         // Every owner is swept before any owner deletes, so replies from the previous era are too old by now.
         if (this.#writeBack === writeBack) this.#beginAnew((era?.swept ?? 0) + 1);
@@ -249,21 +249,21 @@ class ReadFlow implements TimedRequest, ReadRoundListener {
   /** The recent p95 latency of the slowest replica that the read waits for. */
   hedgeDelayMs(): number {
     let delayMs = 0;
-    for (const node of this.#round.quorum.awaited) {
+    for (const node of this.#fanOut.quorum.awaited) {
       delayMs = Math.max(delayMs, this.#ports.replicas.expectedLatencyMs(node));
     }
-    if (this.#round.spare?.role !== "fallback") return delayMs;
+    if (this.#fanOut.spare?.role !== "fallback") return delayMs;
     return Math.max(delayMs, this.#slowAtMs - this.#ports.clock.monotonicMs());
   }
 
   /** Asks one more node, unless it is a fallback and the primaries are not slow yet. False: no more can be asked. */
   hedge(): boolean {
-    const { spare } = this.#round;
+    const { spare } = this.#fanOut;
     if (spare === undefined) return false;
     const monotonicMs = this.#ports.clock.monotonicMs();
     if (spare.role === "fallback" && monotonicMs < this.#slowAtMs) return true;
     if (!this.#tools.hedges.withdraw()) return false;
-    this.#round.askSpare(spare);
+    this.#fanOut.askSpare(spare);
     return true;
   }
 
@@ -272,10 +272,10 @@ class ReadFlow implements TimedRequest, ReadRoundListener {
   }
 
   #fail(reason: FailureReason, causes: readonly string[]): void {
-    const { required, received } = (this.#writeBack ?? this.#round.quorum).progress;
-    const because = [...causes, ...this.#round.failures].join("; ");
+    const { required, received } = (this.#writeBack ?? this.#fanOut.quorum).progress;
+    const because = [...causes, ...this.#fanOut.failures].join("; ");
     const what = this.#writeBack === undefined ? "answers" : "primaries to hold what it returns";
-    const isBlank = this.#round.isBlank && this.#round.quorum.outcome.type === "reached";
+    const isBlank = this.#fanOut.isBlank && this.#fanOut.quorum.outcome.type === "reached";
     const detail = isBlank
       ? `no primary of the key answered, and no fallback keeps anything of it: it may exist all the same (${because})`
       : `the read needs ${required} ${what} and has ${received} (${because})`;
@@ -292,7 +292,7 @@ class ReadFlow implements TimedRequest, ReadRoundListener {
 
   #repair(): void {
     const { row, bucket } = this.#request;
-    const { merge, placement, era } = this.#round;
+    const { merge, placement, era } = this.#fanOut;
     const { replicas } = this.#ports;
     for (const node of merge.takeStale()) {
       if (!placement.writeGroups.some((group) => group.includes(node))) continue;

@@ -1,4 +1,5 @@
 import type { NodeId, RowKey } from "@coterie/core";
+import { WRONG_ERA } from "@coterie/shard-engine";
 import type { Era } from "@coterie/versions";
 import type { Bucket } from "../bucket.ts";
 import type { QuorumOutcome } from "../quorum-tally.ts";
@@ -89,7 +90,7 @@ export class WriteBack {
   #onReply(node: NodeId, reply: ReplicaWrite): void {
     if (this.#done) return;
     const reason = reply.type === "refused" ? reasonOf(reply) : undefined;
-    if (reason === "collected") {
+    if (reason === WRONG_ERA) {
       this.#done = true;
       this.#request.onCollected();
       return;

@@ -1,7 +1,7 @@
 import { CLOCK_DIFFERENCE_MS_MAX, type NodeId } from "@coterie/core";
 import type { HlcStamp } from "@coterie/hybrid-clock";
 import { highestStampAt } from "./highest-stamp-at.ts";
-import type { WriteRound } from "./write-round.ts";
+import type { WriteFanOut } from "./write-fan-out.ts";
 
 /** The write that `OutdoneCopies` sees to. */
 export interface OutdoneWrite {
@@ -9,9 +9,9 @@ export interface OutdoneWrite {
   readonly isCallerWaiting: boolean;
   /** `superseded`: a later write had replaced this one when it was minted. */
   readonly minted: { readonly stamp: HlcStamp; readonly superseded?: true | undefined };
-  /** False if another round has replaced this one. */
-  isCurrent(round: WriteRound): boolean;
-  /** Mints the write again with a higher stamp than `above`. A new round sends it to all nodes. */
+  /** False if another fan-out has replaced this one. */
+  isCurrent(fanOut: WriteFanOut): boolean;
+  /** Mints the write again with a higher stamp than `above`. A new fan-out sends it to all nodes. */
   restamp(above: HlcStamp): void;
 }
 
@@ -34,29 +34,29 @@ export class OutdoneCopies {
    * Another version won at this node. Three cases:
    * 1. What wins there now has come after this write: the write was already minted again above what had won there, or a
    *    later write had replaced it from the start. That later write sees to its own copies, and this copy counts.
-   * 2. This write can be minted again, with a higher stamp. A new round sends it to all nodes.
+   * 2. This write can be minted again, with a higher stamp. A new fan-out sends it to all nodes.
    * 3. The other version stays. While the caller waits, it would hide a write that the answer promises, so the copy
    *    does not count. After the answer, only much later versions are overwritten. So this one is probably a write that
    *    has come since, and has rightly replaced this one: the copy counts.
    *
    * Nodes are handled one after the other, because the first to answer usually has the highest stamp.
    */
-  settle(round: WriteRound, node: NodeId, then: (counts: boolean) => void): void {
+  settle(fanOut: WriteFanOut, node: NodeId, resume: (counts: boolean) => void): void {
     const before = this.#settling;
     const restampOrCount = async (): Promise<void> => {
       await before;
-      if (!this.#write.isCurrent(round)) return;
+      if (!this.#write.isCurrent(fanOut)) return;
       const hasComeAfter = this.#restampedFor.includes(node) || this.#write.minted.superseded;
-      if (hasComeAfter) return then(true); // case 1
-      const isRestamped = await this.#restampAbove(round, node); // case 2
-      if (!isRestamped) then(!this.#write.isCallerWaiting); // case 3
+      if (hasComeAfter) return resume(true); // case 1
+      const isRestamped = await this.#restampAbove(fanOut, node); // case 2
+      if (!isRestamped) resume(!this.#write.isCallerWaiting); // case 3
     };
     this.#settling = restampOrCount();
   }
 
   /** Returns false if the write must not get a higher stamp than the version of this node, or cannot. */
-  async #restampAbove(round: WriteRound, node: NodeId): Promise<boolean> {
-    const above = await highestStampAt(round.target, node);
+  async #restampAbove(fanOut: WriteFanOut, node: NodeId): Promise<boolean> {
+    const above = await highestStampAt(fanOut.target, node);
     const { isCallerWaiting, minted } = this.#write;
     // After the answer, others may have written, with similar stamps. Their writes are later ones.
     const afterMs = isCallerWaiting ? 0 : minted.stamp.wallMs + CLOCK_DIFFERENCE_MS_MAX;

@@ -1,5 +1,6 @@
 import type { NodeId } from "@coterie/core";
 import { type HlcStamp, laterStamp } from "@coterie/hybrid-clock";
+import { NOT_PRIMARY } from "@coterie/shard-engine";
 import { EpochAgreement } from "../epoch-agreement.ts";
 import { type FailureReason, isRequestFault, type WriteOutcome } from "../outcomes.ts";
 import { receiptOf } from "../receipt.ts";
@@ -9,8 +10,8 @@ import type { RequestTimers, TimedRequest } from "../request-timers.ts";
 import { type Consistency, requiredCount } from "../required-count.ts";
 import { OutdoneCopies, type OutdoneWrite } from "./outdone-copies.ts";
 import type { UncommittedWrites } from "./uncommitted-writes.ts";
+import { WriteFanOut, type WriteFanOutListener } from "./write-fan-out.ts";
 import { whyUnreachable } from "./write-quorum.ts";
-import { WriteRound, type WriteRoundListener } from "./write-round.ts";
 
 /** A put, a delete or an update: what to mint, and the quorum that must store it. */
 export interface WriteRequest extends Omit<LocalMint, "type" | "epoch" | "asFallback"> {
@@ -31,13 +32,9 @@ export interface WriteTools {
 }
 
 /**
- * Carries out one write (Dynamo §4.5). This node's shard mints the version. As soon as it is staged, and before it is
- * durable here, the row's complete new version set goes to all other primaries in parallel. The promise resolves when W
- * distinct nodes have the write durable, when that has become impossible, or at the deadline. Copies that are still on
- * their way then go on, until `replicationTimeoutMs` after the start, or the deadline if that is later.
- *
- * When no primary can be reached, a fallback may coordinate a sloppy write: it mints the version in a hint, and other
- * fallbacks keep copies of that hint.
+ * Carries out one write (Dynamo §4.5). The promise resolves when W nodes have it on disk, when that has become
+ * impossible, or at the deadline. Copies that are still on their way then go on, until `replicationTimeoutMs` after the
+ * start, or the deadline if that is later.
  */
 export function write(
   ports: Ports,
@@ -52,20 +49,19 @@ export function write(
 }
 
 /**
- * Carries out one write: mints the version, starts a `WriteRound` that sends the copies, and answers the caller once.
- * After the answer, only copies and hints remain to be done.
+ * One write at its coordinator. The usual way:
+ * 1. `#askOwnShard` has this node's shard mint the new version.
+ * 2. `#onStaged` gets the row's complete version set, before it is on disk here. `WriteFanOut.replicate` sends it to
+ *    all other primaries in parallel.
+ * 3. The fan-out calls `onReply` for each answer. When W nodes have the write on disk, `#succeed` answers the caller.
  *
- * The usual way:
- * 1. `#mint` asks the own shard for the new version.
- * 2. `#onStaged` gets it, and has `WriteRound.replicate` send the copies.
- * 3. The round calls `onReply` for each answer. When W nodes have the write, `#evaluate` calls `#succeed`.
- *
- * The methods stand in this order, followed by their helpers. Failures, ring changes and wrong clocks come last.
+ * The methods stand in this order. Failures, ring changes and wrong clocks come last, and can be skipped on a first
+ * reading. If no primary can be reached, a fallback runs the same steps with hints in place of rows.
  *
  * It is a class with callbacks, and not an `async` function, because replies, the deadline and a new ring can come in
  * any order.
  */
-class WriteFlow implements TimedRequest, WriteRoundListener, OutdoneWrite {
+class WriteFlow implements TimedRequest, WriteFanOutListener, OutdoneWrite {
   readonly #ports: Ports;
   readonly #tools: WriteTools;
   #request: WriteRequest;
@@ -81,7 +77,7 @@ class WriteFlow implements TimedRequest, WriteRoundListener, OutdoneWrite {
   #mintsAsPrimary = true;
   readonly #replicationDeadlineMs: number;
   readonly #agreement: EpochAgreement;
-  #round: WriteRound;
+  #fanOut: WriteFanOut;
   /** Handles copies that have lost to a stamp from the future. Made when the first one has. */
   #outdoneCopies: OutdoneCopies | undefined;
   #minted: Extract<MintStaged, { type: "minted" }> | undefined;
@@ -103,7 +99,7 @@ class WriteFlow implements TimedRequest, WriteRoundListener, OutdoneWrite {
       request.deadlineMs,
       ports.clock.monotonicMs() + tools.replicationTimeoutMs,
     );
-    this.#round = this.#newRound(false);
+    this.#fanOut = this.#newFanOut(false);
   }
 
   /** Starts the timer of the deadline, and mints. */
@@ -114,21 +110,21 @@ class WriteFlow implements TimedRequest, WriteRoundListener, OutdoneWrite {
       return;
     }
     this.#tools.timers.begin(this, monotonicMs);
-    this.#mint();
+    this.#askOwnShard();
   }
 
   /** Asks the own shard for the new version, unless it is clear already that the write cannot succeed here. */
-  #mint(): void {
+  #askOwnShard(): void {
     const { replicas } = this.#ports;
     const { self } = replicas;
-    const { quorum, shape, placement } = this.#round;
+    const { quorum, shape, placement } = this.#fanOut;
     const unreachable = whyUnreachable(shape, (node) => node !== self && replicas.isDown(node));
     const mayBeFallback = this.#request.mayBeFallback === true && shape.fallbacks.includes(self);
     if (!this.#mintsAsPrimary && !mayBeFallback) {
-      const able = [...new Set(placement.writeGroups.flat())].join(", ");
+      const primaries = [...new Set(placement.writeGroups.flat())].join(", ");
       this.#giveUp(
-        "notOwner",
-        `${self} keeps no copy of this key and cannot coordinate the write: ${able} can`,
+        NOT_PRIMARY,
+        `${self} keeps no copy of this key and cannot coordinate the write: ${primaries} can`,
       );
     } else if (unreachable !== undefined) {
       this.#giveUp("unreachable", unreachable);
@@ -152,32 +148,33 @@ class WriteFlow implements TimedRequest, WriteRoundListener, OutdoneWrite {
   #onStaged(staged: MintStaged, durable: Promise<ReplicaWrite>): void {
     if (staged.type === "minted") {
       this.#minted = staged;
-      this.#round.replicate(staged, this.#onceCommitted(staged, durable));
+      this.#fanOut.replicate(staged, this.#onceCommitted(staged, durable));
     } else {
       this.#onNotMinted(staged);
     }
   }
 
   /** A copy was confirmed, refused or lost. */
-  onReply(round: WriteRound): void {
-    if (this.isCurrent(round)) this.#evaluate();
+  onReply(fanOut: WriteFanOut): void {
+    if (this.isCurrent(fanOut)) this.#evaluate();
   }
 
   /** Answers the caller if W is reached, or can no longer be reached. */
   #evaluate(): void {
-    const { outcome } = this.#round.quorum;
+    const { outcome } = this.#fanOut.quorum;
     if (this.isCallerWaiting) {
       if (outcome.type === "reached") this.#succeed();
-      else if (outcome.type === "unreachable" || this.#round.isOver) {
+      else if (outcome.type === "unreachable" || this.#fanOut.isOver) {
         this.#giveUp("unreachable", "too few can take it");
       }
     }
-    this.#reportMissed();
+    this.#keepHintsForMissed();
   }
 
+  /** Answers the caller with its new context, and a receipt that names the nodes which have the write. */
   #succeed(): void {
-    const { context, follows, stamp, repeated, superseded } = this.#minted!;
-    const { placement, quorum } = this.#round;
+    const { context, follows, stamp, repeated: isUnchanged, superseded } = this.#minted!;
+    const { placement, quorum } = this.#fanOut;
     const receipt = receiptOf({
       kind: "w",
       epoch: placement.epoch,
@@ -187,7 +184,7 @@ class WriteFlow implements TimedRequest, WriteRoundListener, OutdoneWrite {
       groups: placement.writeGroups,
       bucket: this.#request.bucket,
     });
-    const effect = superseded ? "superseded" : repeated ? "unchanged" : "written";
+    const effect = superseded ? "superseded" : isUnchanged ? "unchanged" : "written";
     this.#answer({ type: "ok", context, follows, stamp, effect, receipt });
   }
 
@@ -203,38 +200,38 @@ class WriteFlow implements TimedRequest, WriteRoundListener, OutdoneWrite {
    * Asks for a hint for each primary that missed the write. It does not after `failed`, which promises that the write
    * will never appear.
    */
-  #reportMissed(): void {
-    const { copy } = this.#round;
+  #keepHintsForMissed(): void {
+    const { copy } = this.#fanOut;
     if (this.isCallerWaiting || this.#answered === "failed" || copy === undefined) return;
-    for (const node of this.#round.takeMissed()) {
+    for (const node of this.#fanOut.takeMissed()) {
       const { versions, era } = copy;
       void this.#ports.replicas.onMissed(node, this.#request.row, versions, era);
     }
   }
 
   /**
-   * Waits for this node's own commit. `refused` tells the quorum that the version is not stored, and `lost` that it may
-   * be. A failed commit becomes `lost` in two cases:
-   * - An earlier attempt of this write had stored the version.
+   * Waits for this node's own commit. A commit that fails normally counts as `refused`: the write is not stored here.
+   * In two cases it counts as `lost`, because the write may be stored all the same:
+   * - An earlier attempt of this write had stored it.
    * - Another write has spread it. Say that A and then B are staged for one row. B sends the whole row to the other
-   *   primaries, with A in it. If the commit fails now, and A's own copies are refused, they may still have A.
+   *   primaries, with A in it. They may now have A, even if this commit fails and they refuse the copies of A.
    */
   #onceCommitted(
-    { repeated: wasThere }: { readonly repeated: boolean },
+    { repeated: isUnchanged }: { readonly repeated: boolean },
     durable: Promise<ReplicaWrite>,
   ): Promise<ReplicaWrite> {
     const { uncommittedWrites } = this.#tools;
     const uncommitted = uncommittedWrites.enter(this.#request.row);
     const onReply = (reply: ReplicaWrite): ReplicaWrite => {
       uncommittedWrites.leave(uncommitted);
-      if (reply.type !== "refused" || !(wasThere || uncommitted.isInLaterWrite)) return reply;
+      if (reply.type !== "refused" || !(isUnchanged || uncommitted.isInLaterWrite)) return reply;
       return { type: "lost", reason: reply.detail };
     };
     return durable.then(onReply, (error) => onReply({ type: "lost", reason: String(error) }));
   }
 
-  /** Makes a round under the present ring. `mayBeStored`: an earlier round may have left the write at some node. */
-  #newRound(mayBeStored = this.#round.quorum.mayBeStored): WriteRound {
+  /** Makes a fan-out under the present ring. `mayBeStored`: an earlier fan-out may have left the write at some node. */
+  #newFanOut(mayBeStored = this.#fanOut.quorum.mayBeStored): WriteFanOut {
     const { row, bucket, consistency } = this.#request;
     const { replicas } = this.#ports;
     const placement = replicas.placement(row, bucket);
@@ -242,7 +239,7 @@ class WriteFlow implements TimedRequest, WriteRoundListener, OutdoneWrite {
     // A primary mints into its row, a fallback into a hint. Once the version is minted, no later ring changes that.
     if (this.#minted === undefined) this.#mintsAsPrimary = isPrimary;
     const deadlineMs = this.#replicationDeadlineMs;
-    return new WriteRound(
+    return new WriteFanOut(
       this,
       { replicas, row, bucket, placement, deadlineMs },
       {
@@ -255,19 +252,19 @@ class WriteFlow implements TimedRequest, WriteRoundListener, OutdoneWrite {
     );
   }
 
-  isCurrent(round: WriteRound): boolean {
-    return this.#round === round;
+  isCurrent(fanOut: WriteFanOut): boolean {
+    return this.#fanOut === fanOut;
   }
 
   get isCallerWaiting(): boolean {
     return this.#answered === undefined;
   }
 
-  // When the write fails.
-
   get deadlineMs(): number {
     return this.#request.deadlineMs;
   }
+
+  // When the write fails.
 
   onDeadline(): void {
     this.#giveUp("deadline", "the deadline passed");
@@ -278,7 +275,7 @@ class WriteFlow implements TimedRequest, WriteRoundListener, OutdoneWrite {
   #onNotMinted(failure: Exclude<MintStaged, { type: "minted" }>): void {
     const { self } = this.#ports.replicas;
     const role = this.#mintsAsPrimary ? "primary" : "fallback";
-    this.#round.quorum.add({ node: self, role, type: failure.type });
+    this.#fanOut.quorum.add({ node: self, role, type: failure.type });
     if (failure.type === "lost") {
       this.#giveUp("unreachable", `${self}: ${failure.reason}`);
       return;
@@ -289,7 +286,7 @@ class WriteFlow implements TimedRequest, WriteRoundListener, OutdoneWrite {
       this.#mintUnderAnotherRing(epoch, detail);
     } else if (!isRequestFault(reason)) {
       this.#giveUp(reason, `${self}: ${detail}`);
-    } else if (this.#round.quorum.mayBeStored) {
+    } else if (this.#fanOut.quorum.mayBeStored) {
       // The write was minted and sent before (see `restamp`), so it is in doubt.
       this.#giveUp("unreachable", `${self}: ${detail}`);
     } else {
@@ -299,7 +296,7 @@ class WriteFlow implements TimedRequest, WriteRoundListener, OutdoneWrite {
 
   /** Answers that W cannot be reached: `failed` if it is certain that nothing was written, otherwise `inDoubt`. */
   #giveUp(reason: FailureReason, why: string): void {
-    const { quorum, failures } = this.#round;
+    const { quorum, failures } = this.#fanOut;
     const { required, received } = quorum.progress;
     const because = [why, ...failures].join("; ");
     if (quorum.verdict === "failed") {
@@ -323,29 +320,29 @@ class WriteFlow implements TimedRequest, WriteRoundListener, OutdoneWrite {
       // After `ok`, this is a restamp. It must go on, or the acknowledged write would lose to a future stamp.
       if (!this.isCallerWaiting && this.#answered !== "ok") return;
       if (agreed) {
-        this.#round = this.#newRound();
-        this.#mint();
+        this.#fanOut = this.#newFanOut();
+        this.#askOwnShard();
       } else {
         this.#giveUp("epoch", detail);
       }
     });
   }
 
-  /** If the replica had the older ring, it alone is asked again. Otherwise a new round asks all nodes. */
+  /** If the replica had the older ring, it alone is asked again. Otherwise a new fan-out asks all nodes. */
   onOtherEpoch(
-    round: WriteRound,
+    fanOut: WriteFanOut,
     node: NodeId,
     epoch: number,
-    then: (agreed: boolean) => void,
+    resume: (agreed: boolean) => void,
   ): void {
-    if (!this.isCurrent(round)) return;
+    if (!this.isCurrent(fanOut)) return;
     this.#agreement.seek(node, epoch, this.#replicationDeadlineMs, (agreed) => {
-      if (!this.isCurrent(round)) return;
-      const next = this.#newRound();
-      if (!agreed || next.placement.epoch === round.placement.epoch) {
-        then(agreed);
+      if (!this.isCurrent(fanOut)) return;
+      const next = this.#newFanOut();
+      if (!agreed || next.placement.epoch === fanOut.placement.epoch) {
+        resume(agreed);
       } else {
-        this.#round = next;
+        this.#fanOut = next;
         next.replicate(this.#minted!);
         this.#evaluate();
       }
@@ -354,9 +351,9 @@ class WriteFlow implements TimedRequest, WriteRoundListener, OutdoneWrite {
 
   // When an `lww` write has lost to a stamp from the future. `OutdoneCopies` decides what follows.
 
-  onOutdone(round: WriteRound, node: NodeId, then: (counts: boolean) => void): void {
+  onOutdone(fanOut: WriteFanOut, node: NodeId, resume: (counts: boolean) => void): void {
     this.#outdoneCopies ??= new OutdoneCopies(this);
-    this.#outdoneCopies.settle(round, node, then);
+    this.#outdoneCopies.settle(fanOut, node, resume);
   }
 
   get minted(): Extract<MintStaged, { type: "minted" }> {
@@ -372,7 +369,7 @@ class WriteFlow implements TimedRequest, WriteRoundListener, OutdoneWrite {
     const restamp = { above, isAcknowledged: !this.isCallerWaiting };
     const again = { restamp, contextStamp, retry: true };
     this.#request = { ...this.#request, ...again };
-    this.#round = this.#newRound();
-    this.#mint();
+    this.#fanOut = this.#newFanOut();
+    this.#askOwnShard();
   }
 }

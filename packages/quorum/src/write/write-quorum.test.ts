@@ -35,7 +35,7 @@ test("a node that was asked and is silent leaves a doubt", () => {
   expect(write.verdict).toBe("inDoubt");
 });
 
-test("an earlier round that may have left it somewhere leaves a doubt", () => {
+test("an earlier fan-out that may have left it somewhere leaves a doubt", () => {
   expect(quorum(2, true).verdict).toBe("inDoubt");
 });
 

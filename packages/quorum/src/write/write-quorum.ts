@@ -19,9 +19,8 @@ export interface Acknowledgement {
 export type WriteVerdict = "ok" | "failed" | "inDoubt";
 
 /**
- * Decides when a write is complete (Dynamo §4.5): W distinct nodes of every group have it on disk. Pure. A recovering
- * replica counts like any other. The exception is a replica that has lost its disk and may have an old ring: a strict
- * write does not count it (`forStrictQuorum`).
+ * Decides when a write is complete (Dynamo §4.5): W distinct nodes of every group have it on disk. It only counts
+ * replies, and sends nothing.
  */
 export class WriteQuorum {
   readonly #tally: QuorumTally;
@@ -29,7 +28,7 @@ export class WriteQuorum {
   /** Number of nodes that were asked and may have the write. */
   #possibleHolders: number;
 
-  /** `mayBeStored`: an earlier round of this write, under another ring, may have stored it somewhere. */
+  /** `mayBeStored`: an earlier fan-out of this write, under another ring, may have stored it somewhere. */
   constructor(shape: QuorumShape, mayBeStored = false) {
     this.#tally = new QuorumTally(shape);
     this.#possibleHolders = mayBeStored ? 1 : 0;

@@ -6,10 +6,10 @@ import {
   type RoundNumber,
 } from "@coterie/versions";
 import type { AdoptEraCommand } from "../commands/collection-commands.ts";
-import { isRefused, type Refused, refused } from "../commands/refusal.ts";
+import { isRefused, type Refused, refused, WRONG_ERA } from "../commands/refusal.ts";
 import type { EraStore } from "../meta/era-store.ts";
-import { ringOfEpoch } from "../meta/ring-check.ts";
 import type { ShardMeta } from "../meta/shard-meta.ts";
+import { ringOfEpoch } from "../ring/ring-check.ts";
 import { partitionRange } from "../row-format/row-key.ts";
 import type { OrderedTransaction } from "../store/ordered-store.ts";
 import { discardPartition, type PartitionIndexes } from "./discard.ts";
@@ -19,7 +19,7 @@ import { discardPartition, type PartitionIndexes } from "./discard.ts";
  * that writes them. Versions from before the last closed round are refused. If a node hears of a closed round whose
  * sweep it has missed, its rows and hints of the partition may be old. It then discards all of them, and recovers the
  * partition. (If it hears of that round from a hint, it just refuses the hint.) See "Eras keep old versions out" in
- * docs/deletes-and-repair.md.
+ * docs/deletes.md.
  */
 export class EraGuard {
   readonly #eraStore: EraStore;
@@ -33,34 +33,37 @@ export class EraGuard {
   }
 
   /**
-   * Admits versions of an era into a row, to be merged or minted there, or returns why not. If their era shows that
-   * this node has missed a closed round, it first discards its rows and hints of the partition.
+   * Checks the era of versions that are to be merged or minted into a row, and refuses them if they are too old.
+   * Otherwise this node adopts the last closed round that they name. If it has missed that round, this discards all its
+   * rows and hints of the partition.
    */
-  admitRow(
+  checkAndAdopt(
     transaction: OrderedTransaction,
     partition: number,
     theirs: Era = FIRST_ERA,
   ): Refused | undefined {
     const ours = this.#eraStore.current(partition);
-    if (predatesClosedRound(theirs, ours)) return outdated(partition, theirs, ours);
+    if (predatesClosedRound(theirs, ours)) return refusedAsTooOld(partition, theirs, ours);
     this.#adoptClosedRound(transaction, partition, theirs.collected);
     return undefined;
   }
 
   /**
-   * Admits versions of an era as a hint, or returns why not: the versions are too old, or this node has missed a round.
-   * If the versions are older than its last sweep, it takes back its answer to that sweep. Then the round cannot be
-   * closed, and nobody deletes in it. See "Old hints can stop a round" in docs/deletes-and-repair.md.
+   * Checks versions that are to be kept as a hint. Refuses them if they are too old, or if this node has missed a
+   * round. If the versions are older than its last sweep, it takes back its answer to that sweep. Then the round cannot
+   * be closed, and nobody deletes in it. See "Hints and rounds" in docs/deletes.md.
    */
-  admitHint(
+  checkHint(
     transaction: OrderedTransaction,
     partition: number,
     theirs: Era = FIRST_ERA,
   ): Refused | undefined {
     const ours = this.#eraStore.current(partition);
-    const isNodeBehind = hasMissedRound(ours, theirs);
+    const isNodeBehind = hasMissedRound(ours, theirs.collected);
     if (isNodeBehind || predatesClosedRound(theirs, ours)) {
-      return isNodeBehind ? behind(partition, theirs) : outdated(partition, theirs, ours);
+      return isNodeBehind
+        ? refusedAsBehind(partition, theirs)
+        : refusedAsTooOld(partition, theirs, ours);
     }
     if (theirs.swept < ours.swept) this.#eraStore.voidRound(transaction, partition);
     return undefined;
@@ -71,15 +74,15 @@ export class EraGuard {
     transaction: OrderedTransaction,
     { partition, swept, collected, gainedIn }: AdoptEraCommand,
   ): Refused | undefined {
-    const installedRing = gainedIn === undefined ? undefined : ringOfEpoch(this.#meta, gainedIn);
-    if (installedRing !== undefined) {
-      if (isRefused(installedRing)) return installedRing;
-      const { phase } = installedRing.ring.record;
+    const shardRing = gainedIn === undefined ? undefined : ringOfEpoch(this.#meta, gainedIn);
+    if (shardRing !== undefined) {
+      if (isRefused(shardRing)) return shardRing;
+      const { phase } = shardRing.ring.record;
       if (phase !== "joining") return refused("epoch", `nobody gains anything: it is ${phase}`);
     }
     this.#adoptClosedRound(transaction, partition, collected);
     const ours = this.#eraStore.current(partition);
-    if (installedRing !== undefined && swept > ours.swept) {
+    if (shardRing !== undefined && swept > ours.swept) {
       this.#eraStore.stage(transaction, partition, { swept, collected: ours.collected });
     }
     return undefined;
@@ -96,7 +99,7 @@ export class EraGuard {
   ): void {
     const ours = this.#eraStore.current(partition);
     if (lastClosed <= ours.collected) return;
-    if (ours.swept < lastClosed) {
+    if (hasMissedRound(ours, lastClosed)) {
       this.#discardAndRecover(transaction, partition, lastClosed);
       return;
     }
@@ -111,7 +114,7 @@ export class EraGuard {
     partition: number,
     lastClosed: RoundNumber,
   ): void {
-    const { ring, self } = this.#meta.installedRing!;
+    const { ring, self } = this.#meta.shardRing!;
     const { partitions, phase, owners } = ring.record;
     const isNew = phase === "joining" && owners.every(({ id }) => id !== self);
     // A new owner that holds nothing yet has lost nothing, and copies the partition anyway.
@@ -133,16 +136,16 @@ function holdsAnything(
   return spaces.some((space) => transaction.range(space, from, to, 1).length > 0);
 }
 
-function outdated(partition: number, theirs: Era, ours: Era): Refused {
+function refusedAsTooOld(partition: number, theirs: Era, ours: Era): Refused {
   return refused(
-    "collected",
+    WRONG_ERA,
     `it was read before collection round ${Math.max(ours.collected, theirs.collected)} of partition ${partition}, which is closed`,
   );
 }
 
-function behind(partition: number, theirs: Era): Refused {
+function refusedAsBehind(partition: number, theirs: Era): Refused {
   return refused(
-    "collected",
+    WRONG_ERA,
     `this node has missed collection round ${theirs.collected} of partition ${partition}, so it cannot keep hints of it yet`,
   );
 }

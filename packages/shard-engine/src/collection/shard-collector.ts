@@ -15,15 +15,15 @@ import {
   type Collected,
   type CollectionAnswer,
   type CollectionQuestion,
-  type CollectRowsCommand,
+  type DeleteCommand,
   isDeletable,
   type RoundCommand,
-  type SweepPartitionCommand,
+  type SweepCommand,
 } from "../commands/collection-commands.ts";
-import { isRefused, type Refused, refused } from "../commands/refusal.ts";
+import { isRefused, type Refused, refused, WRONG_ERA } from "../commands/refusal.ts";
 import type { EraStore } from "../meta/era-store.ts";
-import { ringOfEpoch } from "../meta/ring-check.ts";
 import type { ShardMeta } from "../meta/shard-meta.ts";
+import { ringOfEpoch } from "../ring/ring-check.ts";
 import { getRow } from "../row-format/held-row.ts";
 import { encodeRow } from "../row-format/row-codec.ts";
 import { partitionOfRow, partitionRange } from "../row-format/row-key.ts";
@@ -54,8 +54,8 @@ export class ShardCollector {
   /** Answers from the committed rows: which rows may be collected, or the vote. */
   answer(transaction: OrderedTransaction, question: CollectionQuestion): CollectionAnswer {
     const { meta, clock } = this.#parts;
-    const installedRing = ringOfEpoch(meta, question.epoch);
-    if (isRefused(installedRing)) return installedRing;
+    const shardRing = ringOfEpoch(meta, question.epoch);
+    if (isRefused(shardRing)) return shardRing;
     const { partition } = question;
     if (question.type === "vote") return this.#vote(transaction, partition, question.rows);
     const range = partitionRange(partition, meta.partitions);
@@ -64,22 +64,22 @@ export class ShardCollector {
 
   /** Carries out one of the steps after the vote. A round must begin and end under the same stable ring. */
   stage(transaction: OrderedTransaction, command: RoundCommand): Collected | Accepted | Refused {
-    const installedRing = ringOfEpoch(this.#parts.meta, command.epoch);
-    if (isRefused(installedRing)) return installedRing;
-    const { phase } = installedRing.ring.record;
+    const shardRing = ringOfEpoch(this.#parts.meta, command.epoch);
+    if (isRefused(shardRing)) return shardRing;
+    const { phase } = shardRing.ring.record;
     if (phase !== "stable") return refused("epoch", "a ring change is on its way");
     switch (command.type) {
-      case "sweepPartition":
+      case "sweep":
         return this.#sweep(transaction, command);
-      case "closeRound":
+      case "close":
         return this.#close(transaction, command) ?? ACCEPTED;
-      case "collectRows":
-        // Closing again checks that the sweep still holds here. A leader of release 0.1.0 has not closed the round yet.
+      case "delete":
+        // Closing once more checks that the sweep still holds here.
         return this.#close(transaction, command) ?? this.#delete(transaction, command);
     }
   }
 
-  /** Step 1: says of each row whether this shard has it exactly as the leader has it. */
+  /** The vote: says of each row whether this shard has it exactly as the leader has it. */
   #vote(
     transaction: OrderedTransaction,
     partition: number,
@@ -97,21 +97,18 @@ export class ShardCollector {
   }
 
   /**
-   * Step 2: stores the number and the id of the round, if this node has nothing that could bring back a collected row:
-   * no old copy of its disk, and no hints. `CollectionParticipant` has checked that it has no leftovers.
+   * The sweep: stores the number and the id of the round, if this node has nothing that could bring back a collected
+   * row: no old copy of its disk, and no hints. `CollectionParticipant` has checked that it has no leftovers.
    */
-  #sweep(transaction: OrderedTransaction, command: SweepPartitionCommand): Accepted | Refused {
-    const { partition, round: roundId, swept: roundNumber, actor: actorAtVote } = command;
+  #sweep(transaction: OrderedTransaction, command: SweepCommand): Accepted | Refused {
+    const { partition, roundId, roundNumber, lastClosed, actorAtVote } = command;
     const { meta, eraStore, hints } = this.#parts;
     const ours = eraStore.current(partition);
     // This sweep was answered before, and that answer was lost. The hints were checked then, so the answer still holds.
     if (ours.swept === roundNumber && eraStore.currentRoundId(partition) === roundId)
       return ACCEPTED;
-    if (hasMissedRound(ours, command)) {
-      return refused(
-        "collected",
-        `it has missed collection ${command.collected} of partition ${partition}`,
-      );
+    if (hasMissedRound(ours, lastClosed)) {
+      return refused(WRONG_ERA, `it has missed collection ${lastClosed} of partition ${partition}`);
     }
     if (actorAtVote !== undefined && actorAtVote !== this.#parts.actor()) {
       return refused("recovering", "it was restarted since it voted");
@@ -120,7 +117,7 @@ export class ShardCollector {
       return refused("recovering", `it is recovering partition ${partition}`);
     }
     if (roundNumber <= ours.swept) {
-      return refused("collected", `it has answered round ${ours.swept} of partition ${partition}`);
+      return refused(WRONG_ERA, `it has answered round ${ours.swept} of partition ${partition}`);
     }
     const { from, to } = partitionRange(partition, meta.partitions);
     const [hint] = transaction.range("hints", from, to, 1);
@@ -132,15 +129,15 @@ export class ShardCollector {
     return ACCEPTED;
   }
 
-  /** Step 3: closes the round that this node was swept for. From now on, `EraGuard` refuses older versions. */
+  /** The close: from now on, `EraGuard` refuses versions that were read before the sweep of this round. */
   #close(
     transaction: OrderedTransaction,
-    { partition, round: roundId }: RoundCommand,
+    { partition, roundId }: RoundCommand,
   ): Refused | undefined {
     const { meta, eraStore } = this.#parts;
     if (eraStore.currentRoundId(partition) !== roundId) {
       return refused(
-        "collected",
+        WRONG_ERA,
         `it has not answered this round's sweep of partition ${partition}, or no longer holds to it`,
       );
     }
@@ -152,8 +149,8 @@ export class ShardCollector {
     return undefined;
   }
 
-  /** Step 4: deletes or folds the rows. */
-  #delete(transaction: OrderedTransaction, { partition, rows }: CollectRowsCommand): Collected {
+  /** The delete: removes the rows of deleted keys, and shortens the clocks of the others. */
+  #delete(transaction: OrderedTransaction, { partition, rows }: DeleteCommand): Collected {
     const done = { deleted: 0, folded: 0, kept: 0 };
     for (const each of rows) {
       const isHere = partitionOfRow(each.row, this.#parts.meta.partitions) === partition;

@@ -3,24 +3,29 @@ import type { ActorId } from "@coterie/vector-clock";
 import type { Era, RoundNumber } from "@coterie/versions";
 import type { Refused } from "./refusal.ts";
 
+/** What all steps of one collection round have in common. */
+export interface RoundIdentity {
+  /** The epoch of the stable ring under which the round runs. */
+  readonly epoch: number;
+  readonly partition: number;
+  readonly roundId: RoundId;
+}
+
 /**
  * The sweep of a collection round at one owner. Everything that the owner reads, mints or keeps of the partition from
  * now on belongs to this round. Refused while it keeps hints of the partition or is recovering it.
  */
-export interface SweepPartitionCommand {
-  readonly type: "sweepPartition";
-  readonly epoch: number;
-  readonly partition: number;
-  readonly round: RoundId;
-  /** The number of the round. It is higher than every sweep that a primary has answered for this partition. */
-  readonly swept: RoundNumber;
+export interface SweepCommand extends RoundIdentity {
+  readonly type: "sweep";
+  /** It is higher than every sweep that a primary has answered for this partition. */
+  readonly roundNumber: RoundNumber;
   /** The last closed round that any primary knows. */
-  readonly collected: RoundNumber;
+  readonly lastClosed: RoundNumber;
   /**
    * The actor that minted at this node when it voted. If another process has started since, its disk may be an older
    * copy, so it refuses. Undefined if the node had no vote.
    */
-  readonly actor?: string | undefined;
+  readonly actorAtVote?: string | undefined;
 }
 
 /**
@@ -57,22 +62,13 @@ export type Candidate = CollectableRow & {
 };
 
 /** Closes a round at an owner that has answered its sweep. The owner refuses older versions from now on. */
-interface CloseRoundCommand {
-  readonly type: "closeRound";
-  readonly epoch: number;
-  readonly partition: number;
-  readonly round: RoundId;
+interface CloseCommand extends RoundIdentity {
+  readonly type: "close";
 }
 
-/**
- * The last step of a round, at a primary: deletes or folds the rows that have not changed since the vote. It closes the
- * round as well, for leaders of release 0.1.0, which have no step for that.
- */
-export interface CollectRowsCommand {
-  readonly type: "collectRows";
-  readonly epoch: number;
-  readonly partition: number;
-  readonly round: RoundId;
+/** The last step of a round, at a primary: deletes or folds the rows that have not changed since the vote. */
+export interface DeleteCommand extends RoundIdentity {
+  readonly type: "delete";
   readonly rows: readonly CollectableRow[];
 }
 
@@ -95,7 +91,7 @@ export interface AdoptEraCommand {
 }
 
 /** The steps of a round that change something. The vote is a `CollectionQuestion`. */
-export type RoundCommand = SweepPartitionCommand | CloseRoundCommand | CollectRowsCommand;
+export type RoundCommand = SweepCommand | CloseCommand | DeleteCommand;
 
 export type CollectionCommand = RoundCommand | AdoptEraCommand;
 

@@ -12,12 +12,12 @@ export interface LinearizableProposal {
 }
 
 /** What a coordinator asks a replica in the two phases of a round. */
-export type RoundRequest =
+export type PaxosRequest =
   | { readonly type: "prepare"; readonly ballot: Ballot }
   | { readonly type: "accept"; readonly proposal: LinearizableProposal };
 
 /** What a replica answers in a round. */
-export type RoundReply =
+export type PaxosReply =
   | {
       readonly type: "promise";
       readonly accepted: LinearizableProposal | undefined;
@@ -82,7 +82,7 @@ export interface NoteDroppedKeysCommand {
 /** The vote in the open transaction. It counts when `CommitResult` says that it is durable. */
 export interface Voted {
   readonly type: "voted";
-  readonly reply: RoundReply;
+  readonly reply: PaxosReply;
 }
 
 export interface ReadLinearizableCommand extends OfLinearizableKey {

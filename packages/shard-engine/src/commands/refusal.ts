@@ -3,14 +3,14 @@ import { StorageError } from "../store/ordered-store.ts";
 /**
  * Why a shard has written or read nothing.
  * - `epoch`: the command and the shard have different rings. The nodes must agree before the next attempt.
- * - `notOwner`: this node is no primary of the partition under its ring.
+ * - `NOT_PRIMARY`: this node is not a primary of the partition under its ring.
  * - `storage`: the disk has failed or is full, or the data is damaged.
  * - `overloaded`: the queue is full.
  * - `invalid`: the bytes cannot be decoded, or the command makes no sense.
  * - `contextFromFuture`: the context covers writes of this process that were never made.
  * - `drift`: the stamp would be too far ahead of this node's clock (`lww`).
  * - `siblingLimit`, `valueLimit`: the write exceeds a limit for clients.
- * - `collected`: the versions may bring back what a collection round has deleted (see `Era`). As the answer to a step
+ * - `WRONG_ERA`: the versions may bring back what a collection round has deleted (see `Era`). As the answer to a step
  *   of a round: this node has missed an earlier round, has not answered this round's sweep, or has already answered a
  *   later one.
  * - `recovering`: a collection round must wait, because the shard recovers the partition or was restarted since it
@@ -20,7 +20,7 @@ import { StorageError } from "../store/ordered-store.ts";
  */
 export type RefusalReason =
   | "epoch"
-  | "notOwner"
+  | typeof NOT_PRIMARY
   | "storage"
   | "overloaded"
   | "invalid"
@@ -28,10 +28,14 @@ export type RefusalReason =
   | "drift"
   | "siblingLimit"
   | "valueLimit"
-  | "collected"
+  | typeof WRONG_ERA
   | "recovering"
   | "hints"
   | "closed";
+
+// Programs of release 0.1.0 compare reasons with these two strings.
+export const NOT_PRIMARY = "notOwner";
+export const WRONG_ERA = "collected";
 
 export interface Refused {
   readonly type: "refused";
@@ -42,7 +46,7 @@ export interface Refused {
   readonly epoch: number;
 }
 
-/** A refusal of the open transaction. The engine sets its epoch. */
+/** Makes a refusal with the epoch 0. Only the reason `epoch` needs the true one, which `ShardEngine` fills in. */
 export function refused(reason: RefusalReason, detail: string): Refused {
   return { type: "refused", reason, detail, epoch: 0 };
 }

@@ -4,6 +4,7 @@ import type { Dot } from "@coterie/vector-clock";
 import type { Era, Mode, ValueEncoding, WriteContent } from "@coterie/versions";
 import type { StorageErrorKind } from "../store/ordered-store.ts";
 import type { Collected, CollectionCommand } from "./collection-commands.ts";
+import type { FallbackRead, FormerRoundCommand } from "./former-commands.ts";
 import type {
   ClearLinearizableCommand,
   NoteDroppedKeysCommand,
@@ -163,19 +164,18 @@ export type WriteCommand =
   | PutMetaCommand
   | RecoveryCommand
   | CollectionCommand
+  | FormerRoundCommand
   | WriteLinearizableCommand
   | ClearLinearizableCommand
   | NoteDroppedKeysCommand;
 
 /** Reads one row. */
-export interface ReadCommand {
+export interface ReadCommand extends FallbackRead {
   readonly epoch: number;
   readonly row: RowKey;
   readonly bucket: BucketRules;
   /** `causality`: only the context and the dots (`causalityOf`), without values. */
   readonly want: "versions" | "causality";
-  /** This node is asked as a fallback: it answers with its hint of the row. */
-  readonly standIn?: boolean | undefined;
 }
 
 /** Reads hints in the order of their rows. */

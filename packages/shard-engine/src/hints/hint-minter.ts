@@ -6,9 +6,9 @@ import { isRefused, type Refused } from "../commands/refusal.ts";
 import type { MintCommand, Minted } from "../commands/shard-commands.ts";
 import type { EraStore } from "../meta/era-store.ts";
 import type { ShardMeta } from "../meta/shard-meta.ts";
+import { addChangesToRow } from "../rows/add-changes-to-row.ts";
+import { addWriteToRow, type RowLimits } from "../rows/add-write-to-row.ts";
 import { DotMinter } from "../rows/dot-minter.ts";
-import { mintChanges } from "../rows/mint-changes.ts";
-import { mintRow, type RowLimits } from "../rows/mint-row.ts";
 import type { OrderedTransaction } from "../store/ordered-store.ts";
 import type { HintGuard, HintStore } from "./hint-store.ts";
 
@@ -47,7 +47,7 @@ export class HintMinter {
     const { row, bucket } = command;
     const held = hints.held(transaction, row);
     const stored = held && { ...held, n: bucket.n };
-    const write = command.isUpdate === true ? mintChanges : mintRow;
+    const write = command.isUpdate === true ? addChangesToRow : addWriteToRow;
     const minter = this.#openMinter(transaction);
     const keepsWriteTimes = allowsWriteTimes(ring.record);
     const written = write(command, stored, { minter, hybridClock, limits, keepsWriteTimes });
@@ -55,7 +55,7 @@ export class HintMinter {
     const { dot, versions } = written;
     const isUnchanged = written.type === "unchanged";
     const full = hints.put(transaction, row, {
-      intendedFor: listNodeIds(ring.oldAndNewPrimaries(partition, bucket.n)),
+      intendedFor: listNodeIds(ring.allPrimaries(partition, bucket.n)),
       versions,
       ownDot: isUnchanged && held !== undefined ? held.ownDot : dot,
     });

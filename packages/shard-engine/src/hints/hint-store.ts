@@ -17,7 +17,7 @@ import {
   encodeVersions,
   mergeVersions,
 } from "@coterie/versions";
-import { isRefused, type Refused, refused } from "../commands/refusal.ts";
+import { isRefused, NOT_PRIMARY, type Refused, refused } from "../commands/refusal.ts";
 import type {
   DropHintCommand,
   HintScan,
@@ -28,8 +28,8 @@ import type {
   Staged,
 } from "../commands/shard-commands.ts";
 import type { EraStore } from "../meta/era-store.ts";
-import { ringOfEpoch } from "../meta/ring-check.ts";
 import type { ShardMeta } from "../meta/shard-meta.ts";
+import { ringOfEpoch } from "../ring/ring-check.ts";
 import { decodeFoundRow, encodeRow, type StoredRow } from "../row-format/row-codec.ts";
 import { partitionOfRow } from "../row-format/row-key.ts";
 import { entriesOf, successor } from "../store/entries-of.ts";
@@ -40,7 +40,7 @@ const FIRST_KEY = new Uint8Array();
 
 /** The part of `EraGuard` that hints need. */
 export interface HintGuard {
-  admitHint(
+  checkHint(
     transaction: OrderedTransaction,
     partition: number,
     theirs: Era | undefined,
@@ -99,15 +99,15 @@ export class HintStore {
     { epoch, row, era }: Pick<KeepHintCommand, "epoch" | "row" | "era">,
     eraGuard: HintGuard,
   ): { readonly ring: RingView; readonly partition: number } | Refused {
-    const installedRing = ringOfEpoch(this.#meta, epoch);
-    if (isRefused(installedRing)) return installedRing;
-    const { ring, self } = installedRing;
+    const shardRing = ringOfEpoch(this.#meta, epoch);
+    if (isRefused(shardRing)) return shardRing;
+    const { ring, self } = shardRing;
     if (!ring.mayKeepHints(self)) {
       const detail = `${self} keeps no hints: it does not own partitions, or may lose them in the current ring change`;
-      return refused("notOwner", detail);
+      return refused(NOT_PRIMARY, detail);
     }
     const partition = partitionOfRow(row, ring.record.partitions);
-    return eraGuard.admitHint(transaction, partition, era) ?? { ring, partition };
+    return eraGuard.checkHint(transaction, partition, era) ?? { ring, partition };
   }
 
   keep(transaction: OrderedTransaction, command: KeepHintCommand, eraGuard: HintGuard): Staged {
@@ -184,8 +184,8 @@ export class HintStore {
 
   /** Answers a sloppy read on a fallback with the hint of the row. */
   read(transaction: OrderedTransaction, { epoch, row, want }: ReadCommand): ReadResult {
-    const installedRing = ringOfEpoch(this.#meta, epoch);
-    if (isRefused(installedRing)) return installedRing;
+    const shardRing = ringOfEpoch(this.#meta, epoch);
+    if (isRefused(shardRing)) return shardRing;
     const value = transaction.get("hints", row);
     const held = value === undefined ? undefined : decodeHint(row, value)?.versions;
     const versions = held !== undefined && want === "causality" ? causalityOf(held) : held;
@@ -240,8 +240,8 @@ export class HintStore {
   }
 
   #eraOf(row: RowKey): Pick<KeptHint, "era"> {
-    const { installedRing } = this.#meta;
-    if (installedRing === undefined) return {};
+    const { shardRing } = this.#meta;
+    if (shardRing === undefined) return {};
     const era = this.#eraStore.committed(partitionOfRow(row, this.#meta.partitions));
     return era === undefined ? {} : { era };
   }

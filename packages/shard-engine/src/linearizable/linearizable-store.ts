@@ -12,7 +12,7 @@ import type {
   ScannedLinearizableKey,
   WriteLinearizableCommand,
 } from "../commands/linearizable-commands.ts";
-import { isRefused, type Refused, refused } from "../commands/refusal.ts";
+import { isRefused, NOT_PRIMARY, type Refused, refused } from "../commands/refusal.ts";
 import type { Staged } from "../commands/shard-commands.ts";
 import type { ShardMeta } from "../meta/shard-meta.ts";
 import { partitionOfRow, partitionRange, partitionsOfDamagedKey } from "../row-format/row-key.ts";
@@ -114,8 +114,8 @@ export class LinearizableStore {
   /** Reads committed linearizable keys for another replica, which takes them as copies. */
   scan(transaction: OrderedTransaction, command: LinearizableScan): LinearizableScanResult {
     const { partition, epoch, from, limit, want, n, evenRecovering = false } = command;
-    const { installedRing } = this.#meta;
-    if (installedRing === undefined) return this.#abstained(OTHER_EPOCH);
+    const { shardRing } = this.#meta;
+    if (shardRing === undefined) return this.#abstained(OTHER_EPOCH);
     const keys: ScannedLinearizableKey[] = [];
     let bytes = 0;
     let passed = 0;
@@ -130,7 +130,7 @@ export class LinearizableStore {
       }
       const held = decodeLinearizableRow(key, value);
       if (held === undefined) return DAMAGED;
-      const isWanted = installedRing.primaryOf.has(partition, held.n) && (n ?? held.n) === held.n;
+      const isWanted = shardRing.primaryOf.has(partition, held.n) && (n ?? held.n) === held.n;
       if (!isWanted || held.accepted === undefined) {
         passed++;
         if (isWanted) promisedOnly++;
@@ -156,10 +156,10 @@ export class LinearizableStore {
   /** Deletes linearizable keys of a partition: see `ClearLinearizableCommand`. */
   clear(transaction: OrderedTransaction, command: ClearLinearizableCommand): Staged {
     const { partition, epoch, which } = command;
-    const { installedRing } = this.#meta;
-    if (installedRing === undefined || !LINEARIZABLE_RULES.isOneRound(epoch, this.#meta.epoch))
+    const { shardRing } = this.#meta;
+    if (shardRing === undefined || !LINEARIZABLE_RULES.isOneRound(epoch, this.#meta.epoch))
       return this.#abstained(OTHER_EPOCH);
-    const isStable = installedRing.ring.record.phase === "stable";
+    const isStable = shardRing.ring.record.phase === "stable";
     const range = partitionRange(partition, this.#meta.partitions);
     deleteWhere(transaction, this.#meta, range, (held, row) => {
       if (held === undefined) {
@@ -167,7 +167,7 @@ export class LinearizableStore {
         return which === "damaged";
       }
       if (which === "damaged") return false;
-      if (!installedRing.primaryOf.has(partition, held.n)) return isStable;
+      if (!shardRing.primaryOf.has(partition, held.n)) return isStable;
       return held.accepted === undefined && LINEARIZABLE_RULES.epochOf(held.promised) < epoch;
     });
     return { type: "accepted" };
@@ -207,13 +207,13 @@ export class LinearizableStore {
     row,
     n,
   }: Pick<WriteLinearizableCommand, "epoch" | "row" | "n">): number | Refused {
-    const { installedRing } = this.#meta;
-    if (installedRing === undefined || !LINEARIZABLE_RULES.isOneRound(epoch, this.#meta.epoch))
+    const { shardRing } = this.#meta;
+    if (shardRing === undefined || !LINEARIZABLE_RULES.isOneRound(epoch, this.#meta.epoch))
       return this.#abstained(OTHER_EPOCH);
     const partition = partitionOfRow(row, this.#meta.partitions);
-    if (installedRing.primaryOf.has(partition, n)) return partition;
-    const sentence = `${installedRing.self} is none of the ${n} primaries of partition ${partition} in epoch ${epoch}`;
-    return refused("notOwner", sentence);
+    if (shardRing.primaryOf.has(partition, n)) return partition;
+    const sentence = `${shardRing.self} is none of the ${n} primaries of partition ${partition} in epoch ${epoch}`;
+    return refused(NOT_PRIMARY, sentence);
   }
 
   /**
@@ -285,9 +285,9 @@ export function discardBeforeGain(
   after: RingView,
   self: NodeId,
 ): void {
-  const { installedRing, shard, shards } = meta;
+  const { shardRing, shard, shards } = meta;
   const { linearizable = [], phase, change, partitions } = after.record;
-  const isBegun = installedRing?.ring.record.change?.id === change?.id;
+  const isBegun = shardRing?.ring.record.change?.id === change?.id;
   if (linearizable.length === 0 || phase !== "joining" || isBegun) return;
   const ns = new Set(linearizable.map(({ n }) => n));
   for (let partition = shard; partition < partitions; partition += shards) {

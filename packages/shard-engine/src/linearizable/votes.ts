@@ -1,8 +1,8 @@
 import { answer, type Ballot, compareBallots, NO_BALLOT } from "@coterie/caspaxos";
 import type {
   LinearizableProposal,
-  RoundReply,
-  RoundRequest,
+  PaxosReply,
+  PaxosRequest,
 } from "../commands/linearizable-commands.ts";
 import { LINEARIZABLE_RULES, type ReplicaStanding } from "./rules.ts";
 
@@ -20,7 +20,7 @@ export const EMPTY_LINEARIZABLE_ROW: LinearizableRow = { promised: NO_BALLOT, ac
  * the reply says is in the store already, or will be with the open transaction.
  */
 export type Vote =
-  | { readonly type: "vote"; readonly row: LinearizableRow | undefined; readonly reply: RoundReply }
+  | { readonly type: "vote"; readonly row: LinearizableRow | undefined; readonly reply: PaxosReply }
   | Abstention;
 
 /** Why a replica says nothing. Nothing was written. */
@@ -36,7 +36,7 @@ const RECOVERING: Abstention = { type: "abstains", reason: "recovering" };
 /** Decides on a message of a round that was begun in `epoch`. */
 export function vote(
   row: LinearizableRow,
-  request: RoundRequest,
+  request: PaxosRequest,
   epoch: number,
   standing: ReplicaStanding,
 ): Vote {

@@ -1,3 +1,3 @@
-export { CachedStore } from "./cached-store.ts";
-export { CommittedRowCache, type CommittedRowCacheOptions } from "./committed-row-cache.ts";
+export { CachedStore } from "../cache/cached-store.ts";
+export { CommittedRowCache, type CommittedRowCacheOptions } from "../cache/committed-row-cache.ts";
 export { LocalMailbox, type LocalMailboxOptions } from "./local-mailbox.ts";

@@ -58,7 +58,7 @@ export class ShardMeta {
   readonly shard: number;
   readonly shards: number;
   readonly actors: ActorId[] = [];
-  #installedRing: ShardRing | undefined;
+  #shardRing: ShardRing | undefined;
   readonly #marks: RecoveryMarks;
   #linearizableKeys: number;
   /** The number of linearizable keys in the open transaction. */
@@ -75,7 +75,7 @@ export class ShardMeta {
     this.shards = shards;
     checkLayout(transaction, shard, shards);
     const record = getMeta(transaction, RING);
-    if (record !== undefined) this.#installedRing = decodeInstalled(record);
+    if (record !== undefined) this.#shardRing = decodeInstalled(record);
     for (const { key } of listMeta(transaction, ACTOR)) this.actors.push(key.slice(ACTOR.length));
     this.#marks = new RecoveryMarks(transaction, () => this.#ours());
     const count = getMeta(transaction, LINEARIZABLE_KEYS);
@@ -83,18 +83,18 @@ export class ShardMeta {
     this.#currentLinearizableKeys = this.#linearizableKeys;
   }
 
-  get installedRing(): ShardRing | undefined {
-    return this.#installedRing;
+  get shardRing(): ShardRing | undefined {
+    return this.#shardRing;
   }
 
   /** The epoch of the ring. 0 if none is installed. */
   get epoch(): number {
-    return this.#installedRing?.ring.record.epoch ?? 0;
+    return this.#shardRing?.ring.record.epoch ?? 0;
   }
 
   /** The number of partitions. 0 without a ring. */
   get partitions(): number {
-    return this.#installedRing?.ring.record.partitions ?? 0;
+    return this.#shardRing?.ring.record.partitions ?? 0;
   }
 
   /** Number of linearizable keys, with deleted ones that are not dropped yet. */
@@ -180,14 +180,14 @@ export class ShardMeta {
   stageRing(transaction: OrderedTransaction, self: NodeId, bytes: Uint8Array): void {
     const record = bytes.slice();
     const installed = ringOf(self, record);
-    if (featureLevelOf(installed) > featureLevelOf(this.#installedRing)) {
+    if (featureLevelOf(installed) > featureLevelOf(this.#shardRing)) {
       writeLayout(transaction, FORMAT_WITH_LEVEL, this.shard, this.shards);
     }
     const value = new ByteWriter(record.length + 80);
     value.block(encodeUtf8(self)).raw(record);
     putMeta(transaction, RING, value.finish());
     this.#staged.push(() => {
-      this.#installedRing = installed;
+      this.#shardRing = installed;
     });
   }
 
@@ -266,8 +266,8 @@ function writeLayout(
   putMeta(transaction, LAYOUT, layout.finish());
 }
 
-function featureLevelOf(installedRing: ShardRing | undefined): number {
-  return installedRing?.ring.record.featureLevel ?? 1;
+function featureLevelOf(shardRing: ShardRing | undefined): number {
+  return shardRing?.ring.record.featureLevel ?? 1;
 }
 
 function decodeInstalled(value: Uint8Array): ShardRing {

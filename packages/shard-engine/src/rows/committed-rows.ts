@@ -14,8 +14,8 @@ import type { DamagedRows } from "../leaves/damaged-rows.ts";
 import type { MerkleLeaves } from "../leaves/merkle-leaves.ts";
 import { droppedBefore } from "../linearizable/dropped-keys.ts";
 import type { EraStore } from "../meta/era-store.ts";
-import { partitionIfPrimary, ringOfEpoch } from "../meta/ring-check.ts";
 import type { ShardMeta } from "../meta/shard-meta.ts";
+import { partitionIfPrimary, ringOfEpoch } from "../ring/ring-check.ts";
 import { getRow } from "../row-format/held-row.ts";
 import { decodeFoundRow } from "../row-format/row-codec.ts";
 import { partitionRange } from "../row-format/row-key.ts";
@@ -56,8 +56,8 @@ export class CommittedRows {
    * The next rows of a partition. This node need not own it, because leftovers of a ring change are scanned as well.
    */
   scan(transaction: OrderedTransaction, command: ScanCommand): ScanResult {
-    const installedRing = ringOfEpoch(this.#meta, command.epoch);
-    if (isRefused(installedRing)) return installedRing;
+    const shardRing = ringOfEpoch(this.#meta, command.epoch);
+    if (isRefused(shardRing)) return shardRing;
     const { partition, leaves } = command;
     const range =
       leaves === undefined
@@ -77,8 +77,8 @@ export class CommittedRows {
   }
 
   merkle(transaction: OrderedTransaction, question: MerkleQuestion): MerkleAnswer {
-    const installedRing = ringOfEpoch(this.#meta, question.epoch);
-    if (isRefused(installedRing)) return installedRing;
+    const shardRing = ringOfEpoch(this.#meta, question.epoch);
+    if (isRefused(shardRing)) return shardRing;
     if (question.type === "empty") {
       const partitions = question.partitions.filter((each) => this.#isEmpty(transaction, each));
       return { type: "empty", partitions };

@@ -1,7 +1,7 @@
 import { isRefused, refused } from "../commands/refusal.ts";
 import type { DropDamagedCommand, DropRowCommand, Staged } from "../commands/shard-commands.ts";
-import { ringOfEpoch } from "../meta/ring-check.ts";
 import type { ShardMeta } from "../meta/shard-meta.ts";
+import { ringOfEpoch } from "../ring/ring-check.ts";
 import { getRow } from "../row-format/held-row.ts";
 import { partitionOfRow, partitionsOfDamagedKey } from "../row-format/row-key.ts";
 import type { OrderedTransaction } from "../store/ordered-store.ts";
@@ -23,9 +23,9 @@ export class RowDropper {
    */
   dropLeftover(transaction: OrderedTransaction, command: DropRowCommand): Staged {
     const { epoch, row, n, regained } = command;
-    const installedRing = ringOfEpoch(this.#meta, epoch);
-    if (isRefused(installedRing)) return installedRing;
-    const { ring, self } = installedRing;
+    const shardRing = ringOfEpoch(this.#meta, epoch);
+    if (isRefused(shardRing)) return shardRing;
+    const { ring, self } = shardRing;
     const held = getRow(transaction, row);
     if (held.state === "absent") return { type: "accepted" };
     if (held.stored === undefined) {

@@ -6,21 +6,21 @@ import { decodeVersions, type Era, encodeVersions } from "@coterie/versions";
 import { isRefused, type Refused, refused } from "../commands/refusal.ts";
 import type { MergeCommand, MintCommand, Minted, Staged } from "../commands/shard-commands.ts";
 import type { EraStore } from "../meta/era-store.ts";
-import { partitionIfPrimary } from "../meta/ring-check.ts";
 import type { ShardMeta } from "../meta/shard-meta.ts";
+import { partitionIfPrimary } from "../ring/ring-check.ts";
 import { getRow, type HeldRow } from "../row-format/held-row.ts";
 import { encodeRow, type StoredRow } from "../row-format/row-codec.ts";
 import type { OrderedTransaction } from "../store/ordered-store.ts";
+import { addChangesToRow } from "./add-changes-to-row.ts";
+import { addWriteToRow, type RowLimits, type RowUpdate } from "./add-write-to-row.ts";
 import type { RowIndexes } from "./delete-row.ts";
 import { DotMinter } from "./dot-minter.ts";
 import { mergeRow } from "./merge-row.ts";
-import { mintChanges } from "./mint-changes.ts";
-import { mintRow, type RowLimits, type RowMintResult } from "./mint-row.ts";
 import { outdoneVersion, restampOutdone } from "./outdone-version.ts";
 
 /** The part of `EraGuard` that writes of rows need. */
 interface RowGuard {
-  admitRow(
+  checkAndAdopt(
     transaction: OrderedTransaction,
     partition: number,
     theirs: Era | undefined,
@@ -38,7 +38,10 @@ const NO_ERA: { readonly era?: Era } = {};
 const SIBLINGS_MAX = 128;
 const VALUE_BYTES_MAX = 1 << 20;
 
-/** Writes rows: mints versions, and merges version sets. Its actor is durable before its first dot. */
+/**
+ * Writes the rows of one shard: `mint` at the coordinator of a write, and `merge` at the other replicas. It also holds
+ * the actor of the shard, which mints its first dot only after it is on disk.
+ */
 export class RowWriter {
   readonly #meta: ShardMeta;
   readonly #indexes: RowIndexes;
@@ -85,7 +88,7 @@ export class RowWriter {
     const partition = partitionIfPrimary(this.#meta, command);
     if (isRefused(partition)) return partition;
     if (this.#minter === undefined) return withoutActor();
-    const refusal = this.#eraGuard.admitRow(transaction, partition, command.era);
+    const refusal = this.#eraGuard.checkAndAdopt(transaction, partition, command.era);
     if (refusal !== undefined) return refusal;
     const held = getRow(transaction, command.row);
     const { hybridClock, limits } = this;
@@ -96,8 +99,8 @@ export class RowWriter {
       keepsWriteTimes: this.#keepsWriteTimes,
     };
     const written = command.isUpdate
-      ? mintChanges(command, held.stored, tools)
-      : mintRow(command, held.stored, tools);
+      ? addChangesToRow(command, held.stored, tools)
+      : addWriteToRow(command, held.stored, tools);
     if (written.type === "refused") return written;
     if (written.type === "versionAdded") {
       const { dot, versions } = written;
@@ -107,11 +110,11 @@ export class RowWriter {
     return this.#asMinted(written, recovering, partition);
   }
 
-  /** Merges another replica's version set into the row, after the same checks. */
+  /** Merges another replica's version set into the row, after the same checks. `mergeRow` does the work. */
   merge(transaction: OrderedTransaction, command: MergeCommand): Staged {
     const partition = partitionIfPrimary(this.#meta, command);
     if (isRefused(partition)) return partition;
-    const refusal = this.#eraGuard.admitRow(transaction, partition, command.era);
+    const refusal = this.#eraGuard.checkAndAdopt(transaction, partition, command.era);
     if (refusal !== undefined) return refusal;
     const held = getRow(transaction, command.row);
     const { stored } = held;
@@ -120,6 +123,7 @@ export class RowWriter {
     // Another process mints with our actor, for example because a machine image was started twice. So this process
     // stops using it.
     if (merged.actorCopied) this.#minter = undefined;
+    // Rare, and only in `lww`.
     const restamped = merged.changed ? this.#restamp(command, stored, merged.versions) : undefined;
     if (isRefused(restamped)) return restamped;
     const versions = restamped?.versions ?? merged.versions;
@@ -190,9 +194,9 @@ export class RowWriter {
     return { versions: encodeVersions(restampOutdone(outdone, row, dot)), dot };
   }
 
-  /** The shard's answer. Field by field, for speed (docs/decisions/0024). */
+  /** The answer of the shard. The fields are listed, because a spread is slower and this runs for every write. */
   #asMinted(
-    { type: outcome, versions, context, follows, stamp, dot, superseded }: RowMintResult,
+    { type: outcome, versions, context, follows, stamp, dot, superseded }: RowUpdate,
     recovering: boolean,
     partition: number,
   ): Minted {
@@ -204,8 +208,8 @@ export class RowWriter {
   }
 
   get #keepsWriteTimes(): boolean {
-    const { installedRing } = this.#meta;
-    return installedRing !== undefined && allowsWriteTimes(installedRing.ring.record);
+    const { shardRing } = this.#meta;
+    return shardRing !== undefined && allowsWriteTimes(shardRing.ring.record);
   }
 
   #era(partition: number): { readonly era?: Era } {

@@ -143,7 +143,7 @@ function primaryBeside(scene: AmbushScene, id: NodeId): NodeId | undefined {
   const { ring } = scene.cluster;
   const founder = scene.ids[0]!;
   const lists = Array.from({ length: ring.record.partitions }, (_, partition) =>
-    ring.oldAndNewPrimaries(partition, scene.bucket.n),
+    ring.allPrimaries(partition, scene.bucket.n),
   );
   const beside = lists.filter((list) => !list.includes(id)).flat();
   const able = [...new Set(beside)].filter((each) => each !== founder);

@@ -68,10 +68,10 @@ function isAtHome(
 
 async function ringBlockers(
   world: World,
-  { ring, reportCollector }: NonNullable<SimulatedMachine["storageNode"]>,
+  { ring, reportPoller }: NonNullable<SimulatedMachine["storageNode"]>,
 ): Promise<string[]> {
   if (ring === undefined) return [];
-  const reports = await world.until(reportCollector.collect(), ASK_MS);
+  const reports = await world.until(reportPoller.poll(), ASK_MS);
   const step = nextStep(ring, reports);
   if (step.type !== "wait") return [];
   return step.blockers.map(({ node, reason }) => `the ring waits for ${node}: ${reason}`);

@@ -249,7 +249,7 @@ export class SimulatedCluster {
   primaries(bucket: Bucket, key: string): readonly NodeId[] {
     const { ring } = this;
     const row = rowKey(bucket.name, encodeUtf8(key));
-    return ring.oldAndNewPrimaries(partitionOfRow(row, ring.record.partitions), bucket.n);
+    return ring.allPrimaries(partitionOfRow(row, ring.record.partitions), bucket.n);
   }
 
   /**

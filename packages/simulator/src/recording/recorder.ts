@@ -185,7 +185,7 @@ export class Recorder {
   #ringOf(atMs: number, ring: RingView): RecordedRing {
     const { epoch, phase, partitions } = ring.record;
     const primaries = [...this.#rowOf].map(
-      ([key, row]) => [key, ring.oldAndNewPrimaries(partitionOfRow(row, partitions), N)] as const,
+      ([key, row]) => [key, ring.allPrimaries(partitionOfRow(row, partitions), N)] as const,
     );
     return { atMs, epoch, phase, primaries: Object.fromEntries(primaries) };
   }

@@ -34,7 +34,7 @@ export const CHANGE_MUTATIONS: readonly Mutation[] = [
     { file: COLLECTION, title: "a node that missed a collection round and a ring change" },
     "a collection round closes at the primaries only, and nobody tells the other owners",
     edit("collection/collection-round.js", CLOSE, CLOSE.replace("owners", "primaries")),
-    edit("node/ring-changes/read-partition.js", ...PAGE_WITHOUT_ERA),
+    edit("node/ring/changes/read-partition.js", ...PAGE_WITHOUT_ERA),
     edit("node/collection/era-sync.js", "await this.#hear(era);", "await undefined;"),
   ),
   mutationShownBy(
@@ -52,7 +52,7 @@ export const CHANGE_MUTATIONS: readonly Mutation[] = [
       title: "a node that missed a collection round and gains the partition again",
     },
     "a new primary does not learn which collection rounds were closed before",
-    edit("node/ring-changes/read-partition.js", ...PAGE_WITHOUT_ERA),
+    edit("node/ring/changes/read-partition.js", ...PAGE_WITHOUT_ERA),
     edit("node/collection/era-sync.js", "await this.#hear(era);", "await undefined;"),
   ),
   mutationIn(
@@ -102,9 +102,9 @@ export const CHANGE_MUTATIONS: readonly Mutation[] = [
     RING_IN_AMBUSH,
     "a shard does not compare the epoch when it commits",
     edit(
-      "shard-engine/meta/ring-check.js",
-      "installedRing !== undefined && meta.epoch === epoch",
-      "installedRing !== undefined",
+      "shard-engine/ring/ring-check.js",
+      "shardRing !== undefined && meta.epoch === epoch",
+      "shardRing !== undefined",
     ),
   ),
   mutationIn(
@@ -143,7 +143,7 @@ export const CHANGE_MUTATIONS: readonly Mutation[] = [
     RING,
     "a node keeps the rows of a partition that it gave up",
     edit(
-      "node/ring-changes/leftover-remover.js",
+      "node/ring/changes/leftover-remover.js",
       "await this.#drop(rows, epoch);",
       "await undefined;",
     ),
@@ -152,7 +152,7 @@ export const CHANGE_MUTATIONS: readonly Mutation[] = [
     RING_IN_AMBUSH,
     "a phase of a ring change is in force before it is durable",
     edit(
-      "node/data-directory/node-facts.js",
+      "node/storage/node-facts.js",
       "await this.keepRingRegister(state);",
       'if (state.value.record.phase === "stable") await this.keepRingRegister(state);',
     ),

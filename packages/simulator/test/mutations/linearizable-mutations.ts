@@ -45,7 +45,7 @@ export const LINEARIZABLE_MUTATIONS: readonly Mutation[] = [
     LINEARIZABLE,
     "rule 4: a vote for a linearizable key is answered before it is durable",
     edit(
-      "node/linearizable/own-linearizable-keys.js",
+      "node/linearizable/linearizable-key-service.js",
       "const committed = await write.committed;",
       'const committed = { type: "committed" };',
     ),

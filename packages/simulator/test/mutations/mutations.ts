@@ -29,7 +29,7 @@ export const MUTATIONS: readonly Mutation[] = [
   mutation(
     "a put's context covers siblings that its writer has not seen",
     edit(
-      "shard-engine/rows/mint-row.js",
+      "shard-engine/rows/add-write-to-row.js",
       "context: encodeContext(minted.context)",
       "context: encodeContext(minted.set.context)",
     ),
@@ -37,7 +37,7 @@ export const MUTATIONS: readonly Mutation[] = [
   mutation(
     "a retry's context covers siblings that its writer has not seen",
     edit(
-      "shard-engine/rows/mint-row.js",
+      "shard-engine/rows/add-write-to-row.js",
       "unchanged(stored, alreadyStored, known,",
       "unchanged(stored, alreadyStored, { ...known, context: set.context },",
     ),
@@ -45,7 +45,7 @@ export const MUTATIONS: readonly Mutation[] = [
   mutation(
     "the operation id of a retry is ignored",
     edit(
-      "shard-engine/rows/mint-row.js",
+      "shard-engine/rows/add-write-to-row.js",
       "= findOperation(set,",
       "= undefined && findOperation(set,",
     ),
@@ -55,7 +55,7 @@ export const MUTATIONS: readonly Mutation[] = [
     edit(
       "quorum/write/write-flow.js",
       'if (outcome.type === "reached")',
-      'if (outcome.type === "reached" || (this.#minted?.repeated && this.#round.quorum.acknowledged.length > 0))',
+      'if (outcome.type === "reached" || (this.#minted?.repeated && this.#fanOut.quorum.acknowledged.length > 0))',
     ),
   ),
   mutation(
@@ -123,7 +123,7 @@ export const MUTATIONS: readonly Mutation[] = [
   mutation(
     "a replica acknowledges before its commit",
     edit(
-      "node/replicas/own-rows.js",
+      "node/replicas/row-service.js",
       "return write.committed.then(",
       'return write.staged.then(() => ({ type: "committed" })).then(',
     ),
@@ -131,7 +131,7 @@ export const MUTATIONS: readonly Mutation[] = [
   mutation(
     "a coordinator counts its own copy before its commit",
     edit(
-      "node/replicas/linked-replicas.js",
+      "node/replicas/cluster-replicas.js",
       "durable: write.committed.then(durabilityOf)",
       'durable: write.staged.then(() => ({ type: "durable" }))',
     ),
@@ -139,7 +139,7 @@ export const MUTATIONS: readonly Mutation[] = [
   mutation(
     "a failed commit is acknowledged",
     edit(
-      "node/replicas/linked-replicas.js",
+      "node/replicas/cluster-replicas.js",
       'committed.type === "committed"',
       "committed.type !== undefined",
     ),
@@ -147,9 +147,9 @@ export const MUTATIONS: readonly Mutation[] = [
   mutationIn(
     { ambushes: true },
     "a write is called failed because one commit failed, although copies of it were sent",
-    edit("quorum/write/write-flow.js", "!(wasThere || uncommitted.isInLaterWrite)", "true"),
+    edit("quorum/write/write-flow.js", "!(isUnchanged || uncommitted.isInLaterWrite)", "true"),
     edit(
-      "quorum/write/write-round.js",
+      "quorum/write/write-fan-out.js",
       "return !isFailedCommit || node === this.target.replicas.self;",
       "return true;",
     ),
@@ -157,7 +157,7 @@ export const MUTATIONS: readonly Mutation[] = [
   mutationIn(
     { ambushes: true },
     "a commit that may have succeeded is called failed",
-    edit("node/replicas/linked-replicas.js", "|| committed.inDoubt", ""),
+    edit("node/replicas/cluster-replicas.js", "|| committed.inDoubt", ""),
   ),
   mutation(
     "a later write loses to a version with a stamp from the future",
@@ -176,7 +176,7 @@ export const MUTATIONS: readonly Mutation[] = [
   mutationShownBy(
     { file: "clocks.test.ts", title: "ends with the later of two writes in a network partition" },
     "a hint wins over a later write, because their stamps from the future do not tell the time",
-    edit("shard-engine/rows/mint-row.js", "keepsWriteTimes ?", "false ?"),
+    edit("shard-engine/rows/add-write-to-row.js", "keepsWriteTimes ?", "false ?"),
   ),
   mutationShownBy(
     { file: "clocks.test.ts", title: "takes a write whose hint arrives after a read has met" },
@@ -186,7 +186,7 @@ export const MUTATIONS: readonly Mutation[] = [
   mutationShownBy(
     { file: "clocks.test.ts", title: "a node with a wrong clock refuses writes" },
     "a node that knows its clock to be wrong stamps writes all the same",
-    edit("node/replicas/linked-replicas.js", "if (whyUntrusted !== undefined)", "if (false)"),
+    edit("node/replicas/cluster-replicas.js", "if (whyUntrusted !== undefined)", "if (false)"),
   ),
   mutationShownBy(
     { file: "lost-disks.test.ts", title: "counts for no strict write under the old ring" },
@@ -232,7 +232,7 @@ export const MUTATIONS: readonly Mutation[] = [
   mutation(
     "a fallback counts in a strict request",
     edit(
-      "quorum/write/write-round.js",
+      "quorum/write/write-fan-out.js",
       "fallbacks: strict ? NOBODY : placement.fallbacks",
       "fallbacks: placement.fallbacks",
     ),
@@ -258,7 +258,7 @@ export const MUTATIONS: readonly Mutation[] = [
   mutationIn(
     { ambushes: true },
     "a recovering replica counts for reads",
-    edit("quorum/read/read-round.js", "if (recovering) {", "if (false) {"),
+    edit("quorum/read/read-fan-out.js", "if (recovering) {", "if (false) {"),
   ),
   mutation(
     "a restarted replica forgets that it is recovering",
@@ -276,7 +276,7 @@ export const MUTATIONS: readonly Mutation[] = [
     { faults: ["copy"], operations: 3_000 },
     "a node that runs on an older copy of its disk is accepted",
     edit(
-      "node/data-directory/lives.js",
+      "node/storage/lives.js",
       "if (known.address === address)\n            return undefined;",
       "return undefined;",
     ),
@@ -284,7 +284,7 @@ export const MUTATIONS: readonly Mutation[] = [
   mutationIn(
     { faults: ["copy"], operations: 3_000 },
     "a node at a new address does not ask whether another process has its id",
-    edit("node/data-directory/lives.js", "if (this.#hasBegun || this.#parts.isNew)", "if (true)"),
+    edit("node/storage/lives.js", "if (this.#hasBegun || this.#parts.isNew)", "if (true)"),
   ),
   mutationShownBy(
     { file: "identity.test.ts", title: "a founder that lost its disk and starts as it once did" },
@@ -318,15 +318,15 @@ export const MUTATIONS: readonly Mutation[] = [
   mutation(
     "a fallback acknowledges before its hint is durable",
     edit(
-      "node/replicas/own-rows.js",
+      "node/replicas/row-service.js",
       "return write.committed.then(",
-      'return (intendedFor === "" ? write.committed : write.staged.then(() => ({ type: "committed" }))).then(',
+      'return (!isHint ? write.committed : write.staged.then(() => ({ type: "committed" }))).then(',
     ),
   ),
   mutation(
     "a restarted member begins with incarnation 0 and does not raise it above the earlier one",
     edit(
-      "node/data-directory/node-facts.js",
+      "node/storage/node-facts.js",
       "stored === undefined ? 0 : new ByteReader(stored.value).varint()",
       "0",
     ),
@@ -365,7 +365,11 @@ export const MUTATIONS: readonly Mutation[] = [
   ),
   mutation(
     "read repair overwrites",
-    edit("node/replicas/own-rows.js", "mayRestamp: restamps }", "mayRestamp: restamps, repair }"),
+    edit(
+      "node/replicas/row-service.js",
+      "mayRestamp: restamps }",
+      "mayRestamp: restamps, repair }",
+    ),
     edit(
       "shard-engine/rows/merge-row.js",
       "mergeVersions(command.bucket.mode, ours, theirs)",
@@ -418,7 +422,7 @@ export const MUTATIONS: readonly Mutation[] = [
   mutationIn(
     { ambushes: true },
     "fallbacks without a hint for a key answer that it does not exist",
-    edit("quorum/read/read.js", "&& !this.#round.isBlank", ""),
+    edit("quorum/read/read.js", "&& !this.#fanOut.isBlank", ""),
   ),
   ...CHANGE_MUTATIONS,
   ...LINEARIZABLE_MUTATIONS,

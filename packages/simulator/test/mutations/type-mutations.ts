@@ -5,7 +5,7 @@ const TYPES: Setting = { types: true };
 const APPLY = "data-types/apply-changes.js";
 const CHANGES = "node/requests/data-types/data-type-changes.js";
 const IDS = "data-types/change-ids.js";
-const LOOK_UP = "node/requests/coordinator-adapter.js";
+const LOOK_UP = "node/requests/data-types/removal-finder.js";
 const REMOVED = "data-types/removed-entries.js";
 const TALLIES = "node/requests/data-types/tallies.js";
 const TALLY = "data-types/tally.js";
@@ -60,7 +60,7 @@ export const TYPE_MUTATIONS: readonly Mutation[] = [
   mutationShownBy(
     { file: MAPS, title: "a value of a register that arrives late" },
     "a change of a register that arrives late is stamped with the time of its arrival",
-    edit("shard-engine/rows/mint-changes.js", "if (registers === undefined)", "if (true)"),
+    edit("shard-engine/rows/add-changes-to-row.js", "if (registers === undefined)", "if (true)"),
   ),
   mutationIn(
     TYPES,
@@ -153,7 +153,7 @@ export const TYPE_MUTATIONS: readonly Mutation[] = [
   mutationShownBy(
     { file: MAPS, title: "a removal that is sent again" },
     "a removal that is sent again does not read monotonically",
-    edit(LOOK_UP, "found = await this.#readEntries(target, undefined, true, true);", ""),
+    edit(LOOK_UP, "found = await this.#reader.readEntries(target, undefined, true, true);", ""),
   ),
   mutationShownBy(
     { file: MAPS, title: "a strict removal is not acknowledged" },

@@ -115,6 +115,7 @@ export class ShardLoop {
     for (const question of questions) this.#answer(question);
   }
 
+  /** Carries out one batch: the reads, then the writes, then one commit for all of them. */
   #carryOut(frames: ArrayBuffer[]): void {
     const { reply, writes } = this.#answerReads(frames);
     for (const [i, staged] of this.#engine.stageAll(writes).entries()) {
@@ -122,8 +123,10 @@ export class ShardLoop {
       const sent = command.type === "merge" ? command.versions : undefined;
       encodeStaged(reply, staged, sent);
     }
+    // The results go out before the commit. So the copies of these writes travel while this disk works.
     this.#post(reply);
     this.#reusableBuffers = frames.slice(-REUSABLE_BUFFERS_MAX);
+    // This waits for the disk. Commands that arrive meanwhile form the next batch.
     const result = this.#engine.commit();
     if (writes.length > 0) this.#unsentCommit = result;
   }
@@ -142,8 +145,8 @@ export class ShardLoop {
   }
 
   /**
-   * Answers the reads and scans at once. Large results are sent in parts, so that one answer does not keep all values
-   * in memory. Returns the frame with the last of them, for the results of the writes, and the writes.
+   * Answers the reads and scans of a batch. Large results are sent in parts, so that one answer does not keep all
+   * values in memory. Returns the writes of the batch, and the unsent reply to which the caller adds their results.
    */
   #answerReads(frames: readonly ArrayBuffer[]): { reply: FrameWriter; writes: WriteCommand[] } {
     const writes: WriteCommand[] = [];

@@ -30,7 +30,7 @@ export async function clearBucket(
       const each = { level, mode, signal, timeoutMs };
       return queue.run(() =>
         hasDataTypes()
-          ? deleteTypedKey(parts.keyRequests, bucket, keyBytes, each)
+          ? deleteTypedKey(parts.kvClient, bucket, keyBytes, each)
           : remove(keyBytes, read, each),
       );
     },

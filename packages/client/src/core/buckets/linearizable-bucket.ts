@@ -4,10 +4,7 @@ import type {
   LinearizablePutOptions,
   LinearizableWriteOptions,
 } from "../call-options.ts";
-import type {
-  LinearizableKeyRequests,
-  VersionedWrite,
-} from "../requests/linearizable-key-requests.ts";
+import type { LinearizableKvClient, VersionedWrite } from "../requests/linearizable-kv-client.ts";
 import type { Receipt } from "../result.ts";
 import { type Key, keyBytes } from "../values/key.ts";
 import type { ValueCodec } from "../values/value-codec.ts";
@@ -41,7 +38,7 @@ export interface LinearizableKeysOptions
 
 export interface LinearizableBucketParts<T> {
   readonly bucket: string;
-  readonly linearizableKeyRequests: LinearizableKeyRequests;
+  readonly linearizableKvClient: LinearizableKvClient;
   readonly codec: ValueCodec<T>;
   readonly scan: ScanParts;
   /** Resolves when the bucket exists and is linearizable. */
@@ -60,7 +57,7 @@ export class LinearizableBucket<T> {
   /** Use `Store.bucket`. */
   constructor(parts: LinearizableBucketParts<T>) {
     this.#parts = parts;
-    this.#updates = new Turns(parts.linearizableKeyRequests.timers, parts.running);
+    this.#updates = new Turns(parts.linearizableKvClient.timers, parts.running);
   }
 
   get name(): string {
@@ -69,10 +66,10 @@ export class LinearizableBucket<T> {
 
   /** Reads a key: `kind` is `"value"`, with the `value`, or `"absent"`. Both have the `version`. */
   async get(key: Key, options: LinearizableCallOptions = {}): Promise<VersionedRead<T>> {
-    const { bucket, linearizableKeyRequests, codec, ready } = this.#parts;
-    linearizableKeyRequests.throwIfRefused(options);
+    const { bucket, linearizableKvClient, codec, ready } = this.#parts;
+    linearizableKvClient.throwIfRefused(options);
     const left = await ready(options);
-    const { siblings, version, receipt } = await linearizableKeyRequests.get(bucket, key, left);
+    const { siblings, version, receipt } = await linearizableKvClient.get(bucket, key, left);
     const [stored] = siblings;
     if (stored === undefined) return { kind: "absent", version: 0, receipt };
     return { kind: "value", value: await codec.decode(stored), version, receipt };
@@ -83,20 +80,20 @@ export class LinearizableBucket<T> {
    * `VERSION_MISMATCH`, and the error has the present `version`.
    */
   async put(key: Key, value: T, options: LinearizablePutOptions = {}): Promise<VersionedWrite> {
-    const { bucket, linearizableKeyRequests, codec, ready } = this.#parts;
-    return linearizableKeyRequests.inOperation(options, async () => {
-      linearizableKeyRequests.throwIfRefused(options);
+    const { bucket, linearizableKvClient, codec, ready } = this.#parts;
+    return linearizableKvClient.trackOperation(options, async () => {
+      linearizableKvClient.throwIfRefused(options);
       const raw = await codec.encode(value);
-      return linearizableKeyRequests.write(bucket, key, raw, await ready(options));
+      return linearizableKvClient.write(bucket, key, raw, await ready(options));
     });
   }
 
   /** Deletes the key. With `ifVersion`, only if it has this version. */
   async delete(key: Key, options: LinearizableWriteOptions = {}): Promise<VersionedWrite> {
-    const { bucket, linearizableKeyRequests, ready } = this.#parts;
-    return linearizableKeyRequests.inOperation(options, async () => {
-      linearizableKeyRequests.throwIfRefused(options);
-      return linearizableKeyRequests.write(bucket, key, undefined, await ready(options));
+    const { bucket, linearizableKvClient, ready } = this.#parts;
+    return linearizableKvClient.trackOperation(options, async () => {
+      linearizableKvClient.throwIfRefused(options);
+      return linearizableKvClient.write(bucket, key, undefined, await ready(options));
     });
   }
 
@@ -111,8 +108,8 @@ export class LinearizableBucket<T> {
     change: (value: T | undefined) => T | undefined | Promise<T | undefined>,
     options: Omit<LinearizablePutOptions, "ifVersion" | "operationId" | "firstAttempt"> = {},
   ): Promise<VersionedWrite> {
-    const { linearizableKeyRequests } = this.#parts;
-    const timeLeft = linearizableKeyRequests.timeLeft(options);
+    const { linearizableKvClient } = this.#parts;
+    const timeLeft = linearizableKvClient.timeLeft(options);
     const name = toHex(keyBytes(key));
     const decide = async (left: () => LinearizableCallOptions) => {
       const read = await this.get(key, left());
@@ -124,7 +121,7 @@ export class LinearizableBucket<T> {
     };
     return this.#updates.take(
       name,
-      () => linearizableKeyRequests.untilFirst(key, timeLeft(), decide),
+      () => linearizableKvClient.untilFirst(key, timeLeft(), decide),
       timeLeft(),
     );
   }

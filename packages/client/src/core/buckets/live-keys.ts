@@ -6,13 +6,13 @@ import { CONCURRENCY, mapConcurrently } from "../map-concurrently.ts";
 import { checkBound, checkCallOptions } from "../option-checks.ts";
 import { CallQueue } from "../requests/call-queue.ts";
 import type { ClusterView } from "../requests/cluster-view.ts";
-import type { KeyRequests } from "../requests/key-requests.ts";
+import type { KvClient } from "../requests/kv-client.ts";
 import type { Topology } from "../requests/topology.ts";
 import type { RawRead } from "../values/raw-value.ts";
 import { type EntriesOptions, type KeysOptions, RangeOfKeys } from "./key-range.ts";
 
 export interface ScanParts {
-  readonly keyRequests: KeyRequests;
+  readonly kvClient: KvClient;
   readonly view: ClusterView;
 }
 
@@ -49,7 +49,7 @@ const lossy = new TextDecoder("utf-8", { ignoreBOM: true });
  * comes twice.
  */
 export async function* liveEntries(
-  { keyRequests, view }: ScanParts,
+  { kvClient, view }: ScanParts,
   bucket: string,
   options: EntriesOptions,
 ): AsyncGenerator<LiveKey & { readonly read: RawRead }, void, undefined> {
@@ -65,7 +65,7 @@ export async function* liveEntries(
     runs,
     () => runs.ahead,
     async (run) => {
-      const keys = await keysInRun({ keyRequests, view }, bucket, run, options);
+      const keys = await keysInRun({ kvClient, view }, bucket, run, options);
       runs.learn(run.length, keys.length);
       return keys;
     },
@@ -73,7 +73,7 @@ export async function* liveEntries(
   const queue = new CallQueue();
   const reads = mapConcurrently(range.among(flatten(lists)), concurrency, async (keyBytes) => ({
     keyBytes,
-    read: await queue.run(() => keyRequests.get(bucket, keyBytes, options)),
+    read: await queue.run(() => kvClient.get(bucket, keyBytes, options)),
   }));
   for await (const { keyBytes, read } of reads) {
     if (read.siblings.length > 0) yield { key: lossy.decode(keyBytes), keyBytes, read };
@@ -143,15 +143,15 @@ interface Listing {
  * again.
  */
 async function keysInRun(
-  { keyRequests, view }: ScanParts,
+  { kvClient, view }: ScanParts,
   bucket: string,
   run: readonly number[],
   options: ReadOptions,
 ): Promise<Uint8Array[]> {
-  const left = keyRequests.timeLeft(options);
+  const left = kvClient.timeLeft(options);
   for (let waitMs = RING_WAIT_MS.first; ; waitMs = Math.min(2 * waitMs, RING_WAIT_MS.max)) {
     const { topology } = view;
-    const listed = await keysUnder(topology, { keyRequests, view }, bucket, run, options);
+    const listed = await keysUnder(topology, { kvClient, view }, bucket, run, options);
     if (Array.isArray(listed)) return listed;
     // The nodes that failed may have left the ring.
     if (view.topology.epoch > topology.epoch) continue;
@@ -168,7 +168,7 @@ async function keysInRun(
  */
 async function keysUnder(
   topology: Topology,
-  { keyRequests, view }: ScanParts,
+  { kvClient, view }: ScanParts,
   bucket: string,
   run: readonly number[],
   options: ReadOptions,
@@ -194,7 +194,7 @@ async function keysUnder(
     }
     await Promise.all(
       Array.from(asked, ([node, listings]) =>
-        listAt(keyRequests, bucket, node, topology.epoch, listings, options, take),
+        listAt(kvClient, bucket, node, topology.epoch, listings, options, take),
       ),
     );
     open = open.filter(({ received }) => received < required);
@@ -219,7 +219,7 @@ function tooFew({ partition, faults, received }: Listing, required: number): Cot
  * lacks nothing.
  */
 async function listAt(
-  keyRequests: KeyRequests,
+  kvClient: KvClient,
   bucket: string,
   node: NodeId,
   epoch: number,
@@ -235,7 +235,7 @@ async function listAt(
     try {
       do {
         const asked = { bucket, partition: listing.partition, from, further, limit: PAGE_ROWS };
-        const page = await keyRequests.listKeys(node, asked, options);
+        const page = await kvClient.listKeys(node, asked, options);
         for (const key of page.keys) take(key);
         if (page.epoch !== epoch) {
           for (const each of [listing, ...left]) {

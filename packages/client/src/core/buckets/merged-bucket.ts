@@ -3,8 +3,8 @@ import type { PutOptions, ReadOptions, WriteOptions } from "../call-options.ts";
 import type { Basis, Read, SettledRead, ValueRead, Written } from "../result.ts";
 import { type Key, keyBytes } from "../values/key.ts";
 import { WritesInDoubt } from "../writes-in-doubt.ts";
-import type { BucketCalls } from "./bucket-calls.ts";
 import type { Merge } from "./bucket-options.ts";
+import type { BucketWithCodec } from "./bucket-with-codec.ts";
 import type { ClearOptions, EntriesOptions, KeysOptions } from "./key-range.ts";
 import { LastSeen, lastingBasis } from "./last-seen.ts";
 import type { LiveKey } from "./live-keys.ts";
@@ -46,7 +46,7 @@ export interface SettledDeleteOptions extends WriteOptions {
  * `CoterieError`.
  */
 export class MergedBucket<T> {
-  readonly #calls: BucketCalls<T>;
+  readonly #calls: BucketWithCodec<T>;
   readonly #merge: Merge<T>;
   readonly #lastSeen = new LastSeen();
   readonly #turns: Turns;
@@ -55,7 +55,7 @@ export class MergedBucket<T> {
   readonly #bases = new WritesInDoubt<Basis>();
 
   /** Use `Store.bucket`. */
-  constructor(calls: BucketCalls<T>, merge: Merge<T>, running: RunningFunctions) {
+  constructor(calls: BucketWithCodec<T>, merge: Merge<T>, running: RunningFunctions) {
     this.#calls = calls;
     this.#merge = merge;
     this.#turns = new Turns(calls.timers, running);
@@ -100,7 +100,7 @@ export class MergedBucket<T> {
     change: (value: T | undefined) => T | undefined | Promise<T | undefined>,
     options: UpdateOptions = {},
   ): Promise<Written> {
-    return this.#calls.inOperation(options, () => this.#update(key, change, options));
+    return this.#calls.trackOperation(options, () => this.#update(key, change, options));
   }
 
   #update(
@@ -202,7 +202,7 @@ export class MergedBucket<T> {
     if (first !== undefined) return first;
     if (this.#merge === "lww") return this.#lastSeen.of(keyBytes(key)) ?? "unseen";
     const { signal, timeoutMs, mode, level } = options;
-    return this.#calls.inOperation(options, () =>
+    return this.#calls.trackOperation(options, () =>
       this.#calls.get(key, { signal, timeoutMs, mode, level }),
     );
   }

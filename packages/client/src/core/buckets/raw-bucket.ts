@@ -2,7 +2,7 @@ import { BucketMode } from "@coterie/wire";
 import type { PutOptions, ReadOptions, WriteOptions } from "../call-options.ts";
 import { CoterieError } from "../coterie-error.ts";
 import { deleteTypedKey } from "../data-types/delete-typed-key.ts";
-import type { LinearizableKeyRequests } from "../requests/linearizable-key-requests.ts";
+import type { LinearizableKvClient } from "../requests/linearizable-kv-client.ts";
 import type { Basis, Seen, Written } from "../result.ts";
 import type { Key } from "../values/key.ts";
 import type { RawRead, RawValue } from "../values/raw-value.ts";
@@ -36,7 +36,7 @@ export interface ReadNumbers {
 }
 
 export interface RawBucketParts extends ScanParts {
-  readonly linearizableKeyRequests: LinearizableKeyRequests;
+  readonly linearizableKvClient: LinearizableKvClient;
 }
 
 /**
@@ -71,10 +71,10 @@ export class RawBucket {
 
   /** Reads a key. No siblings: the key is absent. */
   get(key: Key, options: ReadOptions = {}): Promise<RawRead> {
-    const { keyRequests, linearizableKeyRequests } = this.#parts;
+    const { kvClient, linearizableKvClient } = this.#parts;
     return this.isLinearizable
-      ? linearizableKeyRequests.get(this.name, key, options)
-      : keyRequests.get(this.name, key, options);
+      ? linearizableKvClient.get(this.name, key, options)
+      : kvClient.get(this.name, key, options);
   }
 
   /** Replaces exactly what `basis` has seen. In a linearizable bucket, `ifVersion` takes its place. */
@@ -84,11 +84,11 @@ export class RawBucket {
     basis: Basis,
     options: PutOptions & RawConditions = {},
   ): Promise<Written> {
-    const { keyRequests } = this.#parts;
-    return keyRequests.inOperation(options, async () => {
+    const { kvClient } = this.#parts;
+    return kvClient.trackOperation(options, async () => {
       if (this.isLinearizable) return this.#write(key, value, basis, options);
       this.#refuseConditions(options);
-      return (await keyRequests.put(this.name, key, value, basis, options)).written;
+      return (await kvClient.put(this.name, key, value, basis, options)).written;
     });
   }
 
@@ -97,13 +97,13 @@ export class RawBucket {
    * with data types, an empty context deletes what is there now.
    */
   delete(key: Key, seen: Seen, options: WriteOptions & RawConditions = {}): Promise<Written> {
-    const { keyRequests } = this.#parts;
-    return keyRequests.inOperation(options, async () => {
+    const { kvClient } = this.#parts;
+    return kvClient.trackOperation(options, async () => {
       if (this.isLinearizable) return this.#write(key, undefined, seen, options);
       this.#refuseConditions(options);
       return this.hasDataTypes && seen.context.length === 0
-        ? deleteTypedKey(keyRequests, this.name, key, options)
-        : keyRequests.delete(this.name, key, seen, options);
+        ? deleteTypedKey(kvClient, this.name, key, options)
+        : kvClient.delete(this.name, key, seen, options);
     });
   }
 
@@ -119,7 +119,7 @@ export class RawBucket {
         `bucket "${this.name}" is linearizable: a write there names the version that it replaces, not a context`,
       );
     }
-    const written = await this.#parts.linearizableKeyRequests.write(this.name, key, value, options);
+    const written = await this.#parts.linearizableKvClient.write(this.name, key, value, options);
     return { ...written, context: new Uint8Array(0) };
   }
 
@@ -155,15 +155,15 @@ export class RawBucket {
     const remove = (key: Uint8Array, read: RawRead, each: WriteOptions): Promise<unknown> =>
       this.isLinearizable
         ? this.#deleteVersion(key, read, each)
-        : this.#parts.keyRequests.delete(this.name, key, read, each);
+        : this.#parts.kvClient.delete(this.name, key, read, each);
     return clearBucket(this.#parts, this.name, remove, options);
   }
 
   /** Returns false if the key was written since the read. */
   async #deleteVersion(key: Key, { version }: RawRead, options: WriteOptions): Promise<boolean> {
-    const { linearizableKeyRequests } = this.#parts;
+    const { linearizableKvClient } = this.#parts;
     try {
-      await linearizableKeyRequests.write(this.name, key, undefined, {
+      await linearizableKvClient.write(this.name, key, undefined, {
         ...options,
         ifVersion: version,
       });

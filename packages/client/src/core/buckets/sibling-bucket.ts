@@ -1,7 +1,7 @@
 import type { PutOptions, ReadOptions, WriteOptions } from "../call-options.ts";
 import type { Basis, Read, Seen, SiblingsRead, ValueRead, Written } from "../result.ts";
 import type { Key } from "../values/key.ts";
-import type { BucketCalls } from "./bucket-calls.ts";
+import type { BucketWithCodec } from "./bucket-with-codec.ts";
 import type { ClearOptions, EntriesOptions, KeysOptions } from "./key-range.ts";
 import { lastingBasis } from "./last-seen.ts";
 import type { LiveKey } from "./live-keys.ts";
@@ -27,11 +27,11 @@ export interface PutEntry<T> extends PutOptions {
  * `value`. Each write says what it has seen. All calls reject with a `CoterieError`.
  */
 export class SiblingBucket<T> {
-  readonly #calls: BucketCalls<T>;
+  readonly #calls: BucketWithCodec<T>;
   readonly #updates = new Updates<{ readonly basis: Basis; readonly value: T | undefined }>();
 
   /** Use `Store.bucket`. */
-  constructor(calls: BucketCalls<T>) {
+  constructor(calls: BucketWithCodec<T>) {
     this.#calls = calls;
   }
 
@@ -71,7 +71,7 @@ export class SiblingBucket<T> {
       const read = await this.#calls.get(key, options);
       return { value: await change(read), basis: lastingBasis(read) };
     };
-    return this.#calls.inOperation(options, () =>
+    return this.#calls.trackOperation(options, () =>
       this.#updates.run(key, options, this.#calls.timeLeft(options), decide, ({ basis, value }) =>
         value === undefined
           ? this.#calls.delete(key, basis, asFirst(options))

@@ -1,7 +1,7 @@
 import { create } from "@bufbuild/protobuf";
 import { encodeUtf8 } from "@coterie/core";
 import { type Change, ChangeSchema } from "@coterie/wire";
-import type { BucketCalls } from "../buckets/bucket-calls.ts";
+import type { BucketWithCodec } from "../buckets/bucket-with-codec.ts";
 import { CoterieError } from "../coterie-error.ts";
 import { jsonLosses, pathToText } from "../values/json-loss.ts";
 import type { TypeUpdates } from "./type-updates.ts";
@@ -11,7 +11,7 @@ type Recorder = (path: readonly string[], act: Change["act"]) => void;
 
 /** What a bucket with a data type needs to reach the cluster. */
 export interface TypedCalls {
-  readonly calls: BucketCalls<unknown>;
+  readonly calls: BucketWithCodec<unknown>;
   readonly updates: TypeUpdates;
 }
 

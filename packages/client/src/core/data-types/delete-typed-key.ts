@@ -1,7 +1,7 @@
 import { type Change, ChangeSchema, create } from "@coterie/wire";
 import type { WriteOptions } from "../call-options.ts";
 import { CoterieError } from "../coterie-error.ts";
-import type { KeyRequests } from "../requests/key-requests.ts";
+import type { KvClient } from "../requests/kv-client.ts";
 import type { Written } from "../result.ts";
 import type { Key } from "../values/key.ts";
 
@@ -15,18 +15,18 @@ export function clearAll(): Change[] {
  * each attempt removes exactly that.
  */
 export async function deleteTypedKey(
-  keyRequests: KeyRequests,
+  kvClient: KvClient,
   bucket: string,
   key: Key,
   options: WriteOptions,
 ): Promise<Written> {
-  const left = keyRequests.timeLeft(options);
+  const left = kvClient.timeLeft(options);
   try {
-    const changes = await keyRequests.lookUp(bucket, key, clearAll(), undefined, left());
-    return await keyRequests.update(bucket, key, changes, undefined, left());
+    const changes = await kvClient.lookUp(bucket, key, clearAll(), undefined, left());
+    return await kvClient.update(bucket, key, changes, undefined, left());
   } catch (error) {
     if (!(error instanceof CoterieError && error.code === "FORBIDDEN")) throw error;
     // This user may write and not read. Then the node looks.
-    return keyRequests.delete(bucket, key, { context: new Uint8Array(0) }, left());
+    return kvClient.delete(bucket, key, { context: new Uint8Array(0) }, left());
   }
 }

@@ -4,7 +4,7 @@ import type { Readiness } from "../buckets/bucket-guard.ts";
 import { LastSeen } from "../buckets/last-seen.ts";
 import type { WriteOptions } from "../call-options.ts";
 import { CoterieError } from "../coterie-error.ts";
-import type { KeyRequests } from "../requests/key-requests.ts";
+import type { KvClient } from "../requests/kv-client.ts";
 import type { Seen, Written } from "../result.ts";
 import { type Key, keyBytes } from "../values/key.ts";
 import { WritesInDoubt } from "../writes-in-doubt.ts";
@@ -19,7 +19,7 @@ export interface ChangeOptions extends WriteOptions {
 
 export interface TypeUpdatesParts {
   readonly bucket: string;
-  readonly keyRequests: KeyRequests;
+  readonly kvClient: KvClient;
   /** Resolves when the bucket exists and has data types. */
   readonly ready: Readiness;
 }
@@ -47,13 +47,13 @@ export class TypeUpdates {
   }
 
   send(key: Key, record: () => Change[], options: ChangeOptions): Promise<Written> {
-    return this.#parts.keyRequests.inOperation(options, () => this.#send(key, record, options));
+    return this.#parts.kvClient.trackOperation(options, () => this.#send(key, record, options));
   }
 
   async #send(key: Key, record: () => Change[], options: ChangeOptions): Promise<Written> {
-    const { bucket, keyRequests, ready } = this.#parts;
-    const left = keyRequests.timeLeft(options);
-    keyRequests.throwIfRefused(options);
+    const { bucket, kvClient, ready } = this.#parts;
+    const left = kvClient.timeLeft(options);
+    kvClient.throwIfRefused(options);
     const recorded = record();
     const isCounted = recorded.some(({ act }) => act.case === "increment");
     if (isCounted && options.operationId !== undefined) {
@@ -63,13 +63,13 @@ export class TypeUpdates {
     await ready(options);
     const attempt: Attempt = this.#inDoubt.get(key, options.operationId) ?? {
       changes: recorded.some(isRemoval)
-        ? await keyRequests.lookUp(bucket, key, recorded, options.seen, left())
+        ? await kvClient.lookUp(bucket, key, recorded, options.seen, left())
         : recorded,
       before: this.#lastSeen.of(keyBytes(key)),
     };
     const { changes, before } = attempt;
     try {
-      const written = await keyRequests.update(bucket, key, changes, before, left());
+      const written = await kvClient.update(bucket, key, changes, before, left());
       this.#inDoubt.forget(key, written.operationId);
       this.remember(key, written);
       return written;

@@ -1,4 +1,4 @@
-import type { BucketCalls } from "../buckets/bucket-calls.ts";
+import type { BucketWithCodec } from "../buckets/bucket-with-codec.ts";
 import type { ClearOptions, EntriesOptions, KeysOptions } from "../buckets/key-range.ts";
 import type { LiveKey } from "../buckets/live-keys.ts";
 import { getMany, type ManyOptions } from "../buckets/many.ts";
@@ -37,7 +37,7 @@ export interface TypedEntry<Value> extends TypedRead<Value> {
 
 /** A bucket whose values merge by themselves, because it knows their type. All calls reject with a `CoterieError`. */
 export class TypedBucket<Value, Changes> {
-  readonly #calls: BucketCalls<unknown>;
+  readonly #calls: BucketWithCodec<unknown>;
   readonly #updates: TypeUpdates;
   readonly #type: DataType<Value, Changes>;
 

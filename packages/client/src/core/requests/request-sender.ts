@@ -33,11 +33,18 @@ interface WantedCall {
  */
 const QUEUE_SHARE = 0.25;
 
+/** How many hedges and retries a client can save up while all goes well. */
+const HEDGES_AT_ONCE = 200;
+const RETRIES_AT_ONCE = 1_000;
+/** The latencies that a client assumes until it has measured some. */
+const FIRST_READ_MS = 50;
+const FIRST_WRITE_MS = 100;
+
 /** With these, nodes say that no attempt of the operation was carried out or ever will be. */
 const SETTLING: ReadonlySet<ErrorCode> = new Set(["VERSION_MISMATCH", "FENCED"]);
 
 /**
- * Sends requests to the cluster. `KeyRequests` makes the requests. Each goes to the replica that will probably answer
+ * Sends requests to the cluster. `KvClient` makes the requests. Each goes to the replica that will probably answer
  * first. If the answer is late (1.5 times the recent 95th percentile, and at least 250 ms for a write), another replica
  * is asked as well. If a replica fails, the next one is asked, until the deadline or until the budgets are used up.
  * This is safe, because reads change nothing and all attempts of a write have one operation id.
@@ -48,10 +55,10 @@ export class RequestSender {
   readonly #active = new Set<RequestAttempts>();
   readonly #capacity: Capacity;
   /**
-   * Operations that have failed, and whether they may have been carried out. If they may, a later attempt that is
-   * refused does not change that.
+   * By operation id, for calls that have failed: true if the write is in doubt, false if it certainly wrote nothing. A
+   * doubt stays when a later attempt is refused.
    */
-  readonly #failed = new Recent<boolean>();
+  readonly #failedOperations = new Recent<boolean>();
   #closed = false;
 
   constructor(options: RequestSenderOptions) {
@@ -60,9 +67,12 @@ export class RequestSender {
     this.#shared = {
       ...options,
       // One hedge for 10 calls, and one retry for 5: more would add load when nodes are slow because of load.
-      hedges: new RetryBudget(0.1, 200),
-      retries: new RetryBudget(0.2, 1000),
-      latency: { reads: new LatencyWindow(50), writes: new LatencyWindow(100) },
+      hedges: new RetryBudget(0.1, HEDGES_AT_ONCE),
+      retries: new RetryBudget(0.2, RETRIES_AT_ONCE),
+      latency: {
+        reads: new LatencyWindow(FIRST_READ_MS),
+        writes: new LatencyWindow(FIRST_WRITE_MS),
+      },
       pauseEndsMs: Number.NEGATIVE_INFINITY,
     };
   }
@@ -97,14 +107,14 @@ export class RequestSender {
    * Runs a call that writes, with all that it does first, such as a read. If it fails, an earlier call with the same
    * operation id may still have been carried out, perhaps one of another process. Then the error says so.
    */
-  async inOperation<T>(
+  async trackOperation<T>(
     { operationId, firstAttempt = false }: RepeatOptions,
     work: () => Promise<T>,
   ): Promise<T> {
     if (operationId === undefined) return work();
     const id = String(operationId).toLowerCase();
     // Undefined if this client knows of no earlier attempt that has failed.
-    const wasInDoubt = this.#failed.get(id);
+    const wasInDoubt = this.#failedOperations.get(id);
     const mayHaveRunBefore = wasInDoubt ?? !firstAttempt;
     try {
       return await work();
@@ -115,18 +125,18 @@ export class RequestSender {
         if (!error.inDoubt) this.#remember(id, false);
         throw error;
       }
-      // Say that a process dies during a put, and this one repeats the put with its id. This attempt fails and writes
-      // nothing, but the first may have written. So `isUndone` must not say yes, unless the nodes have ruled that out.
+      // This attempt wrote nothing, but it may repeat the put of another process that has died. That put may have
+      // written. So the operation is not remembered as one that wrote nothing, unless the nodes have ruled that out.
       if (wasInDoubt === undefined && !error.inDoubt && !SETTLING.has(error.code)) {
-        this.#failed.forget(id);
+        this.#failedOperations.forget(id);
       }
       throw errorOfRepeat(error, id);
     }
   }
 
   /** Whether the operation has failed here, was certainly not carried out, and is not being attempted now. */
-  isUndone(operationId: string): boolean {
-    return this.#failed.get(operationId) === false;
+  wasNeverCarriedOut(operationId: string): boolean {
+    return this.#failedOperations.get(operationId) === false;
   }
 
   close(): void {
@@ -135,8 +145,8 @@ export class RequestSender {
   }
 
   #remember(operationId: string | undefined, inDoubt: boolean): void {
-    if (operationId === undefined || this.#failed.get(operationId) === true) return;
-    this.#failed.keep(operationId, inDoubt);
+    if (operationId === undefined || this.#failedOperations.get(operationId) === true) return;
+    this.#failedOperations.keep(operationId, inDoubt);
   }
 
   #carryOut(
@@ -147,14 +157,14 @@ export class RequestSender {
     const { signal, operationId = "" } = request;
     const { clock } = this.#options;
     const beganMs = clock.monotonicMs();
-    const wasInDoubt = this.#failed.get(operationId) === true;
+    const wasInDoubt = this.#failedOperations.get(operationId) === true;
     // From now on it may be carried out, also if the caller repeats it before this call has ended.
-    if (!wasInDoubt) this.#failed.forget(operationId);
+    if (!wasInDoubt) this.#failedOperations.forget(operationId);
     const call = new RequestAttempts(this.#shared, request, wasInDoubt, (outcome) => {
       this.#active.delete(call);
       if (abort !== undefined) signal?.removeEventListener("abort", abort);
       const isDone = !(outcome instanceof CoterieError);
-      if (isDone || wasInDoubt) this.#failed.forget(operationId);
+      if (isDone || wasInDoubt) this.#failedOperations.forget(operationId);
       if (!isDone) this.#remember(request.operationId, outcome.inDoubt);
       this.#capacity.ended(this.#active.size, isDone ? clock.monotonicMs() - beganMs : undefined);
       if (isDone) resolve(outcome);
@@ -172,7 +182,7 @@ export class RequestSender {
    * cost almost nothing: otherwise refusals alone could overload the client.
    */
   refusal({ timeoutMs, operationId, signal, isUrgent }: WantedCall): CoterieError | undefined {
-    const inDoubt = operationId !== undefined && this.#failed.get(operationId) === true;
+    const inDoubt = operationId !== undefined && this.#failedOperations.get(operationId) === true;
     if (this.#closed) return closedError(inDoubt, operationId);
     if (signal?.aborted) return abortedBy(signal)(inDoubt, operationId);
     if (isUrgent === true) return undefined;

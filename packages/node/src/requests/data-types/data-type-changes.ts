@@ -31,9 +31,9 @@ type Intent =
   | { readonly type: "write"; readonly entry: Entry }
   | { readonly type: "remove"; readonly removal: Removal };
 
-interface Fault {
+interface Invalid {
   /** A sentence for the client. */
-  readonly fault: string;
+  readonly whyInvalid: string;
 }
 
 const NAMES_MAX = 32;
@@ -60,7 +60,7 @@ export function whyInvalidChanges({ changes }: UpdateRequest): string | undefine
   }
   for (const change of changes) {
     const intent = intentOf(change);
-    if ("fault" in intent) return intent.fault;
+    if ("whyInvalid" in intent) return intent.whyInvalid;
   }
   return undefined;
 }
@@ -73,10 +73,10 @@ export function lookUpRemovals(
   request: UpdateRequest,
   set: VersionSet,
   token: Token,
-): WireChange[] | Fault {
+): WireChange[] | Invalid {
   const { changes, context, attemptedAgain } = request;
   const seen = context.length === 0 ? undefined : decodeContextToken(context, token);
-  if (seen?.type === "invalid") return { fault: seen.reason };
+  if (seen?.type === "invalid") return { whyInvalid: seen.reason };
   const isRepeat = wasCarriedOut(request, set);
   const options: RemovalOptions = { seen, repeated: attemptedAgain.map(toHex) };
   const stamp = highestStamp(set);
@@ -85,7 +85,7 @@ export function lookUpRemovals(
   const found: WireChange[] = [];
   for (const change of changes) {
     const intent = intentOf(change);
-    if ("fault" in intent) return intent;
+    if ("whyInvalid" in intent) return intent;
     if (change.removed.length > 0 || intent.type !== "remove") {
       found.push(change);
       continue;
@@ -120,7 +120,7 @@ export function wasCarriedOut(request: UpdateRequest, { siblings }: VersionSet):
 export function shardChangesOf(
   { changes }: UpdateRequest,
   token: Token,
-): readonly Change[] | Fault {
+): readonly Change[] | Invalid {
   const shard: (
     | Extract<Change, { type: "remove" }>
     | { type: "write"; entry: Entry; untilMs: number }
@@ -130,15 +130,15 @@ export function shardChangesOf(
   );
   for (const change of changes) {
     const intent = intentOf(change);
-    if ("fault" in intent) return intent;
+    if ("whyInvalid" in intent) return intent;
     if (change.act.case === "set" && lastSets.get(nameOf(change.path)) !== change) continue;
     if (intent.type === "write") {
       shard.push({ ...intent, untilMs: change.untilMs });
       continue;
     }
-    if (intent.type === "increment") return { fault: "an increment was not counted" };
+    if (intent.type === "increment") return { whyInvalid: "an increment was not counted" };
     const removed = decodeContextToken(change.removed, token);
-    if (removed.type === "invalid") return { fault: removed.reason };
+    if (removed.type === "invalid") return { whyInvalid: removed.reason };
     const { removal } = intent;
     const undone = shard.filter(
       (each) => each.type === "write" && isRemovedBy(removal, each.entry),
@@ -161,9 +161,9 @@ function nameOf(path: Path): string {
   return JSON.stringify(path);
 }
 
-function intentOf({ path, act }: WireChange): Intent | Fault {
+function intentOf({ path, act }: WireChange): Intent | Invalid {
   const why = whyInvalidPath(path);
-  if (why !== undefined) return { fault: why };
+  if (why !== undefined) return { whyInvalid: why };
   switch (act.case) {
     case "set":
       return withValue("register", path, act.value, (entry) => ({ type: "write", entry }));
@@ -177,11 +177,13 @@ function intentOf({ path, act }: WireChange): Intent | Fault {
     case "increment":
       return Number.isSafeInteger(act.value)
         ? { type: "increment" }
-        : { fault: `a counter takes whole numbers up to 2^53, not ${act.value}` };
+        : { whyInvalid: `a counter takes whole numbers up to 2^53, not ${act.value}` };
     case "count":
       return isCount(act.value)
         ? { type: "write", entry: { kind: "counter", path, text: act.value } }
-        : { fault: "a count is damaged: send the changes that a node has returned, unchanged" };
+        : {
+            whyInvalid: "a count is damaged: send the changes that a node has returned, unchanged",
+          };
     case "enable": {
       const entry: Entry = { kind: "flag", path, text: "" };
       return act.value
@@ -191,7 +193,9 @@ function intentOf({ path, act }: WireChange): Intent | Fault {
     case "clear":
       return { type: "remove", removal: { type: "all", path } };
     case undefined:
-      return { fault: "this node does not know what a change is to do: the client may be newer" };
+      return {
+        whyInvalid: "this node does not know what a change is to do: the client may be newer",
+      };
   }
 }
 
@@ -210,11 +214,11 @@ function withValue(
   path: Path,
   bytes: Uint8Array,
   then: (entry: Entry) => Intent,
-): Intent | Fault {
+): Intent | Invalid {
   const json = jsonTextOf(bytes);
   if ("text" in json) return then({ kind, path, text: json.text });
   const what = kind === "set" ? "an element of a set" : "the value of a register";
-  return { fault: `${what} is refused: ${json.fault}` };
+  return { whyInvalid: `${what} is refused: ${json.fault}` };
 }
 
 function whyInvalidPath(path: Path): string | undefined {

@@ -34,7 +34,7 @@ test("the many entries of an element that is added again and again without a con
     clock: time,
     random,
     tallies: new Tallies(time, time, random),
-    coordinatorAdapter: { lookUp: () => Promise.reject(new Error("nothing is removed")) },
+    removalFinder: { find: () => Promise.reject(new Error("nothing is removed")) },
     router: {
       route: async ({ request }) => {
         sent.push(request as UpdateRequest);
@@ -85,8 +85,8 @@ test("entries are joined neither after a slow write nor in a request that also r
     clock: time,
     random,
     tallies: new Tallies(time, time, random),
-    coordinatorAdapter: {
-      lookUp: async ({ changes }) => create(UpdateResponseSchema, { changes }),
+    removalFinder: {
+      find: async ({ changes }) => create(UpdateResponseSchema, { changes }),
     },
     router: {
       route: async ({ request, target }) => {

@@ -1,5 +1,5 @@
 import { create } from "@bufbuild/protobuf";
-import { type Clock, type Random, randomBytes, toHex } from "@coterie/core";
+import { assert, type Clock, type Random, randomBytes, toHex } from "@coterie/core";
 import { changeIdOf } from "@coterie/data-types";
 import { followInContextToken, readContextToken } from "@coterie/versions";
 import {
@@ -14,16 +14,22 @@ import {
   type UpdateResponse,
 } from "@coterie/wire";
 import { type Failure, failure, isFailure } from "../../wire/failure.ts";
-import type { CoordinatorAdapter } from "../coordinator-adapter.ts";
+import type { AnswerOf, RequestKind } from "../../wire/request-kinds.ts";
 import type { RequestRouter } from "../routing/request-router.ts";
-import { type RequestTarget, routedRequest } from "../routing/routed-request.ts";
+import {
+  type AnyRoutedRequest,
+  type RequestTarget,
+  type RoutedRequest,
+  routedRequest,
+} from "../routing/routed-request.ts";
 import { isRemoval, mustLookUp } from "./data-type-changes.ts";
+import type { RemovalFinder } from "./removal-finder.ts";
 import type { Tallies } from "./tallies.ts";
 
 export interface DataTypeRequestsParts {
   readonly clock: Clock;
   readonly random: Random;
-  readonly coordinatorAdapter: Pick<CoordinatorAdapter, "lookUp">;
+  readonly removalFinder: Pick<RemovalFinder, "find">;
   readonly tallies: Tallies;
   readonly router: Pick<RequestRouter, "route">;
 }
@@ -40,6 +46,11 @@ const ENTRIES_MAX = 8;
  */
 const JOIN_MS = 150;
 
+/** Whether the request is an update, or deletes a key with data types. */
+export function needsDataTypes({ kind, target }: RoutedRequest): boolean {
+  return kind === "update" || (kind === "delete" && target.bucket.mode === "types");
+}
+
 /**
  * Completes the requests that change keys with data types, and routes them. The node that got a request from its client
  * does this once. So every attempt of the request removes and counts exactly the same.
@@ -49,6 +60,14 @@ export class DataTypeRequests {
 
   constructor(parts: DataTypeRequestsParts) {
     this.#parts = parts;
+  }
+
+  /** Answers a request for which `needsDataTypes` is true. */
+  answer<Kind extends RequestKind>(routed: RoutedRequest<Kind>): Promise<AnswerOf<Kind> | Failure>;
+  answer({ kind, request, target }: AnyRoutedRequest): Promise<AnswerOf<RequestKind> | Failure> {
+    if (kind === "delete") return this.delete(request, target);
+    assert(kind === "update", "data types take updates and deletes");
+    return this.update(request, target);
   }
 
   async update(request: UpdateRequest, target: RequestTarget): Promise<UpdateResponse | Failure> {
@@ -129,7 +148,7 @@ export class DataTypeRequests {
     request: UpdateRequest,
     target: RequestTarget,
   ): Promise<UpdateResponse | Failure | undefined> {
-    const { coordinatorAdapter, tallies, router } = this.#parts;
+    const { removalFinder, tallies, router } = this.#parts;
     const { name, mode } = target.bucket;
     if (mode !== "types") {
       return failure(
@@ -138,7 +157,7 @@ export class DataTypeRequests {
       );
     }
     if (request.lookUp || mustLookUp(request)) {
-      const found = await coordinatorAdapter.lookUp(request, target);
+      const found = await removalFinder.find(request, target);
       if (isFailure(found) || request.lookUp) return found;
       request.changes = found.changes;
       // Another attempt of this request is looked up anew, perhaps by another node. The mark lets later writes name

@@ -1,8 +1,8 @@
 import type { Clock, NodeId } from "@coterie/core";
 import { Error_Code } from "@coterie/wire";
-import type { Cluster } from "../../membership/cluster.ts";
-import type { Peers } from "../../membership/peers.ts";
-import type { RingGossip } from "../../ring/ring-gossip.ts";
+import type { Cluster } from "../../cluster/cluster.ts";
+import type { Peers } from "../../cluster/peers.ts";
+import type { RingGossip } from "../../ring/installed/ring-gossip.ts";
 import { type Failure, isFailure } from "../../wire/failure.ts";
 import { type AnswerOf, answerIn, type RequestKind } from "../../wire/request-kinds.ts";
 import { callCoordinator, mayBeAcceptedElsewhere } from "./call-coordinator.ts";

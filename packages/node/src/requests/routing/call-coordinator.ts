@@ -1,9 +1,9 @@
 import type { NodeId } from "@coterie/core";
 import type { CallResult } from "@coterie/peer-session";
 import { Error_Code, type PeerReply } from "@coterie/wire";
-import type { PeerCallOptions, Peers } from "../../membership/peers.ts";
+import type { PeerCallOptions, Peers } from "../../cluster/peers.ts";
+import { resultOf } from "../../observation/answered-request.ts";
 import { callBody, type RequestKind } from "../../wire/request-kinds.ts";
-import { resultOf } from "../observation/answered-request.ts";
 import type { RoutedRequest } from "./routed-request.ts";
 
 /** Share of the remaining time that the coordinator gets. The rest is for its answer to come back. */

@@ -1,9 +1,9 @@
 import type { Clock, NodeId } from "@coterie/core";
 import { type Replicas, reasonOf } from "@coterie/quorum";
 import { type Era, FIRST_ERA } from "@coterie/versions";
-import type { Cluster } from "../../membership/cluster.ts";
-import type { Peers } from "../../membership/peers.ts";
-import type { RingGossip } from "../../ring/ring-gossip.ts";
+import type { Cluster } from "../../cluster/cluster.ts";
+import type { Peers } from "../../cluster/peers.ts";
+import type { RingGossip } from "../../ring/installed/ring-gossip.ts";
 import type { RequestTarget } from "./routed-request.ts";
 
 export interface EraOfPrimariesParts {

@@ -14,6 +14,7 @@ import { defaultBucket } from "../../buckets/bucket-definition.ts";
 import { rejectedCall } from "../../peer-calls/peer-service.ts";
 import { failure } from "../../wire/failure.ts";
 import { RequestRouter, type RequestRouterParts } from "./request-router.ts";
+import type { RoutedRequest } from "./routed-request.ts";
 
 type Answer = CallResult<PeerReply>;
 
@@ -32,7 +33,7 @@ async function put(rings: readonly (readonly string[])[], answers: readonly Answ
   const ring = {
     record: { partitions: 8 },
     fallbacks: () => [],
-    oldAndNewPrimaries: () => rings[Math.min(look++, rings.length - 1)],
+    allPrimaries: () => rings[Math.min(look++, rings.length - 1)],
   };
   const parts = {
     self: "x",
@@ -40,8 +41,8 @@ async function put(rings: readonly (readonly string[])[], answers: readonly Answ
     cluster: { ring },
     peers: { rank: (nodes: string[]) => nodes, call: async () => answers[calls++] },
     ringGossip: { agreeWith: async () => {} },
-    localCoordinator: {
-      put: async ({ retry }: { retry: boolean }) => {
+    coordinatorAdapter: {
+      coordinate: async ({ request: { retry } }: RoutedRequest<"put">) => {
         retries.push(retry);
         return failure(Error_Code.INVALID, "too many siblings");
       },

@@ -1,8 +1,9 @@
 import { listNodeIds, type NodeId, type NodeIdList } from "@coterie/core";
 import { Error_Code, WriteEffect } from "@coterie/wire";
-import type { NodeStore } from "../../data-directory/node-store.ts";
+import type { NodeStore } from "../../storage/node-store.ts";
 import { type Failure, failure, isFailure } from "../../wire/failure.ts";
 import { type AnswerOf, isSloppy, type RequestKind } from "../../wire/request-kinds.ts";
+import type { CoordinatorAdapter } from "../coordinator-adapter.ts";
 import { askFallbacks } from "./ask-fallbacks.ts";
 import { type EraOfPrimariesParts, eraOfPrimaries } from "./era-of-primaries.ts";
 import { forwardToPrimaries, type PrimariesAsked } from "./forward-to-primaries.ts";
@@ -10,7 +11,6 @@ import {
   afterAttempts,
   inDoubt,
   partitionUnder,
-  type RequestHandlers,
   type RequestTarget,
   type RoutedRequest,
 } from "./routed-request.ts";
@@ -18,8 +18,7 @@ import {
 export interface RequestRouterParts extends EraOfPrimariesParts {
   readonly self: NodeId;
   readonly store: Pick<NodeStore, "eraOf">;
-  /** Coordinates requests here. In a node, this is `CoordinatorAdapter`. */
-  readonly localCoordinator: RequestHandlers;
+  readonly coordinatorAdapter: Pick<CoordinatorAdapter, "coordinate">;
   /**
    * Why this node cannot keep hints at present: it does not know yet which collection rounds were closed. Undefined if
    * it can.
@@ -65,9 +64,9 @@ export class RequestRouter {
     }
     const primaries = this.#primaries(routed.target);
     if (primaries.includes(this.#parts.self)) {
-      return this.#coordinate(routed).then((answer) =>
-        isNotPrimary(answer) ? this.#followRing(routed) : answer,
-      );
+      return this.#parts.coordinatorAdapter
+        .coordinate(routed)
+        .then((answer) => (isNotPrimary(answer) ? this.#followRing(routed) : answer));
     }
     return this.#forward(routed, primaries).then(({ answer, isInDoubt }) => {
       if (isNotPrimary(answer)) return this.#followRing({ ...routed, isInDoubt });
@@ -85,7 +84,8 @@ export class RequestRouter {
   ): Promise<AnswerOf<Kind> | Failure> {
     const { self } = this.#parts;
     const { target } = routed;
-    if (this.#primaries(target).includes(self)) return this.#coordinate(routed);
+    if (this.#primaries(target).includes(self))
+      return this.#parts.coordinatorAdapter.coordinate(routed);
     if (asFallback && isSloppy(routed.request) && this.#fallbacks(target).includes(self)) {
       return this.#coordinateAsFallback(routed);
     }
@@ -135,7 +135,7 @@ export class RequestRouter {
       } else if (isInDoubt) {
         answer = await this.#coordinateAgain(routed);
       } else {
-        answer = await this.#coordinate(routed);
+        answer = await this.#parts.coordinatorAdapter.coordinate(routed);
       }
       if (!isNotPrimary(answer)) return isInDoubt ? withEffectUnknown(answer) : answer;
     }
@@ -178,11 +178,11 @@ export class RequestRouter {
     routed: RoutedRequest<Kind>,
   ): Promise<AnswerOf<Kind> | Failure> {
     const { self, whyNoHints, onHintKept } = this.#parts;
-    if (routed.kind === "get") return this.#coordinate(routed);
+    if (routed.kind === "get") return this.#parts.coordinatorAdapter.coordinate(routed);
     const why = whyNoHints();
     if (why !== undefined) return failure(Error_Code.UNAVAILABLE, `not written: ${self}: ${why}`);
     const target = { ...routed.target, mayBeFallback: true };
-    const answer = await this.#coordinate({ ...routed, target });
+    const answer = await this.#parts.coordinatorAdapter.coordinate({ ...routed, target });
     // The hint is delivered at once if possible: this node may reach a primary that the asking node could not.
     onHintKept(listNodeIds(this.#primaries(target)));
     return answer;
@@ -193,22 +193,14 @@ export class RequestRouter {
     routed: RoutedRequest<Kind>,
   ): Promise<AnswerOf<Kind> | Failure> {
     const request = { ...routed.request, retry: true };
-    return this.#coordinate({ ...routed, request }).then((answer) =>
-      isNotPrimary(answer) ? answer : afterAttempts(answer, routed),
-    );
-  }
-
-  #coordinate<Kind extends RequestKind>({
-    kind,
-    request,
-    target,
-  }: RoutedRequest<Kind>): Promise<AnswerOf<Kind> | Failure> {
-    return this.#parts.localCoordinator[kind](request, target);
+    return this.#parts.coordinatorAdapter
+      .coordinate({ ...routed, request })
+      .then((answer) => (isNotPrimary(answer) ? answer : afterAttempts(answer, routed)));
   }
 
   #primaries({ row, bucket }: RequestTarget): readonly NodeId[] {
     const { ring } = this.#parts.cluster;
-    return ring.oldAndNewPrimaries(partitionUnder(row, ring), bucket.n);
+    return ring.allPrimaries(partitionUnder(row, ring), bucket.n);
   }
 
   /** The fallbacks that may coordinate when no primary can be reached, in order. */

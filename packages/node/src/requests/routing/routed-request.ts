@@ -4,9 +4,9 @@ import type { Bucket } from "@coterie/quorum";
 import { partitionOfRow } from "@coterie/shard-engine";
 import type { Era } from "@coterie/versions";
 import { Error_Code } from "@coterie/wire";
-import type { Span } from "../../spans.ts";
+import type { Span } from "../../observation/spans.ts";
 import { type Failure, failure, isFailure } from "../../wire/failure.ts";
-import type { AnswerOf, RequestKind, RequestOf } from "../../wire/request-kinds.ts";
+import type { RequestKind, RequestOf } from "../../wire/request-kinds.ts";
 
 /** The bucket, row and deadline of a request, and when it came. `whyInvalidRequest` has accepted it. */
 export interface RequestTarget {
@@ -34,6 +34,9 @@ export interface RoutedRequest<Kind extends RequestKind = RequestKind> {
   readonly isInDoubt: boolean;
 }
 
+/** A routed request whose `kind` tells the compiler the type of its `request`. */
+export type AnyRoutedRequest = { [Kind in RequestKind]: RoutedRequest<Kind> }[RequestKind];
+
 /** A request that no node was asked for yet. */
 export function routedRequest<Kind extends RequestKind>(
   kind: Kind,
@@ -42,14 +45,6 @@ export function routedRequest<Kind extends RequestKind>(
 ): RoutedRequest<Kind> {
   return { kind, request, target, isInDoubt: false };
 }
-
-/** Coordinates requests on this node. */
-export type RequestHandlers = {
-  readonly [Kind in RequestKind]: (
-    request: RequestOf<Kind>,
-    target: RequestTarget,
-  ) => Promise<AnswerOf<Kind> | Failure>;
-};
 
 /**
  * Turns the last attempt's answer into the answer to the request. A refusal counts only for its own attempt. If an

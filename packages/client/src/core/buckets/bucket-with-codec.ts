@@ -1,0 +1,159 @@
+import { type Timers, toHex } from "@coterie/core";
+import { joinContextTokens } from "@coterie/versions";
+import type { CallOptions, PutOptions, ReadOptions, WriteOptions } from "../call-options.ts";
+import { CoterieError } from "../coterie-error.ts";
+import { contextOf, type KvClient } from "../requests/kv-client.ts";
+import type { Basis, Read, Written } from "../result.ts";
+import { type Key, keyBytes } from "../values/key.ts";
+import type { RawRead } from "../values/raw-value.ts";
+import type { ValueCodec } from "../values/value-codec.ts";
+import type { Readiness } from "./bucket-guard.ts";
+import { clearBucket } from "./clear-bucket.ts";
+import type { ClearOptions, EntriesOptions, KeysOptions } from "./key-range.ts";
+import { type LiveKey, liveEntries, liveKeys, type ScanParts } from "./live-keys.ts";
+import type { OwnWrites } from "./own-writes.ts";
+
+export interface BucketWithCodecParts<T> {
+  readonly bucket: string;
+  readonly kvClient: KvClient;
+  readonly codec: ValueCodec<T>;
+  /**
+   * Waits until the bucket exists with the mode that the caller expects, which takes no time after the first call.
+   * Returns the options of the call, with the time that is left.
+   */
+  readonly ready: Readiness;
+  readonly scan: ScanParts;
+  /**
+   * Only for buckets that merge. If a read has missed this client's last write, it gets that write as one more sibling.
+   */
+  readonly ownWrites?: OwnWrites;
+}
+
+/**
+ * Encodes and decodes the values of one bucket, and passes the calls on to `KvClient`. `SiblingBucket` and
+ * `MergedBucket` are built on it.
+ */
+export class BucketWithCodec<T> {
+  readonly #parts: BucketWithCodecParts<T>;
+
+  constructor(parts: BucketWithCodecParts<T>) {
+    this.#parts = parts;
+  }
+
+  get name(): string {
+    return this.#parts.bucket;
+  }
+
+  get timers(): Timers {
+    return this.#parts.kvClient.timers;
+  }
+
+  /** For a call that begins now. Returns a function that gives its options, with the time that is left of it. */
+  timeLeft<Options extends CallOptions>(options: Options): () => Options & { timeoutMs: number } {
+    return this.#parts.kvClient.timeLeft(options);
+  }
+
+  async get(key: Key, options: ReadOptions): Promise<Read<T>> {
+    const { bucket, kvClient, ready } = this.#parts;
+    kvClient.throwIfRefused(options);
+    const optionsLeft = await ready(options);
+    return this.#decoded(this.#withOwnWrite(key, await kvClient.get(bucket, key, optionsLeft)));
+  }
+
+  /**
+   * Runs a call that writes. If it is a retry and fails, its error says whether an earlier attempt may have written.
+   */
+  trackOperation<R>(options: WriteOptions, work: () => Promise<R>): Promise<R> {
+    return this.#parts.kvClient.trackOperation(options, work);
+  }
+
+  put(key: Key, value: T, basis: Basis, options: PutOptions): Promise<Written> {
+    return this.trackOperation(options, () => this.#put(key, value, basis, options));
+  }
+
+  /** Encodes the value and sends it. A bucket that merges also remembers the write, for this client's next read. */
+  async #put(key: Key, value: T, basis: Basis, options: PutOptions): Promise<Written> {
+    const { bucket, kvClient, codec, ready, ownWrites } = this.#parts;
+    kvClient.throwIfRefused(options);
+    const raw = await codec.encode(value);
+    const optionsLeft = await ready(options);
+    const { written, isSuperseded } = await kvClient.put(bucket, key, raw, basis, optionsLeft);
+    if (ownWrites === undefined) return written;
+    const name = toHex(keyBytes(key));
+    const isRetry = options.operationId !== undefined;
+    if (isSuperseded) ownWrites.forget(name, written.context);
+    // An operation that is sent again can be older than this client's last write.
+    else if (!isRetry || ownWrites.isSeenBy(name, written.context)) {
+      ownWrites.keep(name, raw, written, kvClient.expiryOf(bucket, options));
+    }
+    return written;
+  }
+
+  delete(key: Key, basis: Basis, options: WriteOptions): Promise<Written> {
+    return this.trackOperation(options, async () => {
+      this.#parts.kvClient.throwIfRefused(options);
+      const optionsLeft = await this.#parts.ready(options);
+      return this.#delete(key, basis, optionsLeft);
+    });
+  }
+
+  async #delete(key: Key, basis: Basis, options: WriteOptions): Promise<Written> {
+    const { bucket, kvClient, ownWrites } = this.#parts;
+    // A read that finds nothing meanwhile is right, and must not bring the value back.
+    const restore = ownWrites?.forget(toHex(keyBytes(key)), contextOf(basis));
+    try {
+      return await kvClient.delete(bucket, key, basis, options);
+    } catch (error) {
+      if (error instanceof CoterieError && !error.inDoubt) restore?.();
+      throw error;
+    }
+  }
+
+  /** Every live key once, with its read. */
+  async *entries(
+    options: EntriesOptions,
+  ): AsyncGenerator<LiveKey & { readonly read: Read<T> }, void, undefined> {
+    await this.#parts.ready(options);
+    for await (const { key, keyBytes, read } of liveEntries(this.#parts.scan, this.name, options)) {
+      yield { key, keyBytes, read: await this.#decoded(read) };
+    }
+  }
+
+  /** Every live key once. The values are not decoded. */
+  async *keys(options: KeysOptions): AsyncGenerator<LiveKey, void, undefined> {
+    await this.#parts.ready(options);
+    yield* liveKeys(this.#parts.scan, this.name, options);
+  }
+
+  async clear(options: ClearOptions): Promise<number> {
+    await this.#parts.ready(options);
+    const remove = (...of: [Uint8Array, RawRead, WriteOptions]): Promise<Written> =>
+      this.#delete(...of);
+    return clearBucket(this.#parts.scan, this.name, remove, options);
+  }
+
+  #withOwnWrite(key: Key, read: RawRead): RawRead {
+    const { ownWrites, kvClient } = this.#parts;
+    const missing = ownWrites?.missingFrom(toHex(keyBytes(key)), read);
+    if (missing === undefined) return read;
+    const { value, context } = missing;
+    const sibling = { ...value, writtenAtMs: kvClient.wallMs, expiresAtMs: undefined };
+    // A write that is based on this read replaces the own one, too.
+    return {
+      ...read,
+      siblings: [...read.siblings, sibling],
+      context: joinContextTokens(read.context, context),
+    };
+  }
+
+  async #decoded({ siblings, context, receipt }: RawRead): Promise<Read<T>> {
+    const { codec } = this.#parts;
+    const [only] = siblings;
+    if (only === undefined) return { kind: "absent", context, receipt };
+    if (siblings.length === 1) {
+      return { kind: "value", value: await codec.decode(only), context, receipt };
+    }
+    const values = await Promise.all(siblings.map((sibling) => codec.decode(sibling)));
+    return { kind: "siblings", siblings: values, context, receipt };
+  }
+}

@@ -1,0 +1,480 @@
+import { create } from "@bufbuild/protobuf";
+import type { NodeId, Random, Timers } from "@coterie/core";
+import { keyToken } from "@coterie/hash-ring";
+import { RepeatedOperations } from "@coterie/versions";
+import {
+  type Change,
+  DeleteRequestSchema,
+  type DeleteResponse,
+  Level,
+  ListKeysRequestSchema,
+  type ListKeysResponse,
+  type PutResponse,
+  type Sibling,
+  UpdateRequestSchema,
+  type UpdateResponse,
+  WriteEffect,
+} from "@coterie/wire";
+import type { CallOptions, PutOptions, ReadOptions, WriteOptions } from "../call-options.ts";
+import { CoterieError } from "../coterie-error.ts";
+import { checkCallOptions } from "../option-checks.ts";
+import { Recent } from "../recent.ts";
+import type { Basis, Seen, Written } from "../result.ts";
+import { type Key, keyBytes, showKey } from "../values/key.ts";
+import type { RawRead, RawValue } from "../values/raw-value.ts";
+import { type CallLimits, timeLeft } from "./call-time.ts";
+import type { ClusterView } from "./cluster-view.ts";
+import {
+  checkValue,
+  ENCODINGS,
+  nameOfKey,
+  receiptOf,
+  siblingOf,
+  unexpectedAnswer,
+} from "./key-messages.ts";
+import { type Operation, operationOf } from "./operation.ts";
+import type { RepeatOptions } from "./repeated-call.ts";
+import type { Performed, Request } from "./request.ts";
+import type { RequestSender } from "./request-sender.ts";
+
+const LEVELS = { one: Level.ONE, quorum: Level.QUORUM, all: Level.ALL };
+const EFFECTS = {
+  [WriteEffect.UNSPECIFIED]: undefined,
+  [WriteEffect.WRITTEN]: "written",
+  [WriteEffect.UNCHANGED]: "unchanged",
+  [WriteEffect.SUPERSEDED]: "superseded",
+} as const;
+const NOTHING = new Uint8Array(0);
+/** The highest number of answers for one read. The answers begin again if the siblings have changed meanwhile. */
+const ANSWERS_MAX = 100;
+
+/** `begunAtMs`: when it began, by the nodes' clocks. 0 if that is not known. */
+type BegunOperation = Operation & { readonly begunAtMs: number };
+
+/** A put that was acknowledged. */
+export interface AcknowledgedPut {
+  readonly written: Written;
+  /**
+   * Whether others had deleted or replaced the value already. Unlike `effect`, this is known after several attempts,
+   * too.
+   */
+  readonly isSuperseded: boolean;
+}
+
+/** The calls of `KvService` for keys and bytes. It makes the messages, and `RequestSender` sends them. */
+export class KvClient {
+  readonly #sender: RequestSender;
+  readonly #view: ClusterView;
+  readonly #random: Random;
+  readonly #timeoutMs: number;
+  /** Writes that were sent more than once, so that nodes may have two versions of them (docs/decisions/0012). */
+  readonly #repeated = new RepeatedOperations();
+  /**
+   * When the operations began that ended in doubt, by id. A repeated call is the same operation, so it must not seem
+   * to be later than what others have written since (docs/decisions/0027).
+   */
+  readonly #begunAtMs = new Recent<number>();
+
+  /** `timeoutMs` is the default time limit of a call. */
+  constructor(sender: RequestSender, view: ClusterView, random: Random, timeoutMs: number) {
+    this.#sender = sender;
+    this.#view = view;
+    this.#random = random;
+    this.#timeoutMs = timeoutMs;
+  }
+
+  /** Whole milliseconds since the Unix epoch. */
+  get wallMs(): number {
+    return this.#sender.wallMs;
+  }
+
+  /** Throws if `get`, `put` and `delete` would be refused at present. They check it again themselves. */
+  throwIfRefused(options: WriteOptions): void {
+    checkCallOptions(options);
+    const { timeoutMs, signal, operationId } = options;
+    const refusal = this.#sender.refusal({
+      timeoutMs: timeoutMs ?? this.#timeoutMs,
+      signal,
+      operationId,
+    });
+    if (refusal !== undefined) throw refusal;
+  }
+
+  /**
+   * Runs a call that writes. If it is a retry and fails, its error says whether an earlier attempt may have written.
+   */
+  trackOperation<T>(options: RepeatOptions, work: () => Promise<T>): Promise<T> {
+    return this.#sender.trackOperation(options, work);
+  }
+
+  // `get` and `put` write their messages as literals, which is several times faster than `create`.
+
+  /** Reads a key. If its siblings are too large for one answer, they arrive in several. */
+  async get(bucket: string, key: Key, options: ReadOptions): Promise<RawRead> {
+    const keyFields = this.#keyFields(bucket, key, options);
+    const r = options.r ?? 0;
+    const monotonic = options.monotonic ?? false;
+    const { key: bytes, level, strict } = keyFields;
+    const attemptedAgain = this.#attemptedAgain(bucket, bytes);
+    const { primaries, preferenceList, timeoutMs, signal } = this.#routing(bucket, bytes, options);
+    const untilMs = this.#sender.monotonicMs + timeoutMs;
+    let siblings: readonly Sibling[] = [];
+    let part: Uint8Array = NOTHING;
+    for (let answers = 0; answers < ANSWERS_MAX; answers++) {
+      const { body } = await this.#sender.perform({
+        primaries,
+        preferenceList,
+        timeoutMs: answers === 0 ? timeoutMs : Math.max(1, untilMs - this.#sender.monotonicMs),
+        signal,
+        writes: false,
+        body: (leftMs) => ({
+          case: "get",
+          value: {
+            $typeName: "coterie.v1.GetRequest",
+            bucket,
+            key: bytes,
+            level,
+            strict,
+            r,
+            monotonic,
+            timeoutMs: leftMs,
+            attemptedAgain,
+            part,
+          },
+        }),
+      });
+      if (body.case !== "get") throw unexpectedAnswer("get", body);
+      const { value: answer } = body;
+      siblings = answer.continues ? [...siblings, ...answer.siblings] : answer.siblings;
+      if (answer.next.length === 0) {
+        const context = this.#withRetriedWrites(bucket, keyFields.key, answer.context);
+        const read = {
+          siblings: siblings.map(siblingOf),
+          context,
+          receipt: receiptOf(answer.receipt),
+        };
+        const { version } = answer;
+        return version === undefined ? read : { ...read, version };
+      }
+      part = answer.next;
+    }
+    throw new CoterieError("UNAVAILABLE", `${showKey(key)} changes faster than it can be read`);
+  }
+
+  /** When a value that is put now expires, in wall time. Undefined: never, as far as this client knows. */
+  expiryOf(bucket: string, { ttlMs, expiresAtMs = 0 }: PutOptions): number | undefined {
+    if (ttlMs === undefined && expiresAtMs > 0) return expiresAtMs;
+    const livesMs = ttlMs ?? this.#view.topology.buckets.get(bucket)?.ttlMs ?? 0;
+    return livesMs > 0 ? this.wallMs + livesMs : undefined;
+  }
+
+  /** Sends a value, with the context of its basis and an operation id. Resolves when W replicas have it on disk. */
+  async put(
+    bucket: string,
+    key: Key,
+    value: RawValue,
+    basis: Basis,
+    options: PutOptions,
+  ): Promise<AcknowledgedPut> {
+    const keyFields = this.#keyFields(bucket, key, options);
+    checkValue(value);
+    const { bytes, encoding } = value;
+    const operation = this.#beginWrite(options);
+    const w = options.w ?? 0;
+    const { ttlMs } = options;
+    const expiresAtMs =
+      ttlMs === undefined ? (options.expiresAtMs ?? 0) : this.#sender.wallMs + ttlMs;
+    const context = contextOf(basis);
+    const { begunAtMs } = operation;
+    const { level, strict } = keyFields;
+    const { primaries, preferenceList, timeoutMs, signal } = this.#routing(
+      bucket,
+      keyFields.key,
+      options,
+    );
+    const { body, attempts } = await this.#performWrite(bucket, keyFields.key, operation, {
+      primaries,
+      preferenceList,
+      timeoutMs,
+      signal,
+      writes: true,
+      operationId: operation.id,
+      body: (leftMs, retry) => ({
+        case: "put",
+        value: {
+          $typeName: "coterie.v1.PutRequest",
+          bucket,
+          key: keyFields.key,
+          level,
+          strict,
+          w,
+          expiresAtMs,
+          timeoutMs: leftMs,
+          encoding: ENCODINGS[encoding],
+          value: bytes,
+          context,
+          operationId: operation.bytes,
+          retry: retry || operation.isGiven,
+          begunAtMs,
+        },
+      }),
+    });
+    if (body.case !== "put") throw unexpectedAnswer("put", body, operation);
+    return {
+      written: this.#written(bucket, keyFields.key, body.value, operation, attempts),
+      isSuperseded: body.value.effect === WriteEffect.SUPERSEDED,
+    };
+  }
+
+  /** Like `put`, but the node writes a tombstone. */
+  async delete(bucket: string, key: Key, basis: Basis, options: WriteOptions): Promise<Written> {
+    const keyFields = this.#keyFields(bucket, key, options);
+    const operation = this.#beginWrite(options);
+    const w = options.w ?? 0;
+    const context = contextOf(basis);
+    const { begunAtMs } = operation;
+    const { body, attempts } = await this.#performWrite(bucket, keyFields.key, operation, {
+      ...this.#routing(bucket, keyFields.key, options),
+      writes: true,
+      operationId: operation.id,
+      body: (timeoutMs, retry) => ({
+        case: "delete",
+        value: create(DeleteRequestSchema, {
+          ...keyFields,
+          w,
+          timeoutMs,
+          context,
+          operationId: operation.bytes,
+          retry: retry || operation.isGiven,
+          begunAtMs,
+        }),
+      }),
+    });
+    if (body.case !== "delete") throw unexpectedAnswer("delete", body, operation);
+    return this.#written(bucket, keyFields.key, body.value, operation, attempts);
+  }
+
+  /**
+   * Asks which entries the removals among these changes would take now. With `seen`, only entries that it has seen. If
+   * `operationId` was carried out before, they take only what is gone already.
+   */
+  async lookUp(
+    bucket: string,
+    key: Key,
+    changes: readonly Change[],
+    seen: Seen | undefined,
+    options: Pick<WriteOptions, keyof CallOptions | "operationId">,
+  ): Promise<Change[]> {
+    const keyFields = this.#keyFields(bucket, key, options);
+    const context = seen === undefined ? NOTHING : contextOf(seen);
+    const asked = {
+      bucket,
+      key: keyFields.key,
+      level: keyFields.level,
+      strict: keyFields.strict,
+      changes: [...changes],
+      context,
+      lookUp: true,
+      ...(options.operationId !== undefined && {
+        operationId: operationOf(options, this.#random).bytes,
+      }),
+      attemptedAgain: this.#attemptedAgain(bucket, keyFields.key),
+    };
+    const { body } = await this.#sender.perform({
+      ...this.#routing(bucket, keyFields.key, options),
+      writes: false,
+      body: (timeoutMs) => ({
+        case: "update",
+        value: create(UpdateRequestSchema, { ...asked, timeoutMs }),
+      }),
+    });
+    if (body.case !== "update") throw unexpectedAnswer("update", body);
+    return body.value.changes;
+  }
+
+  /**
+   * Sends changes of a key with a data type. Those that remove something must have been looked up. Changes with
+   * increments are sent once.
+   */
+  async update(
+    bucket: string,
+    key: Key,
+    changes: readonly Change[],
+    seen: Seen | undefined,
+    options: WriteOptions,
+  ): Promise<Written> {
+    const keyFields = this.#keyFields(bucket, key, options);
+    const operation = this.#beginWrite(options);
+    const isCounted = changes.some(({ act }) => act.case === "increment");
+    const asked = {
+      ...keyFields,
+      w: options.w ?? 0,
+      changes: [...changes],
+      context: seen === undefined ? NOTHING : contextOf(seen),
+      begunAtMs: operation.begunAtMs,
+      operationId: operation.bytes,
+    };
+    const { body, attempts } = await this.#performWrite(bucket, keyFields.key, operation, {
+      ...this.#routing(bucket, keyFields.key, options),
+      writes: true,
+      ...(isCounted ? { once: true } : { operationId: operation.id }),
+      body: (timeoutMs, retry) => ({
+        case: "update",
+        value: create(UpdateRequestSchema, {
+          ...asked,
+          timeoutMs,
+          retry: retry || operation.isGiven,
+        }),
+      }),
+    });
+    if (body.case !== "update") throw unexpectedAnswer("update", body, operation);
+    return this.#written(bucket, keyFields.key, body.value, operation, attempts);
+  }
+
+  get timers(): Timers {
+    return this.#sender.timers;
+  }
+
+  /** For a call that begins now. Returns a function that gives its options, with the time that is left of it. */
+  timeLeft<Options extends CallLimits>(options: Options): () => Options & { timeoutMs: number } {
+    return timeLeft(this.#sender, options, this.#timeoutMs);
+  }
+
+  /**
+   * Returns one page of the keys that a replica has in a partition, and the keys of the partitions in `further` that
+   * fit into the answer. `epoch` is that of the replica's ring. Under another ring it may have none of these keys.
+   */
+  async listKeys(
+    node: NodeId,
+    asked: {
+      readonly bucket: string;
+      readonly partition: number;
+      readonly from: Uint8Array;
+      readonly further: number[];
+      readonly limit: number;
+    },
+    options: CallOptions,
+  ): Promise<ListKeysResponse & { readonly epoch: number }> {
+    const value = create(ListKeysRequestSchema, asked);
+    const { body, epoch } = await this.#sender.perform({
+      ...this.#timeLimit(options),
+      writes: false,
+      only: node,
+      primaries: () => [],
+      body: () => ({ case: "listKeys", value }),
+    });
+    if (body.case !== "listKeys") throw unexpectedAnswer("listKeys", body);
+    return { ...body.value, epoch };
+  }
+
+  /** Draws the operation id, unless the caller has given one. A retry keeps the time at which its operation began. */
+  #beginWrite(options: WriteOptions): BegunOperation {
+    const { id, bytes, isGiven } = operationOf(options, this.#random);
+    const begunAtMs = (isGiven ? this.#begunAtMs.get(id) : undefined) ?? this.#view.nodesMs;
+    return { id, bytes, isGiven, begunAtMs };
+  }
+
+  /**
+   * Sends a write. If it ends in doubt, it is remembered: it may have been carried out and may be retried, so later
+   * writes must name it.
+   */
+  async #performWrite(
+    bucket: string,
+    key: Uint8Array,
+    operation: BegunOperation,
+    request: Request,
+  ): Promise<Performed> {
+    try {
+      return await this.#sender.perform(request);
+    } catch (error) {
+      if (error instanceof CoterieError && error.inDoubt) {
+        this.#repeated.doubt(nameOfKey(bucket, key), operation.id);
+        if (operation.begunAtMs > 0) this.#begunAtMs.keep(operation.id, operation.begunAtMs);
+      }
+      throw error;
+    }
+  }
+
+  /** Makes the result of a write from the answer of the node. Its context is the basis of the next write. */
+  #written(
+    bucket: string,
+    key: Uint8Array,
+    {
+      context: contextOfNode,
+      receipt,
+      attemptedAgain,
+      effect,
+    }: PutResponse | DeleteResponse | UpdateResponse,
+    operation: Operation,
+    attempts: number,
+  ): Written {
+    if (attempts > 1 || operation.isGiven || attemptedAgain) {
+      this.#repeated.note(nameOfKey(bucket, key), operation.id, contextOfNode);
+    }
+    const context = this.#withRetriedWrites(bucket, key, contextOfNode);
+    const { id: operationId } = operation;
+    const written: Written = {
+      kind: "written",
+      context,
+      receipt: receiptOf(receipt, operation),
+      operationId,
+    };
+    // After several attempts, the effect would mislead: a node may say `unchanged` because the first attempt of this
+    // very call has written the value.
+    const known = operation.isGiven && attempts === 1 ? EFFECTS[effect] : undefined;
+    return known === undefined ? written : { ...written, effect: known };
+  }
+
+  /** The writes of this key that were sent more than once. The node returns only one version of each. */
+  #attemptedAgain(bucket: string, key: Uint8Array): Uint8Array[] {
+    if (this.#repeated.isEmpty) return [];
+    return this.#repeated.of(nameOfKey(bucket, key));
+  }
+
+  /** Adds the repeated writes of the key to a context, so that the next write replaces every version of them. */
+  #withRetriedWrites(bucket: string, key: Uint8Array, context: Uint8Array): Uint8Array {
+    if (this.#repeated.isEmpty) return context;
+    return this.#repeated.follow(nameOfKey(bucket, key), context);
+  }
+
+  /** Checks the options, and returns the fields that all requests for a key have. */
+  #keyFields(bucket: string, key: Key, options: CallOptions) {
+    checkCallOptions(options);
+    const { level, mode } = options;
+    return {
+      bucket,
+      key: keyBytes(key),
+      level: level === undefined ? Level.UNSPECIFIED : LEVELS[level],
+      strict: mode === "strict",
+    };
+  }
+
+  /** Which nodes to ask for the key, and for how long. */
+  #routing(
+    bucket: string,
+    key: Uint8Array,
+    options: CallOptions,
+  ): Required<Pick<Request, "primaries" | "preferenceList" | "timeoutMs">> &
+    Pick<Request, "signal"> {
+    const token = keyToken(bucket, key);
+    const primaries = () => this.#view.topology.primaries(bucket, token);
+    const preferenceList = () => this.#view.topology.preferenceList(bucket, token);
+    const { timeoutMs, signal } = this.#timeLimit(options);
+    return { timeoutMs, signal, primaries, preferenceList };
+  }
+
+  #timeLimit({ timeoutMs, signal }: CallOptions): Pick<Request, "timeoutMs" | "signal"> {
+    return { timeoutMs: timeoutMs ?? this.#timeoutMs, signal };
+  }
+}
+
+/** What a write with this basis replaces. */
+export function contextOf(basis: Basis): Uint8Array {
+  if (basis === "unseen") return NOTHING;
+  // Types are not checked at run time, and a write without a basis would replace nothing.
+  if (ArrayBuffer.isView(basis?.context)) return basis.context;
+  throw new CoterieError(
+    "INVALID",
+    `a write is based on a read, on a write or on "unseen"; where a read has been text or JSON, contextToText and contextFromText carry it`,
+  );
+}

@@ -1,0 +1,371 @@
+import { fraction, type Random, sleep, type Timers } from "@coterie/core";
+import { keyToken } from "@coterie/hash-ring";
+import {
+  type ClientReply,
+  type DeleteResponse,
+  type GetResponse,
+  Level,
+  type PutResponse,
+} from "@coterie/wire";
+import type { LinearizableCallOptions, LinearizablePutOptions } from "../call-options.ts";
+import { CoterieError } from "../coterie-error.ts";
+import { checkLinearizableOptions } from "../option-checks.ts";
+import { Recent } from "../recent.ts";
+import type { Receipt } from "../result.ts";
+import { type Key, keyBytes, showKey } from "../values/key.ts";
+import type { RawRead, RawValue } from "../values/raw-value.ts";
+import { TIME_MS_MIN, timeLeft } from "./call-time.ts";
+import type { ClusterView } from "./cluster-view.ts";
+import {
+  checkValue,
+  ENCODINGS,
+  nameOfKey,
+  receiptOf,
+  siblingOf,
+  unexpectedAnswer,
+} from "./key-messages.ts";
+import { type Operation, operationOf } from "./operation.ts";
+import type { RepeatOptions } from "./repeated-call.ts";
+import type { Request } from "./request.ts";
+import type { RequestSender } from "./request-sender.ts";
+
+/** A read of a linearizable key whose value is not decoded yet. Version 0: the key is absent. */
+export interface RawVersionedRead extends RawRead {
+  readonly version: number;
+}
+
+/** A write that a majority of the key's replicas has on disk. */
+export interface VersionedWrite {
+  readonly kind: "written";
+  /** The version that the write has made. Versions of a key only grow, also when it is deleted and written again. */
+  readonly version: number;
+  readonly receipt: Receipt;
+  /** 32 hexadecimal digits. */
+  readonly operationId: string;
+}
+
+/** What a client knows of a key. */
+interface Known {
+  /** 0: the key is absent. */
+  readonly version: number;
+  /**
+   * The version that a write can name. For an absent key, that of its delete, or the first one of the epoch. 0: not
+   * known.
+   */
+  readonly exact: number;
+}
+
+/**
+ * The parts of a write from which nodes conclude whether it was carried out. Each retry must repeat them. `ifVersion`
+ * is exact, also for an absent key: no two attempts can both find the same version.
+ */
+interface Condition {
+  readonly ifVersion: number | undefined;
+  /** The epoch that the client knew at the first attempt. Undefined: another process made that attempt. */
+  readonly sinceEpoch: number | undefined;
+}
+
+export interface LinearizableKeysParts {
+  readonly sender: RequestSender;
+  readonly view: ClusterView;
+  readonly random: Random;
+  readonly timers: Timers;
+  /** The default time limit of a call. */
+  readonly timeoutMs: number;
+  /** Whether these calls are sent however many others are under way. */
+  readonly isUrgent: boolean;
+}
+
+const NOTHING = new Uint8Array(0);
+/** The longest pause after another write has come first. It doubles each time. */
+const OUTRUN_MS = { first: 4, max: 64 };
+/** After another write has come first this often, a write that replaces any version no longer names one. */
+const OUTRUNS_MAX = 2;
+
+/**
+ * The calls of `KvService` for keys of linearizable buckets, for which writes are compare-and-set: they name the
+ * version that they replace. They are not hedged, because two coordinators of one key hold each other up. After a lost
+ * answer, the same operation is sent again, and the nodes know whether it was carried out.
+ */
+export class LinearizableKvClient {
+  readonly #parts: LinearizableKeysParts;
+  readonly #versions = new Recent<Known>();
+  /** Writes that ended in doubt, by `doubtName`, with the `ifVersion` of the caller. */
+  readonly #doubts = new Recent<Condition & { readonly asked: number | undefined }>();
+
+  constructor(parts: LinearizableKeysParts) {
+    this.#parts = parts;
+  }
+
+  get timers(): Timers {
+    return this.#parts.timers;
+  }
+
+  /** Throws if a call with these options would be refused at present. The calls check it again themselves. */
+  throwIfRefused(options: LinearizablePutOptions): void {
+    checkLinearizableOptions(options);
+    const { sender, timeoutMs: defaultMs, isUrgent } = this.#parts;
+    const { timeoutMs = defaultMs, operationId, signal } = options;
+    const refusal = sender.refusal({ timeoutMs, operationId, signal, isUrgent });
+    if (refusal !== undefined) throw refusal;
+  }
+
+  /** See `RequestSender`. */
+  trackOperation<T>(options: RepeatOptions, work: () => Promise<T>): Promise<T> {
+    return this.#parts.sender.trackOperation(options, work);
+  }
+
+  async get(bucket: string, key: Key, options: LinearizableCallOptions): Promise<RawVersionedRead> {
+    checkLinearizableOptions(options);
+    const { answer, version } = await this.#read(bucket, keyBytes(key), options);
+    const siblings = answer.siblings.map(siblingOf);
+    return { siblings, context: NOTHING, receipt: receiptOf(answer.receipt), version };
+  }
+
+  async #read(
+    bucket: string,
+    key: Uint8Array,
+    options: LinearizableCallOptions,
+  ): Promise<Known & { readonly answer: GetResponse }> {
+    // Field by field, because a spread is slow on this path (docs/decisions/0024).
+    const { primaries, signal, timeoutMs, isUrgent, accepts } = this.#routed(bucket, key, options);
+    const { body } = await this.#parts.sender.perform({
+      primaries,
+      signal,
+      timeoutMs,
+      isUrgent,
+      accepts,
+      writes: false,
+      body: (leftMs) => ({
+        case: "get",
+        value: {
+          $typeName: "coterie.v1.GetRequest",
+          bucket,
+          key,
+          timeoutMs: leftMs,
+          level: Level.UNSPECIFIED,
+          strict: false,
+          r: 0,
+          monotonic: false,
+          attemptedAgain: [],
+        },
+      }),
+    });
+    if (body.case !== "get") throw unexpectedAnswer("get", body);
+    const { version = 0, lastVersion = 0 } = body.value;
+    const exact = version || lastVersion;
+    this.#versions.keep(nameOfKey(bucket, key), { version, exact });
+    return { version, exact, answer: body.value };
+  }
+
+  /**
+   * Writes a value, or deletes the key if `value` is undefined. Without `ifVersion`, it names the last version that
+   * this client has seen, and tries again with the present one if that has changed. So a lost answer leaves no doubt.
+   * If others write the key all the time, it names none in the end.
+   */
+  async write(
+    bucket: string,
+    key: Key,
+    value: RawValue | undefined,
+    options: LinearizablePutOptions,
+  ): Promise<VersionedWrite> {
+    checkLinearizableOptions(options);
+    if (value !== undefined) checkValue(value);
+    const { sender, random } = this.#parts;
+    const bytes = keyBytes(key);
+    const { fence, ttlMs, ifVersion: asked } = options;
+    const expiresAtMs = ttlMs === undefined ? (options.expiresAtMs ?? 0) : sender.wallMs + ttlMs;
+    const operation = operationOf(options, random);
+    let condition = operation.isGiven
+      ? this.#repeated(nameOfKey(bucket, bytes), operation.id, options)
+      : undefined;
+    let mayBeDone = condition !== undefined;
+    let outruns = 0;
+    const decide = async (left: () => LinearizableCallOptions) => {
+      condition ??= await this.#conditionOf(bucket, bytes, asked, left());
+      const change = { value, expiresAtMs, fence, operation, mayBeDone, asked, ...condition };
+      return () => this.#attempt(bucket, bytes, change, left());
+    };
+    return this.untilFirst(key, options, decide, ({ version }) => {
+      // No attempt was carried out, and none of them ever will be: versions only grow. So the same operation goes on
+      // with another version. A caller who repeats it later hears whether it was carried out with any of them.
+      mayBeDone = false;
+      const isHopeless = asked === undefined && ++outruns >= OUTRUNS_MAX;
+      condition = isHopeless ? { ifVersion: undefined, sinceEpoch: this.#epoch } : undefined;
+      return asked === undefined || (asked === 0 && version === 0);
+    });
+  }
+
+  /** Returns a function that gives the options of a call that begins now, with the time that is left of it. */
+  timeLeft({
+    signal,
+    timeoutMs,
+  }: LinearizableCallOptions): () => LinearizableCallOptions & { timeoutMs: number } {
+    const { sender, timeoutMs: defaultMs } = this.#parts;
+    return timeLeft(sender, { signal, timeoutMs }, defaultMs);
+  }
+
+  /**
+   * Does the write that `decide` returns. If another write of the key comes first, it decides again, until the time of
+   * the call is over. Only the write itself can find that: what `decide` throws ends the call, because the caller's own
+   * code may write other keys there. `mayRepeat` says whether a write makes sense for the version that the key has now.
+   */
+  async untilFirst<R>(
+    key: Key,
+    options: LinearizableCallOptions,
+    decide: (left: () => LinearizableCallOptions) => Promise<() => Promise<R>>,
+    mayRepeat: (error: CoterieError) => boolean = () => true,
+  ): Promise<R> {
+    const { random, timers } = this.#parts;
+    const timeLeft = this.timeLeft(options);
+    for (let pauseMs = OUTRUN_MS.first; ; pauseMs = Math.min(2 * pauseMs, OUTRUN_MS.max)) {
+      const write = await decide(timeLeft);
+      try {
+        return await write();
+      } catch (error) {
+        const isOutrun = error instanceof CoterieError && error.code === "VERSION_MISMATCH";
+        if (!isOutrun || !mayRepeat(error)) throw error;
+        await sleep(timers, pauseMs * fraction(random));
+        if (timeLeft().timeoutMs <= TIME_MS_MIN) throw outrun(key, error);
+      }
+    }
+  }
+
+  get #epoch(): number {
+    return this.#parts.view.topology.epoch;
+  }
+
+  /** The condition of a new write. If the exact version is not known, this takes a read. */
+  async #conditionOf(
+    bucket: string,
+    key: Uint8Array,
+    asked: number | undefined,
+    left: LinearizableCallOptions,
+  ): Promise<Condition> {
+    const sinceEpoch = this.#epoch;
+    if (asked !== undefined && asked > 0) return { ifVersion: asked, sinceEpoch };
+    const known = this.#versions.get(nameOfKey(bucket, key));
+    const isEnough = known !== undefined && known.exact > 0 && (known.version === 0 || asked !== 0);
+    const { version, exact } = isEnough ? known : await this.#read(bucket, key, left);
+    if (asked === undefined || version === 0) return { ifVersion: exact, sinceEpoch };
+    const message = `the key has version ${version}, and the write asked for an absent one: nothing was written. Read it, and decide again`;
+    throw new CoterieError("VERSION_MISMATCH", message, { version });
+  }
+
+  /**
+   * The condition of a write that the caller repeats. It must be that of the first attempt. Undefined: no earlier
+   * attempt was carried out, so this one is like the first.
+   */
+  #repeated(
+    keyName: string,
+    operationId: string,
+    { ifVersion: asked, firstAttempt = false }: LinearizablePutOptions,
+  ): Condition | undefined {
+    if (this.#parts.sender.wasNeverCarriedOut(operationId)) return undefined;
+    const first = this.#doubts.get(doubtName(keyName, operationId));
+    if (first === undefined && firstAttempt) return undefined;
+    if (first !== undefined && first.asked === asked) return first;
+    if (first === undefined && asked !== undefined) {
+      return { ifVersion: asked, sinceEpoch: undefined };
+    }
+    throw new CoterieError(
+      "INVALID",
+      first === undefined
+        ? "an operationId repeats an earlier write: say with ifVersion which version that one was to replace"
+        : "the first write with this operationId had another ifVersion: repeat it as it was, or leave out operationId",
+    );
+  }
+
+  async #attempt(
+    bucket: string,
+    key: Uint8Array,
+    { value, expiresAtMs, operation, mayBeDone, asked, fence, ...condition }: ConditionalWrite,
+    options: LinearizableCallOptions,
+  ): Promise<VersionedWrite> {
+    const name = nameOfKey(bucket, key);
+    const common = {
+      bucket,
+      key,
+      level: Level.UNSPECIFIED,
+      strict: false,
+      w: 0,
+      context: NOTHING,
+      operationId: operation.bytes,
+      begunAtMs: this.#parts.view.nodesMs,
+      // Optional fields of a message are left out, not undefined.
+      ...(condition.ifVersion !== undefined && { ifVersion: condition.ifVersion }),
+      ...(condition.sinceEpoch !== undefined && { sinceEpoch: condition.sinceEpoch }),
+      ...(fence !== undefined && { fence }),
+    };
+    const body: Request["body"] = (timeoutMs, again) => {
+      const retry = again || mayBeDone;
+      if (value === undefined) {
+        const $typeName = "coterie.v1.DeleteRequest";
+        return { case: "delete", value: { $typeName, ...common, timeoutMs, retry } };
+      }
+      const stored = { value: value.bytes, encoding: ENCODINGS[value.encoding], expiresAtMs };
+      const $typeName = "coterie.v1.PutRequest";
+      return { case: "put", value: { $typeName, ...common, ...stored, timeoutMs, retry } };
+    };
+    try {
+      const { body: answer } = await this.#parts.sender.perform({
+        ...this.#routed(bucket, key, options),
+        writes: true,
+        hedges: false,
+        operationId: operation.id,
+        body,
+      });
+      const kind = value === undefined ? "delete" : "put";
+      if (answer.case !== kind) throw unexpectedAnswer(kind, answer, operation);
+      const { version = 0, receipt } = answer.value as PutResponse | DeleteResponse;
+      this.#versions.keep(name, { version: value === undefined ? 0 : version, exact: version });
+      const { id: operationId } = operation;
+      return { kind: "written", version, operationId, receipt: receiptOf(receipt, operation) };
+    } catch (error) {
+      if (error instanceof CoterieError) {
+        const { version } = error;
+        if (version !== undefined) this.#versions.keep(name, { version, exact: version });
+        if (error.inDoubt)
+          this.#doubts.keep(doubtName(name, operation.id), { ...condition, asked });
+      }
+      throw error;
+    }
+  }
+
+  #routed(bucket: string, key: Uint8Array, { timeoutMs, signal }: LinearizableCallOptions) {
+    const { view, timeoutMs: defaultMs, isUrgent } = this.#parts;
+    const token = keyToken(bucket, key);
+    const primaries = () => view.topology.primaries(bucket, token);
+    return { primaries, signal, timeoutMs: timeoutMs ?? defaultMs, isUrgent, accepts: hasVersion };
+  }
+}
+
+/** A caller may use one operation id for several keys. */
+function doubtName(keyName: string, operationId: string): string {
+  return `${operationId} ${keyName}`;
+}
+
+/** Every answer for a linearizable key has its version. */
+function hasVersion({ value }: ClientReply["body"]): boolean {
+  return value !== undefined && "version" in value && value.version !== undefined;
+}
+
+/** One attempt at a write. */
+interface ConditionalWrite extends Condition {
+  readonly value: RawValue | undefined;
+  readonly expiresAtMs: number;
+  readonly fence: number | undefined;
+  readonly operation: Operation;
+  /** An earlier call of the operation may have been carried out. */
+  readonly mayBeDone: boolean;
+  /** The `ifVersion` of the caller. */
+  readonly asked: number | undefined;
+}
+
+function outrun(key: Key, cause: CoterieError): CoterieError {
+  return new CoterieError(
+    "UNAVAILABLE",
+    `others write ${showKey(key)} all the time, and this write came too late for each version (nothing was done): write it less often, or allow more time`,
+    { cause, version: cause.version },
+  );
+}

@@ -1,0 +1,125 @@
+import { bytesEqual, type Clock, type NodeId } from "@coterie/core";
+import { commonProtocol, type NodeHello, whyNoCommonProtocol } from "@coterie/wire";
+import type { Lives } from "../storage/lives.ts";
+import type { Cluster } from "./cluster.ts";
+import { featureLevelKnownBy, featureLevelOf, releaseOf } from "./feature-levels.ts";
+import type { KnownProcesses } from "./known-processes.ts";
+import type { Peers } from "./peers.ts";
+
+export interface HelloCheckParts {
+  readonly address: string;
+  /** 16 random bytes of this process. */
+  readonly startId: Uint8Array;
+  readonly cluster: Cluster;
+  readonly processes: KnownProcesses;
+  readonly lives: Lives;
+  readonly peers: Pick<Peers, "isUp">;
+  readonly clock: Clock;
+}
+
+/** Checks by its hello whether another node belongs to this cluster, and is the only process with its id. */
+export class HelloCheck {
+  readonly #parts: HelloCheckParts;
+
+  constructor(parts: HelloCheckParts) {
+    this.#parts = parts;
+  }
+
+  /**
+   * Why this node does not speak with the process that sent this hello. Undefined if it does. `meant` is the node that
+   * was dialled.
+   */
+  whyRefused(theirs: NodeHello, meant?: NodeId): string | undefined {
+    const { address, startId, cluster } = this.#parts;
+    const { self } = cluster;
+    if (cluster.hasRing && cluster.ring.record.removed.includes(theirs.nodeId)) {
+      return `node ${theirs.nodeId} was removed from the cluster for good: to come back, it needs an empty data directory and another id`;
+    }
+    const who = `node ${theirs.nodeId} at ${theirs.address}`;
+    if (commonProtocol(theirs) === undefined)
+      return whyNoCommonProtocol(who, theirs, `node ${self}`);
+    if (theirs.nodeId === self && !bytesEqual(theirs.startId, startId)) {
+      if (theirs.clusterId.length === 0) return idTaken(who, address);
+      return `another process, at ${theirs.address}, runs under this node's id ${self}: was its data directory copied? Stop one of them. ${CURE_OF_COPIES}`;
+    }
+    const areMembers = cluster.clusterId.length > 0 && theirs.clusterId.length > 0;
+    if (areMembers && !bytesEqual(theirs.clusterId, cluster.clusterId)) {
+      return this.#whyOtherCluster(theirs, who);
+    }
+    if (meant !== undefined && theirs.nodeId !== meant) {
+      return `${theirs.address} is node ${theirs.nodeId}, not ${meant}`;
+    }
+    if (areMembers && theirs.partitions !== cluster.partitions) {
+      return `${who} splits the hash space into ${theirs.partitions} partitions, and ${self} into ${cluster.partitions}`;
+    }
+    return this.#whyUnfitRelease(theirs, who) ?? this.#whySameIdTwice(theirs, who);
+  }
+
+  /** Remembers a process whose hello has no fault. */
+  remember(theirs: NodeHello, meant?: NodeId): void {
+    const { processes, lives } = this.#parts;
+    // A node that only asks whether it would be admitted is not remembered.
+    if (!theirs.asks) {
+      processes.remember(theirs, commonProtocol(theirs)!);
+      // A newcomer with a member's id by mistake must not end the life of that member.
+      if (theirs.clusterId.length > 0) lives.remember(theirs);
+    }
+    if (meant !== undefined) processes.answered(meant, theirs.startId);
+  }
+
+  /**
+   * The other node belongs to another cluster. Mostly somebody gave a wrong address. But if this cluster has a member
+   * at that address, that member has lost its disk and founded a second cluster. The same may have happened to this
+   * node if it has founded a cluster and met nobody yet.
+   */
+  #whyOtherCluster(theirs: NodeHello, who: string): string {
+    const { address, cluster } = this.#parts;
+    const { self } = cluster;
+    const lost = cluster.memberAt(theirs.address);
+    if (lost !== undefined) {
+      return `${who} belongs to another cluster than ${self}, which knows ${lost} there: if ${lost} lost its disk and was started with --init, it has founded a second cluster. Then stop it, move its data directory away, and start it with --id ${lost} --join ${address}`;
+    }
+    if (!cluster.hasOtherMembers && cluster.isOldOrNewOwner(theirs.nodeId)) {
+      return `${who} belongs to another cluster than ${self}, which has founded one and met nobody yet: if ${self} was a member of the other and lost its disk, stop it, move its data directory away, and start it with --id ${self} --join ${theirs.address}`;
+    }
+    return `${who} belongs to another cluster than ${self}: check its --join, or give it an empty data directory`;
+  }
+
+  /** Refuses a node of a release that cannot read what this cluster writes since its upgrade was finalized. */
+  #whyUnfitRelease(theirs: NodeHello, who: string): string | undefined {
+    const { cluster } = this.#parts;
+    const level = cluster.hasRing ? featureLevelOf(cluster.ring.record) : 1;
+    if (featureLevelKnownBy(theirs) >= level) return undefined;
+    return `${who} runs release ${theirs.version || releaseOf(1)}, and its cluster needs release ${releaseOf(level)} or newer: install that on ${theirs.nodeId}, and start it again`;
+  }
+
+  /** Two processes run under one id. The one that was here first stays, and an older copy is refused. */
+  #whySameIdTwice(theirs: NodeHello, who: string): string | undefined {
+    const { processes, lives, peers, clock } = this.#parts;
+    const known = processes.of(theirs.nodeId);
+    // Two processes cannot listen at one address. So the other process has restarted there.
+    const isOther =
+      known !== undefined &&
+      known.address !== theirs.address &&
+      !bytesEqual(known.startId, theirs.startId);
+    const isRecent = isOther && clock.monotonicMs() - known.heardMs < CLASH_MEMORY_MS;
+    if (isRecent && peers.isUp(theirs.nodeId)) {
+      if (theirs.clusterId.length === 0) return idTaken(who, known.address);
+      return `${who} is not the process that runs under this id already, at ${known.address}: was its data directory copied? ${CURE_OF_COPIES}`;
+    }
+    const successor = lives.addressOfLaterLife(theirs);
+    if (successor === undefined) return undefined;
+    return `${who} runs on an older copy of the data of node ${theirs.nodeId}, which was last met at ${successor}. ${CURE_OF_COPIES}`;
+  }
+}
+
+/** A process that was silent for this long may be replaced by another one under its id. */
+const CLASH_MEMORY_MS = 2_000;
+
+/** Refuses a newcomer whose id is taken. It is no copy of a member's directory, which would belong to a cluster. */
+function idTaken(who: string, address: string): string {
+  return `${who} is new, and its id is taken by the node at ${address}: start it with another --id and an empty --data directory`;
+}
+
+const CURE_OF_COPIES =
+  "To test with a copy, make it with `coterie restore --new-cluster`. To let this copy take the node's place, stop the other for good and run `coterie reclaim` on the copy's directory";

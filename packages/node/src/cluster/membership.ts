@@ -1,0 +1,234 @@
+import { create } from "@bufbuild/protobuf";
+import {
+  type Clock,
+  CodecError,
+  decodeUtf8,
+  encodeUtf8,
+  type NodeId,
+  type Random,
+  type Timer,
+  type Timers,
+} from "@coterie/core";
+import {
+  decodeMessage,
+  type Effect,
+  encodeMessage,
+  type MemberRecord,
+  type MemberState,
+  type Peer,
+  Swim,
+} from "@coterie/swim";
+import { PeerCallSchema, SwimMessageSchema } from "@coterie/wire";
+import type { NodeEvent } from "../node-event.ts";
+import type { Lives } from "../storage/lives.ts";
+import type { NodeFacts } from "../storage/node-facts.ts";
+import { VERSION } from "../version.ts";
+import type { Peers } from "./peers.ts";
+
+export interface MembershipParts {
+  readonly self: NodeId;
+  readonly address: string;
+  readonly facts: NodeFacts;
+  readonly lives: Lives;
+  readonly peers: Peers;
+  readonly clock: Clock;
+  readonly timers: Timers;
+  readonly random: Random;
+  readonly onEvent: (event: NodeEvent) => void;
+}
+
+/** A SWIM message that is not sent within this time is of no use any more. */
+const SEND_TIMEOUT_MS = 500;
+/** If a tick of SWIM comes later than this, SWIM doubts this node's own health. */
+const LATE_MS = 250;
+
+/**
+ * Runs SWIM over the links between nodes, so that a probe tests the path that data takes. Incarnations are durable
+ * before they are used.
+ */
+export class Membership {
+  readonly #parts: MembershipParts;
+  readonly #swim: Swim;
+  #timer: Timer | undefined;
+  /** When the timer fires. Infinity if none is set. */
+  #timerMs = Number.POSITIVE_INFINITY;
+  /** When a tick of SWIM last came late. */
+  #lateAtMs = Number.NEGATIVE_INFINITY;
+  /** Nodes that were removed from the cluster for good. */
+  #removed: readonly NodeId[] = [];
+  #stopped = false;
+
+  /** `incarnation`: the one that `NodeFacts` kept from the last start. 0 at the first. */
+  constructor(parts: MembershipParts, incarnation: number) {
+    const { self: id, address, random } = parts;
+    this.#parts = parts;
+    this.#swim = new Swim({ id, address, incarnation, random, metadata: encodeUtf8(VERSION) });
+  }
+
+  /** Starts to probe others and to answer probes. `seeds` are addresses of members. */
+  start(seeds: readonly string[]): void {
+    this.#carryOut(this.#swim.join(seeds, this.#monotonicMs));
+    this.#carryOut(this.#swim.start());
+  }
+
+  /** Tells the others that this node leaves, so that nobody waits for it, then sends nothing more. */
+  stop(): void {
+    this.#carryOut(this.#swim.leave());
+    this.#stopped = true;
+    this.#timer?.cancel();
+  }
+
+  /** Takes a message from the node that listens at `from`. Malformed messages are dropped. */
+  receive(from: string, bytes: Uint8Array): void {
+    if (this.#stopped) return;
+    try {
+      this.#carryOut(this.#swim.receive(from, decodeMessage(bytes), this.#monotonicMs));
+    } catch (error) {
+      if (!(error instanceof CodecError)) throw error;
+    }
+  }
+
+  /**
+   * Takes nodes that were removed from the cluster for good off the list of members, as soon as they are dead.
+   * Otherwise they would stay on it for ever.
+   */
+  forget(removed: readonly NodeId[]): void {
+    this.#removed = removed;
+    for (const { id } of this.others) this.#forgetIfGone(id);
+  }
+
+  #forgetIfGone(id: NodeId): void {
+    const state = this.stateOf(id);
+    if (!this.#removed.includes(id) || (state !== "dead" && state !== "left")) return;
+    this.#parts.peers.drop(id);
+    this.#carryOut(this.#swim.forget(id, this.#monotonicMs));
+  }
+
+  /** All other members, by id. */
+  get others(): MemberRecord[] {
+    return this.#swim.members.filter(({ id }) => id !== this.#parts.self);
+  }
+
+  /** The state of a member. Undefined if no member has this id. */
+  stateOf(id: NodeId): MemberState | undefined {
+    return this.#swim.member(id)?.state;
+  }
+
+  /** The incarnation of a member or of this node. 0 if unknown. */
+  incarnationOf(id: NodeId): number {
+    return this.#swim.member(id)?.incarnation ?? 0;
+  }
+
+  /** The version that a member runs. Empty if unknown. */
+  versionOf(id: NodeId): string {
+    const record = this.#swim.member(id);
+    return record === undefined ? "" : decodeUtf8(record.metadata);
+  }
+
+  /** How much this node doubts its own health (Lifeguard), from 0 (not at all) to 8. */
+  get localHealth(): number {
+    return this.#swim.localHealth;
+  }
+
+  /**
+   * Notes that this process or its disk stood still for this long. Pauses that SWIM has noticed by itself are not
+   * counted twice.
+   */
+  noteLag(lagMs: number): void {
+    const monotonicMs = this.#monotonicMs;
+    if (monotonicMs < this.#swim.deadlineMs && monotonicMs - this.#lateAtMs > lagMs)
+      this.#swim.noteLag(lagMs);
+  }
+
+  get #monotonicMs(): number {
+    return this.#parts.clock.monotonicMs();
+  }
+
+  #carryOut(effects: readonly Effect[]): void {
+    for (const effect of effects) this.#carryOutOne(effect);
+    this.#arm();
+  }
+
+  #carryOutOne(effect: Effect): void {
+    const { onEvent, peers, facts } = this.#parts;
+    switch (effect.type) {
+      case "send":
+        this.#send(effect.to, encodeMessage(effect.message));
+        break;
+      case "persist":
+        void this.#persist(effect.incarnation);
+        break;
+      case "member": {
+        const { id, address, state } = effect.change.member;
+        if (state === "alive") {
+          peers.connectTo(id, address);
+          void facts.keepMember(id, address).catch((error) => this.#fault(error));
+        }
+        onEvent({ type: "member", id, address, change: effect.change.type });
+        this.#forgetIfGone(id);
+        break;
+      }
+      case "clash":
+        onEvent({
+          type: "fault",
+          doing: "watching the members",
+          detail: `another process, at ${effect.address}, runs under this node's id: stop one of them`,
+        });
+        break;
+      case "implausible":
+        onEvent({
+          type: "fault",
+          doing: "watching the members",
+          detail: `${effect.from} says that ${effect.record.id} has incarnation ${effect.record.incarnation}: not believed`,
+        });
+        break;
+    }
+  }
+
+  #send({ id, address }: Peer, message: Uint8Array): void {
+    const { peers, lives } = this.#parts;
+    const value = create(SwimMessageSchema, { message, beat: lives.toldBeat });
+    const body = { case: "swim" as const, value };
+    if (id !== undefined && peers.addressOf(id) === address) {
+      void peers.call(id, body, SEND_TIMEOUT_MS, { urgent: true });
+    } else {
+      const link = peers.openLink(address);
+      void link
+        .call(create(PeerCallSchema, { body }), SEND_TIMEOUT_MS, true)
+        .finally(() => link.close("said what there was to say"));
+    }
+  }
+
+  async #persist(incarnation: number): Promise<void> {
+    try {
+      await this.#parts.facts.keepIncarnation(incarnation);
+      if (!this.#stopped) this.#carryOut(this.#swim.persisted(incarnation, this.#monotonicMs));
+    } catch (error) {
+      this.#fault(error);
+      this.#parts.timers.after(SEND_TIMEOUT_MS, () => {
+        if (!this.#stopped) void this.#persist(incarnation);
+      });
+    }
+  }
+
+  /** Sets the one timer to the earliest deadline of SWIM. */
+  #arm(): void {
+    const { deadlineMs } = this.#swim;
+    if (this.#stopped || deadlineMs >= this.#timerMs) return;
+    this.#timer?.cancel();
+    this.#timerMs = deadlineMs;
+    this.#timer = this.#parts.timers.after(Math.max(0, deadlineMs - this.#monotonicMs), () => {
+      this.#timerMs = Number.POSITIVE_INFINITY;
+      if (this.#monotonicMs - deadlineMs > LATE_MS) this.#lateAtMs = this.#monotonicMs;
+      if (!this.#stopped) this.#carryOut(this.#swim.tick(this.#monotonicMs));
+    });
+  }
+
+  #fault(error: unknown): void {
+    this.#parts.onEvent({
+      type: "fault",
+      doing: "keeping what members say",
+      detail: String(error),
+    });
+  }
+}

@@ -1,0 +1,167 @@
+import type { Clock, NodeId, Timers } from "@coterie/core";
+import type { CallResult } from "@coterie/peer-session";
+import type {
+  AcceptedRead,
+  LinearizableKey,
+  LinearizablePlacement,
+  LinearizableReplicas,
+  NoAnswer,
+  ReplicaCallOptions,
+} from "@coterie/quorum";
+import type { RingRegister } from "@coterie/rebalance";
+import {
+  type LinearizableRead,
+  type PaxosReply,
+  type PaxosRequest,
+  partitionOfRow,
+} from "@coterie/shard-engine";
+import type { LinearizableCall, LinearizableResult, PeerReply } from "@coterie/wire";
+import type { Cluster } from "../cluster/cluster.ts";
+import type { Peers } from "../cluster/peers.ts";
+import type { RingGossip } from "../ring/installed/ring-gossip.ts";
+import { refusalFromWire } from "../wire/refusal.ts";
+import type { LinearizableKeyService } from "./linearizable-key-service.ts";
+import { acceptedFromWire, callToWire, replyFromWire } from "./linearizable-messages.ts";
+
+export interface ClusterLinearizableReplicasParts {
+  readonly self: NodeId;
+  readonly clock: Clock;
+  readonly timers: Pick<Timers, "after">;
+  readonly cluster: Pick<Cluster, "ring">;
+  readonly ringGossip: Pick<RingGossip, "agreeWith">;
+  readonly peers: Pick<Peers, "call" | "rank" | "expectedLatencyMs" | "refuses">;
+  readonly linearizableKeyService: LinearizableKeyService;
+  readonly ringRegister: Pick<RingRegister, "replaceRecord">;
+}
+
+/** The replicas of linearizable keys, as a coordinator on this node reaches them. */
+export class ClusterLinearizableReplicas implements LinearizableReplicas {
+  readonly #parts: ClusterLinearizableReplicasParts;
+  #isRequestingEpoch = false;
+
+  constructor(parts: ClusterLinearizableReplicasParts) {
+    this.#parts = parts;
+  }
+
+  get self(): NodeId {
+    return this.#parts.self;
+  }
+
+  placement({ row, n }: LinearizableKey): LinearizablePlacement {
+    const { ring } = this.#parts.cluster;
+    const { epoch, partitions } = ring.record;
+    const partition = partitionOfRow(row, partitions);
+    return {
+      epoch,
+      readGroups: ring.readGroups(partition, n),
+      writeGroups: ring.writeGroups(partition, n),
+    };
+  }
+
+  vote(
+    to: NodeId,
+    key: LinearizableKey,
+    request: PaxosRequest,
+    options: ReplicaCallOptions,
+  ): Promise<PaxosReply | NoAnswer> {
+    const { self, linearizableKeyService } = this.#parts;
+    if (to === self) {
+      return this.#inTime(linearizableKeyService.vote(key, request, options.epoch), options);
+    }
+    const call = callToWire(options.epoch, key.row, request);
+    return this.#call(to, call, options, (result) => replyFromWire(result, request.type));
+  }
+
+  readAccepted(
+    from: NodeId,
+    key: LinearizableKey,
+    want: "state" | "ballot",
+    options: ReplicaCallOptions,
+  ): AcceptedRead | Promise<AcceptedRead> {
+    const { self, linearizableKeyService } = this.#parts;
+    if (from === self) {
+      const reading = linearizableKeyService.read(key, want, options.epoch);
+      return reading instanceof Promise
+        ? this.#inTime(reading, options).then(acceptedOf)
+        : acceptedOf(reading);
+    }
+    const call = callToWire(options.epoch, key.row, { type: want });
+    return this.#call(from, call, options, (result) => {
+      return { type: "accepted", accepted: acceptedFromWire(result) };
+    });
+  }
+
+  rank(nodes: readonly NodeId[]): readonly NodeId[] {
+    return this.#parts.peers.rank(nodes);
+  }
+
+  expectedLatencyMs(node: NodeId): number {
+    return this.#parts.peers.expectedLatencyMs(node);
+  }
+
+  /**
+   * Only failed calls count, and not SWIM as in `ClusterReplicas`. There are no fallbacks here, so a node that SWIM
+   * takes for dead by mistake may be needed for the majority.
+   */
+  isDown(node: NodeId): boolean {
+    return node !== this.self && this.#parts.peers.refuses(node);
+  }
+
+  agreeOnEpoch(node: NodeId): Promise<void> {
+    return this.#parts.ringGossip.agreeWith(node);
+  }
+
+  requestEpoch(): void {
+    if (this.#isRequestingEpoch) return;
+    this.#isRequestingEpoch = true;
+    const { cluster, ringRegister } = this.#parts;
+    const { epoch } = cluster.ring.record;
+    void ringRegister
+      .replaceRecord((record) =>
+        record.epoch > epoch
+          ? { type: "refused", reason: "there is a later epoch already" }
+          : { type: "accepted", record: { ...record, epoch: epoch + 1 } },
+      )
+      .finally(() => {
+        this.#isRequestingEpoch = false;
+      });
+  }
+
+  /**
+   * Waits for this node's own shard, but not longer than for another node. If its disk hangs, the other replicas may
+   * still be a majority.
+   */
+  #inTime<T>(answer: Promise<T>, { deadlineMs }: ReplicaCallOptions): Promise<T | NoAnswer> {
+    const { clock, timers } = this.#parts;
+    return new Promise((resolve, reject) => {
+      const timer = timers.after(Math.max(0, deadlineMs - clock.monotonicMs()), () =>
+        resolve({ type: "lost", reason: "its disk has not answered in time" }),
+      );
+      void answer.then(resolve, reject).finally(() => timer.cancel());
+    });
+  }
+
+  async #call<T>(
+    to: NodeId,
+    value: LinearizableCall,
+    { deadlineMs }: ReplicaCallOptions,
+    read: (result: LinearizableResult) => T,
+  ): Promise<T | NoAnswer> {
+    const leftMs = deadlineMs - this.#parts.clock.monotonicMs();
+    if (leftMs <= 0) return { type: "notSent", reason: "the deadline passed" };
+    const answer: CallResult<PeerReply> = await this.#parts.peers.call(
+      to,
+      { case: "linearizableKey", value },
+      leftMs,
+    );
+    if (answer.type !== "reply") return answer;
+    const { body } = answer.reply;
+    if (body.case === "linearizableKey") return refusalFromWire(body.value) ?? read(body.value);
+    const reason = body.case === "error" ? body.value.message : `an answer of kind ${body.case}`;
+    return { type: "lost", reason };
+  }
+}
+
+function acceptedOf(read: LinearizableRead | NoAnswer): AcceptedRead {
+  return read.type === "key" ? { type: "accepted", accepted: read.accepted } : read;
+}

@@ -1,0 +1,80 @@
+import type { Clock } from "@coterie/core";
+import { Error_Code, Level } from "@coterie/wire";
+import { isFailure } from "../wire/failure.ts";
+
+export type ClientOperation = "put" | "get" | "delete" | "update" | "list_keys";
+
+/** How many replicas the client asked for. `number`: it named R or W. `default`: the bucket decides. */
+export type RequestLevel = "one" | "quorum" | "all" | "number" | "default";
+
+/** `ok`, or the kind of the failure. */
+type RequestResult = "ok" | (typeof RESULTS)[Error_Code];
+
+/** A request that a client sent to this node, and that this node has answered. */
+export interface AnsweredRequest {
+  readonly operation: ClientOperation;
+  readonly level: RequestLevel;
+  readonly result: RequestResult;
+  /** From the moment at which the request was decoded until its answer was ready. */
+  readonly tookMs: number;
+}
+
+const RESULTS = {
+  [Error_Code.UNSPECIFIED]: "internal",
+  [Error_Code.INVALID]: "invalid",
+  [Error_Code.UNAVAILABLE]: "unavailable",
+  [Error_Code.IN_DOUBT]: "in_doubt",
+  [Error_Code.OVERLOADED]: "overloaded",
+  [Error_Code.BUCKET_EXISTS]: "bucket_exists",
+  [Error_Code.BUCKET_UNKNOWN]: "bucket_unknown",
+  [Error_Code.NOT_READY]: "not_ready",
+  [Error_Code.WRONG_CLUSTER]: "wrong_cluster",
+  [Error_Code.INTERNAL]: "internal",
+  [Error_Code.NOT_PRIMARY]: "unavailable",
+  [Error_Code.VERSION_MISMATCH]: "version_mismatch",
+  [Error_Code.FENCED]: "fenced",
+  [Error_Code.FORBIDDEN]: "forbidden",
+} as const;
+
+/** The result of a request with this answer. */
+export function resultOf(answer: { readonly $typeName: string }): RequestResult {
+  return isFailure(answer) ? (RESULTS[answer.code] ?? "internal") : "ok";
+}
+
+/** Does the work of a request, and tells the observer when it is answered. */
+export function observed<T extends { readonly $typeName: string }>(
+  clock: Clock,
+  onAnswered: (request: AnsweredRequest) => void,
+  operation: ClientOperation,
+  level: RequestLevel,
+  work: () => Promise<T>,
+): Promise<T> {
+  const beganMs = clock.monotonicMs();
+  const tell = (result: RequestResult): void =>
+    onAnswered({ operation, level, result, tookMs: clock.monotonicMs() - beganMs });
+  return work().then(
+    (answer) => {
+      tell(resultOf(answer));
+      return answer;
+    },
+    (error) => {
+      tell("internal");
+      throw error;
+    },
+  );
+}
+
+/** `replicas`: the R or W that the request names, or 0. */
+export function requestLevelOf(replicas: number, level: Level): RequestLevel {
+  if (replicas > 0) return "number";
+  switch (level) {
+    case Level.ONE:
+      return "one";
+    case Level.QUORUM:
+      return "quorum";
+    case Level.ALL:
+      return "all";
+    default:
+      return "default";
+  }
+}

@@ -1,0 +1,66 @@
+import { CodecError, decodeUtf8, listNodeIds, toHex } from "@coterie/core";
+import type { Receipt } from "@coterie/wire";
+import { isFailure } from "../wire/failure.ts";
+import { type ClientOperation, type RequestLevel, resultOf } from "./answered-request.ts";
+import type { Span, SpanFacts, Spans } from "./spans.ts";
+
+/** What the span of a request says about it from the beginning. */
+export interface RequestOrigin {
+  readonly operation: ClientOperation;
+  readonly level: RequestLevel;
+  /** Another node has forwarded the request. */
+  readonly forwarded: boolean;
+  /** The span of the sender, if it records a trace. */
+  readonly traceparent: string | undefined;
+}
+
+/** Names and keys were not checked yet. Longer ones are cut. */
+const SHOWN_MAX = 256;
+
+/**
+ * Begins the span of a request. Undefined if nobody observes it. Keys may be secrets, so they are shown only if the
+ * operator allows it.
+ */
+export function beginRequest(
+  spans: Spans,
+  { operation, level, forwarded, traceparent }: RequestOrigin,
+  { bucket, key }: { readonly bucket: string; readonly key?: Uint8Array },
+  showKeys: boolean,
+): Span | undefined {
+  const facts: SpanFacts = { bucket: shortened(bucket), level, forwarded };
+  const isShown = showKeys && key !== undefined;
+  return spans.begin(operation, isShown ? { ...facts, key: keyText(key) } : facts, traceparent);
+}
+
+/** Ends the span of a request with its answer. Returns the same promise. */
+export function endRequest<T extends { readonly $typeName: string }>(
+  span: Span,
+  answer: Promise<T>,
+): Promise<T> {
+  answer.then(
+    (result) => {
+      if ("receipt" in result) span.tell(factsOf(result.receipt as Receipt));
+      span.end(resultOf(result), isFailure(result) ? result.message : undefined);
+    },
+    (error) => span.end("internal", String(error)),
+  );
+  return answer;
+}
+
+function factsOf({ required, acknowledged }: Receipt): SpanFacts {
+  return { required, acknowledged: listNodeIds(acknowledged) };
+}
+
+/** The key as text, or in hexadecimal digits if it is no text. */
+function keyText(key: Uint8Array): string {
+  try {
+    return shortened(decodeUtf8(key));
+  } catch (error) {
+    if (error instanceof CodecError) return shortened(`0x${toHex(key)}`);
+    throw error;
+  }
+}
+
+function shortened(text: string): string {
+  return text.length <= SHOWN_MAX ? text : `${text.slice(0, SHOWN_MAX)}…`;
+}

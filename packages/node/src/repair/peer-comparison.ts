@@ -1,0 +1,298 @@
+import { create } from "@bufbuild/protobuf";
+import type {
+  ComparePorts,
+  MovedRows,
+  PeerAnswer,
+  RepairedRow,
+  Unavailable,
+} from "@coterie/anti-entropy";
+import {
+  bytesEqual,
+  type Clock,
+  CodecError,
+  inLanes,
+  type NodeId,
+  type RowKey,
+  type Timers,
+  type Token,
+} from "@coterie/core";
+import {
+  decodeExchangeReply,
+  type ExchangeRequest,
+  encodeExchangeRequest,
+  type Item,
+  MerkleTree,
+  type TreeId,
+} from "@coterie/merkle-tree";
+import type { Bucket, Replicas } from "@coterie/quorum";
+import type { ScannedRow } from "@coterie/shard-engine";
+import { causalityOf, type Era } from "@coterie/versions";
+import {
+  type CompareRootsResult,
+  CompareRootsSchema,
+  type ExchangeLeavesResult,
+  ExchangeLeavesSchema,
+  type PeerCall,
+  Refusal,
+  type ScanRowsResult,
+  ScanRowsSchema,
+} from "@coterie/wire";
+import { bucketOfRow } from "../buckets/bucket-of-row.ts";
+import type { Buckets } from "../buckets/buckets.ts";
+import type { Cluster } from "../cluster/cluster.ts";
+import type { Peers } from "../cluster/peers.ts";
+import type { RingGossip } from "../ring/installed/ring-gossip.ts";
+import type { NodeStore } from "../storage/node-store.ts";
+import { eraFromWire } from "../wire/era.ts";
+import { bytesOfTokens } from "../wire/tokens.ts";
+
+export interface PeerComparisonParts {
+  readonly self: NodeId;
+  readonly clock: Clock;
+  readonly timers: Timers;
+  readonly store: NodeStore;
+  readonly cluster: Cluster;
+  readonly ringGossip: Pick<RingGossip, "agreeWith">;
+  readonly buckets: Buckets;
+  readonly peers: Peers;
+  readonly replicas: Pick<Replicas, "read" | "merge">;
+}
+
+/** How long another node may take for one step, one page or one row. */
+const ASK_TIMEOUT_MS = 3_000;
+/** Rows of a page that are merged in parallel. */
+const MERGES = 64;
+const PAGE_ROWS = 256;
+
+/** Implements the ports of the comparison with the links to other nodes and this node's shards. */
+export class PeerComparison implements ComparePorts {
+  readonly clock: Clock;
+  readonly timers: Timers;
+  readonly #parts: PeerComparisonParts;
+
+  constructor(parts: PeerComparisonParts) {
+    this.clock = parts.clock;
+    this.timers = parts.timers;
+    this.#parts = parts;
+  }
+
+  roots = (trees: readonly TreeId[]): Promise<readonly (Token | undefined)[]> =>
+    this.#parts.store.roots(this.#epoch, trees);
+
+  askRoots = async (
+    peer: NodeId,
+    trees: readonly TreeId[],
+    roots: readonly Token[],
+  ): Promise<{ type: "differing"; indices: readonly number[] } | Unavailable> => {
+    const value = create(CompareRootsSchema, {
+      epoch: this.#epoch,
+      partitions: trees.map(({ partition }) => partition),
+      ns: trees.map(({ n }) => n),
+      roots: bytesOfTokens(roots),
+    });
+    const reply = await this.#call(peer, { case: "roots", value }, "roots");
+    if (reply.type === "unavailable") return reply;
+    return { type: "differing", indices: reply.value.differing };
+  };
+
+  tree = async (tree: TreeId): Promise<MerkleTree | undefined> => {
+    const answer = await this.#parts.store.merkle({ type: "leaves", epoch: this.#epoch, of: tree });
+    return answer.type === "leaves"
+      ? MerkleTree.decodeLeaves(answer.shape, answer.leaves)
+      : undefined;
+  };
+
+  items = async (tree: TreeId, leaf: number): Promise<readonly Item[] | undefined> => {
+    const answer = await this.#parts.store.merkle({
+      type: "items",
+      epoch: this.#epoch,
+      of: tree,
+      leaf,
+    });
+    return answer.type === "items" ? answer.items : undefined;
+  };
+
+  ask = async (
+    peer: NodeId,
+    { partition, n }: TreeId,
+    request: ExchangeRequest,
+  ): Promise<PeerAnswer | Unavailable> => {
+    const fields = { epoch: this.#epoch, partition, n, request: encodeExchangeRequest(request) };
+    const value = create(ExchangeLeavesSchema, fields);
+    const reply = await this.#call(peer, { case: "leaves", value }, "leaves");
+    if (reply.type === "unavailable") return reply;
+    try {
+      const { reply: bytes, recovering } = reply.value;
+      return { type: "reply", reply: decodeExchangeReply(bytes), recovering };
+    } catch (error) {
+      if (!(error instanceof CodecError)) throw error;
+      return { type: "unavailable", reason: `its answer cannot be decoded: ${error.message}` };
+    }
+  };
+
+  repairRow = async (
+    peer: NodeId,
+    row: RowKey,
+    direction: "pull" | "push" | "both",
+  ): Promise<RepairedRow> => {
+    const bucket = this.#bucketOf(row);
+    const result = { pulled: false, pushed: false };
+    const failed = (failure: string): RepairedRow => ({ ...result, failure });
+    if (bucket === undefined)
+      return failed("a row is of a bucket that is not known here yet, or its key is damaged");
+    let theirs: Uint8Array | undefined;
+    if (direction !== "push") {
+      const read = await this.#parts.replicas.read(peer, row, "versions", bucket, this.#options);
+      if (read.type !== "row") return failed(`${peer} could not be read`);
+      theirs = read.versions;
+      if (theirs === undefined && read.recovering) return failed(`a row is damaged at ${peer}`);
+      if (theirs !== undefined) {
+        result.pulled = await this.#merge(this.#parts.self, row, theirs, bucket, read.era);
+        if (!result.pulled) return failed("this node's disk did not take a row");
+      }
+    }
+    if (direction === "pull") return { ...result, failure: undefined };
+    const { self, replicas } = this.#parts;
+    const ours = await replicas.read(self, row, "versions", bucket, this.#options);
+    if (ours.type !== "row") return failed("this node's shard could not be read");
+    if (ours.versions === undefined || isAlike(ours.versions, theirs)) {
+      return { ...result, failure: undefined };
+    }
+    result.pushed = await this.#merge(peer, row, ours.versions, bucket, ours.era);
+    return result.pushed ? { ...result, failure: undefined } : failed(`${peer} did not take a row`);
+  };
+
+  pullLeaves = async (
+    peer: NodeId,
+    { partition, n }: TreeId,
+    from: number,
+    to: number,
+  ): Promise<MovedRows> => {
+    const { self } = this.#parts;
+    let rows = 0;
+    let next: Uint8Array | undefined = new Uint8Array();
+    while (next !== undefined) {
+      const reply = await this.#page(peer, { partition, n }, { from, to }, next);
+      if (reply.type === "unavailable") return { rows, failure: reply.reason };
+      const page = reply.value;
+      const isWhole = ({ versions }: ScannedRow): boolean => versions.length > 0;
+      let merged = await this.#mergeAll(self, page.rows.filter(isWhole), eraFromWire(page.era));
+      // Rows that are too large for the page came without their versions. They are read one by one.
+      for (const { row } of page.rows.filter((each) => !isWhole(each))) {
+        if ((await this.repairRow(peer, row, "pull")).failure === undefined) merged++;
+      }
+      rows += merged;
+      if (merged < page.rows.length) {
+        return { rows, failure: "not every row could be merged here" };
+      }
+      if (page.recovering) return { rows, failure: `rows may be missing at ${peer}` };
+      next = page.next.length === 0 ? undefined : page.next;
+    }
+    return { rows, failure: undefined };
+  };
+
+  pushLeaves = async (
+    peer: NodeId,
+    { partition, n }: TreeId,
+    from: number,
+    to: number,
+  ): Promise<MovedRows> => {
+    let rows = 0;
+    let next: Uint8Array | undefined;
+    do {
+      const page = await this.#parts.store.scan({
+        epoch: this.#epoch,
+        partition,
+        from: next,
+        limit: PAGE_ROWS,
+        want: "versions",
+        leaves: { n, from, to },
+      });
+      if (page.type === "refused") return { rows, failure: page.detail };
+      const merged = await this.#mergeAll(peer, page.rows, page.era);
+      rows += merged;
+      if (merged < page.rows.length) return { rows, failure: `${peer} did not take every row` };
+      next = page.next;
+    } while (next !== undefined);
+    return { rows, failure: undefined };
+  };
+
+  get #epoch(): number {
+    return this.#parts.cluster.ring.record.epoch;
+  }
+
+  get #options(): { epoch: number; deadlineMs: number } {
+    return { epoch: this.#epoch, deadlineMs: this.clock.monotonicMs() + ASK_TIMEOUT_MS };
+  }
+
+  #page(
+    peer: NodeId,
+    { partition, n }: TreeId,
+    leaves: { from: number; to: number },
+    from: Uint8Array,
+  ): Promise<{ type: "reply"; value: ScanRowsResult } | Unavailable> {
+    const range = { n, ...leaves };
+    const fields = { epoch: this.#epoch, partition, from, leaves: range, versions: true };
+    return this.#call(peer, { case: "scan", value: create(ScanRowsSchema, fields) }, "scan");
+  }
+
+  /** Returns how many of the rows are durable at `to`. */
+  async #mergeAll(to: NodeId, rows: readonly ScannedRow[], era: Era | undefined): Promise<number> {
+    let merged = 0;
+    await inLanes(
+      rows,
+      () => MERGES,
+      async ({ row, versions }) => {
+        const bucket = this.#bucketOf(row);
+        if (bucket !== undefined && (await this.#merge(to, row, versions, bucket, era))) merged++;
+      },
+    );
+    return merged;
+  }
+
+  async #merge(
+    to: NodeId,
+    row: RowKey,
+    versions: Uint8Array,
+    bucket: Bucket,
+    era: Era | undefined,
+  ): Promise<boolean> {
+    const options = { ...this.#options, repair: true, era };
+    const merged = await this.#parts.replicas.merge(to, row, versions, bucket, options);
+    return merged.type === "durable";
+  }
+
+  #bucketOf(row: RowKey): Bucket | undefined {
+    return bucketOfRow(this.#parts.buckets, row);
+  }
+
+  /** Returns the reply, or why there is none. If the two nodes have different rings, they agree on one first. */
+  async #call<K extends keyof Replies>(
+    peer: NodeId,
+    body: PeerCall["body"],
+    kind: K,
+  ): Promise<{ type: "reply"; value: Replies[K] } | Unavailable> {
+    const result = await this.#parts.peers.call(peer, body, ASK_TIMEOUT_MS);
+    if (result.type !== "reply") return { type: "unavailable", reason: result.reason };
+    const reply = result.reply.body;
+    if (reply.case !== kind) return { type: "unavailable", reason: "it could not answer" };
+    // `kind` is the case of the reply, but TypeScript does not see that it chooses this type.
+    const value = reply.value as Replies[K];
+    if (value.refusal === Refusal.EPOCH) await this.#parts.ringGossip.agreeWith(peer);
+    if (value.refusal !== Refusal.UNSPECIFIED) {
+      return { type: "unavailable", reason: value.detail };
+    }
+    return { type: "reply", value };
+  }
+}
+
+/** The replies to the calls of a comparison. */
+interface Replies {
+  readonly roots: CompareRootsResult;
+  readonly leaves: ExchangeLeavesResult;
+  readonly scan: ScanRowsResult;
+}
+
+function isAlike(ours: Uint8Array, theirs: Uint8Array | undefined): boolean {
+  return theirs !== undefined && bytesEqual(causalityOf(ours), causalityOf(theirs));
+}

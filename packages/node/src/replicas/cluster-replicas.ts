@@ -1,0 +1,395 @@
+import type { Clock, NodeId, RowKey } from "@coterie/core";
+import { setsRegister } from "@coterie/data-types";
+import type { RingView } from "@coterie/hash-ring";
+import type { CallResult } from "@coterie/peer-session";
+import type {
+  Bucket,
+  LocalMint,
+  MergeOptions,
+  MintStaged,
+  Placement,
+  ReadOptions,
+  ReplicaRead,
+  Replicas,
+  ReplicaWrite,
+  Want,
+} from "@coterie/quorum";
+import {
+  type KeepHintCommand,
+  type MergeCommand,
+  partitionOfRow,
+  WRONG_ERA,
+} from "@coterie/shard-engine";
+import { IntervalClock } from "@coterie/vector-clock";
+import { causalityOf, decodeCausality, partOfVersions } from "@coterie/versions";
+import {
+  type MergeRow,
+  type PeerCall,
+  type PeerReply,
+  type ReadRow,
+  Refusal as WireRefusal,
+} from "@coterie/wire";
+import { bucketNameOf } from "../buckets/bucket-of-row.ts";
+import type { Buckets } from "../buckets/buckets.ts";
+import type { ClockCheck } from "../cluster/clock-check.ts";
+import type { Cluster } from "../cluster/cluster.ts";
+import type { Membership } from "../cluster/membership.ts";
+import type { Peers } from "../cluster/peers.ts";
+import type { RingGossip } from "../ring/installed/ring-gossip.ts";
+import type { NodeStore } from "../storage/node-store.ts";
+import type { RowCommit } from "../storage/quorum-write-gate.ts";
+import { eraFromWire, eraToWire } from "../wire/era.ts";
+import { ROOM_BYTES } from "../wire/message-room.ts";
+import { NO_EPOCH, refusalFromWire } from "../wire/refusal.ts";
+import { mayRestamp } from "./outdone.ts";
+import { type PartialRead, readInParts } from "./read-in-parts.ts";
+
+export interface ClusterReplicasParts {
+  readonly self: NodeId;
+  readonly clock: Clock;
+  readonly clockCheck: Pick<ClockCheck, "whyUntrusted">;
+  readonly cluster: Cluster;
+  readonly ringGossip: RingGossip;
+  readonly buckets: Buckets;
+  readonly store: NodeStore;
+  readonly peers: Peers;
+  readonly membership: Membership;
+}
+
+/**
+ * Implements the coordinator's port to the replicas. It reaches this node's shards through their mailboxes, and other
+ * nodes through peer links.
+ */
+export class ClusterReplicas implements Replicas {
+  readonly self: NodeId;
+  /** Keeps a hint for a primary that missed a write. `connectCallbacks` sets it to `Handoff.keepHint`. */
+  onMissed!: Replicas["onMissed"];
+  readonly #clock: Clock;
+  readonly #clockCheck: Pick<ClockCheck, "whyUntrusted">;
+  readonly #cluster: Cluster;
+  readonly #ringGossip: RingGossip;
+  readonly #buckets: Buckets;
+  readonly #store: NodeStore;
+  readonly #peers: Peers;
+  readonly #membership: Membership;
+  /** Placements under the current ring, by N and partition. */
+  #placements: { readonly under: RingView | undefined; readonly byN: Map<number, Placement[]> } = {
+    under: undefined,
+    byN: new Map(),
+  };
+
+  constructor({
+    self,
+    clock,
+    clockCheck,
+    cluster,
+    ringGossip,
+    buckets,
+    store,
+    peers,
+    membership,
+  }: ClusterReplicasParts) {
+    this.self = self;
+    this.#clock = clock;
+    this.#clockCheck = clockCheck;
+    this.#cluster = cluster;
+    this.#ringGossip = ringGossip;
+    this.#buckets = buckets;
+    this.#store = store;
+    this.#peers = peers;
+    this.#membership = membership;
+  }
+
+  /** The nodes of the row under the ring in force. Placements are cached until the ring changes. */
+  placement(row: RowKey, bucket: Bucket): Placement {
+    const { ring } = this.#cluster;
+    const { epoch, partitions } = ring.record;
+    const partition = partitionOfRow(row, partitions);
+    if (ring !== this.#placements.under) this.#placements = { under: ring, byN: new Map() };
+    let placements = this.#placements.byN.get(bucket.n);
+    if (placements === undefined) {
+      placements = [];
+      this.#placements.byN.set(bucket.n, placements);
+    }
+    placements[partition] ??= {
+      epoch,
+      writeGroups: ring.writeGroups(partition, bucket.n).map(unfrozenCopy),
+      readGroups: ring.readGroups(partition, bucket.n).map(unfrozenCopy),
+      fallbacks: ring.fallbacks(partition, bucket.n),
+    };
+    return placements[partition];
+  }
+
+  /**
+   * Passes a write to this node's shard, which may run in another thread. `staged` resolves when the shard has carried
+   * it out, and `durable` when the commit is on disk.
+   */
+  mint(command: LocalMint): { staged: Promise<MintStaged>; durable: Promise<ReplicaWrite> } {
+    // Where the later write wins, a wrong clock would lose writes.
+    const { mode } = command.bucket;
+    const whyUntrusted =
+      mode === "siblings" || !isDecidedByStamp(command) ? undefined : this.#clockCheck.whyUntrusted;
+    if (whyUntrusted !== undefined)
+      return clockRefusal(`${whyUntrusted}, and stamps decide in this bucket`);
+    const write = this.#store.write(command);
+    return {
+      staged: write.staged.then((staged): MintStaged => {
+        if (staged.type !== "minted" && staged.type !== "refused") {
+          return { type: "lost", reason: "the shard answered a mint with something else" };
+        }
+        // The request got its era from `eraOf`, which may not know the last closed round yet.
+        const isOutdated = staged.type === "refused" && staged.reason === WRONG_ERA;
+        if (isOutdated) void this.#store.refreshEras();
+        return staged;
+      }),
+      durable: write.committed.then(durabilityOf),
+    };
+  }
+
+  /** Merges a version set at one replica: this node, or another one. */
+  merge(
+    to: NodeId,
+    row: RowKey,
+    versions: Uint8Array,
+    bucket: Bucket,
+    options: MergeOptions,
+  ): Promise<ReplicaWrite> {
+    if (to === this.self) {
+      const { epoch, era, hintFor } = options;
+      const versioned = { epoch, row, bucket, versions, era };
+      const restamps = mayRestamp(bucket, options.repair, this.#clockCheck);
+      return hintFor === undefined
+        ? this.#writeToOwnShard({ type: "merge", ...versioned, mayRestamp: restamps })
+        : this.#writeToOwnShard({ type: "keepHint", ...versioned, intendedFor: hintFor });
+    }
+    return versions.length > ROOM_BYTES
+      ? this.#mergeInParts(to, row, versions, bucket, options)
+      : this.#mergeAtPeer(to, row, versions, options);
+  }
+
+  #mergeAtPeer(
+    to: NodeId,
+    row: RowKey,
+    versions: Uint8Array,
+    { epoch, deadlineMs, repair, hintFor = "", era, traceparent }: MergeOptions,
+  ): Promise<ReplicaWrite> {
+    // A literal is several times faster than `create`, and this runs for every copy.
+    const value: MergeRow = {
+      $typeName: "coterie.v1.MergeRow",
+      epoch,
+      row,
+      versions,
+      repair,
+      hintFor,
+    };
+    const wireEra = eraToWire(era);
+    if (wireEra !== undefined) value.era = wireEra;
+    return this.#callKnowingBucket(
+      to,
+      { case: "merge", value },
+      deadlineMs,
+      mergeResultOf,
+      traceparent,
+    );
+  }
+
+  /**
+   * Sends a version set that is too large for one message in parts, one after the other, because the last part says
+   * which versions are gone. Versions that the other replica already has are left out, so a later attempt continues
+   * where an earlier one ran out of time. Once a part may have arrived, a refusal no longer proves that nothing was
+   * written.
+   */
+  async #mergeInParts(
+    to: NodeId,
+    row: RowKey,
+    versions: Uint8Array,
+    bucket: Bucket,
+    options: MergeOptions,
+  ): Promise<ReplicaWrite> {
+    const asFallback = options.hintFor !== undefined;
+    const held = await this.read(to, row, "causality", bucket, { ...options, asFallback });
+    if (held.type !== "row") return held;
+    let have = clockOf(held.versions);
+    for (let sent = 0; ; sent++) {
+      const part = partOfVersions(versions, have, ROOM_BYTES);
+      const merged = await this.#mergeAtPeer(to, row, part.versions, options);
+      if (merged.type === "refused" && sent > 0) return { type: "lost", reason: merged.detail };
+      if (merged.type === "notSent" && sent > 0) return { type: "lost", reason: merged.reason };
+      if (merged.type !== "durable" || !part.more) return merged;
+      have = have.join(clockOf(causalityOf(part.versions)));
+    }
+  }
+
+  async #writeToOwnShard(command: MergeCommand | KeepHintCommand): Promise<ReplicaWrite> {
+    const write = this.#store.write(command);
+    const staged = await write.staged;
+    if (staged.type === "refused") return staged;
+    return durabilityOf(await write.committed);
+  }
+
+  read(
+    from: NodeId,
+    row: RowKey,
+    want: Want,
+    bucket: Bucket,
+    { epoch, deadlineMs, asFallback = false, traceparent }: ReadOptions,
+  ): ReplicaRead | Promise<ReplicaRead> {
+    if (from === this.self) {
+      return this.#store.read({ epoch, row, bucket, want, asFallback });
+    }
+    const value: ReadRow = {
+      $typeName: "coterie.v1.ReadRow",
+      epoch,
+      row,
+      causalityOnly: want === "causality",
+      standIn: asFallback,
+    };
+    if (want === "versions") value.have = NOTHING;
+    const partOf = (result: CallResult<PeerReply>): PartialRead => {
+      return { read: readResultOf(result), hasMore: hasMore(result) };
+    };
+    const askRest = async (have: Uint8Array): Promise<PartialRead> => {
+      const leftMs = deadlineMs - this.#clock.monotonicMs();
+      const call = { case: "read", value: { ...value, have } } as const;
+      return partOf(await this.#peers.call(from, call, leftMs));
+    };
+    const readAll = (result: CallResult<PeerReply>) =>
+      hasMore(result) ? readInParts(partOf(result), askRest) : readResultOf(result);
+    return this.#callKnowingBucket(from, { case: "read", value }, deadlineMs, readAll, traceparent);
+  }
+
+  rank(nodes: readonly NodeId[]): readonly NodeId[] {
+    return this.#peers.rank(nodes);
+  }
+
+  expectedLatencyMs(node: NodeId): number {
+    return this.#peers.expectedLatencyMs(node);
+  }
+
+  /**
+   * A node is down if calls to it fail at once, because its circuit is open. Gossip alone is not enough: it may still
+   * call a node dead to which this one has a session again.
+   */
+  isDown(node: NodeId): boolean {
+    if (node === this.self) return false;
+    if (this.#peers.refuses(node)) return true;
+    const state = this.#membership.stateOf(node);
+    return !this.#peers.isUp(node) && (state === "dead" || state === "left");
+  }
+
+  agreeOnEpoch(node: NodeId): Promise<void> {
+    return this.#ringGossip.agreeWith(node);
+  }
+
+  /** Calls a replica. If it does not know the bucket, it is told the definition and asked once more. */
+  #callKnowingBucket<T>(
+    to: NodeId,
+    body: PeerCall["body"],
+    deadlineMs: number,
+    read: (result: CallResult<PeerReply>) => T | Promise<T>,
+    traceparent: string | undefined,
+  ): Promise<T> {
+    const leftMs = deadlineMs - this.#clock.monotonicMs();
+    if (leftMs <= 0) {
+      return Promise.resolve(read({ type: "notSent", reason: "the deadline passed" }));
+    }
+    const answered = (result: CallResult<PeerReply>): T | Promise<T> => {
+      if (result.type !== "reply") return read(result);
+      const reply = result.reply.body;
+      const unknownBucket =
+        (reply.case === "merge" || reply.case === "read") &&
+        reply.value.refusal === WireRefusal.BUCKET;
+      return unknownBucket ? this.#callAgain(to, body, deadlineMs).then(read) : read(result);
+    };
+    // Without a trace, nothing is allocated for it.
+    return traceparent === undefined
+      ? this.#peers.callFor(to, body, leftMs, answered)
+      : this.#peers.callFor(to, body, leftMs, answered, { traceparent });
+  }
+
+  async #callAgain(
+    to: NodeId,
+    body: PeerCall["body"],
+    deadlineMs: number,
+  ): Promise<CallResult<PeerReply>> {
+    const { value } = body;
+    const row = value !== undefined && "row" in value ? value.row : undefined;
+    const name = row === undefined ? undefined : bucketNameOf(row);
+    const names = name === undefined ? [] : [name];
+    await this.#buckets.exchangeWith(to, deadlineMs - this.#clock.monotonicMs(), names);
+    const leftMs = deadlineMs - this.#clock.monotonicMs();
+    if (leftMs <= 0) return { type: "notSent", reason: "the deadline passed" };
+    return this.#peers.call(to, body, leftMs);
+  }
+}
+
+/** Whether the last write wins, by its stamp: in `lww` buckets and for registers. */
+function isDecidedByStamp({ bucket: { mode }, isUpdate, value }: LocalMint): boolean {
+  return mode === "lww" || (isUpdate === true && setsRegister(value));
+}
+
+function clockRefusal(detail: string): ReturnType<ClusterReplicas["mint"]> {
+  const refused = { type: "refused", reason: "clock", epoch: NO_EPOCH, detail } as const;
+  return { staged: Promise.resolve(refused), durable: Promise.resolve(NOT_SENT) };
+}
+
+/** The durability of a mint that never reached the shard: there is no commit to wait for. */
+const NOT_SENT: ReplicaWrite = { type: "notSent", reason: "the write was refused" };
+const NOTHING = new Uint8Array(0);
+
+/** The clock in a replica's answer without values. Undefined means that the replica has no such row. */
+function clockOf(causality: Uint8Array | undefined): IntervalClock {
+  return causality === undefined ? IntervalClock.EMPTY : decodeCausality(causality).context;
+}
+
+function hasMore(result: CallResult<PeerReply>): boolean {
+  return (
+    result.type === "reply" && result.reply.body.case === "read" && result.reply.body.value.more
+  );
+}
+
+/** Every request filters these lists, and V8 does that ten times slower with a frozen one. */
+function unfrozenCopy(nodes: readonly NodeId[]): readonly NodeId[] {
+  return [...nodes];
+}
+
+// Translates the answers of shards and other nodes into the coordinator's types.
+
+const DURABLE = { type: "durable" } as const;
+const OUTDONE = { type: "durable", outdone: true } as const;
+
+function mergeResultOf(result: CallResult<PeerReply>): ReplicaWrite {
+  if (result.type !== "reply") return result;
+  const { body } = result.reply;
+  if (body.case !== "merge") return unexpected(body);
+  const { outdone, ringMayBeOld } = body.value;
+  const durable = outdone ? OUTDONE : DURABLE;
+  return refusalFromWire(body.value) ?? (ringMayBeOld ? { ...durable, ringMayBeOld } : durable);
+}
+
+function readResultOf(result: CallResult<PeerReply>): ReplicaRead {
+  if (result.type !== "reply") return result;
+  const { body } = result.reply;
+  if (body.case !== "read") return unexpected(body);
+  const { versions: bytes, recovering, era } = body.value;
+  const versions = bytes.length === 0 ? undefined : bytes;
+  return (
+    refusalFromWire(body.value) ?? { type: "row", versions, recovering, era: eraFromWire(era) }
+  );
+}
+
+function durabilityOf(committed: RowCommit): ReplicaWrite {
+  if (committed.type === "committed") {
+    return committed.ringMayBeOld ? { ...DURABLE, ringMayBeOld: true } : DURABLE;
+  }
+  if (committed.kind === "closed" || committed.inDoubt) {
+    return { type: "lost", reason: committed.detail };
+  }
+  return { type: "refused", reason: "storage", epoch: NO_EPOCH, detail: committed.detail };
+}
+
+/** The peer answered with an error or with another kind of message, so nothing tells whether it did anything. */
+function unexpected(body: PeerReply["body"]): { type: "lost"; reason: string } {
+  const reason = body.case === "error" ? body.value.message : `an answer of kind ${body.case}`;
+  return { type: "lost", reason };
+}

@@ -1,0 +1,207 @@
+import { create } from "@bufbuild/protobuf";
+import {
+  assert,
+  ByteReader,
+  type Clock,
+  CodecError,
+  type NodeIdList,
+  type RowKey,
+} from "@coterie/core";
+import type { ReplicaRefused } from "@coterie/quorum";
+import {
+  type BucketRules,
+  parseRowKey,
+  type ReadResult,
+  type RowRead,
+} from "@coterie/shard-engine";
+import { IntervalClock } from "@coterie/vector-clock";
+import { partOfVersions, type VersionsPart } from "@coterie/versions";
+import {
+  type ExplainRowResult,
+  ExplainRowResultSchema,
+  type MergeRow,
+  type MergeRowResult,
+  MergeRowResultSchema,
+  type PeerReply,
+  type ReadRow,
+  type ReadRowResult,
+  ReadRowResultSchema,
+  Refusal,
+} from "@coterie/wire";
+import type { Buckets } from "../buckets/buckets.ts";
+import type { ClockCheck } from "../cluster/clock-check.ts";
+import type { Cluster } from "../cluster/cluster.ts";
+import type { NodeStore } from "../storage/node-store.ts";
+import { eraFromWire, eraToWire } from "../wire/era.ts";
+import { ROOM_BYTES } from "../wire/message-room.ts";
+import { NO_EPOCH, type NodeRefusal, refusalToWire } from "../wire/refusal.ts";
+import { isOutdone, mayRestamp } from "./outdone.ts";
+
+export interface RowServiceParts {
+  readonly clock: Pick<Clock, "nowMs">;
+  readonly clockCheck: Pick<ClockCheck, "whyUntrusted">;
+  readonly store: Pick<NodeStore, "read" | "write">;
+  readonly buckets: Pick<Buckets, "get">;
+  readonly cluster: Pick<Cluster, "ring">;
+  /** Why this node cannot keep hints at present. Undefined if it can. */
+  readonly whyNoHints: () => string | undefined;
+  /** Called when this node has kept a hint for these primaries. */
+  readonly onHintKept: (intendedFor: NodeIdList) => void;
+  /** Why a deleted row is still kept: see `CollectionLeader.explain`. */
+  readonly whyKept: (
+    row: RowKey,
+    n: number,
+    versions: Uint8Array | undefined,
+  ) => string | undefined;
+}
+
+/**
+ * Answers coordinators on other nodes, which merge and read rows here. `LinearizableKeyService` does the same for
+ * linearizable keys.
+ */
+export class RowService {
+  readonly #parts: RowServiceParts;
+
+  constructor(parts: RowServiceParts) {
+    this.#parts = parts;
+  }
+
+  /** Resolves when the versions are durable here, in the row or as a hint. `id` is the number of the call. */
+  merge(
+    { epoch, row, versions, repair, hintFor, era: theirs }: MergeRow,
+    id: number,
+  ): Promise<PeerReply> {
+    const bucket = this.#bucketOf(row);
+    if ("reason" in bucket) return Promise.resolve(mergeRefused(id, bucket));
+    const era = eraFromWire(theirs);
+    const isHint = hintFor !== "";
+    const obstacle = isHint ? this.#parts.whyNoHints() : undefined;
+    if (obstacle !== undefined) {
+      return Promise.resolve(mergeRefused(id, { reason: "keepsNoHints", epoch, detail: obstacle }));
+    }
+    const restamps = mayRestamp(bucket, repair, this.#parts.clockCheck);
+    const write = this.#parts.store.write(
+      isHint
+        ? { type: "keepHint", epoch, row, bucket, versions, intendedFor: hintFor, era }
+        : { type: "merge", epoch, row, bucket, versions, era, mayRestamp: restamps },
+    );
+    // `committed` settles after `staged`, also if the write was refused. So it is enough to wait for `committed`.
+    return write.committed.then((committed) => {
+      const isDurable = committed.type === "committed";
+      if (!isDurable && committed.kind === "refused") {
+        return write.staged.then((staged) => {
+          assert(staged.type === "refused", "the shard refuses what it does not commit");
+          return mergeRefused(id, staged);
+        });
+      }
+      if (isHint && isDurable) this.#parts.onHintKept(hintFor);
+      const value: MergeRowResult = {
+        $typeName: "coterie.v1.MergeRowResult",
+        refusal: isDurable ? Refusal.UNSPECIFIED : Refusal.STORAGE,
+        epoch,
+        detail: isDurable ? "" : committed.detail,
+        outdone: false,
+        ringMayBeOld: committed.ringMayBeOld === true,
+      };
+      const reply = mergeReplyOf(id, value);
+      if (!isDurable || bucket.mode !== "lww") return reply;
+      return write.staged.then((staged) => {
+        value.outdone = isOutdone(versions, staged, this.#parts.clock.nowMs());
+        return reply;
+      });
+    });
+  }
+
+  /** Reads the row, or the hint of it if this node is asked as a fallback. Synchronous if it is in memory. */
+  read(
+    { epoch, row, causalityOnly, standIn: asFallback, have }: ReadRow,
+    id: number,
+  ): PeerReply | Promise<PeerReply> {
+    const bucket = this.#bucketOf(row);
+    if ("reason" in bucket) return readReplyOf(id, readRefused(bucket));
+    const want = causalityOnly ? "causality" : "versions";
+    const read = this.#parts.store.read({ epoch, row, bucket, want, asFallback });
+    return read instanceof Promise
+      ? read.then((result) => readReplyOf(id, readResultOf(result, have)))
+      : readReplyOf(id, readResultOf(read, have));
+  }
+
+  /** The row as it is here, for an operator. */
+  async explain(row: RowKey): Promise<ExplainRowResult> {
+    const bucket = this.#bucketOf(row);
+    const epoch = this.#parts.cluster.ring.record.epoch;
+    if ("reason" in bucket) return create(ExplainRowResultSchema, { epoch });
+    const result = await this.#parts.store.read({ epoch, row, bucket, want: "versions" });
+    if (result.type === "refused") return create(ExplainRowResultSchema, { epoch });
+    return create(ExplainRowResultSchema, {
+      epoch,
+      recovering: result.recovering,
+      versions: result.versions ?? new Uint8Array(),
+      keptBecause: this.#parts.whyKept(row, bucket.n, result.versions) ?? "",
+    });
+  }
+
+  /** The bucket of a row from another node, or why there is none. */
+  #bucketOf(row: RowKey): BucketRules | ReplicaRefused {
+    try {
+      const { bucket } = parseRowKey(row);
+      const known = this.#parts.buckets.get(bucket);
+      return known ?? unknownBucket(`bucket ${bucket} is not known here yet`);
+    } catch (error) {
+      if (error instanceof CodecError) return unknownBucket(error.message);
+      throw error;
+    }
+  }
+}
+
+function unknownBucket(detail: string): ReplicaRefused {
+  return { type: "refused", reason: "bucket", epoch: NO_EPOCH, detail };
+}
+
+function mergeRefused(id: number, refused: NodeRefusal): PeerReply {
+  const value = create(MergeRowResultSchema, refusalToWire(refused));
+  return mergeReplyOf(id, value);
+}
+
+function readRefused(refused: ReplicaRefused): ReadRowResult {
+  return create(ReadRowResultSchema, refusalToWire(refused));
+}
+
+function mergeReplyOf(id: number, value: MergeRowResult): PeerReply {
+  return { $typeName: "coterie.v1.PeerReply", id, body: { case: "merge", value } };
+}
+
+function readReplyOf(id: number, value: ReadRowResult): PeerReply {
+  return { $typeName: "coterie.v1.PeerReply", id, body: { case: "read", value } };
+}
+
+const NOTHING = new Uint8Array(0);
+
+/** `have` is the clock of the versions that the caller already has. Undefined if it cannot take a row in parts. */
+function readResultOf(result: ReadResult, have: Uint8Array | undefined): ReadRowResult {
+  if (result.type === "refused") return readRefused(result);
+  const isPart = have !== undefined && (have.length > 0 || sizeOf(result) > ROOM_BYTES);
+  const part = isPart && result.versions !== undefined ? partOf(result.versions, have) : undefined;
+  const answer: ReadRowResult = {
+    $typeName: "coterie.v1.ReadRowResult",
+    refusal: Refusal.UNSPECIFIED,
+    epoch: result.epoch,
+    recovering: result.recovering,
+    versions: part?.versions ?? result.versions ?? NOTHING,
+    detail: "",
+    more: part?.more ?? false,
+  };
+  const era = eraToWire(result.era);
+  if (era !== undefined) answer.era = era;
+  return answer;
+}
+
+function sizeOf({ versions }: RowRead): number {
+  return versions?.length ?? 0;
+}
+
+function partOf(versions: Uint8Array, have: Uint8Array): VersionsPart {
+  const clock =
+    have.length === 0 ? IntervalClock.EMPTY : IntervalClock.decode(new ByteReader(have));
+  return partOfVersions(versions, clock, ROOM_BYTES);
+}

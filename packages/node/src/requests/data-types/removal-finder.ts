@@ -1,0 +1,66 @@
+import type { Bucket } from "@coterie/quorum";
+import { tokenOf } from "@coterie/shard-engine";
+import {
+  create,
+  Error_Code,
+  Level,
+  type UpdateRequest,
+  type UpdateResponse,
+  UpdateResponseSchema,
+} from "@coterie/wire";
+import { type Failure, failure } from "../../wire/failure.ts";
+import { receiptToWire } from "../../wire/write-response.ts";
+import type { CoordinatorAdapter } from "../coordinator-adapter.ts";
+import type { RequestTarget } from "../routing/routed-request.ts";
+import { lookUpRemovals, wasCarriedOut } from "./data-type-changes.ts";
+
+/** A removal from a key with data types must name the entries that it removes. This class finds them, on any node. */
+export class RemovalFinder {
+  readonly #reader: Pick<CoordinatorAdapter, "readEntries">;
+
+  constructor(reader: Pick<CoordinatorAdapter, "readEntries">) {
+    this.#reader = reader;
+  }
+
+  /**
+   * Reads the key of an update, and answers with the entries that its removals are to remove.
+   *
+   * The replicas that carry out the removal may know less than the read has found. Say that "milk" was added as A:1,
+   * and again as A:2, which replaced A:1. The read finds A:2. A replica that has only A:1 removes A:2, and still shows
+   * "milk". So a strict request reads monotonically, if the quorums of its bucket intersect. Such a read needs no more
+   * primaries than the write does.
+   *
+   * A retry of a request that was carried out always reads monotonically, because it also removes entries that were
+   * only replaced (`removedBefore`).
+   */
+  async find(request: UpdateRequest, target: RequestTarget): Promise<UpdateResponse | Failure> {
+    const { strict, operationId } = request;
+    const { n, wMin } = target.bucket;
+    const r = lookUpCount(request, target.bucket);
+    const monotonic = strict && (r ?? target.bucket.r) + wMin > n;
+    let found = await this.#reader.readEntries(target, r, strict, monotonic);
+    if (!monotonic && "set" in found && wasCarriedOut(request, found.set)) {
+      found = await this.#reader.readEntries(target, undefined, true, true);
+      if (!("set" in found && wasCarriedOut(request, found.set))) {
+        const why =
+          "an earlier attempt was carried out, but too few primaries confirm it: try again";
+        return request.lookUp
+          ? failure(Error_Code.UNAVAILABLE, why)
+          : failure(Error_Code.IN_DOUBT, why, { operationId });
+      }
+    }
+    if (!("set" in found)) return found;
+    const changes = lookUpRemovals(request, found.set, tokenOf(target.row));
+    if ("whyInvalid" in changes) return failure(Error_Code.INVALID, changes.whyInvalid);
+    return create(UpdateResponseSchema, { changes, receipt: receiptToWire(found.receipt) });
+  }
+}
+
+/**
+ * How many replicas a look-up reads, if that is more than the reads of its bucket do. A removal with the level `quorum`
+ * must find what was added with that level, and one with `all` whatever was added with the bucket's W.
+ */
+function lookUpCount({ level }: UpdateRequest, { n, r, rMin, w }: Bucket): number | undefined {
+  if (level !== Level.QUORUM && level !== Level.ALL) return undefined;
+  return Math.max(r, rMin, Math.floor(n / 2) + 1, level === Level.ALL ? n - w + 1 : 1);
+}

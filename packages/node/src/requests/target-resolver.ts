@@ -1,0 +1,212 @@
+import type { Clock } from "@coterie/core";
+import type { LinearizableBucket } from "@coterie/hash-ring";
+import type { Bucket, LinearizableKey } from "@coterie/quorum";
+import { rowKey } from "@coterie/shard-engine";
+import type { Era } from "@coterie/versions";
+import {
+  BucketMode,
+  BucketSchema,
+  create,
+  Error_Code,
+  type GetRequest,
+  type UpdateRequest,
+} from "@coterie/wire";
+import { partsLeftOut } from "../buckets/bucket-definition.ts";
+import type { BucketFinder } from "../buckets/bucket-finder.ts";
+import type { Buckets } from "../buckets/buckets.ts";
+import type { Cluster } from "../cluster/cluster.ts";
+import type { NodeReadiness } from "../cluster/node-readiness.ts";
+import type { LinearizableBuckets } from "../linearizable/linearizable-buckets.ts";
+import {
+  whyNotForLinearizableKey,
+  whyNotForOrdinaryKey,
+} from "../linearizable/linearizable-requests.ts";
+import type { Span } from "../observation/spans.ts";
+import type { NodeStore } from "../storage/node-store.ts";
+import { type Failure, failure, isFailure } from "../wire/failure.ts";
+import {
+  type AnswerOf,
+  isGet,
+  isSloppy,
+  type RequestKind,
+  type RequestOf,
+} from "../wire/request-kinds.ts";
+import { absentAnswer } from "./absent-answer.ts";
+import { partitionUnder, type RequestTarget } from "./routing/routed-request.ts";
+
+export interface TargetResolverParts {
+  readonly clock: Clock;
+  readonly cluster: Cluster;
+  readonly readiness: Pick<NodeReadiness, "whyNotReady">;
+  readonly store: Pick<NodeStore, "eraOf">;
+  readonly buckets: Pick<Buckets, "get" | "getForClients">;
+  readonly bucketFinder: BucketFinder;
+  readonly linearizableBuckets: Pick<LinearizableBuckets, "get">;
+  /** Whether this node knows which collection rounds were closed. */
+  readonly knowsEras: () => boolean;
+  /**
+   * Whether a read may create a bucket (see `#findForRead`). False in a cluster with users, because a user who may only
+   * read must change nothing.
+   */
+  readonly readsMayCreateBuckets: boolean;
+}
+
+/** Facts that come with a request that another node has forwarded. */
+export interface ForwardingFacts {
+  /** The era of the key's partition at that node, when it received the request from the client. */
+  readonly receivedInEra: Era | undefined;
+  /** That node could reach no primary, so this node may coordinate although it is a fallback. */
+  readonly asFallback: boolean;
+  /** The span of that node, if it records a trace. */
+  readonly traceparent: string | undefined;
+}
+
+/** Where a request goes from here. */
+export type Destination =
+  | { readonly type: "ordinary"; readonly target: RequestTarget }
+  | { readonly type: "linearizable"; readonly key: LinearizableKey; readonly deadlineMs: number }
+  /** Nowhere: it reads a bucket that does not exist, and this is the answer. */
+  | { readonly type: "absentBucket"; readonly answer: AnswerOf<RequestKind> }
+  | { readonly type: "refused"; readonly failure: Failure };
+
+/**
+ * Finds the target of a request: its row, its bucket and the era of its partition. The first write to a bucket that
+ * does not exist creates it.
+ */
+export class TargetResolver {
+  readonly #parts: TargetResolverParts;
+
+  constructor(parts: TargetResolverParts) {
+    this.#parts = parts;
+  }
+
+  /** Returns the destination at once if this node knows the bucket. `forwarded`: set if another node has sent it on. */
+  resolve(
+    request: RequestOf<RequestKind>,
+    deadlineMs: number,
+    forwarded: ForwardingFacts | undefined,
+    span: Span | undefined,
+  ): Destination | Promise<Destination> {
+    const { cluster, readiness, store, knowsEras, buckets, linearizableBuckets } = this.#parts;
+    const unready = readiness.whyNotReady;
+    if (unready !== undefined) return failWith(Error_Code.NOT_READY, unready);
+    const row = rowKey(request.bucket, request.key);
+    const partition = partitionUnder(row, cluster.ring);
+    span?.tell({ partition });
+    // A node that does not know the closed collection rounds cannot say how old a client's request is.
+    const mayUseOwnEra = forwarded !== undefined || knowsEras();
+    const era = forwarded?.receivedInEra ?? (mayUseOwnEra ? store.eraOf(partition) : undefined);
+    const place = { row, deadlineMs, era, span };
+    const ordinaryBucket = buckets.getForClients(request.bucket);
+    if (ordinaryBucket !== undefined) return ordinary(ordinaryBucket, place);
+    const linearizableBucket = linearizableBuckets.get(request.bucket);
+    if (linearizableBucket !== undefined) return linearizable(linearizableBucket, place);
+    return this.#resolveUnknown(request, place);
+  }
+
+  /** Finds or creates the bucket, which this node does not know. */
+  async #resolveUnknown(request: RequestOf<RequestKind>, place: Place): Promise<Destination> {
+    const found = await this.#findBucket(request, place);
+    // This node may have heard of a linearizable bucket while it was looking for an ordinary one.
+    const heard = this.#parts.linearizableBuckets.get(request.bucket);
+    return heard === undefined ? found : linearizable(heard, place);
+  }
+
+  async #findBucket(request: RequestOf<RequestKind>, place: Place): Promise<Destination> {
+    if (isRead(request))
+      return (await this.#findForRead(request, place)) ?? this.#findOrCreate(request, place);
+    return whyNotForOrdinaryKey(request) === undefined
+      ? this.#findOrCreate(request, place)
+      : this.#findForCondition(request, place);
+  }
+
+  /** Finds the bucket of a write that only a linearizable one can take, and creates none. */
+  async #findForCondition(request: RequestOf<RequestKind>, place: Place): Promise<Destination> {
+    const { bucket: name } = request;
+    const found = await this.#parts.bucketFinder.findForCondition(name);
+    if (found === "none") {
+      const advice = `create it first, with "coterie bucket create ${name} --mode linearizable"`;
+      return failWith(Error_Code.BUCKET_UNKNOWN, `there is no bucket "${name}": ${advice}`);
+    }
+    if (found !== "unknown") return ordinary(found, place);
+    const why =
+      "no majority of the owners can say whether it exists: nothing was written, so try again";
+    return failWith(Error_Code.UNAVAILABLE, `this node does not know bucket "${name}", and ${why}`);
+  }
+
+  /**
+   * Finds the bucket of a read. Normally a read creates no bucket: a mode never changes, so the name would be lost for
+   * locks and data types.
+   *
+   * Returns undefined if the read is to create it after all. That happens when no majority can say whether the bucket
+   * exists, because replicas answer only for buckets that they know. `fromAll`: waits for every owner that can be
+   * reached.
+   */
+  async #findForRead(
+    request: GetRequest | UpdateRequest,
+    place: Place,
+    fromAll = false,
+  ): Promise<Destination | undefined> {
+    const { bucketFinder, cluster, readsMayCreateBuckets } = this.#parts;
+    const found = await bucketFinder.findForRead(request.bucket, !isSloppy(request), fromAll);
+    switch (found.type) {
+      case "found":
+        return ordinary(found.bucket, place);
+      case "linearizable":
+        return unknown(request);
+      case "unclear":
+        return readsMayCreateBuckets ? undefined : unknown(request);
+      case "absent": {
+        const answer = absentAnswer(request, place.row, found, cluster);
+        if (!isFailure(answer)) return { type: "absentBucket", answer };
+        const needsMoreAnswers = answer.code === Error_Code.UNAVAILABLE;
+        if (needsMoreAnswers && !fromAll) return this.#findForRead(request, place, true);
+        return { type: "refused", failure: answer };
+      }
+    }
+  }
+
+  async #findOrCreate(request: RequestOf<RequestKind>, place: Place): Promise<Destination> {
+    const { buckets, bucketFinder } = this.#parts;
+    const { bucket: name } = request;
+    const isTyped = "changes" in request;
+    if (isTyped) {
+      const asked = create(BucketSchema, { name, mode: BucketMode.TYPES });
+      const defined = await bucketFinder.define(asked, partsLeftOut(asked));
+      // It is also refused if there is one with other settings, which are as good.
+      if (isFailure(defined) && buckets.get(name) === undefined)
+        return { type: "refused", failure: defined };
+    }
+    const isOrdinary = isTyped || whyNotForLinearizableKey(request) !== undefined;
+    const bucket = await bucketFinder.findOrCreate(name, isOrdinary ? "ordinary" : "any");
+    return bucket === undefined ? unknown(request) : ordinary(bucket, place);
+  }
+}
+
+/** What is known of a request's target before its bucket. */
+type Place = Omit<RequestTarget, "bucket">;
+
+function ordinary(bucket: Bucket, { row, deadlineMs, era, span }: Place): Destination {
+  return { type: "ordinary", target: { bucket, row, deadlineMs, era, span } };
+}
+
+function linearizable({ n }: LinearizableBucket, { row, deadlineMs }: Place): Destination {
+  return { type: "linearizable", key: { row, n }, deadlineMs };
+}
+
+function isRead(request: RequestOf<RequestKind>): request is GetRequest | UpdateRequest {
+  return isGet(request) || ("lookUp" in request && request.lookUp);
+}
+
+function unknown(request: RequestOf<RequestKind>): Destination {
+  const what = `this node does not know bucket "${request.bucket}"`;
+  const why =
+    isRead(request) && !isSloppy(request)
+      ? "too few owners answer to be sure that it does not exist: try again, create it, or read without strict and monotonic"
+      : "no majority of the owners can say whether it is linearizable: nothing was done. To use it as an ordinary one now, create it, or name a level";
+  return failWith(Error_Code.UNAVAILABLE, `${what}, and ${why}`);
+}
+
+function failWith(code: Error_Code, message: string): Destination {
+  return { type: "refused", failure: failure(code, message) };
+}

@@ -1,0 +1,41 @@
+import type { Clock } from "@coterie/core";
+import {
+  create,
+  Error_Code,
+  type GetTopologyResponse,
+  GetTopologyResponseSchema,
+} from "@coterie/wire";
+import type { Buckets } from "../buckets/buckets.ts";
+import type { Cluster } from "../cluster/cluster.ts";
+import type { NodeReadiness } from "../cluster/node-readiness.ts";
+import type { LinearizableBuckets } from "../linearizable/linearizable-buckets.ts";
+import { bucketToWire } from "../wire/bucket.ts";
+import { type Failure, failure } from "../wire/failure.ts";
+
+export interface TopologyParts {
+  readonly clock: Pick<Clock, "nowMs">;
+  readonly cluster: Cluster;
+  readonly readiness: Pick<NodeReadiness, "whyNotReady">;
+  readonly buckets: Pick<Buckets, "listForClients">;
+  readonly linearizableBuckets: Pick<LinearizableBuckets, "list">;
+  readonly collectGraceMs: number;
+}
+
+/** The ring, the addresses and the buckets, for clients that send requests straight to a replica. */
+export function topologyOf(parts: TopologyParts): GetTopologyResponse | Failure {
+  const { clock, cluster, readiness, buckets, linearizableBuckets, collectGraceMs } = parts;
+  if (!cluster.hasRing) return failure(Error_Code.NOT_READY, readiness.whyNotReady ?? "");
+  const { epoch, partitions, phase, next, owners: old } = cluster.ring.record;
+  // The owners that answer reads. During a ring change they take writes as well.
+  const owners = phase === "switched" ? next : old;
+  return create(GetTopologyResponseSchema, {
+    clusterId: cluster.clusterId,
+    epoch,
+    partitions,
+    owners: owners.map(({ id, weight, zone, seat = id }) => ({ id, weight, zone, seat })),
+    addresses: cluster.addressesForClients(),
+    buckets: [...buckets.listForClients().map(bucketToWire), ...linearizableBuckets.list()],
+    wallMs: clock.nowMs(),
+    collectGraceMs,
+  });
+}

@@ -1,0 +1,292 @@
+import {
+  bytesEqual,
+  type Clock,
+  inLanes,
+  type NodeId,
+  sleep,
+  type Timers,
+  toHex,
+} from "@coterie/core";
+import type { RingRecord, RingView } from "@coterie/hash-ring";
+import type { Bucket, Replicas } from "@coterie/quorum";
+import type { LeftoverReport } from "@coterie/rebalance";
+import type { ScannedRow } from "@coterie/shard-engine";
+import { decodeCausality, subsumes } from "@coterie/versions";
+import type { Obstacle } from "../../background/obstacle.ts";
+import { PassLoop } from "../../background/pass-loop.ts";
+import { bucketOfRow } from "../../buckets/bucket-of-row.ts";
+import { replicaNumbersOf } from "../../buckets/bucket-rules.ts";
+import type { Buckets } from "../../buckets/buckets.ts";
+import type { Cluster } from "../../cluster/cluster.ts";
+import type { Peers } from "../../cluster/peers.ts";
+import type { NodeStore } from "../../storage/node-store.ts";
+import { StoreFailure } from "../../storage/store-failure.ts";
+import { guardDecoding } from "../../wire/guard-decoding.ts";
+import type { RingGossip } from "../installed/ring-gossip.ts";
+import { readPartition } from "./read-partition.ts";
+
+export interface LeftoverRemoverParts {
+  readonly self: NodeId;
+  readonly clock: Clock;
+  readonly timers: Timers;
+  readonly cluster: Cluster;
+  readonly ringGossip: RingGossip;
+  readonly buckets: Buckets;
+  readonly store: NodeStore;
+  readonly peers: Peers;
+  readonly replicas: Pick<Replicas, "merge">;
+  /** Whether no client uses this node at present. */
+  readonly isQuiet: () => boolean;
+}
+
+/** Partitions that are handled in parallel if no client uses this node. Otherwise it is one at a time. */
+const LANES_IF_QUIET = 64;
+/** Time between two passes, while something is left or the ring is new. */
+const PASS_PAUSE_MS = 1_000;
+/** After a pass that deleted nothing, the next one waits twice as long, but not longer than this. */
+const PASS_PAUSE_MS_MAX = 8_000;
+/** Pause between two partitions that had leftovers. */
+const PAUSE_MS = 2;
+const PAGE_ROWS = 256;
+const MERGE_TIMEOUT_MS = 3_000;
+
+type Leftover = ScannedRow & { readonly bucket: Bucket };
+
+/**
+ * Deletes rows of partitions that this node gave up. First it makes sure that their primaries lack none of them. During
+ * a ring change the old primaries still count as primaries, so a row becomes a leftover only when the ring is stable.
+ */
+export class LeftoverRemover {
+  readonly #parts: LeftoverRemoverParts;
+  readonly #loop: PassLoop;
+  /** The epoch in which the last pass found nothing left. */
+  #cleanEpoch = 0;
+  /** The placement under which the last pass found nothing left. Epochs with the same placement need no pass. */
+  #cleanPlacement: string | undefined;
+  /** How often `lookAgain` was called. */
+  #rechecks = 0;
+  /** Number of partitions with leftovers after the last pass. */
+  #partitionsLeft = 0;
+  #pauseMs = PASS_PAUSE_MS;
+  /** Primaries that kept the last pass from deleting leftovers. */
+  #obstacles = new Map<NodeId, Obstacle>();
+
+  constructor(parts: LeftoverRemoverParts) {
+    this.#parts = parts;
+    const { timers } = parts;
+    this.#loop = new PassLoop({
+      timers,
+      pauseMs: () => this.#pauseMs,
+      pass: () => this.#pass(),
+    });
+  }
+
+  start(): void {
+    this.#loop.start();
+  }
+
+  stop(): void {
+    this.#loop.stop();
+  }
+
+  /** Starts another pass, because rows may have become leftovers under the same ring. */
+  lookAgain(): void {
+    this.#rechecks++;
+    this.#cleanEpoch = 0;
+    this.#cleanPlacement = undefined;
+  }
+
+  /**
+   * To be called with each new ring, also with one that no pass sees. Say that a change gives this node more
+   * partitions, and is aborted. The placement is the old one again, but the copied rows are leftovers.
+   */
+  onRing(record: RingRecord): void {
+    if (this.#cleanPlacement === undefined) return;
+    if (this.#placementFingerprint(record) !== this.#cleanPlacement)
+      this.#cleanPlacement = undefined;
+  }
+
+  /** Until all rows were checked under the present ring, the node counts as having leftovers. */
+  report(): LeftoverReport {
+    const { cluster } = this.#parts;
+    const isKnown = cluster.hasRing && this.#cleanEpoch === cluster.ring.record.epoch;
+    // Before the first pass the number is not known. 1 keeps others from taking this node for clean.
+    const partitions = isKnown ? 0 : Math.max(1, this.#partitionsLeft);
+    return { partitions, obstacles: new Map(this.#obstacles) };
+  }
+
+  /**
+   * Goes through the partitions that this node has given up, and deletes their rows. It does nothing if a pass has
+   * found none under the same placement.
+   */
+  async #pass(): Promise<void> {
+    const { cluster } = this.#parts;
+    const { ring } = cluster;
+    const { epoch } = ring.record;
+    if (epoch === this.#cleanEpoch) return;
+    const placement = this.#placementFingerprint(ring.record);
+    if (placement === this.#cleanPlacement) {
+      this.#cleanEpoch = epoch;
+      return;
+    }
+    const rechecks = this.#rechecks;
+    const lastPauseMs = this.#pauseMs;
+    this.#pauseMs = PASS_PAUSE_MS;
+    const obstacles = new Map<NodeId, Obstacle>();
+    let left = 0;
+    const lanes = (): number => (this.#parts.isQuiet() ? LANES_IF_QUIET : 1);
+    const isOver = (): boolean => this.#loop.isStopped || cluster.ring.record.epoch !== epoch;
+    const foreign = this.#foreignPartitions(ring);
+    const empty = new Set(await this.#parts.store.emptyPartitions(epoch, foreign));
+    const held = foreign.filter((partition) => !empty.has(partition));
+    await inLanes(held, lanes, async (partition) => {
+      if (!isOver() && !(await this.#deleteIfCopied(ring, partition, obstacles))) left++;
+    });
+    if (isOver()) return;
+    // Perhaps a primary is down. Then the same rows would be compared again and again.
+    if (left > 0 && left === this.#partitionsLeft)
+      this.#pauseMs = Math.min(2 * lastPauseMs, PASS_PAUSE_MS_MAX);
+    this.#partitionsLeft = left;
+    this.#obstacles = obstacles;
+    if (left > 0 || rechecks !== this.#rechecks) return;
+    this.#cleanEpoch = epoch;
+    this.#cleanPlacement = placement;
+  }
+
+  /**
+   * A fingerprint of all that decides which rows this node keeps. A new feature level may bring a new rule of
+   * placement.
+   */
+  #placementFingerprint({ phase, owners, next, featureLevel }: RingRecord): string {
+    const replicaNumbers = [...replicaNumbersOf(this.#parts.buckets.list())].sort();
+    return JSON.stringify([phase, owners, next, featureLevel, replicaNumbers]);
+  }
+
+  /** Deletes the partition's leftovers if their primaries have them. Returns whether nothing is left. */
+  async #deleteIfCopied(
+    ring: RingView,
+    partition: number,
+    obstacles: Map<NodeId, Obstacle>,
+  ): Promise<boolean> {
+    const { epoch } = ring.record;
+    // If no primary can be reached, nothing need be read.
+    const leftoverNs = [...replicaNumbersOf(this.#parts.buckets.list())].filter((n) =>
+      this.#isLeftover(ring, partition, n),
+    );
+    const hasNoReachablePrimary = (n: number): boolean =>
+      ring.allPrimaries(partition, n).every((primary) => obstacles.has(primary));
+    if (leftoverNs.length > 0 && leftoverNs.every(hasNoReachablePrimary)) return false;
+    const rows = await this.#rowsOf(partition, epoch, (n) => this.#isLeftover(ring, partition, n));
+    if (rows.length === 0) return true;
+    const primaries = new Set(rows.flatMap(({ bucket }) => ring.allPrimaries(partition, bucket.n)));
+    let isSafe = true;
+    for (const primary of primaries) {
+      const theirs = rows.filter(({ bucket }) => ring.isPrimary(primary, partition, bucket.n));
+      const sendMissing = () => this.#sendMissing(primary, partition, theirs);
+      const obstacle =
+        obstacles.get(primary) ?? (await guardDecoding(sendMissing, (reason) => reason));
+      if (obstacle === undefined) continue;
+      obstacles.set(primary, obstacle);
+      isSafe = false;
+    }
+    if (isSafe) await this.#drop(rows, epoch);
+    await sleep(this.#parts.timers, PAUSE_MS);
+    return isSafe;
+  }
+
+  /** Sends the primary the rows that it lacks. Returns undefined if it has them all now. */
+  async #sendMissing(
+    primary: NodeId,
+    partition: number,
+    rows: readonly Leftover[],
+  ): Promise<Obstacle | undefined> {
+    const held = new Map<string, Uint8Array>();
+    const read = await readPartition(
+      this.#parts,
+      primary,
+      partition,
+      { as: "loser" },
+      async ({ rows: page }) => {
+        for (const { row, causality } of page) held.set(toHex(row), causality);
+        return undefined;
+      },
+    );
+    if (read.obstacle !== undefined) return read.obstacle;
+    for (const row of rows) {
+      const theirs = held.get(toHex(row.row));
+      const ours = decodeCausality(row.versions);
+      if (theirs !== undefined && subsumes(decodeCausality(theirs), ours)) continue;
+      if (!(await this.#sendRow(primary, partition, row)))
+        return "it lacks a row that could not be sent to it";
+    }
+    return undefined;
+  }
+
+  async #sendRow(primary: NodeId, partition: number, { row, bucket }: Leftover): Promise<boolean> {
+    const { store, replicas, cluster, clock } = this.#parts;
+    const { epoch } = cluster.ring.record;
+    const scan = { epoch, partition, from: row, limit: 1, want: "versions" as const };
+    const found = await store.scan(scan);
+    // If the row is gone meanwhile, or damaged, the scan returns the next key.
+    const [first] = found.type === "rows" ? found.rows : [];
+    if (found.type === "refused" || first === undefined || !bytesEqual(first.row, row))
+      return false;
+    const merged = await replicas.merge(primary, row, first.versions, bucket, {
+      epoch,
+      deadlineMs: clock.monotonicMs() + MERGE_TIMEOUT_MS,
+      repair: true,
+      era: found.era,
+    });
+    return merged.type === "durable";
+  }
+
+  /** Lists this node's rows of the partition with their causality, if their N is wanted. */
+  async #rowsOf(
+    partition: number,
+    epoch: number,
+    isWanted: (n: number) => boolean,
+  ): Promise<Leftover[]> {
+    const { store, buckets } = this.#parts;
+    const rows: Leftover[] = [];
+    let from: Uint8Array | undefined;
+    do {
+      const scan = { epoch, partition, from, limit: PAGE_ROWS, want: "causality" as const };
+      const page = await store.scan(scan);
+      if (page.type === "refused") throw new StoreFailure(page.detail);
+      for (const row of page.rows) {
+        const bucket = bucketOfRow(buckets, row.row);
+        if (bucket !== undefined && isWanted(bucket.n)) rows.push({ ...row, bucket });
+      }
+      from = page.next;
+    } while (from !== undefined);
+    return rows;
+  }
+
+  async #drop(rows: readonly Leftover[], epoch: number): Promise<void> {
+    const { store } = this.#parts;
+    for (let at = 0; at < rows.length; at += PAGE_ROWS) {
+      const dropped = rows.slice(at, at + PAGE_ROWS).map(async ({ row, bucket: { n } }) => {
+        const write = store.write({ type: "dropRow", epoch, row, n });
+        const [staged, committed] = await Promise.all([write.staged, write.committed]);
+        if (staged.type === "refused") throw new StoreFailure(staged.detail);
+        if (committed.type === "failed") throw new StoreFailure(committed.detail);
+      });
+      await Promise.all(dropped);
+    }
+  }
+
+  #isLeftover(ring: RingView, partition: number, n: number): boolean {
+    return !ring.isPrimary(this.#parts.self, partition, n);
+  }
+
+  /** The partitions of which this node is not a primary, for some N that is in use. It may never have held them. */
+  #foreignPartitions(ring: RingView): number[] {
+    const replicaNumbers = replicaNumbersOf(this.#parts.buckets.list());
+    const partitions: number[] = [];
+    for (let partition = 0; partition < ring.record.partitions; partition++) {
+      if ([...replicaNumbers].some((n) => this.#isLeftover(ring, partition, n)))
+        partitions.push(partition);
+    }
+    return partitions;
+  }
+}

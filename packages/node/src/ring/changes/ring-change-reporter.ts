@@ -1,0 +1,42 @@
+import type { HintReport, NodeRingReport } from "@coterie/rebalance";
+import { linearizableQuorumRules, rulesOf } from "../../buckets/bucket-rules.ts";
+import type { Buckets } from "../../buckets/buckets.ts";
+import type { Cluster } from "../../cluster/cluster.ts";
+import type { CopiedPartitions } from "./copied-partitions.ts";
+import type { LeftoverRemover } from "./leftover-remover.ts";
+
+export interface RingChangeReporterParts {
+  readonly cluster: Cluster;
+  readonly buckets: Buckets;
+  readonly copiedPartitions: CopiedPartitions;
+  readonly leftoverRemover: LeftoverRemover;
+  /** The hints that this node keeps. */
+  readonly hints: () => Promise<HintReport>;
+}
+
+/** Reports how far this node is with a ring change. The driver of the change asks every node. */
+export class RingChangeReporter {
+  readonly #parts: RingChangeReporterParts;
+
+  constructor(parts: RingChangeReporterParts) {
+    this.#parts = parts;
+  }
+
+  async report(): Promise<NodeRingReport> {
+    const { cluster, buckets, copiedPartitions, leftoverRemover, hints } = this.#parts;
+    // Read before the hints are counted, so that the count is from after this epoch came into force.
+    const { record } = cluster.ring;
+    const { epoch } = record;
+    return {
+      epoch,
+      rules: [...rulesOf(buckets.list()), ...linearizableQuorumRules(record)].map(
+        ({ n, rMin, wMin }) => {
+          return { n, rMin, wMin };
+        },
+      ),
+      scans: await copiedPartitions.report(),
+      leftovers: leftoverRemover.report(),
+      hints: await hints(),
+    };
+  }
+}

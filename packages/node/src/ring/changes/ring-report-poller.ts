@@ -1,0 +1,54 @@
+import { create } from "@bufbuild/protobuf";
+import type { NodeId } from "@coterie/core";
+import { oldAndNewOwners } from "@coterie/hash-ring";
+import type { NodeRingReport, RingReports } from "@coterie/rebalance";
+import { RingReportRequestSchema } from "@coterie/wire";
+import type { Cluster } from "../../cluster/cluster.ts";
+import type { Membership } from "../../cluster/membership.ts";
+import type { Peers } from "../../cluster/peers.ts";
+import { reportFromWire } from "../../wire/ring-report.ts";
+import type { RingChangeReporter } from "./ring-change-reporter.ts";
+
+export interface RingReportPollerParts {
+  readonly self: NodeId;
+  readonly cluster: Pick<Cluster, "ring">;
+  readonly membership: Pick<Membership, "others">;
+  readonly peers: Pick<Peers, "call">;
+  readonly changeReporter: Pick<RingChangeReporter, "report">;
+}
+
+const REPORT_TIMEOUT_MS = 1_000;
+
+/** Asks the nodes how far they are with a ring change. `RingChangeReporter` answers for each of them. */
+export class RingReportPoller {
+  readonly #parts: RingReportPollerParts;
+
+  constructor(parts: RingReportPollerParts) {
+    this.#parts = parts;
+  }
+
+  /**
+   * Asks all owners, old and new, and all other living members, because they may still have rows or hints. Nodes that
+   * do not answer are absent.
+   */
+  async poll(): Promise<RingReports> {
+    const { self, changeReporter, cluster, membership } = this.#parts;
+    const ids = new Set(oldAndNewOwners(cluster.ring.record));
+    for (const { id, state } of membership.others) if (state !== "dead") ids.add(id);
+    ids.delete(self);
+    const reports = new Map<NodeId, NodeRingReport>([[self, await changeReporter.report()]]);
+    const asked = [...ids].sort().map(async (id) => {
+      const told = await this.#ask(id);
+      if (told !== undefined) reports.set(id, told);
+    });
+    await Promise.all(asked);
+    return reports;
+  }
+
+  async #ask(id: NodeId): Promise<NodeRingReport | undefined> {
+    const body = { case: "ringReport" as const, value: create(RingReportRequestSchema) };
+    const result = await this.#parts.peers.call(id, body, REPORT_TIMEOUT_MS);
+    if (result.type !== "reply" || result.reply.body.case !== "ringReport") return undefined;
+    return reportFromWire(result.reply.body.value);
+  }
+}

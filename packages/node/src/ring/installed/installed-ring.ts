@@ -1,0 +1,137 @@
+import { CodecError, type NodeId } from "@coterie/core";
+import { RingView } from "@coterie/hash-ring";
+import type { RingSync } from "@coterie/wire";
+import { featureLevelOf, releaseOf } from "../../cluster/feature-levels.ts";
+import type { NodeEvent } from "../../node-event.ts";
+import { type NodeFacts, StartRefused } from "../../storage/node-facts.ts";
+import {
+  givenUpOwners,
+  isNewerState,
+  type RingRegisterState,
+} from "../../storage/ring-register-state.ts";
+
+export interface InstalledRingParts {
+  readonly self: NodeId;
+  readonly facts: Pick<NodeFacts, "ringRegister" | "installRing" | "keepRingRegister">;
+  readonly onEvent: (event: NodeEvent) => void;
+  /** The highest feature level that this node knows. It takes no ring of a higher one. */
+  readonly featureLevel: number;
+}
+
+/**
+ * The ring that is in force at this node. A ring is durable before the node serves under it. `RingGossip` brings newer
+ * rings of other nodes.
+ */
+export class InstalledRing {
+  /** Called when a newer state is durable and in force here. `connectCallbacks` sets it. */
+  onState!: (state: RingRegisterState) => void;
+  readonly #parts: InstalledRingParts;
+  #state: RingRegisterState | undefined;
+  #ring: RingView | undefined;
+  /** The installation that is running, so that two never overlap. Never rejects. */
+  #installing: Promise<unknown> = Promise.resolve();
+  readonly #rivals = new Map<NodeId, number>();
+
+  constructor(parts: InstalledRingParts) {
+    this.#parts = parts;
+  }
+
+  get state(): RingRegisterState | undefined {
+    return this.#state;
+  }
+
+  /**
+   * Placement under the ring in force. Undefined if none is installed yet. `Cluster.ring` is the same ring, for parts
+   * that work only once there is one.
+   */
+  get ring(): RingView | undefined {
+    return this.#ring;
+  }
+
+  /** Nodes that follow another forced register of the same generation, with the epochs of their rings. */
+  get rivals(): ReadonlyMap<NodeId, number> {
+    return this.#rivals;
+  }
+
+  /** Owners that an operator has given up with `ring force`, and that have not come back. */
+  get givenUp(): ReadonlySet<NodeId> {
+    return this.#state === undefined ? new Set() : givenUpOwners(this.#state.value);
+  }
+
+  /** Puts the state that is durable here in force on every shard, at a start. Throws `StartRefused`. */
+  async restore(): Promise<void> {
+    const { facts, self } = this.#parts;
+    const state = await facts.ringRegister();
+    if (state === undefined) return;
+    const unknown = this.#unknownLevelOf(state);
+    if (unknown !== undefined) throw new StartRefused(unknown);
+    await facts.installRing(self, state);
+    this.#putInForce(state);
+  }
+
+  /**
+   * Makes a newer state durable, then serves under its ring. Rejects with `StoreFailure`, or with `CodecError` if this
+   * node does not know the ring's feature level.
+   */
+  adopt(state: RingRegisterState): Promise<void> {
+    const done = this.#installing.then(() => this.#adopt(state));
+    this.#installing = done.catch(() => {});
+    return done;
+  }
+
+  /** Resolves when all installations that were begun have ended. */
+  async untilInstalled(): Promise<void> {
+    await this.#installing;
+  }
+
+  /** Notes whether another node, which has told its newest ring, follows another forced register. */
+  noteRival(node: NodeId, { generation, origin, epoch }: RingSync): void {
+    const ours = this.#state;
+    const isRival =
+      ours?.generation === generation && generation > 1 && (ours.value.origin ?? "") !== origin;
+    if (!isRival) {
+      this.#rivals.delete(node);
+    } else {
+      if (!this.#rivals.has(node)) {
+        const detail = `${node} follows another ring that was forced beside this one: see \`coterie ring status\``;
+        this.#parts.onEvent({ type: "fault", doing: "agreeing on the ring", detail });
+      }
+      this.#rivals.set(node, epoch);
+    }
+  }
+
+  /**
+   * Stores the state before it is put in force, so that a restart never returns to an older ring. A new epoch goes to
+   * every shard.
+   */
+  async #adopt(state: RingRegisterState): Promise<void> {
+    if (this.#state !== undefined && !isNewerState(state, this.#state)) return;
+    const unknown = this.#unknownLevelOf(state);
+    if (unknown !== undefined) throw new CodecError(unknown);
+    const { facts, self } = this.#parts;
+    const { record } = state.value;
+    if (this.#ring === undefined || record.epoch > this.#ring.record.epoch) {
+      await facts.installRing(self, state);
+    } else {
+      await facts.keepRingRegister(state);
+    }
+    this.#putInForce(state);
+  }
+
+  #unknownLevelOf({ value }: RingRegisterState): string | undefined {
+    const level = featureLevelOf(value.record);
+    if (level <= this.#parts.featureLevel) return undefined;
+    return `the cluster of this node writes formats of release ${releaseOf(level)}: start that release or a newer one`;
+  }
+
+  #putInForce(state: RingRegisterState): void {
+    const { record } = state.value;
+    if (state.generation !== this.#state?.generation) this.#rivals.clear();
+    this.#state = state;
+    if (record.epoch !== this.#ring?.record.epoch) {
+      this.#ring = new RingView(record);
+      this.#parts.onEvent({ type: "ringInstalled", epoch: record.epoch, phase: record.phase });
+    }
+    this.onState(state);
+  }
+}

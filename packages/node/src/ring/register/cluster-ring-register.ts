@@ -1,0 +1,164 @@
+import type { NodeId, Random } from "@coterie/core";
+import type { RingRecord } from "@coterie/hash-ring";
+import type { NewestRecord, ReplaceOutcome, RingRegister, RingReports } from "@coterie/rebalance";
+import type { KnownProcesses } from "../../cluster/known-processes.ts";
+import type { Membership } from "../../cluster/membership.ts";
+import type { Peers } from "../../cluster/peers.ts";
+import type { RingRegisterValue } from "../../storage/ring-register-state.ts";
+import type { InstalledRing } from "../installed/installed-ring.ts";
+import type { RingGossip } from "../installed/ring-gossip.ts";
+import { forceRingRegister } from "./force-ring-register.ts";
+import type { RingRegisterClient } from "./ring-register-client.ts";
+
+export interface ClusterRingRegisterParts {
+  readonly self: NodeId;
+  readonly random: Random;
+  readonly processes: Pick<KnownProcesses, "acceptorOf">;
+  readonly installedRing: InstalledRing;
+  readonly ringGossip: RingGossip;
+  readonly ringRegisterClient: RingRegisterClient;
+  readonly peers: Peers;
+  readonly membership: Membership;
+  /** See `RingReportPoller.poll`. */
+  readonly reports: () => Promise<RingReports>;
+}
+
+const REGISTER_TIMEOUT_MS = 5_000;
+/** How often to try again when another proposer was faster. */
+const TRIES = 8;
+
+/**
+ * Implements the port to the ring register. `RingRegisterClient` reads and writes the register. This class decides what
+ * a new value needs besides the ring record: the acceptors of its owners.
+ */
+export class ClusterRingRegister implements RingRegister {
+  readonly #parts: ClusterRingRegisterParts;
+
+  constructor(parts: ClusterRingRegisterParts) {
+    this.#parts = parts;
+  }
+
+  async newestRecord(): Promise<NewestRecord> {
+    const { ringRegisterClient, installedRing } = this.#parts;
+    const now = await ringRegisterClient.read(REGISTER_TIMEOUT_MS);
+    if (now.type === "failed" || now.type === "inDoubt") return readFailure(now.detail);
+    await installedRing.untilInstalled();
+    return { type: "ok", record: now.value.record };
+  }
+
+  /**
+   * Compare-and-set on the ring record: reads the register, lets `decide` make the next record, and writes that one if
+   * the register is still the same. If another node was faster, it begins again with that node's record.
+   */
+  async replaceRecord(
+    decide: Parameters<RingRegister["replaceRecord"]>[0],
+  ): Promise<ReplaceOutcome> {
+    const { ringRegisterClient, installedRing } = this.#parts;
+    for (let tries = 0; tries < TRIES; tries++) {
+      const now = await ringRegisterClient.read(REGISTER_TIMEOUT_MS);
+      if (now.type === "failed" || now.type === "inDoubt") {
+        return readFailure(now.detail);
+      }
+      const verdict = decide(now.value.record);
+      if (verdict.type === "refused") {
+        // The caller may look for the reason in the ring that is in force here.
+        await installedRing.untilInstalled();
+        return verdict;
+      }
+      const { record } = verdict;
+      const acceptors = this.#acceptorsOf(record, now.value);
+      const isOwner = (id: NodeId): boolean => record.owners.some((owner) => owner.id === id);
+      const unmet = record.next.find(({ id }) => !acceptors.has(id) && !isOwner(id));
+      if (unmet !== undefined) {
+        return {
+          type: "failed",
+          reason: `${unmet.id} is not a known member: start it and try again`,
+        };
+      }
+      const missing = neverStarted(now.value.record, record, acceptors);
+      if (missing.length > 0) {
+        return { type: "failed", reason: whyNeverStarted(missing) };
+      }
+      const swap = await ringRegisterClient.swap(
+        now.value,
+        { record, acceptors },
+        REGISTER_TIMEOUT_MS,
+      );
+      if (swap.type === "failed") return { type: "failed", reason: swap.detail };
+      if (swap.type === "inDoubt") return { type: "inDoubt", reason: swap.detail };
+      if (swap.type === "ok") {
+        await installedRing.untilInstalled();
+        return { type: "done", record };
+      }
+    }
+    return {
+      type: "failed",
+      reason: "another request changes the ring at the same time: try again",
+    };
+  }
+
+  force(gone: readonly NodeId[]): Promise<ReplaceOutcome> {
+    return forceRingRegister(this.#parts, gone);
+  }
+
+  /**
+   * Makes new owners acceptors of the register, and replaces the acceptors of owners that lost their disks. Returns
+   * `current` if there was nothing to do, and `attempted` if the register may have changed.
+   */
+  async renewAcceptors(value: RingRegisterValue): Promise<"current" | "attempted"> {
+    const acceptors = this.#acceptorsOf(value.record, value);
+    const isCurrent =
+      acceptors.size === value.acceptors.size &&
+      [...acceptors].every(([id, acceptor]) => value.acceptors.get(id) === acceptor);
+    if (isCurrent) return "current";
+    await this.#parts.ringRegisterClient.swap(
+      value,
+      { record: value.record, acceptors },
+      REGISTER_TIMEOUT_MS,
+    );
+    return "attempted";
+  }
+
+  /**
+   * The acceptors of all owners. An owner that has none yet gets one if it is alive. An acceptor is replaced only while
+   * its node answers: what this node remembers of another one may be older than the register.
+   */
+  #acceptorsOf({ owners, next }: RingRecord, known: RingRegisterValue): Map<NodeId, string> {
+    const { processes, membership, self, installedRing, peers } = this.#parts;
+    const acceptors = new Map<NodeId, string>();
+    for (const { id } of [...owners, ...next]) {
+      const before = known.acceptors.get(id);
+      const isAlive = membership.stateOf(id) === "alive" && !installedRing.rivals.has(id);
+      const isThere = id === self || (before === undefined ? isAlive : peers.isUp(id));
+      const acceptor = (isThere ? processes.acceptorOf(id) : undefined) ?? before;
+      if (acceptor !== undefined) acceptors.set(id, acceptor);
+    }
+    return acceptors;
+  }
+}
+
+/**
+ * First owners that no node has met yet, and that stay owners. The first ring may not change before they have started.
+ * Only under that ring does an empty disk count as a complete replica. Later, such a node counts as one that has
+ * lost its data, and several of them would wait for each other for ever.
+ */
+function neverStarted(
+  before: RingRecord,
+  after: RingRecord,
+  acceptors: ReadonlyMap<NodeId, string>,
+): readonly NodeId[] {
+  if (before.epoch !== 1) return [];
+  const staying = after.next.length > 0 ? after.next : after.owners;
+  return staying.map(({ id }) => id).filter((id) => !acceptors.has(id));
+}
+
+function whyNeverStarted(nodes: readonly NodeId[]): string {
+  const [one, ...more] = nodes;
+  return more.length === 0
+    ? `${one} was never started: start it, or remove it from the ring`
+    : `${nodes.join(", ")} were never started: start them, or remove them from the ring`;
+}
+
+function readFailure(detail: string): { readonly type: "failed"; readonly reason: string } {
+  return { type: "failed", reason: `too few owners answer: ${detail}` };
+}

@@ -1,0 +1,147 @@
+import {
+  ByteReader,
+  ByteWriter,
+  CodecError,
+  decodeUtf8,
+  encodeUtf8,
+  type NodeId,
+  type Random,
+} from "@coterie/core";
+import { decodeRingRecord, type RingRecord } from "@coterie/hash-ring";
+import { decodeBirth, drawNodeId, encodeBirth, type NodeBirth, newBirth } from "./node-birth.ts";
+import type { NodeStore } from "./node-store.ts";
+import {
+  decodeRingRegisterState,
+  encodeRingRegisterState,
+  type RingRegisterState,
+} from "./ring-register-state.ts";
+
+/** The node cannot start. The message is a sentence for the operator. */
+export class StartRefused extends Error {
+  override readonly name = "StartRefused";
+}
+
+const BIRTH = "node/birth";
+const REGISTER = "node/register";
+const INCARNATION = "node/incarnation";
+const MEMBER = "member/";
+const RING_LEFT = "ring-left";
+const ERAS_KNOWN = "node/knew-eras";
+
+type FactStore = Pick<NodeStore, "meta" | "putMeta" | "installRing">;
+
+/** What a node remembers of itself over restarts. Each fact is durable in shard 0 before the node acts on it. */
+export class NodeFacts {
+  readonly #store: FactStore;
+  /** Cached, because every other node asks for it at each of its collection passes. */
+  #hasEverKnownEras: boolean | undefined;
+
+  constructor(store: FactStore) {
+    this.#store = store;
+  }
+
+  /**
+   * Reads the directory's birth record at a start, and creates it if there is none. Without an `id`, the node keeps the
+   * one that it has. A new one takes `idIfNew`, or draws one. Throws `StartRefused`.
+   */
+  async openBirth(id: NodeId | undefined, random: Random, idIfNew?: NodeId): Promise<NodeBirth> {
+    const [stored] = await this.#store.meta(BIRTH);
+    if (stored === undefined) {
+      const birth = newBirth(id ?? idIfNew ?? drawNodeId(random), random);
+      await this.keepBirth(birth);
+      return birth;
+    }
+    const birth = readBirth(stored.value);
+    if (id !== undefined && birth.nodeId !== id) {
+      throw new StartRefused(
+        `this data directory belongs to node ${birth.nodeId}, not ${id}: start it under its own id, or give ${id} an empty directory`,
+      );
+    }
+    return birth;
+  }
+
+  keepBirth(birth: NodeBirth): Promise<void> {
+    return this.#store.putMeta(BIRTH, encodeBirth(birth));
+  }
+
+  /** The highest SWIM incarnation that this node may have used. 0 before the first. */
+  async incarnation(): Promise<number> {
+    const [stored] = await this.#store.meta(INCARNATION);
+    return stored === undefined ? 0 : new ByteReader(stored.value).varint();
+  }
+
+  keepIncarnation(incarnation: number): Promise<void> {
+    return this.#store.putMeta(INCARNATION, new ByteWriter().varint(incarnation).finish());
+  }
+
+  /** Whether this directory has ever known which rounds of collection were closed. */
+  async hasEverKnownEras(): Promise<boolean> {
+    this.#hasEverKnownEras ??= (await this.#store.meta(ERAS_KNOWN)).length > 0;
+    return this.#hasEverKnownEras;
+  }
+
+  async markErasKnown(): Promise<void> {
+    if (await this.hasEverKnownEras()) return;
+    await this.#store.putMeta(ERAS_KNOWN, new Uint8Array());
+    this.#hasEverKnownEras = true;
+  }
+
+  /** A node that owns nothing misses collections. What it knew is worth nothing when it becomes an owner again. */
+  async unmarkErasKnown(): Promise<void> {
+    if (!(await this.hasEverKnownEras())) return;
+    await this.#store.putMeta(ERAS_KNOWN, undefined);
+    this.#hasEverKnownEras = false;
+  }
+
+  /** The last known addresses of the other members. A node that restarts finds them without its seeds. */
+  async members(): Promise<ReadonlyMap<NodeId, string>> {
+    const entries = await this.#store.meta(MEMBER);
+    return new Map(entries.map(({ key, value }) => [key.slice(MEMBER.length), decodeUtf8(value)]));
+  }
+
+  keepMember(id: NodeId, address: string): Promise<void> {
+    return this.#store.putMeta(MEMBER + id, encodeUtf8(address));
+  }
+
+  /** Called when the node was removed from the cluster for good. */
+  forgetMember(id: NodeId): Promise<void> {
+    return this.#store.putMeta(MEMBER + id, undefined);
+  }
+
+  /** What is known of the ring register. Undefined before the node belongs to a cluster. */
+  async ringRegister(): Promise<RingRegisterState | undefined> {
+    const [stored] = await this.#store.meta(REGISTER);
+    return stored === undefined ? undefined : decodeRingRegisterState(stored.value);
+  }
+
+  /** The linearizable buckets of the cluster that a restored copy has left. Their keys are still here. */
+  async linearizableBucketsLeft(): Promise<RingRecord["linearizable"]> {
+    const [stored] = await this.#store.meta(RING_LEFT);
+    return stored && decodeRingRecord(stored.value).linearizable;
+  }
+
+  keepRingRegister(state: RingRegisterState): Promise<void> {
+    return this.#store.putMeta(REGISTER, encodeRingRegisterState(state));
+  }
+
+  /**
+   * Makes this the ring that the node serves under. The state is written first. If the node crashes before all shards
+   * have the ring, the next start finds the state and installs it again.
+   */
+  async installRing(self: NodeId, state: RingRegisterState): Promise<void> {
+    await this.keepRingRegister(state);
+    await this.#store.installRing(self, state.value.record);
+  }
+}
+
+function readBirth(stored: Uint8Array): NodeBirth {
+  try {
+    return decodeBirth(stored);
+  } catch (error) {
+    if (!(error instanceof CodecError)) throw error;
+    throw new StartRefused(
+      `this data directory is damaged, or belongs to a newer release (${error.message}): start the newest release that has used it, or restore a backup`,
+      { cause: error },
+    );
+  }
+}

@@ -1,0 +1,64 @@
+import { SeededRandom } from "@coterie/core";
+import { VirtualTime } from "@coterie/core/testing";
+import {
+  MemoryStore,
+  partitionOfRow,
+  rowKey,
+  ShardEngine,
+  stableRing,
+} from "@coterie/shard-engine";
+import { LocalMailbox } from "@coterie/shard-engine/local";
+import { IntervalClock } from "@coterie/vector-clock";
+import { encodeVersions } from "@coterie/versions";
+import { expect, test } from "vitest";
+import { NodeStore } from "./node-store.ts";
+
+const PARTITIONS = 16;
+
+/** A node with two shards, each of which keeps a hint. */
+async function keeper() {
+  const time = new VirtualTime();
+  const disks = [new MemoryStore(), new MemoryStore()];
+  const mailboxes = disks.map((disk, shard) => {
+    const random = new SeededRandom(shard);
+    const engine = ShardEngine.open(disk, { shard, shards: 2, clock: time, random });
+    return new LocalMailbox(engine, { timers: time });
+  });
+  const store = new NodeStore(mailboxes);
+  const owners = [{ id: "a", weight: 1, zone: "" }];
+  const settled = async <T>(promise: Promise<T>): Promise<T> => {
+    await time.run(100);
+    return promise;
+  };
+  await settled(store.installRing("a", stableRing({ epoch: 1, partitions: PARTITIONS, owners })));
+  const rows = [0, 1].map((shard) => {
+    for (let key = 0; ; key++) {
+      const row = rowKey("carts", Uint8Array.of(key));
+      if (partitionOfRow(row, PARTITIONS) % 2 === shard) return row;
+    }
+  });
+  const versions = encodeVersions({ context: IntervalClock.EMPTY, siblings: [] });
+  const bucket = { n: 1, mode: "siblings" } as const;
+  const hint = { type: "keepHint", epoch: 1, bucket, versions, intendedFor: "b" } as const;
+  for (const row of rows) await settled(store.write({ ...hint, row }).committed);
+  return { disks, rows, store, settled };
+}
+
+test("hints of one shard are read although the disk cannot return those of another", async () => {
+  const { disks, rows, store, settled } = await keeper();
+  disks[0]!.breakPage("hints", rows[0]!, rows[0]!);
+  const { hints, next } = await settled(store.hints.list(undefined, 9));
+  expect(hints).toEqual([]);
+  expect((await settled(store.hints.list(next, 9))).hints).toMatchObject([{ row: rows[1] }]);
+});
+
+test("a damaged hint can be dropped, also if its key now names another shard", async () => {
+  const { disks, rows, store, settled } = await keeper();
+  disks[0]!.flipKeyBit("hints", rows[0]!, 4);
+  const { damaged } = await settled(store.hints.list(undefined, 9));
+  expect(damaged).toHaveLength(1);
+  expect(partitionOfRow(damaged[0]!.row, PARTITIONS) % 2).toBe(1);
+  store.hints.dropDamaged(damaged[0]!);
+  await settled(Promise.resolve());
+  expect(await settled(store.hints.list(undefined, 9))).toMatchObject({ hints: [], damaged: [] });
+});

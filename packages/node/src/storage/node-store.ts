@@ -1,0 +1,350 @@
+import { assert, type NodeId, type RowKey, type Token } from "@coterie/core";
+import { encodeRingRecord, type RingRecord } from "@coterie/hash-ring";
+import type { TreeId } from "@coterie/merkle-tree";
+import {
+  type AdoptEraCommand,
+  type ClearLinearizableCommand,
+  type CollectionAnswer,
+  type CollectionQuestion,
+  type CommitResult,
+  type LinearizableRead,
+  type LinearizableScan,
+  type LinearizableScanResult,
+  type MerkleAnswer,
+  type MerkleQuestion,
+  type MetaEntry,
+  partitionOfRow,
+  type ReadCommand,
+  type ReadLinearizableCommand,
+  type ReadResult,
+  type RoundCommand,
+  refused,
+  type ScanCommand,
+  type ScanResult,
+  type ShardMailbox,
+  type ShardStats,
+  type ShardWrite,
+  type Staged,
+  shardOfRow,
+  type WriteCommand,
+} from "@coterie/shard-engine";
+import { type Era, FIRST_ERA, type RoundNumber } from "@coterie/versions";
+import { QuorumWriteGate, type RowCommand, type RowWrite } from "./quorum-write-gate.ts";
+import { StoreFailure } from "./store-failure.ts";
+import { StoredHints } from "./stored-hints.ts";
+
+const PROBE = "probe";
+/** Partitions that a shard looks at in one go. All its writes wait meanwhile. */
+const EMPTY_AT_ONCE = 128;
+
+/** A partition of which this replica may lack data. */
+export interface RecoveringPartition {
+  readonly partition: number;
+  /** Needed to end the recovery: see `NodeStore.endRecovery`. */
+  readonly mark: number;
+  /** The recovery may end from this ring epoch on. 0 if none is set yet. */
+  readonly epoch: number;
+}
+
+/**
+ * This node's shards as one store. All access to the disk goes through here. A row lives in shard
+ * `partition mod shards`, and the node's own facts in shard 0.
+ */
+export class NodeStore {
+  readonly writeGate: QuorumWriteGate;
+  readonly hints: StoredHints;
+  readonly #shards: readonly ShardMailbox[];
+  readonly #eras = new Map<number, Era>();
+  #partitions = 1;
+  #onCommit: ((committed: Promise<CommitResult>) => void) | undefined;
+  #lastStats: readonly ShardStats[] | undefined;
+
+  constructor(shards: readonly ShardMailbox[]) {
+    assert(shards.length > 0, "a node has at least one shard");
+    this.#shards = shards;
+    this.writeGate = new QuorumWriteGate({
+      write: (command) => this.#shardOf(command.row).write(command),
+      partitionOf: (row) => partitionOfRow(row, this.#partitions),
+    });
+    this.hints = new StoredHints(shards, () => this.#partitions);
+  }
+
+  /** Passes a write of one row or hint to its shard. It is carried out in the shard's next batch. */
+  write(command: RowCommand): RowWrite {
+    const write = this.writeGate.pass(command);
+    this.#onCommit?.(write.committed);
+    return write;
+  }
+
+  /** Reads a committed row. Synchronous if the shard has it in memory. */
+  read(command: ReadCommand): ReadResult | Promise<ReadResult> {
+    return this.#shardOf(command.row).read(command);
+  }
+
+  /** Reads rows of one partition. */
+  scan(command: ScanCommand): Promise<ScanResult> {
+    return this.#shardWith(command.partition).scan(command);
+  }
+
+  /** Passes each later write of a row to `watch`, which can time it. */
+  watchCommits(watch: (committed: Promise<CommitResult>) => void): void {
+    this.#onCommit = watch;
+  }
+
+  /** Makes the ring durable on every shard. From then on, rows are found by its number of partitions. */
+  async installRing(self: NodeId, record: RingRecord): Promise<void> {
+    this.#partitions = record.partitions;
+    await this.#onEveryShard({ type: "installRing", self, record: encodeRingRecord(record) });
+  }
+
+  // Collection rounds and eras.
+
+  /** Answers a question of a collection round about committed rows of one partition. */
+  answerCollectionQuestion(question: CollectionQuestion): Promise<CollectionAnswer> {
+    return this.#shardWith(question.partition).collection(question);
+  }
+
+  /** Takes a step of a collection round in one partition: sweep, close or delete. */
+  takeCollectionStep(command: RoundCommand): Promise<Staged> {
+    return this.#changeEra(command);
+  }
+
+  /** Takes over the era of rows that this node copies, or of another owner. See `EraGuard.adopt`. */
+  adoptEra(era: Omit<AdoptEraCommand, "type">): Promise<Staged> {
+    return this.#changeEra({ type: "adoptEra", ...era });
+  }
+
+  /** Called when this node has heard that a collection round was closed, and that it may have missed it. */
+  adoptClosedRound(partition: number, lastClosed: RoundNumber): Promise<Staged> {
+    return this.adoptEra({ partition, swept: lastClosed, collected: lastClosed });
+  }
+
+  async #changeEra(command: RoundCommand | AdoptEraCommand): Promise<Staged> {
+    const write = this.#shardWith(command.partition).write(command);
+    const staged = await write.staged;
+    if (staged.type === "refused") return staged;
+    const committed = await write.committed;
+    await this.refreshEras();
+    if (committed.type === "committed") return staged;
+    const { detail } = committed;
+    return refused("storage", detail);
+  }
+
+  /**
+   * The era of a partition, as far as the event loop knows it. It is never later than the shard's own, so a request
+   * that gets it now never looks younger than it is.
+   */
+  eraOf(partition: number): Era {
+    return this.#eras.get(partition) ?? FIRST_ERA;
+  }
+
+  /** The eras of all partitions that were ever swept. */
+  get eras(): ReadonlyMap<number, Era> {
+    return this.#eras;
+  }
+
+  /** Reads the eras from the shards. */
+  async refreshEras(): Promise<void> {
+    for (const { eras } of await this.stats()) {
+      for (const [partition, swept, collected] of eras) {
+        this.#eras.set(partition, { swept, collected });
+      }
+    }
+  }
+
+  // Recovery of lost data.
+
+  /** Marks every partition as one that may lack data. The replica then counts for no read quorum. */
+  async markAllRecovering(): Promise<void> {
+    await this.#onEveryShard({ type: "setRecovering", partition: "all", recovering: true });
+  }
+
+  /** The partitions of which this replica may lack data, ascending. */
+  async recoveringPartitions(): Promise<readonly RecoveringPartition[]> {
+    const shards = await this.stats();
+    return shards
+      .flatMap(({ recoveringPartitions, recoveryEpochs, recoveryMark: mark }) =>
+        recoveringPartitions.map((partition, i) => ({
+          partition,
+          mark,
+          epoch: recoveryEpochs[i]!,
+        })),
+      )
+      .sort((a, b) => a.partition - b.partition);
+  }
+
+  /**
+   * Lets these recoveries end in this epoch or a later one, unless more data was lost since they were read. Throws
+   * `StoreFailure`.
+   */
+  async setRecoveryEpoch(epoch: number, partitions: readonly RecoveringPartition[]): Promise<void> {
+    await Promise.all(
+      [...this.#marksOf(partitions)].map(([shard, mark]) =>
+        durable(shard.write({ type: "setRecoveryEpoch", epoch, mark })),
+      ),
+    );
+  }
+
+  /**
+   * Lets the partition count for reads again. Throws `StoreFailure` if damage was found since the mark was given, or if
+   * the disk fails.
+   */
+  async endRecovery(partition: number, mark: number): Promise<void> {
+    const command = { type: "setRecovering", partition, recovering: false, mark } as const;
+    await durable(this.#shardWith(partition).write(command));
+    this.writeGate.trustRingIn(partition);
+  }
+
+  /**
+   * Lets all partitions count for reads again. `partitions` are all that were recovering. Throws `StoreFailure` as
+   * `endRecovery` does.
+   */
+  async endAllRecovery(partitions: readonly RecoveringPartition[]): Promise<void> {
+    const command = { type: "setRecovering", partition: "all", recovering: false } as const;
+    await Promise.all(
+      [...this.#marksOf(partitions)].map(([shard, mark]) =>
+        durable(shard.write({ ...command, mark })),
+      ),
+    );
+  }
+
+  /** The partitions in which damaged rows were found and not yet overwritten, ascending. */
+  async suspectPartitions(): Promise<readonly number[]> {
+    const shards = await this.stats();
+    return shards.flatMap(({ suspectPartitions }) => suspectPartitions).sort((a, b) => a - b);
+  }
+
+  /** Deletes the damaged rows of one partition, which then has to recover. Throws `StoreFailure`. */
+  async dropDamaged(partition: number): Promise<void> {
+    await durable(this.#shardWith(partition).write({ type: "dropDamaged", partition }));
+  }
+
+  // Merkle trees, for the comparison of replicas.
+
+  /** Answers a question about the Merkle leaves of one partition. */
+  merkle(question: Exclude<MerkleQuestion, { type: "roots" | "empty" }>): Promise<MerkleAnswer> {
+    return this.#shardWith(question.of.partition).merkle(question);
+  }
+
+  /**
+   * The roots of these trees, in the same order. Undefined if the shard is still adding up rows, or does not answer.
+   */
+  async roots(epoch: number, trees: readonly TreeId[]): Promise<readonly (Token | undefined)[]> {
+    const roots: (Token | undefined)[] = trees.map(() => undefined);
+    const byShard = this.#shards.map(() => [] as number[]);
+    for (const [at, { partition }] of trees.entries())
+      byShard[partition % byShard.length]!.push(at);
+    await Promise.all(
+      byShard.map(async (indices, shard) => {
+        if (indices.length === 0) return;
+        const ofShard = indices.map((at) => trees[at]!);
+        const answer = await this.#shards[shard]!.merkle({ type: "roots", epoch, of: ofShard });
+        if (answer.type !== "roots") return;
+        for (const [i, at] of indices.entries()) roots[at] = answer.roots[i];
+      }),
+    );
+    return roots;
+  }
+
+  /**
+   * Finds the partitions of which this node has neither rows nor linearizable keys nor hints, and which had no
+   * collection round and are not recovering. None if the node's ring has another epoch, or if the disk fails.
+   */
+  async emptyPartitions(epoch: number, partitions: readonly number[]): Promise<number[]> {
+    const answers = this.#shards.map(async (mailbox, shard) => {
+      const empty: number[] = [];
+      const own = partitions.filter((partition) => partition % this.#shards.length === shard);
+      for (let at = 0; at < own.length; at += EMPTY_AT_ONCE) {
+        const asked = own.slice(at, at + EMPTY_AT_ONCE);
+        const answer = await mailbox.merkle({ type: "empty", epoch, partitions: asked });
+        if (answer.type === "empty") empty.push(...answer.partitions);
+      }
+      return empty;
+    });
+    return (await Promise.all(answers)).flat();
+  }
+
+  // Linearizable keys.
+
+  /** Reads what this replica has accepted for a linearizable key. */
+  readLinearizableKey(
+    command: ReadLinearizableCommand,
+  ): LinearizableRead | Promise<LinearizableRead> {
+    return this.#shardOf(command.row).readLinearizableKey(command);
+  }
+
+  /** Reads linearizable keys of one partition. */
+  scanLinearizableKeys(scan: LinearizableScan): Promise<LinearizableScanResult> {
+    return this.#shardWith(scan.partition).scanLinearizableKeys(scan);
+  }
+
+  /** Deletes linearizable keys of one partition. Throws `StoreFailure`. */
+  async clearLinearizableKeys(command: Omit<ClearLinearizableCommand, "type">): Promise<void> {
+    await durable(
+      this.#shardWith(command.partition).write({ type: "clearLinearizableKeys", ...command }),
+    );
+  }
+
+  /** Notes that another replica has dropped deleted linearizable keys. Throws `StoreFailure`. */
+  async noteDroppedKeys(partition: number, before: number): Promise<void> {
+    const note = { type: "noteDroppedKeys", partition, before } as const;
+    await durable(this.#shardWith(partition).write(note));
+  }
+
+  // The node's own facts, and the condition of its shards.
+
+  /** Reads the facts whose keys begin with `prefix`. Throws `StoreFailure`. */
+  async meta(prefix: string): Promise<readonly MetaEntry[]> {
+    const result = await this.#shards[0]!.meta(prefix);
+    if (result.type === "refused") throw new StoreFailure(result.detail);
+    return result.entries;
+  }
+
+  /** Writes a fact of the node. Undefined deletes it. */
+  async putMeta(key: string, value: Uint8Array | undefined): Promise<void> {
+    await durable(this.#shards[0]!.write({ type: "putMeta", key, value }));
+  }
+
+  /** Commits a few bytes on every shard, to find out whether the disk takes writes. Throws `StoreFailure`. */
+  async probe(): Promise<void> {
+    await this.#onEveryShard({ type: "putMeta", key: PROBE, value: new Uint8Array() });
+  }
+
+  /** Waits for the threads of the shards, so it takes as long as a commit takes. */
+  async stats(): Promise<readonly ShardStats[]> {
+    this.#lastStats = await Promise.all(this.#shards.map((shard) => shard.stats()));
+    return this.#lastStats;
+  }
+
+  /** What `stats` returned last. Undefined if it never did. */
+  get lastStats(): readonly ShardStats[] | undefined {
+    return this.#lastStats;
+  }
+
+  async close(): Promise<void> {
+    await Promise.all(this.#shards.map((shard) => shard.close()));
+  }
+
+  #marksOf(recovering: readonly RecoveringPartition[]): ReadonlyMap<ShardMailbox, number> {
+    return new Map(recovering.map(({ partition, mark }) => [this.#shardWith(partition), mark]));
+  }
+
+  #shardWith(partition: number): ShardMailbox {
+    return this.#shards[partition % this.#shards.length]!;
+  }
+
+  #shardOf(row: RowKey): ShardMailbox {
+    return this.#shards[shardOfRow(row, this.#partitions, this.#shards.length)]!;
+  }
+
+  async #onEveryShard(command: WriteCommand): Promise<void> {
+    await Promise.all(this.#shards.map((shard) => durable(shard.write(command))));
+  }
+}
+
+async function durable(write: ShardWrite): Promise<void> {
+  const staged = await write.staged;
+  if (staged.type === "refused") throw new StoreFailure(staged.detail);
+  const committed: CommitResult = await write.committed;
+  if (committed.type === "failed") throw new StoreFailure(committed.detail);
+}

@@ -1,0 +1,138 @@
+import type { RowKey } from "@coterie/core";
+import {
+  type CommitResult,
+  refused,
+  type ShardWrite,
+  type WriteCommand,
+} from "@coterie/shard-engine";
+
+/** A write of one row, or of its hint. */
+export type RowCommand = Extract<WriteCommand, { row: RowKey }>;
+
+/** The writes whose confirmation a coordinator counts. */
+const COUNTS_FOR_QUORUM: Readonly<Record<WriteCommand["type"], boolean>> = {
+  mint: true,
+  merge: true,
+  keepHint: true,
+  dropHint: false,
+  dropRow: false,
+  installRing: false,
+  putMeta: false,
+  setRecoveryEpoch: false,
+  setRecovering: false,
+  dropDamaged: false,
+  sweep: false,
+  close: false,
+  delete: false,
+  adoptEra: false,
+  linearizable: true,
+  clearLinearizableKeys: false,
+  noteDroppedKeys: false,
+  sweepPartition: false,
+  collectRows: false,
+};
+
+/** The commit of a row. `ringMayBeOld`: its epoch was checked while the ring was not trusted (`distrustRing`). */
+export type RowCommit = CommitResult & { readonly ringMayBeOld?: true };
+
+/** A write of a row. */
+export interface RowWrite extends ShardWrite {
+  readonly committed: Promise<RowCommit>;
+}
+
+export interface QuorumWriteGateParts {
+  /** Passes a write to its shard. */
+  readonly write: (command: RowCommand) => ShardWrite;
+  readonly partitionOf: (row: RowKey) => number;
+}
+
+/**
+ * Keeps a node that has just started from confirming writes on which a quorum could not rely. Nearly always it lets
+ * every write pass. The three exceptions:
+ * - `hold`: a node that may have lost its disk asks a majority for the newest ring. Writes wait for the answer
+ *   (`ReplicaRecovery`).
+ * - `distrustRing`: no majority has answered yet. The node takes writes, but its ring may be old, so strict writes do
+ *   not count it (`RecoveryEpochs`).
+ * - `refuse`: no other node has a record of this node's first start. If it lost its disk now, nobody would notice
+ *   (`UnrecordedStart`).
+ */
+export class QuorumWriteGate {
+  readonly #parts: QuorumWriteGateParts;
+  #held: Promise<void> | undefined;
+  #whyRefused: string | undefined;
+  readonly #distrustedPartitions = new Set<number>();
+
+  constructor(parts: QuorumWriteGateParts) {
+    this.#parts = parts;
+  }
+
+  pass(command: RowCommand): RowWrite {
+    return this.#held === undefined || !COUNTS_FOR_QUORUM[command.type]
+      ? this.#passNow(command)
+      : whenReleased(this.#held.then(() => this.#passNow(command)));
+  }
+
+  #passNow(command: RowCommand): RowWrite {
+    if (this.#whyRefused !== undefined && COUNTS_FOR_QUORUM[command.type]) {
+      return refusedWrite(this.#whyRefused);
+    }
+    const write = this.#parts.write(command);
+    if (this.#distrustedPartitions.size === 0) return write;
+    const partition = this.#parts.partitionOf(command.row);
+    return this.#distrustedPartitions.has(partition) ? underOldRing(write) : write;
+  }
+
+  /** Lets writes wait until `until` has settled. */
+  hold(until: Promise<void>): void {
+    const release = (): void => {
+      this.#held = undefined;
+    };
+    this.#held = until.then(release, release);
+  }
+
+  /** Refuses writes with this reason, so that other nodes take them at once. */
+  refuse(why: string): void {
+    this.#whyRefused = why;
+  }
+
+  stopRefusing(): void {
+    this.#whyRefused = undefined;
+  }
+
+  /** Marks the commits in these partitions with `ringMayBeOld`. */
+  distrustRing(partitions: Iterable<number>): void {
+    for (const partition of partitions) this.#distrustedPartitions.add(partition);
+  }
+
+  get isRingDistrusted(): boolean {
+    return this.#distrustedPartitions.size > 0;
+  }
+
+  /** To be called when the newest ring of a majority is installed. */
+  trustRing(): void {
+    this.#distrustedPartitions.clear();
+  }
+
+  /** To be called when the partition has recovered. */
+  trustRingIn(partition: number): void {
+    this.#distrustedPartitions.delete(partition);
+  }
+}
+
+function underOldRing({ staged, committed }: ShardWrite): RowWrite {
+  return { staged, committed: committed.then((commit) => ({ ...commit, ringMayBeOld: true })) };
+}
+
+function whenReleased(write: Promise<RowWrite>): RowWrite {
+  return {
+    staged: write.then(({ staged }) => staged),
+    committed: write.then(({ committed }) => committed),
+  };
+}
+
+function refusedWrite(detail: string): ShardWrite {
+  return {
+    staged: Promise.resolve(refused("recovering", detail)),
+    committed: Promise.resolve({ type: "failed", kind: "refused", detail }),
+  };
+}

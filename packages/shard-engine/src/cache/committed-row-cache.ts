@@ -1,0 +1,388 @@
+import type { RowKey } from "@coterie/core";
+import { decodeRingRecord } from "@coterie/hash-ring";
+import { causalityOf } from "@coterie/versions";
+import type { CollectionAnswer, CollectionQuestion } from "../commands/collection-commands.ts";
+import { isFallbackRead } from "../commands/former-commands.ts";
+import type {
+  LinearizableRead,
+  LinearizableScan,
+  LinearizableScanResult,
+  ReadLinearizableCommand,
+  WriteLinearizableCommand,
+} from "../commands/linearizable-commands.ts";
+import type { MerkleAnswer, MerkleQuestion } from "../commands/merkle-question.ts";
+import type { RefusalReason, Refused } from "../commands/refusal.ts";
+import { NOT_PRIMARY, WRONG_ERA } from "../commands/refusal.ts";
+import type {
+  HintScan,
+  HintScanResult,
+  MergeCommand,
+  MetaResult,
+  MintCommand,
+  ReadCommand,
+  ReadResult,
+  ScanCommand,
+  ScanResult,
+  ShardStats,
+  Staged,
+  WriteCommand,
+} from "../commands/shard-commands.ts";
+import type {
+  ShardMailbox,
+  ShardWrite,
+  WatchableMailbox,
+  WriteWatch,
+} from "../commands/shard-mailbox.ts";
+import {
+  ballotOfProposal,
+  decodeProposal,
+  encodeProposal,
+} from "../linearizable/linearizable-row-codec.ts";
+import { RowSlab } from "./row-slab.ts";
+
+export interface CommittedRowCacheOptions {
+  /** Bytes of memory, at most 1 GiB. Default 32 MiB. */
+  readonly bytesMax?: number;
+}
+
+const BYTES_MAX = 32 << 20;
+/** The share of the memory that is only for causality. */
+const CAUSALITY_SHARE = 0.25;
+/** The causality of a written row is kept by itself if the row is larger than this: few of those fit into the cache. */
+const LARGE_BYTES = 512;
+
+/**
+ * Whether a shard gives this reason to refuse a write only after it has admitted the write's era. Then it may have
+ * discarded rows before.
+ */
+const FOLLOWS_ERA_CHECK: Readonly<Record<RefusalReason, boolean>> = {
+  epoch: false,
+  [NOT_PRIMARY]: false,
+  storage: false,
+  overloaded: false,
+  invalid: true,
+  contextFromFuture: true,
+  drift: true,
+  siblingLimit: true,
+  valueLimit: true,
+  [WRONG_ERA]: false,
+  recovering: false,
+  hints: false,
+  closed: false,
+};
+
+/**
+ * The last collection round that the writer of a refused write knew of. A shard that has missed it discards the
+ * partition before it refuses the write: see `EraGuard.checkAndAdopt`.
+ */
+function roundShownBy(command: MintCommand | MergeCommand, { reason }: Refused): number {
+  return FOLLOWS_ERA_CHECK[reason] ? (command.era?.collected ?? 0) : 0;
+}
+
+/** The first 16 bits of a row's token. No partition is smaller than that. */
+function placeOf(row: RowKey): number {
+  return row[0]! * 256 + row[1]!;
+}
+
+/** A linearizable key is kept with this added to its N, so that no read of an ordinary row can find it. */
+const KEY_MARK = 1 << 16;
+const NO_STATE = new Uint8Array(0);
+
+/** Whether rows may be recovering, deleted or of another era after a command. Then the cache forgets all. */
+const FORGETS: Readonly<Record<WriteCommand["type"], boolean>> = {
+  mint: false,
+  merge: false,
+  keepHint: false,
+  dropHint: false,
+  dropRow: false,
+  installRing: false,
+  putMeta: false,
+  setRecoveryEpoch: false,
+  setRecovering: true,
+  dropDamaged: true,
+  sweep: true,
+  close: true,
+  delete: true,
+  adoptEra: true,
+  linearizable: false,
+  clearLinearizableKeys: false,
+  noteDroppedKeys: false,
+  sweepPartition: true,
+  collectRows: true,
+};
+
+/**
+ * A cache of committed rows and linearizable keys in the event loop, in front of a shard. A read that finds its row
+ * here needs no message to the shard's thread.
+ *
+ * The cache is never stale. All writes of the shard pass through it, and replies come in the order of the shard's work.
+ * So after each reply the cache is equal to the shard at that moment, and later commits are not yet acknowledged to
+ * anybody. It answers only what the shard has answered before for the same epoch and N. Everything else goes to the
+ * shard.
+ *
+ * The cache forgets its rows when the partition of one begins to recover because rows may be missing. A damaged
+ * linearizable key marks its partition as recovering, too, but ordinary rows have lost nothing then, and stay.
+ *
+ * A get needs the versions of one replica, and only the causality of the others. So where values are large, the cache
+ * has room for the causality of many more rows than it can keep whole.
+ */
+export class CommittedRowCache implements ShardMailbox {
+  readonly #shard: WatchableMailbox;
+  readonly #rows: RowSlab;
+  /** The causality of rows that were asked only for it, or that are large. Nothing here is older than `#rows`. */
+  readonly #causality: RowSlab;
+  #epoch = 0;
+  /** Where writes have met recovering partitions since the last clear, by the first 16 bits of the token. */
+  readonly #recovering = new Set<number>();
+  /** The last collection rounds that refused writes have shown, by the first 16 bits of the token. */
+  readonly #rounds = new Map<number, number>();
+  /** What the shard said last about its recoveries. */
+  #recoveryMark: number | undefined;
+  /** How often the cache has forgotten everything. What was read before that is not kept. */
+  #forgotten = 0;
+  #hits = 0;
+  #misses = 0;
+
+  readonly #watch: WriteWatch = (command, staged) => this.#afterCommit(command, staged);
+
+  constructor(shard: WatchableMailbox, options: CommittedRowCacheOptions = {}) {
+    this.#shard = shard;
+    const { bytesMax = BYTES_MAX } = options;
+    this.#rows = new RowSlab((1 - CAUSALITY_SHARE) * bytesMax);
+    this.#causality = new RowSlab(CAUSALITY_SHARE * bytesMax);
+  }
+
+  get hits(): number {
+    return this.#hits;
+  }
+
+  get misses(): number {
+    return this.#misses;
+  }
+
+  get bytes(): number {
+    return this.#rows.bytes + this.#causality.bytes;
+  }
+
+  read(command: ReadCommand): ReadResult | Promise<ReadResult> {
+    // Hints are not rows, and are not cached here.
+    if (isFallbackRead(command)) return this.#shard.read(command);
+    const { row, want, bucket, epoch } = command;
+    if (epoch === this.#epoch) {
+      const found =
+        this.#find(this.#rows, row, bucket.n, want === "causality" ? causalityOf : undefined) ??
+        (want === "causality" ? this.#find(this.#causality, row, bucket.n) : undefined);
+      if (found !== undefined) {
+        this.#hits++;
+        return found;
+      }
+    }
+    this.#misses++;
+    const reading = this.#shard.read(command);
+    const forgotten = this.#forgotten;
+    void reading.then((result) => {
+      if (forgotten === this.#forgotten) this.#afterRead(command, result);
+    });
+    return reading;
+  }
+
+  write(command: WriteCommand): ShardWrite {
+    return this.#shard.writeWatched(command, this.#watch);
+  }
+
+  scan(command: ScanCommand): Promise<ScanResult> {
+    return this.#shard.scan(command);
+  }
+
+  hints(scan: HintScan): Promise<HintScanResult> {
+    return this.#shard.hints(scan);
+  }
+
+  merkle(question: MerkleQuestion): Promise<MerkleAnswer> {
+    return this.#shard.merkle(question);
+  }
+
+  collection(question: CollectionQuestion): Promise<CollectionAnswer> {
+    return this.#shard.collection(question);
+  }
+
+  readLinearizableKey(
+    command: ReadLinearizableCommand,
+  ): LinearizableRead | Promise<LinearizableRead> {
+    if (command.epoch === this.#epoch) {
+      const found = this.#findKey(command);
+      if (found !== undefined) {
+        this.#hits++;
+        return found;
+      }
+    }
+    this.#misses++;
+    const reading = this.#shard.readLinearizableKey(command);
+    void reading.then((result) => this.#afterReadKey(command, result));
+    return reading;
+  }
+
+  scanLinearizableKeys(scan: LinearizableScan): Promise<LinearizableScanResult> {
+    return this.#shard.scanLinearizableKeys(scan);
+  }
+
+  meta(prefix: string): Promise<MetaResult> {
+    return this.#shard.meta(prefix);
+  }
+
+  /**
+   * A shard may also find out by itself that it has lost rows. Then its `recoveryMark` is another one, and this cache
+   * forgets all. That is early enough, because every recovery begins by asking for these figures.
+   */
+  async stats(): Promise<ShardStats> {
+    const stats = await this.#shard.stats();
+    if (this.#recoveryMark !== stats.recoveryMark) this.#forget();
+    this.#recoveryMark = stats.recoveryMark;
+    // The commit of a refused write may have failed. Then the shard discards the partition at the next one.
+    this.#rounds.clear();
+    return stats;
+  }
+
+  close(): Promise<void> {
+    this.#clear();
+    return this.#shard.close();
+  }
+
+  #find(
+    rows: RowSlab,
+    row: RowKey,
+    n: number,
+    cut?: (versions: Uint8Array) => Uint8Array,
+  ): ReadResult | undefined {
+    const at = rows.find(row);
+    if (at === undefined || rows.nAt(at) !== n) return undefined;
+    const versions = rows.versionsAt(at, cut);
+    const era = rows.eraAt(at);
+    const epoch = this.#epoch;
+    // Two literals instead of a spread: see docs/decisions/0024.
+    return era === undefined
+      ? { type: "row", versions, recovering: false, epoch }
+      : { type: "row", versions, recovering: false, epoch, era };
+  }
+
+  #afterRead({ row, want, bucket, epoch }: ReadCommand, result: ReadResult): void {
+    this.#raiseEpoch(result.epoch);
+    if (result.type === "refused" || result.recovering || epoch !== this.#epoch) return;
+    const { versions, era } = result;
+    const rows = want === "versions" || versions === undefined ? this.#rows : this.#causality;
+    rows.keep({ row, value: versions, n: bucket.n, era });
+  }
+
+  #findKey({ row, n, want }: ReadLinearizableCommand): LinearizableRead | undefined {
+    const mark = KEY_MARK + n;
+    let rows = this.#rows;
+    let at = rows.find(row);
+    if (want === "ballot" && (at === undefined || rows.nAt(at) !== mark)) {
+      rows = this.#causality;
+      at = rows.find(row);
+    }
+    if (at === undefined || rows.nAt(at) !== mark) return undefined;
+    const proposal = rows.versionsAt(at, want === "ballot" ? ballotOfProposal : undefined);
+    const accepted = proposal && decodeProposal(proposal);
+    return { type: "key", accepted, epoch: this.#epoch };
+  }
+
+  #afterReadKey({ row, n, want, epoch }: ReadLinearizableCommand, result: LinearizableRead): void {
+    this.#raiseEpoch(result.epoch);
+    if (result.type === "refused" || epoch !== this.#epoch) return;
+    const { accepted } = result;
+    const rows = want === "state" || accepted === undefined ? this.#rows : this.#causality;
+    rows.keep({ row, value: accepted && encodeProposal(accepted), n: KEY_MARK + n });
+  }
+
+  /**
+   * A replica that recovers accepts proposals, but must not tell them. So an acceptance is kept only in place of what
+   * the shard has told before. Whatever makes a partition recover has cleared that.
+   */
+  #afterVote({ step, row, n, ballot, state }: WriteLinearizableCommand, staged: Staged): void {
+    if (step === "prepare") return;
+    const isAccepted = staged.type === "voted" && staged.reply.type === "accepted";
+    if (staged.type === "voted" && !isAccepted) return;
+    for (const rows of [this.#rows, this.#causality]) {
+      const at = rows.find(row);
+      if (at === undefined) continue;
+      if (!isAccepted || rows.nAt(at) !== KEY_MARK + n) rows.drop(row);
+      else {
+        const kept = rows === this.#rows ? state : NO_STATE;
+        rows.keep({ row, value: encodeProposal({ ballot, state: kept }), n: KEY_MARK + n });
+      }
+    }
+  }
+
+  #afterCommit(command: WriteCommand, staged: Staged | undefined): void {
+    // The shard may have committed the write, and could not sync it.
+    if (staged === undefined) {
+      this.#forget();
+      return;
+    }
+    if (staged.type === "refused") {
+      if (command.type === "mint" || command.type === "merge") {
+        this.#learnRound(command.row, roundShownBy(command, staged));
+      }
+      return;
+    }
+    if (command.type === "linearizable") {
+      this.#afterVote(command, staged);
+      return;
+    }
+    if (command.type === "installRing") this.#raiseEpoch(decodeRingRecord(command.record).epoch);
+    if (FORGETS[command.type]) this.#forget();
+    // What this node does not own is not here.
+    if (command.type === "clearLinearizableKeys" && command.which !== "leftover") this.#forget();
+    if (command.type === "dropRow") {
+      this.#rows.drop(command.row);
+      this.#causality.drop(command.row);
+    }
+    if (command.type !== "mint" && command.type !== "merge") return;
+    if (command.type === "mint" && command.asFallback === true) return;
+    if (staged.type !== "minted" && staged.type !== "merged") return;
+    // A write over a damaged row makes the whole partition recovering, and other rows of it may be cached.
+    if (staged.recovering) this.#clearFor(command.row);
+    else if (command.epoch === this.#epoch) {
+      const { versions, era } = staged;
+      const { row, bucket } = command;
+      this.#rows.keep({ row, value: versions, n: bucket.n, era });
+      if (versions.length > LARGE_BYTES) {
+        this.#causality.keep({ row, value: causalityOf(versions), n: bucket.n, era });
+      } else if (this.#causality.bytes > 0) this.#causality.drop(row);
+    }
+  }
+
+  /** The shard can have discarded the partition only once for each round. */
+  #learnRound(row: RowKey, round: number): void {
+    const where = placeOf(row);
+    if ((this.#rounds.get(where) ?? 0) >= round) return;
+    this.#rounds.set(where, round);
+    this.#forget();
+  }
+
+  #raiseEpoch(epoch: number): void {
+    if (epoch <= this.#epoch) return;
+    this.#epoch = epoch;
+    this.#forget();
+  }
+
+  /** Clears the cache once for each place, because rows of a recovering partition are not cached again. */
+  #clearFor(row: RowKey): void {
+    const where = placeOf(row);
+    if (this.#recovering.has(where)) return;
+    this.#recovering.add(where);
+    this.#clear();
+  }
+
+  #forget(): void {
+    this.#forgotten++;
+    this.#recovering.clear();
+    this.#clear();
+  }
+
+  #clear(): void {
+    this.#rows.clear();
+    this.#causality.clear();
+  }
+}

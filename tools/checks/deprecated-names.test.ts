@@ -26,11 +26,9 @@ const KEPT = [
   "packages/node/src/storage-node.ts: repairs",
   "packages/node/src/storage-node.ts: ringChanges",
   "packages/quorum/src/replica-failure.ts: refusal",
-  "packages/shard-engine/src/commands/former-commands.ts: standIn",
   "packages/shard-engine/src/rows/row-dropper.ts: regained",
   "packages/storage-sqlite/src/thread/command-codec.ts: regained",
-  "packages/vector-clock/src/sibling-set.ts: ownedTo",
-  "packages/versions/src/mint.ts: ownedTo",
+  "packages/vector-clock/src/last-own-counter.ts: ownedTo",
 ];
 
 /** Resolves our packages to their sources, so that nothing must be built. */

@@ -1,5 +1,5 @@
 import type { HlcStamp } from "@coterie/hybrid-clock";
-import { NOT_PRIMARY, WRONG_ERA } from "@coterie/shard-engine";
+import { type Minted, NOT_PRIMARY, WRONG_ERA } from "@coterie/shard-engine";
 import type { Receipt } from "./receipt.ts";
 import type { ReplicaRefusalReason } from "./replica-failure.ts";
 
@@ -40,6 +40,16 @@ export interface Invalid {
  * has expired. In `lww` also: another write began later and has won already.
  */
 type WriteEffect = "written" | "unchanged" | "superseded";
+
+/** Whether the row had the operation already, so that the shard has minted nothing. */
+export function wasStoredBefore({ repeated }: Pick<Minted, "repeated">): boolean {
+  return repeated;
+}
+
+export function effectOf(minted: Pick<Minted, "repeated" | "superseded">): WriteEffect {
+  if (minted.superseded) return "superseded";
+  return wasStoredBefore(minted) ? "unchanged" : "written";
+}
 
 /** The outcome of a put, a delete or an update. `inDoubt` is not a failure: some replica may have the write. */
 export type WriteOutcome =

@@ -2,16 +2,9 @@
 
 import type { TreeId } from "@coterie/merkle-tree";
 import type { CollectableRow } from "./commands/collection-commands.ts";
-import type { FormerRoundCommand } from "./commands/former-commands.ts";
 
 /** @deprecated Use `CollectableRow`. */
 export type CollectedRow = CollectableRow;
 
 /** @deprecated Use `TreeId` of `@coterie/merkle-tree`. */
 export type TreeName = TreeId;
-
-/** @deprecated Use the step `sweep` of `RoundCommand`. */
-export type SweepPartitionCommand = Extract<FormerRoundCommand, { type: "sweepPartition" }>;
-
-/** @deprecated Use the step `delete` of `RoundCommand`. */
-export type CollectRowsCommand = Extract<FormerRoundCommand, { type: "collectRows" }>;

@@ -20,7 +20,6 @@ export {
   type RoundIdentity,
   type SweepCommand,
 } from "./commands/collection-commands.ts";
-export { fromFormerCommand, isFallbackRead } from "./commands/former-commands.ts";
 export type {
   ClearLinearizableCommand,
   LinearizableProposal,
@@ -35,6 +34,11 @@ export type {
   Voted,
   WriteLinearizableCommand,
 } from "./commands/linearizable-commands.ts";
+export {
+  type CollectRowsCommand,
+  roundCommandToMailbox,
+  type SweepPartitionCommand,
+} from "./commands/mailbox-round-commands.ts";
 export type { MerkleAnswer, MerkleQuestion } from "./commands/merkle-question.ts";
 export {
   NOT_PRIMARY,
@@ -76,12 +80,7 @@ export type {
   WatchableMailbox,
   WriteWatch,
 } from "./commands/shard-mailbox.ts";
-export type {
-  CollectedRow,
-  CollectRowsCommand,
-  SweepPartitionCommand,
-  TreeName,
-} from "./deprecated.ts";
+export type { CollectedRow, TreeName } from "./deprecated.ts";
 export {
   type DiskLinearizableKey,
   type DiskRow,

@@ -2,13 +2,13 @@ import { assert, type Clock, CodecError } from "@coterie/core";
 import { EraGuard } from "./collection/era-guard.ts";
 import { ShardCollector } from "./collection/shard-collector.ts";
 import type { CollectionAnswer, CollectionQuestion } from "./commands/collection-commands.ts";
-import { fromFormerCommand, isFallbackRead } from "./commands/former-commands.ts";
 import type {
   LinearizableRead,
   LinearizableScan,
   LinearizableScanResult,
   ReadLinearizableCommand,
 } from "./commands/linearizable-commands.ts";
+import { roundCommandFromMailbox } from "./commands/mailbox-round-commands.ts";
 import type { MerkleAnswer, MerkleQuestion } from "./commands/merkle-question.ts";
 import { isRefused, type Refused, refusedByStore } from "./commands/refusal.ts";
 import type {
@@ -68,15 +68,13 @@ const MUST_BE_SYNCED: Readonly<Record<WriteCommand["type"], boolean>> = {
   setRecoveryEpoch: true,
   setRecovering: true,
   dropDamaged: false,
-  sweep: true,
-  close: true,
-  delete: true,
+  sweepPartition: true,
+  closeRound: true,
+  collectRows: true,
   adoptEra: true,
   linearizable: true,
   clearLinearizableKeys: true,
   noteDroppedKeys: true,
-  sweepPartition: true,
-  collectRows: true,
 };
 
 export interface ShardEngineOptions extends RowWriterOptions {
@@ -214,7 +212,7 @@ export class ShardEngine {
   read(command: ReadCommand): ReadResult {
     return this.#readCommitted((transaction) => {
       this.#sums.read++;
-      if (isFallbackRead(command)) return this.#hints.read(transaction, command);
+      if (command.standIn === true) return this.#hints.read(transaction, command);
       return this.#rows.read(transaction, command);
     });
   }
@@ -330,10 +328,10 @@ export class ShardEngine {
       case "setRecoveryEpoch":
         this.#meta.setRecoveryEpoch(transaction, command);
         return { type: "accepted" };
-      case "sweep":
-      case "close":
-      case "delete":
-        return this.#collector.stage(transaction, command);
+      case "sweepPartition":
+      case "closeRound":
+      case "collectRows":
+        return this.#collector.stage(transaction, roundCommandFromMailbox(command));
       case "linearizable":
         return this.#linearizable.stage(transaction, command);
       case "clearLinearizableKeys":
@@ -342,9 +340,6 @@ export class ShardEngine {
         return this.#linearizable.noteDropped(transaction, command);
       case "adoptEra":
         return this.#eraGuard.adopt(transaction, command) ?? { type: "accepted" };
-      case "sweepPartition":
-      case "collectRows":
-        return this.#collector.stage(transaction, fromFormerCommand(command));
     }
   }
 

@@ -14,14 +14,9 @@ export function write(engine: ShardEngine, command: WriteCommand): Staged {
   return staged;
 }
 
-export function sweep(
-  engine: ShardEngine,
-  roundNumber = 1,
-  roundId = ROUND,
-  lastClosed = 0,
-): Staged {
+export function sweep(engine: ShardEngine, swept = 1, round = ROUND, collected = 0): Staged {
   const where = { epoch: 1, partition: PARTITION };
-  return write(engine, { type: "sweep", ...where, roundId, roundNumber, lastClosed });
+  return write(engine, { type: "sweepPartition", ...where, round, swept, collected });
 }
 
 export function candidates(
@@ -38,9 +33,9 @@ export function candidates(
 export function collect(
   engine: ShardEngine,
   rows: readonly CollectableRow[],
-  roundId = ROUND,
+  round = ROUND,
 ): Staged {
-  return write(engine, { type: "delete", epoch: 1, partition: PARTITION, roundId, rows });
+  return write(engine, { type: "collectRows", epoch: 1, partition: PARTITION, round, rows });
 }
 
 /** Walks all partitions once, so that rows are counted from then on. */

@@ -129,26 +129,26 @@ const write: fc.Arbitrary<WriteCommand> = fc.oneof(
     epoch: fc.nat(),
     mark: fc.nat(),
   }),
-  whole<Command<"sweep">>({
-    type: fc.constant("sweep"),
+  whole<Command<"sweepPartition">>({
+    type: fc.constant("sweepPartition"),
     epoch,
     partition: fc.nat(65_535),
-    roundId: hex(16),
-    roundNumber: epoch,
-    lastClosed: epoch,
-    actorAtVote: optional(hex(16)),
+    round: hex(16),
+    swept: epoch,
+    collected: epoch,
+    actor: optional(hex(16)),
   }),
-  whole<Command<"close">>({
-    type: fc.constant("close"),
+  whole<Command<"closeRound">>({
+    type: fc.constant("closeRound"),
     epoch,
     partition: fc.nat(65_535),
-    roundId: hex(16),
+    round: hex(16),
   }),
-  whole<Command<"delete">>({
-    type: fc.constant("delete"),
+  whole<Command<"collectRows">>({
+    type: fc.constant("collectRows"),
     epoch,
     partition: fc.nat(65_535),
-    roundId: hex(16),
+    round: hex(16),
     rows: fc.array(fc.record({ row: bytes, causality: bytes, folded: optional(bytes) })),
   }),
   whole<Command<"adoptEra">>({
@@ -159,7 +159,7 @@ const write: fc.Arbitrary<WriteCommand> = fc.oneof(
     gainedIn: optional(fc.integer({ min: 1, max: 65_535 })),
   }),
 );
-const read: fc.Arbitrary<ReadCommand> = fc.record({ ...onRow, want, asFallback: fc.boolean() });
+const read: fc.Arbitrary<ReadCommand> = fc.record({ ...onRow, want, standIn: fc.boolean() });
 const slice = {
   epoch,
   partition: fc.nat(65_535),
@@ -295,23 +295,6 @@ describe("between the event loop and a shard's thread", () => {
       const command = commands.decodeCommand(frame);
       return command.type === "scan" && command.scan;
     });
-  });
-
-  test("commands of release 0.1.0 arrive as those of today", () => {
-    const where = { epoch: 1, partition: 2 };
-    const round = "00000000000000aa";
-    const frame = new FrameWriter(new ArrayBuffer(4));
-    const sweep = { ...where, round, swept: 4, collected: 3, actor: "a" };
-    commands.encodeWriteCommand(frame, { type: "sweepPartition", ...sweep });
-    commands.encodeWriteCommand(frame, { type: "collectRows", ...where, round, rows: [] });
-    const row = { epoch: 1, row: Uint8Array.of(1), bucket: { n: 3, mode: "siblings" } } as const;
-    commands.encodeReadCommand(frame, { ...row, want: "versions", standIn: true });
-    const reader = new FrameReader(frame.buffer);
-    expect([1, 2, 3].map(() => commands.decodeCommand(reader))).toEqual([
-      { type: "sweep", ...where, roundId: round, roundNumber: 4, lastClosed: 3, actorAtVote: "a" },
-      { type: "delete", ...where, roundId: round, rows: [] },
-      { type: "read", read: { ...row, want: "versions", asFallback: true } },
-    ]);
   });
 
   test("every result comes back", () => {

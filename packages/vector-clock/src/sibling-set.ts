@@ -1,6 +1,7 @@
 import { assert } from "@coterie/core";
 import { compareDots, type Dot } from "./dot.ts";
 import { IntervalClock } from "./interval-clock.ts";
+import { type LastOwnCounter, lastOwnCounterOf } from "./last-own-counter.ts";
 
 /**
  * A dotted version vector set (Almeida et al. 2014). It holds concurrent values, each with its own dot, and the exact
@@ -70,16 +71,9 @@ export function replaceSeen<V extends { readonly dot: Dot }>(
 }
 
 /** What `putSibling` must know in addition to the row. */
-export interface PutBasis {
+export interface PutBasis extends LastOwnCounter {
   /** The context of the read that the put is based on. Empty for a blind put. */
   readonly seen: IntervalClock;
-  /**
-   * The counter of the last dot that the sibling's actor minted for this key, if this row has held that dot ever since.
-   * Undefined after a restart, a dropped row or a failed commit. It keeps the clock short: see `startOfGap`.
-   */
-  readonly lastOwnCounter?: number | undefined;
-  /** @deprecated Use `lastOwnCounter`. */
-  readonly ownedTo?: number | undefined;
 }
 
 /**
@@ -101,7 +95,8 @@ export function putSibling<V extends { readonly dot: Dot }>(
   const gapFrom = startOfGap(set, dot, basis);
   const seenByRow = withDot(set.context.join(seen), dot, gapFrom);
   const seenByWriter = withDot(seen, dot, gapFrom);
-  return { set: { context: seenByRow, siblings }, context: seenByWriter };
+  const nextSet = { context: seenByRow, siblings };
+  return { set: nextSet, context: seenByWriter };
 }
 
 /**
@@ -117,7 +112,7 @@ function startOfGap(
   { actor }: Dot,
   basis: PutBasis,
 ): number | undefined {
-  const last = basis.lastOwnCounter ?? basis.ownedTo;
+  const last = lastOwnCounterOf(basis);
   if (last === undefined) return undefined;
   const isLastOfKey = context.lastOf(actor) === last && basis.seen.lastOf(actor) <= last;
   return isLastOfKey ? last : undefined;

@@ -13,7 +13,7 @@ export interface Era {
    */
   readonly swept: RoundNumber;
   /**
-   * The last round that is known to be closed. Primaries may have collected rows in it, so this node refuses anything
+   * The last closed round that this node knows of. Rows may have been collected in it, so the node refuses anything
    * older.
    */
   readonly collected: RoundNumber;

@@ -1,21 +1,21 @@
 import { assert } from "@coterie/core";
 import { compareStamps, type HlcStamp } from "@coterie/hybrid-clock";
-import { type ActorId, type Dot, type IntervalClock, putSibling } from "@coterie/vector-clock";
+import {
+  type ActorId,
+  type Dot,
+  type IntervalClock,
+  type LastOwnCounter,
+  lastOwnCounterOf,
+  putSibling,
+} from "@coterie/vector-clock";
 import { followedBy } from "./follows.ts";
 import { EMPTY_VERSIONS, highestStamp, withTwinsApart, withTwinsJoined } from "./merge.ts";
 import type { Seen } from "./seen.ts";
 import type { Mode, Version, VersionSet, WriteContent } from "./version.ts";
 
-/** A row as its replica has it. */
-export interface OwnedRow {
+/** The version set of a key at the replica that mints. */
+export interface OwnedRow extends LastOwnCounter {
   readonly set: VersionSet;
-  /**
-   * The counter of the last dot that this actor minted for this key, if the row has held it ever since. Undefined after
-   * a restart, a deleted row or a failed commit. It is never sent to other nodes.
-   */
-  readonly lastOwnCounter?: number | undefined;
-  /** @deprecated Use `lastOwnCounter`. */
-  readonly ownedTo?: number | undefined;
 }
 
 /** A client's put or delete, with the dot and the stamp that it gets. */
@@ -61,7 +61,7 @@ export function mint(mode: Mode, row: OwnedRow | undefined, request: MintRequest
   const version = versionOf(request, follows);
   const { set, context: seenByClient } = putSibling(withTwinsApart(before), version, {
     seen: request.requestContext,
-    lastOwnCounter: row?.lastOwnCounter ?? row?.ownedTo,
+    lastOwnCounter: row && lastOwnCounterOf(row),
   });
   if (mode === "lww") {
     assert(

@@ -1,4 +1,3 @@
-import type { RoundOutcome } from "@coterie/collection";
 import {
   type Clock,
   type NodeId,
@@ -9,7 +8,7 @@ import {
   type Timers,
   toHex,
 } from "@coterie/core";
-import { type CollectableRow, isDeletable, partitionOfRow } from "@coterie/shard-engine";
+import { type CollectableRow, partitionOfRow } from "@coterie/shard-engine";
 import { causalityOf, changedAtMs, decodeVersions, live } from "@coterie/versions";
 import { type CollectionCall, type CollectionResult, Refusal } from "@coterie/wire";
 import { PassLoop } from "../background/pass-loop.ts";
@@ -22,13 +21,15 @@ import type { Peers } from "../cluster/peers.ts";
 import type { NodeEvent } from "../node-event.ts";
 import type { RingGossip } from "../ring/installed/ring-gossip.ts";
 import type { NodeStore } from "../storage/node-store.ts";
-import {
-  type ChangedScope,
-  CollectableRowFinder,
-  type RoundScope,
-  scopeKey,
-} from "./collectable-row-finder.ts";
+import { CollectableRowFinder, type RoundScope } from "./collectable-row-finder.ts";
 import type { CollectionParticipant } from "./collection-participant.ts";
+import {
+  type CollectionFacts,
+  CollectionStatus,
+  type RoundResult,
+  TombstoneCount,
+  type TombstoneWait,
+} from "./collection-status.ts";
 import type { EraSync } from "./era-sync.ts";
 import { runRound } from "./run-round.ts";
 
@@ -65,28 +66,6 @@ export interface CollectionLeaderParts extends CollectionOptions {
   readonly onEvent: (event: NodeEvent) => void;
 }
 
-/** The results of collection at this node. */
-export interface CollectionFacts {
-  /** Found by the last pass, in the partitions that this node leads. */
-  readonly tombstones: number;
-  readonly collectedRows: number;
-  readonly foldedClocks: number;
-  /** The result of the last round, as a sentence. Empty if there was none. */
-  readonly lastRound: string;
-  /** When the last round ended, in milliseconds since the Unix epoch. */
-  readonly lastRoundMs: number;
-}
-
-/**
- * Why tombstones are still kept.
- * - `grace`: their grace period has not ended.
- * - `queued`: a round takes only so many rows. A later pass takes these.
- * - `ring_change`: no round begins during a ring change.
- * - `unequal`: the primaries do not have the same versions yet, or the row was written during the round.
- * - `blocked`: an owner did not answer or refused a step of the round, or this node could not read the rows.
- */
-export type TombstoneWait = "grace" | "queued" | "ring_change" | "unequal" | "blocked";
-
 /** The default of `CollectionOptions.graceMs`. */
 export const GRACE_MS = 3_600_000;
 const INTERVAL_MS = 600_000;
@@ -109,18 +88,10 @@ export class CollectionLeader {
   readonly #parts: CollectionLeaderParts;
   readonly #loop: PassLoop;
   readonly #rowFinder: CollectableRowFinder;
-  /** By `scopeKey`, because each N of a partition has rounds of its own: why the last one did not end well. */
-  readonly #obstacles = new Map<string, string>();
-  /** By `scopeKey`: the tombstones that the last pass has left. */
-  readonly #tombstonesLeft = new Map<string, number>();
+  readonly #status = new CollectionStatus();
   /** By partition: the highest sweep that a node is known to have answered. */
   readonly #sweptBefore = new Map<number, number>();
-  readonly #sums = { collectedRows: 0, foldedClocks: 0 };
-  #tombstones = 0;
-  #waiting: Readonly<Record<TombstoneWait, number>> = noneWaiting();
-  #lastRound = "";
-  #lastRoundMs = 0;
-  /** Who may still mint, as the owners said last. Undefined `livingActors`: not all of them answered. */
+  /** The actors that may still mint, as the owners said last. The list is undefined if not all of them answered. */
   #lastLivingActors:
     | { readonly livingActors: readonly string[] | undefined; readonly untilMs: number }
     | undefined;
@@ -140,40 +111,6 @@ export class CollectionLeader {
     this.#loop.stop();
   }
 
-  get facts(): CollectionFacts {
-    return {
-      tombstones: this.#tombstones,
-      ...this.#sums,
-      lastRound: this.#lastRound,
-      lastRoundMs: this.#lastRoundMs,
-    };
-  }
-
-  /** The tombstones that the last pass left in the partitions that this node leads, by the reason. */
-  get waiting(): Readonly<Record<TombstoneWait, number>> {
-    return this.#waiting;
-  }
-
-  /**
-   * Why a deleted row is still kept, as a sentence. Undefined if it is not deleted, or if this node does not lead its
-   * partition.
-   */
-  explain(row: RowKey, n: number, versions: Uint8Array | undefined): string | undefined {
-    const { cluster, self, clock } = this.#parts;
-    if (versions === undefined) return undefined;
-    const set = decodeVersions(versions);
-    if (live(set, clock.nowMs()).length > 0) return undefined;
-    const partition = partitionOfRow(row, cluster.ring.record.partitions);
-    if (cluster.ring.firstPrimary(partition, n) !== self) return undefined;
-    const graceLeftMs = this.#rowFinder.graceLeftMs({
-      row,
-      causality: causalityOf(versions),
-      folded: undefined,
-      changedAtMs: changedAtMs(set, clock.nowMs()),
-    });
-    return whyKept(graceLeftMs, this.#obstacles.get(scopeKey({ partition, n })));
-  }
-
   /** Learns which rounds were closed, and then leads a round for each of its partitions that has rows due. */
   async #pass(): Promise<void> {
     const { cluster, readiness, self, timers, clock, eraSync } = this.#parts;
@@ -183,50 +120,47 @@ export class CollectionLeader {
       livingActors,
       untilMs: clock.monotonicMs() + LIVING_ACTORS_REUSE_MS,
     };
-    let tombstones = 0;
-    const waiting = noneWaiting();
+    const count = new TombstoneCount();
     for (const scope of await this.#rowFinder.changedScopes(this.#ownScopes(), livingActors)) {
       if (this.#loop.isStopped) return;
       if (cluster.ring.firstPrimary(scope.partition, scope.n) !== self) continue;
-      tombstones += await this.#collect(scope, livingActors, waiting);
+      const found = await this.#rowFinder.findDue(scope, livingActors);
+      const result = found?.due.length ? await this.#leadRound(scope, found.due) : { deleted: 0 };
+      this.#status.countTombstones(count, scope, found, result);
       await sleep(timers, PAUSE_MS);
     }
-    this.#tombstones = tombstones;
-    this.#waiting = waiting;
+    this.#status.endPass(count);
   }
 
-  /**
-   * Leads a round for one partition and N if rows are due. Returns how many tombstones it has found, and adds those
-   * that stay to `waiting`.
-   */
-  async #collect(
-    scope: ChangedScope,
-    livingActors: readonly string[] | undefined,
-    waiting: Record<TombstoneWait, number>,
-  ): Promise<number> {
-    const key = scopeKey(scope);
-    const found = await this.#rowFinder.findDue(scope, livingActors);
-    if (found === undefined) {
-      // The rows cannot be read now, so the last count stands.
-      const tombstonesLeft = this.#tombstonesLeft.get(key) ?? 0;
-      waiting.blocked += tombstonesLeft;
-      return tombstonesLeft;
+  /** Leads one round for these rows. */
+  async #leadRound(scope: RoundScope, rows: readonly CollectableRow[]): Promise<RoundResult> {
+    const { cluster, random, clock, onEvent } = this.#parts;
+    const { partition, n } = scope;
+    const { record } = cluster.ring;
+    if (record.phase !== "stable") {
+      this.#status.noteRingChange(scope);
+      return "ring_change";
     }
-    const { due, tombstones, inGrace } = found;
-    if (tombstones === 0) this.#obstacles.delete(key);
-    const result = due.length === 0 ? { deleted: 0 } : await this.#leadRound(scope, due);
-    waiting.grace += inGrace;
-    if (typeof result === "string") {
-      waiting[result] += tombstones - inGrace;
-      this.#tombstonesLeft.set(key, tombstones);
-    } else {
-      // The round had no room for some, and has left out those on which the primaries differ.
-      const offered = due.filter(isDeletable).length;
-      waiting.queued += tombstones - inGrace - offered;
-      waiting.unequal += offered - result.deleted;
-      this.#tombstonesLeft.set(key, tombstones - result.deleted);
-    }
-    return tombstones;
+    const outcome = await runRound({
+      epoch: record.epoch,
+      partition,
+      roundId: toHex(randomBytes(random, 8)),
+      primaries: cluster.ring.allPrimaries(partition, n),
+      owners: record.owners.map(({ id }) => id),
+      rows,
+      sweptBefore: this.#sweptBefore.get(partition) ?? 0,
+      ask: (to, call) => this.#ask(to, call),
+      onSweptBefore: (swept) => {
+        const before = this.#sweptBefore.get(partition) ?? 0;
+        this.#sweptBefore.set(partition, Math.max(before, swept));
+      },
+      isStopped: () => this.#loop.isStopped,
+    });
+    // The node has stopped before the round was over.
+    if (outcome.type === "pending") return "queued";
+    const detail = this.#status.noteRound(scope, outcome, clock.nowMs());
+    onEvent({ type: "collectionRound", partition, outcome: outcome.type, detail });
+    return outcome.type === "collected" ? outcome : outcome.type;
   }
 
   /**
@@ -256,48 +190,7 @@ export class CollectionLeader {
     return scopes;
   }
 
-  /** Leads one round for these rows. Returns how many it has deleted, or why all are still kept. */
-  async #leadRound(
-    { partition, n }: RoundScope,
-    rows: readonly CollectableRow[],
-  ): Promise<{ readonly deleted: number } | TombstoneWait> {
-    const { cluster, random, clock, onEvent } = this.#parts;
-    const key = scopeKey({ partition, n });
-    const { record } = cluster.ring;
-    if (record.phase !== "stable") {
-      this.#obstacles.set(key, "a ring change is on its way");
-      return "ring_change";
-    }
-    const outcome = await runRound({
-      epoch: record.epoch,
-      partition,
-      roundId: toHex(randomBytes(random, 8)),
-      primaries: cluster.ring.allPrimaries(partition, n),
-      owners: record.owners.map(({ id }) => id),
-      rows,
-      sweptBefore: this.#sweptBefore.get(partition) ?? 0,
-      ask: (to, call) => this.#ask(to, call),
-      onSweptBefore: (swept) => {
-        const before = this.#sweptBefore.get(partition) ?? 0;
-        this.#sweptBefore.set(partition, Math.max(before, swept));
-      },
-      isStopped: () => this.#loop.isStopped,
-    });
-    // The node has stopped before the round was over.
-    if (outcome.type === "pending") return "queued";
-    const sentence = sentenceOf(outcome);
-    if (outcome.type === "collected") this.#obstacles.delete(key);
-    else this.#obstacles.set(key, sentence);
-    this.#lastRound = `partition ${partition}: ${sentence}`;
-    this.#lastRoundMs = clock.nowMs();
-    if (outcome.type === "collected") {
-      this.#sums.collectedRows += outcome.deleted;
-      this.#sums.foldedClocks += outcome.folded;
-    }
-    onEvent({ type: "collectionRound", partition, outcome: outcome.type, detail: sentence });
-    return outcome.type === "collected" ? outcome : outcome.type;
-  }
-
+  /** Sends one step to a node, which may be this one. A string says why there is no answer. */
   async #ask(to: NodeId, call: CollectionCall): Promise<CollectionResult | string> {
     const { self, peers, ringGossip, collectionParticipant } = this.#parts;
     if (to === self) return collectionParticipant.answer(call);
@@ -312,30 +205,35 @@ export class CollectionLeader {
     if (result.reply.body.value.refusal === Refusal.EPOCH) await ringGossip.agreeWith(to);
     return result.reply.body.value;
   }
-}
 
-function noneWaiting(): Record<TombstoneWait, number> {
-  return { grace: 0, queued: 0, ring_change: 0, unequal: 0, blocked: 0 };
-}
+  // For operators.
 
-function sentenceOf(outcome: Exclude<RoundOutcome, { type: "pending" }>): string {
-  switch (outcome.type) {
-    case "collected":
-      return `collected ${outcome.deleted} rows and folded ${outcome.folded} clocks`;
-    case "unequal":
-      return "its primaries do not have the same rows yet: repair comes first";
-    case "blocked": {
-      const names = outcome.by.map(({ node, reason }) => `${node}: ${reason}`).join("; ");
-      return `blocked at the ${outcome.at}: ${names}`;
-    }
+  get facts(): CollectionFacts {
+    return this.#status.facts;
   }
-}
 
-/** Says why a deleted row is still there. */
-function whyKept(graceLeftMs: number, obstacle: string | undefined): string {
-  if (graceLeftMs > 0) {
-    return `deleted; ${Math.ceil(graceLeftMs / 1_000)} s of grace are tombstonesLeft, then it is collected`;
+  /** The tombstones that the last pass left in the partitions that this node leads, by the reason. */
+  get waiting(): Readonly<Record<TombstoneWait, number>> {
+    return this.#status.waiting;
   }
-  if (obstacle === undefined) return "deleted; the next pass of collection takes it";
-  return `deleted; the last round of its partition was not ended: ${obstacle}`;
+
+  /**
+   * Why a deleted row is still kept, as a sentence. Undefined if it is not deleted, or if this node does not lead its
+   * partition.
+   */
+  explain(row: RowKey, n: number, versions: Uint8Array | undefined): string | undefined {
+    const { cluster, self, clock } = this.#parts;
+    if (versions === undefined) return undefined;
+    const set = decodeVersions(versions);
+    if (live(set, clock.nowMs()).length > 0) return undefined;
+    const partition = partitionOfRow(row, cluster.ring.record.partitions);
+    if (cluster.ring.firstPrimary(partition, n) !== self) return undefined;
+    const graceLeftMs = this.#rowFinder.graceLeftMs({
+      row,
+      causality: causalityOf(versions),
+      folded: undefined,
+      changedAtMs: changedAtMs(set, clock.nowMs()),
+    });
+    return this.#status.whyKept({ partition, n }, graceLeftMs);
+  }
 }

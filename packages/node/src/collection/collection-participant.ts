@@ -95,6 +95,7 @@ export class CollectionParticipant {
       staged = await store.takeCollectionStep(command);
     }
     if (staged.type !== "refused") return create(CollectionResultSchema, { epoch });
+    // If the sweep shows that this node has missed an earlier round, it discards the partition and recovers it.
     if (hasMissedRound(store.eraOf(partition), lastClosed))
       await store.adoptClosedRound(partition, lastClosed);
     return this.#refused(staged, partition);

@@ -110,7 +110,7 @@ export class LinearizableRequests {
     const { request } = asked;
     const why = whyInvalid(request);
     if (why !== undefined) return Promise.resolve(failure(Error_Code.INVALID, why));
-    this.#fillInIdAndTime(request);
+    this.#fillInIdAndEpoch(request);
     const { isForwarded, key, kind } = asked;
     const { self } = this.#parts;
     const isPrimary = this.#primaries(key).includes(self);
@@ -239,7 +239,7 @@ export class LinearizableRequests {
   }
 
   /** Gives a write the id and the epoch that all its attempts have, if the client has not. */
-  #fillInIdAndTime(request: RequestOf<RequestKind>): void {
+  #fillInIdAndEpoch(request: RequestOf<RequestKind>): void {
     if (!("operationId" in request) || "changes" in request) return;
     const { cluster, random } = this.#parts;
     if (!request.retry) request.sinceEpoch ??= cluster.ring.record.epoch;

@@ -1,6 +1,7 @@
 import type { Clock, Timer, Timers } from "@coterie/core";
 import type { Membership } from "../cluster/membership.ts";
-import type { CollectionFacts, CollectionLeader } from "../collection/collection-leader.ts";
+import type { CollectionLeader } from "../collection/collection-leader.ts";
+import type { CollectionFacts } from "../collection/collection-status.ts";
 import type { NodePorts } from "../node-ports.ts";
 import type { ComparisonFacts, ReplicaComparison } from "../repair/replica-comparison.ts";
 import type { ReplicaRecovery } from "../repair/replica-recovery.ts";

@@ -286,7 +286,7 @@ function mayHaveComeAndGone({ epoch }: RingRecord, seenEpoch: number): boolean {
 function refusedAsMovedOn({ epoch }: RingRecord, seenEpoch: number): ChangeVerdict {
   return {
     type: "refused",
-    reason: `the ring has gone on from epoch ${seenEpoch} to ${epoch} since you asked. Perhaps the change took place, or was taken back: see \`coterie ring status\`, and ask hasBegunBefore if you still need it`,
+    reason: `the ring has gone on from epoch ${seenEpoch} to ${epoch} since you asked. Perhaps the change took place, or was taken back: see \`coterie ring status\`, and ask again if you still need it`,
   };
 }
 

@@ -235,7 +235,7 @@ export class ClusterReplicas implements Replicas {
     { epoch, deadlineMs, asFallback = false, traceparent }: ReadOptions,
   ): ReplicaRead | Promise<ReplicaRead> {
     if (from === this.self) {
-      return this.#store.read({ epoch, row, bucket, want, asFallback });
+      return this.#store.read({ epoch, row, bucket, want, standIn: asFallback });
     }
     const value: ReadRow = {
       $typeName: "coterie.v1.ReadRow",

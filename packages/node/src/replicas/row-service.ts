@@ -114,13 +114,13 @@ export class RowService {
 
   /** Reads the row, or the hint of it if this node is asked as a fallback. Synchronous if it is in memory. */
   read(
-    { epoch, row, causalityOnly, standIn: asFallback, have }: ReadRow,
+    { epoch, row, causalityOnly, standIn, have }: ReadRow,
     id: number,
   ): PeerReply | Promise<PeerReply> {
     const bucket = this.#bucketOf(row);
     if ("reason" in bucket) return readReplyOf(id, readRefused(bucket));
     const want = causalityOnly ? "causality" : "versions";
-    const read = this.#parts.store.read({ epoch, row, bucket, want, asFallback });
+    const read = this.#parts.store.read({ epoch, row, bucket, want, standIn });
     return read instanceof Promise
       ? read.then((result) => readReplyOf(id, readResultOf(result, have)))
       : readReplyOf(id, readResultOf(read, have));

@@ -12,7 +12,6 @@ import { NOT_PRIMARY, tokenOf } from "@coterie/shard-engine";
 import {
   decodeContextToken,
   decodeVersions,
-  encodeContextToken,
   type VersionSet,
   type WriteContent,
 } from "@coterie/versions";
@@ -25,7 +24,6 @@ import {
   type PutResponse,
   type UpdateRequest,
   type UpdateResponse,
-  WriteEffect,
 } from "@coterie/wire";
 import type { ClockCheck } from "../cluster/clock-check.ts";
 import type { Span } from "../observation/spans.ts";
@@ -33,7 +31,7 @@ import { TracedReplicas } from "../replicas/traced-replicas.ts";
 import { type Failure, failure, isFailure } from "../wire/failure.ts";
 import { consistencyOf, encodingOf } from "../wire/request-checks.ts";
 import type { AnswerOf, RequestKind } from "../wire/request-kinds.ts";
-import { receiptToWire, type WriteResponse } from "../wire/write-response.ts";
+import { receiptToWire, type WriteResponse, writeResponseOf } from "../wire/write-response.ts";
 import { shardChangesOf } from "./data-types/data-type-changes.ts";
 import { typedAnswer } from "./data-types/typed-answer.ts";
 import { answerPart, readAnswer } from "./read-answer.ts";
@@ -45,12 +43,6 @@ const RETRY_AFTER_MS = 100;
 const NOTHING = new Uint8Array(0);
 
 type Content = Pick<WriteRequest, keyof WriteContent | "isUpdate">;
-
-const EFFECTS = {
-  written: WriteEffect.WRITTEN,
-  unchanged: WriteEffect.UNCHANGED,
-  superseded: WriteEffect.SUPERSEDED,
-};
 
 const TOMBSTONE: Content = {
   tombstone: true,
@@ -238,13 +230,7 @@ function writeAnswer<Name extends string>(
         operationId: request.operationId,
       });
     case "ok":
-      return {
-        $typeName,
-        context: encodeContextToken(outcome, keyToken),
-        receipt: receiptToWire(outcome.receipt),
-        attemptedAgain: request.retry,
-        effect: EFFECTS[outcome.effect],
-      };
+      return writeResponseOf($typeName, outcome, keyToken, request.retry);
   }
 }
 

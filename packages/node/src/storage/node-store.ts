@@ -19,6 +19,7 @@ import {
   type ReadResult,
   type RoundCommand,
   refused,
+  roundCommandToMailbox,
   type ScanCommand,
   type ScanResult,
   type ShardMailbox,
@@ -106,7 +107,7 @@ export class NodeStore {
 
   /** Takes a step of a collection round in one partition: sweep, close or delete. */
   takeCollectionStep(command: RoundCommand): Promise<Staged> {
-    return this.#changeEra(command);
+    return this.#changeEra(roundCommandToMailbox(command));
   }
 
   /** Takes over the era of rows that this node copies, or of another owner. See `EraGuard.adopt`. */
@@ -119,7 +120,7 @@ export class NodeStore {
     return this.adoptEra({ partition, swept: lastClosed, collected: lastClosed });
   }
 
-  async #changeEra(command: RoundCommand | AdoptEraCommand): Promise<Staged> {
+  async #changeEra(command: Extract<WriteCommand, { partition: number }>): Promise<Staged> {
     const write = this.#shardWith(command.partition).write(command);
     const staged = await write.staged;
     if (staged.type === "refused") return staged;

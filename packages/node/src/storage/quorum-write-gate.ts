@@ -21,15 +21,13 @@ const COUNTS_FOR_QUORUM: Readonly<Record<WriteCommand["type"], boolean>> = {
   setRecoveryEpoch: false,
   setRecovering: false,
   dropDamaged: false,
-  sweep: false,
-  close: false,
-  delete: false,
+  sweepPartition: false,
+  closeRound: false,
+  collectRows: false,
   adoptEra: false,
   linearizable: true,
   clearLinearizableKeys: false,
   noteDroppedKeys: false,
-  sweepPartition: false,
-  collectRows: false,
 };
 
 /** The commit of a row. `ringMayBeOld`: its epoch was checked while the ring was not trusted (`distrustRing`). */

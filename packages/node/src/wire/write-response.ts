@@ -1,5 +1,7 @@
-import type { Receipt } from "@coterie/quorum";
-import type { Receipt as WireReceipt, WriteEffect } from "@coterie/wire";
+import type { Token } from "@coterie/core";
+import type { Receipt, WriteOutcome } from "@coterie/quorum";
+import { encodeContextToken } from "@coterie/versions";
+import { type Receipt as WireReceipt, WriteEffect } from "@coterie/wire";
 
 /** The answer to a put, a delete or an update that was carried out. They have the same fields. */
 export interface WriteResponse<Name extends string> {
@@ -10,6 +12,27 @@ export interface WriteResponse<Name extends string> {
   readonly effect: WriteEffect;
   /** Only for linearizable keys. */
   readonly version?: number;
+}
+
+const EFFECTS = {
+  written: WriteEffect.WRITTEN,
+  unchanged: WriteEffect.UNCHANGED,
+  superseded: WriteEffect.SUPERSEDED,
+};
+
+export function writeResponseOf<Name extends string>(
+  $typeName: Name,
+  outcome: Extract<WriteOutcome, { type: "ok" }>,
+  keyToken: Token,
+  isRetry: boolean,
+): WriteResponse<Name> {
+  return {
+    $typeName,
+    context: encodeContextToken(outcome, keyToken),
+    receipt: receiptToWire(outcome.receipt),
+    attemptedAgain: isRetry,
+    effect: EFFECTS[outcome.effect],
+  };
 }
 
 export function receiptToWire(receipt: Receipt): WireReceipt {

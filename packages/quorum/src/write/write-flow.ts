@@ -2,7 +2,13 @@ import type { NodeId } from "@coterie/core";
 import { type HlcStamp, laterStamp } from "@coterie/hybrid-clock";
 import { NOT_PRIMARY } from "@coterie/shard-engine";
 import { EpochAgreement } from "../epoch-agreement.ts";
-import { type FailureReason, isRequestFault, type WriteOutcome } from "../outcomes.ts";
+import {
+  effectOf,
+  type FailureReason,
+  isRequestFault,
+  type WriteOutcome,
+  wasStoredBefore,
+} from "../outcomes.ts";
 import { receiptOf } from "../receipt.ts";
 import { reasonOf } from "../replica-failure.ts";
 import type { LocalMint, MintStaged, Ports, ReplicaWrite } from "../replicas.ts";
@@ -148,7 +154,7 @@ class WriteFlow implements TimedRequest, WriteFanOutListener, OutdoneWrite {
   #onStaged(staged: MintStaged, durable: Promise<ReplicaWrite>): void {
     if (staged.type === "minted") {
       this.#minted = staged;
-      this.#fanOut.replicate(staged, this.#onceCommitted(staged, durable));
+      this.#fanOut.replicate(staged, this.#onceCommitted(wasStoredBefore(staged), durable));
     } else {
       this.#onNotMinted(staged);
     }
@@ -173,7 +179,7 @@ class WriteFlow implements TimedRequest, WriteFanOutListener, OutdoneWrite {
 
   /** Answers the caller with its new context, and a receipt that names the nodes which have the write. */
   #succeed(): void {
-    const { context, follows, stamp, repeated: isUnchanged, superseded } = this.#minted!;
+    const { context, follows, stamp } = this.#minted!;
     const { placement, quorum } = this.#fanOut;
     const receipt = receiptOf({
       kind: "w",
@@ -184,7 +190,7 @@ class WriteFlow implements TimedRequest, WriteFanOutListener, OutdoneWrite {
       groups: placement.writeGroups,
       bucket: this.#request.bucket,
     });
-    const effect = superseded ? "superseded" : isUnchanged ? "unchanged" : "written";
+    const effect = effectOf(this.#minted!);
     this.#answer({ type: "ok", context, follows, stamp, effect, receipt });
   }
 
@@ -216,10 +222,7 @@ class WriteFlow implements TimedRequest, WriteFanOutListener, OutdoneWrite {
    * - Another write has spread it. Say that A and then B are staged for one row. B sends the whole row to the other
    *   primaries, with A in it. They may now have A, even if this commit fails and they refuse the copies of A.
    */
-  #onceCommitted(
-    { repeated: isUnchanged }: { readonly repeated: boolean },
-    durable: Promise<ReplicaWrite>,
-  ): Promise<ReplicaWrite> {
+  #onceCommitted(isUnchanged: boolean, durable: Promise<ReplicaWrite>): Promise<ReplicaWrite> {
     const { uncommittedWrites } = this.#tools;
     const uncommitted = uncommittedWrites.enter(this.#request.row);
     const onReply = (reply: ReplicaWrite): ReplicaWrite => {

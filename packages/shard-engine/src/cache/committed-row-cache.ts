@@ -2,7 +2,6 @@ import type { RowKey } from "@coterie/core";
 import { decodeRingRecord } from "@coterie/hash-ring";
 import { causalityOf } from "@coterie/versions";
 import type { CollectionAnswer, CollectionQuestion } from "../commands/collection-commands.ts";
-import { isFallbackRead } from "../commands/former-commands.ts";
 import type {
   LinearizableRead,
   LinearizableScan,
@@ -100,15 +99,13 @@ const FORGETS: Readonly<Record<WriteCommand["type"], boolean>> = {
   setRecoveryEpoch: false,
   setRecovering: true,
   dropDamaged: true,
-  sweep: true,
-  close: true,
-  delete: true,
+  sweepPartition: true,
+  closeRound: true,
+  collectRows: true,
   adoptEra: true,
   linearizable: false,
   clearLinearizableKeys: false,
   noteDroppedKeys: false,
-  sweepPartition: true,
-  collectRows: true,
 };
 
 /**
@@ -166,7 +163,7 @@ export class CommittedRowCache implements ShardMailbox {
 
   read(command: ReadCommand): ReadResult | Promise<ReadResult> {
     // Hints are not rows, and are not cached here.
-    if (isFallbackRead(command)) return this.#shard.read(command);
+    if (command.standIn === true) return this.#shard.read(command);
     const { row, want, bucket, epoch } = command;
     if (epoch === this.#epoch) {
       const found =

@@ -15,11 +15,11 @@ import type { OrderedTransaction } from "../store/ordered-store.ts";
 import { discardPartition, type PartitionIndexes } from "./discard.ts";
 
 /**
- * Keeps deleted keys from coming back. It compares the era of versions with the era of this node, in the transaction
- * that writes them. Versions from before the last closed round are refused. If a node hears of a closed round whose
- * sweep it has missed, its rows and hints of the partition may be old. It then discards all of them, and recovers the
- * partition. (If it hears of that round from a hint, it just refuses the hint.) See "Eras keep old versions out" in
- * docs/deletes.md.
+ * Keeps deleted keys from coming back, in the transaction that writes versions. It has two rules ("Eras keep old
+ * versions out" in docs/deletes.md):
+ * 1. Versions that were read before the last closed round are refused.
+ * 2. If this node has missed a closed round, its own rows and hints of the partition may be old. It discards them, and
+ *    recovers the partition.
  */
 export class EraGuard {
   readonly #eraStore: EraStore;
@@ -69,21 +69,35 @@ export class EraGuard {
     return undefined;
   }
 
-  /** Takes over the era of rows that this node copies, or a closed round that it hears of. */
+  /** Takes over a closed round that this node hears of, or the whole era of a partition that it gains. */
   adopt(
     transaction: OrderedTransaction,
     { partition, swept, collected, gainedIn }: AdoptEraCommand,
   ): Refused | undefined {
-    const shardRing = gainedIn === undefined ? undefined : ringOfEpoch(this.#meta, gainedIn);
-    if (shardRing !== undefined) {
-      if (isRefused(shardRing)) return shardRing;
-      const { phase } = shardRing.ring.record;
-      if (phase !== "joining") return refused("epoch", `nobody gains anything: it is ${phase}`);
-    }
+    if (gainedIn !== undefined)
+      return this.#adoptAsGainer(transaction, partition, { swept, collected }, gainedIn);
     this.#adoptClosedRound(transaction, partition, collected);
+    return undefined;
+  }
+
+  /**
+   * A gainer takes over `swept` of its source as well, because the rows that it copies belong to that era. This is safe
+   * only in `joining`, in which no round is closed.
+   */
+  #adoptAsGainer(
+    transaction: OrderedTransaction,
+    partition: number,
+    source: Era,
+    epoch: number,
+  ): Refused | undefined {
+    const shardRing = ringOfEpoch(this.#meta, epoch);
+    if (isRefused(shardRing)) return shardRing;
+    const { phase } = shardRing.ring.record;
+    if (phase !== "joining") return refused("epoch", `nobody gains anything: it is ${phase}`);
+    this.#adoptClosedRound(transaction, partition, source.collected);
     const ours = this.#eraStore.current(partition);
-    if (shardRing !== undefined && swept > ours.swept) {
-      this.#eraStore.stage(transaction, partition, { swept, collected: ours.collected });
+    if (source.swept > ours.swept) {
+      this.#eraStore.stage(transaction, partition, { ...ours, swept: source.swept });
     }
     return undefined;
   }

@@ -89,11 +89,11 @@ describe("a shard in a collection round", () => {
     opened.engine.commit();
     const actor = voted.type === "vote" ? voted.actor : undefined;
     const { engine } = restart(opened);
-    const where = { epoch: 1, partition: PARTITION, roundId: ROUND, roundNumber: 1, lastClosed: 0 };
-    const swept = write(engine, { type: "sweep", ...where, actorAtVote: actor });
+    const where = { epoch: 1, partition: PARTITION, round: ROUND, swept: 1, collected: 0 };
+    const swept = write(engine, { type: "sweepPartition", ...where, actor });
     expect(swept).toMatchObject({ type: "refused", reason: "recovering" });
-    const now = { ...where, actorAtVote: engine.stats().actor };
-    expect(write(engine, { type: "sweep", ...now })).toEqual({ type: "accepted" });
+    const now = { ...where, actor: engine.stats().actor };
+    expect(write(engine, { type: "sweepPartition", ...now })).toEqual({ type: "accepted" });
   });
 
   test("keeps a hint that is older than its last sweep, and then does not close the round of that sweep", () => {
@@ -137,7 +137,7 @@ describe("a shard in a collection round", () => {
     sweep(engine);
     expect(merge(engine, late)).toMatchObject({ type: "merged" });
     const where = { epoch: 1, partition: PARTITION };
-    engine.stage({ type: "delete", ...where, roundId: ROUND, rows });
+    engine.stage({ type: "collectRows", ...where, round: ROUND, rows });
     const copy = { type: "merge", epoch: 1, row: ROW, bucket: BUCKET, versions: late } as const;
     expect(engine.stage(copy)).toMatchObject({ type: "refused", reason: "collected" });
     engine.commit();

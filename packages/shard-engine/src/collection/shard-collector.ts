@@ -74,7 +74,7 @@ export class ShardCollector {
       case "close":
         return this.#close(transaction, command) ?? ACCEPTED;
       case "delete":
-        // Closing once more checks that the sweep still holds here.
+        // Closing once more checks that the sweep still holds here. And a leader of release 0.1.0 sends no close.
         return this.#close(transaction, command) ?? this.#delete(transaction, command);
     }
   }

@@ -93,8 +93,6 @@ export interface AdoptEraCommand {
 /** The steps of a round that change something. The vote is a `CollectionQuestion`. */
 export type RoundCommand = SweepCommand | CloseCommand | DeleteCommand;
 
-export type CollectionCommand = RoundCommand | AdoptEraCommand;
-
 /** The result of a collection round at one primary. */
 export interface Collected {
   readonly type: "collected";

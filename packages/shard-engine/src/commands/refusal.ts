@@ -46,7 +46,7 @@ export interface Refused {
   readonly epoch: number;
 }
 
-/** Makes a refusal with the epoch 0. Only the reason `epoch` needs the true one, which `ShardEngine` fills in. */
+/** Makes a refusal with the epoch 0. Within a shard, `ShardEngine` replaces that by the epoch of its ring. */
 export function refused(reason: RefusalReason, detail: string): Refused {
   return { type: "refused", reason, detail, epoch: 0 };
 }

@@ -3,14 +3,14 @@ import type { HlcStamp } from "@coterie/hybrid-clock";
 import type { Dot } from "@coterie/vector-clock";
 import type { Era, Mode, ValueEncoding, WriteContent } from "@coterie/versions";
 import type { StorageErrorKind } from "../store/ordered-store.ts";
-import type { Collected, CollectionCommand } from "./collection-commands.ts";
-import type { FallbackRead, FormerRoundCommand } from "./former-commands.ts";
+import type { AdoptEraCommand, Collected } from "./collection-commands.ts";
 import type {
   ClearLinearizableCommand,
   NoteDroppedKeysCommand,
   Voted,
   WriteLinearizableCommand,
 } from "./linearizable-commands.ts";
+import type { MailboxRoundCommand } from "./mailbox-round-commands.ts";
 import type { Refused } from "./refusal.ts";
 
 export type { ShardStats } from "./shard-stats.ts";
@@ -163,19 +163,21 @@ export type WriteCommand =
   | InstallRingCommand
   | PutMetaCommand
   | RecoveryCommand
-  | CollectionCommand
-  | FormerRoundCommand
+  | MailboxRoundCommand
+  | AdoptEraCommand
   | WriteLinearizableCommand
   | ClearLinearizableCommand
   | NoteDroppedKeysCommand;
 
 /** Reads one row. */
-export interface ReadCommand extends FallbackRead {
+export interface ReadCommand {
   readonly epoch: number;
   readonly row: RowKey;
   readonly bucket: BucketRules;
   /** `causality`: only the context and the dots (`causalityOf`), without values. */
   readonly want: "versions" | "causality";
+  /** This node stands in for a primary, as a fallback: it answers with its hint of the row. */
+  readonly standIn?: boolean | undefined;
 }
 
 /** Reads hints in the order of their rows. */

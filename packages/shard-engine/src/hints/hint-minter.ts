@@ -9,6 +9,7 @@ import type { ShardMeta } from "../meta/shard-meta.ts";
 import { addChangesToRow } from "../rows/add-changes-to-row.ts";
 import { addWriteToRow, type RowLimits } from "../rows/add-write-to-row.ts";
 import { DotMinter } from "../rows/dot-minter.ts";
+import { mintedOf } from "../rows/minted-of.ts";
 import type { OrderedTransaction } from "../store/ordered-store.ts";
 import type { HintGuard, HintStore } from "./hint-store.ts";
 
@@ -61,7 +62,7 @@ export class HintMinter {
     });
     if (full !== undefined) return full;
     const era = eraOf(eraStore.current(partition));
-    return { ...written, type: "minted", repeated: isUnchanged, recovering: false, ...era };
+    return mintedOf(written, false, era);
   }
 
   /**

@@ -54,13 +54,14 @@ export interface MintTools {
   readonly minter: DotMinter;
   readonly hybridClock: HybridClock;
   readonly limits: RowLimits;
-  /** Whether all nodes can read a version that has a time beside its stamp. */
+  /** Whether versions may have `writtenAtMs`. Nodes of release 0.1.0 cannot read it, so this needs feature level 2. */
   readonly keepsWriteTimes?: boolean;
 }
 
 /**
- * Applies a client's put or delete to a row. `stored` is undefined if the row is absent or damaged. A first attempt
- * goes straight to `addVersion`. The branches between are for retries, and can be skipped on a first reading.
+ * Applies a client's put or delete to a row. `stored` is undefined if the row is absent or damaged. Normally this ends
+ * in `addVersion`. The other branches are for a write that the row has seen before, and can be skipped on a first
+ * reading.
  */
 export function addWriteToRow(
   command: MintCommand,
@@ -73,6 +74,7 @@ export function addWriteToRow(
   let seen: Seen = { context, follows: command.follows };
   if (stored === undefined) return addVersion(command, undefined, seen, tools);
 
+  // The first function is a shortcut for the most frequent put. It saves decoding the value that is replaced.
   let set =
     setWithoutReplacedVersion(command, stored.versions, context) ?? decodeVersions(stored.versions);
   const alreadyStored = findOperation(set, command.operationId);
@@ -206,7 +208,7 @@ function seenWithDeadSiblings(
   hybridClock: HybridClock,
 ): Seen {
   const dead = siblings.filter((each) => each.tombstone || hasExpired(each, hybridClock));
-  // `coveredEntries` makes a context of any versions. The client knows of no retries of these.
+  // A context with the dots of these siblings. `false`: the client has not retried any of their operations.
   const covered = coveredEntries(dead, () => false);
   return joinSeen(seen, covered);
 }

@@ -4,7 +4,7 @@ import { HybridClock } from "@coterie/hybrid-clock";
 import type { ActorId, Dot } from "@coterie/vector-clock";
 import { decodeVersions, type Era, encodeVersions } from "@coterie/versions";
 import { isRefused, type Refused, refused } from "../commands/refusal.ts";
-import type { MergeCommand, MintCommand, Minted, Staged } from "../commands/shard-commands.ts";
+import type { MergeCommand, MintCommand, Staged } from "../commands/shard-commands.ts";
 import type { EraStore } from "../meta/era-store.ts";
 import type { ShardMeta } from "../meta/shard-meta.ts";
 import { partitionIfPrimary } from "../ring/ring-check.ts";
@@ -12,10 +12,11 @@ import { getRow, type HeldRow } from "../row-format/held-row.ts";
 import { encodeRow, type StoredRow } from "../row-format/row-codec.ts";
 import type { OrderedTransaction } from "../store/ordered-store.ts";
 import { addChangesToRow } from "./add-changes-to-row.ts";
-import { addWriteToRow, type RowLimits, type RowUpdate } from "./add-write-to-row.ts";
+import { addWriteToRow, type RowLimits } from "./add-write-to-row.ts";
 import type { RowIndexes } from "./delete-row.ts";
 import { DotMinter } from "./dot-minter.ts";
 import { mergeRow } from "./merge-row.ts";
+import { mintedOf } from "./minted-of.ts";
 import { outdoneVersion, restampOutdone } from "./outdone-version.ts";
 
 /** The part of `EraGuard` that writes of rows need. */
@@ -40,7 +41,7 @@ const VALUE_BYTES_MAX = 1 << 20;
 
 /**
  * Writes the rows of one shard: `mint` at the coordinator of a write, and `merge` at the other replicas. It also holds
- * the actor of the shard, which mints its first dot only after it is on disk.
+ * the actor of the shard. A new actor is stored on disk first, and mints after that.
  */
 export class RowWriter {
   readonly #meta: ShardMeta;
@@ -83,7 +84,7 @@ export class RowWriter {
     return this.#minter?.actor;
   }
 
-  /** Adds a client's write to its row as a new version. It checks the ring and the era first. */
+  /** Adds a client's write to its row, after it has checked the ring and the era. `addWriteToRow` does the work. */
   mint(transaction: OrderedTransaction, command: MintCommand): Staged {
     const partition = partitionIfPrimary(this.#meta, command);
     if (isRefused(partition)) return partition;
@@ -107,7 +108,7 @@ export class RowWriter {
       this.#put(transaction, command, partition, held, dot, versions);
     }
     const recovering = this.#isRecovering(partition, held);
-    return this.#asMinted(written, recovering, partition);
+    return mintedOf(written, recovering, this.#era(partition));
   }
 
   /** Merges another replica's version set into the row, after the same checks. `mergeRow` does the work. */
@@ -145,8 +146,10 @@ export class RowWriter {
   }
 
   /**
-   * To be called when the transaction has ended. After a commit in doubt nothing is minted until another actor is
-   * durable.
+   * To be called when the transaction has ended.
+   * - If the commit is in doubt, nothing is minted until another actor is on disk.
+   * - If it has failed, other replicas may still have got its dots. So the actor no longer knows which of its dots
+   *   belong to which key, and must not close gaps in clocks (see `putSibling`).
    */
   afterTransaction(committed: boolean, inDoubt: boolean): void {
     if (inDoubt) this.#minter = undefined;
@@ -192,19 +195,6 @@ export class RowWriter {
     };
     const dot = this.#minter.next();
     return { versions: encodeVersions(restampOutdone(outdone, row, dot)), dot };
-  }
-
-  /** The answer of the shard. The fields are listed, because a spread is slower and this runs for every write. */
-  #asMinted(
-    { type: outcome, versions, context, follows, stamp, dot, superseded }: RowUpdate,
-    recovering: boolean,
-    partition: number,
-  ): Minted {
-    const type = "minted" as const;
-    const repeated = outcome === "unchanged";
-    const era = this.#era(partition);
-    const minted = { type, versions, context, follows, stamp, dot, repeated, recovering, ...era };
-    return superseded ? { ...minted, superseded } : minted;
   }
 
   get #keepsWriteTimes(): boolean {

@@ -20,9 +20,9 @@ export function statesOfStep(command: WriteCommand, staged: Staged): readonly Pr
     case "putMeta":
       if (staged.type === "refused" || command.value === undefined) return [];
       return command.key.startsWith(COPIED) ? ["partition copied"] : [];
-    case "sweep":
+    case "sweepPartition":
       return [staged.type === "refused" ? "sweep refused" : "partition swept"];
-    case "delete":
+    case "collectRows":
       return staged.type === "collected" ? statesOfCollected(staged) : [];
     case "adoptEra":
       return staged.type === "refused" ? [] : ["collection heard of"];

@@ -6,11 +6,11 @@ type Era = NonNullable<MergeCommand["era"]>;
 /** The commands of collection rounds. */
 export type CollectionCommand = Extract<
   WriteCommand,
-  { readonly type: "sweep" | "close" | "delete" | "adoptEra" }
+  { readonly type: "sweepPartition" | "closeRound" | "collectRows" | "adoptEra" }
 >;
 
 const SWEEP = 0;
-const DELETE = 1;
+const COLLECT = 1;
 const ADOPT = 2;
 const CLOSE = 3;
 
@@ -30,26 +30,26 @@ export function decodeEra(frame: FrameReader): { readonly era?: Era } {
 
 export function encodeCollection(frame: FrameWriter, command: CollectionCommand): void {
   switch (command.type) {
-    case "sweep":
+    case "sweepPartition":
       frame.uint8(SWEEP);
       frame.uint32(command.epoch);
       frame.uint32(command.partition);
-      frame.ascii(command.roundId);
-      frame.uint32(command.roundNumber);
-      frame.uint32(command.lastClosed);
-      frame.text(command.actorAtVote ?? "");
+      frame.ascii(command.round);
+      frame.uint32(command.swept);
+      frame.uint32(command.collected);
+      frame.text(command.actor ?? "");
       break;
-    case "close":
+    case "closeRound":
       frame.uint8(CLOSE);
       frame.uint32(command.epoch);
       frame.uint32(command.partition);
-      frame.ascii(command.roundId);
+      frame.ascii(command.round);
       break;
-    case "delete":
-      frame.uint8(DELETE);
+    case "collectRows":
+      frame.uint8(COLLECT);
       frame.uint32(command.epoch);
       frame.uint32(command.partition);
-      frame.ascii(command.roundId);
+      frame.ascii(command.round);
       frame.uint32(command.rows.length);
       for (const { row, causality, folded } of command.rows) {
         frame.block(row);
@@ -77,18 +77,18 @@ export function decodeCollection(frame: FrameReader): CollectionCommand {
   }
   const epoch = frame.uint32();
   const partition = frame.uint32();
-  const roundId = frame.ascii(16);
+  const round = frame.ascii(16);
   if (type === SWEEP) {
-    const roundNumber = frame.uint32();
-    const sweep = { epoch, partition, roundId, roundNumber, lastClosed: frame.uint32() };
-    const actorAtVote = frame.text();
-    return { type: "sweep", ...sweep, ...(actorAtVote === "" ? {} : { actorAtVote }) };
+    const swept = frame.uint32();
+    const sweep = { epoch, partition, round, swept, collected: frame.uint32() };
+    const actor = frame.text();
+    return { type: "sweepPartition", ...sweep, ...(actor === "" ? {} : { actor }) };
   }
-  if (type === CLOSE) return { type: "close", epoch, partition, roundId };
+  if (type === CLOSE) return { type: "closeRound", epoch, partition, round };
   const rows = Array.from({ length: frame.uint32() }, () => ({
     row: frame.block(),
     causality: frame.block(),
     folded: frame.optionalBlock(),
   }));
-  return { type: "delete", epoch, partition, roundId, rows };
+  return { type: "collectRows", epoch, partition, round, rows };
 }

@@ -9,7 +9,6 @@ import type {
   ScanCommand,
   WriteCommand,
 } from "@coterie/shard-engine";
-import { fromFormerCommand, isFallbackRead } from "@coterie/shard-engine";
 import { decodeCollection, decodeEra, encodeCollection, encodeEra } from "./collection-codec.ts";
 import type { FrameReader, FrameWriter } from "./frame.ts";
 import {
@@ -68,9 +67,7 @@ const MODES: readonly BucketRules["mode"][] = ["siblings", "lww", "types"];
 export function encodeReadCommand(frame: FrameWriter, command: ReadCommand): void {
   frame.uint8(READ);
   encodeRowFields(frame, command);
-  frame.uint8(
-    (command.want === "causality" ? CAUSALITY : 0) + (isFallbackRead(command) ? AS_FALLBACK : 0),
-  );
+  frame.uint8((command.want === "causality" ? CAUSALITY : 0) + (command.standIn ? AS_FALLBACK : 0));
 }
 
 export function encodeScanCommand(frame: FrameWriter, command: ScanCommand): void {
@@ -113,16 +110,12 @@ export function encodeWriteCommand(frame: FrameWriter, command: WriteCommand): v
       frame.block(command.versions);
       frame.text(command.intendedFor);
       break;
-    case "sweep":
-    case "close":
-    case "delete":
+    case "sweepPartition":
+    case "closeRound":
+    case "collectRows":
     case "adoptEra":
       frame.uint8(COLLECTION);
       encodeCollection(frame, command);
-      break;
-    case "sweepPartition":
-    case "collectRows":
-      encodeWriteCommand(frame, fromFormerCommand(command));
       break;
     case "dropHint":
       frame.uint8(DROP_HINT);
@@ -325,7 +318,7 @@ function decodeReadCommand(frame: FrameReader): ReadCommand {
   const { epoch, row, bucket } = decodeRowFields(frame);
   const flags = frame.uint8();
   const want = (flags & CAUSALITY) === 0 ? "versions" : "causality";
-  return { epoch, row, bucket, want, asFallback: (flags & AS_FALLBACK) !== 0 };
+  return { epoch, row, bucket, want, standIn: (flags & AS_FALLBACK) !== 0 };
 }
 
 function decodeScanCommand(frame: FrameReader): ScanCommand {

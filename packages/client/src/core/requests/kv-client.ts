@@ -48,8 +48,10 @@ const NOTHING = new Uint8Array(0);
 /** The highest number of answers for one read. The answers begin again if the siblings have changed meanwhile. */
 const ANSWERS_MAX = 100;
 
-/** `begunAtMs`: when it began, by the nodes' clocks. 0 if that is not known. */
-type BegunOperation = Operation & { readonly begunAtMs: number };
+interface BegunOperation extends Operation {
+  /** When the operation began, by the clocks of the nodes. 0 if that is not known. */
+  readonly begunAtMs: number;
+}
 
 /** A put that was acknowledged. */
 export interface AcknowledgedPut {

@@ -3,6 +3,7 @@ import {
   type Clock,
   inLanes,
   type NodeId,
+  type RowKey,
   sleep,
   type Timers,
   toHex,
@@ -10,7 +11,6 @@ import {
 import type { RingRecord, RingView } from "@coterie/hash-ring";
 import type { Bucket, Replicas } from "@coterie/quorum";
 import type { LeftoverReport } from "@coterie/rebalance";
-import type { ScannedRow } from "@coterie/shard-engine";
 import { decodeCausality, subsumes } from "@coterie/versions";
 import type { Obstacle } from "../../background/obstacle.ts";
 import { PassLoop } from "../../background/pass-loop.ts";
@@ -50,7 +50,12 @@ const PAUSE_MS = 2;
 const PAGE_ROWS = 256;
 const MERGE_TIMEOUT_MS = 3_000;
 
-type Leftover = ScannedRow & { readonly bucket: Bucket };
+/** A row that this node is not to keep, without its values. */
+interface Leftover {
+  readonly row: RowKey;
+  readonly causality: Uint8Array;
+  readonly bucket: Bucket;
+}
 
 /**
  * Deletes rows of partitions that this node gave up. First it makes sure that their primaries lack none of them. During
@@ -212,11 +217,11 @@ export class LeftoverRemover {
       },
     );
     if (read.obstacle !== undefined) return read.obstacle;
-    for (const row of rows) {
-      const theirs = held.get(toHex(row.row));
-      const ours = decodeCausality(row.versions);
+    for (const leftover of rows) {
+      const theirs = held.get(toHex(leftover.row));
+      const ours = decodeCausality(leftover.causality);
       if (theirs !== undefined && subsumes(decodeCausality(theirs), ours)) continue;
-      if (!(await this.#sendRow(primary, partition, row)))
+      if (!(await this.#sendRow(primary, partition, leftover)))
         return "it lacks a row that could not be sent to it";
     }
     return undefined;
@@ -253,9 +258,9 @@ export class LeftoverRemover {
       const scan = { epoch, partition, from, limit: PAGE_ROWS, want: "causality" as const };
       const page = await store.scan(scan);
       if (page.type === "refused") throw new StoreFailure(page.detail);
-      for (const row of page.rows) {
-        const bucket = bucketOfRow(buckets, row.row);
-        if (bucket !== undefined && isWanted(bucket.n)) rows.push({ ...row, bucket });
+      for (const { row, versions: causality } of page.rows) {
+        const bucket = bucketOfRow(buckets, row);
+        if (bucket !== undefined && isWanted(bucket.n)) rows.push({ row, causality, bucket });
       }
       from = page.next;
     } while (from !== undefined);

@@ -48,7 +48,7 @@ const PASS_PAUSE_MS_MAX = 4_000;
 const BUCKETS_INTERVAL_MS = 5_000;
 /** Partitions that are copied in parallel. With more, copying waits less for the disk, but takes more from clients. */
 const LANES = 4;
-/** Most partitions are small, and wait for the disk more than they use it. */
+/** The same while no client uses the nodes. It is high, because small partitions mostly wait for a commit. */
 const LANES_IF_QUIET = 64;
 /** Pause between two partitions of a lane. With a longer one, copying is slower, but disturbs clients less. */
 const PARTITION_PAUSE_MS = 2;
@@ -161,10 +161,12 @@ export class PartitionCopier {
 
   /**
    * Copies one partition from its old primaries, one after the other, until enough of them were read. Then it notes the
-   * sources on disk, from where they get into this node's report.
-   *
-   * A source that is recovering may lack rows. It is read, too, but noted as `partial`. That counts only if an operator
-   * has accepted the loss.
+   * sources on disk, from where they get into this node's report. A source can end in four ways:
+   * - `obstacles`: it could not be read. The next pass tries again.
+   * - `recovering`: it may lack data, and may still have linearizable keys that the others have dropped. The copy waits
+   *   for it, unless an operator accepts the loss.
+   * - `partial`: it may lack data, but was read. That counts only if an operator accepts the loss.
+   * - `whole`: it was read completely.
    */
   async #carryOutDuty({ partition, sources, required }: ScanDuty): Promise<void> {
     const { cluster, copiedPartitions, timers, linearizableCopier } = this.#parts;
@@ -178,7 +180,6 @@ export class PartitionCopier {
       if (stillToRead <= 0 || this.#loop.isStopped) break;
       if (isWhole(source) || copiedPartitions.obstacles.has(source)) continue;
       const { recovering, ...rows } = await this.#copy(source, partition);
-      // A recovering source may still have linearizable keys that the others have dropped.
       const mustWaitForRecovery = recovering && linearizable !== undefined && !isLossAccepted;
       const copyKeys = () =>
         linearizableCopier.copy(source, partition, { acceptsLoss: recovering });

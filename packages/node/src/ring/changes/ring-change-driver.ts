@@ -93,7 +93,8 @@ export class RingChangeDriver {
   /** Asks all nodes for their reports, and writes the next phase if they allow it. */
   async #drive(record: RingRecord): Promise<void> {
     const { clock, ringRegister, reportPoller, installedRing } = this.#parts;
-    // A long copy changes nothing in the register. Without this, every owner would soon ask every other in each pass.
+    // This node has had its turn, so it waits again. Otherwise, during a long copy, all owners would poll in every
+    // pass.
     this.#waitingSinceMs = clock.monotonicMs();
     const reports = await reportPoller.poll();
     const step = nextStep(new RingView(record), reports, installedRing.givenUp);

@@ -84,7 +84,8 @@ export interface RoundOptions<Row> {
  *
  * The steps are vote, sweep, close and delete. docs/deletes.md says what a node confirms in
  * each. The reasons for their order:
- * - The vote comes first, so that what an owner reads, mints or keeps after its sweep is based on the complete rows.
+ * - The vote comes before the sweep. Otherwise a primary could answer the sweep while it still has the old value, and
+ *   send that value to others with the new era.
  * - When a primary deletes a row, every owner has closed the round and refuses older versions of it. This includes
  *   owners that are not primaries now and may gain the partition in a later ring.
  *

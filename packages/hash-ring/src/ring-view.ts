@@ -7,7 +7,7 @@ import { oldAndNewOwners, type RingRecord } from "./ring-record.ts";
 export type Groups = readonly (readonly NodeId[])[];
 
 /**
- * The placement of partitions under one ring record: the table of phases in docs/ring-changes.md. Builds one `Ring` for
+ * The placement of partitions under one ring record: the first table of docs/ring-changes.md. Builds one `Ring` for
  * each N and each set of owners, when it is first needed.
  */
 export class RingView {

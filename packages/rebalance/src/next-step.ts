@@ -67,6 +67,7 @@ export function nextStep(
   });
 }
 
+/** Goes on to the next record, unless the phase has blockers or too few owners have reported their buckets. */
 function advance(
   record: RingRecord,
   reports: RingReports,

@@ -163,6 +163,9 @@ export class RingOperations {
     return create(AmendRingChangeResponseSchema, { state: await this.#state() });
   }
 
+  /**
+   * Says how far the change has come. With `newest`, it first asks a majority for the ring, which this node may lack.
+   */
   async progress({ newest = false } = {}): Promise<GetRingChangeResponse | Failure> {
     const { readiness, ringRegister } = this.#parts;
     if (readiness.whyNotReady !== undefined)

@@ -222,12 +222,12 @@ class WriteFlow implements TimedRequest, WriteFanOutListener, OutdoneWrite {
    * - Another write has spread it. Say that A and then B are staged for one row. B sends the whole row to the other
    *   primaries, with A in it. They may now have A, even if this commit fails and they refuse the copies of A.
    */
-  #onceCommitted(isUnchanged: boolean, durable: Promise<ReplicaWrite>): Promise<ReplicaWrite> {
+  #onceCommitted(isStoredBefore: boolean, durable: Promise<ReplicaWrite>): Promise<ReplicaWrite> {
     const { uncommittedWrites } = this.#tools;
     const uncommitted = uncommittedWrites.enter(this.#request.row);
     const onReply = (reply: ReplicaWrite): ReplicaWrite => {
       uncommittedWrites.leave(uncommitted);
-      if (reply.type !== "refused" || !(isUnchanged || uncommitted.isInLaterWrite)) return reply;
+      if (reply.type !== "refused" || !(isStoredBefore || uncommitted.isInLaterWrite)) return reply;
       return { type: "lost", reason: reply.detail };
     };
     return durable.then(onReply, (error) => onReply({ type: "lost", reason: String(error) }));

@@ -129,7 +129,10 @@ export class ShardCollector {
     return ACCEPTED;
   }
 
-  /** The close: from now on, `EraGuard` refuses versions that were read before the sweep of this round. */
+  /**
+   * The close: from now on, `EraGuard` refuses versions that were read before the sweep of this round. Returns a
+   * refusal, or undefined if the round is closed.
+   */
   #close(
     transaction: OrderedTransaction,
     { partition, roundId }: RoundCommand,

@@ -74,7 +74,7 @@ export function addWriteToRow(
   let seen: Seen = { context, follows: command.follows };
   if (stored === undefined) return addVersion(command, undefined, seen, tools);
 
-  // The first function is a shortcut for the most frequent put. It saves decoding the value that is replaced.
+  // `setWithoutReplacedVersion` is a shortcut for the most frequent put: it does not decode the old value.
   let set =
     setWithoutReplacedVersion(command, stored.versions, context) ?? decodeVersions(stored.versions);
   const alreadyStored = findOperation(set, command.operationId);

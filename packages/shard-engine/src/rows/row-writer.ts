@@ -149,7 +149,7 @@ export class RowWriter {
    * To be called when the transaction has ended.
    * - If the commit is in doubt, nothing is minted until another actor is on disk.
    * - If it has failed, other replicas may still have got its dots. So the actor no longer knows which of its dots
-   *   belong to which key, and must not close gaps in clocks (see `putSibling`).
+   *   belong to which key, and must not close gaps in clocks (see `startOfGap`).
    */
   afterTransaction(committed: boolean, inDoubt: boolean): void {
     if (inDoubt) this.#minter = undefined;

@@ -116,8 +116,8 @@ export const MUTATIONS: readonly Mutation[] = [
     "a tombstone is deleted at once",
     edit(
       "shard-engine/rows/row-writer.js",
-      "return this.#asMinted(",
-      'if (command.tombstone) transaction.delete("rows", command.row);\n        return this.#asMinted(',
+      "return mintedOf(",
+      'if (command.tombstone) transaction.delete("rows", command.row);\n        return mintedOf(',
     ),
   ),
   mutation(
@@ -147,7 +147,7 @@ export const MUTATIONS: readonly Mutation[] = [
   mutationIn(
     { ambushes: true },
     "a write is called failed because one commit failed, although copies of it were sent",
-    edit("quorum/write/write-flow.js", "!(isUnchanged || uncommitted.isInLaterWrite)", "true"),
+    edit("quorum/write/write-flow.js", "!(isStoredBefore || uncommitted.isInLaterWrite)", "true"),
     edit(
       "quorum/write/write-fan-out.js",
       "return !isFailedCommit || node === this.target.replicas.self;",

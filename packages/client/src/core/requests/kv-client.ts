@@ -72,8 +72,8 @@ export class KvClient {
   /** Writes that were sent more than once, so that nodes may have two versions of them (docs/decisions/0012). */
   readonly #repeated = new RepeatedOperations();
   /**
-   * When the operations began that ended in doubt, by id. A repeated call is the same operation, so it must not seem
-   * to be later than what others have written since (docs/decisions/0027).
+   * For each operation that ended in doubt, the time at which it began. Its retry is sent with that time, so that it
+   * does not seem later than what others have written since (docs/decisions/0027).
    */
   readonly #begunAtMs = new Recent<number>();
 
@@ -257,8 +257,8 @@ export class KvClient {
   }
 
   /**
-   * Asks which entries the removals among these changes would take now. With `seen`, only entries that it has seen. If
-   * `operationId` was carried out before, they take only what is gone already.
+   * Asks a node which entries the removals among these changes would remove now. With `seen`, only entries that it has
+   * seen count. If the operation was carried out before, the answer has no entry that was added since.
    */
   async lookUp(
     bucket: string,

@@ -161,12 +161,10 @@ export class PartitionCopier {
 
   /**
    * Copies one partition from its old primaries, one after the other, until enough of them were read. Then it notes the
-   * sources on disk, from where they get into this node's report. A source can end in four ways:
-   * - `obstacles`: it could not be read. The next pass tries again.
-   * - `recovering`: it may lack data, and may still have linearizable keys that the others have dropped. The copy waits
-   *   for it, unless an operator accepts the loss.
-   * - `partial`: it may lack data, but was read. That counts only if an operator accepts the loss.
-   * - `whole`: it was read completely.
+   * sources on disk, from where they get into this node's report.
+   *
+   * A source that is recovering may lack rows. It is read, but noted as `partial`, which counts only if an operator
+   * accepts the loss.
    */
   async #carryOutDuty({ partition, sources, required }: ScanDuty): Promise<void> {
     const { cluster, copiedPartitions, timers, linearizableCopier } = this.#parts;
@@ -180,6 +178,8 @@ export class PartitionCopier {
       if (stillToRead <= 0 || this.#loop.isStopped) break;
       if (isWhole(source) || copiedPartitions.obstacles.has(source)) continue;
       const { recovering, ...rows } = await this.#copy(source, partition);
+      // If the cluster has linearizable buckets, a recovering source is not noted at all. It may still have
+      // linearizable keys that the others have dropped, so these are copied only when it has recovered.
       const mustWaitForRecovery = recovering && linearizable !== undefined && !isLossAccepted;
       const copyKeys = () =>
         linearizableCopier.copy(source, partition, { acceptsLoss: recovering });

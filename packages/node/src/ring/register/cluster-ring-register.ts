@@ -121,7 +121,7 @@ export class ClusterRingRegister implements RingRegister {
 
   /**
    * The acceptors of all owners. An owner that has none yet gets one if it is alive. An acceptor is replaced only while
-   * its node answers: what this node remembers of another one may be older than the register.
+   * its owner is connected. Of an owner that is away, this node may remember an older acceptor than the register has.
    */
   #acceptorsOf({ owners, next }: RingRecord, known: RingRegisterValue): Map<NodeId, string> {
     const { processes, membership, self, installedRing, peers } = this.#parts;

@@ -1,22 +1,19 @@
 // Bundles a node in one file, and the commands that read and write keys in another one, and lets V8 compile them.
 // apps/cli/bin/compiled-command.cjs says what for.
-import { execFileSync } from "node:child_process";
 import { readFileSync } from "node:fs";
 import { dirname, join } from "node:path";
 import { build } from "esbuild";
+import { compileCommands } from "./compile-commands.mjs";
 
 const root = join(import.meta.dirname, "../..");
 const launcher = join(root, "apps/cli/bin/coterie");
 
-/** Saves what V8 has compiled when the module has run, and one command has shown its help. */
-const SAVE = `
-const [, program, command] = process.argv;
-const { filesOf, run } = require(program);
-const { file, compiled } = filesOf(command);
-process.argv = [process.argv[0], program, command, "--help"];
-process.stdout.write = () => true;
-const script = run(file);
-process.on("exit", () => require("node:fs").writeFileSync(compiled, script.createCachedData()));`;
+/**
+ * For grpc-js, which asks of each address whether it is IPv6. Node answers with a regular expression that takes 10 ms
+ * to compile. An address without a colon needs none.
+ */
+const NET = `const net = require("node:net");
+module.exports = Object.create(net, { isIPv6: { value: (host) => host.includes(":") && net.isIPv6(host) } });`;
 
 /** @param {string} output @param {string[]} external */
 export async function bundleCompiledCommands(output, external) {
@@ -25,12 +22,7 @@ export async function bundleCompiledCommands(output, external) {
   const dataCommands = commands.filter((name) => name !== "node");
   await bundle("node", ["node"], output, external);
   await bundle("data-commands", dataCommands, output, external);
-  // V8 takes the code only under the flags that it was compiled with.
-  const flagsOf = { node: text.match(/(?<= )--\S+/g) ?? [], get: [] };
-  const program = join(root, "apps/cli/bin/compiled-command.cjs");
-  for (const [command, flags] of Object.entries(flagsOf)) {
-    execFileSync("node", [...flags, "--eval", SAVE, program, command], { stdio: "inherit" });
-  }
+  await compileCommands(text.match(/(?<= )--\S+/g) ?? []);
 }
 
 /** @param {string} name @param {string[]} commands @param {string} output @param {string[]} external */
@@ -64,6 +56,17 @@ async function bundle(name, commands, output, external) {
               ? undefined
               : { path, external: true },
           ),
+      },
+      {
+        name: "a quicker isIPv6",
+        setup: ({ onResolve, onLoad }) => {
+          onResolve({ filter: /^net$/ }, ({ importer }) =>
+            /(subchannel-address|load-balancer-pick-first)\.js$/.test(importer)
+              ? { path: "net", namespace: "quick" }
+              : undefined,
+          );
+          onLoad({ filter: /^net$/, namespace: "quick" }, () => ({ contents: NET }));
+        },
       },
     ],
   });

@@ -8,8 +8,17 @@ import { run } from "./run.ts";
 // From Node 22 on, the next start finds the modules that `run` loads compiled.
 (nodeModule as { enableCompileCache?: () => void }).enableCompileCache?.();
 
-const { stdin, stdout, stderr, env } = process;
-const terminal = { stdin, stdout, stderr, env, commandLine };
+const { stdout, stderr, env } = process;
+const terminal = {
+  // Node opens it on first use, and most commands read nothing.
+  get stdin(): typeof process.stdin {
+    return process.stdin;
+  },
+  stdout,
+  stderr,
+  env,
+  commandLine,
+};
 const words = process.argv.slice(2);
 const isJson = words.includes("--json");
 const output = new CommandOutput(process, terminal, commandOf(words) ?? {}, isJson);

@@ -63,7 +63,7 @@ const directionsWithin = Object.entries(folders).flatMap(([name, lowestFirst]) =
   return lowestFirst.slice(0, -1).flatMap((siblings, layer) => {
     const below = lowestFirst.slice(0, layer).flat();
     return siblings.map((own) => ({
-      name: `direction-of-${name}-${own}`,
+      name: `direction-of-${name}-${own.replaceAll("/", "-")}`,
       comment: `${own}/ may import of ${name}: ${below.join(", ") || "no other folder"} (tools/layers.json)`,
       severity: "error",
       from: { path: `^packages/${name}/src/${own}/`, pathNot: "[.]test[.]ts$" },

@@ -30,7 +30,8 @@ async function bundle(name, commands, output, external) {
   await build({
     absWorkingDir: root,
     outdir: output,
-    external,
+    // grpc-js needs its loader only for services that we do not use.
+    external: [...external, "@grpc/proto-loader"],
     entryPoints: { [name]: "apps/cli/dist/main.js" },
     outExtension: { ".js": ".cjs" },
     bundle: true,

@@ -6,6 +6,9 @@ import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { createInterface } from "node:readline";
+import { text } from "node:stream/consumers";
+
+/** @typedef {import("node:stream").Readable} Readable */
 
 const program = join(import.meta.dirname, "../../apps/cli/bin/compiled-command.cjs");
 const TIMEOUT_MS = 60_000;
@@ -47,13 +50,15 @@ async function rehearse(nodeFlags) {
   const words = ["node", ...place, "--init", "--init-wait-ms", "0", "--json"];
   const node = spawn("node", argumentsOf(nodeFlags, words), {
     env,
-    stdio: ["ignore", "pipe", "ignore"],
+    // A node with such a channel stops when this process is gone.
+    stdio: ["ignore", "pipe", "pipe", "ipc"],
     timeout: TIMEOUT_MS,
     killSignal: "SIGKILL",
   });
-  const ended = once(node, "exit");
+  const ended = once(node, "exit").catch(() => {});
+  const log = text(/** @type {Readable} */ (node.stderr));
   try {
-    const cluster = ["--cluster", await addressOf(node.stdout)];
+    const cluster = ["--cluster", await addressOf(/** @type {Readable} */ (node.stdout), log)];
     runAndSave([], ["put", "carts", "alice", "milk", "--w", "1", ...cluster]);
     runAndSave([], ["get", "carts", "alice", "--r", "1", ...cluster]);
   } finally {
@@ -63,10 +68,10 @@ async function rehearse(nodeFlags) {
   }
 }
 
-/** @param {NodeJS.ReadableStream} stdout A node prints one line when it serves. @returns {Promise<string>} */
-async function addressOf(stdout) {
+/** A node prints one line when it serves. @param {Readable} stdout @param {Promise<string>} log */
+async function addressOf(stdout, log) {
   for await (const line of createInterface({ input: stdout })) return JSON.parse(line).node.address;
-  throw new Error("the node did not start");
+  throw new Error(`the node did not start: ${await log}`);
 }
 
 /** @param {string[]} flags @param {string[]} words */

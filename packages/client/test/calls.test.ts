@@ -34,22 +34,6 @@ test("a call goes to one primary and no further when that one answers", async ()
   expect(cluster.asked).toHaveLength(1);
 });
 
-test.each([true, false])(
-  "with `replicasFirst` %s, the key decides which node is asked, or not",
-  async (replicasFirst) => {
-    const own = new ScriptedCluster({ replicasFirst });
-    await own.open();
-    const known = new Topology(topology(1));
-    const keys = Array.from({ length: 30 }, (_, i) => `k${i}`);
-    for (const key of keys) await own.outcome(own.store.rawBucket("singles").get(key));
-    const primaries = keys.map(
-      (key) => known.primaries("singles", keyToken("singles", encodeUtf8(key)))[0],
-    );
-    expect(own.asked).toHaveLength(keys.length);
-    expect(own.asked.every(({ node }, i) => node === primaries[i])).toBe(replicasFirst);
-  },
-);
-
 test("a node that hangs costs a read no more than its hedge, which goes to another node", async () => {
   for (let i = 0; i < 64; i++) await cluster.outcome(notes().get(`warm${i}`));
   cluster.asked.length = 0;

@@ -65,7 +65,6 @@ export function withFailFastStore<T>(
   const left = () => ({ timeoutMs: Math.max(1, endMs - performance.now()) });
   return withStore(options, (store) => use(store, left), {
     discover: false,
-    replicasFirst: false,
     failFast: true,
     connectTimeoutMs: options.timeoutMs,
     // A busy node may be silent for a while, and there may be no other node to ask.

@@ -55,17 +55,11 @@ export interface StoreOptions {
    */
   readonly callsMax?: number;
   /**
-   * Whether the client learns the other nodes from those at the given addresses. With `false` it asks only the given
-   * addresses, for example because they lead through a tunnel or a load balancer. Any node takes any call, but
-   * `entries` needs enough replicas that can be reached. Default `true`.
+   * Whether the client learns the other nodes from those at the given addresses, and first asks a key's own replicas.
+   * With `false` it asks only the given addresses, for example because they lead through a tunnel or a load balancer.
+   * Any node takes any call, but `entries` needs enough replicas that can be reached. Default `true`.
    */
   readonly discover?: boolean;
-  /**
-   * Whether a call goes to a replica of its key if it can, which saves a hop. For that the client computes the ring
-   * once, which takes some tens of milliseconds. A program that makes only a few calls is done sooner with `false`.
-   * Default `true`.
-   */
-  readonly replicasFirst?: boolean;
   /**
    * With `true`, a call asks each node once and does not wait for nodes that cannot be reached. So a person soon hears
    * what is wrong. With `false`, a call tries until its `timeoutMs`, and so survives a restart or a lost connection.
@@ -182,7 +176,6 @@ export class Store implements AsyncDisposable {
       name,
       limits: linkLimits,
       discover,
-      replicasFirst: options.replicasFirst ?? true,
       failFast,
     });
     const senderOptions = { ...ports, view: this.#view, callsMax, failFast };

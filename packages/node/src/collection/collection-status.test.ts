@@ -40,3 +40,20 @@ test("each tombstone that stays is counted once, also while its rows cannot be r
   status.endPass(second);
   expect([status.facts.tombstones, status.waiting.blocked]).toEqual([7, 7]);
 });
+
+test("the reason also stands if the blocked round was only to fold clocks", () => {
+  const status = new CollectionStatus();
+  const due = [{ ...tombstone, folded: Uint8Array.of(1) }];
+  status.noteRound(
+    scope,
+    { type: "blocked", at: "vote", by: [{ node: "n2", reason: "it is down" }] },
+    1,
+  );
+  status.countTombstones(
+    new TombstoneCount(),
+    scope,
+    { due, tombstones: 0, inGrace: 0 },
+    "blocked",
+  );
+  expect(status.whyKept(scope, 0)).toContain("n2: it is down");
+});

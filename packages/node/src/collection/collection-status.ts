@@ -110,7 +110,7 @@ export class CollectionStatus {
       return;
     }
     const { due, tombstones, inGrace } = rows;
-    if (tombstones === 0) this.#obstacles.delete(key);
+    if (tombstones === 0 && due.length === 0) this.#obstacles.delete(key);
     count.found += tombstones;
     waiting.grace += inGrace;
     if (typeof result === "string") {

@@ -19,7 +19,7 @@ import { discardPartition, type PartitionIndexes } from "./discard.ts";
  * versions out" in docs/deletes.md):
  * 1. Versions that were read before the last closed round are refused.
  * 2. If this node has missed a closed round, its own rows and hints of the partition may be old. It discards them, and
- *    recovers the partition.
+ *    recovers the partition. (If only a hint tells it of that round, it just refuses the hint.)
  */
 export class EraGuard {
   readonly #eraStore: EraStore;

@@ -23,7 +23,7 @@ test.each<[RoundCommand, MailboxRoundCommand]>([
     { type: "delete", ...where, roundId: id, rows },
     { type: "collectRows", ...where, round: id, rows },
   ],
-])("the step $type has its released form in a mailbox", (step, inMailbox) => {
+])("the step $type passes through a mailbox", (step, inMailbox) => {
   expect(roundCommandToMailbox(step)).toEqual(inMailbox);
   expect(roundCommandFromMailbox(inMailbox)).toEqual(step);
 });

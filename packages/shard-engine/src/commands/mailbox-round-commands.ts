@@ -1,5 +1,5 @@
 // The steps of collection rounds as they pass through a `ShardMailbox`. Programs may implement that port themselves, so
-// it keeps the names of release 0.1.0. The code on both sides of it uses `RoundCommand`.
+// sweep and delete keep their forms of release 0.1.0. The code on both sides of it uses `RoundCommand`.
 import type { RoundNumber } from "@coterie/versions";
 import type { CollectableRow, RoundCommand, RoundId } from "./collection-commands.ts";
 

@@ -60,8 +60,7 @@ export interface MintTools {
 
 /**
  * Applies a client's put or delete to a row. `stored` is undefined if the row is absent or damaged. Normally this ends
- * in `addVersion`. The other branches are for a write that the row has seen before, and can be skipped on a first
- * reading.
+ * in `addVersion`. The other branches are for retries and wrong clocks, and can be skipped on a first reading.
  */
 export function addWriteToRow(
   command: MintCommand,

@@ -28,8 +28,6 @@ export interface ClusterViewOptions {
   readonly limits: Partial<LinkLimits>;
   /** Whether the client also asks members that the seeds name. */
   readonly discover: boolean;
-  /** Whether the primaries of a key are asked before other members. */
-  readonly replicasFirst: boolean;
   readonly failFast: boolean;
 }
 
@@ -132,8 +130,7 @@ export class ClusterView {
     const ranked = [...this.#links.values()];
     // To know the primaries, the whole ring must be computed. A command that asks one node does without.
     if (ranked.length === 1) return ranked;
-    const { replicasFirst } = this.#options;
-    const primaries = replicasFirst ? primariesOf() : [];
+    const primaries = primariesOf();
     const monotonicMs = this.#options.clock.monotonicMs();
     // Sorts by insertion, because the lists are short and each call needs one.
     const costs = new Array<number>(ranked.length);
@@ -148,7 +145,7 @@ export class ClusterView {
       ranked[at] = link;
       costs[at] = cost;
     }
-    if (!replicasFirst || preferenceList === undefined || costs[0]! < TIER_MS) return ranked;
+    if (preferenceList === undefined || costs[0]! < TIER_MS) return ranked;
     const owners = preferenceList().map((id) => this.linkTo(id));
     const first = owners.find((link) => link?.state === "up" && !link.isAvoided(monotonicMs));
     return first === undefined ? ranked : [first, ...ranked.filter((link) => link !== first)];

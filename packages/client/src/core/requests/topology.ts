@@ -17,6 +17,7 @@ export class Topology {
   /** How long the nodes remember a deleted key at least. */
   readonly collectGraceMs: number;
   readonly #owners: readonly Owner[];
+  readonly #ownerIds: readonly NodeId[];
   readonly #rings = new Map<number, Ring>();
 
   constructor(response: GetTopologyResponse) {
@@ -29,6 +30,7 @@ export class Topology {
     this.#owners = response.owners.map(({ id, weight, zone, seat }) => {
       return { id, weight, zone, seat: seat === "" ? id : seat };
     });
+    this.#ownerIds = response.owners.map(({ id }) => id);
   }
 
   /** The number of nodes that store data. */
@@ -36,8 +38,10 @@ export class Topology {
     return this.#owners.length;
   }
 
-  /** The primaries of a key. */
+  /** The primaries of a key, in no particular order. */
   primaries(bucket: string, token: Token): readonly NodeId[] {
+    // If every owner has every key, a short program saves the tens of milliseconds that the ring takes to compute.
+    if (this.#ownerIds.length <= this.#replicasOf(bucket)) return this.#ownerIds;
     return this.primariesOfPartition(bucket, partitionOf(token, this.partitions));
   }
 
@@ -53,8 +57,12 @@ export class Topology {
     return this.#ringOf(bucket).primaries(partition);
   }
 
+  #replicasOf(bucket: string): number {
+    return this.buckets.get(bucket)?.n ?? REPLICAS_DEFAULT;
+  }
+
   #ringOf(bucket: string): Ring {
-    const replicas = this.buckets.get(bucket)?.n ?? REPLICAS_DEFAULT;
+    const replicas = this.#replicasOf(bucket);
     let ring = this.#rings.get(replicas);
     if (ring === undefined) {
       ring = Ring.build(this.#owners, { partitions: this.partitions, replicas });

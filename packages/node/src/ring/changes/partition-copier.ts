@@ -178,8 +178,8 @@ export class PartitionCopier {
       if (stillToRead <= 0 || this.#loop.isStopped) break;
       if (isWhole(source) || copiedPartitions.obstacles.has(source)) continue;
       const { recovering, ...rows } = await this.#copy(source, partition);
-      // If the cluster has linearizable buckets, a recovering source is not noted at all. It may still have
-      // linearizable keys that the others have dropped, so these are copied only when it has recovered.
+      // A recovering source may still have linearizable keys that the others have dropped. So in a cluster with such
+      // keys, it is not noted before it has recovered, or the loss is accepted.
       const mustWaitForRecovery = recovering && linearizable !== undefined && !isLossAccepted;
       const copyKeys = () =>
         linearizableCopier.copy(source, partition, { acceptsLoss: recovering });

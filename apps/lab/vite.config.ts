@@ -61,6 +61,23 @@ const COMPILER_MESSAGES = [
   "ServiceOptions",
 ];
 
+/** The options of a field that protobuf's library reads at run time, and the enum of `jstype`. */
+const FIELD_OPTIONS = ["packed", "jstype", "deprecated", "features", "JSType"];
+
+interface Described {
+  readonly name: string;
+  readonly field?: readonly Described[];
+  readonly enumType?: readonly Described[];
+}
+
+function withoutCompilerParts(message: Described): Described {
+  const { name, field = [], enumType = [] } = message;
+  if (COMPILER_MESSAGES.includes(name)) return { name };
+  if (name !== "FieldOptions") return message;
+  const isRead = (part: Described): boolean => FIELD_OPTIONS.includes(part.name);
+  return { name, field: field.filter(isRead), enumType: enumType.filter(isRead) };
+}
+
 /** Leaves out the fields of those messages. Their names stay, because messages are found by their position. */
 const noCompilerMessages: Plugin = {
   name: "no-compiler-messages",
@@ -68,10 +85,8 @@ const noCompilerMessages: Plugin = {
   transform: (code, id) =>
     id.endsWith("/google/protobuf/descriptor_pb.js")
       ? code.replace(/\bboot\((\{.*\})\)/, (_, json: string) => {
-          const file = JSON.parse(json) as { messageType: { name: string }[] };
-          const messageType = file.messageType.map((message) =>
-            COMPILER_MESSAGES.includes(message.name) ? { name: message.name } : message,
-          );
+          const file = JSON.parse(json) as { messageType: Described[] };
+          const messageType = file.messageType.map(withoutCompilerParts);
           return `boot(${JSON.stringify({ ...file, messageType })})`;
         })
       : undefined,

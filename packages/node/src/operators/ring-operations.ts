@@ -105,7 +105,9 @@ export class RingOperations {
     const before = cluster.ring.record;
     /** The record with which the change begins, whether this call or an earlier attempt has made it. */
     let firstRecord: RingRecord | undefined;
-    /** The epoch of the ring when the operator first asked. */
+    /**
+     * The epoch of the ring when the operator first asked. If the request says 0, it is that of the first record read.
+     */
     let { seenEpoch } = request;
     // The register calls this again, with a newer record, each time another node has written first.
     const decide = (record: RingRecord): ChangeVerdict => {

@@ -121,6 +121,8 @@ function addVersion(
 ): RowUpdate | Refused {
   let replaced = seen;
   const { siblings } = row?.set ?? EMPTY_VERSIONS;
+  // If the row is full, the write also replaces tombstones and expired values. Only if that is not enough is it
+  // refused.
   if (siblingLimitRefusal(command, siblings, seen.context, limits) !== undefined) {
     replaced = seenWithDeadSiblings(seen, siblings, hybridClock);
     const tooMuch = siblingLimitRefusal(command, siblings, replaced.context, limits);

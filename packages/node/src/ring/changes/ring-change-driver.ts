@@ -76,7 +76,7 @@ export class RingChangeDriver {
       await ringRegisterClient.read(REGISTER_TIMEOUT_MS);
       return;
     }
-    // Owners that are new, or back, get their say in the register before it decides the next step.
+    // First, owners that are new or have a new disk become voters of the register. The next step needs their votes.
     if ((await ringRegister.renewAcceptors(state.value)) === "attempted") return;
     if (record.change !== undefined && !record.change.paused) await this.#drive(record);
   }

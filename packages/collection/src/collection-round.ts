@@ -203,7 +203,7 @@ export class CollectionRound<Row> {
   }
 }
 
-/** Number of round numbers that each epoch of the ring has. */
+/** How many rounds of one partition fit into one epoch of the ring. */
 const ROUNDS_PER_EPOCH = 2 ** 15;
 /**
  * How many epochs have round numbers of their own. They use the lower half of the 32 bits. Later epochs share the upper

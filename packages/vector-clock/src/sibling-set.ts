@@ -34,6 +34,7 @@ export function mergeSiblings<V extends { readonly dot: Dot }>(
   if (a === b) return a;
   const merged: V[] = [];
   let unchanged = true;
+  // Both lists are sorted by dot, so one walk pairs them.
   let i = 0;
   let j = 0;
   while (i < a.siblings.length || j < b.siblings.length) {
@@ -42,14 +43,17 @@ export function mergeSiblings<V extends { readonly dot: Dot }>(
     const order =
       left === undefined ? 1 : right === undefined ? -1 : compareDots(left.dot, right.dot);
     if (order === 0) {
+      // In both sets.
       merged.push(left!);
       i++;
       j++;
     } else if (order < 0) {
+      // Only in `a`. If `b` has seen it, `b` has replaced it.
       if (b.context.contains(left!.dot)) unchanged = false;
       else merged.push(left!);
       i++;
     } else {
+      // Only in `b`. If `a` has not seen it, it is new.
       if (!a.context.contains(right!.dot)) {
         merged.push(right!);
         unchanged = false;
@@ -57,8 +61,8 @@ export function mergeSiblings<V extends { readonly dot: Dot }>(
       j++;
     }
   }
-  const rowClock = a.context.join(b.context);
-  return unchanged && rowClock === a.context ? a : { context: rowClock, siblings: merged };
+  const seenByRow = a.context.join(b.context);
+  return unchanged && seenByRow === a.context ? a : { context: seenByRow, siblings: merged };
 }
 
 /** Drops the siblings that `seen` covers. The clock stays the same. Returns `set` itself if nothing is covered. */

@@ -18,7 +18,7 @@ import {
   predatesClosedRound,
   subsumes,
 } from "@coterie/versions";
-import { replicaNumbersOf } from "../buckets/bucket-rules.ts";
+import { replicationFactorsOf } from "../buckets/bucket-rules.ts";
 import type { Buckets } from "../buckets/buckets.ts";
 import type { Cluster } from "../cluster/cluster.ts";
 import type { Peers } from "../cluster/peers.ts";
@@ -181,7 +181,7 @@ export class MergedRows {
   /** The replica whose rows are read with their values: this node, or the first one that can be reached. */
   #mainSource(ring: RingView, partition: number): NodeId {
     const { self, buckets, peers } = this.#parts;
-    const n = Math.max(1, ...replicaNumbersOf(buckets.list()));
+    const n = Math.max(1, ...replicationFactorsOf(buckets.list()));
     const replicas = ring.readGroups(partition, n).flat();
     if (replicas.includes(self)) return self;
     const up = peers.up();

@@ -22,7 +22,7 @@ export function rulesOf(buckets: readonly QuorumRules[]): readonly QuorumRules[]
 }
 
 /** Each N of these buckets, once. */
-export function replicaNumbersOf(buckets: readonly QuorumRules[]): ReadonlySet<number> {
+export function replicationFactorsOf(buckets: readonly QuorumRules[]): ReadonlySet<number> {
   return new Set(rulesOf(buckets).map(({ n }) => n));
 }
 

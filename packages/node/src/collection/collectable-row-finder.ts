@@ -23,14 +23,14 @@ export interface CollectableRowFinderParts {
 }
 
 /** Rows that are read at a time. All writes of the shard wait meanwhile. */
-const LOOK_ROWS = 256;
+const PAGE_ROWS = 256;
 /** Rows that one round collects at most. The leader keeps their clocks in memory. */
 const ROUND_ROWS = 16_384;
 /**
  * The grace period of a tombstone that is dated in the future begins when this node first sees it. The node remembers
  * that moment for at most this many tombstones (20 MB). Further ones wait.
  */
-const AHEAD_MAX = 262_144;
+const FUTURE_TOMBSTONES_MAX = 262_144;
 
 /**
  * What one round covers: the rows of a partition whose buckets have the same N, and so the same primaries. These rows
@@ -65,8 +65,8 @@ interface Idle {
 }
 
 /**
- * Finds the rows that a collection round could take, and says whose grace period has ended. That is the time for which
- * a row must stand unchanged. It protects clients that retry late. Among nodes, safety does not need it.
+ * Finds the rows that a collection round could take. A row is due when it has not changed for the grace period. The
+ * period protects clients that retry late; among nodes, safety does not need it.
  */
 export class CollectableRowFinder {
   readonly #parts: CollectableRowFinderParts;
@@ -78,7 +78,7 @@ export class CollectableRowFinder {
   constructor(parts: CollectableRowFinderParts, graceMs: number) {
     this.#parts = parts;
     this.#graceMs = graceMs;
-    this.#ahead = new FirstSeenTimes(graceMs, AHEAD_MAX);
+    this.#ahead = new FirstSeenTimes(graceMs, FUTURE_TOMBSTONES_MAX);
   }
 
   /**
@@ -119,7 +119,7 @@ export class CollectableRowFinder {
     let expiryMs = Number.POSITIVE_INFINITY;
     let from: Uint8Array | undefined;
     do {
-      const question = { type: "candidates", epoch, partition, from, limit: LOOK_ROWS } as const;
+      const question = { type: "candidates", epoch, partition, from, limit: PAGE_ROWS } as const;
       const page = await store.answerCollectionQuestion({ ...question, living: livingActors });
       if (page.type !== "candidates") return undefined;
       for (const candidate of page.rows) {

@@ -12,7 +12,7 @@ import { type CollectableRow, partitionOfRow } from "@coterie/shard-engine";
 import { causalityOf, changedAtMs, decodeVersions, live } from "@coterie/versions";
 import { type CollectionCall, type CollectionResult, Refusal } from "@coterie/wire";
 import { PassLoop } from "../background/pass-loop.ts";
-import { replicaNumbersOf } from "../buckets/bucket-rules.ts";
+import { replicationFactorsOf } from "../buckets/bucket-rules.ts";
 import type { Buckets } from "../buckets/buckets.ts";
 import type { ClockCheck } from "../cluster/clock-check.ts";
 import type { Cluster } from "../cluster/cluster.ts";
@@ -181,10 +181,10 @@ export class CollectionLeader {
   #ownScopes(): RoundScope[] {
     const { cluster, buckets, self } = this.#parts;
     const { ring } = cluster;
-    const replicaNumbers = replicaNumbersOf(buckets.list());
+    const replicationFactors = replicationFactorsOf(buckets.list());
     const scopes: RoundScope[] = [];
     for (let partition = 0; partition < ring.record.partitions; partition++) {
-      for (const n of replicaNumbers)
+      for (const n of replicationFactors)
         if (ring.firstPrimary(partition, n) === self) scopes.push({ partition, n });
     }
     return scopes;

@@ -114,8 +114,9 @@ export class CollectionParticipant {
   /** Says which rounds this node knows to be closed, and which actors may still mint here. `EraSync` asks this. */
   async #erasAndLivingActors(): Promise<CollectionResult> {
     const { store, cluster, eraSync } = this.#parts;
-    // The answer promises that these eras include every round that this node has closed under an earlier epoch. So the
-    // epoch is read first: a node that has this ring takes part in no round of an older one.
+    // The answer promises that its eras include every round that this node has closed under an earlier epoch. So the
+    // epoch is read before the eras. In the other order, the node could close a round and install the next ring in
+    // between, and would answer with the new epoch but without that round.
     const epoch = cluster.hasRing ? cluster.ring.record.epoch : 0;
     const knowledge = knowledgeToWire(await eraSync.knowledge());
     const actors = (await store.stats()).flatMap(({ actor }) => actor ?? []);

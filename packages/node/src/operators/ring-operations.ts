@@ -113,7 +113,7 @@ export class RingOperations {
     const decide = (record: RingRecord): ChangeVerdict => {
       seenEpoch ||= record.epoch;
       if (record.change?.id === id) firstRecord = record;
-      else if (mayHaveComeAndGone(record, seenEpoch)) return refusedAsMovedOn(record, seenEpoch);
+      else if (mayHaveBeenAborted(record, seenEpoch)) return refusedAsMovedOn(record, seenEpoch);
       const verdict = this.#firstStep(record, asked, request);
       if (verdict.type === "accepted") firstRecord = verdict.record;
       return verdict;
@@ -284,7 +284,7 @@ export function forcedTwice(rivals: readonly NodeId[]): Failure {
  * epoch each. The change must not begin again under the same id, or nodes would count their copies from before the
  * abort.
  */
-function mayHaveComeAndGone({ epoch }: RingRecord, seenEpoch: number): boolean {
+function mayHaveBeenAborted({ epoch }: RingRecord, seenEpoch: number): boolean {
   return epoch >= seenEpoch + 2;
 }
 

@@ -8,7 +8,7 @@ import {
 } from "@coterie/anti-entropy";
 import type { NodeId } from "@coterie/core";
 import { Error_Code, type RepairState, RepairStateSchema } from "@coterie/wire";
-import { replicaNumbersOf } from "../buckets/bucket-rules.ts";
+import { replicationFactorsOf } from "../buckets/bucket-rules.ts";
 import type { Buckets } from "../buckets/buckets.ts";
 import type { Cluster } from "../cluster/cluster.ts";
 import type { NodeEvent } from "../node-event.ts";
@@ -124,7 +124,7 @@ export class ReplicaComparison {
   #comparisons(partition: number, all: boolean): Comparison[] {
     const { self, cluster, buckets } = this.#parts;
     const comparisons: Comparison[] = [];
-    for (const n of replicaNumbersOf(buckets.list())) {
+    for (const n of replicationFactorsOf(buckets.list())) {
       // Only replicas that answer reads. Until the ring has switched, the ring change copies what a gainer lacks.
       const replicas = cluster.ring.readGroups(partition, n).flat();
       if (!replicas.includes(self)) continue;

@@ -209,14 +209,14 @@ export class ClusterReplicas implements Replicas {
     const asFallback = options.hintFor !== undefined;
     const held = await this.read(to, row, "causality", bucket, { ...options, asFallback });
     if (held.type !== "row") return held;
-    let have = clockOf(held.versions);
+    let have = seenDotsOf(held.versions);
     for (let sent = 0; ; sent++) {
       const part = partOfVersions(versions, have, ROOM_BYTES);
       const merged = await this.#mergeAtPeer(to, row, part.versions, options);
       if (merged.type === "refused" && sent > 0) return { type: "lost", reason: merged.detail };
       if (merged.type === "notSent" && sent > 0) return { type: "lost", reason: merged.reason };
       if (merged.type !== "durable" || !part.more) return merged;
-      have = have.join(clockOf(causalityOf(part.versions)));
+      have = have.join(seenDotsOf(causalityOf(part.versions)));
     }
   }
 
@@ -338,7 +338,7 @@ const NOT_SENT: ReplicaWrite = { type: "notSent", reason: "the write was refused
 const NOTHING = new Uint8Array(0);
 
 /** The clock in a replica's answer without values. Undefined means that the replica has no such row. */
-function clockOf(causality: Uint8Array | undefined): IntervalClock {
+function seenDotsOf(causality: Uint8Array | undefined): IntervalClock {
   return causality === undefined ? IntervalClock.EMPTY : decodeCausality(causality).context;
 }
 

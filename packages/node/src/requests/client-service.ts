@@ -95,6 +95,8 @@ export interface ClientLimits {
  *
  * A client's request passes `#serve`, `#admit`, `#checkAndResolve` and `#dispatch`. Then `RequestRouter` finds the
  * coordinator, which may be another node. That one gets the request at `coordinateForwarded`, and goes on at `#admit`.
+ *
+ * The argument `traceparent` names the span of a client that records a trace.
  */
 export class ClientService {
   readonly #parts: ClientServiceParts;
@@ -106,7 +108,6 @@ export class ClientService {
     this.#resolver = new TargetResolver(parts);
   }
 
-  /** Stores a value. In all these methods, `traceparent` names the span of a client that records a trace. */
   put(request: PutRequest, traceparent?: string): Promise<PutResponse | Failure> {
     return this.#serve("put", request, traceparent);
   }

@@ -61,8 +61,8 @@ export function write(
  *    all other primaries in parallel.
  * 3. The fan-out calls `onReply` for each answer. When W nodes have the write on disk, `#succeed` answers the caller.
  *
- * The methods stand in this order. Failures, ring changes and wrong clocks come last, and can be skipped on a first
- * reading. If no primary can be reached, a fallback runs the same steps with hints in place of rows.
+ * The methods stand in this order, and a first reading can end at `#answer`. After it come hints, failures, ring
+ * changes and wrong clocks. If no primary can be reached, a fallback runs the same steps with hints in place of rows.
  *
  * It is a class with callbacks, and not an `async` function, because replies, the deadline and a new ring can come in
  * any order.
@@ -154,7 +154,7 @@ class WriteFlow implements TimedRequest, WriteFanOutListener, OutdoneWrite {
   #onStaged(staged: MintStaged, durable: Promise<ReplicaWrite>): void {
     if (staged.type === "minted") {
       this.#minted = staged;
-      this.#fanOut.replicate(staged, this.#onceCommitted(wasStoredBefore(staged), durable));
+      this.#fanOut.replicate(staged, this.#trackOwnCommit(wasStoredBefore(staged), durable));
     } else {
       this.#onNotMinted(staged);
     }
@@ -216,13 +216,14 @@ class WriteFlow implements TimedRequest, WriteFanOutListener, OutdoneWrite {
   }
 
   /**
-   * Waits for this node's own commit. A commit that fails normally counts as `refused`: the write is not stored here.
-   * In two cases it counts as `lost`, because the write may be stored all the same:
+   * Lists the write in `uncommittedWrites` until this node's own commit has ended, and returns how it ended. A commit
+   * that fails normally counts as `refused`: the write is not stored here. In two cases it counts as `lost`, because
+   * the write may be stored all the same:
    * - An earlier attempt of this write had stored it.
    * - Another write has spread it. Say that A and then B are staged for one row. B sends the whole row to the other
    *   primaries, with A in it. They may now have A, even if this commit fails and they refuse the copies of A.
    */
-  #onceCommitted(isStoredBefore: boolean, durable: Promise<ReplicaWrite>): Promise<ReplicaWrite> {
+  #trackOwnCommit(isStoredBefore: boolean, durable: Promise<ReplicaWrite>): Promise<ReplicaWrite> {
     const { uncommittedWrites } = this.#tools;
     const uncommitted = uncommittedWrites.enter(this.#request.row);
     const onReply = (reply: ReplicaWrite): ReplicaWrite => {

@@ -81,8 +81,9 @@ export class EraGuard {
   }
 
   /**
-   * A gainer takes over `swept` of its source as well, because the rows that it copies belong to that era. This is safe
-   * only in `joining`, in which no round is closed.
+   * A gainer takes over `swept` of its source as well, because the rows that it copies belong to that era. So it gets
+   * the number without the checks of a sweep. That is allowed only in `joining`, because no round runs during a ring
+   * change.
    */
   #adoptAsGainer(
     transaction: OrderedTransaction,

@@ -36,7 +36,7 @@ export type CollectableRow = DeletableRow | FoldableRow;
 
 interface RowAtVote {
   readonly row: RowKey;
-  /** The row's clocks (`causalityOf`) when the primaries voted. If they have changed, the row stays as it is. */
+  /** The row's causality (`causalityOf`) when the primaries voted. If it has changed, the row stays as it is. */
   readonly causality: Uint8Array;
 }
 
@@ -142,7 +142,7 @@ export type CollectionAnswer =
       readonly era: Era;
       /** This node may lack data of the partition, so its vote does not count. */
       readonly recovering: boolean;
-      /** The actor that mints at this node now. It names the process. */
+      /** The actor that mints at this node now. Another one at the sweep shows a restart or a failed commit. */
       readonly actor: ActorId | undefined;
     }
   | Refused;

@@ -40,7 +40,7 @@ export const WRONG_ERA = "collected";
 export interface Refused {
   readonly type: "refused";
   readonly reason: RefusalReason;
-  /** A sentence. */
+  /** The cause in words, for error messages and the log. */
   readonly detail: string;
   /** The epoch of the shard's ring; 0 if it has none. */
   readonly epoch: number;

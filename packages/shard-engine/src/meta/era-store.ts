@@ -67,6 +67,7 @@ export class EraStore {
    */
   voidRound(transaction: OrderedTransaction, partition: number): void {
     const { era, roundId } = this.#currentOf(partition);
+    // Stores the same era without the id of its round.
     if (roundId !== NO_ROUND) this.stage(transaction, partition, era);
   }
 

@@ -33,9 +33,12 @@ export function partitionIfPrimary(meta: ShardMeta, command: RowCommand): number
 export function ringOfEpoch(meta: ShardMeta, epoch: number): ShardRing | Refused {
   const { shardRing } = meta;
   if (shardRing !== undefined && meta.epoch === epoch) return shardRing;
-  return refused("epoch", `the command is for epoch ${epoch}, and this shard ${having(meta)}`);
+  return refused(
+    "epoch",
+    `the command is for epoch ${epoch}, and this shard ${describeOwnRing(meta)}`,
+  );
 }
 
-function having({ epoch }: ShardMeta): string {
+function describeOwnRing({ epoch }: ShardMeta): string {
   return epoch === 0 ? "has no ring yet" : `has the ring of epoch ${epoch}`;
 }

@@ -121,8 +121,7 @@ function addVersion(
 ): RowUpdate | Refused {
   let replaced = seen;
   const { siblings } = row?.set ?? EMPTY_VERSIONS;
-  // If the row is full, the write also replaces tombstones and expired values. Only if that is not enough is it
-  // refused.
+  // If the row is full, the write also replaces tombstones and expired values. It is refused if that is not enough.
   if (siblingLimitRefusal(command, siblings, seen.context, limits) !== undefined) {
     replaced = seenWithDeadSiblings(seen, siblings, hybridClock);
     const tooMuch = siblingLimitRefusal(command, siblings, replaced.context, limits);
@@ -209,7 +208,8 @@ function seenWithDeadSiblings(
   hybridClock: HybridClock,
 ): Seen {
   const dead = siblings.filter((each) => each.tombstone || hasExpired(each, hybridClock));
-  // A context with the dots of these siblings. `false`: the client has not retried any of their operations.
+  // A context with the dots of these siblings. The callback says which of their operations the client may send again:
+  // none.
   const covered = coveredEntries(dead, () => false);
   return joinSeen(seen, covered);
 }
@@ -221,9 +221,9 @@ function hasExpired({ expiresAtMs }: Version, hybridClock: HybridClock): boolean
 }
 
 /**
- * Returns the row's version set without its sibling, if the row has a single version and this put replaces it
- * completely: the client has seen that version, and no later version must name it. This is the most frequent put, and
- * no value needs to be decoded. Undefined in all other cases.
+ * The most frequent put replaces the only version of its row. For that put, returns the row's version set without the
+ * version, and decodes no value. Undefined for all other puts, and if the old version was a retry, because its id must
+ * then go into `follows`.
  */
 function setWithoutReplacedVersion(
   { bucket, operationId }: MintCommand,

@@ -45,7 +45,7 @@ const EFFECTS = {
   [WriteEffect.SUPERSEDED]: "superseded",
 } as const;
 const NOTHING = new Uint8Array(0);
-/** The highest number of answers for one read. The answers begin again if the siblings have changed meanwhile. */
+/** A large read comes in several answers, and starts again if the key changes. It takes at most this many. */
 const ANSWERS_MAX = 100;
 
 interface BegunOperation extends Operation {
@@ -70,7 +70,7 @@ export class KvClient {
   readonly #random: Random;
   readonly #timeoutMs: number;
   /** Writes that were sent more than once, so that nodes may have two versions of them (docs/decisions/0012). */
-  readonly #repeated = new RepeatedOperations();
+  readonly #retried = new RepeatedOperations();
   /**
    * For each operation that ended in doubt, the time at which it began. Its retry is sent with that time, so that it
    * does not seem later than what others have written since (docs/decisions/0027).
@@ -117,7 +117,7 @@ export class KvClient {
     const r = options.r ?? 0;
     const monotonic = options.monotonic ?? false;
     const { key: bytes, level, strict } = keyFields;
-    const attemptedAgain = this.#attemptedAgain(bucket, bytes);
+    const attemptedAgain = this.#retriedWritesOf(bucket, bytes);
     const { primaries, preferenceList, timeoutMs, signal } = this.#routing(bucket, bytes, options);
     const untilMs = this.#sender.monotonicMs + timeoutMs;
     let siblings: readonly Sibling[] = [];
@@ -280,7 +280,7 @@ export class KvClient {
       ...(options.operationId !== undefined && {
         operationId: operationOf(options, this.#random).bytes,
       }),
-      attemptedAgain: this.#attemptedAgain(bucket, keyFields.key),
+      attemptedAgain: this.#retriedWritesOf(bucket, keyFields.key),
     };
     const { body } = await this.#sender.perform({
       ...this.#routing(bucket, keyFields.key, options),
@@ -377,8 +377,8 @@ export class KvClient {
   }
 
   /**
-   * Sends a write. If it ends in doubt, it is remembered: it may have been carried out and may be retried, so later
-   * writes must name it.
+   * Sends a write. If it ends in doubt, the client remembers its operation id. The write may have been carried out and
+   * may be retried, so later writes of the key list that id in `follows`.
    */
   async #performWrite(
     bucket: string,
@@ -390,7 +390,7 @@ export class KvClient {
       return await this.#sender.perform(request);
     } catch (error) {
       if (error instanceof CoterieError && error.inDoubt) {
-        this.#repeated.doubt(nameOfKey(bucket, key), operation.id);
+        this.#retried.doubt(nameOfKey(bucket, key), operation.id);
         if (operation.begunAtMs > 0) this.#begunAtMs.keep(operation.id, operation.begunAtMs);
       }
       throw error;
@@ -411,7 +411,7 @@ export class KvClient {
     attempts: number,
   ): Written {
     if (attempts > 1 || operation.isGiven || attemptedAgain) {
-      this.#repeated.note(nameOfKey(bucket, key), operation.id, contextOfNode);
+      this.#retried.note(nameOfKey(bucket, key), operation.id, contextOfNode);
     }
     const context = this.#withRetriedWrites(bucket, key, contextOfNode);
     const { id: operationId } = operation;
@@ -428,15 +428,15 @@ export class KvClient {
   }
 
   /** The writes of this key that were sent more than once. The node returns only one version of each. */
-  #attemptedAgain(bucket: string, key: Uint8Array): Uint8Array[] {
-    if (this.#repeated.isEmpty) return [];
-    return this.#repeated.of(nameOfKey(bucket, key));
+  #retriedWritesOf(bucket: string, key: Uint8Array): Uint8Array[] {
+    if (this.#retried.isEmpty) return [];
+    return this.#retried.of(nameOfKey(bucket, key));
   }
 
-  /** Adds the repeated writes of the key to a context, so that the next write replaces every version of them. */
+  /** Adds the retried writes of the key to a context, so that the next write replaces every version of them. */
   #withRetriedWrites(bucket: string, key: Uint8Array, context: Uint8Array): Uint8Array {
-    if (this.#repeated.isEmpty) return context;
-    return this.#repeated.follow(nameOfKey(bucket, key), context);
+    if (this.#retried.isEmpty) return context;
+    return this.#retried.follow(nameOfKey(bucket, key), context);
   }
 
   /** Checks the options, and returns the fields that all requests for a key have. */

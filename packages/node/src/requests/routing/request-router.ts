@@ -157,11 +157,13 @@ export class RequestRouter {
     const fallbacksShare = sloppy ? FALLBACKS_SHARE : 0;
     const forwarded = await forwardToPrimaries(this.#parts, routed, primaries, fallbacksShare);
     const { answer, isInDoubt, isRefusedEverywhere } = forwarded;
+    // Fallbacks cannot help if the request must be routed again under a newer ring, or if every node would refuse it.
     if (!isFailure(answer) || isNotPrimary(answer) || isRefusedEverywhere) return forwarded;
     if (!sloppy) {
       const message = `${answer.message}; ${PRIMARIES_ALONE}`;
       return { answer: { ...answer, message }, isInDoubt };
     }
+    // The primaries are up, but busy. Hints would only bring them the same work later.
     if (answer.code === Error_Code.OVERLOADED) return forwarded;
     const nodes = routed.kind === "get" ? [this.#parts.self] : this.#fallbacks(routed.target);
     const asked = await askFallbacks(this.#parts, { ...routed, isInDoubt }, nodes, (again) =>

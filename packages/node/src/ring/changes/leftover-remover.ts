@@ -15,7 +15,7 @@ import { decodeCausality, subsumes } from "@coterie/versions";
 import type { Obstacle } from "../../background/obstacle.ts";
 import { PassLoop } from "../../background/pass-loop.ts";
 import { bucketOfRow } from "../../buckets/bucket-of-row.ts";
-import { replicaNumbersOf } from "../../buckets/bucket-rules.ts";
+import { replicationFactorsOf } from "../../buckets/bucket-rules.ts";
 import type { Buckets } from "../../buckets/buckets.ts";
 import type { Cluster } from "../../cluster/cluster.ts";
 import type { Peers } from "../../cluster/peers.ts";
@@ -163,8 +163,8 @@ export class LeftoverRemover {
    * placement.
    */
   #placementFingerprint({ phase, owners, next, featureLevel }: RingRecord): string {
-    const replicaNumbers = [...replicaNumbersOf(this.#parts.buckets.list())].sort();
-    return JSON.stringify([phase, owners, next, featureLevel, replicaNumbers]);
+    const replicationFactors = [...replicationFactorsOf(this.#parts.buckets.list())].sort();
+    return JSON.stringify([phase, owners, next, featureLevel, replicationFactors]);
   }
 
   /** Deletes the partition's leftovers if their primaries have them. Returns whether nothing is left. */
@@ -175,7 +175,7 @@ export class LeftoverRemover {
   ): Promise<boolean> {
     const { epoch } = ring.record;
     // If no primary can be reached, nothing need be read.
-    const leftoverNs = [...replicaNumbersOf(this.#parts.buckets.list())].filter((n) =>
+    const leftoverNs = [...replicationFactorsOf(this.#parts.buckets.list())].filter((n) =>
       this.#isLeftover(ring, partition, n),
     );
     const hasNoReachablePrimary = (n: number): boolean =>
@@ -286,10 +286,10 @@ export class LeftoverRemover {
 
   /** The partitions of which this node is not a primary, for some N that is in use. It may never have held them. */
   #foreignPartitions(ring: RingView): number[] {
-    const replicaNumbers = replicaNumbersOf(this.#parts.buckets.list());
+    const replicationFactors = replicationFactorsOf(this.#parts.buckets.list());
     const partitions: number[] = [];
     for (let partition = 0; partition < ring.record.partitions; partition++) {
-      if ([...replicaNumbers].some((n) => this.#isLeftover(ring, partition, n)))
+      if ([...replicationFactors].some((n) => this.#isLeftover(ring, partition, n)))
         partitions.push(partition);
     }
     return partitions;

@@ -178,8 +178,8 @@ export class PartitionCopier {
       if (stillToRead <= 0 || this.#loop.isStopped) break;
       if (isWhole(source) || copiedPartitions.obstacles.has(source)) continue;
       const { recovering, ...rows } = await this.#copy(source, partition);
-      // A recovering source may still have linearizable keys that the others have dropped. So in a cluster with such
-      // keys, it is not noted before it has recovered, or the loss is accepted.
+      // A recovering source may still have linearizable keys that the others have dropped, and a copy would bring them
+      // back. So in a cluster with such keys, the gainer waits until the source has recovered, or the loss is accepted.
       const mustWaitForRecovery = recovering && linearizable !== undefined && !isLossAccepted;
       const copyKeys = () =>
         linearizableCopier.copy(source, partition, { acceptsLoss: recovering });

@@ -40,10 +40,10 @@ export class ClusterRingRegister implements RingRegister {
 
   async newestRecord(): Promise<NewestRecord> {
     const { ringRegisterClient, installedRing } = this.#parts;
-    const now = await ringRegisterClient.read(REGISTER_TIMEOUT_MS);
-    if (now.type === "failed" || now.type === "inDoubt") return readFailure(now.detail);
+    const current = await ringRegisterClient.read(REGISTER_TIMEOUT_MS);
+    if (current.type === "failed" || current.type === "inDoubt") return readFailure(current.detail);
     await installedRing.untilInstalled();
-    return { type: "ok", record: now.value.record };
+    return { type: "ok", record: current.value.record };
   }
 
   /**
@@ -55,32 +55,32 @@ export class ClusterRingRegister implements RingRegister {
   ): Promise<ReplaceOutcome> {
     const { ringRegisterClient, installedRing } = this.#parts;
     for (let tries = 0; tries < TRIES; tries++) {
-      const now = await ringRegisterClient.read(REGISTER_TIMEOUT_MS);
-      if (now.type === "failed" || now.type === "inDoubt") {
-        return readFailure(now.detail);
+      const current = await ringRegisterClient.read(REGISTER_TIMEOUT_MS);
+      if (current.type === "failed" || current.type === "inDoubt") {
+        return readFailure(current.detail);
       }
-      const verdict = decide(now.value.record);
+      const verdict = decide(current.value.record);
       if (verdict.type === "refused") {
         // The caller may look for the reason in the ring that is in force here.
         await installedRing.untilInstalled();
         return verdict;
       }
       const { record } = verdict;
-      const acceptors = this.#acceptorsOf(record, now.value);
+      const acceptors = this.#acceptorsOf(record, current.value);
       const isOwner = (id: NodeId): boolean => record.owners.some((owner) => owner.id === id);
-      const unmet = record.next.find(({ id }) => !acceptors.has(id) && !isOwner(id));
-      if (unmet !== undefined) {
+      const unknownJoiner = record.next.find(({ id }) => !acceptors.has(id) && !isOwner(id));
+      if (unknownJoiner !== undefined) {
         return {
           type: "failed",
-          reason: `${unmet.id} is not a known member: start it and try again`,
+          reason: `${unknownJoiner.id} is not a known member: start it and try again`,
         };
       }
-      const missing = neverStarted(now.value.record, record, acceptors);
+      const missing = neverStarted(current.value.record, record, acceptors);
       if (missing.length > 0) {
         return { type: "failed", reason: whyNeverStarted(missing) };
       }
       const swap = await ringRegisterClient.swap(
-        now.value,
+        current.value,
         { record, acceptors },
         REGISTER_TIMEOUT_MS,
       );
@@ -121,7 +121,7 @@ export class ClusterRingRegister implements RingRegister {
 
   /**
    * The acceptors of all owners. An owner that has none yet gets one if it is alive. An acceptor is replaced only while
-   * its owner is connected. Of an owner that is away, this node may remember an older acceptor than the register has.
+   * its owner is connected: what this node remembers of a disconnected owner may be older than the register.
    */
   #acceptorsOf({ owners, next }: RingRecord, known: RingRegisterValue): Map<NodeId, string> {
     const { processes, membership, self, installedRing, peers } = this.#parts;

@@ -47,7 +47,7 @@ export class Assignment {
    * If N exceeds the number of zones by d, then d replicas may be in zones that the partition already has, from the
    * first replica on. This selects the same owners as a walk over new zones, followed by a second walk for the rest.
    */
-  admits(partition: number, loser: number, owner: number): boolean {
+  mayTake(partition: number, loser: number, owner: number): boolean {
     if (this.holds(owner, partition)) return false;
     if (loser === NOBODY && this.isComplete(partition)) return false;
     return this.#repeatsWith(partition, loser, owner) <= this.#bounds.zoneRepeats;
@@ -55,7 +55,7 @@ export class Assignment {
 
   /** Gives `partition` to `owner` instead of `loser`, or as a further replica if `loser` is `NOBODY`. */
   put(partition: number, loser: number, owner: number): void {
-    assert(this.admits(partition, loser, owner), "a node or a zone holds a partition twice");
+    assert(this.mayTake(partition, loser, owner), "a node or a zone holds a partition twice");
     this.#repeats[partition] = this.#repeatsWith(partition, loser, owner);
     const first = partition * this.#bounds.copies;
     let place: number;

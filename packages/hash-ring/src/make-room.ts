@@ -42,7 +42,7 @@ function searchRoom(
   const queue: number[] = [];
   for (let i = 0; i < count; i++) {
     const owner = orders[needy * count + i]!;
-    if (!assignment.admits(needy, NOBODY, owner)) continue;
+    if (!assignment.mayTake(needy, NOBODY, owner)) continue;
     reachedBy.set(owner, { partition: needy, from: NOBODY });
     queue.push(owner);
   }
@@ -51,7 +51,7 @@ function searchRoom(
       if (!assignment.holds(from, partition)) continue;
       for (let i = 0; i < count; i++) {
         const owner = orders[partition * count + i]!;
-        if (reachedBy.has(owner) || !assignment.admits(partition, from, owner)) continue;
+        if (reachedBy.has(owner) || !assignment.mayTake(partition, from, owner)) continue;
         reachedBy.set(owner, { partition, from });
         if (!assignment.isFull(owner)) return owner;
         queue.push(owner);

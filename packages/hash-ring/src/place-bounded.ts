@@ -14,7 +14,7 @@ export function placeBounded(orders: Uint16Array, bounds: Bounds, partitions: nu
   for (const partition of inHashedOrder(partitions)) {
     for (let i = 0; i < count && !assignment.isComplete(partition); i++) {
       const owner = orders[partition * count + i]!;
-      if (assignment.isFull(owner) || !assignment.admits(partition, NOBODY, owner)) continue;
+      if (assignment.isFull(owner) || !assignment.mayTake(partition, NOBODY, owner)) continue;
       assignment.put(partition, NOBODY, owner);
     }
     while (!assignment.isComplete(partition)) makeRoom(assignment, orders, partition, partitions);

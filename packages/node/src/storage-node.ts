@@ -54,7 +54,7 @@ interface Background {
  *
  * `buildNodeNetwork`, `buildNodeHealth`, `buildNodeReplication`, `buildNodeLinearizableKeys` and `buildNodeServices`
  * make its parts, in this order. Each part comes after those that it uses. Where an earlier one has to tell a later one
- * something, `connect` links the two.
+ * something, `connectCallbacks` links the two.
  */
 export class StorageNode {
   /**

@@ -83,7 +83,7 @@ export class Circuit {
   }
 
   /** Whether a call may be sent. If the circuit is not closed, this call is the probe. */
-  admit(monotonicMs: number): boolean {
+  tryCall(monotonicMs: number): boolean {
     if (this.refuses(monotonicMs)) return false;
     if (this.#state !== "closed") {
       this.#probeAtMs = monotonicMs + this.#limits.probeMs;

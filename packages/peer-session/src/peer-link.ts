@@ -165,7 +165,7 @@ export class PeerLink<Hello, Call extends AnyCall, Reply extends AnyReply, Their
     const { failFast = false } = this.#options;
     if (this.#state === "idle" || (failFast && this.#state === "down")) this.#dial();
     const monotonicMs = this.#options.clock.monotonicMs();
-    if (!urgent && this.#circuit?.admit(monotonicMs) === false) {
+    if (!urgent && this.#circuit?.tryCall(monotonicMs) === false) {
       return Promise.resolve({ type: "notSent", reason: this.#whyRefused() });
     }
     const leftMs = Math.min(timeoutMs, TIMEOUT_MS_MAX);

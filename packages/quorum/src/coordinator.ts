@@ -5,8 +5,9 @@ import { ReadRepair, type ReadRepairOptions } from "./read/read-repair.ts";
 import { SharedReads } from "./read/shared-reads.ts";
 import type { Ports, Replicas } from "./replicas.ts";
 import { RequestTimers } from "./request-timers.ts";
+import { requiredCount } from "./required-count.ts";
 import { UncommittedWrites } from "./write/uncommitted-writes.ts";
-import { type WriteRequest, type WriteTools, write } from "./write/write-flow.ts";
+import { WriteFlow, type WriteRequest, type WriteTools } from "./write/write-flow.ts";
 
 /** What an operator may tune; every number has a default. */
 export interface CoordinatorOptions {
@@ -55,11 +56,19 @@ export class Coordinator {
   }
 
   /**
-   * Writes a value, a tombstone for a delete, or changes of a data type. Always resolves by the request's deadline.
+   * Writes a value, a tombstone for a delete, or changes of a data type. Resolves when W nodes have it on disk, when
+   * that has become impossible, or at the deadline. Copies that are still on their way then go on, until
+   * `replicationTimeoutMs` after the start, or the deadline if that is later.
+   *
    * `replicas` takes the place of the port for this request, for example to observe its calls.
    */
   write(request: WriteRequest, replicas?: Replicas): Promise<WriteOutcome> {
-    return write(this.#portsWith(replicas), this.#tools, request);
+    const required = requiredCount("w", request.consistency, request.bucket);
+    if (required.type === "invalid") return Promise.resolve(required);
+    const ports = this.#portsWith(replicas);
+    return new Promise((resolve) =>
+      new WriteFlow(ports, this.#tools, request, required.count, resolve).begin(),
+    );
   }
 
   /**

@@ -46,12 +46,8 @@ export class QuorumTally {
   constructor(shape: QuorumShape) {
     this.#shape = shape;
     const { groups } = shape;
-    // Usually there is one group. Every request runs this code, and a literal is faster than `map`.
-    this.#received = groups.length === 1 ? [0] : groups.map(() => 0);
-    this.#open =
-      groups.length === 1
-        ? [openIn(groups[0]!, shape)]
-        : groups.map((group) => openIn(group, shape));
+    this.#received = groups.map(() => 0);
+    this.#open = groups.map((group) => openIn(group, shape));
     this.#outcome = this.#evaluate();
   }
 

@@ -187,9 +187,9 @@ function ownersAfter(owners: readonly Owner[], request: ChangeRequest): readonly
       return byId(
         owners.map((owner) => {
           const by = pairs.find(({ old }) => old === owner.id)?.by;
-          // The new owner takes the seat of the old one, so only that owner's data moves. That seat is `owner.seat`,
-          // which the spread brings if there is one, and otherwise the old id.
-          return by === undefined ? owner : { seat: owner.id, ...owner, id: by };
+          // The new owner takes the seat of the old one, so only that owner's data moves. An owner without a `seat`
+          // sits at its own id.
+          return by === undefined ? owner : { ...owner, id: by, seat: owner.seat ?? owner.id };
         }),
       );
     }

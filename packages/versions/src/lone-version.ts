@@ -18,9 +18,9 @@ const PLAIN = 3 | TOMBSTONE | EXPIRES;
 
 /**
  * Decodes a set that has one version, which was sent once and has no twin, no followed operations and no time beside
- * its stamp. Most keys have such a set. Undefined for all other sets. Use `decodeVersions` for these. It takes a third
- * of the time, because it skips the clock, the dot and the operation id, which readers do not get. The bytes must have
- * been checked before.
+ * its stamp. Undefined for all other sets. The bytes must have been checked before.
+ *
+ * @deprecated Use `decodeVersions`, which reads every set.
  */
 export function loneVersionOf(encoded: Uint8Array): LoneVersion | undefined {
   const reader = new ByteReader(encoded);

@@ -71,7 +71,17 @@ export class ClusterBackup {
 
   constructor(parts: ClusterBackupParts) {
     this.#parts = parts;
-    this.#merged = new MergedRows({ ...parts, pages: new ReplicaPages(parts) });
+    const { self, timers, cluster, buckets, peers, emptyPartitions } = parts;
+    const pages = new ReplicaPages(parts);
+    this.#merged = new MergedRows({
+      self,
+      timers,
+      cluster,
+      buckets,
+      peers,
+      pages,
+      emptyPartitions,
+    });
     this.#restored = new RestoredRows(parts);
     this.#linearizable = new LinearizableRows(parts);
   }

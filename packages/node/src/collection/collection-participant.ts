@@ -6,7 +6,7 @@ import type { Cluster } from "../cluster/cluster.ts";
 import type { NodeStore } from "../storage/node-store.ts";
 import { type CollectionRequest, collectionRequestOf } from "../wire/collection-call.ts";
 import { eraField } from "../wire/era.ts";
-import { type NodeRefusal, refusalToWire } from "../wire/refusal.ts";
+import { type PeerRefusal, refusalToWire } from "../wire/refusal.ts";
 import { type EraSync, knowledgeToWire } from "./era-sync.ts";
 
 export interface CollectionParticipantParts {
@@ -125,7 +125,7 @@ export class CollectionParticipant {
     return create(CollectionResultSchema, { epoch, eras, actors, ...knowledge });
   }
 
-  #refused(refused: NodeRefusal, partition: number): CollectionResult {
+  #refused(refused: PeerRefusal, partition: number): CollectionResult {
     const era = eraField(this.#parts.store.eraOf(partition));
     return create(CollectionResultSchema, { ...refusalToWire(refused), ...era });
   }

@@ -119,9 +119,21 @@ export class OperatorService {
 
   constructor(parts: OperatorServiceParts) {
     this.#parts = parts;
-    const asking = { ...parts, status: () => this.status() };
-    this.rings = new RingOperations(asking);
-    this.upgrades = new UpgradeOperations(asking);
+    const { self, cluster, readiness, buckets, membership, peers, ringRegister, reportPoller } =
+      parts;
+    const status = () => this.status();
+    this.rings = new RingOperations({
+      self,
+      cluster,
+      readiness,
+      buckets,
+      membership,
+      peers,
+      ringRegister,
+      reportPoller,
+      status,
+    });
+    this.upgrades = new UpgradeOperations({ cluster, ringRegister, status });
     this.repairs = parts.repairs;
     this.clusterBackup = parts.clusterBackup;
     this.logLevels = parts.logLevels;

@@ -34,7 +34,7 @@ import type { Cluster } from "../cluster/cluster.ts";
 import type { NodeStore } from "../storage/node-store.ts";
 import { eraFromWire, eraToWire } from "../wire/era.ts";
 import { ROOM_BYTES } from "../wire/message-room.ts";
-import { NO_EPOCH, type NodeRefusal, refusalToWire } from "../wire/refusal.ts";
+import { NO_EPOCH, type PeerRefusal, refusalToWire } from "../wire/refusal.ts";
 import { isOutdone, mayRestamp } from "./outdone.ts";
 
 export interface RowServiceParts {
@@ -158,7 +158,7 @@ function unknownBucket(detail: string): ReplicaRefused {
   return { type: "refused", reason: "bucket", epoch: NO_EPOCH, detail };
 }
 
-function mergeRefused(id: number, refused: NodeRefusal): PeerReply {
+function mergeRefused(id: number, refused: PeerRefusal): PeerReply {
   const value = create(MergeRowResultSchema, refusalToWire(refused));
   return mergeReplyOf(id, value);
 }

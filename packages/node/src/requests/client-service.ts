@@ -93,8 +93,9 @@ export interface ClientLimits {
 /**
  * Serves clients' requests. Any node takes any request. Methods never throw: an error is returned as a `Failure`.
  *
- * A client's request passes `#serve`, `#admit`, `#checkAndResolve` and `#dispatch`. Then `RequestRouter` finds the
- * coordinator, which may be another node. That one gets the request at `coordinateForwarded`, and goes on at `#admit`.
+ * A client's request passes `#serve`, `#runWithinLimits`, `#checkAndResolve` and `#dispatch`. Then `RequestRouter`
+ * finds the coordinator, which may be another node. That one gets the request at `coordinateForwarded`, and goes on at
+ * `#runWithinLimits`.
  *
  * The argument `traceparent` names the span of a client that records a trace.
  */
@@ -133,7 +134,9 @@ export class ClientService {
   ): Promise<AnswerOf<Kind> | Failure> {
     const level = levelOf(request);
     const span = this.#beginSpan(kind, level, request, traceparent);
-    return this.#observe(kind, level, span, () => this.#admit(kind, request, undefined, span));
+    return this.#observe(kind, level, span, () =>
+      this.#runWithinLimits(kind, request, undefined, span),
+    );
   }
 
   /** Coordinates a request that another node has forwarded, or refuses it. */
@@ -143,7 +146,7 @@ export class ClientService {
     forwarded: ForwardingFacts,
   ): Promise<AnswerOf<Kind> | Failure> {
     const span = this.#beginSpan(kind, levelOf(request), request, forwarded.traceparent, true);
-    const answer = this.#admit(kind, request, forwarded, span);
+    const answer = this.#runWithinLimits(kind, request, forwarded, span);
     return span === undefined ? answer : endRequest(span, answer);
   }
 
@@ -151,7 +154,7 @@ export class ClientService {
    * Refuses a request whose value is too large, or for which the node has no room. `forwarded`: set if it comes from
    * another node, which has checked its size.
    */
-  #admit<Kind extends RequestKind>(
+  #runWithinLimits<Kind extends RequestKind>(
     kind: Kind,
     request: RequestOf<Kind>,
     forwarded: ForwardingFacts | undefined,

@@ -116,26 +116,19 @@ export class CoordinatorAdapter {
     $typeName: Name,
     request: PutRequest | DeleteRequest | UpdateRequest,
     { row, bucket, deadlineMs, era, mayBeFallback, span }: RequestTarget,
-    { tombstone, encoding, expiresAtMs, value, isUpdate }: Content,
+    content: Content,
   ): Promise<WriteResponse<Name> | Failure> {
     const consistency = consistencyOf(request.w, request.level, request.strict);
     const keyToken = tokenOf(row);
     const seen = seenBy(request.context, keyToken);
     if ("whyInvalid" in seen) return Promise.resolve(invalidRequest(seen.whyInvalid));
-    // The fields are listed, because a spread is slower and this runs for every write.
     const write: WriteRequest = {
+      ...content,
+      ...seen,
       row,
       bucket,
       deadlineMs,
       era,
-      tombstone,
-      encoding,
-      expiresAtMs,
-      value,
-      isUpdate,
-      context: seen.context,
-      contextStamp: seen.contextStamp,
-      follows: seen.follows,
       consistency,
       operationId: toHex(request.operationId),
       retry: request.retry,

@@ -85,8 +85,10 @@ export async function introduce(seeds: readonly string[], parts: AskToJoinParts)
   const timer = parts.timers.after(INTRODUCE_TIMEOUT_MS, () => {
     over = true;
   });
+  const { birth, address, cluster, peers, timers, onEvent } = parts;
+  const isStopped = (): boolean => over || parts.isStopped();
   try {
-    await askToJoin(() => others, { ...parts, isStopped: () => over || parts.isStopped() });
+    await askToJoin(() => others, { birth, address, cluster, peers, timers, onEvent, isStopped });
   } catch (error) {
     if (!(error instanceof JoinRefused)) throw error;
     const hellos = await Promise.all(

@@ -184,10 +184,14 @@ export class NodeStart {
           "this data directory was restored, and does not know where the members of its cluster are: give --join ADDR,…; for a cluster of its own, restore it with --new-cluster",
         );
       }
-      const self = this.#parts.birth.nodeId;
+      const { birth, cluster, peers, clock, timers } = this.#parts;
       const objection = await askForObjection(members, owners, {
-        ...this.#parts,
-        self,
+        self: birth.nodeId,
+        cluster,
+        peers,
+        clock,
+        timers,
+        isStopped,
         onWaiting: (reason) => this.#wait(reason),
       });
       if (isStopped()) return;

@@ -3,7 +3,7 @@ import { NOT_PRIMARY, WRONG_ERA } from "@coterie/shard-engine";
 import { Refusal } from "@coterie/wire";
 
 /** Why this node refuses a call of another node. */
-export interface NodeRefusal extends Pick<ReplicaRefused, "epoch" | "detail"> {
+export interface PeerRefusal extends Pick<ReplicaRefused, "epoch" | "detail"> {
   /**
    * The reason of a replica, or one of these:
    * - `keepsNoHints`: it does not know yet which collection rounds were closed.
@@ -26,7 +26,7 @@ const OWN_NUMBERS = {
 } as const;
 
 /** Each other reason is sent with the number that makes the caller do the right thing. `detail` says what it is. */
-const NUMBERS: Readonly<Record<NodeRefusal["reason"], Refusal>> = {
+const NUMBERS: Readonly<Record<PeerRefusal["reason"], Refusal>> = {
   ...OWN_NUMBERS,
   keepsNoHints: Refusal.RECOVERING,
   leftovers: Refusal.HINTS,
@@ -52,7 +52,7 @@ interface WireRefusal {
   detail: string;
 }
 
-export function refusalToWire({ reason, epoch, detail }: NodeRefusal): WireRefusal {
+export function refusalToWire({ reason, epoch, detail }: PeerRefusal): WireRefusal {
   return { refusal: NUMBERS[reason], epoch, detail };
 }
 

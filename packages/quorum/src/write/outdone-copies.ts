@@ -1,6 +1,7 @@
 import { CLOCK_DIFFERENCE_MS_MAX, type NodeId } from "@coterie/core";
 import type { HlcStamp } from "@coterie/hybrid-clock";
-import { highestStampAt } from "./highest-stamp-at.ts";
+import { decodeVersions, highestStamp } from "@coterie/versions";
+import type { RowTarget } from "./renew-copy.ts";
 import type { WriteFanOut } from "./write-fan-out.ts";
 
 /** The write that `OutdoneCopies` sees to. */
@@ -64,5 +65,19 @@ export class OutdoneCopies {
     this.#restampedFor = [...this.#restampedFor, node];
     this.#write.restamp(above);
     return true;
+  }
+}
+
+/** Returns the highest stamp in another replica's row. Undefined if it cannot be read. Never rejects. */
+async function highestStampAt(
+  { replicas, row, bucket, placement: { epoch }, deadlineMs }: RowTarget,
+  node: NodeId,
+): Promise<HlcStamp | undefined> {
+  try {
+    const held = await replicas.read(node, row, "versions", bucket, { epoch, deadlineMs });
+    const isRow = held.type === "row" && held.versions !== undefined;
+    return isRow ? highestStamp(decodeVersions(held.versions!)) : undefined;
+  } catch {
+    return undefined;
   }
 }

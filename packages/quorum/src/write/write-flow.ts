@@ -13,7 +13,7 @@ import { receiptOf } from "../receipt.ts";
 import { reasonOf } from "../replica-failure.ts";
 import type { LocalMint, MintStaged, Ports, ReplicaWrite } from "../replicas.ts";
 import type { RequestTimers, TimedRequest } from "../request-timers.ts";
-import { type Consistency, requiredCount } from "../required-count.ts";
+import type { Consistency } from "../required-count.ts";
 import { OutdoneCopies, type OutdoneWrite } from "./outdone-copies.ts";
 import type { UncommittedWrites } from "./uncommitted-writes.ts";
 import { WriteFanOut, type WriteFanOutListener } from "./write-fan-out.ts";
@@ -38,24 +38,7 @@ export interface WriteTools {
 }
 
 /**
- * Carries out one write (Dynamo §4.5). The promise resolves when W nodes have it on disk, when that has become
- * impossible, or at the deadline. Copies that are still on their way then go on, until `replicationTimeoutMs` after the
- * start, or the deadline if that is later.
- */
-export function write(
-  ports: Ports,
-  tools: WriteTools,
-  request: WriteRequest,
-): Promise<WriteOutcome> {
-  const required = requiredCount("w", request.consistency, request.bucket);
-  if (required.type === "invalid") return Promise.resolve(required);
-  return new Promise((resolve) =>
-    new WriteFlow(ports, tools, request, required.count, resolve).begin(),
-  );
-}
-
-/**
- * One write at its coordinator. The usual way:
+ * One write at its coordinator (Dynamo §4.5). The usual way:
  * 1. `#askOwnShard` has this node's shard mint the new version.
  * 2. `#onStaged` gets the row's complete version set, before it is on disk here. `WriteFanOut.replicate` sends it to
  *    all other primaries in parallel.
@@ -67,7 +50,7 @@ export function write(
  * It is a class with callbacks, and not an `async` function, because replies, the deadline and a new ring can come in
  * any order.
  */
-class WriteFlow implements TimedRequest, WriteFanOutListener, OutdoneWrite {
+export class WriteFlow implements TimedRequest, WriteFanOutListener, OutdoneWrite {
   readonly #ports: Ports;
   readonly #tools: WriteTools;
   #request: WriteRequest;

@@ -51,7 +51,7 @@ const CAUSALITY_SHARE = 0.25;
 const LARGE_BYTES = 512;
 
 /**
- * Whether a shard gives this reason to refuse a write only after it has admitted the write's era. Then it may have
+ * Whether a shard gives this reason to refuse a write only after it has accepted the write's era. Then it may have
  * discarded rows before.
  */
 const FOLLOWS_ERA_CHECK: Readonly<Record<RefusalReason, boolean>> = {

@@ -42,9 +42,9 @@ export class HintMinter {
 
   mint(transaction: OrderedTransaction, command: MintCommand): Minted | Refused {
     const { hints, eraStore, eraGuard, hybridClock, limits } = this.#parts;
-    const admitted = hints.admit(transaction, command, eraGuard);
-    if (isRefused(admitted)) return admitted;
-    const { ring, partition } = admitted;
+    const place = hints.placeIfMayKeep(transaction, command, eraGuard);
+    if (isRefused(place)) return place;
+    const { ring, partition } = place;
     const { row, bucket } = command;
     const held = hints.held(transaction, row);
     const stored = held && { ...held, n: bucket.n };

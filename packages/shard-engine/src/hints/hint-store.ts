@@ -94,7 +94,7 @@ export class HintStore {
   }
 
   /** Returns where the row belongs if this node may keep a hint of it now, and otherwise why not. */
-  admit(
+  placeIfMayKeep(
     transaction: OrderedTransaction,
     { epoch, row, era }: Pick<KeepHintCommand, "epoch" | "row" | "era">,
     eraGuard: HintGuard,
@@ -111,8 +111,8 @@ export class HintStore {
   }
 
   keep(transaction: OrderedTransaction, command: KeepHintCommand, eraGuard: HintGuard): Staged {
-    const admitted = this.admit(transaction, command, eraGuard);
-    if (isRefused(admitted)) return admitted;
+    const place = this.placeIfMayKeep(transaction, command, eraGuard);
+    if (isRefused(place)) return place;
     const held = this.held(transaction, command.row);
     const versions =
       held === undefined

@@ -67,8 +67,7 @@ export class EraStore {
    */
   voidRound(transaction: OrderedTransaction, partition: number): void {
     const { era, roundId } = this.#currentOf(partition);
-    // Stores the same era without the id of its round.
-    if (roundId !== NO_ROUND) this.stage(transaction, partition, era);
+    if (roundId !== NO_ROUND) this.stage(transaction, partition, era, NO_ROUND);
   }
 
   /** Called when the transaction has ended. */

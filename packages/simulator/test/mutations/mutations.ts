@@ -216,7 +216,7 @@ export const MUTATIONS: readonly Mutation[] = [
   mutation(
     "W-1 copies are enough",
     edit(
-      "quorum/write/write-flow.js",
+      "quorum/coordinator.js",
       "request, required.count, resolve)",
       "request, required.count - 1, resolve)",
     ),

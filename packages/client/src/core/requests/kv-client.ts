@@ -216,7 +216,7 @@ export class KvClient {
           value: bytes,
           context,
           operationId: operation.bytes,
-          retry: retry || operation.isGiven,
+          retry: retry || operation.isIdFromCaller,
           begunAtMs,
         },
       }),
@@ -247,7 +247,7 @@ export class KvClient {
           timeoutMs,
           context,
           operationId: operation.bytes,
-          retry: retry || operation.isGiven,
+          retry: retry || operation.isIdFromCaller,
           begunAtMs,
         }),
       }),
@@ -325,7 +325,7 @@ export class KvClient {
         value: create(UpdateRequestSchema, {
           ...asked,
           timeoutMs,
-          retry: retry || operation.isGiven,
+          retry: retry || operation.isIdFromCaller,
         }),
       }),
     });
@@ -371,9 +371,9 @@ export class KvClient {
 
   /** Draws the operation id, unless the caller has given one. A retry keeps the time at which its operation began. */
   #beginWrite(options: WriteOptions): BegunOperation {
-    const { id, bytes, isGiven } = operationOf(options, this.#random);
-    const begunAtMs = (isGiven ? this.#begunAtMs.get(id) : undefined) ?? this.#view.nodesMs;
-    return { id, bytes, isGiven, begunAtMs };
+    const { id, bytes, isIdFromCaller } = operationOf(options, this.#random);
+    const begunAtMs = (isIdFromCaller ? this.#begunAtMs.get(id) : undefined) ?? this.#view.nodesMs;
+    return { id, bytes, isIdFromCaller, begunAtMs };
   }
 
   /**
@@ -410,7 +410,7 @@ export class KvClient {
     operation: Operation,
     attempts: number,
   ): Written {
-    if (attempts > 1 || operation.isGiven || attemptedAgain) {
+    if (attempts > 1 || operation.isIdFromCaller || attemptedAgain) {
       this.#retried.note(nameOfKey(bucket, key), operation.id, contextOfNode);
     }
     const context = this.#withRetriedWrites(bucket, key, contextOfNode);
@@ -423,7 +423,7 @@ export class KvClient {
     };
     // After several attempts, the effect would mislead: a node may say `unchanged` because the first attempt of this
     // very call has written the value.
-    const known = operation.isGiven && attempts === 1 ? EFFECTS[effect] : undefined;
+    const known = operation.isIdFromCaller && attempts === 1 ? EFFECTS[effect] : undefined;
     return known === undefined ? written : { ...written, effect: known };
   }
 

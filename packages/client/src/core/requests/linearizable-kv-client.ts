@@ -176,7 +176,7 @@ export class LinearizableKvClient {
     const { fence, ttlMs, ifVersion: asked } = options;
     const expiresAtMs = ttlMs === undefined ? (options.expiresAtMs ?? 0) : sender.wallMs + ttlMs;
     const operation = operationOf(options, random);
-    let condition = operation.isGiven
+    let condition = operation.isIdFromCaller
       ? this.#repeated(nameOfKey(bucket, bytes), operation.id, options)
       : undefined;
     let mayBeDone = condition !== undefined;

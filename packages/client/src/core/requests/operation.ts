@@ -9,14 +9,14 @@ export interface Operation {
   readonly id: string;
   readonly bytes: Uint8Array;
   /** Whether the caller has given the id. */
-  readonly isGiven: boolean;
+  readonly isIdFromCaller: boolean;
 }
 
 /** The id may be that of an earlier call if the caller gives it. */
 export function operationOf({ operationId }: WriteOptions, random: Random): Operation {
   if (operationId === undefined) {
     const bytes = randomBytes(random, 16);
-    return { id: toHex(bytes), bytes, isGiven: false };
+    return { id: toHex(bytes), bytes, isIdFromCaller: false };
   }
   if (!OPERATION_ID.test(operationId)) {
     throw new CoterieError(
@@ -24,5 +24,5 @@ export function operationOf({ operationId }: WriteOptions, random: Random): Oper
       `an operationId is 32 hexadecimal digits, not "${operationId}"`,
     );
   }
-  return { id: operationId.toLowerCase(), bytes: fromHex(operationId)!, isGiven: true };
+  return { id: operationId.toLowerCase(), bytes: fromHex(operationId)!, isIdFromCaller: true };
 }

@@ -1,10 +1,9 @@
-import { spawnSync } from "node:child_process";
-import { mkdirSync, readdirSync, readFileSync, symlinkSync, writeFileSync } from "node:fs";
+import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { afterAll, expect, test } from "vitest";
 import { temporaryDirectory } from "../support/real-cluster.ts";
+import { compileAsUser } from "./user-project.ts";
 
-const root = join(import.meta.dirname, "../..");
 const release = join(import.meta.dirname, "f98fe97");
 /** For each import path, its names. */
 type Exports = Readonly<Record<string, Readonly<Record<string, "value" | "type">>>>;
@@ -14,32 +13,6 @@ type Members = Readonly<Record<string, Readonly<Record<string, readonly string[]
 
 const directory = temporaryDirectory();
 afterAll(() => directory.remove());
-
-/** Returns the compiler's errors for these files, in a project that has our packages installed. */
-function compile(files: Readonly<Record<string, string>>): string {
-  const scope = join(directory.path, "node_modules/@coterie");
-  mkdirSync(scope, { recursive: true });
-  for (const name of readdirSync(join(root, "packages"), { withFileTypes: true })) {
-    if (name.isDirectory()) symlinkSync(join(root, "packages", name.name), join(scope, name.name));
-  }
-  symlinkSync(join(root, "node_modules/@types"), join(directory.path, "node_modules/@types"));
-  const compilerOptions = {
-    ...{ target: "es2023", lib: ["es2023"], module: "nodenext", types: ["node"] },
-    ...{ strict: true, noEmit: true, skipLibCheck: true },
-  };
-  for (const [name, text] of Object.entries(files)) {
-    writeFileSync(join(directory.path, name), text);
-  }
-  const project = { compilerOptions, include: ["*.ts"] };
-  writeFileSync(join(directory.path, "tsconfig.json"), JSON.stringify(project));
-  writeFileSync(join(directory.path, "package.json"), JSON.stringify({ type: "module" }));
-  const tsc = join(root, "node_modules/.bin/tsc");
-  const { stdout, stderr } = spawnSync(tsc, ["-p", directory.path], {
-    cwd: directory.path,
-    encoding: "utf8",
-  });
-  return stdout + stderr;
-}
 
 /** Imports every name as the value or type that it was, and uses the values. */
 function importing(exports: Exports): string {
@@ -82,5 +55,5 @@ test("every name that a package of f98fe97 exported is there, with its members, 
     "members.ts": naming(members),
     "program.ts": program,
   };
-  expect(compile(files)).toBe("");
+  expect(compileAsUser(directory.path, files)).toBe("");
 });

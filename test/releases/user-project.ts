@@ -1,0 +1,32 @@
+import { spawnSync } from "node:child_process";
+import { mkdirSync, readdirSync, symlinkSync, writeFileSync } from "node:fs";
+import { join } from "node:path";
+
+const root = join(import.meta.dirname, "../..");
+
+/**
+ * Makes the empty `directory` a project that has our packages installed, and compiles these files in it. Each `X.ts`
+ * becomes `X.js`. Returns the compiler's errors.
+ */
+export function compileAsUser(directory: string, files: Readonly<Record<string, string>>): string {
+  const scope = join(directory, "node_modules/@coterie");
+  mkdirSync(scope, { recursive: true });
+  for (const name of readdirSync(join(root, "packages"), { withFileTypes: true })) {
+    if (name.isDirectory()) symlinkSync(join(root, "packages", name.name), join(scope, name.name));
+  }
+  symlinkSync(join(root, "node_modules/@types"), join(directory, "node_modules/@types"));
+  const compilerOptions = {
+    ...{ target: "es2023", lib: ["es2023"], module: "nodenext", types: ["node"] },
+    ...{ strict: true, skipLibCheck: true },
+  };
+  for (const [name, text] of Object.entries(files)) writeFileSync(join(directory, name), text);
+  const project = { compilerOptions, include: ["*.ts"] };
+  writeFileSync(join(directory, "tsconfig.json"), JSON.stringify(project));
+  writeFileSync(join(directory, "package.json"), JSON.stringify({ type: "module" }));
+  const tsc = join(root, "node_modules/.bin/tsc");
+  const { stdout, stderr } = spawnSync(tsc, ["-p", directory], {
+    cwd: directory,
+    encoding: "utf8",
+  });
+  return stdout + stderr;
+}

@@ -4,7 +4,7 @@
  */
 export const V8_FLAGS: readonly string[] = [
   // When a process is idle, V8 collects garbage and also drops what it knows about frequently used code. After 20 s
-  // without load, each shard's thread had to compile some hundred functions again. These two flags save 8 % of the CPU
+  // without load, each shard's thread has to compile some hundred functions again. These two flags save 8 % of the CPU
   // for puts.
   "--no-flush-bytecode",
   "--no-memory-reducer",

@@ -1,5 +1,4 @@
-// In version 0.1.0 (commit f98fe97), collection rounds were a part of this package. They have moved to
-// `@coterie/collection`. Programs of that version still find them here, with their old messages.
+// Collection rounds are in `@coterie/collection`. Programs of release 0.1.0 find them here, with their old messages.
 import * as collection from "@coterie/collection";
 import type { NodeId } from "@coterie/core";
 

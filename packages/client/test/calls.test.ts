@@ -310,7 +310,7 @@ test("a client that is asked for more than the cluster does refuses at once what
   const { result, tookMs } = await narrow.outcome(bucket.get("k", { timeoutMs: 1_000 }));
   expect(result).toMatchObject({ code: "OVERLOADED", retryAfterMs: 100 });
   expect(tookMs).toBeLessThanOrEqual(1);
-  // Thousands of them a second, and their stacks took longer than all else.
+  // There are thousands of them a second, and stacks would take longer than all else.
   expect((result as Error).stack).not.toMatch(/^ +at /m);
   // Nothing was made for it before, either.
   let encoded = 0;

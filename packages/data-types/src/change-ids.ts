@@ -8,7 +8,7 @@ const SHARED_DIGITS = 16;
 /** What the id of a change depends on. */
 interface IdentifiedChange {
   readonly type: "write" | "remove";
-  /** Of a write. It matters only if it is a note. */
+  /** The entry of a write. It matters only if it is a note. */
   readonly entry?: Uint8Array;
 }
 

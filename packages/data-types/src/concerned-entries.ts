@@ -21,7 +21,7 @@ interface KnownPlace {
 export class ConcernedEntries implements Concern {
   readonly operations: readonly string[];
   readonly #removed: readonly IntervalClock[];
-  /** Of the elements that are written. Others may have the same tail, which costs only time. */
+  /** The tails of the elements that are written. Others may have the same tail, which costs only time. */
   readonly #tails = new Set<number>();
   /** The places that are written, by their encoded bytes. `true`: all entries there are concerned. */
   readonly #written = new Map<string, boolean>();

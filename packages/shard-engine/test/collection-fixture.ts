@@ -3,7 +3,7 @@ import type { Staged, WriteCommand } from "../src/commands/shard-commands.ts";
 import type { ShardEngine } from "../src/shard-engine.ts";
 import { put, ROW } from "./fixture.ts";
 
-/** Of `ROW` among the 16 of the fixture. */
+/** The partition of `ROW` among the 16 of the fixture. */
 export const PARTITION = ROW[0]! >> 4;
 export const ROUND = "00000000000000aa";
 export const BUCKET = { n: 3, mode: "siblings" } as const;

@@ -7,7 +7,7 @@ const PERIOD_MS = defaultSwimConfig.protocolPeriodMs;
 
 export interface TrafficReport {
   readonly members: number;
-  /** Of one member in one period. */
+  /** The messages and bytes of one member in one period. */
   readonly messages: number;
   readonly bytes: number;
 }

@@ -15,7 +15,7 @@ interface LibraryMethod {
 
 /**
  * Serves methods of a library that is loaded at the first call. Most nodes are never asked for their reflection, and
- * the libraries for it and for health checks took a third of the CPU of a node's start.
+ * the libraries for it and for health checks would take a third of the CPU of a node's start.
  *
  * `methods` says for each path which kind of call it is, in the words of grpc-js.
  */

@@ -31,7 +31,7 @@ export async function closedLoop(
 
 /**
  * Limit for operations that are started together when the loop is late. After them, answers are read. Without the
- * limit, a stall of a fifth of a second led to 10,000 starts in a row, and answers that had arrived were read late.
+ * limit, a stall of a fifth of a second leads to 10,000 starts in a row, and answers that have arrived are read late.
  */
 const STARTED_A_TURN = 2_048;
 

@@ -45,7 +45,7 @@ export interface UndeleterOptions {
  */
 export class Undeleter {
   readonly #options: UndeleterOptions;
-  /** Of versions that are written again without a node that mints them. */
+  /** The actor of versions that are written again without a node that mints them. */
   readonly #actor = toHex(randomBytes(systemRandom, 8));
   #dots = 0;
   #restored: number;

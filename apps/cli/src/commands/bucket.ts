@@ -106,7 +106,7 @@ function defineClear(command: Command, terminal: Terminal): void {
     .command("clear")
     .description("delete every key of a bucket; its name and definition stay")
     .argument("<name>")
-    .option("--yes", "do it: what is deleted does not come back")
+    .option("--yes", "confirm the deletion; it cannot be undone")
     .option("--prefix <text>", "only keys that begin with it", notEmpty)
     .action((name: string, options: ClearOptions) => clearOne(terminal, name, options));
   addTransferOptions(clear);

@@ -26,7 +26,7 @@ export function define(command: Command, terminal: Terminal): void {
   addReadOptions(command)
     .argument("<bucket>")
     .option("--prefix <text>", "keys that begin with it")
-    .option("--limit <n>", "so many at most (default: all)", wholeNumber(1, LIMIT_MAX))
+    .option("--limit <n>", "maximum number of keys (default: all)", wholeNumber(1, LIMIT_MAX))
     .option("--after <key>", "go on after this key, the last of the page before")
     .action((bucket: string, options: Options) => list(terminal, bucket, options));
   addTransferOptions(command);

@@ -76,7 +76,10 @@ export function define(command: Command, terminal: Terminal): void {
       "--history <file>",
       "write the calls on the linearizable bucket to this file, for another checker",
     )
-    .option("--types", "also let clients change sets, which merge by themselves")
+    .option(
+      "--types",
+      "also let clients change sets, counters, registers and maps, which merge by themselves",
+    )
     .option("--no-minimise", "do not search for a smaller run that also fails")
     .option("--json", "print one line of JSON")
     .action((options: Options) => runSimulations(terminal, options));

@@ -7,8 +7,8 @@ export interface Line {
   /** The line in which the record begins. Present if `number` counts records instead of lines. */
   readonly beginLine?: number;
   /**
-   * The number by which an import knows the record again. Present if it is not `number`: version 0.1.0 (commit f98fe97)
-   * counted the line ends in cells of a table in another way.
+   * The number by which an import knows the record again. Present if it is not `number`: release 0.1.0 counts the
+   * line ends in cells of a table in another way.
    */
   readonly knownAs?: number;
   /** Position in the file at which the next line begins, in bytes. */

@@ -63,7 +63,7 @@ export const nodeSettingsSchema = z.object({
   "init-wait-ms": whole(0, 60_000)
     .default(3_500)
     .describe(
-      "with --init alone: time in milliseconds in which members of an older cluster may call this node back, before it creates a new one. 0 is for a directory that never had data",
+      "with --init alone: milliseconds to wait for members of an existing cluster before creating a new one. Use 0 only for a directory that never had data",
     ),
   join: z
     .array(peerAddress)
@@ -126,7 +126,7 @@ export const nodeSettingsSchema = z.object({
   "replicas-default": whole(1, REPLICAS_MAX)
     .default(3)
     .describe(
-      "copies of each key in new buckets whose maker names no number, kept for ever; 1 is for a single node to try things out on, and loses data with its disk",
+      "default number of copies of each key in new buckets. A bucket keeps its number for ever. Use 1 only to try out a single node: a lost disk then loses data",
     ),
   "tls-cert": z
     .string()
@@ -151,7 +151,7 @@ export const nodeSettingsSchema = z.object({
     .boolean()
     .default(false)
     .describe(
-      "with --tls-cert: also accept and make connections without TLS, and refuse nobody a right. Only while a running cluster changes over to TLS",
+      "with --tls-cert: also accept and make connections without TLS, and do not enforce the rights of users. Only while a running cluster changes over to TLS",
     ),
   insecure: z
     .boolean()
@@ -171,7 +171,7 @@ export const nodeSettingsSchema = z.object({
   "trace-percent": whole(0, 100)
     .optional()
     .describe(
-      "record traces, and send them by OTLP over HTTP to the address in OTEL_EXPORTER_OTLP_ENDPOINT. Requests whose client records a trace are always recorded, and of the others this many in 100 (default: off)",
+      "record traces, and send them by OTLP over HTTP to the address in OTEL_EXPORTER_OTLP_ENDPOINT. Records every request whose client records a trace, and this percentage of the others (default: off)",
     ),
   "show-keys": z
     .boolean()

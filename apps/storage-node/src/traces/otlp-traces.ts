@@ -28,7 +28,7 @@ import {
 const FLUSH_MS = 1_000;
 
 export interface TraceOptions {
-  /** Of the requests whose client records no trace, this many in 100 begin one. */
+  /** The percentage of requests that begin a trace although their client records none. */
   readonly percent: number;
   /** Called with a sentence when spans cannot be sent, once until they can be sent again. */
   readonly onFailure: (reason: string) => void;

@@ -20,7 +20,7 @@ export interface SpanFacts {
   readonly node?: NodeId;
   /** The primaries that a hint is for (`listNodeIds`). */
   readonly intendedFor?: string;
-  /** Of an answer: how many replicas it needed, and those that counted (`listNodeIds`). */
+  /** How many replicas an answer needed, and those that counted (`listNodeIds`). */
   readonly required?: number;
   readonly acknowledged?: string;
   /** Undefined if replicas of an ordinary key were asked, for this request or for another one that it shared. */

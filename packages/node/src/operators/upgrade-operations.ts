@@ -111,7 +111,7 @@ function blocker(node: NodeId, reason: string): RingBlocker[] {
   return [create(RingBlockerSchema, { node, reason })];
 }
 
-/** Of a node that does not answer, a status has only what others know. */
+/** If a node does not answer, its status has only what others know. */
 function isAnswering({ uptimeMs }: NodeStatus): boolean {
   return uptimeMs > 0;
 }

@@ -23,8 +23,8 @@ const WAYS = 4;
 const BYTES_A_PLACE = 64;
 /**
  * An entry that is used when it is this far behind the head, as a share of the capacity, is written again at the head.
- * With a lower share more rows are moved, and they push out others that are in use. Measured with 100,000 rows of 288
- * bytes in 32 MiB, all used equally often: 10 of 100 reads missed their row at 1/2, and 2 of 1,000 at this value.
+ * With a lower share more rows are moved, and they push out others that are in use. With 100,000 rows of 288
+ * bytes in 32 MiB, all used equally often, 10 of 100 reads miss their row at 1/2, and 2 of 1,000 at this value.
  */
 const AGING = 7 / 8;
 /** Offsets are then 31-bit integers, which V8 handles fastest. */

@@ -11,8 +11,8 @@ interface Write {
 
 /**
  * Redis under load. Each write has reached a replica before it counts (`WAIT 1`). WAIT holds up its connection, so the
- * writes that come meanwhile are sent together, and share the next one. Reads have a connection of their own. Of the
- * ways that were tried with 64 clients, this one is the fastest, twice as fast as a connection for each client.
+ * writes that come meanwhile are sent together, and share the next one. Reads have a connection of their own. With 64
+ * clients, this is twice as fast as a connection for each client.
  */
 export class RedisTarget implements LoadTarget {
   readonly readsBeforeWrites = 0;

@@ -1355,6 +1355,9 @@ importers:
       '@coterie/simulator':
         specifier: workspace:*
         version: link:../packages/simulator
+      '@coterie/testing':
+        specifier: workspace:*
+        version: link:../packages/testing
       '@coterie/transport-grpc':
         specifier: workspace:*
         version: link:../packages/transport-grpc

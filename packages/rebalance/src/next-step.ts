@@ -30,7 +30,7 @@ export type RingReports = ReadonlyMap<NodeId, NodeRingReport>;
  * each names the epoch under which it was made.
  *
  * `givenUp` are owners that will never answer again, according to `ring force`. Nobody waits for them to learn of a
- * step, because a node that is off completes no read under an older phase. But a gainer still waits for them if it
+ * step, because a node that is gone cannot answer a read under an older phase. But a gainer still waits for them if it
  * cannot copy a partition from enough other nodes.
  */
 export function nextStep(

@@ -1,10 +1,11 @@
 import { RingView, stableRing } from "@coterie/hash-ring";
 import { CollectionCallSchema, create, Refusal } from "@coterie/wire";
 import { expect, test } from "vitest";
-import {
-  CollectionParticipant,
-  type CollectionParticipantParts,
-} from "./collection-participant.ts";
+import { CollectionParticipant } from "./collection-participant.ts";
+
+function notAsked(): never {
+  throw new Error("a sweep does not need this");
+}
 
 test("a sweep of another epoch is refused, because this node has not counted its leftovers under that ring", async () => {
   const owners = [{ id: "n1", weight: 1, zone: "" }];
@@ -14,7 +15,13 @@ test("a sweep of another epoch is refused, because this node has not counted its
     cluster: { hasRing: true, ring },
     leftovers: () => 0,
     drainHints: async () => {},
+    eraSync: { knowledge: notAsked },
     store: {
+      eras: new Map(),
+      adoptClosedRound: notAsked,
+      answerCollectionQuestion: notAsked,
+      refreshEras: notAsked,
+      stats: notAsked,
       eraOf: () => ({ swept: 0, collected: 0 }),
       // The shard of the partition serves under epoch 5 already.
       takeCollectionStep: async (step: unknown) => {
@@ -22,7 +29,7 @@ test("a sweep of another epoch is refused, because this node has not counted its
         return { type: "accepted" };
       },
     },
-  } as unknown as CollectionParticipantParts);
+  });
   const sweep = (epoch: number) => {
     const value = { round: new Uint8Array(8), swept: 1, collected: 0, voter: "" };
     const step = { case: "sweep" as const, value };

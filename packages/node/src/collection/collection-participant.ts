@@ -10,8 +10,17 @@ import { type PeerRefusal, refusalToWire } from "../wire/refusal.ts";
 import { type EraSync, knowledgeToWire } from "./era-sync.ts";
 
 export interface CollectionParticipantParts {
-  readonly store: NodeStore;
-  readonly cluster: Cluster;
+  readonly store: Pick<
+    NodeStore,
+    | "adoptClosedRound"
+    | "answerCollectionQuestion"
+    | "eraOf"
+    | "eras"
+    | "refreshEras"
+    | "stats"
+    | "takeCollectionStep"
+  >;
+  readonly cluster: Pick<Cluster, "hasRing" | "ring">;
   readonly eraSync: Pick<EraSync, "knowledge">;
   /** Tries to deliver every hint once. */
   readonly drainHints: () => Promise<unknown>;

@@ -11,8 +11,8 @@ function scene(level = "info") {
     timers: time,
     log,
     cluster: { hasRing: false } as LogLevelsParts["cluster"],
-    membership: { others: [] } as unknown as LogLevelsParts["membership"],
-    peers: {} as LogLevelsParts["peers"],
+    membership: { others: [] },
+    peers: { call: async () => ({ type: "notSent", reason: "there are no peers" }) },
   });
   const set = (changed: string, forMs = 0, nodes: string[] = []) =>
     levels.set({ $typeName: "coterie.v1.SetLogLevelRequest", level: changed, forMs, nodes });

@@ -18,9 +18,9 @@ import { type Failure, failure } from "../wire/failure.ts";
 
 export interface LogLevelsParts {
   readonly self: NodeId;
-  readonly cluster: Cluster;
-  readonly membership: Membership;
-  readonly peers: Peers;
+  readonly cluster: Pick<Cluster, "hasRing" | "ring">;
+  readonly membership: Pick<Membership, "others">;
+  readonly peers: Pick<Peers, "call">;
   readonly clock: Clock;
   readonly timers: Timers;
   readonly log: LogLevelPort | undefined;

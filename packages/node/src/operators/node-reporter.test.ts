@@ -7,18 +7,21 @@ test("while a long commit keeps the shards busy, a node reports what is wrong wi
   const time = new VirtualTime();
   const shard = { rows: 7, recoveringPartitions: [3] } as Partial<ShardStats> as ShardStats;
   let answer = Promise.resolve([shard]);
-  const parts = {
+  const parts: NodeReporterParts = {
     clock: time,
     timers: time,
     store: { stats: () => answer, lastStats: [shard] },
     membership: { localHealth: 0 },
     troubles: () => [undefined, "its disk needs 1200 ms per commit"],
+    featureLevel: 2,
     recovery: { waitsFor: "" },
-    replicaComparison: { facts: {} },
-    collectionLeader: { facts: {} },
+    replicaComparison: { facts: { unrepairedMs: 0, repairedRows: 0, repairFailure: "" } },
+    collectionLeader: {
+      facts: { tombstones: 0, collectedRows: 0, foldedClocks: 0, lastRound: "", lastRoundMs: 0 },
+    },
     ports: { freeBytes: async () => 5, diskBytes: async () => 9 },
   };
-  const reporter = new NodeReporter(parts as unknown as NodeReporterParts);
+  const reporter = new NodeReporter(parts);
   expect(await reporter.report()).toMatchObject({ diskSilent: false, diskSizeBytes: 9 });
   answer = new Promise(() => {});
   const late = reporter.report();

@@ -40,13 +40,13 @@ export interface NodeStatusFacts extends ComparisonFacts, CollectionFacts {
 }
 
 export interface NodeReporterParts {
-  readonly store: NodeStore;
-  readonly membership: Membership;
+  readonly store: Pick<NodeStore, "stats" | "lastStats">;
+  readonly membership: Pick<Membership, "localHealth">;
   /** What is wrong with the node at present, as phrases. Undefined entries are skipped. */
   readonly troubles: () => readonly (string | undefined)[];
-  readonly replicaComparison: ReplicaComparison;
+  readonly replicaComparison: Pick<ReplicaComparison, "facts">;
   readonly recovery: Pick<ReplicaRecovery, "waitsFor">;
-  readonly collectionLeader: CollectionLeader;
+  readonly collectionLeader: Pick<CollectionLeader, "facts">;
   readonly clock: Clock;
   readonly timers: Pick<Timers, "after">;
   readonly featureLevel: number;

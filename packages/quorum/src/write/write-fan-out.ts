@@ -15,7 +15,7 @@ const NOBODY: readonly NodeId[] = [];
  * the write has already begun another one.
  */
 export interface WriteFanOutListener {
-  /** Whether the caller still waits. Only then do fallbacks replace primaries that fail. */
+  /** Whether the caller still waits. If not, a copy that fails is not sent to a fallback any more. */
   readonly isCallerWaiting: boolean;
   /** A copy was confirmed, refused or lost. */
   onReply(fanOut: WriteFanOut): void;

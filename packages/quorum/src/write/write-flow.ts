@@ -133,7 +133,7 @@ export class WriteFlow implements TimedRequest, WriteFanOutListener, OutdoneWrit
     }
   }
 
-  /** The own shard has minted the version, which is not durable yet. Sends the copies. */
+  /** The own shard has answered. If it has minted the version, the copies are sent before its commit ends. */
   #onStaged(staged: MintStaged, durable: Promise<ReplicaWrite>): void {
     if (staged.type === "minted") {
       this.#minted = staged;
@@ -184,6 +184,8 @@ export class WriteFlow implements TimedRequest, WriteFanOutListener, OutdoneWrit
     this.#tools.timers.end(this);
     this.#resolve(outcome);
   }
+
+  // What the steps above need: hints, the own commit, the fan-out.
 
   /**
    * Asks for a hint for each primary that missed the write. It does not after `failed`, which promises that the write
@@ -304,7 +306,8 @@ export class WriteFlow implements TimedRequest, WriteFanOutListener, OutdoneWrit
     // A write that was acknowledged and must be minted again has as much time as its copies.
     const deadlineMs = this.isCallerWaiting ? this.deadlineMs : this.#replicationDeadlineMs;
     this.#agreement.seek(self, epoch, deadlineMs, (agreed) => {
-      // After `ok`, this is a restamp. It must go on, or the acknowledged write would lose to a future stamp.
+      // Stop if the caller was told of a failure. After `ok`, go on: an `lww` write is being minted again with a higher
+      // stamp, and would lose without it.
       if (!this.isCallerWaiting && this.#answered !== "ok") return;
       if (agreed) {
         this.#fanOut = this.#newFanOut();

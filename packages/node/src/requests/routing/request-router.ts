@@ -24,7 +24,7 @@ export interface RequestRouterParts extends EraOfPrimariesParts {
    * it can.
    */
   readonly whyNoHints: () => string | undefined;
-  /** Called when this node has kept a hint for these primaries. */
+  /** Called after this node has coordinated a write as a fallback, and so may keep a hint for these primaries. */
   readonly onHintKept: (intendedFor: NodeIdList) => void;
 }
 

@@ -1,5 +1,4 @@
 import { expect, test } from "vitest";
-import type { NodeStore } from "../../storage/node-store.ts";
 import { CopiedPartitions } from "./copied-partitions.ts";
 
 /** The part of a node's store that keeps facts. Set `fails` to let the next writes fail. */
@@ -18,7 +17,7 @@ function disk() {
     },
     recoveringPartitions: async () => [],
   };
-  return { entries, state, store: store as unknown as NodeStore };
+  return { entries, state, store };
 }
 
 const CHANGE = "00c0ffee00c0ffee";

@@ -3,6 +3,8 @@ import type { ScanReport } from "@coterie/rebalance";
 import type { Obstacle } from "../../background/obstacle.ts";
 import type { NodeStore } from "../../storage/node-store.ts";
 
+type MetaStore = Pick<NodeStore, "meta" | "putMeta" | "recoveringPartitions">;
+
 /** Keys under `once/` are dropped from a restored copy, because the copy lacks what was copied later. */
 const PREFIX = "once/copied/";
 /**
@@ -21,7 +23,7 @@ interface Copied {
  * costs at most the partitions that were being copied.
  */
 export class CopiedPartitions {
-  readonly #store: NodeStore;
+  readonly #store: MetaStore;
   /** The id of the ring change. Empty if none is running. */
   #change = "";
   /** By partition. */
@@ -33,7 +35,7 @@ export class CopiedPartitions {
   /** Sources that were recovering, and are not recorded because their linearizable keys cannot be copied yet. */
   readonly recovering = new Set<NodeId>();
 
-  constructor(store: NodeStore) {
+  constructor(store: MetaStore) {
     this.#store = store;
   }
 

@@ -48,7 +48,7 @@ const PASS_PAUSE_MS_MAX = 4_000;
 const BUCKETS_INTERVAL_MS = 5_000;
 /** Partitions that are copied in parallel. With more, copying waits less for the disk, but takes more from clients. */
 const LANES = 4;
-/** The same while no client uses the nodes. It is high, because small partitions mostly wait for a commit. */
+/** Partitions that are copied in parallel while no client is active. Small ones mostly wait for a commit. */
 const LANES_IF_QUIET = 64;
 /** Pause between two partitions of a lane. With a longer one, copying is slower, but disturbs clients less. */
 const PARTITION_PAUSE_MS = 2;
@@ -164,7 +164,7 @@ export class PartitionCopier {
    * sources on disk, from where they get into this node's report.
    *
    * A source that is recovering may lack rows. It is read, but noted as `partial`, which counts only if an operator
-   * accepts the loss.
+   * accepts the loss. In a cluster with linearizable keys, it is not noted at all until then.
    */
   async #carryOutDuty({ partition, sources, required }: ScanDuty): Promise<void> {
     const { cluster, copiedPartitions, timers, linearizableCopier } = this.#parts;

@@ -24,7 +24,7 @@ export interface RingChangeDriverParts {
 }
 
 const PASS_PAUSE_MS = 500;
-/** The second living owner in the order of ids waits this long before each try, the third twice as long, and so on. */
+/** Among the owners that are alive, the second by id waits this long before each try, the third twice as long. */
 const TAKEOVER_WAIT_MS = 2_000;
 const REGISTER_TIMEOUT_MS = 5_000;
 
@@ -76,7 +76,7 @@ export class RingChangeDriver {
       await ringRegisterClient.read(REGISTER_TIMEOUT_MS);
       return;
     }
-    // First, owners that are new or have a new disk become voters of the register. The next step needs their votes.
+    // First, owners that are new or have a new disk become acceptors of the register. The next step needs their votes.
     if ((await ringRegister.renewAcceptors(state.value)) === "attempted") return;
     if (record.change !== undefined && !record.change.paused) await this.#drive(record);
   }

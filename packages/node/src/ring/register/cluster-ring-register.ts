@@ -28,8 +28,8 @@ const REGISTER_TIMEOUT_MS = 5_000;
 const TRIES = 8;
 
 /**
- * Implements the port to the ring register. `RingRegisterClient` reads and writes the register. This class decides what
- * a new value needs besides the ring record: the acceptors of its owners.
+ * Reads and replaces the ring record, and keeps the list of *acceptors* beside it: the data directories, one for each
+ * owner, whose votes count in the register. `RingRegisterClient` runs CASPaxos for it.
  */
 export class ClusterRingRegister implements RingRegister {
   readonly #parts: ClusterRingRegisterParts;

@@ -26,7 +26,7 @@ export function applyToEncoded(
     const changed = applyChanges(undefined, request);
     return changed.type === "clash"
       ? changed
-      : { ...changed, versions: encodeVersions(changed.set) };
+      : { versions: encodeVersions(changed.set), ...changed };
   }
   const { versions, lastOwnCounter } = row;
   const concerned = new ConcernedEntries(request);
@@ -34,7 +34,7 @@ export function applyToEncoded(
   const set = concerned.isUnclear ? decodeVersions(versions) : part.concerned;
   const changed = applyChanges({ set, lastOwnCounter }, request);
   if (changed.type === "clash") return changed;
-  if (changed.last === undefined) return { ...changed, versions };
+  if (changed.last === undefined) return { versions, ...changed };
   const encoded = concerned.isUnclear ? encodeVersions(changed.set) : part.encode(changed.set);
-  return { ...changed, versions: encoded };
+  return { versions: encoded, ...changed };
 }

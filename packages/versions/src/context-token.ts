@@ -101,7 +101,7 @@ export function readContextToken(
   if (bytes.length < 9 || reader.uint8() !== FORMAT) return undefined;
   const token: Token = { high: reader.uint32(), low: reader.uint32() };
   const decoded = decodeContextToken(bytes, token);
-  return decoded.type === "invalid" ? undefined : { ...decoded, token };
+  return decoded.type === "invalid" ? undefined : { token, ...decoded };
 }
 
 /**

@@ -102,8 +102,8 @@ export class Cluster {
   ): NodeHello {
     const { birth, address, startId, lives } = this.#parts;
     return create(NodeHelloSchema, {
-      ...protocolsInHello(),
       featureLevel: this.#parts.featureLevel,
+      ...protocolsInHello(),
       version: VERSION,
       clusterId: this.clusterId,
       partitions: this.partitions,

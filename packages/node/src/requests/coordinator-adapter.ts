@@ -122,13 +122,14 @@ export class CoordinatorAdapter {
     const keyToken = tokenOf(row);
     const seen = seenBy(request.context, keyToken);
     if ("whyInvalid" in seen) return Promise.resolve(invalidRequest(seen.whyInvalid));
+    // The spreads must not come first, or V8 makes a new shape for every write (docs/decisions/0024).
     const write: WriteRequest = {
-      ...content,
-      ...seen,
       row,
       bucket,
       deadlineMs,
       era,
+      ...content,
+      ...seen,
       consistency,
       operationId: toHex(request.operationId),
       retry: request.retry,
@@ -181,7 +182,7 @@ export class CoordinatorAdapter {
       isUpdate: true,
     };
     const answer = await this.#write("coterie.v1.UpdateResponse", request, target, content);
-    return isFailure(answer) ? answer : { ...answer, changes: [] };
+    return isFailure(answer) ? answer : { changes: [], ...answer };
   }
 
   /** Reads the whole version set of a key with data types, for `RemovalFinder`. */

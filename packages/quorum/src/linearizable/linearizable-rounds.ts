@@ -269,7 +269,7 @@ export class LinearizableRounds {
           droppedBefore = Math.max(droppedBefore, reply.droppedBefore ?? 0);
         }
         const prepared = preparedState(placement, n, promises);
-        return prepared && { ...prepared, droppedBefore };
+        return prepared && { droppedBefore, ...prepared };
       },
       (nodes) => coversMajorities(readGroups, nodes, n),
     );

@@ -90,7 +90,7 @@ export class LinearizableStore {
     const { reply } = decided;
     if (reply.type !== "promise" || reply.accepted !== undefined) return { type: "voted", reply };
     const before = droppedBefore(transaction, partition);
-    return { type: "voted", reply: { ...reply, droppedBefore: before } };
+    return { type: "voted", reply: { droppedBefore: before, ...reply } };
   }
 
   /** Reads a committed key. */

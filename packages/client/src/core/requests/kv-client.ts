@@ -236,14 +236,14 @@ export class KvClient {
     const context = contextOf(basis);
     const { begunAtMs } = operation;
     const { body, attempts } = await this.#performWrite(bucket, keyFields.key, operation, {
-      ...this.#routing(bucket, keyFields.key, options),
       writes: true,
+      ...this.#routing(bucket, keyFields.key, options),
       operationId: operation.id,
       body: (timeoutMs, retry) => ({
         case: "delete",
         value: create(DeleteRequestSchema, {
-          ...keyFields,
           w,
+          ...keyFields,
           timeoutMs,
           context,
           operationId: operation.bytes,
@@ -283,11 +283,11 @@ export class KvClient {
       attemptedAgain: this.#retriedWritesOf(bucket, keyFields.key),
     };
     const { body } = await this.#sender.perform({
-      ...this.#routing(bucket, keyFields.key, options),
       writes: false,
+      ...this.#routing(bucket, keyFields.key, options),
       body: (timeoutMs) => ({
         case: "update",
-        value: create(UpdateRequestSchema, { ...asked, timeoutMs }),
+        value: create(UpdateRequestSchema, { timeoutMs, ...asked }),
       }),
     });
     if (body.case !== "update") throw unexpectedAnswer("update", body);
@@ -309,22 +309,22 @@ export class KvClient {
     const operation = this.#beginWrite(options);
     const isCounted = changes.some(({ act }) => act.case === "increment");
     const asked = {
-      ...keyFields,
       w: options.w ?? 0,
+      ...keyFields,
       changes: [...changes],
       context: seen === undefined ? NOTHING : contextOf(seen),
       begunAtMs: operation.begunAtMs,
       operationId: operation.bytes,
     };
     const { body, attempts } = await this.#performWrite(bucket, keyFields.key, operation, {
-      ...this.#routing(bucket, keyFields.key, options),
       writes: true,
+      ...this.#routing(bucket, keyFields.key, options),
       ...(isCounted ? { once: true } : { operationId: operation.id }),
       body: (timeoutMs, retry) => ({
         case: "update",
         value: create(UpdateRequestSchema, {
-          ...asked,
           timeoutMs,
+          ...asked,
           retry: retry || operation.isIdFromCaller,
         }),
       }),

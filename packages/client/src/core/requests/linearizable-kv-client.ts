@@ -309,8 +309,8 @@ export class LinearizableKvClient {
     };
     try {
       const { body: answer } = await this.#parts.sender.perform({
-        ...this.#routed(bucket, key, options),
         writes: true,
+        ...this.#routed(bucket, key, options),
         hedges: false,
         operationId: operation.id,
         body,

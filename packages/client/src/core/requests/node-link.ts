@@ -63,8 +63,8 @@ export class NodeLink {
       ...options,
       hello: () =>
         create(ClientHelloSchema, {
-          ...protocolsInHello(),
           clusterId: clusterId(),
+          ...protocolsInHello(),
           name,
         }),
       check: (theirs, identity) => {

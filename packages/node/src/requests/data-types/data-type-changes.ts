@@ -97,7 +97,7 @@ export function lookUpRemovals(
     }
     const parts = isRepeat ? [removedBefore(set)] : entries.removedBy(removal, options);
     for (const removed of parts) {
-      found.push({ ...change, removed: encodeContextToken({ ...removed, stamp }, token) });
+      found.push({ ...change, removed: encodeContextToken({ stamp, ...removed }, token) });
     }
   }
   return [...found, ...counts];
@@ -133,7 +133,7 @@ export function shardChangesOf(
     if ("whyInvalid" in intent) return intent;
     if (change.act.case === "set" && lastSets.get(nameOf(change.path)) !== change) continue;
     if (intent.type === "write") {
-      shard.push({ ...intent, untilMs: change.untilMs });
+      shard.push({ untilMs: change.untilMs, ...intent });
       continue;
     }
     if (intent.type === "increment") return { whyInvalid: "an increment was not counted" };

@@ -134,7 +134,7 @@ export class Tallies {
     const counted = [...sums.keys()].map((name): Change => {
       const tally = { series: series.id, number: series.number, total: totals.get(name)! };
       const act = { case: "count" as const, value: countText({ type: "tally", tally }) };
-      return { ...EMPTY_CHANGE, path: JSON.parse(name), act };
+      return { path: JSON.parse(name), act, ...EMPTY_CHANGE };
     });
     const others = request.changes.filter(({ act }) => act.case !== "increment");
     const operationId = randomBytes(this.#random, 16);

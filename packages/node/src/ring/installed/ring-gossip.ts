@@ -128,8 +128,8 @@ export class RingGossip {
     if (state === undefined) return create(RingSyncSchema, told);
     const { generation, value } = state;
     return create(RingSyncSchema, {
-      ...told,
       epoch: value.record.epoch,
+      ...told,
       generation,
       version: value.version,
       origin: value.origin ?? "",

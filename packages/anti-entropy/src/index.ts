@@ -30,7 +30,7 @@ export {
   type RoundOptions,
   type RoundOutcome,
   type Step,
-} from "./former-collection.ts";
+} from "./legacy-collection.ts";
 export {
   Recovery,
   type RecoveryOptions,

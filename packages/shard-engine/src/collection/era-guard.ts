@@ -12,7 +12,7 @@ import type { ShardMeta } from "../meta/shard-meta.ts";
 import { ringOfEpoch } from "../ring/ring-check.ts";
 import { partitionRange } from "../row-format/row-key.ts";
 import type { OrderedTransaction } from "../store/ordered-store.ts";
-import { discardPartition, type PartitionIndexes } from "./discard.ts";
+import { discardPartition, type PartitionIndexes } from "./discard-partition.ts";
 
 /**
  * Keeps deleted keys from coming back, in the transaction that writes versions. It has two rules ("Eras keep old

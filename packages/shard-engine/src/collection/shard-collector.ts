@@ -30,7 +30,7 @@ import { partitionOfRow, partitionRange } from "../row-format/row-key.ts";
 import { deleteRow } from "../rows/delete-row.ts";
 import type { OrderedTransaction } from "../store/ordered-store.ts";
 import { candidatesIn } from "./candidate-search.ts";
-import type { PartitionIndexes } from "./discard.ts";
+import type { PartitionIndexes } from "./discard-partition.ts";
 
 export interface ShardCollectorParts extends PartitionIndexes {
   readonly meta: ShardMeta;

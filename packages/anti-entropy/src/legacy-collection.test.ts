@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { CollectionRound, Ripening, type RoundAnswer } from "./former-collection.ts";
+import { CollectionRound, Ripening, type RoundAnswer } from "./legacy-collection.ts";
 
 test("the grace period of a deleted row can still be used under its old name", () => {
   const candidates = new Map([["k", "x"]]);

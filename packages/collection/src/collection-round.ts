@@ -77,32 +77,31 @@ export interface RoundOptions<Row> {
 }
 
 /**
- * The leader's side of one collection round of one partition. It is pure: it returns the messages to send and takes the
- * answers. In a node, `runRound` sends them, and `CollectionLeader` decides when a round begins and for which rows.
- * Each step waits for every node that was asked, and a node answers when what the step changes is durable there. A node
- * that does not answer ends the round and is named as the blocker.
+ * The leader's side of one collection round of one partition. It is a pure state machine: it returns the messages to
+ * send, and takes the answers. In a node, `CollectionLeader` decides when a round begins, and `runRound` sends the
+ * messages.
  *
- * The steps are vote, sweep, close and delete. docs/deletes.md says what a node confirms in
- * each. The reasons for their order:
+ * The steps are vote, sweep, close and delete (docs/deletes.md). Each waits for all nodes that it has asked. If one
+ * refuses or does not answer, the round ends and names that node as the blocker. The order matters:
  * - The vote comes before the sweep. Otherwise a primary could answer the sweep while it still has the old value, and
- *   send that value to others with the new era.
- * - When a primary deletes a row, every owner has closed the round and refuses older versions of it. This includes
- *   owners that are not primaries now and may gain the partition in a later ring.
+ *   then send that value to others with the new era.
+ * - The close comes before the delete. So when the tombstone is gone, every owner already refuses the old value. That
+ *   includes owners which become primaries only in a later ring.
  *
- * Two leaders at the same time do no harm: a node answers a sweep only if its number is higher than the last one, and
- * closes only the round that it was swept for.
+ * Two leaders at the same time do no harm. A node accepts a sweep only if its number is higher than the last one, and
+ * closes only the round of its last sweep.
  */
 export class CollectionRound<Row> {
   readonly #options: RoundOptions<Row>;
   readonly #waiting = new Set<NodeId>();
   readonly #blockers: RoundBlocker[] = [];
   /** The actor of each primary at its vote. */
-  readonly #actors = new Map<NodeId, string>();
-  readonly #done = { deleted: 0, folded: 0 };
+  readonly #actorsAtVote = new Map<NodeId, string>();
+  readonly #counts = { deleted: 0, folded: 0 };
   #step: RoundStep = "vote";
   #rows: readonly Row[];
   /** For each row: whether all primaries that have voted so far have it. */
-  #holds: boolean[];
+  #isHeldByAll: boolean[];
   /** The highest sweep, and the last closed round, that any vote has named. */
   #lastSwept: RoundNumber = 0;
   #lastClosed: RoundNumber = 0;
@@ -113,7 +112,7 @@ export class CollectionRound<Row> {
   constructor(options: RoundOptions<Row>) {
     this.#options = options;
     this.#rows = options.rows;
-    this.#holds = options.rows.map(() => true);
+    this.#isHeldByAll = options.rows.map(() => true);
     assert(options.rows.length > 0, "a round is about some rows");
   }
 
@@ -133,7 +132,7 @@ export class CollectionRound<Row> {
   /** Takes the answer of `from` to its last question. Returns the next messages when all have answered. */
   receive(from: NodeId, answer: RoundAnswer): RoundMessage<Row>[] {
     if (this.#outcome.type !== "pending" || !this.#waiting.delete(from)) return [];
-    this.#take(from, answer);
+    this.#recordAnswer(from, answer);
     if (this.#waiting.size > 0) return [];
     if (this.#blockers.length > 0) {
       this.#outcome = { type: "blocked", at: this.#step, by: this.#blockers };
@@ -142,20 +141,20 @@ export class CollectionRound<Row> {
     return this.#advance();
   }
 
-  #take(from: NodeId, answer: RoundAnswer): void {
+  #recordAnswer(from: NodeId, answer: RoundAnswer): void {
     if (answer.type === "no") {
       this.#blockers.push({ node: from, reason: answer.reason });
     } else if (answer.type !== this.#step) {
       this.#blockers.push({ node: from, reason: "its answer does not belong to the question" });
     } else if (answer.type === "vote") {
       const { holds, era, actor } = answer;
-      this.#actors.set(from, actor);
-      this.#holds = this.#holds.map((all, i) => all && holds[i] === true);
+      this.#actorsAtVote.set(from, actor);
+      this.#isHeldByAll = this.#isHeldByAll.map((all, i) => all && holds[i] === true);
       this.#lastSwept = Math.max(this.#lastSwept, era.swept);
       this.#lastClosed = Math.max(this.#lastClosed, era.collected);
     } else if (answer.type === "delete") {
-      this.#done.deleted = Math.max(this.#done.deleted, answer.deleted);
-      this.#done.folded = Math.max(this.#done.folded, answer.folded);
+      this.#counts.deleted = Math.max(this.#counts.deleted, answer.deleted);
+      this.#counts.folded = Math.max(this.#counts.folded, answer.folded);
     }
   }
 
@@ -164,8 +163,8 @@ export class CollectionRound<Row> {
     const { primaries, owners } = this.#options;
     switch (this.#step) {
       case "vote":
-        this.#rows = this.#rows.filter((_, i) => this.#holds[i]);
-        if (this.#rows.length > 0) return this.#sweep();
+        this.#rows = this.#rows.filter((_, i) => this.#isHeldByAll[i]);
+        if (this.#rows.length > 0) return this.#beginSweep();
         this.#outcome = { type: "unequal" };
         return [];
       case "sweep":
@@ -175,13 +174,13 @@ export class CollectionRound<Row> {
         this.#step = "delete";
         return this.#ask(primaries, (to) => ({ type: "delete", to, rows: this.#rows }));
       case "delete":
-        this.#outcome = { type: "collected", roundNumber: this.#roundNumber, ...this.#done };
+        this.#outcome = { type: "collected", roundNumber: this.#roundNumber, ...this.#counts };
         return [];
     }
   }
 
   /** Gives the round a number above all earlier ones, and sweeps all owners. */
-  #sweep(): RoundMessage<Row>[] {
+  #beginSweep(): RoundMessage<Row>[] {
     const { owners, epoch = 0, sweptBefore } = this.#options;
     this.#roundNumber = Math.max(this.#lastSwept, sweptBefore, lastRoundBeforeEpoch(epoch)) + 1;
     this.#step = "sweep";
@@ -190,7 +189,7 @@ export class CollectionRound<Row> {
       to,
       roundNumber: this.#roundNumber,
       lastClosed: this.#lastClosed,
-      actorAtVote: this.#actors.get(to),
+      actorAtVote: this.#actorsAtVote.get(to),
     }));
   }
 
@@ -212,12 +211,14 @@ const ROUNDS_PER_EPOCH = 2 ** 15;
 const EPOCHS = 2 ** 16;
 
 /**
- * The number before the first round of a ring. It is above all rounds of earlier rings, also those of which no node of
- * this ring knows. Say that n1 answered the sweep of round 9, the round was given up, and n1 left the ring. If the new
- * primaries went on from 7 and closed round 8, the old rows of n1, with `swept` 9, would pass as newer than that.
+ * Gives each epoch its own range of round numbers, above those of all earlier epochs. Returns the number just before
+ * the range.
  *
- * This holds up to epoch 65,536, as long as no earlier epoch had more than 32,768 rounds. After that, numbers only
- * continue from the highest that a primary knows.
+ * Without this, numbers could be used twice. Suppose that n1 answers the sweep of round 9, the round fails, and n1
+ * leaves the ring. If the remaining primaries continued from 7 and closed round 8, the old rows of n1 (`swept` 9) would
+ * count as newer than that round.
+ *
+ * The ranges last for 65,536 epochs of 32,768 rounds each. "Limits" in docs/deletes.md says what happens beyond.
  */
 function lastRoundBeforeEpoch(epoch: number): number {
   return Math.min(epoch, EPOCHS) * ROUNDS_PER_EPOCH;

@@ -28,13 +28,13 @@ export class RingView {
 
   /** The ring of `record.owners`. While the ring is stable, it is the only one. During a change it is the old one. */
   oldRing(n: number): Ring {
-    return this.#built(this.#rings, this.record.owners, n);
+    return this.#cachedRing(this.#rings, this.record.owners, n);
   }
 
   /** The ring of the new owners. Undefined if no change is in progress. */
   nextRing(n: number): Ring | undefined {
     const { next } = this.record;
-    return next.length === 0 ? undefined : this.#built(this.#nextRings, next, n);
+    return next.length === 0 ? undefined : this.#cachedRing(this.#nextRings, next, n);
   }
 
   /** A write needs W nodes of each group. During a change the new primaries are a second group, if they differ. */
@@ -104,7 +104,7 @@ export class RingView {
   /** Nodes that are primaries among the new owners only. Empty if no change is in progress. */
   gainers(partition: number, n: number): readonly NodeId[] {
     const next = this.nextRing(n);
-    if (next === undefined) return NONE;
+    if (next === undefined) return NO_NODES;
     const old = this.oldRing(n);
     return next.primaries(partition).filter((id) => !old.isPrimary(id, partition));
   }
@@ -112,16 +112,16 @@ export class RingView {
   /** Nodes that are primaries among the old owners only. Empty if no change is in progress. */
   losers(partition: number, n: number): readonly NodeId[] {
     const next = this.nextRing(n);
-    if (next === undefined) return NONE;
+    if (next === undefined) return NO_NODES;
     return this.oldRing(n)
       .primaries(partition)
       .filter((id) => !next.isPrimary(id, partition));
   }
 
-  #built(rings: Map<number, Ring>, owners: readonly Owner[], n: number): Ring {
+  #cachedRing(rings: Map<number, Ring>, owners: readonly Owner[], n: number): Ring {
     let ring = rings.get(n);
     if (ring === undefined) {
-      ring = builtRing(owners, this.record.partitions, n);
+      ring = buildOrReuseRing(owners, this.record.partitions, n);
       rings.set(n, ring);
     }
     return ring;
@@ -148,7 +148,7 @@ export class RingView {
   }
 }
 
-const NONE: readonly NodeId[] = [];
+const NO_NODES: readonly NodeId[] = [];
 
 function sameNodes(a: readonly NodeId[], b: readonly NodeId[]): boolean {
   return a.length === b.length && a.every((id) => b.includes(id));
@@ -164,7 +164,7 @@ const cache = new Map<string, Ring>();
  * one before, and several parts of a process look at the same record. Rings are immutable and depend only on the
  * arguments.
  */
-function builtRing(owners: readonly Owner[], partitions: number, replicas: number): Ring {
+function buildOrReuseRing(owners: readonly Owner[], partitions: number, replicas: number): Ring {
   const cacheKey = `${partitions} ${replicas} ${JSON.stringify(owners)}`;
   const ring = cache.get(cacheKey) ?? Ring.build(owners, { partitions, replicas });
   // The last entry of the map is the one that was used last.

@@ -56,9 +56,11 @@ export function leftoverBlockers(
 }
 
 /**
- * Nodes that still keep hints although they have left, or are about to leave. Only for a ring that is stable or has
- * switched. Such a node is stopped when the change is over, and its hints may exist nowhere else. It accepts no new
- * hints (`RingView.mayKeepHints`). So if it reports none under the present epoch, it will never have any again.
+ * Nodes that have left, or are about to, and still keep hints. The change waits for them, because such a node is
+ * stopped afterwards, and its hints may exist nowhere else.
+ *
+ * Call this only in `switched` or `stable`. Then these nodes accept no new hints (`RingView.mayKeepHints`), so a report
+ * of no hints under the current epoch is final.
  */
 export function hintBlockers(
   ring: RingView,
@@ -71,7 +73,7 @@ export function hintBlockers(
   for (const node of nodesBarredFromHints(ring, reports)) {
     const report = reports.get(node);
     if (report === undefined) {
-      // Otherwise, an operator has given up the hints of this node.
+      // A silent node blocks, unless it is being removed or the operator has accepted the loss.
       if (!gone.includes(node) && !change?.acceptLoss) block(node, SILENT);
     } else if (report.hints !== undefined) {
       if (report.hints.kept > 0)

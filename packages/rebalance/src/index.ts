@@ -19,7 +19,7 @@ export { forceRing, STEPS_UNHEARD } from "./force-ring.ts";
 export { gainsAnew } from "./gains-anew.ts";
 export { type ChangeStep, nextStep, type RingReports } from "./next-step.ts";
 export { type ChangePlan, type NodePlan, type PlacementPlan, planChange } from "./plan-change.ts";
-export { countMeetingEveryQuorum, type QuorumRules, weakestRules } from "./quorum-rules.ts";
+export { countToOverlapEveryQuorum, type QuorumRules, weakestRules } from "./quorum-rules.ts";
 export type {
   HintReport,
   LeftoverReport,

@@ -8,7 +8,7 @@ import {
   nodesToRemove,
 } from "./blockers.ts";
 import { withOldOwners } from "./change-orders.ts";
-import { countMeetingEveryQuorum, weakestRules } from "./quorum-rules.ts";
+import { countToOverlapEveryQuorum, weakestRules } from "./quorum-rules.ts";
 import type { NodeRingReport } from "./report.ts";
 import { openDuties } from "./scan-progress.ts";
 
@@ -25,13 +25,13 @@ export type ChangeStep =
 export type RingReports = ReadonlyMap<NodeId, NodeRingReport>;
 
 /**
- * Returns the next step of the ring change that `ring` shows. docs/ring-changes.md has the table of phases. The
- * function is pure, so every node gets the same answer from the same reports. Old reports are safe, because
- * each names the epoch under which it was made.
+ * Decides what a ring change does next, from the reports of the nodes (docs/ring-changes.md). It is pure, so every node
+ * gets the same answer from the same reports. An old report does no harm, because it names the epoch in which it was
+ * made.
  *
- * `givenUp` are owners that will never answer again, according to `ring force`. Nobody waits for them to learn of a
- * step, because a node that is gone cannot answer a read under an older phase. But a gainer still waits for them if it
- * cannot copy a partition from enough other nodes.
+ * `givenUp` are the owners that an operator has declared lost with `ring force`. A phase does not wait until they have
+ * learned of it, because they answer no reads. They do not count as sources either, so a gainer that needs them still
+ * waits.
  */
 export function nextStep(
   ring: RingView,
@@ -55,8 +55,7 @@ export function nextStep(
     ];
     return advance(record, reports, blockers, () => withNewOwners(record), skipped);
   }
-  // An abort has led from `switched` back to `joining`. Now to stable, with the old owners. (An abort in `joining` is
-  // stable at once: see `abortChange`.)
+  // From `joining` to stable, with the old owners. This is the second half of an abort that began in `switched`.
   if (change.aborting) {
     const blockers = epochBlockers(ring, "new", reports, skipped);
     return advance(record, reports, blockers, () => withOldOwners(record), skipped);
@@ -81,13 +80,15 @@ function advance(
 }
 
 /**
- * A bucket that the driver does not know might not be copied. So before each step, a majority of the old owners must
- * report its buckets under the present phase. If so many are lost that there is no majority, all others must report.
+ * What must be copied depends on the N of each bucket, so the driver must know all buckets. Therefore each step waits
+ * until a majority of the old owners has reported its buckets under the current epoch. If too few owners remain for a
+ * majority, all remaining owners must report.
  *
- * A new bucket is announced to a majority before its first write, so some node X is in both majorities. If the
- * announcement reached X before its report, the report has the bucket. Otherwise X is already in the present phase, and
- * says so in its answer to the announcement. The first write then follows that phase, and goes to the new primaries
- * too.
+ * Why a majority is enough: a new bucket is announced to a majority before its first write, so some node X is in both
+ * majorities.
+ * - If the announcement reached X before X reported, the report has the bucket.
+ * - Otherwise X is already in the current phase, and says so in its answer to the announcement. The first write then
+ *   follows that phase, and goes to the new primaries too.
  */
 function bucketBlockers(
   record: RingRecord,
@@ -98,9 +99,10 @@ function bucketBlockers(
   const lost = record.change!.acceptLoss ? nodesToRemove(record) : [];
   const owners = record.owners.map(({ id }) => id).filter((id) => !lost.includes(id));
   const remaining = owners.filter((id) => !skipped.has(id));
-  const unheard = remaining.filter((id) => (reports.get(id)?.epoch ?? 0) < record.epoch);
-  if (unheard.length === 0 || 2 * (remaining.length - unheard.length) > owners.length) return [];
-  return unheard.sort().map((node) => {
+  const notReported = remaining.filter((id) => (reports.get(id)?.epoch ?? 0) < record.epoch);
+  if (notReported.length === 0 || 2 * (remaining.length - notReported.length) > owners.length)
+    return [];
+  return notReported.sort().map((node) => {
     const why = reports.has(node) ? "it has not learned of the phase" : "it does not answer";
     return {
       node,
@@ -139,8 +141,9 @@ function copyBlockers(ring: RingView, reports: RingReports): readonly ChangeBloc
 }
 
 /**
- * For each partition that moves, N - rMin + 1 of its primaries must serve under the present phase. Then too few are
- * left to complete a read under the phase before. In `switched`, the old primaries count. In an abort, the new ones do.
+ * Waits until no read can succeed under the previous phase. For each partition that moves, N − rMin + 1 of the
+ * primaries on `side` must know the current epoch. They refuse older reads, and the others are fewer than a read
+ * quorum. `side` is "old" in `switched`, and "new" during an abort.
  */
 function epochBlockers(
   ring: RingView,
@@ -150,7 +153,7 @@ function epochBlockers(
 ): readonly ChangeBlocker[] {
   const { record } = ring;
   const lost = record.change!.acceptLoss ? nodesToRemove(record) : [];
-  const knows = (id: NodeId): boolean =>
+  const knowsEpoch = (id: NodeId): boolean =>
     lost.includes(id) || skipped.has(id) || (reports.get(id)?.epoch ?? 0) >= record.epoch;
   const blockers = new BlockedPartitions();
   for (const { n, rMin } of weakestRules(reports)) {
@@ -158,8 +161,8 @@ function epochBlockers(
     for (let partition = 0; partition < record.partitions; partition++) {
       if (ring.gainers(partition, n).length + ring.losers(partition, n).length === 0) continue;
       const primaries = ringOfSide.primaries(partition);
-      const behind = primaries.filter((id) => !knows(id));
-      if (primaries.length - behind.length >= countMeetingEveryQuorum(primaries.length, rMin))
+      const behind = primaries.filter((id) => !knowsEpoch(id));
+      if (primaries.length - behind.length >= countToOverlapEveryQuorum(primaries.length, rMin))
         continue;
       for (const id of behind) {
         const reason = reports.has(id)

@@ -11,7 +11,7 @@ export interface QuorumRules {
 }
 
 /** The rules of a bucket that is created by its first use. */
-const OF_FIRST_USE: QuorumRules = { n: 3, rMin: 2, wMin: 2 };
+const DEFAULT_RULES: QuorumRules = { n: 3, rMin: 2, wMin: 2 };
 
 /**
  * Returns, for each N of a bucket, the smallest quorums that a strict request may use. What is safe for them is safe
@@ -20,7 +20,7 @@ const OF_FIRST_USE: QuorumRules = { n: 3, rMin: 2, wMin: 2 };
 export function weakestRules(
   reports: ReadonlyMap<NodeId, { readonly rules: readonly QuorumRules[] }>,
 ): readonly QuorumRules[] {
-  const weakest = new Map<number, QuorumRules>([[OF_FIRST_USE.n, OF_FIRST_USE]]);
+  const weakest = new Map<number, QuorumRules>([[DEFAULT_RULES.n, DEFAULT_RULES]]);
   for (const { rules } of reports.values()) {
     for (const { n, rMin, wMin } of rules) {
       const other = weakest.get(n) ?? { n, rMin, wMin };
@@ -38,6 +38,6 @@ export function weakestRules(
  * How many of `copies` replicas are enough to include a member of every quorum: `copies - quorum + 1`. If the ring has
  * fewer owners than a quorum needs, each owner has every acknowledged write, and one is enough.
  */
-export function countMeetingEveryQuorum(copies: number, quorum: number): number {
+export function countToOverlapEveryQuorum(copies: number, quorum: number): number {
   return copies - Math.min(copies, quorum) + 1;
 }

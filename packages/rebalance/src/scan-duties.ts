@@ -1,6 +1,6 @@
 import type { NodeId } from "@coterie/core";
 import type { RingRecord, RingView } from "@coterie/hash-ring";
-import { countMeetingEveryQuorum, type QuorumRules } from "./quorum-rules.ts";
+import { countToOverlapEveryQuorum, type QuorumRules } from "./quorum-rules.ts";
 
 /** What one node must scan before the ring may switch. A *scan* is the reading of a partition in order to copy it. */
 export interface ScanDuty {
@@ -21,15 +21,15 @@ export interface ScanDuty {
  */
 export function scanDuties(ring: RingView, rules: readonly QuorumRules[]): readonly ScanDuty[] {
   const cacheKey = rules.map(({ n, wMin }) => `${n} ${wMin}`).join();
-  const cached = lastDuties.get(ring.record);
+  const cached = dutiesCache.get(ring.record);
   if (cached?.cacheKey === cacheKey) return cached.duties;
   const duties = listDuties(ring, rules);
-  lastDuties.set(ring.record, { cacheKey, duties });
+  dutiesCache.set(ring.record, { cacheKey, duties });
   return duties;
 }
 
-/** Several parts of a node ask for the duties of the same record again and again. Records are immutable. */
-const lastDuties = new WeakMap<RingRecord, { cacheKey: string; duties: readonly ScanDuty[] }>();
+/** A cache, because several parts of a node ask for the duties of the same record. Records are immutable. */
+const dutiesCache = new WeakMap<RingRecord, { cacheKey: string; duties: readonly ScanDuty[] }>();
 
 function listDuties(ring: RingView, rules: readonly QuorumRules[]): readonly ScanDuty[] {
   const duties: ScanDuty[] = [];
@@ -42,14 +42,14 @@ function listDuties(ring: RingView, rules: readonly QuorumRules[]): readonly Sca
       const after = next.primaries(partition);
       const shrinks = after.length < before.length;
       // N − wMin + 1: this many old primaries include one of every write quorum.
-      const required = countMeetingEveryQuorum(before.length, wMin);
+      const required = countToOverlapEveryQuorum(before.length, wMin);
       for (const node of after) {
-        const holds = before.includes(node);
-        if (holds && !shrinks) continue;
+        const isOldPrimary = before.includes(node);
+        if (isOldPrimary && !shrinks) continue;
         const sources = before.filter((id) => id !== node);
         // A node that holds the partition already counts as one of its sources.
-        const lacking = Math.min(sources.length, holds ? required - 1 : required);
-        if (lacking > 0) duties.push({ node, partition, sources, required: lacking });
+        const sourcesNeeded = Math.min(sources.length, isOldPrimary ? required - 1 : required);
+        if (sourcesNeeded > 0) duties.push({ node, partition, sources, required: sourcesNeeded });
       }
     }
   }

@@ -14,7 +14,10 @@ import { type LastOwnCounter, lastOwnCounterOf } from "./last-own-counter.ts";
  * In a set, a dot is first not seen, then present, then gone. Merging takes the later state of the two.
  */
 export interface SiblingSet<V extends { readonly dot: Dot }> {
-  /** What this replica has seen of the key: the dots of its siblings, and of all that they have replaced. */
+  /**
+   * The clock of the row: the dots of its siblings, and of all versions that they have replaced. The paper calls it the
+   * causal context.
+   */
   readonly context: IntervalClock;
   readonly siblings: readonly V[];
 }
@@ -61,8 +64,8 @@ export function mergeSiblings<V extends { readonly dot: Dot }>(
       j++;
     }
   }
-  const seenByRow = a.context.join(b.context);
-  return unchanged && seenByRow === a.context ? a : { context: seenByRow, siblings: merged };
+  const rowClock = a.context.join(b.context);
+  return unchanged && rowClock === a.context ? a : { context: rowClock, siblings: merged };
 }
 
 /** Drops the siblings that `seen` covers. The clock stays the same. Returns `set` itself if nothing is covered. */
@@ -81,8 +84,8 @@ export interface PutBasis extends LastOwnCounter {
 }
 
 /**
- * Adds a new value. It replaces what its writer has seen, and nothing else. Returns the new set, and the writer's new
- * context: what it had seen and the new dot, but no sibling that it has not seen.
+ * Adds a new value, which replaces exactly the siblings that its writer has seen. Returns the new set, and the writer's
+ * new context: `basis.seen` and the new dot.
  */
 export function putSibling<V extends { readonly dot: Dot }>(
   set: SiblingSet<V>,
@@ -97,19 +100,20 @@ export function putSibling<V extends { readonly dot: Dot }>(
   );
   const siblings = withSibling(replaceSeen(set, seen).siblings, sibling);
   const gapFrom = startOfGap(set, dot, basis);
-  const seenByRow = withDot(set.context.join(seen), dot, gapFrom);
-  const seenByWriter = withDot(seen, dot, gapFrom);
-  const nextSet = { context: seenByRow, siblings };
-  return { set: nextSet, context: seenByWriter };
+  const rowClock = withDot(set.context.join(seen), dot, gapFrom);
+  const clientContext = withDot(seen, dot, gapFrom);
+  const nextSet = { context: rowClock, siblings };
+  return { set: nextSet, context: clientContext };
 }
 
 /**
- * An actor has one counter for all its keys, so the dots of one key have gaps. Returns the counter after which the gap
- * before `dot` holds only dots of other keys. Undefined if that is not certain. Say that A wrote this key with A:3, and
- * mints A:7 now:
- * - Usually A knows that 4 to 6 went to other keys (`lastOwnCounter` is 3). The clock becomes one interval, A:3-7.
- * - After a failed commit it does not know. A:5 may be a write of this key that only other replicas have. A clock of
- *   A:3-7 would erase that write there. So the clock becomes A:3, A:7.
+ * Keeps clocks short. An actor has one counter for all keys, so its dots in one key have gaps. A gap may be filled if
+ * all its dots went to other keys. Returns the counter before such a gap, or undefined if the gap must stay.
+ *
+ * Suppose that actor A last wrote this key with A:3, and now mints A:7.
+ * - Normally A knows that 4 to 6 went to other keys (`lastOwnCounter` is 3). The clock becomes one interval, A:3-7.
+ * - After a failed commit, A:5 may be a write of this key that only other replicas have. The clock A:3-7 would erase
+ *   that write there. So the clock becomes A:3, A:7.
  */
 function startOfGap(
   { context }: SiblingSet<{ readonly dot: Dot }>,

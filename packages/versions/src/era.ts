@@ -2,19 +2,20 @@
 export type RoundNumber = number;
 
 /**
- * How far the collection rounds of a partition have come at one node. A version has no era of its own. A message with
- * versions has the era in which they were read or minted. So versions that were read before a collection round are
- * never merged after it.
+ * How far the collection rounds of one partition have come at one node (docs/deletes.md).
+ *
+ * Eras are not stored with versions. Instead, every message with versions carries the era that its sender had when it
+ * read them. So the receiver can refuse versions that were read before a round which may have deleted them.
  */
 export interface Era {
   /**
-   * The last round whose sweep this node has answered. What it reads and mints from then on belongs to that round. A
-   * node that copies or discards the partition takes over the number without answering.
+   * The last round whose sweep this node has answered. (A node that copies or discards the partition takes the number
+   * over without a sweep.)
    */
   readonly swept: RoundNumber;
   /**
-   * The last closed round that this node knows of. Rows may have been collected in it, so the node refuses anything
-   * older.
+   * The last *closed* round that this node knows of, whether or not that round has deleted anything. Variables with
+   * this number are called `lastClosed`; the field keeps its name from release 0.1.0.
    */
   readonly collected: RoundNumber;
 }
@@ -22,7 +23,7 @@ export interface Era {
 /** The era of a partition in which nothing was ever collected, and of versions whose era is not known. */
 export const FIRST_ERA: Era = { swept: 0, collected: 0 };
 
-/** The era of a set that was merged from two eras. It is as old as the older part, and knows the later closed round. */
+/** The era of versions that were merged from two replicas: the lower `swept`, and the higher closed round. */
 export function commonEra(a: Era, b: Era): Era {
   if (a.swept === b.swept && a.collected === b.collected) return a;
   return {
@@ -32,16 +33,16 @@ export function commonEra(a: Era, b: Era): Era {
 }
 
 /**
- * Whether versions of the era `theirs` may bring back rows that were collected: they were read before a round that is
- * closed by now. `ours` or `theirs` may be the first to know of that round.
+ * Whether versions that came with the era `theirs` are too old: their sender had not answered the sweep of the last
+ * round that either side knows to be closed.
  */
 export function predatesClosedRound(theirs: Era, ours: Era): boolean {
   return theirs.swept < Math.max(ours.collected, theirs.collected);
 }
 
 /**
- * Whether a node with the era `ours` has missed the round `lastClosed`. Every owner answers the sweep before a round is
- * closed. So the rows of such a node are an old copy, or it became an owner later and has none.
+ * Whether a node with the era `ours` has missed the closed round `lastClosed`. A round closes only after every owner
+ * has answered its sweep. So this node was not an owner then, or it runs on a lost or restored disk.
  */
 export function hasMissedRound(ours: Era, lastClosed: RoundNumber): boolean {
   return ours.swept < lastClosed;

@@ -13,7 +13,7 @@ import { EMPTY_VERSIONS, highestStamp, withTwinsApart, withTwinsJoined } from ".
 import type { Seen } from "./seen.ts";
 import type { Mode, Version, VersionSet, WriteContent } from "./version.ts";
 
-/** The version set of a key at the replica that mints. */
+/** The row of a key at the replica that mints: its version set, and the last counter that this actor gave to it. */
 export interface OwnedRow extends LastOwnCounter {
   readonly set: VersionSet;
 }
@@ -35,11 +35,13 @@ export interface MintRequest extends WriteContent {
   readonly writtenAtMs?: number | undefined;
 }
 
-/** What `mint` has made. */
+/** The result of `mint`. */
 export interface MintedSet {
   /** The complete new set, to commit and to send to the replicas. */
   readonly set: VersionSet;
-  /** For the client: what its request covered, and the new dot. Never a sibling outside `requestContext`. */
+  /**
+   * The client's new context: its `requestContext` and the new dot. It covers no sibling that the client has not seen.
+   */
   readonly context: IntervalClock;
   /** For the client, with the context. */
   readonly follows: readonly string[];
@@ -55,13 +57,13 @@ export interface MintedSet {
  * have minted has two dots, its *twins*. `follows` names such writes once they are replaced, so that a twin that
  * arrives late is not taken for a new value.
  */
-export function mint(mode: Mode, row: OwnedRow | undefined, request: MintRequest): MintedSet {
-  const before = row?.set ?? EMPTY_VERSIONS;
+export function mint(mode: Mode, current: OwnedRow | undefined, request: MintRequest): MintedSet {
+  const before = current?.set ?? EMPTY_VERSIONS;
   const follows = followsOf(mode, before, request);
   const version = versionOf(request, follows);
-  const { set, context: seenByClient } = putSibling(withTwinsApart(before), version, {
+  const { set, context: clientContext } = putSibling(withTwinsApart(before), version, {
     seen: request.requestContext,
-    lastOwnCounter: row && lastOwnCounterOf(row),
+    lastOwnCounter: current && lastOwnCounterOf(current),
   });
   if (mode === "lww") {
     assert(
@@ -70,20 +72,20 @@ export function mint(mode: Mode, row: OwnedRow | undefined, request: MintRequest
     );
     return {
       set: { context: set.context, siblings: [version] },
-      context: seenByClient,
+      context: clientContext,
       follows,
       version,
     };
   }
   return {
     set: withTwinsJoined(set),
-    context: seenByClient,
+    context: clientContext,
     follows: followedBy([version], request.follows),
     version,
   };
 }
 
-/** The version that a write makes. It follows these operations. */
+/** Builds the version of a write. `follows` lists the retried operations that it replaces. */
 export function versionOf(
   request: Omit<MintRequest, "requestContext" | "follows">,
   follows: readonly string[],
@@ -105,7 +107,10 @@ export function versionOf(
   return version;
 }
 
-/** If the context covers one twin of an operation, all its twins are replaced. In `lww` everything is replaced. */
+/**
+ * Computes `Version.follows` from the siblings that the write replaces. A sibling is replaced if the client has seen
+ * any of its twins. In `lww`, all siblings are replaced.
+ */
 function followsOf(
   mode: Mode,
   { siblings }: VersionSet,
@@ -119,8 +124,8 @@ function followsOf(
 }
 
 /**
- * What a client gets when `findOperation` has found its operation: what its request had seen, and all dots of the
- * operation.
+ * The context that a retry is answered with if the row has its operation already: the context of the request, and all
+ * dots of that operation.
  */
 export function seenByRepeat(
   found: Version,

@@ -58,7 +58,7 @@ export function define(command: Command, terminal: Terminal): void {
     .option("--fresh", "delete the data of earlier runs first")
     .option("--no-restart", "do not restart a node that has died; print the command that starts it")
     .option("--tls", "encrypt all connections, with certificates made for this cluster")
-    .option("--demo", "load a public data set (8,000 languages) and read it back")
+    .option("--demo", "load a public data set (nearly 8,000 languages) and read it back")
     .option(
       "--json",
       "print one line of JSON when the cluster is ready, and events as JSON on stderr",

@@ -38,7 +38,7 @@ const FUTURE_TOMBSTONES_MAX = 262_144;
  */
 export type RoundScope = TreeId;
 
-/** A scope whose rows must be read. Its root was taken before that, and is undefined if unknown. */
+/** A scope whose rows must be read. `root` is its Merkle root before the reading, if that is known. */
 export interface ChangedScope extends RoundScope {
   readonly root: Token | undefined;
 }
@@ -53,14 +53,14 @@ export interface DueRows {
 }
 
 /** A row that could be collected, and when it changed last. */
-type RowChange = CollectableRow & { readonly changedAtMs: number };
+type DatedRow = CollectableRow & { readonly changedAtMs: number };
 
-/** The state of a scope in which nothing was found. */
-interface Idle {
+/** The state of a scope in which the last pass found nothing. While it stays the same, the scope is skipped. */
+interface IdleScope {
   readonly root: Token;
   /** The actors that were living. If one has ended since, clocks can be folded. */
   readonly actorsKey: string;
-  /** A version may expire from then on. */
+  /** The wall time at which the next version in the scope expires. */
   readonly expiryMs: number;
 }
 
@@ -71,14 +71,14 @@ interface Idle {
 export class CollectableRowFinder {
   readonly #parts: CollectableRowFinderParts;
   readonly #graceMs: number;
-  readonly #idle = new Map<string, Idle>();
-  /** Deletes whose stamps are ahead of the clock. */
-  readonly #ahead: FirstSeenTimes;
+  readonly #idleScopes = new Map<string, IdleScope>();
+  /** When this node first saw each tombstone that is dated in the future. */
+  readonly #futureTombstones: FirstSeenTimes;
 
   constructor(parts: CollectableRowFinderParts, graceMs: number) {
     this.#parts = parts;
     this.#graceMs = graceMs;
-    this.#ahead = new FirstSeenTimes(graceMs, FUTURE_TOMBSTONES_MAX);
+    this.#futureTombstones = new FirstSeenTimes(graceMs, FUTURE_TOMBSTONES_MAX);
   }
 
   /**
@@ -95,10 +95,10 @@ export class CollectableRowFinder {
     const actorsKey = keyOfActors(livingActors);
     return scopes.flatMap((scope, i) => {
       const root = roots[i];
-      const idle = this.#idle.get(scopeKey(scope));
-      const isAsItWas =
+      const idle = this.#idleScopes.get(scopeKey(scope));
+      const hasSameRoot =
         root !== undefined && idle !== undefined && compareTokens(idle.root, root) === 0;
-      const isIdle = isAsItWas && idle.actorsKey === actorsKey && nowMs < idle.expiryMs;
+      const isIdle = hasSameRoot && idle.actorsKey === actorsKey && nowMs < idle.expiryMs;
       return isIdle ? [] : [{ ...scope, root }];
     });
   }
@@ -113,10 +113,10 @@ export class CollectableRowFinder {
   ): Promise<DueRows | undefined> {
     const { store, cluster, buckets } = this.#parts;
     const { epoch } = cluster.ring.record;
-    const name = scopeKey({ partition, n });
+    const key = scopeKey({ partition, n });
     const due: CollectableRow[] = [];
     const found = { candidates: 0, tombstones: 0, inGrace: 0 };
-    let expiryMs = Number.POSITIVE_INFINITY;
+    let nextExpiresAtMs = Number.POSITIVE_INFINITY;
     let from: Uint8Array | undefined;
     do {
       const question = { type: "candidates", epoch, partition, from, limit: PAGE_ROWS } as const;
@@ -132,32 +132,39 @@ export class CollectableRowFinder {
         }
         if (!isInGrace && due.length < ROUND_ROWS) due.push(candidate);
       }
-      expiryMs = Math.min(expiryMs, page.expiryMs ?? expiryMs);
+      nextExpiresAtMs = Math.min(nextExpiresAtMs, page.expiryMs ?? nextExpiresAtMs);
       from = page.next;
     } while (from !== undefined);
-    // The next pass may skip the scope only if the partition has no candidate of any N. A candidate of an unknown
-    // bucket may turn out to have this N, and the root would not show that.
+    // Skip the scope next time only if the partition has no candidate of any N. The bucket of a candidate may be
+    // unknown so far and turn out to have this N, and that would not change the root.
     const isIdle = root !== undefined && found.candidates === 0;
-    if (isIdle) this.#idle.set(name, { root, actorsKey: keyOfActors(livingActors), expiryMs });
-    else this.#idle.delete(name);
+    if (isIdle)
+      this.#idleScopes.set(key, {
+        root,
+        actorsKey: keyOfActors(livingActors),
+        expiryMs: nextExpiresAtMs,
+      });
+    else this.#idleScopes.delete(key);
     const { tombstones, inGrace } = found;
     return { due, tombstones, inGrace };
   }
 
-  /** How long the grace period of a row still lasts, in milliseconds. A wrong clock does not end it. */
-  graceLeftMs(change: RowChange): number {
+  /**
+   * The rest of a row's grace period, in milliseconds. While this node's clock is not trusted, the period never ends.
+   */
+  graceLeftMs(candidate: DatedRow): number {
     const { clock, clockCheck } = this.#parts;
     if (this.#graceMs === 0) return 0;
     if (clockCheck.whyUntrusted !== undefined) return this.#graceMs;
-    const { changedAtMs } = change;
+    const { changedAtMs } = candidate;
     const nowMs = clock.nowMs();
     if (changedAtMs <= nowMs + CLOCK_DIFFERENCE_MS_MAX)
       return Math.max(0, changedAtMs + this.#graceMs - nowMs);
-    // The stamp comes from a clock that was wrong, and does not say when the row changed. For a delete, the period
-    // begins when it is first seen. Such a row that is only to be folded does not wait: only deletes need the period.
-    if (!isDeletable(change)) return 0;
+    // The stamp is from the future, so it does not say when the row changed. A fold needs no grace period. For a
+    // tombstone, the period begins when this node first sees it.
+    if (!isDeletable(candidate)) return 0;
     const monotonicMs = clock.monotonicMs();
-    const seenMs = this.#ahead.see(fingerprintOf(change), monotonicMs) ?? monotonicMs;
+    const seenMs = this.#futureTombstones.see(fingerprintOf(candidate), monotonicMs) ?? monotonicMs;
     return Math.max(0, seenMs + this.#graceMs - monotonicMs);
   }
 }

@@ -72,7 +72,7 @@ const INTERVAL_MS = 600_000;
 /** How long a node may take for a step. A sweep takes longer, because hints may have to be delivered first. */
 const STEP_TIMEOUT_MS = 3_000;
 const SWEEP_TIMEOUT_MS = 10_000;
-/** For this long, a pass that finds nothing to collect uses the last list of living actors, and asks no owner. */
+/** How long the list of living actors may be reused to find out that nothing is due. */
 const LIVING_ACTORS_REUSE_MS = 1_000;
 /** Pause between two partitions of a pass, which leaves time for clients. */
 const PAUSE_MS = 5;
@@ -82,16 +82,17 @@ const PAUSE_MS = 5;
  * first primary, one round at a time.
  *
  * `#pass` goes through these partitions. For each, `CollectableRowFinder` finds the rows whose grace period is over,
- * and `#leadRound` has `runRound` take them through the four steps. What one pass leaves is taken by the next.
+ * and `#leadRound` has `runRound` take them through the four steps. Rows that a pass cannot collect wait for the next
+ * pass.
  */
 export class CollectionLeader {
   readonly #parts: CollectionLeaderParts;
   readonly #loop: PassLoop;
   readonly #rowFinder: CollectableRowFinder;
   readonly #status = new CollectionStatus();
-  /** By partition: the highest sweep that a node is known to have answered. */
-  readonly #sweptBefore = new Map<number, number>();
-  /** The actors that may still mint, as the owners said last. The list is undefined if not all of them answered. */
+  /** For each partition, the highest round number that a node has reported when it refused a sweep. */
+  readonly #highestKnownSweep = new Map<number, number>();
+  /** The last answer of `EraSync.catchUp`, and until when it may be reused. */
   #lastLivingActors:
     | { readonly livingActors: readonly string[] | undefined; readonly untilMs: number }
     | undefined;
@@ -148,11 +149,11 @@ export class CollectionLeader {
       primaries: cluster.ring.allPrimaries(partition, n),
       owners: record.owners.map(({ id }) => id),
       rows,
-      sweptBefore: this.#sweptBefore.get(partition) ?? 0,
+      sweptBefore: this.#highestKnownSweep.get(partition) ?? 0,
       ask: (to, call) => this.#ask(to, call),
       onSweptBefore: (swept) => {
-        const before = this.#sweptBefore.get(partition) ?? 0;
-        this.#sweptBefore.set(partition, Math.max(before, swept));
+        const before = this.#highestKnownSweep.get(partition) ?? 0;
+        this.#highestKnownSweep.set(partition, Math.max(before, swept));
       },
       isStopped: () => this.#loop.isStopped,
     });
@@ -164,8 +165,8 @@ export class CollectionLeader {
   }
 
   /**
-   * Whether no row that this node leads is due, judged by what the owners said lately. If so, this pass need not ask
-   * all owners again. It matters only if passes are less than `LIVING_ACTORS_REUSE_MS` apart.
+   * An optimisation for very short intervals between passes. If the list of living actors is recent and no row is due
+   * according to it, the pass ends without asking all owners again.
    */
   async #hasNothingDue(): Promise<boolean> {
     const last = this.#lastLivingActors;

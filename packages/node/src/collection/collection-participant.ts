@@ -60,7 +60,7 @@ export class CollectionParticipant {
     }
   }
 
-  /** Says for each row whether this node has exactly the same. A node that is recovering has no vote. */
+  /** Says for each row whether this node has the same versions as the leader. A recovering node refuses to vote. */
   async #vote(question: Extract<CollectionRequest, { type: "vote" }>): Promise<CollectionResult> {
     const { epoch, partition } = question;
     const answer = await this.#parts.store.answerCollectionQuestion(question);
@@ -74,7 +74,7 @@ export class CollectionParticipant {
       epoch,
       holds: [...answer.holds],
       ...eraField(answer.era),
-      // Without an actor, nobody can mint here now. The sweep is refused then, as after a restart.
+      // `voter` comes back with the sweep, which checks that the actor is still the same. "none" fails that check.
       voter: answer.actor ?? "none",
     });
   }
@@ -86,14 +86,15 @@ export class CollectionParticipant {
   async #sweep(command: SweepCommand): Promise<CollectionResult> {
     const { epoch, partition, lastClosed } = command;
     const { store, drainHints, leftovers, cluster } = this.#parts;
-    const present = cluster.hasRing ? cluster.ring.record.epoch : 0;
-    // `leftovers` counts under the ring of the event loop. The shard may have a newer one, so check the epoch here too.
-    if (epoch !== present) {
-      const detail = `serves under epoch ${present}`;
-      return this.#refused({ reason: "epoch", epoch: present, detail }, partition);
+    const ownEpoch = cluster.hasRing ? cluster.ring.record.epoch : 0;
+    // The shard checks the epoch too, but it may be ahead of the event loop. `leftovers()` is computed here, for the
+    // ring of the event loop, so that ring must be the ring of the round.
+    if (epoch !== ownEpoch) {
+      const detail = `serves under epoch ${ownEpoch}`;
+      return this.#refused({ reason: "epoch", epoch: ownEpoch, detail }, partition);
     }
     // A leftover may be an old value of a deleted key. The node knows only how many partitions have leftovers, not
-    // which, so any leftover stops the sweep.
+    // which, so any leftover stops the sweep. So does a node that has not yet looked for them under this ring.
     if (leftovers() > 0) {
       const detail = "still holds rows that a ring change took from it";
       return this.#refused({ reason: "leftovers", epoch, detail }, partition);
@@ -123,9 +124,9 @@ export class CollectionParticipant {
   /** Says which rounds this node knows to be closed, and which actors may still mint here. `EraSync` asks this. */
   async #erasAndLivingActors(): Promise<CollectionResult> {
     const { store, cluster, eraSync } = this.#parts;
-    // The answer promises that its eras include every round that this node has closed under an earlier epoch. So the
-    // epoch is read before the eras. In the other order, the node could close a round and install the next ring in
-    // between, and would answer with the new epoch but without that round.
+    // Read the epoch first, then the eras. The asker relies on the eras containing all rounds of earlier epochs. In the
+    // other order, this node could close a round and install the next ring between the two reads, and would report the
+    // new epoch without that round.
     const epoch = cluster.hasRing ? cluster.ring.record.epoch : 0;
     const knowledge = knowledgeToWire(await eraSync.knowledge());
     const actors = (await store.stats()).flatMap(({ actor }) => actor ?? []);

@@ -29,19 +29,21 @@ export interface EraSyncParts {
 }
 
 /**
- * Learns which collection rounds were closed. A node may have missed a round: it was away, its disk was lost or
- * restored, or it is a new owner. It can still be a fallback for the partition. If it kept a hint under too old an era,
- * the primaries would refuse the hint later, although it had counted for the quorum. So a node keeps no hints as a
- * fallback before it has heard from enough owners.
+ * Learns from the other owners which collection rounds were closed.
+ *
+ * A node can have an outdated era: its disk may have been lost or restored, or it may be a new owner. If it kept a hint
+ * as a fallback now, the hint would count for W. But it would be delivered with the outdated era, the primaries would
+ * refuse it, and the write would lack a copy. So after a start, a node acts as a fallback only when enough owners have
+ * answered (`countOwnersToHear`).
  */
 export class EraSync {
   readonly #parts: EraSyncParts;
   readonly #loop: PassLoop;
   #knowsEras = false;
-  /** Owners that know which rounds were closed, or have ever known it. */
-  readonly #told = new Set<NodeId>();
+  /** Owners that have answered, and that know the closed rounds now or knew them before. Only for messages. */
+  readonly #ownersHeardFrom = new Set<NodeId>();
   /** How many more owners must answer. */
-  #missing = 0;
+  #answersMissing = 0;
   /** Whether this node's own directory has the mark of `NodeFacts.markErasKnown`. */
   #hasEverKnownEras = false;
 
@@ -55,13 +57,13 @@ export class EraSync {
     });
   }
 
-  /** `isKnown`: nothing was collected before this node was part of the cluster. */
+  /** `isKnown`: the node need not ask, because no round can have run without it. */
   start(isKnown: boolean): void {
     this.#knowsEras = isKnown;
     this.#loop.passNow();
   }
 
-  /** A node that owns nothing takes part in no round. It has to ask again when it becomes an owner. */
+  /** A node that is not an owner takes part in no round, so its eras get old. It asks again when it becomes one. */
   onRing({ owners }: RingRecord): void {
     if (!this.#knowsEras || owners.some(({ id }) => id === this.#parts.self)) return;
     this.#knowsEras = false;
@@ -78,7 +80,7 @@ export class EraSync {
     return { knowsEras: this.#knowsEras, hasEverKnownEras };
   }
 
-  /** Why this node cannot keep hints, and for whom it waits, as a sentence. Undefined if it can. */
+  /** Why this node may not keep hints as a fallback yet, and for whom it waits. Undefined if it may. */
   get whyNoHints(): string | undefined {
     if (this.#knowsEras) return undefined;
     const { cluster, self } = this.#parts;
@@ -86,14 +88,17 @@ export class EraSync {
     if (!cluster.hasRing) return "it has not joined the ring yet";
     const silent = cluster.ring.record.owners
       .map(({ id }) => id)
-      .filter((id) => id !== self && !this.#told.has(id));
-    const whom = `${Math.max(1, this.#missing)} of ${silent.join(", ")}`;
-    return `it has not heard yet what was collected while it was away: it waits for ${whom}`;
+      .filter((id) => id !== self && !this.#ownersHeardFrom.has(id));
+    const waitsFor = `${Math.max(1, this.#answersMissing)} of ${silent.join(", ")}`;
+    return `it has not heard yet what was collected while it was away: it waits for ${waitsFor}`;
   }
 
   /**
-   * Asks every owner for the closed rounds. If this node has missed a round, it deletes what it holds of that
-   * partition. The owners also say who may still mint: `livingActors` is undefined if one of them did not answer.
+   * Asks all owners for their eras, and adopts every newer closed round. If this node has missed a round, it discards
+   * its copy of that partition (`EraGuard`).
+   *
+   * The answers also name the *living actors*, which may still mint. The list is undefined unless all owners have
+   * answered.
    */
   async catchUp(): Promise<{ readonly livingActors: readonly string[] | undefined }> {
     const { self, store, cluster, facts } = this.#parts;
@@ -101,31 +106,31 @@ export class EraSync {
     const { epoch, owners } = cluster.ring.record;
     const others = owners.flatMap(({ id }) => (id === self ? [] : id));
     const livingActors = (await store.stats()).flatMap(({ actor }) => actor ?? []);
-    const heard = (await Promise.all(others.map((id) => this.#ask(id)))).filter(
-      (news) => news !== undefined,
+    const answers = (await Promise.all(others.map((id) => this.#ask(id)))).filter(
+      (answer) => answer !== undefined,
     );
-    for (const { eras, actors } of heard) {
+    for (const { eras, actors } of answers) {
       livingActors.push(...actors);
-      for (const era of eras) await this.#hear(era);
+      for (const era of eras) await this.#adoptIfNewer(era);
     }
-    // An owner of this ring takes part in no round of an older one. So it has closed every round in which anything was
-    // deleted.
-    const current = heard.filter((news) => news.epoch >= epoch);
+    // Count only answers from our epoch or a later one. An owner with an older ring could still close a round of that
+    // ring after it has answered, and this node would not hear of it.
+    const upToDate = answers.filter((answer) => answer.epoch >= epoch);
     const isOwner = cluster.ring.record.owners.some(({ id }) => id === self);
-    if (isOwner && this.#isEnough(current, others.length)) this.#knowsEras = true;
-    if (this.#knowsEras) await this.#tryToNote(facts.markErasKnown());
-    return { livingActors: heard.length === others.length ? livingActors : undefined };
+    if (isOwner && this.#areEnoughAnswers(upToDate, others.length)) this.#knowsEras = true;
+    if (this.#knowsEras) await this.#awaitMark(facts.markErasKnown());
+    return { livingActors: answers.length === others.length ? livingActors : undefined };
   }
 
-  #isEnough(news: readonly CollectionResult[], others: number): boolean {
+  #areEnoughAnswers(answers: readonly CollectionResult[], others: number): boolean {
     const wMin = Math.max(2, ...rulesOf(this.#parts.buckets.list()).map((rules) => rules.wMin));
-    const heard = news.map(knowledgeFromWire);
+    const heard = answers.map(knowledgeFromWire);
     const hasEverKnownEras = this.#hasEverKnownEras;
-    this.#missing = countOwnersToHear({ hasEverKnownEras, heard, others, wMin });
-    return this.#missing === 0;
+    this.#answersMissing = countOwnersToHear({ hasEverKnownEras, heard, others, wMin });
+    return this.#answersMissing === 0;
   }
 
-  async #hear({ partition, swept, collected }: PartitionEra): Promise<void> {
+  async #adoptIfNewer({ partition, swept, collected }: PartitionEra): Promise<void> {
     const { store } = this.#parts;
     if (store.eraOf(partition).collected >= collected) return;
     await store.adoptEra({ partition, swept, collected });
@@ -139,27 +144,27 @@ export class EraSync {
       ASK_TIMEOUT_MS,
     );
     if (result.type !== "reply" || result.reply.body.case !== "collection") return undefined;
-    const news = result.reply.body.value;
-    const { knowsEras, hasEverKnownEras } = knowledgeFromWire(news);
-    if (knowsEras || hasEverKnownEras) this.#told.add(id);
-    return news;
+    const answer = result.reply.body.value;
+    const { knowsEras, hasEverKnownEras } = knowledgeFromWire(answer);
+    if (knowsEras || hasEverKnownEras) this.#ownersHeardFrom.add(id);
+    return answer;
   }
 
-  /** If the disk refuses the mark now, the next pass writes it. */
-  async #tryToNote(noted: Promise<void>): Promise<void> {
+  /** Waits until the mark is written or removed. A disk failure is only logged, because the next pass tries again. */
+  async #awaitMark(write: Promise<void>): Promise<void> {
     try {
-      await noted;
+      await write;
     } catch (error) {
       if (!(error instanceof StoreFailure)) throw error;
       this.#parts.onEvent(faultEvent("noting that eras are known", error));
     }
   }
 
-  /** A node that owns nothing is no fallback. It asks when it becomes an owner. */
+  /** Only owners act as fallbacks, so only they ask. Other nodes remove their mark. */
   async #pass(): Promise<void> {
     const { cluster, self, facts } = this.#parts;
     if (cluster.ring.record.owners.some(({ id }) => id === self)) await this.catchUp();
-    else await this.#tryToNote(facts.unmarkErasKnown());
+    else await this.#awaitMark(facts.unmarkErasKnown());
   }
 }
 

@@ -18,11 +18,11 @@ export interface EraAnswers {
 }
 
 /**
- * How many more owners must answer before this node knows which rounds were closed. 0 if it knows.
- *
- * It is enough if wMin - 1 others know it now. When a whole cluster starts, nobody does. Then there must be wMin marked
- * directories, this node's own among them. One of those is sound. An owner that lost nothing has missed no collection,
- * because no node deletes before every owner has answered its sweep.
+ * How many more owners must answer before this node can trust its eras. 0 if it can. One of two conditions is enough:
+ * - wMin − 1 other owners know the closed rounds now.
+ * - wMin data directories, counting this node's, have the mark. This is for a start of the whole cluster, when no node
+ *   knows the rounds yet. Fewer than wMin disks are lost at a time, so one of these directories is intact. It has
+ *   missed no round, because a round needs every owner.
  */
 export function countOwnersToHear({ hasEverKnownEras, heard, others, wMin }: EraAnswers): number {
   const knowing = heard.filter(({ knowsEras }) => knowsEras).length;

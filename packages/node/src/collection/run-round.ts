@@ -11,15 +11,16 @@ import { type CollectionCall, type CollectionResult, Refusal } from "@coterie/wi
 import { collectionCallOf } from "../wire/collection-call.ts";
 import { eraFromWire } from "../wire/era.ts";
 
-/** What a round that this node leads is about, and how it reaches the nodes. */
+/** The rows and nodes of a round that this node leads, and the function that sends its messages. */
 export interface RoundPlan extends RoundIdentity {
   readonly primaries: readonly NodeId[];
   readonly owners: readonly NodeId[];
   readonly rows: readonly CollectableRow[];
+  /** The highest round number known to be used. The new round gets a higher one. */
   readonly sweptBefore: number;
   /** Asks one node, or this one. A string says why there is no answer. */
   readonly ask: (to: NodeId, call: CollectionCall) => Promise<CollectionResult | string>;
-  /** Called when a node refuses a sweep, with the last one that it has answered. */
+  /** Called when a node refuses the sweep, with the number of the last sweep that it has answered. */
   readonly onSweptBefore: (swept: RoundNumber) => void;
   readonly isStopped: () => boolean;
 }
@@ -35,7 +36,10 @@ export async function runRound(plan: RoundPlan): Promise<RoundOutcome> {
   let messages = round.begin();
   while (messages.length > 0 && !plan.isStopped()) {
     const answers = await Promise.all(
-      messages.map(async (message) => ({ from: message.to, answer: await ask(plan, message) })),
+      messages.map(async (message) => ({
+        from: message.to,
+        answer: await askInParts(plan, message),
+      })),
     );
     messages = answers.flatMap(({ from, answer }) => round.receive(from, answer));
   }
@@ -43,20 +47,20 @@ export async function runRound(plan: RoundPlan): Promise<RoundOutcome> {
 }
 
 /** Sends a message of a round, in several parts if it names many rows. */
-async function ask(plan: RoundPlan, message: Message): Promise<RoundAnswer> {
+async function askInParts(plan: RoundPlan, message: Message): Promise<RoundAnswer> {
   if (!("rows" in message) || message.rows.length <= MESSAGE_ROWS) return askOnce(plan, message);
-  let whole: RoundAnswer | undefined;
+  let combined: RoundAnswer | undefined;
   for (let at = 0; at < message.rows.length; at += MESSAGE_ROWS) {
     const rows = message.rows.slice(at, at + MESSAGE_ROWS);
     const answer = await askOnce(plan, { ...message, rows });
-    whole = whole === undefined ? answer : joined(whole, answer);
-    if (whole.type === "no") return whole;
+    combined = combined === undefined ? answer : combineAnswers(combined, answer);
+    if (combined.type === "no") return combined;
   }
-  return whole!;
+  return combined!;
 }
 
-/** The answers to two parts of a message as one. */
-function joined(before: RoundAnswer, answer: RoundAnswer): RoundAnswer {
+/** Combines the answers to two parts of one message. */
+function combineAnswers(before: RoundAnswer, answer: RoundAnswer): RoundAnswer {
   if (before.type === "vote" && answer.type === "vote") {
     if (before.actor !== answer.actor) return { type: "no", reason: "it was restarted meanwhile" };
     return { ...answer, holds: [...before.holds, ...answer.holds] };

@@ -99,22 +99,20 @@ export class RingOperations {
       );
     }
     if (cluster.rivals.length > 0) return forcedTwice(cluster.rivals);
-    const asked = changeFromWire(request);
-    if (typeof asked === "string") return failure(Error_Code.INVALID, asked);
+    const changeRequest = changeFromWire(request);
+    if (typeof changeRequest === "string") return failure(Error_Code.INVALID, changeRequest);
     if (!isThrottle(request.throttle)) return badThrottle(request.throttle);
     const before = cluster.ring.record;
     /** The record with which the change begins, whether this call or an earlier attempt has made it. */
     let firstRecord: RingRecord | undefined;
-    /**
-     * The epoch of the ring when the operator first asked. If the request says 0, it is that of the first record read.
-     */
+    /** The epoch that the operator saw at the first attempt. If the request has 0, the first record read sets it. */
     let { seenEpoch } = request;
     // The register calls this again, with a newer record, each time another node has written first.
     const decide = (record: RingRecord): ChangeVerdict => {
       seenEpoch ||= record.epoch;
       if (record.change?.id === id) firstRecord = record;
-      else if (mayHaveBeenAborted(record, seenEpoch)) return refusedAsMovedOn(record, seenEpoch);
-      const verdict = this.#firstStep(record, asked, request);
+      else if (mayHaveBeenAborted(record, seenEpoch)) return refusedAsOutdated(record, seenEpoch);
+      const verdict = this.#decideFirstRecord(record, changeRequest, request);
       if (verdict.type === "accepted") firstRecord = verdict.record;
       return verdict;
     };
@@ -177,15 +175,15 @@ export class RingOperations {
     return create(GetRingChangeResponseSchema, { state: await this.#state() });
   }
 
-  async #failureOf(outcome: Unchanged): Promise<Failure> {
+  async #failureOf(outcome: NotDone): Promise<Failure> {
     const status = outcome.type === "refused" ? undefined : await this.#parts.status();
     return failureOf(outcome, status === undefined || isFailure(status) ? [] : status.nodes);
   }
 
   /** Lets `beginChange` decide, with what this node knows of the members. */
-  #firstStep(
+  #decideFirstRecord(
     record: RingRecord,
-    asked: ChangeRequest,
+    changeRequest: ChangeRequest,
     { id, acceptLoss, throttle }: BeginRingChangeRequest,
   ): ChangeVerdict {
     const { self, membership, peers } = this.#parts;
@@ -200,7 +198,7 @@ export class RingOperations {
       if (!members.has(owner.id) && peers.isUp(owner.id)) perhapsAlive.add(owner.id);
     }
     const options = { id, acceptLoss, members, perhapsAlive };
-    return beginChange(record, asked, throttle === 0 ? options : { ...options, throttle });
+    return beginChange(record, changeRequest, throttle === 0 ? options : { ...options, throttle });
   }
 
   async #planOf(record: RingRecord) {
@@ -226,9 +224,9 @@ export class RingOperations {
   }
 
   /**
-   * Estimates the bytes of one partition at one replica: the average over all nodes. The estimate is near, because rows
-   * spread evenly over the hash space. It is wrong if buckets of different N differ in size, and while a node still
-   * counts its rows.
+   * Estimates the size of one partition at one replica, as the average over all nodes. That is close, because rows
+   * spread evenly over the hash space. It is less exact if buckets with different N differ in size, or while a node is
+   * still counting its rows.
    */
   async #bytesPerReplica(rules: readonly QuorumRules[]): Promise<number> {
     const status = await this.#parts.status();
@@ -280,15 +278,15 @@ export function forcedTwice(rivals: readonly NodeId[]): Failure {
 }
 
 /**
- * Whether an earlier attempt may have begun the change, and an abort may have ended it. These are two steps, of one
- * epoch each. The change must not begin again under the same id, or nodes would count their copies from before the
- * abort.
+ * Whether an earlier attempt of this request may have begun the change, and an abort may have ended it. Beginning and
+ * aborting each raise the epoch by one, so after two epochs both may have happened. The change must not begin again
+ * with the same id, or nodes would count the copies that they made before the abort.
  */
 function mayHaveBeenAborted({ epoch }: RingRecord, seenEpoch: number): boolean {
   return epoch >= seenEpoch + 2;
 }
 
-function refusedAsMovedOn({ epoch }: RingRecord, seenEpoch: number): ChangeVerdict {
+function refusedAsOutdated({ epoch }: RingRecord, seenEpoch: number): ChangeVerdict {
   return {
     type: "refused",
     reason: `the ring has gone on from epoch ${seenEpoch} to ${epoch} since you asked. Perhaps the change took place, or was taken back: see \`coterie ring status\`, and ask again if you still need it`,
@@ -307,13 +305,13 @@ function badThrottle(throttle: number): Failure {
   );
 }
 
-type Unchanged = Exclude<ReplaceOutcome, { type: "done" }>;
+type NotDone = Exclude<ReplaceOutcome, { type: "done" }>;
 
 /**
  * The error for a step that was not taken. It names the nodes that report a problem. An owner with a full disk, for
  * example, is alive but cannot take part, because it must store its vote.
  */
-export function failureOf(outcome: Unchanged, nodes: readonly NodeStatus[]): Failure {
+export function failureOf(outcome: NotDone, nodes: readonly NodeStatus[]): Failure {
   if (outcome.type === "refused") return failure(Error_Code.INVALID, outcome.reason);
   const degradedNodes = nodes.filter(({ degraded }) => degraded !== "");
   const reasons = [

@@ -65,7 +65,7 @@ export class Handoff {
       {
         clock,
         timers,
-        slice: (from, limit) => this.#slice(from, limit),
+        slice: (from, limit) => this.#listHints(from, limit),
         drop: async ({ row, versions }, stillFor) => {
           const drop = { type: "dropHint", row, versions, ...(stillFor && { stillFor }) } as const;
           await store.write(drop).committed;
@@ -117,10 +117,11 @@ export class Handoff {
   }
 
   /**
-   * Keeps a hint for a primary that missed a write. Resolves when the shard has accepted the hint, shortly before it is
-   * on disk. Nobody needs to wait longer, because this hint does not count for W: if it is lost, the replicas are
-   * compared later, and the primary gets the write then. If there is no space for the hint, an event reports this. A
-   * node that may soon be no owner keeps no hints: the remaining owners have the write, and repair each other.
+   * Stores a hint at the coordinator, for a primary that has missed a write.
+   *
+   * This hint does not count for W. If it is lost, the comparison of replicas brings the write to the primary later. So
+   * the method does not wait for the commit, and only logs a failure. A node that is joining or leaving the ring may
+   * not keep hints, and skips this one.
    */
   async keepHint(
     node: NodeId,
@@ -134,7 +135,7 @@ export class Handoff {
     const hint = { type: "keepHint", row, bucket, versions, era, intendedFor: node } as const;
     const keepUnder = (epoch: number) => store.write({ ...hint, epoch }).staged;
     let staged = await keepUnder(cluster.ring.record.epoch);
-    for (let tries = 0; tries < HINT_ATTEMPTS_MAX && isOfOtherRing(staged); tries++) {
+    for (let tries = 0; tries < HINT_ATTEMPTS_MAX && isRefusedForEpoch(staged); tries++) {
       // The shard already has the next ring. This node will have it in a moment.
       await sleep(timers, RING_PAUSE_MS);
       staged = await keepUnder(cluster.ring.record.epoch);
@@ -155,7 +156,7 @@ export class Handoff {
     if (nodeIdsIn(intendedFor).some((id) => !peers.refuses(id))) this.#drainer.passSoon();
   }
 
-  async #slice(from: Uint8Array | undefined, limit: number): Promise<HintSlice> {
+  async #listHints(from: Uint8Array | undefined, limit: number): Promise<HintSlice> {
     const { store, onEvent } = this.#parts;
     const { hints, damaged, next } = await store.hints.list(from, limit);
     // A damaged hint would block every ring change and collection round that waits until this node keeps no hints.
@@ -207,18 +208,19 @@ export class Handoff {
     if (bucket === undefined) return "later";
     const { epoch } = cluster.ring.record;
     const deadlineMs = clock.monotonicMs() + DELIVERY_TIMEOUT_MS;
-    const held = await replicas.read(to, row, "causality", bucket, { epoch, deadlineMs });
-    if (held.type !== "row") return "later";
-    if (held.era !== undefined && predatesClosedRound(era ?? FIRST_ERA, held.era)) {
-      // The primary has collected since. It could not do that while these hints were kept, so they come from an old
-      // copy of the disk.
+    const theirRow = await replicas.read(to, row, "causality", bucket, { epoch, deadlineMs });
+    if (theirRow.type !== "row") return "later";
+    if (theirRow.era !== undefined && predatesClosedRound(era ?? FIRST_ERA, theirRow.era)) {
+      // A round was closed after this hint was stored. No round closes while an owner keeps hints, so this node must
+      // run on an old copy of its disk. Adopting the round discards the hint.
       const partition = partitionOfRow(row, cluster.ring.record.partitions);
-      await this.#parts.store.adoptClosedRound(partition, held.era.collected);
+      await this.#parts.store.adoptClosedRound(partition, theirRow.era.collected);
       return "later";
     }
-    // In `lww` the primary may have seen the write without keeping it. That is final (docs/decisions/0023).
+    // The hint is done if the primary has seen its dots, even if they lost to a higher stamp in `lww`
+    // (docs/decisions/0023).
     const hinted = decodeCausalityOf(versions);
-    if (held.versions !== undefined && subsumes(decodeCausality(held.versions), hinted)) {
+    if (theirRow.versions !== undefined && subsumes(decodeCausality(theirRow.versions), hinted)) {
       return "durable";
     }
     return this.#send(to, hint, { epoch, deadlineMs });
@@ -242,6 +244,6 @@ export class Handoff {
   }
 }
 
-function isOfOtherRing(staged: Staged): boolean {
+function isRefusedForEpoch(staged: Staged): boolean {
   return staged.type === "refused" && staged.reason === "epoch";
 }

@@ -1,6 +1,6 @@
 import { type ComparePorts, Recovery, type SourceDemand } from "@coterie/anti-entropy";
 import type { NodeId, Timers } from "@coterie/core";
-import { countMeetingEveryQuorum, type QuorumRules } from "@coterie/rebalance";
+import { countToOverlapEveryQuorum, type QuorumRules } from "@coterie/rebalance";
 import { linearizableQuorumRules, rulesOf } from "../buckets/bucket-rules.ts";
 import type { Buckets } from "../buckets/buckets.ts";
 import type { Peers } from "../cluster/peers.ts";
@@ -121,7 +121,7 @@ export class ReplicaRecovery {
       if (!ring.isPrimary(self, partition, n)) return;
       const group = this.#group(partition, n);
       const others = group.filter((id) => id !== self);
-      const required = countMeetingEveryQuorum(group.length, wMin);
+      const required = countToOverlapEveryQuorum(group.length, wMin);
       demands.push(
         acceptsLoss
           ? { n, others, required: others.length, evenRecovering: true }

@@ -125,7 +125,7 @@ export class ClusterReplicas implements Replicas {
    * it out, and `durable` when the commit is on disk.
    */
   mint(command: LocalMint): { staged: Promise<MintStaged>; durable: Promise<ReplicaWrite> } {
-    // Where the later write wins, a wrong clock would lose writes.
+    // In `lww` buckets and registers the stamp decides, so a node with a wrong clock must not mint for them.
     const { mode } = command.bucket;
     const whyUntrusted =
       mode === "siblings" || !isDecidedByStamp(command) ? undefined : this.#clockCheck.whyUntrusted;
@@ -137,7 +137,7 @@ export class ClusterReplicas implements Replicas {
         if (staged.type !== "minted" && staged.type !== "refused") {
           return { type: "lost", reason: "the shard answered a mint with something else" };
         }
-        // The request got its era from `eraOf`, which may not know the last closed round yet.
+        // The event loop caches the eras, and may have given the request an old one. Refresh the cache for the retry.
         const isOutdated = staged.type === "refused" && staged.reason === WRONG_ERA;
         if (isOutdated) void this.#store.refreshEras();
         return staged;
@@ -184,13 +184,7 @@ export class ClusterReplicas implements Replicas {
     };
     const wireEra = eraToWire(era);
     if (wireEra !== undefined) value.era = wireEra;
-    return this.#callKnowingBucket(
-      to,
-      { case: "merge", value },
-      deadlineMs,
-      mergeResultOf,
-      traceparent,
-    );
+    return this.#callReplica(to, { case: "merge", value }, deadlineMs, mergeResultOf, traceparent);
   }
 
   /**
@@ -207,9 +201,9 @@ export class ClusterReplicas implements Replicas {
     options: MergeOptions,
   ): Promise<ReplicaWrite> {
     const asFallback = options.hintFor !== undefined;
-    const held = await this.read(to, row, "causality", bucket, { ...options, asFallback });
-    if (held.type !== "row") return held;
-    let have = seenDotsOf(held.versions);
+    const theirRow = await this.read(to, row, "causality", bucket, { ...options, asFallback });
+    if (theirRow.type !== "row") return theirRow;
+    let have = seenDotsOf(theirRow.versions);
     for (let sent = 0; ; sent++) {
       const part = partOfVersions(versions, have, ROOM_BYTES);
       const merged = await this.#mergeAtPeer(to, row, part.versions, options);
@@ -244,7 +238,7 @@ export class ClusterReplicas implements Replicas {
       causalityOnly: want === "causality",
       standIn: asFallback,
     };
-    if (want === "versions") value.have = NOTHING;
+    if (want === "versions") value.have = NO_BYTES;
     const partOf = (result: CallResult<PeerReply>): PartialRead => {
       return { read: readResultOf(result), hasMore: hasMore(result) };
     };
@@ -255,7 +249,7 @@ export class ClusterReplicas implements Replicas {
     };
     const readAll = (result: CallResult<PeerReply>) =>
       hasMore(result) ? readInParts(partOf(result), askRest) : readResultOf(result);
-    return this.#callKnowingBucket(from, { case: "read", value }, deadlineMs, readAll, traceparent);
+    return this.#callReplica(from, { case: "read", value }, deadlineMs, readAll, traceparent);
   }
 
   rank(nodes: readonly NodeId[]): readonly NodeId[] {
@@ -267,8 +261,8 @@ export class ClusterReplicas implements Replicas {
   }
 
   /**
-   * A node is down if calls to it fail at once, because its circuit is open. Gossip alone is not enough: it may still
-   * call a node dead to which this one has a session again.
+   * A node is down if its circuit is open. It is also down if SWIM says that it is dead or has left, but only while
+   * there is no session to it: gossip can lag behind a node that has come back.
    */
   isDown(node: NodeId): boolean {
     if (node === this.self) return false;
@@ -282,32 +276,34 @@ export class ClusterReplicas implements Replicas {
   }
 
   /** Calls a replica. If it does not know the bucket, it is told the definition and asked once more. */
-  #callKnowingBucket<T>(
+  #callReplica<T>(
     to: NodeId,
     body: PeerCall["body"],
     deadlineMs: number,
-    read: (result: CallResult<PeerReply>) => T | Promise<T>,
+    toResult: (result: CallResult<PeerReply>) => T | Promise<T>,
     traceparent: string | undefined,
   ): Promise<T> {
     const leftMs = deadlineMs - this.#clock.monotonicMs();
     if (leftMs <= 0) {
-      return Promise.resolve(read({ type: "notSent", reason: "the deadline passed" }));
+      return Promise.resolve(toResult({ type: "notSent", reason: "the deadline passed" }));
     }
-    const answered = (result: CallResult<PeerReply>): T | Promise<T> => {
-      if (result.type !== "reply") return read(result);
+    const onResult = (result: CallResult<PeerReply>): T | Promise<T> => {
+      if (result.type !== "reply") return toResult(result);
       const reply = result.reply.body;
       const unknownBucket =
         (reply.case === "merge" || reply.case === "read") &&
         reply.value.refusal === WireRefusal.BUCKET;
-      return unknownBucket ? this.#callAgain(to, body, deadlineMs).then(read) : read(result);
+      return unknownBucket
+        ? this.#sendBucketAndRetry(to, body, deadlineMs).then(toResult)
+        : toResult(result);
     };
     // Without a trace, nothing is allocated for it.
     return traceparent === undefined
-      ? this.#peers.callFor(to, body, leftMs, answered)
-      : this.#peers.callFor(to, body, leftMs, answered, { traceparent });
+      ? this.#peers.callFor(to, body, leftMs, onResult)
+      : this.#peers.callFor(to, body, leftMs, onResult, { traceparent });
   }
 
-  async #callAgain(
+  async #sendBucketAndRetry(
     to: NodeId,
     body: PeerCall["body"],
     deadlineMs: number,
@@ -335,7 +331,7 @@ function clockRefusal(detail: string): ReturnType<ClusterReplicas["mint"]> {
 
 /** The durability of a mint that never reached the shard: there is no commit to wait for. */
 const NOT_SENT: ReplicaWrite = { type: "notSent", reason: "the write was refused" };
-const NOTHING = new Uint8Array(0);
+const NO_BYTES = new Uint8Array(0);
 
 /** The clock in a replica's answer without values. Undefined means that the replica has no such row. */
 function seenDotsOf(causality: Uint8Array | undefined): IntervalClock {

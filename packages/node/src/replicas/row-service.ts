@@ -43,7 +43,7 @@ export interface RowServiceParts {
   readonly store: Pick<NodeStore, "read" | "write">;
   readonly buckets: Pick<Buckets, "get">;
   readonly cluster: Pick<Cluster, "ring">;
-  /** Why this node cannot keep hints at present. Undefined if it can. */
+  /** Why this node may not keep hints as a fallback yet (`EraSync`). Undefined if it may. */
   readonly whyNoHints: () => string | undefined;
   /** Called when this node has kept a hint for these primaries. */
   readonly onHintKept: (intendedFor: NodeIdList) => void;
@@ -75,9 +75,11 @@ export class RowService {
     if ("reason" in bucket) return Promise.resolve(mergeRefused(id, bucket));
     const era = eraFromWire(theirs);
     const isHint = hintFor !== "";
-    const obstacle = isHint ? this.#parts.whyNoHints() : undefined;
-    if (obstacle !== undefined) {
-      return Promise.resolve(mergeRefused(id, { reason: "keepsNoHints", epoch, detail: obstacle }));
+    const whyNoHints = isHint ? this.#parts.whyNoHints() : undefined;
+    if (whyNoHints !== undefined) {
+      return Promise.resolve(
+        mergeRefused(id, { reason: "keepsNoHints", epoch, detail: whyNoHints }),
+      );
     }
     const restamps = mayRestamp(bucket, repair, this.#parts.clockCheck);
     const write = this.#parts.store.write(
@@ -175,9 +177,12 @@ function readReplyOf(id: number, value: ReadRowResult): PeerReply {
   return { $typeName: "coterie.v1.PeerReply", id, body: { case: "read", value } };
 }
 
-const NOTHING = new Uint8Array(0);
+const NO_BYTES = new Uint8Array(0);
 
-/** `have` is the clock of the versions that the caller already has. Undefined if it cannot take a row in parts. */
+/**
+ * A large row is read in parts. `have` is the clock of the versions that the caller has received so far. It is
+ * undefined if the caller does not support parts.
+ */
 function readResultOf(result: ReadResult, have: Uint8Array | undefined): ReadRowResult {
   if (result.type === "refused") return readRefused(result);
   const isPart = have !== undefined && (have.length > 0 || sizeOf(result) > ROOM_BYTES);
@@ -187,7 +192,7 @@ function readResultOf(result: ReadResult, have: Uint8Array | undefined): ReadRow
     refusal: Refusal.UNSPECIFIED,
     epoch: result.epoch,
     recovering: result.recovering,
-    versions: part?.versions ?? result.versions ?? NOTHING,
+    versions: part?.versions ?? result.versions ?? NO_BYTES,
     detail: "",
     more: part?.more ?? false,
   };

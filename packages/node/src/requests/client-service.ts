@@ -91,13 +91,13 @@ export interface ClientLimits {
 }
 
 /**
- * Serves clients' requests. Any node takes any request. Methods never throw: an error is returned as a `Failure`.
+ * Serves the requests of clients. Any node takes any request. Methods never throw: an error is returned as a `Failure`.
  *
- * A client's request passes `#serve`, `#runWithinLimits`, `#checkAndResolve` and `#dispatch`. Then `RequestRouter`
- * finds the coordinator, which may be another node. That one gets the request at `coordinateForwarded`, and goes on at
- * `#runWithinLimits`.
+ * A request passes four methods in this order: `#serve`, `#runWithinLimits`, `#checkAndResolve` and `#dispatch`. Then
+ * `RequestRouter` finds its coordinator. If that is another node, the request enters that node at
+ * `coordinateForwarded`, which takes the place of `#serve`.
  *
- * The argument `traceparent` names the span of a client that records a trace.
+ * `traceparent` is the W3C trace header of a client that records a trace.
  */
 export class ClientService {
   readonly #parts: ClientServiceParts;
@@ -151,8 +151,8 @@ export class ClientService {
   }
 
   /**
-   * Refuses a request whose value is too large, or for which the node has no room. `forwarded`: set if it comes from
-   * another node, which has checked its size.
+   * Refuses a request if its value is too large or the node is overloaded. The size of a `forwarded` request was
+   * checked by the node that received it.
    */
   #runWithinLimits<Kind extends RequestKind>(
     kind: Kind,
@@ -187,7 +187,7 @@ export class ClientService {
       : this.#dispatch(kind, request, resolved, forwarded, span);
   }
 
-  /** Passes a request on: for an ordinary bucket to `RequestRouter`, which finds its coordinator. */
+  /** Passes the request to the code for its kind of bucket. For a usual put or get, that is `router.route`. */
   #dispatch<Kind extends RequestKind>(
     kind: Kind,
     request: RequestOf<Kind>,
@@ -208,8 +208,9 @@ export class ClientService {
     const { target } = destination;
     const why = isWrite(request) ? whyNotForOrdinaryKey(request) : undefined;
     if (why !== undefined) {
-      // A node that forwards such a write has a newer ring, in which the bucket is linearizable. After `NOT_PRIMARY` it
-      // gives that ring to this node, and tries again.
+      // The write has a condition, which only linearizable buckets support. If a client sent it, it is invalid. If a
+      // node forwarded it, that node has a newer ring, in which the bucket is linearizable. `NOT_PRIMARY` makes it send
+      // us that ring and try again.
       const code = forwarded === undefined ? Error_Code.INVALID : Error_Code.NOT_PRIMARY;
       return Promise.resolve(failure(code, why));
     }
@@ -254,7 +255,7 @@ export class ClientService {
     return span === undefined ? answer : endRequest(span, answer);
   }
 
-  /** Size of what the request brings, or will return. */
+  /** The number of bytes that the request carries, or that a get is expected to return. */
   #contentBytes(request: RequestOf<RequestKind>): number {
     if ("value" in request) return request.value.length;
     if ("changes" in request) return weighChanges(request.changes);
@@ -266,7 +267,7 @@ export class ClientService {
     return Math.min(timeoutMs === 0 ? requestTimeoutMs : timeoutMs, requestTimeoutMsMax);
   }
 
-  /** Gives a write the id and the time that all its attempts have, if the client has not. */
+  /** Sets the operation id and the start time if the client has not. All attempts of the write then share them. */
   #fillInIdAndTime(request: PutRequest | DeleteRequest | UpdateRequest): void {
     const { clock, random } = this.#parts;
     if (request.begunAtMs === 0) request.begunAtMs = clock.nowMs();

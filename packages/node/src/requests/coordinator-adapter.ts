@@ -40,7 +40,7 @@ import type { AnyRoutedRequest, RequestTarget, RoutedRequest } from "./routing/r
 /** An overloaded node asks its clients to wait this long, in milliseconds. */
 const RETRY_AFTER_MS = 100;
 
-const NOTHING = new Uint8Array(0);
+const NO_BYTES = new Uint8Array(0);
 
 type Content = Pick<WriteRequest, keyof WriteContent | "isUpdate">;
 
@@ -48,7 +48,7 @@ const TOMBSTONE: Content = {
   tombstone: true,
   encoding: "bytes",
   expiresAtMs: undefined,
-  value: NOTHING,
+  value: NO_BYTES,
 };
 
 /**
@@ -233,7 +233,7 @@ function seenBy(
   contextToken: Uint8Array,
   keyToken: Token,
 ): Pick<WriteRequest, "context" | "contextStamp" | "follows"> | { whyInvalid: string } {
-  if (contextToken.length === 0) return { context: NOTHING, contextStamp: undefined, follows: [] };
+  if (contextToken.length === 0) return { context: NO_BYTES, contextStamp: undefined, follows: [] };
   const decoded = decodeContextToken(contextToken, keyToken);
   if (decoded.type === "invalid") return { whyInvalid: decoded.reason };
   return { context: decoded.encoded, contextStamp: decoded.stamp, follows: decoded.follows };

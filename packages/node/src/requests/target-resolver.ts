@@ -61,11 +61,11 @@ export interface ForwardingFacts {
   readonly traceparent: string | undefined;
 }
 
-/** Where a request goes from here. */
+/** What `TargetResolver` has found. The type says how the request goes on. */
 export type Destination =
   | { readonly type: "ordinary"; readonly target: RequestTarget }
   | { readonly type: "linearizable"; readonly key: LinearizableKey; readonly deadlineMs: number }
-  /** Nowhere: it reads a bucket that does not exist, and this is the answer. */
+  /** The request reads a bucket that does not exist. It is answered at once. */
   | { readonly type: "absentBucket"; readonly answer: AnswerOf<RequestKind> }
   | { readonly type: "refused"; readonly failure: Failure };
 
@@ -80,7 +80,7 @@ export class TargetResolver {
     this.#parts = parts;
   }
 
-  /** Returns the destination at once if this node knows the bucket. `forwarded`: set if another node has sent it on. */
+  /** Synchronous if this node knows the bucket. `forwarded` is set if the request comes from another node. */
   resolve(
     request: RequestOf<RequestKind>,
     deadlineMs: number,
@@ -88,109 +88,128 @@ export class TargetResolver {
     span: Span | undefined,
   ): Destination | Promise<Destination> {
     const { cluster, readiness, store, knowsEras, buckets, linearizableBuckets } = this.#parts;
-    const unready = readiness.whyNotReady;
-    if (unready !== undefined) return failWith(Error_Code.NOT_READY, unready);
+    const whyNotReady = readiness.whyNotReady;
+    if (whyNotReady !== undefined) return failWith(Error_Code.NOT_READY, whyNotReady);
     const row = rowKey(request.bucket, request.key);
     const partition = partitionUnder(row, cluster.ring);
     span?.tell({ partition });
-    // A node that does not know the closed collection rounds cannot say how old a client's request is.
+    // A request gets the era in which the first node received it. If this node does not know the current era yet, `era`
+    // stays undefined, and `RequestRouter` asks the primaries for it.
     const mayUseOwnEra = forwarded !== undefined || knowsEras();
     const era = forwarded?.receivedInEra ?? (mayUseOwnEra ? store.eraOf(partition) : undefined);
-    const place = { row, deadlineMs, era, span };
+    const partialTarget = { row, deadlineMs, era, span };
     const ordinaryBucket = buckets.getForClients(request.bucket);
-    if (ordinaryBucket !== undefined) return ordinary(ordinaryBucket, place);
+    if (ordinaryBucket !== undefined) return ordinary(ordinaryBucket, partialTarget);
     const linearizableBucket = linearizableBuckets.get(request.bucket);
-    if (linearizableBucket !== undefined) return linearizable(linearizableBucket, place);
-    return this.#resolveUnknown(request, place);
+    if (linearizableBucket !== undefined) return linearizable(linearizableBucket, partialTarget);
+    return this.#resolveUnknown(request, partialTarget);
   }
 
   /** Finds or creates the bucket, which this node does not know. */
-  async #resolveUnknown(request: RequestOf<RequestKind>, place: Place): Promise<Destination> {
-    const found = await this.#findBucket(request, place);
+  async #resolveUnknown(
+    request: RequestOf<RequestKind>,
+    partialTarget: PartialTarget,
+  ): Promise<Destination> {
+    const found = await this.#findBucket(request, partialTarget);
     // This node may have heard of a linearizable bucket while it was looking for an ordinary one.
-    const heard = this.#parts.linearizableBuckets.get(request.bucket);
-    return heard === undefined ? found : linearizable(heard, place);
+    const linearizableBucket = this.#parts.linearizableBuckets.get(request.bucket);
+    return linearizableBucket === undefined
+      ? found
+      : linearizable(linearizableBucket, partialTarget);
   }
 
-  async #findBucket(request: RequestOf<RequestKind>, place: Place): Promise<Destination> {
+  async #findBucket(
+    request: RequestOf<RequestKind>,
+    partialTarget: PartialTarget,
+  ): Promise<Destination> {
     if (isRead(request))
-      return (await this.#findForRead(request, place)) ?? this.#findOrCreate(request, place);
+      return (
+        (await this.#findForRead(request, partialTarget)) ??
+        this.#findOrCreate(request, partialTarget)
+      );
     return whyNotForOrdinaryKey(request) === undefined
-      ? this.#findOrCreate(request, place)
-      : this.#findForCondition(request, place);
+      ? this.#findOrCreate(request, partialTarget)
+      : this.#findForCondition(request, partialTarget);
   }
 
-  /** Finds the bucket of a write that only a linearizable one can take, and creates none. */
-  async #findForCondition(request: RequestOf<RequestKind>, place: Place): Promise<Destination> {
+  /** Finds the bucket of a conditional write, such as a compare-and-set. Such a write never creates a bucket. */
+  async #findForCondition(
+    request: RequestOf<RequestKind>,
+    partialTarget: PartialTarget,
+  ): Promise<Destination> {
     const { bucket: name } = request;
     const found = await this.#parts.bucketFinder.findForCondition(name);
     if (found === "none") {
       const advice = `create it first, with "coterie bucket create ${name} --mode linearizable"`;
       return failWith(Error_Code.BUCKET_UNKNOWN, `there is no bucket "${name}": ${advice}`);
     }
-    if (found !== "unknown") return ordinary(found, place);
+    if (found !== "unknown") return ordinary(found, partialTarget);
     const why =
       "no majority of the owners can say whether it exists: nothing was written, so try again";
     return failWith(Error_Code.UNAVAILABLE, `this node does not know bucket "${name}", and ${why}`);
   }
 
   /**
-   * Finds the bucket of a read. Normally a read creates no bucket: a mode never changes, so the name would be lost for
-   * locks and data types.
+   * Finds the bucket of a read. Normally a read does not create it. The mode of a bucket never changes, so a read would
+   * otherwise decide that the name can never be used for locks or data types.
    *
-   * Returns undefined if the read is to create it after all. That happens when no majority can say whether the bucket
-   * exists, because replicas answer only for buckets that they know. `fromAll`: waits for every owner that can be
-   * reached.
+   * There is one exception, for which this returns undefined: no majority of the owners can say whether the bucket
+   * exists. The caller then creates it, because replicas answer only for buckets that they know.
+   *
+   * `fromAll`: wait for the answer of every owner that can be reached.
    */
   async #findForRead(
     request: GetRequest | UpdateRequest,
-    place: Place,
+    partialTarget: PartialTarget,
     fromAll = false,
   ): Promise<Destination | undefined> {
     const { bucketFinder, cluster, readsMayCreateBuckets } = this.#parts;
     const found = await bucketFinder.findForRead(request.bucket, !isSloppy(request), fromAll);
     switch (found.type) {
       case "found":
-        return ordinary(found.bucket, place);
+        return ordinary(found.bucket, partialTarget);
       case "linearizable":
-        return unknown(request);
+        return unknownBucket(request);
       case "unclear":
-        return readsMayCreateBuckets ? undefined : unknown(request);
+        return readsMayCreateBuckets ? undefined : unknownBucket(request);
       case "absent": {
-        const answer = absentAnswer(request, place.row, found, cluster);
+        const answer = absentAnswer(request, partialTarget.row, found, cluster);
         if (!isFailure(answer)) return { type: "absentBucket", answer };
         const needsMoreAnswers = answer.code === Error_Code.UNAVAILABLE;
-        if (needsMoreAnswers && !fromAll) return this.#findForRead(request, place, true);
+        if (needsMoreAnswers && !fromAll) return this.#findForRead(request, partialTarget, true);
         return { type: "refused", failure: answer };
       }
     }
   }
 
-  async #findOrCreate(request: RequestOf<RequestKind>, place: Place): Promise<Destination> {
+  async #findOrCreate(
+    request: RequestOf<RequestKind>,
+    partialTarget: PartialTarget,
+  ): Promise<Destination> {
     const { buckets, bucketFinder } = this.#parts;
     const { bucket: name } = request;
     const isTyped = "changes" in request;
     if (isTyped) {
       const asked = create(BucketSchema, { name, mode: BucketMode.TYPES });
       const defined = await bucketFinder.define(asked, partsLeftOut(asked));
-      // It is also refused if there is one with other settings, which are as good.
+      // `define` also fails if the bucket exists with other settings. In that case, use the existing bucket.
       if (isFailure(defined) && buckets.get(name) === undefined)
         return { type: "refused", failure: defined };
     }
     const isOrdinary = isTyped || whyNotForLinearizableKey(request) !== undefined;
     const bucket = await bucketFinder.findOrCreate(name, isOrdinary ? "ordinary" : "any");
-    return bucket === undefined ? unknown(request) : ordinary(bucket, place);
+    return bucket === undefined ? unknownBucket(request) : ordinary(bucket, partialTarget);
   }
 }
 
 /** What is known of a request's target before its bucket. */
-type Place = Omit<RequestTarget, "bucket">;
+type PartialTarget = Omit<RequestTarget, "bucket">;
 
-function ordinary(bucket: Bucket, { row, deadlineMs, era, span }: Place): Destination {
+function ordinary(bucket: Bucket, { row, deadlineMs, era, span }: PartialTarget): Destination {
   return { type: "ordinary", target: { bucket, row, deadlineMs, era, span } };
 }
 
-function linearizable({ n }: LinearizableBucket, { row, deadlineMs }: Place): Destination {
+function linearizable({ n }: LinearizableBucket, { row, deadlineMs }: PartialTarget): Destination {
   return { type: "linearizable", key: { row, n }, deadlineMs };
 }
 
@@ -198,7 +217,7 @@ function isRead(request: RequestOf<RequestKind>): request is GetRequest | Update
   return isGet(request) || ("lookUp" in request && request.lookUp);
 }
 
-function unknown(request: RequestOf<RequestKind>): Destination {
+function unknownBucket(request: RequestOf<RequestKind>): Destination {
   const what = `this node does not know bucket "${request.bucket}"`;
   const why =
     isRead(request) && !isSloppy(request)

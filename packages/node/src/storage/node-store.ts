@@ -132,8 +132,8 @@ export class NodeStore {
   }
 
   /**
-   * The era of a partition, as far as the event loop knows it. It is never later than the shard's own, so a request
-   * that gets it now never looks younger than it is.
+   * The era of a partition, from a cache in the event loop. The cache may lag behind the shard. That is safe: a request
+   * with too old an era is at worst refused.
    */
   eraOf(partition: number): Era {
     return this.#eras.get(partition) ?? FIRST_ERA;

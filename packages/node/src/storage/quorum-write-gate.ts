@@ -45,14 +45,14 @@ export interface QuorumWriteGateParts {
 }
 
 /**
- * Keeps a node that has just started from confirming writes on which a quorum could not rely. Nearly always it lets
- * every write pass. The three exceptions:
- * - `hold`: a node that may have lost its disk asks a majority for the newest ring. Writes wait for the answer
+ * Every write of a row passes this gate, and normally nothing happens here. Shortly after a start, however, a node may
+ * not be fit to count for a write quorum. The gate then does one of three things:
+ * - `hold`: writes wait while a node that may have lost its disk asks a majority for the newest ring
  *   (`ReplicaRecovery`).
- * - `distrustRing`: no majority has answered yet. The node takes writes, but its ring may be old, so strict writes do
- *   not count it (`RecoveryEpochs`).
- * - `refuse`: no other node has a record of this node's first start. If it lost its disk now, nobody would notice
- *   (`UnrecordedStart`).
+ * - `distrustRing`: no majority has answered. Writes are stored, but marked with `ringMayBeOld`, and strict writes do
+ *   not count such a confirmation (`RecoveryEpochs`).
+ * - `refuse`: no other node has recorded this node's first start yet. If it confirmed writes and then lost its disk, it
+ *   would pass for a new node with nothing to recover (`UnrecordedStart`).
  */
 export class QuorumWriteGate {
   readonly #parts: QuorumWriteGateParts;

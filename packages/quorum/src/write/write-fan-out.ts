@@ -8,20 +8,20 @@ import { FallbackAssignments } from "./fallback-assignments.ts";
 import { type Copy, type RowTarget, renewCopy } from "./renew-copy.ts";
 import { WriteQuorum } from "./write-quorum.ts";
 
-const NOBODY: readonly NodeId[] = [];
+const NO_NODES: readonly NodeId[] = [];
 
 /**
- * What a fan-out tells the write that it belongs to. Each call names the fan-out, because late replies can come when
- * the write has already begun another one.
+ * The callbacks from a fan-out to its `WriteFlow`. Each one passes the fan-out, so that the flow can ignore late
+ * replies to a fan-out that it has replaced.
  */
 export interface WriteFanOutListener {
-  /** Whether the caller still waits. If not, a copy that fails is not sent to a fallback any more. */
+  /** Whether the caller still waits for its answer. Fallbacks are asked only until then. */
   readonly isCallerWaiting: boolean;
   /** A copy was confirmed, refused or lost. */
   onReply(fanOut: WriteFanOut): void;
   /**
-   * `node` serves under another ring. Calls `resume` with true when both nodes have the same ring, or with false when
-   * time has run out. Never calls it after the fan-out was replaced.
+   * `node` has refused the copy, because its ring has another epoch. The listener calls `resume(true)` when both nodes
+   * have the same ring, and `resume(false)` on timeout. If it replaces the fan-out, it does not call `resume`.
    */
   onOtherEpoch(
     fanOut: WriteFanOut,
@@ -30,13 +30,13 @@ export interface WriteFanOutListener {
     resume: (agreed: boolean) => void,
   ): void;
   /**
-   * In `lww`, `node` has a version that the coordinator did not know and that wins over this write, because some clock
-   * is wrong. Either the write is minted again, or `resume` is called and told whether the copy counts.
+   * Only for `lww`: `node` keeps a version with a higher stamp, which may come from a wrong clock. The listener either
+   * mints the write again, or calls `resume` and says whether the copy counts for W.
    */
   onOutdone(fanOut: WriteFanOut, node: NodeId, resume: (counts: boolean) => void): void;
 }
 
-/** What a fan-out has to reach, and how. */
+/** The quorum that a fan-out must reach. */
 export interface WriteFanOutOptions {
   readonly required: number;
   readonly strict: boolean;
@@ -55,10 +55,11 @@ interface Receiver {
 
 /**
  * Sends the copies of one write to its primaries, counts their answers, and asks fallbacks in place of those that fail.
- * The usual way is `replicate`, then `#send` and `#count` for each node.
+ * The usual way is `replicate`, then `#sendCopy` and `#countReply` for each node.
  *
  * A fan-out belongs to one ring. When the ring changes, a new fan-out asks every node again, and the old answers do not
- * count. A node may have confirmed the write, lost its disk since and recovered without it (docs/decisions/0025).
+ * count. The reason is that a node may have confirmed the write, lost its disk, and recovered without the write. Such a
+ * recovery always raises the epoch (docs/decisions/0025).
  */
 export class WriteFanOut {
   readonly quorum: WriteQuorum;
@@ -67,14 +68,15 @@ export class WriteFanOut {
   readonly #listener: WriteFanOutListener;
   readonly #options: WriteFanOutOptions;
   /** Undefined until the first fallback is asked. */
-  #assignments: FallbackAssignments | undefined;
+  #fallbackAssignments: FallbackAssignments | undefined;
   #failures: readonly string[] = [];
   #copy: Copy | undefined;
-  /** This node's own commit. Undefined if this node is sent a copy like the others. */
+  /** The commit of this node's own mint. Undefined if the ring has changed since, and this node gets a copy too. */
   #ownCommit: Promise<ReplicaWrite> | undefined;
-  #missed = NOBODY;
+  /** Primaries that have missed the write, and for which no fallback keeps it. */
+  #missedPrimaries = NO_NODES;
   /** Number of copies that are in flight or wait for an agreement on the ring. */
-  #underWay = 0;
+  #pendingCopies = 0;
 
   constructor(listener: WriteFanOutListener, target: RowTarget, options: WriteFanOutOptions) {
     const { placement } = target;
@@ -85,7 +87,7 @@ export class WriteFanOut {
     this.shape = {
       groups: groupsOf(placement.writeGroups, required),
       strict,
-      fallbacks: strict ? NOBODY : placement.fallbacks,
+      fallbacks: strict ? NO_NODES : placement.fallbacks,
     };
     this.quorum = new WriteQuorum(this.shape, mayBeStored);
   }
@@ -109,18 +111,19 @@ export class WriteFanOut {
    * asked.
    */
   get isOver(): boolean {
-    return this.#copy !== undefined && this.#underWay === 0;
+    return this.#copy !== undefined && this.#pendingCopies === 0;
   }
 
-  /** Returns the primaries that missed the write since the last call, if no fallback has taken their place. */
+  /** Returns `#missedPrimaries`, and clears it. The caller stores hints for these primaries. */
   takeMissed(): readonly NodeId[] {
-    const missed = this.#missed;
-    this.#missed = NOBODY;
+    const missed = this.#missedPrimaries;
+    this.#missedPrimaries = NO_NODES;
     return missed;
   }
 
   /**
-   * Sends the version set to all primaries in parallel. `ownCommit` is this node's commit if that is under way already.
+   * Sends the version set to all primaries in parallel. If `ownCommit` is given, this node is already writing the set,
+   * and that commit counts as its reply.
    */
   replicate({ versions, era }: Copy, ownCommit?: Promise<ReplicaWrite>): void {
     this.#copy = { versions, era };
@@ -128,51 +131,52 @@ export class WriteFanOut {
     const { replicas, placement } = this.target;
     const { writeGroups } = placement;
     const primaries = writeGroups.length === 1 ? writeGroups[0]! : new Set(writeGroups.flat());
-    if (this.#options.asFallback) this.#assignFallbacksAtOnce([...primaries], ownCommit);
+    if (this.#options.asFallback) this.#replicateAsFallback([...primaries], ownCommit);
     else if (ownCommit !== undefined) this.#awaitOwnReply(ownCommit, { node: replicas.self });
     for (const node of primaries) {
       if (node === replicas.self && ownCommit !== undefined) continue;
-      // A primary that seems to be down is asked all the same, because it may be back. Its fallback is asked at once.
-      this.#ask({ node });
+      // A primary that seems to be down gets its copy anyway, because it may be back. A fallback is asked in parallel.
+      this.#beginCopy({ node });
       if (node === replicas.self || !replicas.isDown(node)) continue;
-      if (this.#assignments?.has(node) !== true) this.#assignFallback(node);
+      if (this.#fallbackAssignments?.has(node) !== true) this.#assignFallback(node);
     }
   }
 
   /**
-   * Lets this node and enough other fallbacks keep the write at once. It does not wait until each primary is known to
-   * be down, because the node that asked has already failed to reach any of them.
+   * Only for a coordinator that is a fallback. It takes the place of the first primary, and asks W − 1 other fallbacks
+   * at once. It need not wait for the primaries to fail, because the node that forwarded the request has tried them
+   * all.
    */
-  #assignFallbacksAtOnce(
+  #replicateAsFallback(
     primaries: readonly NodeId[],
     ownCommit: Promise<ReplicaWrite> | undefined,
   ): void {
     const { self } = this.target.replicas;
     const [first] = primaries;
     if (first === undefined || !this.shape.fallbacks.includes(self)) return;
-    this.#assignments = new FallbackAssignments(this.shape.fallbacks, {
+    this.#fallbackAssignments = new FallbackAssignments(this.shape.fallbacks, {
       fallback: self,
       primary: first,
     });
     const receiver = { node: self, inPlaceOf: first };
-    if (ownCommit === undefined) this.#ask(receiver);
+    if (ownCommit === undefined) this.#beginCopy(receiver);
     else this.#awaitOwnReply(ownCommit, receiver);
     for (const primary of primaries.slice(1, this.#options.required)) this.#assignFallback(primary);
   }
 
   #awaitOwnReply(ownCommit: Promise<ReplicaWrite>, receiver: Receiver): void {
-    this.#underWay++;
+    this.#pendingCopies++;
     this.#awaitReply(ownCommit, receiver);
   }
 
-  #ask(receiver: Receiver): void {
+  #beginCopy(receiver: Receiver): void {
     this.quorum.noteSent();
-    this.#underWay++;
-    this.#send(receiver);
+    this.#pendingCopies++;
+    this.#sendCopy(receiver);
   }
 
   /** Sends the copy to one node. A fallback is told to keep it as a hint. */
-  #send(receiver: Receiver): void {
+  #sendCopy(receiver: Receiver): void {
     const { replicas, row, bucket, placement, deadlineMs } = this.target;
     const { inPlaceOf } = receiver;
     const copy = this.#copy!;
@@ -181,16 +185,16 @@ export class WriteFanOut {
     const options: MergeOptions =
       inPlaceOf === undefined
         ? { epoch, deadlineMs, repair: false, era }
-        : { epoch, deadlineMs, repair: false, era, hintFor: this.#primariesThatMiss(inPlaceOf) };
+        : { epoch, deadlineMs, repair: false, era, hintFor: this.#hintRecipients(inPlaceOf) };
     const write = replicas.merge(receiver.node, row, versions, bucket, options);
     this.#awaitReply(write, receiver, copy);
   }
 
   /**
-   * The primaries that the hint of a fallback names: `primary`, and all others that are known to miss the write. So the
-   * hint is delivered when the first of them is back.
+   * The primaries that a hint is meant for: `primary`, and all others that are down. The fallback delivers the hint as
+   * soon as one of them is back.
    */
-  #primariesThatMiss(primary: NodeId): NodeIdList {
+  #hintRecipients(primary: NodeId): NodeIdList {
     const { replicas, placement } = this.target;
     const isMissing = (node: NodeId): boolean =>
       node !== replicas.self && (node === primary || replicas.isDown(node));
@@ -211,42 +215,45 @@ export class WriteFanOut {
     if (reply.type === "refused" && reason === "epoch") {
       // The replica has another ring. Send the copy again once both have the same.
       this.#listener.onOtherEpoch(this, receiver.node, reply.epoch, (agreed) => {
-        if (agreed) this.#send(receiver);
-        else this.#count(receiver, reply);
+        if (agreed) this.#sendCopy(receiver);
+        else this.#countReply(receiver, reply);
       });
     } else if (reason === WRONG_ERA && sent !== undefined) {
       // A collection round was closed after the copy was made. Send the row as it is now.
-      void this.#sendRenewed(receiver, reply, sent);
+      void this.#resendInCurrentEra(receiver, reply, sent);
     } else if (reply.type === "durable" && reply.outdone) {
       // In an `lww` bucket, the replica kept its own version, whose stamp is higher. That clock may have been wrong.
       const reason = "it keeps a version that is stamped later";
       this.#listener.onOutdone(this, receiver.node, (counts) =>
-        this.#count(receiver, counts ? { type: "durable" } : { type: "lost", reason }),
+        this.#countReply(receiver, counts ? { type: "durable" } : { type: "lost", reason }),
       );
     } else {
-      this.#count(receiver, reply);
+      this.#countReply(receiver, reply);
     }
   }
 
-  /** Sends the row again, as it is in a later era. The era grows with every attempt, so the attempts end. */
-  async #sendRenewed(receiver: Receiver, refused: ReplicaWrite, sent: Copy): Promise<void> {
+  /**
+   * Reads the row again, which gives it the current era, and sends that instead of the refused copy. A copy is sent
+   * again only with a later era, so this cannot loop.
+   */
+  async #resendInCurrentEra(receiver: Receiver, refused: ReplicaWrite, sent: Copy): Promise<void> {
     // A read of this node's row shows the write only after its commit.
     await this.#ownCommit?.catch(() => {});
     const renewed = await renewCopy(this.target, sent).catch(() => undefined);
     if (renewed === undefined) {
-      this.#count(receiver, refused);
+      this.#countReply(receiver, refused);
     } else {
       this.#copy = renewed;
-      this.#send(receiver);
+      this.#sendCopy(receiver);
     }
   }
 
-  /** Gives the final reply of one node to the quorum, and tells the write. */
-  #count(receiver: Receiver, reply: ReplicaWrite): void {
+  /** Passes the final reply of one node to the quorum, and notifies the listener. */
+  #countReply(receiver: Receiver, reply: ReplicaWrite): void {
     const { node, inPlaceOf } = receiver;
-    this.#underWay--;
+    this.#pendingCopies--;
     const role = inPlaceOf === undefined ? "primary" : "fallback";
-    this.quorum.add({ node, role, type: this.#isConclusive(node, reply) ? reply.type : "lost" });
+    this.quorum.add({ node, role, type: this.#isReplyReliable(node, reply) ? reply.type : "lost" });
     if (reply.type !== "durable") {
       this.#failures = [...this.#failures, `${node}: ${detailOf(reply)}`];
       this.#askFallbackOrNoteMissed(receiver);
@@ -255,33 +262,36 @@ export class WriteFanOut {
   }
 
   /**
-   * Whether the reply proves what it says. A peer's failed commit does not prove that the write is nowhere. Say that
-   * the peer merged our version, and then minted a write of its own on that row. It sent the whole set, with our
-   * version, to other nodes before its commit failed. For this node, `UncommittedWrites` knows whether that happened.
+   * Whether the reply can be taken at its word. That is not so if the commit of a peer has failed. The peer may have
+   * merged our version, minted a write of its own into the same row, and sent that row to other nodes before the commit
+   * failed. So our version may exist there. (For this node's own commit, `WriteFlow` knows whether that happened.)
    */
-  #isConclusive(node: NodeId, reply: ReplicaWrite): boolean {
+  #isReplyReliable(node: NodeId, reply: ReplicaWrite): boolean {
     const isFailedCommit = reply.type === "refused" && reasonOf(reply) === "storage";
     return !isFailedCommit || node === this.target.replicas.self;
   }
 
-  /** Handles a copy that failed. While the caller waits, the next fallback is asked; later the primary gets a hint. */
+  /**
+   * Handles a failed copy. While the caller waits, the next fallback is asked. Otherwise, or if no fallback is left,
+   * the primary is added to `#missedPrimaries`.
+   */
   #askFallbackOrNoteMissed({ node, inPlaceOf }: Receiver): void {
     const primary = inPlaceOf ?? node;
     // If a primary failed, it may have a fallback already. If a fallback failed, its primary may have confirmed since.
     const needsNoFallback =
       inPlaceOf === undefined
-        ? this.#assignments?.has(primary)
+        ? this.#fallbackAssignments?.has(primary)
         : this.quorum.acknowledged.some((other) => other.node === primary);
     if (needsNoFallback) return;
     if (this.#listener.isCallerWaiting && this.#assignFallback(primary)) return;
-    this.#missed = [...this.#missed, primary];
+    this.#missedPrimaries = [...this.#missedPrimaries, primary];
   }
 
   #assignFallback(primary: NodeId): boolean {
     const { replicas } = this.target;
-    this.#assignments ??= new FallbackAssignments(this.shape.fallbacks);
-    const node = this.#assignments.take(primary, (fallback) => replicas.isDown(fallback));
-    if (node !== undefined) this.#ask({ node, inPlaceOf: primary });
+    this.#fallbackAssignments ??= new FallbackAssignments(this.shape.fallbacks);
+    const node = this.#fallbackAssignments.take(primary, (fallback) => replicas.isDown(fallback));
+    if (node !== undefined) this.#beginCopy({ node, inPlaceOf: primary });
     return node !== undefined;
   }
 }

@@ -42,7 +42,8 @@ export interface WriteTools {
  * 1. `#askOwnShard` has this node's shard mint the new version.
  * 2. `#onStaged` gets the row's complete version set, before it is on disk here. `WriteFanOut.replicate` sends it to
  *    all other primaries in parallel.
- * 3. The fan-out calls `onReply` for each answer. When W nodes have the write on disk, `#succeed` answers the caller.
+ * 3. The fan-out calls `onReply` for each answer. When W nodes have the write on disk, `#answerSuccess` answers the
+ *    caller.
  *
  * The methods stand in this order, and a first reading can end at `#answer`. After it come hints, failures, ring
  * changes and wrong clocks. If no primary can be reached, a fallback runs the same steps with hints in place of rows.
@@ -52,57 +53,57 @@ export interface WriteTools {
  */
 export class WriteFlow implements TimedRequest, WriteFanOutListener, OutdoneWrite {
   readonly #ports: Ports;
-  readonly #tools: WriteTools;
+  readonly #shared: WriteTools;
   #request: WriteRequest;
   readonly #required: number;
   readonly #resolve: (outcome: WriteOutcome) => void;
   /** How the caller was answered. Undefined while it still waits. */
   #answered: WriteOutcome["type"] | undefined;
-  // Only `RequestTimers` uses these three (see `TimedRequest`). They stand here to save an object for each request.
+  // These three fields belong to `RequestTimers` (see `TimedRequest`). Keeping them here saves one object per request.
   dueMs = 0;
   mayHedge = false;
   index = 0;
-  /** Whether this node is a primary of the row. Once the version is minted: whether it was one then. */
+  /** True: this node mints into its row. False: it is a fallback, and mints into a hint. Fixed once minted. */
   #mintsAsPrimary = true;
   readonly #replicationDeadlineMs: number;
-  readonly #agreement: EpochAgreement;
+  readonly #epochAgreement: EpochAgreement;
   #fanOut: WriteFanOut;
-  /** Handles copies that have lost to a stamp from the future. Made when the first one has. */
+  /** Only for `lww`: handles replicas that prefer their own version to this write. Created on first use. */
   #outdoneCopies: OutdoneCopies | undefined;
   #minted: Extract<MintStaged, { type: "minted" }> | undefined;
 
   constructor(
     ports: Ports,
-    tools: WriteTools,
+    shared: WriteTools,
     request: WriteRequest,
     required: number,
     resolve: (outcome: WriteOutcome) => void,
   ) {
     this.#ports = ports;
-    this.#tools = tools;
+    this.#shared = shared;
     this.#request = request;
     this.#required = required;
     this.#resolve = resolve;
-    this.#agreement = new EpochAgreement(ports);
+    this.#epochAgreement = new EpochAgreement(ports);
     this.#replicationDeadlineMs = Math.max(
       request.deadlineMs,
-      ports.clock.monotonicMs() + tools.replicationTimeoutMs,
+      ports.clock.monotonicMs() + shared.replicationTimeoutMs,
     );
     this.#fanOut = this.#newFanOut(false);
   }
 
-  /** Starts the timer of the deadline, and mints. */
+  /** Starts the deadline timer, and then the first step. */
   begin(): void {
     const monotonicMs = this.#ports.clock.monotonicMs();
     if (this.deadlineMs <= monotonicMs) {
-      this.#giveUp("deadline", "the deadline had passed on arrival");
+      this.#answerFailure("deadline", "the deadline had passed on arrival");
       return;
     }
-    this.#tools.timers.begin(this, monotonicMs);
+    this.#shared.timers.begin(this, monotonicMs);
     this.#askOwnShard();
   }
 
-  /** Asks the own shard for the new version, unless it is clear already that the write cannot succeed here. */
+  /** Asks this node's shard to mint the version. Fails at once if this node may not, or if W is out of reach. */
   #askOwnShard(): void {
     const { replicas } = this.#ports;
     const { self } = replicas;
@@ -111,12 +112,12 @@ export class WriteFlow implements TimedRequest, WriteFanOutListener, OutdoneWrit
     const mayBeFallback = this.#request.mayBeFallback === true && shape.fallbacks.includes(self);
     if (!this.#mintsAsPrimary && !mayBeFallback) {
       const primaries = [...new Set(placement.writeGroups.flat())].join(", ");
-      this.#giveUp(
+      this.#answerFailure(
         NOT_PRIMARY,
         `${self} keeps no copy of this key and cannot coordinate the write: ${primaries} can`,
       );
     } else if (unreachable !== undefined) {
-      this.#giveUp("unreachable", unreachable);
+      this.#answerFailure("unreachable", unreachable);
     } else {
       quorum.noteSent();
       const { epoch } = placement;
@@ -133,7 +134,7 @@ export class WriteFlow implements TimedRequest, WriteFanOutListener, OutdoneWrit
     }
   }
 
-  /** The own shard has answered. If it has minted the version, the copies are sent before its commit ends. */
+  /** The shard has answered, and is still committing. The copies go out now, in parallel with that commit. */
   #onStaged(staged: MintStaged, durable: Promise<ReplicaWrite>): void {
     if (staged.type === "minted") {
       this.#minted = staged;
@@ -143,25 +144,25 @@ export class WriteFlow implements TimedRequest, WriteFanOutListener, OutdoneWrit
     }
   }
 
-  /** A copy was confirmed, refused or lost. */
+  /** Called by the fan-out when a replica has confirmed or refused its copy, or has not answered. */
   onReply(fanOut: WriteFanOut): void {
-    if (this.isCurrent(fanOut)) this.#evaluate();
+    if (this.isCurrent(fanOut)) this.#checkQuorum();
   }
 
   /** Answers the caller if W is reached, or can no longer be reached. */
-  #evaluate(): void {
+  #checkQuorum(): void {
     const { outcome } = this.#fanOut.quorum;
     if (this.isCallerWaiting) {
-      if (outcome.type === "reached") this.#succeed();
+      if (outcome.type === "reached") this.#answerSuccess();
       else if (outcome.type === "unreachable" || this.#fanOut.isOver) {
-        this.#giveUp("unreachable", "too few can take it");
+        this.#answerFailure("unreachable", "too few can take it");
       }
     }
-    this.#keepHintsForMissed();
+    this.#storeHintsForMissedPrimaries();
   }
 
   /** Answers the caller with its new context, and a receipt that names the nodes which have the write. */
-  #succeed(): void {
+  #answerSuccess(): void {
     const { context, follows, stamp } = this.#minted!;
     const { placement, quorum } = this.#fanOut;
     const receipt = receiptOf({
@@ -181,17 +182,17 @@ export class WriteFlow implements TimedRequest, WriteFanOutListener, OutdoneWrit
   #answer(outcome: WriteOutcome): void {
     if (!this.isCallerWaiting) return;
     this.#answered = outcome.type;
-    this.#tools.timers.end(this);
+    this.#shared.timers.end(this);
     this.#resolve(outcome);
   }
 
-  // What the steps above need: hints, the own commit, the fan-out.
+  // Helpers of the steps above.
 
   /**
-   * Asks for a hint for each primary that missed the write. It does not after `failed`, which promises that the write
-   * will never appear.
+   * Once the caller has its answer, stores a hint on this node for each primary that has missed the write. No hint is
+   * stored after the answer `failed`, because that answer promises that the write will never appear.
    */
-  #keepHintsForMissed(): void {
+  #storeHintsForMissedPrimaries(): void {
     const { copy } = this.#fanOut;
     if (this.isCallerWaiting || this.#answered === "failed" || copy === undefined) return;
     for (const node of this.#fanOut.takeMissed()) {
@@ -201,15 +202,17 @@ export class WriteFlow implements TimedRequest, WriteFanOutListener, OutdoneWrit
   }
 
   /**
-   * Lists the write in `uncommittedWrites` until this node's own commit has ended, and returns how it ended. A commit
-   * that fails normally counts as `refused`: the write is not stored here. In two cases it counts as `lost`, because
-   * the write may be stored all the same:
-   * - An earlier attempt of this write had stored it.
-   * - Another write has spread it. Say that A and then B are staged for one row. B sends the whole row to the other
-   *   primaries, with A in it. They may now have A, even if this commit fails and they refuse the copies of A.
+   * Waits for this node's own commit, and returns its result as the reply of a replica.
+   *
+   * A failed commit normally counts as `refused`, which means "certainly not stored". In two cases the write may exist
+   * anyway, so the commit counts as `lost`:
+   * - An earlier attempt has stored the write.
+   * - A later write has carried it to other nodes. Suppose that A and then B are staged for one row. The copies of B
+   *   contain the whole row, including A. So other primaries may have A even though this commit has failed.
+   *   `uncommittedWrites` detects this case.
    */
   #trackOwnCommit(isStoredBefore: boolean, durable: Promise<ReplicaWrite>): Promise<ReplicaWrite> {
-    const { uncommittedWrites } = this.#tools;
+    const { uncommittedWrites } = this.#shared;
     const uncommitted = uncommittedWrites.enter(this.#request.row);
     const onReply = (reply: ReplicaWrite): ReplicaWrite => {
       uncommittedWrites.leave(uncommitted);
@@ -219,13 +222,13 @@ export class WriteFlow implements TimedRequest, WriteFanOutListener, OutdoneWrit
     return durable.then(onReply, (error) => onReply({ type: "lost", reason: String(error) }));
   }
 
-  /** Makes a fan-out under the present ring. `mayBeStored`: an earlier fan-out may have left the write at some node. */
+  /** Creates a fan-out for the current ring. `mayBeStored`: an earlier fan-out may have stored the write somewhere. */
   #newFanOut(mayBeStored = this.#fanOut.quorum.mayBeStored): WriteFanOut {
     const { row, bucket, consistency } = this.#request;
     const { replicas } = this.#ports;
     const placement = replicas.placement(row, bucket);
     const isPrimary = placement.writeGroups.some((group) => group.includes(replicas.self));
-    // A primary mints into its row, a fallback into a hint. Once the version is minted, no later ring changes that.
+    // The role follows the ring only until the version is minted.
     if (this.#minted === undefined) this.#mintsAsPrimary = isPrimary;
     const deadlineMs = this.#replicationDeadlineMs;
     return new WriteFanOut(
@@ -234,7 +237,7 @@ export class WriteFlow implements TimedRequest, WriteFanOutListener, OutdoneWrit
       {
         required: this.#required,
         strict: consistency.strict,
-        // A later ring may have made this fallback a primary. Then it is sent a copy like the others.
+        // If a new ring has made this fallback a primary, it gets a copy like every other primary.
         asFallback: !this.#mintsAsPrimary && !isPrimary,
         mayBeStored,
       },
@@ -256,69 +259,72 @@ export class WriteFlow implements TimedRequest, WriteFanOutListener, OutdoneWrit
   // When the write fails.
 
   onDeadline(): void {
-    this.#giveUp("deadline", "the deadline passed");
-    this.#evaluate();
+    this.#answerFailure("deadline", "the deadline passed");
+    this.#checkQuorum();
   }
 
-  /** The own shard has refused the write, or has not answered. */
+  /** This node's shard has refused the write, or has not answered. */
   #onNotMinted(failure: Exclude<MintStaged, { type: "minted" }>): void {
     const { self } = this.#ports.replicas;
     const role = this.#mintsAsPrimary ? "primary" : "fallback";
     this.#fanOut.quorum.add({ node: self, role, type: failure.type });
     if (failure.type === "lost") {
-      this.#giveUp("unreachable", `${self}: ${failure.reason}`);
+      this.#answerFailure("unreachable", `${self}: ${failure.reason}`);
       return;
     }
     const { epoch, detail } = failure;
     const reason = reasonOf(failure);
     if (reason === "epoch") {
-      this.#mintUnderAnotherRing(epoch, detail);
+      this.#mintUnderNewRing(epoch, detail);
     } else if (!isRequestFault(reason)) {
-      this.#giveUp(reason, `${self}: ${detail}`);
+      this.#answerFailure(reason, `${self}: ${detail}`);
     } else if (this.#fanOut.quorum.mayBeStored) {
-      // The write was minted and sent before (see `restamp`), so it is in doubt.
-      this.#giveUp("unreachable", `${self}: ${detail}`);
+      // Only after `restamp`: copies of the first version were sent already, so the write is in doubt.
+      this.#answerFailure("unreachable", `${self}: ${detail}`);
     } else {
       this.#answer({ type: "invalid", detail, byReplica: true });
     }
   }
 
   /** Answers that W cannot be reached: `failed` if it is certain that nothing was written, otherwise `inDoubt`. */
-  #giveUp(reason: FailureReason, why: string): void {
+  #answerFailure(reason: FailureReason, why: string): void {
     const { quorum, failures } = this.#fanOut;
     const { required, received } = quorum.progress;
-    const because = [why, ...failures].join("; ");
+    const causes = [why, ...failures].join("; ");
     if (quorum.verdict === "failed") {
-      const detail = `not written: the write needs ${required} durable copies (${because})`;
+      const detail = `not written: the write needs ${required} durable copies (${causes})`;
       this.#answer({ type: "failed", reason, required, received, detail });
     } else {
       const { operationId } = this.#request;
-      const detail = `in doubt: the write needs ${required} durable copies and ${received} confirmed (${because}). Some replica may have it. A retry with the same operation id is safe`;
+      const detail = `in doubt: the write needs ${required} durable copies and ${received} confirmed (${causes}). Some replica may have it. A retry with the same operation id is safe`;
       this.#answer({ type: "inDoubt", required, received, operationId, detail });
     }
   }
 
   // When the ring has changed.
 
-  /** The own shard has a newer ring than this write. Mints again once this node has that ring in force. */
-  #mintUnderAnotherRing(epoch: number, detail: string): void {
+  /** The shard already has a newer ring than the event loop. Waits until both have it, and then mints again. */
+  #mintUnderNewRing(epoch: number, detail: string): void {
     const { self } = this.#ports.replicas;
-    // A write that was acknowledged and must be minted again has as much time as its copies.
+    // `restamp` can mint after the caller was answered. Then the longer deadline of the copies applies.
     const deadlineMs = this.isCallerWaiting ? this.deadlineMs : this.#replicationDeadlineMs;
-    this.#agreement.seek(self, epoch, deadlineMs, (agreed) => {
-      // Stop if the caller was told of a failure. After `ok`, go on: an `lww` write is being minted again with a higher
-      // stamp, and would lose without it.
+    this.#epochAgreement.seek(self, epoch, deadlineMs, (agreed) => {
+      // After a failure, stop. After `ok`, continue: this is a `restamp`, without which the acknowledged write would
+      // lose to an older one.
       if (!this.isCallerWaiting && this.#answered !== "ok") return;
       if (agreed) {
         this.#fanOut = this.#newFanOut();
         this.#askOwnShard();
       } else {
-        this.#giveUp("epoch", detail);
+        this.#answerFailure("epoch", detail);
       }
     });
   }
 
-  /** If the replica had the older ring, it alone is asked again. Otherwise a new fan-out asks all nodes. */
+  /**
+   * A replica has refused its copy, because its ring differs from ours. If the replica was behind, it gets our ring and
+   * the copy again. If this node was behind, a new fan-out sends the copy to all primaries of the new ring.
+   */
   onOtherEpoch(
     fanOut: WriteFanOut,
     node: NodeId,
@@ -326,7 +332,7 @@ export class WriteFlow implements TimedRequest, WriteFanOutListener, OutdoneWrit
     resume: (agreed: boolean) => void,
   ): void {
     if (!this.isCurrent(fanOut)) return;
-    this.#agreement.seek(node, epoch, this.#replicationDeadlineMs, (agreed) => {
+    this.#epochAgreement.seek(node, epoch, this.#replicationDeadlineMs, (agreed) => {
       if (!this.isCurrent(fanOut)) return;
       const next = this.#newFanOut();
       if (!agreed || next.placement.epoch === fanOut.placement.epoch) {
@@ -334,12 +340,13 @@ export class WriteFlow implements TimedRequest, WriteFanOutListener, OutdoneWrit
       } else {
         this.#fanOut = next;
         next.replicate(this.#minted!);
-        this.#evaluate();
+        this.#checkQuorum();
       }
     });
   }
 
-  // When an `lww` write has lost to a stamp from the future. `OutdoneCopies` decides what follows.
+  // When a clock was wrong (docs/decisions/0023). In an `lww` bucket the highest stamp wins, so an old version from a
+  // clock that ran ahead can beat this write. The write is then *outdone*, and `OutdoneCopies` decides what to do.
 
   onOutdone(fanOut: WriteFanOut, node: NodeId, resume: (counts: boolean) => void): void {
     this.#outdoneCopies ??= new OutdoneCopies(this);
@@ -350,15 +357,15 @@ export class WriteFlow implements TimedRequest, WriteFanOutListener, OutdoneWrit
     return this.#minted!;
   }
 
-  /** Mints the write again with a stamp above that of the version to which it has lost, and sends it anew. */
+  /** Mints the write again with a stamp higher than `above`, the stamp that has beaten it, and sends new copies. */
   restamp(above: HlcStamp): void {
     const { stamp } = this.minted;
-    // The row still has our first version. Say that we have seen its stamp. Otherwise the shard would take that version
-    // for a later write of somebody else, and mint nothing.
+    // The row still has the first version of this write. Put its stamp into the context. Otherwise the shard would take
+    // that version for a later write of another client, and mint nothing.
     const contextStamp = laterStamp(this.#request.contextStamp ?? stamp, stamp);
     const restamp = { above, isAcknowledged: !this.isCallerWaiting };
-    const again = { restamp, contextStamp, retry: true };
-    this.#request = { ...this.#request, ...again };
+    const overrides = { restamp, contextStamp, retry: true };
+    this.#request = { ...this.#request, ...overrides };
     this.#fanOut = this.#newFanOut();
     this.#askOwnShard();
   }

@@ -22,7 +22,7 @@ import { entriesOf } from "../store/entries-of.ts";
 import type { OrderedTransaction } from "../store/ordered-store.ts";
 
 /** All writes of the shard wait while rows of about this many bytes are looked at. */
-const LOOK_BYTES_MAX = 1 << 20;
+const SCAN_BYTES_MAX = 1 << 20;
 
 /** Finds the rows of a range that a round may delete or fold. */
 export function candidatesIn(
@@ -34,27 +34,28 @@ export function candidatesIn(
   const { from = range.from, limit } = question;
   const livingActors = question.living && new Set(question.living);
   const rows: Candidate[] = [];
-  let expiryMs: number | undefined;
+  let nextExpiresAtMs: number | undefined;
   let next: Uint8Array | undefined;
-  const seen = { rows: 0, bytes: 0 };
+  const scanned = { rows: 0, bytes: 0 };
   for (const { key, value } of entriesOf(transaction, "rows", from, range.to)) {
-    if (seen.rows === limit || seen.bytes > LOOK_BYTES_MAX) {
+    if (scanned.rows === limit || scanned.bytes > SCAN_BYTES_MAX) {
       next = key;
       break;
     }
-    seen.rows++;
-    seen.bytes += value.length;
+    scanned.rows++;
+    scanned.bytes += value.length;
     const stored = decodeFoundRow(key, value);
     if (stored === undefined) continue;
     const set = decodeVersions(stored.versions);
     for (const { expiresAtMs = 0 } of set.siblings) {
-      if (expiresAtMs > nowMs) expiryMs = Math.min(expiryMs ?? expiresAtMs, expiresAtMs);
+      if (expiresAtMs > nowMs)
+        nextExpiresAtMs = Math.min(nextExpiresAtMs ?? expiresAtMs, expiresAtMs);
     }
     const found = candidateOf(key, stored.versions, set, nowMs, livingActors);
     if (found !== undefined) rows.push(found);
   }
   const tombstones = rows.filter(isDeletable).length;
-  return { type: "candidates", rows, tombstones, next, expiryMs };
+  return { type: "candidates", rows, tombstones, next, expiryMs: nextExpiresAtMs };
 }
 
 /** A row without live versions may be deleted. For other rows, the clock may be shortened. */

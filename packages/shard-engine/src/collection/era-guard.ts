@@ -15,11 +15,11 @@ import type { OrderedTransaction } from "../store/ordered-store.ts";
 import { discardPartition, type PartitionIndexes } from "./discard-partition.ts";
 
 /**
- * Keeps deleted keys from coming back, in the transaction that writes versions. It has two rules ("Eras keep old
- * versions out" in docs/deletes.md):
+ * Keeps deleted keys from coming back. It runs in every transaction that writes versions, and has two rules ("Eras keep
+ * old versions out" in docs/deletes.md):
  * 1. Versions that were read before the last closed round are refused.
- * 2. If this node has missed a closed round, its own rows and hints of the partition may be old. It discards them, and
- *    recovers the partition. (If only a hint tells it of that round, it just refuses the hint.)
+ * 2. If this node has missed a closed round, its own rows and hints of the partition may contain deleted values. It
+ *    discards them, and recovers the partition from the other primaries.
  */
 export class EraGuard {
   readonly #eraStore: EraStore;
@@ -33,9 +33,8 @@ export class EraGuard {
   }
 
   /**
-   * Checks the era of versions that are to be merged or minted into a row, and refuses them if they are too old.
-   * Otherwise this node adopts the last closed round that they name. If it has missed that round, this discards all its
-   * rows and hints of the partition.
+   * Applies both rules to a write of a row. `theirs` is the era that came with the write. It may also tell this node of
+   * a closed round that it did not know.
    */
   checkAndAdopt(
     transaction: OrderedTransaction,
@@ -49,9 +48,11 @@ export class EraGuard {
   }
 
   /**
-   * Checks versions that are to be kept as a hint. Refuses them if they are too old, or if this node has missed a
-   * round. If the versions are older than its last sweep, it takes back its answer to that sweep. Then the round cannot
-   * be closed, and nobody deletes in it. See "Hints and rounds" in docs/deletes.md.
+   * Checks a hint before it is stored ("Hints and rounds" in docs/deletes.md).
+   * - Rule 1 applies as for rows.
+   * - If the hint shows that this node has missed a round, the hint is refused. Nothing is discarded.
+   * - If the hint was made before this node's last sweep, it is kept. But in that sweep the node has confirmed that it
+   *   has no hints, so it cancels the round (`voidRound`). The round then cannot close, and deletes nothing.
    */
   checkHint(
     transaction: OrderedTransaction,
@@ -69,7 +70,7 @@ export class EraGuard {
     return undefined;
   }
 
-  /** Takes over a closed round that this node hears of, or the whole era of a partition that it gains. */
+  /** Adopts a closed round that another node has reported. A gainer adopts the whole era of its source. */
   adopt(
     transaction: OrderedTransaction,
     { partition, swept, collected, gainedIn }: AdoptEraCommand,
@@ -81,9 +82,8 @@ export class EraGuard {
   }
 
   /**
-   * A gainer takes over `swept` of its source as well, because the rows that it copies belong to that era. So it gets
-   * the number without the checks of a sweep. That is allowed only in `joining`, because no round runs during a ring
-   * change.
+   * A gainer also takes over the `swept` of its source, because the rows that it copies belong to that era. This skips
+   * the checks of a sweep. So it is allowed only in the phase `joining`, in which no round can run.
    */
   #adoptAsGainer(
     transaction: OrderedTransaction,

@@ -51,7 +51,7 @@ export class ShardCollector {
     this.#parts = parts;
   }
 
-  /** Answers from the committed rows: which rows may be collected, or the vote. */
+  /** Answers a read-only question from the committed rows: the vote, or the leader's search for candidates. */
   answer(transaction: OrderedTransaction, question: CollectionQuestion): CollectionAnswer {
     const { meta, clock } = this.#parts;
     const shardRing = ringOfEpoch(meta, question.epoch);
@@ -62,7 +62,7 @@ export class ShardCollector {
     return candidatesIn(transaction, range, question, clock.nowMs());
   }
 
-  /** Carries out one of the steps after the vote. A round must begin and end under the same stable ring. */
+  /** Applies a sweep, close or delete to the open transaction. All steps of a round need the same stable ring. */
   stage(transaction: OrderedTransaction, command: RoundCommand): Collected | Accepted | Refused {
     const shardRing = ringOfEpoch(this.#parts.meta, command.epoch);
     if (isRefused(shardRing)) return shardRing;
@@ -74,7 +74,8 @@ export class ShardCollector {
       case "close":
         return this.#close(transaction, command) ?? ACCEPTED;
       case "delete":
-        // Closing once more checks that the sweep still holds here. And a leader of release 0.1.0 sends no close.
+        // Close again first. This checks that the sweep is still valid here, and a leader of release 0.1.0 sends no
+        // separate close.
         return this.#close(transaction, command) ?? this.#delete(transaction, command);
     }
   }
@@ -89,7 +90,7 @@ export class ShardCollector {
     const nowMs = clock.nowMs();
     return {
       type: "vote",
-      holds: rows.map((each) => hasExactly(transaction, each, nowMs)),
+      holds: rows.map((collectable) => hasExactly(transaction, collectable, nowMs)),
       era: eraStore.committed(partition) ?? FIRST_ERA,
       recovering: meta.isCommittedAsRecovering(partition),
       actor: actor(),
@@ -104,7 +105,7 @@ export class ShardCollector {
     const { partition, roundId, roundNumber, lastClosed, actorAtVote } = command;
     const { meta, eraStore, hints } = this.#parts;
     const ours = eraStore.current(partition);
-    // This sweep was answered before, and that answer was lost. The hints were checked then, so the answer still holds.
+    // The same sweep has arrived twice. The first one has passed the checks below, so accept it again.
     if (ours.swept === roundNumber && eraStore.currentRoundId(partition) === roundId)
       return ACCEPTED;
     if (hasMissedRound(ours, lastClosed)) {
@@ -154,12 +155,13 @@ export class ShardCollector {
 
   /** The delete: removes the rows of deleted keys, and shortens the clocks of the others. */
   #delete(transaction: OrderedTransaction, { partition, rows }: DeleteCommand): Collected {
-    const done = { deleted: 0, folded: 0, kept: 0 };
-    for (const each of rows) {
-      const isHere = partitionOfRow(each.row, this.#parts.meta.partitions) === partition;
-      done[isHere ? this.#deleteOrFold(transaction, partition, each) : "kept"]++;
+    const counts = { deleted: 0, folded: 0, kept: 0 };
+    for (const collectable of rows) {
+      const isInPartition =
+        partitionOfRow(collectable.row, this.#parts.meta.partitions) === partition;
+      counts[isInPartition ? this.#deleteOrFold(transaction, partition, collectable) : "kept"]++;
     }
-    return { type: "collected", ...done };
+    return { type: "collected", ...counts };
   }
 
   /** Forgets a deleted key for good, or shortens the clock of a live one. A row that has changed is kept. */
@@ -170,23 +172,23 @@ export class ShardCollector {
   ): "deleted" | "folded" | "kept" {
     const { row, causality } = collectable;
     const { leaves, clock } = this.#parts;
-    const held = getRow(transaction, row);
-    const { stored } = held;
+    const existing = getRow(transaction, row);
+    const { stored } = existing;
     if (stored === undefined || !bytesEqual(causalityOf(stored.versions), causality)) return "kept";
     const set = decodeVersions(stored.versions);
     if (isDeletable(collectable)) {
       const nowMs = clock.nowMs();
       if (set.siblings.some((version) => isLive(version, nowMs))) return "kept";
-      deleteRow(transaction, this.#parts, partition, row, held);
+      deleteRow(transaction, this.#parts, partition, row, existing);
       return "deleted";
     }
-    const fold = decodeCausality(collectable.folded);
-    if (!isFoldOf(fold, decodeCausality(causality))) return "kept";
-    const versions = encodeVersions({ context: fold.context, siblings: set.siblings });
+    const shortened = decodeCausality(collectable.folded);
+    if (!isFoldOf(shortened, decodeCausality(causality))) return "kept";
+    const versions = encodeVersions({ context: shortened.context, siblings: set.siblings });
     const value = encodeRow(row, stored.n, stored.ownDot, versions);
     const written = { n: stored.n, versions, valueBytes: value.length };
     transaction.put("rows", row, value);
-    leaves.stage(transaction, partition, row, held, written);
+    leaves.stage(transaction, partition, row, existing, written);
     return "folded";
   }
 }

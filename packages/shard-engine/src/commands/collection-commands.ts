@@ -12,8 +12,8 @@ export interface RoundIdentity {
 }
 
 /**
- * The sweep of a collection round at one owner. Everything that the owner reads, mints or keeps of the partition from
- * now on belongs to this round. Refused while it keeps hints of the partition or is recovering it.
+ * The sweep of a collection round at one owner. Afterwards, all versions that the owner sends carry this round's number
+ * in their era. The owner refuses while it keeps hints of the partition or is recovering it.
  */
 export interface SweepCommand extends RoundIdentity {
   readonly type: "sweep";
@@ -29,8 +29,7 @@ export interface SweepCommand extends RoundIdentity {
 }
 
 /**
- * A row that a round may delete, or whose clock it may shorten: a candidate first, and confirmed when every primary has
- * voted for it.
+ * A row that a round is to delete, or whose clock it is to shorten. The round acts only if every primary votes for it.
  */
 export type CollectableRow = DeletableRow | FoldableRow;
 
@@ -81,11 +80,11 @@ export interface AdoptEraCommand {
   readonly partition: number;
   /** The number of the last closed round. */
   readonly collected: RoundNumber;
-  /** The `swept` of the other nodes. It counts for this node only if it gains the partition from them. */
+  /** The `swept` of the sender. It is used only together with `gainedIn`. */
   readonly swept: RoundNumber;
   /**
-   * Set while this node copies the partition from an old primary, in the phase `joining` of this epoch. In this phase
-   * no round of the old ring is closed any more, and the gainer holds nothing that the old primary would refuse.
+   * Set if this node copies the partition in a ring change: the epoch of the phase `joining`. No round runs in that
+   * phase, so the gainer may take over `swept` without a sweep.
    */
   readonly gainedIn?: number | undefined;
 }
@@ -142,7 +141,9 @@ export type CollectionAnswer =
       readonly era: Era;
       /** This node may lack data of the partition, so its vote does not count. */
       readonly recovering: boolean;
-      /** The actor that mints at this node now. Another one at the sweep shows a restart or a failed commit. */
+      /**
+       * The actor that mints at this node now. If it differs at the sweep, the node may have restarted, and refuses.
+       */
       readonly actor: ActorId | undefined;
     }
   | Refused;

@@ -17,32 +17,36 @@ interface StoredEra {
   readonly roundId: RoundId;
 }
 
-const NEVER: StoredEra = { era: FIRST_ERA, roundId: NO_ROUND };
+const NEVER_SWEPT: StoredEra = { era: FIRST_ERA, roundId: NO_ROUND };
 
 /**
  * Stores the eras of a shard's partitions. Reads see the eras of the last commit. Writes see those of their own
  * transaction, so a merge in the same batch as a sweep is judged by the new era.
  */
 export class EraStore {
-  readonly #known = new Map<number, StoredEra>();
+  readonly #committed = new Map<number, StoredEra>();
   readonly #staged = new Map<number, StoredEra>();
 
   constructor(transaction: OrderedTransaction) {
     for (const { key, value } of listMeta(transaction, ERA)) {
       const reader = new ByteReader(value);
       const era = { swept: reader.varint(), collected: reader.varint() };
-      this.#known.set(Number(key.slice(ERA.length)), { era, roundId: toHex(reader.raw(8)) });
+      this.#committed.set(Number(key.slice(ERA.length)), { era, roundId: toHex(reader.raw(8)) });
     }
   }
 
   /** The era at the last commit. Undefined if the partition was never swept. */
   committed(partition: number): Era | undefined {
-    return this.#known.get(partition)?.era;
+    return this.#committed.get(partition)?.era;
   }
 
   /** The eras at the last commit of all partitions that were ever swept: [partition, swept, collected]. */
   get list(): readonly (readonly [number, number, number])[] {
-    return [...this.#known].map(([partition, { era }]) => [partition, era.swept, era.collected]);
+    return [...this.#committed].map(([partition, { era }]) => [
+      partition,
+      era.swept,
+      era.collected,
+    ]);
   }
 
   /** The era in the open transaction. */
@@ -62,9 +66,7 @@ export class EraStore {
     this.#staged.set(partition, { era: { swept, collected }, roundId });
   }
 
-  /**
-   * Takes back the answer to the last sweep. That round can then not be closed here, and its number is not used again.
-   */
+  /** Cancels the round of the last sweep by forgetting its id, so that its close is refused. `swept` stays as it is. */
   voidRound(transaction: OrderedTransaction, partition: number): void {
     const { era, roundId } = this.#currentOf(partition);
     if (roundId !== NO_ROUND) this.stage(transaction, partition, era, NO_ROUND);
@@ -74,11 +76,11 @@ export class EraStore {
   afterTransaction(committed: boolean): void {
     if (this.#staged.size === 0) return;
     if (committed)
-      for (const [partition, stored] of this.#staged) this.#known.set(partition, stored);
+      for (const [partition, stored] of this.#staged) this.#committed.set(partition, stored);
     this.#staged.clear();
   }
 
   #currentOf(partition: number): StoredEra {
-    return this.#staged.get(partition) ?? this.#known.get(partition) ?? NEVER;
+    return this.#staged.get(partition) ?? this.#committed.get(partition) ?? NEVER_SWEPT;
   }
 }

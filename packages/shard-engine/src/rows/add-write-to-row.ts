@@ -29,16 +29,16 @@ import { decodeContext, encodeContext } from "./request-context.ts";
  * Limits of client writes. They do not apply to merges, because a row above a limit could then never be repaired.
  */
 export interface RowLimits {
-  /** A put may not leave more siblings than this, unless it does not add to their number. */
+  /** A put is refused if it would raise the number of siblings above this. */
   readonly siblingsMax: number;
   /**
-   * Largest value in bytes. The siblings of a key may total twice as much. A put that makes their total no larger is
-   * always accepted.
+   * The largest value, in bytes. A put is also refused if it would raise the total size of all siblings above twice
+   * this.
    */
   readonly valueBytesMax: number;
 }
 
-/** What an attempt to write has done to the row. The caller makes the shard's answer (`Minted`) of it. */
+/** What a write has done to its row. `mintedOf` turns this into the shard's answer. */
 export interface RowUpdate
   extends Pick<Minted, "versions" | "context" | "follows" | "stamp" | "dot" | "superseded"> {
   /**
@@ -49,7 +49,7 @@ export interface RowUpdate
   readonly type: "versionAdded" | "unchanged";
 }
 
-/** What a write needs of its shard. */
+/** The parts of a shard that are needed to mint a version. */
 export interface MintTools {
   readonly minter: DotMinter;
   readonly hybridClock: HybridClock;
@@ -73,9 +73,9 @@ export function addWriteToRow(
   let seen: Seen = { context, follows: command.follows };
   if (stored === undefined) return addVersion(command, undefined, seen, tools);
 
-  // `setWithoutReplacedVersion` is a shortcut for the most frequent put: it does not decode the old value.
+  // The first call is only a shortcut, for a put that overwrites the only version of the row.
   let set =
-    setWithoutReplacedVersion(command, stored.versions, context) ?? decodeVersions(stored.versions);
+    emptySetIfOverwritten(command, stored.versions, context) ?? decodeVersions(stored.versions);
   const alreadyStored = findOperation(set, command.operationId);
   if (alreadyStored !== undefined && needsHigherStamp(command, alreadyStored)) {
     // This `lww` write has lost to a stamp from the future. Its first version is dropped, and it is minted again.
@@ -83,16 +83,19 @@ export function addWriteToRow(
     set = { ...set, siblings: [] };
   } else if (alreadyStored !== undefined) {
     // A retry: the row has this operation, so nothing is minted.
-    const known = seenByRepeat(alreadyStored, { requestContext: context, follows: seen.follows });
-    return unchanged(stored, alreadyStored, known, hasExpired(alreadyStored, hybridClock));
+    const seenAfterRetry = seenByRepeat(alreadyStored, {
+      requestContext: context,
+      follows: seen.follows,
+    });
+    return unchanged(stored, alreadyStored, seenAfterRetry, hasExpired(alreadyStored, hybridClock));
   }
-  // An attempt that comes late must not replace what was written after its operation.
+  // A delayed attempt must not replace a version that was written after its operation began.
   const laterWinner = supersedingVersion(command, set, hybridClock);
   if (laterWinner !== undefined) return unchanged(stored, laterWinner, seen, true);
   return addVersion(command, { set, lastOwnCounter: minter.lastOwnCounter(stored) }, seen, tools);
 }
 
-/** The context of the request, or the refusal of a request that no row could take. */
+/** Checks the size of the value and the client's context, and returns the decoded context. */
 function checkedContext(
   { value, context }: MintCommand,
   { minter, limits: { valueBytesMax } }: MintTools,
@@ -112,24 +115,24 @@ function checkedContext(
   );
 }
 
-/** Adds the write as a version with a new dot, if the row has room for it and a stamp can be drawn. */
+/** Adds the write to the row as a version with a new dot and a new stamp, unless a limit forbids it. */
 function addVersion(
   command: MintCommand,
-  row: OwnedRow | undefined,
+  current: OwnedRow | undefined,
   seen: Seen,
   { minter, hybridClock, limits, keepsWriteTimes }: MintTools,
 ): RowUpdate | Refused {
   let replaced = seen;
-  const { siblings } = row?.set ?? EMPTY_VERSIONS;
+  const { siblings } = current?.set ?? EMPTY_VERSIONS;
   // If the row is full, the write also replaces tombstones and expired values. It is refused if that is not enough.
   if (siblingLimitRefusal(command, siblings, seen.context, limits) !== undefined) {
     replaced = seenWithDeadSiblings(seen, siblings, hybridClock);
-    const tooMuch = siblingLimitRefusal(command, siblings, replaced.context, limits);
-    if (tooMuch !== undefined) return tooMuch;
+    const refusal = siblingLimitRefusal(command, siblings, replaced.context, limits);
+    if (refusal !== undefined) return refusal;
   }
-  const stamp = mintStamp(command, row?.set, hybridClock);
+  const stamp = mintStamp(command, current?.set, hybridClock);
   if ("aheadMs" in stamp) return tooFarAhead(stamp);
-  const minted = mint(command.bucket.mode, row, {
+  const minted = mint(command.bucket.mode, current, {
     dot: minter.next(),
     stamp,
     requestContext: replaced.context,
@@ -150,18 +153,17 @@ function addVersion(
     follows: minted.follows,
     stamp,
     dot: minted.version.dot,
-    // A retry can come so late that the row has a write which has replaced its first attempt (`Version.follows`).
-    // Then the new version is dropped at once.
+    // `mint` drops the new version at once if another write has already replaced an earlier attempt of this operation.
     ...(command.retry && !findOperation(minted.set, command.operationId) ? SUPERSEDED : undefined),
   };
 }
 
-/** Whether the write needs a higher stamp than it has in its row (`MintCommand.restamp`). */
+/** Whether the coordinator asks for a higher stamp (`restamp`), and the stored version does not have one yet. */
 function needsHigherStamp({ bucket, restamp }: MintCommand, { stamp }: Version): boolean {
   return bucket.mode === "lww" && restamp !== undefined && compareStamps(stamp, restamp.above) <= 0;
 }
 
-/** The result of an attempt that adds no version, because the row has this one. */
+/** The result if nothing is minted. It describes the version that the row already has. */
 function unchanged(
   { versions }: StoredRow,
   { stamp, dot }: Version,
@@ -180,7 +182,8 @@ function unchanged(
 }
 
 /**
- * Refuses a write that would leave too many siblings, or too large ones, because its writer has not seen them.
+ * Refuses a write that would leave too many siblings, or too large ones. Siblings in `seen` do not count, because the
+ * write replaces them.
  */
 function siblingLimitRefusal(
   command: MintCommand,
@@ -201,15 +204,14 @@ function siblingLimitRefusal(
   return refused("siblingLimit", `${why}. Read the key and write with the context of that read`);
 }
 
-/** At the limit of siblings, a write replaces tombstones and expired siblings, too, beside what its client has seen. */
+/** Adds the tombstones and expired siblings to what the client has seen, so that the write replaces them too. */
 function seenWithDeadSiblings(
   seen: Seen,
   siblings: readonly Version[],
   hybridClock: HybridClock,
 ): Seen {
   const dead = siblings.filter((each) => each.tombstone || hasExpired(each, hybridClock));
-  // A context with the dots of these siblings. The callback says which of their operations the client may send again:
-  // none.
+  // `() => false`: none of these operations is a known retry of this client.
   const covered = coveredEntries(dead, () => false);
   return joinSeen(seen, covered);
 }
@@ -221,21 +223,24 @@ function hasExpired({ expiresAtMs }: Version, hybridClock: HybridClock): boolean
 }
 
 /**
- * The most frequent put replaces the only version of its row. For that put, returns the row's version set without the
- * version, and decodes no value. Undefined for all other puts, and if the old version was a retry, because its id must
- * then go into `follows`.
+ * A shortcut for the most common put, which replaces the only version of its row. Returns the row's clock with no
+ * siblings, without decoding the old value.
+ *
+ * Returns undefined for every other put, and the caller decodes the whole set. That includes a put which replaces a
+ * retried write, because the id of that write must be added to `follows`.
  */
-function setWithoutReplacedVersion(
+function emptySetIfOverwritten(
   { bucket, operationId }: MintCommand,
   versions: Uint8Array,
   seen: IntervalClock,
 ): VersionSet | undefined {
   // In `lww` the stamp of the replaced version still counts.
   if (bucket.mode !== "siblings") return undefined;
-  const lone = loneClockOf(versions);
-  if (lone === undefined || lone.isRepeated || !seen.contains(lone.dot)) return undefined;
-  if (isOperationAt(versions, lone.operationAt, operationId)) return undefined;
-  return { context: lone.context, siblings: [] };
+  const onlyVersion = loneClockOf(versions);
+  if (onlyVersion === undefined || onlyVersion.isRepeated || !seen.contains(onlyVersion.dot))
+    return undefined;
+  if (isOperationAt(versions, onlyVersion.operationAt, operationId)) return undefined;
+  return { context: onlyVersion.context, siblings: [] };
 }
 
 function bytesOf(siblings: readonly Version[]): number {

@@ -12,9 +12,7 @@ import type { StoredRow } from "../row-format/row-codec.ts";
 export class DotMinter {
   readonly actor: ActorId;
   #last = 0;
-  /**
-   * For counters below this one, later dots of the same key may exist at other nodes that were never committed here.
-   */
+  /** The first counter after the last failed commit. Gaps are not filled after dots below it. */
   #extendableFrom = 1;
 
   /** Draws a new actor. It must be durable before the first dot is used. */

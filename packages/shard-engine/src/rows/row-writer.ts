@@ -40,8 +40,10 @@ const SIBLINGS_MAX = 128;
 const VALUE_BYTES_MAX = 1 << 20;
 
 /**
- * Writes the rows of one shard: `mint` at the coordinator of a write, and `merge` at the other replicas. It also holds
- * the actor of the shard. A new actor is stored on disk first, and mints after that.
+ * Writes the rows of one shard. The coordinator of a write calls `mint`, and the other replicas call `merge`.
+ *
+ * It also manages the shard's *actor*, the random id in all dots that the shard mints. A new actor is committed to disk
+ * before its first dot is minted.
  */
 export class RowWriter {
   readonly #meta: ShardMeta;
@@ -88,10 +90,10 @@ export class RowWriter {
   mint(transaction: OrderedTransaction, command: MintCommand): Staged {
     const partition = partitionIfPrimary(this.#meta, command);
     if (isRefused(partition)) return partition;
-    if (this.#minter === undefined) return withoutActor();
+    if (this.#minter === undefined) return refusedWithoutActor();
     const refusal = this.#eraGuard.checkAndAdopt(transaction, partition, command.era);
     if (refusal !== undefined) return refusal;
-    const held = getRow(transaction, command.row);
+    const existing = getRow(transaction, command.row);
     const { hybridClock, limits } = this;
     const tools = {
       minter: this.#minter,
@@ -100,15 +102,15 @@ export class RowWriter {
       keepsWriteTimes: this.#keepsWriteTimes,
     };
     const written = command.isUpdate
-      ? addChangesToRow(command, held.stored, tools)
-      : addWriteToRow(command, held.stored, tools);
+      ? addChangesToRow(command, existing.stored, tools)
+      : addWriteToRow(command, existing.stored, tools);
     if (written.type === "refused") return written;
     if (written.type === "versionAdded") {
       const { dot, versions } = written;
-      this.#put(transaction, command, partition, held, dot, versions);
+      this.#storeRow(transaction, command, partition, existing, dot, versions);
     }
-    const recovering = this.#isRecovering(partition, held);
-    return mintedOf(written, recovering, this.#era(partition));
+    const recovering = this.#isRecovering(partition, existing);
+    return mintedOf(written, recovering, this.#eraField(partition));
   }
 
   /** Merges another replica's version set into the row, after the same checks. `mergeRow` does the work. */
@@ -117,24 +119,33 @@ export class RowWriter {
     if (isRefused(partition)) return partition;
     const refusal = this.#eraGuard.checkAndAdopt(transaction, partition, command.era);
     if (refusal !== undefined) return refusal;
-    const held = getRow(transaction, command.row);
-    const { stored } = held;
+    const existing = getRow(transaction, command.row);
+    const { stored } = existing;
     const merged = mergeRow(command, stored, this.#minter, this.hybridClock);
     if (merged.type === "refused") return merged;
-    // Another process mints with our actor, for example because a machine image was started twice. So this process
-    // stops using it.
+    // The copy has dots of our actor that we never minted, for example because a machine image was started twice. Stop
+    // using that actor.
     if (merged.actorCopied) this.#minter = undefined;
     // Rare, and only in `lww`.
-    const restamped = merged.changed ? this.#restamp(command, stored, merged.versions) : undefined;
+    const restamped = merged.changed
+      ? this.#restampIfOutdone(command, stored, merged.versions)
+      : undefined;
     if (isRefused(restamped)) return restamped;
     const versions = restamped?.versions ?? merged.versions;
     // The row may be stored under an old N, if the bucket got another definition.
     if (merged.changed || (stored !== undefined && stored.n !== command.bucket.n)) {
-      this.#put(transaction, command, partition, held, restamped?.dot ?? stored?.ownDot, versions);
+      this.#storeRow(
+        transaction,
+        command,
+        partition,
+        existing,
+        restamped?.dot ?? stored?.ownDot,
+        versions,
+      );
     }
-    const recovering = this.#isRecovering(partition, held);
+    const recovering = this.#isRecovering(partition, existing);
     const { wasAlreadySeen } = merged;
-    const staged = { type: "merged" as const, versions, recovering, ...this.#era(partition) };
+    const staged = { type: "merged" as const, versions, recovering, ...this.#eraField(partition) };
     return wasAlreadySeen ? { ...staged, wasAlreadySeen } : staged;
   }
 
@@ -147,9 +158,9 @@ export class RowWriter {
 
   /**
    * To be called when the transaction has ended.
-   * - If the commit is in doubt, nothing is minted until another actor is on disk.
-   * - If it has failed, other replicas may still have got its dots. So the actor no longer knows which of its dots
-   *   belong to which key, and must not close gaps in clocks (see `startOfGap`).
+   * - If the commit is in doubt, nothing is minted until a new actor is on disk.
+   * - If the commit has failed, its dots may still have reached other replicas. The rows here no longer show all dots
+   *   that this actor gave to their keys, so it must not fill gaps in their clocks (`startOfGap` in `vector-clock`).
    */
   afterTransaction(committed: boolean, inDoubt: boolean): void {
     if (inDoubt) this.#minter = undefined;
@@ -158,28 +169,28 @@ export class RowWriter {
     this.#pendingMinter = undefined;
   }
 
-  #put(
+  #storeRow(
     transaction: OrderedTransaction,
     { row, bucket: { n } }: MintCommand | MergeCommand,
     partition: number,
-    held: HeldRow,
+    existing: HeldRow,
     ownDot: Dot | undefined,
     versions: Uint8Array,
   ): void {
     const value = encodeRow(row, n, ownDot, versions);
     transaction.put("rows", row, value);
     const valueBytes = value.length;
-    this.#indexes.leaves.stage(transaction, partition, row, held, { n, versions, valueBytes });
+    this.#indexes.leaves.stage(transaction, partition, row, existing, { n, versions, valueBytes });
     this.#indexes.damagedRows.forget(row);
-    // The contents of the damaged row are lost, and one merge may not have brought back all of them.
-    if (held.state === "damaged") this.#meta.stageRecovering(transaction, partition, true);
+    // The damaged row may have had versions that this write does not bring back. So the partition must be recovered.
+    if (existing.state === "damaged") this.#meta.stageRecovering(transaction, partition, true);
   }
 
   /**
    * In `lww`, the later of two writes may have lost the merge to a stamp from the future. Then it is minted again, so
    * that it wins (docs/decisions/0023). Undefined if `merged` is right as it is, which is nearly always so.
    */
-  #restamp(
+  #restampIfOutdone(
     command: MergeCommand,
     stored: StoredRow | undefined,
     merged: Uint8Array,
@@ -188,13 +199,13 @@ export class RowWriter {
       return undefined;
     const outdone = outdoneVersion(stored.versions, command.versions, this.hybridClock);
     if (outdone === undefined) return undefined;
-    if (this.#minter === undefined) return withoutActor();
-    const row = {
+    if (this.#minter === undefined) return refusedWithoutActor();
+    const current = {
       set: decodeVersions(merged),
       lastOwnCounter: this.#minter.lastOwnCounter(stored),
     };
     const dot = this.#minter.next();
-    return { versions: encodeVersions(restampOutdone(outdone, row, dot)), dot };
+    return { versions: encodeVersions(restampOutdone(outdone, current, dot)), dot };
   }
 
   get #keepsWriteTimes(): boolean {
@@ -202,17 +213,17 @@ export class RowWriter {
     return shardRing !== undefined && allowsWriteTimes(shardRing.ring.record);
   }
 
-  #era(partition: number): { readonly era?: Era } {
+  #eraField(partition: number): { readonly era?: Era } {
     const era = this.#eraStore.current(partition);
     return era.swept === 0 ? NO_ERA : { era };
   }
 
-  #isRecovering(partition: number, held: HeldRow): boolean {
-    return held.state === "damaged" || this.#meta.isCurrentlyRecovering(partition);
+  #isRecovering(partition: number, existing: HeldRow): boolean {
+    return existing.state === "damaged" || this.#meta.isCurrentlyRecovering(partition);
   }
 }
 
-function withoutActor(): Refused {
+function refusedWithoutActor(): Refused {
   return refused(
     "storage",
     "the shard takes writes again when it has stored a new actor: try again",

@@ -35,7 +35,7 @@ export const CHANGE_MUTATIONS: readonly Mutation[] = [
     "a collection round closes at the primaries only, and nobody tells the other owners",
     edit("collection/collection-round.js", CLOSE, CLOSE.replace("owners", "primaries")),
     edit("node/ring/changes/read-partition.js", ...PAGE_WITHOUT_ERA),
-    edit("node/collection/era-sync.js", "await this.#hear(era);", "await undefined;"),
+    edit("node/collection/era-sync.js", "await this.#adoptIfNewer(era);", "await undefined;"),
   ),
   mutationShownBy(
     { file: COLLECTION, title: "a node that left after it alone had answered the sweep" },
@@ -53,7 +53,7 @@ export const CHANGE_MUTATIONS: readonly Mutation[] = [
     },
     "a new primary does not learn which collection rounds were closed before",
     edit("node/ring/changes/read-partition.js", ...PAGE_WITHOUT_ERA),
-    edit("node/collection/era-sync.js", "await this.#hear(era);", "await undefined;"),
+    edit("node/collection/era-sync.js", "await this.#adoptIfNewer(era);", "await undefined;"),
   ),
   mutationIn(
     DELETES_IN_AMBUSH,
@@ -96,7 +96,7 @@ export const CHANGE_MUTATIONS: readonly Mutation[] = [
       "if (this.#knowsEras)\n            return undefined;",
       "if (true)\n            return undefined;",
     ),
-    edit("node/collection/era-sync.js", "await this.#hear(era);", "await undefined;"),
+    edit("node/collection/era-sync.js", "await this.#adoptIfNewer(era);", "await undefined;"),
   ),
   mutationIn(
     RING_IN_AMBUSH,
@@ -112,7 +112,7 @@ export const CHANGE_MUTATIONS: readonly Mutation[] = [
     "a ring change goes on although owners have not heard of its phase",
     edit(
       "rebalance/next-step.js",
-      "if (primaries.length - behind.length >= countMeetingEveryQuorum(primaries.length, rMin))",
+      "if (primaries.length - behind.length >= countToOverlapEveryQuorum(primaries.length, rMin))",
       "if (true)",
     ),
   ),
@@ -144,7 +144,7 @@ export const CHANGE_MUTATIONS: readonly Mutation[] = [
     "a node keeps the rows of a partition that it gave up",
     edit(
       "node/ring/changes/leftover-remover.js",
-      "await this.#drop(rows, epoch);",
+      "await this.#deleteRows(rows, epoch);",
       "await undefined;",
     ),
   ),

@@ -38,8 +38,8 @@ export const MUTATIONS: readonly Mutation[] = [
     "a retry's context covers siblings that its writer has not seen",
     edit(
       "shard-engine/rows/add-write-to-row.js",
-      "unchanged(stored, alreadyStored, known,",
-      "unchanged(stored, alreadyStored, { ...known, context: set.context },",
+      "unchanged(stored, alreadyStored, seenAfterRetry,",
+      "unchanged(stored, alreadyStored, { ...seenAfterRetry, context: set.context },",
     ),
   ),
   mutation(
@@ -233,7 +233,7 @@ export const MUTATIONS: readonly Mutation[] = [
     "a fallback counts in a strict request",
     edit(
       "quorum/write/write-fan-out.js",
-      "fallbacks: strict ? NOBODY : placement.fallbacks",
+      "fallbacks: strict ? NO_NODES : placement.fallbacks",
       "fallbacks: placement.fallbacks",
     ),
     edit("quorum/quorum-tally.js", 'role === "fallback" && !strict &&', 'role === "fallback" &&'),
@@ -349,7 +349,7 @@ export const MUTATIONS: readonly Mutation[] = [
     "a recovery ends after its first source",
     edit(
       "node/repair/replica-recovery.js",
-      "countMeetingEveryQuorum(group.length, wMin)",
+      "countToOverlapEveryQuorum(group.length, wMin)",
       "group.length - group.length + 1",
     ),
   ),

@@ -29,18 +29,12 @@ import {
 const BATCH_BYTES_MAX = 4 << 20;
 const REPLY_BYTES = 16 << 10;
 const COMMITTED_BYTES = 256;
-/** Results of reads are sent when they are this large, and not only with those of the whole batch. */
+/** When the results of reads reach this size, they are sent without waiting for the rest of the batch. */
 const PART_BYTES_MAX = 1 << 20;
 const REUSABLE_BUFFERS_MAX = 2;
-/**
- * Number of batches before the thread returns to Node's event loop. (Node hands on up to 1,000 waiting messages before
- * it runs timers.)
- */
-const BATCHES_A_TURN = 16;
-/**
- * Before a batch larger than this, the outcome of the last commit is sent at once, not with the results of the batch.
- * Those can take some milliseconds.
- */
+/** After this many batches, the thread returns to its own event loop, so that its timers can run. */
+const BATCHES_PER_TURN = 16;
+/** A batch larger than this can take milliseconds. So the outcome of the previous commit does not wait for it. */
 const PIGGYBACK_BYTES_MAX = 128 << 10;
 
 /** Rows that one step of the scrub checks, in about a millisecond. */
@@ -49,26 +43,30 @@ const SCRUB_ROWS = 256;
 /** Pages that one step of a backup copies, in some milliseconds. Batches run between the steps. */
 const BACKUP_STEP_PAGES = 256;
 
-/** A frame of results that has begun. */
-interface Part {
+/** A reply frame that is being written. */
+interface OpenReply {
   readonly reply: FrameWriter;
   /** The first byte of the frame: flags that say what it contains. */
   readonly contents: number;
-  /** Where the number of answered frames stands. */
+  /** The offset at which the reply says how many frames of commands it answers. */
   readonly countAt: number;
 }
 
 /**
- * The thread of a shard. It commits in groups: everything that arrives while one transaction waits for the disk becomes
- * the next transaction. Reads and scans go first and see committed rows. The results of writes are sent before the
- * commit, so that the event loop can send the writes to the other replicas meanwhile. The outcome of the commit is sent
- * with the results of the next batch if that has arrived already, because each message wakes the event loop.
+ * The loop that runs in a shard's thread. It does *group commit*: all commands that arrive during one commit form the
+ * next batch, and share one transaction. For each batch, it
+ * 1. answers the reads and scans, which see only committed rows,
+ * 2. applies the writes and sends their results, so that the event loop can send copies to other replicas at once,
+ * 3. commits, and waits for the disk.
+ *
+ * Each message wakes the event loop. So if the next batch is already waiting, the outcome of step 3 is sent together
+ * with the results of that batch.
  */
 export class ShardLoop {
   readonly #port: MessagePort;
   readonly #store: SqliteStore;
   readonly #engine: ShardEngine;
-  /** Frames that were carried out. Their memory is used for the next replies, which are about as large. */
+  /** Buffers of finished command frames. They are reused for replies, which have about the same size. */
   #reusableBuffers: ArrayBuffer[] = [];
   /** The outcome of the last batch with writes, if it has not been sent yet. */
   #unsentCommit: CommitResult | undefined;
@@ -89,12 +87,12 @@ export class ShardLoop {
     let message: ToThread | undefined = first;
     for (let batches = 1; message !== undefined; batches++) {
       this.#runBatch(message);
-      message = batches < BATCHES_A_TURN ? this.#next() : undefined;
+      message = batches < BATCHES_PER_TURN ? this.#nextMessage() : undefined;
     }
     this.#sendCommitted();
   }
 
-  #next(): ToThread | undefined {
+  #nextMessage(): ToThread | undefined {
     return receiveMessageOnPort(this.#port)?.message as ToThread | undefined;
   }
 
@@ -107,23 +105,23 @@ export class ShardLoop {
       else questions.push(message);
       bytes += message instanceof ArrayBuffer ? message.byteLength : 0;
       if (bytes > BATCH_BYTES_MAX) break;
-      message = this.#next();
+      message = this.#nextMessage();
     }
     if (bytes > PIGGYBACK_BYTES_MAX) this.#sendCommitted();
-    if (frames.length > 0) this.#carryOut(frames);
+    if (frames.length > 0) this.#applyAndCommit(frames);
     if (questions.length > 0) this.#sendCommitted();
     for (const question of questions) this.#answer(question);
   }
 
   /** Carries out one batch: the reads, then the writes, then one commit for all of them. */
-  #carryOut(frames: ArrayBuffer[]): void {
+  #applyAndCommit(frames: ArrayBuffer[]): void {
     const { reply, writes } = this.#answerReads(frames);
     for (const [i, staged] of this.#engine.stageAll(writes).entries()) {
       const command = writes[i]!;
       const sent = command.type === "merge" ? command.versions : undefined;
       encodeStaged(reply, staged, sent);
     }
-    // The results go out before the commit. So the copies of these writes travel while this disk works.
+    // Send the results before the commit, so that the copies reach other replicas while this shard commits.
     this.#post(reply);
     this.#reusableBuffers = frames.slice(-REUSABLE_BUFFERS_MAX);
     // This waits for the disk. Commands that arrive meanwhile form the next batch.
@@ -178,7 +176,7 @@ export class ShardLoop {
     return { reply: part.reply, writes };
   }
 
-  #beginResults(frames: number): Part {
+  #beginResults(frames: number): OpenReply {
     const reply = new FrameWriter(this.#reusableBuffers.pop() ?? new ArrayBuffer(REPLY_BYTES));
     const contents = this.#unsentCommit === undefined ? RESULTS : COMMITTED + RESULTS;
     if (this.#unsentCommit === undefined) reply.uint8(contents);
@@ -191,19 +189,19 @@ export class ShardLoop {
   #answer({ id, ask }: Question): void {
     switch (ask.type) {
       case "meta":
-        this.#sendRead(id, this.#engine.meta(ask.prefix));
+        this.#answerAndEndTransaction(id, this.#engine.meta(ask.prefix));
         break;
       case "hints":
-        this.#sendRead(id, this.#engine.hints(ask.scan));
+        this.#answerAndEndTransaction(id, this.#engine.hints(ask.scan));
         break;
       case "merkle":
-        this.#sendRead(id, this.#engine.merkle(ask.question));
+        this.#answerAndEndTransaction(id, this.#engine.merkle(ask.question));
         break;
       case "scanLinearizableKeys":
-        this.#sendRead(id, this.#engine.scanLinearizableKeys(ask.scan));
+        this.#answerAndEndTransaction(id, this.#engine.scanLinearizableKeys(ask.scan));
         break;
       case "collection":
-        this.#sendRead(id, this.#engine.collection(ask.question));
+        this.#answerAndEndTransaction(id, this.#engine.collection(ask.question));
         break;
       case "stats":
         this.#sendAnswer(id, { type: "stats", stats: this.#engine.stats() });
@@ -220,7 +218,7 @@ export class ShardLoop {
   }
 
   /** Sends what a question has read, and ends the transaction in which it was read. */
-  #sendRead(id: number, answer: SeenAnswers[keyof SeenAnswers]): void {
+  #answerAndEndTransaction(id: number, answer: SeenAnswers[keyof SeenAnswers]): void {
     this.#sendAnswer(id, { type: "answer", answer });
     this.#engine.commit();
   }

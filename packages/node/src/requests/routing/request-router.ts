@@ -19,21 +19,16 @@ export interface RequestRouterParts extends EraOfPrimariesParts {
   readonly self: NodeId;
   readonly store: Pick<NodeStore, "eraOf">;
   readonly coordinatorAdapter: Pick<CoordinatorAdapter, "coordinate">;
-  /**
-   * Why this node cannot keep hints at present: it does not know yet which collection rounds were closed. Undefined if
-   * it can.
-   */
+  /** Why this node may not keep hints as a fallback yet (`EraSync`). Undefined if it may. */
   readonly whyNoHints: () => string | undefined;
   /** Called after this node has coordinated a write as a fallback, and so may keep a hint for these primaries. */
   readonly onHintKept: (intendedFor: NodeIdList) => void;
 }
 
-/** What the nodes to which a request was forwarded have made of it. */
+/** The result of forwarding a request. `isInDoubt`: some node may have carried it out without answering. */
 type Forwarded<Kind extends RequestKind> = Pick<PrimariesAsked<Kind>, "answer" | "isInDoubt">;
 
-/**
- * How often a request may start again because the ring changed. Each time the two nodes have agreed on the newer ring.
- */
+/** How often one request may be routed again because the ring has changed. */
 const ROUTINGS_MAX = 16;
 
 /**
@@ -42,7 +37,7 @@ const ROUTINGS_MAX = 16;
  */
 const FALLBACKS_SHARE = 1 / 3;
 
-const PRIMARIES_ALONE = "a strict request counts primaries alone";
+const STRICT_NEEDS_PRIMARIES = "a strict request counts primaries alone";
 
 /**
  * Finds the coordinator of a request. If this node is a primary of the key, it is the coordinator itself. Otherwise it
@@ -66,10 +61,10 @@ export class RequestRouter {
     if (primaries.includes(this.#parts.self)) {
       return this.#parts.coordinatorAdapter
         .coordinate(routed)
-        .then((answer) => (isNotPrimary(answer) ? this.#followRing(routed) : answer));
+        .then((answer) => (isNotPrimary(answer) ? this.#routeUnderNewRing(routed) : answer));
     }
     return this.#forward(routed, primaries).then(({ answer, isInDoubt }) => {
-      if (isNotPrimary(answer)) return this.#followRing({ ...routed, isInDoubt });
+      if (isNotPrimary(answer)) return this.#routeUnderNewRing({ ...routed, isInDoubt });
       return isInDoubt ? withEffectUnknown(answer) : answer;
     });
   }
@@ -93,8 +88,8 @@ export class RequestRouter {
   }
 
   /**
-   * Routes a write on a node that does not know its era: the node does not know yet which collection rounds were
-   * closed, or it owns nothing. See `eraOfPrimaries`.
+   * Every write needs an era. A node that has just started, or that owns nothing, does not know the current one. So it
+   * asks the primaries (`eraOfPrimaries`), and then routes the write as usual.
    */
   async #routeWithoutEra<Kind extends RequestKind>(
     routed: RoutedRequest<Kind>,
@@ -103,7 +98,7 @@ export class RequestRouter {
     const { request, target } = routed;
     const { ring } = cluster;
     const partition = partitionUnder(target.row, ring);
-    // Nodes that are gaining the partition are not asked, because no round sweeps them before the ring is stable.
+    // During a ring change, only the old primaries are asked. The new ones have not taken part in any round yet.
     const primaries = ring.oldRing(target.bucket.n).primaries(partition);
     const fallbacks = isSloppy(request) ? this.#fallbacks(target) : [];
     const others = fallbacks.filter((id) => id !== self);
@@ -113,13 +108,13 @@ export class RequestRouter {
     // If nobody answers, an owner uses the era that it knows. At worst this is too old, and the write is refused.
     const era = eraOfOthers ?? (ring.isOldOrNewOwner(self) ? store.eraOf(partition) : undefined);
     if (era !== undefined) return this.route({ ...routed, target: { ...target, era } });
-    const sentence = "no replica of the key answered with its era: nothing was done";
-    const why = isSloppy(request) ? sentence : `${sentence}; ${PRIMARIES_ALONE}`;
+    const message = "no replica of the key answered with its era: nothing was done";
+    const why = isSloppy(request) ? message : `${message}; ${STRICT_NEEDS_PRIMARIES}`;
     return failure(Error_Code.UNAVAILABLE, why, { required: target.bucket.w });
   }
 
   /** Routes the request again, because the ring has changed since its primaries were looked up. */
-  async #followRing<Kind extends RequestKind>(
+  async #routeUnderNewRing<Kind extends RequestKind>(
     first: RoutedRequest<Kind>,
   ): Promise<AnswerOf<Kind> | Failure> {
     const { kind, target } = first;
@@ -133,16 +128,16 @@ export class RequestRouter {
       if (!primaries.includes(this.#parts.self)) {
         ({ answer, isInDoubt } = await this.#forward(routed, primaries));
       } else if (isInDoubt) {
-        answer = await this.#coordinateAgain(routed);
+        answer = await this.#coordinateAsRetry(routed);
       } else {
         answer = await this.#parts.coordinatorAdapter.coordinate(routed);
       }
       if (!isNotPrimary(answer)) return isInDoubt ? withEffectUnknown(answer) : answer;
     }
     if (isInDoubt) return inDoubt(first);
-    const sentence = "the ring changed too often while the request ran: nothing was done";
+    const message = "the ring changed too often while the request ran: nothing was done";
     const required = kind === "get" ? bucket.r : bucket.w;
-    return failure(Error_Code.UNAVAILABLE, sentence, { required });
+    return failure(Error_Code.UNAVAILABLE, message, { required });
   }
 
   /**
@@ -160,7 +155,7 @@ export class RequestRouter {
     // Fallbacks cannot help if the request must be routed again under a newer ring, or if every node would refuse it.
     if (!isFailure(answer) || isNotPrimary(answer) || isRefusedEverywhere) return forwarded;
     if (!sloppy) {
-      const message = `${answer.message}; ${PRIMARIES_ALONE}`;
+      const message = `${answer.message}; ${STRICT_NEEDS_PRIMARIES}`;
       return { answer: { ...answer, message }, isInDoubt };
     }
     // The primaries are up, but busy. Hints would only bring them the same work later.
@@ -190,8 +185,8 @@ export class RequestRouter {
     return answer;
   }
 
-  /** Coordinates a write of which an earlier attempt got no answer. */
-  #coordinateAgain<Kind extends RequestKind>(
+  /** Coordinates a write as a retry, because a node to which it was forwarded may have carried it out. */
+  #coordinateAsRetry<Kind extends RequestKind>(
     routed: RoutedRequest<Kind>,
   ): Promise<AnswerOf<Kind> | Failure> {
     const request = { ...routed.request, retry: true };
@@ -213,8 +208,8 @@ export class RequestRouter {
 }
 
 /**
- * Removes the effect from an answer. A lost attempt of this same request may have caused it, so it would mislead the
- * client.
+ * Clears `effect` (written, unchanged or superseded) after an attempt got no answer. If that attempt was carried out,
+ * this one reports "unchanged" although the request has changed the key.
  */
 function withEffectUnknown<Answer extends { readonly $typeName: string }>(answer: Answer): Answer {
   return "effect" in answer ? { ...answer, effect: WriteEffect.UNSPECIFIED } : answer;

@@ -50,7 +50,7 @@ const PAUSE_MS = 2;
 const PAGE_ROWS = 256;
 const MERGE_TIMEOUT_MS = 3_000;
 
-/** A row that this node is not to keep, without its values. */
+/** A leftover row, without its values. */
 interface Leftover {
   readonly row: RowKey;
   readonly causality: Uint8Array;
@@ -58,8 +58,11 @@ interface Leftover {
 }
 
 /**
- * Deletes rows of partitions that this node gave up. First it makes sure that their primaries lack none of them. During
- * a ring change the old primaries still count as primaries, so a row becomes a leftover only when the ring is stable.
+ * Deletes *leftovers*: rows of partitions that this node has given up in a ring change. Before it deletes them, it
+ * sends the new primaries any that they are missing.
+ *
+ * During a change, the old primaries still count as primaries. So rows become leftovers only when the ring is stable
+ * again.
  */
 export class LeftoverRemover {
   readonly #parts: LeftoverRemoverParts;
@@ -71,7 +74,7 @@ export class LeftoverRemover {
   /** How often `lookAgain` was called. */
   #rechecks = 0;
   /** Number of partitions with leftovers after the last pass. */
-  #partitionsLeft = 0;
+  #partitionsWithLeftovers = 0;
   #pauseMs = PASS_PAUSE_MS;
   /** Primaries that kept the last pass from deleting leftovers. */
   #obstacles = new Map<NodeId, Obstacle>();
@@ -102,8 +105,9 @@ export class LeftoverRemover {
   }
 
   /**
-   * To be called with each new ring, also with one that no pass sees. Say that a change gives this node more
-   * partitions, and is aborted. The placement is the old one again, but the copied rows are leftovers.
+   * Must be called for every new ring, because a short-lived ring may come and go between two passes. Suppose that a
+   * change gives this node more partitions, and is aborted. The placement is the same as before, but the copied rows
+   * are now leftovers.
    */
   onRing(record: RingRecord): void {
     if (this.#cleanPlacement === undefined) return;
@@ -114,9 +118,9 @@ export class LeftoverRemover {
   /** Until all rows were checked under the present ring, the node counts as having leftovers. */
   report(): LeftoverReport {
     const { cluster } = this.#parts;
-    const isKnown = cluster.hasRing && this.#cleanEpoch === cluster.ring.record.epoch;
-    // Before the first pass the number is not known. 1 keeps others from taking this node for clean.
-    const partitions = isKnown ? 0 : Math.max(1, this.#partitionsLeft);
+    const isClean = cluster.hasRing && this.#cleanEpoch === cluster.ring.record.epoch;
+    // Report at least 1 until a pass under this ring has found none.
+    const partitions = isClean ? 0 : Math.max(1, this.#partitionsWithLeftovers);
     return { partitions, obstacles: new Map(this.#obstacles) };
   }
 
@@ -138,29 +142,31 @@ export class LeftoverRemover {
     const lastPauseMs = this.#pauseMs;
     this.#pauseMs = PASS_PAUSE_MS;
     const obstacles = new Map<NodeId, Obstacle>();
-    let left = 0;
+    let remaining = 0;
     const lanes = (): number => (this.#parts.isQuiet() ? LANES_IF_QUIET : 1);
-    const isOver = (): boolean => this.#loop.isStopped || cluster.ring.record.epoch !== epoch;
+    const isInterrupted = (): boolean =>
+      this.#loop.isStopped || cluster.ring.record.epoch !== epoch;
     const foreign = this.#foreignPartitions(ring);
     const empty = new Set(await this.#parts.store.emptyPartitions(epoch, foreign));
-    const held = foreign.filter((partition) => !empty.has(partition));
-    await inLanes(held, lanes, async (partition) => {
-      if (!isOver() && !(await this.#deleteIfCopied(ring, partition, obstacles))) left++;
+    const nonEmpty = foreign.filter((partition) => !empty.has(partition));
+    await inLanes(nonEmpty, lanes, async (partition) => {
+      if (!isInterrupted() && !(await this.#deleteIfCopied(ring, partition, obstacles)))
+        remaining++;
     });
-    if (isOver()) return;
-    // Perhaps a primary is down. Then the same rows would be compared again and again.
-    if (left > 0 && left === this.#partitionsLeft)
+    if (isInterrupted()) return;
+    // Back off if nothing was deleted, for example because a primary is down.
+    if (remaining > 0 && remaining === this.#partitionsWithLeftovers)
       this.#pauseMs = Math.min(2 * lastPauseMs, PASS_PAUSE_MS_MAX);
-    this.#partitionsLeft = left;
+    this.#partitionsWithLeftovers = remaining;
     this.#obstacles = obstacles;
-    if (left > 0 || rechecks !== this.#rechecks) return;
+    if (remaining > 0 || rechecks !== this.#rechecks) return;
     this.#cleanEpoch = epoch;
     this.#cleanPlacement = placement;
   }
 
   /**
-   * A fingerprint of all that decides which rows this node keeps. A new feature level may bring a new rule of
-   * placement.
+   * A string that changes whenever the set of rows that this node must keep may change. It includes the feature level,
+   * because a new level may change the rules of placement.
    */
   #placementFingerprint({ phase, owners, next, featureLevel }: RingRecord): string {
     const replicationFactors = [...replicationFactorsOf(this.#parts.buckets.list())].sort();
@@ -174,29 +180,33 @@ export class LeftoverRemover {
     obstacles: Map<NodeId, Obstacle>,
   ): Promise<boolean> {
     const { epoch } = ring.record;
-    // If no primary can be reached, nothing need be read.
+    // Skip the partition if all its primaries have already failed in this pass.
     const leftoverNs = [...replicationFactorsOf(this.#parts.buckets.list())].filter((n) =>
       this.#isLeftover(ring, partition, n),
     );
     const hasNoReachablePrimary = (n: number): boolean =>
       ring.allPrimaries(partition, n).every((primary) => obstacles.has(primary));
     if (leftoverNs.length > 0 && leftoverNs.every(hasNoReachablePrimary)) return false;
-    const rows = await this.#rowsOf(partition, epoch, (n) => this.#isLeftover(ring, partition, n));
+    const rows = await this.#listLeftovers(partition, epoch, (n) =>
+      this.#isLeftover(ring, partition, n),
+    );
     if (rows.length === 0) return true;
     const primaries = new Set(rows.flatMap(({ bucket }) => ring.allPrimaries(partition, bucket.n)));
-    let isSafe = true;
+    let allPrimariesHaveThem = true;
     for (const primary of primaries) {
-      const theirs = rows.filter(({ bucket }) => ring.isPrimary(primary, partition, bucket.n));
-      const sendMissing = () => this.#sendMissing(primary, partition, theirs);
+      const rowsForPrimary = rows.filter(({ bucket }) =>
+        ring.isPrimary(primary, partition, bucket.n),
+      );
+      const sendMissing = () => this.#sendMissing(primary, partition, rowsForPrimary);
       const obstacle =
         obstacles.get(primary) ?? (await guardDecoding(sendMissing, (reason) => reason));
       if (obstacle === undefined) continue;
       obstacles.set(primary, obstacle);
-      isSafe = false;
+      allPrimariesHaveThem = false;
     }
-    if (isSafe) await this.#drop(rows, epoch);
+    if (allPrimariesHaveThem) await this.#deleteRows(rows, epoch);
     await sleep(this.#parts.timers, PAUSE_MS);
-    return isSafe;
+    return allPrimariesHaveThem;
   }
 
   /** Sends the primary the rows that it lacks. Returns undefined if it has them all now. */
@@ -205,20 +215,20 @@ export class LeftoverRemover {
     partition: number,
     rows: readonly Leftover[],
   ): Promise<Obstacle | undefined> {
-    const held = new Map<string, Uint8Array>();
+    const causalitiesAtPrimary = new Map<string, Uint8Array>();
     const read = await readPartition(
       this.#parts,
       primary,
       partition,
       { as: "loser" },
       async ({ rows: page }) => {
-        for (const { row, causality } of page) held.set(toHex(row), causality);
+        for (const { row, causality } of page) causalitiesAtPrimary.set(toHex(row), causality);
         return undefined;
       },
     );
     if (read.obstacle !== undefined) return read.obstacle;
     for (const leftover of rows) {
-      const theirs = held.get(toHex(leftover.row));
+      const theirs = causalitiesAtPrimary.get(toHex(leftover.row));
       const ours = decodeCausality(leftover.causality);
       if (theirs !== undefined && subsumes(decodeCausality(theirs), ours)) continue;
       if (!(await this.#sendRow(primary, partition, leftover)))
@@ -246,7 +256,7 @@ export class LeftoverRemover {
   }
 
   /** Lists this node's rows of the partition with their causality, if their N is wanted. */
-  async #rowsOf(
+  async #listLeftovers(
     partition: number,
     epoch: number,
     isWanted: (n: number) => boolean,
@@ -267,7 +277,7 @@ export class LeftoverRemover {
     return rows;
   }
 
-  async #drop(rows: readonly Leftover[], epoch: number): Promise<void> {
+  async #deleteRows(rows: readonly Leftover[], epoch: number): Promise<void> {
     const { store } = this.#parts;
     for (let at = 0; at < rows.length; at += PAGE_ROWS) {
       const dropped = rows.slice(at, at + PAGE_ROWS).map(async ({ row, bucket: { n } }) => {

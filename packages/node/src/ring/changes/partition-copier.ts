@@ -44,9 +44,9 @@ export interface PartitionCopierParts {
 const PASS_PAUSE_MS = 500;
 /** After a pass that completed nothing, the next one waits twice as long, but not longer than this. */
 const PASS_PAUSE_MS_MAX = 4_000;
-/** Buckets are spread when they are created. So the copier rarely has to ask for those that it has missed. */
+/** How often the copier asks for buckets that it has missed. That is rare, because new buckets are announced. */
 const BUCKETS_INTERVAL_MS = 5_000;
-/** Partitions that are copied in parallel. With more, copying waits less for the disk, but takes more from clients. */
+/** Partitions that are copied in parallel. A higher number copies faster, and slows clients down more. */
 const LANES = 4;
 /** Partitions that are copied in parallel while no client is active. Small ones mostly wait for a commit. */
 const LANES_IF_QUIET = 64;
@@ -59,19 +59,22 @@ const FETCH_TIMEOUT_MS = 3_000;
 const CHECK_INTERVAL_MS = 250;
 
 /**
- * Copies what this node gains in a ring change. In the phase `joining`, it reads its new partitions from their old
- * primaries, and notes in `CopiedPartitions` which ones it has read completely from whom. Rows are durable before that
- * note, and the note before it is reported.
+ * Copies the partitions that this node gains in a ring change, from their old primaries (the *sources*). It works in
+ * the phase `joining`.
+ *
+ * `#pass` finds the open duties, `#copyPartition` reads enough sources for one partition, and `#copyFromSource` reads
+ * one source. First the rows are stored, then `CopiedPartitions` stores that the source was read, and only then does
+ * the node report it. So a crash never leaves a report without its rows.
  */
 export class PartitionCopier {
   readonly #parts: PartitionCopierParts;
   readonly #loop: PassLoop;
   readonly #copyThrottle: CopyThrottle;
-  /** Sources that no client used when they were read last. */
-  readonly #quiet = new Set<NodeId>();
+  /** Sources that reported no client traffic with their last page. */
+  readonly #quietSources = new Set<NodeId>();
   #pauseMs = PASS_PAUSE_MS;
   /** The epoch in which this node last asked the others for their buckets, and when. */
-  #asked = { epoch: 0, atMs: 0 };
+  #lastBucketExchange = { epoch: 0, atMs: 0 };
 
   constructor(parts: PartitionCopierParts) {
     this.#parts = parts;
@@ -94,7 +97,7 @@ export class PartitionCopier {
     this.#loop.stop();
   }
 
-  /** Makes the scans that this node still owes to the present change. Empty partitions are done first, all at once. */
+  /** Copies all partitions that this node still needs for the current change. Empty ones are handled first, at once. */
   async #pass(): Promise<void> {
     const { cluster, copiedPartitions } = this.#parts;
     const { change } = cluster.ring.record;
@@ -106,14 +109,14 @@ export class PartitionCopier {
     if (!this.#mayCopy(change?.id)) return;
     await this.#askForBuckets();
     const lanes = (): number => {
-      return this.#quiet.size > 0 && this.#parts.isQuiet() ? LANES_IF_QUIET : LANES;
+      return this.#quietSources.size > 0 && this.#parts.isQuiet() ? LANES_IF_QUIET : LANES;
     };
-    await this.#skipEmpty(change!.id);
+    await this.#recordEmptyPartitions(change!.id);
     const duties = this.#openDuties();
     await inLanes(duties, lanes, async (duty) => {
-      if (this.#mayCopy(change?.id)) await this.#carryOutDuty(duty);
+      if (this.#mayCopy(change?.id)) await this.#copyPartition(duty);
     });
-    // Perhaps a source is recovering, and would be read again and again.
+    // Back off if nothing was completed. Otherwise a recovering source would be read again and again.
     const madeNoProgress = duties.length > 0 && this.#openDuties().length === duties.length;
     this.#pauseMs = madeNoProgress ? Math.min(2 * lastPauseMs, PASS_PAUSE_MS_MAX) : PASS_PAUSE_MS;
   }
@@ -125,17 +128,21 @@ export class PartitionCopier {
   async #askForBuckets(): Promise<void> {
     const { cluster, buckets, peers, clock } = this.#parts;
     const { epoch } = cluster.ring.record;
-    const atMs = clock.monotonicMs();
-    if (this.#asked.epoch === epoch && atMs - this.#asked.atMs < BUCKETS_INTERVAL_MS) return;
+    const monotonicMs = clock.monotonicMs();
+    if (
+      this.#lastBucketExchange.epoch === epoch &&
+      monotonicMs - this.#lastBucketExchange.atMs < BUCKETS_INTERVAL_MS
+    )
+      return;
     await Promise.all(peers.up().map((id) => buckets.exchangeWith(id)));
-    this.#asked = { epoch, atMs };
+    this.#lastBucketExchange = { epoch, atMs: monotonicMs };
   }
 
   #mayCopy(changeId: string | undefined): boolean {
     const { phase, change } = this.#parts.cluster.ring.record;
-    const isOn =
+    const isRunning =
       change !== undefined && change.id === changeId && !change.paused && !change.aborting;
-    return isOn && phase === "joining" && !this.#loop.isStopped;
+    return isRunning && phase === "joining" && !this.#loop.isStopped;
   }
 
   /** The scans that this node still has to make, for the buckets that it has just exchanged with the others. */
@@ -144,13 +151,15 @@ export class PartitionCopier {
     const known = [...rulesOf(buckets.list()), ...linearizableQuorumRules(cluster.ring.record)];
     const rules = weakestRules(new Map([[self, { rules: known }]]));
     return scanDuties(cluster.ring, rules).filter(({ node, partition, sources, required }) => {
-      const read = sources.filter((source) => copiedPartitions.has(source, partition, "whole"));
-      return node === self && read.length < required;
+      const sourcesRead = sources.filter((source) =>
+        copiedPartitions.has(source, partition, "whole"),
+      );
+      return node === self && sourcesRead.length < required;
     });
   }
 
   /** Records those partitions as copied that are empty at enough sources. */
-  async #skipEmpty(changeId: string): Promise<void> {
+  async #recordEmptyPartitions(changeId: string): Promise<void> {
     const { cluster, copiedPartitions, emptyPartitions } = this.#parts;
     const { epoch } = cluster.ring.record;
     const empty = await findEmptyPartitions(this.#openDuties(), (source, partitions) =>
@@ -160,13 +169,13 @@ export class PartitionCopier {
   }
 
   /**
-   * Copies one partition from its old primaries, one after the other, until enough of them were read. Then it notes the
-   * sources on disk, from where they get into this node's report.
+   * Copies one partition from its sources, one after the other, until `required` complete ones were read. Then it
+   * records them in `CopiedPartitions`.
    *
-   * A source that is recovering may lack rows. It is read, but noted as `partial`, which counts only if an operator
-   * accepts the loss. In a cluster with linearizable keys, it is not noted at all until then.
+   * A recovering source may lack rows. It is copied too, but recorded as `partial`, which counts only with
+   * `--accept-loss`.
    */
-  async #carryOutDuty({ partition, sources, required }: ScanDuty): Promise<void> {
+  async #copyPartition({ partition, sources, required }: ScanDuty): Promise<void> {
     const { cluster, copiedPartitions, timers, linearizableCopier } = this.#parts;
     const { change, linearizable } = cluster.ring.record;
     const isLossAccepted = change?.acceptLoss === true;
@@ -177,13 +186,13 @@ export class PartitionCopier {
     for (const source of sources) {
       if (stillToRead <= 0 || this.#loop.isStopped) break;
       if (isWhole(source) || copiedPartitions.obstacles.has(source)) continue;
-      const { recovering, ...rows } = await this.#copy(source, partition);
-      // A recovering source may still have linearizable keys that the others have dropped, and a copy would bring them
-      // back. So in a cluster with such keys, the gainer waits until the source has recovered, or the loss is accepted.
+      const { recovering, ...scan } = await this.#copyFromSource(source, partition);
+      // Linearizable keys are stricter: a recovering source may still have keys that the others have deleted, and a
+      // copy would bring them back. So if the cluster has such keys, the source is not recorded until it has recovered.
       const mustWaitForRecovery = recovering && linearizable !== undefined && !isLossAccepted;
       const copyKeys = () =>
         linearizableCopier.copy(source, partition, { acceptsLoss: recovering });
-      const obstacle = rows.obstacle ?? (mustWaitForRecovery ? undefined : await copyKeys());
+      const obstacle = scan.obstacle ?? (mustWaitForRecovery ? undefined : await copyKeys());
       if (obstacle !== undefined) copiedPartitions.obstacles.set(source, obstacle);
       else if (mustWaitForRecovery) copiedPartitions.recovering.add(source);
       else if (recovering) partial.push(source);
@@ -198,14 +207,14 @@ export class PartitionCopier {
   }
 
   /** Reads one partition from one source, page by page, and stores the rows that this node lacks. */
-  async #copy(source: NodeId, partition: number): ReturnType<typeof readPartition> {
+  async #copyFromSource(source: NodeId, partition: number): ReturnType<typeof readPartition> {
     const { cluster, copiedPartitions } = this.#parts;
     const changeId = cluster.ring.record.change?.id;
-    // The first source gives whole rows. After that, most rows are here, and the clocks show which are not.
+    // Read the first source with values. From later sources, read only the clocks, and fetch the few rows that differ.
     const reading = { as: "gainer", versions: !copiedPartitions.hasAny(partition) } as const;
     return readPartition(this.#parts, source, partition, reading, async (page) => {
-      if (page.quiet) this.#quiet.add(source);
-      else this.#quiet.delete(source);
+      if (page.quiet) this.#quietSources.add(source);
+      else this.#quietSources.delete(source);
       if (page.rows.some(({ row }) => this.#bucketOf(row) === undefined)) {
         return "it has rows of a bucket that is not known here yet, or with damaged keys";
       }
@@ -235,33 +244,34 @@ export class PartitionCopier {
     await inLanes(
       page.rows,
       () => PARALLEL_MERGES,
-      async (row) => {
-        // Copying has stopped. Count the row as missing, or the page would pass as complete after a quick resume.
+      async (entry) => {
+        // If copying was paused, count the skipped row as missing. Otherwise the page would count as complete when the
+        // change is resumed before this method returns.
         if (!this.#mayCopy(changeId)) {
           missing++;
           return;
         }
         const beganMs = clock.monotonicMs();
         const isStored =
-          row.versions.length > 0
-            ? await this.#storeRow(row, page)
-            : await this.#fetchRow(source, row);
+          entry.versions.length > 0
+            ? await this.#storeRow(entry, page)
+            : await this.#fetchRow(source, entry);
         if (!isStored) missing++;
-        await this.#giveWay(source, clock.monotonicMs() - beganMs);
+        await this.#yieldToClients(source, clock.monotonicMs() - beganMs);
       },
     );
     return missing;
   }
 
   /**
-   * Gives way to clients, if there are any. Pauses in short steps, because the throttle may change, and the ring change
-   * may be paused or aborted.
+   * Pauses after a row: as long as the operator's throttle demands, or else long enough to leave time for clients. It
+   * sleeps in short steps, because the throttle may change and the ring change may be paused or aborted.
    */
-  async #giveWay(source: NodeId, tookMs: number): Promise<void> {
+  async #yieldToClients(source: NodeId, tookMs: number): Promise<void> {
     const { clock, timers, cluster, peers, slownessMs } = this.#parts;
     const changeId = cluster.ring.record.change?.id;
     const slowMs = Math.max(slownessMs(), peers.averageLatencyMs(source));
-    const isQuiet = this.#quiet.has(source) && this.#parts.isQuiet();
+    const isQuiet = this.#quietSources.has(source) && this.#parts.isQuiet();
     const yieldUntilMs = clock.monotonicMs() + (isQuiet ? 0 : yieldMs(tookMs, slowMs));
     while (this.#mayCopy(changeId)) {
       const monotonicMs = clock.monotonicMs();
@@ -291,24 +301,24 @@ export class PartitionCopier {
     return (await replicas.merge(self, row, versions, bucket, options)).type === "durable";
   }
 
-  /** Returns whether the row is durable here, at least as new as the source described it. */
+  /** Fetches a row that the page has only described, unless this node has it already. Returns whether it is durable. */
   async #fetchRow(source: NodeId, { row, causality }: RowClock): Promise<boolean> {
     const { self, replicas, cluster, clock } = this.#parts;
     const bucket = this.#bucketOf(row)!;
     const { epoch } = cluster.ring.record;
     const options = { epoch, deadlineMs: clock.monotonicMs() + FETCH_TIMEOUT_MS };
-    const held = await replicas.read(self, row, "causality", bucket, options);
-    if (held.type !== "row") return false;
-    if (held.versions !== undefined && !held.recovering) {
-      if (subsumes(decodeCausality(held.versions), decodeCausality(causality))) return true;
+    const ours = await replicas.read(self, row, "causality", bucket, options);
+    if (ours.type !== "row") return false;
+    if (ours.versions !== undefined && !ours.recovering) {
+      if (subsumes(decodeCausality(ours.versions), decodeCausality(causality))) return true;
     }
-    const read = await replicas.read(source, row, "versions", bucket, options);
-    if (read.type !== "row") return false;
-    if (read.versions === undefined) return true;
-    const bytes = row.length + causality.length + read.versions.length;
+    const theirs = await replicas.read(source, row, "versions", bucket, options);
+    if (theirs.type !== "row") return false;
+    if (theirs.versions === undefined) return true;
+    const bytes = row.length + causality.length + theirs.versions.length;
     this.#copyThrottle.spend(bytes, cluster.ring.record.change?.throttle, clock.monotonicMs());
-    const repair = { ...options, repair: true, era: read.era };
-    return (await replicas.merge(self, row, read.versions, bucket, repair)).type === "durable";
+    const repair = { ...options, repair: true, era: theirs.era };
+    return (await replicas.merge(self, row, theirs.versions, bucket, repair)).type === "durable";
   }
 
   #bucketOf(row: RowKey): Bucket | undefined {

@@ -23,11 +23,11 @@ const PAGE_TIMEOUT_MS = 3_000;
 /** How a partition is read. */
 export interface ReadPartitionOptions {
   /**
-   * Both learn of the source's last closed collection round. A `gainer` takes over the source's whole era, because its
-   * rows will be copies of the source's rows.
+   * The role of this node. Both roles adopt the source's last closed collection round. A `gainer` adopts the source's
+   * whole era, because its rows will be copies of the source's rows.
    */
   readonly as: "gainer" | "loser";
-  /** Reads whole version sets, as far as they fit into a page, and not only clocks. */
+  /** Whether to read the values too, as far as they fit into a page. Otherwise only the clocks are read. */
   readonly versions?: boolean;
 }
 
@@ -49,14 +49,15 @@ export interface ReadPartitionResult {
 }
 
 /**
- * Reads a whole partition at `source`, page by page. The source refuses if its ring is another one. Then the two nodes
- * agree on a ring first. Before a page is passed on, this node takes over the era under which it was read.
+ * Reads a whole partition from `source`, page by page. Before a page is passed to `onPage`, this node adopts the era of
+ * that page. If the two nodes have different rings, they agree on the newer one, and the reading ends with an obstacle,
+ * so that the caller tries again later.
  */
 export async function readPartition(
   { cluster, ringGossip, peers, store }: ReadPartitionParts,
   source: NodeId,
   partition: number,
-  { as, versions = false }: ReadPartitionOptions,
+  { as, versions: withValues = false }: ReadPartitionOptions,
   onPage: (page: PartitionPage) => Promise<Obstacle | undefined>,
 ): Promise<ReadPartitionResult> {
   let recovering = false;
@@ -65,7 +66,7 @@ export async function readPartition(
     const { epoch } = cluster.ring.record;
     const body = {
       case: "scan" as const,
-      value: create(ScanRowsSchema, { epoch, partition, from, versions }),
+      value: create(ScanRowsSchema, { epoch, partition, from, versions: withValues }),
     };
     const result = await peers.call(source, body, PAGE_TIMEOUT_MS);
     if (result.type !== "reply") return { obstacle: "it does not answer", recovering };

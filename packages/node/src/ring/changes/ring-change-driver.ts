@@ -24,14 +24,17 @@ export interface RingChangeDriverParts {
 }
 
 const PASS_PAUSE_MS = 500;
-/** Among the owners that are alive, the second by id waits this long before each try, the third twice as long. */
+/** Living owners are ranked by id, from 0. Each waits its rank times this long before it tries a step. */
 const TAKEOVER_WAIT_MS = 2_000;
 const REGISTER_TIMEOUT_MS = 5_000;
 
 /**
- * Drives ring changes (docs/ring-changes.md) in the background. Any old or new owner may do so: each step is a
- * compare-and-set on the ring register, so two drivers do no harm. Normally the first one that is alive does it. The
- * others try in longer intervals, in case that one cannot.
+ * Moves a ring change from phase to phase (docs/ring-changes.md). It polls all nodes for their progress, and writes the
+ * next ring record when `nextStep` allows it.
+ *
+ * Every old and new owner runs a driver. Normally the living owner with the lowest id acts, and the others try at
+ * longer intervals in case it cannot. Two drivers at once do no harm, because each step is a compare-and-set on the
+ * ring register.
  */
 export class RingChangeDriver {
   readonly #parts: RingChangeDriverParts;
@@ -44,7 +47,7 @@ export class RingChangeDriver {
   constructor(parts: RingChangeDriverParts) {
     this.#parts = parts;
     const { timers, onEvent } = parts;
-    // An error is only reported. If an unreadable record ended the process, it would end one owner after the other.
+    // Errors are logged, not thrown. Otherwise an unreadable ring record would crash every owner in turn.
     const report = (error: unknown): void => onEvent(faultEvent("changing the ring", error));
     this.#loop = new PassLoop({
       timers,
@@ -93,8 +96,7 @@ export class RingChangeDriver {
   /** Asks all nodes for their reports, and writes the next phase if they allow it. */
   async #drive(record: RingRecord): Promise<void> {
     const { clock, ringRegister, reportPoller, installedRing } = this.#parts;
-    // This node has had its turn, so it waits again. Otherwise, during a long copy, all owners would poll in every
-    // pass.
+    // Restart the wait. Otherwise all owners would poll in every pass during a long copy.
     this.#waitingSinceMs = clock.monotonicMs();
     const reports = await reportPoller.poll();
     const step = nextStep(new RingView(record), reports, installedRing.givenUp);

@@ -25,7 +25,7 @@ export interface ClusterRingRegisterParts {
 
 const REGISTER_TIMEOUT_MS = 5_000;
 /** How often to try again when another proposer was faster. */
-const TRIES = 8;
+const TRIES_MAX = 8;
 
 /**
  * Reads and replaces the ring record, and keeps the list of *acceptors* beside it: the data directories, one for each
@@ -54,14 +54,14 @@ export class ClusterRingRegister implements RingRegister {
     decide: Parameters<RingRegister["replaceRecord"]>[0],
   ): Promise<ReplaceOutcome> {
     const { ringRegisterClient, installedRing } = this.#parts;
-    for (let tries = 0; tries < TRIES; tries++) {
+    for (let tries = 0; tries < TRIES_MAX; tries++) {
       const current = await ringRegisterClient.read(REGISTER_TIMEOUT_MS);
       if (current.type === "failed" || current.type === "inDoubt") {
         return readFailure(current.detail);
       }
       const verdict = decide(current.value.record);
       if (verdict.type === "refused") {
-        // The caller may look for the reason in the ring that is in force here.
+        // Install the record that was read, so that the caller sees the ring on which the refusal is based.
         await installedRing.untilInstalled();
         return verdict;
       }
@@ -129,8 +129,8 @@ export class ClusterRingRegister implements RingRegister {
     for (const { id } of [...owners, ...next]) {
       const before = known.acceptors.get(id);
       const isAlive = membership.stateOf(id) === "alive" && !installedRing.rivals.has(id);
-      const isThere = id === self || (before === undefined ? isAlive : peers.isUp(id));
-      const acceptor = (isThere ? processes.acceptorOf(id) : undefined) ?? before;
+      const isPresent = id === self || (before === undefined ? isAlive : peers.isUp(id));
+      const acceptor = (isPresent ? processes.acceptorOf(id) : undefined) ?? before;
       if (acceptor !== undefined) acceptors.set(id, acceptor);
     }
     return acceptors;
@@ -138,9 +138,9 @@ export class ClusterRingRegister implements RingRegister {
 }
 
 /**
- * First owners that no node has met yet, and that stay owners. The first ring may not change before they have started.
- * Only under that ring does an empty disk count as a complete replica. Later, such a node counts as one that has
- * lost its data, and several of them would wait for each other for ever.
+ * Returns the first owners that have never started, and that this change keeps. The first ring must not change while
+ * there are any. An empty disk counts as complete only under the first ring. Under a later ring these nodes would have
+ * to recover, and several of them would wait for each other for ever.
  */
 function neverStarted(
   before: RingRecord,

@@ -13,8 +13,8 @@ export type RoundMessage<Row> =
       /** The last closed round that any primary knows of. */
       readonly lastClosed: RoundNumber;
       /**
-       * The actor that minted at this node when it voted. If another process has started since, its disk may be an
-       * older copy, and it refuses. Undefined if the node had no vote.
+       * The receiver's actor at its vote. If its actor is different now, it may have restarted on an older disk, so it
+       * refuses the sweep. Undefined if it did not vote.
        */
       readonly actorAtVote: string | undefined;
     }
@@ -214,9 +214,9 @@ const EPOCHS = 2 ** 16;
  * Gives each epoch its own range of round numbers, above those of all earlier epochs. Returns the number just before
  * the range.
  *
- * Without this, numbers could be used twice. Suppose that n1 answers the sweep of round 9, the round fails, and n1
- * leaves the ring. If the remaining primaries continued from 7 and closed round 8, the old rows of n1 (`swept` 9) would
- * count as newer than that round.
+ * Otherwise a later round could get a lower number. Suppose that n1 answers the sweep of round 9, the round fails, and
+ * n1 leaves the ring. If the remaining primaries continued from 7 and closed round 8, the old rows of n1 (`swept` 9)
+ * would count as newer than that round.
  *
  * The ranges last for 65,536 epochs of 32,768 rounds each. "Limits" in docs/deletes.md says what happens beyond.
  */

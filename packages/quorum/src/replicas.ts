@@ -9,7 +9,7 @@ export interface Placement {
   readonly epoch: number;
   /** Lists of primaries. A write needs W of each. */
   readonly writeGroups: readonly (readonly NodeId[])[];
-  /** Lists of primaries. A read needs R of each. */
+  /** A read needs R of these primaries. The list has one group; it has the same form as `writeGroups`. */
   readonly readGroups: readonly (readonly NodeId[])[];
   /**
    * The nodes that may take the place of primaries, in order. If there are none, a sloppy request is like a strict one.
@@ -55,7 +55,10 @@ export interface MergeOptions {
   readonly repair: boolean;
   /** The receiver keeps the versions as a durable hint for these primaries, and does not merge them into its row. */
   readonly hintFor?: NodeIdList;
-  /** The era of the versions. A replica that has collected since then refuses them. Undefined: the first era. */
+  /**
+   * The era in which the versions were read. The replica refuses them if that was before the sweep of its last closed
+   * round. Undefined: the first era.
+   */
   readonly era?: Era | undefined;
   /** The span that this call belongs to, for other nodes (W3C Trace Context). */
   readonly traceparent?: string | undefined;
@@ -79,7 +82,7 @@ export interface ReadOptions {
 export interface Replicas {
   readonly self: NodeId;
   /** The nodes of the row under the newest ring that this node has made durable. */
-  placement(row: RowKey, bucket: Bucket): Placement;
+  placement(rowKey: RowKey, bucket: Bucket): Placement;
   /** `durable` settles after `staged`. Ignore `durable` if `staged` is refused. */
   mint(command: LocalMint): {
     readonly staged: Promise<MintStaged>;
@@ -91,7 +94,7 @@ export interface Replicas {
    */
   merge(
     to: NodeId,
-    row: RowKey,
+    rowKey: RowKey,
     versions: Uint8Array,
     bucket: Bucket,
     options: MergeOptions,
@@ -99,7 +102,7 @@ export interface Replicas {
   /** Reads the committed row of a node, this one included. Synchronous if the row is in memory. */
   read(
     from: NodeId,
-    row: RowKey,
+    rowKey: RowKey,
     want: Want,
     bucket: Bucket,
     options: ReadOptions,
@@ -116,12 +119,12 @@ export interface Replicas {
   /** Makes this node and `node` install the newer of their two rings. Settles in bounded time, also if that fails. */
   agreeOnEpoch(node: NodeId, theirEpoch: number): Promise<void>;
   /**
-   * Called when a primary did not confirm a write, to keep a hint for it. The write may have reached the primary all
-   * the same. That does no harm, because merging is idempotent.
+   * Stores a hint on this node for a primary that did not confirm a write. The write may have reached the primary
+   * anyway. That does no harm, because merging is idempotent.
    */
   onMissed(
     node: NodeId,
-    row: RowKey,
+    rowKey: RowKey,
     versions: Uint8Array,
     era: Era | undefined,
   ): void | Promise<void>;

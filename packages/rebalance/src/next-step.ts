@@ -30,8 +30,8 @@ export type RingReports = ReadonlyMap<NodeId, NodeRingReport>;
  * made.
  *
  * `givenUp` are the owners that an operator has declared lost with `ring force`. A phase does not wait until they have
- * learned of it, because they answer no reads. They do not count as sources either, so a gainer that needs them still
- * waits.
+ * learned of it, because they answer no reads. But they remain sources, so a gainer that cannot read enough others
+ * still waits for them.
  */
 export function nextStep(
   ring: RingView,
@@ -141,7 +141,7 @@ function copyBlockers(ring: RingView, reports: RingReports): readonly ChangeBloc
 }
 
 /**
- * Waits until no read can succeed under the previous phase. For each partition that moves, N − rMin + 1 of the
+ * Waits until no strict read can succeed under the previous phase. For each partition that moves, N − rMin + 1 of the
  * primaries on `side` must know the current epoch. They refuse older reads, and the others are fewer than a read
  * quorum. `side` is "old" in `switched`, and "new" during an abort.
  */

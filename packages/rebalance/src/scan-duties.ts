@@ -13,8 +13,8 @@ export interface ScanDuty {
 }
 
 /**
- * Lists the scans that a change in `joining` needs: each gainer scans its new partitions, for each N. `rules` has the
- * rules of the buckets. One scan can meet several duties, because it reads the rows of all buckets.
+ * Lists the scans that a change in `joining` needs: each gainer scans its new partitions, for each N. `rules` has one
+ * entry for each N in use (`weakestRules`). One scan can meet several duties, because it reads the rows of all buckets.
  *
  * If fewer than N owners remain, those that stay scan each other and the nodes that leave. Otherwise, a write that one
  * leaving and one staying node acknowledged would have fewer copies after each change.

@@ -85,7 +85,7 @@ export interface PutBasis extends LastOwnCounter {
 
 /**
  * Adds a new value, which replaces exactly the siblings that its writer has seen. Returns the new set, and the writer's
- * new context: `basis.seen` and the new dot.
+ * new context: `basis.seen` and the new dot. That context covers no other sibling.
  */
 export function putSibling<V extends { readonly dot: Dot }>(
   set: SiblingSet<V>,

@@ -1,25 +1,25 @@
 import { type ActorId, type Dot, IntervalClock } from "@coterie/vector-clock";
 import type { Causality } from "./causality.ts";
 
-/** A clock that would lose fewer runs than this is not shortened, because that takes a write on every replica. */
-const FORGOTTEN_MIN = 8;
+/** A fold costs a write on every replica, so it must save at least this many intervals. */
+const INTERVALS_SAVED_MIN = 8;
 
 /**
- * Returns the clock of a row after a collection round. For actors that mint no more, only the dots that are present
- * stay. For the others everything stays. Undefined if the clock would hardly be shorter.
+ * Shortens the clock of a row. Of actors that no longer mint, only the dots of the current siblings stay. Returns
+ * undefined if that would save too little.
  *
- * The shorter clock forgets dots and adds none. Every primary has seen that a forgotten dot was replaced, and after the
- * round no node can bring it again. So a later sibling never counts as seen. Merging several actors into one would
- * cause that. If only one of two replicas has the shorter clock, a merge results in the longer one.
+ * The removed dots belong to replaced versions, which no node can bring back after the collection round. Folding only
+ * removes dots, so it cannot make an unseen write look replaced. (Joining several actors into one could.) If a folded
+ * and an unfolded clock are merged, the result is the unfolded one.
  */
 export function foldClock(
   { context, dots }: Causality,
   isLiving: (actor: ActorId) => boolean,
 ): Causality | undefined {
-  const runs = context.intervals();
-  const kept = runs.filter(({ actor }) => isLiving(actor));
+  const intervals = context.intervals();
+  const kept = intervals.filter(({ actor }) => isLiving(actor));
   const present = dots.filter(({ actor }) => !isLiving(actor));
-  if (runs.length - kept.length - present.length < FORGOTTEN_MIN) return undefined;
+  if (intervals.length - kept.length - present.length < INTERVALS_SAVED_MIN) return undefined;
   let folded = IntervalClock.EMPTY;
   for (const { actor, from, to } of kept) {
     folded = folded.add({ actor, counter: from }).extend(actor, from, to);

@@ -39,9 +39,7 @@ export interface MintRequest extends WriteContent {
 export interface MintedSet {
   /** The complete new set, to commit and to send to the replicas. */
   readonly set: VersionSet;
-  /**
-   * The client's new context: its `requestContext` and the new dot. It covers no sibling that the client has not seen.
-   */
+  /** The client's new context: `requestContext` and the new dot. It covers no other sibling. */
   readonly context: IntervalClock;
   /** For the client, with the context. */
   readonly follows: readonly string[];

@@ -1,7 +1,7 @@
 import { NodeReadiness } from "../cluster/node-readiness.ts";
 import type { NodePorts } from "../node-ports.ts";
 import { DiskWatch } from "../overload/disk-watch.ts";
-import { Gate } from "../overload/gate.ts";
+import { OverloadGate } from "../overload/overload-gate.ts";
 import { SlownessMonitor } from "../overload/slowness-monitor.ts";
 import type { LocalState } from "../storage/local-state.ts";
 import type { StorageNodeConfig } from "../storage-node-config.ts";
@@ -13,7 +13,7 @@ export interface NodeHealth {
   readonly slowness: SlownessMonitor;
   readonly disk: DiskWatch;
   /** Admits as many requests of clients as this node can answer in time. */
-  readonly gate: Gate;
+  readonly gate: OverloadGate;
   /** What is wrong, each as a sentence. */
   readonly troubles: () => Readonly<Record<"disk" | "clock" | "slow", string | undefined>>;
 }
@@ -38,7 +38,7 @@ export function buildNodeHealth(
     onChange: (reason) => onEvent({ type: "disk", reason }),
     onReadFault: (detail) => onEvent({ type: "fault", doing: "reading from the disk", detail }),
   });
-  const gate = new Gate(clock, () => slowness.slownessMs, limits.requestsMax);
+  const gate = new OverloadGate(clock, () => slowness.slownessMs, limits.requestsMax);
   const troubles = () => ({
     disk: disk.trouble,
     clock: clockCheck.trouble,

@@ -135,8 +135,8 @@ export class CollectableRowFinder {
       nextExpiresAtMs = Math.min(nextExpiresAtMs, page.expiryMs ?? nextExpiresAtMs);
       from = page.next;
     } while (from !== undefined);
-    // Skip the scope next time only if the partition has no candidate of any N. The bucket of a candidate may be
-    // unknown so far and turn out to have this N, and that would not change the root.
+    // Skip the scope next time only if the partition has no candidate of any N. The bucket of a candidate may not be
+    // known here yet. Learning of it does not change the Merkle root, so that row would be skipped for ever.
     const isIdle = root !== undefined && found.candidates === 0;
     if (isIdle)
       this.#idleScopes.set(key, {
@@ -149,9 +149,7 @@ export class CollectableRowFinder {
     return { due, tombstones, inGrace };
   }
 
-  /**
-   * The rest of a row's grace period, in milliseconds. While this node's clock is not trusted, the period never ends.
-   */
+  /** The rest of a row's grace period, in milliseconds. It does not shrink while this node's clock is not trusted. */
   graceLeftMs(candidate: DatedRow): number {
     const { clock, clockCheck } = this.#parts;
     if (this.#graceMs === 0) return 0;
@@ -160,8 +158,8 @@ export class CollectableRowFinder {
     const nowMs = clock.nowMs();
     if (changedAtMs <= nowMs + CLOCK_DIFFERENCE_MS_MAX)
       return Math.max(0, changedAtMs + this.#graceMs - nowMs);
-    // The stamp is from the future, so it does not say when the row changed. A fold needs no grace period. For a
-    // tombstone, the period begins when this node first sees it.
+    // The stamp is from the future, so it does not say when the row changed. Such a row may be folded at once, because
+    // only deletes need the grace period. For a tombstone, the period begins when this node first sees it.
     if (!isDeletable(candidate)) return 0;
     const monotonicMs = clock.monotonicMs();
     const seenMs = this.#futureTombstones.see(fingerprintOf(candidate), monotonicMs) ?? monotonicMs;

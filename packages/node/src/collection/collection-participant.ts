@@ -74,7 +74,8 @@ export class CollectionParticipant {
       epoch,
       holds: [...answer.holds],
       ...eraField(answer.era),
-      // `voter` comes back with the sweep, which checks that the actor is still the same. "none" fails that check.
+      // `voter` comes back with the sweep, which checks that the actor is still the same. A shard without an actor
+      // (after a commit in doubt) sends "none", and so fails that check.
       voter: answer.actor ?? "none",
     });
   }
@@ -94,7 +95,8 @@ export class CollectionParticipant {
       return this.#refused({ reason: "epoch", epoch: ownEpoch, detail }, partition);
     }
     // A leftover may be an old value of a deleted key. The node knows only how many partitions have leftovers, not
-    // which, so any leftover stops the sweep. So does a node that has not yet looked for them under this ring.
+    // which, so any leftover stops the sweep. `leftovers()` is also at least 1 until the node has checked under this
+    // ring.
     if (leftovers() > 0) {
       const detail = "still holds rows that a ring change took from it";
       return this.#refused({ reason: "leftovers", epoch, detail }, partition);

@@ -4,7 +4,7 @@ import { Error_Code, type Error as Failure } from "@coterie/wire";
 import fc from "fast-check";
 import { expect, test } from "vitest";
 import { isFailure } from "../wire/failure.ts";
-import { Gate } from "./gate.ts";
+import { OverloadGate } from "./overload-gate.ts";
 
 const DONE = { $typeName: "done" };
 
@@ -17,7 +17,7 @@ interface Counts {
 /** A node on virtual time that does one thing after the other behind its gate. */
 class Server {
   readonly time = new VirtualTime();
-  readonly gate = new Gate(this.time, () => 0);
+  readonly gate = new OverloadGate(this.time, () => 0);
   readonly refusals: Failure[] = [];
   perSecond: number;
   #freeMs = 0;

@@ -211,7 +211,7 @@ export class Handoff {
     const theirRow = await replicas.read(to, row, "causality", bucket, { epoch, deadlineMs });
     if (theirRow.type !== "row") return "later";
     if (theirRow.era !== undefined && predatesClosedRound(era ?? FIRST_ERA, theirRow.era)) {
-      // A round was closed after this hint was stored. No round closes while an owner keeps hints, so this node must
+      // A round was closed whose sweep this node has not answered. Every owner must answer the sweep, so this node must
       // run on an old copy of its disk. Adopting the round discards the hint.
       const partition = partitionOfRow(row, cluster.ring.record.partitions);
       await this.#parts.store.adoptClosedRound(partition, theirRow.era.collected);

@@ -34,7 +34,7 @@ import {
 import { beginRequest, endRequest } from "../observation/request-span.ts";
 import type { Span, Spans } from "../observation/spans.ts";
 import { AnswerSizes } from "../overload/answer-sizes.ts";
-import type { Gate } from "../overload/gate.ts";
+import type { OverloadGate } from "../overload/overload-gate.ts";
 import type { NodeStore } from "../storage/node-store.ts";
 import { bucketToWire } from "../wire/bucket.ts";
 import { type Failure, failure } from "../wire/failure.ts";
@@ -67,7 +67,7 @@ export interface ClientServiceParts extends TargetResolverParts {
   readonly buckets: Buckets;
   readonly router: RequestRouter;
   readonly dataTypeRequests: DataTypeRequests;
-  readonly gate: Gate;
+  readonly gate: OverloadGate;
   readonly limits: ClientLimits;
   /** How long a deleted key is remembered at least. */
   readonly collectGraceMs: number;

@@ -45,8 +45,8 @@ export interface QuorumWriteGateParts {
 }
 
 /**
- * Every write of a row passes this gate, and normally nothing happens here. Shortly after a start, however, a node may
- * not be fit to count for a write quorum. The gate then does one of three things:
+ * Every write that can count for a quorum passes this gate, and normally nothing happens here. Shortly after a start,
+ * however, a node may not be fit to count for a write quorum. The gate then does one of three things:
  * - `hold`: writes wait while a node that may have lost its disk asks a majority for the newest ring
  *   (`ReplicaRecovery`).
  * - `distrustRing`: no majority has answered. Writes are stored, but marked with `ringMayBeOld`, and strict writes do

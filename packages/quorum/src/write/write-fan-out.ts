@@ -59,7 +59,7 @@ interface Receiver {
  *
  * A fan-out belongs to one ring. When the ring changes, a new fan-out asks every node again, and the old answers do not
  * count. The reason is that a node may have confirmed the write, lost its disk, and recovered without the write. Such a
- * recovery always raises the epoch (docs/decisions/0025).
+ * recovery ends only in a later epoch (docs/decisions/0025).
  */
 export class WriteFanOut {
   readonly quorum: WriteQuorum;

@@ -53,7 +53,7 @@ export interface WriteTools {
  */
 export class WriteFlow implements TimedRequest, WriteFanOutListener, OutdoneWrite {
   readonly #ports: Ports;
-  readonly #shared: WriteTools;
+  readonly #tools: WriteTools;
   #request: WriteRequest;
   readonly #required: number;
   readonly #resolve: (outcome: WriteOutcome) => void;
@@ -63,7 +63,10 @@ export class WriteFlow implements TimedRequest, WriteFanOutListener, OutdoneWrit
   dueMs = 0;
   mayHedge = false;
   index = 0;
-  /** True: this node mints into its row. False: it is a fallback, and mints into a hint. Fixed once minted. */
+  /**
+   * Whether this node is a primary, and so mints into its row. Otherwise it mints into a hint if it may act as a
+   * fallback, and fails the write if not. Fixed once the version is minted.
+   */
   #mintsAsPrimary = true;
   readonly #replicationDeadlineMs: number;
   readonly #epochAgreement: EpochAgreement;
@@ -74,20 +77,20 @@ export class WriteFlow implements TimedRequest, WriteFanOutListener, OutdoneWrit
 
   constructor(
     ports: Ports,
-    shared: WriteTools,
+    tools: WriteTools,
     request: WriteRequest,
     required: number,
     resolve: (outcome: WriteOutcome) => void,
   ) {
     this.#ports = ports;
-    this.#shared = shared;
+    this.#tools = tools;
     this.#request = request;
     this.#required = required;
     this.#resolve = resolve;
     this.#epochAgreement = new EpochAgreement(ports);
     this.#replicationDeadlineMs = Math.max(
       request.deadlineMs,
-      ports.clock.monotonicMs() + shared.replicationTimeoutMs,
+      ports.clock.monotonicMs() + tools.replicationTimeoutMs,
     );
     this.#fanOut = this.#newFanOut(false);
   }
@@ -96,10 +99,10 @@ export class WriteFlow implements TimedRequest, WriteFanOutListener, OutdoneWrit
   begin(): void {
     const monotonicMs = this.#ports.clock.monotonicMs();
     if (this.deadlineMs <= monotonicMs) {
-      this.#answerFailure("deadline", "the deadline had passed on arrival");
+      this.#answerFailedOrInDoubt("deadline", "the deadline had passed on arrival");
       return;
     }
-    this.#shared.timers.begin(this, monotonicMs);
+    this.#tools.timers.begin(this, monotonicMs);
     this.#askOwnShard();
   }
 
@@ -112,12 +115,12 @@ export class WriteFlow implements TimedRequest, WriteFanOutListener, OutdoneWrit
     const mayBeFallback = this.#request.mayBeFallback === true && shape.fallbacks.includes(self);
     if (!this.#mintsAsPrimary && !mayBeFallback) {
       const primaries = [...new Set(placement.writeGroups.flat())].join(", ");
-      this.#answerFailure(
+      this.#answerFailedOrInDoubt(
         NOT_PRIMARY,
         `${self} keeps no copy of this key and cannot coordinate the write: ${primaries} can`,
       );
     } else if (unreachable !== undefined) {
-      this.#answerFailure("unreachable", unreachable);
+      this.#answerFailedOrInDoubt("unreachable", unreachable);
     } else {
       quorum.noteSent();
       const { epoch } = placement;
@@ -134,7 +137,7 @@ export class WriteFlow implements TimedRequest, WriteFanOutListener, OutdoneWrit
     }
   }
 
-  /** The shard has answered, and is still committing. The copies go out now, in parallel with that commit. */
+  /** The shard has answered. If it has minted the version, the copies go out now, while it is still committing. */
   #onStaged(staged: MintStaged, durable: Promise<ReplicaWrite>): void {
     if (staged.type === "minted") {
       this.#minted = staged;
@@ -155,7 +158,7 @@ export class WriteFlow implements TimedRequest, WriteFanOutListener, OutdoneWrit
     if (this.isCallerWaiting) {
       if (outcome.type === "reached") this.#answerSuccess();
       else if (outcome.type === "unreachable" || this.#fanOut.isOver) {
-        this.#answerFailure("unreachable", "too few can take it");
+        this.#answerFailedOrInDoubt("unreachable", "too few can take it");
       }
     }
     this.#storeHintsForMissedPrimaries();
@@ -182,7 +185,7 @@ export class WriteFlow implements TimedRequest, WriteFanOutListener, OutdoneWrit
   #answer(outcome: WriteOutcome): void {
     if (!this.isCallerWaiting) return;
     this.#answered = outcome.type;
-    this.#shared.timers.end(this);
+    this.#tools.timers.end(this);
     this.#resolve(outcome);
   }
 
@@ -212,7 +215,7 @@ export class WriteFlow implements TimedRequest, WriteFanOutListener, OutdoneWrit
    *   `uncommittedWrites` detects this case.
    */
   #trackOwnCommit(isStoredBefore: boolean, durable: Promise<ReplicaWrite>): Promise<ReplicaWrite> {
-    const { uncommittedWrites } = this.#shared;
+    const { uncommittedWrites } = this.#tools;
     const uncommitted = uncommittedWrites.enter(this.#request.row);
     const onReply = (reply: ReplicaWrite): ReplicaWrite => {
       uncommittedWrites.leave(uncommitted);
@@ -259,7 +262,7 @@ export class WriteFlow implements TimedRequest, WriteFanOutListener, OutdoneWrit
   // When the write fails.
 
   onDeadline(): void {
-    this.#answerFailure("deadline", "the deadline passed");
+    this.#answerFailedOrInDoubt("deadline", "the deadline passed");
     this.#checkQuorum();
   }
 
@@ -269,7 +272,7 @@ export class WriteFlow implements TimedRequest, WriteFanOutListener, OutdoneWrit
     const role = this.#mintsAsPrimary ? "primary" : "fallback";
     this.#fanOut.quorum.add({ node: self, role, type: failure.type });
     if (failure.type === "lost") {
-      this.#answerFailure("unreachable", `${self}: ${failure.reason}`);
+      this.#answerFailedOrInDoubt("unreachable", `${self}: ${failure.reason}`);
       return;
     }
     const { epoch, detail } = failure;
@@ -277,17 +280,17 @@ export class WriteFlow implements TimedRequest, WriteFanOutListener, OutdoneWrit
     if (reason === "epoch") {
       this.#mintUnderNewRing(epoch, detail);
     } else if (!isRequestFault(reason)) {
-      this.#answerFailure(reason, `${self}: ${detail}`);
+      this.#answerFailedOrInDoubt(reason, `${self}: ${detail}`);
     } else if (this.#fanOut.quorum.mayBeStored) {
       // Only after `restamp`: copies of the first version were sent already, so the write is in doubt.
-      this.#answerFailure("unreachable", `${self}: ${detail}`);
+      this.#answerFailedOrInDoubt("unreachable", `${self}: ${detail}`);
     } else {
       this.#answer({ type: "invalid", detail, byReplica: true });
     }
   }
 
   /** Answers that W cannot be reached: `failed` if it is certain that nothing was written, otherwise `inDoubt`. */
-  #answerFailure(reason: FailureReason, why: string): void {
+  #answerFailedOrInDoubt(reason: FailureReason, why: string): void {
     const { quorum, failures } = this.#fanOut;
     const { required, received } = quorum.progress;
     const causes = [why, ...failures].join("; ");
@@ -309,14 +312,14 @@ export class WriteFlow implements TimedRequest, WriteFanOutListener, OutdoneWrit
     // `restamp` can mint after the caller was answered. Then the longer deadline of the copies applies.
     const deadlineMs = this.isCallerWaiting ? this.deadlineMs : this.#replicationDeadlineMs;
     this.#epochAgreement.seek(self, epoch, deadlineMs, (agreed) => {
-      // After a failure, stop. After `ok`, continue: this is a `restamp`, without which the acknowledged write would
-      // lose to an older one.
+      // Stop if the caller was told of a failure. If it was told `ok`, this mint comes from `restamp`. That must
+      // finish, or the acknowledged write loses.
       if (!this.isCallerWaiting && this.#answered !== "ok") return;
       if (agreed) {
         this.#fanOut = this.#newFanOut();
         this.#askOwnShard();
       } else {
-        this.#answerFailure("epoch", detail);
+        this.#answerFailedOrInDoubt("epoch", detail);
       }
     });
   }

@@ -17,7 +17,7 @@ import { discardPartition, type PartitionIndexes } from "./discard-partition.ts"
 /**
  * Keeps deleted keys from coming back. It runs in every transaction that writes versions, and has two rules ("Eras keep
  * old versions out" in docs/deletes.md):
- * 1. Versions that were read before the last closed round are refused.
+ * 1. Versions are refused if they were read before their sender had answered the sweep of the last closed round.
  * 2. If this node has missed a closed round, its own rows and hints of the partition may contain deleted values. It
  *    discards them, and recovers the partition from the other primaries.
  */

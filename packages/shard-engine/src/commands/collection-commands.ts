@@ -12,8 +12,8 @@ export interface RoundIdentity {
 }
 
 /**
- * The sweep of a collection round at one owner. Afterwards, all versions that the owner sends carry this round's number
- * in their era. The owner refuses while it keeps hints of the partition or is recovering it.
+ * The sweep of a collection round at one owner. All versions that the owner reads or mints afterwards carry this
+ * round's number in their era. The owner refuses while it keeps hints of the partition or is recovering it.
  */
 export interface SweepCommand extends RoundIdentity {
   readonly type: "sweep";
@@ -22,8 +22,8 @@ export interface SweepCommand extends RoundIdentity {
   /** The last closed round that any primary knows. */
   readonly lastClosed: RoundNumber;
   /**
-   * The actor that minted at this node when it voted. If another process has started since, its disk may be an older
-   * copy, so it refuses. Undefined if the node had no vote.
+   * The receiver's actor at its vote. If its actor is different now, it may have restarted on an older disk, so it
+   * refuses the sweep. Undefined if it did not vote.
    */
   readonly actorAtVote?: string | undefined;
 }
@@ -83,8 +83,9 @@ export interface AdoptEraCommand {
   /** The `swept` of the sender. It is used only together with `gainedIn`. */
   readonly swept: RoundNumber;
   /**
-   * Set if this node copies the partition in a ring change: the epoch of the phase `joining`. No round runs in that
-   * phase, so the gainer may take over `swept` without a sweep.
+   * Set if this node copies the partition in a ring change: the epoch of the phase `joining`. The gainer may then take
+   * over `swept` without a sweep, because no round runs in that phase, and the gainer has no rows that its source would
+   * refuse.
    */
   readonly gainedIn?: number | undefined;
 }
@@ -142,7 +143,8 @@ export type CollectionAnswer =
       /** This node may lack data of the partition, so its vote does not count. */
       readonly recovering: boolean;
       /**
-       * The actor that mints at this node now. If it differs at the sweep, the node may have restarted, and refuses.
+       * The actor that mints at this node now. It changes with a restart or a commit in doubt. If it differs at the
+       * sweep, the node refuses.
        */
       readonly actor: ActorId | undefined;
     }

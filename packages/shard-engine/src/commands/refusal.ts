@@ -14,7 +14,7 @@ import { StorageError } from "../store/ordered-store.ts";
  *   of a round: this node has missed an earlier round, has not answered this round's sweep, or has already answered a
  *   later one.
  * - `recovering`: a collection round must wait, because the shard recovers the partition or was restarted since it
- *   voted. A new node also refuses writes with this reason until another node has recorded its first start.
+ *   voted. A first owner also refuses writes with it while its first start is not recorded (`UnrecordedStart`).
  * - `hints`: a collection round must wait, because the shard keeps hints of the partition.
  * - `closed`: the shard is closing or has ended. `CommitResult` says which.
  */

@@ -73,9 +73,9 @@ export function addWriteToRow(
   let seen: Seen = { context, follows: command.follows };
   if (stored === undefined) return addVersion(command, undefined, seen, tools);
 
-  // The first call is only a shortcut, for a put that overwrites the only version of the row.
+  // `clockOnlyIfOverwritten` is only a shortcut: it avoids decoding the old value.
   let set =
-    emptySetIfOverwritten(command, stored.versions, context) ?? decodeVersions(stored.versions);
+    clockOnlyIfOverwritten(command, stored.versions, context) ?? decodeVersions(stored.versions);
   const alreadyStored = findOperation(set, command.operationId);
   if (alreadyStored !== undefined && needsHigherStamp(command, alreadyStored)) {
     // This `lww` write has lost to a stamp from the future. Its first version is dropped, and it is minted again.
@@ -194,7 +194,8 @@ function siblingLimitRefusal(
   const unseen = siblings.filter((sibling) => !seen.contains(sibling.dot));
   if (command.bucket.mode !== "siblings" || unseen.length === 0) return undefined;
   const bytes = command.value.length + bytesOf(unseen);
-  // The whole set goes to every replica in one message. A write that makes it no larger is always accepted.
+  // After the write, the row has `unseen.length + 1` siblings. They are limited because the whole set goes to every
+  // replica. A row can exceed the limits through merges, so a write that makes it no larger is always accepted.
   const addsTooMany = unseen.length >= siblingsMax && unseen.length >= siblings.length;
   const addsTooMuch = bytes > 2 * valueBytesMax && bytes > bytesOf(siblings);
   if (!addsTooMany && !addsTooMuch) return undefined;
@@ -229,7 +230,7 @@ function hasExpired({ expiresAtMs }: Version, hybridClock: HybridClock): boolean
  * Returns undefined for every other put, and the caller decodes the whole set. That includes a put which replaces a
  * retried write, because the id of that write must be added to `follows`.
  */
-function emptySetIfOverwritten(
+function clockOnlyIfOverwritten(
   { bucket, operationId }: MintCommand,
   versions: Uint8Array,
   seen: IntervalClock,

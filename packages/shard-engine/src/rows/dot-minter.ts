@@ -3,11 +3,11 @@ import { type ActorId, type Dot, drawActor } from "@coterie/vector-clock";
 import type { StoredRow } from "../row-format/row-codec.ts";
 
 /**
- * Mints the dots of one process start, and decides when an interval of their actor may be extended in a clock.
+ * Mints the dots of one actor. It also knows when a gap between its dots may be filled in a clock (`startOfGap`).
  *
  * Invariants:
  * 1. No counter is used twice, whatever happens to its write.
- * 2. `lastOwnCounter` has a result only if the row has held this actor's latest dot of its key ever since.
+ * 2. `lastOwnCounter` returns a counter only if it is certain that this actor has minted no later dot for the key.
  */
 export class DotMinter {
   readonly actor: ActorId;

@@ -42,8 +42,8 @@ const VALUE_BYTES_MAX = 1 << 20;
 /**
  * Writes the rows of one shard. The coordinator of a write calls `mint`, and the other replicas call `merge`.
  *
- * It also manages the shard's *actor*, the random id in all dots that the shard mints. A new actor is committed to disk
- * before its first dot is minted.
+ * It also manages the shard's *actor*, the random id in all dots that it mints into rows. A new actor is committed to
+ * disk before its first dot is minted.
  */
 export class RowWriter {
   readonly #meta: ShardMeta;

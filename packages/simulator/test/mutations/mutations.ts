@@ -86,7 +86,7 @@ export const MUTATIONS: readonly Mutation[] = [
   ),
   mutation(
     "a node goes on counting requests that are over",
-    edit("node/overload/gate.js", "this.#requests--;", ""),
+    edit("node/overload/overload-gate.js", "this.#requests--;", ""),
   ),
   mutation(
     "a silent session is never closed",

@@ -32,7 +32,10 @@ const COMMITTED_BYTES = 256;
 /** When the results of reads reach this size, they are sent without waiting for the rest of the batch. */
 const PART_BYTES_MAX = 1 << 20;
 const REUSABLE_BUFFERS_MAX = 2;
-/** After this many batches, the thread returns to its own event loop, so that its timers can run. */
+/**
+ * After this many batches, the thread returns to its own event loop. Node then delivers up to 1,000 waiting messages
+ * before it runs timers.
+ */
 const BATCHES_PER_TURN = 16;
 /** A batch larger than this can take milliseconds. So the outcome of the previous commit does not wait for it. */
 const PIGGYBACK_BYTES_MAX = 128 << 10;

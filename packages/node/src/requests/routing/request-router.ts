@@ -98,7 +98,7 @@ export class RequestRouter {
     const { request, target } = routed;
     const { ring } = cluster;
     const partition = partitionUnder(target.row, ring);
-    // During a ring change, only the old primaries are asked. The new ones have not taken part in any round yet.
+    // Gainers are not asked, because a node that is just joining has taken part in no round.
     const primaries = ring.oldRing(target.bucket.n).primaries(partition);
     const fallbacks = isSloppy(request) ? this.#fallbacks(target) : [];
     const others = fallbacks.filter((id) => id !== self);
@@ -209,7 +209,7 @@ export class RequestRouter {
 
 /**
  * Clears `effect` (written, unchanged or superseded) after an attempt got no answer. If that attempt was carried out,
- * this one reports "unchanged" although the request has changed the key.
+ * this one may report "unchanged" although the request has changed the key.
  */
 function withEffectUnknown<Answer extends { readonly $typeName: string }>(answer: Answer): Answer {
   return "effect" in answer ? { ...answer, effect: WriteEffect.UNSPECIFIED } : answer;

@@ -150,7 +150,7 @@ export class LeftoverRemover {
     const empty = new Set(await this.#parts.store.emptyPartitions(epoch, foreign));
     const nonEmpty = foreign.filter((partition) => !empty.has(partition));
     await inLanes(nonEmpty, lanes, async (partition) => {
-      if (!isInterrupted() && !(await this.#deleteIfCopied(ring, partition, obstacles)))
+      if (!isInterrupted() && !(await this.#handOverAndDelete(ring, partition, obstacles)))
         remaining++;
     });
     if (isInterrupted()) return;
@@ -173,8 +173,10 @@ export class LeftoverRemover {
     return JSON.stringify([phase, owners, next, featureLevel, replicationFactors]);
   }
 
-  /** Deletes the partition's leftovers if their primaries have them. Returns whether nothing is left. */
-  async #deleteIfCopied(
+  /**
+   * Sends the primaries any leftovers that they are missing, and then deletes them here. Returns whether it succeeded.
+   */
+  async #handOverAndDelete(
     ring: RingView,
     partition: number,
     obstacles: Map<NodeId, Obstacle>,

@@ -50,11 +50,11 @@ const BUCKETS_INTERVAL_MS = 5_000;
 const LANES = 4;
 /** Partitions that are copied in parallel while no client is active. Small ones mostly wait for a commit. */
 const LANES_IF_QUIET = 64;
-/** Pause between two partitions of a lane. With a longer one, copying is slower, but disturbs clients less. */
-const PARTITION_PAUSE_MS = 2;
+/** The pause after each source of a partition. A longer one makes copying slower, and disturbs clients less. */
+const SOURCE_PAUSE_MS = 2;
 /** Rows of a partition that are stored in parallel. */
 const PARALLEL_MERGES = 16;
-const FETCH_TIMEOUT_MS = 3_000;
+const ROW_TIMEOUT_MS = 3_000;
 /** The longest pause before checking again whether the copy should go on. */
 const CHECK_INTERVAL_MS = 250;
 
@@ -188,7 +188,8 @@ export class PartitionCopier {
       if (isWhole(source) || copiedPartitions.obstacles.has(source)) continue;
       const { recovering, ...scan } = await this.#copyFromSource(source, partition);
       // Linearizable keys are stricter: a recovering source may still have keys that the others have deleted, and a
-      // copy would bring them back. So if the cluster has such keys, the source is not recorded until it has recovered.
+      // copy would bring them back. So if the cluster has such keys, the source is not recorded until it has recovered,
+      // or the operator accepts the loss.
       const mustWaitForRecovery = recovering && linearizable !== undefined && !isLossAccepted;
       const copyKeys = () =>
         linearizableCopier.copy(source, partition, { acceptsLoss: recovering });
@@ -200,7 +201,7 @@ export class PartitionCopier {
         whole.push(source);
         stillToRead--;
       }
-      await sleep(timers, PARTITION_PAUSE_MS);
+      await sleep(timers, SOURCE_PAUSE_MS);
     }
     if (whole.length + partial.length > 0)
       await copiedPartitions.add(partition, { whole, partial });
@@ -210,7 +211,8 @@ export class PartitionCopier {
   async #copyFromSource(source: NodeId, partition: number): ReturnType<typeof readPartition> {
     const { cluster, copiedPartitions } = this.#parts;
     const changeId = cluster.ring.record.change?.id;
-    // Read the first source with values. From later sources, read only the clocks, and fetch the few rows that differ.
+    // If an earlier pass has copied this partition from some source, most rows are here. Then read only the clocks, and
+    // fetch the rows that differ.
     const reading = { as: "gainer", versions: !copiedPartitions.hasAny(partition) } as const;
     return readPartition(this.#parts, source, partition, reading, async (page) => {
       if (page.quiet) this.#quietSources.add(source);
@@ -296,7 +298,7 @@ export class PartitionCopier {
       cluster.ring.record.change?.throttle,
       monotonicMs,
     );
-    const options = { epoch, deadlineMs: monotonicMs + FETCH_TIMEOUT_MS, repair: true, era };
+    const options = { epoch, deadlineMs: monotonicMs + ROW_TIMEOUT_MS, repair: true, era };
     const bucket = this.#bucketOf(row)!;
     return (await replicas.merge(self, row, versions, bucket, options)).type === "durable";
   }
@@ -306,7 +308,7 @@ export class PartitionCopier {
     const { self, replicas, cluster, clock } = this.#parts;
     const bucket = this.#bucketOf(row)!;
     const { epoch } = cluster.ring.record;
-    const options = { epoch, deadlineMs: clock.monotonicMs() + FETCH_TIMEOUT_MS };
+    const options = { epoch, deadlineMs: clock.monotonicMs() + ROW_TIMEOUT_MS };
     const ours = await replicas.read(self, row, "causality", bucket, options);
     if (ours.type !== "row") return false;
     if (ours.versions !== undefined && !ours.recovering) {

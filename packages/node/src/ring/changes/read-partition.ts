@@ -23,8 +23,8 @@ const PAGE_TIMEOUT_MS = 3_000;
 /** How a partition is read. */
 export interface ReadPartitionOptions {
   /**
-   * The role of this node. Both roles adopt the source's last closed collection round. A `gainer` adopts the source's
-   * whole era, because its rows will be copies of the source's rows.
+   * The role of this node. Both roles adopt the peer's last closed collection round. A `gainer` adopts the peer's
+   * whole era, because its rows will be copies of the peer's rows.
    */
   readonly as: "gainer" | "loser";
   /** Whether to read the values too, as far as they fit into a page. Otherwise only the clocks are read. */
@@ -49,13 +49,13 @@ export interface ReadPartitionResult {
 }
 
 /**
- * Reads a whole partition from `source`, page by page. Before a page is passed to `onPage`, this node adopts the era of
+ * Reads a whole partition from `peer`, page by page. Before a page is passed to `onPage`, this node adopts the era of
  * that page. If the two nodes have different rings, they agree on the newer one, and the reading ends with an obstacle,
  * so that the caller tries again later.
  */
 export async function readPartition(
   { cluster, ringGossip, peers, store }: ReadPartitionParts,
-  source: NodeId,
+  peer: NodeId,
   partition: number,
   { as, versions: withValues = false }: ReadPartitionOptions,
   onPage: (page: PartitionPage) => Promise<Obstacle | undefined>,
@@ -68,11 +68,11 @@ export async function readPartition(
       case: "scan" as const,
       value: create(ScanRowsSchema, { epoch, partition, from, versions: withValues }),
     };
-    const result = await peers.call(source, body, PAGE_TIMEOUT_MS);
+    const result = await peers.call(peer, body, PAGE_TIMEOUT_MS);
     if (result.type !== "reply") return { obstacle: "it does not answer", recovering };
     if (result.reply.body.case !== "scan") return { obstacle: "it cannot answer", recovering };
     const page = result.reply.body.value;
-    if (page.refusal === Refusal.EPOCH) await ringGossip.agreeWith(source);
+    if (page.refusal === Refusal.EPOCH) await ringGossip.agreeWith(peer);
     if (page.refusal !== Refusal.UNSPECIFIED) return { obstacle: page.detail, recovering };
     recovering ||= page.recovering;
     const era = eraFromWire(page.era);

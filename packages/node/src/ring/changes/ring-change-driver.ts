@@ -24,7 +24,7 @@ export interface RingChangeDriverParts {
 }
 
 const PASS_PAUSE_MS = 500;
-/** Living owners are ranked by id, from 0. Each waits its rank times this long before it tries a step. */
+/** Owners that are alive are ranked by id, from 0. Each waits its rank times this long before it tries a step. */
 const TAKEOVER_WAIT_MS = 2_000;
 const REGISTER_TIMEOUT_MS = 5_000;
 
@@ -32,15 +32,15 @@ const REGISTER_TIMEOUT_MS = 5_000;
  * Moves a ring change from phase to phase (docs/ring-changes.md). It polls all nodes for their progress, and writes the
  * next ring record when `nextStep` allows it.
  *
- * Every old and new owner runs a driver. Normally the living owner with the lowest id acts, and the others try at
- * longer intervals in case it cannot. Two drivers at once do no harm, because each step is a compare-and-set on the
+ * Every old and new owner runs a driver. Of those that are alive, the one with the lowest id acts, and the others try
+ * at longer intervals in case it cannot. Two drivers at once do no harm, because each step is a compare-and-set on the
  * ring register.
  */
 export class RingChangeDriver {
   readonly #parts: RingChangeDriverParts;
   readonly #loop: PassLoop;
   /** The newest version of the ring register that this node has seen. */
-  #version = 0;
+  #registerVersion = 0;
   /** When this node first saw that version, or last tried a step. On the monotonic clock. */
   #waitingSinceMs = 0;
 
@@ -70,8 +70,8 @@ export class RingChangeDriver {
     const { state } = installedRing;
     if (state === undefined) return;
     const { record, version } = state.value;
-    if (version !== this.#version) this.#waitingSinceMs = clock.monotonicMs();
-    this.#version = version;
+    if (version !== this.#registerVersion) this.#waitingSinceMs = clock.monotonicMs();
+    this.#registerVersion = version;
     if (!this.#isOurTurn(record)) return;
     // This node has accepted a newer record, whose proposer may have crashed before it told anybody. A read finds out
     // whether the record was chosen.
@@ -79,7 +79,8 @@ export class RingChangeDriver {
       await ringRegisterClient.read(REGISTER_TIMEOUT_MS);
       return;
     }
-    // First, owners that are new or have a new disk become acceptors of the register. The next step needs their votes.
+    // First, owners that are new or have a new disk become acceptors, because the next step needs their votes. If that
+    // was attempted, the register may have changed, so `record` may be outdated until the next pass.
     if ((await ringRegister.renewAcceptors(state.value)) === "attempted") return;
     if (record.change !== undefined && !record.change.paused) await this.#drive(record);
   }

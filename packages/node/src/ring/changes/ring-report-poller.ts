@@ -28,8 +28,8 @@ export class RingReportPoller {
   }
 
   /**
-   * Asks all owners, old and new, and all other living members, because they may still have rows or hints. Nodes that
-   * do not answer are absent.
+   * Asks all owners, old and new. It also asks the other members unless they are dead, because they may still have rows
+   * or hints. Nodes that do not answer are absent from the result.
    */
   async poll(): Promise<RingReports> {
     const { self, changeReporter, cluster, membership } = this.#parts;
@@ -38,8 +38,8 @@ export class RingReportPoller {
     ids.delete(self);
     const reports = new Map<NodeId, NodeRingReport>([[self, await changeReporter.report()]]);
     const asked = [...ids].sort().map(async (id) => {
-      const told = await this.#ask(id);
-      if (told !== undefined) reports.set(id, told);
+      const report = await this.#ask(id);
+      if (report !== undefined) reports.set(id, report);
     });
     await Promise.all(asked);
     return reports;

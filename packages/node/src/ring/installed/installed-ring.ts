@@ -48,7 +48,10 @@ export class InstalledRing {
     return this.#ring;
   }
 
-  /** Nodes that follow another forced register of the same generation, with the epochs of their rings. */
+  /**
+   * Nodes whose ring was forced independently of ours, for example on the other side of a network partition. Each has
+   * the epoch of its ring.
+   */
   get rivals(): ReadonlyMap<NodeId, number> {
     return this.#rivals;
   }

@@ -61,7 +61,7 @@ export class ClusterRingRegister implements RingRegister {
       }
       const verdict = decide(current.value.record);
       if (verdict.type === "refused") {
-        // Install the record that was read, so that the caller sees the ring on which the refusal is based.
+        // Wait until the record that was read is installed, so that the caller sees the ring behind the refusal.
         await installedRing.untilInstalled();
         return verdict;
       }
@@ -138,7 +138,7 @@ export class ClusterRingRegister implements RingRegister {
 }
 
 /**
- * Returns the first owners that have never started, and that this change keeps. The first ring must not change while
+ * Returns the first owners that no node has met yet, and that this change keeps. The first ring must not change while
  * there are any. An empty disk counts as complete only under the first ring. Under a later ring these nodes would have
  * to recover, and several of them would wait for each other for ever.
  */

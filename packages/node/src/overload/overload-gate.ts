@@ -42,7 +42,7 @@ const RETRY_MS_MAX = 5_000;
  * would be too short on one machine and too long on another. Reads and merges that a coordinator asks of this replica
  * bypass the gate, because the coordinator has already accepted their request.
  */
-export class Gate {
+export class OverloadGate {
   readonly #requestsMax: number;
   readonly #clock: Clock;
   readonly #slownessMs: () => number;

@@ -1,7 +1,7 @@
 import { VirtualTime } from "@coterie/core/testing";
 import { Error_Code } from "@coterie/wire";
 import { expect, test } from "vitest";
-import { Gate } from "./gate.ts";
+import { OverloadGate } from "./overload-gate.ts";
 
 const DONE = { $typeName: "done" };
 /** A deadline for requests in tests that are not about deadlines. */
@@ -12,11 +12,11 @@ const HALF_BYTES = 64 * 1024 * 1024;
 /** A gate with requests that end when the test says so. */
 class Fixture {
   slownessMs = 0;
-  readonly gate: Gate;
+  readonly gate: OverloadGate;
   readonly #ends: (() => void)[] = [];
 
   constructor(requestsMax?: number) {
-    this.gate = new Gate(new VirtualTime(), () => this.slownessMs, requestsMax);
+    this.gate = new OverloadGate(new VirtualTime(), () => this.slownessMs, requestsMax);
   }
 
   hold(count: number, bytes = 0) {

@@ -24,12 +24,14 @@ describe("placement under a ring record", () => {
     const ring = new RingView(STABLE);
     for (const n of [1, 2, 3]) {
       for (const p of eachPartition) {
-        const primaries = ring.oldRing(n).primaries(p);
+        const primaries = ring.ownersRing(n).primaries(p);
         expect(primaries).toHaveLength(n);
         expect(ring.writeGroups(p, n)).toEqual([primaries]);
         expect(ring.readGroups(p, n)).toEqual([primaries]);
         expect(ring.primaries(p, n)).toEqual(primaries);
-        expect([...primaries, ...ring.fallbacks(p, n)]).toEqual(ring.oldRing(n).preferenceList(p));
+        expect([...primaries, ...ring.fallbacks(p, n)]).toEqual(
+          ring.ownersRing(n).preferenceList(p),
+        );
         expect(["a", "b", "c", "d"].filter((id) => ring.isPrimary(id, p, n))).toEqual(
           primaries.toSorted(),
         );
@@ -53,7 +55,7 @@ describe("placement under a ring record", () => {
     for (const n of [1, 2, 3]) {
       let moved = 0;
       for (const p of eachPartition) {
-        const old = joining.oldRing(n).primaries(p);
+        const old = joining.ownersRing(n).primaries(p);
         const next = joining.nextRing(n)!.primaries(p);
         const differ = next.some((id) => !old.includes(id));
         if (differ) moved++;

@@ -26,12 +26,12 @@ export class RingView {
     return this.#oldAndNewOwners.has(id);
   }
 
-  /** The ring of `record.owners`. While the ring is stable, it is the only one. During a change it is the old one. */
-  oldRing(n: number): Ring {
+  /** The ring of `record.owners`: the only ring while the phase is stable, and the old one during a change. */
+  ownersRing(n: number): Ring {
     return this.#cachedRing(this.#rings, this.record.owners, n);
   }
 
-  /** The ring of the new owners. Undefined if no change is in progress. */
+  /** The ring of `record.next`, the new owners. Undefined if no change is in progress. */
   nextRing(n: number): Ring | undefined {
     const { next } = this.record;
     return next.length === 0 ? undefined : this.#cachedRing(this.#nextRings, next, n);
@@ -39,14 +39,14 @@ export class RingView {
 
   /** A write needs W nodes of each group. During a change the new primaries are a second group, if they differ. */
   writeGroups(partition: number, n: number): Groups {
-    const old = this.oldRing(n).primaries(partition);
+    const old = this.ownersRing(n).primaries(partition);
     const next = this.nextRing(n)?.primaries(partition);
     return next === undefined || sameNodes(old, next) ? [old] : [old, next];
   }
 
   /** A read needs R nodes of one group: the old primaries until the ring has switched, then the new ones. */
   readGroups(partition: number, n: number): Groups {
-    const ring = this.record.phase === "switched" ? this.nextRing(n)! : this.oldRing(n);
+    const ring = this.record.phase === "switched" ? this.nextRing(n)! : this.ownersRing(n);
     return [ring.primaries(partition)];
   }
 
@@ -63,20 +63,20 @@ export class RingView {
 
   /** The nodes that may keep hints of the partition, in the order of the preference list. */
   hintKeepers(partition: number, n: number): readonly NodeId[] {
-    const ring = this.record.phase === "switched" ? this.nextRing(n)! : this.oldRing(n);
+    const ring = this.record.phase === "switched" ? this.nextRing(n)! : this.ownersRing(n);
     return ring.preferenceList(partition).filter((id) => this.mayKeepHints(id));
   }
 
   /** Every node that should hold the partition: the members of all write groups. */
   allPrimaries(partition: number, n: number): readonly NodeId[] {
-    const old = this.oldRing(n).primaries(partition);
+    const old = this.ownersRing(n).primaries(partition);
     const gainers = this.gainers(partition, n);
     return gainers.length === 0 ? old : [...old, ...gainers];
   }
 
   /** The first of the old primaries. It leads the work that only one node does for the partition. */
   firstPrimary(partition: number, n: number): NodeId | undefined {
-    return this.oldRing(n).primaries(partition)[0];
+    return this.ownersRing(n).primaries(partition)[0];
   }
 
   /**
@@ -84,7 +84,7 @@ export class RingView {
    * change, some of them refuse hints (`mayKeepHints`).
    */
   fallbacks(partition: number, n: number): readonly NodeId[] {
-    const old = this.oldRing(n);
+    const old = this.ownersRing(n);
     const next = this.nextRing(n);
     const beyond = old.preferenceList(partition).slice(old.primaries(partition).length);
     if (next === undefined) return beyond;
@@ -96,7 +96,7 @@ export class RingView {
   /** Whether `id` is a primary of the partition, among the old owners or the new. */
   isPrimary(id: NodeId, partition: number, n: number): boolean {
     return (
-      this.oldRing(n).isPrimary(id, partition) ||
+      this.ownersRing(n).isPrimary(id, partition) ||
       (this.nextRing(n)?.isPrimary(id, partition) ?? false)
     );
   }
@@ -105,7 +105,7 @@ export class RingView {
   gainers(partition: number, n: number): readonly NodeId[] {
     const next = this.nextRing(n);
     if (next === undefined) return NO_NODES;
-    const old = this.oldRing(n);
+    const old = this.ownersRing(n);
     return next.primaries(partition).filter((id) => !old.isPrimary(id, partition));
   }
 
@@ -113,7 +113,7 @@ export class RingView {
   losers(partition: number, n: number): readonly NodeId[] {
     const next = this.nextRing(n);
     if (next === undefined) return NO_NODES;
-    return this.oldRing(n)
+    return this.ownersRing(n)
       .primaries(partition)
       .filter((id) => !next.isPrimary(id, partition));
   }
@@ -137,9 +137,9 @@ export class RingView {
     return this.isOldOrNewOwner(id);
   }
 
-  /** @deprecated Use `oldRing`. */
+  /** @deprecated Use `ownersRing`. */
   ring(n: number): Ring {
-    return this.oldRing(n);
+    return this.ownersRing(n);
   }
 
   /** @deprecated Use `isPrimary`. */

@@ -172,7 +172,7 @@ export class Rings {
     const { without, nodes } = this.#setting;
     const setOf = (ids: readonly NodeId[]): number =>
       ids.reduce((set, id) => plus(set, nodes.indexOf(id)), 0);
-    const old = setOf(ring.oldRing(RULES.n).primaries(0));
+    const old = setOf(ring.ownersRing(RULES.n).primaries(0));
     const next = setOf(ring.nextRing(RULES.n)?.primaries(0) ?? []);
     let writes = ring.writeGroups(0, RULES.n).map(setOf);
     let [reads = 0] = ring.readGroups(0, RULES.n).map(setOf);

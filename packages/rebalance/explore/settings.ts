@@ -10,7 +10,7 @@ const ring = stableRing({
 });
 
 /** Three of the four owners have the one partition. When one of them leaves, the fourth owner gains it. */
-const [leaver, second, third] = new RingView(ring).oldRing(RULES.n).primaries(0) as [
+const [leaver, second, third] = new RingView(ring).ownersRing(RULES.n).primaries(0) as [
   NodeId,
   NodeId,
   NodeId,
@@ -60,7 +60,7 @@ const five = stableRing({
   ...ring,
   owners: ["a", "b", "c", "d", "e"].map((id) => ({ id, weight: 1, zone: "" })),
 });
-const [first, other, stayer] = new RingView(five).oldRing(RULES.n).primaries(0) as [
+const [first, other, stayer] = new RingView(five).ownersRing(RULES.n).primaries(0) as [
   NodeId,
   NodeId,
   NodeId,

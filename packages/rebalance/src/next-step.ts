@@ -157,7 +157,7 @@ function epochBlockers(
     lost.includes(id) || skipped.has(id) || (reports.get(id)?.epoch ?? 0) >= record.epoch;
   const blockers = new BlockedPartitions();
   for (const { n, rMin } of weakestRules(reports)) {
-    const ringOfSide = side === "old" ? ring.oldRing(n) : ring.nextRing(n)!;
+    const ringOfSide = side === "old" ? ring.ownersRing(n) : ring.nextRing(n)!;
     for (let partition = 0; partition < record.partitions; partition++) {
       if (ring.gainers(partition, n).length + ring.losers(partition, n).length === 0) continue;
       const primaries = ringOfSide.primaries(partition);

@@ -52,8 +52,8 @@ export function planChange(
   bytesOf: (n: number, partition: number) => number,
 ): ChangePlan {
   const moves = rules.map(({ n }) => {
-    const next = ring.nextRing(n) ?? ring.oldRing(n);
-    return { n, next, change: compareRings(ring.oldRing(n), next) };
+    const next = ring.nextRing(n) ?? ring.ownersRing(n);
+    return { n, next, change: compareRings(ring.ownersRing(n), next) };
   });
   const placements = moves.map(({ n, next, change }, i) => ({
     n,

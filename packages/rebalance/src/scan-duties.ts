@@ -36,7 +36,7 @@ function listDuties(ring: RingView, rules: readonly QuorumRules[]): readonly Sca
   for (const { n, wMin } of rules) {
     const next = ring.nextRing(n);
     if (next === undefined) continue;
-    const old = ring.oldRing(n);
+    const old = ring.ownersRing(n);
     for (let partition = 0; partition < ring.record.partitions; partition++) {
       const before = old.primaries(partition);
       const after = next.primaries(partition);

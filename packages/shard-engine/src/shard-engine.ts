@@ -331,7 +331,7 @@ export class ShardEngine {
       case "sweepPartition":
       case "closeRound":
       case "collectRows":
-        return this.#collector.stage(transaction, roundCommandFromMailbox(command));
+        return this.#collector.takeStep(transaction, roundCommandFromMailbox(command));
       case "linearizable":
         return this.#linearizable.stage(transaction, command);
       case "clearLinearizableKeys":

@@ -100,7 +100,7 @@ export function buildNodeServices(parts: NodeServicesParts): NodeServices {
     ringGossip,
     replicas,
     coordinatorAdapter,
-    whyNoHints: () => eraSync.whyNoHints,
+    whyNotFallback: () => eraSync.whyNotFallback,
     onHintKept: (intendedFor) => handoff.onHintKept(intendedFor),
   });
   const tallies = new Tallies(clock, timers, random);
@@ -121,7 +121,7 @@ export function buildNodeServices(parts: NodeServicesParts): NodeServices {
     gate,
     limits,
     collectGraceMs: config.collection?.graceMs ?? GRACE_MS,
-    knowsEras: () => eraSync.whyNoHints === undefined,
+    knowsEras: () => eraSync.whyNotFallback === undefined,
     readsMayCreateBuckets: (config.tls ?? "off") === "off",
     onRequest: ports.onRequest,
     spans,
@@ -162,7 +162,7 @@ export function buildNodeServices(parts: NodeServicesParts): NodeServices {
     store,
     buckets,
     cluster,
-    whyNoHints: () => eraSync.whyNoHints,
+    whyNotFallback: () => eraSync.whyNotFallback,
     onHintKept: (intendedFor) => handoff.onHintKept(intendedFor),
     whyKept: (row, n, versions) => collectionLeader.explain(row, n, versions),
   });

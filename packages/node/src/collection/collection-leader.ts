@@ -151,7 +151,7 @@ export class CollectionLeader {
       rows,
       sweptBefore: this.#highestKnownSweep.get(partition) ?? 0,
       ask: (to, call) => this.#ask(to, call),
-      onSweptBefore: (swept) => {
+      onSweepRefused: (swept) => {
         const before = this.#highestKnownSweep.get(partition) ?? 0;
         this.#highestKnownSweep.set(partition, Math.max(before, swept));
       },

@@ -63,23 +63,23 @@ function newcomer(told: Record<NodeId, Told>, isJoined = true) {
 }
 
 test("a node that has no ring yet says so when it is to keep a hint", () => {
-  expect(newcomer({}, false).eraSync.whyNoHints).toMatch(/has not joined/);
+  expect(newcomer({}, false).eraSync.whyNotFallback).toMatch(/has not joined/);
 });
 
 test("a node keeps no hints before it has heard from a node that knows the closed rounds", async () => {
   const silent = newcomer({});
   await silent.eraSync.catchUp();
-  expect(silent.eraSync.whyNoHints).toMatch(/has not heard yet/);
+  expect(silent.eraSync.whyNotFallback).toMatch(/has not heard yet/);
 
   const asNew = newcomer({ n2: {}, n3: {}, n4: {}, n5: {} });
   await asNew.eraSync.catchUp();
-  expect(asNew.eraSync.whyNoHints).toMatch(/has not heard yet/);
+  expect(asNew.eraSync.whyNotFallback).toMatch(/has not heard yet/);
 
   const told = newcomer({
     n2: { knowsEras: true, eras: [{ partition: 3, swept: 5, collected: 4 }] },
   });
   await told.eraSync.catchUp();
-  expect(told.eraSync.whyNoHints).toBeUndefined();
+  expect(told.eraSync.whyNotFallback).toBeUndefined();
   expect(told.eras.get(3)).toEqual({ swept: 4, collected: 4 });
   expect(await told.eraSync.knowledge()).toEqual({ knowsEras: true, hasEverKnownEras: true });
 });
@@ -87,7 +87,7 @@ test("a node keeps no hints before it has heard from a node that knows the close
 test("a node that was there from the beginning knows the closed rounds", async () => {
   const { eraSync } = newcomer({});
   eraSync.start(true);
-  expect(eraSync.whyNoHints).toBeUndefined();
+  expect(eraSync.whyNotFallback).toBeUndefined();
   eraSync.stop();
 });
 
@@ -95,7 +95,7 @@ test("a node with the mark needs only one other node with the mark, and says whi
   const told = { n2: { knewEras: true }, n3: {} };
   const fresh = newcomer(told);
   await fresh.eraSync.catchUp();
-  expect(fresh.eraSync.whyNoHints).toMatch(/it waits for 1 of n3, n4, n5$/);
+  expect(fresh.eraSync.whyNotFallback).toMatch(/it waits for 1 of n3, n4, n5$/);
   expect(await fresh.eraSync.knowledge()).toEqual({ knowsEras: false, hasEverKnownEras: false });
   const marked = newcomer(told);
   await marked.facts.markErasKnown();
@@ -107,22 +107,22 @@ test("a disk that refuses the mark is no obstacle", async () => {
   const { eraSync, facts } = newcomer({ n2: { knowsEras: true } });
   facts.markErasKnown = () => Promise.reject(new StoreFailure("full"));
   await eraSync.catchUp();
-  expect(eraSync.whyNoHints).toBeUndefined();
+  expect(eraSync.whyNotFallback).toBeUndefined();
 });
 
 test("the answer of a node with an older ring does not count, because it may still take part in a round there", async () => {
   const { eraSync } = newcomer({ n2: { knowsEras: true, epoch: 6 } });
   await eraSync.catchUp();
-  expect(eraSync.whyNoHints).toMatch(/has not heard yet/);
+  expect(eraSync.whyNotFallback).toMatch(/has not heard yet/);
 });
 
 test("when a whole cluster starts, answers of half of the others are enough if they have the mark", async () => {
   const one = newcomer({ n2: { knewEras: true } });
   await one.eraSync.catchUp();
-  expect(one.eraSync.whyNoHints).toMatch(/has not heard yet/);
+  expect(one.eraSync.whyNotFallback).toMatch(/has not heard yet/);
   const two = newcomer({ n2: { knewEras: true }, n3: { knewEras: true } });
   await two.eraSync.catchUp();
-  expect(two.eraSync.whyNoHints).toBeUndefined();
+  expect(two.eraSync.whyNotFallback).toBeUndefined();
 });
 
 test("a node that was no owner for a while must hear from others again before it keeps hints", async () => {
@@ -130,10 +130,10 @@ test("a node that was no owner for a while must hear from others again before it
   eraSync.start(true);
   const ring = stableRing({ epoch: 8, partitions: 16, owners: [] });
   eraSync.onRing({ ...ring, owners: [{ id: "n1", weight: 1, zone: "" }] });
-  expect(eraSync.whyNoHints).toBeUndefined();
+  expect(eraSync.whyNotFallback).toBeUndefined();
   eraSync.onRing(ring);
-  expect(eraSync.whyNoHints).toMatch(/has not heard yet/);
+  expect(eraSync.whyNotFallback).toMatch(/has not heard yet/);
   await eraSync.catchUp();
-  expect(eraSync.whyNoHints).toBeUndefined();
+  expect(eraSync.whyNotFallback).toBeUndefined();
   eraSync.stop();
 });

@@ -81,7 +81,7 @@ export class EraSync {
   }
 
   /** Why this node may not keep hints as a fallback yet, and for whom it waits. Undefined if it may. */
-  get whyNoHints(): string | undefined {
+  get whyNotFallback(): string | undefined {
     if (this.#knowsEras) return undefined;
     const { cluster, self } = this.#parts;
     // Others may write to a node that is about to join.

@@ -27,7 +27,7 @@ const round = {
   owners: ["a", "b", "c"],
   rows,
   sweptBefore: 0,
-  onSweptBefore: () => {},
+  onSweepRefused: () => {},
   isStopped: () => false,
 };
 

@@ -21,7 +21,7 @@ export interface RoundPlan extends RoundIdentity {
   /** Asks one node, or this one. A string says why there is no answer. */
   readonly ask: (to: NodeId, call: CollectionCall) => Promise<CollectionResult | string>;
   /** Called when a node refuses the sweep, with the number of the last sweep that it has answered. */
-  readonly onSweptBefore: (swept: RoundNumber) => void;
+  readonly onSweepRefused: (swept: RoundNumber) => void;
   readonly isStopped: () => boolean;
 }
 
@@ -77,7 +77,7 @@ async function askOnce(plan: RoundPlan, message: Message): Promise<RoundAnswer> 
   if (typeof result === "string") return { type: "no", reason: result };
   const era = eraFromWire(result.era);
   if (result.refusal !== Refusal.UNSPECIFIED) {
-    if (message.type === "sweep") plan.onSweptBefore(era.swept);
+    if (message.type === "sweep") plan.onSweepRefused(era.swept);
     return { type: "no", reason: result.detail };
   }
   switch (message.type) {

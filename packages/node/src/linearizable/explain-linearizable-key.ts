@@ -57,7 +57,7 @@ export async function explainLinearizableKey(
     partition,
     epoch,
     bucket,
-    preferenceList: [...ring.oldRing(bucket.n).preferenceList(partition)],
+    preferenceList: [...ring.ownersRing(bucket.n).preferenceList(partition)],
     replicas: await Promise.all(ring.allPrimaries(partition, bucket.n).map(viewOf)),
   });
 }

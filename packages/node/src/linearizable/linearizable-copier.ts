@@ -164,7 +164,7 @@ export class LinearizableCopier {
     const { self } = this.#parts;
     if (!ring.isPrimary(self, partition, n)) return undefined;
     const [readers] = ring.readGroups(partition, n);
-    const group = readers!.includes(self) ? readers! : ring.oldRing(n).primaries(partition);
+    const group = readers!.includes(self) ? readers! : ring.ownersRing(n).primaries(partition);
     const others = group.filter((id) => id !== self);
     return { others, required: LINEARIZABLE_RULES.sourcesNeeded(group, n) };
   }

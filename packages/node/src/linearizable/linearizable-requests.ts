@@ -11,9 +11,7 @@ import { partitionOfRow } from "@coterie/shard-engine";
 import {
   type DeleteRequest,
   Error_Code,
-  type GetRequest,
   type GetResponse,
-  Level,
   type PutRequest,
   type Sibling,
   type UpdateRequest,
@@ -23,7 +21,7 @@ import type { Cluster } from "../cluster/cluster.ts";
 import type { Peers } from "../cluster/peers.ts";
 import type { RingGossip } from "../ring/installed/ring-gossip.ts";
 import { type Failure, failure, isFailure } from "../wire/failure.ts";
-import { encodingOf, encodingToWire } from "../wire/request-checks.ts";
+import { encodingOf, encodingToWire, whyNotForLinearizableKey } from "../wire/request-checks.ts";
 import {
   type AnswerOf,
   answerIn,
@@ -249,30 +247,6 @@ export class LinearizableRequests {
 
 /** How many coordinators one request may have, if the ring changes again and again. */
 const ROUTINGS_MAX = 16;
-
-/** Says which option of a request only ordinary buckets have. Undefined if there is none. */
-export function whyNotForLinearizableKey(
-  request: Pick<GetRequest, "r" | "level"> | Pick<PutRequest, "w" | "level" | "context">,
-): string | undefined {
-  const count = "r" in request ? request.r : request.w;
-  if (count > 0 || request.level !== Level.UNSPECIFIED) {
-    return "a linearizable bucket takes no r, w or level: every request needs a majority";
-  }
-  if ("context" in request && request.context.length > 0) {
-    return "a linearizable bucket takes no context: name the version that was read in if_version";
-  }
-  return undefined;
-}
-
-/** Says which option of a write only linearizable buckets have. Undefined if there is none. */
-export function whyNotForOrdinaryKey(
-  request: PutRequest | DeleteRequest | UpdateRequest,
-): string | undefined {
-  // A field that the client has left out is no property of the request.
-  if ("changes" in request) return undefined;
-  if (request.ifVersion === undefined && request.fence === undefined) return undefined;
-  return `bucket "${request.bucket}" is not linearizable, so a write cannot ask for a version or have a fence`;
-}
 
 /** Says what is wrong with a request for a linearizable key, after `whyInvalidRequest` has found nothing. */
 function whyInvalid(request: RequestOf<RequestKind>): string | undefined {

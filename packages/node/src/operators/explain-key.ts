@@ -47,7 +47,7 @@ export async function explainKey(
     partition,
     epoch: record.epoch,
     bucket: bucketToWire(bucket),
-    preferenceList: [...ring.oldRing(bucket.n).preferenceList(partition)],
+    preferenceList: [...ring.ownersRing(bucket.n).preferenceList(partition)],
     replicas: await Promise.all(primaries.map((id) => viewOf(parts, id, row, bucket))),
   });
 }

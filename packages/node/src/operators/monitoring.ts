@@ -9,7 +9,7 @@ import type { NodeReadiness } from "../cluster/node-readiness.ts";
 import type { Peers } from "../cluster/peers.ts";
 import type { CollectionLeader } from "../collection/collection-leader.ts";
 import type { TombstoneWait } from "../collection/collection-status.ts";
-import type { Handoff } from "../repair/handoff.ts";
+import type { Handoff } from "../hints/handoff.ts";
 import type { ReplicaComparison } from "../repair/replica-comparison.ts";
 import type { RingChangeReporter } from "../ring/changes/ring-change-reporter.ts";
 import type { NodeStore } from "../storage/node-store.ts";

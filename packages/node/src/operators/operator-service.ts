@@ -56,13 +56,13 @@ import type { Membership } from "../cluster/membership.ts";
 import type { NodeReadiness } from "../cluster/node-readiness.ts";
 import type { Peers } from "../cluster/peers.ts";
 import type { CollectionLeader } from "../collection/collection-leader.ts";
+import type { Handoff } from "../hints/handoff.ts";
 import {
   type ExplainLinearizableKeyParts,
   explainLinearizableKey,
 } from "../linearizable/explain-linearizable-key.ts";
 import type { LinearizableBuckets } from "../linearizable/linearizable-buckets.ts";
 import type { NodePorts } from "../node-ports.ts";
-import type { Handoff } from "../repair/handoff.ts";
 import type { RingReportPoller } from "../ring/changes/ring-report-poller.ts";
 import type { NodeStart } from "../start/node-start.ts";
 import type { NodeStore } from "../storage/node-store.ts";
@@ -180,7 +180,7 @@ export class OperatorService {
       return failure(Error_Code.INVALID, `n=${replicas} is above ${REPLICAS_MAX}`);
     }
     const { ring } = this.#parts.cluster;
-    const oldRing = ring.oldRing(replicas);
+    const ownersRing = ring.ownersRing(replicas);
     const { epoch, partitions, owners } = ring.record;
     const slots = partitions * Math.min(replicas, owners.length);
     const weights = owners.reduce((sum, { weight }) => sum + weight, 0);
@@ -192,8 +192,8 @@ export class OperatorService {
         id,
         zone,
         weight,
-        replicas: oldRing.partitionsOf(id).length,
-        share: oldRing.partitionsOf(id).length / slots,
+        replicas: ownersRing.partitionsOf(id).length,
+        share: ownersRing.partitionsOf(id).length / slots,
         fair: weight / weights,
       })),
     });

@@ -88,46 +88,42 @@ export class RingOperations {
    * same id succeeds, and begins nothing.
    */
   async begin(request: BeginRingChangeRequest): Promise<BeginRingChangeResponse | Failure> {
-    const { cluster, readiness, ringRegister } = this.#parts;
+    const { cluster, ringRegister } = this.#parts;
+    const change = this.#checkedChange(request);
+    if (!("kind" in change)) return change;
+    const attempt = new BeginAttempt(request, (record) =>
+      this.#decideFirstRecord(record, change, request),
+    );
+    if (request.plan) {
+      const verdict = attempt.decide(cluster.ring.record);
+      if (verdict.type === "refused") return failure(Error_Code.INVALID, verdict.reason);
+      return create(BeginRingChangeResponseSchema, { plan: await this.#planOf(verdict.record) });
+    }
+    const outcome = await ringRegister.replaceRecord((record) => attempt.decide(record));
+    // A repeated request is refused because its change is running already. For the operator, that is a success.
+    const hasBegunBefore =
+      outcome.type === "refused" && attempt.firstRecord?.change?.id === request.id;
+    if (!hasBegunBefore && outcome.type !== "done") return this.#failureOf(outcome);
+    const plan = await this.#planOf(attempt.firstRecord!);
+    return create(BeginRingChangeResponseSchema, { plan, state: await this.#state() });
+  }
+
+  /** The change that the operator asks for, or why this node does not accept the request. */
+  #checkedChange(request: BeginRingChangeRequest): ChangeRequest | Failure {
+    const { cluster, readiness } = this.#parts;
     if (readiness.whyNotReady !== undefined)
       return failure(Error_Code.NOT_READY, readiness.whyNotReady);
-    const { id } = request;
-    if (!request.plan && !CHANGE_ID.test(id)) {
+    const { id, plan, throttle } = request;
+    if (!plan && !CHANGE_ID.test(id)) {
       return failure(
         Error_Code.INVALID,
         `"${id}" is no id of a change: draw 16 hexadecimal digits`,
       );
     }
     if (cluster.rivals.length > 0) return forcedTwice(cluster.rivals);
-    const changeRequest = changeFromWire(request);
-    if (typeof changeRequest === "string") return failure(Error_Code.INVALID, changeRequest);
-    if (!isThrottle(request.throttle)) return badThrottle(request.throttle);
-    const before = cluster.ring.record;
-    /** The record with which the change begins, whether this call or an earlier attempt has made it. */
-    let firstRecord: RingRecord | undefined;
-    /** The epoch that the operator saw at the first attempt. If the request has 0, the first record read sets it. */
-    let { seenEpoch } = request;
-    // The register calls this again, with a newer record, each time another node has written first.
-    const decide = (record: RingRecord): ChangeVerdict => {
-      seenEpoch ||= record.epoch;
-      if (record.change?.id === id) firstRecord = record;
-      else if (mayHaveBeenAborted(record, seenEpoch)) return refusedAsOutdated(record, seenEpoch);
-      const verdict = this.#decideFirstRecord(record, changeRequest, request);
-      if (verdict.type === "accepted") firstRecord = verdict.record;
-      return verdict;
-    };
-    if (request.plan) {
-      const verdict = decide(before);
-      if (verdict.type === "refused") return failure(Error_Code.INVALID, verdict.reason);
-      const plan = await this.#planOf(verdict.record);
-      return create(BeginRingChangeResponseSchema, { plan });
-    }
-    const outcome = await ringRegister.replaceRecord(decide);
-    // If this is a repeated request, it is refused now, because the first one has begun the change.
-    const hasBegunBefore = outcome.type === "refused" && firstRecord?.change?.id === id;
-    if (!hasBegunBefore && outcome.type !== "done") return this.#failureOf(outcome);
-    const plan = await this.#planOf(firstRecord!);
-    return create(BeginRingChangeResponseSchema, { plan, state: await this.#state() });
+    const change = changeFromWire(request);
+    if (typeof change === "string") return failure(Error_Code.INVALID, change);
+    return isThrottle(throttle) ? change : badThrottle(throttle);
   }
 
   /** Pauses, resumes, throttles or aborts the running change, or forces a ring. */
@@ -235,7 +231,10 @@ export class RingOperations {
     let bytes = 0;
     let replicas = 0;
     for (const { id, rowBytes } of status.nodes) {
-      const held = rules.reduce((sum, { n }) => sum + ring.oldRing(n).partitionsOf(id).length, 0);
+      const held = rules.reduce(
+        (sum, { n }) => sum + ring.ownersRing(n).partitionsOf(id).length,
+        0,
+      );
       if (held === 0 || rowBytes === 0) continue;
       bytes += rowBytes;
       replicas += held;
@@ -266,6 +265,40 @@ export class RingOperations {
       blockers: step.type === "wait" ? step.blockers.map((blocker) => ({ ...blocker })) : [],
       ...(change === undefined ? {} : { ...change, nodes: [...change.nodes] }),
     });
+  }
+}
+
+/**
+ * One request to begin a change. The register calls `decide` again each time another node has written first, and the
+ * operator may have sent the same request before. This class makes sure that the change begins only once.
+ */
+class BeginAttempt {
+  /** A record of the change, whether this request or an earlier attempt has begun it. */
+  firstRecord: RingRecord | undefined;
+  readonly #changeId: string;
+  readonly #begin: (record: RingRecord) => ChangeVerdict;
+  /** The epoch that the operator saw at the first attempt. If the request has 0, the first record read sets it. */
+  #seenEpoch: number;
+
+  constructor(
+    { id, seenEpoch }: BeginRingChangeRequest,
+    begin: (record: RingRecord) => ChangeVerdict,
+  ) {
+    this.#changeId = id;
+    this.#seenEpoch = seenEpoch;
+    this.#begin = begin;
+  }
+
+  decide(record: RingRecord): ChangeVerdict {
+    this.#seenEpoch ||= record.epoch;
+    if (record.change?.id === this.#changeId) {
+      this.firstRecord = record;
+    } else if (mayHaveBeenAborted(record, this.#seenEpoch)) {
+      return refusedAsOutdated(record, this.#seenEpoch);
+    }
+    const verdict = this.#begin(record);
+    if (verdict.type === "accepted") this.firstRecord = verdict.record;
+    return verdict;
   }
 }
 

@@ -140,7 +140,7 @@ export class ReplicaRecovery {
   #group(partition: number, n: number): readonly NodeId[] {
     const { self, cluster } = this.#parts;
     const [readers] = cluster.ring.readGroups(partition, n);
-    return readers!.includes(self) ? readers! : cluster.ring.oldRing(n).primaries(partition);
+    return readers!.includes(self) ? readers! : cluster.ring.ownersRing(n).primaries(partition);
   }
 
   async #recovering(): Promise<readonly number[]> {

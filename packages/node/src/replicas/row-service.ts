@@ -44,7 +44,7 @@ export interface RowServiceParts {
   readonly buckets: Pick<Buckets, "get">;
   readonly cluster: Pick<Cluster, "ring">;
   /** Why this node may not keep hints as a fallback yet (`EraSync`). Undefined if it may. */
-  readonly whyNoHints: () => string | undefined;
+  readonly whyNotFallback: () => string | undefined;
   /** Called when this node has kept a hint for these primaries. */
   readonly onHintKept: (intendedFor: NodeIdList) => void;
   /** Why a deleted row is still kept: see `CollectionLeader.explain`. */
@@ -75,10 +75,10 @@ export class RowService {
     if ("reason" in bucket) return Promise.resolve(mergeRefused(id, bucket));
     const era = eraFromWire(theirs);
     const isHint = hintFor !== "";
-    const whyNoHints = isHint ? this.#parts.whyNoHints() : undefined;
-    if (whyNoHints !== undefined) {
+    const whyNotFallback = isHint ? this.#parts.whyNotFallback() : undefined;
+    if (whyNotFallback !== undefined) {
       return Promise.resolve(
-        mergeRefused(id, { reason: "keepsNoHints", epoch, detail: whyNoHints }),
+        mergeRefused(id, { reason: "keepsNoHints", epoch, detail: whyNotFallback }),
       );
     }
     const restamps = mayRestamp(bucket, repair, this.#parts.clockCheck);

@@ -19,10 +19,7 @@ import {
 import { partsLeftOut } from "../buckets/bucket-definition.ts";
 import type { Buckets } from "../buckets/buckets.ts";
 import type { LinearizableBuckets } from "../linearizable/linearizable-buckets.ts";
-import {
-  type LinearizableRequests,
-  whyNotForOrdinaryKey,
-} from "../linearizable/linearizable-requests.ts";
+import type { LinearizableRequests } from "../linearizable/linearizable-requests.ts";
 import { listLinearizableKeys } from "../linearizable/list-linearizable-keys.ts";
 import {
   type AnsweredRequest,
@@ -38,7 +35,7 @@ import type { OverloadGate } from "../overload/overload-gate.ts";
 import type { NodeStore } from "../storage/node-store.ts";
 import { bucketToWire } from "../wire/bucket.ts";
 import { type Failure, failure } from "../wire/failure.ts";
-import { whyInvalidRequest } from "../wire/request-checks.ts";
+import { whyInvalidRequest, whyNotForOrdinaryKey } from "../wire/request-checks.ts";
 import {
   type AnswerOf,
   isGet,

@@ -17,13 +17,10 @@ import type { Buckets } from "../buckets/buckets.ts";
 import type { Cluster } from "../cluster/cluster.ts";
 import type { NodeReadiness } from "../cluster/node-readiness.ts";
 import type { LinearizableBuckets } from "../linearizable/linearizable-buckets.ts";
-import {
-  whyNotForLinearizableKey,
-  whyNotForOrdinaryKey,
-} from "../linearizable/linearizable-requests.ts";
 import type { Span } from "../observation/spans.ts";
 import type { NodeStore } from "../storage/node-store.ts";
 import { type Failure, failure, isFailure } from "../wire/failure.ts";
+import { whyNotForLinearizableKey, whyNotForOrdinaryKey } from "../wire/request-checks.ts";
 import {
   type AnswerOf,
   isGet,

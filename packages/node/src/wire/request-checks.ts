@@ -1,6 +1,13 @@
 import type { Consistency, Level } from "@coterie/quorum";
 import type { Encoding, ValueEncoding } from "@coterie/versions";
-import { type PutRequest, Encoding as WireEncoding, Level as WireLevel } from "@coterie/wire";
+import {
+  type DeleteRequest,
+  type GetRequest,
+  type PutRequest,
+  type UpdateRequest,
+  Encoding as WireEncoding,
+  Level as WireLevel,
+} from "@coterie/wire";
 import { whyInvalidBucketName } from "./bucket.ts";
 import type { RequestKind, RequestOf } from "./request-kinds.ts";
 
@@ -47,6 +54,30 @@ export function whyInvalidKey(bucket: string, key: Uint8Array): string | undefin
 function whyInvalidOperationId({ length }: Uint8Array): string | undefined {
   if (length === 0 || length === 16) return undefined;
   return `an operation id has 16 bytes; this one has ${length}`;
+}
+
+/** Says which option of a request only ordinary buckets have. Undefined if there is none. */
+export function whyNotForLinearizableKey(
+  request: Pick<GetRequest, "r" | "level"> | Pick<PutRequest, "w" | "level" | "context">,
+): string | undefined {
+  const count = "r" in request ? request.r : request.w;
+  if (count > 0 || request.level !== WireLevel.UNSPECIFIED) {
+    return "a linearizable bucket takes no r, w or level: every request needs a majority";
+  }
+  if ("context" in request && request.context.length > 0) {
+    return "a linearizable bucket takes no context: name the version that was read in if_version";
+  }
+  return undefined;
+}
+
+/** Says which option of a write only linearizable buckets have. Undefined if there is none. */
+export function whyNotForOrdinaryKey(
+  request: PutRequest | DeleteRequest | UpdateRequest,
+): string | undefined {
+  // A field that the client has left out is no property of the request.
+  if ("changes" in request) return undefined;
+  if (request.ifVersion === undefined && request.fence === undefined) return undefined;
+  return `bucket "${request.bucket}" is not linearizable, so a write cannot ask for a version or have a fence`;
 }
 
 const LEVELS: Readonly<Record<number, Level | undefined>> = {

@@ -110,7 +110,7 @@ export class WriteFanOut {
    * True when every node that was asked has answered, and no other node is left to ask. Fallbacks that are down are not
    * asked.
    */
-  get isOver(): boolean {
+  get hasAllReplies(): boolean {
     return this.#copy !== undefined && this.#pendingCopies === 0;
   }
 

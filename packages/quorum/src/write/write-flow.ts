@@ -157,7 +157,7 @@ export class WriteFlow implements TimedRequest, WriteFanOutListener, OutdoneWrit
     const { outcome } = this.#fanOut.quorum;
     if (this.isCallerWaiting) {
       if (outcome.type === "reached") this.#answerSuccess();
-      else if (outcome.type === "unreachable" || this.#fanOut.isOver) {
+      else if (outcome.type === "unreachable" || this.#fanOut.hasAllReplies) {
         this.#answerFailedOrInDoubt("unreachable", "too few can take it");
       }
     }

@@ -63,7 +63,7 @@ export class ShardCollector {
   }
 
   /** Applies a sweep, close or delete to the open transaction. All steps of a round need the same stable ring. */
-  stage(transaction: OrderedTransaction, command: RoundCommand): Collected | Accepted | Refused {
+  takeStep(transaction: OrderedTransaction, command: RoundCommand): Collected | Accepted | Refused {
     const shardRing = ringOfEpoch(this.#parts.meta, command.epoch);
     if (isRefused(shardRing)) return shardRing;
     const { phase } = shardRing.ring.record;

@@ -60,36 +60,36 @@ export interface MintTools {
 
 /**
  * Applies a client's put or delete to a row. `stored` is undefined if the row is absent or damaged. Normally this ends
- * in `addVersion`. The other branches are for retries and wrong clocks, and can be skipped on a first reading.
+ * in `addVersion`.
  */
 export function addWriteToRow(
   command: MintCommand,
   stored: StoredRow | undefined,
   tools: MintTools,
 ): RowUpdate | Refused {
-  const { minter, hybridClock } = tools;
   const context = checkedContext(command, tools);
   if ("reason" in context) return context;
-  let seen: Seen = { context, follows: command.follows };
+  const seen: Seen = { context, follows: command.follows };
   if (stored === undefined) return addVersion(command, undefined, seen, tools);
 
   // `clockOnlyIfOverwritten` is only a shortcut: it avoids decoding the old value.
-  let set =
+  const set =
     clockOnlyIfOverwritten(command, stored.versions, context) ?? decodeVersions(stored.versions);
   const alreadyStored = findOperation(set, command.operationId);
-  if (alreadyStored !== undefined && needsHigherStamp(command, alreadyStored)) {
-    // This `lww` write has lost to a stamp from the future. Its first version is dropped, and it is minted again.
-    seen = { context, follows: followedBy([alreadyStored], seen.follows) };
-    set = { ...set, siblings: [] };
-  } else if (alreadyStored !== undefined) {
-    // A retry: the row has this operation, so nothing is minted.
-    const seenAfterRetry = seenByRepeat(alreadyStored, {
-      requestContext: context,
-      follows: seen.follows,
-    });
-    return unchanged(stored, alreadyStored, seenAfterRetry, hasExpired(alreadyStored, hybridClock));
-  }
-  // A delayed attempt must not replace a version that was written after its operation began.
+  return alreadyStored === undefined
+    ? addUnlessSuperseded(command, stored, set, seen, tools)
+    : handleRetry(command, stored, set, alreadyStored, seen, tools);
+}
+
+/** Adds the write, unless it is a delayed attempt and the row has a version that was written after it began. */
+function addUnlessSuperseded(
+  command: MintCommand,
+  stored: StoredRow,
+  set: VersionSet,
+  seen: Seen,
+  tools: MintTools,
+): RowUpdate | Refused {
+  const { minter, hybridClock } = tools;
   const laterWinner = supersedingVersion(command, set, hybridClock);
   if (laterWinner !== undefined) return unchanged(stored, laterWinner, seen, true);
   return addVersion(command, { set, lastOwnCounter: minter.lastOwnCounter(stored) }, seen, tools);
@@ -158,6 +158,49 @@ function addVersion(
   };
 }
 
+/**
+ * A shortcut for the most common put, which replaces the only version of its row. Returns the row's clock with no
+ * siblings, without decoding the old value.
+ *
+ * Returns undefined for every other put, and the caller decodes the whole set. That includes a put which replaces a
+ * retried write, because the id of that write must be added to `follows`.
+ */
+function clockOnlyIfOverwritten(
+  { bucket, operationId }: MintCommand,
+  versions: Uint8Array,
+  seen: IntervalClock,
+): VersionSet | undefined {
+  // In `lww` the stamp of the replaced version still counts.
+  if (bucket.mode !== "siblings") return undefined;
+  const onlyVersion = loneClockOf(versions);
+  if (onlyVersion === undefined || onlyVersion.isRepeated || !seen.contains(onlyVersion.dot))
+    return undefined;
+  if (isOperationAt(versions, onlyVersion.operationAt, operationId)) return undefined;
+  return { context: onlyVersion.context, siblings: [] };
+}
+
+// The rest of this file is for retries, wrong clocks and full rows.
+
+/** Handles a write whose operation is in the row already, as the version `alreadyStored`. */
+function handleRetry(
+  command: MintCommand,
+  stored: StoredRow,
+  set: VersionSet,
+  alreadyStored: Version,
+  { context, follows }: Seen,
+  tools: MintTools,
+): RowUpdate | Refused {
+  if (needsHigherStamp(command, alreadyStored)) {
+    // This `lww` write has lost to a stamp from the future. Its first version is dropped, and it is minted again.
+    const seen = { context, follows: followedBy([alreadyStored], follows) };
+    return addUnlessSuperseded(command, stored, { ...set, siblings: [] }, seen, tools);
+  }
+  // Nothing is minted. The coordinator sends the row to the replicas again.
+  const seenAfterRetry = seenByRepeat(alreadyStored, { requestContext: context, follows });
+  const isExpired = hasExpired(alreadyStored, tools.hybridClock);
+  return unchanged(stored, alreadyStored, seenAfterRetry, isExpired);
+}
+
 /** Whether the coordinator asks for a higher stamp (`restamp`), and the stored version does not have one yet. */
 function needsHigherStamp({ bucket, restamp }: MintCommand, { stamp }: Version): boolean {
   return bucket.mode === "lww" && restamp !== undefined && compareStamps(stamp, restamp.above) <= 0;
@@ -212,36 +255,14 @@ function seenWithDeadSiblings(
   hybridClock: HybridClock,
 ): Seen {
   const dead = siblings.filter((each) => each.tombstone || hasExpired(each, hybridClock));
-  // `() => false`: none of these operations is a known retry of this client.
-  const covered = coveredEntries(dead, () => false);
-  return joinSeen(seen, covered);
+  const isRetriedByClient = (): boolean => false;
+  return joinSeen(seen, coveredEntries(dead, isRetriedByClient));
 }
 
 const SUPERSEDED: { readonly superseded: true } = { superseded: true };
 
 function hasExpired({ expiresAtMs }: Version, hybridClock: HybridClock): boolean {
   return expiresAtMs !== undefined && hybridClock.hasReached(expiresAtMs);
-}
-
-/**
- * A shortcut for the most common put, which replaces the only version of its row. Returns the row's clock with no
- * siblings, without decoding the old value.
- *
- * Returns undefined for every other put, and the caller decodes the whole set. That includes a put which replaces a
- * retried write, because the id of that write must be added to `follows`.
- */
-function clockOnlyIfOverwritten(
-  { bucket, operationId }: MintCommand,
-  versions: Uint8Array,
-  seen: IntervalClock,
-): VersionSet | undefined {
-  // In `lww` the stamp of the replaced version still counts.
-  if (bucket.mode !== "siblings") return undefined;
-  const onlyVersion = loneClockOf(versions);
-  if (onlyVersion === undefined || onlyVersion.isRepeated || !seen.contains(onlyVersion.dot))
-    return undefined;
-  if (isOperationAt(versions, onlyVersion.operationAt, operationId)) return undefined;
-  return { context: onlyVersion.context, siblings: [] };
 }
 
 function bytesOf(siblings: readonly Version[]): number {

@@ -158,9 +158,10 @@ export class RowWriter {
 
   /**
    * To be called when the transaction has ended.
-   * - If the commit is in doubt, nothing is minted until a new actor is on disk.
-   * - If the commit has failed, its dots may still have reached other replicas. The rows here no longer show all dots
-   *   that this actor gave to their keys, so it must not fill gaps in their clocks (`startOfGap` in `vector-clock`).
+   * - After a commit, a new actor that was stored in it begins to mint.
+   * - After a commit in doubt, the actor is given up. Nothing is minted until a new one is on disk.
+   * - After a failed commit, other replicas may have dots that the rows here lack, because copies leave before the
+   *   commit. `DotMinter` is told, so that no later clock covers such a dot by mistake.
    */
   afterTransaction(committed: boolean, inDoubt: boolean): void {
     if (inDoubt) this.#minter = undefined;

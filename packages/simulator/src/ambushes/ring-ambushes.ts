@@ -108,7 +108,7 @@ function pairThatMoves(scene: AmbushScene): NodeId[] {
     Array.from({ length: ring.record.partitions }, (_, partition) => partition),
   );
   const partition = all.find((each) => ring.gainers(each, n).length > 0) ?? all[0]!;
-  return shuffle(scene.random, [...ring.oldRing(n).primaries(partition)]).slice(0, 2);
+  return shuffle(scene.random, [...ring.ownersRing(n).primaries(partition)]).slice(0, 2);
 }
 
 export const RING_AMBUSHES: readonly Ambush[] = [

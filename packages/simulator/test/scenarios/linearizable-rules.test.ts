@@ -22,7 +22,7 @@ async function begin(options: ScenarioOptions): Promise<[string, string, string]
     rowKey(BUCKET.name, encodeUtf8("alice")),
     ring.record.partitions,
   );
-  return ring.oldRing(3).primaries(partition) as [string, string, string];
+  return ring.ownersRing(3).primaries(partition) as [string, string, string];
 }
 
 /** Lets n4 and n5 join, and these two owners leave. One owner may be silent. */

@@ -111,7 +111,7 @@ it("writes that waited at a paused node change nothing when it goes on", async (
   const { scenario } = accounts;
   const { ring } = scenario.machine("n1").storageNode!;
   const row = rowKey(BUCKET.name, encodeUtf8("alice"));
-  const [coordinator, other] = ring!.oldRing(3).primaries(partitionOfRow(row, 16));
+  const [coordinator, other] = ring!.ownersRing(3).primaries(partitionOfRow(row, 16));
   let { version } = await accounts.put(other!, "alice", "0");
   const paused = scenario.machine(coordinator!);
   paused.pause();
@@ -131,7 +131,7 @@ it("a node whose disk hangs leads a write all the same, as soon as the other rep
   const { scenario } = accounts;
   const { ring } = scenario.machine("n1").storageNode!;
   const row = rowKey(BUCKET.name, encodeUtf8("alice"));
-  const [coordinator, , last] = ring!.oldRing(3).primaries(partitionOfRow(row, 16));
+  const [coordinator, , last] = ring!.ownersRing(3).primaries(partitionOfRow(row, 16));
   await accounts.put(coordinator!, "alice", "10");
   scenario.crash(last!);
   scenario.machine(coordinator!).disk.commitMs = 1e9;

@@ -47,7 +47,7 @@ async function put(rings: readonly (readonly string[])[], answers: readonly Answ
         return failure(Error_Code.INVALID, "too many siblings");
       },
     },
-    whyNoHints: () => undefined,
+    whyNotFallback: () => undefined,
   };
   const router = new RequestRouter(parts as unknown as RequestRouterParts);
   const operationId = new Uint8Array(16);

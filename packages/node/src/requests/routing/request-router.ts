@@ -20,7 +20,7 @@ export interface RequestRouterParts extends EraOfPrimariesParts {
   readonly store: Pick<NodeStore, "eraOf">;
   readonly coordinatorAdapter: Pick<CoordinatorAdapter, "coordinate">;
   /** Why this node may not keep hints as a fallback yet (`EraSync`). Undefined if it may. */
-  readonly whyNoHints: () => string | undefined;
+  readonly whyNotFallback: () => string | undefined;
   /** Called after this node has coordinated a write as a fallback, and so may keep a hint for these primaries. */
   readonly onHintKept: (intendedFor: NodeIdList) => void;
 }
@@ -99,7 +99,7 @@ export class RequestRouter {
     const { ring } = cluster;
     const partition = partitionUnder(target.row, ring);
     // Gainers are not asked, because a node that is just joining has taken part in no round.
-    const primaries = ring.oldRing(target.bucket.n).primaries(partition);
+    const primaries = ring.ownersRing(target.bucket.n).primaries(partition);
     const fallbacks = isSloppy(request) ? this.#fallbacks(target) : [];
     const others = fallbacks.filter((id) => id !== self);
     const eraOfOthers = primaries.includes(self)
@@ -174,9 +174,9 @@ export class RequestRouter {
   async #coordinateAsFallback<Kind extends RequestKind>(
     routed: RoutedRequest<Kind>,
   ): Promise<AnswerOf<Kind> | Failure> {
-    const { self, whyNoHints, onHintKept } = this.#parts;
+    const { self, whyNotFallback, onHintKept } = this.#parts;
     if (routed.kind === "get") return this.#parts.coordinatorAdapter.coordinate(routed);
-    const why = whyNoHints();
+    const why = whyNotFallback();
     if (why !== undefined) return failure(Error_Code.UNAVAILABLE, `not written: ${self}: ${why}`);
     const target = { ...routed.target, mayBeFallback: true };
     const answer = await this.#parts.coordinatorAdapter.coordinate({ ...routed, target });

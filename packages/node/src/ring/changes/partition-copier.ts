@@ -213,7 +213,7 @@ export class PartitionCopier {
     const changeId = cluster.ring.record.change?.id;
     // If an earlier pass has copied this partition from some source, most rows are here. Then read only the clocks, and
     // fetch the rows that differ.
-    const reading = { as: "gainer", versions: !copiedPartitions.hasAny(partition) } as const;
+    const reading = { as: "gainer", withValues: !copiedPartitions.hasAny(partition) } as const;
     return readPartition(this.#parts, source, partition, reading, async (page) => {
       if (page.quiet) this.#quietSources.add(source);
       else this.#quietSources.delete(source);
@@ -235,7 +235,7 @@ export class PartitionCopier {
     const { self } = this.#parts;
     const { n } = this.#bucketOf(row)!;
     const { ring } = this.#parts.cluster;
-    return ring.isPrimary(self, partition, n) && ring.oldRing(n).isPrimary(source, partition);
+    return ring.isPrimary(self, partition, n) && ring.ownersRing(n).isPrimary(source, partition);
   }
 
   /** Stores the rows of a page, and fetches those that came without values. Returns how many of them are missing. */

@@ -28,7 +28,7 @@ export interface ReadPartitionOptions {
    */
   readonly as: "gainer" | "loser";
   /** Whether to read the values too, as far as they fit into a page. Otherwise only the clocks are read. */
-  readonly versions?: boolean;
+  readonly withValues?: boolean;
 }
 
 /** Rows that another node has, and the state in which it read them. */
@@ -57,7 +57,7 @@ export async function readPartition(
   { cluster, ringGossip, peers, store }: ReadPartitionParts,
   peer: NodeId,
   partition: number,
-  { as, versions: withValues = false }: ReadPartitionOptions,
+  { as, withValues = false }: ReadPartitionOptions,
   onPage: (page: PartitionPage) => Promise<Obstacle | undefined>,
 ): Promise<ReadPartitionResult> {
   let recovering = false;

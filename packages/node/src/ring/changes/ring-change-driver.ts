@@ -79,9 +79,8 @@ export class RingChangeDriver {
       await ringRegisterClient.read(REGISTER_TIMEOUT_MS);
       return;
     }
-    // First, owners that are new or have a new disk become acceptors, because the next step needs their votes. If that
-    // was attempted, the register may have changed, so `record` may be outdated until the next pass.
-    if ((await ringRegister.renewAcceptors(state.value)) === "attempted") return;
+    // First, owners that are new or have a new disk become acceptors, because the next step needs their votes.
+    if ((await ringRegister.renewAcceptors(state.value)) === "mayHaveChanged") return;
     if (record.change !== undefined && !record.change.paused) await this.#drive(record);
   }
 

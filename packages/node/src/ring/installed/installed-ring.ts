@@ -87,7 +87,11 @@ export class InstalledRing {
     await this.#installing;
   }
 
-  /** Notes whether another node, which has told its newest ring, follows another forced register. */
+  /**
+   * Called with the newest ring of another node. Each `ring force` raises the `generation` of the register, and has its
+   * own `origin`. So the same generation with another origin means that two operators have forced the ring
+   * independently.
+   */
   noteRival(node: NodeId, { generation, origin, epoch }: RingSync): void {
     const ours = this.#state;
     const isRival =

@@ -101,22 +101,19 @@ export class ClusterRingRegister implements RingRegister {
     return forceRingRegister(this.#parts, gone);
   }
 
-  /**
-   * Makes new owners acceptors of the register, and replaces the acceptors of owners that lost their disks. Returns
-   * `current` if there was nothing to do, and `attempted` if the register may have changed.
-   */
-  async renewAcceptors(value: RingRegisterValue): Promise<"current" | "attempted"> {
+  /** Makes new owners acceptors of the register, and replaces the acceptors of owners that have lost their disks. */
+  async renewAcceptors(value: RingRegisterValue): Promise<"upToDate" | "mayHaveChanged"> {
     const acceptors = this.#acceptorsOf(value.record, value);
     const isCurrent =
       acceptors.size === value.acceptors.size &&
       [...acceptors].every(([id, acceptor]) => value.acceptors.get(id) === acceptor);
-    if (isCurrent) return "current";
+    if (isCurrent) return "upToDate";
     await this.#parts.ringRegisterClient.swap(
       value,
       { record: value.record, acceptors },
       REGISTER_TIMEOUT_MS,
     );
-    return "attempted";
+    return "mayHaveChanged";
   }
 
   /**

@@ -145,6 +145,22 @@ it("a throttle slows all copying nodes until an operator removes it, through any
   expect(await operator.throttle(5)).toBe("no ring change is in progress");
 });
 
+it("a node that joins copies each row once, although it reads two sources", async () => {
+  const scenario = await Scenario.begin({ nodes: 4, owners: 3, seed: 7 });
+  for (let i = 0; i < 120; i++) await scenario.via("n1").put(`key${i}`, `${i}`, { w: 3 });
+  const operator = operatorAt(scenario, "n1");
+  // Under a throttle, the virtual time of the copying shows how many bytes were copied.
+  const throttle = 500;
+  const { time } = scenario.world;
+  const beganMs = time.monotonicMs();
+  await operator.begin({ change: JOIN, throttle });
+  await until(scenario, operator, ({ phase }) => phase !== "joining");
+  const copiedBytes = (throttle * (time.monotonicMs() - beganMs)) / 1_000;
+  const { rowBytes } = await scenario.world.until(scenario.machine("n4").stats(), 1_000);
+  expect(copiedBytes / rowBytes).toBeGreaterThan(0.75);
+  expect(copiedBytes / rowBytes).toBeLessThan(1.25);
+});
+
 it("an invalid order is refused with a sentence", async () => {
   const scenario = await Scenario.begin({ nodes: 4, owners: 3, seed: 4 });
   const operator = operatorAt(scenario, "n1");

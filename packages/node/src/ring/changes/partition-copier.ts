@@ -18,7 +18,7 @@ import type { NodeStore } from "../../storage/node-store.ts";
 import type { RingGossip } from "../installed/ring-gossip.ts";
 import type { CopiedPartitions } from "./copied-partitions.ts";
 import { CopyThrottle } from "./copy-throttle.ts";
-import { type PartitionPage, readPartition } from "./read-partition.ts";
+import { type PartitionPage, type ReadPartitionResult, readPartition } from "./read-partition.ts";
 
 export interface PartitionCopierParts {
   readonly self: NodeId;
@@ -176,44 +176,52 @@ export class PartitionCopier {
    * `--accept-loss`.
    */
   async #copyPartition({ partition, sources, required }: ScanDuty): Promise<void> {
-    const { cluster, copiedPartitions, timers, linearizableCopier } = this.#parts;
-    const { change, linearizable } = cluster.ring.record;
-    const isLossAccepted = change?.acceptLoss === true;
+    const { copiedPartitions, timers } = this.#parts;
     const isWhole = (source: NodeId): boolean => copiedPartitions.has(source, partition, "whole");
-    let stillToRead = required - sources.filter(isWhole).length;
-    const whole: NodeId[] = [];
-    const partial: NodeId[] = [];
+    const stillNeeded = required - sources.filter(isWhole).length;
+    const copied = { whole: [] as NodeId[], partial: [] as NodeId[] };
     for (const source of sources) {
-      if (stillToRead <= 0 || this.#loop.isStopped) break;
+      if (copied.whole.length >= stillNeeded || this.#loop.isStopped) break;
       if (isWhole(source) || copiedPartitions.obstacles.has(source)) continue;
-      const { recovering, ...scan } = await this.#copyFromSource(source, partition);
-      // Linearizable keys are stricter: a recovering source may still have keys that the others have deleted, and a
-      // copy would bring them back. So if the cluster has such keys, the source is not recorded until it has recovered,
-      // or the operator accepts the loss.
-      const mustWaitForRecovery = recovering && linearizable !== undefined && !isLossAccepted;
-      const copyKeys = () =>
-        linearizableCopier.copy(source, partition, { acceptsLoss: recovering });
-      const obstacle = scan.obstacle ?? (mustWaitForRecovery ? undefined : await copyKeys());
-      if (obstacle !== undefined) copiedPartitions.obstacles.set(source, obstacle);
-      else if (mustWaitForRecovery) copiedPartitions.recovering.add(source);
-      else if (recovering) partial.push(source);
-      else {
-        whole.push(source);
-        stillToRead--;
-      }
+      // After one source, most rows are here. From the others, read only the clocks, and fetch the rows that differ.
+      const withValues = copied.whole.length === 0 && !copiedPartitions.hasAny(partition);
+      const result = await this.#copyFromSource(source, partition, withValues);
+      if (result !== "incomplete") copied[result].push(source);
       await sleep(timers, SOURCE_PAUSE_MS);
     }
-    if (whole.length + partial.length > 0)
-      await copiedPartitions.add(partition, { whole, partial });
+    if (copied.whole.length + copied.partial.length > 0)
+      await copiedPartitions.add(partition, copied);
+  }
+
+  /** Copies the rows and the linearizable keys of one source. If that is `incomplete`, the node's report says why. */
+  async #copyFromSource(
+    source: NodeId,
+    partition: number,
+    withValues: boolean,
+  ): Promise<"whole" | "partial" | "incomplete"> {
+    const { cluster, copiedPartitions, linearizableCopier } = this.#parts;
+    const { change, linearizable } = cluster.ring.record;
+    const scan = await this.#copyRows(source, partition, withValues);
+    const { recovering } = scan;
+    // A recovering source may still have linearizable keys that the others have deleted, and a copy would bring them
+    // back. So a cluster with such keys waits until the source has recovered, or the operator accepts the loss.
+    const mustWait = recovering && linearizable !== undefined && change?.acceptLoss !== true;
+    if (scan.obstacle === undefined && mustWait) {
+      copiedPartitions.recovering.add(source);
+      return "incomplete";
+    }
+    const obstacle =
+      scan.obstacle ??
+      (await linearizableCopier.copy(source, partition, { acceptsLoss: recovering }));
+    if (obstacle === undefined) return recovering ? "partial" : "whole";
+    copiedPartitions.obstacles.set(source, obstacle);
+    return "incomplete";
   }
 
   /** Reads one partition from one source, page by page, and stores the rows that this node lacks. */
-  async #copyFromSource(source: NodeId, partition: number): ReturnType<typeof readPartition> {
-    const { cluster, copiedPartitions } = this.#parts;
-    const changeId = cluster.ring.record.change?.id;
-    // If an earlier pass has copied this partition from some source, most rows are here. Then read only the clocks, and
-    // fetch the rows that differ.
-    const reading = { as: "gainer", withValues: !copiedPartitions.hasAny(partition) } as const;
+  #copyRows(source: NodeId, partition: number, withValues: boolean): Promise<ReadPartitionResult> {
+    const changeId = this.#parts.cluster.ring.record.change?.id;
+    const reading = { as: "gainer", withValues } as const;
     return readPartition(this.#parts, source, partition, reading, async (page) => {
       if (page.quiet) this.#quietSources.add(source);
       else this.#quietSources.delete(source);

@@ -179,3 +179,32 @@ test("a hello that arrives after the stop writes nothing, because the store may 
   await settled();
   expect(disk).toEqual(before);
 });
+
+test.each([1, 40])(
+  "a hello of a dead process that is read after that of its successor is refused, after %i restarts",
+  async (restarts) => {
+    const disk: Disk = new Map();
+    const peer = await start(new Map());
+    for (let i = 0; i < restarts; i++) peer.remember(hello(await start(disk)));
+    const late = hello(await start(disk));
+    const running = hello(await start(disk));
+    peer.remember(running);
+    expect(peer.addressOfLaterLife(late)).toBe("here");
+    expect(peer.addressOfLaterLife(running)).toBeUndefined();
+  },
+);
+
+test("a late hello from a disk that was lost since does not lock out the process on the new disk", async () => {
+  const disk: Disk = new Map();
+  const peer = await start(new Map());
+  peer.remember(hello(await start(disk)));
+  const late = hello(await start(disk));
+  const running = hello(await start(new Map()));
+  peer.remember(running);
+  // Nothing tells the peer which of the two is older, so it accepts both.
+  expect(peer.addressOfLaterLife(late)).toBeUndefined();
+  peer.remember(late);
+  expect(peer.addressOfLaterLife(running)).toBeUndefined();
+  peer.remember(running);
+  expect(peer.addressOfLaterLife(late)).toBe("here");
+});

@@ -271,12 +271,8 @@ export class Lives {
     const number = lineage!.number;
     const before = this.#known.get(nodeId);
     const isNew = before?.number !== number || toHex(before.start) !== toHex(start);
-    const [present, ...past] = startsOf(lineage!);
-    const followed = before === undefined ? [] : [toHex(before.start), ...before.ended];
-    const ended = new Set([...followed, ...lineage!.ended.map(toHex), ...past]);
-    ended.delete(present!);
-    const newest = [...ended].slice(0, LIVES_MAX);
-    this.#known.set(nodeId, { address, number, start, beat, ended: newest });
+    const ended = endedLives(lineage!, before);
+    this.#known.set(nodeId, { address, number, start, beat, ended });
     if (isNew && this.#hasBegun) this.#inBackground(() => this.#keep());
   }
 
@@ -311,6 +307,32 @@ export class Lives {
       this.#parts.onEvent({ type: "fault", doing, detail: String(error) });
     });
   }
+}
+
+/**
+ * The lives that have ended before the present one of `lineage`, newest first. `known` is the life that was met last.
+ *
+ * Hellos can be read out of order, for example by a node that was paused. So the hello may come from a process that is
+ * dead, while `known` still runs. An ended life is refused for ever, so `known` ends only if the lineage follows it or
+ * replaces it.
+ */
+function endedLives(lineage: Lineage, known: KnownLife | undefined): string[] {
+  const [present, ...past] = startsOf(lineage);
+  const lastMet = known === undefined ? [] : [toHex(known.start)];
+  const endedEarlier = known?.ended ?? [];
+  const position = known === undefined ? -1 : past.indexOf(toHex(known.start));
+  const hasLastMetEnded = position >= 0 || lineage.replaces;
+  // The list is cut at its end. Lives since the last meeting come first, because their hellos may still be on the way.
+  const sinceLastMet = position >= 0 ? past.slice(0, position) : past;
+  const ended = new Set([
+    ...sinceLastMet.filter((start) => !endedEarlier.includes(start)),
+    ...(hasLastMetEnded ? lastMet : []),
+    ...endedEarlier,
+    ...lineage.ended.map(toHex),
+    ...past,
+  ]);
+  ended.delete(present!);
+  return [...ended].slice(0, LIVES_MAX);
 }
 
 /** The starts of all lives in a lineage, in hex, newest first. */

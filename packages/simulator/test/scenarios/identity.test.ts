@@ -70,6 +70,27 @@ it("a copy that is as new as its original is refused when the original is back f
   await expectReplicasAgree(scenario, "cart", ["eggs"]);
 });
 
+it("seed 4971: a node that reads the hello of a dead process last goes on speaking with its successor", async () => {
+  const scenario = await Scenario.begin({ nodes: 3, seed: 1 });
+  const restartAtOnce = async (): Promise<void> => {
+    scenario.crash("n3");
+    await scenario.start("n3");
+    await scenario.run(100);
+  };
+  // More lives than a node remembers.
+  for (let i = 0; i < 35; i++) await restartAtOnce();
+  // The hello of one life waits in the paused node, and that of the next life in the network.
+  scenario.machine("n2").pause();
+  await restartAtOnce();
+  scenario.splitNetwork(["n3"], ["n2"]);
+  await restartAtOnce();
+  scenario.heal();
+  scenario.machine("n2").resume();
+  await scenario.run(5_000);
+  const told = await scenario.via("n2").put("cart", "milk", { w: 3, strict: true });
+  expect(told.outcome).toBe("ok");
+});
+
 it("a copy beside its living original is refused", async () => {
   const scenario = await Scenario.begin({ seed: 4 });
   const [, b] = scenario.nodesOf("cart");

@@ -262,9 +262,12 @@ export class WriteFanOut {
   }
 
   /**
-   * Whether the reply can be taken at its word. That is not so if the commit of a peer has failed. The peer may have
-   * merged our version, minted a write of its own into the same row, and sent that row to other nodes before the commit
-   * failed. So our version may exist there. (For this node's own commit, `WriteFlow` knows whether that happened.)
+   * A refusal normally proves that a node has not stored the write. The failed commit of a peer proves less:
+   * 1. The peer merges our version into its row.
+   * 2. In the same batch it mints a write of its own, and sends the whole row, with our version, to other nodes.
+   * 3. Its commit fails. It refuses our copy, but our version now exists at those other nodes.
+   *
+   * Such a reply counts as `lost`. For this node's own commit, `WriteFlow` knows whether step 2 has happened.
    */
   #isReplyReliable(node: NodeId, reply: ReplicaWrite): boolean {
     const isFailedCommit = reply.type === "refused" && reasonOf(reply) === "storage";

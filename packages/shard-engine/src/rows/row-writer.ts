@@ -157,11 +157,11 @@ export class RowWriter {
   }
 
   /**
-   * To be called when the transaction has ended.
-   * - After a commit, a new actor that was stored in it begins to mint.
-   * - After a commit in doubt, the actor is given up. Nothing is minted until a new one is on disk.
-   * - After a failed commit, other replicas may have dots that the rows here lack, because copies leave before the
-   *   commit. `DotMinter` is told, so that no later clock covers such a dot by mistake.
+   * Updates the actor when the transaction has ended.
+   * - Committed: if the transaction has stored a new actor, that actor mints from now on.
+   * - In doubt: the actor is given up, and nothing is minted until a new one is on disk.
+   * - Failed: copies leave before the commit, so other replicas may have versions that this shard has now forgotten.
+   *   `DotMinter` must know this, or a later write could erase such a version without having seen it.
    */
   afterTransaction(committed: boolean, inDoubt: boolean): void {
     if (inDoubt) this.#minter = undefined;

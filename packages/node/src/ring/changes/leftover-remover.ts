@@ -97,7 +97,7 @@ export class LeftoverRemover {
     this.#loop.stop();
   }
 
-  /** Starts another pass, because rows may have become leftovers under the same ring. */
+  /** Makes the next pass check all partitions again, because rows may have become leftovers under the same ring. */
   lookAgain(): void {
     this.#rechecks++;
     this.#cleanEpoch = 0;

@@ -135,9 +135,12 @@ export class ClusterRingRegister implements RingRegister {
 }
 
 /**
- * Returns the first owners that no node has met yet, and that this change keeps. The first ring must not change while
- * there are any. An empty disk counts as complete only under the first ring. Under a later ring these nodes would have
- * to recover, and several of them would wait for each other for ever.
+ * Returns the owners of the first ring that no node has met yet, and that would stay owners. The change must wait for
+ * them (rule 13 in docs/ring-changes.md).
+ *
+ * In epoch 1, an owner that starts with an empty disk is known to be new, and serves at once. In a later epoch it looks
+ * like an owner that has lost its disk, and must first recover from the others. If several owners had to do so, each
+ * would wait for the others for ever.
  */
 function neverStarted(
   before: RingRecord,

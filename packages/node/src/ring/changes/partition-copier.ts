@@ -2,7 +2,7 @@ import { findEmptyPartitions } from "@coterie/anti-entropy";
 import { type Clock, inLanes, type NodeId, type RowKey, sleep, type Timers } from "@coterie/core";
 import type { Bucket, Replicas } from "@coterie/quorum";
 import { type ScanDuty, scanDuties, weakestRules } from "@coterie/rebalance";
-import { decodeCausality, subsumes } from "@coterie/versions";
+import { decodeCausality, decodeCausalityOf, subsumes } from "@coterie/versions";
 import type { RowClock } from "@coterie/wire";
 import { PassLoop } from "../../background/pass-loop.ts";
 import { bucketOfRow } from "../../buckets/bucket-of-row.ts";
@@ -323,7 +323,7 @@ export class PartitionCopier {
       if (subsumes(decodeCausality(ours.versions), decodeCausality(causality))) return true;
     }
     const theirs = await replicas.read(source, row, "versions", bucket, options);
-    if (theirs.type !== "row") return false;
+    if (theirs.type !== "row" || hasLostListedRow(theirs, causality)) return false;
     if (theirs.versions === undefined) return true;
     const bytes = row.length + causality.length + theirs.versions.length;
     this.#copyThrottle.spend(bytes, cluster.ring.record.change?.throttle, clock.monotonicMs());
@@ -334,4 +334,19 @@ export class PartitionCopier {
   #bucketOf(row: RowKey): Bucket | undefined {
     return bucketOfRow(this.#parts.buckets, row);
   }
+}
+
+/**
+ * Whether a source no longer has a row as its page has `listed` it, because it has lost data since. The page has said
+ * that the source is complete, so without this check it would count as read although a write is missing.
+ */
+export function hasLostListedRow(
+  {
+    versions,
+    recovering,
+  }: { readonly versions: Uint8Array | undefined; readonly recovering: boolean },
+  listed: Uint8Array,
+): boolean {
+  if (!recovering) return false;
+  return versions === undefined || !subsumes(decodeCausalityOf(versions), decodeCausality(listed));
 }

@@ -208,3 +208,38 @@ test("a late hello from a disk that was lost since does not lock out the process
   peer.remember(running);
   expect(peer.addressOfLaterLife(late)).toBe("here");
 });
+
+test("a late hello of a replacement that crashed before its first contact is refused", async () => {
+  const disk: Disk = new Map();
+  const peer = await start(new Map());
+  peer.remember(hello(await start(disk)));
+  disk.set("replaced", new Uint8Array());
+  const late = hello(await start(disk));
+  peer.remember(hello(await start(disk)));
+  expect(peer.addressOfLaterLife(late)).toBe("here");
+});
+
+test("a process is refused after an older copy has taken its address", async () => {
+  const disk: Disk = new Map();
+  const peer = await start(new Map());
+  await start(disk);
+  const copied: Disk = new Map(disk);
+  const displaced = hello(await start(disk));
+  peer.remember(displaced);
+  peer.remember(hello(await start(copied)));
+  expect(peer.addressOfLaterLife(displaced)).toBe("here");
+});
+
+test("a node may move after a power cut has lost the beats since its last hello", async () => {
+  const disk: Disk = new Map();
+  const peer = await start(new Map());
+  const original = await start(disk);
+  await beat(original, peer);
+  const afterPowerCut: Disk = new Map(disk);
+  time.advance(10_000);
+  await settled();
+  peer.remember(hello(original));
+  expect(
+    peer.addressOfLaterLife(hello(await start(afterPowerCut, "there"), "there")),
+  ).toBeUndefined();
+});

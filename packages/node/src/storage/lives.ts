@@ -92,6 +92,12 @@ export class Lives {
   /** What the previous life has left on disk. */
   readonly #before: StoredLives;
   readonly #known: Map<NodeId, KnownLife>;
+  /**
+   * The lineage in the last accepted hello of each node. Hellos can be read out of order, for example after this node
+   * was paused, and this tells the hello of a dead process from that of its successor. It need not be on disk, because
+   * no hello outlives the process that it was sent to.
+   */
+  readonly #lastLineages = new Map<NodeId, Lineage>();
   /** What is on disk now. */
   #keptKnown: ReadonlyMap<NodeId, KnownLife>;
   readonly #lives: Life[];
@@ -118,7 +124,12 @@ export class Lives {
     // An operator has ended the lives before a replacement, whatever others know of them.
     const past = this.#startsNewLineage ? [] : before.lives.slice(0, LIVES_MAX - 1);
     this.#lives = [first, ...past];
-    this.#ended = before.ended;
+    // A new lineage has no past, so it names the previous life on this directory as ended.
+    const previous = this.#startsNewLineage ? before.lives.slice(0, 1) : [];
+    this.#ended = [...previous.map(({ start }) => toHex(start)), ...before.ended].slice(
+      0,
+      LIVES_MAX,
+    );
   }
 
   /** Throws `StoreFailure`. */
@@ -183,7 +194,9 @@ export class Lives {
   lineage(): Lineage {
     return create(LineageSchema, {
       number: this.#number,
-      lives: this.#lives.map((life) => create(LifeSchema, life)),
+      lives: this.#lives.map(({ start, beat }, i) =>
+        create(LifeSchema, { start, beat: i === 0 ? this.toldBeat : beat }),
+      ),
       replaces: this.#startsNewLineage,
       ended: this.#ended.map((start) => fromHex(start)!),
     });
@@ -242,7 +255,9 @@ export class Lives {
     const known = this.#known.get(nodeId);
     if (known === undefined || lineage === undefined) return undefined;
     const [present] = startsOf(lineage);
-    if (present !== undefined && known.ended.includes(present)) return known.address;
+    const last = this.#lastLineages.get(nodeId);
+    const ended = last === undefined ? known.ended : [...known.ended, ...endedIn(last)];
+    if (present !== undefined && ended.includes(present)) return known.address;
     if (lineage.replaces) return undefined;
     // Two processes cannot listen at one address. So this is the same node, whatever its disk has lost.
     if (known.address === address) return undefined;
@@ -271,9 +286,26 @@ export class Lives {
     const number = lineage!.number;
     const before = this.#known.get(nodeId);
     const isNew = before?.number !== number || toHex(before.start) !== toHex(start);
-    const ended = endedLives(lineage!, before);
-    this.#known.set(nodeId, { address, number, start, beat, ended });
+    const [present, ...past] = startsOf(lineage!);
+    const followed = before === undefined ? [] : [toHex(before.start), ...before.ended];
+    const ended = new Set([...followed, ...lineage!.ended.map(toHex), ...past]);
+    ended.delete(present!);
+    if (before !== undefined && this.#mayBeLate(nodeId, lineage!))
+      ended.delete(toHex(before.start));
+    this.#lastLineages.set(nodeId, lineage!);
+    const newest = [...ended].slice(0, LIVES_MAX);
+    this.#known.set(nodeId, { address, number, start, beat, ended: newest });
     if (isNew && this.#hasBegun) this.#inBackground(() => this.#keep());
+  }
+
+  /**
+   * Whether this hello may come from a dead process, although it was accepted. That is so if the node last spoke from a
+   * new directory, and this hello knows nothing of it. The life on the new directory may still run, and must not end.
+   */
+  #mayBeLate(id: NodeId, lineage: Lineage): boolean {
+    const last = this.#lastLineages.get(id);
+    if (last === undefined || !last.replaces || lineage.replaces) return false;
+    return !endedIn(lineage).includes(startsOf(last)[0]!);
   }
 
   /** Called when a running process has reported its beat. */
@@ -309,35 +341,14 @@ export class Lives {
   }
 }
 
-/**
- * The lives that have ended before the present one of `lineage`, newest first. `known` is the life that was met last.
- *
- * Hellos can be read out of order, for example by a node that was paused. So the hello may come from a process that is
- * dead, while `known` still runs. An ended life is refused for ever, so `known` ends only if the lineage follows it or
- * replaces it.
- */
-function endedLives(lineage: Lineage, known: KnownLife | undefined): string[] {
-  const [present, ...past] = startsOf(lineage);
-  const lastMet = known === undefined ? [] : [toHex(known.start)];
-  const endedEarlier = known?.ended ?? [];
-  const position = known === undefined ? -1 : past.indexOf(toHex(known.start));
-  const hasLastMetEnded = position >= 0 || lineage.replaces;
-  // The list is cut at its end. Lives since the last meeting come first, because their hellos may still be on the way.
-  const sinceLastMet = position >= 0 ? past.slice(0, position) : past;
-  const ended = new Set([
-    ...sinceLastMet.filter((start) => !endedEarlier.includes(start)),
-    ...(hasLastMetEnded ? lastMet : []),
-    ...endedEarlier,
-    ...lineage.ended.map(toHex),
-    ...past,
-  ]);
-  ended.delete(present!);
-  return [...ended].slice(0, LIVES_MAX);
-}
-
 /** The starts of all lives in a lineage, in hex, newest first. */
 function startsOf({ lives }: Lineage): string[] {
   return lives.map(({ start }) => toHex(start));
+}
+
+/** The lives that a lineage names as ended: its own past, and those on other directories. */
+function endedIn(lineage: Lineage): string[] {
+  return [...startsOf(lineage).slice(1), ...lineage.ended.map(toHex)];
 }
 
 function encode({ address, number, lives, known, ended }: StoredLives): Uint8Array {

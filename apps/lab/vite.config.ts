@@ -19,6 +19,28 @@ const noNodeModules: Plugin = {
   },
 };
 
+/** The tag of `FileDescriptorProto.service`: field 6, with a length. */
+const SERVICE_TAG = (6 << 3) | 2;
+
+/** Removes the gRPC services from the encoded description of a file. The pages call nodes without gRPC. */
+function withoutServices(file: string): string {
+  let at = 0;
+  const varint = (): number => {
+    const byte = file.charCodeAt(at++);
+    return byte < 128 ? byte : byte - 128 + 128 * varint();
+  };
+  let kept = "";
+  while (at < file.length) {
+    const start = at;
+    const tag = varint();
+    // Each field of a file is a number (wire type 0), or a length and that many bytes.
+    const value = varint();
+    if ((tag & 7) === 2) at += value;
+    if (tag !== SERVICE_TAG) kept += file.slice(start, at);
+  }
+  return kept;
+}
+
 /**
  * Generated code has the descriptions of its messages in base64, which hardly compresses. As plain text they take half
  * of the bytes that a visitor loads for them.
@@ -29,7 +51,7 @@ const plainDescriptors: Plugin = {
   transform: (code, id) =>
     id.endsWith("_pb.js")
       ? code.replace(/fileDesc\("([^"]*)"/, (_, base64: string) => {
-          return `fileDesc(btoa(${JSON.stringify(atob(base64))})`;
+          return `fileDesc(btoa(${JSON.stringify(withoutServices(atob(base64)))})`;
         })
       : undefined,
 };

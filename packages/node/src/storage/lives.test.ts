@@ -194,19 +194,14 @@ test.each([1, 40])(
   },
 );
 
-test("a late hello from a disk that was lost since does not lock out the process on the new disk", async () => {
+test("a process on a new directory is refused after the old directory has taken its address again", async () => {
   const disk: Disk = new Map();
   const peer = await start(new Map());
   peer.remember(hello(await start(disk)));
-  const late = hello(await start(disk));
-  const running = hello(await start(new Map()));
-  peer.remember(running);
-  // Nothing tells the peer which of the two is older, so it accepts both.
-  expect(peer.addressOfLaterLife(late)).toBeUndefined();
-  peer.remember(late);
-  expect(peer.addressOfLaterLife(running)).toBeUndefined();
-  peer.remember(running);
-  expect(peer.addressOfLaterLife(late)).toBe("here");
+  const displaced = hello(await start(new Map()));
+  peer.remember(displaced);
+  peer.remember(hello(await start(disk)));
+  expect(peer.addressOfLaterLife(displaced)).toBe("here");
 });
 
 test("a late hello of a replacement that crashed before its first contact is refused", async () => {

@@ -290,22 +290,10 @@ export class Lives {
     const followed = before === undefined ? [] : [toHex(before.start), ...before.ended];
     const ended = new Set([...followed, ...lineage!.ended.map(toHex), ...past]);
     ended.delete(present!);
-    if (before !== undefined && this.#mayBeLate(nodeId, lineage!))
-      ended.delete(toHex(before.start));
     this.#lastLineages.set(nodeId, lineage!);
     const newest = [...ended].slice(0, LIVES_MAX);
     this.#known.set(nodeId, { address, number, start, beat, ended: newest });
     if (isNew && this.#hasBegun) this.#inBackground(() => this.#keep());
-  }
-
-  /**
-   * Whether this hello may come from a dead process, although it was accepted. That is so if the node last spoke from a
-   * new directory, and this hello knows nothing of it. The life on the new directory may still run, and must not end.
-   */
-  #mayBeLate(id: NodeId, lineage: Lineage): boolean {
-    const last = this.#lastLineages.get(id);
-    if (last === undefined || !last.replaces || lineage.replaces) return false;
-    return !endedIn(lineage).includes(startsOf(last)[0]!);
   }
 
   /** Called when a running process has reported its beat. */

@@ -120,8 +120,8 @@ export class Handoff {
    * Stores a hint at the coordinator, for a primary that has missed a write.
    *
    * This hint does not count for W. If it is lost, the comparison of replicas brings the write to the primary later. So
-   * the method does not wait for the commit, and only logs a failure. A node that is joining or leaving the ring may
-   * not keep hints, and skips this one.
+   * the method does not wait for the commit, and only logs a failure. A node that may not keep hints during a ring
+   * change (`RingView.mayKeepHints`) skips this one.
    */
   async keepHint(
     node: NodeId,

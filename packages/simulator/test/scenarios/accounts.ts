@@ -67,9 +67,14 @@ export class Accounts {
     return told(await this.#until(this.#node(at).clients.delete(request)));
   }
 
-  async get(at: NodeId, key: string) {
+  get(at: NodeId, key: string) {
+    return this.#until(this.sendGet(at, key));
+  }
+
+  /** Begins a get. Time does not pass by itself until its answer. */
+  async sendGet(at: NodeId, key: string) {
     const request = create(GetRequestSchema, { bucket: BUCKET.name, key: encodeUtf8(key) });
-    const answer = await this.#until(this.#node(at).clients.get(request));
+    const answer = await this.#node(at).clients.get(request);
     if (answer.$typeName === "coterie.v1.Error") throw new Error(answer.message);
     return answer.siblings.map(({ value }) => decodeUtf8(value)).join() || undefined;
   }

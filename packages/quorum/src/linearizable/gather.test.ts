@@ -1,0 +1,39 @@
+import { expect, test } from "vitest";
+import { gather } from "./gather.ts";
+import type { NoAnswer } from "./linearizable-replicas.ts";
+
+const NOT_SENT: NoAnswer = { type: "notSent", reason: "it is down" };
+
+function refusal(reason: "overloaded" | "storage" | "closed"): NoAnswer {
+  return { type: "refused", reason, epoch: 1, detail: reason };
+}
+
+/** Whether `gather` finds that no replica has done anything, if two were not asked and the third answers so. */
+async function isNowhere(third: NoAnswer): Promise<boolean> {
+  let isCalled = false;
+  await gather(
+    ["a", "b", "c"],
+    async (node) => (node === "c" ? third : NOT_SENT),
+    () => undefined,
+    () => true,
+    () => {
+      isCalled = true;
+    },
+  );
+  return isCalled;
+}
+
+test.each([
+  ["was not asked", NOT_SENT],
+  ["has refused it", refusal("overloaded")],
+])("a proposal is nowhere if the last replica %s", async (_, answer) => {
+  expect(await isNowhere(answer)).toBe(true);
+});
+
+test.each([
+  ["has not answered", { type: "lost", reason: "the session broke" } as const],
+  ["has a disk that failed", refusal("storage")],
+  ["has a shard that ended", refusal("closed")],
+])("a proposal may be stored if the last replica %s", async (_, answer) => {
+  expect(await isNowhere(answer)).toBe(false);
+});

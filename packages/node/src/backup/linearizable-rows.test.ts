@@ -1,16 +1,17 @@
-import { compareBytes, encodeUtf8, type NodeId, SeededRandom, toHex } from "@coterie/core";
+import { assert, compareBytes, encodeUtf8, type NodeId, SeededRandom, toHex } from "@coterie/core";
 import { VirtualTime } from "@coterie/core/testing";
 import { RingView, stableRing } from "@coterie/hash-ring";
 import { rowKey } from "@coterie/shard-engine";
 import {
   BucketSchema,
   create,
+  PeerReplySchema,
   type ScanLinearizableKeys,
   type ScanLinearizableKeysResult,
   ScanLinearizableKeysResultSchema,
 } from "@coterie/wire";
 import { expect, test } from "vitest";
-import { LinearizableRows, type LinearizableRowsParts } from "./linearizable-rows.ts";
+import { LinearizableRows } from "./linearizable-rows.ts";
 
 const NODES = ["a", "b", "c"];
 const ring = stableRing({
@@ -20,6 +21,14 @@ const ring = stableRing({
 });
 /** As many keys as a replica names in one answer. */
 const SCAN_KEYS = 256;
+const RECEIPT = {
+  epoch: 1,
+  acknowledged: ["a", "b"],
+  primaries: 2,
+  required: 2,
+  intersects: true,
+  coordinator: "a",
+};
 
 /** The rows of `count` keys in the order of a partition. */
 function rowsOf(count: number): readonly Uint8Array[] {
@@ -42,29 +51,29 @@ class Partition {
       encoding: "bytes",
       writtenAtMs: 1,
       expiresAtMs: undefined,
-    };
-    const bucket = create(BucketSchema, { name: "accounts", n: 3 });
-    const parts = {
+    } as const;
+    const state = { version: 1, content, fence: 0, changes: [], knownAbove: 0 };
+    const bucket = { name: "accounts", n: 3 };
+    this.rows = new LinearizableRows({
       self: "a",
       clock: new VirtualTime(),
       random: new SeededRandom(1),
       cluster: { ring: new RingView(ring) },
       peers: {
-        call: async (node: NodeId, { value }: { value: ScanLinearizableKeys }) => {
+        call: async (node, asked) => {
           if (this.down.has(node)) return { type: "notSent", reason: "it is down" };
-          const body = { case: "scanLinearizableKeys", value: this.#scan(node, value) };
-          return { type: "reply", reply: { body }, latencyMs: 1 };
+          assert(asked.case === "scanLinearizableKeys", "a backup asks peers for keys only");
+          const body = { case: asked.case, value: this.#scan(node, asked.value) };
+          return { type: "reply", reply: create(PeerReplySchema, { body }), latencyMs: 1 };
         },
       },
-      linearizableKeyService: {
-        scan: async (asked: ScanLinearizableKeys) => this.#scan("a", asked),
-      },
-      linearizableBuckets: { get: () => bucket, list: () => [bucket] },
+      linearizableKeyService: { scan: async (asked) => this.#scan("a", asked) },
+      linearizableBuckets: { get: () => bucket, list: () => [create(BucketSchema, bucket)] },
       linearizableCoordinator: {
-        read: async () => ({ type: "ok", state: { version: 1, content } }),
+        read: async () => ({ type: "ok", state, receipt: RECEIPT }),
+        change: () => Promise.reject(new Error("a backup changes no key")),
       },
-    };
-    this.rows = new LinearizableRows(parts as unknown as LinearizableRowsParts);
+    });
   }
 
   #scan(node: NodeId, { from }: ScanLinearizableKeys): ScanLinearizableKeysResult {

@@ -20,7 +20,7 @@ import {
 import type { NodeEvent } from "../node-event.ts";
 import { Latency } from "./latency.ts";
 
-type Link = PeerLink<NodeHello, PeerCall, PeerReply>;
+export type Link = PeerLink<NodeHello, PeerCall, PeerReply>;
 type LinkOptions = PeerLinkOptions<NodeHello, PeerCall, PeerReply>;
 
 interface Peer {

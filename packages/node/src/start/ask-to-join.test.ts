@@ -1,4 +1,5 @@
 import { VirtualTime } from "@coterie/core/testing";
+import { RingView, stableRing } from "@coterie/hash-ring";
 import { create, NodeHelloSchema } from "@coterie/wire";
 import { expect, test } from "vitest";
 import type { NodeEvent } from "../node-event.ts";
@@ -9,22 +10,24 @@ async function told(seed: string, up: readonly string[]): Promise<string[]> {
   const time = new VirtualTime();
   const events: NodeEvent[] = [];
   const clusterId = new Uint8Array(16);
-  const parts = {
+  const owners = [{ id: "n2", weight: 1, zone: "" }];
+  const ring = new RingView(stableRing({ epoch: 1, partitions: 1, owners, removed: ["n1"] }));
+  const parts: AskToJoinParts = {
     birth: { nodeId: "n2", directoryId: new Uint8Array(16) },
     address: "n2:7400",
-    cluster: { clusterId, ring: { record: { removed: ["n1"] } }, memberAt: () => undefined },
+    cluster: { clusterId, ring, memberAt: () => undefined },
     peers: {
-      up: () => up,
+      up: () => [...up],
       helloAt: async () => create(NodeHelloSchema, { nodeId: seed, clusterId }),
-      openLink: (_: string, onRefused: (reason: string) => void) => {
+      openLink: (_, onRefused) => {
         onRefused("it was removed");
         return { call: async () => ({ type: "notSent", reason: "refused" }), close: () => {} };
       },
     },
     timers: time,
-    onEvent: (event: NodeEvent) => events.push(event),
+    onEvent: (event) => events.push(event),
     isStopped: () => false,
-  } as unknown as AskToJoinParts;
+  };
   const ended = introduce(["seed:7400"], parts);
   await time.run(60_000);
   await ended;

@@ -7,7 +7,7 @@ import {
   PeerCallSchema,
 } from "@coterie/wire";
 import type { Cluster } from "../cluster/cluster.ts";
-import type { Peers } from "../cluster/peers.ts";
+import type { Link, Peers } from "../cluster/peers.ts";
 import type { NodeEvent } from "../node-event.ts";
 import type { NodeBirth } from "../storage/node-birth.ts";
 import { StartRefused } from "../storage/node-facts.ts";
@@ -22,10 +22,12 @@ const PAUSE_MS = 300;
 const REFUSALS_MAX = 20;
 
 export interface AskToJoinParts {
-  readonly birth: NodeBirth;
+  readonly birth: Pick<NodeBirth, "nodeId" | "directoryId">;
   readonly address: string;
-  readonly cluster: Cluster;
-  readonly peers: Peers;
+  readonly cluster: Pick<Cluster, "clusterId" | "ring" | "memberAt">;
+  readonly peers: Pick<Peers, "helloAt" | "up"> & {
+    openLink(address: string, onRefused: (reason: string) => void): Pick<Link, "call" | "close">;
+  };
   readonly timers: Timers;
   readonly onEvent: (event: NodeEvent) => void;
   readonly isStopped: () => boolean;
@@ -40,9 +42,12 @@ export class JoinRefused extends Error {
 }
 
 /**
- * A newcomer's side of a join. It asks one seed after the other until one lets it in, because the nodes of a new
- * cluster start in any order. Returns undefined if the node was stopped, or if `isOver` is true after all seeds were
- * asked without success. Throws `JoinRefused` if the seeds keep refusing.
+ * Makes this node a member of a running cluster (`--join`). A new member owns nothing until a ring change gives it
+ * partitions.
+ *
+ * It asks one seed after the other until one lets it in, because the nodes of a new cluster start in any order. Returns
+ * undefined if the node was stopped, or if `isOver` is true after all seeds were asked without success. Throws
+ * `JoinRefused` if the seeds keep refusing.
  */
 export async function askToJoin(
   seeds: () => readonly string[],

@@ -8,9 +8,9 @@ import type { RequestTarget } from "./routed-request.ts";
 
 export interface EraOfPrimariesParts {
   readonly clock: Clock;
-  readonly cluster: Cluster;
-  readonly peers: Peers;
-  readonly ringGossip: RingGossip;
+  readonly cluster: Pick<Cluster, "ring">;
+  readonly peers: Pick<Peers, "rank" | "call">;
+  readonly ringGossip: Pick<RingGossip, "agreeWith">;
   readonly replicas: Pick<Replicas, "read">;
 }
 

@@ -1,4 +1,7 @@
+import { VirtualTime } from "@coterie/core/testing";
+import { RingView, stableRing } from "@coterie/hash-ring";
 import type { CallResult } from "@coterie/peer-session";
+import { rowKey } from "@coterie/shard-engine";
 import { FIRST_ERA } from "@coterie/versions";
 import {
   create,
@@ -13,8 +16,7 @@ import { expect, test } from "vitest";
 import { defaultBucket } from "../../buckets/bucket-definition.ts";
 import { rejectedCall } from "../../peer-calls/peer-service.ts";
 import { failure } from "../../wire/failure.ts";
-import { RequestRouter, type RequestRouterParts } from "./request-router.ts";
-import type { RoutedRequest } from "./routed-request.ts";
+import { RequestRouter } from "./request-router.ts";
 
 type Answer = CallResult<PeerReply>;
 
@@ -25,35 +27,45 @@ const refused = (code: Error_Code): Answer => ({
   reply: create(PeerReplySchema, { body: { case: "error", value: failure(code, "scripted") } }),
 });
 
-/** Puts through node `x`. Its ring has other primaries each time it is read, and its peers give these answers. */
+function ringOf(ids: readonly string[]): RingView {
+  const owners = ids.map((id) => ({ id, weight: 1, zone: "" }));
+  return new RingView(stableRing({ epoch: 1, partitions: 8, owners }));
+}
+
+function notNeeded(): never {
+  throw new Error("a write that has its era does not ask for one");
+}
+
+/** Puts through node `x`, whose peers give these answers. It learns of the second ring when it asks a peer for one. */
 async function put(rings: readonly (readonly string[])[], answers: readonly Answer[]) {
-  let look = 0;
   let calls = 0;
   const retries: boolean[] = [];
-  const ring = {
-    record: { partitions: 8 },
-    fallbacks: () => [],
-    allPrimaries: () => rings[Math.min(look++, rings.length - 1)],
-  };
-  const parts = {
+  const cluster = { ring: ringOf(rings[0]!) };
+  const router = new RequestRouter({
     self: "x",
-    clock: { monotonicMs: () => 0, nowMs: () => 0 },
-    cluster: { ring },
-    peers: { rank: (nodes: string[]) => nodes, call: async () => answers[calls++] },
-    ringGossip: { agreeWith: async () => {} },
+    clock: new VirtualTime(),
+    cluster,
+    peers: { rank: (nodes) => nodes, call: async () => answers[calls++]! },
+    ringGossip: {
+      agreeWith: async () => {
+        cluster.ring = ringOf(rings.at(-1)!);
+      },
+    },
     coordinatorAdapter: {
-      coordinate: async ({ request: { retry } }: RoutedRequest<"put">) => {
-        retries.push(retry);
+      coordinate: async ({ request }) => {
+        retries.push("retry" in request && request.retry);
         return failure(Error_Code.INVALID, "too many siblings");
       },
     },
+    replicas: { read: notNeeded },
+    store: { eraOf: notNeeded },
     whyNotFallback: () => undefined,
-  };
-  const router = new RequestRouter(parts as unknown as RequestRouterParts);
+    onHintKept: () => {},
+  });
   const operationId = new Uint8Array(16);
   const request = create(PutRequestSchema, { bucket: "b", key: Uint8Array.of(1), operationId });
   const bucket = { ...defaultBucket("b"), n: 2, r: 1, w: 1 };
-  const target = { bucket, row: Uint8Array.of(1), deadlineMs: 1_000, era: FIRST_ERA };
+  const target = { bucket, row: rowKey("b", request.key), deadlineMs: 1_000, era: FIRST_ERA };
   const answer = await router.route({
     kind: "put",
     request,
@@ -80,12 +92,9 @@ test("it also stays in doubt if this node became a primary meanwhile and refuses
 });
 
 test("after an answer that this node does not understand, the write is in doubt", async () => {
-  const value = create(PutResponseSchema);
-  const other = { type: "reply", latencyMs: 1, reply: { body: { case: "delete", value } } };
-  const { answer } = await put(
-    [["a", "b"]],
-    [other as unknown as Answer, refused(Error_Code.INVALID)],
-  );
+  const reply = create(PeerReplySchema, { body: { case: "delete", value: {} } });
+  const other: Answer = { type: "reply", latencyMs: 1, reply };
+  const { answer } = await put([["a", "b"]], [other, refused(Error_Code.INVALID)]);
   expect(answer).toMatchObject({ code: Error_Code.IN_DOUBT });
 });
 

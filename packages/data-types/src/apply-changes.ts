@@ -18,7 +18,7 @@ import {
   joinSeen,
   mergeVersions,
   mint,
-  type OwnedRow,
+  type RowToMint,
   seenByRepeat,
   type Version,
   type VersionSet,
@@ -78,7 +78,7 @@ export interface KindClash {
  * or none. Each change is a version with a dot of its own. That of a removal is a tombstone.
  */
 export function applyChanges(
-  row: OwnedRow | undefined,
+  row: RowToMint | undefined,
   request: ChangesRequest,
 ): ChangedRow | KindClash {
   let set = row?.set ?? EMPTY_VERSIONS;

@@ -10,7 +10,7 @@ import { ConcernedEntries } from "./concerned-entries.ts";
 /** A key as its replica stores it. */
 export interface EncodedRow {
   readonly versions: Uint8Array;
-  /** See `OwnedRow`. */
+  /** See `RowToMint`. */
   readonly lastOwnCounter: number | undefined;
 }
 

@@ -1,6 +1,6 @@
 import { deepStrictEqual } from "node:assert/strict";
 import type { Dot } from "@coterie/vector-clock";
-import { encodeVersions, type OwnedRow } from "@coterie/versions";
+import { encodeVersions, type RowToMint } from "@coterie/versions";
 import {
   applyChanges,
   type ChangedRow,
@@ -12,7 +12,7 @@ import { applyToEncoded } from "../src/apply-to-encoded.ts";
 /**
  * Carries out changes on a decoded row, and again on the encoded one, as a shard does. Throws if the results differ.
  */
-export function applyBothWays(row: OwnedRow, request: ChangesRequest): ChangedRow | KindClash {
+export function applyBothWays(row: RowToMint, request: ChangesRequest): ChangedRow | KindClash {
   const dots: Dot[] = [];
   const whole = applyChanges(row, {
     ...request,

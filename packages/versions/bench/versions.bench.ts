@@ -10,7 +10,7 @@ import {
   encodeVersions,
   mergeVersions,
   mint,
-  type OwnedRow,
+  type RowToMint,
   type VersionSet,
 } from "@coterie/versions";
 
@@ -21,7 +21,7 @@ const token = xxh64(value);
 let counter = 1_000_000;
 
 /** A put at one of three coordinators. */
-function put(row: OwnedRow | undefined, requestContext: IntervalClock, at = 0) {
+function put(row: RowToMint | undefined, requestContext: IntervalClock, at = 0) {
   counter++;
   return mint("siblings", row, {
     dot: { actor: actors[at]!, counter },

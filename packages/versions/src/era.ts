@@ -34,7 +34,8 @@ export function commonEra(a: Era, b: Era): Era {
 
 /**
  * Whether versions that came with the era `theirs` are too old: their sender had not answered the sweep of the last
- * round that either side knows to be closed.
+ * round that is known to be closed. Normally `ours` names that round. `theirs` does if `commonEra` has made it from
+ * versions on both sides of a closed round, which no node sends.
  */
 export function predatesClosedRound(theirs: Era, ours: Era): boolean {
   return theirs.swept < Math.max(ours.collected, theirs.collected);

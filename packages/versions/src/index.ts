@@ -16,7 +16,7 @@ export {
   joinContextTokens,
   readContextToken,
 } from "./context-token.ts";
-export { isBehind, isOutdated, type Minted } from "./deprecated.ts";
+export { isBehind, isOutdated, type Minted, type OwnedRow } from "./deprecated.ts";
 export {
   commonEra,
   type Era,
@@ -41,7 +41,7 @@ export {
   type MintedSet,
   type MintRequest,
   mint,
-  type OwnedRow,
+  type RowToMint,
   seenByRepeat,
   versionOf,
 } from "./mint.ts";

@@ -14,7 +14,7 @@ import type { Seen } from "./seen.ts";
 import type { Mode, Version, VersionSet, WriteContent } from "./version.ts";
 
 /** The row of a key at the replica that mints: its version set, and the last counter that this actor gave to it. */
-export interface OwnedRow extends LastOwnCounter {
+export interface RowToMint extends LastOwnCounter {
   readonly set: VersionSet;
 }
 
@@ -41,7 +41,7 @@ export interface MintedSet {
   readonly set: VersionSet;
   /** The client's new context: `requestContext` and the new dot. It covers no other sibling. */
   readonly context: IntervalClock;
-  /** For the client, with the context. */
+  /** The retried operations that the write has replaced. The client sends them with its next write of the key. */
   readonly follows: readonly string[];
   readonly version: Version;
 }
@@ -55,7 +55,7 @@ export interface MintedSet {
  * have minted has two dots, its *twins*. `follows` names such writes once they are replaced, so that a twin that
  * arrives late is not taken for a new value.
  */
-export function mint(mode: Mode, current: OwnedRow | undefined, request: MintRequest): MintedSet {
+export function mint(mode: Mode, current: RowToMint | undefined, request: MintRequest): MintedSet {
   const before = current?.set ?? EMPTY_VERSIONS;
   const follows = followsOf(mode, before, request);
   const version = versionOf(request, follows);

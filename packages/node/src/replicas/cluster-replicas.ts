@@ -125,7 +125,7 @@ export class ClusterReplicas implements Replicas {
    * it out, and `durable` when the commit is on disk.
    */
   mint(command: LocalMint): { staged: Promise<MintStaged>; durable: Promise<ReplicaWrite> } {
-    // In `lww` buckets and registers the stamp decides, so a node with a wrong clock must not mint for them.
+    // Where the last write wins, its stamp decides. So a node with a wrong clock must not mint such a write.
     const { mode } = command.bucket;
     const whyUntrusted =
       mode === "siblings" || !isDecidedByStamp(command) ? undefined : this.#clockCheck.whyUntrusted;
@@ -319,7 +319,7 @@ export class ClusterReplicas implements Replicas {
   }
 }
 
-/** Whether the last write wins, by its stamp: in `lww` buckets and for registers. */
+/** Whether the last write wins, by its stamp: in `lww` buckets, and for the data type that holds one value. */
 function isDecidedByStamp({ bucket: { mode }, isUpdate, value }: LocalMint): boolean {
   return mode === "lww" || (isUpdate === true && setsRegister(value));
 }

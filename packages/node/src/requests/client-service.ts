@@ -205,9 +205,10 @@ export class ClientService {
     const { target } = destination;
     const why = isWrite(request) ? whyNotForOrdinaryKey(request) : undefined;
     if (why !== undefined) {
-      // The write has a condition, which only linearizable buckets support. If a client sent it, it is invalid. If a
-      // node forwarded it, that node has a newer ring, in which the bucket is linearizable. `NOT_PRIMARY` makes it send
-      // us that ring and try again.
+      // Rare: the write has a condition, such as `ifVersion`, and only linearizable buckets support those.
+      // - From a client, it is invalid.
+      // - From another node, it shows that our ring is too old to list the bucket as linearizable. After the answer
+      //   `NOT_PRIMARY`, that node sends us its ring and tries again.
       const code = forwarded === undefined ? Error_Code.INVALID : Error_Code.NOT_PRIMARY;
       return Promise.resolve(failure(code, why));
     }

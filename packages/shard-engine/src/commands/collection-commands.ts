@@ -41,6 +41,7 @@ interface RowAtVote {
 
 /** A row without live versions. The round deletes it. */
 interface DeletableRow extends RowAtVote {
+  /** There is no shorter clock to store, because the whole row goes. `isDeletable` tests this. */
   readonly folded: undefined;
 }
 
@@ -84,8 +85,8 @@ export interface AdoptEraCommand {
   readonly swept: RoundNumber;
   /**
    * Set if this node copies the partition in a ring change: the epoch of the phase `joining`. The gainer may then take
-   * over `swept` without a sweep, because no round runs in that phase, and the gainer has no rows that its source would
-   * refuse.
+   * over `swept` without a sweep. That is safe for two reasons. No round runs in that phase. And if the gainer has
+   * missed a closed round, it first discards its old rows of the partition, so they never get the new era.
    */
   readonly gainedIn?: number | undefined;
 }

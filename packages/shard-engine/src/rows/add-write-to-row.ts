@@ -12,7 +12,7 @@ import {
   joinSeen,
   loneClockOf,
   mint,
-  type OwnedRow,
+  type RowToMint,
   type Seen,
   seenByRepeat,
   type Version,
@@ -118,7 +118,7 @@ function checkedContext(
 /** Adds the write to the row as a version with a new dot and a new stamp, unless a limit forbids it. */
 function addVersion(
   command: MintCommand,
-  current: OwnedRow | undefined,
+  current: RowToMint | undefined,
   seen: Seen,
   { minter, hybridClock, limits, keepsWriteTimes }: MintTools,
 ): RowUpdate | Refused {

@@ -8,7 +8,7 @@ import {
   highestStamp,
   mergeVersions,
   mint,
-  type OwnedRow,
+  type RowToMint,
   timeOfWrite,
   type Version,
   type VersionSet,
@@ -48,7 +48,7 @@ function believedTime(version: Version, hybridClock: HybridClock): number {
  * row's. If it took the present time, and that is past the row's stamp by now, this old write would win over
  * newer ones.
  */
-export function restampOutdone(outdone: Version, merged: OwnedRow, dot: Dot): VersionSet {
+export function restampOutdone(outdone: Version, merged: RowToMint, dot: Dot): VersionSet {
   return mint("lww", merged, {
     ...outdone,
     dot,

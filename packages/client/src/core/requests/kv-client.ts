@@ -397,7 +397,7 @@ export class KvClient {
     }
   }
 
-  /** Makes the result of a write from the answer of the node. Its context is the basis of the next write. */
+  /** Turns the node's answer into the result of a write. A later write that is given this result replaces it. */
   #written(
     bucket: string,
     key: Uint8Array,

@@ -39,7 +39,7 @@ export function nextStep(
   givenUp: ReadonlySet<NodeId> = new Set(),
 ): ChangeStep {
   const { record } = ring;
-  // An owner that was given up, but has sent a report after all, is waited for like any other.
+  // An owner that was given up is skipped, unless it has sent a report after all.
   const skipped = new Set([...givenUp].filter((id) => !reports.has(id)));
   const { phase, change } = record;
   if (change === undefined) {
@@ -96,8 +96,8 @@ function bucketBlockers(
   skipped: ReadonlySet<NodeId>,
 ): readonly ChangeBlocker[] {
   // With `--accept-loss`, the nodes that are being removed count as no owners at all.
-  const lost = record.change!.acceptLoss ? nodesToRemove(record) : [];
-  const owners = record.owners.map(({ id }) => id).filter((id) => !lost.includes(id));
+  const beingRemoved = record.change!.acceptLoss ? nodesToRemove(record) : [];
+  const owners = record.owners.map(({ id }) => id).filter((id) => !beingRemoved.includes(id));
   const remaining = owners.filter((id) => !skipped.has(id));
   const notReported = remaining.filter((id) => (reports.get(id)?.epoch ?? 0) < record.epoch);
   if (notReported.length === 0 || 2 * (remaining.length - notReported.length) > owners.length)
@@ -129,13 +129,13 @@ function withNewOwners(record: RingRecord): RingRecord {
 /** What the phase `joining` waits for: each scan duty must be met. */
 function copyBlockers(ring: RingView, reports: RingReports): readonly ChangeBlocker[] {
   const blockers = new BlockedPartitions();
-  for (const { duty, unreadable: missing, cannotBeMet } of openDuties(ring, reports)) {
+  for (const { duty, unreadable, cannotBeMet } of openDuties(ring, reports)) {
     const report = reports.get(duty.node);
     if (report === undefined) blockers.add(duty.node, "it does not answer, and is to copy", duty);
     else if (report.epoch < ring.record.epoch && report.scans === undefined) {
       blockers.add(duty.node, "it has not learned of the change, and is to copy", duty);
     } else if (!cannotBeMet) blockers.add(duty.node, "it is still to copy", duty);
-    for (const { node, reason } of missing) blockers.add(node, reason, duty);
+    for (const { node, reason } of unreadable) blockers.add(node, reason, duty);
   }
   return blockers.list();
 }
@@ -152,16 +152,17 @@ function epochBlockers(
   skipped: ReadonlySet<NodeId>,
 ): readonly ChangeBlocker[] {
   const { record } = ring;
-  const lost = record.change!.acceptLoss ? nodesToRemove(record) : [];
-  const knowsEpoch = (id: NodeId): boolean =>
-    lost.includes(id) || skipped.has(id) || (reports.get(id)?.epoch ?? 0) >= record.epoch;
+  const beingRemoved = record.change!.acceptLoss ? nodesToRemove(record) : [];
+  // A node that knows the epoch refuses older reads. One that is gone for good answers no reads at all.
+  const answersNoOldReads = (id: NodeId): boolean =>
+    beingRemoved.includes(id) || skipped.has(id) || (reports.get(id)?.epoch ?? 0) >= record.epoch;
   const blockers = new BlockedPartitions();
   for (const { n, rMin } of weakestRules(reports)) {
     const ringOfSide = side === "old" ? ring.ownersRing(n) : ring.nextRing(n)!;
     for (let partition = 0; partition < record.partitions; partition++) {
       if (ring.gainers(partition, n).length + ring.losers(partition, n).length === 0) continue;
       const primaries = ringOfSide.primaries(partition);
-      const behind = primaries.filter((id) => !knowsEpoch(id));
+      const behind = primaries.filter((id) => !answersNoOldReads(id));
       if (primaries.length - behind.length >= countToOverlapEveryQuorum(primaries.length, rMin))
         continue;
       for (const id of behind) {

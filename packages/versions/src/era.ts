@@ -33,11 +33,11 @@ export function commonEra(a: Era, b: Era): Era {
 }
 
 /**
- * Whether versions that came with the era `theirs` are too old: their sender had not answered the sweep of the last
- * round that is known to be closed. Normally `ours` names that round. `theirs` does if `commonEra` has made it from
- * versions on both sides of a closed round, which no node sends.
+ * Whether versions that came with the era `theirs` are too old: their sender read them before it had answered the sweep
+ * of the last closed round.
  */
 export function predatesClosedRound(theirs: Era, ours: Era): boolean {
+  // `theirs.collected` is only a safeguard. A correct node never sends a `swept` below its own `collected`.
   return theirs.swept < Math.max(ours.collected, theirs.collected);
 }
 

@@ -51,14 +51,15 @@ export interface MintedSet {
  * and drops the siblings that the client had seen. In `lww`, all other siblings are dropped. Call `findOperation`
  * first, to find a retry.
  *
- * `follows` and twins matter only for retries, and can be skipped on a first reading. A write that two coordinators
- * have minted has two dots, its *twins*. `follows` names such writes once they are replaced, so that a twin that
- * arrives late is not taken for a new value.
+ * The rest is for retries. If no write of the key was ever sent twice, `follows` is empty, and `withTwinsApart` and
+ * `withTwinsJoined` return the set as it is. A write that two coordinators have minted has two dots, its *twins*.
+ * `follows` names such writes once they are replaced, so that a twin that arrives late is not taken for a new value.
  */
 export function mint(mode: Mode, current: RowToMint | undefined, request: MintRequest): MintedSet {
   const before = current?.set ?? EMPTY_VERSIONS;
   const follows = followsOf(mode, before, request);
   const version = versionOf(request, follows);
+  // `set.context` is all that the row has seen. `clientContext` is only what this client has seen.
   const { set, context: clientContext } = putSibling(withTwinsApart(before), version, {
     seen: request.requestContext,
     lastOwnCounter: current && lastOwnCounterOf(current),

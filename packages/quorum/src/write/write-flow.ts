@@ -225,7 +225,10 @@ export class WriteFlow implements TimedRequest, WriteFanOutListener, OutdoneWrit
     return durable.then(onReply, (error) => onReply({ type: "lost", reason: String(error) }));
   }
 
-  /** Creates a fan-out for the current ring. `mayBeStored`: an earlier fan-out may have stored the write somewhere. */
+  /**
+   * Creates a fan-out for the current ring, and notes whether this node is a primary in that ring (`#mintsAsPrimary`).
+   * `mayBeStored`: an earlier fan-out may have stored the write somewhere.
+   */
   #newFanOut(mayBeStored = this.#fanOut.quorum.mayBeStored): WriteFanOut {
     const { row, bucket, consistency } = this.#request;
     const { replicas } = this.#ports;

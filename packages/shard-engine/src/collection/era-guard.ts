@@ -33,8 +33,8 @@ export class EraGuard {
   }
 
   /**
-   * Applies both rules to a write of a row. `theirs` is the era that came with the write. It may also tell this node of
-   * a closed round that it did not know.
+   * Applies both rules to a write of a row. `theirs` is the era that came with the write. It may name a closed round
+   * that this node has missed. Then all rows and hints of the partition are discarded, and the write goes on.
    */
   checkAndAdopt(
     transaction: OrderedTransaction,

@@ -122,12 +122,12 @@ function addVersion(
   seen: Seen,
   { minter, hybridClock, limits, keepsWriteTimes }: MintTools,
 ): RowUpdate | Refused {
-  let replaced = seen;
+  let toReplace = seen;
   const { siblings } = current?.set ?? EMPTY_VERSIONS;
   // If the row is full, the write also replaces tombstones and expired values. It is refused if that is not enough.
   if (siblingLimitRefusal(command, siblings, seen.context, limits) !== undefined) {
-    replaced = seenWithDeadSiblings(seen, siblings, hybridClock);
-    const refusal = siblingLimitRefusal(command, siblings, replaced.context, limits);
+    toReplace = seenWithDeadSiblings(seen, siblings, hybridClock);
+    const refusal = siblingLimitRefusal(command, siblings, toReplace.context, limits);
     if (refusal !== undefined) return refusal;
   }
   const stamp = mintStamp(command, current?.set, hybridClock);
@@ -135,8 +135,8 @@ function addVersion(
   const minted = mint(command.bucket.mode, current, {
     dot: minter.next(),
     stamp,
-    requestContext: replaced.context,
-    follows: replaced.follows,
+    requestContext: toReplace.context,
+    follows: toReplace.follows,
     operationId: command.operationId,
     // The version keeps this mark, because an earlier attempt may have been carried out at another node.
     repeated: command.retry,
@@ -255,8 +255,9 @@ function seenWithDeadSiblings(
   hybridClock: HybridClock,
 ): Seen {
   const dead = siblings.filter((each) => each.tombstone || hasExpired(each, hybridClock));
-  const isRetriedByClient = (): boolean => false;
-  return joinSeen(seen, coveredEntries(dead, isRetriedByClient));
+  // The client has not seen these siblings, so it knows of no retry of any of them.
+  const isKnownRetry = (): boolean => false;
+  return joinSeen(seen, coveredEntries(dead, isKnownRetry));
 }
 
 const SUPERSEDED: { readonly superseded: true } = { superseded: true };

@@ -86,7 +86,10 @@ export class RowWriter {
     return this.#minter?.actor;
   }
 
-  /** Adds a client's write to its row, after it has checked the ring and the era. `addWriteToRow` does the work. */
+  /**
+   * Adds a client's write to its row. `addWriteToRow` does the work, after the checks of the ring and the era. If the
+   * era shows that this node has missed a collection round, `EraGuard` first discards its copy of the partition.
+   */
   mint(transaction: OrderedTransaction, command: MintCommand): Staged {
     const partition = partitionIfPrimary(this.#meta, command);
     if (isRefused(partition)) return partition;
@@ -170,6 +173,7 @@ export class RowWriter {
     this.#pendingMinter = undefined;
   }
 
+  /** Stores the row, and updates its Merkle leaf. `ownDot` is the last dot that this node has minted for the key. */
   #storeRow(
     transaction: OrderedTransaction,
     { row, bucket: { n } }: MintCommand | MergeCommand,
@@ -209,6 +213,7 @@ export class RowWriter {
     return { versions: encodeVersions(restampOutdone(outdone, current, dot)), dot };
   }
 
+  /** Whether versions may keep the time at which they were written. Nodes of release 0.1.0 cannot read that field. */
   get #keepsWriteTimes(): boolean {
     const { shardRing } = this.#meta;
     return shardRing !== undefined && allowsWriteTimes(shardRing.ring.record);

@@ -165,9 +165,10 @@ export class RequestRouter {
       this.#coordinateAsFallback(again),
     );
     if (asked.answer !== undefined) return { answer: asked.answer, isInDoubt: asked.isInDoubt };
-    // Return the error of the primaries, unless it says "not written" and a fallback may have stored the write.
-    const isFailureStillTrue = !asked.isInDoubt || answer.code === Error_Code.IN_DOUBT;
-    return { answer: isFailureStillTrue ? answer : inDoubt(routed), isInDoubt: asked.isInDoubt };
+    // No fallback has answered, so the client gets the error of the primaries. But if that error says "not written",
+    // and a fallback may have stored the write, the client must hear "in doubt".
+    const keepsError = !asked.isInDoubt || answer.code === Error_Code.IN_DOUBT;
+    return { answer: keepsError ? answer : inDoubt(routed), isInDoubt: asked.isInDoubt };
   }
 
   /** Coordinates the request as a fallback, because no primary can be reached. */

@@ -270,6 +270,7 @@ export class LeftoverRemover {
       const scan = { epoch, partition, from, limit: PAGE_ROWS, want: "causality" as const };
       const page = await store.scan(scan);
       if (page.type === "refused") throw new StoreFailure(page.detail);
+      // The scan has left out the values, so `versions` is only the causality of each row.
       for (const { row, versions: causality } of page.rows) {
         const bucket = bucketOfRow(buckets, row);
         if (bucket !== undefined && isWanted(bucket.n)) rows.push({ row, causality, bucket });

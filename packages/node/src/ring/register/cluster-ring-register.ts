@@ -87,6 +87,7 @@ export class ClusterRingRegister implements RingRegister {
       if (swap.type === "failed") return { type: "failed", reason: swap.detail };
       if (swap.type === "inDoubt") return { type: "inDoubt", reason: swap.detail };
       if (swap.type === "ok") {
+        // The client of the register has begun to install and spread the record (`onChosen` in `connectRingRegister`).
         await installedRing.untilInstalled();
         return { type: "done", record };
       }

@@ -13,6 +13,7 @@ export interface ChangeBlocker {
 export class BlockedPartitions {
   readonly #partitions = new Map<NodeId, Map<string, Set<number>>>();
 
+  /** `reason` is the beginning of a phrase. `list` completes it with a number: "it is still to copy 12 partitions". */
   add(node: NodeId, reason: string, { partition }: { readonly partition: number }): void {
     const reasons = this.#partitions.get(node) ?? new Map<string, Set<number>>();
     this.#partitions.set(node, reasons);

@@ -41,7 +41,7 @@ export interface MintedSet {
   readonly set: VersionSet;
   /** The client's new context: `requestContext` and the new dot. It covers no other sibling. */
   readonly context: IntervalClock;
-  /** The retried operations that the write has replaced. The client sends them with its next write of the key. */
+  /** The retried operations that the client now knows of. It sends them with its next write of the key. */
   readonly follows: readonly string[];
   readonly version: Version;
 }
@@ -51,7 +51,7 @@ export interface MintedSet {
  * and drops the siblings that the client had seen. In `lww`, all other siblings are dropped. Call `findOperation`
  * first, to find a retry.
  *
- * The rest is for retries. If no write of the key was ever sent twice, `follows` is empty, and `withTwinsApart` and
+ * The rest is for retries. If no write of the key was ever marked as one, `follows` is empty, and `withTwinsApart` and
  * `withTwinsJoined` return the set as it is. A write that two coordinators have minted has two dots, its *twins*.
  * `follows` names such writes once they are replaced, so that a twin that arrives late is not taken for a new value.
  */

@@ -84,6 +84,9 @@ const PAUSE_MS = 5;
  * `#pass` goes through these partitions. For each, `CollectableRowFinder` finds the rows whose grace period is over,
  * and `#leadRound` has `runRound` take them through the four steps. Rows that a pass cannot collect wait for the next
  * pass.
+ *
+ * A round also *folds* the clocks of live rows: it drops the dots of actors whose processes have ended. `livingActors`
+ * are the others. They play no part in deleting tombstones.
  */
 export class CollectionLeader {
   readonly #parts: CollectionLeaderParts;
@@ -157,7 +160,7 @@ export class CollectionLeader {
       },
       isStopped: () => this.#loop.isStopped,
     });
-    // The node has stopped before the round was over.
+    // The node has stopped before the round was over. So these rows still wait for a round.
     if (outcome.type === "pending") return "queued";
     const detail = this.#status.noteRound(scope, outcome, clock.nowMs());
     onEvent({ type: "collectionRound", partition, outcome: outcome.type, detail });

@@ -42,8 +42,8 @@ export class JoinRefused extends Error {
 }
 
 /**
- * Makes this node a member of a running cluster (`--join`). A new member owns nothing until a ring change gives it
- * partitions.
+ * Makes this node a member of a running cluster (`--join`). That does not change the ring: a member that the ring does
+ * not name owns nothing until a ring change gives it partitions.
  *
  * It asks one seed after the other until one lets it in, because the nodes of a new cluster start in any order. Returns
  * undefined if the node was stopped, or if `isOver` is true after all seeds were asked without success. Throws

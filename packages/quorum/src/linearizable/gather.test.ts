@@ -9,7 +9,7 @@ function refusal(reason: "overloaded" | "storage" | "closed"): NoAnswer {
 }
 
 /** Whether `gather` finds that no replica has done anything, if two were not asked and the third answers so. */
-async function isNowhere(third: NoAnswer): Promise<boolean> {
+async function isNowhere(third: NoAnswer | { type: "accepted" }): Promise<boolean> {
   let isCalled = false;
   await gather(
     ["a", "b", "c"],
@@ -31,9 +31,20 @@ test.each([
 });
 
 test.each([
+  ["has accepted it", { type: "accepted" } as const],
   ["has not answered", { type: "lost", reason: "the session broke" } as const],
   ["has a disk that failed", refusal("storage")],
   ["has a shard that ended", refusal("closed")],
 ])("a proposal may be stored if the last replica %s", async (_, answer) => {
   expect(await isNowhere(answer)).toBe(false);
+});
+
+test("it gives up as soon as no majority is possible, and does not wait for the last replica", async () => {
+  const missed = await gather(
+    ["a", "b", "c"],
+    (node) => (node === "c" ? new Promise<never>(() => {}) : Promise.resolve(NOT_SENT)),
+    () => undefined,
+    (hopeful) => hopeful.size >= 2,
+  );
+  expect(missed).toMatchObject({ isSlow: false, detail: "a: it is down; b: it is down" });
 });

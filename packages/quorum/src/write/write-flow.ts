@@ -226,7 +226,7 @@ export class WriteFlow implements TimedRequest, WriteFanOutListener, OutdoneWrit
   }
 
   /**
-   * Creates a fan-out for the current ring, and notes whether this node is a primary in that ring (`#mintsAsPrimary`).
+   * Creates a fan-out for the current ring. Until the version is minted, it also sets `#mintsAsPrimary` for that ring.
    * `mayBeStored`: an earlier fan-out may have stored the write somewhere.
    */
   #newFanOut(mayBeStored = this.#fanOut.quorum.mayBeStored): WriteFanOut {
@@ -234,7 +234,6 @@ export class WriteFlow implements TimedRequest, WriteFanOutListener, OutdoneWrit
     const { replicas } = this.#ports;
     const placement = replicas.placement(row, bucket);
     const isPrimary = placement.writeGroups.some((group) => group.includes(replicas.self));
-    // The role follows the ring only until the version is minted.
     if (this.#minted === undefined) this.#mintsAsPrimary = isPrimary;
     const deadlineMs = this.#replicationDeadlineMs;
     return new WriteFanOut(

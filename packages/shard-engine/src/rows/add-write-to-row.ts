@@ -255,7 +255,7 @@ function seenWithDeadSiblings(
   hybridClock: HybridClock,
 ): Seen {
   const dead = siblings.filter((each) => each.tombstone || hasExpired(each, hybridClock));
-  // The client has not seen these siblings, so it knows of no retry of any of them.
+  // The retries that the client knows of are in `seen` already.
   const isKnownRetry = (): boolean => false;
   return joinSeen(seen, coveredEntries(dead, isKnownRetry));
 }

@@ -5,7 +5,15 @@ import { runInNewContext } from "node:vm";
 import { encodeUtf8, type NodeId } from "@coterie/core";
 import { stepToEpoch } from "@coterie/rebalance";
 import { partitionOfRow, rowKey } from "@coterie/shard-engine";
-import { create, Error_Code, PutRequestSchema } from "@coterie/wire";
+import {
+  create,
+  Error_Code,
+  type ExchangeRequest,
+  GetRequestSchema,
+  LinearizableStep,
+  PutRequestSchema,
+  WriteEffect,
+} from "@coterie/wire";
 import { afterEach, beforeEach, describe, expect, it } from "vitest";
 import type { Message } from "../../src/recording/messages.ts";
 import { Accounts, BUCKET, told } from "./accounts.ts";
@@ -15,6 +23,7 @@ const KEY = "alice";
 const VERSIONS_PER_EPOCH = 2 ** 32;
 /** In this time every replica has answered a message. */
 const QUIET_MS = 100;
+const FORWARDED = { receivedInEra: undefined, asFallback: false, traceparent: undefined };
 
 setFlagsFromString("--expose-gc");
 const collectGarbage: () => void = runInNewContext("gc");
@@ -30,10 +39,20 @@ let sent: string[];
 let holds: (message: Message) => boolean;
 let held: Message[];
 
+/** The phase of a round, "ballot" for a read that leaves the value out, or else the work that the call belongs to. */
+function whatIsAsked({ phase, work, carrier }: Message): string {
+  const { requests } = carrier.frame as ExchangeRequest;
+  const asksForBallot = requests.some(
+    ({ body }) =>
+      body.case === "linearizableKey" && body.value.step === LinearizableStep.READ_BALLOT,
+  );
+  return phase ?? (work === "read" && asksForBallot ? "ballot" : work);
+}
+
 function onMessage(message: Message): void {
-  const { from, to, key, kind, phase, work, isReply } = message;
+  const { from, to, key, isReply } = message;
   if (key !== KEY || isReply) return;
-  sent.push(`${from} ${phase ?? (kind === "linearizableKey" ? "read" : work)} ${to}`);
+  sent.push(`${from} ${whatIsAsked(message)} ${to}`);
   if (!holds(message)) return;
   message.carrier.hold();
   held.push(message);
@@ -86,9 +105,8 @@ function sendPut(fields: { value: Uint8Array; timeoutMs?: number; sinceEpoch?: n
 /** Has this node coordinate a put itself, as if another node had forwarded it. */
 async function coordinateAt(id: NodeId, fields: { ifVersion?: number } = {}) {
   const put = { bucket: BUCKET.name, key: encodeUtf8(KEY), value: encodeUtf8(id), ...fields };
-  const facts = { receivedInEra: undefined, asFallback: false, traceparent: undefined };
   const { clients } = nodeOf(id);
-  return told(await clients.coordinateForwarded("put", create(PutRequestSchema, put), facts));
+  return told(await clients.coordinateForwarded("put", create(PutRequestSchema, put), FORWARDED));
 }
 
 function timesSent(message: string): number {
@@ -98,7 +116,7 @@ function timesSent(message: string): number {
 describe("a write", () => {
   it("takes two round trips at first, and one as long as nobody else writes the key", async () => {
     const first = await until(sendPut({ value: encodeUtf8("x") }));
-    expect(first).toMatchObject({ receipt: { required: 2 } });
+    expect(first).toMatchObject({ effect: WriteEffect.WRITTEN, receipt: { required: 2 } });
     const [prepares, accepts] = ["prepare", "accept"].map((phase) => [
       `${a} ${phase} ${b}`,
       `${a} ${phase} ${c}`,
@@ -124,7 +142,7 @@ describe("a write", () => {
     holds = () => false;
     await nextEpoch();
     for (const { carrier } of held) carrier.release();
-    expect((await until(written)).version).toBeGreaterThan(0);
+    expect(await until(written)).toEqual({ version: epoch() * VERSIONS_PER_EPOCH + 1 });
     expect(timesSent(`${a} accept ${b}`)).toBe(2);
     expect(await accounts.get(c, KEY)).toBe("x");
   });
@@ -137,6 +155,7 @@ describe("a write", () => {
     expect(await accounts.put(a, KEY, "x", { ...again, operationId })).toEqual({
       version: epoch() * VERSIONS_PER_EPOCH + 1,
     });
+    expect(await accounts.get(a, KEY)).toBe("x");
   });
 
   it("is refused in one round with all others that have lost the same race", async () => {
@@ -147,6 +166,7 @@ describe("a write", () => {
     const answers = await until(Promise.all(rivals));
     const lost = answers.filter(({ code }) => code === Error_Code.VERSION_MISMATCH);
     expect(lost).toHaveLength(199);
+    expect(answers[0]).toEqual({ version: ifVersion + 1 });
     expect(sent.length).toBeLessThan(10);
   });
 
@@ -174,7 +194,8 @@ describe("a write", () => {
     await scenario.run(5_000);
     const { clock } = scenario.machine(a);
     const beganMs = clock.monotonicMs();
-    expect(await accounts.put(a, KEY, "x")).toEqual({ code: Error_Code.UNAVAILABLE });
+    const answer = await until(sendPut({ value: encodeUtf8("x") }));
+    expect(answer).toMatchObject({ code: Error_Code.UNAVAILABLE, required: 2 });
     expect(clock.monotonicMs() - beganMs).toBeLessThan(QUIET_MS);
     await scenario.start(b, c);
     await scenario.run(5_000);
@@ -231,7 +252,10 @@ describe("a write", () => {
     void accounts.send(a, KEY, "long", { timeoutMs: 10_000 });
     const writes = ["1", "2", "3"].map(async (text) => {
       const value = encodeUtf8(text);
-      expect(await sendPut({ value, timeoutMs: 100 })).toHaveProperty("code");
+      expect(await sendPut({ value, timeoutMs: 100 })).toMatchObject({
+        code: Error_Code.UNAVAILABLE,
+        message: expect.stringContaining("the deadline passed"),
+      });
       return new WeakRef(value);
     });
     const values = await until(Promise.all(writes));
@@ -246,7 +270,15 @@ describe("a read", () => {
   it("takes one round trip and writes nothing if the replicas agree", async () => {
     await writeFirst();
     expect(await accounts.get(b, KEY)).toBe("x");
-    expect(sent).toEqual([expect.stringMatching(`^${b} read`)]);
+    expect(sent).toEqual([expect.stringMatching(`^${b} ballot`)]);
+  });
+
+  it("that was forwarded to the coordinator takes no round either", async () => {
+    await writeFirst();
+    const get = create(GetRequestSchema, { bucket: BUCKET.name, key: encodeUtf8(KEY) });
+    const answer = await until(nodeOf(a).clients.coordinateForwarded("get", get, FORWARDED));
+    expect(answer).toMatchObject({ siblings: [{ value: encodeUtf8("x") }] });
+    expect(sent).toEqual([expect.stringMatching(`^${a} ballot`)]);
   });
 
   it("in a new epoch has the value chosen again, once, by the node that coordinates the key", async () => {
@@ -258,7 +290,7 @@ describe("a read", () => {
     await accounts.scenario.run(QUIET_MS);
     sent = [];
     expect(await accounts.get(b, KEY)).toBe("x");
-    expect(sent).toEqual([expect.stringMatching(`^${b} read`)]);
+    expect(sent).toEqual([expect.stringMatching(`^${b} ballot`)]);
   });
 
   it("finds no value that has expired, and nobody finds it later", async () => {

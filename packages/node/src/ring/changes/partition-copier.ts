@@ -193,7 +193,12 @@ export class PartitionCopier {
       await copiedPartitions.add(partition, copied);
   }
 
-  /** Copies the rows and the linearizable keys of one source. If that is `incomplete`, the node's report says why. */
+  /**
+   * Copies the rows and the linearizable keys of one source.
+   * - `whole`: everything was copied.
+   * - `partial`: everything was copied, but the source is recovering, and may itself lack writes.
+   * - `incomplete`: the copy must be tried again. The node's report says why.
+   */
   async #copyFromSource(
     source: NodeId,
     partition: number,

@@ -223,9 +223,12 @@ export class WriteFanOut {
       void this.#resendInCurrentEra(receiver, reply, sent);
     } else if (reply.type === "durable" && reply.outdone) {
       // In an `lww` bucket, the replica kept its own version, whose stamp is higher. That clock may have been wrong.
-      const reason = "it keeps a version that is stamped later";
+      const whyNotCounted = "it keeps a version that is stamped later";
       this.#listener.onOutdone(this, receiver.node, (counts) =>
-        this.#countReply(receiver, counts ? { type: "durable" } : { type: "lost", reason }),
+        this.#countReply(
+          receiver,
+          counts ? { type: "durable" } : { type: "lost", reason: whyNotCounted },
+        ),
       );
     } else {
       this.#countReply(receiver, reply);

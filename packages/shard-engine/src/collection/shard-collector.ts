@@ -171,13 +171,13 @@ export class ShardCollector {
     collectable: CollectableRow,
   ): "deleted" | "folded" | "kept" {
     const { row, causality } = collectable;
-    const { leaves, clock } = this.#parts;
+    const { leaves, clock: wallClock } = this.#parts;
     const existing = getRow(transaction, row);
     const { stored } = existing;
     if (stored === undefined || !bytesEqual(causalityOf(stored.versions), causality)) return "kept";
     const set = decodeVersions(stored.versions);
     if (isDeletable(collectable)) {
-      const nowMs = clock.nowMs();
+      const nowMs = wallClock.nowMs();
       if (set.siblings.some((version) => isLive(version, nowMs))) return "kept";
       deleteRow(transaction, this.#parts, partition, row, existing);
       return "deleted";

@@ -149,6 +149,7 @@ export class PartitionCopier {
   #openDuties(): readonly ScanDuty[] {
     const { cluster, buckets, copiedPartitions, self } = this.#parts;
     const known = [...rulesOf(buckets.list()), ...linearizableQuorumRules(cluster.ring.record)];
+    // For each N, the smallest quorums that any of these buckets allows. They decide how many sources must be read.
     const rules = weakestRules(new Map([[self, { rules: known }]]));
     return scanDuties(cluster.ring, rules).filter(({ node, partition, sources, required }) => {
       const sourcesRead = sources.filter((source) =>

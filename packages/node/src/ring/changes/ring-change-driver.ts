@@ -64,7 +64,10 @@ export class RingChangeDriver {
     this.#loop.stop();
   }
 
-  /** If it is this node's turn: brings the register up to date, and tries the next step of a running change. */
+  /**
+   * If it is this node's turn, has `#drive` try the next step of a running change. In two rare cases it must first
+   * bring the register up to date ("The ring register" in docs/ring-changes.md).
+   */
   async #pass(): Promise<void> {
     const { clock, installedRing, acceptor, ringRegister, ringRegisterClient } = this.#parts;
     const { state } = installedRing;

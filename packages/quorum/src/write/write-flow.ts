@@ -45,8 +45,9 @@ export interface WriteTools {
  * 3. The fan-out calls `onReply` for each answer. When W nodes have the write on disk, `#answerSuccess` answers the
  *    caller.
  *
- * The methods stand in this order, and a first reading can end at `#answer`. After it come hints, failures, ring
- * changes and wrong clocks. If no primary can be reached, a fallback runs the same steps with hints in place of rows.
+ * The methods stand in this order, up to `#answer`. After it come their helpers, and then what a first reading can
+ * skip: failures, ring changes and wrong clocks. If no primary can be reached, a fallback runs the same steps with
+ * hints in place of rows.
  *
  * It is a class with callbacks, and not an `async` function, because replies, the deadline and a new ring can come in
  * any order.

@@ -179,7 +179,7 @@ function clockOnlyIfOverwritten(
   return { context: onlyVersion.context, siblings: [] };
 }
 
-// The rest of this file is for retries, wrong clocks and full rows.
+// The rest of this file changes the outcome only for retries, wrong clocks and full rows.
 
 /** Handles a write whose operation is in the row already, as the version `alreadyStored`. */
 function handleRetry(

@@ -4,3 +4,4 @@ export { contentFlags, readContent, writeContent } from "@coterie/versions/inter
 export { NamedQuestions } from "./commands/shard-mailbox.ts";
 export type { AnswerTo, QuestionKind, QuestionOf } from "./commands/shard-questions.ts";
 export { type AnyMailbox, refusedWrite, type Shard, shardOf } from "./local/shard.ts";
+export { rowHashOf } from "./row-format/row-key.ts";

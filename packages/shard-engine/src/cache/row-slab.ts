@@ -1,6 +1,6 @@
-import { cutBytes, type RowKey } from "@coterie/core";
+import { cutBytes, type RowKey, type Token } from "@coterie/core";
 import type { Era } from "@coterie/versions";
-import { readUint32 } from "../row-format/uint32.ts";
+import { rowHashOf } from "../row-format/row-key.ts";
 
 /** A row in the cache. */
 export interface KeptRow {
@@ -38,16 +38,16 @@ const BYTES_MAX = 2 ** 30;
  * An entry has a *position*, which only grows. Its offset in memory is the position modulo the capacity. So an entry
  * exists as long as its position is less than one capacity behind the head, and nothing needs to delete it.
  *
- * The index stores the upper half of a token beside each position. If two rows have the same bits there, the later one
+ * The index stores the upper half of a hash beside each position. If two rows have the same bits there, the later one
  * replaces the earlier one. So keeping a row reads nothing from the slab, which is rarely in the processor's cache.
  */
 export class RowSlab {
   readonly #capacity: number;
   readonly #bytes: Uint8Array;
   readonly #words: Uint32Array;
-  /** Positions. The lower half of the token selects the place. */
+  /** Positions. The lower half of the row's hash selects the place. */
   readonly #index: Float64Array;
-  /** The upper half of the token of each place. */
+  /** The upper half of the row's hash of each place. */
   readonly #tags: Uint32Array;
   /** The position of the next entry. It starts at one capacity, so that 0 is never a position. */
   #head: number;
@@ -80,7 +80,7 @@ export class RowSlab {
 
   /** The offset of the row, which is valid until something is kept. Undefined if the row is not here. */
   find(row: RowKey): number | undefined {
-    const place = this.#placeOf(row);
+    const place = this.#placeOf(rowHashOf(row));
     if (place < 0) return undefined;
     const position = this.#index[place]!;
     const at = this.#memoryAt(position);
@@ -124,14 +124,15 @@ export class RowSlab {
   /** Keeps a row, in place of an earlier copy. A row that takes more than an eighth of the memory is not kept. */
   keep({ row, value: versions, n, era }: KeptRow): void {
     const size = sizeOf(row.length, versions?.length ?? 0);
-    const known = this.#placeOf(row);
+    const hash = rowHashOf(row);
+    const known = this.#placeOf(hash);
     if (size > this.#capacity / 8) {
       if (known >= 0) this.#index[known] = 0;
       return;
     }
-    const place = known >= 0 ? known : this.#freePlace(row);
+    const place = known >= 0 ? known : this.#freePlace(hash);
     const at = this.#memoryFor(place, known >= 0, size);
-    this.#tags[place] = readUint32(row, 0);
+    this.#tags[place] = hash.high;
     const word = at >> 2;
     this.#words[word] = row.length;
     this.#words[word + 1] = versions === undefined ? 0 : versions.length + 1;
@@ -143,7 +144,7 @@ export class RowSlab {
   }
 
   drop(row: RowKey): void {
-    const place = this.#placeOf(row);
+    const place = this.#placeOf(rowHashOf(row));
     if (place >= 0) this.#index[place] = 0;
   }
 
@@ -195,9 +196,9 @@ export class RowSlab {
   }
 
   /** The place of the row in the index, or of another row with the same tag. -1 if there is none. */
-  #placeOf(row: RowKey): number {
-    const first = this.#firstPlace(row);
-    const tag = readUint32(row, 0);
+  #placeOf(hash: Token): number {
+    const first = this.#firstPlace(hash);
+    const tag = hash.high;
     for (let place = first; place < first + WAYS; place++) {
       if (this.#tags[place] === tag && this.#isThere(this.#index[place]!)) return place;
     }
@@ -205,8 +206,8 @@ export class RowSlab {
   }
 
   /** The place for this row that was not used for the longest time. */
-  #freePlace(row: RowKey): number {
-    const first = this.#firstPlace(row);
+  #freePlace(hash: Token): number {
+    const first = this.#firstPlace(hash);
     let oldest = first;
     for (let place = first + 1; place < first + WAYS; place++) {
       if (this.#index[place]! < this.#index[oldest]!) oldest = place;
@@ -214,8 +215,8 @@ export class RowSlab {
     return oldest;
   }
 
-  #firstPlace(row: RowKey): number {
-    return (readUint32(row, 4) * WAYS) & (this.#index.length - 1);
+  #firstPlace(hash: Token): number {
+    return (hash.low * WAYS) & (this.#index.length - 1);
   }
 
   #holds(at: number, row: RowKey): boolean {

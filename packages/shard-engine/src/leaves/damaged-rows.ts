@@ -1,5 +1,5 @@
 import { type RowKey, toHex } from "@coterie/core";
-import { isRowKey, partitionOfRow } from "../row-format/row-key.ts";
+import { isPlainRow, isRowKey, partitionOfRow } from "../row-format/row-key.ts";
 
 /** The keys of at most this many damaged rows are remembered. */
 const DAMAGED_ROWS_MAX = 10_000;
@@ -31,9 +31,9 @@ export class DamagedRows {
     return [...this.#rows.values()].filter((row) => partitionOfRow(row, count) === partition);
   }
 
-  /** The rows whose keys are damaged. Nobody can ask for such a row, and another one is missing instead. */
+  /** The rows whose keys may be damaged. Nobody can ask for such a row, and another one is missing instead. */
   get withDamagedKeys(): readonly Uint8Array[] {
-    return [...this.#rows.values()].filter((row) => !isRowKey(row));
+    return [...this.#rows.values()].filter((row) => !isPlainRow(row) || !isRowKey(row));
   }
 
   /** Returns false if the row is known already. */

@@ -1,6 +1,6 @@
 import { ByteReader, ByteWriter } from "@coterie/core";
 import { type Dot, readActor, writeActor } from "@coterie/vector-clock";
-import { isRowKey, tokenOf } from "./row-key.ts";
+import { isRowKey, rowHashOf } from "./row-key.ts";
 import { CHECKSUM_BYTES, isSealed, seal } from "./seal.ts";
 
 // A row's value: checksum(8) | n(1) | counter of `ownDot` or 0, varint | [its actor(8)] | encoded version set.
@@ -22,7 +22,7 @@ export interface StoredRow {
 let scratch = new Uint8Array(4096);
 
 /**
- * Encodes the stored value of row `key`. The result is valid until the next call. The checksum also covers the token of
+ * Encodes the stored value of row `key`. The result is valid until the next call. The checksum also covers the hash of
  * the key, so that no row is taken for another.
  */
 export function encodeRow(
@@ -38,7 +38,7 @@ export function encodeRow(
   const value = scratch.subarray(0, length);
   value.set(head.finish(), CHECKSUM_BYTES);
   value.set(versions, CHECKSUM_BYTES + head.length);
-  seal(value, tokenOf(key));
+  seal(value, rowHashOf(key));
   return value;
 }
 
@@ -47,7 +47,7 @@ export function encodeRow(
  * to another key.
  */
 export function decodeRow(key: Uint8Array, value: Uint8Array): StoredRow | undefined {
-  if (!isSealed(value, tokenOf(key))) return undefined;
+  if (!isSealed(value, rowHashOf(key))) return undefined;
   const reader = new ByteReader(value);
   reader.skip(CHECKSUM_BYTES);
   const n = reader.uint8();
@@ -57,8 +57,8 @@ export function decodeRow(key: Uint8Array, value: Uint8Array): StoredRow | undef
 }
 
 /**
- * Decodes a row that was found in a range. Its key comes from the disk as well, and may be damaged. The checksum of the
- * value covers the token only, so the key is checked, too.
+ * Decodes a row that was found in a range. Its key comes from the disk as well, and may be damaged. The checksum of a
+ * plain row covers the token only, so the key is checked, too.
  */
 export function decodeFoundRow(key: Uint8Array, value: Uint8Array): StoredRow | undefined {
   return isRowKey(key) ? decodeRow(key, value) : undefined;

@@ -1,6 +1,7 @@
 import { CodecError, compareBytes, toHex } from "@coterie/core";
 import fc from "fast-check";
 import { describe, expect, test } from "vitest";
+import { decodeFoundRow, encodeRow } from "./row-codec.ts";
 import {
   parseRowKey,
   partitionOfRow,
@@ -80,4 +81,45 @@ describe("a row key", () => {
 
 test("a text is not taken for other bytes", () => {
   expect(() => rowKey("b", "alice" as never)).toThrow("Uint8Array");
+});
+
+describe("a row key with a generation or a group", () => {
+  const generation = fc.option(fc.integer({ min: 1, max: 2 ** 32 - 1 }), { nil: undefined });
+  const group = fc.uint8Array({ minLength: 1, maxLength: 300, size: "max" });
+  const runs = { numRuns: 100, seed: 1 };
+
+  test("gives back all its parts, and keeps its token in every generation", () => {
+    const keyGroup = fc.option(group, { nil: undefined });
+    fc.assert(
+      fc.property(fc.record({ bucket, key, generation, keyGroup }), (name) => {
+        const row = rowKey(name.bucket, name.key, name.generation, name.keyGroup);
+        expect(parseRowKey(row)).toEqual(name);
+        expect(tokenOf(row)).toEqual(tokenOf(rowKey(name.bucket, name.key, 0, name.keyGroup)));
+      }),
+      runs,
+    );
+  });
+
+  test("sorts within its group as its key does", () => {
+    fc.assert(
+      fc.property(generation, group, key, key, (number, keyGroup, a, b) => {
+        const rowOf = (bytes: Uint8Array) => rowKey("chat", bytes, number, keyGroup);
+        expect(Math.sign(compareBytes(rowOf(a), rowOf(b)))).toBe(Math.sign(compareBytes(a, b)));
+      }),
+      runs,
+    );
+  });
+
+  test.each([
+    rowKey("chat", Uint8Array.of(1, 2), 2),
+    rowKey("chat", Uint8Array.of(1, 2), 0, Uint8Array.of(7)),
+  ])("does not pass for another after any bit has flipped (%#)", (row) => {
+    const value = encodeRow(row, 3, undefined, Uint8Array.of(9));
+    expect(decodeFoundRow(row, value)).toBeDefined();
+    for (let bit = 0; bit < 8 * row.length; bit++) {
+      const damaged = row.slice();
+      damaged[bit >> 3]! ^= 1 << (bit & 7);
+      expect(decodeFoundRow(damaged, value)).toBeUndefined();
+    }
+  });
 });

@@ -2,29 +2,63 @@ import { assert, CodecError, cutBytes, type RowKey, type Token, xxh64 } from "@c
 import { partitionOf } from "@coterie/hash-ring";
 import { readUint32, writeUint32 } from "./uint32.ts";
 
+// The key of a row. Numbers are big-endian, and parts in brackets may be absent:
+//
+//   token(8) | [0 | generation u32] | length u8 | bucket | [groupLength u16 | group] | key
+//
+// No bucket's name is empty, so a 0 announces a generation. The high bit of the length announces a group. The token
+// hashes the bytes from the length to the end of the group, or of the key if there is no group. So a key keeps its
+// place when its bucket is dropped and created again, and the keys of a group lie together, in their own order. The
+// order of tokens is the order of partitions, so the rows of a partition are one contiguous range.
+
 const TOKEN_BYTES = 8;
+const GENERATION_BYTES = 5;
+const GROUPED = 0x80;
 const KEY_BYTES_MAX = 4096;
 const BUCKET = /^[A-Za-z0-9._-]{1,64}$/;
 
+/** What the key of a row names. */
+export interface RowName {
+  bucket: string;
+  key: Uint8Array;
+  /** Absent: 0, the first bucket of this name. */
+  generation?: number;
+  keyGroup?: Uint8Array;
+}
+
 /**
- * The key of a row: `token(8, big-endian) | bucketLength u8 | bucket | key`. The token is the XXH64 of the bytes after
- * it (`keyToken`). The order of tokens is the order of partitions, so the rows of a partition are one contiguous range.
- *
- * `bucket` must be 1 to 64 characters of `A-Z a-z 0-9 . _ -`, and `key` 1 to 4096 bytes. The caller has checked this.
+ * The key of a row. `bucket` must be 1 to 64 characters of `A-Z a-z 0-9 . _ -`. Key and group are not empty, and have
+ * at most 4096 bytes together. The caller has checked this.
  */
-export function rowKey(bucket: string, key: Uint8Array): Uint8Array {
+export function rowKey(
+  bucket: string,
+  key: Uint8Array,
+  generation = 0,
+  keyGroup?: Uint8Array,
+): Uint8Array {
   if (bucket !== lastNamed) {
     assert(BUCKET.test(bucket), `"${bucket}" cannot name a bucket`);
     lastNamed = bucket;
   }
   assert(typeof key !== "string", "a key is a Uint8Array: encode text first");
-  assert(key.length >= 1 && key.length <= KEY_BYTES_MAX, "a key has 1 to 4096 bytes");
-  const row = cutBytes(TOKEN_BYTES + 1 + bucket.length + key.length);
-  row[TOKEN_BYTES] = bucket.length;
-  for (let i = 0; i < bucket.length; i++) row[TOKEN_BYTES + 1 + i] = bucket.charCodeAt(i);
-  row.set(key, TOKEN_BYTES + 1 + bucket.length);
-  // The same as `keyToken`, without encoding bucket and key a second time.
-  const token = xxh64(row.subarray(TOKEN_BYTES));
+  assert(isKeySize(key.length, keyGroup?.length), "a key has 1 to 4096 bytes");
+  const lengthAt = generation === 0 ? TOKEN_BYTES : TOKEN_BYTES + GENERATION_BYTES;
+  const nameEnd = lengthAt + 1 + bucket.length;
+  const keyAt = keyGroup === undefined ? nameEnd : nameEnd + 2 + keyGroup.length;
+  const row = cutBytes(keyAt + key.length);
+  if (generation !== 0) {
+    row[TOKEN_BYTES] = 0;
+    writeUint32(row, TOKEN_BYTES + 1, generation);
+  }
+  row[lengthAt] = keyGroup === undefined ? bucket.length : GROUPED | bucket.length;
+  for (let i = 0; i < bucket.length; i++) row[lengthAt + 1 + i] = bucket.charCodeAt(i);
+  if (keyGroup !== undefined) {
+    row[nameEnd] = keyGroup.length >> 8;
+    row[nameEnd + 1] = keyGroup.length;
+    row.set(keyGroup, nameEnd + 2);
+  }
+  row.set(key, keyAt);
+  const token = computeToken(row);
   writeUint32(row, 0, token.high);
   writeUint32(row, 4, token.low);
   return row;
@@ -33,15 +67,52 @@ export function rowKey(bucket: string, key: Uint8Array): Uint8Array {
 // Consecutive requests mostly use the same bucket.
 let lastNamed = "";
 
-/** The token that a row key begins with. */
+function isKeySize(keyBytes: number, groupBytes: number | undefined): boolean {
+  return keyBytes >= 1 && groupBytes !== 0 && keyBytes + (groupBytes ?? 0) <= KEY_BYTES_MAX;
+}
+
+function lengthOffset(row: RowKey): number {
+  return row[TOKEN_BYTES] === 0 ? TOKEN_BYTES + GENERATION_BYTES : TOKEN_BYTES;
+}
+
+/** Where the client's key begins. In a damaged row key, that may be beyond the end. */
+function keyOffset(row: RowKey, lengthAt: number): number {
+  const length = row[lengthAt] ?? 0;
+  const nameEnd = lengthAt + 1 + (length & ~GROUPED);
+  if (length < GROUPED) return nameEnd;
+  return nameEnd + 2 + (((row[nameEnd] ?? 0) << 8) | (row[nameEnd + 1] ?? 0));
+}
+
+/** The same as `keyToken`, without encoding bucket and key a second time. */
+function computeToken(row: RowKey): Token {
+  const lengthAt = lengthOffset(row);
+  const end = (row[lengthAt] ?? 0) < GROUPED ? row.length : keyOffset(row, lengthAt);
+  return xxh64(row.subarray(lengthAt, end));
+}
+
+/** The token that a row key begins with. It says where the row is, and many rows may have the same. */
 export function tokenOf(row: RowKey): Token {
   return { high: readUint32(row, 0), low: readUint32(row, 4) };
 }
 
-/** Whether the token is the hash of the rest. A key in which a bit has flipped on the disk fails this check. */
+/** Whether the row has neither a generation nor a group, so that its token hashes its whole key. */
+export function isPlainRow(row: RowKey): boolean {
+  const length = row[TOKEN_BYTES]!;
+  return length !== 0 && length < GROUPED;
+}
+
+/** The hash of everything after the token. It says which row this is. */
+export function rowHashOf(row: RowKey): Token {
+  return isPlainRow(row) ? tokenOf(row) : xxh64(row.subarray(TOKEN_BYTES));
+}
+
+/**
+ * Whether the token fits the rest. A plain key in which a bit has flipped on the disk fails this check. In a generation
+ * or in the key within a group, only the checksum of the row shows that.
+ */
 export function isRowKey(row: Uint8Array): boolean {
   if (row.length <= TOKEN_BYTES) return false;
-  const token = xxh64(row.subarray(TOKEN_BYTES));
+  const token = computeToken(row);
   return token.high === readUint32(row, 0) && token.low === readUint32(row, 4);
 }
 
@@ -50,36 +121,39 @@ export function isRowKey(row: Uint8Array): boolean {
  * that of its hash. One of the two is right, and nobody can tell which.
  */
 export function partitionsOfDamagedKey(row: RowKey, partitions: number): number[] {
-  const hash = xxh64(row.subarray(TOKEN_BYTES));
+  const hash = computeToken(row);
   return [...new Set([partitionOfRow(row, partitions), partitionOf(hash, partitions)])];
 }
 
-/** The inverse of `rowKey`, for row keys from other nodes. Throws `CodecError` unless every byte is right. */
-export function parseRowKey(row: RowKey): { bucket: string; key: Uint8Array } {
-  const bucketLength = row[TOKEN_BYTES] ?? 0;
-  const keyAt = TOKEN_BYTES + 1 + bucketLength;
-  const keyLength = row.length - keyAt;
-  if (keyLength < 1 || keyLength > KEY_BYTES_MAX) {
+/** The inverse of `rowKey`, for row keys from other nodes. Throws `CodecError` if the key is malformed. */
+export function parseRowKey(row: RowKey): RowName {
+  const lengthAt = lengthOffset(row);
+  const bucketLength = (row[lengthAt] ?? 0) & ~GROUPED;
+  const nameEnd = lengthAt + 1 + bucketLength;
+  const keyAt = keyOffset(row, lengthAt);
+  const keyGroup = keyAt === nameEnd ? undefined : row.subarray(nameEnd + 2, keyAt);
+  if (!isKeySize(row.length - keyAt, keyGroup?.length)) {
     throw new CodecError(`a row key of ${row.length} bytes, ${bucketLength} of them its bucket`);
   }
-  const bucket = bucketOf(row, bucketLength);
+  const bucket = bucketAt(row, lengthAt + 1, bucketLength);
   if (!isRowKey(row)) {
     throw new CodecError("a row key whose token is not the hash of its bucket and key");
   }
-  return { bucket, key: row.subarray(keyAt) };
+  const name: RowName = { bucket, key: row.subarray(keyAt) };
+  if (lengthAt !== TOKEN_BYTES) name.generation = readUint32(row, TOKEN_BYTES + 1);
+  if (name.generation === 0) throw new CodecError("a row key that names generation 0");
+  if (keyGroup !== undefined) name.keyGroup = keyGroup;
+  return name;
 }
 
 // Consecutive rows are mostly of the same bucket, so its name is decoded and checked once.
 let lastBucket = "";
 
-function bucketOf(row: RowKey, length: number): string {
+function bucketAt(row: RowKey, at: number, length: number): string {
   let same = length === lastBucket.length;
-  for (let i = 0; same && i < length; i++) {
-    same = row[TOKEN_BYTES + 1 + i] === lastBucket.charCodeAt(i);
-  }
+  for (let i = 0; same && i < length; i++) same = row[at + i] === lastBucket.charCodeAt(i);
   if (same && length > 0) return lastBucket;
-  const codes = Array.from(row.subarray(TOKEN_BYTES + 1, TOKEN_BYTES + 1 + length));
-  const bucket = String.fromCharCode(...codes);
+  const bucket = String.fromCharCode(...row.subarray(at, at + length));
   if (!BUCKET.test(bucket)) throw new CodecError("a row key with a malformed bucket name");
   lastBucket = bucket;
   return bucket;

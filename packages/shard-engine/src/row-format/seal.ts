@@ -1,7 +1,7 @@
 import { type Token, xxh64 } from "@coterie/core";
 import { readUint32, writeUint32 } from "./uint32.ts";
 
-// A stored value begins with a checksum of its other bytes and of the token of its key. So a damaged value is found,
+// A stored value begins with a checksum of its other bytes and of the hash of its key. So a damaged value is found,
 // and no row is taken for another.
 
 export const CHECKSUM_BYTES = 8;
@@ -9,7 +9,7 @@ export const CHECKSUM_BYTES = 8;
 /** The token of values that belong to no key of a client. */
 export const NO_TOKEN: Token = { high: 0, low: 0 };
 
-/** Writes the checksum of the rest into the first bytes. `token` is that of the key, or `NO_TOKEN`. */
+/** Writes the checksum of the rest into the first bytes. `token` is the `rowHashOf` the key, or `NO_TOKEN`. */
 export function seal(value: Uint8Array, token: Token): void {
   const { high, low } = xxh64(value.subarray(CHECKSUM_BYTES));
   writeUint32(value, 0, (high ^ token.high) >>> 0);

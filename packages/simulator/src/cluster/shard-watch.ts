@@ -8,10 +8,9 @@ import {
   type ShardMailbox,
   type ShardWrite,
   type Staged,
-  tokenOf,
   type WriteCommand,
 } from "@coterie/shard-engine";
-import { type AnyMailbox, shardOf } from "@coterie/shard-engine/internal";
+import { type AnyMailbox, rowHashOf, shardOf } from "@coterie/shard-engine/internal";
 import { operationsOf } from "@coterie/versions";
 import type { EventLog } from "../world/event-log.ts";
 import type { HintWatch } from "./hint-watch.ts";
@@ -288,7 +287,7 @@ export class ShardWatch {
    * hash.
    */
   #nameOf(row: RowKey): string {
-    const { high, low } = tokenOf(row);
+    const { high, low } = rowHashOf(row);
     const hash = high * 0x20_0000 + (low >>> 11);
     let key = this.#keys.get(hash);
     if (key === undefined) {

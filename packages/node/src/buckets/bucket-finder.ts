@@ -1,7 +1,7 @@
 import type { Clock, NodeId, Timers } from "@coterie/core";
 import type { Bucket } from "@coterie/quorum";
 import { Error_Code, type Bucket as WireBucket } from "@coterie/wire";
-import { featureLevelOf } from "../cluster/feature-levels.ts";
+import { whyNotFinalized } from "../cluster/feature-levels.ts";
 import type { InstalledRing } from "../ring/installed/installed-ring.ts";
 import type { RingRegisterClient } from "../ring/register/ring-register-client.ts";
 import { type Failure, failure } from "../wire/failure.ts";
@@ -232,10 +232,8 @@ export class BucketFinder {
 
   /** Why the bucket must wait until an upgrade of the cluster is finalized. Undefined if it need not. */
   #whyTooEarly({ name, mode }: Definition): string | undefined {
-    const { ring } = this.#installedRing;
-    const level = ring === undefined ? 1 : featureLevelOf(ring.record);
-    if (mode !== "types" || level >= TYPES_LEVEL) return undefined;
-    return `bucket "${name}" needs feature level ${TYPES_LEVEL}, and the cluster has level ${level}: run "coterie upgrade finalize" when all nodes have this release`;
+    if (mode !== "types") return undefined;
+    return whyNotFinalized(this.#installedRing.ring?.record, `bucket "${name}"`, TYPES_LEVEL);
   }
 
   /**

@@ -2,7 +2,7 @@ import { FEATURE_LEVEL, type RingRecord } from "@coterie/hash-ring";
 import type { NodeHello } from "@coterie/wire";
 
 /** The release that brought each feature level, from level 1 on. */
-const RELEASES = ["0.1.0", "0.2.0"] as const;
+const RELEASES = ["0.1.0", "0.2.0", "0.3.0"] as const;
 
 /** The first release that knows the level. */
 export function releaseOf(level: number): string {
@@ -12,6 +12,17 @@ export function releaseOf(level: number): string {
 /** The level that is in force under this ring. */
 export function featureLevelOf({ featureLevel = 1 }: Pick<RingRecord, "featureLevel">): number {
   return featureLevel;
+}
+
+/** Why `what` must wait until an upgrade of the cluster is finalized. Undefined if it need not. */
+export function whyNotFinalized(
+  record: Pick<RingRecord, "featureLevel"> | undefined,
+  what: string,
+  needed = 3,
+): string | undefined {
+  const level = featureLevelOf(record ?? {});
+  if (level >= needed) return undefined;
+  return `${what} needs feature level ${needed}, and the cluster has level ${level}: run "coterie upgrade finalize" when all nodes have this release`;
 }
 
 /** The highest level that a node knows, by what it says. Release 0.1.0 says nothing. */

@@ -7,7 +7,7 @@ import {
   isNodeId,
   type NodeId,
 } from "@coterie/core";
-import { decodeRingRecord, RingView } from "@coterie/hash-ring";
+import { decodeRingRecord, FEATURE_LEVEL, RingView } from "@coterie/hash-ring";
 import type { ActorId } from "@coterie/vector-clock";
 import { type Refused, refused } from "../commands/refusal.ts";
 import type {
@@ -35,8 +35,9 @@ import { RecoveryMarks } from "./recovery-marks.ts";
  * number of their own.)
  */
 const FORMAT = 2;
-/** The format from feature level 2 on. The ring record has its level then. */
-const FORMAT_WITH_LEVEL = 3;
+/** Each feature level has brought one format. */
+const formatOf = (level: number): number => FORMAT + level - 1;
+const FORMAT_MAX = formatOf(FEATURE_LEVEL);
 
 /** The ring that is in force, and who this node is in it. */
 export interface ShardRing {
@@ -181,7 +182,7 @@ export class ShardMeta {
     const record = bytes.slice();
     const installed = ringOf(self, record);
     if (featureLevelOf(installed) > featureLevelOf(this.#shardRing)) {
-      writeLayout(transaction, FORMAT_WITH_LEVEL, this.shard, this.shards);
+      writeLayout(transaction, formatOf(featureLevelOf(installed)), this.shard, this.shards);
     }
     const value = new ByteWriter(record.length + 80);
     value.block(encodeUtf8(self)).raw(record);
@@ -241,10 +242,10 @@ function checkLayout(transaction: OrderedTransaction, shard: number, shards: num
   }
   const reader = new ByteReader(layout);
   const format = reader.varint();
-  if (format < FORMAT || format > FORMAT_WITH_LEVEL) {
+  if (format < FORMAT || format > FORMAT_MAX) {
     throw new StorageError(
       "foreign",
-      `the store has format ${format}, and this version reads formats ${FORMAT} to ${FORMAT_WITH_LEVEL}: start the release that ran here last`,
+      `the store has format ${format}, and this version reads formats ${FORMAT} to ${FORMAT_MAX}: start the release that ran here last`,
     );
   }
   const wasShard = reader.varint();

@@ -1,3 +1,4 @@
+import { FEATURE_LEVEL } from "@coterie/hash-ring";
 import { isFailure, type StorageNode } from "@coterie/node";
 import { Error_Code } from "@coterie/wire";
 import type { SimulatedCluster } from "../cluster/simulated-cluster.ts";
@@ -7,7 +8,7 @@ import type { UpgradeFault, UpgradeFaultKind } from "./upgrade-fault.ts";
 
 /** The feature levels that nodes of the two releases know. */
 export const OLD = 1;
-const NEW = 2;
+const NEW = FEATURE_LEVEL;
 /** How long the last orders may take. Nodes that crashed never answer theirs. */
 const PATIENCE_MS = 12_000;
 

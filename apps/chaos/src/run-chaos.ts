@@ -8,7 +8,7 @@ import {
   type LoggedEvent,
   type Violation,
 } from "@coterie/simulator";
-import { LinearizableLoad, RecordedClient } from "@coterie/simulator/internal";
+import { CounterLoad, LinearizableLoad, RecordedClient } from "@coterie/simulator/internal";
 import { checkFaults, checkProgress } from "./check-progress.ts";
 import { CHAOS_BUCKET, ClientLoad } from "./clients/client-load.ts";
 import { LagWatch } from "./clients/lag-watch.ts";
@@ -124,6 +124,13 @@ export async function runChaos(options: ChaosOptions): Promise<ChaosReport> {
         })
       : undefined;
     void linearizableLoad?.work();
+    const counterLoad = new CounterLoad({
+      stores,
+      log,
+      random: new SeededRandom(seed + 2),
+      timers: systemTimers,
+      timeoutMs: 5_000,
+    });
     let lostMs = performance.now() - LOSS_GAP_MS / 2;
     const injector = new FaultInjector({
       cluster,
@@ -158,7 +165,7 @@ export async function runChaos(options: ChaosOptions): Promise<ChaosReport> {
     const missing = needsAll ? injector.missing : [];
     for (const kind of needsAll ? [] : injector.missing)
       skipped.set(kind, `${kind}: the run was too short`);
-    await Promise.all([load.stop(), linearizableLoad?.stop()]);
+    await Promise.all([load.stop(), counterLoad.stop(), linearizableLoad?.stop()]);
     const settled = await settle(cluster, operator, history, SETTLE_MS);
     await linearizableLoad?.readAll();
     const violations = judge({
@@ -190,10 +197,12 @@ export async function runChaos(options: ChaosOptions): Promise<ChaosReport> {
       violations: [
         ...violations,
         ...(linearizableLoad?.history.judge() ?? []),
+        ...(await counterLoad.judge()),
         ...checkFaults(missing),
         ...checkProgress(achieved, faultsMs / 60_000),
       ],
       ...achieved,
+      calls: { ...achieved.calls, ...counterLoad.tally },
       faults: injector.counts,
       skipped: [...skipped.values()],
       keys: history.keys.length,

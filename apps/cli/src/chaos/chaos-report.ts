@@ -19,11 +19,14 @@ export function printChaos(terminal: Terminal, report: ChaosReport): void {
     `${bold(`seed ${seed}`)}: ${durationToText(seconds * 1_000)}, ${countToText(keys)} keys, ${verdict}`,
   );
   const outcomes = ["ok", "failed", "inDoubt", "invalid"];
-  const rows = ["put", "delete", "get"].map((kind) => [
+  const rows = ["put", "delete", "get", "increment"].map((kind) => [
     kind,
     ...outcomes.map((outcome) => countToText(calls[`${kind} ${outcome}`] ?? 0)),
   ]);
   print(terminal, table(terminal, ["calls", "ok", "failed", "in doubt", "invalid"], rows));
+  const increments = outcomes.reduce((sum, each) => sum + (calls[`increment ${each}`] ?? 0), 0);
+  const percent = (100 * (calls["increment inDoubt"] ?? 0)) / Math.max(1, increments);
+  print(terminal, `${percent.toFixed(1)} % of the increments ended in doubt`);
   print(terminal, overlapText(overlapping));
   if (report.linearizable !== undefined) printLinearizable(terminal, report.linearizable);
   const done = CHAOS_FAULTS.filter((kind) => (faults[kind] ?? 0) > 0);

@@ -3,6 +3,7 @@ import {
   counter,
   flag,
   map,
+  record,
   register,
   type SetBucket,
   type Store,
@@ -226,5 +227,50 @@ describe("refused is", () => {
   test("a function that waits, or changes nothing", async () => {
     expect(await refusal(() => carts.update("x", async () => {}))).toContain("must not be async");
     expect(await refusal(() => carts.update("x", () => {}))).toContain("has made no change");
+  });
+});
+
+describe("a record", () => {
+  const polls = () => store.bucket("polls", { type: record(counter()) });
+
+  test("creates a field at its first change, and starts a removed one afresh", async () => {
+    const vote = (name: string) => polls().update("lunch", (votes) => votes.at(name).increment());
+    await Promise.all(["pizza", "soup", "pizza"].map(vote));
+    expect((await polls().get("lunch")).value).toEqual({ pizza: 2, soup: 1 });
+    await polls().update("lunch", (votes) => votes.remove("pizza"));
+    expect((await polls().get("lunch")).value).toEqual({ soup: 1 });
+    await vote("pizza");
+    expect((await polls().get("lunch")).value).toEqual({ pizza: 1, soup: 1 });
+  });
+
+  test("treats the names of JavaScript's own properties as text", async () => {
+    await polls().update("odd", (votes) => votes.at("__proto__").increment(2));
+    const { value } = await polls().get("odd");
+    expect(Object.entries(value)).toEqual([["__proto__", 2]]);
+    expect(value.constructor).toBeUndefined();
+  });
+
+  test("removes a field that is a map as a whole", async () => {
+    const type = map({ members: record(map({ roles: set<string>(), active: flag() })) });
+    const teams = store.bucket("teams", { type });
+    await teams.update("core", ({ members }) => {
+      members.at("a").roles.add("admin");
+      members.at("a").active.enable();
+      members.at("b").active.enable();
+    });
+    await teams.update("core", ({ members }) => members.remove("a"));
+    expect((await teams.get("core")).value).toEqual({
+      members: { b: { roles: [], active: true } },
+    });
+  });
+
+  test.each([
+    ["", "an empty name"],
+    ["\ud800", "lone surrogate"],
+    [7, "must be a string"],
+  ])("refuses the name %j", async (name, cause) => {
+    const call = () => polls().update("bad", (votes) => votes.at(name as string).increment());
+    expect(await refusal(call)).toMatch(new RegExp(`^INVALID: .*${cause}`));
+    expect((await polls().get("bad")).kind).toBe("absent");
   });
 });

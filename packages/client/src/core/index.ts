@@ -45,6 +45,7 @@ export type {
   FlagChanges,
   MapChanges,
   MapValue,
+  RecordChanges,
   RegisterChanges,
   SetChanges,
   TypedCalls,
@@ -60,7 +61,7 @@ export type {
   TypedEntry,
   TypedRead,
 } from "./data-types/typed-bucket.ts";
-export { counter, flag, map, register, set } from "./data-types/types.ts";
+export { counter, flag, map, record, register, set } from "./data-types/types.ts";
 export type { Election, ElectionOptions, Leadership } from "./locks/election.ts";
 export type { Lock, LockHolder, LockOptions } from "./locks/lock.ts";
 export { mapConcurrently } from "./map-concurrently.ts";

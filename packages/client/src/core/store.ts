@@ -390,7 +390,7 @@ export class Store implements AsyncDisposable {
     if (typeof type?.open !== "function") {
       throw new CoterieError(
         "INVALID",
-        "type must be the result of counter(), set(), register(), flag() or map({ … }): write { type: set() }, with the parentheses",
+        "type must be the result of counter(), set(), register(), flag(), map({ … }) or record(…): write { type: set() }, with the parentheses",
       );
     }
     const gate = this.#gate("typed");

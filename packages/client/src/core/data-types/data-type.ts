@@ -16,8 +16,8 @@ export interface TypedCalls {
 }
 
 /**
- * What a key is: made by `counter`, `set`, `register`, `flag` or `map`. `Changes` is what `update` hands to its
- * callback.
+ * What a key is: made by `counter`, `set`, `register`, `flag`, `map` or `record`. `Changes` is what `update` hands to
+ * its callback.
  */
 export interface DataType<Value, Changes, Bucket = unknown> {
   /** Makes the value of the JSON that nodes return. Undefined if there is none. */
@@ -57,6 +57,16 @@ export interface FlagChanges {
   /** Enabling wins: if somebody disables the flag at the same time, it stays enabled. */
   enable(): void;
   disable(): void;
+}
+
+/** Records changes of a map with any names. */
+export interface RecordChanges<Changes> {
+  /** The field of this name. Its first change creates it. */
+  at(name: string): Changes;
+  /** Removes fields. What somebody changes in them at the same time stays. */
+  remove(...names: readonly string[]): void;
+  /** Removes all fields. */
+  clear(): void;
 }
 
 /** The types of the fields of a map. */

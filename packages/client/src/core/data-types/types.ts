@@ -9,11 +9,19 @@ import {
   jsonOf,
   type MapChanges,
   type MapValue,
+  type RecordChanges,
   type RegisterChanges,
   type SetChanges,
   unreadable,
 } from "./data-type.ts";
-import { CounterBucket, FlagBucket, MapBucket, RegisterBucket, SetBucket } from "./typed-bucket.ts";
+import {
+  CounterBucket,
+  FlagBucket,
+  MapBucket,
+  RegisterBucket,
+  SetBucket,
+  TypedBucket,
+} from "./typed-bucket.ts";
 
 /** Nodes take no path with more names. */
 const MAP_DEPTH_MAX = 32;
@@ -121,35 +129,19 @@ export function map<F extends Fields>(
 ): DataType<MapValue<F>, MapChanges<F>, MapBucket<F>> {
   const named = Object.entries(fields);
   for (const [name, type] of named) {
-    if (typeof type?.read !== "function") {
-      throw new CoterieError(
-        "INVALID",
-        `the field ${JSON.stringify(name)} needs a data type, such as set() or counter(), with the parentheses`,
-      );
-    }
-    if (isWellFormed(name)) continue;
-    throw new CoterieError(
-      "INVALID",
-      `the name of the field ${JSON.stringify(name)} has half of a character (a lone surrogate): it would be stored as another name`,
-    );
+    checkType(type, `the field ${JSON.stringify(name)}`);
+    checkName(name);
   }
   const each = <R>(
     path: readonly string[],
     make: (type: F[string], name: string) => R,
   ): Record<string, R> => {
-    if (path.length === MAP_DEPTH_MAX) {
-      throw new CoterieError(
-        "INVALID",
-        `maps are nested more than ${MAP_DEPTH_MAX} levels deep: flatten them`,
-      );
-    }
+    checkDepth(path);
     return Object.fromEntries(named.map(([name, type]) => [name, make(type as F[string], name)]));
   };
   const type: DataType<MapValue<F>, MapChanges<F>, MapBucket<F>> = {
     read: (json = {}, path) => {
-      if (typeof json !== "object" || json === null || Array.isArray(json))
-        throw unreadable(path, "map");
-      const known = new Map(Object.entries(json));
+      const known = new Map(fieldsOf(json, path));
       return each(path, (field, name) =>
         field.read(known.get(name), [...path, name]),
       ) as MapValue<F>;
@@ -159,4 +151,82 @@ export function map<F extends Fields>(
     open: (calls) => new MapBucket<F>(calls, type),
   };
   return type;
+}
+
+/**
+ * A map with any names, whose fields all have one type. Its value has no prototype, so a name such as "constructor" is
+ * absent until somebody writes it.
+ *
+ * @example
+ * const polls = store.bucket("polls", { type: record(counter()) });
+ * await polls.update("lunch", (votes) => votes.at("pizza").increment());
+ */
+export function record<Value, Changes>(
+  field: DataType<Value, Changes>,
+): DataType<
+  Readonly<Record<string, Value>>,
+  RecordChanges<Changes>,
+  TypedBucket<Readonly<Record<string, Value>>, RecordChanges<Changes>>
+> {
+  checkType(field, "a record");
+  const type: ReturnType<typeof record<Value, Changes>> = {
+    read: (json = {}, path) => {
+      const value: Record<string, Value> = Object.create(null);
+      for (const [name, each] of fieldsOf(json, path))
+        value[name] = field.read(each, [...path, name]);
+      return value;
+    },
+    changes: (path, note) => {
+      checkDepth(path);
+      const pathTo = (name: string): string[] => {
+        checkName(name);
+        return [...path, name];
+      };
+      return {
+        at: (name) => field.changes(pathTo(name), note),
+        remove: (...names) => {
+          for (const name of names) note(pathTo(name), { case: "clear", value: true });
+        },
+        clear: () => note(path, { case: "clear", value: true }),
+      };
+    },
+    open: (calls) => new TypedBucket(calls, type),
+  };
+  return type;
+}
+
+function fieldsOf(json: unknown, path: readonly string[]): [string, unknown][] {
+  if (typeof json !== "object" || json === null || Array.isArray(json))
+    throw unreadable(path, "map");
+  return Object.entries(json);
+}
+
+function checkType(type: DataType<unknown, unknown> | undefined, user: string): void {
+  if (typeof type?.read === "function") return;
+  throw new CoterieError(
+    "INVALID",
+    `${user} needs a data type, such as set() or counter(), with the parentheses`,
+  );
+}
+
+function checkName(name: unknown): void {
+  if (typeof name !== "string") {
+    throw new CoterieError(
+      "INVALID",
+      `the name of a field must be a string, not of type ${typeof name}`,
+    );
+  }
+  if (isWellFormed(name)) return;
+  throw new CoterieError(
+    "INVALID",
+    `the name of the field ${JSON.stringify(name)} has half of a character (a lone surrogate): it would be stored as another name`,
+  );
+}
+
+function checkDepth(path: readonly string[]): void {
+  if (path.length < MAP_DEPTH_MAX) return;
+  throw new CoterieError(
+    "INVALID",
+    `maps are nested more than ${MAP_DEPTH_MAX} levels deep: flatten them`,
+  );
 }

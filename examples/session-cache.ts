@@ -1,33 +1,31 @@
-// Web sessions: the last write wins, reads ask one replica, and each session ends by itself.
+// Web sessions: each request extends its session, an idle one ends by itself, and a logout holds.
+import { setTimeout as sleep } from "node:timers/promises";
 import { connect } from "@coterie/client";
 
-interface Session {
-  readonly user: string;
-  readonly seenAtMs: number;
-}
-
-const TTL_MS = 1_500;
+const IDLE_MS = 3_000;
 
 await using store = await connect();
-const sessions = store.bucket<Session>("sessions", { merge: "lww" });
+const sessions = store.bucket<{ user: string }>("sessions", { merge: "lww" });
 
-async function touch(id: string, user: string): Promise<void> {
-  await sessions.put(id, { user, seenAtMs: Date.now() }, { ttlMs: TTL_MS, level: "one" });
+async function signIn(user: string): Promise<string> {
+  const id = crypto.randomUUID();
+  await sessions.put(id, { user }, { ttlMs: IDLE_MS });
+  return id;
 }
 
-/** One replica is enough: the worst is a session that seems a moment older than it is. */
-async function find(id: string): Promise<Session | undefined> {
-  const read = await sessions.get(id, { level: "one" });
-  return read.kind === "value" ? read.value : undefined;
+/** What each request does. A put in place of the touch could bring the session back after a logout. */
+async function userOf(id: string): Promise<string> {
+  const [read] = await Promise.all([sessions.get(id), sessions.touch(id, { ttlMs: IDLE_MS })]);
+  return read.kind === "value" ? read.value.user : "nobody";
 }
 
-const id = `session-${Date.now()}`;
-await touch(id, "ada");
-await touch(id, "ada");
-// One answer may come from the replica that has not heard yet; a quorum has.
-console.log("signed in as", (await sessions.get(id)).kind === "value" ? "ada" : "nobody");
-await new Promise((resolve) => setTimeout(resolve, TTL_MS + 500));
-console.log(
-  "later",
-  (await find(id)) === undefined ? "the session has ended" : "it is still there",
-);
+const idle = await signIn("bob");
+const busy = await signIn("ada");
+for (const endMs = Date.now() + IDLE_MS + 500; Date.now() < endMs; await sleep(200))
+  await userOf(busy);
+console.log("the busy session:", await userOf(busy));
+console.log("the idle session:", await userOf(idle));
+
+// Other tabs send requests while one logs out.
+await Promise.all([userOf(busy), sessions.delete(busy), userOf(busy), userOf(busy)]);
+console.log("after the logout:", await userOf(busy));

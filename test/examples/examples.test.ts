@@ -65,8 +65,10 @@ test("the shopping cart keeps what devices add at once, and what one takes out s
   expect(told).toContain("and then bread\n");
 });
 
-test("a session is found, and ends by itself", async () => {
-  expect(await example("session-cache.ts")).toBe("signed in as ada\nlater the session has ended\n");
+test("a session lives while it is used, ends when it is idle, and stays ended after a logout", async () => {
+  expect(await example("session-cache.ts")).toBe(
+    "the busy session: ada\nthe idle session: nobody\nafter the logout: nobody\n",
+  );
 });
 
 test("the counter done right counts every view, the one done wrong does not", async () => {

@@ -63,6 +63,7 @@ export const commands: readonly CommandEntry[] = [
     summary: "add to a counter",
     load: () => import("./commands/incr.ts"),
   },
+  { name: "touch", summary: "let a value expire later", load: () => import("./commands/touch.ts") },
   { name: "delete", summary: "delete a key", load: () => import("./commands/delete.ts") },
   {
     name: "keys",

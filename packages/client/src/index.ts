@@ -90,6 +90,7 @@ export {
   type Store,
   type StoreOptions,
   set,
+  type TouchOptions,
   type Tracer,
   type TracerSpan,
   type TypedBucket,

@@ -1,5 +1,6 @@
 import type { HlcStamp } from "@coterie/hybrid-clock";
 import { type Minted, NOT_PRIMARY, WRONG_ERA } from "@coterie/shard-engine";
+import type { Era } from "@coterie/versions";
 import type { Receipt } from "./receipt.ts";
 import type { ReplicaRefusalReason } from "./replica-failure.ts";
 
@@ -117,6 +118,8 @@ export type GetOutcome =
       readonly type: "ok";
       /** The merged version set of the replicas, encoded. It includes tombstones and expired versions. */
       readonly versions: Uint8Array;
+      /** The era in which they were read. Whoever writes them anywhere must name it. Undefined: the first. */
+      readonly era?: Era | undefined;
       readonly receipt: Receipt;
     }
   | Failed

@@ -5,3 +5,4 @@ export { NamedQuestions } from "./commands/shard-mailbox.ts";
 export type { AnswerTo, QuestionKind, QuestionOf } from "./commands/shard-questions.ts";
 export { type AnyMailbox, refusedWrite, type Shard, shardOf } from "./local/shard.ts";
 export { rowHashOf } from "./row-format/row-key.ts";
+export { LATE_MS } from "./rows/mint-stamp.ts";

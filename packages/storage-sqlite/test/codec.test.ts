@@ -50,6 +50,7 @@ const put = whole<MintCommand>({
   begunAtMs: optional(fc.maxSafeNat()),
   restamp: optional(fc.record({ above: stamp, isAcknowledged: fc.boolean() })),
   isUpdate: fc.constant(undefined),
+  isTouch: optional(fc.constant(true)),
   furtherUpdates: optional(
     fc.array(
       whole<NonNullable<MintCommand["furtherUpdates"]>[number]>({

@@ -4,7 +4,7 @@ import type { Encoding, Writable, WriteContent } from "./version.ts";
 
 export const ENCODINGS: readonly Encoding[] = ["bytes", "utf8", "json", "entry"];
 
-// Bits 0 and 1 are the encoding. 16, 32 and 64 belong to the version.
+// Bits 0 and 1 are the encoding. The flags from 16 on belong to the version.
 const TOMBSTONE = 4;
 const EXPIRES = 8;
 export const CONTENT_FLAGS = 3 | TOMBSTONE | EXPIRES;

@@ -2,3 +2,5 @@
 export { contentFlags, readContent, writeContent } from "./content-codec.ts";
 export { mergeEncoded } from "./merge-encoded.ts";
 export { mintContent } from "./mint.ts";
+export { touch } from "./touch.ts";
+export { dotOfWrite } from "./version.ts";

@@ -2,7 +2,7 @@ import { compareStamps, type HlcStamp, laterStamp, ZERO_STAMP } from "@coterie/h
 import { compareDots, EMPTY_SET, mergeSiblings } from "@coterie/vector-clock";
 import { dropFollowed } from "./follows.ts";
 import { collapseTwins, expandTwins } from "./twins.ts";
-import type { Mode, Version, VersionSet } from "./version.ts";
+import { dotOfWrite, type Mode, type Version, type VersionSet } from "./version.ts";
 
 /** The set in which no version was ever seen. */
 export const EMPTY_VERSIONS: VersionSet = EMPTY_SET;
@@ -15,7 +15,7 @@ export const EMPTY_VERSIONS: VersionSet = EMPTY_SET;
  *   dot. Siblings that another one follows are removed. The merged clock covers all of them.
  * - `lww`: the highest stamp wins. For equal stamps, the higher dot wins. The merged clock covers all dots. Dots
  *   are not compared otherwise: a put's stamp is higher than those that it has seen, so the order of stamps
- *   includes the causal order.
+ *   includes the causal order. Of a write and its touches, the one with the latest expiry wins.
  */
 export function mergeVersions(mode: Mode, a: VersionSet, b: VersionSet): VersionSet {
   return mode === "lww" ? mergeLastWrite(a, b) : mergeAll(a, b);
@@ -44,8 +44,12 @@ function lastWrite(siblings: readonly Version[]): Version | undefined {
 }
 
 function isLaterWrite(a: Version, b: Version): boolean {
-  const order = compareStamps(a.stamp, b.stamp);
-  return order !== 0 ? order > 0 : compareDots(a.dot, b.dot) > 0;
+  const order =
+    compareStamps(a.stamp, b.stamp) ||
+    compareDots(dotOfWrite(a), dotOfWrite(b)) ||
+    (a.expiresAtMs ?? 0) - (b.expiresAtMs ?? 0) ||
+    compareDots(a.dot, b.dot);
+  return order > 0;
 }
 
 /** Returns the set with each twin on its own. The algebra of dots needs it in this form. */

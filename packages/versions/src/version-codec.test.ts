@@ -137,7 +137,11 @@ describe("bytes that encodeVersions would not write are refused", () => {
       () => begin().varint(2).varint(0).varint(0).varint(0).varint(2),
       "in order",
     ],
-    ["unknown flags", () => begin().varint(1).varint(0).varint(0).uint8(128), "unknown flags 128"],
+    [
+      "unknown flags",
+      () => begin().varint(1).varint(0).varint(0).uint8(128).raw(new Uint8Array(24)).uint8(128),
+      "unknown flags 128",
+    ],
     [
       "no followed operations where some are announced",
       () => begin().varint(1).varint(0).varint(0).uint8(32).raw(new Uint8Array(40)),

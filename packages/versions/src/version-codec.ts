@@ -1,8 +1,8 @@
 import { ByteReader, ByteWriter, CodecError } from "@coterie/core";
 import { decodeStamp, encodeStamp } from "@coterie/hybrid-clock";
-import type { Dot } from "@coterie/vector-clock";
+import { type Dot, readActor, writeActor } from "@coterie/vector-clock";
 import { readCausality, skipCausality, writeCausality } from "./causality.ts";
-import { CONTENT_FLAGS, contentFlags, readContent, writeContent } from "./content-codec.ts";
+import { contentFlags, readContent, writeContent } from "./content-codec.ts";
 import { FOLLOWS_MAX, readFollows, writeFollows } from "./follows.ts";
 import { withTwinsJoined } from "./merge.ts";
 import { readOperationId, writeOperationId } from "./operation-id.ts";
@@ -13,15 +13,19 @@ import { newVersion, type Version, type VersionSet } from "./version.ts";
 export const REPEATED = 16;
 const FOLLOWS = 32;
 const WRITE_TIME = 64;
-const KNOWN_FLAGS = CONTENT_FLAGS | REPEATED | FOLLOWS | WRITE_TIME;
+/** A second byte of flags stands before the value, followed by the fields that it announces. */
+const MORE_FLAGS = 128;
+
+// The flags in the second byte.
+const TOUCHED = 1;
 
 /** Size of an encoded stamp. */
 export const STAMP_BYTES = 8;
 
 /**
  * Encodes a set in canonical form: first its causality (see `causalityOf`), then for each dot, ascending: flags, stamp,
- * operation id, expiry if any, followed operations if any, time of writing if any, and value. Equal sets have equal
- * bytes.
+ * operation id, expiry if any, followed operations if any, time of writing if any, the touched write if any, and value.
+ * Equal sets have equal bytes.
  */
 export function encodeVersions(set: VersionSet): Uint8Array {
   const flat = expandTwins(set.siblings);
@@ -76,43 +80,54 @@ export function operationsOf(encoded: Uint8Array): Operations {
 
 /** Writes a version without its dot. */
 export function writePayload(writer: ByteWriter, version: Version): void {
-  const { stamp, operationId, repeated, follows, writtenAtMs } = version;
+  const { stamp, operationId, repeated, follows, writtenAtMs, touchOf } = version;
   writer.uint8(
     contentFlags(version) +
       (repeated ? REPEATED : 0) +
       (follows === undefined ? 0 : FOLLOWS) +
-      (writtenAtMs === undefined ? 0 : WRITE_TIME),
+      (writtenAtMs === undefined ? 0 : WRITE_TIME) +
+      (touchOf === undefined ? 0 : MORE_FLAGS),
   );
   encodeStamp(writer, stamp);
   writeOperationId(writer, operationId);
   writeContent(writer, version);
   if (follows !== undefined) writeFollows(writer, follows);
   if (writtenAtMs !== undefined) writer.varint(writtenAtMs);
+  if (touchOf !== undefined) {
+    writeActor(writer.uint8(TOUCHED), touchOf.actor);
+    writer.varint(touchOf.counter);
+  }
   if (!version.tombstone) writer.block(version.value);
 }
 
 /** The inverse of `writePayload`. */
 export function readPayload(reader: ByteReader, dot: Dot): Version {
   const flags = reader.uint8();
-  if (flags > KNOWN_FLAGS) throw new CodecError(`unknown flags ${flags}`);
   const stamp = decodeStamp(reader);
   const version = newVersion(dot, stamp, readOperationId(reader), readContent(reader, flags));
   // Set one by one instead of spread: see docs/decisions/0024.
   if ((flags & REPEATED) !== 0) version.repeated = true;
   if ((flags & FOLLOWS) !== 0) version.follows = readSomeFollows(reader);
   if ((flags & WRITE_TIME) !== 0) version.writtenAtMs = reader.varint();
+  if ((flags & MORE_FLAGS) !== 0) version.touchOf = readTouchOf(reader);
   if (!version.tombstone) version.value = reader.block();
   return version;
 }
 
 /** Checks and skips what a version has after its operation id. Returns the operations that it follows. */
 export function skipRest(reader: ByteReader, flags: number): readonly string[] | undefined {
-  if (flags > KNOWN_FLAGS) throw new CodecError(`unknown flags ${flags}`);
   const { tombstone } = readContent(reader, flags);
   const follows = (flags & FOLLOWS) === 0 ? undefined : readSomeFollows(reader);
   if ((flags & WRITE_TIME) !== 0) reader.varint();
+  if ((flags & MORE_FLAGS) !== 0) readTouchOf(reader);
   if (!tombstone) reader.skip(reader.varint());
   return follows;
+}
+
+function readTouchOf(reader: ByteReader): Dot {
+  const flags = reader.uint8();
+  if (flags !== TOUCHED) throw new CodecError(`unknown flags ${flags}`);
+  return { actor: readActor(reader), counter: reader.varint() };
 }
 
 /** Reads the list of a version that has `FOLLOWS` among its flags. */

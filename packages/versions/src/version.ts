@@ -50,6 +50,8 @@ export interface Version extends WriteContent {
    * had to be above one from the future (docs/decisions/0023). See `timeOfWrite`.
    */
   readonly writtenAtMs?: number;
+  /** Only in `lww`: this version extends the life of the write with that dot. See `touch`. */
+  readonly touchOf?: Dot;
 }
 
 export type Writable<T> = { -readonly [Field in keyof T]: T[Field] };
@@ -70,6 +72,11 @@ export type VersionSet = SiblingSet<Version>;
 /** When a version was written, by the clock of its coordinator. In milliseconds since the Unix epoch. */
 export function timeOfWrite({ writtenAtMs, stamp }: Version): number {
   return writtenAtMs ?? stamp.wallMs;
+}
+
+/** The dot that the put or delete of this version was given. */
+export function dotOfWrite({ touchOf, dot }: Version): Dot {
+  return touchOf ?? dot;
 }
 
 /** Whether a reader sees a value at `nowMs`: it is neither deleted nor expired. */

@@ -81,10 +81,7 @@ function printText(
     } else {
       terminal.stdout.write(only.bytes);
     }
-    note(
-      terminal,
-      dim(`written ${time(only.writtenAtMs)}, read from ${receiptToText(receipt, "r")}`),
-    );
+    note(terminal, dim(`${timesOf(only)}, read from ${receiptToText(receipt, "r")}`));
   } else if (siblings.length > 1) {
     printSiblings(terminal, siblings);
     const words = ["put", target.bucket, target.key, "VALUE"];
@@ -104,11 +101,15 @@ function printSiblings(terminal: Terminal, siblings: RawRead["siblings"]): void 
   const { bold, dim } = colors(terminal);
   for (const [index, sibling] of siblings.entries()) {
     const head = bold(`[${index + 1}]`);
-    print(
-      terminal,
-      `${head} ${valueToText(sibling)}  ${dim(`written ${time(sibling.writtenAtMs)}`)}`,
-    );
+    print(terminal, `${head} ${valueToText(sibling)}  ${dim(timesOf(sibling))}`);
   }
+}
+
+function timesOf({ writtenAtMs, expiresAtMs }: RawRead["siblings"][number]): string {
+  const written = `written ${time(writtenAtMs)}`;
+  // An expiry may be later than any date.
+  const hasDate = expiresAtMs !== undefined && !Number.isNaN(new Date(expiresAtMs).getTime());
+  return hasDate ? `${written}, expires ${time(expiresAtMs)}` : written;
 }
 
 function time(ms: number): string {

@@ -54,6 +54,9 @@ export interface PutOptions extends WriteOptions {
   readonly ttlMs?: number | undefined;
 }
 
+/** Without `ttlMs` and `expiresAtMs`, a touch uses the ttl of the bucket. `level` holds for its read and its write. */
+export type TouchOptions = Omit<PutOptions, "operationId" | "firstAttempt">;
+
 /** Options of every call for a linearizable key. A majority of its replicas always takes part. */
 export interface LinearizableCallOptions {
   /** Ends the call with `ABORTED`. If a write was already sent, it may still be carried out. */

@@ -35,6 +35,7 @@ export type {
   LinearizableWriteOptions,
   PutOptions,
   ReadOptions,
+  TouchOptions,
   WriteOptions,
 } from "./call-options.ts";
 export { CoterieError, type ErrorCode, type NodeRefusal } from "./coterie-error.ts";

@@ -7,6 +7,7 @@ const READ = [...LIMITS, "level", "mode", "r", "monotonic"];
 const REPEAT = ["operationId", "firstAttempt"];
 const WRITE = [...LIMITS, "level", "mode", "w", ...REPEAT];
 const EXPIRY = ["ttlMs", "expiresAtMs"];
+const TOUCH = [...EXPIRY, ...LIMITS, "level", "mode", "w"];
 const CONDITIONS = ["ifVersion", "fence"];
 const NOT_IN_BASIS = [...EXPIRY, ...CONDITIONS];
 const RANGE = ["prefix", "after", "concurrency"];
@@ -38,6 +39,7 @@ export const OPTION_TABLE = {
     bucket: [...CODEC, "merge"],
     put: [...SIBLINGS.put, "basis"],
     delete: [...WRITE, "basis"],
+    touch: TOUCH,
   },
   typed: {
     bucket: ["type", "definition"],
@@ -55,7 +57,12 @@ export const OPTION_TABLE = {
     update: [...LIMITS, "fence", ...EXPIRY, "keepExpiry"],
   },
   // `RawBucket` refuses those that do not fit the mode which the bucket turns out to have.
-  raw: { ...READS, put: [...WRITE, ...CONDITIONS, ...EXPIRY], delete: [...WRITE, ...CONDITIONS] },
+  raw: {
+    ...READS,
+    put: [...WRITE, ...CONDITIONS, ...EXPIRY],
+    delete: [...WRITE, ...CONDITIONS],
+    touch: TOUCH,
+  },
   store: {
     connect: [
       ...["timeoutMs", "connectTimeoutMs", "callsMax", "discover", "failFast"],
@@ -237,7 +244,7 @@ function whyNotIgnored(call: Call, name: string): string | undefined {
   if (name === "limit" && call === "clear") return "The call would delete more keys than that";
   // To a read, `maxAge` would be the limit of a cache, and there is none.
   const meant =
-    /^max_?age/i.test(name) && ["put", "putMany", "update", "definition"].includes(call)
+    /^max_?age/i.test(name) && ["put", "putMany", "update", "touch", "definition"].includes(call)
       ? "ttl"
       : name;
   if (["lock", "election", "campaign"].includes(call) && LIKE_EXPIRY.test(name)) {

@@ -1,5 +1,5 @@
 import type { Clock, NodeId, RowKey } from "@coterie/core";
-import { allowsWriteTimes } from "@coterie/hash-ring";
+import { allowsWriteTimes, type RingRecord } from "@coterie/hash-ring";
 import {
   type Bucket,
   detailOf,
@@ -12,6 +12,7 @@ import { partitionOfRow, WRONG_ERA } from "@coterie/shard-engine";
 import { decodeVersions, type Era, encodeVersions } from "@coterie/versions";
 import type { Obstacle } from "../background/obstacle.ts";
 import type { Cluster } from "../cluster/cluster.ts";
+import { whyNotFinalized } from "../cluster/feature-levels.ts";
 import type { ClusterReplicas } from "../replicas/cluster-replicas.ts";
 import type { NodeStore } from "../storage/node-store.ts";
 
@@ -53,8 +54,7 @@ export class RestoredRows {
   ): Promise<Obstacle | undefined> {
     const { clock, cluster, replicas, store } = this.#parts;
     const partition = partitionOfRow(row, cluster.ring.record.partitions);
-    const isReadable = bucket.mode !== "lww" || allowsWriteTimes(cluster.ring.record);
-    const versions = isReadable ? saved : withoutTimes(saved);
+    const versions = bucket.mode === "lww" ? readableUnder(cluster.ring.record, saved) : saved;
     let era: Era | undefined;
     let obstacle = "";
     for (let tries = 0; tries < TRIES && clock.monotonicMs() < untilMs; tries++) {
@@ -93,10 +93,16 @@ export class RestoredRows {
   }
 }
 
-/** The set as nodes of release 0.1.0 can read it. */
-function withoutTimes(encoded: Uint8Array): Uint8Array {
+/** An `lww` set without the fields that older nodes of this cluster cannot read. Values and expiries stay. */
+function readableUnder(record: RingRecord, encoded: Uint8Array): Uint8Array {
+  if (whyNotFinalized(record, "touch") === undefined) return encoded;
   const { context, siblings } = decodeVersions(encoded);
-  return encodeVersions({ context, siblings: siblings.map(({ writtenAtMs: _, ...rest }) => rest) });
+  const untouched = siblings.map(({ touchOf: _, ...rest }) => rest);
+  if (allowsWriteTimes(record)) return encodeVersions({ context, siblings: untouched });
+  return encodeVersions({
+    context,
+    siblings: untouched.map(({ writtenAtMs: _, ...rest }) => rest),
+  });
 }
 
 function isEnough(

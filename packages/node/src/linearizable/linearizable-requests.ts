@@ -202,7 +202,7 @@ export class LinearizableRequests {
 
   /** Gives a write the id and the epoch that all its attempts have, if the client has not. */
   #fillInIdAndEpoch(request: RequestOf<RequestKind>): void {
-    if (!("operationId" in request) || "changes" in request) return;
+    if (!("context" in request) || "changes" in request) return;
     const { cluster, random } = this.#parts;
     if (!request.retry) request.sinceEpoch ??= cluster.ring.record.epoch;
     if (request.operationId.length === 0) request.operationId = randomBytes(random, 16);

@@ -65,6 +65,7 @@ const OPERATIONS: OperationTable = {
   get: ofKey("get", () => "read"),
   delete: ofKey("delete", () => "write"),
   update: ofKey("update", ({ lookUp }) => (lookUp ? "read" : "write")),
+  touch: ofKey("touch", () => "write"),
   listKeys: {
     need: ({ bucket }) => ({ right: "read", bucket }),
     audited: false,

@@ -18,6 +18,7 @@ import {
 } from "@coterie/wire";
 import { partsLeftOut } from "../buckets/bucket-definition.ts";
 import type { Buckets } from "../buckets/buckets.ts";
+import { whyNotFinalized } from "../cluster/feature-levels.ts";
 import type { LinearizableBuckets } from "../linearizable/linearizable-buckets.ts";
 import type { LinearizableRequests } from "../linearizable/linearizable-requests.ts";
 import {
@@ -38,7 +39,9 @@ import { type Failure, failure } from "../wire/failure.ts";
 import { whyInvalidRequest, whyNotForOrdinaryKey } from "../wire/request-checks.ts";
 import {
   type AnswerOf,
+  type AnyWrite,
   isGet,
+  isTouch,
   isWrite,
   type RequestKind,
   type RequestOf,
@@ -55,6 +58,7 @@ import {
   type TargetResolverParts,
 } from "./target-resolver.ts";
 import { topologyOf } from "./topology.ts";
+import { whyNoTouch } from "./touches.ts";
 
 export interface ClientServiceParts extends TargetResolverParts {
   readonly random: Random;
@@ -199,6 +203,15 @@ export class ClientService {
     if (destination.type !== "ordinary") span?.tell({ answeredAs: destination.type });
     if (destination.type === "absentBucket")
       return Promise.resolve(destination.answer as AnswerOf<Kind>);
+    if (isTouch(request)) {
+      const bucket =
+        destination.type === "ordinary" ? destination.target.bucket : { mode: destination.type };
+      const why =
+        whyNoTouch(request, bucket) ?? whyNotFinalized(this.#parts.cluster.ring.record, "touch");
+      // A node that forwards a touch has checked it, so it knows more than this one.
+      const code = forwarded === undefined ? Error_Code.INVALID : Error_Code.UNAVAILABLE;
+      if (why !== undefined) return Promise.resolve(failure(code, why));
+    }
     if (destination.type === "linearizable") {
       const { key, deadlineMs } = destination;
       const isForwarded = forwarded !== undefined;
@@ -268,7 +281,7 @@ export class ClientService {
   }
 
   /** Sets the operation id and the start time if the client has not. All attempts of the write then share them. */
-  #fillInIdAndTime(request: PutRequest | DeleteRequest | UpdateRequest): void {
+  #fillInIdAndTime(request: AnyWrite): void {
     const { clock, random } = this.#parts;
     if (request.begunAtMs === 0) request.begunAtMs = clock.nowMs();
     if (request.operationId.length === 0) request.operationId = randomBytes(random, 16);

@@ -9,16 +9,26 @@ import type {
   WriteRequest,
 } from "@coterie/quorum";
 import { NOT_PRIMARY, tokenOf } from "@coterie/shard-engine";
-import { decodeContextToken, type VersionSet, type WriteContent } from "@coterie/versions";
 import {
-  type DeleteRequest,
+  commonEra,
+  decodeContextToken,
+  decodeVersions,
+  FIRST_ERA,
+  live,
+  type VersionSet,
+  type WriteContent,
+} from "@coterie/versions";
+import {
   Error_Code,
   type GetRequest,
   type GetResponse,
   type PutRequest,
   type PutResponse,
+  type TouchRequest,
+  type TouchResponse,
   type UpdateRequest,
   type UpdateResponse,
+  WriteEffect,
 } from "@coterie/wire";
 import type { ClockCheck } from "../cluster/clock-check.ts";
 import type { Span } from "../observation/spans.ts";
@@ -26,19 +36,20 @@ import { TracedReplicas } from "../replicas/traced-replicas.ts";
 import { contentOf } from "../wire/content.ts";
 import { type Failure, failure, isFailure } from "../wire/failure.ts";
 import { consistencyOf } from "../wire/request-checks.ts";
-import type { AnswerOf, RequestKind } from "../wire/request-kinds.ts";
+import type { AnswerOf, AnyWrite, RequestKind } from "../wire/request-kinds.ts";
 import { receiptToWire, type WriteResponse, writeResponseOf } from "../wire/write-response.ts";
 import { shardChangesOf } from "./data-types/data-type-changes.ts";
 import { decodedRead, typedAnswer } from "./data-types/typed-answer.ts";
 import { answerPart, readAnswer } from "./read-answer.ts";
 import type { AnyRoutedRequest, RequestTarget, RoutedRequest } from "./routing/routed-request.ts";
+import { isToExtend } from "./touches.ts";
 
 /** An overloaded node asks its clients to wait this long, in milliseconds. */
 const RETRY_AFTER_MS = 100;
 
 const NO_BYTES = new Uint8Array(0);
 
-type Content = Pick<WriteRequest, keyof WriteContent | "isUpdate">;
+type Content = Pick<WriteRequest, keyof WriteContent | "isUpdate" | "isTouch">;
 
 const TOMBSTONE: Content = {
   tombstone: true,
@@ -83,6 +94,8 @@ export class CoordinatorAdapter {
         return this.#write("coterie.v1.DeleteResponse", request, target, TOMBSTONE);
       case "get":
         return this.#get(request, target);
+      case "touch":
+        return this.#touch(request, target);
       case "update":
         return this.#update(request, target);
     }
@@ -104,16 +117,16 @@ export class CoordinatorAdapter {
     return this.#write("coterie.v1.PutResponse", request, target, content);
   }
 
-  /** Makes the `WriteRequest` of a put, a delete or an update, and answers with its outcome. */
+  /** Makes the `WriteRequest` of any write, and answers with its outcome. */
   #write<Name extends string>(
     $typeName: Name,
-    request: PutRequest | DeleteRequest | UpdateRequest,
+    request: AnyWrite,
     { row, bucket, deadlineMs, era, mayBeFallback, span }: RequestTarget,
     content: Content,
   ): Promise<WriteResponse<Name> | Failure> {
     const consistency = consistencyOf(request.w, request.level, request.strict);
     const keyToken = tokenOf(row);
-    const seen = seenBy(request.context, keyToken);
+    const seen = seenBy("context" in request ? request.context : NO_BYTES, keyToken);
     if ("whyInvalid" in seen) return Promise.resolve(invalidRequest(seen.whyInvalid));
     // The spreads must not come first, or V8 makes a new shape for every write (docs/decisions/0024).
     const write: WriteRequest = {
@@ -164,6 +177,37 @@ export class CoordinatorAdapter {
       });
   }
 
+  /** Reads the key, and writes what it has found with a later expiry. `whyNoTouch` has accepted the request. */
+  async #touch(request: TouchRequest, target: RequestTarget): Promise<TouchResponse | Failure> {
+    const $typeName = "coterie.v1.TouchResponse";
+    const { row, bucket, deadlineMs, span } = target;
+    const consistency = consistencyOf(0, request.level, request.strict);
+    const asked = { row, bucket, deadlineMs, consistency, monotonic: false };
+    const read = await this.#coordinator.get(asked, this.#tracedReplicas(span));
+    if (read.type === "invalid") return invalidRequest(read.detail);
+    if (read.type === "failed") return quorumFailure(read);
+    const { earliestMs, latestMs } = this.#clockCheck;
+    const [version] = live(decodeVersions(read.versions), earliestMs);
+    if (version === undefined || !isToExtend(version, request, latestMs))
+      return { $typeName, found: version !== undefined, receipt: receiptToWire(read.receipt) };
+    // The value may come from a replica or a hint that has missed a delete, whose tombstone is collected by now.
+    const era = commonEra(target.era ?? FIRST_ERA, read.era ?? FIRST_ERA);
+    const content: Content = {
+      tombstone: false,
+      encoding: "bytes",
+      expiresAtMs: request.expiresAtMs || Math.floor(latestMs) + bucket.ttlMs!,
+      value: read.versions,
+      isTouch: true,
+    };
+    const written = await this.#write($typeName, request, { ...target, era }, content);
+    if (isFailure(written)) return written;
+    return {
+      $typeName,
+      found: written.effect !== WriteEffect.SUPERSEDED,
+      receipt: written.receipt,
+    };
+  }
+
   /** Changes a key of a bucket with data types. Each removal must name its entries: `RemovalFinder` has found them. */
   async #update(request: UpdateRequest, target: RequestTarget): Promise<UpdateResponse | Failure> {
     const changes = shardChangesOf(request, tokenOf(target.row));
@@ -202,7 +246,7 @@ export class CoordinatorAdapter {
 
 function writeAnswer<Name extends string>(
   $typeName: Name,
-  request: PutRequest | DeleteRequest | UpdateRequest,
+  request: AnyWrite,
   keyToken: Token,
   outcome: WriteOutcome,
 ): WriteResponse<Name> | Failure {

@@ -25,6 +25,7 @@ import {
   type AnswerOf,
   isGet,
   isSloppy,
+  isTouch,
   type RequestKind,
   type RequestOf,
 } from "../wire/request-kinds.ts";
@@ -124,12 +125,12 @@ export class TargetResolver {
         (await this.#findForRead(request, partialTarget)) ??
         this.#findOrCreate(request, partialTarget)
       );
-    return whyNotForOrdinaryKey(request) === undefined
+    return whyNotForOrdinaryKey(request) === undefined && !isTouch(request)
       ? this.#findOrCreate(request, partialTarget)
       : this.#findForCondition(request, partialTarget);
   }
 
-  /** Finds the bucket of a conditional write, such as a compare-and-set. Such a write never creates a bucket. */
+  /** Finds the bucket of a conditional write: a compare-and-set or a touch. Such a write never creates a bucket. */
   async #findForCondition(
     request: RequestOf<RequestKind>,
     partialTarget: PartialTarget,
@@ -137,7 +138,8 @@ export class TargetResolver {
     const { bucket: name } = request;
     const found = await this.#parts.bucketFinder.findForCondition(name);
     if (found === "none") {
-      const advice = `create it first, with "coterie bucket create ${name} --mode linearizable"`;
+      const mode = isTouch(request) ? "lww" : "linearizable";
+      const advice = `create it first, with "coterie bucket create ${name} --mode ${mode}"`;
       return failWith(Error_Code.BUCKET_UNKNOWN, `there is no bucket "${name}": ${advice}`);
     }
     if (found !== "unknown") return ordinary(found, partialTarget);

@@ -1,15 +1,14 @@
 import type { Consistency, Level } from "@coterie/quorum";
 import type { Encoding, ValueEncoding } from "@coterie/versions";
 import {
-  type DeleteRequest,
   type GetRequest,
   type PutRequest,
-  type UpdateRequest,
+  type TouchRequest,
   Encoding as WireEncoding,
   Level as WireLevel,
 } from "@coterie/wire";
 import { whyInvalidBucketName } from "./bucket.ts";
-import type { RequestKind, RequestOf } from "./request-kinds.ts";
+import { type AnyWrite, isTouch, type RequestKind, type RequestOf } from "./request-kinds.ts";
 
 /** Largest size of a key in bytes. */
 const KEY_BYTES_MAX = 4096;
@@ -23,13 +22,17 @@ export function whyInvalidRequest(request: RequestOf<RequestKind>): string | und
   if (why !== undefined || !("operationId" in request)) return why;
   return (
     whyInvalidOperationId(request.operationId) ??
-    ("value" in request ? whyInvalidValue(request) : undefined)
+    ("value" in request ? whyInvalidEncoding(request) : undefined) ??
+    ("expiresAtMs" in request ? whyInvalidExpiry(request.expiresAtMs) : undefined)
   );
 }
 
-function whyInvalidValue({ encoding, expiresAtMs }: PutRequest): string | undefined {
-  if (encodingOf(encoding) === undefined)
-    return `encoding ${encoding} is not known to this node: use bytes, utf8 or json`;
+function whyInvalidEncoding({ encoding }: PutRequest): string | undefined {
+  if (encodingOf(encoding) !== undefined) return undefined;
+  return `encoding ${encoding} is not known to this node: use bytes, utf8 or json`;
+}
+
+function whyInvalidExpiry(expiresAtMs: number): string | undefined {
   if (expiresAtMs === 0 || (Number.isSafeInteger(expiresAtMs) && expiresAtMs > 0)) return undefined;
   return "expires_at_ms is not a whole number of milliseconds since the Unix epoch";
 }
@@ -58,7 +61,10 @@ function whyInvalidOperationId({ length }: Uint8Array): string | undefined {
 
 /** Says which option of a request only ordinary buckets have. Undefined if there is none. */
 export function whyNotForLinearizableKey(
-  request: Pick<GetRequest, "r" | "level"> | Pick<PutRequest, "w" | "level" | "context">,
+  request:
+    | Pick<GetRequest, "r" | "level">
+    | Pick<PutRequest, "w" | "level" | "context">
+    | TouchRequest,
 ): string | undefined {
   const count = "r" in request ? request.r : request.w;
   if (count > 0 || request.level !== WireLevel.UNSPECIFIED) {
@@ -71,11 +77,9 @@ export function whyNotForLinearizableKey(
 }
 
 /** Says which option of a write only linearizable buckets have. Undefined if there is none. */
-export function whyNotForOrdinaryKey(
-  request: PutRequest | DeleteRequest | UpdateRequest,
-): string | undefined {
+export function whyNotForOrdinaryKey(request: AnyWrite): string | undefined {
   // A field that the client has left out is no property of the request.
-  if ("changes" in request) return undefined;
+  if ("changes" in request || isTouch(request)) return undefined;
   if (request.ifVersion === undefined && request.fence === undefined) return undefined;
   return `bucket "${request.bucket}" is not linearizable, so a write cannot ask for a version or have a fence`;
 }

@@ -1,5 +1,5 @@
 // The kinds of calls with their requests and answers. All of them follow from the `body` of the messages in proto/.
-import type { ClientCall, GetRequest, PeerCall, PeerReply } from "@coterie/wire";
+import type { ClientCall, GetRequest, PeerCall, PeerReply, TouchRequest } from "@coterie/wire";
 
 /** The type of each case of a message's body, by its name. */
 export type Bodies<Message extends { body: { case: string | undefined; value?: unknown } }> = {
@@ -12,7 +12,7 @@ export type PeerCallKind = keyof PeerRequests;
 
 /** The requests of clients that one node coordinates, and that other nodes forward to it. */
 export type RequestKind = PeerCallKind & keyof Bodies<ClientCall>;
-type AnyWrite = Extract<RequestOf<RequestKind>, { operationId: Uint8Array }>;
+export type AnyWrite = Extract<RequestOf<RequestKind>, { operationId: Uint8Array }>;
 export type RequestOf<Kind extends RequestKind> = PeerRequests[Kind];
 export type AnswerOf<Kind extends RequestKind> = PeerAnswers[Kind];
 
@@ -23,6 +23,10 @@ export function isSloppy(request: RequestOf<RequestKind>): boolean {
 
 export function isGet(request: RequestOf<RequestKind>): request is GetRequest {
   return "r" in request;
+}
+
+export function isTouch(request: RequestOf<RequestKind>): request is TouchRequest {
+  return request.$typeName === "coterie.v1.TouchRequest";
 }
 
 export function isWrite(request: RequestOf<RequestKind>): request is AnyWrite {

@@ -211,7 +211,7 @@ class ReadFlow implements TimedRequest, ReadFanOutListener {
       bucket: this.#request.bucket,
     });
     if (this.#request.monotonic && !merge.isEmpty) this.#startWriteBack(receipt);
-    else this.#finish({ type: "ok", versions: merge.encoded, receipt });
+    else this.#finish({ type: "ok", versions: merge.encoded, era: this.#fanOut.era, receipt });
   }
 
   #startWriteBack(receipt: Receipt): void {
@@ -236,7 +236,7 @@ class ReadFlow implements TimedRequest, ReadFanOutListener {
       },
       onOutcome: (outcome, failures) => {
         if (this.#writeBack !== writeBack) return;
-        if (outcome.type === "reached") this.#finish({ type: "ok", versions, receipt });
+        if (outcome.type === "reached") this.#finish({ type: "ok", versions, era, receipt });
         else this.#fail("unreachable", ["too few primaries took the write-back", ...failures]);
       },
     });

@@ -127,6 +127,7 @@ export class WriteRecovery {
    * come from a clock that ran ahead, and would then win over every such write (docs/decisions/0023). Three cases:
    * 1. What wins there now has come after this write: the write was already minted again above what had won there, or a
    *    later write had replaced it from the start. That later write sees to its own copies, and this copy counts.
+   *    The same holds for every touch, which is meant to lose to later stamps.
    * 2. This write can be minted again, with a higher stamp. A new fan-out sends it to all nodes.
    * 3. The other version stays. While the caller waits, it would hide a write that the answer promises, so the copy
    *    does not count. After the answer, only much later versions are overwritten. So this one is probably a write that
@@ -140,7 +141,7 @@ export class WriteRecovery {
     this.#restamping = this.#restamping.then(async () => {
       if (fanOut !== write.fanOut) return;
       const hasComeAfter = this.#restampedFor.includes(node) || write.minted!.superseded;
-      if (hasComeAfter) return this.#steps.count(receiver, durable); // case 1
+      if (hasComeAfter || write.request.isTouch) return this.#steps.count(receiver, durable); // case 1
       const above = await highestStampAt(fanOut.target, node);
       const { isCallerWaiting, request } = write;
       const { stamp } = write.minted!;

@@ -70,6 +70,8 @@ export interface MintCommand extends WriteContent {
    * types. `encoding` means nothing then.
    */
   readonly isUpdate?: boolean | undefined;
+  /** The value is the encoded set that a read of an `lww` key has found. Its version shall live until `expiresAtMs`. */
+  readonly isTouch?: boolean | undefined;
   /** More updates of the row, which are applied after this one. The row is decoded and stored once for all. */
   readonly furtherUpdates?: readonly Update[] | undefined;
   /** The era of the partition at the node that received the request, at that moment. Undefined: the first era. */

@@ -13,7 +13,7 @@ import type { MintCommand } from "../commands/shard-commands.ts";
  * A first attempt arrives within this time. A request that arrives later may be a retry, because clients send a write
  * to a second node after 250 ms at the earliest.
  */
-const LATE_MS = 100;
+export const LATE_MS = 100;
 
 /** The logical part of a stamp counts microseconds here. */
 const LOGICAL_PER_MS = 1_000;

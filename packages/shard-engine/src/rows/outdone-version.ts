@@ -13,6 +13,7 @@ import {
   type Version,
   type VersionSet,
 } from "@coterie/versions";
+import { dotOfWrite } from "@coterie/versions/internal";
 
 /**
  * Returns the version that loses in the merge of two encoded sets, if it was written later than the winner. A version
@@ -28,7 +29,10 @@ export function outdoneVersion(
   const [winning, losing] = winner === a.siblings[0] ? [a, b] : [b, a];
   const [outdone] = losing.siblings;
   if (winner === undefined || outdone === undefined) return undefined;
+  // The dot of a touched write may have been folded away. Then nothing tells whether the delete has seen it.
+  if (winner.tombstone && outdone.touchOf !== undefined) return undefined;
   const isKnown =
+    winning.context.contains(dotOfWrite(outdone)) ||
     winning.context.contains(outdone.dot) ||
     winner.operationId === outdone.operationId ||
     winner.follows?.includes(outdone.operationId) === true;

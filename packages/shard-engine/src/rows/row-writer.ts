@@ -12,8 +12,8 @@ import { partitionIfPrimary } from "../ring/ring-check.ts";
 import { getRow, type HeldRow } from "../row-format/held-row.ts";
 import type { StoredRow } from "../row-format/row-codec.ts";
 import type { OrderedTransaction } from "../store/ordered-store.ts";
-import { addChangesToRow } from "./add-changes-to-row.ts";
-import { addWriteToRow, type RowLimits } from "./add-write-to-row.ts";
+import { addToRow } from "./add-to-row.ts";
+import type { RowLimits } from "./add-write-to-row.ts";
 import { DotMinter } from "./dot-minter.ts";
 import { mergeRow } from "./merge-row.ts";
 import { mintedOf } from "./minted-of.ts";
@@ -104,9 +104,7 @@ export class RowWriter {
       limits,
       keepsWriteTimes: this.#keepsWriteTimes,
     };
-    const written = command.isUpdate
-      ? addChangesToRow(command, existing.stored, tools)
-      : addWriteToRow(command, existing.stored, tools);
+    const written = addToRow(command, existing.stored, tools);
     if (written.type === "refused") return written;
     if (written.type !== "unchanged") {
       const { dot, versions } = written;

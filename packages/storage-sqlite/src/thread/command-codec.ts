@@ -55,6 +55,7 @@ const OF_LEAVES = 4;
 const UPDATE = 1;
 const RESTAMP = 2;
 const FURTHER_UPDATES = 4;
+const TOUCH = 8;
 const STAMPED = 16;
 const RETRY = 32;
 const MINT_AS_FALLBACK = 64;
@@ -239,6 +240,7 @@ function encodeMint(frame: FrameWriter, command: MintCommand): void {
   writeContent(frame, command);
   frame.uint8(
     (command.isUpdate ? UPDATE : 0) +
+      (command.isTouch ? TOUCH : 0) +
       (furtherUpdates === undefined ? 0 : FURTHER_UPDATES) +
       (restamp === undefined ? 0 : RESTAMP) +
       (contextStamp === undefined ? 0 : STAMPED) +
@@ -316,6 +318,7 @@ function decodeMint(frame: FrameReader): MintCommand {
     ...((flags & MINT_AS_FALLBACK) !== 0 && { asFallback: true }),
     ...((flags & BEGUN) !== 0 && { begunAtMs: frame.number() }),
     ...((flags & UPDATE) !== 0 && { isUpdate: true }),
+    ...((flags & TOUCH) !== 0 && { isTouch: true }),
     ...((flags & RESTAMP) !== 0 && {
       restamp: { above: decodeStamp(frame), isAcknowledged: frame.uint8() === 1 },
     }),

@@ -1,6 +1,12 @@
 import { type Timers, toHex } from "@coterie/core";
 import { joinContextTokens } from "@coterie/versions";
-import type { CallOptions, PutOptions, ReadOptions, WriteOptions } from "../call-options.ts";
+import type {
+  CallOptions,
+  PutOptions,
+  ReadOptions,
+  TouchOptions,
+  WriteOptions,
+} from "../call-options.ts";
 import { CoterieError } from "../coterie-error.ts";
 import type { OptionGate } from "../option-table.ts";
 import { contextOf, type KvClient } from "../requests/kv-client.ts";
@@ -155,6 +161,12 @@ export class BucketWithCodec<T> {
       if (error instanceof CoterieError && !error.inDoubt) restore?.();
       throw error;
     }
+  }
+
+  async touch(key: Key, options: TouchOptions): Promise<boolean> {
+    const { bucket, kvClient, ready } = this.#parts;
+    kvClient.throwIfRefused(options);
+    return kvClient.touch(bucket, key, await ready(options));
   }
 
   /** Every live key once, with its read. */

@@ -1,5 +1,5 @@
 import { toHex } from "@coterie/core";
-import type { PutOptions, ReadOptions, WriteOptions } from "../call-options.ts";
+import type { PutOptions, ReadOptions, TouchOptions, WriteOptions } from "../call-options.ts";
 import type { Basis, Read, SettledRead, ValueRead, Written } from "../result.ts";
 import { type Key, keyBytes } from "../values/key.ts";
 import { snapshot } from "../values/snapshot.ts";
@@ -95,6 +95,18 @@ export class MergedBucket<T> {
     const left = this.#calls.timeLeft(taken);
     const basis = taken.basis ?? (await this.#basis(ownKey, taken));
     return this.#write(ownKey, basis, () => this.#calls.delete(ownKey, basis, left()));
+  }
+
+  /**
+   * Lets a value expire later, and returns whether the key has one. Unlike a put, this never undoes a delete or another
+   * put. A value that expires later already, or never, stays so. A touch that has failed can always be repeated. Only
+   * for `lww` buckets.
+   *
+   * @example
+   * if (!(await sessions.touch(id, { ttlMs: 30 * 60_000 }))) askToSignIn();
+   */
+  async touch(key: Key, options: TouchOptions = {}): Promise<boolean> {
+    return this.#calls.touch(snapshot(key), this.#calls.gate.take("touch", options));
   }
 
   /**

@@ -1,5 +1,5 @@
 import { BucketMode } from "@coterie/wire";
-import type { PutOptions, ReadOptions, WriteOptions } from "../call-options.ts";
+import type { PutOptions, ReadOptions, TouchOptions, WriteOptions } from "../call-options.ts";
 import { CoterieError } from "../coterie-error.ts";
 import { deleteTypedKey } from "../data-types/delete-typed-key.ts";
 import type { OptionGate } from "../option-table.ts";
@@ -119,6 +119,12 @@ export class RawBucket {
         ? deleteTypedKey(kvClient, this.name, ownKey, taken)
         : kvClient.delete(this.name, ownKey, ownSeen, taken);
     });
+  }
+
+  /** Lets a value of an `lww` bucket expire later, and returns whether the key has one. See `MergedBucket.touch`. */
+  async touch(key: Key, options: TouchOptions = {}): Promise<boolean> {
+    const { kvClient, gate } = this.#parts;
+    return kvClient.touch(this.name, snapshot(key), gate.take("touch", options));
   }
 
   async #write(

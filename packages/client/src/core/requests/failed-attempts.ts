@@ -84,9 +84,10 @@ export class FailedAttempts {
       );
     }
     if (this.#inDoubt) {
+      const how = operationId === undefined ? "" : ` with operationId "${operationId}"`;
       return new CoterieError(
         "IN_DOUBT",
-        `the write may or may not have been done (${detail}): call again with operationId "${operationId}", which is safe, or read`,
+        `the write may or may not have been done (${detail}): call again${how}, which is safe, or read`,
         facts,
       );
     }

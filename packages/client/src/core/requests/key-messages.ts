@@ -42,9 +42,15 @@ export function contentOf(
       `a value of ${bytes.length} bytes is larger than a message takes (${VALUE_BYTES_MAX}): split it`,
     );
   }
-  const { ttlMs } = options;
-  const expiresAtMs = ttlMs === undefined ? (options.expiresAtMs ?? 0) : clock.wallMs + ttlMs;
-  return { value: bytes, encoding: ENCODINGS[encoding], expiresAtMs };
+  return { value: bytes, encoding: ENCODINGS[encoding], expiresAtMs: expiryToSend(options, clock) };
+}
+
+/** 0 leaves it to the bucket. */
+export function expiryToSend(
+  { ttlMs, expiresAtMs }: Pick<PutOptions, "ttlMs" | "expiresAtMs">,
+  clock: { readonly wallMs: number },
+): number {
+  return ttlMs === undefined ? (expiresAtMs ?? 0) : clock.wallMs + ttlMs;
 }
 
 /** Names a key in what this client remembers of it. */

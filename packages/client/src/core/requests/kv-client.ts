@@ -15,7 +15,13 @@ import {
   type UpdateResponse,
   WriteEffect,
 } from "@coterie/wire";
-import type { CallOptions, PutOptions, ReadOptions, WriteOptions } from "../call-options.ts";
+import type {
+  CallOptions,
+  PutOptions,
+  ReadOptions,
+  TouchOptions,
+  WriteOptions,
+} from "../call-options.ts";
 import { CoterieError } from "../coterie-error.ts";
 import { checkCallOptions } from "../option-checks.ts";
 import { Recent } from "../recent.ts";
@@ -26,6 +32,7 @@ import { type CallLimits, timeLeft } from "./call-time.ts";
 import type { ClusterView } from "./cluster-view.ts";
 import {
   contentOf,
+  expiryToSend,
   nameOfKey,
   nameOfWrite,
   receiptOf,
@@ -258,6 +265,25 @@ export class KvClient {
     });
     if (body.case !== "delete") throw unexpectedAnswer("delete", body, operation);
     return this.#written(bucket, keyFields.key, body.value, operation, attempts);
+  }
+
+  /** Returns whether the key has a value. All attempts name the same expiry, so they need no operation id. */
+  async touch(bucket: string, key: Key, options: TouchOptions): Promise<boolean> {
+    const asked = {
+      $typeName: "coterie.v1.TouchRequest" as const,
+      ...this.#keyFields(bucket, key, options),
+      w: options.w ?? 0,
+      expiresAtMs: expiryToSend(options, this.#sender),
+      operationId: NOTHING,
+      begunAtMs: this.#view.nodesMs,
+    };
+    const { body } = await this.#sender.perform({
+      writes: true,
+      ...this.#routing(bucket, asked.key, options),
+      body: (timeoutMs, retry) => ({ case: "touch", value: { timeoutMs, retry, ...asked } }),
+    });
+    if (body.case !== "touch") throw unexpectedAnswer("touch", body);
+    return body.value.found;
   }
 
   /**

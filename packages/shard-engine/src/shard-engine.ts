@@ -40,6 +40,8 @@ import { RowDropper } from "./rows/row-dropper.ts";
 import { RowWriter, type RowWriterOptions } from "./rows/row-writer.ts";
 import { type OrderedStore, type OrderedTransaction, StorageError } from "./store/ordered-store.ts";
 
+/** From this feature level on, no release will run here that needs the old layout of the store. */
+const STORE_LAYOUT_LEVEL = 3;
 const HINT_BYTES_MAX = 256 << 20;
 /** The background work waits this long, in milliseconds, before it repeats a step that it could not do. */
 const BUSY_PAUSE_MS = 20;
@@ -474,7 +476,19 @@ export class ShardEngine {
     this.#writing = false;
     this.#failure = undefined;
     this.#failedCommand = undefined;
+    if ((failure ?? syncFailure) === undefined) this.#upgradeLayout();
     return failure ?? syncFailure;
+  }
+
+  /** If this fails, the store works on in its old layout, and the next commit tries again. */
+  #upgradeLayout(): void {
+    if ((this.#meta.shardRing?.ring.record.featureLevel ?? 1) < STORE_LAYOUT_LEVEL) return;
+    try {
+      this.#store.upgradeLayout?.();
+    } catch (error) {
+      if (!(error instanceof StorageError)) throw error;
+      this.#lastFault = error.message;
+    }
   }
 
   #afterTransaction(committed: boolean, inDoubt = false): void {

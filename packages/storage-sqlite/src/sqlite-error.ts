@@ -91,6 +91,11 @@ export function damaged(file: string, cause: string): string {
   return `${file} is damaged (${cause}): stop the node and put the file aside with "${quarantineCommand(dirname(file))}", the other replicas hold what was in it`;
 }
 
+/** The error for data that cannot be right. */
+export function damageOf(file: string, cause: string): StorageError {
+  return new StorageError("corrupt", damaged(file, cause));
+}
+
 /** An error of the file system that occurred before SQLite was called. */
 function fileError(error: Error & { code?: string }, file: string): StorageError {
   if (error.code === "ENOSPC" || error.code === "EDQUOT") {

@@ -5,24 +5,24 @@ import {
   markAllRecovering,
   type OrderedStore,
   type OrderedTransaction,
-  type Space,
   StorageError,
   type StoreStats,
 } from "@coterie/shard-engine";
 import Database from "better-sqlite3";
 import { BackgroundSync } from "./background-sync.ts";
 import { hasLogAside, keepLogAside, setLogAside } from "./files/damaged-log.ts";
-import { APPLICATION_ID, checkOrigin, FORMAT } from "./files/file-origin.ts";
+import { APPLICATION_ID, checkOrigin, FORMAT, FORMAT_WITH_LOG } from "./files/file-origin.ts";
 import { FRAME_HEADER_BYTES, hasLostCommits, LOG_HEADER_BYTES } from "./files/lost-commits.ts";
 import { createPrivateFile } from "./files/private-files.ts";
 import { rewriteLog } from "./files/rewrite-log.ts";
-import { commitErrorOf, damaged, storageErrorOf } from "./sqlite-error.ts";
-import {
-  type SpaceStatements,
-  SqliteTransaction,
-  statementsOf,
-  type TransactionHost,
-} from "./sqlite-transaction.ts";
+import { COMMIT_LOG_SCHEMA } from "./layout/commit-log.ts";
+import { DirectLayout } from "./layout/direct-layout.ts";
+import { LARGE_VALUES_SCHEMA } from "./layout/large-values.ts";
+import { LoggedLayout } from "./layout/logged-layout.ts";
+import { REST_PAUSE_MS } from "./layout/mover.ts";
+import { SPACES } from "./layout/tree.ts";
+import { commitErrorOf, damageOf, storageErrorOf } from "./sqlite-error.ts";
+import { SqliteTransaction, type TransactionHost } from "./sqlite-transaction.ts";
 
 /**
  * `full`: a commit returns when it is on the disk, and survives a power cut. `normal`: a commit does not wait for the
@@ -34,7 +34,10 @@ export type Durability = "full" | "normal";
 export interface SqliteStoreOptions {
   /** Default `full`. */
   readonly durability?: Durability;
-  /** Memory for pages of this file, in MiB. More saves reads of rows that were not used lately. Default 64. */
+  /**
+   * Memory for pages of this file, in MiB. More saves reads of rows that were not used lately. Default 12, and 64 for a
+   * file without a commit log.
+   */
   readonly cacheMiB?: number;
   /** The page size of a new file. See PAGE_BYTES. */
   readonly pageBytes?: number;
@@ -49,23 +52,24 @@ export interface SqliteStoreOptions {
  * - With small rows, pages of 16,384 bytes and more cost 50 % more CPU.
  */
 const PAGE_BYTES = 8192;
-/** Measurements show no difference between 16 and 256 while the system's own cache holds the whole file (350 MB). */
-const CACHE_MIB = 64;
+/**
+ * Without a commit log, each put changes a random page. Rare checkpoints then give a quarter more rows/s than SQLite's
+ * default of 1,000 pages. The WAL's limit is larger than it normally becomes, so it is overwritten in place.
+ */
+const DIRECT_TUNING = { cacheMiB: 64, checkpointPages: 16_000, walPagesMax: 32_000 };
+/**
+ * With a commit log, few pages are written twice in a row, so checkpoints can be short. The overlay gets most of the
+ * memory: the size of the cache matters little while the system's own cache holds the file.
+ */
+const LOGGED_TUNING = { cacheMiB: 12, checkpointPages: 256, walPagesMax: 4_000 };
+/** For this long, `close` moves rows out of the commit log. The next start reads the rest. */
+const CLOSE_DRAIN_MS = 1_000;
 /**
  * The file is not mapped into memory. A read would take 6 µs instead of 10. But if the disk could not return a page, a
  * signal would end the process, while now one reply has an error.
  */
 const MMAP_BYTES = 0;
-/** Measured: a quarter more rows/s and a third less commit p99 than with SQLite's default of 1,000. */
-const CHECKPOINT_PAGES = 16_000;
 const SQLITE_VERSION_MIN = 3_051_003;
-/** The tables of the spaces. */
-const TABLES: Readonly<Record<Space, string>> = {
-  rows: "rows",
-  linearizableKeys: "registers",
-  hints: "hints",
-  meta: "meta",
-};
 /** An empty table, which is there as long as a power cut can undo the last commits in the log. */
 const UNSYNCED = "unsynced";
 
@@ -73,12 +77,18 @@ const UNSYNCED = "unsynced";
  * An ordered store in one SQLite file, with a table WITHOUT ROWID for each space and a write-ahead log. It has exactly
  * one connection, which holds the file's lock as long as it is open. (SQLite up to 3.51.2 could corrupt a log that two
  * connections reset.)
+ *
+ * A new file has the `DirectLayout`, which every release reads. `upgradeLayout` gives it the `LoggedLayout`.
  */
 export class SqliteStore implements OrderedStore {
   readonly file: string;
   readonly #durability: Durability;
   readonly #database: Database.Database;
-  readonly #statements: SpaceStatements;
+  readonly #options: SqliteStoreOptions;
+  readonly #direct: DirectLayout;
+  #hasCommitLog: boolean;
+  /** Undefined until the commit log is read. */
+  #logged: LoggedLayout | undefined;
   readonly #begin: Database.Statement;
   readonly #reusableBytes: Database.Statement;
   readonly #commit: Database.Statement;
@@ -88,7 +98,8 @@ export class SqliteStore implements OrderedStore {
     commit: (writes) => this.#commitWrites(writes),
     rollback: () => this.#rollBack(),
     fail: (error) => this.#fail(error),
-    damaged: (cause) => new StorageError("corrupt", damaged(this.file, cause)),
+    layoutOf: (space) =>
+      space === "meta" ? this.#direct : (this.#readCommitLog() ?? this.#direct),
   };
   #hasTransaction = false;
   /**
@@ -121,10 +132,10 @@ export class SqliteStore implements OrderedStore {
       }
       configure(database, options);
       if (isNew) createTables(database);
-      // Files of release 0.1.0 have no table for linearizable keys. That release ignores the table.
-      else createTable(database, TABLES.linearizableKeys);
+      // The files of a release have no tables for later spaces. That release ignores them.
+      else for (const { table } of Object.values(SPACES)) createTable(database, table);
       noteDurability(database, durability);
-      const store = new SqliteStore(file, database, durability);
+      const store = new SqliteStore(file, database, options);
       if (hasLogAside(file)) {
         markAllRecovering(store);
         emptyLog(database);
@@ -137,9 +148,10 @@ export class SqliteStore implements OrderedStore {
     }
   }
 
-  private constructor(file: string, database: Database.Database, durability: Durability) {
+  private constructor(file: string, database: Database.Database, options: SqliteStoreOptions) {
     this.file = file;
-    this.#durability = durability;
+    this.#durability = options.durability ?? "full";
+    this.#options = options;
     this.#database = database;
     this.#begin = database.prepare("BEGIN");
     this.#commit = database.prepare("COMMIT");
@@ -147,28 +159,71 @@ export class SqliteStore implements OrderedStore {
       .prepare("SELECT freelist_count * page_size FROM pragma_freelist_count, pragma_page_size")
       .pluck();
     this.#rollbackStatement = database.prepare("ROLLBACK");
-    this.#statements = {
-      rows: statementsOf(database, TABLES.rows),
-      linearizableKeys: statementsOf(database, TABLES.linearizableKeys),
-      hints: statementsOf(database, TABLES.hints),
-      meta: statementsOf(database, TABLES.meta),
-    };
+    this.#direct = new DirectLayout(database);
+    // Either sign is enough, so that damage to one of them cannot hide the log.
+    this.#hasCommitLog =
+      database.pragma("user_version", { simple: true }) === FORMAT_WITH_LOG ||
+      hasTable(database, "commit_log");
+    this.#tune();
   }
 
   begin(): OrderedTransaction {
-    assert(this.#database.open, "a closed store was used");
-    assert(!this.#hasTransaction, "a store has one transaction at a time");
+    this.catchUp();
     try {
       this.#begin.run();
     } catch (error) {
       throw storageErrorOf(error, this.file);
     }
     this.#hasTransaction = true;
-    return new SqliteTransaction(this.#statements, this.#host);
+    return new SqliteTransaction(this.#host);
   }
 
   close(): void {
+    if (this.#database.open && !this.#hasTransaction) {
+      this.#logged?.mover.drain(performance.now() + CLOSE_DRAIN_MS);
+    }
     this.#database.close();
+  }
+
+  /** Adds empty tables in one small transaction. `maintain` then takes the large values out of the trees. */
+  upgradeLayout(): void {
+    if (this.#hasCommitLog) return;
+    this.#assertFree();
+    try {
+      this.#database.transaction(() => {
+        this.#database.exec(COMMIT_LOG_SCHEMA + LARGE_VALUES_SCHEMA);
+        this.#database.pragma(`user_version = ${FORMAT_WITH_LOG}`);
+      })();
+      this.#hasCommitLog = true;
+      this.#tune();
+      this.#readCommitLog();
+    } catch (error) {
+      throw storageErrorOf(error, this.file);
+    }
+  }
+
+  /** Whether `catchUp` has work to do. */
+  get isBehind(): boolean {
+    return this.#logged?.mover.isBehind === true;
+  }
+
+  /** Moves as many rows out of the commit log as the last commits require. `begin` does this, if nobody else has. */
+  catchUp(): void {
+    this.#assertFree();
+    this.#logged?.mover.catchUp();
+  }
+
+  /** Does one short step of background work, between transactions. Returns the milliseconds until the next one. */
+  maintain(): number {
+    this.#assertFree();
+    return this.#logged?.mover.step() ?? REST_PAUSE_MS;
+  }
+
+  /** Empties the commit log, between transactions. This can take seconds. Throws `StorageError`. */
+  drainLog(): void {
+    this.#assertFree();
+    const fault = this.#readCommitLog()?.mover.drain(Number.POSITIVE_INFINITY);
+    if (fault !== undefined) throw fault;
   }
 
   /** Waits until all commits are on the disk. With `full`, each commit has done that already. */
@@ -235,19 +290,44 @@ export class SqliteStore implements OrderedStore {
     }
   }
 
-  /** SQLite's own full check, which reads the whole file. Throws a `StorageError` of kind `corrupt`. */
+  /** Reads the whole file, and checks its pages and its commit log. Throws a `StorageError` of kind `corrupt`. */
   checkPages(): void {
     try {
       const found = this.#database.pragma("integrity_check(1)", { simple: true });
-      if (found !== "ok") throw new StorageError("corrupt", damaged(this.file, String(found)));
+      if (found !== "ok") throw damageOf(this.file, String(found));
+      this.#readCommitLog();
     } catch (error) {
       throw storageErrorOf(error, this.file);
     }
   }
 
+  /** The log is read when it is first needed. So `meta` can be rescued from a file whose log is damaged. */
+  #readCommitLog(): LoggedLayout | undefined {
+    try {
+      if (this.#hasCommitLog) this.#logged ??= new LoggedLayout(this.#database, this.#direct.trees);
+      return this.#logged;
+    } catch (error) {
+      throw storageErrorOf(error, this.file);
+    }
+  }
+
+  #tune(): void {
+    const tuning = this.#hasCommitLog ? LOGGED_TUNING : DIRECT_TUNING;
+    const { cacheMiB = tuning.cacheMiB, pageBytes = PAGE_BYTES } = this.#options;
+    this.#database.pragma(`cache_size = ${-1024 * cacheMiB}`);
+    this.#database.pragma(`wal_autocheckpoint = ${tuning.checkpointPages}`);
+    this.#database.pragma(`journal_size_limit = ${tuning.walPagesMax * pageBytes}`);
+  }
+
+  #assertFree(): void {
+    assert(this.#database.open, "a closed store was used");
+    assert(!this.#hasTransaction, "a store has one transaction at a time");
+  }
+
   /** Here writes become durable: with `full`, `COMMIT` returns when the log is synced to the disk. */
   #commitWrites(writes: number): void {
     const startedMs = performance.now();
+    this.#logged?.beforeCommit();
     try {
       this.#commit.run();
     } catch (error) {
@@ -255,6 +335,7 @@ export class SqliteStore implements OrderedStore {
     }
     const tookMs = performance.now() - startedMs;
     this.#hasTransaction = false;
+    this.#logged?.afterTransaction(true);
     this.#sums.commits++;
     this.#sums.writes += writes;
     this.#sums.commitMs += tookMs;
@@ -262,12 +343,14 @@ export class SqliteStore implements OrderedStore {
   }
 
   #rollBack(): void {
+    this.#logged?.afterTransaction(false);
     this.#rollbackStatement.run();
     this.#hasTransaction = false;
   }
 
   #fail(error: unknown): never {
     this.#hasTransaction = false;
+    this.#logged?.afterTransaction(false);
     this.#sums.failedCommits++;
     // After some errors SQLite has rolled back already, after others not.
     if (this.#database.inTransaction) this.#rollbackStatement.run();
@@ -350,11 +433,7 @@ function configure(database: Database.Database, options: SqliteStoreOptions): vo
   // change nothing.
   database.pragma("fullfsync = ON");
   database.pragma("checkpoint_fullfsync = ON");
-  database.pragma(`cache_size = ${-1024 * (options.cacheMiB ?? CACHE_MIB)}`);
   database.pragma(`mmap_size = ${MMAP_BYTES}`);
-  database.pragma(`wal_autocheckpoint = ${CHECKPOINT_PAGES}`);
-  // Larger than the log normally becomes. So the log is overwritten in place, and cut only after it was very large.
-  database.pragma(`journal_size_limit = ${2 * CHECKPOINT_PAGES * pageBytes}`);
 }
 
 function createTable(database: Database.Database, table: string): void {
@@ -365,7 +444,7 @@ function createTable(database: Database.Database, table: string): void {
 
 function createTables(database: Database.Database): void {
   database.transaction(() => {
-    for (const table of Object.values(TABLES)) createTable(database, table);
+    for (const { table } of Object.values(SPACES)) createTable(database, table);
     database.pragma(`application_id = ${APPLICATION_ID}`);
     database.pragma(`user_version = ${FORMAT}`);
   })();

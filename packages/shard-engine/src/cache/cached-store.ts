@@ -58,6 +58,10 @@ export class CachedStore implements OrderedStore {
     this.#store.sync?.();
   }
 
+  upgradeLayout(): void {
+    this.#store.upgradeLayout?.();
+  }
+
   /** Reads a row in the open transaction, from the cache if possible. */
   recall(transaction: OrderedTransaction, key: Uint8Array): Uint8Array | undefined {
     const at = this.#rows.find(key);

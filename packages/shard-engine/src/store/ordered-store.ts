@@ -76,6 +76,11 @@ export interface OrderedStore {
    * `StorageError`.
    */
   sync?(): void;
+  /**
+   * Allows the store a layout that releases before 0.3.0 cannot read. Its contents stay the same. Called between
+   * transactions, once feature level 3 is durable. Throws `StorageError`, and may then be called again.
+   */
+  upgradeLayout?(): void;
 }
 
 /**

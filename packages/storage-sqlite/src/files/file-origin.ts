@@ -4,6 +4,8 @@ import { StorageError } from "@coterie/shard-engine";
 export const APPLICATION_ID = 0x434f5445;
 /** The `user_version` of SQLite. It says which tables the file has, and what their values mean. */
 export const FORMAT = 1;
+/** The format from feature level 3 on, with a commit log (`LoggedLayout`). */
+export const FORMAT_WITH_LOG = 2;
 
 /** What a file says about itself. */
 export interface FileOrigin {
@@ -25,10 +27,10 @@ export function checkOrigin(file: string, { applicationId, format, tables }: Fil
       `${file} is a database of another program (application id ${applicationId}): move it away, or choose another directory`,
     );
   }
-  if (format > FORMAT) {
+  if (format > FORMAT_WITH_LOG) {
     throw new StorageError(
       "foreign",
-      `${file} has format ${format} and this version reads up to ${FORMAT}: it was written by a newer version, start that one`,
+      `${file} has format ${format} and this version reads up to ${FORMAT_WITH_LOG}: it was written by a newer version, start that one`,
     );
   }
 }

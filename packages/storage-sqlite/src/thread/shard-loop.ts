@@ -83,6 +83,7 @@ export class ShardLoop {
   run(): void {
     this.#port.on("message", (message: ToThread) => this.#runBatches(message));
     this.#scrub();
+    this.#maintain();
   }
 
   #runBatches(first: ToThread): void {
@@ -111,7 +112,8 @@ export class ShardLoop {
     }
     if (bytes > PIGGYBACK_BYTES_MAX) this.#sendCommitted();
     if (frames.length > 0) this.#applyAndCommit(frames);
-    if (questions.length > 0) this.#sendCommitted();
+    if (questions.length > 0 || this.#store.isBehind) this.#sendCommitted();
+    if (this.#store.isBehind) this.#store.catchUp();
     for (const question of questions) this.#answer(question);
   }
 
@@ -224,6 +226,10 @@ export class ShardLoop {
     if (this.#closed) return;
     // The timer must not keep a closed thread alive.
     setTimeout(() => this.#scrub(), this.#engine.scrub(SCRUB_ROWS)).unref();
+  }
+
+  #maintain(): void {
+    if (!this.#closed) setTimeout(() => this.#maintain(), this.#store.maintain()).unref();
   }
 
   #post(frame: FrameWriter): void {

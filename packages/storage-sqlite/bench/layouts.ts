@@ -1,0 +1,91 @@
+// Compares the two layouts on SQLite alone: random keys, each read and then written, 20 to a commit. Needs Linux.
+// `pnpm bench [keys] [bytes of a row] [puts]`
+import { randomFillSync } from "node:crypto";
+import { mkdtempSync, readFileSync, rmSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { SqliteStore } from "@coterie/storage-sqlite";
+import Database from "better-sqlite3";
+
+const [keys = 1e6, rowBytes = 170, puts = 240_000] = process.argv.slice(2).map(Number);
+const batch = rowBytes > 50_000 ? 2 : 20;
+const key = Buffer.alloc(28);
+const noise = randomFillSync(Buffer.alloc(rowBytes + 4096));
+
+function randomKey(): Buffer {
+  key.writeUInt32BE(Math.floor(Math.random() * keys));
+  return key;
+}
+
+function bytesWritten(): number {
+  return Number(/wchar: (\d+)/.exec(readFileSync("/proc/self/io", "utf8"))![1]);
+}
+
+function cpuMicros(): number {
+  const { user, system } = process.cpuUsage();
+  return user + system;
+}
+
+function fill(file: string): void {
+  SqliteStore.open(file).close();
+  const database = new Database(file);
+  database.exec(`PRAGMA journal_mode = DELETE;
+    WITH RECURSIVE n(i) AS (SELECT 0 UNION ALL SELECT i + 1 FROM n LIMIT ${keys})
+    INSERT INTO rows SELECT unhex(printf('%08x%048d', i, 0)), zeroblob(${rowBytes}) FROM n`);
+  database.close();
+}
+
+/** Returns the durations of the transactions, in ascending order. */
+function write(store: SqliteStore, count: number): number[] {
+  const durationsMs: number[] = [];
+  for (let done = 0; done < count; done += batch) {
+    const startedMs = performance.now();
+    const transaction = store.begin();
+    for (let i = 0; i < batch; i++) {
+      const at = (done + i) % 4096;
+      transaction.get("rows", randomKey());
+      transaction.put("rows", key, noise.subarray(at, at + rowBytes));
+    }
+    transaction.commit();
+    durationsMs.push(performance.now() - startedMs);
+  }
+  return durationsMs.sort((a, b) => a - b);
+}
+
+function microsOfGet(store: SqliteStore, count: number, keyOf: () => Uint8Array): number {
+  const before = cpuMicros();
+  const transaction = store.begin();
+  for (let i = 0; i < count; i++) transaction.get("rows", keyOf());
+  transaction.rollback();
+  return (cpuMicros() - before) / count;
+}
+
+function measure(store: SqliteStore, count: number): Record<string, number> {
+  write(store, count);
+  const [bytes, micros] = [bytesWritten(), cpuMicros()];
+  const durationsMs = write(store, count);
+  const figures = {
+    "B/put": (bytesWritten() - bytes) / count,
+    "µs/put": (cpuMicros() - micros) / count,
+    "p50 ms": durationsMs[durationsMs.length >> 1]!,
+    "p99.9 ms": durationsMs[Math.floor(durationsMs.length * 0.999)]!,
+    "µs/get": microsOfGet(store, puts / 10, randomKey),
+    "µs/absent": microsOfGet(store, puts / 10, () => randomKey().subarray(0, 20)),
+  };
+  return Object.fromEntries(Object.entries(figures).map(([name, n]) => [name, +n.toPrecision(3)]));
+}
+
+const directory = mkdtempSync(join(tmpdir(), "coterie-bench-"));
+try {
+  const file = join(directory, "store.sqlite");
+  fill(file);
+  const store = SqliteStore.open(file);
+  // This layout reaches its steady state sooner.
+  const direct = measure(store, puts / 6);
+  store.upgradeLayout();
+  while (rowBytes > 1_900 && store.maintain() < 1_000);
+  console.table({ direct, logged: measure(store, puts) });
+  store.close();
+} finally {
+  rmSync(directory, { recursive: true });
+}

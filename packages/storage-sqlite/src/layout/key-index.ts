@@ -1,0 +1,98 @@
+import { compareBytes } from "@coterie/core";
+import { readNumber } from "./log-entry.ts";
+
+const CHUNK_KEYS_MAX = 128;
+/** As many as a number holds exactly. */
+const PREFIX_BYTES = 6;
+
+interface Chunk {
+  /** The first bytes of each key. Row keys begin with a hash, so a search rarely needs the rest. */
+  readonly prefixes: number[];
+  readonly addresses: number[];
+}
+
+/**
+ * An ordered map from keys to the addresses at which they are kept: a sorted array, cut into chunks so that an insert
+ * shifts little. It holds only numbers, which give the garbage collector no work.
+ */
+export class KeyIndex {
+  readonly #keyAt: (address: number) => Uint8Array;
+  /** There is at least one. Only a single one can be empty. */
+  readonly #chunks: Chunk[] = [{ prefixes: [], addresses: [] }];
+  /** Where the last `#seek` has ended. */
+  #chunk = 0;
+  #slot = 0;
+
+  constructor(keyAt: (address: number) => Uint8Array) {
+    this.#keyAt = keyAt;
+  }
+
+  get(key: Uint8Array): number | undefined {
+    return this.#seek(key) ? this.#chunks[this.#chunk]!.addresses[this.#slot] : undefined;
+  }
+
+  /** Removes the key if `address` is undefined. Returns the address that it had. */
+  set(key: Uint8Array, address: number | undefined): number | undefined {
+    const before = this.get(key);
+    const { prefixes, addresses } = this.#chunks[this.#chunk]!;
+    if (address !== undefined && before !== undefined) {
+      addresses[this.#slot] = address;
+    } else if (address !== undefined) {
+      prefixes.splice(this.#slot, 0, readNumber(key, 0, PREFIX_BYTES));
+      addresses.splice(this.#slot, 0, address);
+      if (addresses.length > CHUNK_KEYS_MAX) {
+        const half = CHUNK_KEYS_MAX / 2;
+        const upper = { prefixes: prefixes.splice(half), addresses: addresses.splice(half) };
+        this.#chunks.splice(this.#chunk + 1, 0, upper);
+      }
+    } else if (before !== undefined) {
+      prefixes.splice(this.#slot, 1);
+      addresses.splice(this.#slot, 1);
+      if (addresses.length === 0 && this.#chunks.length > 1) this.#chunks.splice(this.#chunk, 1);
+    }
+    return before;
+  }
+
+  /** The addresses of the first `limit` keys from `from` (inclusive) to `to` (exclusive). */
+  range(from: Uint8Array, to: Uint8Array | undefined, limit: number): number[] {
+    const found: number[] = [];
+    const toPrefix = to === undefined ? 0 : readNumber(to, 0, PREFIX_BYTES);
+    this.#seek(from);
+    for (let at = this.#chunk, slot = this.#slot; at < this.#chunks.length; at++, slot = 0) {
+      for (const chunk = this.#chunks[at]!; slot < chunk.addresses.length; slot++) {
+        if (found.length >= limit) return found;
+        if (to !== undefined && this.#compare(chunk, slot, toPrefix, to) >= 0) return found;
+        found.push(chunk.addresses[slot]!);
+      }
+    }
+    return found;
+  }
+
+  /** Goes to the place where the key is or belongs. True if it is there. */
+  #seek(key: Uint8Array): boolean {
+    const prefix = readNumber(key, 0, PREFIX_BYTES);
+    this.#chunk = 0;
+    for (let high = this.#chunks.length - 1; this.#chunk < high; ) {
+      const middle = (this.#chunk + high + 1) >>> 1;
+      if (this.#compare(this.#chunks[middle]!, 0, prefix, key) <= 0) this.#chunk = middle;
+      else high = middle - 1;
+    }
+    const chunk = this.#chunks[this.#chunk]!;
+    this.#slot = 0;
+    for (let high = chunk.addresses.length; this.#slot < high; ) {
+      const middle = (this.#slot + high) >>> 1;
+      const order = this.#compare(chunk, middle, prefix, key);
+      if (order === 0) {
+        this.#slot = middle;
+        return true;
+      }
+      if (order < 0) this.#slot = middle + 1;
+      else high = middle;
+    }
+    return false;
+  }
+
+  #compare(chunk: Chunk, slot: number, prefix: number, key: Uint8Array): number {
+    return chunk.prefixes[slot]! - prefix || compareBytes(this.#keyAt(chunk.addresses[slot]!), key);
+  }
+}

@@ -1,0 +1,96 @@
+import { compareBytes } from "@coterie/core";
+import type { Entry, Space } from "@coterie/shard-engine";
+import type Database from "better-sqlite3";
+import { CommitLog } from "./commit-log.ts";
+import type { Layout } from "./direct-layout.ts";
+import { LargeValues, SMALL_BYTES_MAX } from "./large-values.ts";
+import { copyOf } from "./log-entry.ts";
+import { Mover } from "./mover.ts";
+import { Overlay } from "./overlay.ts";
+import { SPACES, type Tree } from "./tree.ts";
+
+/**
+ * The layout of format 2. Keys are hashed, so a put straight into a tree writes a whole page for one small row. Here,
+ * rows wait until several of them can share that write:
+ *
+ *     put ──▶ Overlay (memory) ── later, in key order (Mover) ──▶ Tree
+ *                │ at the commit
+ *                ▼
+ *             CommitLog (read only at a start)
+ *
+ * All tables are in one file, and each step is one transaction of SQLite. So these invariants hold after any crash:
+ * 1. The value of a key is its newest entry in the commit log. If it has none, the value is in the tree.
+ * 2. A deleted key is in neither the tree nor the overlay's index. So a range never has to skip deleted keys.
+ * 3. The overlay or a tree has the id of each large value.
+ */
+export class LoggedLayout implements Layout {
+  readonly mover: Mover;
+  readonly #trees: readonly Tree[];
+  readonly #overlay: Overlay;
+  readonly #large: LargeValues;
+
+  /** Reads the commit log. Throws `StorageError` if it is damaged. */
+  constructor(database: Database.Database, trees: readonly Tree[]) {
+    this.#trees = trees;
+    this.#overlay = new Overlay(new CommitLog(database));
+    this.#large = new LargeValues(database);
+    this.mover = new Mover(database, trees, this.#overlay, this.#large);
+  }
+
+  get(space: Space, key: Uint8Array): Uint8Array | undefined {
+    const { id } = SPACES[space];
+    const recent = this.#overlay.get(id, key);
+    const stored = recent === undefined ? this.#trees[id]!.get(key) : copyOf(recent);
+    return stored === undefined ? undefined : this.#large.resolve(id, key, stored);
+  }
+
+  put(space: Space, key: Uint8Array, value: Uint8Array): void {
+    const { id } = SPACES[space];
+    this.mover.checkRoom();
+    if (value.length <= SMALL_BYTES_MAX) {
+      // If the tree has the id of a large value, the mover frees it.
+      this.#large.free(id, key, this.#overlay.write(id, key, value));
+      return;
+    }
+    const before = this.#overlay.get(id, key) ?? this.#trees[id]!.get(key);
+    if (this.#large.overwrite(id, key, before, value)) return;
+    this.#overlay.write(id, key, this.#large.add(id, key, value));
+  }
+
+  delete(space: Space, key: Uint8Array): void {
+    const { id } = SPACES[space];
+    const tree = this.#trees[id]!;
+    this.mover.checkRoom();
+    // The log needs the delete, too. Otherwise a replay would bring back an earlier put.
+    this.#large.free(id, key, this.#overlay.write(id, key, undefined));
+    this.#large.free(id, key, tree.get(key));
+    tree.delete(key);
+  }
+
+  range(space: Space, from: Uint8Array, to: Uint8Array | undefined, limit: number): Entry[] {
+    const { id } = SPACES[space];
+    const older = this.#trees[id]!.range(from, to, limit);
+    const newer = this.#overlay.range(id, from, to, limit);
+    const entries: Entry[] = [];
+    for (let o = 0, n = 0; entries.length < limit && (o < older.length || n < newer.length); ) {
+      const old = older[o];
+      const recent = newer[n];
+      let order = old === undefined ? 1 : -1;
+      if (old !== undefined && recent !== undefined) order = compareBytes(old.key, recent.key);
+      const key = order < 0 ? old!.key : copyOf(recent!.key);
+      const stored = order < 0 ? old!.value : copyOf(recent!.value);
+      entries.push({ key, value: this.#large.resolve(id, key, stored) });
+      if (order <= 0) o++;
+      if (order >= 0) n++;
+    }
+    return entries;
+  }
+
+  beforeCommit(): void {
+    this.mover.noteAppended(this.#overlay.appendToLog());
+  }
+
+  afterTransaction(committed: boolean): void {
+    this.#overlay.afterTransaction(committed);
+  }
+}

@@ -1,4 +1,5 @@
 import type { LatencySummary } from "./latencies.ts";
+import type { Failures } from "./load/failures.ts";
 import type { BenchPlan } from "./plan.ts";
 
 /** What a run measured. `coterie bench --json` prints it. Times of operations are in milliseconds. */
@@ -13,11 +14,13 @@ export interface BenchResult {
   readonly errors: number;
   readonly errorsByKind: Readonly<Record<string, number>>;
   readonly firstError?: string;
+  readonly firstErrorByKind?: Readonly<Record<string, string>>;
   /** Latencies of successful operations that were to start in the window, measured from that moment. */
   readonly latencyMs: LatencySummary;
   readonly latencyMsByOperation: Readonly<Record<string, LatencySummary>>;
   readonly plan: BenchPlan;
-  readonly load?: { readonly records: number; readonly seconds: number };
+  /** The records that the load phase has written, and its attempts that failed. */
+  readonly load?: { readonly records: number; readonly seconds: number } & Partial<Failures>;
   /** Number of updates that had to read first, because nothing of their key had been seen. */
   readonly readsBeforeWrites: number;
   /** Number of times that a compare-and-set found a newer version, and was sent again. Only of linearizable buckets. */

@@ -44,7 +44,7 @@ test("operations count by their answer's time, latencies by their intended start
   const { count, max } = measurement.latencies.get("read")!.summary();
   expect(count).toBe(2);
   expect(Math.round(max)).toBe(100);
-  expect(measurement.errors).toEqual({ OVERLOADED: 1 });
+  expect(measurement.failures.errorsByKind).toEqual({ OVERLOADED: 1 });
 });
 
 test("operations come in the shares of the workload", () => {

@@ -3,6 +3,7 @@ import { adminClient, DialCredentials, OwnCertificates } from "@coterie/transpor
 import type { BenchResult } from "./bench-result.ts";
 import { KeySpace } from "./keys/key-space.ts";
 import { Latencies } from "./latencies.ts";
+import { mergeFailures } from "./load/failures.ts";
 import { LoadFleet } from "./load/load-fleet.ts";
 import type { LoadTarget } from "./load/load-target.ts";
 import type { LoadReport } from "./load/messages.ts";
@@ -63,8 +64,10 @@ export async function runBench(plan: BenchPlan, events: BenchEvents = {}): Promi
       address,
       perOperation((window.after.get(address) ?? 0) - (window.before.get(address) ?? 0)),
     ]);
-    const errorsByKind = mergeErrors(reports);
-    const firstError = reports.find((each) => each.firstError !== undefined)?.firstError;
+    const { errorsByKind, firstErrorByKind } = mergeFailures(
+      reports.map(({ failures }) => failures),
+    );
+    const [firstError] = Object.values(firstErrorByKind);
     return {
       workload: plan.workload,
       operations,
@@ -72,7 +75,7 @@ export async function runBench(plan: BenchPlan, events: BenchEvents = {}): Promi
       throughput: round(operations / plan.seconds, 1),
       errors: Object.values(errorsByKind).reduce((total, count) => total + count, 0),
       errorsByKind,
-      ...(firstError === undefined ? {} : { firstError }),
+      ...(firstError === undefined ? {} : { firstError, firstErrorByKind }),
       ...summaries(reports),
       plan,
       ...(plan.load ? { load } : {}),
@@ -165,14 +168,6 @@ function summaries(
       [...kinds].map(([kind, latencies]) => [kind, latencies.summary()]),
     ),
   };
-}
-
-function mergeErrors(reports: readonly LoadReport[]): Record<string, number> {
-  const merged: Record<string, number> = {};
-  for (const { errors } of reports) {
-    for (const [kind, count] of Object.entries(errors)) merged[kind] = (merged[kind] ?? 0) + count;
-  }
-  return merged;
 }
 
 function sum(reports: readonly LoadReport[], of: (report: LoadReport) => number): number {

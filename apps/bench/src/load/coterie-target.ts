@@ -1,4 +1,4 @@
-import type { Basis, Read, Store, Written } from "@coterie/client";
+import { type Basis, CoterieError, type Read, type Store, type Written } from "@coterie/client";
 import type { BenchPlan } from "../plan.ts";
 import { type LoadTarget, nameOf } from "./load-target.ts";
 
@@ -49,7 +49,14 @@ export class CoterieTarget implements LoadTarget {
       await this.read(key);
     }
     const basis = { context: this.#seen.get(key)! };
-    this.#seen.set(key, (await this.#put(nameOf(key), value, basis)).context);
+    try {
+      this.#seen.set(key, (await this.#put(nameOf(key), value, basis)).context);
+    } catch (error) {
+      // The key has siblings that this context does not cover. The next update reads them, and so replaces them.
+      if (error instanceof CoterieError && (error.inDoubt || !error.retryable))
+        this.#seen.delete(key);
+      throw error;
+    }
   }
 
   close(): void {

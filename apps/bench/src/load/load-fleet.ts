@@ -1,6 +1,7 @@
 import { type ChildProcess, fork } from "node:child_process";
 import { CoterieError } from "@coterie/client";
 import type { BenchPlan } from "../plan.ts";
+import { type Failures, mergeFailures } from "./failures.ts";
 import type { FromLoad, LoadReport, ToLoad } from "./messages.ts";
 
 export interface FleetEvents {
@@ -31,11 +32,11 @@ export class LoadFleet {
     this.#children = this.#loading.map((_, index) => this.#start(index, events));
   }
 
-  /** Resolves to the number of records that were written, and the seconds that this took. */
+  /** Resolves to the number of records that were written, the seconds that this took, and the failed calls. */
   async prepare(
     plan: BenchPlan,
     isNew: boolean,
-  ): Promise<{ readonly records: number; readonly seconds: number }> {
+  ): Promise<{ readonly records: number; readonly seconds: number } & Failures> {
     const prepared = this.#each("prepared");
     for (const [process, child] of this.#children.entries()) {
       child.send({ type: "prepare", plan, process, isNew } satisfies ToLoad);
@@ -44,6 +45,7 @@ export class LoadFleet {
     return {
       records: all.reduce((sum, { records }) => sum + records, 0),
       seconds: Math.max(...all.map(({ seconds }) => seconds)),
+      ...mergeFailures(all.map(({ failures }) => failures)),
     };
   }
 

@@ -2,6 +2,7 @@ import { setTimeout as sleep } from "node:timers/promises";
 import { CoterieError } from "@coterie/client";
 import type { KeySpaceOptions } from "../keys/key-space.ts";
 import type { BenchPlan } from "../plan.ts";
+import { countFailure, type Failures } from "./failures.ts";
 import type { LoadTarget } from "./load-target.ts";
 import type { Values } from "./values.ts";
 
@@ -13,6 +14,8 @@ export interface LoadPhase {
   readonly concurrency: number;
   /** The bucket is new, so no key has to be read before it is written. */
   readonly isNew: boolean;
+  /** Counts each attempt that fails. */
+  readonly failures: Failures;
   readonly onProgress: (records: number) => void;
 }
 
@@ -20,6 +23,8 @@ export interface LoadPhase {
 const PATIENCE_MS = 120_000;
 /** How long the first write may be repeated. A cluster that takes none in this time will not take the others. */
 const FIRST_PATIENCE_MS = 5_000;
+/** Attempts in any case. One may use up the time, or be refused for siblings that the next reads. */
+const ATTEMPTS_MIN = 3;
 const PAUSE_MS = 100;
 /** Limit for writes at the same time, for all processes together. More would not load faster. */
 const WRITES_MAX = 256;
@@ -36,42 +41,63 @@ export function loadConcurrency({
   return Math.max(1, Math.ceil(writes / processes));
 }
 
-/** Writes this process's share of the keys, each once. Resolves to their number. Rejects if one cannot be written. */
+/**
+ * Writes this process's share of the keys, and leaves out those that the cluster refuses. Resolves to the number that
+ * were written. Rejects if the first one cannot be written, or none for a minute.
+ */
 export async function loadRecords(phase: LoadPhase): Promise<number> {
-  const { target, values, share, concurrency, isNew, onProgress } = phase;
-  let next = share.process;
+  const { target, values, share, concurrency, isNew, failures, onProgress } = phase;
+  const keyAt = (index: number): number => share.process + index * share.processes;
+  const count = Math.ceil((share.records - share.process) / share.processes);
   let written = 0;
-  const writer = async (): Promise<void> => {
-    for (;;) {
-      const key = next;
-      if (key >= share.records) return;
-      next += share.processes;
-      await persistently(
-        () => {
-          const value = values.next();
-          return isNew ? target.insert(key, value) : target.update(key, value);
-        },
-        () => (written === 0 ? FIRST_PATIENCE_MS : PATIENCE_MS),
-      );
-      written++;
-      if (written % 1000 === 0) onProgress(written);
+  const write = async (key: number, attempt: number): Promise<void> => {
+    try {
+      // A failed attempt may have been stored. An update replaces it, while an insert would add a sibling.
+      await (isNew && attempt === 1
+        ? target.insert(key, values.next())
+        : target.update(key, values.next()));
+    } catch (error) {
+      countFailure(failures, error);
+      throw error;
     }
+    if (++written % 1000 === 0) onProgress(written);
   };
-  await Promise.all(Array.from({ length: concurrency }, writer));
+  // The first write goes alone. Among many large ones it could time out, although the cluster works.
+  if (count > 0) await persistently((attempt) => write(keyAt(0), attempt), FIRST_PATIENCE_MS);
+  await callEach(count - 1, concurrency, (index, attempt) => write(keyAt(index + 1), attempt));
   return written;
 }
 
-/** Reads all keys once. */
-export async function learnRecords(
+/** Reads all keys once. A key that cannot be read now is read by its first update. */
+export function learnRecords(
   target: LoadTarget,
   records: number,
   concurrency: number,
 ): Promise<void> {
-  const keys = Array(records).keys();
-  const reader = async (): Promise<void> => {
-    for (const key of keys) await persistently(() => target.read(key));
+  return callEach(records, concurrency, (key) => target.read(key));
+}
+
+/** Makes `count` calls, and goes on after one has failed for good, as long as others succeed. */
+async function callEach(
+  count: number,
+  concurrency: number,
+  call: (index: number, attempt: number) => Promise<unknown>,
+): Promise<void> {
+  let next = 0;
+  let succeededMs = performance.now();
+  const caller = async (): Promise<void> => {
+    while (next < count) {
+      const index = next++;
+      try {
+        await persistently((attempt) => call(index, attempt), PATIENCE_MS);
+        succeededMs = performance.now();
+      } catch (error) {
+        if (!(error instanceof CoterieError) || performance.now() - succeededMs > PATIENCE_MS / 2)
+          throw error;
+      }
+    }
   };
-  await Promise.all(Array.from({ length: concurrency }, reader));
+  await Promise.all(Array.from({ length: concurrency }, caller));
 }
 
 /**
@@ -79,17 +105,18 @@ export async function learnRecords(
  * up a run of hours.
  */
 async function persistently(
-  call: () => Promise<unknown>,
-  patienceMs: () => number = () => PATIENCE_MS,
+  call: (attempt: number) => Promise<unknown>,
+  patienceMs: number,
 ): Promise<void> {
-  const startMs = performance.now();
-  for (;;) {
+  const endMs = performance.now() + patienceMs;
+  for (let attempt = 1; ; attempt++) {
     try {
-      await call();
+      await call(attempt);
       return;
     } catch (error) {
-      const isOver = performance.now() - startMs > patienceMs();
-      if (isOver || !(error instanceof CoterieError) || !error.retryable) throw error;
+      if (!(error instanceof CoterieError)) throw error;
+      const mayPass = error.retryable && performance.now() < endMs;
+      if (!mayPass && attempt >= ATTEMPTS_MIN) throw error;
       await sleep(error.retryAfterMs ?? PAUSE_MS);
     }
   }

@@ -1,9 +1,11 @@
 // One process that generates load. `runBench` starts it and sends it messages that say what to do.
 import process from "node:process";
+import { setImmediate as nextTurn } from "node:timers/promises";
 import { CoterieError } from "@coterie/client";
 import { fraction, SeededRandom, systemClock, systemTimers } from "@coterie/core";
 import { KeySpace } from "../keys/key-space.ts";
 import { operationAt, WORKLOADS } from "../workload.ts";
+import { noFailures } from "./failures.ts";
 import { learnRecords, loadConcurrency, loadRecords } from "./load-phase.ts";
 import { closedLoop, openLoop } from "./loops.ts";
 import { Measurement } from "./measurement.ts";
@@ -33,19 +35,21 @@ async function prepare({ plan, process: index, isNew }: Prepare): Promise<() => 
   const insertsFrom = Math.floor(Date.now() / 1000) * INSERTS_A_SECOND;
   const keys = new KeySpace({ ...share, distribution, skew, insertsFrom });
   const startMs = performance.now();
+  const failures = noFailures();
   const loaded = plan.load
     ? await loadRecords({
         target,
         values,
         share,
         isNew,
+        failures,
         concurrency: loadConcurrency(plan),
         onProgress: (count) => tell({ type: "loading", records: count }),
       })
     : 0;
   const loadSeconds = (performance.now() - startMs) / 1000;
   if (plan.learn) await learnRecords(target, records, loadConcurrency(plan));
-  tell({ type: "prepared", records: loaded, seconds: loadSeconds });
+  tell({ type: "prepared", records: loaded, seconds: loadSeconds, failures });
 
   const operate = async (measurement: Measurement, intendedMs: number): Promise<void> => {
     const kind = operationAt(workload, fraction(random));
@@ -63,6 +67,8 @@ async function prepare({ plan, process: index, isNew }: Prepare): Promise<() => 
       measurement.succeeded(kind, intendedMs, performance.now(), isEmpty);
     } catch (error) {
       measurement.failedWith(error, intendedMs);
+      // The SDK may refuse at once. A client that asks again at once would keep this process from reading answers.
+      await nextTurn();
     }
   };
 
@@ -112,7 +118,7 @@ async function prepare({ plan, process: index, isNew }: Prepare): Promise<() => 
       report: {
         operations: measurement.operations,
         seconds,
-        errors: measurement.errors,
+        failures: measurement.failures,
         latencies: Object.fromEntries(
           [...measurement.latencies].map(([kind, latencies]) => [kind, latencies.encode()]),
         ),
@@ -121,7 +127,6 @@ async function prepare({ plan, process: index, isNew }: Prepare): Promise<() => 
         readsWithoutValue: measurement.readsWithoutValue,
         cpuUs: await cpuUs,
         rssBytesMax,
-        ...(measurement.firstError === undefined ? {} : { firstError: measurement.firstError }),
       } satisfies LoadReport,
     });
   };

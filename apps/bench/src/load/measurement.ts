@@ -1,7 +1,6 @@
-import { CoterieError } from "@coterie/client";
 import { Latencies } from "../latencies.ts";
-import { OtherStoreError } from "../other-stores/other-store-error.ts";
 import type { OperationKind } from "../workload.ts";
+import { countFailure, type Failures, noFailures } from "./failures.ts";
 
 /**
  * Counts operations that are answered within the window, and the latencies of those that were to start in it. The two
@@ -12,8 +11,7 @@ export class Measurement {
   /** Number of operations that read a key without a value. */
   readsWithoutValue = 0;
   failed = 0;
-  firstError: string | undefined;
-  readonly errors: Record<string, number> = {};
+  readonly failures: Failures = noFailures();
   readonly latencies = new Map<OperationKind, Latencies>();
   readonly #fromMs: number;
   readonly #untilMs: number;
@@ -40,10 +38,7 @@ export class Measurement {
 
   failedWith(error: unknown, intendedMs: number): void {
     if (intendedMs < this.#fromMs) return;
-    const kind =
-      error instanceof CoterieError || error instanceof OtherStoreError ? error.code : "BUG";
     this.failed++;
-    this.errors[kind] = (this.errors[kind] ?? 0) + 1;
-    this.firstError ??= error instanceof Error ? error.message : String(error);
+    countFailure(this.failures, error);
   }
 }

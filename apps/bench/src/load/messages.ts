@@ -1,5 +1,6 @@
 import type { ErrorCode } from "@coterie/client";
 import type { BenchPlan } from "../plan.ts";
+import type { Failures } from "./failures.ts";
 
 /** Messages to a load process. */
 export type ToLoad =
@@ -17,7 +18,7 @@ export interface LoadReport {
   /** Number of successful operations that were answered within the window. */
   readonly operations: number;
   readonly seconds: number;
-  readonly errors: Readonly<Record<string, number>>;
+  readonly failures: Failures;
   /** Encoded latencies by kind of operation. */
   readonly latencies: Readonly<Record<string, string>>;
   /** Number of updates that had to read first, because nothing of their key had been seen. */
@@ -29,13 +30,16 @@ export interface LoadReport {
   /** CPU of this process within the window. */
   readonly cpuUs: number;
   readonly rssBytesMax: number;
-  /** Message of the first failure. */
-  readonly firstError?: string;
 }
 
 /** Messages from a load process. */
 export type FromLoad =
-  | { readonly type: "prepared"; readonly records: number; readonly seconds: number }
+  | {
+      readonly type: "prepared";
+      readonly records: number;
+      readonly seconds: number;
+      readonly failures: Failures;
+    }
   | { readonly type: "loading"; readonly records: number }
   | { readonly type: "measuring" }
   | { readonly type: "progress"; readonly operations: number; readonly errors: number }

@@ -48,7 +48,7 @@ export function printResult(terminal: Terminal, result: BenchResult): void {
   } else {
     const kinds = Object.entries(result.errorsByKind).map(([kind, count]) => `${count} ${kind}`);
     print(terminal, red(`${result.errors} errors: ${kinds.join(", ")}`));
-    print(terminal, dim(`the first: ${result.firstError}`));
+    printCauses(terminal, result);
   }
   if (readsWithoutValue > 0) {
     const cure = plan.load ? "" : ": leave out --no-load, so that the keys are written first";
@@ -66,6 +66,15 @@ export function printResult(terminal: Terminal, result: BenchResult): void {
   if (load !== undefined) {
     const rate = countToText(Math.round(load.records / Math.max(load.seconds, 0.001)));
     print(terminal, dim(`loaded ${countToText(load.records)} records, ${rate}/s`));
+    const failed = Object.values(load.errorsByKind ?? {}).reduce((sum, count) => sum + count, 0);
+    if (failed > 0) {
+      const missing = quantityToText(plan.records - load.records, "record");
+      print(
+        terminal,
+        yellow(`${quantityToText(failed, "attempt")} failed while loading, ${missing} left out`),
+      );
+      printCauses(terminal, load);
+    }
   }
   print(
     terminal,
@@ -82,6 +91,18 @@ export function printResult(terminal: Terminal, result: BenchResult): void {
     ([address, bytes]) => `${address} ${bytesToText(bytes)}`,
   );
   if (held.length > 0) print(terminal, dim(`memory: ${held.join(", ")}`));
+}
+
+function printCauses(
+  terminal: Terminal,
+  {
+    errorsByKind = {},
+    firstErrorByKind = {},
+  }: Partial<Pick<BenchResult, "errorsByKind" | "firstErrorByKind">>,
+): void {
+  for (const [kind, count] of Object.entries(errorsByKind)) {
+    print(terminal, colors(terminal).dim(`${count} ${kind}, the first: ${firstErrorByKind[kind]}`));
+  }
 }
 
 export function printComparison(terminal: Terminal, before: BenchResult, after: BenchResult): void {

@@ -75,6 +75,8 @@ const sentences: Readonly<Record<NodeEvent["type"], string>> = {
   secondCluster: "a node at a member's address belongs to another cluster; this node continues",
   barred: "the other members refuse this node",
   bucketKnown: "learned of a bucket",
+  bucketDropped: "learned that a bucket was dropped",
+  droppedRowsRemoved: "deleted the last rows of dropped buckets",
   bucketConflict: "found two definitions of one bucket",
   hintsDrained: "delivered hints",
   recoveryRound: "copied data for recovering partitions from other replicas",

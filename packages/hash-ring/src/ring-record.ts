@@ -60,6 +60,8 @@ export interface RingRecord {
    * all nodes must always agree on their N. Only from level 2 on.
    */
   readonly linearizable?: readonly LinearizableBucket[];
+  /** Higher than the generation of every linearizable bucket that was dropped. Absent if none was. */
+  readonly nextGeneration?: number;
   /**
    * Names for which somebody creates a linearizable bucket just now. No such bucket exists yet, and nobody may create
    * an ordinary one meanwhile. Absent if there are none. Only from level 2 on.
@@ -72,6 +74,8 @@ export interface LinearizableBucket {
   readonly name: string;
   /** The number of replicas of each key. */
   readonly n: number;
+  /** Tells this bucket from dropped ones of the same name. Absent: 0. */
+  readonly generation?: number;
 }
 
 /** The ring change that is in progress. */
@@ -114,6 +118,7 @@ export function encodeRingRecord(record: RingRecord): Uint8Array {
     featureLevel = 1,
     linearizable = [],
     reserved = [],
+    nextGeneration = 0,
   } = record;
   const writer = new ByteWriter(64 + 32 * (owners.length + next.length));
   if (featureLevel === 1) writer.uint8(FORMAT_WITHOUT_LEVEL);
@@ -123,8 +128,17 @@ export function encodeRingRecord(record: RingRecord): Uint8Array {
   writeOwners(writer, next);
   writeIds(writer, [...removed].sort());
   if (change !== undefined) writeChange(writer, change);
-  if (linearizable.length + reserved.length > 0) writeBuckets(writer, linearizable, featureLevel);
-  if (reserved.length > 0) writeNames(writer, reserved);
+  // Each of the last three parts is written if it or a later one has content.
+  const buckets = linearizable.toSorted((a, b) => (a.name < b.name ? -1 : 1));
+  const generations = [nextGeneration, ...buckets.map(({ generation = 0 }) => generation)];
+  const hasGenerations = generations.some((generation) => generation > 0);
+  const hasNames = hasGenerations || reserved.length > 0;
+  if (hasNames || buckets.length > 0) writeBuckets(writer, buckets, featureLevel);
+  if (hasNames) writeNames(writer, reserved);
+  if (hasGenerations) {
+    assert(featureLevel > 2, "generations of buckets need feature level 3");
+    for (const generation of generations) writer.varint(generation);
+  }
   return writer.finish();
 }
 
@@ -146,6 +160,8 @@ export function decodeRingRecord(bytes: Uint8Array): RingRecord {
   const change = phase === "stable" ? undefined : readChange(reader);
   const linearizable = featureLevel > 1 && reader.remaining > 0 ? readBuckets(reader) : undefined;
   const reserved = linearizable !== undefined && reader.remaining > 0 ? readNames(reader) : [];
+  const generations =
+    featureLevel > 2 && reader.remaining > 0 ? readGenerations(reader, linearizable!) : undefined;
   reader.end();
   if (owners.length === 0) throw new CodecError("a ring record without owners");
   if ((next.length === 0) !== (phase === "stable")) {
@@ -154,7 +170,7 @@ export function decodeRingRecord(bytes: Uint8Array): RingRecord {
   if (!isAscending(removed)) throw new CodecError("removed nodes out of order");
   const record = { epoch, partitions, phase, owners, next, change, removed };
   if (featureLevel === 1) return record;
-  if (linearizable?.length === 0 && reserved.length === 0) {
+  if (linearizable?.length === 0 && reserved.length === 0 && generations === undefined) {
     throw new CodecError("a ring record with an empty list of linearizable buckets");
   }
   return {
@@ -162,6 +178,7 @@ export function decodeRingRecord(bytes: Uint8Array): RingRecord {
     featureLevel,
     ...(linearizable !== undefined && linearizable.length > 0 && { linearizable }),
     ...(reserved.length > 0 && { reserved }),
+    ...generations,
   };
 }
 
@@ -238,7 +255,7 @@ function writeBuckets(
 ): void {
   assert(level > 1, "linearizable buckets need feature level 2");
   writer.varint(buckets.length);
-  for (const { name, n } of [...buckets].sort((a, b) => (a.name < b.name ? -1 : 1))) {
+  for (const { name, n } of buckets) {
     writeName(writer, name);
     writer.uint8(n);
   }
@@ -268,6 +285,24 @@ function readBuckets(reader: ByteReader): LinearizableBucket[] {
   return buckets;
 }
 
+function readGenerations(
+  reader: ByteReader,
+  buckets: readonly LinearizableBucket[],
+): Pick<RingRecord, "linearizable" | "nextGeneration"> {
+  const nextGeneration = reader.varint();
+  const linearizable = buckets.map((bucket) => {
+    const generation = reader.varint();
+    return generation === 0 ? bucket : { ...bucket, generation };
+  });
+  if (nextGeneration === 0 && linearizable.every(({ generation }) => generation === undefined)) {
+    throw new CodecError("a ring record that lists generations, and has none");
+  }
+  return {
+    ...(linearizable.length > 0 && { linearizable }),
+    ...(nextGeneration > 0 && { nextGeneration }),
+  };
+}
+
 function readName(reader: ByteReader): string {
   const name = decodeUtf8(reader.block());
   if (!BUCKET_NAME.test(name)) throw new CodecError(`a ring record with a bucket "${name}"`);
@@ -277,7 +312,7 @@ function readName(reader: ByteReader): string {
 function readNames(reader: ByteReader): string[] {
   const names: string[] = [];
   for (let left = reader.varint(); left > 0; left--) names.push(readName(reader));
-  if (names.length === 0 || !isAscending(names)) {
+  if ((names.length === 0 && reader.remaining === 0) || !isAscending(names)) {
     throw new CodecError("reserved names are missing or out of order");
   }
   return names;

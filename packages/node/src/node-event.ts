@@ -48,6 +48,9 @@ export type NodeEvent =
   /** The members refuse this node, although it belongs to their cluster. It should be stopped. */
   | { readonly type: "barred"; readonly reason: string }
   | { readonly type: "bucketKnown"; readonly name: string; readonly n: number }
+  | { readonly type: "bucketDropped"; readonly name: string }
+  /** This node has no rows of dropped buckets any more. */
+  | { readonly type: "droppedRowsRemoved" }
   | { readonly type: "bucketConflict"; readonly name: string; readonly detail: string }
   | { readonly type: "hintsDrained"; readonly drained: number; readonly waiting: number }
   | {

@@ -202,6 +202,8 @@ export class StorageNode {
       replicaComparison,
       linearizableUpkeep,
       abandonedReservations,
+      replication.bucketReminders,
+      replication.droppedRowRemover,
     ];
   }
 

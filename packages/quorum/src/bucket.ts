@@ -16,4 +16,10 @@ export interface Bucket {
   readonly mode: Mode;
   /** How long values live by default, in milliseconds. Undefined: for ever. */
   readonly ttlMs?: number;
+  /** Tells this bucket from dropped ones of the same name. Undefined: 0. */
+  readonly generation?: number;
+  /** The lowest default r that the bucket ever had. Undefined if its settings were never changed. */
+  readonly rLowest?: number;
+  /** The same for w. A write of that time may still have so few copies. */
+  readonly wLowest?: number;
 }

@@ -33,7 +33,7 @@ export function receiptOf(facts: {
 }): Receipt {
   const { epoch, coordinator, required, groups, bucket, kind } = facts;
   const acknowledged = facts.acknowledged.map(nodeOf);
-  const other = kind === "r" ? bucket.w : bucket.r;
+  const other = kind === "r" ? (bucket.wLowest ?? bucket.w) : (bucket.rLowest ?? bucket.r);
   let intersects = true;
   for (const group of groups) {
     if (countIn(group, acknowledged) + other <= bucket.n) intersects = false;

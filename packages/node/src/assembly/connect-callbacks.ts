@@ -3,7 +3,7 @@ import type { NodeNetwork } from "./node-network.ts";
 import type { NodeReplication } from "./node-replication.ts";
 
 /**
- * Sets the three callbacks through which earlier parts of the node tell later ones something. They cannot be passed to
+ * Sets the callbacks through which earlier parts of the node tell later ones something. They cannot be passed to
  * the constructors, because the later parts need the earlier ones first.
  */
 export function connectCallbacks(
@@ -18,7 +18,16 @@ export function connectCallbacks(
     ringRegisterClient,
     users,
   }: NodeNetwork,
-  { buckets, replicas, handoff, eraSync, leftoverRemover, unrecordedStart }: NodeReplication,
+  {
+    buckets,
+    bucketReminders,
+    droppedRowRemover,
+    replicas,
+    handoff,
+    eraSync,
+    leftoverRemover,
+    unrecordedStart,
+  }: NodeReplication,
   { linearizableUpkeep, abandonedReservations }: NodeLinearizableKeys,
 ): void {
   peers.hooks = {
@@ -38,12 +47,17 @@ export function connectCallbacks(
     eraSync.onRing(state.value.record);
     leftoverRemover.onRing(state.value.record);
     buckets.hideLinearizableNames();
+    droppedRowRemover.start();
     unrecordedStart.onRing();
     linearizableUpkeep.onRing();
     abandonedReservations.onRing();
     membership.forget(state.value.record.removed);
     // Hints may now belong to other primaries, and a node that leaves must deliver the hints that it keeps.
     handoff.passNow();
+  };
+  buckets.onChanged = () => {
+    bucketReminders.start();
+    droppedRowRemover.start();
   };
   replicas.onMissed = (node, row, versions, era) => handoff.keepHint(node, row, versions, era);
 }

@@ -31,10 +31,19 @@ export function buildNodeLinearizableKeys(
   { antiEntropy }: StorageNodeConfig,
   common: CommonParts,
   { startId }: LocalState,
-  { bucketFinder, ringRegister }: Pick<NodeReplication, "bucketFinder" | "ringRegister">,
+  {
+    buckets,
+    bucketFinder,
+    ringRegister,
+  }: Pick<NodeReplication, "buckets" | "bucketFinder" | "ringRegister">,
 ): NodeLinearizableKeys {
   const { clock, timers, random, store, clockCheck } = common;
-  const linearizableBuckets = new LinearizableBuckets({ ...common, bucketFinder, ringRegister });
+  const linearizableBuckets = new LinearizableBuckets({
+    ...common,
+    buckets,
+    bucketFinder,
+    ringRegister,
+  });
   const linearizableKeyService = new LinearizableKeyService(store, linearizableBuckets);
   const linearizableReplicas = new ClusterLinearizableReplicas({
     ...common,

@@ -1,7 +1,9 @@
 import { INTERVAL_MS as COMPARISON_INTERVAL_MS } from "@coterie/anti-entropy";
 import { Coordinator } from "@coterie/quorum";
+import { PassLoop } from "../background/pass-loop.ts";
 import { BucketFinder } from "../buckets/bucket-finder.ts";
 import { Buckets } from "../buckets/buckets.ts";
+import { DroppedRowRemover } from "../buckets/dropped-row-remover.ts";
 import { RedefinedRowMover } from "../buckets/redefined-row-mover.ts";
 import { CollectionLeader } from "../collection/collection-leader.ts";
 import { CollectionParticipant } from "../collection/collection-participant.ts";
@@ -26,10 +28,15 @@ import type { StorageNodeConfig } from "../storage-node-config.ts";
 import type { CommonParts } from "./common-parts.ts";
 import type { NodeHealth } from "./node-health.ts";
 
+/** How soon a node is told again of a drop or a change of settings. */
+const REMINDER_PAUSE_MS = 1_000;
+
 /** How this node replicates rows: it coordinates requests, copies partitions, repairs replicas and collects deletes. */
 export interface NodeReplication {
   readonly buckets: Buckets;
   readonly bucketFinder: BucketFinder;
+  readonly bucketReminders: PassLoop;
+  readonly droppedRowRemover: DroppedRowRemover;
   readonly replicas: ClusterReplicas;
   readonly emptyPartitions: EmptyPartitions;
   readonly coordinator: Coordinator;
@@ -63,6 +70,12 @@ export function buildNodeReplication(
   // Buckets, and access to the replicas of their rows.
   const buckets = new Buckets(common);
   const bucketFinder = new BucketFinder({ ...common, buckets, replicasDefault });
+  const bucketReminders = new PassLoop({
+    timers,
+    pauseMs: () => (buckets.hasChanges ? REMINDER_PAUSE_MS : undefined),
+    pass: () => buckets.remindPeers(),
+  });
+  const droppedRowRemover = new DroppedRowRemover({ ...common, buckets, isQuiet });
   const replicas = new ClusterReplicas({ ...common, buckets });
   const coordinator = new Coordinator({ clock, timers, random, replicas });
   const handoff = new Handoff({ ...common, buckets, replicas });
@@ -142,6 +155,8 @@ export function buildNodeReplication(
   return {
     buckets,
     bucketFinder,
+    bucketReminders,
+    droppedRowRemover,
     replicas,
     emptyPartitions,
     coordinator,

@@ -23,6 +23,7 @@ import {
   type RecordClusterBackupResponse,
   RecordClusterBackupResponseSchema,
 } from "@coterie/wire/internal";
+import { rowInGeneration } from "../buckets/bucket-of-row.ts";
 import type { Buckets } from "../buckets/buckets.ts";
 import type { ClockCheck } from "../cluster/clock-check.ts";
 import type { NodeReadiness } from "../cluster/node-readiness.ts";
@@ -286,7 +287,12 @@ export class ClusterBackup {
               minEpoch > 0 ? row.fence : 0,
               deadlineMs,
             )
-          : this.#restored.store(row.row, row.versions, bucket, deadlineMs),
+          : this.#restored.store(
+              rowInGeneration(row.row, bucket.generation),
+              row.versions,
+              bucket,
+              deadlineMs,
+            ),
       ),
     );
     const obstacle = obstacles.find((each) => each !== undefined);
@@ -365,7 +371,9 @@ export class ClusterBackup {
     const owners = this.#parts.cluster.ring.record.owners.length;
     const ordinary = this.#parts.buckets
       .list()
-      .filter(({ w, wMin }) => gaps.size > 0 && gaps.size >= Math.min(w, wMin, owners));
+      .filter(
+        ({ w, wLowest = w, wMin }) => gaps.size > 0 && gaps.size >= Math.min(wLowest, wMin, owners),
+      );
     return [...ordinary.map(({ name }) => name), ...incompleteBuckets];
   }
 }
@@ -397,7 +405,7 @@ function inParts(
     if (rows.length > 0 && bytes + versions.length > PART_BYTES) return next;
     const had = bytesEqual(row, from) ? have : IntervalClock.EMPTY;
     const part = partOfVersions(versions, had, PART_BYTES);
-    rows.push({ row, versions: part.versions, fence });
+    rows.push({ row: rowInGeneration(row, 0), versions: part.versions, fence });
     bytes += part.versions.length;
     if (part.more) {
       const { context } = decodeCausalityOf(part.versions);

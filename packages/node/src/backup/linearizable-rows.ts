@@ -21,6 +21,7 @@ import { IntervalClock } from "@coterie/vector-clock";
 import { decodeVersions, encodeVersions } from "@coterie/versions";
 import { create, ScanLinearizableKeysSchema } from "@coterie/wire";
 import type { Obstacle } from "../background/obstacle.ts";
+import { rowInGeneration } from "../buckets/bucket-of-row.ts";
 import type { Cluster } from "../cluster/cluster.ts";
 import type { LinearizableBuckets } from "../linearizable/linearizable-buckets.ts";
 import type { LinearizableKeyService } from "../linearizable/linearizable-key-service.ts";
@@ -254,8 +255,8 @@ export class LinearizableRows {
 
   /** The key of a row from a backup, if its bucket is linearizable here. Throws `CodecError`. */
   keyOf(row: RowKey): LinearizableKey | undefined {
-    const n = this.#parts.linearizableBuckets.get(parseRowKey(row).bucket)?.n;
-    return n === undefined ? undefined : { row, n };
+    const bucket = this.#parts.linearizableBuckets.get(parseRowKey(row).bucket);
+    return bucket && { row: rowInGeneration(row, bucket.generation), n: bucket.n };
   }
 }
 

@@ -7,7 +7,6 @@ import {
   type Timers,
 } from "@coterie/core";
 import { oldAndNewOwners, type RingView } from "@coterie/hash-ring";
-import { parseRowKey } from "@coterie/shard-engine";
 import {
   causalityOf,
   decodeCausality,
@@ -18,6 +17,7 @@ import {
   predatesClosedRound,
   subsumes,
 } from "@coterie/versions";
+import { bucketOfRow, isDroppedRow } from "../buckets/bucket-of-row.ts";
 import { replicationFactorsOf } from "../buckets/bucket-rules.ts";
 import type { Buckets } from "../buckets/buckets.ts";
 import type { Cluster } from "../cluster/cluster.ts";
@@ -29,7 +29,7 @@ export interface MergedRowsParts {
   readonly self: NodeId;
   readonly timers: Timers;
   readonly cluster: Pick<Cluster, "ring">;
-  readonly buckets: Pick<Buckets, "get" | "list" | "exchangeWith">;
+  readonly buckets: Pick<Buckets, "get" | "isDropped" | "list" | "exchangeWith">;
   readonly peers: Pick<Peers, "up">;
   readonly pages: Pick<ReplicaPages, "read" | "versionsOf">;
   readonly emptyPartitions: Pick<EmptyPartitions, "at">;
@@ -217,7 +217,10 @@ export class MergedRows {
   /** Merges what the nodes have of one row. If it is deleted, `versions` is empty. */
   async #merge({ row, held }: AlignedRow, request: PageRequest): Promise<MergedRow | string> {
     const bucket = await this.#bucketOf(row, held[0]!.source.node);
-    if (bucket === undefined) return `the bucket of a row is not known to ${this.#parts.self} yet`;
+    if (bucket === undefined) {
+      if (isDroppedRow(this.#parts.buckets, row)) return { row, versions: NOTHING };
+      return `the bucket of a row is not known to ${this.#parts.self} yet`;
+    }
     let merged: Uint8Array | undefined;
     for (const { source, causality, versions } of held) {
       if (merged !== undefined && !adds(causality, merged)) continue;
@@ -240,11 +243,10 @@ export class MergedRows {
 
   async #bucketOf(row: RowKey, holder: NodeId): Promise<ReturnType<Buckets["get"]>> {
     const { buckets, self } = this.#parts;
-    const { bucket } = parseRowKey(row);
-    const known = buckets.get(bucket);
-    if (known !== undefined || holder === self) return known;
+    const known = bucketOfRow(buckets, row);
+    if (known !== undefined || holder === self || isDroppedRow(buckets, row)) return known;
     await buckets.exchangeWith(holder);
-    return buckets.get(bucket);
+    return bucketOfRow(buckets, row);
   }
 
   #pause(): Promise<void> {

@@ -1,4 +1,9 @@
-import { type Definition, joinDefinitions, sameDefinition } from "./bucket-definition.ts";
+import {
+  compareAges,
+  type Definition,
+  joinDefinitions,
+  sameDefinition,
+} from "./bucket-definition.ts";
 
 /** The result of merging definitions. */
 export interface CatalogChange {
@@ -16,7 +21,8 @@ interface BucketConflict {
 
 /**
  * The buckets that this node knows. Pure: the caller makes adopted definitions durable and tells others. Merging is
- * commutative, associative and idempotent, so all nodes come to the same definitions.
+ * commutative, associative and idempotent, so all nodes come to the same definitions. A dropped name keeps its entry
+ * for good, because a node that was away may still know the bucket.
  */
 export class BucketCatalog {
   readonly #buckets = new Map<string, Definition>();
@@ -27,7 +33,18 @@ export class BucketCatalog {
   #listed: readonly Definition[] | undefined;
 
   get(name: string): Definition | undefined {
+    const entry = this.#buckets.get(name);
+    return entry?.dropped ? undefined : entry;
+  }
+
+  /** The bucket, or the mark of its drop. */
+  entry(name: string): Definition | undefined {
     return this.#buckets.get(name);
+  }
+
+  /** All buckets and marks of drops, by name. */
+  entries(): Definition[] {
+    return [...this.#buckets.values()].sort((a, b) => (a.name < b.name ? -1 : 1));
   }
 
   /** Adds a definition. Returns false if there is one of this name, which then stays as it is. */
@@ -51,14 +68,14 @@ export class BucketCatalog {
     const before = [...this.#forClients.values()];
     this.#forClients.clear();
     for (const each of this.#buckets.values()) {
-      if (!names.has(each.name)) this.#forClients.set(each.name, each);
+      if (!each.dropped && !names.has(each.name)) this.#forClients.set(each.name, each);
     }
     return before.filter(({ name }) => names.has(name));
   }
 
   /** All buckets, by name. The list is the same object until a definition changes. */
   list(): readonly Definition[] {
-    this.#listed ??= [...this.#buckets.values()].sort((a, b) => (a.name < b.name ? -1 : 1));
+    this.#listed ??= this.entries().filter(({ dropped }) => !dropped);
     return this.#listed;
   }
 
@@ -68,12 +85,10 @@ export class BucketCatalog {
     for (const their of theirs) {
       const our = this.#buckets.get(their.name);
       const stands = our === undefined ? their : joinDefinitions(our, their);
-      if (our !== undefined && !sameDefinition(our, their)) {
+      if (our !== undefined && isConflict(our, their)) {
         conflicts.push({ ours: our, theirs: their, stands });
       }
-      const isOurs =
-        our !== undefined && sameDefinition(our, stands) && our.unchosen === stands.unchosen;
-      if (!isOurs) {
+      if (our === undefined || !isSameEntry(our, stands)) {
         this.#set(stands);
         adopted.push(stands);
       }
@@ -84,6 +99,19 @@ export class BucketCatalog {
   #set(definition: Definition): void {
     this.#buckets.set(definition.name, definition);
     this.#listed = undefined;
-    if (!this.#withheld.has(definition.name)) this.#forClients.set(definition.name, definition);
+    if (definition.dropped) this.#forClients.delete(definition.name);
+    else if (!this.#withheld.has(definition.name))
+      this.#forClients.set(definition.name, definition);
   }
+}
+
+/** Whether the two differ in a way that no drop or change of settings explains. */
+function isConflict(a: Definition, b: Definition): boolean {
+  if (a.generation !== b.generation || a.dropped || b.dropped) return false;
+  return a.revision === b.revision ? !sameDefinition(a, b) : a.n !== b.n || a.mode !== b.mode;
+}
+
+function isSameEntry(a: Definition, b: Definition): boolean {
+  const hasSamePast = compareAges(a, b) === 0 && a.rLowest === b.rLowest && a.wLowest === b.wLowest;
+  return hasSamePast && sameDefinition(a, b) && a.unchosen === b.unchosen;
 }

@@ -10,6 +10,10 @@ export interface Definition extends Bucket {
    * version without this field.
    */
   readonly unchosen?: number;
+  /** The generation before this one was dropped, and this one has no bucket yet. The settings mean nothing. */
+  readonly dropped?: true;
+  /** How often the settings of this generation were changed. Undefined: never. */
+  readonly revision?: number;
 }
 
 /** Parts that are chosen as a whole. R and W belong to an N: if they were mixed, quorums might not intersect. */
@@ -94,7 +98,16 @@ function unchosenOf(parts: number): Pick<Definition, "unchosen"> {
  * one creator with the data types of another one. It never had an effect.
  */
 export function knownDefinition(wire: WireBucket): Definition | string {
-  return definitionFromWire(wire.mode === BucketMode.TYPES ? { ...wire, ttlMs: 0 } : wire);
+  const settings = definitionFromWire(
+    wire.mode === BucketMode.TYPES ? { ...wire, ttlMs: 0 } : wire,
+  );
+  if (typeof settings === "string") return settings;
+  const { generation, dropped, revision, rLowest, wLowest } = wire;
+  return {
+    ...inGeneration(settings, generation),
+    ...(dropped && { dropped }),
+    ...(revision > 0 && { revision, rLowest, wLowest }),
+  };
 }
 
 /** Leaves out definitions of newer versions that this one does not understand. */
@@ -109,13 +122,45 @@ export function sameDefinition(a: Bucket, b: Bucket): boolean {
 /** The fields that can differ between two definitions of one name. */
 export const FIELDS = ["n", "mode", "r", "w", "rMin", "wMin", "ttlMs"] as const;
 
+export function inGeneration<T extends object>(bucket: T, generation = 0): T {
+  return generation === 0 ? bucket : { ...bucket, generation };
+}
+
+/** Positive if `a` comes from a later drop, creation or change than `b`. 0 if neither follows from the other. */
+export function compareAges(a: Definition, b: Definition): number {
+  return compareGenerations(a, b) || (a.revision ?? 0) - (b.revision ?? 0);
+}
+
+function compareGenerations(a: Definition, b: Definition): number {
+  return (a.generation ?? 0) - (b.generation ?? 0) || (b.dropped ? 1 : 0) - (a.dropped ? 1 : 0);
+}
+
+/**
+ * Joins what two nodes know of one name. The higher generation wins as a whole, and within it a bucket wins over the
+ * mark of the drop. Then the higher revision wins, except for the mode, which no revision changes.
+ */
+export function joinDefinitions(a: Definition, b: Definition): Definition {
+  const order = compareAges(a, b);
+  const later = order < 0 ? b : a;
+  if (later.dropped || compareGenerations(a, b) !== 0) return later;
+  const joined = inGeneration(joinSettings(a, b), later.generation);
+  if (later.revision === undefined) return joined;
+  return {
+    ...(order === 0 ? joined : later),
+    mode: joined.mode,
+    revision: later.revision,
+    rLowest: Math.min(a.rLowest ?? REPLICAS_MAX, b.rLowest ?? REPLICAS_MAX),
+    wLowest: Math.min(a.wLowest ?? REPLICAS_MAX, b.wLowest ?? REPLICAS_MAX),
+  };
+}
+
 /**
  * Joins two definitions of one bucket, which two nodes created before they heard of one another. A part that only one
  * of them chose is taken from that one. In the other parts each field takes the safer value, so that neither creator
  * gets less than it asked for: more replicas, higher quorums, the longer life, and the mode that loses least. This is a
  * semilattice, so all nodes come to the same definition in any order. If R + W > N in both, it holds in the result.
  */
-export function joinDefinitions(a: Definition, b: Definition): Definition {
+function joinSettings(a: Definition, b: Definition): Definition {
   const [numbersA, numbersB] = heard(a, b, PARTS.numbers);
   const [{ mode }, { mode: modeB }] = heard(a, b, PARTS.mode);
   const [{ ttlMs }, { ttlMs: ttlMsB }] = heard(a, b, PARTS.ttl);

@@ -4,12 +4,14 @@ import { Error_Code, type Bucket as WireBucket } from "@coterie/wire";
 import { whyNotFinalized } from "../cluster/feature-levels.ts";
 import type { InstalledRing } from "../ring/installed/installed-ring.ts";
 import type { RingRegisterClient } from "../ring/register/ring-register-client.ts";
+import { droppedBucket } from "../wire/bucket.ts";
 import { type Failure, failure } from "../wire/failure.ts";
 import {
   type Definition,
   defaultBucket,
   definitionFromWire,
   FIELDS,
+  inGeneration,
   sameDefinition,
 } from "./bucket-definition.ts";
 import type { Buckets } from "./buckets.ts";
@@ -69,6 +71,7 @@ export class BucketFinder {
   readonly #creating = new Map<string, Promise<Bucket | undefined>>();
   readonly #reads = new SharedQuestions((name) => this.#find(name, this.#silentMax));
   readonly #readsOfAll = new SharedQuestions((name) => this.#find(name, 0));
+  readonly #refreshes = new SharedQuestions((name) => this.#owners.refresh(name));
 
   constructor(parts: BucketFinderParts) {
     const { clock, timers, buckets, installedRing, ringRegisterClient, replicasDefault } = parts;
@@ -78,6 +81,16 @@ export class BucketFinder {
     this.#owners = new OwnerInquiry(parts);
     this.#linearizable = new LinearizableNames(clock, timers, installedRing, ringRegisterClient);
     this.#replicasDefault = replicasDefault;
+  }
+
+  /** Learns of each drop, creation and change under this name that a majority has stored. False if none answers. */
+  refresh(name: string): Promise<boolean> {
+    return this.#refreshes.ask(name);
+  }
+
+  /** Learns of each linearizable bucket that was created or dropped by now. False if no majority answers. */
+  refreshRing(): Promise<boolean> {
+    return this.#linearizable.learn(RING_WAIT_MS);
   }
 
   /** How many owners a read does not wait for, so that one that hangs does not hold it up. */
@@ -192,11 +205,13 @@ export class BucketFinder {
 
   /**
    * Creates a bucket for an operator or a client. Fails if it exists with another definition. `unchosen`: the parts
-   * that were left to the defaults (`Definition`).
+   * that were left to the defaults (`Definition`). `isFirstUse`: nobody has asked for a bucket, so a dropped name
+   * stays without one.
    */
   async define(
     asked: WireBucket,
     unchosen = 0,
+    isFirstUse = false,
   ): Promise<{ bucket: Bucket; existed: boolean } | Failure> {
     const definition = definitionFromWire({ ...asked, unchosen }, this.#replicasDefault);
     if (typeof definition === "string") return failure(Error_Code.INVALID, definition);
@@ -215,16 +230,23 @@ export class BucketFinder {
       return takenByLinearizable(name);
     }
     if (known !== undefined && !sameDefinition(known, definition)) return taken(definition, known);
+    const generation = known === undefined ? this.#buckets.generationOf(name) : known.generation;
+    if (isFirstUse && this.#buckets.isDroppedName(name)) {
+      return droppedBucket(name, this.#buckets.generationOf(name));
+    }
     // A default that somebody asks for is chosen from now on. Other nodes must hear that.
     if (known === undefined || known.unchosen !== undefined) {
-      const obstacle = await this.#buckets.define(definition);
+      const obstacle = await this.#buckets.define(inGeneration(definition, generation));
       if (obstacle !== undefined) {
         const sentence = `this node cannot keep the definition of bucket "${name}" now: ${obstacle}`;
         return failure(Error_Code.IN_DOUBT, sentence);
       }
       if (isNewest && (await this.#isLinearizableNow(name))) return takenByLinearizable(name);
     }
-    const stands = this.#buckets.getKnown(name)!;
+    const stands = this.#buckets.getKnown(name);
+    if (stands === undefined) {
+      return failure(Error_Code.UNAVAILABLE, `bucket "${name}" was dropped meanwhile: try again`);
+    }
     return sameDefinition(stands, definition)
       ? { bucket: stands, existed: known !== undefined }
       : taken(definition, stands);
@@ -258,6 +280,6 @@ function taken(asked: Bucket, known: Bucket): Failure {
   );
   return failure(
     Error_Code.BUCKET_EXISTS,
-    `bucket "${known.name}" exists with another definition (${differs.join("; ")}), and a definition never changes: choose another name`,
+    `bucket "${known.name}" exists with another definition (${differs.join("; ")}): change it with "coterie bucket set", or choose another name`,
   );
 }

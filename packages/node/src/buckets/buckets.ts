@@ -23,6 +23,8 @@ const REDEFINED = "redefined/";
 
 /** How long a node has to answer when it is told of buckets. */
 const EXCHANGE_TIMEOUT_MS = 500;
+/** The same for an exchange for which nobody waits. */
+const REMINDER_TIMEOUT_MS = 3_000;
 /** How often slow nodes are told again, until a majority of the owners has heard. */
 const TELLINGS = 4;
 
@@ -41,6 +43,8 @@ export interface BucketsParts {
  * does not know.
  */
 export class Buckets {
+  /** Called when a drop or a change of settings has become durable here. `connectCallbacks` sets it. */
+  onChanged: () => void = () => {};
   readonly #catalog = new BucketCatalog();
   readonly #self: NodeId;
   readonly #store: BucketsParts["store"];
@@ -55,6 +59,12 @@ export class Buckets {
   readonly #notSpread = new Set<string>();
   /** Buckets that clients cannot use yet: see `hideDuring`. */
   readonly #hidden = new Set<string>();
+  /** The generations above 0 that are durable here. Only a durable drop lets this node discard rows. */
+  readonly #durableGenerations = new Map<string, number>();
+  /** Counts the drops and changes of settings that this process has loaded or stored. */
+  #changes = 0;
+  /** For each node, `#changes` at the start of the last exchange of all buckets, if that has succeeded. */
+  readonly #changesTold = new Map<NodeId, number>();
   /** The highest epoch of a ring that another node has named. */
   #epochElsewhere = 0;
 
@@ -71,6 +81,7 @@ export class Buckets {
   async load(): Promise<void> {
     const entries = await this.#store.meta(META);
     this.#catalog.merge(entries.map(({ value }) => decode(value)));
+    for (const entry of this.#catalog.entries()) this.#noteDurable(entry);
     this.hideLinearizableNames();
     for (const { key } of await this.#store.meta(REDEFINED)) {
       this.#redefined.add(key.slice(REDEFINED.length));
@@ -89,6 +100,31 @@ export class Buckets {
 
   list(): readonly Bucket[] {
     return this.#catalog.list();
+  }
+
+  /** All buckets, and the marks of dropped ones. */
+  entries(): readonly Definition[] {
+    return this.#catalog.entries();
+  }
+
+  /** The generation that the bucket of this name has, or will have when it is created. */
+  generationOf(name: string): number {
+    return this.#catalog.entry(name)?.generation ?? 0;
+  }
+
+  /** Whether the last bucket of this name was dropped, and no ordinary one was created since. */
+  isDroppedName(name: string): boolean {
+    return this.#catalog.entry(name)?.dropped === true;
+  }
+
+  /** Whether this generation of an ordinary bucket was dropped. Then its rows and hints are discarded. */
+  isDropped(name: string, generation = 0): boolean {
+    return generation < (this.#durableGenerations.get(name) ?? 0);
+  }
+
+  /** Rises whenever `isDropped` becomes true for another bucket, also across restarts. */
+  get drops(): number {
+    return [...this.#durableGenerations.values()].reduce((sum, each) => sum + each, 0);
   }
 
   /**
@@ -175,7 +211,7 @@ export class Buckets {
   async merge(theirs: readonly Definition[]): Promise<void> {
     const { adopted, conflicts } = this.#catalog.merge(theirs);
     for (const { ours, theirs, stands } of conflicts) {
-      const detail = `${inWords(ours)} conflicts with ${inWords(theirs)}: two nodes created the bucket at the same time. From now on it has ${inWords(stands)}`;
+      const detail = `${inWords(ours)} conflicts with ${inWords(theirs)}: two nodes ${stands.revision === undefined ? "created" : "defined"} the bucket at the same time. From now on it has ${inWords(stands)}`;
       this.#onEvent({ type: "bucketConflict", name: stands.name, detail });
       if (stands.n === ours.n) continue;
       this.#redefined.add(stands.name);
@@ -183,7 +219,7 @@ export class Buckets {
     }
     const names = new Set([...this.#notDurable, ...adopted.map(({ name }) => name)]);
     // Together, so that they share commits: a new node hears of all buckets at once.
-    await Promise.all([...names].map((name) => this.#keep(this.#catalog.get(name)!)));
+    await Promise.all([...names].map((name) => this.#keep(this.#catalog.entry(name)!)));
   }
 
   async #keep(definition: Definition): Promise<void> {
@@ -192,8 +228,42 @@ export class Buckets {
       META + definition.name,
       toBinary(BucketSchema, bucketToWire(definition)),
     );
-    this.#notDurable.delete(definition.name);
-    this.#onEvent({ type: "bucketKnown", name: definition.name, n: definition.n });
+    const { name, n, generation } = definition;
+    // A later entry may be on its way to the disk.
+    if (this.#catalog.entry(name) === definition) this.#notDurable.delete(name);
+    if (generation !== this.#durableGenerations.get(name))
+      this.#onEvent({ type: "bucketDropped", name });
+    if (!definition.dropped) this.#onEvent({ type: "bucketKnown", name, n });
+    this.#noteDurable(definition);
+  }
+
+  #noteDurable({ name, generation, revision }: Definition): void {
+    if (generation === undefined && revision === undefined) return;
+    if (generation !== undefined) this.#durableGenerations.set(name, generation);
+    this.#changes++;
+    this.onChanged();
+  }
+
+  /** Whether any bucket was ever dropped or changed. */
+  get hasChanges(): boolean {
+    return this.#changes > 0;
+  }
+
+  /**
+   * Tells the nodes that may have missed a drop or a change of settings. A node asks for a bucket that it does not
+   * know, but nothing makes it ask for one that it knows in an old form.
+   */
+  async remindPeers(): Promise<void> {
+    const behind = this.#peers
+      .up()
+      .filter((id) => (this.#changesTold.get(id) ?? 0) < this.#changes);
+    await Promise.all(behind.map((id) => this.exchangeWith(id, REMINDER_TIMEOUT_MS)));
+  }
+
+  /** Adds a drop or a change of settings, and tells the other nodes. Returns the nodes that have stored it. */
+  async publish(entry: Definition): Promise<ReadonlySet<NodeId>> {
+    await this.merge([entry]).catch((error) => this.#noteRefusal(error));
+    return this.#spread(entry.name);
   }
 
   /** Reports that the disk refuses a definition, and returns why. Other errors are bugs. */
@@ -207,7 +277,7 @@ export class Buckets {
    * Tells every node that can be reached. Slow nodes are told again until a majority of the owners has heard, because a
    * ring change asks a majority for the buckets.
    */
-  async #spread(name: string): Promise<void> {
+  async #spread(name: string): Promise<ReadonlySet<NodeId>> {
     const heard = new Set<NodeId>();
     const tell = async (peer: NodeId): Promise<void> => {
       if (await this.exchangeWith(peer, EXCHANGE_TIMEOUT_MS, [name])) heard.add(peer);
@@ -223,8 +293,9 @@ export class Buckets {
       const owners = this.#installedRing.ring?.record.owners ?? [];
       const missing = owners.filter(({ id }) => !heard.has(id));
       const isMajority = 2 * missing.length < owners.length;
-      if (isMajority || !missing.some(({ id }) => this.#peers.isUp(id))) return;
+      if (isMajority || !missing.some(({ id }) => this.#peers.isUp(id))) break;
     }
+    return heard;
   }
 
   /**
@@ -246,9 +317,12 @@ export class Buckets {
     names: readonly string[] = [],
   ): Promise<boolean> {
     const value = { ...this.#sync(names), names: [...names] };
+    const changes = this.#changes;
+    if (names.length === 0) this.#changesTold.delete(peer);
     try {
       const asked = await askPeer(this.#peers, peer, "buckets", value, timeoutMs);
       if (asked.type !== "answer") return false;
+      if (names.length === 0) this.#changesTold.set(peer, changes);
       const { buckets, epoch } = asked.value;
       this.#epochElsewhere = Math.max(this.#epochElsewhere, epoch);
       await this.merge(definitionsFromWire(buckets));
@@ -264,8 +338,8 @@ export class Buckets {
   #sync(names: readonly string[]): BucketSync {
     const definitions =
       names.length === 0
-        ? this.#catalog.list()
-        : names.flatMap((name) => this.#catalog.get(name) ?? []);
+        ? this.#catalog.entries()
+        : names.flatMap((name) => this.#catalog.entry(name) ?? []);
     const epoch = this.#installedRing.ring?.record.epoch ?? 0;
     return create(BucketSyncSchema, { buckets: definitions.map(bucketToWire), epoch });
   }

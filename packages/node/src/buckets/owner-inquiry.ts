@@ -50,12 +50,18 @@ export class OwnerInquiry {
   async ask(name: string, silentMax: number): Promise<OwnersAnswer> {
     const { buckets } = this.#parts;
     const isKnown = buckets.getKnown(name) !== undefined;
-    const toldBy = isKnown ? [] : await this.#askAll(name, silentMax);
+    const toldBy = isKnown ? [] : await this.#askAll(name, silentMax, true);
     const silent = this.#owners.length - toldBy.length;
     return { known: buckets.getKnown(name), toldBy, silent };
   }
 
-  async #askAll(name: string, silentMax: number): Promise<readonly NodeId[]> {
+  /** Learns what a majority knows of the name, also if this node knows a bucket. False if no majority answers. */
+  async refresh(name: string): Promise<boolean> {
+    const toldBy = await this.#askAll(name, this.minority, false);
+    return this.#owners.length - toldBy.length <= this.minority;
+  }
+
+  async #askAll(name: string, silentMax: number, endsIfKnown: boolean): Promise<readonly NodeId[]> {
     const { self, clock, timers, store, peers, buckets } = this.#parts;
     const owners = this.#owners.map(({ id }) => id);
     const untilMs = clock.monotonicMs() + ANSWERS_TIMEOUT_MS;
@@ -64,7 +70,8 @@ export class OwnerInquiry {
     const heard = new Set<NodeId>(isWhole ? [self] : []);
     const toldBy = (): NodeId[] => owners.filter((id) => heard.has(id));
     const isAnswered = (): boolean =>
-      buckets.getKnown(name) !== undefined || owners.length - toldBy().length <= silentMax;
+      (endsIfKnown && buckets.getKnown(name) !== undefined) ||
+      owners.length - toldBy().length <= silentMax;
     const ask = async (owner: NodeId): Promise<void> => {
       while (!isAnswered()) {
         const leftMs = untilMs - clock.monotonicMs();

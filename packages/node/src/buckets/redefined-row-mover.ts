@@ -1,9 +1,9 @@
 import type { Clock, NodeId, Timers } from "@coterie/core";
 import type { Replicas } from "@coterie/quorum";
-import { parseRowKey } from "@coterie/shard-engine";
 import { PassLoop } from "../background/pass-loop.ts";
 import type { Cluster } from "../cluster/cluster.ts";
 import type { NodeStore } from "../storage/node-store.ts";
+import { bucketOfRow } from "./bucket-of-row.ts";
 import type { Buckets } from "./buckets.ts";
 
 export interface RedefinedRowMoverParts {
@@ -91,9 +91,9 @@ export class RedefinedRowMover {
       if (page.type === "refused") return false;
       const { era } = page;
       const moves = page.rows.map(async ({ row, versions }) => {
-        const { bucket: name } = parseRowKey(row);
-        const bucket = names.has(name) ? buckets.get(name) : undefined;
-        if (bucket === undefined || !ring.isPrimary(self, partition, bucket.n)) return true;
+        const bucket = bucketOfRow(buckets, row);
+        if (bucket === undefined || !names.has(bucket.name)) return true;
+        if (!ring.isPrimary(self, partition, bucket.n)) return true;
         const deadlineMs = clock.monotonicMs() + MERGE_TIMEOUT_MS;
         const options = { epoch, deadlineMs, repair: true, era };
         return (await replicas.merge(self, row, versions, bucket, options)).type === "durable";

@@ -25,7 +25,7 @@ import {
   predatesClosedRound,
   subsumes,
 } from "@coterie/versions";
-import { bucketOfRow } from "../buckets/bucket-of-row.ts";
+import { bucketOfRow, isDroppedRow } from "../buckets/bucket-of-row.ts";
 import type { Buckets } from "../buckets/buckets.ts";
 import type { Cluster } from "../cluster/cluster.ts";
 import type { Peers } from "../cluster/peers.ts";
@@ -157,7 +157,7 @@ export class Handoff {
   }
 
   async #listHints(from: Uint8Array | undefined, limit: number): Promise<HintSlice> {
-    const { store, onEvent } = this.#parts;
+    const { store, buckets, onEvent } = this.#parts;
     const { hints, damaged, next } = await store.hints.list(from, limit);
     // A damaged hint would block every ring change and collection round that waits until this node keeps no hints.
     for (const each of damaged) {
@@ -165,7 +165,15 @@ export class Handoff {
       const detail = "a hint is damaged, and was dropped: the write may lack a copy";
       onEvent({ type: "fault", doing: "delivering hints", detail });
     }
-    return { hints, next };
+    // So would a hint of a dropped bucket, which no primary takes.
+    const dropped = new Set(hints.filter(({ row }) => isDroppedRow(buckets, row)));
+    if (dropped.size === 0) return { hints, next };
+    await Promise.all(
+      [...dropped].map(
+        ({ row, versions }) => store.write({ type: "dropHint", row, versions }).committed,
+      ),
+    );
+    return { hints: hints.filter((hint) => !dropped.has(hint)), next };
   }
 
   /** A node that leaves the ring delivers its hints to the new primaries only. */

@@ -5,7 +5,7 @@ import {
   type LinearizableReplicas,
   readableLinearizableState,
 } from "@coterie/quorum";
-import { type LinearizableProposal, partitionOfRow, rowKey } from "@coterie/shard-engine";
+import { type LinearizableProposal, partitionOfRow } from "@coterie/shard-engine";
 import {
   create,
   Error_Code,
@@ -15,6 +15,7 @@ import {
   ReplicaViewSchema,
   type Bucket as WireBucket,
 } from "@coterie/wire";
+import { rowOf } from "../buckets/bucket-of-row.ts";
 import type { Cluster } from "../cluster/cluster.ts";
 import { failure } from "../wire/failure.ts";
 import { encodingToWire } from "../wire/request-checks.ts";
@@ -39,7 +40,7 @@ export async function explainLinearizableKey(
 ): Promise<ExplainKeyResponse> {
   const { ring } = cluster;
   const { epoch, partitions } = ring.record;
-  const row = rowKey(bucket.name, key);
+  const row = rowOf(bucket, key);
   const partition = partitionOfRow(row, partitions);
   const linearizableKey: LinearizableKey = { row, n: bucket.n };
   const viewOf = async (nodeId: NodeId): Promise<ReplicaView> => {

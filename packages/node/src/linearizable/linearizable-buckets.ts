@@ -8,8 +8,9 @@ import {
   Error_Code,
   type Bucket as WireBucket,
 } from "@coterie/wire";
-import { REPLICAS_DEFAULT, REPLICAS_MAX } from "../buckets/bucket-definition.ts";
+import { inGeneration, REPLICAS_DEFAULT, REPLICAS_MAX } from "../buckets/bucket-definition.ts";
 import type { BucketFinder } from "../buckets/bucket-finder.ts";
+import type { Buckets } from "../buckets/buckets.ts";
 import type { Cluster } from "../cluster/cluster.ts";
 import { featureLevelOf } from "../cluster/feature-levels.ts";
 import type { Peers } from "../cluster/peers.ts";
@@ -20,6 +21,7 @@ import { type Failure, failure, isFailure } from "../wire/failure.ts";
 export interface LinearizableBucketsParts {
   readonly clock: Pick<Clock, "monotonicMs">;
   readonly cluster: Pick<Cluster, "hasRing" | "ring">;
+  readonly buckets: Pick<Buckets, "generationOf">;
   readonly bucketFinder: Pick<BucketFinder, "lookUp">;
   readonly ringRegister: Pick<RingRegister, "replaceRecord">;
   readonly ringGossip: Pick<RingGossip, "agreeWith">;
@@ -111,7 +113,7 @@ export class LinearizableBuckets {
    * two always notices the other, before anybody can use both.
    */
   async #create(wanted: LinearizableBucket): Promise<ReplaceOutcome | Failure> {
-    const { clock, bucketFinder, ringRegister } = this.#parts;
+    const { clock, buckets, bucketFinder, ringRegister } = this.#parts;
     const { name } = wanted;
     const untilMs = clock.monotonicMs() + CREATE_TIMEOUT_MS;
     const reserved = await ringRegister.replaceRecord((record) => withReservation(record, name));
@@ -119,7 +121,10 @@ export class LinearizableBuckets {
     const found = await bucketFinder.lookUp(name);
     if (clock.monotonicMs() > untilMs) return { type: "failed", reason: "it took too long" };
     if (found === "none") {
-      const created = await ringRegister.replaceRecord((record) => withBucket(record, wanted));
+      const created = await ringRegister.replaceRecord((record) => {
+        const generation = Math.max(buckets.generationOf(name), record.nextGeneration ?? 0);
+        return withBucket(record, inGeneration(wanted, generation));
+      });
       if (created.type !== "refused") return created;
       await ringRegister.replaceRecord((record) => withoutReservation(record, name));
       return created;
@@ -127,6 +132,30 @@ export class LinearizableBuckets {
     await ringRegister.replaceRecord((record) => withoutReservation(record, name));
     if (found !== "unknown") return taken(name, "is ordinary");
     return { type: "failed", reason: "no majority of the owners says which buckets there are" };
+  }
+
+  /**
+   * Takes a bucket out of the ring. Shards refuse its keys from that epoch on. With `keepsSettings`, an empty bucket
+   * takes its place in the same step. Succeeds as well if this generation has left the ring before.
+   */
+  async drop(
+    name: string,
+    generation: number,
+    keepsSettings: boolean,
+  ): Promise<Failure | undefined> {
+    const outcome = await this.#parts.ringRegister.replaceRecord((record) =>
+      withoutBucket(record, name, generation, keepsSettings),
+    );
+    if (outcome.type === "done" || outcome.reason === GONE) {
+      await this.#spread();
+      return undefined;
+    }
+    return outcome.type === "inDoubt"
+      ? failure(
+          Error_Code.IN_DOUBT,
+          `bucket "${name}" may have been dropped: drop it again (${outcome.reason})`,
+        )
+      : failure(Error_Code.UNAVAILABLE, `bucket "${name}" was not dropped: ${outcome.reason}`);
   }
 
   /**
@@ -160,6 +189,7 @@ type Verdict = ReturnType<Parameters<RingRegister["replaceRecord"]>[0]>;
 
 const CHANGING = "a ring change is in progress: wait for its end";
 const RESERVED = "somebody creates it just now";
+const GONE = "it was dropped before";
 const refused = (reason: string): Verdict => ({ type: "refused", reason });
 
 /**
@@ -207,6 +237,23 @@ function withBucket(record: RingRecord, bucket: LinearizableBucket): Verdict {
   return { type: "accepted", record: { ...verdict.record, linearizable: all } };
 }
 
+function withoutBucket(
+  { linearizable = [], ...record }: RingRecord,
+  name: string,
+  generation: number,
+  keepsSettings: boolean,
+): Verdict {
+  const old = linearizable.find((each) => each.name === name);
+  if (old === undefined || (old.generation ?? 0) !== generation) return refused(GONE);
+  if (record.phase !== "stable") return refused(CHANGING);
+  const nextGeneration = Math.max(generation, record.nextGeneration ?? 0) + 1;
+  const all = keepsSettings
+    ? linearizable.with(linearizable.indexOf(old), inGeneration(old, nextGeneration))
+    : linearizable.filter((each) => each !== old);
+  const next = { ...record, epoch: record.epoch + 1, nextGeneration };
+  return { type: "accepted", record: all.length === 0 ? next : { ...next, linearizable: all } };
+}
+
 function existing(known: LinearizableBucket, wanted: LinearizableBucket) {
   if (known.n === wanted.n) return { bucket: toWire(known), existed: true };
   return taken(known.name, `has n=${known.n}, not ${wanted.n}`);
@@ -215,12 +262,12 @@ function existing(known: LinearizableBucket, wanted: LinearizableBucket) {
 function taken(name: string, how: string): Failure {
   return failure(
     Error_Code.BUCKET_EXISTS,
-    `bucket "${name}" exists and ${how}, and a definition never changes: choose another name`,
+    `bucket "${name}" exists and ${how}, and that never changes: choose another name`,
   );
 }
 
-function toWire({ name, n }: LinearizableBucket): WireBucket {
+function toWire({ name, n, generation = 0 }: LinearizableBucket): WireBucket {
   const majority = Math.floor(n / 2) + 1;
   const numbers = { n, r: majority, w: majority, rMin: majority, wMin: majority };
-  return create(BucketSchema, { name, ...numbers, mode: BucketMode.LINEARIZABLE });
+  return create(BucketSchema, { name, generation, ...numbers, mode: BucketMode.LINEARIZABLE });
 }

@@ -97,6 +97,16 @@ const OPERATIONS: OperationTable = {
     audited: true,
     serve: ({ operators }, request) => operators.createBucket(request),
   },
+  dropBucket: {
+    need: ({ name }) => ({ right: "admin", bucket: name }),
+    audited: true,
+    serve: ({ operators }, request) => operators.buckets.drop(request),
+  },
+  alterBucket: {
+    need: ({ name }) => ({ right: "admin", bucket: name }),
+    audited: true,
+    serve: ({ operators }, request) => operators.buckets.alter(request),
+  },
   showBucket: {
     need: ({ name }) => ({ right: "any", bucket: name }),
     audited: false,

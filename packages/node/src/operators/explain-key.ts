@@ -1,7 +1,7 @@
 import { create } from "@bufbuild/protobuf";
 import { fromHex, type NodeId, type RowKey } from "@coterie/core";
 import type { Bucket } from "@coterie/quorum";
-import { partitionOfRow, rowKey } from "@coterie/shard-engine";
+import { partitionOfRow } from "@coterie/shard-engine";
 import type { IntervalClock } from "@coterie/vector-clock";
 import { decodeVersions, timeOfWrite, type VersionSet } from "@coterie/versions";
 import {
@@ -12,6 +12,7 @@ import {
   type ReplicaView,
   ReplicaViewSchema,
 } from "@coterie/wire";
+import { rowOf } from "../buckets/bucket-of-row.ts";
 import { askPeer } from "../cluster/ask-peer.ts";
 import type { Cluster } from "../cluster/cluster.ts";
 import type { Peers } from "../cluster/peers.ts";
@@ -40,7 +41,7 @@ export async function explainKey(
 ): Promise<ExplainKeyResponse> {
   const { ring } = parts.cluster;
   const { record } = ring;
-  const row = rowKey(bucket.name, key);
+  const row = rowOf(bucket, key);
   const partition = partitionOfRow(row, record.partitions);
   const primaries = ring.allPrimaries(partition, bucket.n);
   return create(ExplainKeyResponseSchema, {

@@ -73,9 +73,10 @@ import type { NodePorts } from "../node-ports.ts";
 import type { RingReportPoller } from "../ring-changes/ring-report-poller.ts";
 import type { NodeStart } from "../start/node-start.ts";
 import type { NodeStore } from "../storage/node-store.ts";
-import { bucketToWire } from "../wire/bucket.ts";
+import { bucketToWire, droppedBucket } from "../wire/bucket.ts";
 import { type Failure, failure } from "../wire/failure.ts";
 import { whyInvalidKey } from "../wire/request-checks.ts";
+import { BucketOperations } from "./bucket-operations.ts";
 import { explainKey } from "./explain-key.ts";
 import type { LogLevels } from "./log-levels.ts";
 import type { NodeReporter } from "./node-reporter.ts";
@@ -89,8 +90,8 @@ export interface OperatorServiceParts extends ExplainLinearizableKeyParts {
   readonly processes: Pick<KnownProcesses, "protocolWith">;
   readonly readiness: Pick<NodeReadiness, "whyNotReady">;
   readonly buckets: Buckets;
-  readonly bucketFinder: Pick<BucketFinder, "define">;
-  readonly linearizableBuckets: Pick<LinearizableBuckets, "define" | "get" | "list">;
+  readonly bucketFinder: Pick<BucketFinder, "define" | "refresh" | "refreshRing">;
+  readonly linearizableBuckets: Pick<LinearizableBuckets, "define" | "drop" | "get" | "list">;
   readonly users: Users;
   readonly peers: Peers;
   readonly membership: Membership;
@@ -115,6 +116,7 @@ const CIRCUITS = { closed: "closed", open: "open", halfOpen: "half-open" } as co
 
 /** The cluster as this node sees it, and operators' commands. Never throws. */
 export class OperatorService {
+  readonly buckets: BucketOperations;
   readonly rings: RingOperations;
   readonly upgrades: UpgradeOperations;
   readonly repairs: RepairOperations;
@@ -127,6 +129,7 @@ export class OperatorService {
   constructor(parts: OperatorServiceParts) {
     this.#parts = parts;
     const status = () => this.status();
+    this.buckets = new BucketOperations({ ...parts, living: () => this.#living });
     this.rings = new RingOperations({ ...parts, status });
     this.upgrades = new UpgradeOperations({ ...parts, status });
     this.repairs = parts.repairs;
@@ -202,7 +205,9 @@ export class OperatorService {
     const linearizable = this.#linearizableBucket(name);
     if (linearizable !== undefined) return explainLinearizableKey(this.#parts, linearizable, key);
     const bucket = this.#parts.buckets.get(name);
-    return bucket === undefined ? unknownBucket(name) : explainKey(this.#parts, bucket, key);
+    return bucket === undefined
+      ? unknownBucket(this.#parts.buckets, name)
+      : explainKey(this.#parts, bucket, key);
   }
 
   async createBucket(request: CreateBucketRequest): Promise<CreateBucketResponse | Failure> {
@@ -236,7 +241,7 @@ export class OperatorService {
       return create(ShowBucketResponseSchema, { bucket: linearizable });
     }
     const bucket = this.#parts.buckets.get(name);
-    if (bucket === undefined) return unknownBucket(name);
+    if (bucket === undefined) return unknownBucket(this.#parts.buckets, name);
     return create(ShowBucketResponseSchema, { bucket: bucketToWire(bucket) });
   }
 
@@ -396,7 +401,8 @@ export class OperatorService {
   }
 }
 
-function unknownBucket(name: string): Failure {
+function unknownBucket(buckets: Buckets, name: string): Failure {
+  if (buckets.isDroppedName(name)) return droppedBucket(name, buckets.generationOf(name));
   return failure(
     Error_Code.BUCKET_UNKNOWN,
     `there is no bucket "${name}": a put creates it with the defaults, \`coterie bucket create\` with others`,

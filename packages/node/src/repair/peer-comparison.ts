@@ -33,7 +33,7 @@ import {
   type ScanRowsResult,
   ScanRowsSchema,
 } from "@coterie/wire";
-import { bucketOfRow } from "../buckets/bucket-of-row.ts";
+import { bucketOfRow, isDroppedRow } from "../buckets/bucket-of-row.ts";
 import type { Buckets } from "../buckets/buckets.ts";
 import type { Cluster } from "../cluster/cluster.ts";
 import { type AskInEpochParts, askInEpoch } from "../ring/installed/ask-in-epoch.ts";
@@ -131,6 +131,7 @@ export class PeerComparison implements ComparePorts {
     const bucket = this.#bucketOf(row);
     const result = { pulled: false, pushed: false };
     const failed = (failure: string): RepairedRow => ({ ...result, failure });
+    if (isDroppedRow(this.#parts.buckets, row)) return { ...result, failure: undefined };
     if (bucket === undefined)
       return failed("a row is of a bucket that is not known here yet, or its key is damaged");
     let theirs: Uint8Array | undefined;
@@ -229,7 +230,7 @@ export class PeerComparison implements ComparePorts {
     return askInEpoch(this.#parts, peer, "scan", create(ScanRowsSchema, fields), ASK_TIMEOUT_MS);
   }
 
-  /** Returns how many of the rows are durable at `to`. */
+  /** Returns how many of the rows are durable at `to`, or need not be because their bucket was dropped. */
   async #mergeAll(to: NodeId, rows: readonly ScannedRow[], era: Era | undefined): Promise<number> {
     let merged = 0;
     await inLanes(
@@ -237,7 +238,9 @@ export class PeerComparison implements ComparePorts {
       () => MERGES,
       async ({ row, versions }) => {
         const bucket = this.#bucketOf(row);
-        if (bucket !== undefined && (await this.#merge(to, row, versions, bucket, era))) merged++;
+        const isMerged =
+          bucket !== undefined && (await this.#merge(to, row, versions, bucket, era));
+        if (isMerged || isDroppedRow(this.#parts.buckets, row)) merged++;
       },
     );
     return merged;

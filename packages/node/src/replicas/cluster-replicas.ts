@@ -29,7 +29,7 @@ import {
   type ReadRow,
   Refusal as WireRefusal,
 } from "@coterie/wire";
-import { bucketNameOf } from "../buckets/bucket-of-row.ts";
+import { type BucketIdentity, bucketNameOf } from "../buckets/bucket-of-row.ts";
 import type { Buckets } from "../buckets/buckets.ts";
 import type { ClockCheck } from "../cluster/clock-check.ts";
 import type { Cluster } from "../cluster/cluster.ts";
@@ -125,6 +125,9 @@ export class ClusterReplicas implements Replicas {
    * it out, and `durable` when the commit is on disk.
    */
   mint(command: LocalMint): { staged: Promise<MintStaged>; durable: Promise<ReplicaWrite> } {
+    if (this.#isDropped(command.bucket)) {
+      return { staged: Promise.resolve(DROPPED), durable: Promise.resolve(NOT_SENT) };
+    }
     // Where the last write wins, its stamp decides. So a node with a wrong clock must not mint such a write.
     const { mode } = command.bucket;
     const whyUntrusted =
@@ -155,6 +158,7 @@ export class ClusterReplicas implements Replicas {
     options: MergeOptions,
   ): Promise<ReplicaWrite> {
     if (to === this.self) {
+      if (this.#isDropped(bucket)) return Promise.resolve(DROPPED);
       const { epoch, era, hintFor } = options;
       const versioned = { epoch, row, bucket, versions, era };
       const restamps = mayRestamp(bucket, options.repair, this.#clockCheck);
@@ -165,6 +169,11 @@ export class ClusterReplicas implements Replicas {
     return versions.length > ROOM_BYTES
       ? this.#mergeInParts(to, row, versions, bucket, options)
       : this.#mergeAtPeer(to, row, versions, options);
+  }
+
+  /** Work that began before a drop must not read half-deleted data, or write behind the `DroppedRowRemover`. */
+  #isDropped({ name, generation }: BucketIdentity): boolean {
+    return this.#buckets.isDropped(name, generation);
   }
 
   #mergeAtPeer(
@@ -229,6 +238,7 @@ export class ClusterReplicas implements Replicas {
     { epoch, deadlineMs, asFallback = false, traceparent }: ReadOptions,
   ): ReplicaRead | Promise<ReplicaRead> {
     if (from === this.self) {
+      if (this.#isDropped(bucket)) return DROPPED;
       return this.#store.read({ epoch, row, bucket, want, standIn: asFallback });
     }
     const value: ReadRow = {
@@ -331,6 +341,12 @@ function clockRefusal(detail: string): ReturnType<ClusterReplicas["mint"]> {
 
 /** The durability of a mint that never reached the shard: there is no commit to wait for. */
 const NOT_SENT: ReplicaWrite = { type: "notSent", reason: "the write was refused" };
+const DROPPED = {
+  type: "refused",
+  reason: "bucket",
+  epoch: NO_EPOCH,
+  detail: "the bucket was dropped",
+} as const;
 const NO_BYTES = new Uint8Array(0);
 
 /** The clock in a replica's answer without values. Undefined means that the replica has no such row. */

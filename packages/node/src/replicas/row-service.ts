@@ -1,19 +1,7 @@
 import { create } from "@bufbuild/protobuf";
-import {
-  assert,
-  ByteReader,
-  type Clock,
-  CodecError,
-  type NodeIdList,
-  type RowKey,
-} from "@coterie/core";
+import { assert, ByteReader, type Clock, type NodeIdList, type RowKey } from "@coterie/core";
 import type { ReplicaRefused } from "@coterie/quorum";
-import {
-  type BucketRules,
-  parseRowKey,
-  type ReadResult,
-  type RowRead,
-} from "@coterie/shard-engine";
+import type { BucketRules, ReadResult, RowRead } from "@coterie/shard-engine";
 import { IntervalClock } from "@coterie/vector-clock";
 import { partOfVersions, type VersionsPart } from "@coterie/versions";
 import {
@@ -28,6 +16,7 @@ import {
   ReadRowResultSchema,
   Refusal,
 } from "@coterie/wire";
+import { bucketNameOf, bucketOfRow } from "../buckets/bucket-of-row.ts";
 import type { Buckets } from "../buckets/buckets.ts";
 import type { ClockCheck } from "../cluster/clock-check.ts";
 import type { Cluster } from "../cluster/cluster.ts";
@@ -145,18 +134,17 @@ export class RowService {
 
   /** The bucket of a row from another node, or why there is none. */
   #bucketOf(row: RowKey): BucketRules | ReplicaRefused {
-    try {
-      const { bucket } = parseRowKey(row);
-      const known = this.#parts.buckets.get(bucket);
-      return known ?? unknownBucket(`bucket ${bucket} is not known here yet`);
-    } catch (error) {
-      if (error instanceof CodecError) return unknownBucket(error.message);
-      throw error;
-    }
+    return bucketOfRow(this.#parts.buckets, row) ?? unknownBucket(row);
   }
 }
 
-function unknownBucket(detail: string): ReplicaRefused {
+/** The caller then exchanges the bucket's definition with this node. So whichever of the two is behind learns it. */
+function unknownBucket(row: RowKey): ReplicaRefused {
+  const name = bucketNameOf(row);
+  const detail =
+    name === undefined
+      ? "the row key is malformed"
+      : `bucket ${name} is not known here yet, or was dropped`;
   return { type: "refused", reason: "bucket", epoch: NO_EPOCH, detail };
 }
 

@@ -7,10 +7,13 @@ import {
   type ListKeysResponse,
   ListKeysResponseSchema,
 } from "@coterie/wire";
+import type { BucketIdentity } from "../buckets/bucket-of-row.ts";
+import type { Buckets } from "../buckets/buckets.ts";
 import type { Cluster } from "../cluster/cluster.ts";
 import type { NodeReadiness } from "../cluster/node-readiness.ts";
 import type { LinearizableBuckets } from "../linearizable/linearizable-buckets.ts";
 import type { NodeStore } from "../storage/node-store.ts";
+import { droppedBucket } from "../wire/bucket.ts";
 import { type Failure, failure } from "../wire/failure.ts";
 
 const ROWS_DEFAULT = 256;
@@ -26,13 +29,14 @@ export interface ListKeysParts {
   readonly readiness: Pick<NodeReadiness, "whyNotReady">;
   readonly store: Pick<NodeStore, "scan" | "scanLinearizableKeys">;
   readonly linearizableBuckets: Pick<LinearizableBuckets, "get">;
+  readonly buckets: Pick<Buckets, "generationOf" | "isDroppedName">;
   readonly clock: Clock;
 }
 
 /** Lists one page of the keys that this node's own shard holds. Other replicas may hold others. */
 export async function listKeys(
-  { bucket, partition, from, limit, further }: ListKeysRequest,
-  { cluster, readiness, store, clock, linearizableBuckets }: ListKeysParts,
+  { bucket: name, partition, from, limit, further }: ListKeysRequest,
+  { cluster, readiness, store, clock, buckets, linearizableBuckets }: ListKeysParts,
 ): Promise<ListKeysResponse | Failure> {
   if (readiness.whyNotReady !== undefined)
     return failure(Error_Code.NOT_READY, readiness.whyNotReady);
@@ -40,7 +44,11 @@ export async function listKeys(
   if (partition >= partitions) {
     return failure(Error_Code.INVALID, `there is no partition ${partition}; Q is ${partitions}`);
   }
-  const scanPage = linearizableBuckets.get(bucket) ? scanLinearizableKeys : scanRows;
+  const linearizable = linearizableBuckets.get(name);
+  const generation = buckets.generationOf(name);
+  if (!linearizable && buckets.isDroppedName(name)) return droppedBucket(name, generation);
+  const bucket = linearizable ?? { name, generation };
+  const scanPage = linearizable ? scanLinearizableKeys : scanRows;
   const rowsMax = Math.min(limit === 0 ? ROWS_DEFAULT : limit, ROWS_MAX);
   const scan = (each: number, start: Uint8Array | undefined): Promise<Rows | Refused> =>
     scanPage(store, { epoch, partition: each, from: start, limit: rowsMax });
@@ -102,10 +110,10 @@ async function scanLinearizableKeys(store: Store, range: Range): Promise<Rows | 
   return { type: "rows", rows: [], next: undefined, isLacking: true };
 }
 
-function keysOf({ rows }: Rows, bucket: string): Uint8Array[] {
+function keysOf({ rows }: Rows, { name, generation = 0 }: BucketIdentity): Uint8Array[] {
   return rows
     .map(({ row }) => parseRowKey(row))
-    .filter((row) => row.bucket === bucket)
+    .filter((row) => row.bucket === name && (row.generation ?? 0) === generation)
     .map(({ key }) => key);
 }
 

@@ -1,7 +1,6 @@
 import type { Clock } from "@coterie/core";
 import type { LinearizableBucket } from "@coterie/hash-ring";
 import type { Bucket, LinearizableKey } from "@coterie/quorum";
-import { rowKey } from "@coterie/shard-engine";
 import type { Era } from "@coterie/versions";
 import {
   BucketMode,
@@ -13,12 +12,14 @@ import {
 } from "@coterie/wire";
 import { partsLeftOut } from "../buckets/bucket-definition.ts";
 import type { BucketFinder } from "../buckets/bucket-finder.ts";
+import { type BucketIdentity, rowOf } from "../buckets/bucket-of-row.ts";
 import type { Buckets } from "../buckets/buckets.ts";
 import type { Cluster } from "../cluster/cluster.ts";
 import type { NodeReadiness } from "../cluster/node-readiness.ts";
 import type { LinearizableBuckets } from "../linearizable/linearizable-buckets.ts";
 import type { Span } from "../observation/spans.ts";
 import type { NodeStore } from "../storage/node-store.ts";
+import { droppedBucket } from "../wire/bucket.ts";
 import { type Failure, failure, isFailure } from "../wire/failure.ts";
 import { whyNotForLinearizableKey, whyNotForOrdinaryKey } from "../wire/request-checks.ts";
 import {
@@ -37,7 +38,7 @@ export interface TargetResolverParts {
   readonly cluster: Cluster;
   readonly readiness: Pick<NodeReadiness, "whyNotReady">;
   readonly store: Pick<NodeStore, "eraOf">;
-  readonly buckets: Pick<Buckets, "get" | "getForClients">;
+  readonly buckets: Pick<Buckets, "get" | "getForClients" | "generationOf" | "isDroppedName">;
   readonly bucketFinder: BucketFinder;
   readonly linearizableBuckets: Pick<LinearizableBuckets, "get">;
   /** Whether this node knows which collection rounds were closed. */
@@ -69,7 +70,7 @@ export type Destination =
 
 /**
  * Finds the target of a request: its row, its bucket and the era of its partition. The first write to a bucket that
- * does not exist creates it.
+ * does not exist creates it, unless a bucket of that name was dropped.
  */
 export class TargetResolver {
   readonly #parts: TargetResolverParts;
@@ -88,32 +89,59 @@ export class TargetResolver {
     const { cluster, readiness, store, knowsEras, buckets, linearizableBuckets } = this.#parts;
     const whyNotReady = readiness.whyNotReady;
     if (whyNotReady !== undefined) return failWith(Error_Code.NOT_READY, whyNotReady);
-    const row = rowKey(request.bucket, request.key);
+    const ordinaryBucket = buckets.getForClients(request.bucket);
+    const linearizableBucket = ordinaryBucket ? undefined : linearizableBuckets.get(request.bucket);
+    const known = ordinaryBucket ?? linearizableBucket;
+    // The partition is the same in every generation.
+    const row = rowOf(known ?? { name: request.bucket }, request.key);
     const partition = partitionUnder(row, cluster.ring);
     span?.tell({ partition });
     // A request gets the era in which the first node received it. If this node does not know the current era yet, `era`
     // stays undefined, and `RequestRouter` asks the primaries for it.
     const mayUseOwnEra = forwarded !== undefined || knowsEras();
     const era = forwarded?.receivedInEra ?? (mayUseOwnEra ? store.eraOf(partition) : undefined);
-    const partialTarget = { row, deadlineMs, era, span };
-    const ordinaryBucket = buckets.getForClients(request.bucket);
-    if (ordinaryBucket !== undefined) return ordinary(ordinaryBucket, partialTarget);
-    const linearizableBucket = linearizableBuckets.get(request.bucket);
-    if (linearizableBucket !== undefined) return linearizable(linearizableBucket, partialTarget);
-    return this.#resolveUnknown(request, partialTarget);
+    const partialTarget = { request, deadlineMs, era, span };
+    if (known === undefined || (request.generation ?? 0) > (known.generation ?? 0)) {
+      return this.#resolveUnknown(request, partialTarget);
+    }
+    return ordinaryBucket === undefined
+      ? linearizable(known, partialTarget, row)
+      : ordinary(ordinaryBucket, partialTarget, row);
   }
 
-  /** Finds or creates the bucket, which this node does not know. */
+  /** Finds or creates the bucket, which this node does not know, or only in an earlier generation. */
   async #resolveUnknown(
     request: RequestOf<RequestKind>,
     partialTarget: PartialTarget,
   ): Promise<Destination> {
-    const found = await this.#findBucket(request, partialTarget);
-    // This node may have heard of a linearizable bucket while it was looking for an ordinary one.
-    const linearizableBucket = this.#parts.linearizableBuckets.get(request.bucket);
-    return linearizableBucket === undefined
-      ? found
-      : linearizable(linearizableBucket, partialTarget);
+    const { buckets, linearizableBuckets } = this.#parts;
+    const { bucket: name, generation = 0 } = request;
+    const followsDrop = generation > 0 || buckets.isDroppedName(name);
+    const found = await (followsDrop
+      ? this.#findAfterDrop(name, partialTarget)
+      : this.#findBucket(request, partialTarget));
+    // This node may have heard of a linearizable bucket, or of a drop, while it was looking for an ordinary one.
+    const linearizableBucket = linearizableBuckets.get(name);
+    if (linearizableBucket !== undefined) return linearizable(linearizableBucket, partialTarget);
+    return !followsDrop && buckets.isDroppedName(name) ? this.#dropped(name) : found;
+  }
+
+  /** Asks whether the name has a bucket again, and creates none. */
+  async #findAfterDrop(name: string, partialTarget: PartialTarget): Promise<Destination> {
+    const { buckets, bucketFinder } = this.#parts;
+    const isCertain = await bucketFinder.refresh(name);
+    const bucket = buckets.getForClients(name);
+    if (bucket !== undefined) return ordinary(bucket, partialTarget);
+    if (isCertain && buckets.isDroppedName(name)) return this.#dropped(name);
+    const why = "no majority of the owners says that it was created again: nothing was done";
+    return failWith(Error_Code.UNAVAILABLE, `bucket "${name}" was dropped, and ${why}`);
+  }
+
+  #dropped(name: string): Destination {
+    return {
+      type: "refused",
+      failure: droppedBucket(name, this.#parts.buckets.generationOf(name)),
+    };
   }
 
   async #findBucket(
@@ -172,7 +200,7 @@ export class TargetResolver {
       case "unclear":
         return readsMayCreateBuckets ? undefined : unknownBucket(request);
       case "absent": {
-        const answer = absentAnswer(request, partialTarget.row, found, cluster);
+        const answer = absentAnswer(request, rowOf(found.wouldBe, request.key), found, cluster);
         if (!isFailure(answer)) return { type: "absentBucket", answer };
         const needsMoreAnswers = answer.code === Error_Code.UNAVAILABLE;
         if (needsMoreAnswers && !fromAll) return this.#findForRead(request, partialTarget, true);
@@ -190,7 +218,7 @@ export class TargetResolver {
     const isTyped = "changes" in request;
     if (isTyped) {
       const asked = create(BucketSchema, { name, mode: BucketMode.TYPES });
-      const defined = await bucketFinder.define(asked, partsLeftOut(asked));
+      const defined = await bucketFinder.define(asked, partsLeftOut(asked), true);
       // `define` also fails if the bucket exists with other settings. In that case, use the existing bucket.
       if (isFailure(defined) && buckets.get(name) === undefined)
         return { type: "refused", failure: defined };
@@ -202,14 +230,40 @@ export class TargetResolver {
 }
 
 /** What is known of a request's target before its bucket. */
-type PartialTarget = Omit<RequestTarget, "bucket">;
-
-function ordinary(bucket: Bucket, { row, deadlineMs, era, span }: PartialTarget): Destination {
-  return { type: "ordinary", target: { bucket, row, deadlineMs, era, span } };
+interface PartialTarget extends Omit<RequestTarget, "bucket" | "row"> {
+  readonly request: RequestOf<RequestKind>;
 }
 
-function linearizable({ n }: LinearizableBucket, { row, deadlineMs }: PartialTarget): Destination {
-  return { type: "linearizable", key: { row, n }, deadlineMs };
+function ordinary(
+  bucket: Bucket,
+  { request, deadlineMs, era, span }: PartialTarget,
+  row = rowOf(bucket, request.key),
+): Destination {
+  const target = { bucket, row, deadlineMs, era, span };
+  return bindToGeneration(request, bucket) ?? { type: "ordinary", target };
+}
+
+function linearizable(
+  bucket: LinearizableBucket,
+  { request, deadlineMs }: PartialTarget,
+  row = rowOf(bucket, request.key),
+): Destination {
+  const key = { row, n: bucket.n };
+  return bindToGeneration(request, bucket) ?? { type: "linearizable", key, deadlineMs };
+}
+
+/**
+ * Gives a request the bucket's generation, or refuses it if it has another one. A second attempt of a write may arrive
+ * long after the first was acknowledged. It must not bring the value into a new bucket of the same name.
+ */
+function bindToGeneration(
+  request: RequestOf<RequestKind>,
+  { name, generation = 0 }: BucketIdentity,
+): Destination | undefined {
+  request.generation ??= generation;
+  if (request.generation === generation) return undefined;
+  const sentence = `the request is for generation ${request.generation} of bucket "${name}", and this node has generation ${generation}: nothing was done. Each drop begins a new generation`;
+  return { type: "refused", failure: { ...failure(Error_Code.UNAVAILABLE, sentence), generation } };
 }
 
 function isRead(request: RequestOf<RequestKind>): request is GetRequest | UpdateRequest {

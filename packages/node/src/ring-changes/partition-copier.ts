@@ -5,7 +5,7 @@ import { type ScanDuty, scanDuties, weakestRules } from "@coterie/rebalance";
 import { decodeCausality, decodeCausalityOf, subsumes } from "@coterie/versions";
 import type { RowClock } from "@coterie/wire";
 import { PassLoop } from "../background/pass-loop.ts";
-import { bucketOfRow } from "../buckets/bucket-of-row.ts";
+import { bucketOfRow, isDroppedRow } from "../buckets/bucket-of-row.ts";
 import { linearizableQuorumRules, rulesOf } from "../buckets/bucket-rules.ts";
 import type { Buckets } from "../buckets/buckets.ts";
 import type { Peers } from "../cluster/peers.ts";
@@ -230,10 +230,11 @@ export class PartitionCopier {
     return readPartition(this.#parts, source, partition, reading, async (page) => {
       if (page.quiet) this.#quietSources.add(source);
       else this.#quietSources.delete(source);
-      if (page.rows.some(({ row }) => this.#bucketOf(row) === undefined)) {
+      const rows = page.rows.filter(({ row }) => !isDroppedRow(this.#parts.buckets, row));
+      if (rows.some(({ row }) => this.#bucketOf(row) === undefined)) {
         return "it has rows of a bucket that is not known here yet, or with damaged keys";
       }
-      const wanted = page.rows.filter(({ row }) => this.#isWanted(row, source, partition));
+      const wanted = rows.filter(({ row }) => this.#isWanted(row, source, partition));
       const missing = await this.#storePage(source, { ...page, rows: wanted });
       if (!this.#mayCopy(changeId)) return "the copying was interrupted";
       return missing === 0 ? undefined : `${missing} of its rows could not be fetched`;
@@ -312,14 +313,16 @@ export class PartitionCopier {
       monotonicMs,
     );
     const options = { epoch, deadlineMs: monotonicMs + ROW_TIMEOUT_MS, repair: true, era };
-    const bucket = this.#bucketOf(row)!;
+    const bucket = this.#bucketOf(row);
+    if (bucket === undefined) return false;
     return (await replicas.merge(self, row, versions, bucket, options)).type === "durable";
   }
 
   /** Fetches a row that the page has only described, unless this node has it already. Returns whether it is durable. */
   async #fetchRow(source: NodeId, { row, causality }: RowClock): Promise<boolean> {
     const { self, replicas, cluster, clock } = this.#parts;
-    const bucket = this.#bucketOf(row)!;
+    const bucket = this.#bucketOf(row);
+    if (bucket === undefined) return false;
     const { epoch } = cluster.ring.record;
     const options = { epoch, deadlineMs: clock.monotonicMs() + ROW_TIMEOUT_MS };
     const ours = await replicas.read(self, row, "causality", bucket, options);

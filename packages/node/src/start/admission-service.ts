@@ -58,7 +58,7 @@ export class AdmissionService {
       epoch: record.epoch,
       partitions: record.partitions,
       ringState: encodeRingRegisterState(state),
-      buckets: buckets.list().map(bucketToWire),
+      buckets: buckets.entries().map(bucketToWire),
       users: users.list(),
       members: cluster.addresses(),
       founding,

@@ -170,12 +170,13 @@ export class NodeStart {
     if (installedRing.state === undefined) {
       const ring = foundingRing(this.#parts.birth.nodeId, [], cluster.partitions);
       const { featureLevel } = this.#parts.cluster;
-      const { linearizable, epoch = 0 } = (await facts.ringLeft()) ?? {};
+      const { linearizable, nextGeneration, epoch = 0 } = (await facts.ringLeft()) ?? {};
       await this.#foundRingRegister({
         ...ring,
         featureLevel,
         // The epoch leads ballots, versions and tokens, and new ones must be above those of the old cluster.
         ...(linearizable && { linearizable, epoch: epoch + STEPS_UNHEARD }),
+        ...(nextGeneration && { nextGeneration, epoch: epoch + STEPS_UNHEARD }),
       });
     }
     const members = [...remembered.values(), ...seeds].filter((each) => each !== address);

@@ -89,6 +89,11 @@ export class QuorumWriteGate {
     this.#held = until.then(release, release);
   }
 
+  /** Resolves when the writes that wait here have gone to their shards. */
+  async untilReleased(): Promise<void> {
+    await this.#held;
+  }
+
   /** Refuses writes with this reason, so that other nodes take them at once. */
   refuse(why: string): void {
     this.#whyRefused = why;

@@ -1,7 +1,8 @@
 import { create } from "@bufbuild/protobuf";
 import type { Bucket } from "@coterie/quorum";
 import type { Mode } from "@coterie/versions";
-import { BucketMode, BucketSchema, type Bucket as WireBucket } from "@coterie/wire";
+import { BucketMode, BucketSchema, Error_Code, type Bucket as WireBucket } from "@coterie/wire";
+import { type Failure, failure } from "./failure.ts";
 
 const NAME = /^[A-Za-z0-9._-]{1,64}$/;
 
@@ -18,6 +19,12 @@ export function whyInvalidBucketName(name: string): string | undefined {
 
 // Consecutive requests mostly use the same bucket, so the last valid name is remembered.
 let lastFaultless: string | undefined;
+
+/** The answer to a request for a name whose bucket was dropped. `generation` is the one after the drop. */
+export function droppedBucket(name: string, generation: number): Failure {
+  const sentence = `bucket "${name}" was dropped: to use the name again, run "coterie bucket create ${name}"`;
+  return { ...failure(Error_Code.BUCKET_UNKNOWN, sentence), generation };
+}
 
 export function bucketToWire(bucket: Bucket): WireBucket {
   return create(BucketSchema, { ...bucket, mode: WIRE_MODES[bucket.mode] });

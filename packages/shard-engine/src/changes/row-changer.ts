@@ -12,6 +12,7 @@ export type Cause =
   | "merge" // a copy from another replica
   | "bookkeeping" // the values stay: a clock gets shorter, or a promise is made or dropped
   | "collected" // a deleted or expired key is forgotten for good
+  | "dropped" // its bucket was dropped
   | "moved" // the ring has given the row to other nodes
   | "outdated" // the other replicas may have collected it while this one was away
   | "damaged";

@@ -154,6 +154,8 @@ export interface DropRowCommand {
   readonly row: RowKey;
   /** The N of its bucket now. It may have grown since the row was written. */
   readonly n: number;
+  /** The row is no leftover: its bucket was dropped. It is deleted whoever its primaries are, and `n` is not used. */
+  readonly ofDroppedBucket?: boolean;
   /** @deprecated Deletes the row even if this node is a primary of it again. */
   readonly regained?: boolean;
 }

@@ -1,6 +1,6 @@
 import { compareBallots } from "@coterie/caspaxos";
 import type { NodeId, RowKey } from "@coterie/core";
-import type { RingView } from "@coterie/hash-ring";
+import type { RingRecord, RingView } from "@coterie/hash-ring";
 import type { Cause, RowChanger } from "../changes/row-changer.ts";
 import type {
   ClearLinearizableCommand,
@@ -18,7 +18,12 @@ import type { Staged } from "../commands/shard-commands.ts";
 import type { ShardMeta } from "../meta/shard-meta.ts";
 import { foundRow } from "../row-format/held-row.ts";
 import type { StoredRow } from "../row-format/row-codec.ts";
-import { partitionOfRow, partitionRange, partitionsOfDamagedKey } from "../row-format/row-key.ts";
+import {
+  parseRowKey,
+  partitionOfRow,
+  partitionRange,
+  partitionsOfDamagedKey,
+} from "../row-format/row-key.ts";
 import { entriesOf } from "../store/entries-of.ts";
 import type { OrderedTransaction } from "../store/ordered-store.ts";
 import { droppedBefore, noteDropped } from "./dropped-keys.ts";
@@ -147,7 +152,10 @@ export class LinearizableStore {
       }
       const held = decodeLinearizableRow(key, value);
       if (held === undefined) return DAMAGED;
-      const isWanted = shardRing.primaryOf.has(partition, held.n) && (n ?? held.n) === held.n;
+      const isWanted =
+        shardRing.primaryOf.has(partition, held.n) &&
+        (n ?? held.n) === held.n &&
+        !isOfDroppedBucket(key, shardRing.ring.record);
       if (!isWanted || held.accepted === undefined) {
         passed++;
         if (isWanted) promisedOnly++;
@@ -184,6 +192,7 @@ export class LinearizableStore {
         return "damaged";
       }
       if (stored === undefined) return undefined;
+      if (isOfDroppedBucket(row, shardRing.ring.record)) return "dropped";
       if (!shardRing.primaryOf.has(partition, stored.n)) return isStable ? "moved" : undefined;
       const { accepted, promised } = linearizableRowOf(stored);
       const isOldPromise = accepted === undefined && LINEARIZABLE_RULES.epochOf(promised) < epoch;
@@ -259,6 +268,7 @@ export class LinearizableStore {
     const { shardRing } = this.#meta;
     if (shardRing === undefined || !LINEARIZABLE_RULES.isOneRound(epoch, this.#meta.epoch))
       return this.#abstained(OTHER_EPOCH);
+    if (isOfDroppedBucket(row, shardRing.ring.record)) return DROPPED;
     const partition = partitionOfRow(row, this.#meta.partitions);
     if (shardRing.primaryOf.has(partition, n)) return partition;
     const sentence = `${shardRing.self} is none of the ${n} primaries of partition ${partition} in epoch ${epoch}`;
@@ -278,6 +288,16 @@ export class LinearizableStore {
   }
 }
 
+/** A key is only stored under a ring that names its bucket. So if this ring does not, the bucket was dropped. */
+function isOfDroppedBucket(row: RowKey, { linearizable, nextGeneration }: RingRecord): boolean {
+  if (nextGeneration === undefined) return false;
+  const { bucket, generation = 0 } = parseRowKey(row);
+  return !linearizable?.some(
+    (each) => each.name === bucket && (each.generation ?? 0) === generation,
+  );
+}
+
+const DROPPED = refused("invalid", "the bucket was dropped");
 const OTHER_EPOCH: Abstention = { type: "abstains", reason: "epoch" };
 const RECOVERING = refused(
   "recovering",

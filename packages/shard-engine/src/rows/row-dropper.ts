@@ -11,7 +11,7 @@ import type { OrderedTransaction } from "../store/ordered-store.ts";
 
 const space = "rows";
 
-/** Drops rows that this replica must not keep: leftovers of a ring change, and damaged rows. */
+/** Drops rows that this replica must not keep: leftovers of a ring change or of a dropped bucket, and damaged rows. */
 export class RowDropper {
   readonly #meta: ShardMeta;
   readonly #changer: RowChanger;
@@ -32,10 +32,10 @@ export class RowDropper {
 
   /**
    * Deletes a row that this node lost in a ring change. Epoch and primaries are checked in the transaction, so a node
-   * that is a primary again keeps the row (unless the deprecated `regained` is set).
+   * that is a primary again keeps the row (unless `ofDroppedBucket` or the deprecated `regained` is set).
    */
   dropLeftover(transaction: OrderedTransaction, command: DropRowCommand): Staged {
-    const { epoch, row, n, regained } = command;
+    const { epoch, row, n, regained, ofDroppedBucket } = command;
     const shardRing = ringOfEpoch(this.#meta, epoch);
     if (isRefused(shardRing)) return shardRing;
     const { ring, self } = shardRing;
@@ -45,10 +45,11 @@ export class RowDropper {
       return refused("invalid", "the row is damaged: nobody can tell whose it is");
     }
     const partition = partitionOfRow(row, ring.record.partitions);
-    if (!regained && ring.isPrimary(self, partition, n)) {
+    if (!ofDroppedBucket && !regained && ring.isPrimary(self, partition, n)) {
       return refused("invalid", `${self} is a primary of partition ${partition} in epoch ${epoch}`);
     }
-    this.#changer.change(transaction, { space, partition, row, before, cause: "moved" });
+    const cause = ofDroppedBucket ? "dropped" : "moved";
+    this.#changer.change(transaction, { space, partition, row, before, cause });
     return { type: "accepted" };
   }
 

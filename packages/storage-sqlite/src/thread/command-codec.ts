@@ -128,6 +128,7 @@ export function encodeWriteCommand(frame: FrameWriter, command: WriteCommand): v
       frame.block(command.row);
       frame.uint8(command.n);
       frame.uint8(command.regained ? 1 : 0);
+      frame.uint8(command.ofDroppedBucket ? 1 : 0);
       break;
     case "installRing":
       frame.uint8(INSTALL_RING);
@@ -188,6 +189,7 @@ export function decodeCommand(frame: FrameReader): Command {
         row: frame.block(),
         n: frame.uint8(),
         regained: frame.uint8() === 1,
+        ...(frame.uint8() === 1 && { ofDroppedBucket: true }),
       };
     case INSTALL_RING:
       return { type: "installRing", self: frame.text(), record: frame.block() };

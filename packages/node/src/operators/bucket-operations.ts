@@ -1,0 +1,241 @@
+import type { NodeId } from "@coterie/core";
+import { oldAndNewOwners } from "@coterie/hash-ring";
+import { BucketMode, create, Error_Code, type Bucket as WireBucket } from "@coterie/wire";
+import {
+  type AlterBucketRequest,
+  type AlterBucketResponse,
+  AlterBucketResponseSchema,
+  type DropBucketRequest,
+  type DropBucketResponse,
+  DropBucketResponseSchema,
+} from "@coterie/wire/internal";
+import {
+  type Definition,
+  defaultBucket,
+  definitionFromWire,
+  inGeneration,
+  sameDefinition,
+} from "../buckets/bucket-definition.ts";
+import type { BucketFinder } from "../buckets/bucket-finder.ts";
+import type { Buckets } from "../buckets/buckets.ts";
+import type { Cluster } from "../cluster/cluster.ts";
+import { whyNotFinalized } from "../cluster/feature-levels.ts";
+import type { NodeReadiness } from "../cluster/node-readiness.ts";
+import type { LinearizableBuckets } from "../linearizable/linearizable-buckets.ts";
+import { bucketToWire, droppedBucket, whyInvalidBucketName } from "../wire/bucket.ts";
+import { type Failure, failure, isFailure } from "../wire/failure.ts";
+
+export interface BucketOperationsParts {
+  readonly cluster: Pick<Cluster, "ring">;
+  readonly readiness: Pick<NodeReadiness, "whyNotReady">;
+  readonly buckets: Pick<Buckets, "getKnown" | "generationOf" | "isDroppedName" | "publish">;
+  readonly bucketFinder: Pick<BucketFinder, "refresh" | "refreshRing">;
+  readonly linearizableBuckets: Pick<LinearizableBuckets, "drop" | "list">;
+  /** The other members that may serve clients. */
+  readonly living: () => readonly NodeId[];
+}
+
+/** How often the owners are asked before a command fails. On a busy cluster, their first answers may come too late. */
+const ASKINGS = 3;
+
+/**
+ * Drops buckets and changes their settings. Both first read the name's entry from a majority of the owners, and then
+ * store a later one on a majority. So each command builds on all that have succeeded before it.
+ */
+export class BucketOperations {
+  readonly #parts: BucketOperationsParts;
+
+  constructor(parts: BucketOperationsParts) {
+    this.#parts = parts;
+  }
+
+  async drop(request: DropBucketRequest): Promise<DropBucketResponse | Failure> {
+    const { buckets, linearizableBuckets } = this.#parts;
+    const { name, keepSettings, lookUp } = request;
+    const found = await this.#find(name, "dropping a bucket");
+    if (found !== undefined && isFailure(found)) return found;
+    const present = found?.generation ?? buckets.generationOf(name);
+    const { generation = present } = request;
+    const mark: Definition = { ...defaultBucket(name), generation: generation + 1, dropped: true };
+    if (generation < present && !lookUp) {
+      // A repeated request. The first one may have reached too few nodes.
+      const stored = await this.#publish(mark, "dropped");
+      return "unheard" in stored ? create(DropBucketResponseSchema, stored) : stored;
+    }
+    if (found === undefined) return this.#unknown(name);
+    if (generation > present) {
+      return failure(
+        Error_Code.INVALID,
+        `bucket "${name}" has generation ${present}, not ${generation}`,
+      );
+    }
+    if (lookUp) return create(DropBucketResponseSchema, { bucket: found });
+    // The mark has no effect while the ring names the bucket. Afterwards it keeps writes from creating an ordinary one.
+    const isLinearizable = found.mode === BucketMode.LINEARIZABLE;
+    const next = keepSettings && !isLinearizable ? settingsOf(found) : mark;
+    if (typeof next === "string") return failure(Error_Code.INVALID, next);
+    const stored = await this.#publish(inGeneration(next, generation + 1), "dropped");
+    if (!("unheard" in stored)) return stored;
+    const refusal = isLinearizable
+      ? await linearizableBuckets.drop(name, generation, keepSettings)
+      : undefined;
+    return refusal ?? create(DropBucketResponseSchema, { bucket: found, ...stored });
+  }
+
+  async alter(request: AlterBucketRequest): Promise<AlterBucketResponse | Failure> {
+    const { name } = request;
+    const found = (await this.#find(name, "changing a bucket")) ?? this.#unknown(name);
+    if (isFailure(found)) return found;
+    const next = whyFixed(found, request) ?? whyInvalid(found, request) ?? revised(found, request);
+    if (typeof next === "string") return failure(Error_Code.INVALID, next);
+    const stored = await this.#publish(next, "changed");
+    if (!("unheard" in stored)) return stored;
+    const stands = this.#parts.buckets.getKnown(name);
+    if (stands === undefined) return this.#unknown(name);
+    if (!sameDefinition(stands, next)) {
+      const sentence = `somebody else has changed bucket "${name}" at the same time: look at it, and change it again`;
+      return failure(Error_Code.IN_DOUBT, sentence);
+    }
+    return create(AlterBucketResponseSchema, { bucket: bucketToWire(stands), ...stored });
+  }
+
+  /** The bucket as a majority of the owners knows it. Undefined if there is none. */
+  async #find(name: string, what: string): Promise<WireBucket | Failure | undefined> {
+    const { cluster, readiness, buckets, bucketFinder, linearizableBuckets } = this.#parts;
+    if (readiness.whyNotReady !== undefined)
+      return failure(Error_Code.NOT_READY, readiness.whyNotReady);
+    const why = whyInvalidBucketName(name) ?? whyNotFinalized(cluster.ring.record, what);
+    if (why !== undefined) return failure(Error_Code.INVALID, why);
+    let isCertain = false;
+    for (let times = 0; times < ASKINGS && !isCertain; times++)
+      isCertain = await bucketFinder.refresh(name);
+    if (
+      !isCertain ||
+      (buckets.getKnown(name) === undefined && !(await bucketFinder.refreshRing()))
+    ) {
+      const sentence = `${what} needs a majority of the owners, and too few answer: nothing was changed. "coterie status" shows which are down`;
+      return failure(Error_Code.UNAVAILABLE, sentence);
+    }
+    const ordinary = buckets.getKnown(name);
+    return (
+      linearizableBuckets.list().find((each) => each.name === name) ??
+      (ordinary && bucketToWire(ordinary))
+    );
+  }
+
+  /** Stores an entry on a majority of the owners, and during a ring change also on a majority of the new ones. */
+  async #publish(entry: Definition, done: string): Promise<{ unheard: NodeId[] } | Failure> {
+    const { cluster, buckets, living } = this.#parts;
+    const heard = await buckets.publish(entry);
+    const { record } = cluster.ring;
+    const nodes = new Set([...oldAndNewOwners(record), ...living()]);
+    const unheard = [...nodes].filter((id) => !heard.has(id)).sort();
+    const isStored = [record.owners, record.next].every(
+      (group) =>
+        group.length === 0 || 2 * group.filter(({ id }) => heard.has(id)).length > group.length,
+    );
+    if (isStored) return { unheard };
+    const sentence = `bucket "${entry.name}" may have been ${done}, but ${unheard.join(", ")} did not confirm it: repeat the command`;
+    return failure(Error_Code.IN_DOUBT, sentence);
+  }
+
+  #unknown(name: string): Failure {
+    const { buckets } = this.#parts;
+    if (buckets.isDroppedName(name)) return droppedBucket(name, buckets.generationOf(name));
+    const sentence = `there is no bucket "${name}": "coterie bucket list" shows those that exist`;
+    return failure(Error_Code.BUCKET_UNKNOWN, sentence);
+  }
+}
+
+/** The settings alone, without generation and revision. An operator has seen them, and so has chosen them all. */
+function settingsOf(bucket: WireBucket): Definition | string {
+  return definitionFromWire({ ...bucket, unchosen: 0 });
+}
+
+/** The next revision of a bucket, or the sentence that refuses it. */
+function revised(old: WireBucket, request: AlterBucketRequest): Definition | string {
+  const { r = old.r, w = old.w, ttlMs = request.noTtl ? 0 : old.ttlMs } = request;
+  const settings = settingsOf({ ...old, r, w, ttlMs });
+  if (typeof settings === "string") return settings;
+  return {
+    ...inGeneration(settings, old.generation),
+    revision: old.revision + 1,
+    rLowest: Math.min(r, old.rLowest || old.r),
+    wLowest: Math.min(w, old.wLowest || old.w),
+  };
+}
+
+function whyInvalid(
+  { name, n, mode }: WireBucket,
+  { r, w, ttlMs, noTtl }: AlterBucketRequest,
+): string | undefined {
+  if (mode === BucketMode.LINEARIZABLE) {
+    return `bucket "${name}" is linearizable, and has nothing to change: its calls always need a majority, and each put says when its value expires`;
+  }
+  if ((r ?? w ?? ttlMs) === undefined && !noTtl)
+    return "nothing to change: name r, w or a time to live";
+  for (const [field, value = 1] of Object.entries({ r, w })) {
+    if (value < 1 || value > n)
+      return `${field}=${value} is outside 1 to ${n}: bucket "${name}" has n=${n}`;
+  }
+  if (ttlMs === undefined) return undefined;
+  if (noTtl) return "ttl_ms and no_ttl contradict each other: name one of them";
+  return ttlMs > 0
+    ? undefined
+    : `ttl_ms=${ttlMs} is not above 0: to keep values for ever, set no_ttl`;
+}
+
+/** Refuses a change that would move or convert data, with the commands that do so. Reads would miss writes meanwhile. */
+function whyFixed(old: WireBucket, request: AlterBucketRequest): string | undefined {
+  const { name, n = old.n, rMin = old.rMin, wMin = old.wMin } = request;
+  const mode = request.mode || old.mode;
+  const changes = {
+    n: n !== old.n,
+    mode: mode !== old.mode,
+    "r-min": rMin !== old.rMin,
+    "w-min": wMin !== old.wMin,
+  };
+  const fixed = Object.entries(changes).flatMap(([field, differs]) => (differs ? [field] : []));
+  if (fixed.length === 0) return undefined;
+  const isLinearizable = mode === BucketMode.LINEARIZABLE;
+  // Quorums belong to their N, so another N begins with its defaults.
+  const kept = changes.n ? { r: 0, w: 0, rMin: 0, wMin: 0 } : old;
+  const wanted = {
+    r: request.r ?? kept.r,
+    w: request.w ?? kept.w,
+    rMin: request.rMin ?? kept.rMin,
+    wMin: request.wMin ?? kept.wMin,
+    ttlMs: request.ttlMs ?? (request.noTtl ? 0 : old.ttlMs),
+  };
+  // Nobody should drop a bucket and find out then that the new one cannot be created.
+  const checked = settingsOf({
+    ...old,
+    ...wanted,
+    n,
+    mode: isLinearizable ? BucketMode.SIBLINGS : mode,
+  });
+  if (typeof checked === "string") return checked;
+  const settings = isLinearizable ? "--mode linearizable" : flagsOf(checked);
+  const creation = (bucket: string): string =>
+    `bucket create ${bucket} --n ${checked.n} ${settings}`;
+  const commands = changes.mode
+    ? [
+        `export ${name} ${name}.ndjson`,
+        creation("NEW_NAME"),
+        `import NEW_NAME ${name}.ndjson`,
+        `bucket drop ${name} --yes`,
+      ]
+    : [
+        "backup --whole-cluster DIRECTORY",
+        `bucket drop ${name} --yes`,
+        creation(name),
+        `restore DIRECTORY --merge --bucket ${name}`,
+      ];
+  const lines = commands.map((command) => `\n  coterie ${command}`).join("");
+  return `${fixed.join(" and ")} of bucket "${name}" cannot change. To move its data to a new bucket, stop its writers and run:${lines}`;
+}
+
+function flagsOf({ mode, r, w, rMin, wMin, ttlMs }: Definition): string {
+  const ttl = ttlMs === undefined ? "" : ` --ttl ${ttlMs}ms`;
+  return `--mode ${mode} --r ${r} --w ${w} --r-min ${rMin} --w-min ${wMin}${ttl}`;
+}

@@ -46,6 +46,23 @@ describe("data types on the command line", () => {
     expect(await run("incr", "hits", "home", "0.5")).toMatch(/^2: .*whole number/i);
   });
 
+  test("an increment prints the value of its counter", async () => {
+    expect(await run("incr", "hits", "about", "2", "--w", "3")).toContain("\nvalue 2");
+    const told = await run("incr", "posts", "p2", "3", "--field", "a.b", "--json");
+    expect(JSON.parse(told).value).toBe(3);
+  });
+
+  test("items and counts expire, as their command or their bucket says", async () => {
+    await run("bucket", "create", "brief", "--mode", "types", "--ttl", "1s");
+    await run("add", "brief", "k", "stays", "--field", "items", "--ttl", "1h");
+    expect(await run("add", "brief", "k", "goes", "--field", "items")).toMatch(/^added/);
+    expect(await run("incr", "brief", "k", "--field", "short")).toContain("value 1");
+    await run("incr", "brief", "k", "--field", "long", "--ttl", "36000d");
+    await expect
+      .poll(() => run("get", "brief", "k"), { timeout: 30_000, interval: 300 })
+      .toBe('{"items":["stays"],"long":1}');
+  });
+
   test("a bucket of another mode is refused without advice for the SDK", async () => {
     await run("put", "notes", "k", "v");
     expect(await run("add", "notes", "k", "x")).toMatch(
@@ -60,12 +77,8 @@ describe("data types on the command line", () => {
     ["an import", ["import", "baskets", "-", "--key", "sku"], 2, "has data types, which take"],
     ["a field that is a set", ["add", "posts", "p1", "x"], 2, "the key is a map, not a set"],
     ["a removal without its field", ["remove", "posts", "p1", "new"], 2, "--field names a field"],
-    [
-      "a time to live",
-      ["bucket", "create", "t", "--mode", "types", "--ttl", "1h"],
-      2,
-      "no time to",
-    ],
+    ["a time to live of zero", ["incr", "hits", "home", "--ttl", "0s"], 2, "--ttl"],
+    ["a negative time to live", ["add", "baskets", "alice", "x", "--ttl=-1m"], 2, "--ttl"],
   ])("refused is %s", async (_, args, code, sentence) => {
     const told = await run(...args);
     expect(told).toContain(`${code}: `);

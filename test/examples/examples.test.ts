@@ -79,6 +79,12 @@ test("the counter done right counts every view, the one done wrong does not", as
   expect(Number(wrong)).toBeLessThan(100);
 });
 
+test("the rate limiter lets five calls of each user pass in a window", async () => {
+  expect(await example("rate-limiter.ts")).toBe(
+    "ada: 5 of 8 calls pass\nbob: 3 of 3 calls pass\nin the next window, ada: 2 of 2 calls pass\n",
+  );
+});
+
 test("of twenty people who want a name at once, one gets it", async () => {
   expect(await example("unique-names.ts")).toBe(
     "20 people want the name, and 1 has it\nthe store agrees: true\n",

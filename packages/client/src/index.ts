@@ -97,6 +97,8 @@ export {
   type TypedCalls,
   type TypedEntry,
   type TypedRead,
+  type TypedUpdateOptions,
+  type TypedWritten,
   type TypeOptions,
   type Unstorable,
   type UpdateOptions,

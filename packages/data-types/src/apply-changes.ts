@@ -31,6 +31,7 @@ import type { Change, CoveredEntries } from "./change.ts";
 import { changeIdsOf, isChangeOf } from "./change-ids.ts";
 import { ConcernedEntries } from "./concerned-entries.ts";
 import { decodeEntry, type Entry, entryOf, type Kind, type Place, placeOf } from "./entry.ts";
+import { withoutExpired } from "./expiry.ts";
 import { Shape } from "./shape.ts";
 import { countOf, isNote } from "./tally.ts";
 
@@ -42,6 +43,8 @@ export interface ChangesRequest {
   readonly operationId: string;
   /** Whether an earlier attempt of the request may have been carried out. */
   readonly repeated: boolean;
+  /** Entries that have expired by this time are dropped. Undefined: none are. */
+  readonly nowMs?: number;
   /** Returns a new dot, higher than every counter that its actor has used. */
   readonly nextDot: () => Dot;
   /**
@@ -93,7 +96,8 @@ export function applyChanges(
   let { seen } = request;
   let last: Version | undefined;
   let superseded = false;
-  let shape = new Shape(set);
+  const nowMs = timeOf(request);
+  let shape = new Shape(withoutExpired(set, nowMs));
   let onlyMarks = true;
   const add = (content: Omit<Version, "dot">, replaced: CoveredEntries): Version => {
     const { context: requestContext, follows } = replaced;
@@ -136,7 +140,8 @@ export function applyChanges(
     if (change.type === "write" && !isNote(change.entry)) {
       const place = placeOf(change.entry);
       // An earlier change of this request may have removed what stood there.
-      if (shape.otherThan(place) !== undefined) shape = new Shape(rejoined(set, aside));
+      if (shape.otherThan(place) !== undefined)
+        shape = new Shape(withoutExpired(rejoined(set, aside), nowMs));
       const is = shape.otherThan(place);
       if (is !== undefined) return { type: "clash", entry: decodeEntry(change.entry), is };
     }
@@ -152,7 +157,7 @@ export function applyChanges(
       operationId,
       tombstone: isRemoval,
       encoding: "entry",
-      expiresAtMs: undefined,
+      expiresAtMs: isRemoval ? undefined : change.expiresAtMs,
       value: isRemoval ? NOTHING : change.entry,
     };
     if (stamp === undefined || isFollowed) {
@@ -165,6 +170,7 @@ export function applyChanges(
     onlyMarks = false;
   }
   set = last === undefined ? before : rejoined(set, aside);
+  if (!onlyMarks) set = withoutExpired(set, nowMs);
   if (notesFrom + 1 >= changes.length)
     return { type: "changed", set, seen, last, superseded, onlyMarks };
   const noted = addNotes(set, request, ids, notesFrom + 1);
@@ -175,6 +181,16 @@ export function applyChanges(
     last: noted.last ?? last,
     superseded: superseded || noted.superseded,
   };
+}
+
+/** The time of a request, but before its own entries expire: a row needs at least one version. */
+function timeOf({ changes, nowMs = 0 }: ChangesRequest): number {
+  let timeMs = nowMs;
+  for (const each of changes) {
+    if (each.type === "write" && each.expiresAtMs !== undefined)
+      timeMs = Math.min(timeMs, each.expiresAtMs - 1);
+  }
+  return timeMs;
 }
 
 const GROUP_CHANGES = 32;
@@ -234,10 +250,10 @@ function addNotes(
     if (before !== undefined) found.push({ ...before, repeated: true });
     else if (followed.has(operationId) || stamp === undefined) superseded = true;
     else {
-      const value = (changes[index] as Extract<Change, { type: "write" }>).entry;
+      const { entry: value, expiresAtMs } = changes[index] as Extract<Change, { type: "write" }>;
       const dot = nextDot();
       const of = { operationId, repeated, tombstone: false, encoding: "entry" } as const;
-      added.push(versionOf({ ...of, dot, stamp, expiresAtMs: undefined, value }, []));
+      added.push(versionOf({ ...of, dot, stamp, expiresAtMs, value }, []));
     }
   }
   const context = IntervalClock.of(added.map(({ dot }) => dot));

@@ -12,6 +12,7 @@ import {
   type KindClash,
 } from "./apply-changes.ts";
 import { ConcernedEntries } from "./concerned-entries.ts";
+import { hasExpiredRegister } from "./expiry.ts";
 
 /** A key as its replica stores it. */
 export interface EncodedRow {
@@ -43,12 +44,13 @@ interface ConcernedPart {
 /** Decodes what `applyChanges` needs to carry out these requests, one after the other. */
 export function decodeConcerned(
   versions: Uint8Array | undefined,
-  requests: readonly Pick<ChangesRequest, "changes" | "seen" | "operationId">[],
+  requests: readonly Pick<ChangesRequest, "changes" | "seen" | "operationId" | "nowMs">[],
 ): ConcernedPart {
   if (versions === undefined) return { set: EMPTY_VERSIONS, encode: encodeVersions };
   const concerned = new ConcernedEntries(requests);
   const part = PartlyDecoded.decode(versions, concerned);
-  if (concerned.isUnclear) return { set: decodeVersions(versions), encode: encodeVersions };
+  if (concerned.isUnclear || hasExpiredRegister(part.concerned, concerned.nowMs))
+    return { set: decodeVersions(versions), encode: encodeVersions };
   const set = part.concerned;
   return { set, encode: (changed) => (changed === set ? versions : part.encode(changed)) };
 }

@@ -21,21 +21,28 @@ export type Change =
       readonly entry: Uint8Array;
       /** Not carried out after this wall time, in whole milliseconds. */
       readonly untilMs?: number;
+      /** Undefined: the entry never expires. */
+      readonly expiresAtMs?: number | undefined;
     }
   | { readonly type: "remove"; readonly removed: CoveredEntries };
 
 const WRITE = 0;
 const REMOVE = 1;
-const WRITE_UNTIL = 2;
+const WRITE_WITH_TIMES = 2;
 
-/** Encodes the changes of one request. A shard gets them as the value to write. */
-export function encodeChanges(changes: readonly Change[]): Uint8Array {
-  const writer = new ByteWriter(64 * changes.length + 8).varint(changes.length);
+/** Encodes the changes of one request, and `ChangesRequest.nowMs`. A shard gets them as the value to write. */
+export function encodeChanges(changes: readonly Change[], nowMs = 0): Uint8Array {
+  const writer = new ByteWriter(64 * changes.length + 16).varint(nowMs).varint(changes.length);
   for (const change of changes) {
     if (change.type === "write") {
-      const { entry, untilMs } = change;
-      if (untilMs === undefined) writer.uint8(WRITE).block(entry);
-      else writer.uint8(WRITE_UNTIL).varint(untilMs).block(entry);
+      const { entry, untilMs, expiresAtMs } = change;
+      if (untilMs === undefined && expiresAtMs === undefined) writer.uint8(WRITE);
+      else
+        writer
+          .uint8(WRITE_WITH_TIMES)
+          .varint(untilMs ?? 0)
+          .varint(expiresAtMs ?? 0);
+      writer.block(entry);
     } else {
       const { context, follows } = change.removed;
       context.encode(writer.uint8(REMOVE));
@@ -48,10 +55,16 @@ export function encodeChanges(changes: readonly Change[]): Uint8Array {
 
 /** The inverse of `encodeChanges`. Throws `CodecError` for anything else. */
 export function decodeChanges(bytes: Uint8Array): readonly Change[] {
+  return decodeUpdate(bytes).changes;
+}
+
+/** Like `decodeChanges`, with the time. */
+export function decodeUpdate(bytes: Uint8Array): { changes: readonly Change[]; nowMs: number } {
   const reader = new ByteReader(bytes);
+  const nowMs = reader.varint();
   const changes = Array.from({ length: reader.varint() }, () => decodeChange(reader));
   reader.end();
-  return changes;
+  return { changes, nowMs };
 }
 
 /** Whether one of these encoded changes sets a register, so that its stamp decides what readers see. */
@@ -64,8 +77,10 @@ export function setsRegister(encoded: Uint8Array): boolean {
 function decodeChange(reader: ByteReader): Change {
   const type = reader.uint8();
   if (type === WRITE) return { type: "write", entry: reader.block() };
-  if (type === WRITE_UNTIL) {
-    return { type: "write", untilMs: reader.varint(), entry: reader.block() };
+  if (type === WRITE_WITH_TIMES) {
+    const untilMs = reader.varint();
+    const expiresAtMs = reader.varint() || undefined;
+    return { type: "write", entry: reader.block(), expiresAtMs, ...(untilMs > 0 && { untilMs }) };
   }
   if (type !== REMOVE) throw new CodecError(`a change of type ${type}`);
   const context = IntervalClock.decode(reader);

@@ -21,6 +21,7 @@ interface KnownPlace {
  */
 export class ConcernedEntries implements Concern {
   readonly operations: readonly string[];
+  readonly nowMs: number;
   readonly #removed: IntervalClock;
   /** The hashes of the elements that are written. Others may have the same hash, which costs only time. */
   readonly #hashes = new Set<number>();
@@ -35,8 +36,14 @@ export class ConcernedEntries implements Concern {
   #isUnclear = false;
 
   constructor(
-    requests: readonly { changes: readonly Change[]; seen: CoveredEntries; operationId: string }[],
+    requests: readonly {
+      changes: readonly Change[];
+      seen: CoveredEntries;
+      operationId: string;
+      nowMs?: number;
+    }[],
   ) {
+    this.nowMs = Math.max(0, ...requests.map(({ nowMs = 0 }) => nowMs));
     const changes = requests.flatMap((each) => each.changes);
     const removals = changes.flatMap((each) => (each.type === "remove" ? [each.removed] : []));
     this.#removed = removals.reduce((all, { context }) => all.join(context), IntervalClock.EMPTY);

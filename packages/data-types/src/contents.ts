@@ -58,7 +58,7 @@ export class Contents {
 }
 
 /** Of two registers that were set at the same time, all readers see the same one. */
-function isLater(a: Version, b: Version): boolean {
+export function isLater(a: Version, b: Version): boolean {
   const order = compareStamps(a.stamp, b.stamp);
   return order !== 0 ? order > 0 : compareDots(a.dot, b.dot) > 0;
 }

@@ -1,1 +1,3 @@
 export { decodeConcerned } from "./apply-to-encoded.ts";
+export { decodeUpdate } from "./change.ts";
+export { withoutExpired } from "./expiry.ts";

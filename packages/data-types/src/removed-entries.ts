@@ -25,6 +25,12 @@ export interface RemovalOptions {
  */
 const TOMBSTONES_MAX = 16;
 
+const NEVER = Number.POSITIVE_INFINITY;
+
+interface Note extends Entry {
+  readonly expiresAtMs?: number;
+}
+
 /** A version of a key with its entry. */
 interface Placed {
   readonly version: Version;
@@ -107,21 +113,25 @@ export class FoundEntries {
 
   /**
    * What a removal must write in addition, because it takes counters: an entry for each of them, with the tallies that
-   * it takes.
+   * it takes. The entry expires with the last of them.
    */
-  talliesNotedBy(removal: Removal, { seen }: RemovalOptions = {}): readonly Entry[] {
-    const counters = new Map<string, { readonly path: Path; readonly counter: Counter }>();
+  talliesNotedBy(removal: Removal, { seen }: RemovalOptions = {}): readonly Note[] {
+    const counters = new Map<string, { path: Path; counter: Counter; expiresAtMs: number }>();
     for (const { version, entry } of this.#matching(removal, seen)) {
       if (entry.kind !== "counter") continue;
-      const name = JSON.stringify(entry.path);
-      const { counter } = counters.get(name) ?? { counter: new Counter() };
-      counters.set(name, { path: entry.path, counter });
+      const { path } = entry;
+      const name = JSON.stringify(path);
+      const found = counters.get(name) ?? { path, counter: new Counter(), expiresAtMs: 0 };
+      counters.set(name, found);
       // Two attempts of a removal may have noted different tallies.
-      for (const each of [version, ...(version.twins ?? [])])
-        counter.add(countOf(entryOf(each).text));
+      for (const each of [version, ...(version.twins ?? [])]) {
+        found.counter.add(countOf(entryOf(each).text));
+        found.expiresAtMs = Math.max(found.expiresAtMs, each.expiresAtMs ?? NEVER);
+      }
     }
-    return [...counters.values()].map(({ path, counter }) => {
-      return { kind: "counter", path, text: countText(counter.noted!) };
+    return [...counters.values()].map(({ path, counter, expiresAtMs }) => {
+      const text = countText(counter.noted!);
+      return { kind: "counter", path, text, ...(expiresAtMs < NEVER && { expiresAtMs }) };
     });
   }
 

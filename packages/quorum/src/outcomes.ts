@@ -75,6 +75,7 @@ export function confirmedOutcome(
     effect,
     receipt,
     rowBytes: versions.length,
+    versions,
     updates,
   };
 }
@@ -97,6 +98,8 @@ export type WriteOutcome =
       readonly receipt: Receipt;
       /** The size of the version set that went to each replica. */
       readonly rowBytes?: number;
+      /** That version set, encoded. */
+      readonly versions?: Uint8Array;
       /** For a request with `furtherUpdates`: the outcome of each update, that of the request itself first. */
       readonly updates?: readonly WriteOutcome[] | undefined;
     }

@@ -279,7 +279,12 @@ export class SimulatedRun {
     if (this.#options.sdk) {
       const random = new SeededRandom(seed + SDK_SEEDS);
       const others = { bucket: this.#bucket, history: this.history };
-      this.#sdkClients = await SdkClients.begin({ ...known, ...others, random });
+      this.#sdkClients = await SdkClients.begin({
+        ...known,
+        ...others,
+        random,
+        types: this.#options.types === true,
+      });
     }
     if (this.#options.types) {
       const random = new SeededRandom(seed + TYPED_SEEDS);

@@ -6,7 +6,7 @@ export const ENCODINGS: readonly Encoding[] = ["bytes", "utf8", "json", "entry"]
 
 // Bits 0 and 1 are the encoding. The flags from 16 on belong to the version.
 const TOMBSTONE = 4;
-const EXPIRES = 8;
+export const EXPIRES = 8;
 export const CONTENT_FLAGS = 3 | TOMBSTONE | EXPIRES;
 
 const NO_VALUE = new Uint8Array(0);

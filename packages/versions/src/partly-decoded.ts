@@ -1,7 +1,7 @@
 import { ByteReader, ByteWriter } from "@coterie/core";
 import { compareDots, type Dot, type IntervalClock } from "@coterie/vector-clock";
 import { readCausality, writeCausality } from "./causality.ts";
-import { ENCODINGS } from "./content-codec.ts";
+import { ENCODINGS, EXPIRES } from "./content-codec.ts";
 import { withTwinsJoined } from "./merge.ts";
 import { OPERATION_ID_BYTES, operationTailAt, operationTailOf } from "./operation-id.ts";
 import { expandTwins } from "./twins.ts";
@@ -14,6 +14,8 @@ export interface Concern {
   concerns(dot: Dot, encoded: Uint8Array, from: number, to: number): boolean;
   /** Operations whose versions it concerns, whatever their values are. */
   readonly operations: readonly string[];
+  /** It concerns the entries that have expired by this time. Undefined: all that ever expire. */
+  readonly nowMs?: number;
 }
 
 /** Flags of an entry that follows no operation and does not expire. Most versions of data types are of this kind. */
@@ -63,15 +65,18 @@ export class PartlyDecoded {
     const { context, dots } = readCausality(reader);
     const decoded: Version[] = [];
     const others: Untouched[] = [];
+    const { nowMs = Number.POSITIVE_INFINITY } = concern;
     const tails = new Set(concern.operations.map(operationTailOf));
     for (const dot of dots) {
       const from = reader.offset;
-      if ((reader.uint8() & ~REPEATED) === PLAIN_ENTRY) {
+      const flags = reader.uint8();
+      if ((flags & ~(REPEATED | EXPIRES)) === PLAIN_ENTRY) {
         reader.skip(STAMP_BYTES + OPERATION_ID_BYTES);
+        const isExpired = (flags & EXPIRES) !== 0 && reader.varint() <= nowMs;
         const length = reader.varint();
         const valueFrom = reader.offset;
         reader.skip(length);
-        if (!concern.concerns(dot, encoded, valueFrom, reader.offset)) {
+        if (!concern.concerns(dot, encoded, valueFrom, reader.offset) && !isExpired) {
           others.push(new Untouched(dot, from, reader.offset));
           continue;
         }

@@ -7,7 +7,6 @@ import { parseRowKey } from "@coterie/shard-engine";
 import {
   type BackupRow,
   BackupRowSchema,
-  BucketMode,
   create,
   type GetStatusResponse,
 } from "@coterie/wire";
@@ -205,9 +204,7 @@ async function createBuckets(
   for (const bucket of saved) {
     const there = known.get(bucket.name);
     if (there === undefined) {
-      // Some releases have stored a time to live for data types. It never had an effect, and is refused.
-      const asked = bucket.mode === BucketMode.TYPES ? { ...bucket, ttlMs: 0 } : bucket;
-      await pool.write((admin, call) => admin.createBucket({ bucket: asked }, call));
+      await pool.write((admin, call) => admin.createBucket({ bucket }, call));
     } else if (JSON.stringify(bucketToJson(there)) !== JSON.stringify(bucketToJson(bucket))) {
       onNote(`bucket "${bucket.name}" exists with other settings, and keeps them`);
     }

@@ -7,6 +7,7 @@ import { addWriteOptions, type ConsistencyOptions } from "./consistency-options.
 /** The options of commands that change a value with a data type. */
 export interface TypedOptions extends ClusterOptions, ConsistencyOptions {
   readonly field?: string;
+  readonly ttl?: number;
 }
 
 export interface SetOptions extends TypedOptions {

@@ -3,14 +3,16 @@ import type { Command } from "commander";
 import { levelOf } from "../cluster/consistency-options.ts";
 import { addSetOptions, itemsOf, type SetOptions, ValueAt } from "../cluster/typed-options.ts";
 import { withFailFastStore } from "../cluster/with-store.ts";
+import { ttl } from "../input/ttl.ts";
 import { programName, type Terminal } from "../output/terminal.ts";
 import { printWritten } from "../output/write-result.ts";
 
 export function define(command: Command, terminal: Terminal): void {
-  addSetOptions(command).action(
-    (bucket: string, key: string, items: string[], options: SetOptions) =>
+  addSetOptions(command)
+    .option("--ttl <duration>", "time after which the items expire: 90s, 15m, 12h, 30d", ttl)
+    .action((bucket: string, key: string, items: string[], options: SetOptions) =>
       add(terminal, { bucket, key, items }, options),
-  );
+    );
   const program = programName(terminal);
   command.addHelpText(
     "after",
@@ -21,6 +23,7 @@ first use creates the bucket, with mode types. \`get\` prints the set as JSON.
 Examples:
   ${program} add baskets alice milk eggs
   ${program} add posts p1 new --field tags
+  ${program} add online lobby alice --ttl 5m
   ${program} get baskets alice`,
   );
 }
@@ -32,7 +35,7 @@ async function add(
 ): Promise<void> {
   const at = new ValueAt(set<unknown>(), options);
   const added = itemsOf(items, options);
-  const { w } = options;
+  const { w, ttl: ttlMs } = options;
   const written = await withFailFastStore(options, (store, left) =>
     store
       .bucket(bucket, { type: at.type })
@@ -40,6 +43,7 @@ async function add(
         ...levelOf(options),
         ...left(),
         w,
+        ttlMs,
       }),
   );
   printWritten(terminal, options.json === true, "added", written);

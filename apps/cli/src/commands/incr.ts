@@ -3,12 +3,14 @@ import { type Command, InvalidArgumentError } from "commander";
 import { levelOf } from "../cluster/consistency-options.ts";
 import { addTypedOptions, type TypedOptions, ValueAt } from "../cluster/typed-options.ts";
 import { withFailFastStore } from "../cluster/with-store.ts";
+import { ttl } from "../input/ttl.ts";
 import { programName, type Terminal } from "../output/terminal.ts";
 import { printWritten } from "../output/write-result.ts";
 
 export function define(command: Command, terminal: Terminal): void {
   addTypedOptions(command, "counter")
     .argument("[by]", "whole number to add; write a negative one after --", wholeNumber, 1)
+    .option("--ttl <duration>", "count in fixed windows of this length: 1s, 1m, 1h, 1d", ttl)
     .action((bucket: string, key: string, by: number, options: TypedOptions) =>
       increment(terminal, { bucket, key, by }, options),
     );
@@ -24,6 +26,7 @@ Examples:
   ${program} incr hits /home
   ${program} incr stock apples -- -12
   ${program} incr posts p1 --field likes
+  ${program} incr calls alice --ttl 1m
   ${program} get hits /home`,
   );
 }
@@ -40,15 +43,19 @@ async function increment(
   options: TypedOptions,
 ): Promise<void> {
   const at = new ValueAt(counter(), options);
-  const { w } = options;
+  const { w, ttl: ttlMs } = options;
   const written = await withFailFastStore(options, (store, left) =>
     store
       .bucket(bucket, { type: at.type })
-      .update(key, (changes) => at.changesOf(changes).increment(by), {
+      .updateAndGet(key, (changes) => at.changesOf(changes).increment(by), {
         ...levelOf(options),
         ...left(),
         w,
+        ttlMs,
       }),
   );
-  printWritten(terminal, options.json === true, "counted", written);
+  // A copy has no `value` if the node has told none, as to a user who may only write.
+  const { value } = { ...written };
+  const count = value === undefined ? undefined : at.valueIn(value);
+  printWritten(terminal, options.json === true, "counted", written, count);
 }

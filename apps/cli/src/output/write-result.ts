@@ -3,19 +3,24 @@ import { contextBytesToText } from "./key-value-text.ts";
 import { receiptToJson, receiptToText } from "./receipt.ts";
 import { colors, print, type Terminal } from "./terminal.ts";
 
-/** Prints the result of a put or delete. */
+/** Prints the result of a put or delete. `value` is that of a counter. */
 export function printWritten(
   terminal: Terminal,
   json: boolean,
   done: string,
   { context, receipt, version }: Written,
+  value?: number,
 ): void {
   const text = contextBytesToText(context);
   if (json) {
-    print(terminal, JSON.stringify({ context: text, version, receipt: receiptToJson(receipt) }));
+    print(
+      terminal,
+      JSON.stringify({ context: text, version, value, receipt: receiptToJson(receipt) }),
+    );
     return;
   }
   const { dim } = colors(terminal);
   print(terminal, `${done}, on disk at ${receiptToText(receipt, "w")}`);
   print(terminal, dim(version === undefined ? `context ${text}` : `version ${version}`));
+  if (value !== undefined) print(terminal, `value ${value}`);
 }

@@ -51,7 +51,7 @@ export type {
   SetChanges,
   TypedCalls,
 } from "./data-types/data-type.ts";
-export type { ChangeOptions } from "./data-types/type-updates.ts";
+export type { ChangeOptions, TypedUpdateOptions } from "./data-types/type-updates.ts";
 export type {
   CounterBucket,
   FlagBucket,
@@ -61,6 +61,7 @@ export type {
   TypedBucket,
   TypedEntry,
   TypedRead,
+  TypedWritten,
 } from "./data-types/typed-bucket.ts";
 export { counter, flag, map, record, register, set } from "./data-types/types.ts";
 export type { Election, ElectionOptions, Leadership } from "./locks/election.ts";

@@ -46,7 +46,7 @@ export const OPTION_TABLE = {
     ...READS,
     getMany: GET_MANY,
     delete: [...WRITE, "seen"],
-    update: [...WRITE, "seen"],
+    update: [...WRITE, "seen", "ttlMs"],
   },
   linearizable: {
     bucket: [...CODEC, "mode"],
@@ -109,7 +109,7 @@ const NEVER_IGNORED: readonly (readonly [RegExp, string])[] = [
   [/^(basis|seen)$/, "Without it, the call could replace other values than you expect"],
   [
     LIKE_EXPIRY,
-    "An expiry is ttlMs or expiresAtMs of a put, or { definition: { ttlMs } } of a bucket. Data types do not expire",
+    "An expiry is ttlMs or expiresAtMs of a put, or { definition: { ttlMs } } of a bucket. Changes of data types take only ttlMs",
   ],
   [/^(abort_?)?signal$/i, "It would not end the call"],
 ];

@@ -101,7 +101,7 @@ export interface TypeOptions<Bucket, Value = unknown> {
   /** What each key is: `counter`, `set`, `register`, `flag` or `map`. */
   readonly type: DataType<Value, unknown, Bucket>;
   /** Fixed when the bucket is created. Opening a bucket with another definition is an error. */
-  readonly definition?: Omit<BucketDefinition, "ttlMs">;
+  readonly definition?: BucketDefinition;
 }
 
 /** No value has this type. It makes the compiler's message helpful when a merge fits no form of `bucket`. */

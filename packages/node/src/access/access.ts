@@ -135,6 +135,12 @@ export class Access {
     return buckets.filter(({ name }) => hasRight(user, "any", name));
   }
 
+  /** Whether the caller may read a bucket. Unlike `refusal`, this reports nothing. */
+  mayRead({ identity }: Caller, bucket: string): boolean {
+    if (this.#parts.tls !== "required") return true;
+    return this.#refusalOf(identity, { right: "read", bucket }) === undefined;
+  }
+
   /** Records a change that an operator has asked for. */
   audit({ identity, from }: Caller, call: string, request: string): void {
     this.#parts.onEvent({ type: "administered", who: inWords(identity), from, call, request });

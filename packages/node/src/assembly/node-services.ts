@@ -25,6 +25,7 @@ import { RowService } from "../replicas/row-service.ts";
 import { ClientService } from "../requests/client-service.ts";
 import { CoordinatorAdapter } from "../requests/coordinator-adapter.ts";
 import { DataTypeRequests } from "../requests/data-types/data-type-requests.ts";
+import { RecentIncrements } from "../requests/data-types/recent-increments.ts";
 import { RemovalFinder } from "../requests/data-types/removal-finder.ts";
 import { Tallies } from "../requests/data-types/tallies.ts";
 import { RequestRouter } from "../requests/routing/request-router.ts";
@@ -61,7 +62,7 @@ interface NodeServicesParts {
 /** Each service comes after those that it uses. */
 export function buildNodeServices(parts: NodeServicesParts): NodeServices {
   const { config, ports, common, replication, linearizable, admissionService, nodeStart } = parts;
-  const { acceptor, lives } = parts.local;
+  const { acceptor, lives, startId } = parts.local;
   const { readiness, slowness, gate, troubles } = parts.health;
   const { clock, timers, random, onEvent, store } = common;
   const { cluster, clockCheck, processes, helloCheck, greeting } = common;
@@ -95,9 +96,9 @@ export function buildNodeServices(parts: NodeServicesParts): NodeServices {
     whyNotFallback: () => eraSync.whyNotFallback,
     onHintKept: (intendedFor) => handoff.onHintKept(intendedFor),
   });
-  const tallies = new Tallies(clock, timers, random);
+  const increments = new RecentIncrements(clock, startId, new Tallies(clock, timers, random));
   const removalFinder = new RemovalFinder(coordinatorAdapter);
-  const dataTypeRequests = new DataTypeRequests({ ...common, removalFinder, tallies, router });
+  const dataTypeRequests = new DataTypeRequests({ ...common, removalFinder, increments, router });
   const clients = new ClientService({
     ...common,
     readiness,
@@ -228,7 +229,7 @@ export function buildNodeServices(parts: NodeServicesParts): NodeServices {
   });
   return {
     clients,
-    clientSessions: clientSessions({ ...common, clients, operators, onFault }),
+    clientSessions: clientSessions({ ...common, startId, clients, operators, onFault }),
     operators,
     monitoring,
     sessions,

@@ -25,7 +25,7 @@ const living = fc.oneof(
   eternal,
   fc
     .tuple(eternal, fc.integer({ min: 1, max: 3 }))
-    .map(([bucket, ttlMs]) => (bucket.mode === "types" ? bucket : { ...bucket, ttlMs })),
+    .map(([bucket, ttlMs]) => ({ ...bucket, ttlMs })),
 );
 
 const definition = fc.oneof(
@@ -63,10 +63,13 @@ describe("BucketCatalog", () => {
     );
   });
 
-  test("a definition with data types and a time to live, as earlier releases have stored, loses the latter", () => {
+  test("data types keep their own time to live, and take none that was meant for plain values", () => {
     const stored = create(BucketSchema, { name: "a", mode: BucketMode.TYPES, ttlMs: 5 });
-    expect(definitionsFromWire([stored])).toMatchObject([{ name: "a", mode: "types" }]);
-    expect(definitionsFromWire([stored])[0]).not.toHaveProperty("ttlMs");
+    const typed = definitionsFromWire([stored]);
+    expect(merged(typed, [defaultBucket("a")])).toMatchObject([{ mode: "types", ttlMs: 5 }]);
+    const plain = definitionsFromWire([{ ...stored, mode: BucketMode.LWW }]);
+    const lasting = definitionsFromWire([{ ...stored, ttlMs: 0, unchosen: 4 }]);
+    expect(merged(plain, lasting)[0]).not.toHaveProperty("ttlMs");
   });
 
   test("between two definitions, the one with more replicas wins, and both sides are told", () => {

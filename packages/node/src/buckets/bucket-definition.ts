@@ -24,7 +24,7 @@ const EVERY_PART = PARTS.numbers | PARTS.mode | PARTS.ttl;
 export const REPLICAS_MAX = 9;
 
 /** A hundred years. */
-const TTL_MS_MAX = 3_155_760_000_000;
+export const TTL_MS_MAX = 3_155_760_000_000;
 
 /** N of a bucket that names none. */
 export const REPLICAS_DEFAULT = 3;
@@ -75,9 +75,6 @@ export function definitionFromWire(
   if (!(Number.isSafeInteger(ttlMs) && ttlMs >= 0 && ttlMs <= TTL_MS_MAX)) {
     return `ttl_ms=${ttlMs} is not a whole number of milliseconds from 0 to ${TTL_MS_MAX}`;
   }
-  if (mode === "types" && ttlMs > 0) {
-    return "a bucket with data types takes no time to live: its elements come and go one by one";
-  }
   const ttl = ttlMs === 0 ? {} : { ttlMs };
   return { name: asked.name, n, ...numbers, mode, ...ttl, ...unchosenOf(asked.unchosen) };
 }
@@ -93,14 +90,9 @@ function unchosenOf(parts: number): Pick<Definition, "unchosen"> {
   return unchosen === 0 ? {} : { unchosen };
 }
 
-/**
- * Reads a definition that is in force. A string says why it cannot be read. Some releases have joined a time to live of
- * one creator with the data types of another one. It never had an effect.
- */
+/** Reads a definition that is in force. A string says why it cannot be read. */
 export function knownDefinition(wire: WireBucket): Definition | string {
-  const settings = definitionFromWire(
-    wire.mode === BucketMode.TYPES ? { ...wire, ttlMs: 0 } : wire,
-  );
+  const settings = definitionFromWire(wire);
   if (typeof settings === "string") return settings;
   const { generation, dropped, revision, rLowest, wLowest } = wire;
   return {
@@ -167,7 +159,10 @@ function joinSettings(a: Definition, b: Definition): Definition {
   const highest = (field: "n" | "r" | "w" | "rMin" | "wMin"): number =>
     Math.max(numbersA[field], numbersB[field]);
   const joined = MODES.indexOf(mode) > MODES.indexOf(modeB) ? mode : modeB;
-  const isForEver = ttlMs === undefined || ttlMsB === undefined || joined === "types";
+  // A time to live that was meant for plain values must not end the counters and sets of the other creator.
+  const isForeign =
+    joined === "types" && heard(a, b, PARTS.ttl).some((each) => each.mode !== joined);
+  const isForEver = ttlMs === undefined || ttlMsB === undefined || isForeign;
   return {
     name: a.name,
     n: highest("n"),

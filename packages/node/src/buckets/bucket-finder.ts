@@ -253,9 +253,11 @@ export class BucketFinder {
   }
 
   /** Why the bucket must wait until an upgrade of the cluster is finalized. Undefined if it need not. */
-  #whyTooEarly({ name, mode }: Definition): string | undefined {
+  #whyTooEarly({ name, mode, ttlMs }: Definition): string | undefined {
     if (mode !== "types") return undefined;
-    return whyNotFinalized(this.#installedRing.ring?.record, `bucket "${name}"`, TYPES_LEVEL);
+    const record = this.#installedRing.ring?.record;
+    if (ttlMs !== undefined) return whyNotFinalized(record, "a time to live for data types");
+    return whyNotFinalized(record, `bucket "${name}"`, TYPES_LEVEL);
   }
 
   /**

@@ -86,6 +86,12 @@ export class ClockCheck {
     return this.#clock.nowMs() - (aheadMs < -NOTABLE_MS ? aheadMs : 0);
   }
 
+  /** Of the two times, that on most clocks. For what must be neither early nor late. */
+  get likeliestMs(): number {
+    const aheadMs = this.#aheadMs();
+    return this.#clock.nowMs() - (Math.abs(aheadMs) > NOTABLE_MS ? aheadMs : 0);
+  }
+
   /** How far this clock is ahead of most clocks. Of two medians, the nearer one counts. */
   #aheadMs(): number {
     const [low, high] = this.#mediansMs(FRESH_MS);

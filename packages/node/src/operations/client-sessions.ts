@@ -22,6 +22,7 @@ export interface ClientSessionsParts extends ServingNode {
   readonly clock: Clock;
   readonly timers: Timers;
   readonly cluster: Cluster;
+  readonly startId: Uint8Array;
   readonly onFault: (error: unknown, doing: string) => void;
 }
 
@@ -39,7 +40,7 @@ export function clientSessions(parts: ClientSessionsParts): ClientSessions {
   return new SessionServer({
     clock,
     timers,
-    greet: (theirs) => greet(cluster, theirs),
+    greet: (theirs) => greet(parts, theirs),
     handle: ({ id, body: { case: kind, value }, timeoutMs, traceparent }, { session }) => {
       if (kind === undefined) {
         const detail = "this node does not know the call: the client is of a newer version";
@@ -64,11 +65,15 @@ export function clientSessions(parts: ClientSessionsParts): ClientSessions {
   });
 }
 
-function greet(cluster: Cluster, theirs: ClientHello): { hello: ServerHello; refused?: string } {
+function greet(
+  { cluster, clock, startId }: ClientSessionsParts,
+  theirs: ClientHello,
+): { hello: ServerHello; refused?: string } {
   const hello = {
     ...protocolsInHello(),
     clusterId: cluster.clusterId,
     nodeId: cluster.self,
+    process: { startId, monotonicMs: clock.monotonicMs() },
     epoch: cluster.hasRing ? cluster.ring.record.epoch : 0,
   };
   const refused = whyRefused(cluster, theirs);

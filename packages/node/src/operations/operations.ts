@@ -55,6 +55,7 @@ const REQUEST_LENGTH_MAX = 500;
 const KNOWN_USERS = { need: (): Need => "known", audited: false };
 const ADMINS = { need: (): Need => "administrator", audited: false };
 const ADMINS_AUDITED = { ...ADMINS, audited: true };
+const UPDATE = ofKey("update", ({ lookUp }) => (lookUp ? "read" : "write"));
 
 /**
  * Everything that clients and operators can ask of a node. gRPC, the sessions of SDKs, forwarding, permissions and the
@@ -64,7 +65,13 @@ const OPERATIONS: OperationTable = {
   put: ofKey("put", () => "write"),
   get: ofKey("get", () => "read"),
   delete: ofKey("delete", () => "write"),
-  update: ofKey("update", ({ lookUp }) => (lookUp ? "read" : "write")),
+  update: {
+    ...UPDATE,
+    serve: (node, request, call) => {
+      request.wantValue &&= node.access.mayRead(call.caller, request.bucket);
+      return UPDATE.serve(node, request, call);
+    },
+  },
   touch: ofKey("touch", () => "write"),
   listKeys: {
     need: ({ bucket }) => ({ right: "read", bucket }),

@@ -181,7 +181,8 @@ export class ClientService {
   ): Promise<AnswerOf<Kind> | Failure> {
     const mustCheckChanges = forwarded === undefined && "changes" in request;
     const why =
-      whyInvalidRequest(request) ?? (mustCheckChanges ? whyInvalidChanges(request) : undefined);
+      whyInvalidRequest(request) ??
+      (mustCheckChanges ? this.#whyInvalidUpdate(request) : undefined);
     if (why !== undefined) return Promise.resolve(failure(Error_Code.INVALID, why));
     const deadlineMs = this.#parts.clock.monotonicMs() + this.#timeoutMs(request);
     const resolved = this.#resolver.resolve(request, deadlineMs, forwarded, span);
@@ -231,6 +232,14 @@ export class ClientService {
     if (forwarded !== undefined) return router.takeForwarded(routed, forwarded.asFallback);
     if (isWrite(request)) this.#fillInIdAndTime(request);
     return needsDataTypes(routed) ? dataTypeRequests.answer(routed) : router.route(routed);
+  }
+
+  /** Entries cannot expire before an upgrade is finalized: nodes of an earlier release would go on showing them. */
+  #whyInvalidUpdate(request: UpdateRequest): string | undefined {
+    const { cluster } = this.#parts;
+    const why = whyInvalidChanges(request);
+    if (why !== undefined || request.ttlMs === undefined || !cluster.hasRing) return why;
+    return whyNotFinalized(cluster.ring.record, "a time to live for data types");
   }
 
   /** Says that a value is too large. Undefined if it is not. */

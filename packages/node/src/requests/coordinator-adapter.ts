@@ -39,7 +39,7 @@ import { consistencyOf } from "../wire/request-checks.ts";
 import type { AnswerOf, AnyWrite, RequestKind } from "../wire/request-kinds.ts";
 import { receiptToWire, type WriteResponse, writeResponseOf } from "../wire/write-response.ts";
 import { shardChangesOf } from "./data-types/data-type-changes.ts";
-import { decodedRead, typedAnswer } from "./data-types/typed-answer.ts";
+import { decodedRead, typedAnswer, valueAfter } from "./data-types/typed-answer.ts";
 import { answerPart, readAnswer } from "./read-answer.ts";
 import type { AnyRoutedRequest, RequestTarget, RoutedRequest } from "./routing/routed-request.ts";
 import { isToExtend } from "./touches.ts";
@@ -65,12 +65,12 @@ const TOMBSTONE: Content = {
 export class CoordinatorAdapter {
   readonly #coordinator: Pick<Coordinator, "write" | "get">;
   /** Tells when a value expires, and whether it has. */
-  readonly #clockCheck: Pick<ClockCheck, "earliestMs" | "latestMs">;
+  readonly #clockCheck: Pick<ClockCheck, "earliestMs" | "latestMs" | "clusterMs">;
   readonly #replicas: Replicas;
 
   constructor(
     coordinator: Pick<Coordinator, "write" | "get">,
-    clockCheck: Pick<ClockCheck, "earliestMs" | "latestMs">,
+    clockCheck: Pick<ClockCheck, "earliestMs" | "latestMs" | "clusterMs">,
     replicas: Replicas,
   ) {
     this.#coordinator = coordinator;
@@ -142,9 +142,11 @@ export class CoordinatorAdapter {
       begunAtMs: request.begunAtMs === 0 ? undefined : request.begunAtMs,
       mayBeFallback,
     };
-    return this.#coordinator
-      .write(write, this.#tracedReplicas(span))
-      .then((outcome) => writeAnswer($typeName, request, keyToken, outcome));
+    return this.#coordinator.write(write, this.#tracedReplicas(span)).then((outcome) => {
+      const answer = writeAnswer($typeName, request, keyToken, outcome);
+      if (outcome.type !== "ok" || !("wantValue" in request && request.wantValue)) return answer;
+      return { value: valueAfter(request, outcome, this.#clockCheck.earliestMs), ...answer };
+    });
   }
 
   #get(request: GetRequest, target: RequestTarget): Promise<GetResponse | Failure> {
@@ -163,7 +165,13 @@ export class CoordinatorAdapter {
             const receipt = receiptToWire(outcome.receipt);
             const whole =
               bucket.mode === "types"
-                ? typedAnswer(outcome, attemptedAgain, tokenOf(row), receipt)
+                ? typedAnswer(
+                    outcome,
+                    attemptedAgain,
+                    tokenOf(row),
+                    receipt,
+                    this.#clockCheck.earliestMs,
+                  )
                 : readAnswer(
                     outcome.versions,
                     attemptedAgain,
@@ -216,7 +224,8 @@ export class CoordinatorAdapter {
       tombstone: false,
       encoding: "bytes",
       expiresAtMs: undefined,
-      value: encodeChanges(changes),
+      // What the write drops is gone for good, so one clock that is ahead must not decide what has expired.
+      value: encodeChanges(changes, Math.max(0, Math.floor(this.#clockCheck.clusterMs))),
       isUpdate: true,
     };
     const answer = await this.#write("coterie.v1.UpdateResponse", request, target, content);

@@ -4,12 +4,11 @@ import {
   type Change,
   type ChangedRow,
   type CoveredEntries,
-  decodeChanges,
   type EncodedRow,
   isNote,
   type KindClash,
 } from "@coterie/data-types";
-import { decodeConcerned } from "@coterie/data-types/internal";
+import { decodeConcerned, decodeUpdate } from "@coterie/data-types/internal";
 import { type HlcStamp, ZERO_STAMP } from "@coterie/hybrid-clock";
 import {
   claimsFuture,
@@ -40,6 +39,7 @@ interface CheckedUpdate {
   readonly update: Update;
   readonly operationId: string;
   readonly changes: readonly Change[];
+  readonly nowMs: number;
   readonly seen: CoveredEntries;
 }
 
@@ -160,10 +160,11 @@ function applyAll(
 
 function checked(update: Update, { minter, hybridClock }: MintTools): CheckedUpdate | Refused {
   const seen = decodeContext(update.context);
-  const changes = decodeOrUndefined(update.value);
-  if (seen === undefined || changes === undefined) {
+  const decoded = decodeOrUndefined(update.value);
+  if (seen === undefined || decoded === undefined) {
     return refused("invalid", "the changes or their context cannot be decoded");
   }
+  const { changes, nowMs } = decoded;
   const isTimeOver = (each: Change): boolean =>
     each.type === "write" && each.untilMs !== undefined && hybridClock.hasReached(each.untilMs);
   if (changes.some(isTimeOver)) return refused("invalid", "the time for this change is over");
@@ -177,6 +178,7 @@ function checked(update: Update, { minter, hybridClock }: MintTools): CheckedUpd
   return {
     update,
     changes,
+    nowMs,
     seen: { context: seen, follows: update.follows },
     operationId: update.operationId,
   };
@@ -184,7 +186,7 @@ function checked(update: Update, { minter, hybridClock }: MintTools): CheckedUpd
 
 function apply(
   command: MintCommand,
-  { update, changes, seen: covered }: CheckedUpdate,
+  { update, changes, nowMs, seen: covered }: CheckedUpdate,
   row: RowToMint,
   { minter, hybridClock }: MintTools,
 ): ChangedRow | Refused {
@@ -210,6 +212,7 @@ function apply(
   };
   const changed = applyChanges(row, {
     changes,
+    nowMs,
     seen: covered,
     operationId,
     repeated: retry,
@@ -220,9 +223,9 @@ function apply(
   return changed.type === "clash" ? refused("invalid", clashInWords(changed)) : changed;
 }
 
-function decodeOrUndefined(value: Uint8Array): readonly Change[] | undefined {
+function decodeOrUndefined(value: Uint8Array): ReturnType<typeof decodeUpdate> | undefined {
   try {
-    return decodeChanges(value);
+    return decodeUpdate(value);
   } catch (error) {
     if (error instanceof CodecError) return undefined;
     throw error;

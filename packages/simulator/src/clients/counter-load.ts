@@ -11,6 +11,8 @@ export interface CounterLoadOptions {
   readonly timers: Timers;
   /** The time limit of each call. */
   readonly timeoutMs: number;
+  /** Each client stops after this many increments. Default: when it is told to. */
+  readonly turnsMax?: number;
 }
 
 export const COUNTERS_BUCKET = "counters";
@@ -67,8 +69,8 @@ export class CounterLoad {
   }
 
   async #work(name: string, bucket: CounterBucket, random: SeededRandom): Promise<void> {
-    const { timers, timeoutMs, log } = this.#options;
-    while (!this.#isOver) {
+    const { timers, timeoutMs, log, turnsMax = Number.POSITIVE_INFINITY } = this.#options;
+    for (let turns = 0; turns < turnsMax && !this.#isOver; turns++) {
       await sleep(timers, below(random, THINK_MS));
       const key = `count${Math.floor(this.#calls++ / INCREMENTS_PER_KEY)}`;
       const increments = this.#increments.get(key) ?? [];
@@ -77,9 +79,13 @@ export class CounterLoad {
       increments.push(increment);
       const mode = below(random, 2) === 0 ? "strict" : "sloppy";
       try {
-        await bucket.increment(key, increment.by, { timeoutMs, mode });
+        const { value } = await bucket.increment(key, increment.by, { timeoutMs, mode });
         increment.outcome = "ok";
-        log.add(name, `counts ${increment.by}: ok`, key);
+        log.add(name, `counts ${increment.by}: ok, it is ${value}`, key);
+        // The value must have this increment, and may lack any other.
+        const mayLack = (each: Increment): Increment =>
+          each !== increment && each.outcome === "ok" ? { ...each, outcome: "pending" } : each;
+        this.#blame(key, faultOfCounter(increments.map(mayLack), value));
       } catch (error) {
         if (!(error instanceof CoterieError)) throw error;
         increment.outcome = error.inDoubt ? "inDoubt" : "failed";
@@ -95,6 +101,8 @@ export class CounterLoad {
         return (await bucketOf(stores[0]!).get(key, { level: "all", mode: "strict" })).value;
       } catch (error) {
         if (!(error instanceof CoterieError)) throw error;
+        // Without a finalized upgrade there is no bucket with data types, and so no count in it.
+        if (error.message.includes("upgrade finalize")) return 0;
         await sleep(timers, READ_AGAIN_MS);
       }
     }

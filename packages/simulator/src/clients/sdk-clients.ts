@@ -5,7 +5,9 @@ import { checkLocks, type Tenure } from "../checkers/locks.ts";
 import type { Violation } from "../checkers/violation.ts";
 import type { SimulatedCluster } from "../cluster/simulated-cluster.ts";
 import type { History } from "../history/history.ts";
+import { COUNTERS_BUCKET, CounterLoad } from "./counter-load.ts";
 import { createBucket } from "./create-bucket.ts";
+import { ExpiringKeys } from "./expiring-keys.ts";
 import { RecordedClient } from "./recorded-client.ts";
 import { SdkProcess } from "./sdk-process.ts";
 import { orError, SingleWrites, type SingleWritesOptions } from "./single-writes.ts";
@@ -16,6 +18,8 @@ export interface SdkClientsOptions extends SingleWritesOptions {
   /** The bucket of the other clients, and their history. */
   readonly bucket: Bucket;
   readonly history: History;
+  /** Whether the processes also share counters, and keys whose entries expire. */
+  readonly types: boolean;
 }
 
 const BUCKETS = [
@@ -36,6 +40,8 @@ export class SdkClients {
   readonly #options: SdkClientsOptions;
   readonly #stores: readonly Store[];
   readonly #writes: SingleWrites;
+  readonly #expiring: ExpiringKeys | undefined;
+  readonly #counters: CounterLoad | undefined;
   readonly #tenures: Tenure[] = [];
   readonly #working: Promise<unknown>;
   #isOver = false;
@@ -52,6 +58,14 @@ export class SdkClients {
       const share = (): Promise<void> => client.act(`k${below(random, 2)}`);
       return [write, write, write, () => this.#lead(store), ...(keepsDeletes ? [share] : [])];
     });
+    if (options.types) {
+      const expiring = new ExpiringKeys(options);
+      const stores = this.#stores;
+      for (const store of [...stores, ...stores]) turns.push(() => expiring.act(store));
+      this.#expiring = expiring;
+      const ports = { stores, random, log: world.log, timers: world.time };
+      this.#counters = new CounterLoad({ ...ports, timeoutMs: 3_000, turnsMax: TURNS_MAX });
+    }
     this.#working = Promise.all([
       ...turns.map((turn) => this.#repeat(turn)),
       ...processes.map((each) => each.disturbUntil(() => this.#isOver)),
@@ -60,7 +74,8 @@ export class SdkClients {
 
   static async begin(options: SdkClientsOptions): Promise<SdkClients> {
     const { world, cluster } = options;
-    for (const [name, mode] of BUCKETS) {
+    const counters = options.types ? [[COUNTERS_BUCKET, "types"] as const] : [];
+    for (const [name, mode] of [...BUCKETS, ...counters]) {
       await createBucket(world, cluster, { name, mode, n: 3, r: 2, w: 2, rMin: 2, wMin: 2 });
     }
     const start = (name: string): Promise<SdkProcess> => SdkProcess.start({ ...options, name });
@@ -99,12 +114,21 @@ export class SdkClients {
   /** Lets time pass until all calls have ended and all copies have arrived. */
   async stop(): Promise<void> {
     this.#isOver = true;
+    if (this.#counters) await this.#options.world.until(this.#counters.stop(), END_MS);
     await this.#options.world.until(this.#working, END_MS);
   }
 
   /** Call this when everything has healed. */
   async judge(): Promise<Violation[]> {
     const wrong = await this.#options.world.until(this.#writes.judge(this.#stores[0]!), END_MS);
+    if (this.#counters && this.#expiring) {
+      const { world } = this.#options;
+      await world.until(this.#expiring.readAll(this.#stores[0]!), END_MS);
+      wrong.push(
+        ...this.#expiring.violations,
+        ...(await world.until(this.#counters.judge(), END_MS)),
+      );
+    }
     for (const store of this.#stores) store.close();
     return [...wrong, ...checkLocks(this.#tenures)];
   }

@@ -1,4 +1,5 @@
 import { CHANGE_MUTATIONS } from "./change-mutations.ts";
+import { EXPIRY_MUTATIONS } from "./expiry-mutations.ts";
 import { LINEARIZABLE_MUTATIONS } from "./linearizable-mutations.ts";
 import { edit, type Mutation, mutation, mutationIn, mutationShownBy } from "./mutation.ts";
 import { SDK_MUTATIONS } from "./sdk-mutations.ts";
@@ -432,5 +433,6 @@ export const MUTATIONS: readonly Mutation[] = [
   ...CHANGE_MUTATIONS,
   ...LINEARIZABLE_MUTATIONS,
   ...TYPE_MUTATIONS,
+  ...EXPIRY_MUTATIONS,
   ...SDK_MUTATIONS,
 ];

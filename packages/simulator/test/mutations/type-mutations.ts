@@ -95,7 +95,7 @@ export const TYPE_MUTATIONS: readonly Mutation[] = [
   mutationIn(
     TYPES,
     "a tally does not include the one before",
-    edit(TALLIES, "series.totals = totals;", ""),
+    edit(TALLIES, "series.totals = totals;", ";"),
   ),
   mutationIn(
     TYPES,
@@ -110,16 +110,12 @@ export const TYPE_MUTATIONS: readonly Mutation[] = [
   mutationIn(
     TYPES,
     "an increment that was refused stays in the total",
-    edit(
-      TALLIES,
-      "if (!mayHaveHappened(answer))",
-      "if (!mayHaveHappened(answer) && (series.totals = totals))",
-    ),
+    edit(TALLIES, "if (!isFailure(answer))", "if (!isInDoubt(answer))"),
   ),
   mutationShownBy(
     { file: MAPS, title: "an increment in doubt that was read" },
     "a series of tallies goes on after a write in doubt",
-    edit(TALLIES, "this.#begin(series);", ""),
+    edit(TALLIES, "this.#begin(series);", ";"),
   ),
   mutationIn(
     TYPES,

@@ -4,8 +4,8 @@ import type { Readiness } from "../buckets/bucket-guard.ts";
 import { LastSeen } from "../buckets/last-seen.ts";
 import type { WriteOptions } from "../call-options.ts";
 import { CoterieError } from "../coterie-error.ts";
-import type { KvClient } from "../requests/kv-client.ts";
-import type { Seen, Written } from "../result.ts";
+import type { KvClient, Updated } from "../requests/kv-client.ts";
+import type { Seen } from "../result.ts";
 import { type Key, keyBytes } from "../values/key.ts";
 import { WritesInDoubt } from "../writes-in-doubt.ts";
 
@@ -15,6 +15,15 @@ export interface ChangeOptions extends WriteOptions {
    * Either way, what is added at the same time stays.
    */
   readonly seen?: Seen | undefined;
+}
+
+/** The options of a call that adds something to a key with a data type. */
+export interface TypedUpdateOptions extends ChangeOptions {
+  /**
+   * How long the items, flags and values of this call live, in milliseconds. Increments count in fixed windows of this
+   * length. Default: as the bucket says.
+   */
+  readonly ttlMs?: number | undefined;
 }
 
 export interface TypeUpdatesParts {
@@ -46,14 +55,24 @@ export class TypeUpdates {
     this.#lastSeen.keep(keyBytes(key), context);
   }
 
-  send(key: Key, record: () => Change[], options: ChangeOptions): Promise<Written> {
+  send(
+    key: Key,
+    record: () => Change[],
+    options: TypedUpdateOptions,
+    wantValue = false,
+  ): Promise<Updated> {
     const { bucket, kvClient } = this.#parts;
     return kvClient.trackOperation({ bucket, key }, options, () =>
-      this.#send(key, record, options),
+      this.#send(key, record, options, wantValue),
     );
   }
 
-  async #send(key: Key, record: () => Change[], options: ChangeOptions): Promise<Written> {
+  async #send(
+    key: Key,
+    record: () => Change[],
+    options: TypedUpdateOptions,
+    wantValue: boolean,
+  ): Promise<Updated> {
     const { bucket, kvClient, ready } = this.#parts;
     const left = kvClient.timeLeft(options);
     kvClient.throwIfRefused(options);
@@ -72,7 +91,7 @@ export class TypeUpdates {
     };
     const { changes, before } = attempt;
     try {
-      const written = await kvClient.update(bucket, key, changes, before, left());
+      const written = await kvClient.update(bucket, key, changes, before, left(), wantValue);
       this.#inDoubt.forget(key, written.operationId);
       this.remember(key, written);
       return written;
@@ -80,9 +99,20 @@ export class TypeUpdates {
       // The bytes of changes that were looked up are views of the message in which they came.
       const lasting = (change: Change): Change => clone(ChangeSchema, change);
       this.#inDoubt.keep(key, error, () => ({ changes: changes.map(lasting), before }));
-      throw error;
+      throw options.ttlMs === undefined ? error : explainGuard(error);
     }
   }
+}
+
+/** A node of release 0.2.0 refuses a time to live without knowing what it refuses. */
+function explainGuard(error: unknown): unknown {
+  if (!(error instanceof CoterieError) || error.inDoubt) return error;
+  if (!error.message.includes("the client may be newer")) return error;
+  return new CoterieError(
+    "INVALID",
+    'a time to live for data types needs release 0.3.0 on all nodes: upgrade them, and run "coterie upgrade finalize"',
+    { cause: error },
+  );
 }
 
 function isRemoval({ act }: Change): boolean {

@@ -2,7 +2,8 @@ import type { BucketWithCodec } from "../buckets/bucket-with-codec.ts";
 import type { ClearOptions, EntriesOptions, KeysOptions } from "../buckets/key-range.ts";
 import type { LiveKey } from "../buckets/live-keys.ts";
 import { getMany, type ManyOptions } from "../buckets/many.ts";
-import type { ReadOptions, WriteOptions } from "../call-options.ts";
+import type { ReadOptions } from "../call-options.ts";
+import { CoterieError } from "../coterie-error.ts";
 import type { Read, Receipt, Seen, Written } from "../result.ts";
 import type { Key } from "../values/key.ts";
 import { snapshot } from "../values/snapshot.ts";
@@ -19,7 +20,7 @@ import {
   type TypedCalls,
 } from "./data-type.ts";
 import { clearAll } from "./delete-typed-key.ts";
-import type { ChangeOptions, TypeUpdates } from "./type-updates.ts";
+import type { ChangeOptions, TypedUpdateOptions, TypeUpdates } from "./type-updates.ts";
 
 /** The result of a read in a bucket with a data type. */
 export interface TypedRead<Value> extends Seen {
@@ -28,6 +29,20 @@ export interface TypedRead<Value> extends Seen {
   readonly value: Value;
   readonly receipt: Receipt;
 }
+
+/** The result of a write that also tells the value of its key. */
+export interface TypedWritten<Value> extends Written {
+  /**
+   * The value after the write, at the replica that made it. It may lack what other replicas have taken. Reading this
+   * property throws a `CoterieError` if the user may not read the bucket, or if the node has release 0.2.0.
+   */
+  readonly value: Value;
+}
+
+const NO_VALUE =
+  "the write was done, but the node has not told the value: that needs the permission to read the bucket, and nodes of release 0.3.0";
+
+type AddOptions = Omit<TypedUpdateOptions, "seen">;
 
 /** One live key of a bucket with a data type. */
 export interface TypedEntry<Value> extends TypedRead<Value> {
@@ -68,11 +83,33 @@ export class TypedBucket<Value, Changes> {
   async update(
     key: Key,
     change: (value: Changes) => void,
-    options: ChangeOptions = {},
+    options: TypedUpdateOptions = {},
     ...surplus: []
   ): Promise<Written> {
     const taken = this.#calls.gate.take("update", options, surplus);
     return this.#updates.send(snapshot(key), () => recordChanges(this.#type, change), taken);
+  }
+
+  /** Like `update`, and also returns the value of the whole key. That takes no further request. */
+  async updateAndGet(
+    key: Key,
+    change: (value: Changes) => void,
+    options: TypedUpdateOptions = {},
+    ...surplus: []
+  ): Promise<TypedWritten<Value>> {
+    const taken = this.#calls.gate.take("update", options, surplus);
+    const record = () => recordChanges(this.#type, change);
+    const { json, ...written } = await this.#updates.send(snapshot(key), record, taken, true);
+    try {
+      if (json === undefined) throw new CoterieError("UNREADABLE", NO_VALUE);
+      return { value: this.#type.read(json === "" ? undefined : JSON.parse(json), []), ...written };
+    } catch (error) {
+      // The write was done, so the call must not fail. And a made-up value would let everything pass a rate limit.
+      const get = (): never => {
+        throw error;
+      };
+      return Object.defineProperty(written, "value", { get }) as TypedWritten<Value>;
+    }
   }
 
   /** Deletes the key. What is added at the same time stays. */
@@ -126,16 +163,24 @@ export class TypedBucket<Value, Changes> {
 
 /** A bucket of counters. */
 export class CounterBucket extends TypedBucket<number, CounterChanges> {
-  /** Adds a whole number. If others do so at the same time, all count. Throws `IN_DOUBT` if the answer is lost. */
-  increment(key: Key, by = 1, options: WriteOptions = {}, ...surplus: []): Promise<Written> {
-    return this.update(key, (value) => value.increment(by), options, ...surplus);
+  /**
+   * Adds a whole number, and returns the new value. If others do so at the same time, all count. Throws `IN_DOUBT` if
+   * the node that took the call dies, or cannot confirm it in time.
+   */
+  increment(
+    key: Key,
+    by = 1,
+    options: AddOptions = {},
+    ...surplus: []
+  ): Promise<TypedWritten<number>> {
+    return this.updateAndGet(key, (value) => value.increment(by), options, ...surplus);
   }
 }
 
 /** A bucket of sets. */
 export class SetBucket<T> extends TypedBucket<readonly T[], SetChanges<T>> {
   /** Adds an element. If somebody removes it at the same time, it stays. */
-  add(key: Key, element: T, options: WriteOptions = {}, ...surplus: []): Promise<Written> {
+  add(key: Key, element: T, options: AddOptions = {}, ...surplus: []): Promise<Written> {
     return this.update(key, (elements) => elements.add(element), options, ...surplus);
   }
 
@@ -148,7 +193,7 @@ export class SetBucket<T> extends TypedBucket<readonly T[], SetChanges<T>> {
 /** A bucket of registers. */
 export class RegisterBucket<T> extends TypedBucket<T | undefined, RegisterChanges<T>> {
   /** Sets the value. If others do so at the same time, the last write wins. */
-  set(key: Key, value: T, options: WriteOptions = {}, ...surplus: []): Promise<Written> {
+  set(key: Key, value: T, options: AddOptions = {}, ...surplus: []): Promise<Written> {
     return this.update(key, (register) => register.set(value), options, ...surplus);
   }
 }
@@ -156,7 +201,7 @@ export class RegisterBucket<T> extends TypedBucket<T | undefined, RegisterChange
 /** A bucket of flags. */
 export class FlagBucket extends TypedBucket<boolean, FlagChanges> {
   /** Enables the flag. If somebody disables it at the same time, it stays enabled. */
-  enable(key: Key, options: WriteOptions = {}, ...surplus: []): Promise<Written> {
+  enable(key: Key, options: AddOptions = {}, ...surplus: []): Promise<Written> {
     return this.update(key, (flag) => flag.enable(), options, ...surplus);
   }
 

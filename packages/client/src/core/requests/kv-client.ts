@@ -4,6 +4,7 @@ import { keyToken } from "@coterie/hash-ring";
 import { RepeatedOperations } from "@coterie/versions";
 import {
   type Change,
+  ChangeSchema,
   DeleteRequestSchema,
   type DeleteResponse,
   Level,
@@ -59,6 +60,15 @@ interface BegunOperation extends Operation {
   /** When the operation began, by the clocks of the nodes. 0 if that is not known. */
   readonly begunAtMs: number;
 }
+
+/** An update that was acknowledged. */
+export interface Updated extends Written {
+  /** The key after it, if that was asked for and the node has told it. Empty if nothing is left. */
+  readonly json?: string;
+}
+
+/** Makes a node of release 0.2.0 refuse an update. It would ignore a time to live, and count a repeat again. */
+const GUARD = create(ChangeSchema, { act: { case: "guard", value: true } });
 
 /** A put that was acknowledged. */
 export interface AcknowledgedPut {
@@ -327,15 +337,17 @@ export class KvClient {
 
   /**
    * Sends changes of a key with a data type. Those that remove something must have been looked up. Changes with
-   * increments are sent once.
+   * increments are repeated only at the process that got them.
    */
   async update(
     bucket: string,
     key: Key,
     changes: readonly Change[],
     seen: Seen | undefined,
-    options: WriteOptions,
-  ): Promise<Written> {
+    options: WriteOptions & Pick<PutOptions, "ttlMs">,
+    wantValue = false,
+  ): Promise<Updated> {
+    const { ttlMs } = options;
     const keyFields = this.#keyFields(bucket, key, options);
     const place = { bucket, key: keyFields.key };
     const operation = this.#beginWrite(place, options);
@@ -343,7 +355,8 @@ export class KvClient {
     const asked = {
       w: options.w ?? 0,
       ...keyFields,
-      changes: [...changes],
+      ttlMs,
+      wantValue,
       context: seen === undefined ? NOTHING : contextOf(seen),
       begunAtMs: operation.begunAtMs,
       operationId: operation.bytes,
@@ -353,17 +366,21 @@ export class KvClient {
       place,
       ...this.#routing(bucket, keyFields.key, options),
       ...(isCounted ? { once: true } : { operationId: operation.id, isBatched: true }),
-      body: (timeoutMs, retry) => ({
+      body: (timeoutMs, retry, countedBy) => ({
         case: "update",
         value: create(UpdateRequestSchema, {
           timeoutMs,
           ...asked,
+          changes: ttlMs !== undefined || (isCounted && retry) ? [...changes, GUARD] : [...changes],
+          countedBy,
           retry: retry || operation.isIdFromCaller,
         }),
       }),
     });
     if (body.case !== "update") throw unexpectedAnswer("update", body, operation);
-    return this.#written(bucket, keyFields.key, body.value, operation, attempts);
+    const written = this.#written(bucket, keyFields.key, body.value, operation, attempts);
+    const json = body.value.value;
+    return json === undefined ? written : { json, ...written };
   }
 
   get timers(): Timers {

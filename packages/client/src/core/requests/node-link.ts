@@ -21,6 +21,7 @@ import {
   weighClientCall,
   whyNoCommonProtocol,
 } from "@coterie/wire";
+import type { ProcessTime } from "@coterie/wire/internal";
 import { HedgeSlots } from "./hedge-slots.ts";
 import { PeakEwma } from "./peak-ewma.ts";
 
@@ -51,6 +52,8 @@ export class NodeLink {
   readonly #clock: Clock;
   readonly #latency = new PeakEwma();
   #nodeId: NodeId | undefined;
+  /** What the last hello said of the node's process, and when it came. */
+  #hello: { readonly process: ProcessTime; readonly atMs: number } | undefined;
   #refusal: Error_Code | undefined;
   #whyEnded: string | undefined;
   #whyForbidden: string | undefined;
@@ -72,6 +75,10 @@ export class NodeLink {
         }),
       check: (theirs, identity) => {
         this.#nodeId = theirs.nodeId;
+        this.#hello = theirs.process && {
+          process: theirs.process,
+          atMs: this.#clock.monotonicMs(),
+        };
         this.#refusal = theirs.refused?.code;
         this.#whyForbidden =
           this.#refusal === Error_Code.FORBIDDEN ? theirs.refused?.message : undefined;
@@ -102,6 +109,18 @@ export class NodeLink {
   /** The id of the node that answered at this address. Undefined before the first hello. */
   get nodeId(): NodeId | undefined {
     return this.#nodeId;
+  }
+
+  /** The process that answered last, and its time now. Undefined if it has release 0.2.0 or an earlier one. */
+  get process(): ProcessTime | undefined {
+    if (this.#hello === undefined) return undefined;
+    const { process, atMs } = this.#hello;
+    return { ...process, monotonicMs: process.monotonicMs + this.#clock.monotonicMs() - atMs };
+  }
+
+  /** How long the node has lately taken for an answer, or has left a call without one. */
+  get latencyMs(): number {
+    return this.#latency.costMs(this.#clock.monotonicMs());
   }
 
   get state(): LinkState {

@@ -1,6 +1,14 @@
-import { type Clock, fraction, type Random, type Timer, type Timers } from "@coterie/core";
+import {
+  bytesEqual,
+  type Clock,
+  fraction,
+  type Random,
+  type Timer,
+  type Timers,
+} from "@coterie/core";
 import type { CallResult } from "@coterie/peer-session";
 import type { ClientCall, ClientReply } from "@coterie/wire";
+import type { ProcessTime } from "@coterie/wire/internal";
 import type { CoterieError } from "../coterie-error.ts";
 import type { ClusterView } from "./cluster-view.ts";
 import { FailedAttempts, unreachable } from "./failed-attempts.ts";
@@ -36,6 +44,11 @@ const HEDGE_MS_MAX = { reads: 300, writes: 500 };
  */
 const BURST_CALLS = 8;
 const BURST_HEDGE_MS = 2_000;
+/**
+ * All clients send the increments of a key to its first primary, unless that is slower than this. So the values that
+ * they get lack nothing, and the counter has one tally.
+ */
+const COUNTING_MS_MAX = 250;
 const BACKOFF_MS_MAX = 500;
 /** How long a request without hedges waits before it looks again for a node with a connection. */
 const NODE_WAIT_MS = 50;
@@ -70,6 +83,8 @@ export class RequestAttempts {
    */
   #isRetryFree = false;
   #isOver = false;
+  /** With `Request.once`: who got the last attempt. */
+  #receiver: { readonly link: NodeLink; readonly process: ProcessTime | undefined } | undefined;
 
   /** `wasInDoubt`: an earlier call of the same operation may have been carried out. */
   constructor(
@@ -172,12 +187,15 @@ export class RequestAttempts {
   /** The nodes to ask, first those that were not tried yet. */
   #rank(): readonly NodeLink[] {
     const { view } = this.#shared;
-    const { primaries, preferenceList, only } = this.#request;
+    const { primaries, preferenceList, only, once } = this.#request;
     if (only !== undefined) {
       const link = view.linkTo(only);
       return link === undefined ? [] : [link];
     }
-    const known = view.candidates(primaries, preferenceList, this.isInBurst);
+    if (once && this.#mayBeDone) return this.#sameProcess();
+    let known = view.candidates(primaries, preferenceList, this.isInBurst || once);
+    if (once && known[0]!.latencyMs > COUNTING_MS_MAX)
+      known = view.candidates(primaries, preferenceList);
     const connected = this.#needsConnection ? known.filter(({ state }) => state === "up") : [];
     const all = connected.length > 0 ? connected : known;
     const tried = this.#tried;
@@ -189,13 +207,25 @@ export class RequestAttempts {
     ];
   }
 
+  /** The link to the process that got the last attempt. None if that process is gone, or recognises no repeats. */
+  #sameProcess(): readonly NodeLink[] {
+    const { link, process } = this.#receiver!;
+    const present = link.state === "closed" ? undefined : link.process;
+    return process && present && bytesEqual(process.startId, present.startId) ? [link] : [];
+  }
+
   #launch(link: NodeLink, isHedge: boolean, monotonicMs: number): Promise<void> {
     const mayBeDone = this.#mayBeDone;
     this.#pending++;
     this.#sent++;
     if (!this.#tried.includes(link)) this.#tried.push(link);
     const leftMs = this.#deadlineMs - monotonicMs;
-    const body = this.#request.body(Math.ceil(leftMs * NODE_SHARE), mayBeDone);
+    if (this.#request.once && !mayBeDone) this.#receiver = { link, process: link.process };
+    const body = this.#request.body(
+      Math.ceil(leftMs * NODE_SHARE),
+      mayBeDone,
+      this.#receiver?.process,
+    );
     const answered = (result: CallResult<ClientReply>, endMs: number): void => {
       this.#pending--;
       const verdict = this.#judge(link, isHedge, monotonicMs, endMs, result);
@@ -267,15 +297,17 @@ export class RequestAttempts {
       return;
     }
     this.#failed ??= new FailedAttempts();
+    const wasInDoubt = this.#failed.inDoubt;
     this.#failed.add(verdict);
+    // The first repeat goes to a node that was tried, also with `failFast`.
+    if (this.#request.once && this.#failed.inDoubt && !wasInDoubt) this.#tried = [];
     if (wasNotSent && this.#shared.view.isShutOut) this.#noteIfForbidden();
     const { isRefused } = this.#failed;
     if (isRefused || this.#pending === 0) this.#timer?.cancel();
     // Another node may be carrying out what this one has refused, so its answer is awaited. For a read that does not
     // matter.
     if (this.#pending > 0 && (this.#request.writes || !isRefused)) return;
-    const isDoubtful = verdict.type === "again" && verdict.doubt && this.#request.once === true;
-    if (verdict.type === "final" || isRefused || isDoubtful) {
+    if (verdict.type === "final" || isRefused) {
       this.#fail();
       return;
     }

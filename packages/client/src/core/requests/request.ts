@@ -1,5 +1,6 @@
 import type { NodeId, Token } from "@coterie/core";
 import type { ClientCall, ClientReply } from "@coterie/wire";
+import type { ProcessTime } from "@coterie/wire/internal";
 import type { Key } from "../values/key.ts";
 
 /** A key in its bucket. */
@@ -12,9 +13,9 @@ export interface Place {
 export interface Request {
   /**
    * Makes the message for each attempt, with the time that is left until the deadline. `retry`: an earlier attempt may
-   * have been carried out.
+   * have been carried out. `process`: see `once`.
    */
-  readonly body: (timeoutMs: number, retry: boolean) => ClientCall["body"];
+  readonly body: (timeoutMs: number, retry: boolean, process?: ProcessTime) => ClientCall["body"];
   /**
    * Whether the request changes anything. Then its message must have an operation id, which makes a second attempt the
    * same write.
@@ -37,7 +38,10 @@ export interface Request {
   readonly isBatched?: boolean;
   /** Ask only this node, without a hedge. For facts that one replica reports about itself. */
   readonly only?: NodeId;
-  /** A second attempt would be a second write. So there is none, unless the first was certainly not carried out. */
+  /**
+   * Only the process that got an attempt would recognise another one. So each attempt names its process, and after one
+   * that may have been carried out, no other process is asked.
+   */
   readonly once?: boolean;
   /**
    * The operation id of a write, in hexadecimal digits. Its errors name it, so that the caller can repeat the write.

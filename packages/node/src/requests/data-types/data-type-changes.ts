@@ -25,6 +25,7 @@ import {
   type VersionSet,
 } from "@coterie/versions";
 import { ChangeSchema, type UpdateRequest, type Change as WireChange } from "@coterie/wire";
+import { TTL_MS_MAX } from "../../buckets/bucket-definition.ts";
 
 /** A change as its client means it. */
 type Intent =
@@ -52,7 +53,15 @@ export function isRemoval({ act }: WireChange): boolean {
 }
 
 /** Says what is wrong with the changes of a request. Undefined if nothing is. */
-export function whyInvalidChanges({ changes }: UpdateRequest): string | undefined {
+export function whyInvalidChanges(request: UpdateRequest): string | undefined {
+  const { ttlMs = 1, countedBy } = request;
+  if (!(Number.isInteger(ttlMs) && ttlMs > 0 && ttlMs <= TTL_MS_MAX)) {
+    return `ttl_ms=${ttlMs} is not a whole number of milliseconds from 1 to ${TTL_MS_MAX}`;
+  }
+  if (countedBy && !(request.operationId.length > 0 && Number.isFinite(countedBy.monotonicMs))) {
+    return "counted_by needs an operation_id and a finite monotonic_ms";
+  }
+  const changes = withoutGuard(request.changes);
   if (changes.length === 0) return "the update has no changes";
   // A removal that was looked up may have become several, and may note any number of counters behind all other changes.
   const applied = changes.slice(0, changes.findLastIndex((change) => !isNoted(change)) + 1);
@@ -66,8 +75,17 @@ export function whyInvalidChanges({ changes }: UpdateRequest): string | undefine
   for (const change of changes) {
     const intent = intentOf(change);
     if ("whyInvalid" in intent) return intent.whyInvalid;
+    const { expiresAtMs } = change;
+    if (expiresAtMs === undefined) continue;
+    if (!(isNoted(change) && Number.isSafeInteger(expiresAtMs) && expiresAtMs > 0))
+      return "only nodes set expires_at_ms of a change: use ttl_ms of the request";
   }
   return undefined;
+}
+
+/** The guard is meant for nodes of release 0.2.0, which refuse a request that has it. */
+export function withoutGuard(changes: WireChange[]): WireChange[] {
+  return changes.at(-1)?.act.case === "guard" ? changes.slice(0, -1) : changes;
 }
 
 /**
@@ -98,8 +116,9 @@ export function lookUpRemovals(
     }
     const { removal } = intent;
     const noted = isRepeat ? [] : entries.talliesNotedBy(removal, options);
-    for (const { path, text: value } of noted) {
-      counts.push(create(ChangeSchema, { path: [...path], act: { case: "count", value } }));
+    for (const { path, text: value, expiresAtMs } of noted) {
+      const act = { case: "count", value } as const;
+      counts.push(create(ChangeSchema, { path: [...path], act, expiresAtMs }));
     }
     const parts = isRepeat ? [removedBefore(set)] : entries.removedBy(removal, options);
     for (const removed of parts) {
@@ -151,7 +170,7 @@ export function shardChangesOf(
 ): readonly Change[] | Invalid {
   const shard: (
     | Extract<Change, { type: "remove" }>
-    | { type: "write"; entry: Entry; untilMs: number }
+    | { type: "write"; entry: Entry; untilMs: number; expiresAtMs: number | undefined }
   )[] = [];
   const lastSets = new Map(
     changes.flatMap((each) => (each.act.case === "set" ? [[nameOf(each.path), each]] : [])),
@@ -161,7 +180,7 @@ export function shardChangesOf(
     if ("whyInvalid" in intent) return intent;
     if (change.act.case === "set" && lastSets.get(nameOf(change.path)) !== change) continue;
     if (intent.type === "write") {
-      shard.push({ untilMs: change.untilMs, ...intent });
+      shard.push({ untilMs: change.untilMs, expiresAtMs: change.expiresAtMs, ...intent });
       continue;
     }
     if (intent.type === "increment") return { whyInvalid: "an increment was not counted" };
@@ -179,9 +198,9 @@ export function shardChangesOf(
   }
   return shard.map((each) => {
     if (each.type === "remove") return each;
-    const { untilMs } = each;
+    const { untilMs, expiresAtMs } = each;
     const entry = encodeEntry(each.entry);
-    return untilMs === 0 ? { type: "write", entry } : { type: "write", entry, untilMs };
+    return { type: "write", entry, expiresAtMs, ...(untilMs !== 0 && { untilMs }) };
   });
 }
 
@@ -222,6 +241,8 @@ function intentOf({ path, act }: WireChange): Intent | Invalid {
       if (!act.value)
         return { whyInvalid: "clear is false: set it to true, or leave out the change" };
       return { type: "remove", removal: { type: "all", path } };
+    case "guard":
+      return { whyInvalid: "a guard must be the last change" };
     case undefined:
       return {
         whyInvalid: "this node does not know what a change is to do: the client may be newer",

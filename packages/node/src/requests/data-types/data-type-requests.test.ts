@@ -33,7 +33,8 @@ test("the many entries of an element that is added again and again without a con
   const requests = new DataTypeRequests({
     clock: time,
     random,
-    tallies: new Tallies(time, time, random),
+    clockCheck: { latestMs: 0, likeliestMs: 0 },
+    increments: new Tallies(time, time, random),
     removalFinder: { find: () => Promise.reject(new Error("nothing is removed")) },
     router: {
       route: async ({ request }) => {
@@ -84,7 +85,8 @@ test("entries are joined neither after a slow write nor in a request that also r
   const requests = new DataTypeRequests({
     clock: time,
     random,
-    tallies: new Tallies(time, time, random),
+    clockCheck: { latestMs: 0, likeliestMs: 0 },
+    increments: new Tallies(time, time, random),
     removalFinder: {
       find: async ({ changes }) => create(UpdateResponseSchema, { changes }),
     },

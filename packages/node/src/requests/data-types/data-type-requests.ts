@@ -13,6 +13,7 @@ import {
   UpdateRequestSchema,
   type UpdateResponse,
 } from "@coterie/wire";
+import type { ClockCheck } from "../../cluster/clock-check.ts";
 import { type Failure, failure, isFailure } from "../../wire/failure.ts";
 import type { AnswerOf, RequestKind } from "../../wire/request-kinds.ts";
 import type { RequestRouter } from "../routing/request-router.ts";
@@ -22,15 +23,17 @@ import {
   type RoutedRequest,
   routedRequest,
 } from "../routing/routed-request.ts";
-import { isRemoval, mustLookUp } from "./data-type-changes.ts";
+import { withExpiries } from "./change-expiry.ts";
+import { isRemoval, mustLookUp, withoutGuard } from "./data-type-changes.ts";
+import type { RecentIncrements } from "./recent-increments.ts";
 import type { RemovalFinder } from "./removal-finder.ts";
-import type { Tallies } from "./tallies.ts";
 
 export interface DataTypeRequestsParts {
   readonly clock: Clock;
   readonly random: Random;
   readonly removalFinder: Pick<RemovalFinder, "find">;
-  readonly tallies: Tallies;
+  readonly clockCheck: Pick<ClockCheck, "latestMs" | "likeliestMs">;
+  readonly increments: Pick<RecentIncrements, "count">;
   readonly router: Pick<RequestRouter, "route">;
 }
 
@@ -72,6 +75,7 @@ export class DataTypeRequests {
 
   async update(request: UpdateRequest, target: RequestTarget): Promise<UpdateResponse | Failure> {
     const { clock, router } = this.#parts;
+    request.changes = withoutGuard(request.changes);
     const nowMs = clock.nowMs();
     const leftMs = JOIN_MS - Math.max(0, nowMs - (request.begunAtMs || nowMs));
     const joinUntil = {
@@ -141,14 +145,14 @@ export class DataTypeRequests {
   }
 
   /**
-   * Reads the key if the request has removals, to find what they take. Answers a request that only asks for this, and
-   * one with increments, which this node counts.
+   * Reads the key if the request has removals, to find what they take. Sets the expiries. Answers a request that only
+   * asks for a look-up, and one with increments, which this node counts.
    */
   async #complete(
     request: UpdateRequest,
     target: RequestTarget,
   ): Promise<UpdateResponse | Failure | undefined> {
-    const { removalFinder, tallies, router } = this.#parts;
+    const { removalFinder, increments, router, clockCheck } = this.#parts;
     const { name, mode } = target.bucket;
     if (mode !== "types") {
       return failure(
@@ -164,11 +168,19 @@ export class DataTypeRequests {
       // this request, so that such an attempt is recognised.
       request.retry = true;
     }
+    const ttlMs = request.ttlMs ?? target.bucket.ttlMs;
+    if (ttlMs !== undefined) {
+      request.ttlMs = ttlMs;
+      request.changes = withExpiries(request, ttlMs, clockCheck);
+    }
     if (!request.changes.some(({ act }) => act.case === "increment")) return undefined;
     const { row, deadlineMs } = target;
-    return tallies.count(row, request, deadlineMs, (counted) =>
+    const answer = await increments.count(row, request, deadlineMs, (counted) =>
       router.route(routedRequest("update", counted, target)),
     );
+    // The write may have been shared with a user who may read.
+    const mayTell = isFailure(answer) || request.wantValue || answer.value === undefined;
+    return mayTell ? answer : { ...answer, value: undefined };
   }
 }
 

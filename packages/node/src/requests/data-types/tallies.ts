@@ -11,16 +11,16 @@ import {
 import { CHANGES_MAX, countText } from "@coterie/data-types";
 import { joinContextTokens } from "@coterie/versions";
 import { type Change, Error_Code, type UpdateRequest, type UpdateResponse } from "@coterie/wire";
-import { type Failure, failure, isFailure } from "../../wire/failure.ts";
-
-type Answer = UpdateResponse | Failure;
+import { failure, isFailure } from "../../wire/failure.ts";
+import { type Answer, isInDoubt, type Send, TallyWrite, UNCONFIRMED } from "./tally-write.ts";
 
 /** A request with increments that waits for its turn. */
 interface Waiting {
   readonly request: UpdateRequest;
   readonly deadlineMs: number;
-  /** Sends the request with totals in place of increments. All its attempts are one write. */
-  readonly send: (request: UpdateRequest) => Promise<Answer>;
+  readonly send: Send;
+  /** Gets the write that the request is in. */
+  readonly onWrite: ((write: TallyWrite) => void) | undefined;
   readonly answer: (answer: Answer) => void;
   /** Ends the wait at the deadline. Undefined if the request did not have to wait. */
   timer?: Timer;
@@ -50,7 +50,8 @@ const KEYS_MAX = 100_000;
  * `@coterie/data-types`), and writes its totals in place of the increments.
  *
  * Invariant: the tallies of a series are written one after the other, and each includes the one before. So if it is not
- * known whether a write got through, the series ends, and a new one begins.
+ * known whether a write got through, the series ends, and a new one begins. Each window of a counter that expires has
+ * its own series too, because a tally with a later expiry would keep the counts before it.
  *
  * Increments of one key that arrive during a write go into the next one together. So a busy counter takes many of them.
  * Each client has its answer at its own deadline, however long the write takes for others.
@@ -72,11 +73,12 @@ export class Tallies {
     row: RowKey,
     request: UpdateRequest,
     deadlineMs: number,
-    send: Waiting["send"],
+    send: Send,
+    onWrite?: Waiting["onWrite"],
   ): Promise<Answer> {
     return new Promise((answer) => {
-      const series = this.#seriesOf(toHex(row));
-      const waiting: Waiting = { request, deadlineMs, send, answer };
+      const series = this.#seriesOf(`${toHex(row)} ${windowOf(request)}`);
+      const waiting: Waiting = { request, deadlineMs, send, onWrite, answer };
       series.waiting.add(waiting);
       if (series.isWriting) {
         const leftMs = deadlineMs - this.#clock.monotonicMs();
@@ -128,29 +130,26 @@ export class Tallies {
     if (totals === undefined) {
       return failure(Error_Code.INVALID, "the counter would leave the whole numbers up to 2^53");
     }
+    const expiresAtMs = windowOf(request);
     series.number++;
     const counted = [...sums.keys()].map((name): Change => {
       const tally = { series: series.id, number: series.number, total: totals.get(name)! };
       const act = { case: "count" as const, value: countText({ type: "tally", tally }) };
-      return { path: JSON.parse(name), act, ...EMPTY_CHANGE };
+      return { path: JSON.parse(name), act, expiresAtMs, ...EMPTY_CHANGE };
     });
     const others = request.changes.filter(({ act }) => act.case !== "increment");
     const operationId = randomBytes(this.#random, 16);
     const changes = [...others, ...counted];
     // All get the same answer, so it must not tell one what another has seen.
     const context = together.length > 1 ? NOTHING : request.context;
-    const counting = { ...request, changes, context, operationId, retry: false };
-    const answer = await send(counting).catch((error) =>
-      failure(Error_Code.INTERNAL, String(error)),
-    );
-    if (!isFailure(answer)) {
-      series.totals = totals;
-      return answer;
-    }
-    if (!mayHaveHappened(answer)) return answer;
-    this.#begin(series);
-    const { required, received } = answer;
-    return failure(Error_Code.IN_DOUBT, UNCONFIRMED, { required, received });
+    const wantValue = together.some((each) => each.request.wantValue);
+    const own = { changes, context, operationId, wantValue, retry: false };
+    const write = new TallyWrite(Object.assign({}, request, own), send);
+    for (const each of together) each.onWrite?.(write);
+    const answer = await write.answer;
+    if (!isFailure(answer)) series.totals = totals;
+    else if (isInDoubt(answer)) this.#begin(series);
+    return answer;
   }
 
   #seriesOf(key: string): Series {
@@ -170,8 +169,12 @@ export class Tallies {
 }
 
 const NOTHING = new Uint8Array(0);
-const UNCONFIRMED = "too few replicas have confirmed the new total in time: it may count or not";
 const EMPTY_CHANGE = { $typeName: "coterie.v1.Change", removed: NOTHING, untilMs: 0 } as const;
+
+/** When the increments of a request expire. Undefined: never. */
+function windowOf({ changes }: UpdateRequest): number | undefined {
+  return changes.find(({ act }) => act.case === "increment")!.expiresAtMs;
+}
 
 /** Undefined if a total would not be a whole number up to 2^53. */
 function totalsWith(
@@ -195,8 +198,10 @@ function endWait(series: Series, late: Waiting): void {
 }
 
 /** Some may have been answered before. */
-function answerAll({ waiting }: Series, answered: readonly Waiting[], answer: Answer): void {
-  for (const each of answered) {
+function answerAll({ waiting }: Series, answered: readonly Waiting[], shared: Answer): void {
+  const answers = answersOf(answered, shared);
+  for (const [index, each] of answered.entries()) {
+    const answer = answers[index]!;
     if (!waiting.delete(each)) continue;
     const { request, answer: tell, timer } = each;
     timer?.cancel();
@@ -206,6 +211,22 @@ function answerAll({ waiting }: Series, answered: readonly Waiting[], answer: An
       joinContextTokens(request.context, written.context);
     tell(isAlone ? answer : { ...answer, context: contextOf(answer) });
   }
+}
+
+/**
+ * If the key is one counter, each request is told its value as if they were written one after the other. Otherwise a
+ * rate limiter would refuse all calls of a burst that crosses its limit.
+ */
+function answersOf(together: readonly Waiting[], answer: Answer): readonly Answer[] {
+  if (together.length === 1 || isFailure(answer) || !/^-?\d+$/.test(answer.value ?? ""))
+    return together.map(() => answer);
+  let value = BigInt(answer.value!);
+  const answers = together.toReversed().map(({ request }) => {
+    const own = { ...answer, value: `${value}` };
+    for (const { act } of request.changes) if (act.case === "increment") value -= BigInt(act.value);
+    return own;
+  });
+  return answers.reverse();
 }
 
 /** The requests that go into one write with `first`. Together they change no more counters than one request may. */
@@ -249,9 +270,4 @@ function withoutCleared(changes: readonly Change[]): readonly Change[] {
           (later) => later.act.case === "clear" && later.path.every((name, i) => path[i] === name),
         ),
   );
-}
-
-/** A refusal that was certainly not carried out leaves the total as it was. */
-function mayHaveHappened({ code }: Failure): boolean {
-  return code === Error_Code.IN_DOUBT || code === Error_Code.INTERNAL;
 }

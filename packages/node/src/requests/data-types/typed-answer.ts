@@ -1,5 +1,7 @@
 import { encodeUtf8, type Token, toHex } from "@coterie/core";
 import { isChangeOf, jsonOf } from "@coterie/data-types";
+import { withoutExpired } from "@coterie/data-types/internal";
+import type { WriteOutcome } from "@coterie/quorum";
 import {
   decodeVersions,
   EMPTY_VERSIONS,
@@ -7,8 +9,15 @@ import {
   highestStamp,
   type VersionSet,
 } from "@coterie/versions";
-import { Encoding, type GetResponse, type Receipt, type Sibling } from "@coterie/wire";
+import {
+  Encoding,
+  type GetResponse,
+  type Receipt,
+  type Sibling,
+  type UpdateRequest,
+} from "@coterie/wire";
 import { contextOf } from "../read-answer.ts";
+import { timeOfValue } from "./change-expiry.ts";
 
 /**
  * The context of a key that was never written. It is not empty: a removal that is limited to it removes nothing, while
@@ -48,10 +57,11 @@ export function typedAnswer(
   attemptedAgain: readonly Uint8Array[],
   token: Token,
   receipt: Receipt,
+  nowMs: number,
 ): GetResponse {
   const decoded = decodedRead(read);
   const { set, contexts } = decoded;
-  decoded.siblings ??= siblingsOf(set);
+  decoded.siblings ??= siblingsOf(withoutExpired(set, nowMs));
   const repeated = attemptedAgain.map(toHex).join();
   const context =
     contexts.get(repeated) ??
@@ -67,6 +77,24 @@ export function typedAnswer(
     next: new Uint8Array(0),
     continues: false,
   };
+}
+
+const writtenValues = new WeakMap<object, Map<number | undefined, string>>();
+
+/** The key after an update, as JSON. The updates of a batch have one receipt, and those of one window share the work. */
+export function valueAfter(
+  request: UpdateRequest,
+  { receipt, versions }: Extract<WriteOutcome, { type: "ok" }>,
+  nowMs: number,
+): string {
+  const values = writtenValues.get(receipt) ?? new Map<number | undefined, string>();
+  const window = request.changes.at(-1)!.expiresAtMs;
+  const value =
+    values.get(window) ??
+    jsonOf(withoutExpired(decodeVersions(versions!), timeOfValue(request, nowMs))) ??
+    "";
+  writtenValues.set(receipt, values.set(window, value));
+  return value;
 }
 
 function siblingsOf(set: VersionSet): Sibling[] {

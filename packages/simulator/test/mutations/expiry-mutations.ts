@@ -1,0 +1,141 @@
+import { edit, type Mutation, mutationIn, mutationShownBy, type Setting } from "./mutation.ts";
+
+const SDK: Setting = { sdk: true, types: true, faults: [] };
+const NODE = "node/requests/data-types";
+const RECENT = `${NODE}/recent-increments.js`;
+const TIMES = `${NODE}/change-expiry.js`;
+const APPLY = "data-types/apply-changes.js";
+
+const expiry = (title: string) => ({ file: "expiring-entries.test.ts", title });
+const repeats = (title: string) => ({ file: "repeated-increments.test.ts", title });
+
+/** Bugs in the expiry of data types, and in the values and repeats of increments. */
+export const EXPIRY_MUTATIONS: readonly Mutation[] = [
+  mutationIn(
+    SDK,
+    "entries: readers see what has expired",
+    edit(`${NODE}/typed-answer.js`, "withoutExpired(set, nowMs)", "set"),
+  ),
+  mutationIn(
+    SDK,
+    "entries: all expire when the first one does",
+    edit(
+      "data-types/expiry.js",
+      "!hasExpired(decidingFor(each), nowMs)",
+      "each.expiresAtMs === undefined || each === siblings.at(-1) && !hasExpired(each, nowMs)",
+    ),
+  ),
+  mutationIn(
+    SDK,
+    "entries: a series of tallies goes on in the next window",
+    edit(`${NODE}/tallies.js`, "} ${windowOf(request)", ""),
+  ),
+  mutationIn(
+    SDK,
+    "entries: a window begins with its increment",
+    edit(TIMES, "? windowEndMs : entryEndMs", "? entryEndMs : entryEndMs"),
+  ),
+  mutationShownBy(
+    expiry("each item expires"),
+    "entries: an item that is there is not renewed",
+    edit(
+      APPLY,
+      "isRemoval ? undefined : change.expiresAtMs",
+      "isRemoval ? undefined : (equalTo(set, change.entry)[0] ?? change).expiresAtMs",
+    ),
+  ),
+  mutationShownBy(
+    expiry("a busy rate limit"),
+    "entries: a write keeps what has expired",
+    edit(APPLY, "if (!onlyMarks)", "if (false)"),
+  ),
+  mutationShownBy(
+    expiry("an older value"),
+    "entries: each value of a register expires alone",
+    edit("data-types/expiry.js", "decidingFor(each), nowMs", "each, nowMs"),
+  ),
+  mutationShownBy(
+    expiry("an older value"),
+    "entries: a write drops only the value of a register that has won",
+    edit(
+      "data-types/apply-to-encoded.js",
+      "|| hasExpiredRegister(",
+      "|| false && hasExpiredRegister(",
+    ),
+  ),
+  mutationShownBy(
+    expiry("a counter that is cleared"),
+    "entries: the note of a removal never expires",
+    edit("data-types/removed-entries.js", "expiresAtMs < NEVER", "false"),
+  ),
+  mutationShownBy(
+    expiry("a late copy"),
+    "entries: the time to live begins anew with each attempt",
+    edit(TIMES, "isPlausible ? begunAtMs : latestMs", "latestMs"),
+  ),
+  mutationShownBy(
+    expiry("a node whose clock"),
+    "entries: one clock decides what a write drops",
+    edit(
+      "node/requests/coordinator-adapter.js",
+      "Math.floor(this.#clockCheck.clusterMs)",
+      "Math.floor(this.#clockCheck.latestMs)",
+    ),
+  ),
+  mutationShownBy(
+    expiry("a node whose clock"),
+    "entries: one clock chooses the window",
+    edit(TIMES, "likeliestMs / ttlMs", "latestMs / ttlMs"),
+  ),
+  mutationIn(
+    SDK,
+    "increments: a repeat counts again",
+    edit(RECENT, "known !== undefined", "false"),
+  ),
+  mutationIn(
+    SDK,
+    "increments: the SDK repeats at any node",
+    edit("client/core/requests/request-attempts.js", "if (once && this.#mayBeDone)", "if (false)"),
+    edit("client/core/requests/request-attempts.js", "this.#receiver?.process", "link.process"),
+  ),
+  mutationShownBy(
+    repeats("an increment whose answer"),
+    "increments: a node of an earlier release would take a repeat",
+    edit("client/core/requests/kv-client.js", "isCounted && retry", "false"),
+  ),
+  mutationShownBy(
+    repeats("another process"),
+    "increments: another process counts a repeat",
+    edit(RECENT, "!bytesEqual(startId, this.#startId)", "false"),
+  ),
+  mutationShownBy(
+    repeats("no attempt of a call"),
+    "increments: a repeat of a forgotten call counts",
+    edit(RECENT, "monotonicMs <= this.#forgottenUpToMs", "false"),
+  ),
+  mutationShownBy(
+    repeats("no attempt of a call"),
+    "increments: a first attempt counts after its repeat was forgotten",
+    edit(RECENT, "this.#overtaken.has(name)", "false"),
+  ),
+  mutationShownBy(
+    repeats("a repeat succeeds"),
+    "increments: a repeat does not write the total again",
+    edit(RECENT, "known.write.confirm(send)", "first"),
+  ),
+  mutationShownBy(
+    repeats("a repeat succeeds"),
+    "increments: the refusal of a repeat ends the doubt",
+    edit(`${NODE}/tally-write.js`, "request.retry || ", ""),
+  ),
+  mutationShownBy(
+    repeats("each call of a burst"),
+    "increments: all calls of one write get the same value",
+    edit(`${NODE}/tallies.js`, "value -= BigInt(act.value)", "void 0"),
+  ),
+  mutationShownBy(
+    repeats("of the increments in one write"),
+    "increments: the value is told to whoever shares the write",
+    edit(`${NODE}/data-type-requests.js`, "mayTell ? answer", "true ? answer"),
+  ),
+];

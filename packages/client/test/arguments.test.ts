@@ -186,7 +186,7 @@ describe("an option that a call does not take", () => {
     ["maxAge", "a put", (o) => merged().put("k", 1, o)],
     ["token", "a linearizable update", (o) => linearizable().update("k", () => 1, o)],
     ["fencingToken", "a linearizable delete", (o) => linearizable().delete("k", o)],
-    ["ttlMs", "an add", (o) => sets().add("k", 1, o)],
+    ["expiresAtMs", "an add", (o) => sets().add("k", 1, o)],
     ["ttlMs", "a bucket", (o) => cluster.store.bucket("notes", o)],
     ["ttl", "a definition", (definition) => cluster.store.bucket("notes", { definition })],
     ["signal", "putMany", (o) => merged().putMany([{ key: "k", value: 1 }], o)],

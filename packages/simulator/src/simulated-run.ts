@@ -276,14 +276,14 @@ export class SimulatedRun {
     const hasCorrectClocks = !kinds.some((kind) => CLOCK_FAULTS.includes(kind));
     const keepsDeletes = collectionOf(this.#options).graceMs === GRACE_MS_MAX;
     const known = { ...shared, areClocksRight: hasCorrectClocks, keepsDeletes };
-    if (this.#options.sdk) {
+    if (this.#options.sdk || this.#options.expiry) {
       const random = new SeededRandom(seed + SDK_SEEDS);
       const others = { bucket: this.#bucket, history: this.history };
       this.#sdkClients = await SdkClients.begin({
         ...known,
         ...others,
         random,
-        types: this.#options.types === true,
+        expiry: this.#options.expiry === true,
       });
     }
     if (this.#options.types) {

@@ -31,6 +31,8 @@ export interface SimulationOptions {
   readonly types?: boolean;
   /** Further clients use all kinds of buckets, a lock and an election through the SDK, over unreliable connections. */
   readonly sdk?: boolean;
+  /** Like `sdk`, and the processes also share counters, and data types that expire. */
+  readonly expiry?: boolean;
 }
 
 /** The result of one run. */

@@ -16,7 +16,7 @@ const FEATURES: readonly Partial<SimulationOptions>[] = [
   { types: true },
   { linearizable: true },
   { sdk: true },
-  { sdk: true, types: true },
+  { expiry: true },
   { sdk: true, linearizable: true, ringChanges: true },
   { upgrades: true },
   { deletes: true, types: true },

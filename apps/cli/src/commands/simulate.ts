@@ -37,6 +37,7 @@ interface Options {
   readonly history?: string;
   readonly types?: true;
   readonly sdk?: true;
+  readonly expiry?: true;
   readonly minimise: boolean;
   readonly json?: true;
 }
@@ -77,6 +78,7 @@ export function define(command: Command, terminal: Terminal): void {
       "--history <file>",
       "write the calls on the linearizable bucket to this file, for another checker",
     )
+    .option("--expiry", "like --sdk, also with shared counters and data types that expire")
     .option(
       "--sdk",
       "more clients use all kinds of buckets, locks and elections through the SDK, over unreliable connections",
@@ -104,7 +106,7 @@ repeats the run, and the one that shows it in the lab, moment by moment.`,
 
 async function runSimulations(terminal: Terminal, options: Options): Promise<void> {
   const { nodes, ops, faults, keep, ringChanges, deletes, ambushes, upgrades } = options;
-  const { linearizable, types, sdk, history } = options;
+  const { linearizable, types, sdk, expiry, history } = options;
   checkHistoryFile(history, linearizable);
   if (history !== undefined && options.seeds > 1) {
     throw new CliError("usage", "--history takes one run: leave out --seeds");
@@ -127,6 +129,7 @@ async function runSimulations(terminal: Terminal, options: Options): Promise<voi
     ...(linearizable && { linearizable }),
     ...(types && { types }),
     ...(sdk && { sdk }),
+    ...(expiry && { expiry }),
   };
   const { seeds: count, jobs } = options;
   const interrupt = new Interrupt();

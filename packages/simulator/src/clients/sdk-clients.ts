@@ -19,7 +19,7 @@ export interface SdkClientsOptions extends SingleWritesOptions {
   readonly bucket: Bucket;
   readonly history: History;
   /** Whether the processes also share counters, and keys whose entries expire. */
-  readonly types: boolean;
+  readonly expiry: boolean;
 }
 
 const BUCKETS = [
@@ -58,7 +58,7 @@ export class SdkClients {
       const share = (): Promise<void> => client.act(`k${below(random, 2)}`);
       return [write, write, write, () => this.#lead(store), ...(keepsDeletes ? [share] : [])];
     });
-    if (options.types) {
+    if (options.expiry) {
       const expiring = new ExpiringKeys(options);
       const stores = this.#stores;
       for (const store of [...stores, ...stores]) turns.push(() => expiring.act(store));
@@ -74,7 +74,7 @@ export class SdkClients {
 
   static async begin(options: SdkClientsOptions): Promise<SdkClients> {
     const { world, cluster } = options;
-    const counters = options.types ? [[COUNTERS_BUCKET, "types"] as const] : [];
+    const counters = options.expiry ? [[COUNTERS_BUCKET, "types"] as const] : [];
     for (const [name, mode] of [...BUCKETS, ...counters]) {
       await createBucket(world, cluster, { name, mode, n: 3, r: 2, w: 2, rMin: 2, wMin: 2 });
     }

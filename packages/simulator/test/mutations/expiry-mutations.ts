@@ -1,6 +1,6 @@
 import { edit, type Mutation, mutationIn, mutationShownBy, type Setting } from "./mutation.ts";
 
-const SDK: Setting = { sdk: true, types: true, faults: [] };
+const SDK: Setting = { expiry: true, faults: [] };
 const NODE = "node/requests/data-types";
 const RECENT = `${NODE}/recent-increments.js`;
 const TIMES = `${NODE}/change-expiry.js`;

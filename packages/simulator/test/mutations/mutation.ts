@@ -19,6 +19,7 @@ export interface Setting {
   readonly linearizable?: boolean;
   readonly types?: boolean;
   readonly sdk?: boolean;
+  readonly expiry?: boolean;
   /** Only these kinds of faults. Default: all. */
   readonly faults?: readonly FaultKind[];
 }

@@ -105,3 +105,19 @@ test("a new bucket is in the audit log, whichever transport asked for it", async
     expect(cluster.log("n1")).toMatch(/user admin.*"CreateBucket".*plans/);
   });
 });
+
+test("only an administrator of a bucket changes or drops it, and both are in the audit log", async () => {
+  await using writer = await sessionOf("writer");
+  await using admin = await sessionOf("admin");
+  await admin.bucket("old", { definition: { n: 1 } }).get("k");
+  await expect(writer.alterBucket("old", { ttlMs: 1 })).rejects.toMatchObject({
+    code: "FORBIDDEN",
+  });
+  await expect(writer.dropBucket("old")).rejects.toMatchObject({ code: "FORBIDDEN" });
+  await admin.alterBucket("old", { ttlMs: 1 });
+  await admin.dropBucket("old");
+  await eventually(() => {
+    expect(cluster.log("n1")).toMatch(/user admin.*"AlterBucket".*old/);
+    expect(cluster.log("n1")).toMatch(/user admin.*"DropBucket".*old.*generation/);
+  });
+});

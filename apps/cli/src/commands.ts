@@ -84,7 +84,7 @@ export const commands: readonly CommandEntry[] = [
   },
   {
     name: "bucket",
-    summary: "create, list, show and clear buckets",
+    summary: "create, list, show, change, clear and drop buckets",
     load: () => import("./commands/bucket.ts"),
   },
   {

@@ -7,7 +7,9 @@ export type { CertificateFiles } from "@coterie/transport-grpc/client";
 export { type ConnectOptions, type ConnectTarget, connect } from "./connect.ts";
 export {
   type AbsentRead,
+  type AlterBucketOptions,
   type Basis,
+  type BucketChanged,
   type BucketDefinition,
   type BucketInfo,
   type BucketModeName,
@@ -22,6 +24,7 @@ export {
   contextToText,
   counter,
   type DataType,
+  type DropBucketOptions,
   type Election,
   type ElectionOptions,
   type EncodingName,

@@ -24,6 +24,10 @@ export interface BackupFacts {
   /** Not true if release 0.2.0 has read rows. It leaves out fences, and linearizable keys without a majority. */
   readonly hasFences?: boolean;
   readonly buckets: readonly Bucket[];
+  /** The generations above 0 that buckets had in the cluster. The rows of a backup have none. */
+  readonly generations?: readonly (readonly [bucket: string, generation: number])[];
+  /** Buckets that were dropped while the backup ran. It may have a part of their rows. */
+  readonly droppedBuckets?: readonly string[];
   /** All users with their rights. Undefined if an earlier version has made the backup, which left them out. */
   readonly users?: readonly User[];
   /** Revoked certificates, and `node/ID` for each removed node. Release 0.2.0 leaves them out. */
@@ -106,7 +110,9 @@ export async function openBackup(
  * stopped between the two can still be continued.
  */
 export async function writeFacts(directory: string, facts: BackupFacts): Promise<void> {
-  const buckets = facts.buckets.map((bucket) => toJson(BucketSchema, bucket));
+  // Only the settings, because earlier releases refuse fields that they do not know.
+  const past = { generation: 0, revision: 0, rLowest: 0, wLowest: 0 };
+  const buckets = facts.buckets.map((bucket) => toJson(BucketSchema, { ...bucket, ...past }));
   const users = facts.users?.map((user) => toJson(UserSchema, user));
   const text = `${JSON.stringify({ format: FORMAT, ...facts, buckets, users }, undefined, 2)}\n`;
   if (facts.endedAt !== undefined) {

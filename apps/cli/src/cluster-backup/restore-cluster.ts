@@ -4,12 +4,7 @@ import type { Store } from "@coterie/client";
 import { mapConcurrently } from "@coterie/client/core";
 import { toHex } from "@coterie/core";
 import { parseRowKey } from "@coterie/shard-engine";
-import {
-  type BackupRow,
-  BackupRowSchema,
-  create,
-  type GetStatusResponse,
-} from "@coterie/wire";
+import { type BackupRow, BackupRowSchema, create, type GetStatusResponse } from "@coterie/wire";
 import { CliError } from "../cli-error.ts";
 import { clusterAddresses } from "../cluster/cluster-address.ts";
 import { ClusterAdmin } from "../cluster/cluster-admin.ts";
@@ -19,6 +14,7 @@ import { bucketToJson, modeToText } from "../output/bucket-text.ts";
 import { quantityToText } from "../output/table.ts";
 import { type BackupFacts, linearizableBucketsOf } from "./backup-directory.ts";
 import { type DeletedKeys, type Row, Undeleter } from "./deleted-keys.ts";
+import { droppedSince } from "./dropped-buckets.ts";
 import { NodePool, onNewNodes } from "./node-pool.ts";
 import { type RestoredUsers, restoreRevocations, restoreUsers } from "./restore-users.ts";
 import { restoredEpoch } from "./restored-epoch.ts";
@@ -54,6 +50,8 @@ export interface Restored {
   /** Rows of the backup that the cluster has taken. */
   readonly rows: number;
   readonly users: RestoredUsers;
+  /** Buckets that were left out, because they were dropped. */
+  readonly skipped: readonly string[];
   /** Undefined if nobody looked for them. */
   readonly deleted: DeletedKeys | undefined;
 }
@@ -87,9 +85,9 @@ async function restoreInto(options: RestoreOptions, store: Store | undefined): P
   if (done === undefined && !merge) checkEmpty(status);
   const owners = status.nodes.filter(({ owner }) => owner).map(({ address }) => address);
   const buckets = options.buckets && new Set(options.buckets);
-  const hasTokens =
-    options.aboveToken !== undefined ||
-    linearizableBucketsOf(facts).some((name) => buckets?.has(name) ?? true);
+  const skipped = await bucketsToSkip(cluster, toHex(status.clusterId), options);
+  const isWanted = (name: string): boolean => buckets?.has(name) ?? !skipped.has(name);
+  const hasTokens = options.aboveToken !== undefined || linearizableBucketsOf(facts).some(isWanted);
   const minEpoch = hasTokens
     ? await restoredEpoch(options, toHex(status.clusterId), Date.now())
     : 0;
@@ -111,7 +109,7 @@ async function restoreInto(options: RestoreOptions, store: Store | undefined): P
   try {
     if (done !== undefined)
       onNote(`continuing: ${done.files.length} of ${facts.files.length} files are done`);
-    await createBuckets(pool, options);
+    await createBuckets(pool, options, isWanted);
     const members = status.nodes.map(({ id }) => id);
     // The cluster of the backup knows its revocations, and may have taken some back since.
     const isOtherCluster = toHex(status.clusterId) !== facts.clusterId;
@@ -134,9 +132,7 @@ async function restoreInto(options: RestoreOptions, store: Store | undefined): P
         const sent = mapConcurrently(groups, PAGES_AT_ONCE, async (pages) => {
           const merged: BackupRow[] = [];
           for (const page of pages) {
-            const wanted = page.rows.filter(
-              ({ row }) => buckets?.has(parseRowKey(row).bucket) ?? true,
-            );
+            const wanted = page.rows.filter(({ row }) => isWanted(parseRowKey(row).bucket));
             if (wanted.length > 0) await send(wanted);
             merged.push(...wanted);
           }
@@ -157,10 +153,32 @@ async function restoreInto(options: RestoreOptions, store: Store | undefined): P
     const given = await restoreUsers(pool, access, known);
     const users = { ...given, unheard: [...new Set([...unheard, ...given.unheard])] };
     await progress.remove();
-    return { rows, users, deleted: undeleter?.found };
+    return { rows, users, skipped: [...skipped], deleted: undeleter?.found };
   } finally {
     pool.close();
   }
+}
+
+/** A dropped bucket comes back into a cluster with data only if the operator names it. */
+async function bucketsToSkip(
+  cluster: ClusterAdmin,
+  clusterId: string,
+  { facts, buckets, merge, onNote }: RestoreOptions,
+): Promise<ReadonlySet<string>> {
+  if (buckets !== undefined) return new Set();
+  const skipped = new Set(facts.droppedBuckets);
+  if (merge) {
+    const listed = await cluster.ask((admin, call) => admin.listBuckets({}, call));
+    // The generations of two clusters have nothing to do with each other.
+    const now = clusterId === facts.clusterId ? listed : { ...listed, buckets: [] };
+    for (const name of droppedSince(facts, now)) skipped.add(name);
+  }
+  for (const name of skipped) {
+    onNote(
+      `bucket "${name}" was dropped, and is left out. To bring it back, run this with --merge --bucket ${name}`,
+    );
+  }
+  return skipped;
 }
 
 /** Throws `CliError` unless it is certain that the cluster has no data. */
@@ -188,9 +206,10 @@ function checkEmpty({ nodes }: GetStatusResponse): void {
 /** Creates the buckets that are missing. A bucket that exists keeps its definition, unless its mode is another one. */
 async function createBuckets(
   pool: NodePool,
-  { facts, buckets: wanted, onNote }: Pick<RestoreOptions, "facts" | "buckets" | "onNote">,
+  { facts, onNote }: Pick<RestoreOptions, "facts" | "onNote">,
+  isWanted: (bucket: string) => boolean,
 ): Promise<void> {
-  const saved = facts.buckets.filter(({ name }) => wanted?.includes(name) ?? true);
+  const saved = facts.buckets.filter(({ name }) => isWanted(name));
   const { buckets } = await pool.ask((admin, call) => admin.listBuckets({}, call));
   const known = new Map(buckets.map((bucket) => [bucket.name, bucket]));
   for (const { name, mode } of saved) {

@@ -14,6 +14,7 @@ import { clusterAddresses } from "../cluster/cluster-address.ts";
 import { ClusterAdmin } from "../cluster/cluster-admin.ts";
 import type { ClusterOptions } from "../cluster/cluster-options.ts";
 import { type BackupFacts, lockBackup, openBackup, writeFacts } from "./backup-directory.ts";
+import { droppedSince } from "./dropped-buckets.ts";
 import { NodePool, onNewNodes } from "./node-pool.ts";
 import { type RowFile, RowFileWriter } from "./row-file.ts";
 
@@ -96,6 +97,8 @@ class ClusterSaver {
   readonly #plan: PlanClusterBackupResponse;
   readonly #files: Map<string, RowFile>;
   readonly #buckets: Map<string, Bucket>;
+  /** The generation in which each bucket was first seen. */
+  readonly #generations: Map<string, number>;
   readonly #unread = new Map<string, string>();
   /** Partitions of which acknowledged writes may be missing. */
   readonly #incomplete: Set<number>;
@@ -120,7 +123,9 @@ class ClusterSaver {
     this.#epoch = facts.epoch ?? 0;
     this.#hasFences = facts.hasFences ?? facts.files.length === 0;
     this.#files = new Map(facts.files.map((file) => [file.name, file]));
-    this.#buckets = new Map([...facts.buckets, ...plan.buckets].map((each) => [each.name, each]));
+    this.#buckets = new Map(facts.buckets.map((each) => [each.name, each]));
+    this.#generations = new Map(facts.generations);
+    this.#noteBuckets(plan.buckets);
     this.#incomplete = new Set(facts.incompletePartitions);
     this.#incompleteBuckets = new Set(facts.incompleteBuckets);
   }
@@ -134,7 +139,7 @@ class ClusterSaver {
       this.#saveFile(number, number * each, (number + 1) * each),
     );
     for await (const incomplete of saved) missing.push(...incomplete);
-    if (missing.length === 0) await this.#save({ endedAt: new Date().toISOString() });
+    if (missing.length === 0) await this.#finish();
     const buckets = [...this.#incompleteBuckets].sort();
     return { facts: this.#facts, unread: this.#unread, missing: { partitions: missing, buckets } };
   }
@@ -169,7 +174,7 @@ class ClusterSaver {
           next = { partition: page.nextPartition, from: page.next, have: page.nextHave };
         }
         if (!isVain) await writer.write(page.rows);
-        for (const bucket of page.buckets) this.#buckets.set(bucket.name, bucket);
+        this.#noteBuckets(page.buckets);
         this.#progress(next.partition - partition, page.rows.length);
       }
       if (incomplete.size > 0 && !acceptLoss) return incomplete;
@@ -197,6 +202,23 @@ class ClusterSaver {
     }
   }
 
+  #noteBuckets(buckets: readonly Bucket[]): void {
+    for (const bucket of buckets) {
+      const { name, generation } = bucket;
+      if (!this.#buckets.has(name) && generation > 0) this.#generations.set(name, generation);
+      this.#buckets.set(name, bucket);
+    }
+  }
+
+  async #finish(): Promise<void> {
+    const now = await this.#pool.ask((admin, call) => admin.listBuckets({}, call));
+    const droppedBuckets = droppedSince(this.#facts, now);
+    await this.#save({
+      endedAt: new Date().toISOString(),
+      ...(droppedBuckets.length > 0 && { droppedBuckets }),
+    });
+  }
+
   #progress(partitions: number, rows: number): void {
     this.#partitions += partitions;
     this.#rows += rows;
@@ -209,6 +231,7 @@ class ClusterSaver {
       ...more,
       epoch: this.#epoch,
       hasFences: this.#hasFences,
+      ...(this.#generations.size > 0 && { generations: [...this.#generations] }),
       buckets: [...this.#buckets.values()].sort((a, b) => (a.name < b.name ? -1 : 1)),
       files: [...this.#files.values()].sort((a, b) => (a.name < b.name ? -1 : 1)),
       incompletePartitions: [...this.#incomplete].sort((a, b) => a - b),

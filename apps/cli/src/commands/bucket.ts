@@ -1,3 +1,4 @@
+import { createInterface } from "node:readline";
 import { shortageOfOwners } from "@coterie/client/core";
 import type { Bucket } from "@coterie/wire";
 import { type Command, Option } from "commander";
@@ -39,7 +40,9 @@ export function define(command: Command, terminal: Terminal): void {
   addClusterOptions(show).action((name: string, options: ClusterOptions) =>
     showOne(terminal, name, options),
   );
+  defineSet(command, terminal);
   defineClear(command, terminal);
+  defineDrop(command, terminal);
   const program = programName(terminal);
   command.addHelpText(
     "after",
@@ -94,6 +97,138 @@ Examples:
   ${program} bucket create sessions --ttl 30m
   ${program} bucket create metrics --r 1 --w 1 --mode lww
   ${program} bucket create accounts --mode linearizable`,
+  );
+}
+
+interface SetOptions extends Omit<CreateOptions, "mode" | "ttl"> {
+  readonly mode?: ModeName;
+  /** False with `--no-ttl`. */
+  readonly ttl?: number | false;
+}
+
+function defineSet(command: Command, terminal: Terminal): void {
+  const count = wholeNumber(1, COUNT_MAX);
+  const set = command
+    .command("set")
+    .description("change R, W or the time to live of a bucket")
+    .argument("<name>")
+    .option("--r <n>", "number of replicas that a read waits for", count)
+    .option("--w <n>", "number of replicas that must have a write on disk", count)
+    .option(
+      "--ttl <duration>",
+      "default time after which later writes expire: 90s, 15m, 12h, 30d",
+      ttl,
+    )
+    .option("--no-ttl", "later writes stay for ever")
+    .addOption(new Option("--mode <mode>").choices(Object.keys(modes)).hideHelp())
+    .action((name: string, options: SetOptions) => setOne(terminal, name, options));
+  for (const flag of ["--n", "--r-min", "--w-min"]) {
+    set.addOption(new Option(`${flag} <n>`).argParser(count).hideHelp());
+  }
+  addClusterOptions(set);
+  const program = programName(terminal);
+  set.addHelpText(
+    "after",
+    `
+Stored values keep their expiry. --n, --mode, --r-min and --w-min cannot change: name one, and the error has the commands
+that move the data to a new bucket.
+
+Examples:
+  ${program} bucket set sessions --ttl 1h
+  ${program} bucket set metrics --r 1 --w 3`,
+  );
+}
+
+async function setOne(terminal: Terminal, name: string, options: SetOptions): Promise<void> {
+  const { n, r, w, rMin, wMin, mode, ttl: ttlMs } = options;
+  if ([n, r, w, rMin, wMin, mode, ttlMs].every((each) => each === undefined)) {
+    throw new CliError("usage", "nothing to change: give --r, --w, --ttl or --no-ttl");
+  }
+  const expiry = ttlMs === false ? { noTtl: true } : { ttlMs };
+  const request = { name, n, r, w, rMin, wMin, ...expiry, ...(mode && { mode: modes[mode] }) };
+  const cluster = new ClusterAdmin(options);
+  const changed = await cluster.command((admin, call) => admin.alterBucket(request, call));
+  const bucket = changed.bucket!;
+  await warn(terminal, cluster, bucket);
+  if ((r ?? w) !== undefined && bucket.r + bucket.wLowest <= bucket.n) {
+    note(terminal, `warning: a read with R=${bucket.r} can miss a write with W=${bucket.wLowest}`);
+  }
+  note(
+    terminal,
+    "programs with SDK 0.2.0 or older cannot open the bucket while their definition has the old values",
+  );
+  printChange(terminal, options, "changed", bucket, changed.unheard);
+}
+
+interface DropOptions extends ClusterOptions {
+  readonly yes?: true;
+  readonly keepSettings?: true;
+}
+
+function defineDrop(command: Command, terminal: Terminal): void {
+  const drop = command
+    .command("drop")
+    .description("delete a bucket with all its keys, at once")
+    .argument("<name>")
+    .option("--yes", "do not ask for confirmation; a drop cannot be undone")
+    .option("--keep-settings", "put an empty bucket with the same settings in its place")
+    .action((name: string, options: DropOptions) => dropOne(terminal, name, options));
+  addClusterOptions(drop);
+  const program = programName(terminal);
+  drop.addHelpText(
+    "after",
+    `
+It needs a majority of the owners. Nodes free the space in the background. Without --keep-settings, reads and writes of
+this name fail until the bucket is created again.
+
+Examples:
+  ${program} bucket drop imports
+  ${program} bucket drop cache --keep-settings --yes`,
+  );
+}
+
+async function dropOne(terminal: Terminal, name: string, options: DropOptions): Promise<void> {
+  const { yes, keepSettings = false } = options;
+  const effect = `this deletes bucket "${name}" with all its keys, and cannot be undone`;
+  if (!yes && !terminal.stdin.isTTY) throw new CliError("usage", `${effect}: add --yes to do it`);
+  const found = await new ClusterAdmin(options).ask((admin, call) =>
+    admin.dropBucket({ name, lookUp: true }, call),
+  );
+  const bucket = found.bucket!;
+  if (!yes && (await answerTo(terminal, `${effect}. Type its name to go on: `)) !== name) {
+    throw new CliError("usage", `that is not "${name}": nothing was dropped`);
+  }
+  // The deadline begins anew, because a person may have thought for long.
+  const { unheard } = await new ClusterAdmin(options).command((admin, call) =>
+    admin.dropBucket({ name, generation: bucket.generation, keepSettings }, call),
+  );
+  printChange(terminal, options, keepSettings ? "emptied" : "dropped", bucket, unheard);
+}
+
+/** Empty if the input ends first. */
+async function answerTo({ stdin, stderr }: Terminal, question: string): Promise<string> {
+  stderr.write(question);
+  const lines = createInterface({ input: stdin });
+  const { value = "" } = await lines[Symbol.asyncIterator]().next();
+  lines.close();
+  return value.trim();
+}
+
+function printChange(
+  terminal: Terminal,
+  { json }: ClusterOptions,
+  done: string,
+  bucket: Bucket,
+  unheard: readonly string[],
+): void {
+  print(
+    terminal,
+    json ? JSON.stringify({ bucket: bucketToJson(bucket), unheard }) : `${done}: ${line(bucket)}`,
+  );
+  if (unheard.length === 0) return;
+  note(
+    terminal,
+    `warning: ${unheard.join(", ")} did not confirm. Such a node serves the bucket as it was until it reaches another one`,
   );
 }
 

@@ -96,7 +96,7 @@ With --merge the cluster may have data. Nothing of it is overwritten: values tha
 the last write wins in buckets of that mode. Keys that were deleted since the backup stay deleted. The command counts them,
 and ends with exit code 4 if there are any. --undelete brings them back. After a delete by mistake, name the bucket as well,
 because keys that were deleted on purpose come back, too. Deleted keys come back in any case in linearizable buckets, and
-after the nodes have forgotten the delete, which takes an hour at least.
+after the nodes have forgotten the delete, which takes an hour at least. A dropped bucket comes back only with --bucket.
 
 The backup of one node becomes a new data directory. Without --new-cluster the new directory is the same node as the one
 in the backup, with the same id. Never start the old directory again. The node accepts writes at once, but does not count
@@ -182,6 +182,7 @@ async function restoreWhole(terminal: Terminal, directory: string, options: Opti
     const known = facts.buckets.map(({ name }) => name).join(", ");
     throw new CliError("usage", `the backup has no bucket "${unknown}". It has ${known}`);
   }
+  let skipped: readonly string[] = [];
   const bytes = facts.files.reduce((sum, file) => sum + file.bytes, 0);
   let rows = facts.files.reduce((sum, file) => sum + file.rows, 0);
   let users: RestoredUsers | undefined;
@@ -201,8 +202,8 @@ async function restoreWhole(terminal: Terminal, directory: string, options: Opti
         onNote: bar.say,
         onProgress: bar.update,
       });
-      ({ users, deleted } = restored);
-      if (buckets !== undefined) rows = restored.rows;
+      ({ users, deleted, skipped } = restored);
+      if (buckets !== undefined || skipped.length > 0) rows = restored.rows;
     } finally {
       bar.stop();
     }
@@ -211,7 +212,11 @@ async function restoreWhole(terminal: Terminal, directory: string, options: Opti
   const { id, begunAt, incompletePartitions, incompleteBuckets } = facts;
   if (options.json) {
     const result = { id, begunAt, rows, bytes, seconds, incompletePartitions, incompleteBuckets };
-    const more = { ...(users && { users }), ...(deleted && { deleted }) };
+    const more = {
+      ...(users && { users }),
+      ...(deleted && { deleted }),
+      ...(skipped.length > 0 && { skipped }),
+    };
     print(terminal, JSON.stringify({ ...result, ...more }));
   } else if (options.check) {
     const content = `${contentInWords(facts)} (${bytesToText(bytes)})`;
@@ -222,7 +227,9 @@ async function restoreWhole(terminal: Terminal, directory: string, options: Opti
         : `incomplete: ${content} of ${begunAt}. No file is damaged, but not all nodes were read`,
     );
   } else {
-    const some = buckets && `${quantityToText(rows, "row")} of ${buckets.join(", ")}`;
+    const others = skipped.length > 0 ? `all buckets but ${skipped.join(", ")}` : undefined;
+    const which = buckets?.join(", ") ?? others;
+    const some = which && `${quantityToText(rows, "row")} of ${which}`;
     print(terminal, `${some ?? contentInWords(facts)} restored in ${seconds} s`);
     if (deleted !== undefined && deleted.restored > 0) {
       const again = quantityToText(deleted.restored, "deleted key");

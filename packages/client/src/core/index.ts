@@ -1,3 +1,8 @@
+export type {
+  AlterBucketOptions,
+  BucketChanged,
+  DropBucketOptions,
+} from "./buckets/bucket-admin.ts";
 export { shortageOfOwners } from "./buckets/bucket-guard.ts";
 export type {
   BucketDefinition,

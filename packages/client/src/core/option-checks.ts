@@ -122,11 +122,14 @@ export function checkStoreOptions(options: CheckedStoreOptions): void {
 }
 
 /** Checks the numbers of a bucket's definition. Zero stands for the default. */
-export function checkDefinition({ n = 0, r = 0, w = 0, ttlMs = 0 }: BucketDefinition): void {
-  checkCount("definition.n", n, 0, REPLICAS_MAX);
-  checkCount("definition.r", r, 0, REPLICAS_MAX);
-  checkCount("definition.w", w, 0, REPLICAS_MAX);
-  if (ttlMs !== 0) checkTtl("definition.ttlMs", ttlMs);
+export function checkDefinition(
+  { n = 0, r = 0, w = 0, ttlMs = 0 }: BucketDefinition,
+  prefix = "definition.",
+): void {
+  checkCount(`${prefix}n`, n, 0, REPLICAS_MAX);
+  checkCount(`${prefix}r`, r, 0, REPLICAS_MAX);
+  checkCount(`${prefix}w`, w, 0, REPLICAS_MAX);
+  if (ttlMs !== 0) checkTtl(`${prefix}ttlMs`, ttlMs);
 }
 
 export function checkEncoding(encoding: unknown): void {

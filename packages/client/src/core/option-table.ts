@@ -69,6 +69,8 @@ export const OPTION_TABLE = {
       ...["onWarning", "tracer", "name", "limits"],
     ],
     definition: ["n", "r", "w", "ttlMs"],
+    dropBucket: [...LIMITS, "keepSettings"],
+    alterBucket: [...LIMITS, "r", "w", "ttlMs", "n", "mode"],
     lock: [...WAIT, "ttlMs", "about"],
     election: ["ttlMs"],
     campaign: WAIT,
@@ -241,6 +243,8 @@ function whyNotIgnored(call: Call, name: string): string | undefined {
   if (name === "operationId" && (call === "update" || call === "putMany")) {
     return "A repeated call would write again";
   }
+  if (call === "dropBucket") return "The call would drop the whole bucket";
+  if (call === "alterBucket") return "Only r, w and ttlMs can change";
   if (name === "limit" && call === "clear") return "The call would delete more keys than that";
   // To a read, `maxAge` would be the limit of a cache, and there is none.
   const meant =

@@ -8,7 +8,14 @@ import {
   toHex,
 } from "@coterie/core";
 import { LINK_LIMITS as ALL_LINK_LIMITS, type LinkLimits } from "@coterie/peer-session";
-import { BucketGuard, modeName } from "./buckets/bucket-guard.ts";
+import {
+  type AlterBucketOptions,
+  BucketAdmin,
+  type BucketChanged,
+  bucketInfoOf,
+  type DropBucketOptions,
+} from "./buckets/bucket-admin.ts";
+import { BucketGuard } from "./buckets/bucket-guard.ts";
 import type {
   BucketDefinition,
   BucketInfo,
@@ -100,7 +107,7 @@ export interface StorePorts {
 export interface TypeOptions<Bucket, Value = unknown> {
   /** What each key is: `counter`, `set`, `register`, `flag` or `map`. */
   readonly type: DataType<Value, unknown, Bucket>;
-  /** Fixed when the bucket is created. Opening a bucket with another definition is an error. */
+  /** Applies when the bucket is created. Other settings are an error, or a warning if somebody has changed them. */
   readonly definition?: BucketDefinition;
 }
 
@@ -146,6 +153,7 @@ export class Store implements AsyncDisposable {
   /** For locks and elections. A holder must not lose its lock because its own work fills the store with calls. */
   readonly #urgentKvClient: LinearizableKvClient;
   readonly #guard: BucketGuard;
+  readonly #admin: BucketAdmin;
   readonly #ports: LockPorts;
   /** What waits for longer than a call. */
   readonly #whenClosed = new Set<() => void>();
@@ -197,6 +205,7 @@ export class Store implements AsyncDisposable {
     const parts = { sender: this.#sender, view: this.#view, random, timers, timeoutMs };
     this.#linearizableKvClient = new LinearizableKvClient({ ...parts, isUrgent: false });
     this.#urgentKvClient = new LinearizableKvClient({ ...parts, isUrgent: true });
+    this.#admin = new BucketAdmin(parts);
     this.#guard = new BucketGuard({ ...parts, failFast, onWarning });
   }
 
@@ -467,14 +476,25 @@ export class Store implements AsyncDisposable {
       if (whyForbidden !== undefined) throw new CoterieError("FORBIDDEN", whyForbidden);
       throw new CoterieError("UNAVAILABLE", "no node has answered which buckets there are");
     }
-    return [...this.#view.topology.buckets.values()].map(({ name, n, r, w, mode, ttlMs }) => ({
-      name,
-      n,
-      r,
-      w,
-      mode: modeName(mode) ?? "siblings",
-      ttlMs: ttlMs === 0 ? undefined : ttlMs,
-    }));
+    return [...this.#view.topology.buckets.values()].map(bucketInfoOf);
+  }
+
+  /**
+   * Drops a bucket with all its keys, which cannot be undone. Nodes free the space in the background. Needs a majority
+   * of the nodes, and the right `admin`. Calls of open buckets of this name fail until it is created again.
+   */
+  async dropBucket(name: string, options: DropBucketOptions = {}): Promise<BucketChanged> {
+    return this.#admin.drop(name, this.#gate("store").take("dropBucket", options));
+  }
+
+  /**
+   * Changes r, w or the time to live of a bucket. Needs a majority of the nodes, and the right `admin`.
+   *
+   * @example
+   * await store.alterBucket("sessions", { ttlMs: 3_600_000 });
+   */
+  async alterBucket(name: string, options: AlterBucketOptions): Promise<BucketChanged> {
+    return this.#admin.alter(name, this.#gate("store").take("alterBucket", options));
   }
 
   /** Which cluster this is: 32 hexadecimal digits. */

@@ -123,6 +123,7 @@ const OPERATIONS: OperationTable = {
     ...KNOWN_USERS,
     serve: ({ access, operators }, _, { caller }) => ({
       buckets: access.visible(caller, operators.listBuckets().buckets),
+      dropped: access.visible(caller, operators.buckets.listDropped()).map(({ name }) => name),
     }),
   },
 

@@ -28,9 +28,12 @@ import { type Failure, failure, isFailure } from "../wire/failure.ts";
 export interface BucketOperationsParts {
   readonly cluster: Pick<Cluster, "ring">;
   readonly readiness: Pick<NodeReadiness, "whyNotReady">;
-  readonly buckets: Pick<Buckets, "getKnown" | "generationOf" | "isDroppedName" | "publish">;
+  readonly buckets: Pick<
+    Buckets,
+    "entries" | "getKnown" | "generationOf" | "isDroppedName" | "publish"
+  >;
   readonly bucketFinder: Pick<BucketFinder, "refresh" | "refreshRing">;
-  readonly linearizableBuckets: Pick<LinearizableBuckets, "drop" | "list">;
+  readonly linearizableBuckets: Pick<LinearizableBuckets, "drop" | "get" | "list">;
   /** The other members that may serve clients. */
   readonly living: () => readonly NodeId[];
 }
@@ -97,6 +100,14 @@ export class BucketOperations {
       return failure(Error_Code.IN_DOUBT, sentence);
     }
     return create(AlterBucketResponseSchema, { bucket: bucketToWire(stands), ...stored });
+  }
+
+  /** The names whose bucket was dropped, and not created again. */
+  listDropped(): { readonly name: string }[] {
+    const { buckets, linearizableBuckets } = this.#parts;
+    return buckets
+      .entries()
+      .filter(({ name, dropped }) => dropped && !linearizableBuckets.get(name));
   }
 
   /** The bucket as a majority of the owners knows it. Undefined if there is none. */

@@ -12,14 +12,14 @@ import {
 } from "@coterie/wire";
 import { partsLeftOut } from "../buckets/bucket-definition.ts";
 import type { BucketFinder } from "../buckets/bucket-finder.ts";
-import { type BucketIdentity, rowOf } from "../buckets/bucket-of-row.ts";
+import { rowOf } from "../buckets/bucket-of-row.ts";
 import type { Buckets } from "../buckets/buckets.ts";
 import type { Cluster } from "../cluster/cluster.ts";
 import type { NodeReadiness } from "../cluster/node-readiness.ts";
 import type { LinearizableBuckets } from "../linearizable/linearizable-buckets.ts";
 import type { Span } from "../observation/spans.ts";
 import type { NodeStore } from "../storage/node-store.ts";
-import { droppedBucket } from "../wire/bucket.ts";
+import { bucketToWire, droppedBucket } from "../wire/bucket.ts";
 import { type Failure, failure, isFailure } from "../wire/failure.ts";
 import { whyNotForLinearizableKey, whyNotForOrdinaryKey } from "../wire/request-checks.ts";
 import {
@@ -258,12 +258,17 @@ function linearizable(
  */
 function bindToGeneration(
   request: RequestOf<RequestKind>,
-  { name, generation = 0 }: BucketIdentity,
+  bucket: Bucket | LinearizableBucket,
 ): Destination | undefined {
+  const { name, generation = 0 } = bucket;
   request.generation ??= generation;
   if (request.generation === generation) return undefined;
   const sentence = `the request is for generation ${request.generation} of bucket "${name}", and this node has generation ${generation}: nothing was done. Each drop begins a new generation`;
-  return { type: "refused", failure: { ...failure(Error_Code.UNAVAILABLE, sentence), generation } };
+  const mode = "mode" in bucket ? bucketToWire(bucket).mode : BucketMode.LINEARIZABLE;
+  return {
+    type: "refused",
+    failure: { ...failure(Error_Code.UNAVAILABLE, sentence), generation, mode },
+  };
 }
 
 function isRead(request: RequestOf<RequestKind>): request is GetRequest | UpdateRequest {

@@ -56,6 +56,11 @@ export function modeName(wire: BucketMode): BucketModeName | undefined {
   return names.find((name) => MODES[name].wire === wire);
 }
 
+/** Undefined if there is no such mode. */
+export function modeToWire(name: string): BucketMode | undefined {
+  return MODES[name as BucketModeName]?.wire;
+}
+
 /** Resolves with the same options when a bucket can be used. Their time includes the wait. */
 export type Readiness = <Options extends CallLimits>(options: Options) => Promise<Options>;
 
@@ -89,7 +94,12 @@ export class BucketGuard {
     let check: Promise<void> | undefined;
     let isReady = false;
     return async (options) => {
-      if (isReady) return options;
+      if (isReady) {
+        // The bucket may have been dropped, and created again. An open bucket never does that itself.
+        const present = this.#view.generationOf(name);
+        if (present.generation > 0) checkMode(name, mode, present.mode!);
+        return options;
+      }
       checkCallOptions(options);
       const left = timeLeft(this.#sender, options, this.#timeoutMs);
       const late = `no node has said in time whether bucket "${name}" exists: nothing was done`;
@@ -117,28 +127,22 @@ export class BucketGuard {
 
   async #check(name: string, mode: BucketModeName, wanted: BucketDefinition): Promise<void> {
     checkDefinition(wanted);
-    const known = this.#known(name) ?? (await this.#make(name, mode, wanted));
-    const found = modeName(known.mode);
-    if (found === undefined) {
-      throw new CoterieError(
-        "MODE_MISMATCH",
-        `bucket "${name}" has a mode that this release of the client does not know: upgrade the client`,
-      );
-    }
-    if (found !== mode) {
-      const { does, opened } = MODES[found];
-      throw new CoterieError(
-        "MODE_MISMATCH",
-        `bucket "${name}" has mode ${found}: ${does}. Either ${opened}, or take another name`,
-      );
-    }
-    for (const field of ["n", "r", "w", "ttlMs"] as const) {
-      const asked = wanted[field];
-      if (!asked || asked === known[field]) continue;
-      throw new CoterieError(
-        "INVALID",
-        `bucket "${name}" has ${field}=${known[field] || "none"}, not ${asked}, and a definition never changes: choose another name`,
-      );
+    const cached = this.#known(name);
+    const fits = cached?.mode === MODES[mode].wire && differences(cached, wanted).length === 0;
+    const known = fits ? cached : await this.#make(name, mode, wanted);
+    checkMode(name, mode, known.mode);
+    for (const field of differences(known, wanted)) {
+      const fact = `bucket "${name}" has ${field}=${known[field] || "none"}, not ${wanted[field]}`;
+      // A program must still start after an operator has changed the bucket.
+      if (known.generation > 0 || (known.revision > 0 && field !== "n")) {
+        this.#onWarning(`${fact}: somebody has changed it, and its present settings apply`);
+        continue;
+      }
+      const advice =
+        field === "n"
+          ? "choose another name"
+          : "change it with alterBucket, or choose another name";
+      throw new CoterieError("INVALID", `${fact}: ${advice}`);
     }
   }
 
@@ -151,7 +155,7 @@ export class BucketGuard {
     mode: BucketModeName,
     { n = 0, r = 0, w = 0, ttlMs = 0 }: BucketDefinition,
   ): Promise<WireBucket> {
-    // The bucket may exist without this client knowing it. So the client asks first.
+    // The bucket may have been created or changed without this client knowing it. So the client asks first.
     await this.#view.refresh();
     const found = this.#known(name);
     if (found !== undefined) return found;
@@ -184,6 +188,28 @@ export class BucketGuard {
       return theirs;
     }
   }
+}
+
+/** Throws `MODE_MISMATCH` unless the bucket, which has the mode `wire`, is opened with that mode. */
+function checkMode(name: string, mode: BucketModeName, wire: BucketMode): void {
+  if (wire === MODES[mode].wire) return;
+  const found = modeName(wire);
+  if (found === undefined) {
+    throw new CoterieError(
+      "MODE_MISMATCH",
+      `bucket "${name}" has a mode that this release of the client does not know: upgrade the client`,
+    );
+  }
+  const { does, opened } = MODES[found];
+  throw new CoterieError(
+    "MODE_MISMATCH",
+    `bucket "${name}" has mode ${found}: ${does}. Either ${opened}, or take another name`,
+  );
+}
+
+function differences(known: WireBucket, wanted: BucketDefinition): (keyof BucketDefinition)[] {
+  const fields = ["n", "r", "w", "ttlMs"] as const;
+  return fields.filter((field) => wanted[field] && wanted[field] !== known[field]);
 }
 
 /** A warning for a new bucket with more replicas than there are nodes. Undefined if there are enough nodes. */

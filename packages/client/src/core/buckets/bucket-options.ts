@@ -50,6 +50,6 @@ export interface BucketOptions<T> {
    * - `bytes`: a `Uint8Array`.
    */
   readonly encoding?: EncodingName;
-  /** Fixed when the bucket is created. Opening a bucket with another definition is an error. */
+  /** Applies when the bucket is created. Other settings are an error, or a warning if somebody has changed them. */
   readonly definition?: BucketDefinition;
 }

@@ -131,8 +131,14 @@ export class BucketWithCodec<T> {
   async #put(key: Key, raw: RawValue, basis: Basis, options: PutOptions): Promise<Written> {
     const { bucket, kvClient, ready, ownWrites } = this.#parts;
     const optionsLeft = await ready(options);
-    const { written, isSuperseded } = await kvClient.put(bucket, key, raw, basis, optionsLeft);
-    if (ownWrites === undefined) return written;
+    const { written, isSuperseded, generation } = await kvClient.put(
+      bucket,
+      key,
+      raw,
+      basis,
+      optionsLeft,
+    );
+    if (!ownWrites?.enter(generation)) return written;
     const name = toHex(keyBytes(key));
     const isRetry = options.operationId !== undefined;
     if (isSuperseded) ownWrites.forget(name, written.context);
@@ -193,7 +199,8 @@ export class BucketWithCodec<T> {
   }
 
   #withOwnWrite(key: Key, read: RawRead): RawRead {
-    const { ownWrites, kvClient } = this.#parts;
+    const { bucket, ownWrites, kvClient, scan } = this.#parts;
+    ownWrites?.enter(scan.view.generationOf(bucket).generation);
     const missing = ownWrites?.missingFrom(toHex(keyBytes(key)), read);
     if (missing === undefined) return read;
     const { value, context, expiresAtMs } = missing;

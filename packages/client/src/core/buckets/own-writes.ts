@@ -31,11 +31,22 @@ export class OwnWrites {
   readonly #deletesKeptMs: () => number;
   readonly #writes = new Map<string, OwnWrite>();
   #bytes = 0;
+  #generation = 0;
 
   /** `deletesKeptMs` is how long nodes remember a deleted key at least. */
   constructor(clock: Clock, deletesKeptMs: () => number) {
     this.#clock = clock;
     this.#deletesKeptMs = deletesKeptMs;
+  }
+
+  /** Forgets the writes to earlier generations of the bucket, which were dropped. False if this is such a one. */
+  enter(generation: number): boolean {
+    if (generation > this.#generation) {
+      this.#generation = generation;
+      this.#writes.clear();
+      this.#bytes = 0;
+    }
+    return generation === this.#generation;
   }
 
   keep(
@@ -72,8 +83,9 @@ export class OwnWrites {
     const write = this.#writes.get(key);
     if (write === undefined || !hasSeen(context, write)) return () => {};
     this.#remove(key);
+    const generation = this.#generation;
     return () => {
-      if (this.#writes.has(key)) return;
+      if (this.#writes.has(key) || generation !== this.#generation) return;
       this.#writes.set(key, write);
       this.#bytes += write.value.bytes.length;
     };

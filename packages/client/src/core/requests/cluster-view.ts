@@ -8,7 +8,12 @@ import {
   type Timers,
 } from "@coterie/core";
 import type { LinkLimits } from "@coterie/peer-session";
-import { Error_Code, GetTopologyRequestSchema } from "@coterie/wire";
+import {
+  type BucketMode,
+  type ClientReply,
+  Error_Code,
+  GetTopologyRequestSchema,
+} from "@coterie/wire";
 import { CoterieError, type NodeRefusal } from "../coterie-error.ts";
 import { ADVICE_IF_SILENT, attemptsInWords, isSilence } from "./attempts-in-words.ts";
 import { type ClientDialer, NodeLink } from "./node-link.ts";
@@ -30,6 +35,15 @@ export interface ClusterViewOptions {
   readonly discover: boolean;
   readonly failFast: boolean;
 }
+
+/** One of the buckets that a name has had. Each drop begins a new generation, which may have another mode. */
+export interface BucketGeneration {
+  readonly generation: number;
+  /** Undefined if this client has not heard of the bucket. */
+  readonly mode: BucketMode | undefined;
+}
+
+const UNKNOWN_BUCKET: BucketGeneration = { generation: 0, mode: undefined };
 
 /** Why a node did not say where keys are. */
 interface TopologyFailure {
@@ -66,6 +80,8 @@ export class ClusterView {
   /** While the view opens: called if the node refuses this client. */
   readonly #onRefused = new Map<NodeLink, (silence: TopologyFailure) => void>();
   #topology: Topology | undefined;
+  /** They never go back, also if the topology comes from a node that has missed a drop. */
+  readonly #generations = new Map<string, BucketGeneration>();
   readonly #nodesClock: NodesClock;
   #refreshing: Promise<boolean> | undefined;
   #timer: { readonly dueMs: number; readonly timer: Timer } | undefined;
@@ -189,6 +205,32 @@ export class ClusterView {
     if (epoch > this.topology.epoch) void this.refresh();
   }
 
+  /** The latest generation of a bucket that this client has heard of. */
+  generationOf(bucket: string): BucketGeneration {
+    return this.#generations.get(bucket) ?? UNKNOWN_BUCKET;
+  }
+
+  /** Called with each reply for a key. Returns whether it is a refusal that names a generation above `asked`. */
+  noticeDrop(bucket: string, asked: number, { body }: ClientReply): boolean {
+    if (body.case !== "error") return false;
+    const { generation = 0, mode } = body.value;
+    if (generation <= asked) return false;
+    if (mode !== undefined) this.#learnGeneration(bucket, { generation, mode });
+    if (mode !== undefined || this.topology.buckets.has(bucket)) void this.refresh();
+    return true;
+  }
+
+  #learnGeneration(bucket: string, heard: BucketGeneration): void {
+    if (heard.generation >= this.generationOf(bucket).generation)
+      this.#generations.set(bucket, heard);
+  }
+
+  /** Like `refresh`, but does not share one that began earlier. So it sees what this client has just changed. */
+  async refreshAnew(): Promise<void> {
+    await this.#refreshing;
+    await this.refresh();
+  }
+
   /**
    * The present time of the nodes' clocks, in milliseconds since the Unix epoch, whatever this machine's clock shows. 0
    * if it is not known: the nodes run an earlier version, or this machine has slept or its clock was set since.
@@ -278,6 +320,7 @@ export class ClusterView {
     this.#refreshIn(REFRESH_EVERY_MS);
     if (this.#topology !== undefined && topology.epoch < this.#topology.epoch) return;
     this.#topology = topology;
+    for (const [name, bucket] of topology.buckets) this.#learnGeneration(name, bucket);
     if (!this.#options.discover) return;
     const addresses = new Set(topology.addresses.values());
     for (const address of addresses) this.#link(address).connect();

@@ -78,6 +78,8 @@ export interface AcknowledgedPut {
    * too.
    */
   readonly isSuperseded: boolean;
+  /** Of the bucket that has taken the value. */
+  readonly generation: number;
 }
 
 /** The calls of `KvService` for keys and bytes. It makes the messages, and `RequestSender` sends them. */
@@ -213,37 +215,43 @@ export class KvClient {
       keyFields.key,
       options,
     );
-    const { body, attempts } = await this.#performWrite(bucket, keyFields.key, operation, {
-      token,
-      primaries,
-      preferenceList,
-      timeoutMs,
-      signal,
-      writes: true,
-      place,
-      operationId: operation.id,
-      body: (leftMs, retry) => ({
-        case: "put",
-        value: {
-          $typeName: "coterie.v1.PutRequest",
-          bucket,
-          key: keyFields.key,
-          level,
-          strict,
-          w,
-          timeoutMs: leftMs,
-          context,
-          operationId: operation.bytes,
-          retry: retry || operation.isIdFromCaller,
-          begunAtMs,
-          ...content,
-        },
-      }),
-    });
+    const { body, attempts, generation } = await this.#performWrite(
+      bucket,
+      keyFields.key,
+      operation,
+      {
+        token,
+        primaries,
+        preferenceList,
+        timeoutMs,
+        signal,
+        writes: true,
+        place,
+        operationId: operation.id,
+        body: (leftMs, retry) => ({
+          case: "put",
+          value: {
+            $typeName: "coterie.v1.PutRequest",
+            bucket,
+            key: keyFields.key,
+            level,
+            strict,
+            w,
+            timeoutMs: leftMs,
+            context,
+            operationId: operation.bytes,
+            retry: retry || operation.isIdFromCaller,
+            begunAtMs,
+            ...content,
+          },
+        }),
+      },
+    );
     if (body.case !== "put") throw unexpectedAnswer("put", body, operation);
     return {
       written: this.#written(bucket, keyFields.key, body.value, operation, attempts),
       isSuperseded: body.value.effect === WriteEffect.SUPERSEDED,
+      generation,
     };
   }
 

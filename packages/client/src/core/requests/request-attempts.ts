@@ -10,7 +10,7 @@ import type { CallResult } from "@coterie/peer-session";
 import type { ClientCall, ClientReply } from "@coterie/wire";
 import type { ProcessTime } from "@coterie/wire/internal";
 import type { CoterieError } from "../coterie-error.ts";
-import type { ClusterView } from "./cluster-view.ts";
+import type { BucketGeneration, ClusterView } from "./cluster-view.ts";
 import { FailedAttempts, unreachable } from "./failed-attempts.ts";
 import type { LatencyWindow } from "./latency-window.ts";
 import type { NodeLink } from "./node-link.ts";
@@ -85,6 +85,9 @@ export class RequestAttempts {
   #isOver = false;
   /** With `Request.once`: who got the last attempt. */
   #receiver: { readonly link: NodeLink; readonly process: ProcessTime | undefined } | undefined;
+  /** The bucket of a request for a key, and the generation that its messages name. */
+  #bucket = "";
+  #bound: BucketGeneration | undefined;
 
   /** `wasInDoubt`: an earlier call of the same operation may have been carried out. */
   constructor(
@@ -226,6 +229,7 @@ export class RequestAttempts {
       mayBeDone,
       this.#receiver?.process,
     );
+    this.#nameGeneration(body);
     const answered = (result: CallResult<ClientReply>, endMs: number): void => {
       this.#pending--;
       const verdict = this.#judge(link, isHedge, monotonicMs, endMs, result);
@@ -234,6 +238,37 @@ export class RequestAttempts {
       else this.#onVerdict(verdict, endMs, result.type === "notSent");
     };
     return link.call(body, leftMs, answered, this.#request.traceparent);
+  }
+
+  /** Nodes refuse a message of an older generation. So a late copy cannot write to a new bucket of the same name. */
+  #nameGeneration({ value }: ClientCall["body"]): void {
+    if (value === undefined || !("key" in value)) return;
+    this.#bucket = value.bucket;
+    this.#bound ??= this.#shared.view.generationOf(value.bucket);
+    value.generation = this.#bound.generation;
+  }
+
+  /**
+   * Goes on in a bucket that has replaced the request's one, or ends the call. A write that the old bucket may have
+   * had must not appear in the new one. Returns false if no newer bucket is known.
+   */
+  #followNewBucket(failed: FailedAttempts): boolean {
+    const old = this.#bound;
+    const present = this.#shared.view.generationOf(this.#bucket);
+    if (old === undefined || present.generation === old.generation) return false;
+    if (old.mode !== undefined && old.mode !== present.mode) {
+      const detail = `bucket "${this.#bucket}" was dropped, and created again with another mode: open it with that mode`;
+      failed.add({ type: "final", code: "MODE_MISMATCH", detail });
+    }
+    if (failed.inDoubt || failed.isRefused) {
+      this.#fail();
+      return true;
+    }
+    this.#bound = present;
+    this.#tried = [];
+    this.#isRetryFree = true;
+    this.#attemptWhenAllowed();
+    return true;
   }
 
   /** Whether another copy of this write may be on its way, and its message did not tell the node so. */
@@ -278,7 +313,11 @@ export class RequestAttempts {
     const judged = judge(result, writes, link.state === "up");
     const isAnswer = judged.type !== "done" || this.#request.accepts?.(judged.reply.body) !== false;
     const verdict = isAnswer ? judged : BEHIND;
-    if (verdict.type === "again" && verdict.avoidMs > 0) {
+    const isOutdated =
+      result.type === "reply" &&
+      this.#bound !== undefined &&
+      view.noticeDrop(this.#bucket, this.#bound.generation, result.reply);
+    if (verdict.type === "again" && verdict.avoidMs > 0 && !isOutdated) {
       const ms = verdict.avoidMs * (0.5 + fraction(random));
       if (verdict.code === "OVERLOADED") {
         link.pauseFor(ms);
@@ -293,7 +332,7 @@ export class RequestAttempts {
   #onVerdict(verdict: Verdict, monotonicMs: number, wasNotSent: boolean): void {
     if (verdict.type === "done") {
       const { body, epoch } = verdict.reply;
-      this.#finish({ body, attempts: this.#sent, epoch });
+      this.#finish({ body, attempts: this.#sent, epoch, generation: this.#bound?.generation ?? 0 });
       return;
     }
     this.#failed ??= new FailedAttempts();
@@ -311,6 +350,7 @@ export class RequestAttempts {
       this.#fail();
       return;
     }
+    if (this.#followNewBucket(this.#failed)) return;
     this.#isRetryFree = wasNotSent || verdict.code === "OVERLOADED";
     // If there is a node that was not tried and accepts requests, it is asked at once.
     const tried = this.#tried;

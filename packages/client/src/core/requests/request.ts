@@ -65,4 +65,6 @@ export interface Performed {
   readonly attempts: number;
   /** The epoch of the ring that the node had when it replied. */
   readonly epoch: number;
+  /** The generation of the bucket in which a request for a key was carried out. */
+  readonly generation: number;
 }

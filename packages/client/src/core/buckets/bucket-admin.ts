@@ -1,0 +1,130 @@
+import { create } from "@bufbuild/protobuf";
+import {
+  AlterBucketRequestSchema,
+  type ClientCall,
+  type ClientReply,
+  DropBucketRequestSchema,
+  type Bucket as WireBucket,
+} from "@coterie/wire/internal";
+import type { CallOptions } from "../call-options.ts";
+import { CoterieError } from "../coterie-error.ts";
+import { checkCallOptions, checkDefinition } from "../option-checks.ts";
+import { type CallLimits, timeLeft } from "../requests/call-time.ts";
+import { type BucketGuardParts, modeName, modeToWire } from "./bucket-guard.ts";
+import type { BucketInfo } from "./bucket-options.ts";
+
+/** Options of `Store.dropBucket`. */
+export interface DropBucketOptions extends Pick<CallOptions, "signal" | "timeoutMs"> {
+  /** An empty bucket with the same settings takes its place, so running programs go on. Default `false`. */
+  readonly keepSettings?: boolean;
+}
+
+/** What `Store.alterBucket` changes. Absent settings stay as they are. */
+export interface AlterBucketOptions extends Pick<CallOptions, "signal" | "timeoutMs"> {
+  /** Answers that a read waits for, from 1 to N. */
+  readonly r?: number;
+  /** Durable copies that a write waits for, from 1 to N. */
+  readonly w?: number;
+  /** Time to live of later writes that name no expiry, in milliseconds. `null`: they stay for ever. */
+  readonly ttlMs?: number | null;
+}
+
+/** The result of a drop or a change of settings. */
+export interface BucketChanged {
+  /** The bucket as it was before the drop, or as it is after the change. */
+  readonly bucket: BucketInfo;
+  /** Nodes that have not confirmed. They serve the bucket as it was until they reach another node. */
+  readonly unheard: readonly string[];
+}
+
+type BucketAdminParts = Pick<BucketGuardParts, "sender" | "view" | "timeoutMs">;
+
+/** Drops buckets and changes their settings. */
+export class BucketAdmin {
+  readonly #parts: BucketAdminParts;
+
+  constructor(parts: BucketAdminParts) {
+    this.#parts = parts;
+  }
+
+  /** Looks up the generation first, so that a second attempt cannot drop a new bucket of the same name. */
+  async drop(name: string, options: DropBucketOptions): Promise<BucketChanged> {
+    const { sender, view, timeoutMs } = this.#parts;
+    const { keepSettings = false } = options;
+    checkCall(name, options);
+    if (typeof keepSettings !== "boolean")
+      throw new CoterieError("INVALID", "keepSettings is true or false");
+    const left = timeLeft(sender, options, timeoutMs);
+    const lookUp = create(DropBucketRequestSchema, { name, lookUp: true });
+    const bucket = (await this.#send({ case: "dropBucket", value: lookUp }, left(), false)).bucket!;
+    const value = create(DropBucketRequestSchema, {
+      name,
+      generation: bucket.generation,
+      keepSettings,
+    });
+    const { unheard } = await this.#send({ case: "dropBucket", value }, left(), true);
+    await view.refreshAnew();
+    return { bucket: bucketInfoOf(bucket), unheard };
+  }
+
+  /** `n` and `mode` cannot change. They are sent all the same, because the node's refusal says how to move the data. */
+  async alter(
+    name: string,
+    options: AlterBucketOptions & { readonly n?: number; readonly mode?: string },
+  ): Promise<BucketChanged> {
+    const { n, r, w, ttlMs, mode: asked } = options;
+    checkCall(name, options);
+    checkDefinition({ ...options, ttlMs: ttlMs ?? 0 }, "");
+    if (ttlMs === 0)
+      throw new CoterieError("INVALID", "ttlMs is 0: to keep values for ever, pass null");
+    const mode = asked === undefined ? 0 : modeToWire(asked);
+    if (mode === undefined) throw new CoterieError("INVALID", `there is no mode "${asked}"`);
+    const settings = { n, r, w, mode, ttlMs: ttlMs ?? undefined, noTtl: ttlMs === null };
+    const value = create(AlterBucketRequestSchema, { name, ...settings });
+    const { bucket, unheard } = await this.#send({ case: "alterBucket", value }, options, true);
+    await this.#parts.view.refreshAnew();
+    return { bucket: bucketInfoOf(bucket!), unheard };
+  }
+
+  async #send(
+    call: ClientCall["body"],
+    { timeoutMs = this.#parts.timeoutMs, signal }: CallLimits,
+    writes: boolean,
+  ): Promise<Extract<ClientReply["body"], { case: "dropBucket" | "alterBucket" }>["value"]> {
+    const request = {
+      writes,
+      hedges: false,
+      primaries: () => [],
+      body: () => call,
+      timeoutMs,
+      signal,
+    };
+    const { body } = await this.#parts.sender.perform(request).catch((error) => {
+      if (!(error instanceof CoterieError && error.code === "IN_DOUBT")) throw error;
+      const { refusal } = error;
+      const sentence =
+        refusal?.code === "IN_DOUBT"
+          ? refusal.message
+          : `${call.case} was not confirmed: call it again`;
+      throw new CoterieError("IN_DOUBT", sentence, { refusal });
+    });
+    if (body.case === "dropBucket" || body.case === "alterBucket") return body.value;
+    throw new CoterieError("UNAVAILABLE", `a node answered ${call.case} with ${body.case}`);
+  }
+}
+
+function checkCall(name: string, { timeoutMs, signal }: CallLimits): void {
+  if (typeof name !== "string") throw new CoterieError("INVALID", "name the bucket by a string");
+  checkCallOptions({ timeoutMs, signal });
+}
+
+export function bucketInfoOf({ name, n, r, w, mode, ttlMs }: WireBucket): BucketInfo {
+  return {
+    name,
+    n,
+    r,
+    w,
+    mode: modeName(mode) ?? "siblings",
+    ttlMs: ttlMs === 0 ? undefined : ttlMs,
+  };
+}

@@ -7,6 +7,12 @@ import type { ChannelOptions } from "@grpc/grpc-js";
  */
 export const MESSAGE_BYTES_MAX = 8 * 1024 * 1024;
 
+/**
+ * How much one end may send before the other has read it, on a stream and on its connection. A link carries at most one
+ * window in each round trip: with HTTP/2's default of 64 KiB, that is 2 MB/s at 30 ms.
+ */
+export const WINDOW_BYTES = 8 * 1024 * 1024;
+
 const common: ChannelOptions = {
   "grpc.max_receive_message_length": MESSAGE_BYTES_MAX,
   "grpc.max_send_message_length": MESSAGE_BYTES_MAX,
@@ -15,8 +21,8 @@ const common: ChannelOptions = {
 /** Options of every client. */
 export const clientOptions: ChannelOptions = {
   ...common,
-  // How much a node may send before the client has read it. grpc-js has no such option for servers.
-  "grpc-node.flow_control_window": 1024 * 1024,
+  // grpc-js has no such option for servers: see `createServer`.
+  "grpc-node.flow_control_window": WINDOW_BYTES,
   // Nobody reads channelz here. A server needs it, because `forceShutdown` cuts only the connections that channelz
   // knows.
   "grpc.enable_channelz": 0,

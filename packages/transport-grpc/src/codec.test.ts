@@ -15,6 +15,7 @@ import {
   frameCodecOf,
   PutRequestSchema,
 } from "@coterie/wire";
+import { encodeInPieces } from "@coterie/wire/internal";
 import fc from "fast-check";
 import { describe, expect, test } from "vitest";
 import { deserializer, serializer } from "./codec.ts";
@@ -108,6 +109,25 @@ describe("a frame", () => {
     return create(ConnectRequestSchema, { requests: [{ id: 1, body: { case: "put", value } }] });
   };
   const encode = serializer(ConnectRequestSchema);
+
+  test("with large values has the bytes that the library writes, and the values are not copied", () => {
+    const sizes = fc.array(fc.constantFrom(0, 130, 32_767, 32_768, 100_000, 2 ** 21 - 9), {
+      maxLength: 4,
+    });
+    fc.assert(
+      fc.property(anyMessage(PutRequestSchema), sizes, (put, lengths) => {
+        const values = lengths.map((length, i) => new Uint8Array(length).fill(i + 1));
+        const requests = values.flatMap(
+          (value) => frameWith({ ...put, value } as Message).requests,
+        );
+        const frame = create(ConnectRequestSchema, { requests });
+        expect(encode(frame).equals(toBinary(ConnectRequestSchema, frame))).toBe(true);
+        const pieces = encodeInPieces(ConnectRequestSchema, frame)!;
+        for (const value of values) expect(pieces.includes(value)).toBe(value.length >= 32_768);
+      }),
+      { seed: 1, numRuns: 30 },
+    );
+  });
 
   test("keeps a field of a newer release", () => {
     const newer = fromBinary(PutRequestSchema, Uint8Array.of(0xf8, 0x7f, 7));

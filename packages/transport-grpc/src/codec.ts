@@ -6,6 +6,7 @@ import {
   toBinary,
 } from "@bufbuild/protobuf";
 import { frameCodecOf } from "@coterie/wire";
+import { encodeInPieces } from "@coterie/wire/internal";
 import { MESSAGE_BYTES_MAX } from "./channel-options.ts";
 
 /**
@@ -32,16 +33,40 @@ export function serializer<D extends DescMessage>(schema: D): (message: MessageS
 }
 
 /**
+ * An encoded frame, with all that grpc-js uses of a Buffer. grpc-js copies each message behind a header of its own. So
+ * the pieces need not be joined before, and a large value is copied only once.
+ */
+class FramePieces {
+  readonly length: number;
+  readonly byteLength: number;
+  readonly #pieces: readonly Uint8Array[];
+
+  constructor(pieces: readonly Uint8Array[]) {
+    this.#pieces = pieces;
+    this.length = pieces.reduce((sum, { length }) => sum + length, 0);
+    this.byteLength = this.length;
+  }
+
+  copy(target: Uint8Array, start: number): void {
+    let at = start;
+    for (const piece of this.#pieces) {
+      target.set(piece, at);
+      at += piece.length;
+    }
+  }
+}
+
+/**
  * Like `serializer`, but for plain frames whose parts are already messages. It also throws if the frame is larger than
- * either end accepts. If grpc-js found that out, it would end the stream.
+ * either end accepts. If grpc-js found that out, it would end the stream. The result is only for grpc-js.
  */
 export function frameSerializer<D extends DescMessage>(
   schema: D,
 ): (frame: Plain<MessageShape<D>>) => Buffer {
-  const serialize = serializer(schema);
   return (frame) => {
-    const bytes = serialize(Object.assign(create(schema), frame));
-    if (bytes.length <= MESSAGE_BYTES_MAX) return bytes;
+    const message = Object.assign(create(schema), frame);
+    const bytes = new FramePieces(encodeInPieces(schema, message) ?? [toBinary(schema, message)]);
+    if (bytes.length <= MESSAGE_BYTES_MAX) return bytes as unknown as Buffer;
     throw new RangeError(`it takes ${bytes.length} bytes, and a message ${MESSAGE_BYTES_MAX}`);
   };
 }

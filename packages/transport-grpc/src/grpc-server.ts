@@ -1,7 +1,8 @@
+import type { Http2Server, ServerOptions } from "node:http2";
 import type { DescService } from "@bufbuild/protobuf";
 import { ADDRESS_FORM, formatAddress, parseAddress, systemTimers } from "@coterie/core";
 import { Server, ServerCredentials } from "@grpc/grpc-js";
-import { serverOptions } from "./channel-options.ts";
+import { serverOptions, WINDOW_BYTES } from "./channel-options.ts";
 import { Health, healthFile } from "./health.ts";
 import { hiddenNameFault, ipsToListen } from "./listen-address.ts";
 import { addReflection } from "./reflection.ts";
@@ -33,7 +34,7 @@ export interface GrpcServerOptions {
 
 /** Hosts services with health checks and reflection. The health is NOT_SERVING until `setServing(true)`. */
 export class GrpcServer {
-  readonly #server = new Server(serverOptions);
+  readonly #server = createServer();
   readonly #health = new Health();
   readonly #services: DescService[] = [];
   readonly #credentials: ServerCredentials;
@@ -164,4 +165,23 @@ export class GrpcServer {
     this.#secure?.close();
     this.#server.forceShutdown();
   }
+}
+
+/** Private members of a grpc-js server. `windows.test.ts` fails if they change. */
+interface ServerInternals {
+  readonly commonServerOptions: ServerOptions;
+  createHttp2Server(credentials: ServerCredentials): Http2Server;
+}
+
+/** A grpc-js server with both HTTP/2 windows raised, for the ports that it binds and for injected connections. */
+function createServer(): Server {
+  const server = new Server(serverOptions);
+  const internals = server as unknown as ServerInternals;
+  const { commonServerOptions: options, createHttp2Server } = internals;
+  options.settings = { ...options.settings, initialWindowSize: WINDOW_BYTES };
+  internals.createHttp2Server = (credentials) =>
+    createHttp2Server.call(server, credentials).on("session", (session) => {
+      if (!session.destroyed) session.setLocalWindowSize(WINDOW_BYTES);
+    });
+  return server;
 }

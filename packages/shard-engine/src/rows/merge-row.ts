@@ -14,6 +14,7 @@ import {
   type Outline,
   outlineOf,
   subsumes,
+  type VersionSet,
 } from "@coterie/versions";
 import { mergeEncoded } from "@coterie/versions/internal";
 import { type Refused, refused } from "../commands/refusal.ts";
@@ -70,7 +71,9 @@ export function mergeRow(
   const ours = stored === undefined ? EMPTY_VERSIONS : decodeVersions(stored.versions);
   const merged = mergeVersions(command.bucket.mode, ours, theirs);
   const changed = merged !== ours;
-  const versions = changed || stored === undefined ? encodeVersions(merged) : stored.versions;
+  const known = isSameSet(merged, theirs) ? command.versions : undefined;
+  const versions =
+    changed || stored === undefined ? (known ?? encodeVersions(merged)) : stored.versions;
   const [last] = theirs.siblings;
   const wasSeen =
     command.bucket.mode === "lww" && last !== undefined && ours.context.contains(last.dot);
@@ -102,6 +105,15 @@ function replaces(theirs: Causality, stored: StoredRow | undefined): boolean {
   const ours = decodeCausalityOf(stored.versions);
   // With equal clocks the stored row stays.
   return !ours.context.equals(theirs.context) && subsumes(theirs, ours);
+}
+
+/** Whether a merge has left the set that was sent as it is. Its values need not be encoded again then. */
+function isSameSet(merged: VersionSet, theirs: VersionSet): boolean {
+  return (
+    merged.siblings.length === theirs.siblings.length &&
+    merged.siblings.every((version, i) => version === theirs.siblings[i]) &&
+    merged.context.equals(theirs.context)
+  );
 }
 
 function observe(hybridClock: HybridClock, stamp: HlcStamp): void {

@@ -1,3 +1,8 @@
+/** A frame begins in a buffer like that of an earlier frame, unless that was larger than this. */
+export const USUAL_FRAME_BYTES_MAX = 64 << 10;
+/** A block of this size is copied only when the size of its frame is known. */
+const LARGE_BLOCK_BYTES = 32 << 10;
+
 /**
  * Encodes what the event loop and a shard's thread send each other. Many small messages share one buffer, which is
  * transferred and not copied. (A structured clone of the messages would cost more than the shard's work on them, and
@@ -7,6 +12,9 @@ export class FrameWriter {
   #bytes: Uint8Array<ArrayBuffer>;
   #view: DataView;
   #length = 0;
+  /** Large blocks that are not copied yet, and the offsets in `#bytes` at which they belong. */
+  #large: { readonly at: number; readonly block: Uint8Array }[] = [];
+  #largeBytes = 0;
 
   /** Writes into `buffer`, and into a larger one when that is full. */
   constructor(buffer: ArrayBuffer) {
@@ -15,7 +23,7 @@ export class FrameWriter {
   }
 
   get length(): number {
-    return this.#length;
+    return this.#length + this.#largeBytes;
   }
 
   uint8(value: number): void {
@@ -41,8 +49,14 @@ export class FrameWriter {
     this.number(value);
   }
 
+  /** The bytes must not change until `buffer` is read. */
   block(bytes: Uint8Array): void {
     this.uint32(bytes.length);
+    if (bytes.length >= LARGE_BLOCK_BYTES) {
+      this.#large.push({ at: this.#length, block: bytes });
+      this.#largeBytes += bytes.length;
+      return;
+    }
     this.#reserve(bytes.length);
     this.#bytes.set(bytes, this.#length);
     this.#length += bytes.length;
@@ -73,17 +87,40 @@ export class FrameWriter {
 
   /** Overwrites a `uint8` that was written before. */
   patchUint8(at: number, value: number): void {
+    this.#insertLarge();
     this.#bytes[at] = value;
   }
 
   /** Overwrites a `uint32` that was written before. */
   patchUint32(at: number, value: number): void {
+    this.#insertLarge();
     this.#view.setUint32(at, value);
   }
 
   /** The buffer, ready to be transferred. Bytes after `length` mean nothing. */
   get buffer(): ArrayBuffer {
+    this.#insertLarge();
     return this.#bytes.buffer;
+  }
+
+  /** Moves the frame into a buffer of its exact size. A buffer that grows would copy large blocks again and again. */
+  #insertLarge(): void {
+    if (this.#largeBytes === 0) return;
+    const whole = new Uint8Array(Buffer.allocUnsafeSlow(this.length).buffer);
+    let from = 0;
+    let inserted = 0;
+    for (const { at, block } of this.#large) {
+      whole.set(this.#bytes.subarray(from, at), from + inserted);
+      whole.set(block, at + inserted);
+      from = at;
+      inserted += block.length;
+    }
+    whole.set(this.#bytes.subarray(from, this.#length), from + inserted);
+    this.#bytes = whole;
+    this.#view = new DataView(whole.buffer);
+    this.#length = whole.length;
+    this.#large = [];
+    this.#largeBytes = 0;
   }
 
   #reserve(count: number): void {

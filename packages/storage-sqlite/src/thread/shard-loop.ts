@@ -7,7 +7,7 @@ import {
 } from "@coterie/shard-engine";
 import type { SqliteStore } from "../sqlite-store.ts";
 import { decodeCommand } from "./command-codec.ts";
-import { FrameReader, FrameWriter } from "./frame.ts";
+import { FrameReader, FrameWriter, USUAL_FRAME_BYTES_MAX } from "./frame.ts";
 import {
   type Answer,
   COMMITTED,
@@ -127,7 +127,9 @@ export class ShardLoop {
     }
     // Send the results before the commit, so that the copies reach other replicas while this shard commits.
     this.#post(reply);
-    this.#reusableBuffers = frames.slice(-REUSABLE_BUFFERS_MAX);
+    this.#reusableBuffers = frames
+      .filter(({ byteLength }) => byteLength <= USUAL_FRAME_BYTES_MAX)
+      .slice(-REUSABLE_BUFFERS_MAX);
     // This waits for the disk. Commands that arrive meanwhile form the next batch.
     const result = this.#engine.commit();
     if (writes.length > 0) this.#unsentCommit = result;

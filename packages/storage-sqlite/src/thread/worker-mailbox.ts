@@ -30,7 +30,7 @@ import {
   encodeWriteCommand,
 } from "./command-codec.ts";
 import { CommandFrame, PendingWrite } from "./command-frame.ts";
-import { FrameReader, type FrameWriter } from "./frame.ts";
+import { FrameReader, type FrameWriter, USUAL_FRAME_BYTES_MAX } from "./frame.ts";
 import type { MailboxLimits } from "./mailbox-limits.ts";
 import {
   type Answer,
@@ -220,7 +220,8 @@ export class WorkerMailbox extends NamedQuestions implements WatchableMailbox {
     const frame = this.#frame;
     if (frame === undefined || this.#state === "gone") return;
     this.#frame = undefined;
-    this.#frameBytes = Math.max(FRAME_BYTES_MIN, frame.bytes);
+    if (frame.bytes <= USUAL_FRAME_BYTES_MAX)
+      this.#frameBytes = Math.max(FRAME_BYTES_MIN, frame.bytes);
     this.#bytes += frame.bytes;
     this.#unanswered.push(frame);
     const bytes = frame.finish();

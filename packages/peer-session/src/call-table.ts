@@ -1,7 +1,8 @@
+import { xxh64 } from "@coterie/core";
 import type { Circuit } from "./circuit.ts";
 import { Fifo } from "./fifo.ts";
 import { InFlight } from "./in-flight.ts";
-import type { LinkLimits } from "./limits.ts";
+import { LARGE_BYTES, type LinkLimits } from "./limits.ts";
 import type { AnyCall, AnyReply } from "./ports.ts";
 
 /**
@@ -35,6 +36,10 @@ interface Held<Call, Reply> {
   readonly madeMs: number;
   readonly deadlineMs: number;
   readonly urgent: boolean;
+  /** Later calls have higher numbers. */
+  readonly order: number;
+  /** Set if the call has a key and went into the queue of large calls. */
+  key: number | undefined;
   /** On the monotonic clock. Undefined while the call waits. */
   sentMs: number | undefined;
   /** Undefined when the caller has its result. The call may still be in flight then, and its reply comes late. */
@@ -48,6 +53,7 @@ interface Held<Call, Reply> {
  *    A call that `take` has not returned is never `lost`.
  * 3. The number of calls in flight is limited, and late calls count. So a peer that answers nothing gets no further
  *    calls.
+ * 4. Small calls may overtake large ones, but never one with the same key. Large calls overtake nothing.
  */
 export class CallTable<Call extends AnyCall, Reply extends AnyReply> {
   readonly #limits: LinkLimits;
@@ -57,6 +63,12 @@ export class CallTable<Call extends AnyCall, Reply extends AnyReply> {
   readonly #circuit: Circuit | undefined;
   readonly #waiting = new Fifo<Held<Call, Reply>>();
   readonly #urgent = new Fifo<Held<Call, Reply>>();
+  /** Large calls, and the small ones that must stay behind them. */
+  readonly #large = new Fifo<Held<Call, Reply>>();
+  /** The number of calls in `#large`, by key. */
+  readonly #largeKeys = new Map<number, number>();
+  readonly #keyOf: ((call: Call) => Uint8Array | undefined) | undefined;
+  #added = 0;
   readonly #inFlight = new InFlight<Held<Call, Reply>>();
   #heldBytes = 0;
   #dueMs = Number.POSITIVE_INFINITY;
@@ -69,6 +81,7 @@ export class CallTable<Call extends AnyCall, Reply extends AnyReply> {
   constructor(options: {
     limits: LinkLimits;
     weigh: (call: Call) => number;
+    keyOf?: ((call: Call) => Uint8Array | undefined) | undefined;
     whyWaiting: () => string;
     onLate: ((call: Call, reply: Reply) => void) | undefined;
     /** Gets the results of calls that are not urgent. */
@@ -76,6 +89,7 @@ export class CallTable<Call extends AnyCall, Reply extends AnyReply> {
   }) {
     this.#limits = options.limits;
     this.#weigh = options.weigh;
+    this.#keyOf = options.keyOf;
     this.#whyWaiting = options.whyWaiting;
     this.#onLate = options.onLate;
     this.#circuit = options.circuit;
@@ -86,7 +100,7 @@ export class CallTable<Call extends AnyCall, Reply extends AnyReply> {
   }
 
   get queued(): number {
-    return this.#waiting.length + this.#urgent.length;
+    return this.#waiting.length + this.#urgent.length + this.#large.length;
   }
 
   /** When to call `expire` next. `Infinity`: never. */
@@ -117,12 +131,15 @@ export class CallTable<Call extends AnyCall, Reply extends AnyReply> {
       madeMs: monotonicMs,
       deadlineMs,
       urgent,
+      order: this.#added++,
+      key: undefined,
       sentMs: undefined,
       settle: this.#settle,
     };
     this.#heldBytes += bytes;
     if (deadlineMs < this.#dueMs) this.#dueMs = deadlineMs;
-    (urgent ? this.#urgent : this.#waiting).push(held);
+    if (urgent) this.#urgent.push(held);
+    else if (!this.#addToLarge(held)) this.#waiting.push(held);
     return promise;
   }
 
@@ -131,7 +148,16 @@ export class CallTable<Call extends AnyCall, Reply extends AnyReply> {
     const frame: Call[] = [];
     const { inFlightMax, urgentMax } = this.#limits;
     const bytes = this.#takeFrom(this.#urgent, inFlightMax + urgentMax, frame, 0, monotonicMs);
-    this.#takeFrom(this.#waiting, inFlightMax, frame, bytes, monotonicMs);
+    // Small calls leave a place for an older large one. Otherwise they could keep it waiting for ever.
+    const placesMax = this.#isLargeNext ? inFlightMax - 1 : inFlightMax;
+    this.#takeFrom(this.#waiting, placesMax, frame, bytes, monotonicMs);
+    return frame;
+  }
+
+  /** Like `take`, for a frame of large calls. */
+  takeLarge(monotonicMs: number): Call[] {
+    const frame: Call[] = [];
+    this.#takeFrom(this.#large, this.#limits.inFlightMax, frame, 0, monotonicMs);
     return frame;
   }
 
@@ -168,6 +194,7 @@ export class CallTable<Call extends AnyCall, Reply extends AnyReply> {
       this.#refuse(held, `not sent within ${timeoutOf(held)} ms: ${this.#whyWaiting()}`);
       return false;
     };
+    if (this.#large.length > 0) this.#large.filter(waits);
     if (this.#waiting.length > 0) this.#waiting.filter(waits);
     if (this.#urgent.length > 0) this.#urgent.filter(waits);
     this.#inFlight.forEach((held) => {
@@ -197,24 +224,54 @@ export class CallTable<Call extends AnyCall, Reply extends AnyReply> {
 
   /** Ends all waiting calls as `notSent`, except urgent ones, because the peer does not answer. */
   refuseOrdinary(reason: string): void {
-    for (let held = this.#waiting.shift(); held !== undefined; held = this.#waiting.shift()) {
-      this.#refuse(held, reason);
-    }
+    this.#refuseQueues([this.#waiting, this.#large], reason);
   }
 
   /** Ends all waiting calls as `notSent`: the link was closed, or nobody wants to wait for the next session. */
   refuseAll(reason: string): void {
-    for (const queue of [this.#urgent, this.#waiting]) {
+    this.#refuseQueues([this.#urgent, this.#waiting, this.#large], reason);
+  }
+
+  #refuseQueues(queues: readonly Fifo<Held<Call, Reply>>[], reason: string): void {
+    for (const queue of queues) {
       for (let held = queue.shift(); held !== undefined; held = queue.shift()) {
         this.#refuse(held, reason);
       }
     }
   }
 
+  /** False if the call is small and may overtake all large ones. */
+  #addToLarge(held: Held<Call, Reply>): boolean {
+    const isSmall = held.bytes < LARGE_BYTES;
+    if (this.#keyOf === undefined || (isSmall && this.#large.length === 0)) return false;
+    const bytes = this.#keyOf(held.call);
+    const key = bytes && xxh64(bytes).low;
+    if (isSmall && (key === undefined || !this.#largeKeys.has(key))) return false;
+    held.key = key;
+    this.#countKey(held, 1);
+    this.#large.push(held);
+    return true;
+  }
+
+  #countKey({ key }: Held<Call, Reply>, step: 1 | -1): void {
+    if (key === undefined) return;
+    const count = (this.#largeKeys.get(key) ?? 0) + step;
+    if (count > 0) this.#largeKeys.set(key, count);
+    else this.#largeKeys.delete(key);
+  }
+
+  /** Whether the oldest call that waits is in `#large`. Urgent calls do not count. */
+  get #isLargeNext(): boolean {
+    const large = this.#large.peek();
+    return large !== undefined && large.order < (this.#waiting.peek()?.order ?? this.#added);
+  }
+
   #whyFull(bytes: number, urgent: boolean): string | undefined {
     const limits = this.#limits;
     if (
-      urgent ? this.#urgent.length >= limits.urgentMax : this.#waiting.length >= limits.queuedMax
+      urgent
+        ? this.#urgent.length >= limits.urgentMax
+        : this.#waiting.length + this.#large.length >= limits.queuedMax
     ) {
       return `${this.queued} calls are waiting already: ${this.#whyWaiting()}`;
     }
@@ -235,13 +292,14 @@ export class CallTable<Call extends AnyCall, Reply extends AnyReply> {
     let bytes = bytesBefore;
     while (frame.length < frameCallsMax && this.#inFlight.size < inFlightMax) {
       const held = queue.peek();
-      if (held === undefined) break;
+      if (held === undefined || (queue === this.#large && !this.#isLargeNext)) break;
       if (frame.length > 0 && bytes + held.bytes > frameBytesMax) break;
       queue.shift();
       if (held.deadlineMs <= monotonicMs) {
         this.#refuse(held, `not sent within ${timeoutOf(held)} ms: ${this.#whyWaiting()}`);
         continue;
       }
+      this.#countKey(held, -1);
       this.#inFlight.add(held);
       held.sentMs = monotonicMs;
       if (!held.urgent) this.#circuit?.sent(monotonicMs);
@@ -253,6 +311,7 @@ export class CallTable<Call extends AnyCall, Reply extends AnyReply> {
   }
 
   #refuse(held: Held<Call, Reply>, reason: string): void {
+    this.#countKey(held, -1);
     this.#heldBytes -= held.bytes;
     held.settle?.({ type: "notSent", reason });
     held.settle = undefined;

@@ -1,6 +1,9 @@
 /** The longest that timers can wait, 24 days. */
 export const TIMEOUT_MS_MAX = 0x7fff_ffff;
 
+/** Calls and replies of this size wait in a queue of their own, and have frames of their own. */
+export const LARGE_BYTES = 32 * 1024;
+
 /** The limits and times of a link. All times in milliseconds. */
 export interface LinkLimits {
   /**

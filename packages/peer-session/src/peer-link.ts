@@ -32,6 +32,11 @@ export interface PeerLinkOptions<Hello, Call, Reply, Theirs = Hello> {
   readonly check: (theirs: Theirs, identity: Identity | undefined) => string | undefined;
   /** The approximate size of a call in bytes. Without it only the number of calls is limited. */
   readonly weigh?: (call: Call) => number;
+  /**
+   * The key that a call is about, if any. With this option, small calls overtake waiting large ones of other keys.
+   * Without it, calls are sent in order.
+   */
+  readonly keyOf?: (call: Call) => Uint8Array | undefined;
   /** Called when the state or its reason has changed. `reason` is a sentence. */
   readonly onState?: (state: LinkState, reason: string) => void;
   /** Called for each frame that arrives, heartbeats included, with the monotonic time. Failure detectors need it. */
@@ -102,6 +107,7 @@ export class PeerLink<Hello, Call extends AnyCall, Reply extends AnyReply, Their
       limits,
       circuit: this.#circuit,
       weigh: options.weigh ?? (() => 0),
+      keyOf: options.keyOf,
       whyWaiting: () => this.#whyWaiting(),
       onLate: options.onLate,
     });
@@ -284,8 +290,12 @@ export class PeerLink<Hello, Call extends AnyCall, Reply extends AnyReply, Their
     for (let frames = 0; frames < FRAMES_A_TURN; frames++) {
       const requests = this.#calls.take(monotonicMs);
       if (requests.length > 0) this.#send(requests, monotonicMs);
-      if (requests.length < this.#limits.frameCallsMax) return;
+      if (requests.length < this.#limits.frameCallsMax) break;
     }
+    if (this.#calls.queued === 0) return;
+    // A frame is read only when all of it has arrived. So large calls come last, in a frame of their own.
+    const large = this.#calls.takeLarge(monotonicMs);
+    if (large.length > 0) this.#send(large, monotonicMs);
   }
 
   /**

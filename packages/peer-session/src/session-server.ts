@@ -1,7 +1,7 @@
 import { assert, type Clock, type Identity, type Timers } from "@coterie/core";
 import { Alarm } from "./alarm.ts";
 import { Fifo } from "./fifo.ts";
-import { SERVER_LIMITS, type ServerLimits } from "./limits.ts";
+import { LARGE_BYTES, SERVER_LIMITS, type ServerLimits } from "./limits.ts";
 import type {
   AnyCall,
   AnyReply,
@@ -168,6 +168,7 @@ class ServerSession<Hello, Call extends AnyCall, Reply extends AnyReply, Theirs>
   readonly #alarm: Alarm;
   readonly #pulse: Pulse;
   readonly #answers = new Fifo<Answer<Call, Reply>>();
+  readonly #largeAnswers = new Fifo<Answer<Call, Reply>>();
   #helloByMs: number;
   #peer: Theirs | undefined;
   #identity: Identity | undefined;
@@ -323,7 +324,8 @@ class ServerSession<Hello, Call extends AnyCall, Reply extends AnyReply, Theirs>
       replyBytes = this.#options.weighReply?.(answered) ?? 0;
     }
     this.#heldBytes += replyBytes;
-    this.#answers.push({ call, reply: answered, replyBytes, heldBytes: callBytes + replyBytes });
+    const queue = replyBytes < LARGE_BYTES ? this.#answers : this.#largeAnswers;
+    queue.push({ call, reply: answered, replyBytes, heldBytes: callBytes + replyBytes });
     this.#regulate();
     if (this.#flushing || this.#unwritten > 0) return;
     this.#flushing = true;
@@ -335,20 +337,26 @@ class ServerSession<Hello, Call extends AnyCall, Reply extends AnyReply, Theirs>
     this.#flush();
   };
 
+  /** Small and large replies take turns, a frame each. So the answer to a probe passes the values that wait. */
   #flush(): void {
-    if (this.#unwritten > 0 || this.#closed || this.#answers.length === 0) return;
+    if (this.#unwritten > 0 || this.#closed) return;
+    if (this.#answers.length > 0) this.#sendFrameOf(this.#answers);
+    if (this.#largeAnswers.length > 0) this.#sendFrameOf(this.#largeAnswers);
+  }
+
+  #sendFrameOf(queue: Fifo<Answer<Call, Reply>>): void {
     const { frameRepliesMax, frameBytesMax } = this.#limits;
     const answers: Answer<Call, Reply>[] = [];
     let bytes = 0;
-    for (let next = this.#answers.peek(); next !== undefined; next = this.#answers.peek()) {
+    for (let next = queue.peek(); next !== undefined; next = queue.peek()) {
       if (answers.length === frameRepliesMax) break;
       if (answers.length > 0 && bytes + next.replyBytes > frameBytesMax) break;
-      this.#answers.shift();
+      queue.shift();
       answers.push(next);
       bytes += next.replyBytes;
       this.#writingBytes += next.heldBytes;
     }
-    this.#writingCount = answers.length;
+    this.#writingCount += answers.length;
     this.#sendAnswers(answers);
   }
 

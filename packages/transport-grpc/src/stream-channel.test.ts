@@ -11,6 +11,7 @@ import {
 import { describe, expect, test } from "vitest";
 import { kvHandlers } from "../test/node.ts";
 import { until } from "../test/until.ts";
+import { WINDOW_BYTES } from "./channel-options.ts";
 import type { Plain } from "./codec.ts";
 import { GrpcDialer } from "./grpc-dialer.ts";
 import { GrpcServer } from "./grpc-server.ts";
@@ -64,6 +65,8 @@ async function harness(): Promise<TransportHarness<Out, In>> {
   };
 }
 
+const WINDOW_FRAMES = WINDOW_BYTES / 32_768;
+
 /**
  * Opens a session whose dialled end reads one frame and no more. Returns how many frames of 32 KiB count as written.
  */
@@ -74,7 +77,7 @@ async function writtenToPaused(): Promise<number> {
   });
   const channel = transport.dialer.dial(address, { frame: () => {}, closed: () => {} });
   let written = 0;
-  for (let sent = 1; sent <= 40 && written === sent - 1; sent++) {
+  for (let sent = 1; sent <= WINDOW_FRAMES + 40 && written === sent - 1; sent++) {
     const row = new Uint8Array(32_768);
     channel.send(
       { requests: [create(PeerCallSchema, { body: { case: "merge", value: { row } } })] },
@@ -89,10 +92,10 @@ async function writtenToPaused(): Promise<number> {
   return written;
 }
 
-test("a sender is slowed down after a few frames if the other end does not read", async () => {
-  // The window of flow control (64 KiB) and the buffers of the sockets fill up. What Node would read ahead and what
+test("a sender is slowed down after one window if the other end does not read", async () => {
+  // The window of flow control and the buffers of the sockets fill up. What Node would read ahead and what
   // grpc-js would keep for retries does not count.
-  expect(await writtenToPaused()).toBeLessThan(8);
+  expect(await writtenToPaused()).toBeLessThan(WINDOW_FRAMES + 6);
 });
 
 describe("gRPC keeps the promises of a transport", () => {

@@ -17,6 +17,7 @@ import {
   type PeerReply,
   weighPeerCall,
 } from "@coterie/wire";
+import { keyOfCall } from "@coterie/wire/internal";
 import type { NodeEvent } from "../node-event.ts";
 import { Latency } from "./latency.ts";
 
@@ -327,6 +328,7 @@ export class Peers {
         return fault;
       },
       weigh: weighPeerCall,
+      keyOf: keyOfCall,
       ...on,
     });
   }

@@ -22,6 +22,7 @@ import {
   whyNoCommonProtocol,
 } from "@coterie/wire";
 import type { ProcessTime } from "@coterie/wire/internal";
+import { keyOfCall } from "@coterie/wire/internal";
 import { HedgeSlots } from "./hedge-slots.ts";
 import { PeakEwma } from "./peak-ewma.ts";
 
@@ -99,6 +100,7 @@ export class NodeLink {
       failOver: true,
       isRefusalFinal: () => this.whyForbidden !== undefined,
       weigh: weighClientCall,
+      keyOf: keyOfCall,
     });
   }
 

@@ -35,6 +35,7 @@ import { LinearizableStore } from "./linearizable/linearizable-store.ts";
 import { EraStore } from "./meta/era-store.ts";
 import { ShardMeta } from "./meta/shard-meta.ts";
 import { installRing } from "./ring/install-ring.ts";
+import { BucketCounter } from "./rows/bucket-counter.ts";
 import { CommittedRows } from "./rows/committed-rows.ts";
 import { RowDropper } from "./rows/row-dropper.ts";
 import { RowWriter, type RowWriterOptions } from "./rows/row-writer.ts";
@@ -114,6 +115,7 @@ export class ShardEngine {
   readonly #leaves: MerkleLeaves;
   readonly #rows: CommittedRows;
   readonly #changer: RowChanger;
+  readonly #counter: BucketCounter;
   readonly #scrub: Scrub;
   readonly #clock: Pick<Clock, "nowMs">;
   readonly #sums = { minted: 0, merged: 0, read: 0, refused: 0, batches: 0, failedBatches: 0 };
@@ -149,8 +151,12 @@ export class ShardEngine {
         clock: options.clock,
         hintBytesMax: options.hintBytesMax ?? HINT_BYTES_MAX,
       });
-      const leaves = new MerkleLeaves(transaction, options, () => store.forget?.());
-      const engine = new ShardEngine(store, meta, eraStore, hints, leaves, options);
+      const counter = new BucketCounter(transaction, meta);
+      const leaves = new MerkleLeaves(transaction, options, () => {
+        store.forget?.();
+        counter.forget();
+      });
+      const engine = new ShardEngine(store, meta, eraStore, hints, leaves, counter, options);
       engine.#transaction = transaction;
       engine.#writing = true;
       const failure = engine.#endBatch();
@@ -169,6 +175,7 @@ export class ShardEngine {
     eraStore: EraStore,
     hints: HintStore,
     leaves: MerkleLeaves,
+    counter: BucketCounter,
     options: ShardEngineOptions,
   ) {
     this.#store = store;
@@ -179,7 +186,9 @@ export class ShardEngine {
     this.#eraStore = eraStore;
     this.#rows = new CommittedRows(meta, eraStore, leaves, this.#damagedRows);
     this.#clock = options.clock;
-    const changer = new RowChanger(meta, leaves, this.#damagedRows, options.observers ?? []);
+    this.#counter = counter;
+    const observers = [counter, ...(options.observers ?? [])];
+    const changer = new RowChanger(meta, leaves, this.#damagedRows, observers);
     this.#changer = changer;
     const eraGuard = new EraGuard(eraStore, meta, changer, hints);
     this.#eraGuard = eraGuard;
@@ -230,6 +239,7 @@ export class ShardEngine {
     merkle: (transaction, question) => this.#rows.merkle(transaction, question),
     collection: (transaction, question) => this.#collector.answer(transaction, question),
     scanLinearizableKeys: (transaction, scan) => this.#linearizable.scan(transaction, scan),
+    bucketCounts: (transaction) => this.#counter.answer(transaction),
     meta: (transaction, prefix) => ({
       type: "meta",
       entries: this.#meta.nodeEntries(transaction, prefix),
@@ -380,11 +390,12 @@ export class ShardEngine {
    */
   scrub(rowsMax: number): number {
     if (this.#writing) return BUSY_PAUSE_MS;
-    const failed = this.#readCommitted((transaction) => this.#scrub.step(transaction, rowsMax));
+    const work = this.#counter.isCounting && !this.#leaves.hasToRead ? this.#counter : this.#scrub;
+    const failed = this.#readCommitted((transaction) => work.step(transaction, rowsMax));
     this.commit();
     this.#recoverLost();
     if (this.#scrub.flushIsDue) this.#commitOwn((transaction) => this.#scrub.flush(transaction));
-    return failed === undefined ? this.#scrub.pauseMs(rowsMax) : FAILED_PAUSE_MS;
+    return failed === undefined ? work.pauseMs(rowsMax) : FAILED_PAUSE_MS;
   }
 
   /**
@@ -432,7 +443,10 @@ export class ShardEngine {
     this.#transaction?.rollback();
     this.#transaction = undefined;
     this.#afterTransaction(false);
-    this.#commitOwn((transaction) => this.#leaves.flush(transaction, Infinity, Infinity));
+    this.#commitOwn((transaction) => {
+      this.#leaves.flush(transaction, Infinity, Infinity);
+      this.#counter.save(transaction);
+    });
     this.#store.close();
   }
 

@@ -5,7 +5,7 @@ import type { Encoding, Writable, WriteContent } from "./version.ts";
 export const ENCODINGS: readonly Encoding[] = ["bytes", "utf8", "json", "entry"];
 
 // Bits 0 and 1 are the encoding. The flags from 16 on belong to the version.
-const TOMBSTONE = 4;
+export const TOMBSTONE = 4;
 export const EXPIRES = 8;
 export const CONTENT_FLAGS = 3 | TOMBSTONE | EXPIRES;
 

@@ -9,6 +9,7 @@ import { withExistingBucket } from "../cluster/with-store.ts";
 import { warnIfRepeated } from "../input/idle-flags.ts";
 import { notEmpty } from "../input/not-empty.ts";
 import { ttl, ttlToText } from "../input/ttl.ts";
+import { sizeToCells, sizeToJson, sizeToText } from "../output/bucket-size-text.ts";
 import { bucketToJson, type ModeName, modes, modeToText } from "../output/bucket-text.ts";
 import { table } from "../output/table.ts";
 import { note, print, programName, type Terminal } from "../output/terminal.ts";
@@ -34,7 +35,7 @@ const COUNT_MAX = 255;
 
 export function define(command: Command, terminal: Terminal): void {
   defineCreate(command, terminal);
-  const list = command.command("list").description("list all buckets");
+  const list = command.command("list").description("list all buckets, with their keys and bytes");
   addClusterOptions(list).action((options: ClusterOptions) => listAll(terminal, options));
   const show = command.command("show").description("show one bucket").argument("<name>");
   addClusterOptions(show).action((name: string, options: ClusterOptions) =>
@@ -333,27 +334,38 @@ async function warn(terminal: Terminal, cluster: ClusterAdmin, bucket: Bucket): 
 }
 
 async function listAll(terminal: Terminal, options: ClusterOptions): Promise<void> {
-  const { buckets } = await new ClusterAdmin(options).ask((admin, call) =>
-    admin.listBuckets({}, call),
+  const { buckets, sizes } = await new ClusterAdmin(options).ask((admin, call) =>
+    admin.listBuckets({ withSizes: true }, call),
   );
+  const sizeOf = new Map(sizes.map((size) => [size.name, size]));
   if (options.json) {
-    print(terminal, JSON.stringify({ buckets: buckets.map(bucketToJson) }));
+    const listed = buckets.map((each) => ({
+      ...bucketToJson(each),
+      ...sizeToJson(sizeOf.get(each.name)),
+    }));
+    print(terminal, JSON.stringify({ buckets: listed }));
     return;
   }
   if (buckets.length === 0) {
     note(terminal, "there are no buckets; the first write to a name creates one");
     return;
   }
-  const head = ["bucket", "mode", "N", "R", "W", "R min", "W min", "lives"];
-  print(terminal, table(terminal, head, buckets.map(row)));
+  const head = ["bucket", "mode", "N", "R", "W", "R min", "W min", "lives", "keys", "size"];
+  const rows = buckets.map((each) => [...row(each), ...sizeToCells(sizeOf.get(each.name))]);
+  print(terminal, table(terminal, head, rows));
+  if (sizes[0]?.whyEstimated) note(terminal, `~ estimated: ${sizes[0].whyEstimated}`);
 }
 
 async function showOne(terminal: Terminal, name: string, options: ClusterOptions): Promise<void> {
-  const { bucket } = await new ClusterAdmin(options).ask((admin, call) =>
-    admin.showBucket({ name }, call),
+  const { bucket, size } = await new ClusterAdmin(options).ask((admin, call) =>
+    admin.showBucket({ name, withSize: true }, call),
   );
-  if (options.json) print(terminal, JSON.stringify({ bucket: bucketToJson(bucket!) }));
-  else print(terminal, line(bucket!));
+  if (options.json) {
+    print(terminal, JSON.stringify({ bucket: { ...bucketToJson(bucket!), ...sizeToJson(size) } }));
+    return;
+  }
+  print(terminal, line(bucket!));
+  if (size !== undefined) print(terminal, sizeToText(size));
 }
 
 function row({ name, mode, n, r, w, rMin, wMin, ttlMs }: Bucket): string[] {

@@ -117,14 +117,22 @@ const OPERATIONS: OperationTable = {
   showBucket: {
     need: ({ name }) => ({ right: "any", bucket: name }),
     audited: false,
-    serve: ({ operators }, request) => operators.showBucket(request),
+    serve: async ({ operators }, request) => {
+      const shown = operators.showBucket(request);
+      if (request.withSize && !isFailure(shown))
+        [shown.size] = await operators.bucketSizes([shown.bucket!]);
+      return shown;
+    },
   },
   listBuckets: {
     ...KNOWN_USERS,
-    serve: ({ access, operators }, _, { caller }) => ({
-      buckets: access.visible(caller, operators.listBuckets().buckets),
-      dropped: access.visible(caller, operators.buckets.listDropped()).map(({ name }) => name),
-    }),
+    serve: async ({ access, operators }, { withSizes }, { caller }) => {
+      const buckets = access.visible(caller, operators.listBuckets().buckets);
+      const dropped = access
+        .visible(caller, operators.buckets.listDropped())
+        .map(({ name }) => name);
+      return { buckets, dropped, sizes: withSizes ? await operators.bucketSizes(buckets) : [] };
+    },
   },
 
   foundCluster: {

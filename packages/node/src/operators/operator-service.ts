@@ -46,6 +46,7 @@ import {
   type Bucket as WireBucket,
 } from "@coterie/wire";
 import {
+  type BucketSize,
   type RevokeCertificateRequest,
   type RevokeCertificateResponse,
   RevokeCertificateResponseSchema,
@@ -77,6 +78,7 @@ import { bucketToWire, droppedBucket } from "../wire/bucket.ts";
 import { type Failure, failure } from "../wire/failure.ts";
 import { whyInvalidKey } from "../wire/request-checks.ts";
 import { BucketOperations } from "./bucket-operations.ts";
+import { type BucketSizesParts, bucketSizes } from "./bucket-sizes.ts";
 import { explainKey } from "./explain-key.ts";
 import type { LogLevels } from "./log-levels.ts";
 import type { NodeReporter } from "./node-reporter.ts";
@@ -84,7 +86,7 @@ import type { RepairOperations } from "./repair-operations.ts";
 import { RingOperations } from "./ring-operations.ts";
 import { UpgradeOperations } from "./upgrade-operations.ts";
 
-export interface OperatorServiceParts extends ExplainLinearizableKeyParts {
+export interface OperatorServiceParts extends ExplainLinearizableKeyParts, BucketSizesParts {
   readonly self: NodeId;
   readonly cluster: Cluster;
   readonly processes: Pick<KnownProcesses, "protocolWith">;
@@ -243,6 +245,10 @@ export class OperatorService {
     const bucket = this.#parts.buckets.get(name);
     if (bucket === undefined) return unknownBucket(this.#parts.buckets, name);
     return create(ShowBucketResponseSchema, { bucket: bucketToWire(bucket) });
+  }
+
+  bucketSizes(buckets: readonly WireBucket[]): Promise<BucketSize[]> {
+    return bucketSizes(this.#parts, buckets);
   }
 
   async setUser({ user }: SetUserRequest): Promise<SetUserResponse | Failure> {

@@ -18,6 +18,7 @@ import type { CollectionParticipant } from "../collection/collection-participant
 import type { LinearizableKeyService } from "../linearizable/linearizable-key-service.ts";
 import type { SpanName, Spans } from "../observation/spans.ts";
 import { isForwarded } from "../operations/operations.ts";
+import { countBuckets } from "../operators/bucket-sizes.ts";
 import type { LogLevels } from "../operators/log-levels.ts";
 import type { NodeReporter } from "../operators/node-reporter.ts";
 import type { RepairOperations } from "../operators/repair-operations.ts";
@@ -28,6 +29,7 @@ import type { InstalledRing } from "../ring/installed/installed-ring.ts";
 import type { RingGossip } from "../ring/installed/ring-gossip.ts";
 import type { RingChangeReporter } from "../ring-changes/ring-change-reporter.ts";
 import type { AdmissionService } from "../start/admission-service.ts";
+import type { NodeStore } from "../storage/node-store.ts";
 import type { RingRegisterAcceptor } from "../storage/ring-register-acceptor.ts";
 import { eraFromWire } from "../wire/era.ts";
 import { type Failure, failure, isFailure } from "../wire/failure.ts";
@@ -51,6 +53,7 @@ export interface PeerServiceParts {
   readonly ringGossip: Pick<RingGossip, "exchange">;
   readonly acceptor: RingRegisterAcceptor;
   readonly changeReporter: RingChangeReporter;
+  readonly store: NodeStore;
   readonly reporter: NodeReporter;
   readonly partitionService: PartitionService;
   readonly repairs: Pick<RepairOperations, "answer">;
@@ -96,6 +99,7 @@ const ANSWERERS: {
   collection: ({ collectionParticipant }, request) => collectionParticipant.answer(request),
   repair: ({ repairs }, request) => repairs.answer(request),
   logLevel: ({ logLevels }, request) => logLevels.answer(request),
+  countBuckets: ({ store }) => countBuckets(store),
   explain: ({ rowService }, { row }) => rowService.explain(row),
   report: async ({ reporter }) => create(NodeReportSchema, await reporter.report()),
 };

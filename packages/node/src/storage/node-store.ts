@@ -331,6 +331,11 @@ export class NodeStore {
     return this.#lastStats;
   }
 
+  /** What each shard stores of each bucket. */
+  bucketCounts(): Promise<readonly AnswerTo<"bucketCounts">[]> {
+    return Promise.all(this.#shards.map((shard) => shard.ask("bucketCounts", undefined)));
+  }
+
   /** What `stats` returned last. Undefined if it never did. */
   get lastStats(): readonly ShardStats[] | undefined {
     return this.#lastStats;

@@ -13,9 +13,28 @@ interface ShardQuestions {
   merkle: [MerkleQuestion, MerkleAnswer];
   collection: [CollectionQuestion, CollectionAnswer];
   scanLinearizableKeys: [LinearizableScan, LinearizableScanResult];
+  bucketCounts: [undefined, BucketCounts];
   meta: [prefix: string, MetaResult];
 }
 
 export type QuestionKind = keyof ShardQuestions;
 export type QuestionOf<K extends QuestionKind> = ShardQuestions[K][0];
 export type AnswerTo<K extends QuestionKind> = ShardQuestions[K][1] | Refused;
+
+/** What a shard stores of one generation of a bucket. */
+export interface BucketCount {
+  readonly bucket: string;
+  readonly generation: number;
+  readonly linearizable: boolean;
+  keys: number;
+  tombstones: number;
+  /** Of the row keys and the encoded versions, also those of tombstones. */
+  bytes: number;
+}
+
+export interface BucketCounts {
+  readonly type: "bucketCounts";
+  readonly counts: readonly BucketCount[];
+  /** Only a part of the rows has been read yet. The counts are extrapolated from it. */
+  readonly estimated: boolean;
+}

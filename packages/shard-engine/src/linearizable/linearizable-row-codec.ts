@@ -48,6 +48,11 @@ export function linearizableRowOf(stored: StoredRow): LinearizableRow & { readon
   };
 }
 
+/** False if the row holds only a promise. */
+export function hasAccepted({ versions }: StoredRow): boolean {
+  return (versions[0]! & ACCEPTED) !== 0;
+}
+
 export function encodeProposal(proposal: LinearizableProposal): Uint8Array {
   return writeProposal(new ByteWriter(64 + proposal.state.length), proposal).finish();
 }

@@ -75,6 +75,19 @@ function lengthOffset(row: RowKey): number {
   return row[TOKEN_BYTES] === 0 ? TOKEN_BYTES + GENERATION_BYTES : TOKEN_BYTES;
 }
 
+/** The bytes that name the bucket of a row and its generation, as a key for a `Map`. Cheaper than `parseRowKey`. */
+export function bucketIdOf(row: RowKey): string {
+  const lengthAt = lengthOffset(row);
+  const end = lengthAt + 1 + (row[lengthAt]! & ~GROUPED);
+  let same = end - TOKEN_BYTES === lastId.length;
+  for (let i = TOKEN_BYTES; same && i < end; i++)
+    same = row[i] === lastId.charCodeAt(i - TOKEN_BYTES);
+  if (!same) lastId = Reflect.apply(String.fromCharCode, undefined, row.subarray(TOKEN_BYTES, end));
+  return lastId;
+}
+
+let lastId = "";
+
 /** Where the client's key begins. In a damaged row key, that may be beyond the end. */
 function keyOffset(row: RowKey, lengthAt: number): number {
   const length = row[lengthAt] ?? 0;

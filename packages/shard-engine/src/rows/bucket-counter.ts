@@ -1,0 +1,186 @@
+import { compareBytes, decodeUtf8, encodeUtf8, type RowKey } from "@coterie/core";
+import { hasValue } from "@coterie/versions/internal";
+import type { RowChange, RowObserver } from "../changes/row-changer.ts";
+import type { BucketCount, BucketCounts } from "../commands/shard-questions.ts";
+import { hasAccepted } from "../linearizable/linearizable-row-codec.ts";
+import { decodeMeta, LEAVES, putMeta } from "../meta/meta-space.ts";
+import type { ShardMeta } from "../meta/shard-meta.ts";
+import { decodeFoundRow, type StoredRow } from "../row-format/row-codec.ts";
+import { bucketIdOf, parseRowKey, tokenOf } from "../row-format/row-key.ts";
+import { entriesOf, successor } from "../store/entries-of.ts";
+import type { OrderedTransaction } from "../store/ordered-store.ts";
+
+/** Every release takes an entry under `LEAVES` for sums that can be computed again, and copies it to no other store. */
+const SAVED = `${LEAVES}buckets`;
+/** A question reads this many uncounted rows itself. So a small shard is exact at once, and others have a sample. */
+const SAMPLE_ROWS = 2_048;
+/** A step over large rows ends early: it may read this many bytes for each row that it may read. */
+const BYTES_PER_ROW = 4_096;
+const STEP_PAUSE_MS = 5;
+
+type Sums = Pick<BucketCount, "keys" | "tombstones" | "bytes">;
+type Count = BucketCount & { n: number };
+
+interface CountedSpace {
+  readonly space: RowChange["space"];
+  /** By `bucketIdOf`. */
+  counts: Map<string, Count>;
+  /** The first row key that is not counted yet. Undefined when all are. */
+  cursor: RowKey | undefined;
+}
+
+/** The number of the shard's actors, and the counts of each space. */
+type Saved = [actors: number, spaces: [string, Count][][]];
+
+/**
+ * Counts the keys and bytes of each bucket in a shard. The counts follow every change in memory, and are stored only
+ * when the shard closes. Every start of any release adds an actor, so stored counts are valid while the number of
+ * actors is the same.
+ *
+ * Otherwise (after a crash, a run of an older release, or damage) the rows are counted again, in steps, once somebody
+ * asks. Rows lie in the order of their hashes, so those before the cursor are a fair sample of all.
+ */
+export class BucketCounter implements RowObserver {
+  readonly #meta: ShardMeta;
+  readonly #spaces: readonly [CountedSpace, CountedSpace] = [
+    { space: "rows", counts: new Map(), cursor: undefined },
+    { space: "linearizableKeys", counts: new Map(), cursor: undefined },
+  ];
+  /** The counts that the open transaction has changed, with their sums before it. */
+  readonly #undo = new Map<Count, Sums>();
+  #isCounting = false;
+
+  /** To be called before the actor of this start is stored. */
+  constructor(transaction: OrderedTransaction, meta: ShardMeta) {
+    this.#meta = meta;
+    if (meta.actors.length === 0) return;
+    const sealed = transaction.get("meta", encodeUtf8(SAVED));
+    const bytes = sealed && decodeMeta(sealed);
+    const [actors, spaces]: Saved = bytes ? JSON.parse(decodeUtf8(bytes)) : [0, []];
+    // `leaveCluster` deletes the ring, and changes rows without a start.
+    if (actors !== meta.actors.length || meta.shardRing === undefined) this.forget();
+    else for (const [i, space] of this.#spaces.entries()) space.counts = new Map(spaces[i]);
+  }
+
+  /** Whether somebody has asked for counts that need further calls of `step`. */
+  get isCounting(): boolean {
+    return this.#isCounting;
+  }
+
+  changed(_: OrderedTransaction, { space, row, before, after, cause }: RowChange): void {
+    if (before.state === "damaged" || cause === "damaged") this.forget();
+    const counted = this.#spaces[space === "rows" ? 0 : 1];
+    const stored = after ?? before.stored;
+    if (stored === undefined) return;
+    if (counted.cursor !== undefined && compareBytes(row, counted.cursor) >= 0) return;
+    const count = countOf(counted, row, stored);
+    if (!this.#undo.has(count)) this.#undo.set(count, scaled(count, 1));
+    if (before.stored !== undefined) add(count, row, before.stored, -1);
+    if (after !== undefined) add(count, row, after, 1);
+  }
+
+  afterTransaction(committed: boolean): void {
+    if (!committed) for (const [count, before] of this.#undo) Object.assign(count, before);
+    this.#undo.clear();
+  }
+
+  /** Called when the store has lost or damaged rows, which cannot be subtracted. */
+  forget(): void {
+    for (const space of this.#spaces) {
+      space.counts = new Map();
+      space.cursor = new Uint8Array(0);
+    }
+  }
+
+  /** Counts up to `rowsMax` further committed rows of each space. */
+  step(transaction: OrderedTransaction, rowsMax: number): void {
+    // If the disk fails, counting rests until the next question.
+    this.#isCounting = false;
+    for (const space of this.#spaces) countOn(transaction, space, rowsMax);
+    this.#isCounting = !this.#isComplete;
+  }
+
+  pauseMs(): number {
+    return STEP_PAUSE_MS;
+  }
+
+  answer(transaction: OrderedTransaction): BucketCounts {
+    this.step(transaction, SAMPLE_ROWS);
+    const counts = this.#spaces.flatMap((space) =>
+      entriesWithRows(space).map(([, { n, ...count }]) => ({
+        ...count,
+        ...scaled(count, 1 / this.#shareBefore(space.cursor, n)),
+      })),
+    );
+    return { type: "bucketCounts", counts, estimated: !this.#isComplete };
+  }
+
+  /** Stores the counts for the next start. No row may change afterwards. */
+  save(transaction: OrderedTransaction): void {
+    if (!this.#isComplete || this.#meta.shardRing === undefined) return;
+    const saved: Saved = [this.#meta.actors.length, this.#spaces.map(entriesWithRows)];
+    putMeta(transaction, SAVED, encodeUtf8(JSON.stringify(saved)));
+  }
+
+  get #isComplete(): boolean {
+    return this.#spaces.every(({ cursor }) => cursor === undefined);
+  }
+
+  /** The share before the cursor, of the tokens that this shard stores for buckets with this N. */
+  #shareBefore(cursor: RowKey | undefined, n: number): number {
+    const { shardRing, shard, shards } = this.#meta;
+    if (cursor === undefined || shardRing === undefined) return 1;
+    const { partitions } = this.#meta;
+    const reached = (tokenOf(cursor).high / 2 ** 32) * partitions;
+    let owned = 0;
+    let read = 0;
+    for (let partition = shard; partition < partitions; partition += shards) {
+      if (!shardRing.primaryOf.has(partition, n)) continue;
+      owned++;
+      read += Math.min(1, Math.max(0, reached - partition));
+    }
+    return read > 0 ? read / owned : 1;
+  }
+}
+
+function countOn(transaction: OrderedTransaction, counted: CountedSpace, rowsMax: number): void {
+  if (counted.cursor === undefined) return;
+  let rows = 0;
+  let bytes = 0;
+  for (const { key, value } of entriesOf(transaction, counted.space, counted.cursor, undefined)) {
+    const stored = decodeFoundRow(key, value);
+    if (stored !== undefined) add(countOf(counted, key, stored), key, stored, 1);
+    counted.cursor = successor(key);
+    bytes += value.length;
+    if (++rows >= rowsMax || bytes >= rowsMax * BYTES_PER_ROW) return;
+  }
+  counted.cursor = undefined;
+}
+
+function countOf({ space, counts }: CountedSpace, row: RowKey, { n }: StoredRow): Count {
+  const id = bucketIdOf(row);
+  let count = counts.get(id);
+  if (count === undefined) {
+    const { bucket, generation = 0 } = parseRowKey(row);
+    const linearizable = space === "linearizableKeys";
+    count = { bucket, generation, linearizable, n, keys: 0, tombstones: 0, bytes: 0 };
+    counts.set(id, count);
+  }
+  return count;
+}
+
+function add(count: Count, row: RowKey, stored: StoredRow, sign: 1 | -1): void {
+  // A shard cannot read the state of a linearizable key, so a deleted one counts as a key until it is dropped.
+  if (count.linearizable && !hasAccepted(stored)) return;
+  if (count.linearizable || hasValue(stored.versions)) count.keys += sign;
+  else count.tombstones += sign;
+  count.bytes += sign * (row.length + stored.versions.length);
+}
+
+function scaled({ keys, tombstones, bytes }: Sums, factor: number): Sums {
+  return { keys: keys * factor, tombstones: tombstones * factor, bytes: bytes * factor };
+}
+
+function entriesWithRows({ counts }: CountedSpace): [string, Count][] {
+  return [...counts].filter(([, { bytes }]) => bytes > 0);
+}

@@ -91,8 +91,9 @@ test("buckets are created once, listed and shown", async () => {
   const create = ["bucket", "create", "metrics", ...numbers];
   expect(await json(...create)).toEqual({ bucket: definition, existed: false });
   expect(await json(...create)).toEqual({ bucket: definition, existed: true });
-  expect(await json("bucket", "show", "metrics")).toEqual({ bucket: definition });
-  expect((await json("bucket", "list")).buckets).toContainEqual(definition);
+  const shown = { ...definition, size: expect.objectContaining({ keys: 0, bytes: 0 }) };
+  expect(await json("bucket", "show", "metrics")).toEqual({ bucket: shown });
+  expect((await json("bucket", "list")).buckets).toContainEqual(shown);
   await json("put", "metrics", "cpu", "1");
   await json("put", "metrics", "cpu", "2");
   expect((await json("get", "metrics", "cpu")).values).toEqual(["2"]);

@@ -13,6 +13,7 @@ const programs = [
   "apps/cli/dist/main",
   "apps/cli/dist/process/job-watchdog",
   "packages/storage-sqlite/dist/thread/shard-thread",
+  "packages/storage-sqlite/dist/files/compact-thread",
   "packages/simulator/dist/seed-worker",
   "apps/bench/dist/load/load-process",
   "apps/bench/dist/skeleton/skeleton-node",

@@ -161,6 +161,11 @@ export const commands: readonly CommandEntry[] = [
     load: () => import("./commands/quarantine.ts"),
   },
   {
+    name: "compact",
+    summary: "rewrite the files of a stopped node, to erase deleted data and free its space",
+    load: () => import("./commands/compact.ts"),
+  },
+  {
     name: "upgrade",
     summary: "show the release of each node, and finalize an upgrade",
     load: () => import("./commands/upgrade.ts"),

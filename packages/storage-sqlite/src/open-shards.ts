@@ -6,7 +6,14 @@ import { isUnused, StorageError, type WatchableMailbox } from "@coterie/shard-en
 import { damagedLogsOf } from "./files/damaged-log.ts";
 import { DirectoryLock } from "./files/directory-lock.ts";
 import { ensureDirectory, makeDirectory, syncDirectory } from "./files/durable-directory.ts";
-import { absenceOf, countShards, replacementOf, shardFile, shardsOf } from "./files/shard-files.ts";
+import {
+  absenceOf,
+  countShards,
+  removeCompactedCopy,
+  replacementOf,
+  shardFile,
+  shardsOf,
+} from "./files/shard-files.ts";
 import { SqliteStore, type SqliteStoreOptions } from "./sqlite-store.ts";
 import type { MailboxLimits } from "./thread/mailbox-limits.ts";
 import { WorkerMailbox } from "./thread/worker-mailbox.ts";
@@ -74,6 +81,7 @@ export async function openShards(options: OpenShardsOptions): Promise<OpenShards
       );
     }
     for (let shard = 0; shard < shards; shard++) {
+      removeCompactedCopy(shardFile(directory, shard, shards));
       mailboxes.push(await openShard(directory, shard, shards, options));
     }
     await syncDirectory(directory);

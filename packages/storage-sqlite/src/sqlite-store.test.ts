@@ -50,7 +50,7 @@ describe("SqliteStore", () => {
     expect(SqliteStore.open(store.file).stats()).toMatchObject({ commits: 0, walBytes: 0 });
   });
 
-  test("a file does not shrink when rows are deleted, but their space is counted as free and used again", () => {
+  test("the space of deleted rows is counted as free and used again", () => {
     let store = SqliteStore.open(newFile());
     const fill = (space: "rows" | "hints", isThere: boolean): void => {
       const transaction = store.begin();

@@ -10,6 +10,7 @@ import {
 } from "@coterie/shard-engine";
 import Database from "better-sqlite3";
 import { BackgroundSync } from "./background-sync.ts";
+import { FileShrinker } from "./file-shrinker.ts";
 import { hasLogAside, keepLogAside, setLogAside } from "./files/damaged-log.ts";
 import { APPLICATION_ID, checkOrigin, FORMAT, FORMAT_WITH_LOG } from "./files/file-origin.ts";
 import { FRAME_HEADER_BYTES, hasLostCommits, LOG_HEADER_BYTES } from "./files/lost-commits.ts";
@@ -82,6 +83,7 @@ const UNSYNCED = "unsynced";
  */
 export class SqliteStore implements OrderedStore {
   readonly file: string;
+  readonly #shrinker: FileShrinker;
   readonly #durability: Durability;
   readonly #database: Database.Database;
   readonly #options: SqliteStoreOptions;
@@ -130,7 +132,7 @@ export class SqliteStore implements OrderedStore {
         database = new Database(file, { timeout: 0 });
         isNew = checkFile(database, file);
       }
-      configure(database, options);
+      configure(database, options, isNew);
       if (isNew) createTables(database);
       // The files of a release have no tables for later spaces. That release ignores them.
       else for (const { table } of Object.values(SPACES)) createTable(database, table);
@@ -153,6 +155,7 @@ export class SqliteStore implements OrderedStore {
     this.#durability = options.durability ?? "full";
     this.#options = options;
     this.#database = database;
+    this.#shrinker = new FileShrinker(database);
     this.#begin = database.prepare("BEGIN");
     this.#commit = database.prepare("COMMIT");
     this.#reusableBytes = database
@@ -248,6 +251,12 @@ export class SqliteStore implements OrderedStore {
       const { kind, message, cause } = storageErrorOf(error, this.file);
       throw new StorageError(kind, message, { cause, inDoubt: true });
     }
+  }
+
+  /** Gives some free space back to the file system. Returns after how many milliseconds to call it again. */
+  shrink(monotonicMs: number): number {
+    assert(!this.#hasTransaction, "a file shrinks between transactions");
+    return this.#shrinker.step(monotonicMs);
   }
 
   stats(): StoreStats {
@@ -422,9 +431,13 @@ function checkSqliteVersion(database: Database.Database): void {
   );
 }
 
-function configure(database: Database.Database, options: SqliteStoreOptions): void {
+function configure(database: Database.Database, options: SqliteStoreOptions, isNew: boolean): void {
   const pageBytes = options.pageBytes ?? PAGE_BYTES;
   database.pragma(`page_size = ${pageBytes}`);
+  // See `FileShrinker`. This can be chosen only before the first page is written.
+  if (isNew) database.pragma("auto_vacuum = INCREMENTAL");
+  // Zeroes deleted rows in pages that are written anyway. ON would write each freed page too, and still miss copies.
+  database.pragma("secure_delete = FAST");
   database.pragma("journal_mode = WAL");
   // The compiled default for a log is NORMAL, so FULL must be set as well.
   database.pragma(`synchronous = ${options.durability === "normal" ? "NORMAL" : "FULL"}`);

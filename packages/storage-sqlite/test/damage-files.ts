@@ -43,8 +43,8 @@ export function destroyLeaf(file: string, texts: readonly string[], pageBytes: n
   throw new Error("the table has one page only");
 }
 
-/** The page of the schema and the root page of each table come first. */
-const ROOTS = 4;
+/** The schema, the first map of pages, and the root page of each table come first. */
+const ROOTS = 5;
 
 /** Replaces the value of a metadata entry by bytes that no checksum fits. */
 export function damageMeta(file: string, key: string): void {

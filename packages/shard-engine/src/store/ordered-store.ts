@@ -42,7 +42,7 @@ export interface OrderedTransaction {
 export interface StoreStats {
   /** Bytes of the main file. */
   readonly fileBytes: number;
-  /** The part of the main file that is free for later rows. Deletes enlarge it, and the file itself never shrinks. */
+  /** The part of the main file that is free for later rows. Deletes enlarge it, until the file shrinks. */
   readonly reusableBytes?: number;
   /** Size of the write-ahead log. It shrinks when a checkpoint starts it again. */
   readonly walBytes: number;

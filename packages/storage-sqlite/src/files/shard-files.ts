@@ -1,4 +1,4 @@
-import { existsSync, readdirSync, statSync } from "node:fs";
+import { existsSync, readdirSync, rmSync, statSync } from "node:fs";
 import { join } from "node:path";
 import { StorageError } from "@coterie/shard-engine";
 import { quarantineCommand } from "../sqlite-error.ts";
@@ -17,6 +17,17 @@ export function shardFile(directory: string, shard: number, shards: number): str
 /** The new file that is to replace a damaged one. */
 export function replacementOf(file: string): string {
   return `${file}.new`;
+}
+
+/** The copy that `compact` writes. It means nothing until it has the name of the file. */
+export function compactedCopyOf(file: string): string {
+  return `${file}.compacting`;
+}
+
+/** Deletes what an interrupted `compact` has left. It takes space, and holds values that may be deleted later. */
+export function removeCompactedCopy(file: string): void {
+  const copy = compactedCopyOf(file);
+  for (const name of [...sideFiles(copy), copy]) rmSync(name, { force: true });
 }
 
 /** The files that SQLite keeps beside a file. The log is part of the data. */

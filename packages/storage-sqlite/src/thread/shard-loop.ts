@@ -84,6 +84,7 @@ export class ShardLoop {
     this.#port.on("message", (message: ToThread) => this.#runBatches(message));
     this.#scrub();
     this.#maintain();
+    this.#shrink();
   }
 
   #runBatches(first: ToThread): void {
@@ -232,6 +233,11 @@ export class ShardLoop {
 
   #maintain(): void {
     if (!this.#closed) setTimeout(() => this.#maintain(), this.#store.maintain()).unref();
+  }
+
+  #shrink(): void {
+    if (this.#closed) return;
+    setTimeout(() => this.#shrink(), this.#store.shrink(performance.now())).unref();
   }
 
   #post(frame: FrameWriter): void {

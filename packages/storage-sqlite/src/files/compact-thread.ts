@@ -1,0 +1,37 @@
+import process from "node:process";
+import { parentPort, workerData } from "node:worker_threads";
+import Database from "better-sqlite3";
+import { storageErrorOf } from "../sqlite-error.ts";
+import { SqliteStore } from "../sqlite-store.ts";
+import { compactedCopyOf } from "./shard-files.ts";
+
+// The thread in which `compact` copies one file. SQLite blocks meanwhile, and the main thread reports the progress.
+// The thread posts a message only if it fails.
+
+const file = workerData as string;
+
+try {
+  const store = SqliteStore.open(file);
+  try {
+    // The copy of a damaged file could look whole, although it lacks rows.
+    store.checkPages();
+  } finally {
+    store.close();
+  }
+  const database = new Database(file, { timeout: 0 });
+  try {
+    database.pragma("locking_mode = EXCLUSIVE");
+    // The copy takes these settings over: it is synced to the disk, and it can shrink.
+    database.pragma("synchronous = FULL");
+    database.pragma("fullfsync = ON");
+    database.pragma("auto_vacuum = INCREMENTAL");
+    database.prepare("VACUUM INTO ?").run(compactedCopyOf(file));
+  } finally {
+    database.close();
+  }
+} catch (error) {
+  const { kind, message } = storageErrorOf(error, file);
+  parentPort!.postMessage({ kind, message });
+}
+// See shard-thread.ts for why the thread does not end by itself.
+process.exit();

@@ -255,7 +255,7 @@ export class SqliteStore implements OrderedStore {
 
   /** Gives some free space back to the file system. Returns after how many milliseconds to call it again. */
   shrink(monotonicMs: number): number {
-    assert(!this.#hasTransaction, "a file shrinks between transactions");
+    this.#assertFree();
     return this.#shrinker.step(monotonicMs);
   }
 

@@ -1,6 +1,7 @@
 import { spawn } from "node:child_process";
 import { once } from "node:events";
 import {
+  cpSync,
   existsSync,
   mkdirSync,
   readdirSync,
@@ -108,6 +109,21 @@ describe("compact", () => {
     expect(report.bytesAfter).toBeLessThan(report.bytesBefore / 10);
     expect(report.notErased).toEqual([quarantined]);
     expectKept(store.file);
+  });
+
+  test("erases the earlier values that a crash has left in the commit log", async () => {
+    const store = filled("logged");
+    store.upgradeLayout();
+    change(store, "put", "secret", SECRETS);
+    change(store, "delete", "secret", SECRETS);
+    change(store, "put", "kept", KEPT);
+    const crashed = join(root, "crashed");
+    cpSync(dirname(store.file), crashed, { recursive: true });
+    store.close();
+    await compact(crashed);
+    expect(readdirSync(crashed)).toEqual([FILE]);
+    expect(hasSecret(join(crashed, FILE))).toBe(false);
+    expectKept(join(crashed, FILE));
   });
 
   test("lets a file of an older release shrink from then on", async () => {

@@ -1,5 +1,6 @@
 import { ByteReader, ByteWriter, CodecError, fromHex, toHex } from "@coterie/core";
 import { LINEARIZABLE_RULES } from "@coterie/shard-engine";
+import { STATE_FORM } from "@coterie/shard-engine/internal";
 import type { ValueEncoding } from "@coterie/versions";
 
 /** A value as a client wrote it. */
@@ -189,14 +190,8 @@ function mayBeRepeated(
   return basedOn !== undefined && basedOn < knownAbove;
 }
 
-// The stored form: format u8 | knownAbove | fence | number of changes u8 | their ids (16 bytes), each with the distance
-// of its version to the one before | distance to the version of the key | flags u8 | [written at | expires at | value].
-// Numbers without a size are varints. Versions that follow each other are close, so most distances take one byte.
-const FORMAT = 1;
+const { FORMAT, DELETED, EXPIRES, ID_BYTES } = STATE_FORM;
 const ENCODINGS = ["bytes", "utf8", "json"] as const;
-const DELETED = 3;
-const EXPIRES = 4;
-const ID_BYTES = 16;
 /** In place of an id that is none. Such an id is refused long before. */
 const NOT_HEX = new Uint8Array(ID_BYTES);
 
@@ -228,35 +223,7 @@ export function readableState(bytes: Uint8Array): LinearizableState | undefined 
   }
 }
 
-/** What is told of a state without its value. */
-export interface LinearizableSummary extends Pick<LinearizableState, "version" | "fence"> {
-  readonly isDeleted: boolean;
-  /** In milliseconds since the Unix epoch. */
-  readonly expiresAtMs: number | undefined;
-}
-
-/**
- * Reads the beginning of a state, `STATE_HEAD_BYTES` at least if it is longer. Undefined if this version cannot read
- * it.
- */
-export function summaryOf(head: Uint8Array): LinearizableSummary | undefined {
-  if (head[0] !== FORMAT) return undefined;
-  const reader = new ByteReader(head.subarray(1));
-  let version = reader.varint();
-  const fence = reader.varint();
-  for (let left = reader.uint8(); left > 0; left--) {
-    reader.raw(ID_BYTES);
-    version += reader.varint();
-  }
-  version += reader.varint();
-  const flags = reader.uint8();
-  const isDeleted = flags === DELETED;
-  if (isDeleted || (flags & EXPIRES) === 0) {
-    return { version, fence, isDeleted, expiresAtMs: undefined };
-  }
-  reader.varint(); // written at
-  return { version, fence, isDeleted, expiresAtMs: reader.varint() };
-}
+export { summaryOf } from "@coterie/shard-engine/internal";
 
 /** Throws `CodecError` if the bytes are no state. The value is a view of them. */
 export function decodeState(bytes: Uint8Array): LinearizableState {

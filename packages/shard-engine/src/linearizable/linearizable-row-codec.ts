@@ -1,7 +1,15 @@
 import { type Ballot, compareBallots, NO_BALLOT } from "@coterie/caspaxos";
-import { ByteReader, ByteWriter, decodeUtf8, encodeUtf8, type RowKey } from "@coterie/core";
+import {
+  ByteReader,
+  ByteWriter,
+  CodecError,
+  decodeUtf8,
+  encodeUtf8,
+  type RowKey,
+} from "@coterie/core";
 import type { LinearizableProposal } from "../commands/linearizable-commands.ts";
 import { decodeFoundRow, encodeRow, type StoredRow } from "../row-format/row-codec.ts";
+import { summaryOf } from "./state-summary.ts";
 import { ballotAfter, type LinearizableRow } from "./votes.ts";
 
 // The stored value of a linearizable key is that of a row (`encodeRow`: checksum and N), with this in place of the
@@ -48,9 +56,22 @@ export function linearizableRowOf(stored: StoredRow): LinearizableRow & { readon
   };
 }
 
-/** False if the row holds only a promise. */
-export function hasAccepted({ versions }: StoredRow): boolean {
-  return (versions[0]! & ACCEPTED) !== 0;
+/** False if the key is deleted, or the row holds only a promise. The value may have expired. */
+export function hasLinearizableValue(encoded: Uint8Array): boolean {
+  const reader = new ByteReader(encoded);
+  const flags = reader.uint8();
+  if ((flags & ACCEPTED) === 0) return false;
+  for (let ballots = (flags & PROMISED) === 0 ? 1 : 2; ballots > 0; ballots--) {
+    reader.varint();
+    reader.skip(reader.varint());
+  }
+  try {
+    return summaryOf(reader.raw(reader.remaining))?.isDeleted === false;
+  } catch (error) {
+    // A shard accepts any bytes as a state.
+    if (error instanceof CodecError) return false;
+    throw error;
+  }
 }
 
 export function encodeProposal(proposal: LinearizableProposal): Uint8Array {

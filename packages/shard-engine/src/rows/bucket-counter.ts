@@ -2,7 +2,7 @@ import { compareBytes, decodeUtf8, encodeUtf8, type RowKey } from "@coterie/core
 import { hasValue } from "@coterie/versions/internal";
 import type { RowChange, RowObserver } from "../changes/row-changer.ts";
 import type { BucketCount, BucketCounts } from "../commands/shard-questions.ts";
-import { hasAccepted } from "../linearizable/linearizable-row-codec.ts";
+import { hasLinearizableValue } from "../linearizable/linearizable-row-codec.ts";
 import { decodeMeta, LEAVES, putMeta } from "../meta/meta-space.ts";
 import type { ShardMeta } from "../meta/shard-meta.ts";
 import { decodeFoundRow, type StoredRow } from "../row-format/row-codec.ts";
@@ -170,9 +170,8 @@ function countOf({ space, counts }: CountedSpace, row: RowKey, { n }: StoredRow)
 }
 
 function add(count: Count, row: RowKey, stored: StoredRow, sign: 1 | -1): void {
-  // A shard cannot read the state of a linearizable key, so a deleted one counts as a key until it is dropped.
-  if (count.linearizable && !hasAccepted(stored)) return;
-  if (count.linearizable || hasValue(stored.versions)) count.keys += sign;
+  const holdsValue = count.linearizable ? hasLinearizableValue : hasValue;
+  if (holdsValue(stored.versions)) count.keys += sign;
   else count.tombstones += sign;
   count.bytes += sign * (row.length + stored.versions.length);
 }

@@ -15,6 +15,8 @@ try {
   try {
     // The copy of a damaged file could look whole, although it lacks rows.
     store.checkPages();
+    // The commit log holds earlier values of rows.
+    store.drainLog();
   } finally {
     store.close();
   }

@@ -123,7 +123,7 @@ async function copyInThread(file: string): Promise<void> {
 
 /** The pages that hold rows. The copy packs them more tightly. */
 function usedBytesOf(file: string): number {
-  // After a crash, this brings all logged writes into the file.
+  // After a crash, this brings the write-ahead log into the file.
   SqliteStore.open(file).close();
   const store = SqliteStore.open(file);
   try {

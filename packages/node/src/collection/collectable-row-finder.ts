@@ -25,7 +25,7 @@ export interface CollectableRowFinderParts {
 /** Rows that are read at a time. All writes of the shard wait meanwhile. */
 const PAGE_ROWS = 256;
 /** Rows that one round collects at most. The leader keeps their clocks in memory. */
-const ROUND_ROWS = 16_384;
+export const ROUND_ROWS = 16_384;
 /**
  * The grace period of a tombstone that is dated in the future begins when this node first sees it. The node remembers
  * that moment for at most this many tombstones (20 MB). Further ones wait.

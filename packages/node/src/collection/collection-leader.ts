@@ -22,7 +22,12 @@ import type { Peers } from "../cluster/peers.ts";
 import type { NodeEvent } from "../node-event.ts";
 import type { RingGossip } from "../ring/installed/ring-gossip.ts";
 import type { NodeStore } from "../storage/node-store.ts";
-import { CollectableRowFinder, type RoundScope } from "./collectable-row-finder.ts";
+import {
+  type ChangedScope,
+  CollectableRowFinder,
+  ROUND_ROWS,
+  type RoundScope,
+} from "./collectable-row-finder.ts";
 import type { CollectionParticipant } from "./collection-participant.ts";
 import {
   type CollectionFacts,
@@ -129,12 +134,26 @@ export class CollectionLeader {
     for (const scope of await this.#rowFinder.changedScopes(this.#ownScopes(), livingActors)) {
       if (this.#loop.isStopped) return;
       if (cluster.ring.firstPrimary(scope.partition, scope.n) !== self) continue;
-      const found = await this.#rowFinder.findDue(scope, livingActors);
-      const result = found?.due.length ? await this.#leadRound(scope, found.due) : { deleted: 0 };
-      this.#status.countTombstones(count, scope, found, result);
+      await this.#collect(scope, livingActors, count);
       await sleep(timers, PAUSE_MS);
     }
     this.#status.endPass(count);
+  }
+
+  /** Leads further rounds while each is full and deletes most of its rows. So collection keeps up with expiry. */
+  async #collect(
+    scope: ChangedScope,
+    livingActors: readonly string[] | undefined,
+    count: TombstoneCount,
+  ): Promise<void> {
+    const found = await this.#rowFinder.findDue(scope, livingActors);
+    const result = found?.due.length ? await this.#leadRound(scope, found.due) : { deleted: 0 };
+    const deleted = typeof result === "string" ? 0 : result.deleted;
+    if (found?.due.length === ROUND_ROWS && deleted > ROUND_ROWS / 2) {
+      count.found += deleted;
+      return this.#collect({ ...scope, root: undefined }, livingActors, count);
+    }
+    this.#status.countTombstones(count, scope, found, result);
   }
 
   /** Leads one round for these rows. */

@@ -65,13 +65,13 @@ export async function bucketSizes(
   for (const { result } of used)
     for (const count of result.counts) countsByName.get(count.bucket)?.push(count);
 
-  return buckets.flatMap(({ name, n, mode }) => {
+  return buckets.flatMap(({ name, n, mode, generation = 0 }) => {
     const held = used.reduce((sum, { id }) => sum + ring.ownersRing(n).partitionsOf(id).length, 0);
     if (held === 0) return [];
     const linearizable = mode === BucketMode.LINEARIZABLE;
     const counts = countsByName
       .get(name)!
-      .filter((count) => count.generation === 0 && count.linearizable === linearizable);
+      .filter((count) => count.generation === generation && count.linearizable === linearizable);
     // Rounded up, so that a bucket looks empty only if it is empty at every replica.
     const mean = (figure: "keys" | "tombstones" | "bytes"): number =>
       Math.ceil(counts.reduce((sum, count) => sum + count[figure], 0) / (held / partitions));

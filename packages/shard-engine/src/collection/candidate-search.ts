@@ -52,7 +52,8 @@ export function candidatesIn(
         nextExpiresAtMs = Math.min(nextExpiresAtMs ?? expiresAtMs, expiresAtMs);
     }
     const found = candidateOf(key, stored.versions, set, nowMs, livingActors);
-    if (found !== undefined) rows.push(found);
+    // A copy, because a view would take the expired value along to the leader, which keeps it for the whole round.
+    if (found !== undefined) rows.push({ ...found, causality: new Uint8Array(found.causality) });
   }
   const tombstones = rows.filter(isDeletable).length;
   return { type: "candidates", rows, tombstones, next, expiryMs: nextExpiresAtMs };

@@ -29,10 +29,11 @@ it("one pass collects all expired keys of a partition, also more than one round 
     collection: { graceMs: 0, intervalMs: 60_000 },
   });
   const { clients } = scenario.machine("n1").storageNode!;
+  const expiresAtMs = Math.floor(scenario.machine("n1").clock.nowMs()) + 30_000;
   for (let batch = 0; batch < 170; batch++) {
     const puts = Array.from({ length: 100 }, (_, i) => {
       const key = encodeUtf8(`${batch}/${i}`);
-      return clients.put(create(PutRequestSchema, { bucket: "story", key, ttlMs: 1_000 }));
+      return clients.put(create(PutRequestSchema, { bucket: "story", key, expiresAtMs }));
     });
     await scenario.world.until(Promise.all(puts), 1_000);
   }

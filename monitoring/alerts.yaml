@@ -49,7 +49,7 @@ groups:
           summary: "{{ $labels.instance }} is degraded: {{ $labels.reason }}"
           description: "`coterie status` tells more."
 
-      # The files of the database never get smaller. What is free in them counts as well. Older releases do not report it.
+      # What is free in the files of the database counts as well. Older releases do not report it.
       - alert: CoterieDiskNearlyFull
         expr: |
           (last_over_time(coterie_disk_free_bytes[5m]) + last_over_time(coterie_database_reusable_bytes[5m])

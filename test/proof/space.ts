@@ -8,7 +8,7 @@ import { RealCluster } from "../support/real-cluster.ts";
 
 const WAIT_MS = 600_000;
 const IDS = ["n1", "n2", "n3"];
-const LWW = { merge: "lww" } as const;
+const LWW = { encoding: "bytes", merge: "lww" } as const;
 
 function claim(holds: boolean, sentence: string): void {
   console.log(`${holds ? "ok    " : "MISSED"} ${sentence}`);
@@ -95,7 +95,7 @@ async function sizeOf(
 }
 
 async function drop(cluster: RealCluster, store: Store): Promise<void> {
-  const [large, other] = [store.bucket<Uint8Array>("large", LWW), store.bucket<Uint8Array>("other", LWW)];
+  const [large, other] = [store.bucket("large", LWW), store.bucket("other", LWW)];
   const value = randomBytes(100_000);
   const loaded = await secondsOf(() =>
     load(10_000, 16, (i) => large.put(`k${i}`, value, { w: 3 })),
@@ -136,7 +136,7 @@ async function drop(cluster: RealCluster, store: Store): Promise<void> {
 }
 
 async function ttl(cluster: RealCluster, store: Store): Promise<void> {
-  const sessions = store.bucket<Uint8Array>("sessions", LWW);
+  const sessions = store.bucket("sessions", LWW);
   const value = randomBytes(10_000);
   const sizes: number[] = [];
   await p99During(
@@ -160,7 +160,7 @@ async function ttl(cluster: RealCluster, store: Store): Promise<void> {
 /** Collects a backlog, as each pass does under the default settings, and erases it. */
 async function erase(cluster: RealCluster, store: Store): Promise<void> {
   const count = 100_000;
-  const people = store.bucket<Uint8Array>("people", LWW);
+  const people = store.bucket("people", LWW);
   const value = Buffer.alloc(100, "MARKER");
   const loaded = await secondsOf(() =>
     load(count, 256, async (i) => {

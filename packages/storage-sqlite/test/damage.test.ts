@@ -64,7 +64,7 @@ describe("a damaged or wrong file is refused with advice", () => {
 
   test("when a page that the start reads is damaged", async () => {
     const { directory, files } = await filled();
-    for (let page = 1; page < 4; page++) {
+    for (let page = 2; page < 5; page++) {
       overwrite(files[0]!, page * PAGE, new Uint8Array(PAGE).fill(255));
     }
     expect(await refusal(directory)).toMatch(/is damaged .*malformed/);

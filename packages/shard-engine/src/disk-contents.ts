@@ -13,6 +13,8 @@ export interface DiskRow {
   /** Token, bucket and key. */
   readonly row: RowKey;
   readonly bucket: string;
+  /** Of the bucket. Absent: 0. */
+  readonly generation?: number;
   readonly key: Uint8Array;
   /** Undefined if the row is damaged. */
   readonly versions: VersionSet | undefined;
@@ -23,6 +25,8 @@ export interface DiskRow {
 /** A linearizable key, as it is on a disk. */
 export interface DiskLinearizableKey {
   readonly bucket: string;
+  /** Of the bucket. Absent: 0. */
+  readonly generation?: number;
   readonly key: Uint8Array;
   /** What this replica has accepted last. Undefined: nothing yet, or the row is damaged. */
   readonly accepted: LinearizableProposal | undefined;

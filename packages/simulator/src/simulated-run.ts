@@ -5,6 +5,7 @@ import { drawAmbush, faultsBeside, playAmbush } from "./ambushes/draw-ambush.ts"
 import { judge } from "./checkers/judge.ts";
 import { createBucket } from "./clients/create-bucket.ts";
 import { LastWrites } from "./clients/last-writes.ts";
+import { Lifecycle } from "./clients/lifecycle/lifecycle.ts";
 import { LinearizableLoad } from "./clients/linearizable-load.ts";
 import { SdkClients } from "./clients/sdk-clients.ts";
 import { SdkProcess, type SdkProcessOptions } from "./clients/sdk-process.ts";
@@ -77,6 +78,7 @@ const LAST_SEEDS = 7 * 2 ** 50;
 const ORDER_SEEDS = 9 * 2 ** 50;
 const LINEARIZABLE_SEEDS = 11 * 2 ** 49;
 const SDK_SEEDS = 15 * 2 ** 49;
+const LIFECYCLE_SEEDS = 19 * 2 ** 48;
 const TYPED_SEEDS = 13 * 2 ** 49;
 /** Of the seeds with correct clocks, one in this many has the order of its `lww` writes checked. */
 const ORDER_SHARE = 2;
@@ -116,6 +118,7 @@ export class SimulatedRun {
   #linearizable: LinearizableLoad | undefined;
   readonly #linearizableProcesses: SdkProcess[] = [];
   #sdkClients: SdkClients | undefined;
+  #lifecycle: Lifecycle | undefined;
   #isHealed = false;
   #typedKeys: TypedKeys | undefined;
 
@@ -171,7 +174,8 @@ export class SimulatedRun {
   };
 
   readonly #isPromised = (operation: string): boolean =>
-    this.history.write(operation)?.outcome === "ok";
+    this.history.write(operation)?.outcome === "ok" ||
+    this.#lifecycle?.isPromised(operation) === true;
 
   /** Founds the cluster, and draws its clients and the faults to come. */
   async prepare(): Promise<void> {
@@ -290,6 +294,11 @@ export class SimulatedRun {
       const random = new SeededRandom(seed + TYPED_SEEDS);
       this.#typedKeys = await TypedKeys.begin({ ...known, random });
     }
+    if (this.#options.lifecycle) {
+      const random = new SeededRandom(seed + LIFECYCLE_SEEDS);
+      const { linearizable = false } = this.#options;
+      this.#lifecycle = await Lifecycle.begin({ ...known, random, linearizable });
+    }
     if (hasCorrectClocks && seed % ORDER_SHARE === 0) {
       const random = new SeededRandom(seed + ORDER_SEEDS);
       this.#writeOrder = await WriteOrder.begin({ ...shared, random });
@@ -340,6 +349,7 @@ export class SimulatedRun {
     await this.#operators.stop();
     await this.#identities.ended();
     await this.#sdkClients?.stop();
+    if (this.#lifecycle) await this.#lifecycle.stop();
   }
 
   /** Waits until the replicas agree, and runs every checker. */
@@ -358,6 +368,7 @@ export class SimulatedRun {
     for (const { store } of this.#linearizableProcesses) store.close();
     const linearizableViolations = this.#linearizable?.history.judge() ?? [];
     const sdkViolations = (await this.#sdkClients?.judge()) ?? [];
+    const lifecycleViolations = this.#lifecycle ? await this.#lifecycle.judge() : [];
     const lwwAndTypeViolations = [
       ...((await this.#lastWrites?.judge()) ?? []),
       ...((await this.#writeOrder?.judge()) ?? []),
@@ -386,9 +397,10 @@ export class SimulatedRun {
         ...lwwAndTypeViolations,
         ...linearizableViolations,
         ...sdkViolations,
+        ...lifecycleViolations,
         ...unwritable,
       ],
-      calls: history.tally(),
+      calls: { ...history.tally(), ...this.#lifecycle?.tally },
       overlapping: history.overlapping(),
       ...(this.#linearizable && {
         linearizable: {

@@ -33,6 +33,8 @@ export interface SimulationOptions {
   readonly sdk?: boolean;
   /** Like `sdk`, and the processes also share counters, and data types that expire. */
   readonly expiry?: boolean;
+  /** Further clients touch sessions, and use a bucket that an operator drops, creates again and changes. */
+  readonly lifecycle?: boolean;
 }
 
 /** The result of one run. */

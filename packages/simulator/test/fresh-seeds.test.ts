@@ -19,6 +19,8 @@ const FEATURES: readonly Partial<SimulationOptions>[] = [
   { expiry: true },
   { sdk: true, linearizable: true, ringChanges: true },
   { upgrades: true },
+  { lifecycle: true, deletes: true },
+  { lifecycle: true, linearizable: true, ringChanges: true },
   { deletes: true, types: true },
   { ringChanges: true, linearizable: true, types: true },
   { operations: 200, ambushes: true },

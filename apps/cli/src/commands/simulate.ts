@@ -38,6 +38,7 @@ interface Options {
   readonly types?: true;
   readonly sdk?: true;
   readonly expiry?: true;
+  readonly lifecycle?: true;
   readonly minimise: boolean;
   readonly json?: true;
 }
@@ -80,6 +81,10 @@ export function define(command: Command, terminal: Terminal): void {
     )
     .option("--expiry", "like --sdk, also with shared counters and data types that expire")
     .option(
+      "--lifecycle",
+      "more clients touch sessions, and an operator drops, creates and changes a bucket that is in use",
+    )
+    .option(
       "--sdk",
       "more clients use all kinds of buckets, locks and elections through the SDK, over unreliable connections",
     )
@@ -106,7 +111,7 @@ repeats the run, and the one that shows it in the lab, moment by moment.`,
 
 async function runSimulations(terminal: Terminal, options: Options): Promise<void> {
   const { nodes, ops, faults, keep, ringChanges, deletes, ambushes, upgrades } = options;
-  const { linearizable, types, sdk, expiry, history } = options;
+  const { linearizable, types, sdk, expiry, lifecycle, history } = options;
   checkHistoryFile(history, linearizable);
   if (history !== undefined && options.seeds > 1) {
     throw new CliError("usage", "--history takes one run: leave out --seeds");
@@ -130,6 +135,7 @@ async function runSimulations(terminal: Terminal, options: Options): Promise<voi
     ...(types && { types }),
     ...(sdk && { sdk }),
     ...(expiry && { expiry }),
+    ...(lifecycle && { lifecycle }),
   };
   const { seeds: count, jobs } = options;
   const interrupt = new Interrupt();

@@ -35,7 +35,13 @@ export function printSummary(
   const duration = `${durationToText(virtualSeconds * 1_000)} of cluster life`;
   print(terminal, `${bold(seeds)}: ${verdict} in ${duration}, ${speed}`);
   const outcomes = ["ok", "failed", "inDoubt", "invalid"] as const;
-  const rows = ["put", "delete", "get"].map((kind) => [
+  const kinds = new Set([
+    "put",
+    "delete",
+    "get",
+    ...Object.keys(calls).map((name) => name.split(" ")[0]!),
+  ]);
+  const rows = [...kinds].map((kind) => [
     kind,
     ...outcomes.map((outcome) => countToText(calls[`${kind} ${outcome}`] ?? 0)),
   ]);

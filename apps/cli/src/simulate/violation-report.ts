@@ -35,6 +35,7 @@ export function replayCommand(terminal: Terminal, options: SimulationOptions): s
   const registers = options.linearizable ? " --linearizable" : "";
   const upgrading = options.upgrades ? " --upgrades" : "";
   const expiry = options.expiry ? " --expiry" : "";
+  const lifecycle = options.lifecycle ? " --lifecycle" : "";
   const sdk = options.sdk ? " --sdk" : "";
   const typed = options.types ? " --types" : "";
   const kinds = faults.length === FAULT_KINDS.length ? "all" : faults.join(",") || "none";
@@ -42,7 +43,7 @@ export function replayCommand(terminal: Terminal, options: SimulationOptions): s
   const rings = ringChanges === undefined ? "" : ` --${ringChanges ? "" : "no-"}ring-changes`;
   const deleting = deletes ? " --deletes" : "";
   const aimed = ambushes ? " --ambushes" : "";
-  return `${programName(terminal)} simulate --seed ${seed} --nodes ${nodes} --ops ${operations} --faults ${kinds}${kept}${rings}${deleting}${aimed}${upgrading}${registers}${typed}${sdk}${expiry}`;
+  return `${programName(terminal)} simulate --seed ${seed} --nodes ${nodes} --ops ${operations} --faults ${kinds}${kept}${rings}${deleting}${aimed}${upgrading}${registers}${typed}${sdk}${lifecycle}${expiry}`;
 }
 
 /**

@@ -61,9 +61,12 @@ function isAtHome(
   { operators }: NonNullable<SimulatedMachine["storageNode"]>,
   ring: RingView,
 ): boolean {
-  const { bucket } = parseRowKey(row);
-  const { n } = operators.listBuckets().buckets.find(({ name }) => name === bucket)!;
-  return ring.isPrimary(id, partitionOfRow(row, ring.record.partitions), n);
+  const { bucket, generation = 0 } = parseRowKey(row);
+  const known = operators.listBuckets().buckets.find(({ name }) => name === bucket);
+  return (
+    known?.generation === generation &&
+    ring.isPrimary(id, partitionOfRow(row, ring.record.partitions), known.n)
+  );
 }
 
 async function ringBlockers(

@@ -20,6 +20,7 @@ export interface Setting {
   readonly types?: boolean;
   readonly sdk?: boolean;
   readonly expiry?: boolean;
+  readonly lifecycle?: boolean;
   /** Only these kinds of faults. Default: all. */
   readonly faults?: readonly FaultKind[];
 }

@@ -1,0 +1,101 @@
+import { create, type MessageInitShape } from "@bufbuild/protobuf";
+import { below, pick, type SeededRandom } from "@coterie/core";
+import { ClientCallSchema, type ClientReply, type GetResponse } from "@coterie/wire";
+import type { Violation } from "../../checkers/violation.ts";
+import type { SimulatedCluster } from "../../cluster/simulated-cluster.ts";
+import type { World } from "../../world/world.ts";
+import { bytesOf, describe, outcomeOf, textOf } from "../client-answer.ts";
+import { ClientLinks } from "../client-links.ts";
+
+export type CallBody = NonNullable<MessageInitShape<typeof ClientCallSchema>["body"]>;
+
+export interface LifecycleParts {
+  readonly world: World;
+  readonly cluster: SimulatedCluster;
+  readonly random: SeededRandom;
+}
+
+export const DAY_MS = 86_400_000;
+const NAME = "life";
+const TIMEOUT_MS = 1_500;
+const LATE_MS_MAX = 3_000;
+const TRIES_MAX = 20;
+/** Pauses grow by their first length with this many calls, so that a run of minutes stays cheap. */
+const SLOWING_CALLS = 300;
+
+/** The connections, the pace and the findings that all parts of `Lifecycle` share. */
+export class LifecycleClient {
+  readonly #parts: LifecycleParts;
+  readonly #links: ClientLinks;
+  #calls = 0;
+  isOver = false;
+  /** The calls that no other clients make, by kind and outcome. */
+  readonly tally: Record<string, number> = {};
+  readonly violations: Violation[] = [];
+
+  constructor(parts: LifecycleParts) {
+    this.#parts = parts;
+    this.#links = new ClientLinks({ name: NAME, ...parts });
+    parts.world.endpoints.add(NAME);
+  }
+
+  /** Asks any node, once. `about` is for the log. */
+  async call(body: CallBody, about = ""): Promise<ClientReply["body"]> {
+    const { world, cluster, random } = this.#parts;
+    const { id, clientAddress } = pick(random, cluster.nodes);
+    const call = create(ClientCallSchema, { body });
+    const request = call.body.value!;
+    const key = "key" in request ? textOf(request.key) : undefined;
+    const kind = "lookUp" in request && request.lookUp ? "lookUp" : body.case!;
+    const what = `${kind} ${++this.#calls}`;
+    world.log.add(NAME, `sends ${what} to ${id} ${about}`, key);
+    const result = await this.#links.call(clientAddress, call, TIMEOUT_MS);
+    world.log.add(NAME, `${what} is ${outcomeOf(result)}${describe(result)}`, key);
+    if (["touch", "dropBucket", "alterBucket", "define"].includes(kind)) {
+      const name = `${kind} ${outcomeOf(result)}`;
+      this.tally[name] = (this.tally[name] ?? 0) + 1;
+    }
+    return result.type === "reply" ? result.reply.body : { case: undefined };
+  }
+
+  /** Sometimes sends a call again, seconds later, like an attempt that was stuck. */
+  maybeRepeat(body: CallBody): void {
+    const { world, random } = this.#parts;
+    if (below(random, 3) > 0) return;
+    world.time.after(below(random, LATE_MS_MAX), () => {
+      if (!this.isOver) void this.call(body, "again");
+    });
+  }
+
+  /** Takes one step after the other, until the faults end. */
+  async repeat(pauseMsMax: number, step: () => Promise<void>): Promise<void> {
+    const { world, random } = this.#parts;
+    while (!this.isOver) {
+      await step();
+      await world.sleep(below(random, pauseMsMax) * (1 + this.#calls / SLOWING_CALLS));
+    }
+  }
+
+  /** Reads a key after everything has healed. It is a violation if that is not possible. */
+  async readInTheEnd(bucket: string, key: string, r: number): Promise<GetResponse | undefined> {
+    for (let tries = 0; tries < TRIES_MAX; tries++) {
+      const read = await this.call({
+        case: "get",
+        value: { bucket, key: bytesOf(key), r, strict: true },
+      });
+      if (read.case === "get") return read.value;
+      await this.#parts.world.sleep(500);
+    }
+    this.blame("answers", key, "it cannot be read, though all has healed");
+    return undefined;
+  }
+
+  blame(checker: string, key: string | undefined, detail: string): void {
+    this.#parts.world.log.add(NAME, `finds that ${detail}`, key);
+    this.violations.push({ checker, key, detail });
+  }
+
+  close(): void {
+    this.#links.close();
+  }
+}

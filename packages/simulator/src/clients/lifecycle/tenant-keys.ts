@@ -1,0 +1,171 @@
+import { below, randomBytes, toHex } from "@coterie/core";
+import { linearizableKeysOnDisk, rowsOnDisk } from "@coterie/shard-engine";
+import { type Bucket, BucketMode, type GetResponse, type Receipt } from "@coterie/wire";
+import { bytesOf, textOf } from "../client-answer.ts";
+import { type BucketOperator, TENANT } from "./bucket-operator.ts";
+import { DAY_MS, type LifecycleClient, type LifecycleParts } from "./lifecycle-client.ts";
+
+/** Nodes get this long to delete the rows of dropped buckets. */
+const REMOVAL_SECONDS = 60;
+
+interface Acknowledged {
+  readonly receipt: Receipt;
+  /** Of the bucket, if all nodes had the same settings throughout the put. */
+  readonly ttlMs: number | undefined;
+}
+
+/**
+ * Uses the bucket of a `BucketOperator`. In each generation the same keys are written once, and their value is the
+ * number of the generation.
+ */
+export class TenantKeys {
+  readonly #parts: LifecycleParts;
+  readonly #client: LifecycleClient;
+  readonly #operator: BucketOperator;
+  /** For each generation, its puts by the number of their key. Undefined: not acknowledged. */
+  readonly #puts = new Map<number, (Acknowledged | undefined)[]>();
+  /** The generation of each acknowledged operation. */
+  readonly #promised = new Map<string, number>();
+
+  constructor(parts: LifecycleParts, client: LifecycleClient, operator: BucketOperator) {
+    this.#parts = parts;
+    this.#client = client;
+    this.#operator = operator;
+  }
+
+  isPromised(operation: string): boolean {
+    return (this.#promised.get(operation) ?? -1) >= this.#operator.droppedBelow;
+  }
+
+  async put(): Promise<void> {
+    const {
+      known: { generation },
+      agreed: before,
+    } = this.#operator;
+    const puts = this.#puts.get(generation) ?? [];
+    this.#puts.set(generation, puts);
+    const number = puts.push(undefined) - 1;
+    const operationId = randomBytes(this.#parts.random, 16);
+    const value = {
+      bucket: TENANT,
+      key: bytesOf(keyOf(number)),
+      value: bytesOf(String(generation)),
+      generation,
+      operationId,
+    };
+    const answer = await this.#client.call({ case: "put", value }, `in generation ${generation}`);
+    // A late attempt may get the ttl of its own time.
+    const isSentOnce = number % 2 === 0;
+    if (!isSentOnce) this.#client.maybeRepeat({ case: "put", value: { retry: true, ...value } });
+    if (answer.case !== "put") return;
+    const isSettled = JSON.stringify(before) === JSON.stringify(this.#operator.agreed);
+    const ttlMs =
+      isSentOnce && isSettled && !answer.value.attemptedAgain ? before?.ttlMs : undefined;
+    puts[number] = { receipt: answer.value.receipt!, ttlMs };
+    this.#promised.set(toHex(operationId), generation);
+  }
+
+  /** Like a program of an earlier release, which knows no generations. It must not create a dropped bucket. */
+  async putInAnyGeneration(): Promise<void> {
+    const key = bytesOf(`any${below(this.#parts.random, 16)}`);
+    await this.#client.call({ case: "put", value: { bucket: TENANT, key } });
+  }
+
+  async get(): Promise<void> {
+    const {
+      known: { generation, n },
+      agreed,
+    } = this.#operator;
+    const puts = this.#puts.get(generation) ?? [];
+    // Some keys were written only in earlier generations.
+    const number = below(this.#parts.random, puts.length + 3);
+    const [key, put] = [keyOf(number), puts[number]];
+    const value = { bucket: TENANT, key: bytesOf(key), generation };
+    const answer = await this.#client.call({ case: "get", value }, `in generation ${generation}`);
+    if (answer.case !== "get") return;
+    this.#checkValues(key, answer.value, generation, put);
+    const [read, written] = [answer.value.receipt!, put?.receipt];
+    if (!read.intersects || written === undefined || written.primaries < written.required) return;
+    // A node that has not heard of a lower w cannot allow for it. Then the receipt of the write promises nothing.
+    if (!written.intersects && agreed?.generation !== generation) return;
+    const isOrdinary = answer.value.version === undefined;
+    const counts = `a read of ${read.primaries} primaries says that it intersects, after a put to ${written.primaries}`;
+    if (isOrdinary && read.primaries + written.primaries <= n)
+      this.#client.blame("settings", key, counts);
+    else if (answer.value.siblings.length === 0)
+      this.#client.blame("stale reads", key, `${counts}, and misses it`);
+  }
+
+  #checkValues(
+    key: string,
+    { siblings }: GetResponse,
+    generation: number,
+    put: Acknowledged | undefined,
+  ): void {
+    for (const { value, writtenAtMs, expiresAtMs } of siblings) {
+      if (textOf(value) !== String(generation))
+        this.#client.blame(
+          "drops",
+          key,
+          `generation ${generation} has a value of generation ${textOf(value)}`,
+        );
+      // Clocks may be hours apart.
+      else if (put?.ttlMs && Math.abs(expiresAtMs - writtenAtMs - put.ttlMs) > DAY_MS / 2)
+        this.#client.blame(
+          "settings",
+          key,
+          `it lives ${expiresAtMs - writtenAtMs} ms, and was put under a ttl of ${put.ttlMs} ms`,
+        );
+    }
+  }
+
+  /** Call this when the nodes agree. The last generation must be whole, and the others must leave the disks. */
+  async judge(): Promise<void> {
+    const { world } = this.#parts;
+    const [bucket] = this.#operator.views;
+    this.#operator.check(bucket);
+    if (bucket !== undefined) await this.#readAll(bucket);
+    for (let seconds = 0; seconds < REMOVAL_SECONDS && this.#remains(bucket).length > 0; seconds++)
+      await world.sleep(1_000);
+    for (const [key, detail] of this.#remains(bucket)) this.#client.blame("drops", key, detail);
+  }
+
+  async #readAll({ generation, mode, n }: Bucket): Promise<void> {
+    const { owners } = this.#parts.cluster.ring.record;
+    const r = mode === BucketMode.LINEARIZABLE ? 0 : Math.min(n, owners.length);
+    for (const [number, put] of (this.#puts.get(generation) ?? []).entries()) {
+      const key = keyOf(number);
+      const read = await this.#client.readInTheEnd(TENANT, key, r);
+      if (read === undefined) return;
+      this.#checkValues(key, read, generation, put);
+      if (put !== undefined && read.siblings.length === 0)
+        this.#client.blame(
+          "lost writes",
+          key,
+          `its put in generation ${generation} was acknowledged, and is gone`,
+        );
+    }
+  }
+
+  /** For each disk, one row, hint or linearizable key of a dropped generation. */
+  #remains(present: Bucket | undefined): [key: string, detail: string][] {
+    return this.#parts.cluster.nodes.flatMap(({ id, disk }) => {
+      const copy = disk.copy();
+      const left = [...rowsOnDisk(copy), ...linearizableKeysOnDisk(copy)].find(
+        ({ bucket, generation = 0 }) => bucket === TENANT && generation !== present?.generation,
+      );
+      return left === undefined
+        ? []
+        : [
+            [
+              textOf(left.key),
+              `${id} still stores it for the dropped generation ${left.generation ?? 0}`,
+            ],
+          ];
+    });
+  }
+}
+
+function keyOf(number: number): string {
+  return `tenant${number}`;
+}

@@ -71,6 +71,31 @@ test("a session lives while it is used, ends when it is idle, and stays ended af
   );
 });
 
+test("coterie touch extends a session, and says why if it cannot", async () => {
+  const coterie = (line: string) => cluster.run(line.split(" "));
+  await coterie("bucket create logins --mode lww");
+  await coterie("put logins ada x --ttl 1h");
+  await coterie("put plain ada x");
+  expect(await coterie("touch logins ada --ttl 30d --json")).toMatchObject({
+    code: 0,
+    stdout: '{"found":true}\n',
+  });
+  const [, expiry] = /expires (.*?Z)/.exec((await coterie("get logins ada")).stderr)!;
+  expect((Date.parse(expiry!) - Date.now()) / 86_400_000).toBeCloseTo(30, 1);
+  for (const [line, code, cause] of [
+    ["logins bob --ttl 1h", 3, 'has no key "bob"'],
+    ["typo ada --ttl 1h", 3, 'no bucket "typo"'],
+    ["logins ada", 2, "has no ttl"],
+    ["logins ada --ttl 0s", 2, "--ttl"],
+    ["plain ada --ttl 1h", 2, "keeps siblings"],
+  ] as const) {
+    expect(await coterie(`touch ${line}`)).toMatchObject({
+      code,
+      stderr: expect.stringContaining(cause),
+    });
+  }
+});
+
 test("the counter done right counts every view, the one done wrong does not", async () => {
   const told = await example("counter.ts");
   expect(told).toContain("right: 100 of 100");

@@ -3,8 +3,9 @@ import { VirtualTime } from "@coterie/core/testing";
 import { RingView, stableRing } from "@coterie/hash-ring";
 import type { ReplicaWrite } from "@coterie/quorum";
 import { rowKey } from "@coterie/shard-engine";
-import { EMPTY_VERSIONS, type Era, encodeVersions } from "@coterie/versions";
+import { decodeVersions, type Era } from "@coterie/versions";
 import { expect, test } from "vitest";
+import { TOUCHED } from "../../test/touched-value.ts";
 import { defaultBucket } from "../buckets/bucket-definition.ts";
 import { RestoredRows } from "./restored-rows.ts";
 
@@ -16,7 +17,7 @@ const AFTER_ROUND_8: Era = { swept: 8, collected: 8 };
 
 /** Restores one row with W = 2. `answer` is what a primary says to a copy of this era. */
 async function restore(
-  answer: (node: NodeId, era: Era | undefined) => ReplicaWrite,
+  answer: (node: NodeId, era: Era | undefined, versions: Uint8Array) => ReplicaWrite,
   writeGroups = [["a", "b", "c"]],
 ) {
   const hinted: NodeId[] = [];
@@ -26,7 +27,7 @@ async function restore(
     store: { eraOf: () => ({ swept: 0, collected: 0 }) },
     replicas: {
       placement: () => ({ epoch: 1, writeGroups, readGroups: writeGroups, fallbacks: [] }),
-      merge: async (node, _row, _versions, _bucket, { era }) => answer(node, era),
+      merge: async (node, _row, versions, _bucket, { era }) => answer(node, era, versions),
       read: async () => ({
         type: "row",
         versions: undefined,
@@ -39,8 +40,8 @@ async function restore(
       agreeOnEpoch: async () => {},
     },
   });
-  const saved = encodeVersions(EMPTY_VERSIONS);
-  const obstacle = await rows.store(ROW, saved, defaultBucket("carts"), Number.POSITIVE_INFINITY);
+  const bucket = { ...defaultBucket("carts"), mode: "lww" as const };
+  const obstacle = await rows.store(ROW, TOUCHED, bucket, Number.POSITIVE_INFINITY);
   return { obstacle, hinted };
 }
 
@@ -76,4 +77,14 @@ test("a row that is refused as older than a collection round is sent again with 
       : { type: "refused", reason: "collected", epoch: 1, detail: "it is too old" },
   );
   expect(restored).toEqual({ obstacle: undefined, hinted: [] });
+});
+
+test("before an upgrade is finalized, a touched value is restored as a plain one with its expiry", async () => {
+  let sent = TOUCHED;
+  await restore((_node, _era, versions) => {
+    sent = versions;
+    return DURABLE;
+  });
+  const { touchOf, expiresAtMs } = decodeVersions(sent).siblings[0]!;
+  expect([touchOf, expiresAtMs]).toEqual([undefined, 50]);
 });

@@ -1,5 +1,6 @@
 import { CHANGE_MUTATIONS } from "./change-mutations.ts";
 import { EXPIRY_MUTATIONS } from "./expiry-mutations.ts";
+import { LIFECYCLE_MUTATIONS } from "./lifecycle-mutations.ts";
 import { LINEARIZABLE_MUTATIONS } from "./linearizable-mutations.ts";
 import { edit, type Mutation, mutation, mutationIn, mutationShownBy } from "./mutation.ts";
 import { SDK_MUTATIONS } from "./sdk-mutations.ts";
@@ -435,4 +436,5 @@ export const MUTATIONS: readonly Mutation[] = [
   ...TYPE_MUTATIONS,
   ...EXPIRY_MUTATIONS,
   ...SDK_MUTATIONS,
+  ...LIFECYCLE_MUTATIONS,
 ];

@@ -1,5 +1,7 @@
 import { below, randomBytes, toHex } from "@coterie/core";
+import { keyToken } from "@coterie/hash-ring";
 import { linearizableKeysOnDisk, rowsOnDisk } from "@coterie/shard-engine";
+import { decodeContextToken } from "@coterie/versions";
 import { type Bucket, BucketMode, type GetResponse, type Receipt } from "@coterie/wire";
 import { bytesOf, textOf } from "../client-answer.ts";
 import { type BucketOperator, TENANT } from "./bucket-operator.ts";
@@ -58,6 +60,17 @@ export class TenantKeys {
     const isSentOnce = number % 2 === 0;
     if (!isSentOnce) this.#client.maybeRepeat({ case: "put", value: { retry: true, ...value } });
     if (answer.case !== "put") return;
+    const { context } = answer.value;
+    // SDKs compute the token of a key without the generation.
+    if (
+      context.length > 0 &&
+      decodeContextToken(context, keyToken(TENANT, value.key)).type === "invalid"
+    )
+      this.#client.blame(
+        "drops",
+        keyOf(number),
+        `it has another token in generation ${generation}`,
+      );
     const isSettled = JSON.stringify(before) === JSON.stringify(this.#operator.agreed);
     const ttlMs =
       isSentOnce && isSettled && !answer.value.attemptedAgain ? before?.ttlMs : undefined;

@@ -1,0 +1,47 @@
+import { encodeUtf8 } from "@coterie/core";
+import type { Receipt, Replicas, WriteRequest } from "@coterie/quorum";
+import { rowKey } from "@coterie/shard-engine";
+import { predatesClosedRound } from "@coterie/versions";
+import { create, TouchRequestSchema } from "@coterie/wire";
+import { expect, test } from "vitest";
+import { TOUCHED } from "../../test/touched-value.ts";
+import { defaultBucket } from "../buckets/bucket-definition.ts";
+import { CoordinatorAdapter } from "./coordinator-adapter.ts";
+import { routedRequest } from "./routing/routed-request.ts";
+
+test.each([
+  [7, true],
+  [8, false],
+])(
+  "after round 8, the touch of a value from a replica that has answered sweep %i is too old: %s",
+  async (swept, isTooOld) => {
+    const writes: WriteRequest[] = [];
+    const adapter = new CoordinatorAdapter(
+      {
+        get: async () => ({
+          type: "ok",
+          versions: TOUCHED,
+          era: { swept, collected: 7 },
+          receipt: {} as Receipt,
+        }),
+        write: async (request) => {
+          writes.push(request);
+          return { type: "invalid", detail: "" };
+        },
+      },
+      { earliestMs: 5, latestMs: 5 },
+      {} as Replicas,
+    );
+    const era = { swept: 8, collected: 8 };
+    const target = {
+      row: rowKey("b", encodeUtf8("k")),
+      bucket: defaultBucket("b"),
+      deadlineMs: 1,
+      era,
+    };
+    await adapter.coordinate(
+      routedRequest("touch", create(TouchRequestSchema, { expiresAtMs: 99 }), target),
+    );
+    expect(predatesClosedRound(writes[0]!.era!, era)).toBe(isTooOld);
+  },
+);

@@ -1,0 +1,158 @@
+import { edit, type Mutation, mutationIn, mutationShownBy, type Setting } from "./mutation.ts";
+
+const LIFE: Setting = {
+  lifecycle: true,
+  operations: 200,
+  faults: ["partition", "crash", "diskFull"],
+};
+const ROW = "node/buckets/bucket-of-row.js";
+const DEFINITION = "node/buckets/bucket-definition.js";
+const OPERATIONS = "node/operators/bucket-operations.js";
+const RESOLVER = "node/requests/target-resolver.js";
+const MERGE = "versions/merge.js";
+const DROPS = "dropped-buckets.test.ts";
+const file = "touch.test.ts";
+
+/** Bugs in drops of buckets, in changes of their settings, and in touches. */
+export const LIFECYCLE_MUTATIONS: readonly Mutation[] = [
+  mutationIn(
+    LIFE,
+    "drop: row keys have no generation",
+    edit(ROW, "rowKey(name, key, generation)", "rowKey(name, key)"),
+    edit(ROW, "(bucket?.generation ?? 0) === (parts?.generation ?? 0)", "true"),
+    edit(
+      ROW,
+      "buckets.isDropped(parts.bucket, parts.generation)",
+      "buckets.isDroppedName(parts.bucket)",
+    ),
+  ),
+  mutationIn(
+    LIFE,
+    "drop: a late put is written to the next generation",
+    edit(RESOLVER, "request.generation ??= generation", "request.generation = generation"),
+  ),
+  mutationIn(
+    LIFE,
+    "drop: replicas take rows of any generation",
+    edit(ROW, "(bucket?.generation ?? 0) === (parts?.generation ?? 0)", "true"),
+  ),
+  mutationIn(
+    LIFE,
+    "drop: hints of a dropped bucket wait for ever",
+    edit("node/hints/handoff.js", "isDroppedRow(buckets, row)", "false"),
+  ),
+  mutationIn(
+    LIFE,
+    "drop: a repeated request drops the next generation",
+    edit(OPERATIONS, "const { generation = present } = request", "const generation = present"),
+  ),
+  mutationIn(
+    LIFE,
+    "drop: the generation is not read from a majority",
+    edit(OPERATIONS, "await bucketFinder.refresh(name)", "true"),
+  ),
+  mutationShownBy(
+    { file: DROPS, title: "is in doubt until a majority" },
+    "drop: an order is confirmed before a majority has stored it",
+    edit(OPERATIONS, "if (isStored)", "if (true)"),
+  ),
+  mutationIn(
+    LIFE,
+    "drop: a write creates a dropped bucket again",
+    edit(
+      RESOLVER,
+      "const isCertain = await bucketFinder.refresh(name);",
+      "const first = create(BucketSchema, { name }); const isCertain = await bucketFinder.define(first, partsLeftOut(first));",
+    ),
+  ),
+  mutationShownBy(
+    { file: DROPS, title: "after a power failure" },
+    "drop: the removal of rows does not go on after a restart",
+    edit(
+      "node/buckets/dropped-row-remover.js",
+      "await this.#loadProgress();",
+      "await this.#loadProgress(); if (this.#removedDrops === 0 && drops > 0) [drops, left] = [this.#drops, 0];",
+    ),
+  ),
+  mutationShownBy(
+    { file: DROPS, title: "frees its name for another mode" },
+    "drop: the SDK does not check the mode of the new bucket",
+    edit("client/core/buckets/bucket-guard.js", "present.generation > 0", "false"),
+  ),
+  mutationShownBy(
+    { file: DROPS, title: "forget its own writes" },
+    "drop: the SDK merges its write to the old bucket into a read",
+    edit("client/core/buckets/own-writes.js", "this.#writes.clear();", ""),
+  ),
+  mutationIn(
+    LIFE,
+    "drop: the token of a row depends on its generation",
+    edit(
+      "shard-engine/row-format/row-key.js",
+      "xxh64(row.subarray(lengthAt, end))",
+      "xxh64(row.subarray(TOKEN_BYTES, end))",
+    ),
+  ),
+  mutationIn(
+    LIFE,
+    "settings: an earlier revision wins",
+    edit(
+      DEFINITION,
+      "(a.revision ?? 0) - (b.revision ?? 0)",
+      "(b.revision ?? 0) - (a.revision ?? 0)",
+    ),
+  ),
+  mutationIn(
+    LIFE,
+    "settings: intersects counts with the present w",
+    edit("quorum/receipt.js", "bucket.wLowest ?? bucket.w", "bucket.w"),
+  ),
+  mutationIn(
+    LIFE,
+    "touch: it gets a new stamp",
+    edit(
+      "versions/touch.js",
+      "...held, dot,",
+      "...held, stamp: { wallMs: expiresAtMs - 86_400_000, logical: 0 }, dot,",
+    ),
+  ),
+  mutationIn(
+    LIFE,
+    "touch: the higher dot wins, and not the later expiry",
+    edit(MERGE, "(a.expiresAtMs ?? 0) - (b.expiresAtMs ?? 0)", "0"),
+  ),
+  mutationShownBy(
+    { file, title: "with equal stamps" },
+    "touch: it wins over every write with an equal stamp",
+    edit(MERGE, "compareDots(dotOfWrite(a), dotOfWrite(b))", "!b.touchOf - !a.touchOf"),
+  ),
+  mutationShownBy(
+    { file, title: "gets no higher stamp" },
+    "touch: its coordinator mints it again above a later delete",
+    edit("quorum/write/write-recovery.js", " || write.request.isTouch", ""),
+    edit(
+      "shard-engine/rows/add-to-row.js",
+      "command.isTouch",
+      "command.isTouch && !command.restamp",
+    ),
+  ),
+  mutationShownBy(
+    { file, title: "repair does not lift a touch" },
+    "touch: repair mints it again above a write that had seen its value",
+    edit("shard-engine/rows/outdone-version.js", "dotOfWrite(outdone)", "outdone.dot"),
+  ),
+  mutationShownBy(
+    { file, title: "a late attempt does not extend" },
+    "touch: a late attempt extends a later put",
+    edit("node/requests/touches.js", "!isWrittenSince", "true"),
+  ),
+  mutationShownBy(
+    { file, title: "does not revive it" },
+    "touch: it revives an expired value",
+    edit(
+      "node/requests/coordinator-adapter.js",
+      "live(decodeVersions(read.versions), earliestMs)",
+      "live(decodeVersions(read.versions), 0)",
+    ),
+  ),
+];

@@ -48,6 +48,17 @@ describe("a cache of committed rows", () => {
     expect(result.type === "row" && values(result.versions)).toEqual(["x"]);
   });
 
+  test("keeps a large row only after a read, and then follows its writes", async () => {
+    const { write, read, hit } = open(4 << 20);
+    await read({ row: ROWS[0]! });
+    await write(mintOf("x".repeat(70_000)));
+    expect([await hit({ want: "causality" }), await hit()]).toEqual([true, false]);
+    await write(mintOf("y"));
+    expect(await hit()).toBe(true);
+    const result = await read();
+    expect(result.type === "row" && values(result.versions)).toContain("y");
+  });
+
   test("knows a row, or that there is none, from the read that met it", async () => {
     const { read, hit } = open();
     await read();

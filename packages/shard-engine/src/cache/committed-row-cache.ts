@@ -45,6 +45,8 @@ const BYTES_MAX = 32 << 20;
 const CAUSALITY_SHARE = 0.25;
 /** The causality of a written row is kept by itself if the row is larger than this: few of those fit into the cache. */
 const LARGE_BYTES = 512;
+/** A larger row enters the cache only when it is read. Its writes would push out hundreds of rows on every replica. */
+const UNREAD_BYTES_MAX = 64 << 10;
 
 /**
  * Whether a shard gives this reason to refuse a write only after it has accepted the write's era. Then it may have
@@ -324,7 +326,9 @@ export class CommittedRowCache extends NamedQuestions implements ShardMailbox {
     else if (command.epoch === this.#epoch) {
       const { versions, era } = staged;
       const { row, bucket } = command;
-      this.#rows.keep({ row, value: versions, n: bucket.n, era });
+      if (versions.length <= UNREAD_BYTES_MAX || this.#rows.find(row) !== undefined) {
+        this.#rows.keep({ row, value: versions, n: bucket.n, era });
+      }
       if (versions.length > LARGE_BYTES) {
         this.#causality.keep({ row, value: causalityOf(versions), n: bucket.n, era });
       } else if (this.#causality.bytes > 0) this.#causality.drop(row);

@@ -1,3 +1,5 @@
+import { MessageChannel, type MessagePort } from "node:worker_threads";
+
 /** A frame begins in a buffer like that of an earlier frame, unless that was larger than this. */
 export const USUAL_FRAME_BYTES_MAX = 64 << 10;
 /** A block of this size is copied only when the size of its frame is known. */
@@ -191,4 +193,18 @@ export class FrameReader {
     this.#at += length;
     return text;
   }
+}
+
+let nowhere: MessagePort | undefined;
+
+/**
+ * Frees frames now, and leaves their views empty. Otherwise V8 would collect its whole heap for every few large values.
+ * Node 20 has no `ArrayBuffer.transfer`, so they are transferred to a port that nobody reads.
+ */
+export function freeFrames(frames: ArrayBuffer[]): void {
+  if (nowhere === undefined) {
+    nowhere = new MessageChannel().port1;
+    nowhere.close();
+  }
+  nowhere.postMessage(undefined, frames);
 }

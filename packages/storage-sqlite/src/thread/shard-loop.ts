@@ -7,7 +7,7 @@ import {
 } from "@coterie/shard-engine";
 import type { SqliteStore } from "../sqlite-store.ts";
 import { decodeCommand } from "./command-codec.ts";
-import { FrameReader, FrameWriter, USUAL_FRAME_BYTES_MAX } from "./frame.ts";
+import { FrameReader, FrameWriter, freeFrames, USUAL_FRAME_BYTES_MAX } from "./frame.ts";
 import {
   type Answer,
   COMMITTED,
@@ -134,6 +134,8 @@ export class ShardLoop {
     // This waits for the disk. Commands that arrive meanwhile form the next batch.
     const result = this.#engine.commit();
     if (writes.length > 0) this.#unsentCommit = result;
+    const large = frames.filter(({ byteLength }) => byteLength > USUAL_FRAME_BYTES_MAX);
+    if (large.length > 0) freeFrames(large);
   }
 
   #sendCommitted(): void {

@@ -71,7 +71,7 @@ export function mergeRow(
   const ours = stored === undefined ? EMPTY_VERSIONS : decodeVersions(stored.versions);
   const merged = mergeVersions(command.bucket.mode, ours, theirs);
   const changed = merged !== ours;
-  const known = isSameSet(merged, theirs) ? command.versions : undefined;
+  const known = isAsSent(merged, theirs, command.versions) ? command.versions : undefined;
   const versions =
     changed || stored === undefined ? (known ?? encodeVersions(merged)) : stored.versions;
   const [last] = theirs.siblings;
@@ -107,12 +107,15 @@ function replaces(theirs: Causality, stored: StoredRow | undefined): boolean {
   return !ours.context.equals(theirs.context) && subsumes(theirs, ours);
 }
 
-/** Whether a merge has left the set that was sent as it is. Its values need not be encoded again then. */
-function isSameSet(merged: VersionSet, theirs: VersionSet): boolean {
+/**
+ * Whether the result of a merge is the one version that was sent. Its value need not be encoded again then. Of several
+ * versions in `sent`, decoding may have dropped some.
+ */
+function isAsSent(merged: VersionSet, theirs: VersionSet, sent: Uint8Array): boolean {
   return (
-    merged.siblings.length === theirs.siblings.length &&
-    merged.siblings.every((version, i) => version === theirs.siblings[i]) &&
-    merged.context.equals(theirs.context)
+    merged.siblings.length === 1 &&
+    merged.siblings[0] === theirs.siblings[0] &&
+    loneClockOf(sent)?.context.equals(merged.context) === true
   );
 }
 

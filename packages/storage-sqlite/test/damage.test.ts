@@ -70,6 +70,15 @@ describe("a damaged or wrong file is refused with advice", () => {
     expect(await refusal(directory)).toMatch(/is damaged .*malformed/);
   });
 
+  test("when its commit log has lost a record, and a quarantine keeps its metadata", async () => {
+    const { directory, files } = await filled();
+    const database = new Database(files[0]!);
+    database.exec("UPDATE commit_log SET id = id + 1 WHERE checksum = 'end'");
+    database.close();
+    expect(await refusal(directory)).toMatch(/its commit log has a gap.*coterie quarantine/);
+    expect((await quarantine(directory)).shards).toMatchObject([{ metaKept: true }]);
+  });
+
   test("when it was cut short", async () => {
     const { directory, files } = await filled();
     writeFileSync(files[0]!, new Uint8Array(50));
@@ -111,10 +120,10 @@ describe("a damaged or wrong file is refused with advice", () => {
   test("when a newer version wrote it", async () => {
     const { directory, files } = await filled();
     const database = new Database(files[0]!);
-    database.pragma("user_version = 2");
+    database.pragma("user_version = 3");
     database.close();
     expect(await refusal(directory)).toContain(
-      "has format 2 and this version reads up to 1: it was written by a newer version",
+      "has format 3 and this version reads up to 2: it was written by a newer version",
     );
     await expect(quarantine(directory)).rejects.toMatchObject({ kind: "foreign" });
   });

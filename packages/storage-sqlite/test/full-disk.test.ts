@@ -5,12 +5,13 @@ import { StorageError } from "@coterie/shard-engine";
 import { openShards } from "@coterie/storage-sqlite";
 import { describe, expect, test } from "vitest";
 import { SqliteStore } from "../src/sqlite-store.ts";
+import { checkedLastCommit, commitNumber } from "./numbered-commits.ts";
 import { installRing, put, putOf, read } from "./rows.ts";
 import { temporaryDirectory } from "./temporary-directory.ts";
 import { mountTmpfs } from "./tmpfs.ts";
 
 const mounted = join(temporaryDirectory(), "disk");
-const isMounted = mountTmpfs(mounted, 8);
+const isMounted = mountTmpfs(mounted, 24);
 const ballast = join(mounted, "ballast");
 
 /** Fills the disk until only this many bytes are free. */
@@ -49,6 +50,48 @@ describe.runIf(isMounted)("a full disk", () => {
     expect(again.get("rows", Uint8Array.of(1))).toHaveLength(1000);
     expect(again.get("rows", Uint8Array.of(2))).toHaveLength(1 << 20);
     reopened.close();
+  });
+
+  test("loses nothing while a store is upgraded, converted and its rows move", () => {
+    const file = join(mounted, "upgraded.sqlite");
+    let store = SqliteStore.open(file);
+    let last = 0;
+    while (last < 20) commitNumber(store, ++last);
+    const failed = new Set<string>();
+    const steps = {
+      upgrade: () => store.upgradeLayout(),
+      commit: () => {
+        commitNumber(store, last + 1);
+        last++;
+      },
+      convert: () => store.maintain(),
+      move: () => store.drainLog(),
+    };
+    for (const [name, step] of Object.entries(steps)) {
+      for (const freeKiB of [0, 20, 100, 600, 6_000]) {
+        // The next store has no WAL whose space it could use again, and the commit log stays.
+        store.begin();
+        store.close();
+        store = SqliteStore.open(file);
+        expect(checkedLastCommit(store)).toBe(last);
+        fillUp(freeKiB << 10);
+        try {
+          step();
+        } catch (error) {
+          expect(error).toMatchObject({ kind: "full" });
+          expect(freeKiB).toBeLessThan(6_000);
+          failed.add(name);
+        }
+        expect(checkedLastCommit(store)).toBe(last);
+        rmSync(ballast);
+        steps.commit();
+      }
+    }
+    // Background work throws nothing: it tries again later.
+    expect([...failed]).toEqual(["upgrade", "commit", "move"]);
+    store.checkPages();
+    store.close();
+    rmSync(file);
   });
 
   test("makes a shard refuse writes with a sentence and go on reading", async () => {

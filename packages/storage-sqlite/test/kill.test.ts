@@ -1,7 +1,12 @@
+import { spawn } from "node:child_process";
+import { once } from "node:events";
 import { join } from "node:path";
+import { createInterface } from "node:readline";
 import { setTimeout as sleep } from "node:timers/promises";
-import { openShards } from "@coterie/storage-sqlite";
+import { fileURLToPath } from "node:url";
+import { openShards, SqliteStore } from "@coterie/storage-sqlite";
 import { expect, test } from "vitest";
+import { checkedLastCommit, commitNumber } from "./numbered-commits.ts";
 import { read } from "./rows.ts";
 import { WriterProcess } from "./spawn-writer.ts";
 import { temporaryDirectory } from "./temporary-directory.ts";
@@ -32,4 +37,34 @@ test("every put that was acknowledged is there after kill -9 in the middle of wr
     await shards.close();
   }
   expect(acknowledged.length).toBeGreaterThanOrEqual(1500);
+});
+
+test("a store has exactly its commits after kill -9 while it is upgraded, converted and its rows move", {
+  timeout,
+}, async () => {
+  const script = fileURLToPath(new URL("./upgrading-process.ts", import.meta.url));
+  const file = join(root, "upgraded.sqlite");
+  let last = 0;
+  let store = SqliteStore.open(file);
+  while (last < 60) commitNumber(store, ++last);
+  store.close();
+  for (const commits of [1, 3, 4, 15, 60]) {
+    const child = spawn(process.execPath, ["--import", "tsx", script, file, `${last + 1}`], {
+      stdio: ["ignore", "pipe", "inherit"],
+    });
+    const closed = once(child, "close");
+    let acknowledged = last;
+    for await (const line of createInterface(child.stdout)) {
+      acknowledged = Number(line);
+      if (acknowledged === last + commits) child.kill("SIGKILL");
+    }
+    expect(await closed).toEqual([null, "SIGKILL"]);
+    store = SqliteStore.open(file);
+    store.checkPages();
+    last = checkedLastCommit(store);
+    expect(last).toBeGreaterThanOrEqual(acknowledged);
+    // With an open transaction, the commit log stays for the next process.
+    store.begin();
+    store.close();
+  }
 });

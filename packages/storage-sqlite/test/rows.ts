@@ -35,9 +35,13 @@ export function putOf(key: string, value: string, fields: Partial<MintCommand> =
 }
 
 /** Installs the ring whose only owner is `a` on every shard. */
-export async function installRing(shards: readonly ShardMailbox[], epoch = 1): Promise<void> {
+export async function installRing(
+  shards: readonly ShardMailbox[],
+  epoch = 1,
+  featureLevel = 3,
+): Promise<void> {
   const owners = [{ id: "a", weight: 1, zone: "" }];
-  const record = encodeRingRecord(stableRing({ epoch, partitions: 16, owners }));
+  const record = encodeRingRecord(stableRing({ epoch, partitions: 16, owners, featureLevel }));
   for (const shard of shards) {
     const { committed } = shard.write({ type: "installRing", self: "a", record });
     const result = await committed;

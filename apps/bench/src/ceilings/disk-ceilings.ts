@@ -38,6 +38,7 @@ export function sqliteCeiling(
 ): number {
   const { batch, seconds, rowBytes, records } = options;
   const store = SqliteStore.open(join(directory, `ceiling-${batch}.sqlite`));
+  store.upgradeLayout();
   const random = new SeededRandom(1);
   const distribution = "uniform";
   const keys = new KeySpace({ records, distribution, skew: 0.99, process: 0, processes: 1 });

@@ -13,6 +13,7 @@ export type FromThread =
 
 const port = parentPort!;
 const store = SqliteStore.open(workerData as string);
+store.upgradeLayout();
 
 port.on("message", (first: ToThread) => {
   const frames: Uint8Array[] = [];

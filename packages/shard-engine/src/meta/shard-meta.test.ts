@@ -1,8 +1,9 @@
 import { encodeUtf8 } from "@coterie/core";
 import { encodeRingRecord, type RingRecord, stableRing } from "@coterie/hash-ring";
-import { describe, expect, test } from "vitest";
+import { describe, expect, test, vi } from "vitest";
 import { merge, put, ROW, readRow, restart, ringOf, start, values } from "../../test/fixture.ts";
 import { partitionOfRow } from "../row-format/row-key.ts";
+import { StorageError } from "../store/ordered-store.ts";
 import { decodeMeta, encodeMeta } from "./meta-space.ts";
 
 describe("the metadata of a shard", () => {
@@ -33,6 +34,25 @@ describe("the metadata of a shard", () => {
     install(3, 2);
     expect(format()).toBe(3);
     expect(restart(opened).engine.stats().epoch).toBe(3);
+  });
+
+  test("the store's layout changes when feature level 3 is durable, or later if the disk is full", () => {
+    const opened = start();
+    const { engine, store } = opened;
+    const owners = ["a", "b", "c"].map((id) => ({ id, weight: 1, zone: "" }));
+    const install = (featureLevel: number): [string, boolean] => {
+      const ring = stableRing({ epoch: featureLevel, partitions: 16, owners, featureLevel });
+      engine.stage({ type: "installRing", self: "a", record: encodeRingRecord(ring) });
+      return [engine.commit().type, store.isLayoutUpgraded];
+    };
+    expect(install(2)).toEqual(["committed", false]);
+    store.failNextCommit("full");
+    expect(install(3)).toEqual(["failed", false]);
+    vi.spyOn(store, "upgradeLayout").mockImplementationOnce(() => {
+      throw new StorageError("full", "no space");
+    });
+    expect(install(3)).toEqual(["committed", false]);
+    expect(restart(opened).store.isLayoutUpgraded).toBe(true);
   });
 
   test("a store of a later release is refused with the advice to start that one", () => {

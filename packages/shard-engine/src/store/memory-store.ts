@@ -43,6 +43,7 @@ interface BrokenPage {
 /** The contents of a store at one moment. */
 export interface MemorySnapshot {
   readonly spaces: Readonly<Spaces>;
+  readonly isLayoutUpgraded?: boolean;
 }
 
 export interface MemoryStoreOptions {
@@ -67,6 +68,7 @@ export class MemoryStore implements OrderedStore {
   #leftBehind: readonly LeftBehind[] = [];
   readonly #brokenPages: BrokenPage[] = [];
   #revision = 0;
+  #isLayoutUpgraded = false;
 
   constructor(options: MemoryStoreOptions = {}) {
     this.syncOnCommit = options.syncOnCommit ?? true;
@@ -113,6 +115,16 @@ export class MemoryStore implements OrderedStore {
     this.#unsynced = [];
   }
 
+  /** Whether releases before 0.3.0 would refuse this disk. */
+  get isLayoutUpgraded(): boolean {
+    return this.#isLayoutUpgraded;
+  }
+
+  upgradeLayout(): void {
+    assert(this.#open === undefined, "the layout changes between transactions");
+    this.#isLayoutUpgraded = true;
+  }
+
   /** Lets the next `sync` fail. The commits stay unsynced. */
   loseNextSync(): void {
     this.#isNextSyncLost = true;
@@ -150,7 +162,7 @@ export class MemoryStore implements OrderedStore {
   snapshot(): MemorySnapshot {
     const spaces = copySpaces(this.#spaces);
     if (this.#open !== undefined) undo(spaces, this.#open.writes);
-    return { spaces };
+    return { spaces, isLayoutUpgraded: this.#isLayoutUpgraded };
   }
 
   /** Replaces the contents with an older copy, as an operator does with a backup. Then call `reopen`. */
@@ -158,6 +170,7 @@ export class MemoryStore implements OrderedStore {
     this.close();
     this.#revision++;
     this.#spaces = copySpaces(snapshot.spaces);
+    this.#isLayoutUpgraded = snapshot.isLayoutUpgraded === true;
     this.#unsynced = [];
     this.#leftBehind = [];
   }

@@ -15,6 +15,7 @@ import {
   ShardEngine,
   type ShardMailbox,
   type ShardStats,
+  StorageError,
 } from "@coterie/shard-engine";
 import { CachedStore, CommittedRowCache, LocalMailbox } from "@coterie/shard-engine/local";
 import { causalityOf, decodeVersions, live, operationsOf } from "@coterie/versions";
@@ -151,6 +152,9 @@ export class SimulatedMachine {
     world.log.add(this.#name, "starts");
     const random = this.#random.fork();
     const store = this.disk.open();
+    if (store.isLayoutUpgraded && this.featureLevel < 3) {
+      throw new StorageError("foreign", "the disk was written by a newer version, start that one");
+    }
     const engine = ShardEngine.open(remembers ? new CachedStore(store, ROWS_BYTES) : store, {
       shard: 0,
       shards: 1,

@@ -1,6 +1,6 @@
-// Compares the two layouts on SQLite alone: random keys, each read and then written, 20 to a commit. Needs Linux.
+// Compares the two layouts on SQLite alone: random keys, each read and then written, 1 to 39 a commit. Needs Linux.
 // `pnpm bench [keys] [bytes of a row] [puts]`
-import { randomFillSync } from "node:crypto";
+import { randomFillSync, randomInt } from "node:crypto";
 import { mkdtempSync, readFileSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
@@ -8,7 +8,7 @@ import { SqliteStore } from "@coterie/storage-sqlite";
 import Database from "better-sqlite3";
 
 const [keys = 1e6, rowBytes = 170, puts = 240_000] = process.argv.slice(2).map(Number);
-const batch = rowBytes > 50_000 ? 2 : 20;
+const batchMax = rowBytes > 50_000 ? 3 : 39;
 const key = Buffer.alloc(28);
 const noise = randomFillSync(Buffer.alloc(rowBytes + 4096));
 
@@ -38,11 +38,11 @@ function fill(file: string): void {
 /** Returns the durations of the transactions, in ascending order. */
 function write(store: SqliteStore, count: number): number[] {
   const durationsMs: number[] = [];
-  for (let done = 0; done < count; done += batch) {
+  for (let done = 0; done < count; ) {
     const startedMs = performance.now();
     const transaction = store.begin();
-    for (let i = 0; i < batch; i++) {
-      const at = (done + i) % 4096;
+    for (let left = randomInt(batchMax) + 1; left > 0 && done < count; left--) {
+      const at = done++ % 4096;
       transaction.get("rows", randomKey());
       transaction.put("rows", key, noise.subarray(at, at + rowBytes));
     }

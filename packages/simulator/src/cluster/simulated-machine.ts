@@ -152,9 +152,6 @@ export class SimulatedMachine {
     world.log.add(this.#name, "starts");
     const random = this.#random.fork();
     const store = this.disk.open();
-    if (store.isLayoutUpgraded && this.featureLevel < 3) {
-      throw new StorageError("foreign", "the disk was written by a newer version, start that one");
-    }
     const engine = ShardEngine.open(remembers ? new CachedStore(store, ROWS_BYTES) : store, {
       shard: 0,
       shards: 1,
@@ -194,6 +191,9 @@ export class SimulatedMachine {
       },
     );
     if (!process.isAlive) return;
+    if (store.isLayoutUpgraded && this.featureLevel < 3) {
+      throw new StorageError("foreign", "the disk was written by a newer version, start that one");
+    }
     this.#node = node;
     await node.begin(this.#beginning);
   }

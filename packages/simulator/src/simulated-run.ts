@@ -296,8 +296,8 @@ export class SimulatedRun {
     }
     if (this.#options.lifecycle) {
       const random = new SeededRandom(seed + LIFECYCLE_SEEDS);
-      const { linearizable = false } = this.#options;
-      this.#lifecycle = await Lifecycle.begin({ ...known, random, linearizable });
+      const { linearizable = false, sdk = false } = this.#options;
+      this.#lifecycle = await Lifecycle.begin({ ...known, random, linearizable, sdk });
     }
     if (hasCorrectClocks && seed % ORDER_SHARE === 0) {
       const random = new SeededRandom(seed + ORDER_SEEDS);

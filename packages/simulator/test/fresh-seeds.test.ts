@@ -19,7 +19,7 @@ const FEATURES: readonly Partial<SimulationOptions>[] = [
   { expiry: true },
   { sdk: true, linearizable: true, ringChanges: true },
   { upgrades: true },
-  { lifecycle: true, deletes: true },
+  { lifecycle: true, deletes: true, sdk: true },
   { lifecycle: true, linearizable: true, ringChanges: true },
   { deletes: true, types: true },
   { ringChanges: true, linearizable: true, types: true },

@@ -45,6 +45,11 @@ export class BucketOperator {
     return new Set(views.map((view) => JSON.stringify(view))).size === 1 ? views[0] : undefined;
   }
 
+  /** No node has a later generation. */
+  get generationMax(): number {
+    return Math.max(this.known.generation, this.#orderedBelow);
+  }
+
   async act(): Promise<void> {
     this.#order ??= await this.#drawOrder();
     const order = this.#order;

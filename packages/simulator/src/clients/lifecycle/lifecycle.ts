@@ -1,6 +1,7 @@
 import { BucketMode } from "@coterie/wire";
 import type { Violation } from "../../checkers/violation.ts";
 import { createBucket } from "../create-bucket.ts";
+import { SdkProcess } from "../sdk-process.ts";
 import { BucketOperator, TENANT } from "./bucket-operator.ts";
 import { DAY_MS, LifecycleClient, type LifecycleParts } from "./lifecycle-client.ts";
 import { TenantKeys } from "./tenant-keys.ts";
@@ -10,6 +11,8 @@ interface LifecycleOptions extends LifecycleParts {
   readonly areClocksRight: boolean;
   /** Whether some generations of the bucket are linearizable. */
   readonly linearizable: boolean;
+  /** Whether the SDK writes to it too, over unreliable connections. */
+  readonly sdk: boolean;
 }
 
 const PATIENCE_MS = 3_600_000;
@@ -22,7 +25,7 @@ export class Lifecycle {
   readonly #keys: TenantKeys;
   readonly #work: Promise<unknown>;
 
-  private constructor(options: LifecycleOptions) {
+  private constructor(options: LifecycleOptions, app: SdkProcess | undefined) {
     const modes = [BucketMode.SIBLINGS, BucketMode.LWW];
     if (options.linearizable) modes.push(BucketMode.LINEARIZABLE, BucketMode.LINEARIZABLE);
     const client = new LifecycleClient(options);
@@ -35,6 +38,8 @@ export class Lifecycle {
       client.repeat(50 * 2 ** (options.world.seed % 4), () => operator.act()),
       client.repeat(200, () => this.#sessions.beginAndEnd()),
       client.repeat(200, () => this.#keys.putInAnyGeneration()),
+      app?.disturbUntil(() => client.isOver),
+      app && client.repeat(120, () => this.#keys.useSdk(app.store)).then(() => app.store.close()),
       // Two of each, because one often waits for a node that is away.
       ...[1, 2].flatMap(() => [
         client.repeat(80, () => this.#sessions.touch()),
@@ -48,7 +53,10 @@ export class Lifecycle {
     const { world, cluster } = options;
     await createBucket(world, cluster, SESSIONS);
     await createBucket(world, cluster, { ...SESSIONS, name: TENANT, ttlMs: DAY_MS });
-    return new Lifecycle(options);
+    const app = options.sdk
+      ? await SdkProcess.start({ name: "tenant-app", ...options })
+      : undefined;
+    return new Lifecycle(options, app);
   }
 
   get tally(): Readonly<Record<string, number>> {

@@ -1,9 +1,11 @@
+import type { Store } from "@coterie/client/core";
 import { below, randomBytes, toHex } from "@coterie/core";
 import { keyToken } from "@coterie/hash-ring";
 import { linearizableKeysOnDisk, rowsOnDisk } from "@coterie/shard-engine";
 import { decodeContextToken } from "@coterie/versions";
 import { type Bucket, BucketMode, type GetResponse, type Receipt } from "@coterie/wire";
 import { bytesOf, textOf } from "../client-answer.ts";
+import { orError } from "../single-writes.ts";
 import { type BucketOperator, TENANT } from "./bucket-operator.ts";
 import { DAY_MS, type LifecycleClient, type LifecycleParts } from "./lifecycle-client.ts";
 
@@ -28,6 +30,8 @@ export class TenantKeys {
   readonly #puts = new Map<number, (Acknowledged | undefined)[]>();
   /** The generation of each acknowledged operation. */
   readonly #promised = new Map<string, number>();
+  /** For each call of the SDK, the last generation that there may have been when it ended. */
+  readonly #sdkGenerations: number[] = [];
 
   constructor(parts: LifecycleParts, client: LifecycleClient, operator: BucketOperator) {
     this.#parts = parts;
@@ -82,6 +86,28 @@ export class TenantKeys {
   async putInAnyGeneration(): Promise<void> {
     const key = bytesOf(`any${below(this.#parts.random, 16)}`);
     await this.#client.call({ case: "put", value: { bucket: TENANT, key } });
+  }
+
+  /** Puts a new key, and looks whether a late attempt has brought an earlier one into a later generation. */
+  async useSdk(store: Store): Promise<void> {
+    const ended = this.#sdkGenerations;
+    const value = { bytes: bytesOf("sdk"), encoding: "bytes" } as const;
+    await orError(store.rawBucket(TENANT).put(`call${ended.length}`, value, "unseen"));
+    ended.push(this.#operator.generationMax);
+    const { generation } = this.#operator.known;
+    const number = ended.findLastIndex((each) => each < generation) - below(this.#parts.random, 4);
+    if (number < 0) return;
+    const key = `call${number}`;
+    const read = await this.#client.call({
+      case: "get",
+      value: { bucket: TENANT, key: bytesOf(key), generation },
+    });
+    if (read.case === "get" && read.value.siblings.length > 0)
+      this.#client.blame(
+        "drops",
+        key,
+        `generation ${generation} has it, though its put had ended before`,
+      );
   }
 
   async get(): Promise<void> {

@@ -9,11 +9,16 @@ import { runHere } from "./run-here.ts";
 export async function askScriptedNode(
   args: readonly string[],
   node: Partial<ServiceImplementation<typeof AdminService>>,
+  typed?: string,
 ) {
   const server = new GrpcServer().addService(AdminService, node);
   await server.bind("127.0.0.1:0");
   try {
-    const { code, stdout, stderr } = await runHere([...args, "--cluster", server.address!]);
+    const { code, stdout, stderr } = await runHere(
+      [...args, "--cluster", server.address!],
+      {},
+      typed,
+    );
     return { code, stdout: stdout.replaceAll(` --cluster ${server.address}`, ""), stderr };
   } finally {
     server.stop();

@@ -1,8 +1,12 @@
 import { Readable, Writable } from "node:stream";
 import { run } from "../src/run.ts";
 
-/** Runs a command line in this process. Its output is no terminal. */
-export async function runHere(args: readonly string[], env: Readonly<Record<string, string>> = {}) {
+/** Runs a command line in this process. Its output is no terminal. Its input is one if somebody has `typed`. */
+export async function runHere(
+  args: readonly string[],
+  env: Readonly<Record<string, string>> = {},
+  typed?: string,
+) {
   const written = { stdout: "", stderr: "" };
   const into = (name: "stdout" | "stderr") =>
     new Writable({
@@ -12,7 +16,7 @@ export async function runHere(args: readonly string[], env: Readonly<Record<stri
       },
     });
   const terminal = {
-    stdin: Readable.from([]),
+    stdin: Object.assign(Readable.from(typed ?? []), { isTTY: typed !== undefined }),
     stdout: into("stdout"),
     stderr: into("stderr"),
     env,

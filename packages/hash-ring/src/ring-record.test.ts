@@ -129,6 +129,20 @@ describe("a ring record", () => {
     expect(() => decodeRingRecord(some.with(some.length - 1, 0))).toThrow(CodecError);
   });
 
+  test.each([
+    { nextGeneration: 2 },
+    {
+      linearizable: [
+        { name: "a", n: 3 },
+        { name: "b", n: 1, generation: 300 },
+      ],
+    },
+    { nextGeneration: 1, linearizable: [{ name: "a", n: 3 }], reserved: ["b"] },
+  ])("keeps the generations of buckets: %j", (buckets) => {
+    const withGenerations = { ...STABLE, featureLevel: 3, ...buckets };
+    expect(decodeRingRecord(encodeRingRecord(withGenerations))).toEqual(withGenerations);
+  });
+
   test("of an unknown feature level is refused, and the message names the level", () => {
     const later = encodeRingRecord({ ...STABLE, featureLevel: FEATURE_LEVEL + 1 });
     expect(() => decodeRingRecord(later)).toThrow(

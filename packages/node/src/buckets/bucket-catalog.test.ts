@@ -9,6 +9,7 @@ import {
   defaultBucket,
   definitionFromWire,
   definitionsFromWire,
+  inGeneration,
 } from "./bucket-definition.ts";
 
 const eternal = fc.record({
@@ -50,6 +51,25 @@ describe("BucketCatalog", () => {
         expect(merged(x, y)).toEqual(merged(y, x));
         expect(merged(x, y, x)).toEqual(merged(x, y));
       }),
+    );
+  });
+
+  test("drops and changes of settings give the same result in any order and grouping, too", () => {
+    const small = fc.integer({ min: 1, max: 2 });
+    const revised = fc
+      .tuple(living, fc.record({ revision: small, rLowest: small, wLowest: small }))
+      .map(([bucket, past]) => ({ ...bucket, ...past }));
+    const entry = fc.oneof(
+      small.map((generation) => ({ ...defaultBucket("a"), generation, dropped: true as const })),
+      fc
+        .tuple(fc.oneof(definition, revised), fc.nat(1))
+        .map(([bucket, generation]) => inGeneration({ ...bucket, name: "a" }, generation)),
+    );
+    fc.assert(
+      fc.property(entry, entry, entry, (x, y, z) => {
+        expect(merged([x, y, z, x])).toEqual(merged([z, y, x]));
+      }),
+      { seed: 1, numRuns: 1_000 },
     );
   });
 

@@ -129,7 +129,7 @@ function compareGenerations(a: Definition, b: Definition): number {
 
 /**
  * Joins what two nodes know of one name. The higher generation wins as a whole, and within it a bucket wins over the
- * mark of the drop. Then the higher revision wins, except for the mode, which no revision changes.
+ * mark of the drop. Then the higher revision wins.
  */
 export function joinDefinitions(a: Definition, b: Definition): Definition {
   const order = compareAges(a, b);
@@ -139,7 +139,6 @@ export function joinDefinitions(a: Definition, b: Definition): Definition {
   if (later.revision === undefined) return joined;
   return {
     ...(order === 0 ? joined : later),
-    mode: joined.mode,
     revision: later.revision,
     rLowest: Math.min(a.rLowest ?? REPLICAS_MAX, b.rLowest ?? REPLICAS_MAX),
     wLowest: Math.min(a.wLowest ?? REPLICAS_MAX, b.wLowest ?? REPLICAS_MAX),

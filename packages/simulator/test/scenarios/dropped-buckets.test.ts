@@ -153,11 +153,14 @@ describe.each(Object.entries(KINDS))("a dropped bucket of mode %s", (mode, open)
     for (const key of "abcdefgh") await done(open(app).write(key));
     await done(admin.dropBucket("b", { keepSettings: true }));
     await scenario.changeRing("n1", { kind: "join", nodes: [{ id: "n4", weight: 1, zone: "" }] });
+    await scenario.run(100);
+    // A full disk deletes nothing.
     for (const id of NODES) scenario.machine(id).disk.isFull = true;
     await scenario.run(3_000);
     expect([stored("n1"), stored("n4")]).toEqual([8, 0]);
     const report = (await done(node("n4").reportPoller.poll())).get("n4")!;
-    expect([...report.obstacles]).toEqual([]);
+    expect(report.scans!.whole.size).toBeGreaterThan(0);
+    expect([...report.scans!.obstacles]).toEqual([]);
     for (const id of NODES) scenario.machine(id).disk.heal();
     await scenario.run(8_000);
     expect(node("n4").ring!.record).toMatchObject({ phase: "stable", owners: { length: 4 } });

@@ -1,7 +1,8 @@
-import { fraction, type Random, sleep, type Timers } from "@coterie/core";
+import { fraction, type NodeId, type Random, sleep, type Timers } from "@coterie/core";
 import { keyToken } from "@coterie/hash-ring";
 import {
   type ClientReply,
+  type DeleteRequest,
   type DeleteResponse,
   type GetResponse,
   Level,
@@ -78,10 +79,19 @@ export interface LinearizableKeysParts {
 }
 
 const NOTHING = new Uint8Array(0);
+const PUT = { $typeName: "coterie.v1.PutRequest" } as const;
+const DELETE = { $typeName: "coterie.v1.DeleteRequest" } as const;
 /** The longest pause after another write has come first. It doubles each time. */
 const OUTRUN_MS = { first: 4, max: 64 };
 /** After another write has come first this often, a write that replaces any version no longer names one. */
 const OUTRUNS_MAX = 2;
+/** The first writes go to any primary, so that a short program need not compute the ring. */
+const FORWARDED_WRITES = 100;
+/**
+ * So does a write with less time than this. If the coordinator hangs, a node that forwards gives it up in time. A
+ * client notices only when the session has been silent for 2.5 s.
+ */
+const DIRECT_MS_MIN = 4_000;
 
 /**
  * The calls of `KvService` for keys of linearizable buckets, for which writes are compare-and-set: they name the
@@ -93,6 +103,7 @@ export class LinearizableKvClient {
   readonly #versions = new Recent<Known>();
   /** Writes that ended in doubt, by `nameOfWrite`, with the `ifVersion` of the caller. */
   readonly #doubts = new Recent<Condition & { readonly asked: number | undefined }>();
+  #writes = 0;
 
   constructor(parts: LinearizableKeysParts) {
     this.#parts = parts;
@@ -183,7 +194,7 @@ export class LinearizableKvClient {
     let outruns = 0;
     const decide = async (left: () => LinearizableCallOptions) => {
       condition ??= await this.#conditionOf(bucket, bytes, asked, left());
-      const change = { content, fence, operation, mayBeDone, asked, ...condition };
+      const change = { content, fence, operation, mayBeDone, asked, condition };
       return () => this.#attempt(bucket, bytes, change, left());
     };
     return this.untilFirst(key, options, decide, ({ version }) => {
@@ -278,37 +289,43 @@ export class LinearizableKvClient {
   async #attempt(
     bucket: string,
     key: Uint8Array,
-    { content, operation, mayBeDone, asked, fence, ...condition }: ConditionalWrite,
+    { content, operation, mayBeDone, asked, fence, condition }: ConditionalWrite,
     options: LinearizableCallOptions,
   ): Promise<VersionedWrite> {
     const name = nameOfKey(bucket, key);
-    const common = {
-      bucket,
-      key,
-      level: Level.UNSPECIFIED,
-      strict: false,
-      w: 0,
-      context: NOTHING,
-      operationId: operation.bytes,
-      begunAtMs: this.#parts.view.nodesMs,
-      // Optional fields of a message are left out, not undefined.
-      ...(condition.ifVersion !== undefined && { ifVersion: condition.ifVersion }),
-      ...(condition.sinceEpoch !== undefined && { sinceEpoch: condition.sinceEpoch }),
-      ...(fence !== undefined && { fence }),
-    };
+    const { ifVersion, sinceEpoch } = condition;
+    const begunAtMs = this.#parts.view.nodesMs;
     const body: Request["body"] = (timeoutMs, again) => {
-      const retry = again || mayBeDone;
-      if (content === undefined) {
-        const $typeName = "coterie.v1.DeleteRequest";
-        return { case: "delete", value: { $typeName, ...common, timeoutMs, retry } };
-      }
-      const $typeName = "coterie.v1.PutRequest";
-      return { case: "put", value: { $typeName, ...common, ...content, timeoutMs, retry } };
+      const common: Omit<DeleteRequest, "$typeName"> = {
+        bucket,
+        key,
+        level: Level.UNSPECIFIED,
+        strict: false,
+        w: 0,
+        context: NOTHING,
+        operationId: operation.bytes,
+        begunAtMs,
+        timeoutMs,
+        retry: again || mayBeDone,
+      };
+      // Optional fields of a message are left out, not undefined.
+      if (ifVersion !== undefined) common.ifVersion = ifVersion;
+      if (sinceEpoch !== undefined) common.sinceEpoch = sinceEpoch;
+      if (fence !== undefined) common.fence = fence;
+      return content === undefined
+        ? { case: "delete", value: Object.assign(common, DELETE) }
+        : { case: "put", value: Object.assign(common, PUT, content) };
     };
+    const { primaries, signal, timeoutMs, isUrgent, accepts } = this.#routed(bucket, key, options);
     try {
       const { body: answer } = await this.#parts.sender.perform({
+        primaries,
+        signal,
+        timeoutMs,
+        isUrgent,
+        accepts,
         writes: true,
-        ...this.#routed(bucket, key, options),
+        coordinator: this.#coordinatorOf(bucket, key, timeoutMs),
         hedges: false,
         place: { bucket, key },
         operationId: operation.id,
@@ -331,6 +348,14 @@ export class LinearizableKvClient {
     }
   }
 
+  /** The node to which the next write should go, to save the forwarding. The calls that keep locks go to any. */
+  #coordinatorOf(bucket: string, key: Uint8Array, timeoutMs: number): NodeId | undefined {
+    const { view, isUrgent } = this.#parts;
+    if (++this.#writes <= FORWARDED_WRITES || timeoutMs < DIRECT_MS_MIN || isUrgent)
+      return undefined;
+    return view.topology.firstPrimary(bucket, keyToken(bucket, key));
+  }
+
   #routed(bucket: string, key: Uint8Array, { timeoutMs, signal }: LinearizableCallOptions) {
     const { view, timeoutMs: defaultMs, isUrgent } = this.#parts;
     const token = keyToken(bucket, key);
@@ -345,7 +370,8 @@ function hasVersion({ value }: ClientReply["body"]): boolean {
 }
 
 /** One attempt at a write. */
-interface ConditionalWrite extends Condition {
+interface ConditionalWrite {
+  readonly condition: Condition;
   /** Undefined for a delete. */
   readonly content: Content | undefined;
   readonly fence: number | undefined;

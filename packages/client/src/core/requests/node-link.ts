@@ -46,6 +46,11 @@ export interface NodeLinkOptions {
   readonly onState: (link: NodeLink) => void;
 }
 
+/** This many calls of one turn go to the same node. With more, the other nodes would be idle during a burst. */
+const SHARED_CALLS = 32;
+/** A node that takes longer than this gets no calls for the sake of saving work. */
+const PROMPT_MS = 250;
+
 /** The session to one node, and how well the node answers. */
 export class NodeLink {
   readonly hedgeSlots = new HedgeSlots();
@@ -146,9 +151,20 @@ export class NodeLink {
 
   /**
    * The expected latency of one more call, in milliseconds. It grows with the number of calls that wait for an answer.
+   *
+   * A call that can join others of this turn costs nothing. Together they need one frame to the node, one to each
+   * replica, and one commit there. These cost more than the calls themselves.
    */
   costMs(monotonicMs: number): number {
+    const { queued } = this.#link;
+    if (queued > 0 && queued < SHARED_CALLS && this.isPrompt(monotonicMs)) return 0;
     return (this.#latency.costMs(monotonicMs) + 0.1) * (1 + this.#latency.waiting);
+  }
+
+  /** Whether the node accepts requests, and has answered them quickly of late. */
+  isPrompt(monotonicMs: number): boolean {
+    const isReady = this.state === "up" && !this.isAvoided(monotonicMs);
+    return isReady && this.#latency.costMs(monotonicMs) < PROMPT_MS;
   }
 
   /** For this time, other nodes are asked first: this one is overloaded, stopping, or cut off from its replicas. */

@@ -199,6 +199,7 @@ export class RequestAttempts {
     let known = view.candidates(primaries, preferenceList, this.isInBurst || once);
     if (once && known[0]!.latencyMs > COUNTING_MS_MAX)
       known = view.candidates(primaries, preferenceList);
+    known = this.#coordinatorFirst(known);
     const connected = this.#needsConnection ? known.filter(({ state }) => state === "up") : [];
     const all = connected.length > 0 ? connected : known;
     const tried = this.#tried;
@@ -215,6 +216,14 @@ export class RequestAttempts {
     const { link, process } = this.#receiver!;
     const present = link.state === "closed" ? undefined : link.process;
     return process && present && bytesEqual(process.startId, present.startId) ? [link] : [];
+  }
+
+  #coordinatorFirst(links: readonly NodeLink[]): readonly NodeLink[] {
+    const { coordinator } = this.#request;
+    if (coordinator === undefined) return links;
+    const first = this.#shared.view.linkTo(coordinator);
+    if (!first?.isPrompt(this.#shared.clock.monotonicMs())) return links;
+    return [first, ...links.filter((link) => link !== first)];
   }
 
   #launch(link: NodeLink, isHedge: boolean, monotonicMs: number): Promise<void> {

@@ -19,11 +19,12 @@ test("hexadecimal is read back", () => {
   fc.assert(
     fc.property(fc.uint8Array({ maxLength: 20 }), (bytes) => {
       expect(fromHex(toHex(bytes))).toEqual(bytes);
+      expect(fromHex(toHex(bytes).toUpperCase())).toEqual(bytes);
     }),
   );
 });
 
 test("text that is not hexadecimal gives nothing", () => {
   expect(fromHex("abc")).toBeUndefined();
-  expect(fromHex("zz")).toBeUndefined();
+  for (const text of ["zz", "0g", "g0", "0 ", "0İ"]) expect(fromHex(text)).toBeUndefined();
 });

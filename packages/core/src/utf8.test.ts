@@ -13,6 +13,21 @@ describe("UTF-8", () => {
     );
   });
 
+  test("short and long texts are encoded as the platform encodes them", () => {
+    for (const text of [
+      "",
+      "key",
+      "\x7f",
+      "a\x80",
+      "é",
+      "a\ud800",
+      "a".repeat(64),
+      "a".repeat(65),
+    ]) {
+      expect(encodeUtf8(text)).toEqual(new TextEncoder().encode(text));
+    }
+  });
+
   test("a text with half a character is told from one that comes back", () => {
     expect(["a\ud800", "\udc00", "\ude00\ud83d"].map(isWellFormed)).toEqual([false, false, false]);
     expect(["", "a\ufffd", "\ud83d\ude00"].map(isWellFormed)).toEqual([true, true, true]);

@@ -24,6 +24,9 @@ export class ClockCheck {
   readonly #clock: Clock;
   readonly #onChange: (reason: string | undefined) => void;
   readonly #heard = new Map<NodeId, Heard>();
+  /** The offsets of all readings lie between these two. */
+  #lowestMs = Number.POSITIVE_INFINITY;
+  #highestMs = Number.NEGATIVE_INFINITY;
   /** `trouble`, when a peer was last heard. */
   #known: string | undefined;
 
@@ -39,6 +42,9 @@ export class ClockCheck {
     if (wallMs === 0) return;
     const atMs = this.#clock.monotonicMs();
     this.#heard.set(peer, { offsetMs: wallMs - (sentMs + atMs) / 2, atMs });
+    const offsets = [...this.#heard.values()].map(({ offsetMs }) => offsetMs);
+    this.#lowestMs = Math.min(...offsets);
+    this.#highestMs = Math.max(...offsets);
     const before = this.#known;
     const now = this.trouble;
     this.#known = now;
@@ -92,8 +98,13 @@ export class ClockCheck {
     return this.#clock.nowMs() - (Math.abs(aheadMs) > NOTABLE_MS ? aheadMs : 0);
   }
 
-  /** How far this clock is ahead of most clocks. Of two medians, the nearer one counts. */
+  /**
+   * How far this clock is ahead of most clocks. Of two medians, the nearer one counts. Every request asks, so this is 0
+   * without sorting if no clock differs notably.
+   */
   #aheadMs(): number {
+    const ownMs = this.#clock.nowMs() - this.#clock.monotonicMs();
+    if (Math.max(ownMs - this.#lowestMs, this.#highestMs - ownMs) <= NOTABLE_MS) return 0;
     const [low, high] = this.#mediansMs(FRESH_MS);
     return Math.abs(low) < Math.abs(high) ? low : high;
   }

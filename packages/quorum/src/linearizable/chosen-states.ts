@@ -8,6 +8,9 @@ export interface ChosenState extends ChosenProposal {
   readonly bytes: number;
 }
 
+/** What stays when the memory is full. Many states go at once, because a `Map` is slow to find its oldest key. */
+const KEPT_SHARE = 0.99;
+
 /**
  * The states that this coordinator has brought to be chosen, up to a number of bytes. What was used last stays. A state
  * may have been replaced by another coordinator since. The next proposal finds that out.
@@ -36,8 +39,9 @@ export class ChosenStates {
     if (chosen.bytes > this.#bytesMax) return;
     this.#states.set(key, chosen);
     this.#bytes += chosen.bytes;
+    if (this.#bytes <= this.#bytesMax) return;
     for (const oldest of this.#states.keys()) {
-      if (this.#bytes <= this.#bytesMax) return;
+      if (this.#bytes <= KEPT_SHARE * this.#bytesMax || oldest === key) return;
       this.take(oldest);
     }
   }

@@ -1,4 +1,5 @@
 import { toHex } from "@coterie/core";
+import { TransientMap } from "@coterie/core/internal";
 import { majorityOf } from "@coterie/shard-engine";
 import { EpochAgreement } from "../epoch-agreement.ts";
 import { SharedReads } from "../read/shared-reads.ts";
@@ -47,7 +48,7 @@ export class LinearizableCoordinator {
   readonly #ports: LinearizablePorts;
   readonly #timers: RequestTimers;
   readonly #tools: RoundTools;
-  readonly #keys = new Map<string, LinearizableRounds>();
+  readonly #keys = new TransientMap<string, LinearizableRounds>();
   readonly #quietReads: SharedReads<QuietRead, ReadOutcome | undefined>;
   #ballots = 0;
   /** The highest counter of any ballot that this node knows of. A lower one would probably be outvoted. */

@@ -25,7 +25,13 @@ import {
   readableState,
 } from "./linearizable-state.ts";
 import type { Pending, PendingChange, PendingRead } from "./pending-request.ts";
-import { isChosen, type LinearizablePlacement, preparedState, promisedBallot } from "./round.ts";
+import {
+  isChosen,
+  type LinearizablePlacement,
+  nodesOf,
+  preparedState,
+  promisedBallot,
+} from "./round.ts";
 
 /** What the rounds of all keys of one coordinator share. */
 export interface RoundTools extends Pick<Ports, "clock" | "timers" | "random"> {
@@ -166,7 +172,7 @@ export class LinearizableRounds {
     const epoch = (): number => replicas.placement(this.#key).epoch;
     const behind = open.filter((each) => sinceEpochOf(each) > epoch());
     if (behind.length === 0) return;
-    const others = [...new Set(writeGroups.flat())].filter((id) => id !== replicas.self);
+    const others = nodesOf(writeGroups).filter((id) => id !== replicas.self);
     for (const other of others.filter((id) => !replicas.isDown(id))) {
       if (behind.every((each) => sinceEpochOf(each) <= epoch())) return;
       await replicas.agreeOnEpoch(other, Math.max(...behind.map(sinceEpochOf)));
@@ -221,9 +227,10 @@ export class LinearizableRounds {
     }
     const proposal = { ballot, state: encodeState(plan.state) };
     const basedOn = lastVersion(before, epoch);
-    const proposed = [...plan.effects].flatMap(([request, effect]) =>
-      effect.type === "changed" || effect.type === "unchanged" ? [request] : [],
-    );
+    const proposed: PendingChange[] = [];
+    for (const [request, { type }] of plan.effects) {
+      if (type === "changed" || type === "unchanged") proposed.push(request);
+    }
     for (const request of proposed) request.propose(basedOn);
     const accepted = await this.#accept(placement, proposal, phase, () => {
       for (const request of proposed) request.withdraw(basedOn);
@@ -242,7 +249,7 @@ export class LinearizableRounds {
   /** Says so if too many replicas are known to be down. A proposal to the others would leave its changes in doubt. */
   #downIn(placement: LinearizablePlacement): NoMajority | undefined {
     const { replicas } = this.#tools;
-    const nodes = [...new Set(placement.writeGroups.flat())];
+    const nodes = nodesOf(placement.writeGroups);
     const down = nodes.filter((id) => replicas.isDown(id));
     if (down.length === 0) return undefined;
     const up = new Set(nodes.filter((id) => !down.includes(id)));
@@ -261,7 +268,7 @@ export class LinearizableRounds {
     const promises = new Map<NodeId, LinearizableProposal | undefined>();
     let droppedBefore = 0;
     return gather(
-      [...new Set(readGroups.flat())],
+      nodesOf(readGroups),
       (node) => replicas.vote(node, this.#key, { type: "prepare", ballot }, options),
       (node, reply) => {
         if (reply.type === "promise") {
@@ -285,7 +292,7 @@ export class LinearizableRounds {
     const { n } = this.#key;
     const accepted = new Set<NodeId>();
     return gather(
-      [...new Set(placement.writeGroups.flat())],
+      nodesOf(placement.writeGroups),
       (node) => replicas.vote(node, this.#key, { type: "accept", proposal }, options),
       (node, reply) => {
         if (reply.type === "accepted") accepted.add(node);

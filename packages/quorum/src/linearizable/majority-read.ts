@@ -7,7 +7,7 @@ import type {
   LinearizableReplicas,
 } from "./linearizable-replicas.ts";
 import { isExpired, type LinearizableState, readableState } from "./linearizable-state.ts";
-import { type LinearizablePlacement, readVerdict } from "./round.ts";
+import { type LinearizablePlacement, nodesOf, readVerdict } from "./round.ts";
 
 /** What the replicas say of a key. */
 export type Found =
@@ -52,7 +52,7 @@ export class MajorityRead {
   constructor(parts: MajorityReadParts) {
     const { replicas, placement } = parts;
     const { self } = replicas;
-    const all = placement.writeGroups.length === 1 ? placement.writeGroups[0]! : unite(placement);
+    const all = nodesOf(placement.writeGroups);
     const ranked = replicas.rank(all.filter((id) => id !== self));
     this.#parts = parts;
     this.#others = ranked.length < all.length ? [self, ...ranked] : [...ranked];
@@ -141,8 +141,4 @@ export class MajorityRead {
     this.#hasEnded = true;
     this.#parts.onFound(found);
   }
-}
-
-function unite({ writeGroups }: LinearizablePlacement): readonly NodeId[] {
-  return [...new Set(writeGroups.flat())];
 }

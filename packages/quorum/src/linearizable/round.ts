@@ -13,6 +13,11 @@ import type { Placement } from "../replicas.ts";
 /** The primaries of a linearizable key: those that promise, and those that accept. */
 export type LinearizablePlacement = Pick<Placement, "epoch" | "readGroups" | "writeGroups">;
 
+/** Each node of the groups once. There are several groups only while the ring changes. */
+export function nodesOf(groups: LinearizablePlacement["writeGroups"]): readonly NodeId[] {
+  return groups.length === 1 ? groups[0]! : [...new Set(groups.flat())];
+}
+
 /** A state that this coordinator has brought to be chosen, and that nobody may have replaced since. */
 export interface ChosenProposal {
   readonly ballot: Ballot;

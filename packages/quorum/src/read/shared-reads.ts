@@ -1,4 +1,5 @@
 import { type RowKey, type Timer, type Timers, toHex } from "@coterie/core";
+import { TransientMap } from "@coterie/core/internal";
 import type { Replicas } from "../replicas.ts";
 
 /** What every get has. */
@@ -55,7 +56,7 @@ const DEADLINE_SLACK_MS = 50;
 export class SharedReads<Request extends Get, Outcome> {
   readonly #timers: Timers;
   readonly #reader: Reader<Request, Outcome>;
-  readonly #byRow = new Map<string, RowReads<Request, Outcome>>();
+  readonly #byRow = new TransientMap<string, RowReads<Request, Outcome>>();
   #sent = 0;
   #shared = 0;
 

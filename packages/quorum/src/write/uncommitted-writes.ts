@@ -1,4 +1,5 @@
 import { type RowKey, toHex } from "@coterie/core";
+import { TransientMap } from "@coterie/core/internal";
 import type { ReplicaWrite } from "../replicas.ts";
 
 /**
@@ -8,7 +9,7 @@ import type { ReplicaWrite } from "../replicas.ts";
  */
 export class UncommittedWrites {
   /** For each row: how many writes are open, and the number of the last one. */
-  readonly #rows = new Map<string, { open: number; last: number }>();
+  readonly #rows = new TransientMap<string, { open: number; last: number }>();
 
   /**
    * Waits for the commit of a write that was just minted, and returns its result as the reply of a replica. Never

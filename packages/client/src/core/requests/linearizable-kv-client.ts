@@ -1,4 +1,4 @@
-import { fraction, type NodeId, type Random, sleep, type Timers } from "@coterie/core";
+import { fraction, type Random, sleep, type Timers } from "@coterie/core";
 import { keyToken } from "@coterie/hash-ring";
 import {
   type ClientReply,
@@ -88,8 +88,8 @@ const OUTRUNS_MAX = 2;
 /** The first writes go to any primary, so that a short program need not compute the ring. */
 const FORWARDED_WRITES = 100;
 /**
- * So does a write with less time than this. If the coordinator hangs, a node that forwards gives it up in time. A
- * client notices only when the session has been silent for 2.5 s.
+ * So do urgent writes, and those with less time than this. If the coordinator hangs, a node that forwards gives it up
+ * in time. A client notices only when the session has been silent for 2.5 s.
  */
 const DIRECT_MS_MIN = 4_000;
 
@@ -316,7 +316,13 @@ export class LinearizableKvClient {
         ? { case: "delete", value: Object.assign(common, DELETE) }
         : { case: "put", value: Object.assign(common, PUT, content) };
     };
-    const { primaries, signal, timeoutMs, isUrgent, accepts } = this.#routed(bucket, key, options);
+    const { primaries, preferenceList, signal, timeoutMs, isUrgent, accepts } = this.#routed(
+      bucket,
+      key,
+      options,
+    );
+    // Any other node would forward the write to the first primary, which coordinates it.
+    const isDirect = ++this.#writes > FORWARDED_WRITES && timeoutMs >= DIRECT_MS_MIN && !isUrgent;
     try {
       const { body: answer } = await this.#parts.sender.perform({
         primaries,
@@ -325,7 +331,8 @@ export class LinearizableKvClient {
         isUrgent,
         accepts,
         writes: true,
-        coordinator: this.#coordinatorOf(bucket, key, timeoutMs),
+        prefersFirstPrimary: isDirect,
+        preferenceList: isDirect ? preferenceList : undefined,
         hedges: false,
         place: { bucket, key },
         operationId: operation.id,
@@ -348,19 +355,19 @@ export class LinearizableKvClient {
     }
   }
 
-  /** The node to which the next write should go, to save the forwarding. The calls that keep locks go to any. */
-  #coordinatorOf(bucket: string, key: Uint8Array, timeoutMs: number): NodeId | undefined {
-    const { view, isUrgent } = this.#parts;
-    if (++this.#writes <= FORWARDED_WRITES || timeoutMs < DIRECT_MS_MIN || isUrgent)
-      return undefined;
-    return view.topology.firstPrimary(bucket, keyToken(bucket, key));
-  }
-
   #routed(bucket: string, key: Uint8Array, { timeoutMs, signal }: LinearizableCallOptions) {
     const { view, timeoutMs: defaultMs, isUrgent } = this.#parts;
     const token = keyToken(bucket, key);
     const primaries = () => view.topology.primaries(bucket, token);
-    return { primaries, signal, timeoutMs: timeoutMs ?? defaultMs, isUrgent, accepts: hasVersion };
+    const preferenceList = () => view.topology.preferenceList(bucket, token);
+    return {
+      primaries,
+      preferenceList,
+      signal,
+      timeoutMs: timeoutMs ?? defaultMs,
+      isUrgent,
+      accepts: hasVersion,
+    };
   }
 }
 

@@ -48,7 +48,7 @@ export interface NodeLinkOptions {
 
 /** This many calls of one turn go to the same node. With more, the other nodes would be idle during a burst. */
 const SHARED_CALLS = 32;
-/** A node that takes longer than this gets no calls for the sake of saving work. */
+/** A node that takes longer than this is not preferred to a quicker one. */
 const PROMPT_MS = 250;
 
 /** The session to one node, and how well the node answers. */
@@ -125,9 +125,9 @@ export class NodeLink {
     return { ...process, monotonicMs: process.monotonicMs + this.#clock.monotonicMs() - atMs };
   }
 
-  /** How long the node has lately taken for an answer, or has left a call without one. */
-  get latencyMs(): number {
-    return this.#latency.costMs(this.#clock.monotonicMs());
+  /** Whether the node has answered quickly of late. */
+  get isPrompt(): boolean {
+    return this.#latency.costMs(this.#clock.monotonicMs()) <= PROMPT_MS;
   }
 
   get state(): LinkState {
@@ -157,14 +157,10 @@ export class NodeLink {
    */
   costMs(monotonicMs: number): number {
     const { queued } = this.#link;
-    if (queued > 0 && queued < SHARED_CALLS && this.isPrompt(monotonicMs)) return 0;
-    return (this.#latency.costMs(monotonicMs) + 0.1) * (1 + this.#latency.waiting);
-  }
-
-  /** Whether the node accepts requests, and has answered them quickly of late. */
-  isPrompt(monotonicMs: number): boolean {
-    const isReady = this.state === "up" && !this.isAvoided(monotonicMs);
-    return isReady && this.#latency.costMs(monotonicMs) < PROMPT_MS;
+    const latencyMs = this.#latency.costMs(monotonicMs);
+    const hasOpenFrame = this.state === "up" && queued > 0 && queued < SHARED_CALLS;
+    if (hasOpenFrame && latencyMs <= PROMPT_MS) return 0;
+    return (latencyMs + 0.1) * (1 + this.#latency.waiting);
   }
 
   /** For this time, other nodes are asked first: this one is overloaded, stopping, or cut off from its replicas. */

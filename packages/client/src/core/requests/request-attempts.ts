@@ -44,11 +44,6 @@ const HEDGE_MS_MAX = { reads: 300, writes: 500 };
  */
 const BURST_CALLS = 8;
 const BURST_HEDGE_MS = 2_000;
-/**
- * All clients send the increments of a key to its first primary, unless that is slower than this. So the values that
- * they get lack nothing, and the counter has one tally.
- */
-const COUNTING_MS_MAX = 250;
 const BACKOFF_MS_MAX = 500;
 /** How long a request without hedges waits before it looks again for a node with a connection. */
 const NODE_WAIT_MS = 50;
@@ -196,10 +191,11 @@ export class RequestAttempts {
       return link === undefined ? [] : [link];
     }
     if (once && this.#mayBeDone) return this.#sameProcess();
-    let known = view.candidates(primaries, preferenceList, this.isInBurst || once);
-    if (once && known[0]!.latencyMs > COUNTING_MS_MAX)
-      known = view.candidates(primaries, preferenceList);
-    known = this.#coordinatorFirst(known);
+    // All clients send the increments of a key to its first primary. So the values that they get lack nothing, and the
+    // counter has one tally.
+    const prefersFirst = once || this.#request.prefersFirstPrimary;
+    let known = view.candidates(primaries, preferenceList, this.isInBurst || prefersFirst);
+    if (prefersFirst && !known[0]!.isPrompt) known = view.candidates(primaries, preferenceList);
     const connected = this.#needsConnection ? known.filter(({ state }) => state === "up") : [];
     const all = connected.length > 0 ? connected : known;
     const tried = this.#tried;
@@ -216,14 +212,6 @@ export class RequestAttempts {
     const { link, process } = this.#receiver!;
     const present = link.state === "closed" ? undefined : link.process;
     return process && present && bytesEqual(process.startId, present.startId) ? [link] : [];
-  }
-
-  #coordinatorFirst(links: readonly NodeLink[]): readonly NodeLink[] {
-    const { coordinator } = this.#request;
-    if (coordinator === undefined) return links;
-    const first = this.#shared.view.linkTo(coordinator);
-    if (!first?.isPrompt(this.#shared.clock.monotonicMs())) return links;
-    return [first, ...links.filter((link) => link !== first)];
   }
 
   #launch(link: NodeLink, isHedge: boolean, monotonicMs: number): Promise<void> {

@@ -1,4 +1,5 @@
 import { Capacity, type Clock, type Random, type Timers } from "@coterie/core";
+import { TransientMap } from "@coterie/core/internal";
 import { CoterieError, type ErrorCode, stacklessError } from "../coterie-error.ts";
 import { onAbort } from "../on-abort.ts";
 import { Recent } from "../recent.ts";
@@ -55,7 +56,7 @@ const SETTLING: ReadonlySet<ErrorCode> = new Set(["VERSION_MISMATCH", "FENCED"])
 export class RequestSender {
   readonly #options: RequestSenderOptions;
   readonly #shared: SharedByRequests;
-  readonly #active = new Set<RequestAttempts>();
+  readonly #active = new TransientMap<RequestAttempts, true>();
   readonly #capacity: Capacity;
   /** The active calls that are in no burst. A burst waits for its own key, and says nothing about the others. */
   #ordinaryCalls = 0;
@@ -149,7 +150,7 @@ export class RequestSender {
 
   close(): void {
     this.#closed = true;
-    for (const call of this.#active) call.end(closedError);
+    for (const call of this.#active.keys()) call.end(closedError);
   }
 
   #remember(name: string | undefined, inDoubt: boolean): void {
@@ -189,7 +190,7 @@ export class RequestSender {
       else reject(outcome);
     });
     const stopListening = signal && onAbort(signal, () => call.end(abortedBy(signal)));
-    this.#active.add(call);
+    this.#active.set(call, true);
     if (!call.isInBurst) this.#capacity.began(++this.#ordinaryCalls);
     call.begin();
   }

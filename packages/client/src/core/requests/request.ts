@@ -31,9 +31,9 @@ export interface Request {
   /** The nodes to ask first. Called for each attempt, because keys may have moved. */
   readonly primaries: () => readonly NodeId[];
   /** All owners in their order. If no primary answers, the first of them that does coordinates the request. */
-  readonly preferenceList?: () => readonly NodeId[];
-  /** The node to which all others would forward the request. It is asked first, unless it is slow or away. */
-  readonly coordinator?: NodeId | undefined;
+  readonly preferenceList?: (() => readonly NodeId[]) | undefined;
+  /** Whether to ask the first node of `preferenceList` that answers, unless it is slow. */
+  readonly prefersFirstPrimary?: boolean;
   /** The token of its key. Hedges for the same key take turns. */
   readonly token?: Token;
   /** Whether a node serves many such requests for one key together: see `BURST_CALLS`. */

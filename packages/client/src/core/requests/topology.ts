@@ -53,11 +53,6 @@ export class Topology {
     return this.#ringOf(bucket).preferenceList(partitionOf(token, this.partitions));
   }
 
-  /** The primary that coordinates the writes of a linearizable key, as long as it can be reached. */
-  firstPrimary(bucket: string, token: Token): NodeId | undefined {
-    return this.primariesOfPartition(bucket, partitionOf(token, this.partitions))[0];
-  }
-
   primariesOfPartition(bucket: string, partition: number): readonly NodeId[] {
     return this.#ringOf(bucket).primaries(partition);
   }

@@ -38,7 +38,7 @@ it("counts failed writes, replaces one that is in doubt, and goes on after a key
   });
   expect([written, siblings]).toEqual([3, [1, 1, 0, 1]]);
   expect(failures).toEqual({
-    errorsByKind: { IN_DOUBT: 1, INVALID: 3 },
+    errorsByKind: { IN_DOUBT: 1, INVALID: 4 },
     firstErrorByKind: { IN_DOUBT: "too slow", INVALID: "too large" },
   });
 });

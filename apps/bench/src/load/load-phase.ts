@@ -85,16 +85,27 @@ async function callEach(
 ): Promise<void> {
   let next = 0;
   let succeededMs = performance.now();
+  const attemptOf = async (index: number, attempt: number): Promise<void> => {
+    await call(index, attempt);
+    succeededMs = performance.now();
+  };
+  const repeat = async (index: number): Promise<void> => {
+    try {
+      await persistently((attempt) => attemptOf(index, 1 + attempt), PATIENCE_MS);
+    } catch (error) {
+      const isStalled = performance.now() - succeededMs > PATIENCE_MS / 2;
+      if (isStalled || !(error instanceof CoterieError)) throw error;
+    }
+  };
+  // Failed calls are repeated one at a time. Together they would overload the cluster again, and all time out.
+  let repeated = Promise.resolve();
   const caller = async (): Promise<void> => {
     while (next < count) {
       const index = next++;
-      try {
-        await persistently((attempt) => call(index, attempt), PATIENCE_MS);
-        succeededMs = performance.now();
-      } catch (error) {
-        if (!(error instanceof CoterieError) || performance.now() - succeededMs > PATIENCE_MS / 2)
-          throw error;
-      }
+      await attemptOf(index, 1).catch(() => {
+        repeated = repeated.then(() => repeat(index));
+        return repeated;
+      });
     }
   };
   await Promise.all(Array.from({ length: concurrency }, caller));

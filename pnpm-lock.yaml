@@ -42,9 +42,6 @@ catalogs:
     '@preact/signals':
       specifier: 2.11.4
       version: 2.11.4
-    '@redis/client':
-      specifier: 6.4.0
-      version: 6.4.0
     '@types/better-sqlite3':
       specifier: 7.6.13
       version: 7.6.13
@@ -183,9 +180,6 @@ importers:
       '@preact/signals':
         specifier: 2.11.4
         version: 2.11.4(preact@11.3.0)
-      '@redis/client':
-        specifier: 6.4.0
-        version: 6.4.0(@opentelemetry/api@1.9.1)
       '@types/better-sqlite3':
         specifier: 7.6.13
         version: 7.6.13
@@ -315,12 +309,6 @@ importers:
       '@coterie/wire':
         specifier: workspace:*
         version: link:../../packages/wire
-      '@grpc/grpc-js':
-        specifier: 'catalog:'
-        version: 1.14.7
-      '@redis/client':
-        specifier: 'catalog:'
-        version: 6.4.0(@opentelemetry/api@1.9.1)
       hdr-histogram-js:
         specifier: 'catalog:'
         version: 3.0.1
@@ -2205,18 +2193,6 @@ packages:
   '@publint/pack@0.1.7':
     resolution: {integrity: sha512-4EDEmvxWtgsCnnVeBvtFIFZtUhPPt1+bA9JrSwU4Sa//6oKtzCSlGGXYJr44OD9aGISymbieJ4mCKHUygUDU+g==}
     engines: {node: '>=18'}
-
-  '@redis/client@6.4.0':
-    resolution: {integrity: sha512-XEFSX0W1BUVFwtWC41vk5P/U5CqvacBWypFbmYHdF1gJeIYWWmEzsM2R5mPb+65SdODFQk7xuuMPFP6s1t9nhw==}
-    engines: {node: '>= 20.0.0'}
-    peerDependencies:
-      '@node-rs/xxhash': ^1.1.0
-      '@opentelemetry/api': '>=1 <2'
-    peerDependenciesMeta:
-      '@node-rs/xxhash':
-        optional: true
-      '@opentelemetry/api':
-        optional: true
 
   '@rolldown/binding-android-arm-eabi@1.2.19':
     resolution: {integrity: sha512-e+Ebe0WT+9tbXmNKPIiC8YrWAHYwug3m6i4p3rZGGulfZri1jtI4HslT+OZnFf/OIHowWF71DTlHwXBP2SiA7A==}
@@ -4345,10 +4321,6 @@ snapshots:
   '@publint/pack@0.1.7':
     dependencies:
       tinyexec: 1.3.1
-
-  '@redis/client@6.4.0(@opentelemetry/api@1.9.1)':
-    optionalDependencies:
-      '@opentelemetry/api': 1.9.1
 
   '@rolldown/binding-android-arm-eabi@1.2.19':
     optional: true

@@ -30,7 +30,6 @@ catalog:
   "@opentelemetry/sdk-trace-base": 2.12.1
   "@peculiar/x509": 3.1.0
   # Of the load generator, to measure Redis beside Coterie.
-  "@redis/client": 6.4.0
   "@types/better-sqlite3": 7.6.13
   "@types/node": ^20.19.0
   "@typescript/native": npm:typescript@7.0.2

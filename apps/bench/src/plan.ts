@@ -1,10 +1,6 @@
 import type { CertificateFiles } from "@coterie/client";
 import type { Distribution, WorkloadName } from "./workload.ts";
 
-export type OtherStore =
-  | { readonly store: "etcd"; readonly reads: "linearizable" | "serializable" }
-  | { readonly store: "redis" };
-
 /** What to run and to measure. */
 export interface BenchPlan {
   /** `host:port` of some nodes. */
@@ -38,8 +34,6 @@ export interface BenchPlan {
   readonly timeoutMs: number;
   /** Limit for calls in flight from one load process. More are refused there, and count as errors. */
   readonly callsMax: number;
-  /** Puts another store under load. It has no buckets, contexts or quorums. */
-  readonly otherStore?: OtherStore;
   readonly n?: number;
   readonly r?: number;
   readonly w?: number;

@@ -107,9 +107,8 @@ export async function runBench(plan: BenchPlan, events: BenchEvents = {}): Promi
   }
 }
 
-/** The addresses of all nodes, as the cluster reports them. Of another store, the given ones. */
-async function nodesOf({ addresses, tls, otherStore }: BenchPlan): Promise<readonly string[]> {
-  if (otherStore !== undefined) return addresses;
+/** The addresses of all nodes, as the cluster reports them. */
+async function nodesOf({ addresses, tls }: BenchPlan): Promise<readonly string[]> {
   const credentials = tls && new DialCredentials(new OwnCertificates(tls));
   for (const address of addresses) {
     const client = adminClient(address, credentials && { credentials });

@@ -13,7 +13,7 @@ export interface LoadTarget {
   close(): void;
 }
 
-/** The name of a key. It is the same in every store. */
+/** The name of a key. */
 export function nameOf(key: number): string {
   return `user${key}`;
 }

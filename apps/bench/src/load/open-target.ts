@@ -1,22 +1,9 @@
 import { CoterieError, connect } from "@coterie/client";
-import type { BenchPlan, OtherStore } from "../plan.ts";
+import type { BenchPlan } from "../plan.ts";
 import { CoterieTarget } from "./coterie-target.ts";
 import { CoterieVersions } from "./coterie-versions.ts";
 import type { LoadTarget } from "./load-target.ts";
 import { VersionedTarget } from "./versioned-target.ts";
-
-/**
- * The modules that connect to other stores. They are imported by their addresses, because the program `coterie` is one
- * bundle and has no use for them.
- */
-const OTHER_STORES: Readonly<Record<OtherStore["store"], URL>> = {
-  etcd: new URL("../other-stores/etcd/open-etcd.js", import.meta.url),
-  redis: new URL("../other-stores/redis/open-redis.js", import.meta.url),
-};
-
-interface OtherStoreModule {
-  readonly default: (plan: BenchPlan) => LoadTarget | Promise<LoadTarget>;
-}
 
 /**
  * Connects to the store that the plan names. `isNew` means that nothing was ever written to the bucket. Rejects if
@@ -25,12 +12,6 @@ interface OtherStoreModule {
 export async function openTarget(
   plan: BenchPlan,
 ): Promise<{ readonly target: LoadTarget; readonly isNew: boolean }> {
-  if (plan.otherStore !== undefined) {
-    const { href } = OTHER_STORES[plan.otherStore.store];
-    const { default: open } = (await import(href)) as OtherStoreModule;
-    // Their load phase writes without a context or a version, so no key has to be read before its first write.
-    return { target: await open(plan), isNew: true };
-  }
   const { addresses, timeoutMs, callsMax, bucket, tls } = plan;
   const store = await connect(addresses, { tls, timeoutMs, callsMax, name: "coterie-bench" });
   try {

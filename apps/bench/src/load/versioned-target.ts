@@ -1,4 +1,3 @@
-import { OtherStoreError } from "../other-stores/other-store-error.ts";
 import type { BenchPlan } from "../plan.ts";
 import { type LoadTarget, nameOf } from "./load-target.ts";
 
@@ -22,7 +21,7 @@ export interface Replaced {
  * Versioned keys under load. If the plan's mode is `linearizable`, an update is a compare-and-set of the last version
  * that this process has seen. It counts when it has succeeded: if another process was faster, it goes on with the
  * version that it was told. Updates of one key take turns, because only one of them could succeed. The SDK's `update`
- * does the same. Every store with versions is used in this way.
+ * does the same.
  */
 export class VersionedTarget implements LoadTarget {
   readsBeforeWrites = 0;
@@ -80,7 +79,9 @@ export class VersionedTarget implements LoadTarget {
       if (isWritten) return;
       this.conflicts++;
     } while (performance.now() < endMs);
-    throw new OtherStoreError("OUTRUN", `others wrote ${nameOf(key)} first all the time`);
+    throw Object.assign(new Error(`others wrote ${nameOf(key)} first all the time`), {
+      code: "OUTRUN",
+    });
   }
 
   /** Answers can overtake each other. */

@@ -1,0 +1,4 @@
+export { Latencies } from "./latencies.ts";
+export { closedLoop, openLoop } from "./load/loops.ts";
+export { Values } from "./load/values.ts";
+export { cpuUsOf, listenersOf, rssBytesOf } from "./node-cpu.ts";

@@ -1,0 +1,155 @@
+// The proof `speed`. This build, the last release and other stores get the same load in alternating turns.
+// docs/performance.md has the method and the flags. Each row saves its result, so a run can be made in parts.
+import { execFileSync } from "node:child_process";
+import { existsSync, mkdirSync, readFileSync, writeFileSync } from "node:fs";
+import { cpus, totalmem } from "node:os";
+import { join, resolve } from "node:path";
+import { parseArgs } from "node:util";
+import { releasedBuild } from "../releases/released-build.ts";
+import { latencyPlot } from "./speed/plot.ts";
+import { type Measured, PARTS } from "./speed/rows.ts";
+import { Run } from "./speed/run.ts";
+import { ROOT, Stores, versionOf } from "./speed/stores.ts";
+import { between, shortfalls, speedTable } from "./speed/table.ts";
+
+interface Saved extends Measured, Pick<Run, "failures" | "loadCores"> {
+  readonly name: string;
+  readonly setting: string;
+}
+
+const { values: flags } = parseArgs({
+  options: {
+    rows: { type: "string", default: "peers,keys,disk,nodes" },
+    turns: { type: "string" },
+    seconds: { type: "string" },
+    release: { type: "string" },
+    filled: { type: "string", default: join(ROOT, ".coterie/filled") },
+    quick: { type: "boolean", default: false },
+    write: { type: "boolean", default: false },
+    // Flags of `growth`. What they ask for is the default.
+    "ten-million": { type: "boolean" },
+    again: { type: "boolean" },
+  },
+});
+const pace = {
+  turns: Number(flags.turns ?? (flags.quick ? 1 : 5)),
+  seconds: Number(flags.seconds ?? (flags.quick ? 0.5 : 2)),
+  isQuick: flags.quick,
+};
+const asked = flags.rows.split(",");
+const rowNames = Object.values(PARTS).flatMap(Object.keys);
+if (!asked.every((name) => ["none", ...Object.keys(PARTS), ...rowNames].includes(name))) {
+  const parts = Object.entries(PARTS).map(
+    ([part, rows]) => `  ${part}: ${Object.keys(rows).join(", ")}`,
+  );
+  refuse(
+    `--rows takes \`none\`, or these parts and rows with commas between them:\n${parts.join("\n")}`,
+  );
+}
+if (!Number.isInteger(pace.turns) || pace.turns < 1) refuse("--turns takes a whole number above 0");
+if (!(pace.seconds > 0 && pace.seconds <= 3_600))
+  refuse("--seconds takes a number above 0, up to 3600");
+if (process.platform !== "linux")
+  refuse("this proof needs Linux: it reads the CPU time of nodes in /proc");
+
+if (flags.release === undefined) console.error("building the last release");
+const release = resolve(
+  flags.release ?? join((await releasedBuild()).unchangedProgram, "../../../.."),
+);
+if (!existsSync(join(release, "packages/client/dist/index.js"))) {
+  refuse(`--release: ${release} is no built copy of Coterie: run \`npm run build\` there`);
+}
+
+const folder = join(ROOT, ".coterie", flags.quick ? "speed-quick" : "speed");
+mkdirSync(folder, { recursive: true });
+const stores = new Stores(release, flags.filled);
+let stopping: Promise<void> | undefined;
+for (const signal of ["SIGINT", "SIGTERM"]) {
+  process.on(signal, () => {
+    stopping ??= stores.close().finally(() => process.exit(130));
+  });
+}
+
+const results: Saved[] = [];
+for (const [part, rows] of Object.entries(PARTS)) {
+  for (const [name, row] of Object.entries(rows)) {
+    if (!asked.includes(part) && !asked.includes(name)) continue;
+    console.error(`${name}, after ${Math.round(process.uptime())} s`);
+    const run = new Run(stores, pace);
+    const measured = (await row(run).catch(run.fail)) ?? { lines: [] };
+    // An interrupted row is no result.
+    await stopping;
+    const saved = {
+      name,
+      setting: setting(),
+      ...measured,
+      failures: run.failures,
+      loadCores: run.loadCores,
+    };
+    writeFileSync(join(folder, `${name}.json`), JSON.stringify(saved));
+    results.push(saved);
+  }
+  await stores.close();
+}
+
+const missed = shortfalls(results.flatMap(({ lines }) => lines));
+if (results.length > 0) console.log([report(results), "", ...missed].join("\n"));
+if (flags.write) writePage();
+if (missed.length > 0 || results.some(({ failures }) => failures.length > 0)) process.exitCode = 1;
+
+function refuse(message: string): never {
+  console.error(message);
+  process.exit(2);
+}
+
+function setting(): string {
+  const commit = execFileSync("git", ["rev-parse", "--short", "HEAD"], {
+    cwd: ROOT,
+    encoding: "utf8",
+  }).trim();
+  const machine = `${cpus().length} × ${cpus()[0]?.model.trim()}, ${Math.round(totalmem() / 2 ** 30)} GiB`;
+  const programs = [`Node ${process.versions.node}`, versionOf("etcd"), versionOf("Redis")].filter(
+    Boolean,
+  );
+  return `Commit ${commit} on ${machine}, ${programs.join(", ")}. Turns: ${pace.turns} of ${pace.seconds} s${pace.isQuick ? ", with `--quick`" : ""}.`;
+}
+
+function report(rows: readonly Saved[]): string {
+  const { version } = JSON.parse(readFileSync(join(release, "package.json"), "utf8"));
+  const settings = [...new Set(rows.map((row) => row.setting))].map((text, _, all) => {
+    const names = rows.filter((row) => row.setting === text).map(({ name }) => name);
+    return all.length === 1 ? text : `${text} Rows: ${names.join(", ")}.`;
+  });
+  const cores = [...new Set(rows.flatMap(({ loadCores }) => Object.keys(loadCores)))].map(
+    (name) =>
+      `${Math.max(...rows.map(({ loadCores }) => loadCores[name] ?? 0)).toFixed(2)} for ${name}`,
+  );
+  const failures = rows.flatMap(({ name, failures: all }) =>
+    all.length === 0 ? [] : [`Failures in \`${name}\`: ${all.length}. The first: ${all[0]}`],
+  );
+  return [
+    speedTable(
+      rows.flatMap(({ lines }) => lines),
+      version,
+    ),
+    ...settings,
+    `Cores that a load program used, at most: ${cores.join(", ") || "none"}.`,
+    ...failures,
+  ].join("\n\n");
+}
+
+/** Writes the last result of each row into the manual. */
+function writePage(): void {
+  const files = rowNames.map((name) => join(folder, `${name}.json`)).filter(existsSync);
+  if (files.length === 0) refuse(`--write: ${folder} has no results yet`);
+  const rows = files.map((file): Saved => JSON.parse(readFileSync(file, "utf8")));
+  const parts = [report(rows)];
+  const curves = rows.flatMap((row) => row.curves ?? []).filter(({ points }) => points.length > 0);
+  if (curves.length > 0) {
+    writeFileSync(join(ROOT, "docs/latency.svg"), latencyPlot(curves));
+    parts.push("![Median and p99 of the latency of a put, against the load](latency.svg)");
+  }
+  const page = join(ROOT, "docs/performance.md");
+  writeFileSync(page, between(readFileSync(page, "utf8"), "speed", parts.join("\n\n")));
+  console.error("docs/performance.md has the results");
+}

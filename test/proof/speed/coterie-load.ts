@@ -1,0 +1,129 @@
+// The load program for Coterie (see load.ts). Its arguments are a built copy, whose SDK it uses, and the addresses.
+import { join } from "node:path";
+import { createInterface } from "node:readline";
+import { setImmediate as nextTurn } from "node:timers/promises";
+import { closedLoop, Latencies, openLoop, Values } from "@coterie/bench/internal";
+import { systemClock, systemTimers } from "@coterie/core";
+import type { Load, Outcome } from "./load.ts";
+
+const TIMEOUT_MS = 10_000;
+/** How often a client looks for a key that no other is using. */
+const DRAWS_MAX = 16;
+const TRICKLE_MS = 500;
+
+const [build = "", addresses = ""] = process.argv.slice(2);
+const sdk: typeof import("@coterie/client") = await import(
+  join(build, "packages/client/dist/index.js")
+);
+const store = await sdk.connect(addresses, { timeoutMs: TIMEOUT_MS });
+
+interface Calls {
+  /** Resolves to whether the key has a value. */
+  get(key: string, options?: { r: number }): Promise<boolean>;
+  put(key: string, value: Uint8Array): Promise<unknown>;
+}
+
+/** A put is based on the one before. If there is none, or it has failed, the key is read first. */
+function callsOf({ bucket: name, mode }: Pick<Load, "bucket" | "mode">): Calls {
+  if (mode === "lww") {
+    const bucket = store.bucket(name, { encoding: "bytes", merge: "lww" });
+    return {
+      get: async (key, options) => (await bucket.get(key, options)).kind === "value",
+      put: (key, value) => bucket.put(key, value),
+    };
+  }
+  if (mode === "linearizable") {
+    const bucket = store.bucket(name, { encoding: "bytes", mode });
+    const versions = new Map<string, number | undefined>();
+    return {
+      get: async (key) => (await bucket.get(key)).version > 0,
+      put: async (key, value) => {
+        const ifVersion = versions.get(key) ?? (await bucket.get(key)).version;
+        versions.set(key, undefined);
+        versions.set(key, (await bucket.put(key, value, { ifVersion })).version);
+      },
+    };
+  }
+  const bucket = store.bucket(name, { encoding: "bytes" });
+  const contexts = new Map<string, Uint8Array | undefined>();
+  return {
+    get: async (key, options) =>
+      ["value", "siblings"].includes((await bucket.get(key, options)).kind),
+    put: async (key, value) => {
+      const context = contexts.get(key) ?? (await bucket.get(key)).context;
+      contexts.set(key, undefined);
+      contexts.set(key, (await bucket.put(key, value, { context })).context);
+    },
+  };
+}
+
+function requestOf(
+  { operation, asksOne }: Load,
+  calls: Calls,
+  values: Values,
+): (key: string) => Promise<unknown> {
+  const put = (key: string): Promise<unknown> => calls.put(key, values.next());
+  const get = async (key: string): Promise<void> => {
+    if (!(await calls.get(key, asksOne ? { r: 1 } : undefined)))
+      throw new Error(`${key} has no value`);
+  };
+  if (operation === "half") return (key) => (Math.random() < 0.5 ? get(key) : put(key));
+  return operation === "get" ? get : put;
+}
+
+async function run(load: Load, request: (key: string) => Promise<unknown>): Promise<Outcome> {
+  const latencies = new Latencies();
+  const busy = new Set<number>();
+  let errors = 0;
+  let firstError = "";
+  const draw = (): number => {
+    for (let draws = 1; ; draws++) {
+      const key = Math.floor(Math.random() * load.keys);
+      if (!busy.has(key) || draws === DRAWS_MAX) return key;
+    }
+  };
+  const operate = async (intendedMs: number, key = draw()): Promise<void> => {
+    busy.add(key);
+    try {
+      await request(`user${key}`);
+      latencies.record(performance.now() - intendedMs);
+    } catch (error) {
+      errors++;
+      firstError ||= String(error);
+      await nextTurn();
+    }
+    busy.delete(key);
+  };
+  const startMs = performance.now();
+  const untilMs = startMs + load.seconds * 1_000;
+  const loop = { clock: systemClock, timers: systemTimers, untilMs, operate };
+  if (load.operation === "fill") {
+    let next = 0;
+    const writer = async (): Promise<void> => {
+      while (next < load.keys && performance.now() < untilMs)
+        await operate(performance.now(), next++);
+    };
+    await Promise.all(Array.from({ length: load.clients }, writer));
+  } else if (load.perSecond === undefined) await closedLoop(loop, load.clients);
+  else await openLoop(loop, load.perSecond);
+  const seconds = (performance.now() - startMs) / 1_000;
+  const { count, p50, p99, p999 } = latencies.summary();
+  return { operations: count, seconds, errors, firstError, p50, p99, p999 };
+}
+
+// Idle nodes empty their commit logs. That would move their work from their own turns into those of other stores.
+const trickle = callsOf({ bucket: "trickle", mode: "siblings" });
+let trickled = 0;
+setInterval(() => {
+  // A failure changes no figure, and is expected while a node restarts.
+  trickle.put(String(trickled++), new Uint8Array(1)).catch(() => {});
+}, TRICKLE_MS).unref();
+
+const buckets = new Map<string, [Calls, Values]>();
+for await (const line of createInterface(process.stdin)) {
+  const load: Load = JSON.parse(line);
+  const bucket = buckets.get(load.bucket) ?? [callsOf(load), new Values(load.valueBytes)];
+  buckets.set(load.bucket, bucket);
+  console.log(JSON.stringify(await run(load, requestOf(load, ...bucket))));
+}
+store.close();

@@ -1,0 +1,152 @@
+// Large stores are filled offline, in the order of their rows. Ten million puts would take an hour for each build.
+// The last release writes the files, so that both builds can open them.
+import { randomBytes } from "node:crypto";
+import { existsSync, mkdirSync, renameSync, rmSync } from "node:fs";
+import { copyFile, open } from "node:fs/promises";
+import { join } from "node:path";
+import { encodeUtf8, systemClock, systemRandom } from "@coterie/core";
+import type { OrderedStore } from "@coterie/shard-engine";
+import { thousands } from "../report/text-table.ts";
+
+/** The bucket of the rows. Its mode is `lww`, so a put needs no read that would bring its row into the caches. */
+export const FILLED = { bucket: "filled", mode: "lww", valueBytes: 100 } as const;
+
+const SHARD_FILE = "shard-0-of-1.sqlite";
+/** A store asks for a pause of this length when it has no background work left. */
+const REST_PAUSE_MS = 1_000;
+const BATCH_ROWS = 2_000;
+const PROGRESS_ROWS = 1_000_000;
+const META_ENTRIES_MAX = 100_000;
+
+type Engine = typeof import("@coterie/shard-engine");
+
+/** The file in `directory` with this many keys. It is written if it is missing. `release` is a built copy. */
+export async function filledShard(
+  release: string,
+  directory: string,
+  keys: number,
+): Promise<string> {
+  const file = join(directory, `${keys}-keys.sqlite`);
+  if (existsSync(file)) return file;
+  const unfinished = `${file}.unfinished`;
+  mkdirSync(directory, { recursive: true });
+  for (const ending of ["", "-wal"]) rmSync(unfinished + ending, { force: true });
+  const engine: Engine = await import(join(release, "packages/shard-engine/dist/index.js"));
+  fill(engine, await openStore(release, unfinished), keys);
+  renameSync(unfinished, file);
+  return file;
+}
+
+/** Gives the rows of a filled file to an empty node of the release, which has one shard and does not run. */
+export async function copyRows(
+  release: string,
+  filled: string,
+  dataDirectory: string,
+): Promise<void> {
+  const file = join(dataDirectory, SHARD_FILE);
+  const empty = await openStore(release, file);
+  const reading = empty.begin();
+  const meta = reading.range("meta", new Uint8Array(), undefined, META_ENTRIES_MAX);
+  reading.rollback();
+  empty.close();
+  await copyFile(filled, file);
+  // Otherwise the system would write the copy to the disk during a measurement.
+  const copy = await open(file, "r+");
+  await copy.sync().finally(() => copy.close());
+  const store = await openStore(release, file);
+  const writing = store.begin();
+  for (const { key, value } of meta) {
+    // The node keeps its identity and its ring. The Merkle leaves belong to the rows.
+    if (!Buffer.from(key).toString().startsWith("leaves/")) writing.put("meta", key, value);
+  }
+  writing.commit();
+  store.close();
+}
+
+/** Ends the conversion that a stopped node has begun after an upgrade. With the node's pauses, it takes minutes. */
+export async function finishConversion(build: string, dataDirectory: string): Promise<void> {
+  const store = await openStore(build, join(dataDirectory, SHARD_FILE));
+  // The first transaction reads the commit log.
+  store.begin().rollback();
+  while (store.maintain() < REST_PAUSE_MS);
+  store.close();
+}
+
+async function openStore(
+  build: string,
+  file: string,
+): Promise<OrderedStore & { maintain(): number }> {
+  const { SqliteStore } = await import(join(build, "packages/storage-sqlite/dist/index.js"));
+  return SqliteStore.open(file, { durability: "normal" });
+}
+
+function fill(
+  { ShardEngine, encodeRingRecord, rowKey, tokenOf }: Engine,
+  store: OrderedStore,
+  keys: number,
+): void {
+  const shard = ShardEngine.open(store, {
+    shard: 0,
+    shards: 1,
+    clock: systemClock,
+    random: systemRandom,
+  });
+  const commit = (): void => {
+    const result = shard.commit();
+    if (result.type !== "committed") throw new Error(`filling failed: ${JSON.stringify(result)}`);
+  };
+  const owners = ["n1", "n2", "n3"].map((id) => ({ id, weight: 1, zone: "" }));
+  shard.stage({
+    type: "installRing",
+    self: "n1",
+    record: encodeRingRecord({
+      epoch: 1,
+      partitions: 1_024,
+      owners,
+      phase: "stable",
+      next: [],
+      change: undefined,
+      removed: [],
+    }),
+  });
+  commit();
+  // Once the leaves of the empty partitions are known, they follow each write. No node has to read all rows then.
+  while (!shard.stats().counted) shard.scrub(BATCH_ROWS);
+  const rowOf = (key: number): Uint8Array => rowKey(FILLED.bucket, encodeUtf8(`user${key}`));
+  const bucket = { n: 3, mode: FILLED.mode };
+  const first = shard.stage({
+    type: "mint",
+    epoch: 1,
+    row: rowOf(0),
+    bucket,
+    context: new Uint8Array(),
+    contextStamp: undefined,
+    follows: [],
+    retry: false,
+    operationId: randomBytes(16).toString("hex"),
+    tombstone: false,
+    encoding: "bytes",
+    expiresAtMs: undefined,
+    value: randomBytes(FILLED.valueBytes),
+  });
+  if (first.type !== "minted") throw new Error(`filling failed: ${JSON.stringify(first)}`);
+  const versions = Uint8Array.from(first.versions);
+  // The first half of a key's token, and then its number.
+  const sorted = new BigUint64Array(keys)
+    .map((_, key) => (BigInt(tokenOf(rowOf(key)).high) << 32n) | BigInt(key))
+    .sort();
+  for (const [index, entry] of sorted.entries()) {
+    shard.stage({
+      type: "merge",
+      epoch: 1,
+      row: rowOf(Number(entry & 0xffff_ffffn)),
+      bucket,
+      versions,
+    });
+    if (index % BATCH_ROWS === 0) commit();
+    if (index % PROGRESS_ROWS === 0)
+      console.error(`filling: ${thousands(index)} of ${thousands(keys)} keys`);
+  }
+  commit();
+  shard.close();
+}

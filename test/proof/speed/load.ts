@@ -1,0 +1,58 @@
+// Each store has a load program that uses the store's own client. It stays for all turns, so that it is warm and
+// knows the versions of its keys. It reads a `Load` as a line of JSON, and answers with a line that is an `Outcome`.
+import { spawn } from "node:child_process";
+import { createInterface } from "node:readline";
+
+export interface Load {
+  /** `fill` writes each key once. `tidy` drops old versions, in a store that keeps them. */
+  readonly operation: "put" | "get" | "half" | "fill" | "tidy";
+  readonly bucket: string;
+  /** With `linearizable`, a put is a compare-and-set. With `lww`, it has no context. */
+  readonly mode: "siblings" | "lww" | "linearizable";
+  readonly keys: number;
+  readonly valueBytes: number;
+  /** Requests in flight. */
+  readonly clients: number;
+  /** An open loop with this rate, instead of `clients`. */
+  readonly perSecond?: number;
+  /** A get asks one replica. It may return an old value. */
+  readonly asksOne?: boolean;
+  readonly seconds: number;
+}
+
+export interface Outcome {
+  /** Requests that succeeded. A get that finds no value has failed. */
+  readonly operations: number;
+  /** From the first request to the last answer. */
+  readonly seconds: number;
+  readonly errors: number;
+  readonly firstError: string;
+  /** Latencies in milliseconds. */
+  readonly p50: number;
+  readonly p99: number;
+  readonly p999: number;
+}
+
+export interface LoadProgram {
+  readonly pid: number;
+  run(load: Load): Promise<Outcome>;
+  close(): void;
+}
+
+/** The program ends when its input does. Each of its requests has a deadline, so it always answers. */
+export function startLoad(program: string, args: readonly string[]): LoadProgram {
+  const child = spawn(program, args, { stdio: ["pipe", "pipe", "inherit"] });
+  const lines = createInterface(child.stdout)[Symbol.asyncIterator]();
+  // `run` reports a program that has ended.
+  child.stdin.on("error", () => {});
+  return {
+    pid: child.pid!,
+    run: async (load) => {
+      child.stdin.write(`${JSON.stringify(load)}\n`);
+      const { done, value } = await lines.next();
+      if (done) throw new Error("the load program has ended");
+      return JSON.parse(value);
+    },
+    close: () => child.stdin.end(),
+  };
+}

@@ -1,0 +1,57 @@
+package main
+
+import (
+	"context"
+	"errors"
+	"sync"
+
+	"go.etcd.io/etcd/clientv3"
+)
+
+// connectEtcd uses etcd's own client, which spreads its calls over all members.
+func connectEtcd(addresses []string) store {
+	etcd, err := clientv3.New(clientv3.Config{Endpoints: addresses})
+	must(err)
+	var revisions sync.Map
+	return store{depth: 1, call: func(l *load, client int) error {
+		ctx, cancel := context.WithTimeout(context.Background(), timeout)
+		defer cancel()
+		key := l.nextKey(client)
+		switch {
+		case l.Operation == "tidy":
+			latest, err := etcd.Put(ctx, "tidy", "")
+			if err == nil {
+				_, err = etcd.Compact(ctx, latest.Header.Revision, clientv3.WithCompactPhysical())
+			}
+			return err
+		case l.nextIsGet():
+			var options []clientv3.OpOption
+			if l.AsksOne {
+				options = append(options, clientv3.WithSerializable())
+			}
+			found, err := etcd.Get(ctx, key, options...)
+			if err == nil && found.Count == 0 {
+				return errors.New(key + " has no value")
+			}
+			return err
+		case l.compares():
+			seen, _ := revisions.LoadOrStore(key, int64(0))
+			unchanged := clientv3.Compare(clientv3.ModRevision(key), "=", seen)
+			answer, err := etcd.Txn(ctx).If(unchanged).Then(clientv3.OpPut(key, l.value)).Commit()
+			if err != nil {
+				return err
+			}
+			if !answer.Succeeded {
+				return errors.New(key + " has another revision")
+			}
+			revisions.Store(key, answer.Header.Revision)
+			return nil
+		default:
+			written, err := etcd.Put(ctx, key, l.value)
+			if err == nil && l.Mode == "linearizable" {
+				revisions.Store(key, written.Header.Revision)
+			}
+			return err
+		}
+	}}
+}

@@ -1,0 +1,130 @@
+// The load program for etcd and Redis (see ../load.ts). A client in Node would be their limit.
+//
+//	peer-load etcd|Redis ADDRESS…
+package main
+
+import (
+	"encoding/json"
+	"log"
+	"math"
+	"math/rand"
+	"os"
+	"sort"
+	"strconv"
+	"sync"
+	"sync/atomic"
+	"time"
+)
+
+const timeout = 10 * time.Second
+
+type load struct {
+	Operation, Bucket, Mode   string
+	Keys, ValueBytes, Clients int
+	PerSecond, Seconds        float64
+	AsksOne                   bool
+	value                     string
+	filled                    int64
+}
+
+// nextKey draws a key. For a compare-and-set, each client has its own keys, so that none is refused.
+func (l *load) nextKey(client int) string {
+	key := rand.Intn(l.Keys)
+	if l.Operation == "fill" {
+		key = int(atomic.AddInt64(&l.filled, 1)) % l.Keys
+	} else if l.compares() {
+		key = client + l.Clients*rand.Intn(l.Keys/l.Clients)
+	}
+	return l.Bucket + "/user" + strconv.Itoa(key)
+}
+
+func (l *load) compares() bool {
+	return l.Mode == "linearizable" && l.Operation == "put"
+}
+
+func (l *load) nextIsGet() bool {
+	return l.Operation == "get" || l.Operation == "half" && rand.Intn(2) == 0
+}
+
+// store sends `depth` requests with each call.
+type store struct {
+	depth int
+	call  func(l *load, client int) error
+}
+
+func run(s store, l *load) map[string]any {
+	var (
+		lock       sync.Mutex
+		pending    sync.WaitGroup
+		latencies  []float64
+		failed     int
+		firstError string
+	)
+	operate := func(client int, intended time.Time) {
+		err := s.call(l, client)
+		ms := time.Since(intended).Seconds() * 1000
+		lock.Lock()
+		defer lock.Unlock()
+		if err == nil {
+			latencies = append(latencies, ms)
+		} else if failed++; failed == 1 {
+			firstError = err.Error()
+		}
+	}
+	start := time.Now()
+	switch {
+	case l.Operation == "tidy":
+		operate(0, start)
+	case l.PerSecond > 0:
+		for sent := 0.0; sent < l.PerSecond*l.Seconds; sent++ {
+			due := start.Add(time.Duration(sent / l.PerSecond * float64(time.Second)))
+			time.Sleep(time.Until(due))
+			pending.Add(1)
+			go func() { operate(0, due); pending.Done() }()
+		}
+	default:
+		for client := 0; client*s.depth < l.Clients; client++ {
+			pending.Add(1)
+			go func(client int) {
+				for time.Since(start).Seconds() < l.Seconds && atomic.LoadInt64(&l.filled) < int64(l.Keys) {
+					operate(client, time.Now())
+				}
+				pending.Done()
+			}(client)
+		}
+	}
+	pending.Wait()
+	outcome := map[string]any{
+		"operations": len(latencies) * s.depth, "seconds": time.Since(start).Seconds(),
+		"errors": failed * s.depth, "firstError": firstError,
+	}
+	sort.Float64s(latencies)
+	for name, share := range map[string]float64{"p50": 0.5, "p99": 0.99, "p999": 0.999} {
+		if rank := int(math.Ceil(share * float64(len(latencies)))); rank > 0 {
+			outcome[name] = latencies[rank-1]
+		}
+	}
+	return outcome
+}
+
+func main() {
+	connect := map[string]func([]string) store{"etcd": connectEtcd, "Redis": connectRedis}
+	if len(os.Args) < 3 || connect[os.Args[1]] == nil {
+		log.Fatal("usage: peer-load etcd|Redis ADDRESS…")
+	}
+	s := connect[os.Args[1]](os.Args[2:])
+	for input := json.NewDecoder(os.Stdin); input.More(); {
+		var l load
+		must(input.Decode(&l))
+		value := make([]byte, l.ValueBytes)
+		rand.Read(value)
+		l.value = string(value)
+		must(json.NewEncoder(os.Stdout).Encode(run(s, &l)))
+	}
+}
+
+func must(err error) {
+	if err != nil {
+		log.Fatal(err)
+	}
+}

@@ -1,0 +1,266 @@
+// What the proof `speed` measures. A row is one measurement, and gives one or more lines of the table.
+import { thousands } from "../report/text-table.ts";
+import { FILLED } from "./filled-shard.ts";
+import type { Curve } from "./plot.ts";
+import { figures, type Run, type Turns, type Work } from "./run.ts";
+import type { Coterie, PeerName } from "./stores.ts";
+import { type Line, middle } from "./table.ts";
+import type { Store, Turn } from "./turns.ts";
+
+export interface Measured {
+  readonly lines: readonly Line[];
+  readonly curves?: readonly Curve[];
+}
+
+type Row = (run: Run) => Promise<Measured>;
+
+const PUT: Work = {
+  operation: "put",
+  bucket: "small",
+  mode: "siblings",
+  keys: 10_000,
+  valueBytes: 100,
+  clients: 64,
+};
+const GET: Work = { ...PUT, operation: "get" };
+const KIB: Work = { ...PUT, bucket: "1k", valueBytes: 1 << 10 };
+const LARGE: Work = { ...PUT, bucket: "100k", valueBytes: 100 << 10, keys: 256, clients: 16 };
+const HUGE: Work = { ...LARGE, bucket: "1m", valueBytes: 1 << 20, keys: 32, mode: "lww" };
+const CAS: Work = { ...PUT, bucket: "versioned", mode: "linearizable" };
+const HOT: Work = { ...CAS, bucket: "hot", keys: 1, clients: 1 };
+const NO_GOALS = { etcd: undefined, Redis: undefined };
+
+/** A turn that has to include checkpoints is this many times as long as others. */
+const LONG = 3;
+/** Puts per second for each node. Nine nodes must not use up two cores, or their batches would grow. */
+const NODE_RATE = 50;
+/** The points of a curve, as shares of the store's rate with 64 in flight. */
+const LOADS = [0.1, 0.3, 0.5, 0.7, 0.9];
+
+/** The rows of a part share their clusters. */
+export const PARTS: Readonly<Record<string, Readonly<Record<string, Row>>>> = {
+  peers: {
+    put: beside("put, 100 B", PUT, { etcd: 2, Redis: undefined }, ["cpuUs", "mebibytes"]),
+    get: beside("get, 100 B", GET, { etcd: 3, Redis: undefined }, ["cpuUs"]),
+    tail,
+    plot,
+    cas: beside("compare-and-set, 100 B", CAS, { etcd: 1.5 }),
+    "put-1k": beside("put, 1 KiB", KIB, { etcd: 2 }),
+    "put-100k": beside("put, 100 KiB", LARGE, { etcd: 1.5 }),
+    "put-1m": beside("put, 1 MiB, `lww`", HUGE, { etcd: 1.5 }, ["mebibytes"]),
+  },
+  keys: { "keys-put": manyKeys("put"), "keys-get": manyKeys("get") },
+  disk: { bytes, start },
+  nodes: { nodes },
+  more: {
+    "get-one": beside("get, 100 B, asks one replica", { ...GET, asksOne: true }, NO_GOALS),
+    half: beside("half puts, 100 B", { ...PUT, operation: "half" }, NO_GOALS),
+    "get-1k": beside("get, 1 KiB", { ...KIB, operation: "get" }, NO_GOALS),
+    "half-1k": beside("half puts, 1 KiB", { ...KIB, operation: "half" }, { ...NO_GOALS, etcd: 3 }),
+    read: beside("linearizable get", { ...CAS, operation: "get" }, { etcd: 3 }),
+    "cas-hot": beside("compare-and-set, one key", HOT, { etcd: undefined }),
+    "read-hot": beside(
+      "linearizable get, one key",
+      { ...HOT, operation: "get", clients: 64 },
+      { etcd: 3 },
+    ),
+  },
+  skeleton: {
+    "bare-put": beside("put, 64 in flight", PUT, { skeleton: 0.7 }),
+    "bare-put-256": beside("put, 256 in flight", { ...PUT, clients: 256 }, { skeleton: 0.7 }),
+    "bare-get": beside("get, 64 in flight", GET, { skeleton: 0.9 }),
+    "bare-get-256": beside("get, 256 in flight", { ...GET, clients: 256 }, { skeleton: 0.9 }),
+    "bare-half": beside(
+      "half puts, 64 in flight",
+      { ...PUT, operation: "half" },
+      { skeleton: 0.8 },
+    ),
+  },
+};
+
+/** The rate of both builds beside peers. `goals` has the lowest ratio to each peer that is good enough. */
+function beside(
+  title: string,
+  asked: Work,
+  goals: { readonly [name in PeerName]?: number | undefined },
+  also: readonly ("cpuUs" | "mebibytes")[] = [],
+): Row {
+  return async (run) => {
+    const peers = await run.stores.peers(Object.keys(goals) as PeerName[]);
+    const stores = [...(await run.stores.builds()), ...peers];
+    const work = await prepare(run, stores, asked);
+    const turns = await run.alternate(stores, (store) => run.turn(store, work));
+    const rates = figures(turns, "perSecond");
+    const rate: Line = {
+      title: `${title}: requests/s`,
+      builds: rates.slice(0, 2),
+      better: "higher",
+    };
+    const lines = peers.map(({ name }, index): Line => {
+      const theirs = rates[2 + index]!;
+      return {
+        ...rate,
+        against: { name, builds: [theirs, theirs] },
+        goal: goals[name as PeerName],
+      };
+    });
+    if (peers.length === 0) lines.push(rate);
+    const own = turns.slice(0, 2);
+    if (also.includes("cpuUs"))
+      lines.push({ title: `${title}: CPU µs`, builds: figures(own, "cpuUs"), better: "lower" });
+    if (also.includes("mebibytes")) lines.push(memory(title, own));
+    return { lines };
+  };
+}
+
+async function tail(run: Run): Promise<Measured> {
+  const builds = await run.stores.builds();
+  const at = await loadsOf(run, builds);
+  const turns = await run.alternate(builds, (store) => duringRepair(run, store, at(store, 0.5)));
+  const against = { name: "median", builds: figures(turns, "p50") };
+  const title = "put at half the capacity, during repair: p99.9 ms";
+  return { lines: [{ title, builds: figures(turns, "p999"), better: "lower", against, goal: 10 }] };
+}
+
+/** Repeats `coterie repair` until the turn is over. */
+async function duringRepair(run: Run, store: Coterie, work: Work): Promise<Turn> {
+  const untilMs = performance.now() + LONG * run.pace.seconds * 1_000;
+  const repair = async (): Promise<void> => {
+    while (performance.now() < untilMs) {
+      const { code, stdout, stderr } = await store.cluster.run(["repair"]);
+      if (code !== 0) throw new Error(`coterie repair: ${stderr || stdout}`);
+    }
+  };
+  const repaired = repair().catch(run.fail);
+  return run.turn(store, work, LONG).finally(() => repaired);
+}
+
+async function plot(run: Run): Promise<Measured> {
+  const [present] = await run.stores.builds();
+  const stores = [present, ...(await run.stores.peers(["etcd"]))];
+  const at = await loadsOf(run, stores);
+  const curves = stores.map(
+    (store): Curve => ({ name: store === present ? "Coterie" : store.name, points: [] }),
+  );
+  for (const share of LOADS) {
+    const turns = await run.alternate(stores, (store) => run.turn(store, at(store, share), 0.5));
+    for (const [index, store] of stores.entries()) {
+      const [p50, p99] = [
+        middle(figures(turns, "p50")[index]),
+        middle(figures(turns, "p99")[index]),
+      ];
+      if (p50 > 0) curves[index]!.points.push({ perSecond: at(store, share).perSecond!, p50, p99 });
+    }
+  }
+  return { lines: [], curves };
+}
+
+/** Measures the capacity of each store. The result makes an open loop of puts at a share of it. */
+async function loadsOf(
+  run: Run,
+  stores: readonly Store[],
+): Promise<(store: Store, share: number) => Work> {
+  const work = await prepare(run, stores, PUT);
+  const capacities = new Map<Store, number>();
+  for (const store of stores) capacities.set(store, (await run.turn(store, work, 1.5)).perSecond);
+  return (store, share) => ({ ...work, perSecond: share * capacities.get(store)! });
+}
+
+function manyKeys(operation: "put" | "get"): Row {
+  return async (run) => {
+    const [many, few] = run.pace.isQuick ? [100_000, 10_000] : [10_000_000, 100_000];
+    const works = new Map<Store, Work>();
+    for (const keys of [many, few]) {
+      for (const store of await run.stores.builds(3, keys))
+        works.set(store, { ...PUT, ...FILLED, operation, keys });
+    }
+    for (const [store, work] of works) await run.warmUp([store], work);
+    const turns = await run.alternate([...works], ([store, work]) => run.turn(store, work));
+    const title = `${operation}, ${thousands(many)} keys`;
+    const cpu = growth(title, `${thousands(few)} keys`, turns, 1.5);
+    return { lines: operation === "put" ? [cpu] : [cpu, memory(title, turns.slice(0, 2))] };
+  };
+}
+
+async function bytes(run: Run): Promise<Measured> {
+  const work = { ...PUT, ...FILLED, keys: diskKeys(run) };
+  const builds = await run.stores.builds(3, work.keys);
+  await run.warmUp(builds, work);
+  const turns = await run.alternate(builds, (store) => run.turn(store, work, LONG));
+  const perPut = (some: Turns): number =>
+    some.reduce((sum, turn) => sum + (turn?.writtenBytes ?? 0), 0) /
+    some.reduce((sum, turn) => sum + (turn?.operations ?? 0), 0);
+  const title = `put, ${thousands(work.keys)} keys`;
+  const written = { better: "lower", goal: 0.25 } as const;
+  return {
+    lines: [
+      { title: `${title}: requests/s`, builds: figures(turns, "perSecond"), better: "higher" },
+      {
+        title: `${title}: bytes that a node writes`,
+        builds: turns.map((own) => own.map((turn) => perPut([turn]))),
+        ...written,
+      },
+      // A median would hide large writes that happen in few of the turns.
+      { title: "the same, over all turns", builds: turns.map((own) => [perPut(own)]), ...written },
+    ],
+  };
+}
+
+async function start(run: Run): Promise<Measured> {
+  const keys = diskKeys(run);
+  const turns = await run.alternate(await run.stores.builds(3, keys), async ({ cluster }) => {
+    await cluster.end("n1");
+    const beganMs = performance.now();
+    await cluster.restart("n1");
+    const ms = performance.now() - beganMs;
+    await cluster.settled();
+    return ms;
+  });
+  const builds = turns.map((own) => own.map((ms) => ms ?? null));
+  return {
+    lines: [
+      { title: `start of a node, ${thousands(keys)} keys: ms`, builds, better: "lower", goal: 1 },
+    ],
+  };
+}
+
+async function nodes(run: Run): Promise<Measured> {
+  const stores = [...(await run.stores.builds(9)), ...(await run.stores.builds(3))];
+  const work = await prepare(run, stores, { ...PUT, keys: 2_000 });
+  const turns = await run.alternate(stores, (store) =>
+    run.turn(store, { ...work, perSecond: NODE_RATE * store.pids().length }),
+  );
+  return { lines: [growth(`put, nine nodes, ${NODE_RATE}/s each`, "three nodes", turns, 1.3)] };
+}
+
+async function prepare(run: Run, stores: readonly Store[], asked: Work): Promise<Work> {
+  const work = run.pace.isQuick ? { ...asked, keys: Math.min(asked.keys, 8 * PUT.clients) } : asked;
+  await run.fill(stores, work);
+  await run.warmUp(stores, work);
+  return work;
+}
+
+function diskKeys({ pace }: Run): number {
+  return pace.isQuick ? 100_000 : 1_000_000;
+}
+
+/** `turns` are those of both large clusters, and then those of both small ones. */
+function growth(title: string, name: string, turns: readonly Turns[], goal: number): Line {
+  const cpu = figures(turns, "cpuUs");
+  return {
+    title: `${title}: CPU µs`,
+    builds: cpu.slice(0, 2),
+    better: "lower",
+    against: { name, builds: cpu.slice(2) },
+    goal,
+  };
+}
+
+function memory(title: string, turns: readonly Turns[]): Line {
+  return {
+    title: `${title}: MiB of a node`,
+    builds: figures(turns, "mebibytes"),
+    better: "lower",
+    goal: 1,
+  };
+}

@@ -1,0 +1,107 @@
+import type { Load } from "./load.ts";
+import type { Stores } from "./stores.ts";
+import type { Series } from "./table.ts";
+import { alternate, type Store, type Turn, takeTurn } from "./turns.ts";
+
+export interface Pace {
+  readonly turns: number;
+  /** The length of a usual turn. Other times are multiples of it. */
+  readonly seconds: number;
+  /** Fewer keys. */
+  readonly isQuick: boolean;
+}
+
+export type Work = Omit<Load, "seconds">;
+export type Turns = readonly (Turn | undefined)[];
+
+/** These puts fill the commit log of a large store. Only then do further puts pay for moving rows into the tree. */
+const LOG_PUTS = 130_000;
+const FILL_SECONDS_MAX = 120;
+/** Warm-up, in lengths of a turn. New nodes need the most, because V8 is still compiling. */
+const WARM_UP = { forEachNewNode: 2, newCode: 3, node: 1, compiled: 0.5 };
+
+/** The buckets that each store has got. */
+const filled = new WeakMap<Store, Set<string>>();
+/** The kinds of requests that each store has had. */
+const warm = new WeakMap<Store, Set<string>>();
+
+/** The steps of which the measurement of one row consists. */
+export class Run {
+  readonly stores: Stores;
+  readonly pace: Pace;
+  readonly failures: string[] = [];
+  /** The most cores that the load program of each store kept busy in a turn. */
+  readonly loadCores: Record<string, number> = {};
+
+  constructor(stores: Stores, pace: Pace) {
+    this.stores = stores;
+    this.pace = pace;
+  }
+
+  /** Writes the keys to those stores that do not have them yet. */
+  async fill(stores: readonly Store[], work: Work): Promise<void> {
+    for (const store of stores) {
+      const buckets = filled.get(store) ?? new Set();
+      if (buckets.has(work.bucket)) continue;
+      filled.set(store, buckets.add(work.bucket));
+      await this.turn(
+        store,
+        { ...work, operation: "fill" },
+        FILL_SECONDS_MAX / this.pace.seconds,
+      ).catch(this.fail);
+    }
+  }
+
+  async warmUp(stores: readonly Store[], work: Work): Promise<void> {
+    for (const store of stores) {
+      const kind = `${work.operation} ${work.mode === "linearizable"}`;
+      const kinds = warm.get(store) ?? new Set();
+      const ofUsed = kinds.has(kind) ? WARM_UP.node : WARM_UP.newCode;
+      const ofNodes = kinds.size > 0 ? ofUsed : WARM_UP.forEachNewNode * store.pids().length;
+      const length = ["etcd", "Redis"].includes(store.name) ? WARM_UP.compiled : ofNodes;
+      warm.set(store, kinds.add(kind));
+      const hasLongLog =
+        store.name === "this build" && work.operation === "put" && work.keys > LOG_PUTS;
+      let missing = hasLongLog ? LOG_PUTS : 1;
+      for (let seconds = length * this.pace.seconds; missing > 0; seconds = this.pace.seconds) {
+        const turn = await takeTurn(store, { ...work, seconds }).catch(this.fail);
+        missing -= turn?.operations ?? missing;
+      }
+    }
+  }
+
+  async turn(store: Store, work: Work, length = 1): Promise<Turn> {
+    const turn = await takeTurn(store, { ...work, seconds: length * this.pace.seconds });
+    const { name } = store;
+    if (turn.errors > 0) this.fail(`${name}: ${turn.errors} requests failed: ${turn.firstError}`);
+    if (work.operation !== "fill")
+      this.loadCores[name] = Math.max(this.loadCores[name] ?? 0, turn.loadCores);
+    const [rate, cpu] = [turn.perSecond, turn.cpuUs].map(Math.round);
+    console.error(
+      `  ${name}: ${work.operation} ${rate}/s, ${cpu} µs of CPU, load ${turn.loadCores.toFixed(2)} cores`,
+    );
+    return turn;
+  }
+
+  /** Resolves to the turns of each store. */
+  alternate<S, T>(
+    stores: readonly S[],
+    take: (store: S) => Promise<T>,
+  ): Promise<(T | undefined)[][]> {
+    return alternate(
+      this.pace.turns,
+      stores.map((store) => () => take(store)),
+      this.fail,
+    );
+  }
+
+  readonly fail = (error: unknown): undefined => {
+    this.failures.push(String(error));
+    console.error(`  ${error}`);
+  };
+}
+
+/** One figure of each turn, for each store. */
+export function figures(all: readonly Turns[], name: Exclude<keyof Turn, "firstError">): Series[] {
+  return all.map((turns) => turns.map((turn) => turn?.[name] ?? null));
+}

@@ -1,0 +1,66 @@
+import { expect, test } from "vitest";
+import { latencyPlot } from "./plot.ts";
+import { between, type Line, shortfalls, speedTable } from "./table.ts";
+import { alternate } from "./turns.ts";
+
+test("another side begins each turn, and a turn that fails leaves a gap", async () => {
+  let calls = 0;
+  const side = async (): Promise<number> => (++calls === 3 ? Promise.reject("down") : calls);
+  const failures: unknown[] = [];
+  expect(await alternate(3, [side, side], (error) => failures.push(error))).toEqual([
+    [1, 4, 5],
+    [2, undefined, 6],
+  ]);
+  expect(failures).toEqual(["down"]);
+});
+
+test("a ratio is taken within each turn in which both sides have a result", () => {
+  const etcd = [50, 7, 400, 150];
+  const line: Line = {
+    title: "put",
+    builds: [
+      [100, null, 200, 300],
+      [50, 7, 100, 150],
+    ],
+    better: "higher",
+    against: { name: "etcd", builds: [etcd, etcd] },
+    goal: 2,
+  };
+  expect(speedTable([line], "old").split("\n")[2]!.replace(/ +/g, " ")).toBe(
+    "| put | 200 (100 to 300) | 100 | 2.00 | etcd: 150 | 2.00 | 1.00 | ≥ 2, met |",
+  );
+});
+
+test("a missed goal is named, and so is a median that is worse than every turn of the release", () => {
+  const of = (present: number | null): string[] =>
+    shortfalls([
+      {
+        title: "MiB",
+        builds: [
+          [present, present, present],
+          [90, 100, 110],
+        ],
+        better: "lower",
+        goal: 1,
+      },
+    ]);
+  expect(of(100)).toEqual([]);
+  expect(of(105)).toEqual(["MiB misses its goal"]);
+  expect(of(111)).toEqual(["MiB misses its goal", "MiB is worse than in the release"]);
+  expect(of(null)).toContain("MiB misses its goal");
+});
+
+test("the plot has a linear axis for the load and a logarithmic one for the latency", () => {
+  const points = [
+    { perSecond: 2_500, p50: 1, p99: 5 },
+    { perSecond: 5_000, p50: 10, p99: 90 },
+  ];
+  expect(latencyPlot([{ name: "etcd", points }])).toContain('points="315,330 570,190"');
+});
+
+test("only the text between the markers is replaced", () => {
+  expect(between("a<!-- x: begin -->old<!-- x: end -->z", "x", "new")).toBe(
+    "a<!-- x: begin -->\n\nnew\n\n<!-- x: end -->z",
+  );
+  expect(() => between("a", "x", "new")).toThrow("x: begin");
+});

@@ -1,0 +1,210 @@
+import { execFileSync, spawn, spawnSync } from "node:child_process";
+import { once } from "node:events";
+import { mkdirSync } from "node:fs";
+import { join } from "node:path";
+import { setTimeout as sleep } from "node:timers/promises";
+import { runSkeleton } from "@coterie/bench";
+import { listenersOf } from "@coterie/bench/internal";
+import { freePorts } from "@coterie/local-cluster";
+import { eventually } from "../../support/eventually.ts";
+import { RealCluster, temporaryDirectory } from "../../support/real-cluster.ts";
+import { copyRows, filledShard, finishConversion } from "./filled-shard.ts";
+import { type LoadProgram, startLoad } from "./load.ts";
+import type { Store } from "./turns.ts";
+
+export const ROOT = join(import.meta.dirname, "../../..");
+
+export type PeerName = "etcd" | "Redis" | "skeleton";
+
+export interface Coterie extends Store {
+  readonly cluster: RealCluster;
+}
+
+const PROGRAMS = { etcd: "etcd", Redis: "redis-server" } as const;
+/** Where Debian puts the sources of Go libraries. */
+const GO_PATH = "/usr/share/gocode";
+/** Time for all nodes to hear that the upgrade is finalized. */
+const FINALIZE_MS = 1_500;
+
+/** Such as `etcd 3.4.23`. Undefined if the store is not installed. */
+export function versionOf(name: keyof typeof PROGRAMS): string | undefined {
+  const { stdout } = spawnSync(PROGRAMS[name], ["--version"], { encoding: "utf8" });
+  return stdout ? `${name} ${/\d+\.\d+\.\d+/.exec(stdout)}` : undefined;
+}
+
+/** Starts each cluster when a row first asks for it, and keeps it for the following rows. */
+export class Stores {
+  readonly #release: string;
+  readonly #filled: string;
+  readonly #started = new Map<string, Promise<Store>>();
+  readonly #closers: (() => unknown)[] = [];
+
+  /** `release` is a built copy of the last release. `filled` is the directory that keeps the files of large stores. */
+  constructor(release: string, filled: string) {
+    this.#release = release;
+    this.#filled = filled;
+  }
+
+  /** A cluster of this build, and one of the release. With `keys`, each node has a filled file. */
+  async builds(nodes = 3, keys = 0): Promise<[Coterie, Coterie]> {
+    const of = (name: string, build: string): Promise<Coterie> =>
+      this.#once(`${name} ${nodes} ${keys}`, () => this.#startCoterie(name, build, nodes, keys));
+    return [await of("this build", ROOT), await of("the release", this.#release)];
+  }
+
+  /** Those of the peers that are installed. */
+  async peers(names: readonly PeerName[]): Promise<Store[]> {
+    const stores: Store[] = [];
+    for (const name of names) {
+      if (name === "skeleton") stores.push(await this.#once(name, () => this.#startSkeleton()));
+      else if (versionOf(name) !== undefined)
+        stores.push(await this.#once(name, () => this.#startPeer(name)));
+      else console.error(`${name} is not installed, so it takes no turns: see docs/performance.md`);
+    }
+    return stores;
+  }
+
+  /** Stops all clusters, and removes their data. */
+  async close(): Promise<void> {
+    this.#started.clear();
+    for (const close of this.#closers.splice(0).reverse()) await close();
+  }
+
+  #once<T extends Store>(key: string, start: () => Promise<T>): Promise<T> {
+    if (!this.#started.has(key)) this.#started.set(key, start());
+    return this.#started.get(key) as Promise<T>;
+  }
+
+  async #startCoterie(name: string, build: string, nodes: number, keys: number): Promise<Coterie> {
+    const filled = keys > 0 && (await filledShard(this.#release, this.#filled, keys));
+    console.error(`  ${name}: ${nodes} nodes start with ${keys} keys`);
+    const programOf = (root: string) => (): string => join(root, "apps/cli/bin/coterie");
+    const cluster = await RealCluster.start(
+      nodes,
+      ["--shards", "1"],
+      nodes,
+      programOf(filled ? this.#release : build),
+    );
+    const ids = cluster.nodes.map(({ id }) => id);
+    this.#closers.push(() => cluster.kill(...ids).then(() => cluster.stop()));
+    await cluster.settled({ recovered: true });
+    if (filled) {
+      await cluster.end(...ids);
+      await Promise.all(
+        cluster.nodes.map(({ dataDirectory }) => copyRows(this.#release, filled, dataDirectory)),
+      );
+      cluster.programOf = programOf(build);
+      await cluster.restart(...ids);
+      await cluster.settled({ recovered: true });
+    }
+    if (filled && build === ROOT) await finalize(cluster);
+    const pids = (): number[] => ids.map((id) => cluster.process(id).pid!);
+    return { name, cluster, pids, load: this.#sdkLoad(build, cluster.addresses) };
+  }
+
+  async #startSkeleton(): Promise<Store> {
+    const { addresses, close } = await runSkeleton(this.#directory());
+    this.#closers.push(close);
+    const pids = [...listenersOf(addresses).values()];
+    return { name: "skeleton", pids: () => pids, load: this.#sdkLoad(ROOT, addresses.join(",")) };
+  }
+
+  async #startPeer(name: keyof typeof PROGRAMS): Promise<Store> {
+    const directory = this.#directory();
+    const program = join(directory, "peer-load");
+    buildPeerLoad(program);
+    const ports = await freePorts(6);
+    const addresses = ports.slice(0, 3).map((port) => `127.0.0.1:${port}`);
+    const pids = addresses.map((_, index) => {
+      const cwd = join(directory, String(index));
+      mkdirSync(cwd);
+      const args = (name === "etcd" ? etcdArguments : redisArguments)(ports, index);
+      // Detached like our nodes, because Linux may share the CPU between sessions first.
+      const child = spawn(PROGRAMS[name], args, {
+        cwd,
+        detached: true,
+        stdio: ["ignore", "ignore", "inherit"],
+      });
+      const kill = (): boolean => child.kill("SIGKILL");
+      process.once("exit", kill);
+      const ended = once(child, "exit");
+      this.#closers.push(() => {
+        process.off("exit", kill);
+        kill();
+        return ended;
+      });
+      return child.pid!;
+    });
+    // The first writes wait for a leader, or for a replica.
+    await eventually(async () => {
+      if (listenersOf(addresses).size < addresses.length)
+        throw new Error(`${name} does not listen`);
+    });
+    return { name, pids: () => pids, load: this.#load(program, [name, ...addresses]) };
+  }
+
+  #sdkLoad(build: string, addresses: string): LoadProgram {
+    const script = join(import.meta.dirname, "coterie-load.ts");
+    return this.#load(process.execPath, [...process.execArgv, script, build, addresses]);
+  }
+
+  #load(program: string, args: readonly string[]): LoadProgram {
+    const load = startLoad(program, args);
+    this.#closers.push(load.close);
+    return load;
+  }
+
+  #directory(): string {
+    const { path, remove } = temporaryDirectory();
+    this.#closers.push(remove);
+    return path;
+  }
+}
+
+async function finalize(cluster: RealCluster): Promise<void> {
+  await eventually(async () => {
+    const { code, stderr } = await cluster.run(["upgrade", "finalize"]);
+    if (code !== 0) throw new Error(stderr);
+  });
+  await sleep(FINALIZE_MS);
+  const ids = cluster.nodes.map(({ id }) => id);
+  await cluster.end(...ids);
+  console.error("  converting the files");
+  for (const { dataDirectory } of cluster.nodes) await finishConversion(ROOT, dataDirectory);
+  await cluster.restart(...ids);
+  await cluster.settled({ recovered: true });
+}
+
+function buildPeerLoad(program: string): void {
+  const cwd = join(import.meta.dirname, "peer-load");
+  const env = { ...process.env, GO111MODULE: "off", GOPATH: GO_PATH };
+  try {
+    execFileSync("go", ["build", "-o", program, "."], { cwd, env });
+  } catch (error) {
+    throw new Error(
+      `the load program needs Go and two libraries, which docs/performance.md names: ${error}`,
+    );
+  }
+}
+
+/** The defaults, but for the quota: a long turn with large values writes more than 2 GiB between two compactions. */
+function etcdArguments(ports: readonly number[], index: number): string[] {
+  const urls = ports.map((port) => `http://127.0.0.1:${port}`);
+  const [client, peer] = [urls[index]!, urls[3 + index]!];
+  const members = urls.slice(3).map((url, member) => `e${member}=${url}`);
+  return [
+    ...["--name", `e${index}`, "--initial-cluster", members.join(",")],
+    ...["--listen-client-urls", client, "--advertise-client-urls", client],
+    ...["--listen-peer-urls", peer, "--initial-advertise-peer-urls", peer],
+    ...["--quota-backend-bytes", String(8 * 2 ** 30), "--logger", "zap", "--log-level", "error"],
+  ];
+}
+
+/** The first one is the primary. Each syncs its append-only file after every batch of writes. */
+function redisArguments(ports: readonly number[], index: number): string[] {
+  return [
+    ...["--port", String(ports[index]), "--bind", "127.0.0.1", "--repl-diskless-sync-delay", "0"],
+    ...["--appendonly", "yes", "--appendfsync", "always", "--save", ""],
+    ...(index === 0 ? [] : ["--replicaof", "127.0.0.1", String(ports[0])]),
+  ];
+}

@@ -122,16 +122,11 @@ async function tail(run: Run): Promise<Measured> {
   return { lines: [{ title, builds: figures(turns, "p999"), better: "lower", against, goal: 10 }] };
 }
 
-/** Repeats `coterie repair` until the turn is over. */
-async function duringRepair(run: Run, store: Coterie, work: Work): Promise<Turn> {
-  const untilMs = performance.now() + LONG * run.pace.seconds * 1_000;
-  const repair = async (): Promise<void> => {
-    while (performance.now() < untilMs) {
-      const { code, stdout, stderr } = await store.cluster.run(["repair"]);
-      if (code !== 0) throw new Error(`coterie repair: ${stderr || stdout}`);
-    }
-  };
-  const repaired = repair().catch(run.fail);
+/** One repair for each turn. Repairs without a pause would raise the median, and so make the goal easy. */
+function duringRepair(run: Run, store: Coterie, work: Work): Promise<Turn> {
+  const repaired = store.cluster.run(["repair"]).then(({ code, stdout, stderr }) => {
+    if (code !== 0) run.fail(`coterie repair: ${stderr || stdout}`);
+  }, run.fail);
   return run.turn(store, work, LONG).finally(() => repaired);
 }
 

@@ -182,7 +182,7 @@ function buildPeerLoad(program: string): void {
     execFileSync("go", ["build", "-o", program, "."], { cwd, env });
   } catch (error) {
     throw new Error(
-      `the load program needs Go and two libraries, which docs/performance.md names: ${error}`,
+      `the load program needs Go and etcd's client, which docs/performance.md names: ${error}`,
     );
   }
 }

@@ -105,5 +105,6 @@ function withSpread(series: Series): string {
 
 function figure(value: number): string {
   if (Number.isNaN(value)) return "failed";
+  if (value < 0.1) return value.toPrecision(2);
   return value < 10 ? value.toFixed(2) : thousands(value);
 }

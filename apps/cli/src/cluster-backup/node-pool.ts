@@ -83,8 +83,11 @@ export class NodePool {
   }
 }
 
-/** Explains the error that nodes of earlier releases cause, because they have no calls for backups. */
-export async function onNewNodes<T>(work: () => Promise<T>): Promise<T> {
+/** Explains the error that nodes of earlier releases cause, because they lack the call. */
+export async function onNewNodes<T>(
+  work: () => Promise<T>,
+  what = "save or restore whole clusters",
+): Promise<T> {
   try {
     return await work();
   } catch (error) {
@@ -94,7 +97,7 @@ export async function onNewNodes<T>(work: () => Promise<T>): Promise<T> {
     const advice = "upgrade all nodes first";
     throw new CliError(
       "unavailable",
-      `a node runs an older version, which cannot save or restore whole clusters: ${advice}`,
+      `a node runs an older version, which cannot ${what}: ${advice}`,
     );
   }
 }

@@ -46,3 +46,11 @@ test("a backup notes the buckets that were dropped while it ran", async () => {
   // Release 0.2.0 could not read a bucket with a generation.
   expect(facts.buckets).toContainEqual({ name: "kept" });
 });
+
+test.each(["drop carts --yes", "set carts --r 1"])(
+  "bucket %s says that an older node must be upgraded",
+  async (words) => {
+    const { stderr } = await askScriptedNode(["bucket", ...words.split(" ")], {});
+    expect(stderr).toContain("buckets: upgrade all nodes first");
+  },
+);

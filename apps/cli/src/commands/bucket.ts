@@ -6,6 +6,7 @@ import { CliError } from "../cli-error.ts";
 import { ClusterAdmin } from "../cluster/cluster-admin.ts";
 import { addClusterOptions, type ClusterOptions, wholeNumber } from "../cluster/cluster-options.ts";
 import { withExistingBucket } from "../cluster/with-store.ts";
+import { onNewNodes } from "../cluster-backup/node-pool.ts";
 import { warnIfRepeated } from "../input/idle-flags.ts";
 import { notEmpty } from "../input/not-empty.ts";
 import { ttl, ttlToText } from "../input/ttl.ts";
@@ -148,7 +149,10 @@ async function setOne(terminal: Terminal, name: string, options: SetOptions): Pr
   const expiry = ttlMs === false ? { noTtl: true } : { ttlMs };
   const request = { name, n, r, w, rMin, wMin, ...expiry, ...(mode && { mode: modes[mode] }) };
   const cluster = new ClusterAdmin(options);
-  const changed = await cluster.command((admin, call) => admin.alterBucket(request, call));
+  const changed = await onNewNodes(
+    () => cluster.command((admin, call) => admin.alterBucket(request, call)),
+    "change buckets",
+  );
   const bucket = changed.bucket!;
   await warn(terminal, cluster, bucket);
   if ((r ?? w) !== undefined && bucket.r + bucket.wLowest <= bucket.n) {
@@ -192,8 +196,12 @@ async function dropOne(terminal: Terminal, name: string, options: DropOptions): 
   const { yes, keepSettings = false } = options;
   const effect = `this deletes bucket "${name}" with all its keys, and cannot be undone`;
   if (!yes && !terminal.stdin.isTTY) throw new CliError("usage", `${effect}: add --yes to do it`);
-  const found = await new ClusterAdmin(options).ask((admin, call) =>
-    admin.dropBucket({ name, lookUp: true }, call),
+  const found = await onNewNodes(
+    () =>
+      new ClusterAdmin(options).ask((admin, call) =>
+        admin.dropBucket({ name, lookUp: true }, call),
+      ),
+    "drop buckets",
   );
   const bucket = found.bucket!;
   if (!yes && (await answerTo(terminal, `${effect}. Type its name to go on: `)) !== name) {

@@ -196,7 +196,7 @@ function whyInvalid(
     : `ttl_ms=${ttlMs} is not above 0: to keep values for ever, set no_ttl`;
 }
 
-/** Refuses a change that would move or convert data, with the commands that do so. Reads would miss writes meanwhile. */
+/** Refuses a change that would move or convert data, and names the commands that do so. */
 function whyFixed(old: WireBucket, request: AlterBucketRequest): string | undefined {
   const { name, n = old.n, rMin = old.rMin, wMin = old.wMin } = request;
   const mode = request.mode || old.mode;

@@ -9,6 +9,7 @@ const ROW = "node/buckets/bucket-of-row.js";
 const DEFINITION = "node/buckets/bucket-definition.js";
 const OPERATIONS = "node/operators/bucket-operations.js";
 const RESOLVER = "node/requests/target-resolver.js";
+const REMOVER = "node/buckets/dropped-row-remover.js";
 const MERGE = "versions/merge.js";
 const DROPS = "dropped-buckets.test.ts";
 const file = "touch.test.ts";
@@ -31,8 +32,8 @@ export const LIFECYCLE_MUTATIONS: readonly Mutation[] = [
     "drop: a late put is written to the next generation",
     edit(RESOLVER, "request.generation ??= generation", "request.generation = generation"),
   ),
-  mutationIn(
-    LIFE,
+  mutationShownBy(
+    { file: DROPS, title: "refuses copies that were on their way" },
     "drop: replicas take rows of any generation",
     edit(ROW, "(bucket?.generation ?? 0) === (parts?.generation ?? 0)", "true"),
   ),
@@ -68,10 +69,11 @@ export const LIFECYCLE_MUTATIONS: readonly Mutation[] = [
   mutationShownBy(
     { file: DROPS, title: "after a power failure" },
     "drop: the removal of rows does not go on after a restart",
+    edit(REMOVER, ".varint(left)", ".varint(0)"),
     edit(
-      "node/buckets/dropped-row-remover.js",
-      "await this.#loadProgress();",
-      "await this.#loadProgress(); if (this.#removedDrops === 0 && drops > 0) [drops, left] = [this.#drops, 0];",
+      REMOVER,
+      "left = partitions;",
+      "left = partitions; await store.putMeta(PROGRESS, Uint8Array.of(drops, 0, 0));",
     ),
   ),
   mutationShownBy(
@@ -93,8 +95,8 @@ export const LIFECYCLE_MUTATIONS: readonly Mutation[] = [
       "xxh64(row.subarray(TOKEN_BYTES, end))",
     ),
   ),
-  mutationIn(
-    LIFE,
+  mutationShownBy(
+    { file: DROPS, title: "reach a node that was down" },
     "settings: an earlier revision wins",
     edit(
       DEFINITION,

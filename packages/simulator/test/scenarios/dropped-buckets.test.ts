@@ -279,6 +279,19 @@ describe("a drop", () => {
     expect(await getAt("n1")).toMatchObject({ siblings: [] });
   });
 
+  it("refuses copies that were on their way, and so leaves their write in doubt", async () => {
+    await begin();
+    await fill(1);
+    scenario.isolate("n3");
+    const writing = node("n3").clients.put(create(PutRequestSchema, K));
+    void node("n1").operators.buckets.drop(
+      create(DropBucketRequestSchema, { name: "b", keepSettings: true }),
+    );
+    await scenario.run(200);
+    scenario.heal();
+    expect(await done(writing)).toMatchObject({ code: Error_Code.IN_DOUBT });
+  });
+
   it("makes the SDK forget its own writes", async () => {
     await begin();
     const bucket = app.bucket<number>("b", { merge: Math.max });

@@ -1,4 +1,4 @@
-import { decodeUtf8, encodeUtf8, type NodeId } from "@coterie/core";
+import { encodeUtf8, type NodeId } from "@coterie/core";
 import { isFailure } from "@coterie/node";
 import {
   create,
@@ -9,6 +9,7 @@ import {
   TouchRequestSchema,
 } from "@coterie/wire";
 import { afterEach, expect, it } from "vitest";
+import { textOf } from "../../src/clients/client-answer.ts";
 import { SdkProcess } from "../../src/clients/sdk-process.ts";
 import { orError } from "../../src/clients/single-writes.ts";
 import { Scenario, type ScenarioOptions } from "../../src/scenario/scenario.ts";
@@ -56,7 +57,7 @@ async function valuesAfter(ms: number): Promise<string[]> {
   scenario.heal();
   await scenario.run(ms);
   const { siblings } = await ok(at("n1").get(create(GetRequestSchema, { ...KEY, r: 3 })));
-  return siblings.map(({ value }) => decodeUtf8(value));
+  return siblings.map(({ value }) => textOf(value));
 }
 
 async function connect() {

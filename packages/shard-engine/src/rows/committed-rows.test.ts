@@ -42,6 +42,21 @@ describe("scanning", () => {
     expect(pages).toEqual([3, 3, 2]);
   });
 
+  test("a page without values ends, too, when the rows behind it are large", () => {
+    const { engine } = start({ ring: ringOf(1, ["a"], 1) });
+    const large = "x".repeat(400_000);
+    for (let i = 0; i < 12; i++) mint(engine, large, { row: rowKey("carts", Uint8Array.of(i)) });
+    engine.commit();
+    const page = engine.scan({
+      epoch: 1,
+      partition: 0,
+      from: undefined,
+      limit: 256,
+      want: "causality",
+    });
+    expect(page).toMatchObject({ rows: { length: 11 }, next: expect.any(Uint8Array) });
+  });
+
   test("a slice ends where too many rows of another N have come one after the other", () => {
     const { engine } = start({ ring: ringOf(1, ["a"], 1) });
     const rows = Array.from({ length: 5_000 }, (_, i) => rowKey("carts", Uint8Array.of(i >> 8, i)));

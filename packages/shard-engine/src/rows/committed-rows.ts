@@ -120,6 +120,8 @@ function eraOf(era: Era | undefined): { readonly era?: Era } {
 }
 
 const BYTES_MAX = 1 << 20;
+/** A slice without values reads them all the same, and the shard's writes wait meanwhile. */
+const READ_BYTES_MAX = 4 << 20;
 /** This many rows of another N are passed over in one slice, because everybody else waits for the shard meanwhile. */
 const PASSED_MAX = 4_096;
 
@@ -142,9 +144,11 @@ function scanRows(
   const rows: ScannedRow[] = [];
   const damaged: Uint8Array[] = [];
   let bytes = 0;
+  let readBytes = 0;
   let passed = 0;
   for (const { key, value } of entriesOf(transaction, "rows", from ?? range.from, range.to)) {
-    if (rows.length >= limit || bytes >= BYTES_MAX || passed >= PASSED_MAX) {
+    const isLarge = bytes >= BYTES_MAX || readBytes >= READ_BYTES_MAX;
+    if (rows.length >= limit || isLarge || passed >= PASSED_MAX) {
       return { rows, damaged, next: key };
     }
     const stored = decodeFoundRow(key, value);
@@ -159,6 +163,7 @@ function scanRows(
     const versions = want === "causality" ? causalityOf(stored.versions) : stored.versions;
     rows.push({ row: key, versions });
     bytes += key.length + versions.length;
+    readBytes += value.length;
   }
   return { rows, damaged, next: undefined };
 }

@@ -66,7 +66,7 @@ export function copyOf<T extends Stored>(view: T): T {
 }
 
 export function entryEnd(bytes: Uint8Array, at: number): number {
-  return keyEnd(bytes, at) + readNumber(bytes, at + 4, 2);
+  return keyEnd(bytes, at) + lengthAt(bytes, at + 4);
 }
 
 /**
@@ -96,5 +96,9 @@ function writeNumber(bytes: Uint8Array, at: number, length: number, number: numb
 }
 
 function keyEnd(bytes: Uint8Array, at: number): number {
-  return at + HEAD_BYTES + readNumber(bytes, at + 2, 2);
+  return at + HEAD_BYTES + lengthAt(bytes, at + 2);
+}
+
+function lengthAt(bytes: Uint8Array, at: number): number {
+  return (bytes[at]! << 8) | bytes[at + 1]!;
 }

@@ -21,8 +21,10 @@ const PACE = 3;
 const SLICE_ROWS = 256;
 const SLICE_BYTES = 128 << 10;
 
-/** Pauses of the background work: while it has the store to itself or converts it, and otherwise. */
-const WORK_PAUSE_MS = 20;
+/** While background work is waiting, the pause after a step is this many times as long as the step, up to a limit. */
+const PAUSE_FACTOR = 4;
+const WORK_PAUSE_MS_MAX = 500;
+/** The pause otherwise. A store without writes for this long is idle. */
 export const REST_PAUSE_MS = 1_000;
 
 const FIRST_KEY = new Uint8Array(0);
@@ -99,11 +101,13 @@ export class Mover {
 
   /** One step of the background work. Returns the pause before the next one, in milliseconds. */
   step(): number {
+    const startedMs = performance.now();
     const hasConverted = this.#isConverting && this.#convertSome();
     if (this.#overlay.logBytes > 0) this.#moveSlice();
     const isIdle = performance.now() - this.#appendedMs >= REST_PAUSE_MS;
     const isDraining = isIdle && this.#overlay.logBytes > 0 && this.#fault === undefined;
-    return hasConverted || isDraining ? WORK_PAUSE_MS : REST_PAUSE_MS;
+    if (!hasConverted && !isDraining) return REST_PAUSE_MS;
+    return Math.min(PAUSE_FACTOR * (performance.now() - startedMs), WORK_PAUSE_MS_MAX);
   }
 
   /** Moves rows until the log is empty or the time is up. Returns the error that has stopped it, if any. */

@@ -1,5 +1,5 @@
 import { CoterieError, connect } from "@coterie/client";
-import type { BenchPlan } from "../plan.ts";
+import { type BenchPlan, PLAN_DEFAULTS } from "../plan.ts";
 import { CoterieTarget } from "./coterie-target.ts";
 import { CoterieVersions } from "./coterie-versions.ts";
 import type { LoadTarget } from "./load-target.ts";
@@ -12,7 +12,9 @@ import { VersionedTarget } from "./versioned-target.ts";
 export async function openTarget(
   plan: BenchPlan,
 ): Promise<{ readonly target: LoadTarget; readonly isNew: boolean }> {
-  const { addresses, timeoutMs, callsMax, bucket, tls } = plan;
+  const { addresses, callsMax, bucket, tls } = plan;
+  // The calls of the load name their own deadline. A short one must not end the run while it connects.
+  const timeoutMs = Math.max(plan.timeoutMs, PLAN_DEFAULTS.timeoutMs);
   const store = await connect(addresses, { tls, timeoutMs, callsMax, name: "coterie-bench" });
   try {
     const there = (await store.buckets()).find(({ name }) => name === bucket);

@@ -8,14 +8,16 @@ const FAILED_PAUSE_MS = 60_000;
 const PERIOD_MS = 5_000;
 /** Free pages stay if new rows will need them within this many periods, at the rate of the last one. */
 const RESERVE_PERIODS = 12;
+/** While a period frees more than this share of the file, shrinking waits: it would move rows that are about to go. */
+const FALLING_SHARE = 0.002;
 /** Less free space than this stays in the file, for later rows. */
 const FREE_SHARE_MIN = 0.1;
 const FREE_PAGES_MIN = 128;
 /** A step may move as many pages as it returns, and writes wait meanwhile. Its size adapts to take about this long. */
 const STEP_MS = 2;
 const STEP_PAGES = { min: 8, max: 256 };
-/** The pause after a step is this many times as long as the step. */
-const PAUSE_FACTOR = 9;
+/** The pause after a step is this many times as long as the step. Idle: no row has changed for a second. */
+const PAUSE_FACTOR = { busy: 9, idle: 1 };
 /** Only a checkpoint cuts the file. One follows after this many pages, because a long cut blocks the thread. */
 const CUT_PAGES = 2_048;
 /** Commits are faster in a WAL that need not grow. So it is kept unless a period has fewer changes than this. */
@@ -42,7 +44,10 @@ export class FileShrinker {
   #usedPages = Number.POSITIVE_INFINITY;
   /** By how much the used pages have grown in this period. */
   #takenPages = 0;
+  /** At the end of the last period. */
+  #usedBefore = 0;
   #changesBefore = 0;
+  #busyUntilMs = 0;
   #pagesToReturn = 0;
   #uncutPages = 0;
   #stepPages = STEP_PAGES.min;
@@ -54,7 +59,7 @@ export class FileShrinker {
   /** To be called between transactions. Returns after how many milliseconds it should be called again. */
   step(monotonicMs: number): number {
     try {
-      return this.#pagesToReturn > 0 ? this.#returnPages() : this.#look(monotonicMs);
+      return this.#pagesToReturn > 0 ? this.#returnPages(monotonicMs) : this.#look(monotonicMs);
     } catch (error) {
       // This throws if the error is a bug. A fault of the disk is reported by the reads and writes that meet it.
       storageErrorOf(error, this.#database.name);
@@ -75,7 +80,9 @@ export class FileShrinker {
     const unused = free - RESERVE_PERIODS * this.#takenPages;
     this.#takenPages = 0;
     const enough = Math.max(FREE_PAGES_MIN, FREE_SHARE_MIN * all);
-    if (unused >= enough && this.#number("PRAGMA auto_vacuum") === INCREMENTAL) {
+    const isFalling = this.#usedBefore - this.#usedPages > FALLING_SHARE * all;
+    this.#usedBefore = this.#usedPages;
+    if (!isFalling && unused >= enough && this.#number("PRAGMA auto_vacuum") === INCREMENTAL) {
       // On a full disk, the steps have only the room that the WAL takes already.
       this.#database.pragma("wal_checkpoint(RESTART)");
       this.#pagesToReturn = unused;
@@ -84,7 +91,7 @@ export class FileShrinker {
     return LOOK_PAUSE_MS;
   }
 
-  #returnPages(): number {
+  #returnPages(monotonicMs: number): number {
     const beganMs = performance.now();
     const pages = Math.min(this.#stepPages, this.#pagesToReturn);
     this.#database.exec(`BEGIN; PRAGMA incremental_vacuum(${pages})`);
@@ -104,18 +111,25 @@ export class FileShrinker {
       this.#uncutPages = 0;
       this.#periodEndMs = undefined;
     }
-    return Math.min(LOOK_PAUSE_MS, PAUSE_FACTOR * (performance.now() - beganMs));
+    if (this.#newChanges() > 0) this.#busyUntilMs = monotonicMs + LOOK_PAUSE_MS;
+    const factor = monotonicMs < this.#busyUntilMs ? PAUSE_FACTOR.busy : PAUSE_FACTOR.idle;
+    return Math.min(LOOK_PAUSE_MS, factor * (performance.now() - beganMs));
   }
 
   #emptyWalIfDue(monotonicMs: number): void {
-    const changes = this.#number("SELECT total_changes()");
-    const isQuiet = changes - this.#changesBefore < QUIET_CHANGES;
-    this.#changesBefore = changes;
+    const isQuiet = this.#newChanges() < QUIET_CHANGES;
     this.#walEndMs ??= monotonicMs + WAL_LIFE_MS;
     const isWasted = isQuiet && statSync(`${this.#database.name}-wal`).size > QUIET_WAL_BYTES;
     if (!isWasted && monotonicMs < this.#walEndMs) return;
     this.#database.pragma("wal_checkpoint(TRUNCATE)");
     this.#walEndMs = undefined;
+  }
+
+  /** The number of rows that were written or deleted since the last call. */
+  #newChanges(): number {
+    const before = this.#changesBefore;
+    this.#changesBefore = this.#number("SELECT total_changes()");
+    return this.#changesBefore - before;
   }
 
   #number(query: string): number {

@@ -83,6 +83,14 @@ describe("an open file", () => {
     store.close();
   });
 
+  test("moves no rows while many are being deleted", () => {
+    const store = filled("falling");
+    let deleted = 0;
+    shrinkFor(store, 40_000, () => change(store, "delete", "secret", 10 * deleted++));
+    expect(store.stats().reusableBytes).toBeGreaterThan(1_500_000);
+    store.close();
+  });
+
   test("has no deleted value in its WAL after an hour", () => {
     const store = SqliteStore.open(join(root, "hourly.sqlite"));
     change(store, "put", "secret", 1);

@@ -1,5 +1,5 @@
 import { join } from "node:path";
-import { type CoterieError, connect, type Store, set } from "@coterie/client";
+import { type CoterieError, connect, counter, type Store, set } from "@coterie/client";
 import { encodeUtf8 } from "@coterie/core";
 import { adminClient, DialCredentials, kvClient, OwnCertificates } from "@coterie/transport-grpc";
 import { AdminService, Error_Code } from "@coterie/wire";
@@ -74,6 +74,17 @@ test.each([
     expect([ofSession, ofGrpc]).toEqual(Array(2).fill(isForbidden ? "FORBIDDEN" : "ok"));
   },
 );
+
+test("a user who may only write can count, and is not told the value", async () => {
+  await using writer = await sessionOf("writer");
+  const counted = await writer.bucket("tags", { type: counter() }).increment("n");
+  expect(() => counted.value).toThrow("permission to read");
+  const client = kvClient(...grpcOf("admin"));
+  const changes = [{ act: { case: "increment", value: 1 } } as const];
+  const request = { bucket: "tags", key: encodeUtf8("n"), changes, wantValue: true };
+  expect(await client.update(request)).toMatchObject({ response: { value: "2" } });
+  client.close();
+});
 
 test("a request that is refused is not executed", async () => {
   const client = kvClient(...grpcOf("reader"));

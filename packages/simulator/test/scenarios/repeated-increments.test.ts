@@ -39,6 +39,12 @@ it("each call of a burst gets its own value, and none is in doubt", async () => 
   expect(all.map(({ value }) => value)).toEqual(all.map((_, i) => i + 1));
 });
 
+it("the requests for a busy counter do not grow", async () => {
+  for (let i = 0; i < 30; i++)
+    await until(Promise.all([..."kabcdefghijlmnopq"].map((key) => hits.increment(key))));
+  expect(Math.max(...received.map(({ context }) => context.length))).toBeLessThan(50);
+});
+
 it.each(["request", "answer"])("an increment whose %s is lost counts once", async (lost) => {
   const { network } = scenario.world;
   const [from, to] = lost === "request" ? ["app", `${node}/clients`] : [`${node}/clients`, "app"];

@@ -93,7 +93,8 @@ export class TypeUpdates {
     try {
       const written = await kvClient.update(bucket, key, changes, before, left(), wantValue);
       this.#inDoubt.forget(key, written.operationId);
-      this.remember(key, written);
+      // No later write needs the dot of a tally, and the context of a busy counter would grow with each of them.
+      if (changes.some(({ act }) => act.case !== "increment")) this.remember(key, written);
       return written;
     } catch (error) {
       // The bytes of changes that were looked up are views of the message in which they came.

@@ -99,7 +99,7 @@ export const EXPIRY_MUTATIONS: readonly Mutation[] = [
     edit("client/core/requests/request-attempts.js", "this.#receiver?.process", "link.process"),
   ),
   mutationShownBy(
-    repeats("an increment whose answer"),
+    repeats("is lost counts once"),
     "increments: a node of an earlier release would take a repeat",
     edit("client/core/requests/kv-client.js", "isCounted && retry", "false"),
   ),

@@ -1,4 +1,5 @@
 import { create } from "@bufbuild/protobuf";
+import { FEATURE_LEVEL } from "@coterie/hash-ring";
 import { isFailure, type NodeEvent } from "@coterie/node";
 import { PeerLink } from "@coterie/peer-session";
 import {
@@ -15,7 +16,7 @@ import { expectReplicasAgree } from "./agreement.ts";
 
 /** Releases by the highest feature level that they know. */
 const OLD = 1;
-const NEW = 2;
+const NEW = FEATURE_LEVEL;
 
 async function install(scenario: Scenario, level: number, ...nodes: string[]): Promise<void> {
   for (const node of nodes) {
@@ -88,7 +89,7 @@ describe("after an upgrade was finalized", () => {
     void scenario.machine("n4").start();
     await scenario.run(3_000);
     expect(refusals).toContainEqual(
-      expect.stringMatching(/^node n4 .* its cluster needs release 0\.2\.0 or newer/),
+      expect.stringMatching(/^node n4 .* its cluster needs release 0\.3\.0 or newer/),
     );
     expect(scenario.machine("n4").storageNode?.ring).toBeUndefined();
     await install(scenario, NEW, "n4");

@@ -48,3 +48,13 @@ test("if all nodes are slow, each gets only four hedges for one key", async () =
   await hundred(() => cluster.store.bucket("notes").get("k", { timeoutMs: 1_000 }));
   expect(cluster.asked).toHaveLength(100 + 3 * 4);
 });
+
+test("a put of a large value waits longer for its hedge, and still passes a node that hangs", async () => {
+  const hangsOnce: Script = (call) => (cluster.asked.length === 1 ? undefined : obey(call));
+  for (const id of ["a", "b", "c"]) cluster.scripts.set(id, hangsOnce);
+  const files = cluster.store.bucket("notes", { encoding: "bytes" });
+  const { tookMs } = await cluster.outcome(files.put("k", new Uint8Array(1 << 20), "unseen"));
+  expect(cluster.asked).toHaveLength(2);
+  expect(tookMs).toBeGreaterThan(1_000);
+  expect(tookMs).toBeLessThan(2_000);
+});

@@ -44,6 +44,8 @@ const HEDGE_MS_MAX = { reads: 300, writes: 500 };
  */
 const BURST_CALLS = 8;
 const BURST_HEDGE_MS = 2_000;
+/** A put of a large value is hedged later, by 1 ms for each KiB: its hedge would burden the nodes that are slow. */
+const LARGE_VALUE_KIB = 32;
 const BACKOFF_MS_MAX = 500;
 /** How long a request without hedges waits before it looks again for a node with a connection. */
 const NODE_WAIT_MS = 50;
@@ -78,6 +80,7 @@ export class RequestAttempts {
    */
   #isRetryFree = false;
   #isOver = false;
+  #valueKiB = 0;
   /** With `Request.once`: who got the last attempt. */
   #receiver: { readonly link: NodeLink; readonly process: ProcessTime | undefined } | undefined;
   /** The bucket of a request for a key, and the generation that its messages name. */
@@ -151,7 +154,12 @@ export class RequestAttempts {
     const kind = this.#request.writes ? "writes" : "reads";
     const lateMs = latency[kind].p95Ms * 1.5;
     const usualMs = Math.min(Math.max(lateMs, HEDGE_MS_MIN[kind]), HEDGE_MS_MAX[kind]);
-    this.#hedge(1, this.isInBurst ? Math.min(BURST_HEDGE_MS, leftMs * 0.4) : usualMs, hedges);
+    const extraMs = this.#valueKiB < LARGE_VALUE_KIB ? 0 : Math.min(this.#valueKiB, leftMs * 0.25);
+    this.#hedge(
+      1,
+      this.isInBurst ? Math.min(BURST_HEDGE_MS, leftMs * 0.4) : usualMs + extraMs,
+      hedges,
+    );
   }
 
   get #isHedged(): boolean {
@@ -227,6 +235,7 @@ export class RequestAttempts {
       this.#receiver?.process,
     );
     this.#nameGeneration(body);
+    if (body.case === "put") this.#valueKiB = body.value.value.length >> 10;
     const answered = (result: CallResult<ClientReply>, endMs: number): void => {
       this.#pending--;
       const verdict = this.#judge(link, isHedge, monotonicMs, endMs, result);

@@ -96,7 +96,7 @@ function defineCreate(command: Command, terminal: Terminal): void {
     `
 Examples:
   ${program} bucket create carts
-  ${program} bucket create sessions --ttl 30m
+  ${program} bucket create sessions --mode lww --ttl 30m
   ${program} bucket create metrics --r 1 --w 1 --mode lww
   ${program} bucket create accounts --mode linearizable`,
   );
@@ -156,7 +156,11 @@ async function setOne(terminal: Terminal, name: string, options: SetOptions): Pr
   const bucket = changed.bucket!;
   await warn(terminal, cluster, bucket);
   if ((r ?? w) !== undefined && bucket.r + bucket.wLowest <= bucket.n) {
-    note(terminal, `warning: a read with R=${bucket.r} can miss a write with W=${bucket.wLowest}`);
+    const missed =
+      bucket.r + bucket.w <= bucket.n
+        ? `a write with W=${bucket.w}`
+        : `an earlier write with W=${bucket.wLowest}: run "coterie repair"`;
+    note(terminal, `warning: a read with R=${bucket.r} can miss ${missed}`);
   }
   note(
     terminal,

@@ -135,3 +135,19 @@ test("a wrong increment fails alone", async () => {
   expect(await wrong).toBe(refusal);
   expect(sent[2]!.text.split(" ").at(-1)).toBe("2");
 });
+
+test("no number of windows ends the series of a counter that does not expire", async () => {
+  const time = new VirtualTime();
+  const tallies = new Tallies(time, time, new SeededRandom(1), 10);
+  const written: unknown[] = [];
+  const windows = Array.from({ length: 100 }, (_, at) => at + 1);
+  for (const expiresAtMs of [undefined, ...windows, undefined]) {
+    const change = create(ChangeSchema, { expiresAtMs, act: { case: "increment", value: 1 } });
+    const request = create(UpdateRequestSchema, { changes: [change] });
+    await tallies.count(ROW, request, 1_000, async ({ changes }) => {
+      written.push(changes[0]!.act.value);
+      return WRITTEN;
+    });
+  }
+  expect(written.at(-1)).toMatch(/:2:2$/);
+});

@@ -60,12 +60,21 @@ export class Tallies {
   readonly #clock: Pick<Clock, "monotonicMs">;
   readonly #timers: Timers;
   readonly #random: Random;
-  readonly #series = new Map<string, Series>();
+  readonly #keysMax: number;
+  readonly #lasting = new Map<string, Series>();
+  /** Kept apart, or a rate limit would push out the lasting series. Each new one of those stays in its row for good. */
+  readonly #windows = new Map<string, Series>();
 
-  constructor(clock: Pick<Clock, "monotonicMs">, timers: Timers, random: Random) {
+  constructor(
+    clock: Pick<Clock, "monotonicMs">,
+    timers: Timers,
+    random: Random,
+    keysMax = KEYS_MAX,
+  ) {
     this.#clock = clock;
     this.#timers = timers;
     this.#random = random;
+    this.#keysMax = keysMax;
   }
 
   /** Answers a request that has increments. */
@@ -77,7 +86,8 @@ export class Tallies {
     onWrite?: Waiting["onWrite"],
   ): Promise<Answer> {
     return new Promise((answer) => {
-      const series = this.#seriesOf(`${toHex(row)} ${windowOf(request)}`);
+      const known = windowOf(request) === undefined ? this.#lasting : this.#windows;
+      const series = this.#seriesOf(known, `${toHex(row)} ${windowOf(request)}`);
       const waiting: Waiting = { request, deadlineMs, send, onWrite, answer };
       series.waiting.add(waiting);
       if (series.isWriting) {
@@ -152,12 +162,12 @@ export class Tallies {
     return answer;
   }
 
-  #seriesOf(key: string): Series {
-    const series = this.#series.get(key) ?? this.#begin({ waiting: new Set(), isWriting: false });
-    this.#series.delete(key);
-    this.#series.set(key, series);
-    for (const oldest of surplusKeys(this.#series, KEYS_MAX)) {
-      if (!this.#series.get(oldest)!.isWriting) this.#series.delete(oldest);
+  #seriesOf(known: Map<string, Series>, key: string): Series {
+    const series = known.get(key) ?? this.#begin({ waiting: new Set(), isWriting: false });
+    known.delete(key);
+    known.set(key, series);
+    for (const oldest of surplusKeys(known, this.#keysMax)) {
+      if (!known.get(oldest)!.isWriting) known.delete(oldest);
     }
     return series;
   }

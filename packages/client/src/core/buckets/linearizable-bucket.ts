@@ -18,6 +18,7 @@ import type { Readiness } from "./bucket-guard.ts";
 import type { BucketDefinition, BucketOptions } from "./bucket-options.ts";
 import type { KeysOptions } from "./key-range.ts";
 import { type LiveKey, liveKeys, type ScanParts } from "./live-keys.ts";
+import { refuseTouch } from "./refuse-touch.ts";
 import { type RunningFunctions, Turns } from "./turns.ts";
 import { expiryAfter, type UpdateOptions } from "./updates.ts";
 
@@ -61,6 +62,13 @@ export interface LinearizableBucketParts<T> {
 export class LinearizableBucket<T> {
   readonly #parts: LinearizableBucketParts<T>;
   readonly #updates: Turns;
+
+  static {
+    refuseTouch(
+      LinearizableBucket,
+      "is linearizable: read the key, and put it with ifVersion and a new ttlMs",
+    );
+  }
 
   /** Use `Store.bucket`. */
   constructor(parts: LinearizableBucketParts<T>) {

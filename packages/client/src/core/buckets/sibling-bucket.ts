@@ -7,6 +7,7 @@ import type { ClearOptions, EntriesOptions, KeysOptions } from "./key-range.ts";
 import { lastingBasis } from "./last-seen.ts";
 import type { LiveKey } from "./live-keys.ts";
 import { getMany, type ManyOptions, putMany } from "./many.ts";
+import { refuseTouch } from "./refuse-touch.ts";
 import { type UpdateDecision, type UpdateOptions, Updates } from "./updates.ts";
 
 /** One live key of a bucket without a merge. */
@@ -30,6 +31,13 @@ export interface PutEntry<T> extends PutOptions {
 export class SiblingBucket<T> {
   readonly #calls: BucketWithCodec<T>;
   readonly #updates = new Updates<UpdateDecision>();
+
+  static {
+    refuseTouch(
+      SiblingBucket,
+      'was opened with siblings: keep such values in a bucket with { merge: "lww" }',
+    );
+  }
 
   /** Use `Store.bucket`. */
   constructor(calls: BucketWithCodec<T>) {

@@ -2,6 +2,7 @@ import type { BucketWithCodec } from "../buckets/bucket-with-codec.ts";
 import type { ClearOptions, EntriesOptions, KeysOptions } from "../buckets/key-range.ts";
 import type { LiveKey } from "../buckets/live-keys.ts";
 import { getMany, type ManyOptions } from "../buckets/many.ts";
+import { refuseTouch } from "../buckets/refuse-touch.ts";
 import type { ReadOptions } from "../call-options.ts";
 import { CoterieError } from "../coterie-error.ts";
 import type { Read, Receipt, Seen, Written } from "../result.ts";
@@ -56,6 +57,10 @@ export class TypedBucket<Value, Changes> {
   readonly #calls: BucketWithCodec<unknown>;
   readonly #updates: TypeUpdates;
   readonly #type: DataType<Value, Changes>;
+
+  static {
+    refuseTouch(TypedBucket, "has data types: add an entry again to renew it");
+  }
 
   /** Use `Store.bucket`. */
   constructor({ calls, updates }: TypedCalls, type: DataType<Value, Changes>) {

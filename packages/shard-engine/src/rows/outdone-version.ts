@@ -31,7 +31,10 @@ export function outdoneVersion(
   if (winner === undefined || outdone === undefined) return undefined;
   // The dot of a touched write may have been folded away. Then nothing tells whether the delete has seen it.
   if (winner.tombstone && outdone.touchOf !== undefined) return undefined;
+  // A dot is folded away only when all primaries have had its write. So that write did not come after the winner.
+  const isFolded = !losing.context.contains(dotOfWrite(outdone));
   const isKnown =
+    isFolded ||
     winning.context.contains(dotOfWrite(outdone)) ||
     winning.context.contains(outdone.dot) ||
     winner.operationId === outdone.operationId ||

@@ -12,6 +12,8 @@ const RESOLVER = "node/requests/target-resolver.js";
 const REMOVER = "node/buckets/dropped-row-remover.js";
 const MERGE = "versions/merge.js";
 const DROPS = "dropped-buckets.test.ts";
+const BACKUP = "node/backup/cluster-backup.js";
+const BACKUPS = "cluster-backup.test.ts";
 const file = "touch.test.ts";
 
 /** Bugs in drops of buckets, in changes of their settings, and in touches. */
@@ -141,7 +143,11 @@ export const LIFECYCLE_MUTATIONS: readonly Mutation[] = [
   mutationShownBy(
     { file, title: "repair does not lift a touch" },
     "touch: repair mints it again above a write that had seen its value",
-    edit("shard-engine/rows/outdone-version.js", "dotOfWrite(outdone)", "outdone.dot"),
+    edit(
+      "shard-engine/rows/outdone-version.js",
+      "winning.context.contains(dotOfWrite(outdone))",
+      "false",
+    ),
   ),
   mutationShownBy(
     { file, title: "a late attempt does not extend" },
@@ -155,6 +161,58 @@ export const LIFECYCLE_MUTATIONS: readonly Mutation[] = [
       "node/requests/coordinator-adapter.js",
       "live(decodeVersions(read.versions), earliestMs)",
       "live(decodeVersions(read.versions), 0)",
+    ),
+  ),
+  mutationShownBy(
+    { file: DROPS, title: "a flipped bit" },
+    "drop: the checksum of a row does not cover its generation",
+    edit(
+      "shard-engine/row-format/row-key.js",
+      "isPlainRow(row) ? tokenOf(row)",
+      "true ? tokenOf(row)",
+    ),
+  ),
+  mutationShownBy(
+    { file: BACKUPS, title: "has no generations" },
+    "drop: a backup keeps the generations of its rows",
+    edit(BACKUP, "rowInGeneration(row, 0)", "row"),
+  ),
+  mutationShownBy(
+    { file: BACKUPS, title: "has no generations" },
+    "drop: a backup has the rows of dropped generations",
+    edit(
+      "node/backup/merged-rows.js",
+      "const known = bucketOfRow(buckets, row)",
+      "const known = buckets.list()[0]",
+    ),
+  ),
+  mutationShownBy(
+    { file: BACKUPS, title: "has no generations" },
+    "drop: a restore writes to the first generation",
+    edit(BACKUP, "rowInGeneration(row.row, bucket.generation)", "row.row"),
+  ),
+  mutationShownBy(
+    { file: BACKUPS, title: "once had a w of 1" },
+    "settings: a backup counts with the present w",
+    edit(BACKUP, "Math.min(wLowest, ", "Math.min(w, "),
+  ),
+  mutationShownBy(
+    { file: DROPS, title: "reads of a lower r" },
+    "settings: intersects counts with the present r",
+    edit("quorum/receipt.js", "bucket.rLowest ?? bucket.r", "bucket.r"),
+  ),
+  mutationShownBy(
+    { file: DROPS, title: "only to later writes" },
+    "settings: later writes keep the old time to live",
+    edit(OPERATIONS, "{ ...old, r, w, ttlMs }", "{ ...old, r, w }"),
+  ),
+  mutationShownBy(
+    { file, title: "a slow touch" },
+    "touch: it is written with a later era than that of its read",
+    edit(
+      "node/requests/coordinator-adapter.js",
+      "commonEra(target.era ?? FIRST_ERA, read.era ?? FIRST_ERA)",
+      "(await this.#coordinator.get(asked)).era",
     ),
   ),
 ];

@@ -10,6 +10,7 @@ import {
   ReadClusterBackupRequestSchema,
   RestoreRowsRequestSchema,
 } from "@coterie/wire";
+import { AlterBucketRequestSchema, DropBucketRequestSchema } from "@coterie/wire/internal";
 import { expect, it } from "vitest";
 import { Scenario } from "../../src/scenario/scenario.ts";
 
@@ -292,4 +293,30 @@ it("a version with a time beside its stamp is restored without it while nodes of
   const older = await Scenario.begin({ nodes: 3, bucket, featureLevel: 1 });
   expect(await restore(older, a, backup.rows)).toMatchObject(RESTORED);
   expect(hasTime(await backUp(older, a))).toEqual([false]);
+});
+
+it("a backup has no generations and no dropped rows, and is restored into the present bucket", async () => {
+  const scenario = await Scenario.begin({ nodes: 3 });
+  const { buckets } = scenario.machine("n1").storageNode!.operators;
+  const request = create(DropBucketRequestSchema, { name: "story", keepSettings: true });
+  await put(scenario, "n1", "dropped");
+  await scenario.world.until(buckets.drop(request), 10_000);
+  await put(scenario, "n1", "milk");
+  const { rows } = await backUp(scenario, "n1");
+  expect(valuesOf(rows)).toEqual(["milk"]);
+  expect([...rows[0]!.row]).toEqual([...rowKey("story", encodeUtf8("cart"))]);
+  await scenario.world.until(buckets.drop(request), 10_000);
+  expect(await restore(scenario, "n1", rows)).toMatchObject(RESTORED);
+  expect((await get(scenario, "n2")).values).toEqual(["milk"]);
+});
+
+it("a backup without one node may lack writes if the bucket once had a w of 1", async () => {
+  const scenario = await Scenario.begin({ nodes: 3 });
+  const { buckets } = scenario.machine("n1").storageNode!.operators;
+  for (const w of [1, 2]) {
+    const request = create(AlterBucketRequestSchema, { name: "story", w });
+    await scenario.world.until(buckets.alter(request), 10_000);
+  }
+  scenario.crash("n3");
+  expect((await backUp(scenario, "n1")).incomplete).toHaveLength(16);
 });

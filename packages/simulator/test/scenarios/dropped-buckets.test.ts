@@ -1,6 +1,6 @@
 import { counter, type Store } from "@coterie/client/core";
 import { encodeUtf8 } from "@coterie/core";
-import { linearizableKeysOnDisk, rowsOnDisk } from "@coterie/shard-engine";
+import { linearizableKeysOnDisk, rowKey, rowsOnDisk } from "@coterie/shard-engine";
 import { create, Error_Code, GetRequestSchema, PutRequestSchema } from "@coterie/wire";
 import { AlterBucketRequestSchema, DropBucketRequestSchema } from "@coterie/wire/internal";
 import { afterEach, describe, expect, it } from "vitest";
@@ -9,6 +9,7 @@ import { orError } from "../../src/clients/single-writes.ts";
 import { Scenario, type ScenarioOptions } from "../../src/scenario/scenario.ts";
 
 const NODES = ["n1", "n2", "n3"];
+const LOWEST_BIT_OF_GENERATION = 12 * 8;
 let scenario: Scenario;
 let app: Store;
 let admin: Store;
@@ -292,6 +293,18 @@ describe("a drop", () => {
     expect(await done(writing)).toMatchObject({ code: Error_Code.IN_DOUBT });
   });
 
+  it("holds when a flipped bit moves a row into the next generation", async () => {
+    await begin();
+    await putAt("n1");
+    for (let drops = 0; drops < 2; drops++) await dropAt("n1", { keepSettings: true });
+    await putAt("n1", { w: 3 });
+    await dropAt("n1", { keepSettings: true });
+    const { disk } = scenario.machine("n1");
+    disk.rotKey(rowKey("b", K.key, 2), LOWEST_BIT_OF_GENERATION);
+    expect(rowsOnDisk(disk.copy()).map(({ generation }) => generation)).toContain(3);
+    expect(await getAt("n1")).toMatchObject({ siblings: [] });
+  });
+
   it("makes the SDK forget its own writes", async () => {
     await begin();
     const bucket = app.bucket<number>("b", { merge: Math.max });
@@ -325,6 +338,13 @@ describe("changed settings", () => {
     await scenario.run(1_000);
     expect(await getAt("n1")).toMatchObject({ siblings: [] });
     expect(await done(keysOf(app))).toBe(2);
+  });
+
+  it("do not make a write seem to overlap with reads of a lower r", async () => {
+    await begin();
+    await done(app.bucket("b", { definition: { r: 1, w: 3 } }).put("k", 1, "unseen"));
+    await alterAt("n1", { r: 3, w: 1 });
+    expect(await putAt("n2")).toMatchObject({ receipt: { required: 1, intersects: false } });
   });
 
   it("do not make a read seem to overlap with writes of a lower w", async () => {

@@ -1,3 +1,4 @@
+import { counter } from "@coterie/client/core";
 import { encodeUtf8, type NodeId } from "@coterie/core";
 import { isFailure } from "@coterie/node";
 import {
@@ -215,4 +216,36 @@ it("a touch that cannot be meant is refused with the cause, and creates no bucke
 it("a touch waits for the end of an upgrade", async () => {
   await begin({ featureLevel: 2 });
   await expect(touch("n1", 1_000)).rejects.toThrow("coterie upgrade finalize");
+});
+
+it("a bucket object that has no touch tells plain JavaScript what to do", async () => {
+  await begin();
+  const store = await connect();
+  for (const [bucket, advice] of [
+    [store.bucket("a"), 'merge: "lww"'],
+    [store.bucket("b", { type: counter() }), "add an entry again"],
+    [store.bucket("c", { mode: "linearizable" }), "ifVersion"],
+  ] as const) {
+    // @ts-expect-error The compiler refuses the call.
+    await expect(bucket.touch("k", { ttlMs: 1 })).rejects.toMatchObject({
+      code: "INVALID",
+      message: expect.stringContaining(advice),
+    });
+  }
+});
+
+it("a slow touch does not bring back a value whose delete was collected meanwhile", async () => {
+  await begin({ collection: { graceMs: 0, intervalMs: 300 } });
+  const [leader, toucher, slow] = scenario.nodesOf("k") as [NodeId, NodeId, NodeId];
+  await put(leader, "ada", HOUR_MS);
+  scenario.world.network.hold(slow, toucher);
+  const asked = { ...KEY, expiresAtMs: inMs(2 * HOUR_MS), level: Level.ALL, timeoutMs: 8_000 };
+  const touching = at(toucher).serve("touch", create(TouchRequestSchema, asked), undefined);
+  await scenario.run(50);
+  await remove(leader, { w: 3 });
+  await scenario.run(1_500);
+  expect(scenario.stored(toucher)).toEqual([]);
+  scenario.world.network.release(slow, toucher);
+  await scenario.world.until(touching, 60_000);
+  expect(await valuesAfter(1_000)).toEqual([]);
 });

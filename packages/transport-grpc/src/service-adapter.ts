@@ -70,10 +70,16 @@ type Implementation<M> = M extends { methodKind: infer K; input: infer I; output
     : never
   : never;
 
-/** One handler for each unary method of a protobuf-es service, and one listener for each bidirectional method. */
-export type ServiceImplementation<S extends DescService> = {
+type Handlers<S extends DescService> = {
   readonly [K in keyof S["method"]]: Implementation<S["method"][K]>;
 };
+
+/** Methods that Coterie's services have gained since release 0.2.0. Older implementations lack them. */
+type LaterMethod = "touch" | "dropBucket" | "alterBucket";
+
+/** One handler for each unary method of a protobuf-es service, and one listener for each bidirectional method. */
+export type ServiceImplementation<S extends DescService> = Omit<Handlers<S>, LaterMethod> &
+  Partial<Handlers<S>>;
 
 /** Describes one method to grpc-js for the client side. */
 export function clientMethod<M extends DescMethod>(

@@ -155,6 +155,12 @@ async function setOne(terminal: Terminal, name: string, options: SetOptions): Pr
   );
   const bucket = changed.bucket!;
   await warn(terminal, cluster, bucket);
+  if (w === bucket.n && w > 1) {
+    note(
+      terminal,
+      `warning: with W=${w}, writes fail while a replica is down and no other owner can stand in`,
+    );
+  }
   if ((r ?? w) !== undefined && bucket.r + bucket.wLowest <= bucket.n) {
     const missed =
       bucket.r + bucket.w <= bucket.n

@@ -22,7 +22,7 @@ let lastFaultless: string | undefined;
 
 /** The answer to a request for a name whose bucket was dropped. `generation` is the one after the drop. */
 export function droppedBucket(name: string, generation: number): Failure {
-  const sentence = `bucket "${name}" was dropped: to use the name again, run "coterie bucket create ${name}"`;
+  const sentence = `bucket "${name}" was dropped: to use the name again, run "coterie bucket create ${name}", with the --mode that its programs expect`;
   return { ...failure(Error_Code.BUCKET_UNKNOWN, sentence), generation };
 }
 

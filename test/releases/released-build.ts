@@ -7,7 +7,7 @@ import { COMMITS } from "./releases.ts";
 const root = join(import.meta.dirname, "../..");
 
 /** The last release. */
-export const RELEASE = COMMITS.at(-1)!;
+const RELEASE = COMMITS.at(-1)!;
 
 /** A build of an earlier commit. */
 export interface ReleasedBuild {

@@ -121,6 +121,7 @@ const write: fc.Arbitrary<WriteCommand> = fc.oneof(
   whole<Command<"dropRow">>({
     type: fc.constant("dropRow"),
     ...{ epoch, row: bytes, n: fc.nat(255), regained: fc.boolean() },
+    ofDroppedBucket: optional(fc.constant(true)),
   }),
   whole<Command<"installRing">>({
     type: fc.constant("installRing"),

@@ -51,6 +51,7 @@ async function read(answer: (node: NodeId, attempt: number) => Page | NoPage) {
     cluster: { ring: new RingView(stableRing({ epoch: 1, partitions: 16, owners })) },
     buckets: {
       get: defaultBucket,
+      isDropped: () => false,
       list: () => [defaultBucket("carts")],
       exchangeWith: async () => true,
     },

@@ -29,7 +29,7 @@ test.each([
           return { type: "invalid", detail: "" };
         },
       },
-      { earliestMs: 5, latestMs: 5 },
+      { clusterMs: 5, earliestMs: 5, latestMs: 5 },
       {} as Replicas,
     );
     const era = { swept: 8, collected: 8 };

@@ -38,6 +38,8 @@ export class RecentIncrements {
   #bytes = 0;
   #nextSweepMs = 0;
   #forgottenUpToMs = Number.NEGATIVE_INFINITY;
+  /** The forgotten calls that named a time in the future lie in this span. They must not hide all earlier times. */
+  readonly #forgottenAhead = { fromMs: Number.POSITIVE_INFINITY, toMs: Number.NEGATIVE_INFINITY };
   /**
    * When the calls began of which a repeat came first. Only for these can a first attempt come too late. They are few,
    * and are kept for longer, so that no load makes this node refuse first attempts.
@@ -97,8 +99,9 @@ export class RecentIncrements {
     // One call from the far future would make all later ones look forgotten.
     if (isRepeat && monotonicMs > this.#clock.monotonicMs() + KEPT_MS)
       return failure(Error_Code.IN_DOUBT, "counted_by names a time in the future");
+    const { fromMs, toMs } = this.#forgottenAhead;
     const mayBeForgotten = isRepeat
-      ? monotonicMs <= this.#forgottenUpToMs
+      ? monotonicMs <= this.#forgottenUpToMs || (monotonicMs >= fromMs && monotonicMs <= toMs)
       : this.#overtaken.has(name) || monotonicMs <= this.#overtakenUpToMs;
     if (!mayBeForgotten) return undefined;
     return failure(Error_Code.IN_DOUBT, "the node no longer knows whether it has counted this");
@@ -125,7 +128,13 @@ export class RecentIncrements {
     this.#nextSweepMs = monotonicMs + KEPT_MS / 16;
     for (const [name, { begunMs, arrivedMs, bytes }] of this.#calls) {
       if (monotonicMs - arrivedMs < KEPT_MS && this.#bytes <= (BYTES_MAX * 15) / 16) break;
-      this.#forgottenUpToMs = Math.max(this.#forgottenUpToMs, begunMs);
+      if (begunMs <= arrivedMs + KEPT_MS) {
+        this.#forgottenUpToMs = Math.max(this.#forgottenUpToMs, begunMs);
+      } else {
+        const ahead = this.#forgottenAhead;
+        ahead.fromMs = Math.min(ahead.fromMs, begunMs);
+        ahead.toMs = Math.max(ahead.toMs, begunMs);
+      }
       this.#bytes -= bytes;
       this.#calls.delete(name);
     }

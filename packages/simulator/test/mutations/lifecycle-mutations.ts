@@ -215,4 +215,23 @@ export const LIFECYCLE_MUTATIONS: readonly Mutation[] = [
       "(await this.#coordinator.get(asked)).era",
     ),
   ),
+  mutationShownBy(
+    { file: DROPS, title: "by bad input" },
+    "settings: a request for another N is accepted",
+    edit(OPERATIONS, "if (fixed.length === 0)", "if (true)"),
+  ),
+  mutationShownBy(
+    { file: DROPS, title: "does not return through a node that was down" },
+    "drop: a linearizable bucket keeps its generation",
+    edit(
+      "node/linearizable/linearizable-buckets.js",
+      "record.nextGeneration ?? 0) + 1",
+      "record.nextGeneration ?? 0)",
+    ),
+  ),
+  mutationShownBy(
+    { file: DROPS, title: "leave the expiry of a value" },
+    "update: it forgets the expiry that it has read",
+    edit("client/core/buckets/updates.js", "const keeps = keepExpiry ??", "const keeps = false ??"),
+  ),
 ];

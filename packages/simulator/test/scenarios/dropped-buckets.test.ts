@@ -340,6 +340,15 @@ describe("changed settings", () => {
     expect(await done(keysOf(app))).toBe(2);
   });
 
+  it("leave the expiry of a value to its updates, once the bucket has none", async () => {
+    await begin();
+    await done(admin.bucket("b", { merge: "lww", definition: { ttlMs: 2_000 } }).put("k", 1));
+    await done(admin.alterBucket("b", { ttlMs: null }));
+    await done(app.bucket<number>("b", { merge: "lww" }).update("k", () => 2));
+    await scenario.run(3_000);
+    expect(await getAt("n1")).toMatchObject({ siblings: [] });
+  });
+
   it("do not make a write seem to overlap with reads of a lower r", async () => {
     await begin();
     await done(app.bucket("b", { definition: { r: 1, w: 3 } }).put("k", 1, "unseen"));

@@ -393,9 +393,19 @@ export class ShardEngine {
     const work = this.#counter.isCounting && !this.#leaves.hasToRead ? this.#counter : this.#scrub;
     const failed = this.#readCommitted((transaction) => work.step(transaction, rowsMax));
     this.commit();
+    this.#scrubStore();
     this.#recoverLost();
     if (this.#scrub.flushIsDue) this.#commitOwn((transaction) => this.#scrub.flush(transaction));
     return failed === undefined ? work.pauseMs(rowsMax) : FAILED_PAUSE_MS;
+  }
+
+  #scrubStore(): void {
+    try {
+      this.#store.scrub?.();
+    } catch (error) {
+      if (!(error instanceof StorageError)) throw error;
+      this.#noteReadFault(error);
+    }
   }
 
   /**

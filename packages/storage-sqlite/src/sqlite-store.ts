@@ -222,6 +222,15 @@ export class SqliteStore implements OrderedStore {
     return this.#logged?.mover.step() ?? REST_PAUSE_MS;
   }
 
+  scrub(): void {
+    this.#assertFree();
+    try {
+      this.#logged?.scrub();
+    } catch (error) {
+      throw storageErrorOf(error, this.file);
+    }
+  }
+
   /** Empties the commit log, between transactions. This can take seconds. Throws `StorageError`. */
   drainLog(): void {
     this.#assertFree();

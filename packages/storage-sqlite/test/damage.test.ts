@@ -73,9 +73,9 @@ describe("a damaged or wrong file is refused with advice", () => {
   test("when its commit log has lost a record, and a quarantine keeps its metadata", async () => {
     const { directory, files } = await filled();
     const database = new Database(files[0]!);
-    database.exec("UPDATE commit_log SET id = id + 1 WHERE checksum = 'end'");
+    database.exec("DELETE FROM commit_log");
     database.close();
-    expect(await refusal(directory)).toMatch(/its commit log has a gap.*coterie quarantine/);
+    expect(await refusal(directory)).toMatch(/its commit log cannot be read.*coterie quarantine/);
     expect((await quarantine(directory)).shards).toMatchObject([{ metaKept: true }]);
   });
 

@@ -3,7 +3,7 @@ import { rmSync, statfsSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { StorageError } from "@coterie/shard-engine";
 import { openShards } from "@coterie/storage-sqlite";
-import { describe, expect, test } from "vitest";
+import { describe, expect, onTestFinished, test } from "vitest";
 import { SqliteStore } from "../src/sqlite-store.ts";
 import { checkedLastCommit, commitNumber } from "./numbered-commits.ts";
 import { installRing, put, putOf, read } from "./rows.ts";
@@ -92,6 +92,32 @@ describe.runIf(isMounted)("a full disk", () => {
     store.checkPages();
     store.close();
     rmSync(file);
+  });
+
+  test.each(["log", "tree"])("needs 1 MB to delete 4 MB of rows from the %s", (place) => {
+    const store = SqliteStore.open(join(mounted, "emptied.sqlite"));
+    onTestFinished(() => {
+      store.close();
+      for (const file of [ballast, store.file]) rmSync(file);
+    });
+    store.upgradeLayout();
+    const writeAll = (value?: Uint8Array): void => {
+      for (let first = 0; first < 20_000; first += 20) {
+        const transaction = store.begin();
+        for (let i = first; i < first + 20; i++) {
+          const key = Buffer.from(`${i}`.padStart(30));
+          if (value === undefined) transaction.delete("rows", key);
+          else transaction.put("rows", key, value);
+        }
+        transaction.commit();
+      }
+    };
+    writeAll(new Uint8Array(200));
+    if (place === "tree") store.drainLog();
+    fillUp(1e6);
+    writeAll();
+    store.drainLog();
+    expect(store.stats().reusableBytes).toBeGreaterThan(4e6);
   });
 
   test("makes a shard refuse writes with a sentence and go on reading", async () => {

@@ -81,6 +81,11 @@ export interface OrderedStore {
    * transactions, once feature level 3 is durable. Throws `StorageError`, and may then be called again.
    */
   upgradeLayout?(): void;
+  /**
+   * Checks a little of what only a start would read. Called between transactions. Throws `StorageError` for damage that
+   * the store cannot repair.
+   */
+  scrub?(): void;
 }
 
 /**

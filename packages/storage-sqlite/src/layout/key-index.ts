@@ -6,9 +6,13 @@ const CHUNK_KEYS_MAX = 128;
 const PREFIX_BYTES = 6;
 
 interface Chunk {
-  /** The first bytes of each key. Row keys begin with a hash, so a search rarely needs the rest. */
-  readonly prefixes: number[];
-  readonly addresses: number[];
+  /** For each key, its first bytes and its address. Row keys begin with a hash, so a search rarely needs the rest. */
+  readonly pairs: Float64Array;
+  keys: number;
+}
+
+function newChunk(keys: number): Chunk {
+  return { pairs: new Float64Array(2 * CHUNK_KEYS_MAX), keys };
 }
 
 /**
@@ -18,7 +22,7 @@ interface Chunk {
 export class KeyIndex {
   readonly #keyAt: (address: number) => Uint8Array;
   /** There is at least one. Only a single one can be empty. */
-  readonly #chunks: Chunk[] = [{ prefixes: [], addresses: [] }];
+  readonly #chunks: Chunk[] = [newChunk(0)];
   /** Where the last `#seek` has ended. */
   #chunk = 0;
   #slot = 0;
@@ -28,27 +32,30 @@ export class KeyIndex {
   }
 
   get(key: Uint8Array): number | undefined {
-    return this.#seek(key) ? this.#chunks[this.#chunk]!.addresses[this.#slot] : undefined;
+    return this.#seek(key) ? this.#chunks[this.#chunk]!.pairs[2 * this.#slot + 1] : undefined;
   }
 
   /** Removes the key if `address` is undefined. Returns the address that it had. */
   set(key: Uint8Array, address: number | undefined): number | undefined {
     const before = this.get(key);
-    const { prefixes, addresses } = this.#chunks[this.#chunk]!;
+    const chunk = this.#chunks[this.#chunk]!;
+    const { pairs } = chunk;
+    const at = 2 * this.#slot;
     if (address !== undefined && before !== undefined) {
-      addresses[this.#slot] = address;
+      pairs[at + 1] = address;
     } else if (address !== undefined) {
-      prefixes.splice(this.#slot, 0, readNumber(key, 0, PREFIX_BYTES));
-      addresses.splice(this.#slot, 0, address);
-      if (addresses.length > CHUNK_KEYS_MAX) {
-        const half = CHUNK_KEYS_MAX / 2;
-        const upper = { prefixes: prefixes.splice(half), addresses: addresses.splice(half) };
+      pairs.copyWithin(at + 2, at, 2 * chunk.keys++);
+      pairs[at] = readNumber(key, 0, PREFIX_BYTES);
+      pairs[at + 1] = address;
+      if (chunk.keys === CHUNK_KEYS_MAX) {
+        chunk.keys /= 2;
+        const upper = newChunk(chunk.keys);
+        upper.pairs.set(pairs.subarray(2 * chunk.keys));
         this.#chunks.splice(this.#chunk + 1, 0, upper);
       }
     } else if (before !== undefined) {
-      prefixes.splice(this.#slot, 1);
-      addresses.splice(this.#slot, 1);
-      if (addresses.length === 0 && this.#chunks.length > 1) this.#chunks.splice(this.#chunk, 1);
+      pairs.copyWithin(at, at + 2, 2 * chunk.keys--);
+      if (chunk.keys === 0 && this.#chunks.length > 1) this.#chunks.splice(this.#chunk, 1);
     }
     return before;
   }
@@ -59,10 +66,10 @@ export class KeyIndex {
     const toPrefix = to === undefined ? 0 : readNumber(to, 0, PREFIX_BYTES);
     this.#seek(from);
     for (let at = this.#chunk, slot = this.#slot; at < this.#chunks.length; at++, slot = 0) {
-      for (const chunk = this.#chunks[at]!; slot < chunk.addresses.length; slot++) {
+      for (const chunk = this.#chunks[at]!; slot < chunk.keys; slot++) {
         if (found.length >= limit) return found;
         if (to !== undefined && this.#compare(chunk, slot, toPrefix, to) >= 0) return found;
-        found.push(chunk.addresses[slot]!);
+        found.push(chunk.pairs[2 * slot + 1]!);
       }
     }
     return found;
@@ -79,7 +86,7 @@ export class KeyIndex {
     }
     const chunk = this.#chunks[this.#chunk]!;
     this.#slot = 0;
-    for (let high = chunk.addresses.length; this.#slot < high; ) {
+    for (let high = chunk.keys; this.#slot < high; ) {
       const middle = (this.#slot + high) >>> 1;
       const order = this.#compare(chunk, middle, prefix, key);
       if (order === 0) {
@@ -93,6 +100,8 @@ export class KeyIndex {
   }
 
   #compare(chunk: Chunk, slot: number, prefix: number, key: Uint8Array): number {
-    return chunk.prefixes[slot]! - prefix || compareBytes(this.#keyAt(chunk.addresses[slot]!), key);
+    return (
+      chunk.pairs[2 * slot]! - prefix || compareBytes(this.#keyAt(chunk.pairs[2 * slot + 1]!), key)
+    );
   }
 }

@@ -73,8 +73,8 @@ export function entryEnd(bytes: Uint8Array, at: number): number {
  * FNV-1a of a record without its small values. Those have checksums of their own, so damage to one of them costs one
  * row and not the file.
  */
-export function checksumOf(id: number, record: Uint8Array): number {
-  let sum = 0x811c9dc5 ^ id ^ record.length;
+export function checksumOf(position: number, record: Uint8Array): number {
+  let sum = 0x811c9dc5 ^ position ^ record.length;
   for (let at = 0; at < record.length; at = entryEnd(record, at)) {
     const end = record[at + 1] === KIND.small ? keyEnd(record, at) : entryEnd(record, at);
     for (let i = at; i < end; i++) sum = Math.imul(sum ^ record[i]!, 0x01000193);

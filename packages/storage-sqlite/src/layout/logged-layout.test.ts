@@ -8,6 +8,7 @@ import { describe, expect, test } from "vitest";
 import { destroyLeaf, flipBits } from "../../test/damage-files.ts";
 import { temporaryDirectory } from "../../test/temporary-directory.ts";
 import { SqliteStore } from "../sqlite-store.ts";
+import { BLOCK_BYTES } from "./log-blocks.ts";
 
 const directory = temporaryDirectory();
 let files = 0;
@@ -52,7 +53,7 @@ function sql(file: string, source: string): unknown {
 
 const keysFrom = (first: number, count: number): string[] =>
   Array.from({ length: count }, (_, i) => `key ${100_000 + first + i}`);
-const LOG_BYTES = "SELECT total(length(record)) FROM commit_log";
+const LOG_BYTES = "SELECT total(length(block)) FROM commit_log";
 
 orderedStoreContract({ describe, test, expect }, "SqliteStore with a commit log", () => {
   const store = upgraded();
@@ -128,7 +129,7 @@ describe("a store and a plain map", () => {
         ([key, value]) => !key.startsWith("meta") && value.length > 1_900,
       );
       expect(sql(store.file, "SELECT count(*) FROM large_values")).toBe(large.length);
-      expect(sql(store.file, LOG_BYTES)).toBe(0);
+      expect(sql(store.file, LOG_BYTES)).toBe(BLOCK_BYTES);
     },
   );
 });
@@ -167,23 +168,81 @@ describe("the commit log", () => {
     return abandon(store);
   }
 
-  test.each(["id = 1", "id = 2", "id = 3", "id <= 1", "id >= 3", "true"])(
-    "without the rows where %s lets no row be read",
-    (condition) => {
-      const file = withThreeRecords();
-      sql(file, `DELETE FROM commit_log WHERE ${condition}`);
-      const store = open(file);
-      expect(() => get(store, "first key")).toThrow(/commit log.*coterie quarantine/);
-      expect(() => store.checkPages()).toThrow("commit log");
-      store.close();
-    },
-  );
+  test.each([
+    "DELETE FROM commit_log WHERE id = 0",
+    "DELETE FROM commit_log WHERE id = 1",
+    "DELETE FROM commit_log WHERE id = 2",
+    "DELETE FROM commit_log",
+    "DELETE FROM commit_log_start",
+    // The position of the second record.
+    "UPDATE commit_log_start SET position = 34",
+    "REPLACE INTO commit_log SELECT * FROM earlier",
+  ])("lets no row be read after %s", (damage) => {
+    const file = withThreeRecords();
+    sql(file, "CREATE TABLE earlier AS SELECT * FROM commit_log");
+    let store = open(file);
+    put(store, keysFrom(0, 20), "x".repeat(1_000));
+    sql(abandon(store), damage);
+    store = open(file);
+    expect(() => get(store, "first key")).toThrow(/commit log.*coterie quarantine/);
+    expect(() => store.checkPages()).toThrow("commit log");
+    store.close();
+  });
 
   test("with a damaged key lets no row be read", () => {
     const file = withThreeRecords();
     flipBits(file, "second key");
     const store = open(file);
-    expect(() => get(store, "second key")).toThrow("record 2 of its commit log");
+    expect(() => get(store, "second key")).toThrow("commit log cannot be read from byte 34");
+    store.close();
+  });
+
+  test("is read back whole, wherever in a block a record ends", () => {
+    for (let length = 826; length < 842; length++) {
+      let store = upgraded();
+      put(store, keysFrom(0, 4), "x".repeat(1_800));
+      put(store, ["edge"], "y".repeat(length));
+      store = open(abandon(store));
+      put(store, ["next"], "z");
+      store = open(abandon(store));
+      expect([get(store, "edge")?.length, get(store, "next")]).toEqual([length, "z"]);
+      store.close();
+    }
+  });
+
+  /** A store that has read a log of 1 MB, and keeps none of its pages in memory. */
+  function running(): SqliteStore {
+    const first = upgraded();
+    put(first, keysFrom(0, 1_000), "x".repeat(1_000));
+    const store = SqliteStore.open(abandon(first), { durability: "normal", cacheMiB: 0 });
+    get(store, "any");
+    return store;
+  }
+
+  function scrubAll(store: SqliteStore): void {
+    for (let step = 0; step < 5; step++) store.scrub();
+  }
+
+  test("is left alone by the scrub while it is intact", () => {
+    const store = running();
+    scrubAll(store);
+    expect(sql(abandon(store), LOG_BYTES)).toBeGreaterThan(1e6);
+  });
+
+  test("that rots in a running store is repaired by the scrub", () => {
+    let store = running();
+    flipBits(store.file, "key 100700");
+    scrubAll(store);
+    store = open(abandon(store));
+    expect(keysFrom(0, 1_000).filter((key) => get(store, key)?.length !== 1_000)).toEqual([]);
+    store.close();
+  });
+
+  test("with a destroyed page is reported by the scrub, and reads go on", () => {
+    const store = running();
+    destroyLeaf(store.file, ["key 100700"], 8192);
+    expect(() => scrubAll(store)).toThrow("coterie quarantine");
+    expect(get(store, "key 100700")).toHaveLength(1_000);
     store.close();
   });
 

@@ -16,7 +16,7 @@ import { SPACES, type Tree } from "./tree.ts";
  *     put ──▶ Overlay (memory) ── later, in key order (Mover) ──▶ Tree
  *                │ at the commit
  *                ▼
- *             CommitLog (read only at a start)
+ *             CommitLog (read at a start, and by the scrub)
  *
  * All tables are in one file, and each step is one transaction of SQLite. So these invariants hold after any crash:
  * 1. The value of a key is its newest entry in the commit log. If it has none, the value is in the tree.
@@ -26,13 +26,15 @@ import { SPACES, type Tree } from "./tree.ts";
 export class LoggedLayout implements Layout {
   readonly mover: Mover;
   readonly #trees: readonly Tree[];
+  readonly #log: CommitLog;
   readonly #overlay: Overlay;
   readonly #large: LargeValues;
 
   /** Reads the commit log. Throws `StorageError` if it is damaged. */
   constructor(database: Database.Database, trees: readonly Tree[]) {
     this.#trees = trees;
-    this.#overlay = new Overlay(new CommitLog(database));
+    this.#log = new CommitLog(database);
+    this.#overlay = new Overlay(this.#log);
     this.#large = new LargeValues(database);
     this.mover = new Mover(database, trees, this.#overlay, this.#large);
   }
@@ -84,6 +86,17 @@ export class LoggedLayout implements Layout {
       if (order >= 0) n++;
     }
     return entries;
+  }
+
+  /** Checks a part of the log. Damage is repaired from memory, and throws only if that fails. */
+  scrub(): void {
+    try {
+      this.#log.checkSome();
+    } catch {
+      const fault = this.mover.renewLog();
+      if (fault !== undefined) throw fault;
+      this.#log.checkSome();
+    }
   }
 
   beforeCommit(): void {

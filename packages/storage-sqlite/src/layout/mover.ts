@@ -4,7 +4,7 @@ import { storageErrorOf } from "../sqlite-error.ts";
 import type { LargeValues } from "./large-values.ts";
 import { entryBytes } from "./log-entry.ts";
 import type { Overlay } from "./overlay.ts";
-import type { StoredEntry, Tree } from "./tree.ts";
+import { SPACES, type StoredEntry, type Tree } from "./tree.ts";
 
 /**
  * The target size of the commit log, as a share of the data and in bytes. With a longer log, more rows share the write
@@ -117,6 +117,16 @@ export class Mover {
       if (this.#fault !== undefined) return this.#fault;
     }
     return undefined;
+  }
+
+  /** Empties the log, so that it is written anew. Returns the error that has prevented it, if any. */
+  renewLog(): StorageError | undefined {
+    const fault = this.#commit(() => {
+      // The log may be empty already. This entry has no effect, because `meta` is never read from the overlay.
+      this.#overlay.write(SPACES.meta.id, FIRST_KEY, undefined);
+      this.#overlay.appendToLog();
+    });
+    return fault ?? this.drain(Number.POSITIVE_INFINITY);
   }
 
   /** With evenly spread keys, half of the log is live. If few keys are written again and again, less is. */

@@ -1,4 +1,4 @@
-import type { CommitLog } from "./commit-log.ts";
+import { type CommitLog, RECORD_BYTES_MAX } from "./commit-log.ts";
 import { KeyIndex } from "./key-index.ts";
 import {
   entryBytes,
@@ -11,8 +11,7 @@ import {
 } from "./log-entry.ts";
 import { SPACES, type Stored, type StoredEntry } from "./tree.ts";
 
-/** Also the size of the largest record, so it is part of the format. */
-const SEGMENT_BYTES = 128 << 10;
+const SEGMENT_BYTES = RECORD_BYTES_MAX;
 /** One transaction deletes the records of at most this many segments. */
 const TRIM_SEGMENTS = 4;
 

@@ -11,4 +11,6 @@ export const V8_FLAGS: readonly string[] = [
   // By default, V8 lets the heap grow to several times what was alive at the last full collection. Cached rows are
   // outside of the heap, so a full collection is short, and may come more often.
   "--heap-growing-percent=50",
+  // With this, the threads free the buffers of large values early (`collectBuffersAfter` of the storage).
+  "--expose-gc",
 ];

@@ -6,6 +6,7 @@ import {
   type WriteCommand,
 } from "@coterie/shard-engine";
 import type { SqliteStore } from "../sqlite-store.ts";
+import { collectBuffersAfter } from "./buffer-collector.ts";
 import { decodeCommand } from "./command-codec.ts";
 import { FrameReader, FrameWriter, freeFrames, USUAL_FRAME_BYTES_MAX } from "./frame.ts";
 import {
@@ -116,6 +117,7 @@ export class ShardLoop {
     if (questions.length > 0 || this.#store.isBehind) this.#sendCommitted();
     if (this.#store.isBehind) this.#store.catchUp();
     for (const question of questions) this.#answer(question);
+    collectBuffersAfter(bytes);
   }
 
   /** Carries out one batch: the reads, then the writes, then one commit for all of them. */

@@ -23,6 +23,7 @@ import {
   type QuestionOf,
   refusedWrite,
 } from "@coterie/shard-engine/internal";
+import { collectBuffersAfter } from "./buffer-collector.ts";
 import {
   encodeReadCommand,
   encodeReadLinearizableCommand,
@@ -226,6 +227,7 @@ export class WorkerMailbox extends NamedQuestions implements WatchableMailbox {
     this.#unanswered.push(frame);
     const bytes = frame.finish();
     this.#worker.postMessage(bytes, [bytes]);
+    collectBuffersAfter(frame.bytes);
   }
 
   /** The question follows everything that was handed over before. */

@@ -17,11 +17,11 @@ import { FRAME_HEADER_BYTES, hasLostCommits, LOG_HEADER_BYTES } from "./files/lo
 import { createPrivateFile } from "./files/private-files.ts";
 import { rewriteLog } from "./files/rewrite-log.ts";
 import { COMMIT_LOG_SCHEMA } from "./layout/commit-log.ts";
-import { DirectLayout } from "./layout/direct-layout.ts";
+import { DirectLayout, JOURNAL_TABLE } from "./layout/direct-layout.ts";
 import { LARGE_VALUES_SCHEMA } from "./layout/large-values.ts";
 import { LoggedLayout } from "./layout/logged-layout.ts";
 import { REST_PAUSE_MS } from "./layout/mover.ts";
-import { SPACES } from "./layout/tree.ts";
+import { SPACES, Tree } from "./layout/tree.ts";
 import { commitErrorOf, damageOf, storageErrorOf } from "./sqlite-error.ts";
 import { SqliteTransaction, type TransactionHost } from "./sqlite-transaction.ts";
 
@@ -101,7 +101,9 @@ export class SqliteStore implements OrderedStore {
     rollback: () => this.#rollBack(),
     fail: (error) => this.#fail(error),
     layoutOf: (space) =>
-      space === "meta" ? this.#direct : (this.#readCommitLog() ?? this.#direct),
+      space === "meta" || space === "journal"
+        ? this.#direct
+        : (this.#readCommitLog() ?? this.#direct),
   };
   #hasTransaction = false;
   /**
@@ -167,6 +169,7 @@ export class SqliteStore implements OrderedStore {
     this.#hasCommitLog =
       database.pragma("user_version", { simple: true }) === FORMAT_WITH_LOG ||
       hasTable(database, "commit_log");
+    if (this.#hasCommitLog) this.#direct.journal = new Tree(database, JOURNAL_TABLE);
     this.#tune();
   }
 
@@ -195,14 +198,20 @@ export class SqliteStore implements OrderedStore {
     try {
       this.#database.transaction(() => {
         this.#database.exec(COMMIT_LOG_SCHEMA + LARGE_VALUES_SCHEMA);
+        createTable(this.#database, JOURNAL_TABLE);
         this.#database.pragma(`user_version = ${FORMAT_WITH_LOG}`);
       })();
       this.#hasCommitLog = true;
+      this.#direct.journal = new Tree(this.#database, JOURNAL_TABLE);
       this.#tune();
       this.#readCommitLog();
     } catch (error) {
       throw storageErrorOf(error, this.file);
     }
+  }
+
+  get hasJournal(): boolean {
+    return this.#direct.journal !== undefined;
   }
 
   /** Whether `catchUp` has work to do. */

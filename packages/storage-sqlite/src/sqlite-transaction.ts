@@ -1,5 +1,6 @@
 import { assert } from "@coterie/core";
-import type { Entry, OrderedTransaction, Space } from "@coterie/shard-engine";
+import type { Entry, OrderedTransaction } from "@coterie/shard-engine";
+import type { AnySpace } from "@coterie/shard-engine/internal";
 import type { Layout } from "./layout/direct-layout.ts";
 
 /** What a transaction needs of its store. */
@@ -9,10 +10,10 @@ export interface TransactionHost {
   rollback(): void;
   /** Rolls the transaction back and throws the `StorageError`. */
   fail(error: unknown): never;
-  layoutOf(space: Space): Layout;
+  layoutOf(space: AnySpace): Layout;
 }
 
-export class SqliteTransaction implements OrderedTransaction {
+export class SqliteTransaction implements OrderedTransaction<AnySpace> {
   readonly #host: TransactionHost;
   #writes = 0;
   #over = false;
@@ -21,7 +22,7 @@ export class SqliteTransaction implements OrderedTransaction {
     this.#host = host;
   }
 
-  get(space: Space, key: Uint8Array): Uint8Array | undefined {
+  get(space: AnySpace, key: Uint8Array): Uint8Array | undefined {
     this.#check();
     try {
       return this.#host.layoutOf(space).get(space, key);
@@ -30,7 +31,7 @@ export class SqliteTransaction implements OrderedTransaction {
     }
   }
 
-  put(space: Space, key: Uint8Array, value: Uint8Array): void {
+  put(space: AnySpace, key: Uint8Array, value: Uint8Array): void {
     this.#check();
     try {
       this.#host.layoutOf(space).put(space, key, value);
@@ -40,7 +41,7 @@ export class SqliteTransaction implements OrderedTransaction {
     this.#writes++;
   }
 
-  delete(space: Space, key: Uint8Array): void {
+  delete(space: AnySpace, key: Uint8Array): void {
     this.#check();
     try {
       this.#host.layoutOf(space).delete(space, key);
@@ -51,7 +52,7 @@ export class SqliteTransaction implements OrderedTransaction {
   }
 
   range(
-    space: Space,
+    space: AnySpace,
     from: Uint8Array,
     to: Uint8Array | undefined,
     limit: number,
@@ -59,6 +60,20 @@ export class SqliteTransaction implements OrderedTransaction {
     this.#check();
     try {
       return this.#host.layoutOf(space).range(space, from, to, limit);
+    } catch (error) {
+      return this.#fail(error);
+    }
+  }
+
+  rangeDescending(
+    space: AnySpace,
+    from: Uint8Array,
+    to: Uint8Array | undefined,
+    limit: number,
+  ): readonly Entry[] {
+    this.#check();
+    try {
+      return this.#host.layoutOf(space).rangeDescending(space, from, to, limit);
     } catch (error) {
       return this.#fail(error);
     }

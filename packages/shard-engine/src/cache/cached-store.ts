@@ -23,7 +23,7 @@ const VALUE_BYTES_MAX = 8 << 10;
  * store, because it serves the checks of what is on the disk. If such a check finds damaged or lost rows, it calls
  * `forget`. Otherwise a repair would find these rows in the cache and write nothing.
  */
-export class CachedStore implements OrderedStore {
+export class CachedStore implements Required<OrderedStore> {
   readonly #store: OrderedStore;
   readonly #rows: RowSlab;
   /** Whether the cache has a write that is not committed. */
@@ -62,6 +62,14 @@ export class CachedStore implements OrderedStore {
     this.#store.upgradeLayout?.();
   }
 
+  scrub(): void {
+    this.#store.scrub?.();
+  }
+
+  get hasJournal(): boolean {
+    return this.#store.hasJournal === true;
+  }
+
   /** Reads a row in the open transaction, from the cache if possible. */
   recall(transaction: OrderedTransaction, key: Uint8Array): Uint8Array | undefined {
     const at = this.#rows.find(key);
@@ -90,10 +98,14 @@ export class CachedStore implements OrderedStore {
 class CachedTransaction implements OrderedTransaction {
   readonly #transaction: OrderedTransaction;
   readonly #cache: CachedStore;
+  readonly rangeDescending?: OrderedTransaction["range"];
 
   constructor(transaction: OrderedTransaction, cache: CachedStore) {
     this.#transaction = transaction;
     this.#cache = cache;
+    if (transaction.rangeDescending !== undefined) {
+      this.rangeDescending = transaction.rangeDescending.bind(transaction);
+    }
   }
 
   get(space: Space, key: Uint8Array): Uint8Array | undefined {

@@ -1,4 +1,4 @@
-import type { Entry, OrderedTransaction, Space } from "./ordered-store.ts";
+import type { AnySpace, Entry, OrderedTransaction } from "./ordered-store.ts";
 
 /** About as many bytes are read at a time. */
 const PAGE_BYTES = 1 << 20;
@@ -9,8 +9,8 @@ const PAGE_ENTRIES = { first: 4, max: 64 };
  * caller that stops after some bytes has not read many times as much.
  */
 export function* entriesOf(
-  transaction: OrderedTransaction,
-  space: Space,
+  transaction: OrderedTransaction<AnySpace>,
+  space: AnySpace,
   from: Uint8Array,
   to: Uint8Array | undefined,
 ): Generator<Entry, void, undefined> {

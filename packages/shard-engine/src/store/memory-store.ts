@@ -1,5 +1,6 @@
 import { assert, bytesEqual, compareBytes } from "@coterie/core";
 import {
+  type AnySpace,
   type Entry,
   type OrderedStore,
   type OrderedTransaction,
@@ -9,10 +10,10 @@ import {
 } from "./ordered-store.ts";
 import { SortedMap } from "./sorted-map.ts";
 
-type Spaces = Record<Space, SortedMap>;
+type Spaces = Record<AnySpace, SortedMap>;
 
 interface Write {
-  readonly space: Space;
+  readonly space: AnySpace;
   readonly key: Uint8Array;
   /** The value before the write. Undefined if there was none. */
   before: Uint8Array | undefined;
@@ -20,7 +21,7 @@ interface Write {
 
 /** A key that a doubtful commit has left on the disk. `value` is undefined if the commit deleted it. */
 interface LeftBehind {
-  readonly space: Space;
+  readonly space: AnySpace;
   readonly key: Uint8Array;
   readonly value: Uint8Array | undefined;
 }
@@ -34,7 +35,7 @@ interface CommitFailure {
 
 /** A part of the disk that cannot be read: the keys from `from` to `to`, both included. */
 interface BrokenPage {
-  readonly space: Space;
+  readonly space: AnySpace;
   readonly from: Uint8Array;
   readonly to: Uint8Array;
   readonly kind: StorageErrorKind;
@@ -42,7 +43,7 @@ interface BrokenPage {
 
 /** The contents of a store at one moment. */
 export interface MemorySnapshot {
-  readonly spaces: Readonly<Spaces>;
+  readonly spaces: Readonly<Record<Space, SortedMap> & Partial<Spaces>>;
   readonly isLayoutUpgraded?: boolean;
 }
 
@@ -79,7 +80,7 @@ export class MemoryStore implements OrderedStore {
     return this.#revision;
   }
 
-  begin(): OrderedTransaction {
+  begin(): OrderedTransaction<AnySpace> {
     assert(!this.#closed, "a closed store was used");
     assert(this.#open === undefined, "a store has one transaction at a time");
     this.#open = new MemoryTransaction(this.#spaces, this.#brokenPages, (...end) =>
@@ -117,6 +118,10 @@ export class MemoryStore implements OrderedStore {
 
   /** Whether releases before 0.3.0 would refuse this disk. */
   get isLayoutUpgraded(): boolean {
+    return this.#isLayoutUpgraded;
+  }
+
+  get hasJournal(): boolean {
     return this.#isLayoutUpgraded;
   }
 
@@ -176,7 +181,7 @@ export class MemoryStore implements OrderedStore {
   }
 
   /** Simulates damage on disk: flips one bit of a stored value. */
-  flipBit(space: Space, key: Uint8Array, bit: number): void {
+  flipBit(space: AnySpace, key: Uint8Array, bit: number): void {
     const written = this.#open?.writes.find(
       (write) => write.space === space && bytesEqual(write.key, key),
     );
@@ -193,7 +198,7 @@ export class MemoryStore implements OrderedStore {
    * Simulates damage on disk: flips one bit of a stored key, and returns the key under which the value is found from
    * now on. Undefined if the open transaction has written the key.
    */
-  flipKeyBit(space: Space, key: Uint8Array, bit: number): Uint8Array | undefined {
+  flipKeyBit(space: AnySpace, key: Uint8Array, bit: number): Uint8Array | undefined {
     const entries = this.#spaces[space];
     const value = entries.get(key);
     if (this.#open?.writes.some((write) => bytesEqual(write.key, key))) return undefined;
@@ -208,7 +213,7 @@ export class MemoryStore implements OrderedStore {
 
   /** Simulates a page of the disk that cannot be read. What needs a key from `from` to `to` fails. */
   breakPage(
-    space: Space,
+    space: AnySpace,
     from: Uint8Array,
     to: Uint8Array,
     kind: StorageErrorKind = "corrupt",
@@ -251,7 +256,7 @@ function undo(spaces: Spaces, writes: readonly Write[]): void {
 }
 
 /** Writes in place, and remembers the old values. */
-class MemoryTransaction implements OrderedTransaction {
+class MemoryTransaction implements OrderedTransaction<AnySpace> {
   readonly #spaces: Spaces;
   readonly #brokenPages: readonly BrokenPage[];
   readonly writes: Write[] = [];
@@ -268,25 +273,25 @@ class MemoryTransaction implements OrderedTransaction {
     this.#end = end;
   }
 
-  get(space: Space, key: Uint8Array): Uint8Array | undefined {
+  get(space: AnySpace, key: Uint8Array): Uint8Array | undefined {
     this.#check();
     this.#need(space, key, key);
     return this.#spaces[space].get(key);
   }
 
-  put(space: Space, key: Uint8Array, value: Uint8Array): void {
+  put(space: AnySpace, key: Uint8Array, value: Uint8Array): void {
     const kept = key.slice();
     this.#remember(space, kept);
     this.#spaces[space].set(kept, value.slice());
   }
 
-  delete(space: Space, key: Uint8Array): void {
+  delete(space: AnySpace, key: Uint8Array): void {
     this.#remember(space, key.slice());
     this.#spaces[space].delete(key);
   }
 
   range(
-    space: Space,
+    space: AnySpace,
     from: Uint8Array,
     to: Uint8Array | undefined,
     limit: number,
@@ -294,6 +299,18 @@ class MemoryTransaction implements OrderedTransaction {
     this.#check();
     const entries = this.#spaces[space].range(from, to, limit);
     this.#need(space, from, entries.length < limit ? to : entries.at(-1)?.key);
+    return entries;
+  }
+
+  rangeDescending(
+    space: AnySpace,
+    from: Uint8Array,
+    to: Uint8Array | undefined,
+    limit: number,
+  ): readonly Entry[] {
+    this.#check();
+    const entries = this.#spaces[space].rangeDescending(from, to, limit);
+    this.#need(space, entries[limit - 1]?.key ?? from, to);
     return entries;
   }
 
@@ -305,14 +322,14 @@ class MemoryTransaction implements OrderedTransaction {
     this.#finish(false);
   }
 
-  #remember(space: Space, key: Uint8Array): void {
+  #remember(space: AnySpace, key: Uint8Array): void {
     this.#check();
     this.#need(space, key, key);
     this.writes.push({ space, key, before: this.#spaces[space].get(key) });
   }
 
   /** Fails if a page from `from` to `to` is broken. Like every failure, this ends the transaction. */
-  #need(space: Space, from: Uint8Array, to: Uint8Array | undefined): void {
+  #need(space: AnySpace, from: Uint8Array, to: Uint8Array | undefined): void {
     const isNeeded = (page: BrokenPage): boolean =>
       page.space === space &&
       compareBytes(page.to, from) >= 0 &&
@@ -340,14 +357,16 @@ function emptySpaces(): Spaces {
     linearizableKeys: new SortedMap(),
     hints: new SortedMap(),
     meta: new SortedMap(),
+    journal: new SortedMap(),
   };
 }
 
-function copySpaces(spaces: Readonly<Spaces>): Spaces {
+function copySpaces(spaces: MemorySnapshot["spaces"]): Spaces {
   return {
     rows: spaces.rows.copy(),
     linearizableKeys: spaces.linearizableKeys.copy(),
     hints: spaces.hints.copy(),
     meta: spaces.meta.copy(),
+    journal: spaces.journal?.copy() ?? new SortedMap(),
   };
 }

@@ -1,4 +1,4 @@
-import type { Entry, OrderedStore, OrderedTransaction, Space } from "./ordered-store.ts";
+import type { AnySpace, Entry, OrderedStore, OrderedTransaction } from "./ordered-store.ts";
 
 /** A store under test, and a way to see what the next process start would find. */
 export interface ContractStore {
@@ -125,6 +125,43 @@ export function orderedStoreContract(
       expect(seen.map(shown)).toEqual(["a=old", "b=new", "c=new"]);
     });
 
+    storeTest("a descending range, if there is one, is the end of the range in reverse", (at) => {
+      const keyOf = (i: number): Uint8Array => bytes(`a common start ${i}`);
+      write(at.store, (t) => {
+        for (let i = 0; i < 600; i += 2) t.put("rows", keyOf(i), bytes("old"));
+      });
+      write(at.reopen(), (t) => {
+        if (t.rangeDescending === undefined) return;
+        for (let i = 0; i < 600; i += 3) t.put("rows", keyOf(i), bytes("new"));
+        for (let i = 0; i < 600; i += 7) t.delete("rows", keyOf(i));
+        const bounds = [bytes(""), ...[2, 3, 301, 594].map(keyOf), bytes("z")];
+        const ranges = bounds.flatMap((from) => [...bounds, undefined].map((to) => ({ from, to })));
+        for (const { from, to } of ranges) {
+          const all = t.range("rows", from, to, 1000).map(shown).reverse();
+          for (const limit of [0, 1, 70, 1000]) {
+            expect(t.rangeDescending("rows", from, to, limit).map(shown)).toEqual(
+              all.slice(0, limit),
+            );
+          }
+        }
+      });
+    });
+
+    storeTest("the journal, if there is one, commits and rolls back with the rows", (at) => {
+      at.store.upgradeLayout?.();
+      if (at.store.hasJournal !== true) return;
+      write(at.store, (t) => {
+        t.put("rows", bytes("b"), bytes("row"));
+        for (const key of "abc") t.put("journal", bytes(key), bytes("entry"));
+      });
+      write(at.store, (t) => t.delete("journal", bytes("a")));
+      read(at.store, (t) => t.put("journal", bytes("d"), bytes("rolled back")));
+      const again = at.reopen();
+      expect(again.hasJournal).toEqual(true);
+      expect(contents(again, "journal")).toEqual(["b=entry", "c=entry"]);
+      expect(contents(again, "rows")).toEqual(["b=row"]);
+    });
+
     storeTest("the spaces do not see one another", (at) => {
       write(at.store, (t) => {
         t.put("rows", bytes("k"), bytes("row"));
@@ -162,20 +199,23 @@ export function orderedStoreContract(
   });
 }
 
-function write(store: OrderedStore, body: (transaction: OrderedTransaction) => void): void {
+function write(
+  store: OrderedStore,
+  body: (transaction: OrderedTransaction<AnySpace>) => void,
+): void {
   const transaction = store.begin();
   body(transaction);
   transaction.commit();
 }
 
-function read<T>(store: OrderedStore, body: (transaction: OrderedTransaction) => T): T {
+function read<T>(store: OrderedStore, body: (transaction: OrderedTransaction<AnySpace>) => T): T {
   const transaction = store.begin();
   const result = body(transaction);
   transaction.rollback();
   return result;
 }
 
-function contents(store: OrderedStore, space: Space): string[] {
+function contents(store: OrderedStore, space: AnySpace): string[] {
   return read(store, (t) => t.range(space, new Uint8Array(), undefined, 1000)).map(shown);
 }
 

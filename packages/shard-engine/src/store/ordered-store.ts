@@ -4,6 +4,9 @@
  */
 export type Space = "rows" | "linearizableKeys" | "hints" | "meta";
 
+/** Includes the journal of the feeds, which only some stores have: see `OrderedStore.hasJournal`. */
+export type AnySpace = Space | "journal";
+
 /** One key and its value. Both belong to the store: read them, do not change them. */
 export interface Entry {
   readonly key: Uint8Array;
@@ -14,18 +17,20 @@ export interface Entry {
  * One transaction over the spaces of a store. Keys are ordered as unsigned bytes, and a prefix comes first. Every
  * method may throw `StorageError`. Then the transaction is over, and nothing of it was written.
  */
-export interface OrderedTransaction {
-  get(space: Space, key: Uint8Array): Uint8Array | undefined;
+export interface OrderedTransaction<S extends AnySpace = Space> {
+  get(space: S, key: Uint8Array): Uint8Array | undefined;
   /** The store copies both arrays, so the caller may use them again. */
-  put(space: Space, key: Uint8Array, value: Uint8Array): void;
+  put(space: S, key: Uint8Array, value: Uint8Array): void;
   /** Deleting a key that does not exist is no error. */
-  delete(space: Space, key: Uint8Array): void;
+  delete(space: S, key: Uint8Array): void;
   /**
    * Returns at most `limit` entries in ascending order, from `from` (inclusive) to `to` (exclusive, or to the end if
    * undefined). They include the writes of this transaction. Keys that are out of order on the disk are an error.
    */
-  range(
-    space: Space,
+  range(space: S, from: Uint8Array, to: Uint8Array | undefined, limit: number): readonly Entry[];
+  /** Like `range`, with the same bounds, but it begins with the highest key. Only reverse reads of a group need it. */
+  rangeDescending?(
+    space: S,
     from: Uint8Array,
     to: Uint8Array | undefined,
     limit: number,
@@ -81,6 +86,8 @@ export interface OrderedStore {
    * transactions, once feature level 3 is durable. Throws `StorageError`, and may then be called again.
    */
   upgradeLayout?(): void;
+  /** Whether transactions take the space "journal", which feeds need. It may become true with `upgradeLayout`. */
+  readonly hasJournal?: boolean;
   /**
    * Checks a little of what only a start would read. Called between transactions. Throws `StorageError` for damage that
    * the store cannot repair.

@@ -42,6 +42,16 @@ export class SortedMap {
     return entries;
   }
 
+  rangeDescending(from: Uint8Array, to: Uint8Array | undefined, limit: number): Entry[] {
+    const entries: Entry[] = [];
+    const end = to === undefined ? this.size : this.#firstNotBelow(to);
+    const start = Math.max(this.#firstNotBelow(from), end - limit);
+    for (let at = end - 1; at >= start; at--) {
+      entries.push({ key: this.#keys[at]!, value: this.#values[at]! });
+    }
+    return entries;
+  }
+
   /** Returns a copy. It shares the byte arrays, which nobody changes. */
   copy(): SortedMap {
     const copy = new SortedMap();

@@ -1,39 +1,60 @@
-import type { Entry, OrderedTransaction, Space } from "@coterie/shard-engine";
+import { assert } from "@coterie/core";
+import type { Entry, OrderedTransaction } from "@coterie/shard-engine";
+import type { AnySpace } from "@coterie/shard-engine/internal";
 import type Database from "better-sqlite3";
 import { DAMAGED, SPACES, type Stored, Tree } from "./tree.ts";
 
 /** How keys and values lie in the tables of a file. Its methods run in the open transaction of SQLite. */
-export type Layout = Omit<OrderedTransaction, "commit" | "rollback">;
+export type Layout = Omit<Required<OrderedTransaction<AnySpace>>, "commit" | "rollback">;
 
-/** Writes each value straight into the tree of its space. For `meta`, and for all spaces of a file of format 1. */
+export const JOURNAL_TABLE = "journal";
+
+/**
+ * Writes each value straight into the tree of its space. For `meta`, for all spaces of a file of format 1, and for the
+ * journal. Its keys come in order and so share pages already: the commit log would only write them twice.
+ */
 export class DirectLayout implements Layout {
   /** By the ids of their spaces. */
   readonly trees: Tree[] = [];
+  /** Only files of format 2 have one. */
+  journal: Tree | undefined;
 
   constructor(database: Database.Database) {
     for (const { id, table } of Object.values(SPACES)) this.trees[id] = new Tree(database, table);
   }
 
-  get(space: Space, key: Uint8Array): Uint8Array | undefined {
+  get(space: AnySpace, key: Uint8Array): Uint8Array | undefined {
     const value = this.#treeOf(space).get(key);
     return value === undefined ? undefined : bytesOf(value);
   }
 
-  put(space: Space, key: Uint8Array, value: Uint8Array): void {
+  put(space: AnySpace, key: Uint8Array, value: Uint8Array): void {
     this.#treeOf(space).put(key, value);
   }
 
-  delete(space: Space, key: Uint8Array): void {
+  delete(space: AnySpace, key: Uint8Array): void {
     this.#treeOf(space).delete(key);
   }
 
-  range(space: Space, from: Uint8Array, to: Uint8Array | undefined, limit: number): Entry[] {
+  range(space: AnySpace, from: Uint8Array, to: Uint8Array | undefined, limit: number): Entry[] {
     const entries = this.#treeOf(space).range(from, to, limit);
     return entries.map(({ key, value }) => ({ key, value: bytesOf(value) }));
   }
 
-  #treeOf(space: Space): Tree {
-    return this.trees[SPACES[space].id]!;
+  rangeDescending(
+    space: AnySpace,
+    from: Uint8Array,
+    to: Uint8Array | undefined,
+    limit: number,
+  ): readonly Entry[] {
+    const entries = this.#treeOf(space).rangeDescending(from, to, limit);
+    return entries.map(({ key, value }) => ({ key, value: bytesOf(value) }));
+  }
+
+  #treeOf(space: AnySpace): Tree {
+    const tree = space === "journal" ? this.journal : this.trees[SPACES[space].id];
+    assert(tree !== undefined, "the journal was used before the layout was upgraded");
+    return tree;
   }
 }
 

@@ -75,6 +75,22 @@ export class KeyIndex {
     return found;
   }
 
+  /** Like `range`, from the highest key down. */
+  rangeDescending(from: Uint8Array, to: Uint8Array | undefined, limit: number): number[] {
+    const found: number[] = [];
+    const fromPrefix = readNumber(from, 0, PREFIX_BYTES);
+    if (to !== undefined) this.#seek(to);
+    for (let at = to === undefined ? this.#chunks.length - 1 : this.#chunk; at >= 0; at--) {
+      const chunk = this.#chunks[at]!;
+      const end = to !== undefined && at === this.#chunk ? this.#slot : chunk.keys;
+      for (let slot = end - 1; slot >= 0; slot--) {
+        if (found.length >= limit || this.#compare(chunk, slot, fromPrefix, from) < 0) return found;
+        found.push(chunk.pairs[2 * slot + 1]!);
+      }
+    }
+    return found;
+  }
+
   /** Goes to the place where the key is or belongs. True if it is there. */
   #seek(key: Uint8Array): boolean {
     const prefix = readNumber(key, 0, PREFIX_BYTES);

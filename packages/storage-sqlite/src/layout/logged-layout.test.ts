@@ -82,6 +82,8 @@ describe("a store and a plain map", () => {
         .slice(0, limit)
         .map((key) => [key, model.get(key)]),
     );
+    const downwards = transaction.rangeDescending!(space, bytes(from), bytes(to), limit);
+    expect(downwards.map(({ key }) => space + text(key))).toEqual(keys.reverse().slice(0, limit));
   }
 
   function operate(transaction: OrderedTransaction, model: Model, random: SeededRandom): void {

@@ -7,7 +7,7 @@ import { LargeValues, SMALL_BYTES_MAX } from "./large-values.ts";
 import { copyOf } from "./log-entry.ts";
 import { Mover } from "./mover.ts";
 import { Overlay } from "./overlay.ts";
-import { SPACES, type Tree } from "./tree.ts";
+import { SPACES, type StoredEntry, type Tree } from "./tree.ts";
 
 /**
  * The layout of format 2. Keys are hashed, so a put straight into a tree writes a whole page for one small row. Here,
@@ -72,13 +72,36 @@ export class LoggedLayout implements Layout {
   range(space: Space, from: Uint8Array, to: Uint8Array | undefined, limit: number): Entry[] {
     const { id } = SPACES[space];
     const older = this.#trees[id]!.range(from, to, limit);
-    const newer = this.#overlay.range(id, from, to, limit);
+    return this.#merge(id, older, this.#overlay.range(id, from, to, limit), limit, 1);
+  }
+
+  rangeDescending(
+    space: Space,
+    from: Uint8Array,
+    to: Uint8Array | undefined,
+    limit: number,
+  ): readonly Entry[] {
+    const { id } = SPACES[space];
+    const older = this.#trees[id]!.rangeDescending(from, to, limit);
+    return this.#merge(id, older, this.#overlay.rangeDescending(id, from, to, limit), limit, -1);
+  }
+
+  /** Merges the entries of a tree with those of the overlay. Both ascend (`direction` 1), or both descend. */
+  #merge(
+    id: number,
+    older: readonly StoredEntry[],
+    newer: readonly StoredEntry[],
+    limit: number,
+    direction: 1 | -1,
+  ): Entry[] {
     const entries: Entry[] = [];
     for (let o = 0, n = 0; entries.length < limit && (o < older.length || n < newer.length); ) {
       const old = older[o];
       const recent = newer[n];
       let order = old === undefined ? 1 : -1;
-      if (old !== undefined && recent !== undefined) order = compareBytes(old.key, recent.key);
+      if (old !== undefined && recent !== undefined) {
+        order = direction * compareBytes(old.key, recent.key);
+      }
       const key = order < 0 ? old!.key : copyOf(recent!.key);
       const stored = order < 0 ? old!.value : copyOf(recent!.value);
       entries.push({ key, value: this.#large.resolve(id, key, stored) });

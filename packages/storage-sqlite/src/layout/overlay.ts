@@ -81,7 +81,20 @@ export class Overlay {
   }
 
   range(space: number, from: Uint8Array, to: Uint8Array | undefined, limit: number): StoredEntry[] {
-    return this.#indexes[space]!.range(from, to, limit).map((address) => ({
+    return this.#entriesAt(this.#indexes[space]!.range(from, to, limit));
+  }
+
+  rangeDescending(
+    space: number,
+    from: Uint8Array,
+    to: Uint8Array | undefined,
+    limit: number,
+  ): StoredEntry[] {
+    return this.#entriesAt(this.#indexes[space]!.rangeDescending(from, to, limit));
+  }
+
+  #entriesAt(addresses: readonly number[]): StoredEntry[] {
+    return addresses.map((address) => ({
       key: this.#read(address, keyAt),
       value: this.#read(address, storedAt),
     }));

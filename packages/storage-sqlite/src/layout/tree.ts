@@ -40,6 +40,8 @@ export class Tree {
   readonly #delete: Database.Statement<[Uint8Array]>;
   readonly #range: Database.Statement<[Uint8Array, Uint8Array, number], Row>;
   readonly #rangeToEnd: Database.Statement<[Uint8Array, number], Row>;
+  readonly #down: Database.Statement<[Uint8Array, Uint8Array, number], Row>;
+  readonly #downFromEnd: Database.Statement<[Uint8Array, number], Row>;
   readonly #lengths: Database.Statement<[Uint8Array, number], Row>;
   /** The key that comes this many keys after the first one of a range. It does not read the values. */
   readonly #keyAfter: Database.Statement<[Uint8Array, number], Column>;
@@ -49,14 +51,18 @@ export class Tree {
       database.prepare<P, R>(`SELECT ${columns} FROM ${table} WHERE ${where}`);
     // With a bare `LIMIT ?`, SQLite compiles the statement again for each call.
     const first = "ORDER BY key LIMIT +?";
+    const last = "ORDER BY key DESC LIMIT +?";
     this.#file = database.name;
     this.#get = select("value", "key = ?");
     this.#range = select("key, value", `key >= ? AND key < ? ${first}`);
     this.#rangeToEnd = select("key, value", `key >= ? ${first}`);
+    this.#down = select("key, value", `key >= ? AND key < ? ${last}`);
+    this.#downFromEnd = select("key, value", `key >= ? ${last}`);
     this.#lengths = select("key, length(value)", `key >= ? ${first}`);
     this.#keyAfter = select("key", "key >= ? ORDER BY key LIMIT 1 OFFSET ?");
     for (const statement of [this.#get, this.#keyAfter]) statement.pluck();
     for (const statement of [this.#range, this.#rangeToEnd, this.#lengths]) statement.raw();
+    for (const statement of [this.#down, this.#downFromEnd]) statement.raw();
     // This searches the tree once, while an upsert looks for the key first. It saves up to a ninth for a small row.
     this.#put = database.prepare(`INSERT OR REPLACE INTO ${table} VALUES (?, ?)`);
     this.#putOverBytes = database.prepare(
@@ -94,6 +100,19 @@ export class Tree {
     // Otherwise SQLite has compared the last key with `to`, or it is the last one of all.
     if (rows.length === limit) this.#checkEnd(from, entries);
     return entries;
+  }
+
+  rangeDescending(from: Uint8Array, to: Uint8Array | undefined, limit: number): StoredEntry[] {
+    // One more row shows whether the last one is in order with its neighbour.
+    const rows =
+      to === undefined
+        ? this.#downFromEnd.all(from, limit + 1)
+        : this.#down.all(from, to, limit + 1);
+    const entries = this.#inOrder(from, rows.reverse()).reverse();
+    if (to !== undefined && entries[0] !== undefined && compareBytes(entries[0].key, to) >= 0) {
+      throw damageOf(this.#file, OUT_OF_ORDER);
+    }
+    return entries.slice(0, limit);
   }
 
   /** The next keys with the lengths of their values, which are not read. */

@@ -5,6 +5,6 @@ export { NamedQuestions } from "./commands/shard-mailbox.ts";
 export type { AnswerTo, QuestionKind, QuestionOf } from "./commands/shard-questions.ts";
 export { STATE_FORM, summaryOf } from "./linearizable/state-summary.ts";
 export { type AnyMailbox, refusedWrite, type Shard, shardOf } from "./local/shard.ts";
-export { rowHashOf } from "./row-format/row-key.ts";
+export { contextOwnerOf, rowHashOf } from "./row-format/row-key.ts";
 export { LATE_MS } from "./rows/mint-stamp.ts";
 export type { AnySpace } from "./store/ordered-store.ts";

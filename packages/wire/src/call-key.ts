@@ -5,5 +5,6 @@ import type { PeerCall } from "./gen/coterie/v1/replica_pb.ts";
 export function keyOfCall({ body: { value } }: ClientCall | PeerCall): Uint8Array | undefined {
   if (value === undefined) return undefined;
   if ("row" in value) return value.row;
+  if ("groupedKey" in value && value.groupedKey !== undefined) return value.groupedKey.key;
   return "key" in value ? value.key : undefined;
 }

@@ -1,4 +1,4 @@
-import type { Change, ClientCall, ClientReply } from "./gen/coterie/v1/kv_pb.ts";
+import type { Change, ClientCall, ClientReply, PutRequest } from "./gen/coterie/v1/kv_pb.ts";
 import type { PeerCall, PeerReply } from "./gen/coterie/v1/replica_pb.ts";
 
 // Approximate sizes of messages in bytes: the large fields, and a constant for the rest. Both ends of a session limit
@@ -19,11 +19,11 @@ export function weighPeerCall({ body }: PeerCall): number {
     case "leaves":
       return LITTLE + body.value.request.length;
     case "put":
-      return SMALL + body.value.key.length + body.value.value.length;
+      return SMALL + weighKey(body.value) + body.value.value.length;
     case "linearizableKey":
       return SMALL + body.value.state.length;
     case "update":
-      return SMALL + body.value.key.length + weighChanges(body.value.changes);
+      return SMALL + weighKey(body.value) + weighChanges(body.value.changes);
     default:
       return SMALL;
   }
@@ -61,14 +61,14 @@ export function weighPeerReply({ body }: PeerReply): number {
 export function weighClientCall({ body }: ClientCall): number {
   switch (body.case) {
     case "put": {
-      const { key, value, context } = body.value;
-      return SMALL + key.length + value.length + context.length;
+      const { value, context } = body.value;
+      return SMALL + weighKey(body.value) + value.length + context.length;
     }
     case "delete":
-      return SMALL + body.value.key.length + body.value.context.length;
+      return SMALL + weighKey(body.value) + body.value.context.length;
     case "update": {
-      const { key, changes, context } = body.value;
-      return SMALL + key.length + weighChanges(changes) + context.length;
+      const { changes, context } = body.value;
+      return SMALL + weighKey(body.value) + weighChanges(changes) + context.length;
     }
     default:
       return SMALL;
@@ -82,7 +82,10 @@ export function weighClientReply({ body }: ClientReply): number {
     case "update":
       return SMALL + weighChanges(body.value.changes);
     case "listKeys":
-      return body.value.keys.reduce((sum, key) => sum + LITTLE + key.length, SMALL);
+      return [...body.value.keys, ...body.value.groups].reduce(
+        (sum, key) => sum + LITTLE + key.length,
+        SMALL,
+      );
     default:
       return SMALL;
   }
@@ -94,6 +97,10 @@ export function weighChanges(changes: readonly Change[]): number {
       sum + LITTLE + removed.length + (act.value instanceof Uint8Array ? act.value.length : 0),
     0,
   );
+}
+
+function weighKey({ key, groupedKey }: Pick<PutRequest, "key" | "groupedKey">): number {
+  return groupedKey === undefined ? key.length : groupedKey.group.length + groupedKey.key.length;
 }
 
 function valuesOf(siblings: readonly { readonly value: Uint8Array }[]): number {

@@ -21,6 +21,7 @@ const READS = {
   clear: [...READ, ...RANGE, "onProgress"],
 };
 const GET_MANY = [...READ, "concurrency"];
+const DELETE_MANY = [...LIMITS, "level", "mode", "w", "concurrency"];
 const SIBLINGS = {
   bucket: CODEC,
   ...READS,
@@ -28,6 +29,7 @@ const SIBLINGS = {
   put: [...WRITE, ...EXPIRY],
   putMany: ["concurrency"],
   delete: WRITE,
+  deleteMany: DELETE_MANY,
   update: [...WRITE, "r", "monotonic", ...EXPIRY, "keepExpiry", "retries"],
 };
 
@@ -46,6 +48,7 @@ export const OPTION_TABLE = {
     ...READS,
     getMany: GET_MANY,
     delete: [...WRITE, "seen"],
+    deleteMany: DELETE_MANY,
     update: [...WRITE, "seen", "ttlMs"],
   },
   linearizable: {
@@ -240,11 +243,14 @@ export class OptionGate {
 
 function whyNotIgnored(call: Call, name: string): string | undefined {
   if (name === "mode" && call === "bucket") return "A bucket has either a type or a mode";
-  if (name === "operationId" && (call === "update" || call === "putMany")) {
+  if (name === "operationId" && ["update", "putMany", "deleteMany"].includes(call)) {
     return "A repeated call would write again";
   }
   if (call === "dropBucket") return "The call would drop the whole bucket";
   if (call === "alterBucket") return "Only r, w and ttlMs can change";
+  if (name === "group" && ["clear", "delete", "deleteMany"].includes(call)) {
+    return `The call would delete other keys: write bucket.group(name).${call}(…)`;
+  }
   if (name === "limit" && call === "clear") return "The call would delete more keys than that";
   // To a read, `maxAge` would be the limit of a cache, and there is none.
   const meant =

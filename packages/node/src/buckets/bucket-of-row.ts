@@ -8,8 +8,12 @@ import type { Buckets } from "./buckets.ts";
 export type BucketIdentity = Pick<Bucket, "name" | "generation">;
 
 /** The row of a key. It has the generation, so nothing of a dropped bucket can reach a new one of the same name. */
-export function rowOf({ name, generation }: BucketIdentity, key: Uint8Array): RowKey {
-  return rowKey(name, key, generation);
+export function rowOf(
+  { name, generation }: BucketIdentity,
+  key: Uint8Array,
+  group?: Uint8Array,
+): RowKey {
+  return rowKey(name, key, generation, group);
 }
 
 /** The same row in another generation. Backups have all rows in generation 0. Throws `CodecError`. */

@@ -1,6 +1,7 @@
 import { CodecError, decodeUtf8, listNodeIds, toHex } from "@coterie/core";
 import type { Receipt } from "@coterie/wire";
 import { isFailure } from "../wire/failure.ts";
+import type { KeyFields, RequestKey } from "../wire/request-key.ts";
 import { type ClientOperation, type RequestLevel, resultOf } from "./answered-request.ts";
 import type { Span, SpanFacts, Spans } from "./spans.ts";
 
@@ -24,12 +25,14 @@ const SHOWN_MAX = 256;
 export function beginRequest(
   spans: Spans,
   { operation, level, forwarded, traceparent }: RequestOrigin,
-  { bucket, key }: { readonly bucket: string; readonly key?: Uint8Array },
+  request: { readonly bucket: string } & Partial<KeyFields & RequestKey>,
   showKeys: boolean,
 ): Span | undefined {
-  const facts: SpanFacts = { bucket: shortened(bucket), level, forwarded };
-  const isShown = showKeys && key !== undefined;
-  return spans.begin(operation, isShown ? { ...facts, key: keyText(key) } : facts, traceparent);
+  const facts: SpanFacts = { bucket: shortened(request.bucket), level, forwarded };
+  if (!showKeys) return spans.begin(operation, facts, traceparent);
+  const { key, group } = request.groupedKey ?? request;
+  const names = { ...(group && { group: keyText(group) }), ...(key && { key: keyText(key) }) };
+  return spans.begin(operation, { ...facts, ...names }, traceparent);
 }
 
 /** Ends the span of a request with its answer. Returns the same promise. */

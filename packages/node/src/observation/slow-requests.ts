@@ -12,6 +12,7 @@ interface SlowRequest {
   readonly operation: ClientOperation;
   readonly bucket: string;
   readonly key?: string;
+  readonly group?: string;
   readonly partition?: number;
   /** The replicas that the client asked for. Lines of a log have a `level` of their own. */
   readonly consistency: RequestLevel;
@@ -95,12 +96,13 @@ export class SlowRequests implements Spans {
   }
 
   #describe(request: TimedSpan): SlowRequest {
-    const { bucket = "", key, partition, level = "default", forwarded } = request.facts;
+    const { bucket = "", group, key, partition, level = "default", forwarded } = request.facts;
     const why = this.#reasons(request).join("; ");
     return {
       // Only requests of clients have a level: see `begin`.
       operation: request.name as ClientOperation,
       bucket,
+      ...(group === undefined ? {} : { group }),
       ...(key === undefined ? {} : { key }),
       ...(partition === undefined ? {} : { partition }),
       consistency: level,

@@ -12,6 +12,7 @@ export interface SpanFacts {
   readonly bucket?: string;
   /** Undefined unless the operator allows keys in traces. */
   readonly key?: string;
+  readonly group?: string;
   readonly partition?: number;
   readonly level?: RequestLevel;
   /** Another node has forwarded the request. */

@@ -38,10 +38,11 @@ export async function explainKey(
   parts: ExplainKeyParts,
   bucket: Bucket,
   key: Uint8Array,
+  group: Uint8Array | undefined,
 ): Promise<ExplainKeyResponse> {
   const { ring } = parts.cluster;
   const { record } = ring;
-  const row = rowOf(bucket, key);
+  const row = rowOf(bucket, key, group);
   const partition = partitionOfRow(row, record.partitions);
   const primaries = ring.allPrimaries(partition, bucket.n);
   return create(ExplainKeyResponseSchema, {

@@ -59,6 +59,7 @@ import type { BucketFinder } from "../buckets/bucket-finder.ts";
 import type { Buckets } from "../buckets/buckets.ts";
 import { askPeer } from "../cluster/ask-peer.ts";
 import type { Cluster } from "../cluster/cluster.ts";
+import { whyNotFinalized } from "../cluster/feature-levels.ts";
 import type { KnownProcesses } from "../cluster/known-processes.ts";
 import type { Membership } from "../cluster/membership.ts";
 import type { NodeReadiness } from "../cluster/node-readiness.ts";
@@ -76,7 +77,8 @@ import type { NodeStart } from "../start/node-start.ts";
 import type { NodeStore } from "../storage/node-store.ts";
 import { bucketToWire, droppedBucket } from "../wire/bucket.ts";
 import { type Failure, failure } from "../wire/failure.ts";
-import { whyInvalidKey } from "../wire/request-checks.ts";
+import { whyInvalidKey, whyNoGroups } from "../wire/request-checks.ts";
+import { keyOf } from "../wire/request-key.ts";
 import { BucketOperations } from "./bucket-operations.ts";
 import { type BucketSizesParts, bucketSizes } from "./bucket-sizes.ts";
 import { explainKey } from "./explain-key.ts";
@@ -199,17 +201,25 @@ export class OperatorService {
     });
   }
 
-  async explain({ bucket: name, key }: ExplainKeyRequest): Promise<ExplainKeyResponse | Failure> {
-    const why = whyInvalidKey(name, key);
+  async explain(request: ExplainKeyRequest): Promise<ExplainKeyResponse | Failure> {
+    const { bucket: name } = request;
+    const { key, group } = keyOf(request);
+    const why = whyInvalidKey(name, request);
     if (why !== undefined) return failure(Error_Code.INVALID, why);
     const refusal = this.#startRefusal();
     if (refusal !== undefined) return refusal;
     const linearizable = this.#linearizableBucket(name);
+    const whyNoGroup =
+      group &&
+      (linearizable
+        ? whyNoGroups(name)
+        : whyNotFinalized(this.#parts.cluster.ring.record, "a group of keys"));
+    if (whyNoGroup !== undefined) return failure(Error_Code.INVALID, whyNoGroup);
     if (linearizable !== undefined) return explainLinearizableKey(this.#parts, linearizable, key);
     const bucket = this.#parts.buckets.get(name);
     return bucket === undefined
       ? unknownBucket(this.#parts.buckets, name)
-      : explainKey(this.#parts, bucket, key);
+      : explainKey(this.#parts, bucket, key, group);
   }
 
   async createBucket(request: CreateBucketRequest): Promise<CreateBucketResponse | Failure> {
@@ -294,8 +304,8 @@ export class OperatorService {
     const { hints } = await this.#parts.store.hints.list(undefined, limit === 0 ? 100 : limit);
     return create(ListHintsResponseSchema, {
       hints: hints.map(({ row, intendedFor, sinceMs, versions }) => {
-        const { bucket, key } = parseRowKey(row);
-        return { bucket, key, intendedFor, sinceMs, bytes: versions.length };
+        const { bucket, key, keyGroup: group } = parseRowKey(row);
+        return { bucket, key, group, intendedFor, sinceMs, bytes: versions.length };
       }),
       nodes: await Promise.all(this.#nodeIds().map((id) => this.#hintCountOf(id))),
     });

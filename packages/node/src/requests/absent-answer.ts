@@ -1,7 +1,8 @@
 import type { NodeId, RowKey } from "@coterie/core";
 import type { RingView } from "@coterie/hash-ring";
 import { requiredCount } from "@coterie/quorum";
-import { partitionOfRow, tokenOf } from "@coterie/shard-engine";
+import { partitionOfRow } from "@coterie/shard-engine";
+import { contextOwnerOf } from "@coterie/shard-engine/internal";
 import { EMPTY_VERSIONS } from "@coterie/versions";
 import {
   create,
@@ -52,7 +53,7 @@ export function absentAnswer(
   const intersects = primaries.length + wouldBe.w > wouldBe.n;
   const counted = { acknowledged, primaries: primaries.length, required, intersects };
   const receipt = create(ReceiptSchema, { ...counted, epoch, coordinator: self });
-  const token = tokenOf(row);
+  const token = contextOwnerOf(row);
   if (request.$typeName === "coterie.v1.GetRequest") {
     // The bucket may be created later for data types.
     return create(GetResponseSchema, { context: contextOfAbsent(token), receipt });

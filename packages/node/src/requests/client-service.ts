@@ -37,6 +37,7 @@ import type { NodeStore } from "../storage/node-store.ts";
 import { bucketToWire } from "../wire/bucket.ts";
 import { type Failure, failure } from "../wire/failure.ts";
 import { whyInvalidRequest, whyNotForOrdinaryKey } from "../wire/request-checks.ts";
+import { keyOf } from "../wire/request-key.ts";
 import {
   type AnswerOf,
   type AnyWrite,
@@ -163,8 +164,9 @@ export class ClientService {
   ): Promise<AnswerOf<Kind> | Failure> {
     const why = forwarded === undefined ? this.#whyTooLarge(request) : undefined;
     if (why !== undefined) return Promise.resolve(failure(Error_Code.INVALID, why));
-    const keySlot = keySlotOf(request.bucket, request.key);
-    const bytes = request.key.length + this.#contentBytes(request, keySlot);
+    const { key, group } = keyOf(request);
+    const keySlot = keySlotOf(request.bucket, key, group);
+    const bytes = key.length + (group?.length ?? 0) + this.#contentBytes(request, keySlot);
     const answer = this.#parts.gate.pass(
       { bytes, timeoutMs: this.#timeoutMs(request), keySlot },
       () => this.#checkAndResolve(kind, request, forwarded, span),

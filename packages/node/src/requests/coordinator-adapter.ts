@@ -8,7 +8,8 @@ import type {
   WriteOutcome,
   WriteRequest,
 } from "@coterie/quorum";
-import { NOT_PRIMARY, tokenOf } from "@coterie/shard-engine";
+import { NOT_PRIMARY } from "@coterie/shard-engine";
+import { contextOwnerOf } from "@coterie/shard-engine/internal";
 import {
   commonEra,
   decodeContextToken,
@@ -125,7 +126,7 @@ export class CoordinatorAdapter {
     content: Content,
   ): Promise<WriteResponse<Name> | Failure> {
     const consistency = consistencyOf(request.w, request.level, request.strict);
-    const keyToken = tokenOf(row);
+    const keyToken = contextOwnerOf(row);
     const seen = seenBy("context" in request ? request.context : NO_BYTES, keyToken);
     if ("whyInvalid" in seen) return Promise.resolve(invalidRequest(seen.whyInvalid));
     // The spreads must not come first, or V8 makes a new shape for every write (docs/decisions/0024).
@@ -168,14 +169,14 @@ export class CoordinatorAdapter {
                 ? typedAnswer(
                     outcome,
                     attemptedAgain,
-                    tokenOf(row),
+                    contextOwnerOf(row),
                     receipt,
                     this.#clockCheck.earliestMs,
                   )
                 : readAnswer(
                     outcome.versions,
                     attemptedAgain,
-                    tokenOf(row),
+                    contextOwnerOf(row),
                     receipt,
                     this.#clockCheck.earliestMs,
                   );
@@ -218,7 +219,7 @@ export class CoordinatorAdapter {
 
   /** Changes a key of a bucket with data types. Each removal must name its entries: `RemovalFinder` has found them. */
   async #update(request: UpdateRequest, target: RequestTarget): Promise<UpdateResponse | Failure> {
-    const changes = shardChangesOf(request, tokenOf(target.row));
+    const changes = shardChangesOf(request, contextOwnerOf(target.row));
     if ("whyInvalid" in changes) return invalidRequest(changes.whyInvalid);
     const content: Content = {
       tombstone: false,

@@ -1,4 +1,4 @@
-import type { Clock } from "@coterie/core";
+import type { Clock, RowKey } from "@coterie/core";
 import type { LinearizableBucket } from "@coterie/hash-ring";
 import type { Bucket, LinearizableKey } from "@coterie/quorum";
 import type { Era } from "@coterie/versions";
@@ -12,16 +12,22 @@ import {
 } from "@coterie/wire";
 import { partsLeftOut } from "../buckets/bucket-definition.ts";
 import type { BucketFinder } from "../buckets/bucket-finder.ts";
-import { rowOf } from "../buckets/bucket-of-row.ts";
+import { type BucketIdentity, rowOf } from "../buckets/bucket-of-row.ts";
 import type { Buckets } from "../buckets/buckets.ts";
 import type { Cluster } from "../cluster/cluster.ts";
+import { whyNotFinalized } from "../cluster/feature-levels.ts";
 import type { NodeReadiness } from "../cluster/node-readiness.ts";
 import type { LinearizableBuckets } from "../linearizable/linearizable-buckets.ts";
 import type { Span } from "../observation/spans.ts";
 import type { NodeStore } from "../storage/node-store.ts";
 import { bucketToWire, droppedBucket } from "../wire/bucket.ts";
 import { type Failure, failure, isFailure } from "../wire/failure.ts";
-import { whyNotForLinearizableKey, whyNotForOrdinaryKey } from "../wire/request-checks.ts";
+import {
+  whyNoGroups,
+  whyNotForLinearizableKey,
+  whyNotForOrdinaryKey,
+} from "../wire/request-checks.ts";
+import { keyOf } from "../wire/request-key.ts";
 import {
   type AnswerOf,
   isGet,
@@ -89,11 +95,17 @@ export class TargetResolver {
     const { cluster, readiness, store, knowsEras, buckets, linearizableBuckets } = this.#parts;
     const whyNotReady = readiness.whyNotReady;
     if (whyNotReady !== undefined) return failWith(Error_Code.NOT_READY, whyNotReady);
+    const whyTooEarly =
+      keyOf(request).group && whyNotFinalized(cluster.ring.record, "a group of keys");
+    if (whyTooEarly !== undefined) {
+      // A node that forwards such a request has checked it, so it has a newer ring.
+      return failWith(forwarded ? Error_Code.NOT_PRIMARY : Error_Code.INVALID, whyTooEarly);
+    }
     const ordinaryBucket = buckets.getForClients(request.bucket);
     const linearizableBucket = ordinaryBucket ? undefined : linearizableBuckets.get(request.bucket);
     const known = ordinaryBucket ?? linearizableBucket;
     // The partition is the same in every generation.
-    const row = rowOf(known ?? { name: request.bucket }, request.key);
+    const row = rowFor(known ?? { name: request.bucket }, request);
     const partition = partitionUnder(row, cluster.ring);
     span?.tell({ partition });
     // A request gets the era in which the first node received it. If this node does not know the current era yet, `era`
@@ -200,7 +212,7 @@ export class TargetResolver {
       case "unclear":
         return readsMayCreateBuckets ? undefined : unknownBucket(request);
       case "absent": {
-        const answer = absentAnswer(request, rowOf(found.wouldBe, request.key), found, cluster);
+        const answer = absentAnswer(request, rowFor(found.wouldBe, request), found, cluster);
         if (!isFailure(answer)) return { type: "absentBucket", answer };
         const needsMoreAnswers = answer.code === Error_Code.UNAVAILABLE;
         if (needsMoreAnswers && !fromAll) return this.#findForRead(request, partialTarget, true);
@@ -223,7 +235,10 @@ export class TargetResolver {
       if (isFailure(defined) && buckets.get(name) === undefined)
         return { type: "refused", failure: defined };
     }
-    const isOrdinary = isTyped || whyNotForLinearizableKey(request) !== undefined;
+    const isOrdinary =
+      isTyped ||
+      keyOf(request).group !== undefined ||
+      whyNotForLinearizableKey(request) !== undefined;
     const bucket = await bucketFinder.findOrCreate(name, isOrdinary ? "ordinary" : "any");
     return bucket === undefined ? unknownBucket(request) : ordinary(bucket, partialTarget);
   }
@@ -234,10 +249,15 @@ interface PartialTarget extends Omit<RequestTarget, "bucket" | "row"> {
   readonly request: RequestOf<RequestKind>;
 }
 
+function rowFor(bucket: BucketIdentity, request: RequestOf<RequestKind>): RowKey {
+  const { key, group } = keyOf(request);
+  return rowOf(bucket, key, group);
+}
+
 function ordinary(
   bucket: Bucket,
   { request, deadlineMs, era, span }: PartialTarget,
-  row = rowOf(bucket, request.key),
+  row = rowFor(bucket, request),
 ): Destination {
   const target = { bucket, row, deadlineMs, era, span };
   return bindToGeneration(request, bucket) ?? { type: "ordinary", target };
@@ -246,10 +266,11 @@ function ordinary(
 function linearizable(
   bucket: LinearizableBucket,
   { request, deadlineMs }: PartialTarget,
-  row = rowOf(bucket, request.key),
+  row = rowFor(bucket, request),
 ): Destination {
   const key = { row, n: bucket.n };
-  return bindToGeneration(request, bucket) ?? { type: "linearizable", key, deadlineMs };
+  const refused = keyOf(request).group && failWith(Error_Code.INVALID, whyNoGroups(bucket.name));
+  return bindToGeneration(request, bucket) ?? refused ?? { type: "linearizable", key, deadlineMs };
 }
 
 /**

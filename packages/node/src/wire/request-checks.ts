@@ -8,17 +8,19 @@ import {
   Level as WireLevel,
 } from "@coterie/wire";
 import { whyInvalidBucketName } from "./bucket.ts";
+import { type KeyFields, keyOf } from "./request-key.ts";
 import { type AnyWrite, isTouch, type RequestKind, type RequestOf } from "./request-kinds.ts";
 
 /** Largest size of a key in bytes. */
 const KEY_BYTES_MAX = 4096;
+const GROUP_BYTES_MAX = 1024;
 
 /**
  * Says what is wrong with a request, whatever its bucket is like. Undefined if nothing is. This comes before the bucket
  * is found, because the first write creates it. What depends on the bucket or on the row is checked where it is known.
  */
 export function whyInvalidRequest(request: RequestOf<RequestKind>): string | undefined {
-  const why = whyInvalidKey(request.bucket, request.key) ?? whyInvalidLevel(request.level);
+  const why = whyInvalidKey(request.bucket, request) ?? whyInvalidLevel(request.level);
   if (why !== undefined || !("operationId" in request)) return why;
   return (
     whyInvalidOperationId(request.operationId) ??
@@ -43,14 +45,27 @@ function whyInvalidLevel(level: WireLevel): string | undefined {
 }
 
 /** Says what is wrong with a bucket's name or a key. Undefined if both are valid. */
-export function whyInvalidKey(bucket: string, key: Uint8Array): string | undefined {
+export function whyInvalidKey(bucket: string, fields: KeyFields): string | undefined {
   const badName = whyInvalidBucketName(bucket);
   if (badName !== undefined) return badName;
+  const { key, group } = keyOf(fields);
   if (key.length === 0) return `a key has 1 to ${KEY_BYTES_MAX} bytes; this one is empty`;
   if (key.length > KEY_BYTES_MAX) {
     return `a key has 1 to ${KEY_BYTES_MAX} bytes; this one has ${key.length}. Put what is long into the value`;
   }
-  return undefined;
+  if (group === undefined) return undefined;
+  if (fields.groupedKey !== undefined && fields.key.length > 0) {
+    return "the request has both key and grouped_key: leave key empty";
+  }
+  if (group.length === 0 || group.length > GROUP_BYTES_MAX) {
+    return `the name of a group has 1 to ${GROUP_BYTES_MAX} bytes; this one has ${group.length}`;
+  }
+  if (group.length + key.length <= KEY_BYTES_MAX) return undefined;
+  return `a group and its key have at most ${KEY_BYTES_MAX} bytes together; these have ${group.length + key.length}`;
+}
+
+export function whyNoGroups(linearizableBucket: string): string {
+  return `bucket "${linearizableBucket}" is linearizable, so its keys have no groups: use a bucket of mode siblings, lww or types`;
 }
 
 /** Says what is wrong with the id of an operation. Undefined if it is valid, or if the node has to draw one. */

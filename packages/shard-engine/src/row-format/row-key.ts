@@ -120,6 +120,15 @@ export function rowHashOf(row: RowKey): Token {
 }
 
 /**
+ * The hash by which a context names its key. The keys of a group must not share it: a context also covers dots of other
+ * keys, so it would replace values that nobody has seen. Clients keep contexts, so it is the same in every generation.
+ */
+export function contextOwnerOf(row: RowKey): Token {
+  const lengthAt = lengthOffset(row);
+  return row[lengthAt]! < GROUPED ? tokenOf(row) : xxh64(row.subarray(lengthAt));
+}
+
+/**
  * Whether the token fits the rest. A plain key in which a bit has flipped on the disk fails this check. In a generation
  * or in the key within a group, only the checksum of the row shows that.
  */

@@ -184,7 +184,7 @@ function keyOf({ body }: AnyRequest): string | undefined {
     case "get":
     case "delete":
     case "update":
-      return textOf(body.value.key);
+      return textOf((body.value.groupedKey ?? body.value).key);
     case "merge":
     case "read":
     case "linearizableKey":

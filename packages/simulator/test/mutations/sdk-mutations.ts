@@ -53,7 +53,7 @@ export const SDK_MUTATIONS: readonly Mutation[] = [
   mutationShownBy(
     { file, title: "a refusal for another key" },
     "SDK: writes are remembered by their operation id alone",
-    edit("client/core/requests/key-messages.js", "nameOfKey(bucket, keyBytes(key))", '""'),
+    edit("client/core/requests/key-messages.js", "{nameOfKey(bucket, key)}", '{""}'),
   ),
   mutationShownBy(
     { file, title: "writes that wait for a session" },

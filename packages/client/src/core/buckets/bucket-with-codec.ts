@@ -1,4 +1,4 @@
-import { type Timers, toHex } from "@coterie/core";
+import type { Timers } from "@coterie/core";
 import { joinContextTokens } from "@coterie/versions";
 import type {
   CallOptions,
@@ -11,7 +11,7 @@ import { CoterieError } from "../coterie-error.ts";
 import type { OptionGate } from "../option-table.ts";
 import { contextOf, type KvClient } from "../requests/kv-client.ts";
 import type { Basis, Read, Written } from "../result.ts";
-import { type Key, keyBytes } from "../values/key.ts";
+import { type FullKey, groupBytes, idOfKey, type Key, ownKey } from "../values/key.ts";
 import type { RawRead, RawValue } from "../values/raw-value.ts";
 import type { ValueCodec } from "../values/value-codec.ts";
 import type { Readiness } from "./bucket-guard.ts";
@@ -54,6 +54,21 @@ export class BucketWithCodec<T> {
     return this.#parts.bucket;
   }
 
+  /** Undefined for the bucket itself. */
+  get group(): Uint8Array | undefined {
+    return this.#parts.scan.group;
+  }
+
+  inGroup(name: Key): BucketWithCodec<T> {
+    const scan = { ...this.#parts.scan, group: groupBytes(name, this.group) };
+    return new BucketWithCodec({ ...this.#parts, scan });
+  }
+
+  /** A copy of the caller's key, with the group. The other methods take this. */
+  ownKey(key: Key): FullKey {
+    return ownKey(key, this.group);
+  }
+
   get gate(): OptionGate {
     return this.#parts.gate;
   }
@@ -71,11 +86,11 @@ export class BucketWithCodec<T> {
     return this.#parts.kvClient.timeLeft(options);
   }
 
-  async get(key: Key, options: ReadOptions): Promise<Read<T>> {
+  async get(key: FullKey, options: ReadOptions): Promise<Read<T>> {
     return this.#decoded(await this.#read(key, options));
   }
 
-  async #read(key: Key, options: ReadOptions): Promise<RawRead> {
+  async #read(key: FullKey, options: ReadOptions): Promise<RawRead> {
     const { bucket, kvClient, ready } = this.#parts;
     kvClient.throwIfRefused(options);
     const optionsLeft = await ready(options);
@@ -84,7 +99,7 @@ export class BucketWithCodec<T> {
 
   /** The first half of an update: reads the key, and asks `change` for its new value. */
   async decide(
-    key: Key,
+    key: FullKey,
     options: UpdateOptions,
     change: (read: Read<T>) => Promise<RawValue | undefined>,
   ): Promise<UpdateDecision> {
@@ -99,7 +114,7 @@ export class BucketWithCodec<T> {
 
   /** The second half of an update. */
   carryOut(
-    key: Key,
+    key: FullKey,
     { basis, value, expiry }: UpdateDecision,
     options: UpdateOptions,
   ): Promise<Written> {
@@ -111,24 +126,24 @@ export class BucketWithCodec<T> {
   /**
    * Runs a call that writes. If it is a retry and fails, its error says whether an earlier attempt may have written.
    */
-  trackOperation<R>(key: Key, options: WriteOptions, work: () => Promise<R>): Promise<R> {
+  trackOperation<R>(key: FullKey, options: WriteOptions, work: () => Promise<R>): Promise<R> {
     return this.#parts.kvClient.trackOperation({ bucket: this.name, key }, options, work);
   }
 
   /** Encodes the value of a put at once. A put that would be refused does not pay for that. */
-  encode(key: Key, value: T, options: PutOptions): Promise<RawValue> {
+  encode(key: FullKey, value: T, options: PutOptions): Promise<RawValue> {
     return this.trackOperation(key, options, () => {
       this.#parts.kvClient.throwIfRefused(options);
       return this.#parts.codec.encode(value);
     });
   }
 
-  put(key: Key, value: RawValue, basis: Basis, options: PutOptions): Promise<Written> {
+  put(key: FullKey, value: RawValue, basis: Basis, options: PutOptions): Promise<Written> {
     return this.trackOperation(key, options, () => this.#put(key, value, basis, options));
   }
 
   /** Sends the value. A bucket that merges also remembers the write, for this client's next read. */
-  async #put(key: Key, raw: RawValue, basis: Basis, options: PutOptions): Promise<Written> {
+  async #put(key: FullKey, raw: RawValue, basis: Basis, options: PutOptions): Promise<Written> {
     const { bucket, kvClient, ready, ownWrites } = this.#parts;
     const optionsLeft = await ready(options);
     const { written, isSuperseded, generation } = await kvClient.put(
@@ -139,7 +154,7 @@ export class BucketWithCodec<T> {
       optionsLeft,
     );
     if (!ownWrites?.enter(generation)) return written;
-    const name = toHex(keyBytes(key));
+    const name = idOfKey(key);
     const isRetry = options.operationId !== undefined;
     if (isSuperseded) ownWrites.forget(name, written.context);
     // An operation that is sent again can be older than this client's last write.
@@ -149,7 +164,7 @@ export class BucketWithCodec<T> {
     return written;
   }
 
-  delete(key: Key, basis: Basis, options: WriteOptions): Promise<Written> {
+  delete(key: FullKey, basis: Basis, options: WriteOptions): Promise<Written> {
     return this.trackOperation(key, options, async () => {
       this.#parts.kvClient.throwIfRefused(options);
       const optionsLeft = await this.#parts.ready(options);
@@ -157,10 +172,10 @@ export class BucketWithCodec<T> {
     });
   }
 
-  async #delete(key: Key, basis: Basis, options: WriteOptions): Promise<Written> {
+  async #delete(key: FullKey, basis: Basis, options: WriteOptions): Promise<Written> {
     const { bucket, kvClient, ownWrites } = this.#parts;
     // A read that finds nothing meanwhile is right, and must not bring the value back.
-    const restore = ownWrites?.forget(toHex(keyBytes(key)), contextOf(basis));
+    const restore = ownWrites?.forget(idOfKey(key), contextOf(basis));
     try {
       return await kvClient.delete(bucket, key, basis, options);
     } catch (error) {
@@ -169,7 +184,7 @@ export class BucketWithCodec<T> {
     }
   }
 
-  async touch(key: Key, options: TouchOptions): Promise<boolean> {
+  async touch(key: FullKey, options: TouchOptions): Promise<boolean> {
     const { bucket, kvClient, ready } = this.#parts;
     kvClient.throwIfRefused(options);
     return kvClient.touch(bucket, key, await ready(options));
@@ -180,8 +195,8 @@ export class BucketWithCodec<T> {
     options: EntriesOptions,
   ): AsyncGenerator<LiveKey & { readonly read: Read<T> }, void, undefined> {
     await this.#parts.ready(options);
-    for await (const { key, keyBytes, read } of liveEntries(this.#parts.scan, this.name, options)) {
-      yield { key, keyBytes, read: await this.#decoded(read) };
+    for await (const { read, ...names } of liveEntries(this.#parts.scan, this.name, options)) {
+      yield { read: await this.#decoded(read), ...names };
     }
   }
 
@@ -193,15 +208,15 @@ export class BucketWithCodec<T> {
 
   async clear(options: ClearOptions): Promise<number> {
     await this.#parts.ready(options);
-    const remove = (...of: [Uint8Array, RawRead, WriteOptions]): Promise<Written> =>
+    const remove = (...of: [FullKey, RawRead, WriteOptions]): Promise<Written> =>
       this.#delete(...of);
     return clearBucket(this.#parts.scan, this.name, remove, options);
   }
 
-  #withOwnWrite(key: Key, read: RawRead): RawRead {
+  #withOwnWrite(key: FullKey, read: RawRead): RawRead {
     const { bucket, ownWrites, kvClient, scan } = this.#parts;
     ownWrites?.enter(scan.view.generationOf(bucket).generation);
-    const missing = ownWrites?.missingFrom(toHex(keyBytes(key)), read);
+    const missing = ownWrites?.missingFrom(idOfKey(key), read);
     if (missing === undefined) return read;
     const { value, context, expiresAtMs } = missing;
     const sibling = { ...value, writtenAtMs: kvClient.wallMs, expiresAtMs };

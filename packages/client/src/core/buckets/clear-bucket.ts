@@ -4,6 +4,7 @@ import { CoterieError } from "../coterie-error.ts";
 import { deleteTypedKey } from "../data-types/delete-typed-key.ts";
 import { CONCURRENCY, mapConcurrently } from "../map-concurrently.ts";
 import { CallQueue } from "../requests/call-queue.ts";
+import { type FullKey, ownKey } from "../values/key.ts";
 import type { RawRead } from "../values/raw-value.ts";
 import type { ClearOptions } from "./key-range.ts";
 import { liveEntries, type ScanParts } from "./live-keys.ts";
@@ -16,7 +17,7 @@ import { liveEntries, type ScanParts } from "./live-keys.ts";
 export async function clearBucket(
   parts: ScanParts,
   bucket: string,
-  remove: (key: Uint8Array, read: RawRead, options: WriteOptions) => Promise<unknown>,
+  remove: (key: FullKey, read: RawRead, options: WriteOptions) => Promise<unknown>,
   { onProgress, ...options }: ClearOptions,
 ): Promise<number> {
   const { concurrency = CONCURRENCY, level, mode, signal, timeoutMs } = options;
@@ -26,12 +27,13 @@ export async function clearBucket(
   const deletes = mapConcurrently(
     liveEntries(parts, bucket, options),
     concurrency,
-    ({ keyBytes, read }) => {
+    ({ keyBytes, groupBytes = parts.group, read }) => {
+      const key = ownKey(keyBytes, groupBytes);
       const each = { level, mode, signal, timeoutMs };
       return queue.run(() =>
         hasDataTypes()
-          ? deleteTypedKey(parts.kvClient, bucket, keyBytes, each)
-          : remove(keyBytes, read, each),
+          ? deleteTypedKey(parts.kvClient, bucket, key, each)
+          : remove(key, read, each),
       );
     },
   );

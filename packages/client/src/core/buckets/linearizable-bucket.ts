@@ -4,6 +4,7 @@ import type {
   LinearizablePutOptions,
   LinearizableWriteOptions,
 } from "../call-options.ts";
+import { CoterieError } from "../coterie-error.ts";
 import type { OptionGate } from "../option-table.ts";
 import type {
   LinearizableKvClient,
@@ -64,6 +65,12 @@ export class LinearizableBucket<T> {
   readonly #updates: Turns;
 
   static {
+    // For programs without types.
+    Object.defineProperty(LinearizableBucket.prototype, "group", {
+      value(this: { readonly name: string }): never {
+        throw noGroups(this.name);
+      },
+    });
     refuseTouch(
       LinearizableBucket,
       "is linearizable: read the key, and put it with ifVersion and a new ttlMs",
@@ -178,4 +185,11 @@ export class LinearizableBucket<T> {
     await ready(options);
     yield* liveKeys(scan, bucket, options);
   }
+}
+
+export function noGroups(bucket: string): CoterieError {
+  return new CoterieError(
+    "INVALID",
+    `bucket "${bucket}" is linearizable, so its keys have no groups: use a bucket of mode siblings, lww or types`,
+  );
 }

@@ -14,6 +14,8 @@ import { type EntriesOptions, type KeysOptions, RangeOfKeys } from "./key-range.
 export interface ScanParts {
   readonly kvClient: KvClient;
   readonly view: ClusterView;
+  /** Set if the calls are for one group of the bucket. */
+  readonly group?: Uint8Array | undefined;
 }
 
 /** A key of a bucket, as text and as bytes. */
@@ -22,6 +24,9 @@ export interface LiveKey {
   readonly key: string;
   /** The exact key. */
   readonly keyBytes: Uint8Array;
+  /** In the listing of a whole bucket: the group of the key as text, if it has one. `groupBytes` is exact. */
+  readonly group?: string;
+  readonly groupBytes?: Uint8Array;
 }
 
 /** Keys are listed in runs of partitions. This many runs are listed at the same time, ahead of the reader. */
@@ -288,8 +293,8 @@ export async function* liveKeys(
     ...options,
     concurrency: Math.min(concurrency, limit),
   });
-  for await (const { key, keyBytes } of reads) {
-    yield { key, keyBytes };
+  for await (const { read: _, ...names } of reads) {
+    yield names;
     if (--left === 0) return;
   }
 }

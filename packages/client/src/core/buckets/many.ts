@@ -1,4 +1,4 @@
-import type { CallOptions } from "../call-options.ts";
+import type { CallOptions, WriteOptions } from "../call-options.ts";
 import { CoterieError } from "../coterie-error.ts";
 import { CONCURRENCY, mapConcurrently } from "../map-concurrently.ts";
 import { checkBound } from "../option-checks.ts";
@@ -13,13 +13,15 @@ export interface ManyOptions {
   readonly concurrency?: number | undefined;
 }
 
-/** A write of `putMany` that failed. */
+export type DeleteManyOptions = ManyOptions & Omit<WriteOptions, "operationId" | "firstAttempt">;
+
+/** A write of `putMany` or `deleteMany` that failed. */
 export interface FailedPut {
   readonly key: Key;
   readonly error: CoterieError;
 }
 
-/** Thrown by `putMany` when all writes have ended and some have failed. */
+/** Thrown by `putMany` and `deleteMany` when all writes have ended and some have failed. */
 export class ManyError extends CoterieError {
   /** Every write that failed, with its own error. The others were written. */
   readonly failures: readonly FailedPut[];
@@ -29,7 +31,7 @@ export class ManyError extends CoterieError {
     const { key, error } = doubt ?? failures[0]!;
     super(
       error.code,
-      `${failures.length} of ${total} writes failed; ${showKey(key)}: ${error.message}. All of them are in \`failures\``,
+      `${failures.length} of ${total} writes failed; ${showKey(key ?? "")}: ${error.message}. All of them are in \`failures\``,
       {
         cause: error,
         required: error.required,
@@ -92,6 +94,25 @@ export async function putMany<E extends { readonly key: Key }>(
   }
   if (failures.length > 0) throw new ManyError(failures, failures.length + writes.length);
   return writes;
+}
+
+/** Deletes all keys, also if some deletes fail. Then throws if any has failed. */
+export function deleteMany(
+  keys: Iterable<Key> | AsyncIterable<Key>,
+  options: ManyOptions,
+  remove: (key: Key) => Promise<Written>,
+): Promise<Written[]> {
+  if (typeof keys === "string" || ArrayBuffer.isView(keys)) {
+    throw new CoterieError(
+      "INVALID",
+      "deleteMany takes a list of keys, and got one key: pass [key], or call delete",
+    );
+  }
+  return putMany(
+    takenNow(keys, (key) => ({ key })),
+    options,
+    ({ key }) => remove(key),
+  );
 }
 
 /** A list remembers this many copies, so that a value which many of its entries share is not copied for each. */

@@ -1,24 +1,18 @@
-import { toHex } from "@coterie/core";
 import type { PutOptions, ReadOptions, TouchOptions, WriteOptions } from "../call-options.ts";
 import type { Basis, Read, SettledRead, ValueRead, Written } from "../result.ts";
-import { type Key, keyBytes } from "../values/key.ts";
-import { snapshot } from "../values/snapshot.ts";
+import { type FullKey, idOfKey, type Key } from "../values/key.ts";
 import { WritesInDoubt } from "../writes-in-doubt.ts";
 import type { Merge } from "./bucket-options.ts";
 import type { BucketWithCodec } from "./bucket-with-codec.ts";
 import type { ClearOptions, EntriesOptions, KeysOptions } from "./key-range.ts";
 import { LastSeen, lastingBasis } from "./last-seen.ts";
 import type { LiveKey } from "./live-keys.ts";
-import { getMany, type ManyOptions, putMany } from "./many.ts";
+import { type DeleteManyOptions, deleteMany, getMany, type ManyOptions, putMany } from "./many.ts";
 import { type RunningFunctions, Turns } from "./turns.ts";
 import { type UpdateDecision, type UpdateOptions, Updates } from "./updates.ts";
 
 /** One live key of a bucket with a merge. */
-export interface SettledEntry<T> extends ValueRead<T> {
-  readonly key: string;
-  /** The exact key, also if it is not text. */
-  readonly keyBytes: Uint8Array;
-}
+export interface SettledEntry<T> extends ValueRead<T>, LiveKey {}
 
 /** A write of `putMany`. */
 export interface SettledPutEntry<T> extends PutOptions {
@@ -49,21 +43,39 @@ export interface SettledDeleteOptions extends WriteOptions {
 export class MergedBucket<T> {
   readonly #calls: BucketWithCodec<T>;
   readonly #merge: Merge<T>;
-  readonly #lastSeen = new LastSeen();
+  readonly #running: RunningFunctions;
+  readonly #lastSeen: LastSeen;
   readonly #turns: Turns;
-  readonly #updates = new Updates<UpdateDecision>();
+  readonly #updates: Updates<UpdateDecision>;
   /** The bases of writes in doubt. A retry is the same write, so it must replace no more than the first attempt. */
-  readonly #bases = new WritesInDoubt<Basis>();
+  readonly #bases: WritesInDoubt<Basis>;
 
-  /** Use `Store.bucket`. */
-  constructor(calls: BucketWithCodec<T>, merge: Merge<T>, running: RunningFunctions) {
+  /** Use `Store.bucket`. A group shares the memories of its bucket, `whole`. */
+  constructor(
+    calls: BucketWithCodec<T>,
+    merge: Merge<T>,
+    running: RunningFunctions,
+    whole?: MergedBucket<T>,
+  ) {
     this.#calls = calls;
     this.#merge = merge;
-    this.#turns = new Turns(calls.timers, running);
+    this.#running = running;
+    this.#lastSeen = whole ? whole.#lastSeen : new LastSeen();
+    this.#turns = whole ? whole.#turns : new Turns(calls.timers, running);
+    this.#updates = whole ? whole.#updates : new Updates();
+    this.#bases = whole ? whole.#bases : new WritesInDoubt();
   }
 
   get name(): string {
     return this.#calls.name;
+  }
+
+  /**
+   * The keys of one group, with the same calls. They lie at the same replicas and in order, so one request reads a
+   * range of them. A group need not be created, and this call sends nothing.
+   */
+  group(name: Key): MergedBucket<T> {
+    return new MergedBucket(this.#calls.inGroup(name), this.#merge, this.#running, this);
   }
 
   /**
@@ -72,7 +84,7 @@ export class MergedBucket<T> {
    */
   async get(key: Key, options: ReadOptions = {}): Promise<SettledRead<T>> {
     const taken = this.#calls.gate.take("get", options);
-    const ownKey = snapshot(key);
+    const ownKey = this.#calls.ownKey(key);
     const read = this.#mergeSiblings(await this.#calls.get(ownKey, taken));
     this.#remember(ownKey, read);
     return read;
@@ -81,9 +93,9 @@ export class MergedBucket<T> {
   /** Replaces the value of the key. A concurrent write survives, and is merged with this one. */
   async put(key: Key, value: T, options: SettledPutOptions = {}, ...surplus: []): Promise<Written> {
     const taken = this.#calls.gate.take("put", options, surplus);
-    const ownKey = snapshot(key);
+    const ownKey = this.#calls.ownKey(key);
     const left = this.#calls.timeLeft(taken);
-    const raw = await this.#calls.encode(key, value, taken);
+    const raw = await this.#calls.encode(ownKey, value, taken);
     const basis = taken.basis ?? (await this.#basis(ownKey, taken));
     return this.#write(ownKey, basis, () => this.#calls.put(ownKey, raw, basis, left()));
   }
@@ -91,7 +103,7 @@ export class MergedBucket<T> {
   /** Deletes the key. A concurrent write survives. */
   async delete(key: Key, options: SettledDeleteOptions = {}, ...surplus: []): Promise<Written> {
     const taken = this.#calls.gate.take("delete", options, surplus);
-    const ownKey = snapshot(key);
+    const ownKey = this.#calls.ownKey(key);
     const left = this.#calls.timeLeft(taken);
     const basis = taken.basis ?? (await this.#basis(ownKey, taken));
     return this.#write(ownKey, basis, () => this.#calls.delete(ownKey, basis, left()));
@@ -106,7 +118,7 @@ export class MergedBucket<T> {
    * if (!(await sessions.touch(id, { ttlMs: 30 * 60_000 }))) askToSignIn();
    */
   async touch(key: Key, options: TouchOptions = {}): Promise<boolean> {
-    return this.#calls.touch(snapshot(key), this.#calls.gate.take("touch", options));
+    return this.#calls.touch(this.#calls.ownKey(key), this.#calls.gate.take("touch", options));
   }
 
   /**
@@ -121,16 +133,16 @@ export class MergedBucket<T> {
     options: UpdateOptions = {},
   ): Promise<Written> {
     const taken = this.#calls.gate.take("update", options);
-    const ownKey = snapshot(key);
+    const ownKey = this.#calls.ownKey(key);
     return this.#calls.trackOperation(ownKey, taken, () => this.#update(ownKey, change, taken));
   }
 
   #update(
-    key: Key,
+    key: FullKey,
     change: (value: T | undefined) => T | undefined | Promise<T | undefined>,
     options: UpdateOptions,
   ): Promise<Written> {
-    const name = toHex(keyBytes(key));
+    const name = idOfKey(key);
     const decide = (): Promise<UpdateDecision> =>
       this.#calls.decide(key, options, (found) => {
         const read = this.#mergeSiblings(found);
@@ -170,15 +182,24 @@ export class MergedBucket<T> {
     );
   }
 
+  /** Deletes many keys, each on its own. If some fail, the others are still deleted. Then throws a `ManyError`. */
+  async deleteMany(
+    keys: Iterable<Key> | AsyncIterable<Key>,
+    options: DeleteManyOptions = {},
+  ): Promise<Written[]> {
+    const { concurrency, ...each } = this.#calls.gate.take("deleteMany", options);
+    return deleteMany(keys, { concurrency }, (key) => this.delete(key, each));
+  }
+
   /** Every live key once, in no particular order. Reads ahead only as fast as the caller takes the entries. */
   entries(options: EntriesOptions = {}): AsyncGenerator<SettledEntry<T>, void, undefined> {
     return this.#calls.gate.list("entries", options, (taken) => this.#entries(taken));
   }
 
   async *#entries(options: EntriesOptions): AsyncGenerator<SettledEntry<T>, void, undefined> {
-    for await (const { key, keyBytes, read } of this.#calls.entries(options)) {
+    for await (const { read, ...names } of this.#calls.entries(options)) {
       const settled = this.#mergeSiblings(read);
-      if (settled.kind === "value") yield { ...settled, key, keyBytes };
+      if (settled.kind === "value") yield { ...settled, ...names };
     }
   }
 
@@ -207,7 +228,7 @@ export class MergedBucket<T> {
     return { kind: "value", value: siblings.reduce((a, b) => merge(a, b)), context, receipt };
   }
 
-  async #write(key: Key, basis: Basis, write: () => Promise<Written>): Promise<Written> {
+  async #write(key: FullKey, basis: Basis, write: () => Promise<Written>): Promise<Written> {
     try {
       const written = await write();
       this.#bases.forget(key, written.operationId);
@@ -220,17 +241,17 @@ export class MergedBucket<T> {
   }
 
   /** In `lww` the stamp decides. The last stamp that this client has seen lets its next write win. */
-  async #basis(key: Key, options: WriteOptions): Promise<Basis> {
+  async #basis(key: FullKey, options: WriteOptions): Promise<Basis> {
     const first = this.#bases.get(key, options.operationId);
     if (first !== undefined) return first;
-    if (this.#merge === "lww") return this.#lastSeen.of(keyBytes(key)) ?? "unseen";
+    if (this.#merge === "lww") return this.#lastSeen.of(key) ?? "unseen";
     const { signal, timeoutMs, mode, level } = options;
     return this.#calls.trackOperation(key, options, () =>
       this.#calls.get(key, { signal, timeoutMs, mode, level }),
     );
   }
 
-  #remember(key: Key, { context }: { readonly context: Uint8Array }): void {
-    if (this.#merge === "lww") this.#lastSeen.keep(keyBytes(key), context);
+  #remember(key: FullKey, { context }: { readonly context: Uint8Array }): void {
+    if (this.#merge === "lww") this.#lastSeen.keep(key, context);
   }
 }

@@ -5,19 +5,16 @@ import { deleteTypedKey } from "../data-types/delete-typed-key.ts";
 import type { OptionGate } from "../option-table.ts";
 import type { LinearizableKvClient } from "../requests/linearizable-kv-client.ts";
 import type { Basis, Seen, Written } from "../result.ts";
-import type { Key } from "../values/key.ts";
+import { type FullKey, groupBytes, type Key, KeyInGroup, ownKey } from "../values/key.ts";
 import type { RawRead, RawValue } from "../values/raw-value.ts";
 import { snapshot } from "../values/snapshot.ts";
 import { clearBucket } from "./clear-bucket.ts";
 import type { ClearOptions, EntriesOptions, KeysOptions } from "./key-range.ts";
+import { noGroups } from "./linearizable-bucket.ts";
 import { type LiveKey, liveEntries, liveKeys, type ScanParts } from "./live-keys.ts";
 
 /** One live key of a bucket, with values as bytes. */
-export interface RawEntry extends RawRead {
-  /** The key as text. Bytes that are not valid UTF-8 appear as U+FFFD. `keyBytes` is exact. */
-  readonly key: string;
-  readonly keyBytes: Uint8Array;
-}
+export interface RawEntry extends RawRead, LiveKey {}
 
 /** What only writes to a linearizable bucket can ask for. See `LinearizableBucket`. */
 export interface RawConditions {
@@ -72,13 +69,30 @@ export class RawBucket {
     return known && { n: known.n, r: known.r, rMin: known.rMin, w: known.w };
   }
 
+  /**
+   * The keys of one group, with the same calls. They lie at the same replicas and in order, so one request reads a
+   * range of them. A group need not be created, and this call sends nothing.
+   */
+  group(name: Key): RawBucket {
+    return new RawBucket(this.name, { ...this.#parts, group: groupBytes(name, this.#parts.group) });
+  }
+
+  #ownKey(key: Key): FullKey {
+    return ownKey(key, this.#parts.group);
+  }
+
+  #plain(key: FullKey): Key {
+    if (key instanceof KeyInGroup) throw noGroups(this.name);
+    return key;
+  }
+
   /** Reads a key. No siblings: the key is absent. */
   async get(key: Key, options: ReadOptions = {}): Promise<RawRead> {
     const { kvClient, linearizableKvClient } = this.#parts;
     const taken = this.#parts.gate.take("get", options);
-    const ownKey = snapshot(key);
+    const ownKey = this.#ownKey(key);
     return this.isLinearizable
-      ? linearizableKvClient.get(this.name, ownKey, taken)
+      ? linearizableKvClient.get(this.name, this.#plain(ownKey), taken)
       : kvClient.get(this.name, ownKey, taken);
   }
 
@@ -92,10 +106,10 @@ export class RawBucket {
     const { kvClient } = this.#parts;
     const taken = this.#parts.gate.take("put", options);
     this.#parts.gate.checkBasis("put", basis, taken);
-    const ownKey = snapshot(key);
+    const ownKey = this.#ownKey(key);
     const ownValue = { bytes: snapshot(value.bytes), encoding: value.encoding };
     const ownBasis = basis === "unseen" ? basis : { context: snapshot(basis?.context) };
-    return kvClient.trackOperation({ bucket: this.name, key }, taken, async () => {
+    return kvClient.trackOperation({ bucket: this.name, key: ownKey }, taken, async () => {
       if (this.isLinearizable) return this.#write(ownKey, ownValue, ownBasis, taken);
       this.#refuseConditions(taken);
       return (await kvClient.put(this.name, ownKey, ownValue, ownBasis, taken)).written;
@@ -110,9 +124,9 @@ export class RawBucket {
     const { kvClient } = this.#parts;
     const taken = this.#parts.gate.take("delete", options);
     this.#parts.gate.checkBasis("delete", seen, taken);
-    const ownKey = snapshot(key);
+    const ownKey = this.#ownKey(key);
     const ownSeen = typeof seen === "object" ? { context: snapshot(seen?.context) } : seen;
-    return kvClient.trackOperation({ bucket: this.name, key }, taken, async () => {
+    return kvClient.trackOperation({ bucket: this.name, key: ownKey }, taken, async () => {
       if (this.isLinearizable) return this.#write(ownKey, undefined, ownSeen, taken);
       this.#refuseConditions(taken);
       return this.hasDataTypes && ownSeen.context.length === 0
@@ -124,11 +138,11 @@ export class RawBucket {
   /** Lets a value of an `lww` bucket expire later, and returns whether the key has one. See `MergedBucket.touch`. */
   async touch(key: Key, options: TouchOptions = {}): Promise<boolean> {
     const { kvClient, gate } = this.#parts;
-    return kvClient.touch(this.name, snapshot(key), gate.take("touch", options));
+    return kvClient.touch(this.name, this.#ownKey(key), gate.take("touch", options));
   }
 
   async #write(
-    key: Key,
+    key: FullKey,
     value: RawValue | undefined,
     basis: Basis,
     options: PutOptions & RawConditions,
@@ -139,7 +153,12 @@ export class RawBucket {
         `bucket "${this.name}" is linearizable: a write there names the version that it replaces, not a context`,
       );
     }
-    const written = await this.#parts.linearizableKvClient.write(this.name, key, value, options);
+    const written = await this.#parts.linearizableKvClient.write(
+      this.name,
+      this.#plain(key),
+      value,
+      options,
+    );
     return { ...written, context: new Uint8Array(0) };
   }
 
@@ -157,8 +176,8 @@ export class RawBucket {
   }
 
   async *#entries(options: EntriesOptions): AsyncGenerator<RawEntry, void, undefined> {
-    for await (const { key, keyBytes, read } of liveEntries(this.#parts, this.name, options)) {
-      yield { ...read, key, keyBytes };
+    for await (const { read, ...names } of liveEntries(this.#parts, this.name, options)) {
+      yield { ...read, ...names };
     }
   }
 
@@ -178,7 +197,7 @@ export class RawBucket {
    * After a failure, another call continues.
    */
   async clear(options: ClearOptions = {}): Promise<number> {
-    const remove = (key: Uint8Array, read: RawRead, each: WriteOptions): Promise<unknown> =>
+    const remove = (key: FullKey, read: RawRead, each: WriteOptions): Promise<unknown> =>
       this.isLinearizable
         ? this.#deleteVersion(key, read, each)
         : this.#parts.kvClient.delete(this.name, key, read, each);
@@ -186,10 +205,14 @@ export class RawBucket {
   }
 
   /** Returns false if the key was written since the read. */
-  async #deleteVersion(key: Key, { version }: RawRead, options: WriteOptions): Promise<boolean> {
+  async #deleteVersion(
+    key: FullKey,
+    { version }: RawRead,
+    options: WriteOptions,
+  ): Promise<boolean> {
     const { linearizableKvClient } = this.#parts;
     try {
-      await linearizableKvClient.write(this.name, key, undefined, {
+      await linearizableKvClient.write(this.name, this.#plain(key), undefined, {
         ...options,
         ifVersion: version,
       });

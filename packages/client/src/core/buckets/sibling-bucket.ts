@@ -1,21 +1,17 @@
 import type { PutOptions, ReadOptions, WriteOptions } from "../call-options.ts";
+import { CoterieError } from "../coterie-error.ts";
 import type { Basis, Read, Seen, SiblingsRead, ValueRead, Written } from "../result.ts";
 import type { Key } from "../values/key.ts";
-import { snapshot } from "../values/snapshot.ts";
 import type { BucketWithCodec } from "./bucket-with-codec.ts";
 import type { ClearOptions, EntriesOptions, KeysOptions } from "./key-range.ts";
 import { lastingBasis } from "./last-seen.ts";
 import type { LiveKey } from "./live-keys.ts";
-import { getMany, type ManyOptions, putMany } from "./many.ts";
+import { type DeleteManyOptions, getMany, type ManyOptions, putMany } from "./many.ts";
 import { refuseTouch } from "./refuse-touch.ts";
 import { type UpdateDecision, type UpdateOptions, Updates } from "./updates.ts";
 
 /** One live key of a bucket without a merge. */
-export type Entry<T> = (ValueRead<T> | SiblingsRead<T>) & {
-  readonly key: string;
-  /** The exact key, also if it is not text. */
-  readonly keyBytes: Uint8Array;
-};
+export type Entry<T> = (ValueRead<T> | SiblingsRead<T>) & LiveKey;
 
 /** A write of `putMany`. */
 export interface PutEntry<T> extends PutOptions {
@@ -24,13 +20,15 @@ export interface PutEntry<T> extends PutOptions {
   readonly basis: Basis;
 }
 
+type SeenKey = Seen & { readonly key: Key; readonly keyBytes?: Key };
+
 /**
  * A bucket whose conflicts the caller resolves. A read returns concurrent writes as siblings, which have no
  * `value`. Each write says what it has seen. All calls reject with a `CoterieError`.
  */
 export class SiblingBucket<T> {
   readonly #calls: BucketWithCodec<T>;
-  readonly #updates = new Updates<UpdateDecision>();
+  readonly #updates: Updates<UpdateDecision>;
 
   static {
     refuseTouch(
@@ -40,8 +38,9 @@ export class SiblingBucket<T> {
   }
 
   /** Use `Store.bucket`. */
-  constructor(calls: BucketWithCodec<T>) {
+  constructor(calls: BucketWithCodec<T>, updates: Updates<UpdateDecision> = new Updates()) {
     this.#calls = calls;
+    this.#updates = updates;
   }
 
   get name(): string {
@@ -49,18 +48,26 @@ export class SiblingBucket<T> {
   }
 
   /**
+   * The keys of one group, with the same calls. They lie at the same replicas and in order, so one request reads a
+   * range of them. A group need not be created, and this call sends nothing.
+   */
+  group(name: Key): SiblingBucket<T> {
+    return new SiblingBucket(this.#calls.inGroup(name), this.#updates);
+  }
+
+  /**
    * Reads a key. `kind` is `"value"`, with the `value`, `"absent"`, or `"siblings"`, with the concurrent writes. A put
    * that is based on this read replaces all of them.
    */
   async get(key: Key, options: ReadOptions = {}): Promise<Read<T>> {
-    return this.#calls.get(snapshot(key), this.#calls.gate.take("get", options));
+    return this.#calls.get(this.#calls.ownKey(key), this.#calls.gate.take("get", options));
   }
 
   /** Replaces exactly what `basis` has seen. */
   async put(key: Key, value: T, basis: Basis, options: PutOptions = {}): Promise<Written> {
     const taken = this.#calls.gate.take("put", options);
     this.#calls.gate.checkBasis("put", basis, taken);
-    const ownKey = snapshot(key);
+    const ownKey = this.#calls.ownKey(key);
     const ownBasis = lastingBasis(basis);
     return this.#calls.put(ownKey, await this.#calls.encode(ownKey, value, taken), ownBasis, taken);
   }
@@ -68,7 +75,7 @@ export class SiblingBucket<T> {
   /** Deletes what `seen` has seen. Other writes stay. */
   async delete(key: Key, seen: Seen, options: WriteOptions = {}): Promise<Written> {
     const taken = this.#calls.gate.take("delete", options);
-    return this.#calls.delete(snapshot(key), lastingBasis(seen), taken);
+    return this.#calls.delete(this.#calls.ownKey(key), lastingBasis(seen), taken);
   }
 
   /**
@@ -83,7 +90,7 @@ export class SiblingBucket<T> {
   ): Promise<Written> {
     const calls = this.#calls;
     const taken = calls.gate.take("update", options);
-    const ownKey = snapshot(key);
+    const ownKey = this.#calls.ownKey(key);
     return calls.trackOperation(ownKey, taken, () =>
       this.#updates.run(
         ownKey,
@@ -119,14 +126,32 @@ export class SiblingBucket<T> {
     );
   }
 
+  /**
+   * Deletes what each entry has seen of its key. Entries of a range fit. If some deletes fail, the others are still
+   * done. Then throws a `ManyError`.
+   */
+  async deleteMany(
+    entries: Iterable<SeenKey> | AsyncIterable<SeenKey>,
+    options: DeleteManyOptions = {},
+  ): Promise<Written[]> {
+    const { concurrency, ...each } = this.#calls.gate.take("deleteMany", options);
+    return putMany(entries, { concurrency }, ({ key, keyBytes = key, context }) => {
+      if (context !== undefined) return this.delete(keyBytes, { context }, each);
+      throw new CoterieError(
+        "INVALID",
+        "a bucket with siblings deletes what was read: pass { key, context } for each key",
+      );
+    });
+  }
+
   /** Every live key once, in no particular order. Reads ahead only as fast as the caller takes the entries. */
   entries(options: EntriesOptions = {}): AsyncGenerator<Entry<T>, void, undefined> {
     return this.#calls.gate.list("entries", options, (taken) => this.#entries(taken));
   }
 
   async *#entries(options: EntriesOptions): AsyncGenerator<Entry<T>, void, undefined> {
-    for await (const { key, keyBytes, read } of this.#calls.entries(options)) {
-      if (read.kind !== "absent") yield { ...read, key, keyBytes };
+    for await (const { read, ...names } of this.#calls.entries(options)) {
+      if (read.kind !== "absent") yield { ...read, ...names };
     }
   }
 

@@ -3,7 +3,7 @@ import { CoterieError } from "../coterie-error.ts";
 import { checkBound } from "../option-checks.ts";
 import { TIME_MS_MIN } from "../requests/call-time.ts";
 import type { Basis, Written } from "../result.ts";
-import type { Key } from "../values/key.ts";
+import type { FullKey } from "../values/key.ts";
 import type { RawSibling, RawValue } from "../values/raw-value.ts";
 import { WritesInDoubt } from "../writes-in-doubt.ts";
 
@@ -66,7 +66,7 @@ export class Updates<Decision> {
 
   /** Reads and writes a key, again if nothing was written. `left` tells how much time the whole update has left. */
   async run(
-    key: Key,
+    key: FullKey,
     { retries = 3, operationId }: UpdateOptions,
     left: () => { readonly timeoutMs: number },
     decide: () => Promise<Decision>,

@@ -3,7 +3,7 @@ import type { WriteOptions } from "../call-options.ts";
 import { CoterieError } from "../coterie-error.ts";
 import type { KvClient } from "../requests/kv-client.ts";
 import type { Written } from "../result.ts";
-import type { Key } from "../values/key.ts";
+import type { FullKey } from "../values/key.ts";
 
 /** The changes that delete a key. */
 export function clearAll(): Change[] {
@@ -17,7 +17,7 @@ export function clearAll(): Change[] {
 export async function deleteTypedKey(
   kvClient: KvClient,
   bucket: string,
-  key: Key,
+  key: FullKey,
   options: WriteOptions,
 ): Promise<Written> {
   const left = kvClient.timeLeft(options);

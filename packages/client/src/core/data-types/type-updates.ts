@@ -6,7 +6,7 @@ import type { WriteOptions } from "../call-options.ts";
 import { CoterieError } from "../coterie-error.ts";
 import type { KvClient, Updated } from "../requests/kv-client.ts";
 import type { Seen } from "../result.ts";
-import { type Key, keyBytes } from "../values/key.ts";
+import type { FullKey } from "../values/key.ts";
 import { WritesInDoubt } from "../writes-in-doubt.ts";
 
 export interface ChangeOptions extends WriteOptions {
@@ -51,12 +51,12 @@ export class TypeUpdates {
     this.#parts = parts;
   }
 
-  remember(key: Key, { context }: Seen): void {
-    this.#lastSeen.keep(keyBytes(key), context);
+  remember(key: FullKey, { context }: Seen): void {
+    this.#lastSeen.keep(key, context);
   }
 
   send(
-    key: Key,
+    key: FullKey,
     record: () => Change[],
     options: TypedUpdateOptions,
     wantValue = false,
@@ -68,7 +68,7 @@ export class TypeUpdates {
   }
 
   async #send(
-    key: Key,
+    key: FullKey,
     record: () => Change[],
     options: TypedUpdateOptions,
     wantValue: boolean,
@@ -87,7 +87,7 @@ export class TypeUpdates {
       changes: recorded.some(isRemoval)
         ? await kvClient.lookUp(bucket, key, recorded, options.seen, left())
         : recorded,
-      before: this.#lastSeen.of(keyBytes(key)),
+      before: this.#lastSeen.of(key),
     };
     const { changes, before } = attempt;
     try {

@@ -1,13 +1,12 @@
 import type { BucketWithCodec } from "../buckets/bucket-with-codec.ts";
 import type { ClearOptions, EntriesOptions, KeysOptions } from "../buckets/key-range.ts";
 import type { LiveKey } from "../buckets/live-keys.ts";
-import { getMany, type ManyOptions } from "../buckets/many.ts";
+import { type DeleteManyOptions, deleteMany, getMany, type ManyOptions } from "../buckets/many.ts";
 import { refuseTouch } from "../buckets/refuse-touch.ts";
 import type { ReadOptions } from "../call-options.ts";
 import { CoterieError } from "../coterie-error.ts";
 import type { Read, Receipt, Seen, Written } from "../result.ts";
 import type { Key } from "../values/key.ts";
-import { snapshot } from "../values/snapshot.ts";
 import {
   type CounterChanges,
   type DataType,
@@ -46,11 +45,7 @@ const NO_VALUE =
 type AddOptions = Omit<TypedUpdateOptions, "seen">;
 
 /** One live key of a bucket with a data type. */
-export interface TypedEntry<Value> extends TypedRead<Value> {
-  readonly key: string;
-  /** The exact key, also if it is not text. */
-  readonly keyBytes: Uint8Array;
-}
+export interface TypedEntry<Value> extends TypedRead<Value>, LiveKey {}
 
 /** A bucket whose values merge by themselves, because it knows their type. All calls reject with a `CoterieError`. */
 export class TypedBucket<Value, Changes> {
@@ -73,9 +68,17 @@ export class TypedBucket<Value, Changes> {
     return this.#calls.name;
   }
 
+  /**
+   * The keys of one group, with the same calls. They lie at the same replicas and in order, so one request reads a
+   * range of them. A group need not be created, and this call sends nothing.
+   */
+  group(name: Key): this {
+    return this.#type.open({ calls: this.#calls.inGroup(name), updates: this.#updates }) as this;
+  }
+
   async get(key: Key, options: ReadOptions = {}): Promise<TypedRead<Value>> {
     const taken = this.#calls.gate.take("get", options);
-    const ownKey = snapshot(key);
+    const ownKey = this.#calls.ownKey(key);
     const read = await this.#calls.get(ownKey, taken);
     this.#updates.remember(ownKey, read);
     return this.#typed(read);
@@ -92,7 +95,11 @@ export class TypedBucket<Value, Changes> {
     ...surplus: []
   ): Promise<Written> {
     const taken = this.#calls.gate.take("update", options, surplus);
-    return this.#updates.send(snapshot(key), () => recordChanges(this.#type, change), taken);
+    return this.#updates.send(
+      this.#calls.ownKey(key),
+      () => recordChanges(this.#type, change),
+      taken,
+    );
   }
 
   /** Like `update`, and also returns the value of the whole key. That takes no further request. */
@@ -104,7 +111,12 @@ export class TypedBucket<Value, Changes> {
   ): Promise<TypedWritten<Value>> {
     const taken = this.#calls.gate.take("update", options, surplus);
     const record = () => recordChanges(this.#type, change);
-    const { json, ...written } = await this.#updates.send(snapshot(key), record, taken, true);
+    const { json, ...written } = await this.#updates.send(
+      this.#calls.ownKey(key),
+      record,
+      taken,
+      true,
+    );
     try {
       if (json === undefined) throw new CoterieError("UNREADABLE", NO_VALUE);
       return { value: this.#type.read(json === "" ? undefined : JSON.parse(json), []), ...written };
@@ -120,7 +132,7 @@ export class TypedBucket<Value, Changes> {
   /** Deletes the key. What is added at the same time stays. */
   async delete(key: Key, options: ChangeOptions = {}, ...surplus: []): Promise<Written> {
     return this.#updates.send(
-      snapshot(key),
+      this.#calls.ownKey(key),
       clearAll,
       this.#calls.gate.take("delete", options, surplus),
     );
@@ -135,15 +147,24 @@ export class TypedBucket<Value, Changes> {
     return getMany(keys, { concurrency }, (key) => this.get(key, each));
   }
 
+  /** Deletes many keys, each on its own. If some fail, the others are still deleted. Then throws a `ManyError`. */
+  async deleteMany(
+    keys: Iterable<Key> | AsyncIterable<Key>,
+    options: DeleteManyOptions = {},
+  ): Promise<Written[]> {
+    const { concurrency, ...each } = this.#calls.gate.take("deleteMany", options);
+    return deleteMany(keys, { concurrency }, (key) => this.delete(key, each));
+  }
+
   /** Every live key once, in no particular order. Reads ahead only as fast as the caller takes the entries. */
   entries(options: EntriesOptions = {}): AsyncGenerator<TypedEntry<Value>, void, undefined> {
     return this.#calls.gate.list("entries", options, (taken) => this.#entries(taken));
   }
 
   async *#entries(options: EntriesOptions): AsyncGenerator<TypedEntry<Value>, void, undefined> {
-    for await (const { key, keyBytes, read } of this.#calls.entries(options)) {
+    for await (const { read, ...names } of this.#calls.entries(options)) {
       const typed = this.#typed(read);
-      if (typed.kind === "value") yield { ...typed, key, keyBytes };
+      if (typed.kind === "value") yield { ...typed, ...names };
     }
   }
 

@@ -1,6 +1,7 @@
 // What the calls for all kinds of keys have in common: how values get into messages, and how answers are read.
 
-import { toHex } from "@coterie/core";
+import type { Token } from "@coterie/core";
+import { keyToken } from "@coterie/hash-ring";
 import { LINK_LIMITS } from "@coterie/peer-session";
 import {
   type ClientReply,
@@ -12,7 +13,7 @@ import {
 import type { PutOptions } from "../call-options.ts";
 import { CoterieError } from "../coterie-error.ts";
 import type { Receipt } from "../result.ts";
-import { keyBytes } from "../values/key.ts";
+import { type FullKey, idOfKey, KeyInGroup, keyBytes } from "../values/key.ts";
 import type { EncodingName, RawSibling, RawValue } from "../values/raw-value.ts";
 import type { Operation } from "./operation.ts";
 import type { Place } from "./request.ts";
@@ -53,14 +54,32 @@ export function expiryToSend(
   return ttlMs === undefined ? (expiresAtMs ?? 0) : clock.wallMs + ttlMs;
 }
 
+/** The fields by which a request names its key. */
+export type WireKey = Pick<PutRequest, "key" | "groupedKey">;
+
+const NO_KEY = new Uint8Array(0);
+
+export function wireKeyOf(full: FullKey): WireKey {
+  if (!(full instanceof KeyInGroup)) return { key: keyBytes(full), groupedKey: undefined };
+  const { group, key } = full;
+  return { key: NO_KEY, groupedKey: { $typeName: "coterie.v1.GroupedKey", group, key } };
+}
+
+/** Where a key is on the ring. */
+export function tokenOfKey(bucket: string, key: FullKey): Token {
+  return key instanceof KeyInGroup
+    ? keyToken(bucket, key.key, key.group)
+    : keyToken(bucket, keyBytes(key));
+}
+
 /** Names a key in what this client remembers of it. */
-export function nameOfKey(bucket: string, key: Uint8Array): string {
-  return `${bucket}/${toHex(key)}`;
+export function nameOfKey(bucket: string, key: FullKey): string {
+  return `${bucket}/${idOfKey(key)}`;
 }
 
 /** Names a write in what this client remembers of it. A caller may use one operation id for several keys. */
 export function nameOfWrite({ bucket, key }: Place, operationId: string): string {
-  return `${operationId} ${nameOfKey(bucket, keyBytes(key))}`;
+  return `${operationId} ${nameOfKey(bucket, key)}`;
 }
 
 export function siblingOf({ value, encoding, writtenAtMs, expiresAtMs }: Sibling): RawSibling {

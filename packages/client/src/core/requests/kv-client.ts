@@ -1,5 +1,5 @@
 import { create } from "@bufbuild/protobuf";
-import type { NodeId, Random, Timers } from "@coterie/core";
+import { type NodeId, type Random, type Timers, xxh64 } from "@coterie/core";
 import { keyToken } from "@coterie/hash-ring";
 import { RepeatedOperations } from "@coterie/versions";
 import {
@@ -27,7 +27,7 @@ import { CoterieError } from "../coterie-error.ts";
 import { checkCallOptions } from "../option-checks.ts";
 import { Recent } from "../recent.ts";
 import type { Basis, Seen, Written } from "../result.ts";
-import { type Key, keyBytes, showKey } from "../values/key.ts";
+import { type FullKey, showKey } from "../values/key.ts";
 import type { RawRead, RawValue } from "../values/raw-value.ts";
 import { type CallLimits, timeLeft } from "./call-time.ts";
 import type { ClusterView } from "./cluster-view.ts";
@@ -39,6 +39,8 @@ import {
   receiptOf,
   siblingOf,
   unexpectedAnswer,
+  type WireKey,
+  wireKeyOf,
 } from "./key-messages.ts";
 import { type Operation, operationOf } from "./operation.ts";
 import type { RepeatOptions } from "./repeated-call.ts";
@@ -131,15 +133,15 @@ export class KvClient {
   // `get` and `put` write their messages as literals, which is several times faster than `create`.
 
   /** Reads a key. If its siblings are too large for one answer, they arrive in several. */
-  async get(bucket: string, key: Key, options: ReadOptions): Promise<RawRead> {
+  async get(bucket: string, key: FullKey, options: ReadOptions): Promise<RawRead> {
     const keyFields = this.#keyFields(bucket, key, options);
     const r = options.r ?? 0;
     const monotonic = options.monotonic ?? false;
-    const { key: bytes, level, strict } = keyFields;
-    const attemptedAgain = this.#retriedWritesOf(bucket, bytes);
+    const { key: bytes, groupedKey, level, strict } = keyFields;
+    const attemptedAgain = this.#retriedWritesOf(bucket, key);
     const { token, primaries, preferenceList, timeoutMs, signal } = this.#routing(
       bucket,
-      bytes,
+      keyFields,
       options,
     );
     const untilMs = this.#sender.monotonicMs + timeoutMs;
@@ -159,6 +161,7 @@ export class KvClient {
             $typeName: "coterie.v1.GetRequest",
             bucket,
             key: bytes,
+            groupedKey,
             level,
             strict,
             r,
@@ -173,7 +176,7 @@ export class KvClient {
       const { value: answer } = body;
       siblings = answer.continues ? [...siblings, ...answer.siblings] : answer.siblings;
       if (answer.next.length === 0) {
-        const context = this.#withRetriedWrites(bucket, keyFields.key, answer.context);
+        const context = this.#withRetriedWrites(bucket, key, answer.context);
         const read = {
           siblings: siblings.map(siblingOf),
           context,
@@ -197,14 +200,14 @@ export class KvClient {
   /** Sends a value, with the context of its basis and an operation id. Resolves when W replicas have it on disk. */
   async put(
     bucket: string,
-    key: Key,
+    key: FullKey,
     value: RawValue,
     basis: Basis,
     options: PutOptions,
   ): Promise<AcknowledgedPut> {
     const keyFields = this.#keyFields(bucket, key, options);
     const content = contentOf(value, options, this.#sender);
-    const place = { bucket, key: keyFields.key };
+    const place = { bucket, key };
     const operation = this.#beginWrite(place, options);
     const w = options.w ?? 0;
     const context = contextOf(basis);
@@ -212,61 +215,62 @@ export class KvClient {
     const { level, strict } = keyFields;
     const { token, primaries, preferenceList, timeoutMs, signal } = this.#routing(
       bucket,
-      keyFields.key,
+      keyFields,
       options,
     );
-    const { body, attempts, generation } = await this.#performWrite(
-      bucket,
-      keyFields.key,
-      operation,
-      {
-        token,
-        primaries,
-        preferenceList,
-        timeoutMs,
-        signal,
-        writes: true,
-        place,
-        operationId: operation.id,
-        body: (leftMs, retry) => ({
-          case: "put",
-          value: {
-            $typeName: "coterie.v1.PutRequest",
-            bucket,
-            key: keyFields.key,
-            level,
-            strict,
-            w,
-            timeoutMs: leftMs,
-            context,
-            operationId: operation.bytes,
-            retry: retry || operation.isIdFromCaller,
-            begunAtMs,
-            ...content,
-          },
-        }),
-      },
-    );
+    const { body, attempts, generation } = await this.#performWrite(bucket, key, operation, {
+      token,
+      primaries,
+      preferenceList,
+      timeoutMs,
+      signal,
+      writes: true,
+      place,
+      operationId: operation.id,
+      body: (leftMs, retry) => ({
+        case: "put",
+        value: {
+          $typeName: "coterie.v1.PutRequest",
+          bucket,
+          key: keyFields.key,
+          groupedKey: keyFields.groupedKey,
+          level,
+          strict,
+          w,
+          timeoutMs: leftMs,
+          context,
+          operationId: operation.bytes,
+          retry: retry || operation.isIdFromCaller,
+          begunAtMs,
+          ...content,
+        },
+      }),
+    });
     if (body.case !== "put") throw unexpectedAnswer("put", body, operation);
     return {
-      written: this.#written(bucket, keyFields.key, body.value, operation, attempts),
+      written: this.#written(bucket, key, body.value, operation, attempts),
       isSuperseded: body.value.effect === WriteEffect.SUPERSEDED,
       generation,
     };
   }
 
   /** Like `put`, but the node writes a tombstone. */
-  async delete(bucket: string, key: Key, basis: Basis, options: WriteOptions): Promise<Written> {
+  async delete(
+    bucket: string,
+    key: FullKey,
+    basis: Basis,
+    options: WriteOptions,
+  ): Promise<Written> {
     const keyFields = this.#keyFields(bucket, key, options);
-    const place = { bucket, key: keyFields.key };
+    const place = { bucket, key };
     const operation = this.#beginWrite(place, options);
     const w = options.w ?? 0;
     const context = contextOf(basis);
     const { begunAtMs } = operation;
-    const { body, attempts } = await this.#performWrite(bucket, keyFields.key, operation, {
+    const { body, attempts } = await this.#performWrite(bucket, key, operation, {
       writes: true,
       place,
-      ...this.#routing(bucket, keyFields.key, options),
+      ...this.#routing(bucket, keyFields, options),
       operationId: operation.id,
       body: (timeoutMs, retry) => ({
         case: "delete",
@@ -282,11 +286,11 @@ export class KvClient {
       }),
     });
     if (body.case !== "delete") throw unexpectedAnswer("delete", body, operation);
-    return this.#written(bucket, keyFields.key, body.value, operation, attempts);
+    return this.#written(bucket, key, body.value, operation, attempts);
   }
 
   /** Returns whether the key has a value. All attempts name the same expiry, so they need no operation id. */
-  async touch(bucket: string, key: Key, options: TouchOptions): Promise<boolean> {
+  async touch(bucket: string, key: FullKey, options: TouchOptions): Promise<boolean> {
     const asked = {
       $typeName: "coterie.v1.TouchRequest" as const,
       ...this.#keyFields(bucket, key, options),
@@ -297,7 +301,7 @@ export class KvClient {
     };
     const { body } = await this.#sender.perform({
       writes: true,
-      ...this.#routing(bucket, asked.key, options),
+      ...this.#routing(bucket, asked, options),
       body: (timeoutMs, retry) => ({ case: "touch", value: { timeoutMs, retry, ...asked } }),
     });
     if (body.case !== "touch") throw unexpectedAnswer("touch", body);
@@ -310,7 +314,7 @@ export class KvClient {
    */
   async lookUp(
     bucket: string,
-    key: Key,
+    key: FullKey,
     changes: readonly Change[],
     seen: Seen | undefined,
     options: Pick<WriteOptions, keyof CallOptions | "operationId">,
@@ -320,6 +324,7 @@ export class KvClient {
     const asked = {
       bucket,
       key: keyFields.key,
+      groupedKey: keyFields.groupedKey,
       level: keyFields.level,
       strict: keyFields.strict,
       changes: [...changes],
@@ -328,12 +333,12 @@ export class KvClient {
       ...(options.operationId !== undefined && {
         operationId: operationOf(options, this.#random).bytes,
       }),
-      attemptedAgain: this.#retriedWritesOf(bucket, keyFields.key),
+      attemptedAgain: this.#retriedWritesOf(bucket, key),
     };
     const { body } = await this.#sender.perform({
       writes: false,
       isBatched: true,
-      ...this.#routing(bucket, keyFields.key, options),
+      ...this.#routing(bucket, keyFields, options),
       body: (timeoutMs) => ({
         case: "update",
         value: create(UpdateRequestSchema, { timeoutMs, ...asked }),
@@ -349,7 +354,7 @@ export class KvClient {
    */
   async update(
     bucket: string,
-    key: Key,
+    key: FullKey,
     changes: readonly Change[],
     seen: Seen | undefined,
     options: WriteOptions & Pick<PutOptions, "ttlMs">,
@@ -357,7 +362,7 @@ export class KvClient {
   ): Promise<Updated> {
     const { ttlMs } = options;
     const keyFields = this.#keyFields(bucket, key, options);
-    const place = { bucket, key: keyFields.key };
+    const place = { bucket, key };
     const operation = this.#beginWrite(place, options);
     const isCounted = changes.some(({ act }) => act.case === "increment");
     const asked = {
@@ -369,10 +374,10 @@ export class KvClient {
       begunAtMs: operation.begunAtMs,
       operationId: operation.bytes,
     };
-    const { body, attempts } = await this.#performWrite(bucket, keyFields.key, operation, {
+    const { body, attempts } = await this.#performWrite(bucket, key, operation, {
       writes: true,
       place,
-      ...this.#routing(bucket, keyFields.key, options),
+      ...this.#routing(bucket, keyFields, options),
       ...(isCounted ? { once: true } : { operationId: operation.id, isBatched: true }),
       body: (timeoutMs, retry, countedBy) => ({
         case: "update",
@@ -386,7 +391,7 @@ export class KvClient {
       }),
     });
     if (body.case !== "update") throw unexpectedAnswer("update", body, operation);
-    const written = this.#written(bucket, keyFields.key, body.value, operation, attempts);
+    const written = this.#written(bucket, key, body.value, operation, attempts);
     const json = body.value.value;
     return json === undefined ? written : { json, ...written };
   }
@@ -442,7 +447,7 @@ export class KvClient {
    */
   async #performWrite(
     bucket: string,
-    key: Uint8Array,
+    key: FullKey,
     operation: BegunOperation,
     request: Request,
   ): Promise<Performed> {
@@ -461,7 +466,7 @@ export class KvClient {
   /** Turns the node's answer into the result of a write. A later write that is given this result replaces it. */
   #written(
     bucket: string,
-    key: Uint8Array,
+    key: FullKey,
     {
       context: contextOfNode,
       receipt,
@@ -489,24 +494,26 @@ export class KvClient {
   }
 
   /** The writes of this key that were sent more than once. The node returns only one version of each. */
-  #retriedWritesOf(bucket: string, key: Uint8Array): Uint8Array[] {
+  #retriedWritesOf(bucket: string, key: FullKey): Uint8Array[] {
     if (this.#retried.isEmpty) return [];
     return this.#retried.of(nameOfKey(bucket, key));
   }
 
   /** Adds the retried writes of the key to a context, so that the next write replaces every version of them. */
-  #withRetriedWrites(bucket: string, key: Uint8Array, context: Uint8Array): Uint8Array {
+  #withRetriedWrites(bucket: string, key: FullKey, context: Uint8Array): Uint8Array {
     if (this.#retried.isEmpty) return context;
     return this.#retried.follow(nameOfKey(bucket, key), context);
   }
 
   /** Checks the options, and returns the fields that all requests for a key have. */
-  #keyFields(bucket: string, key: Key, options: CallOptions) {
+  #keyFields(bucket: string, key: FullKey, options: CallOptions) {
     checkCallOptions(options);
     const { level, mode } = options;
+    const wire = wireKeyOf(key);
     return {
       bucket,
-      key: keyBytes(key),
+      key: wire.key,
+      groupedKey: wire.groupedKey,
       level: level === undefined ? Level.UNSPECIFIED : LEVELS[level],
       strict: mode === "strict",
     };
@@ -515,15 +522,19 @@ export class KvClient {
   /** Which nodes to ask for the key, and for how long. */
   #routing(
     bucket: string,
-    key: Uint8Array,
+    { key, groupedKey }: WireKey,
     options: CallOptions,
   ): Required<Pick<Request, "token" | "primaries" | "preferenceList" | "timeoutMs">> &
     Pick<Request, "signal"> {
-    const token = keyToken(bucket, key);
+    const token = keyToken(bucket, key, groupedKey?.group);
+    // Calls for different keys of a group are no burst, and need not take turns.
+    const hash = groupedKey
+      ? { high: token.high, low: (token.low ^ xxh64(groupedKey.key).low) >>> 0 }
+      : token;
     const primaries = () => this.#view.topology.primaries(bucket, token);
     const preferenceList = () => this.#view.topology.preferenceList(bucket, token);
     const { timeoutMs, signal } = this.#timeLimit(options);
-    return { timeoutMs, signal, token, primaries, preferenceList };
+    return { timeoutMs, signal, token: hash, primaries, preferenceList };
   }
 
   #timeLimit({ timeoutMs, signal }: CallOptions): Pick<Request, "timeoutMs" | "signal"> {

@@ -1,12 +1,12 @@
 import type { NodeId, Token } from "@coterie/core";
 import type { ClientCall, ClientReply } from "@coterie/wire";
 import type { ProcessTime } from "@coterie/wire/internal";
-import type { Key } from "../values/key.ts";
+import type { FullKey } from "../values/key.ts";
 
 /** A key in its bucket. */
 export interface Place {
   readonly bucket: string;
-  readonly key: Key;
+  readonly key: FullKey;
 }
 
 /** One request to the cluster. `RequestSender` may send it several times. */
@@ -34,7 +34,7 @@ export interface Request {
   readonly preferenceList?: (() => readonly NodeId[]) | undefined;
   /** Whether to ask the first node of `preferenceList` that answers, unless it is slow. */
   readonly prefersFirstPrimary?: boolean;
-  /** The token of its key. Hedges for the same key take turns. */
+  /** A hash of its key. Hedges for the same key take turns. */
   readonly token?: Token;
   /** Whether a node serves many such requests for one key together: see `BURST_CALLS`. */
   readonly isBatched?: boolean;

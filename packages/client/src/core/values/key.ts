@@ -1,31 +1,74 @@
-import { encodeUtf8, isWellFormed } from "@coterie/core";
+import { encodeUtf8, isWellFormed, toHex } from "@coterie/core";
 import { CoterieError } from "../coterie-error.ts";
+import { snapshot } from "./snapshot.ts";
 
 const KEY_BYTES_MAX = 4096;
+const GROUP_BYTES_MAX = 1024;
 
 /** The name of a value in its bucket: text, or 1 to 4096 bytes. Text stands for its UTF-8 bytes. */
 export type Key = string | Uint8Array;
 
+/** A key within a group. Both parts are checked. */
+export class KeyInGroup {
+  readonly group: Uint8Array;
+  readonly key: Uint8Array;
+
+  constructor(group: Uint8Array, key: Key) {
+    this.group = group;
+    this.key = keyBytes(key);
+    const bytes = group.length + this.key.length;
+    if (bytes <= KEY_BYTES_MAX) return;
+    throw new CoterieError(
+      "INVALID",
+      `a group and its key have at most ${KEY_BYTES_MAX} bytes together; these have ${bytes}`,
+    );
+  }
+}
+
+/** Names one key of a bucket. Below the public classes of buckets, all calls and memories take this. */
+export type FullKey = Key | KeyInGroup;
+
+/** A copy of the caller's key, in its group if there is one. */
+export function ownKey(key: Key, group: Uint8Array | undefined): FullKey {
+  return group === undefined ? snapshot(key) : new KeyInGroup(group, snapshot(key));
+}
+
+/** Names a key in the maps of one bucket. */
+export function idOfKey(key: FullKey): string {
+  return key instanceof KeyInGroup ? `${toHex(key.group)}/${toHex(key.key)}` : toHex(keyBytes(key));
+}
+
 /** Returns the bytes of a key. Throws a `CoterieError` if they cannot be a key. */
 export function keyBytes(key: Key): Uint8Array {
+  return checkedBytes(key, "key", KEY_BYTES_MAX);
+}
+
+/** Returns a copy of a group's name, or throws a `CoterieError`. `around` is the group that the caller is in. */
+export function groupBytes(name: Key, around?: Uint8Array): Uint8Array {
+  if (around === undefined) return checkedBytes(snapshot(name), "group name", GROUP_BYTES_MAX);
+  throw new CoterieError("INVALID", "a group has no groups: put both parts into one name");
+}
+
+function checkedBytes(key: Key, what: string, bytesMax: number): Uint8Array {
   if (typeof key !== "string" && !(ArrayBuffer.isView(key) && key.BYTES_PER_ELEMENT === 1)) {
     const found = ArrayBuffer.isView(key) ? key.constructor.name : typeof key;
-    throw new CoterieError("INVALID", `a key is text or a Uint8Array, not ${found}`);
+    throw new CoterieError("INVALID", `a ${what} is text or a Uint8Array, not ${found}`);
   }
   if (typeof key === "string" && !isWellFormed(key)) {
     throw new CoterieError(
       "INVALID",
-      `the key ${showKey(key)} ends or begins in the middle of a character (a lone surrogate): it would be stored under the same bytes as others`,
+      `the ${what} ${showKey(key)} ends or begins in the middle of a character (a lone surrogate): it would be stored under the same bytes as others`,
     );
   }
   const bytes = typeof key === "string" ? encodeUtf8(key) : key;
-  if (bytes.length > 0 && bytes.length <= KEY_BYTES_MAX) return bytes;
+  if (bytes.length > 0 && bytes.length <= bytesMax) return bytes;
   const found = bytes.length === 0 ? "is empty" : `has ${bytes.length}`;
-  throw new CoterieError("INVALID", `a key has 1 to ${KEY_BYTES_MAX} bytes; this one ${found}`);
+  throw new CoterieError("INVALID", `a ${what} has 1 to ${bytesMax} bytes; this one ${found}`);
 }
 
 /** Describes a key in messages. */
-export function showKey(key: Key): string {
+export function showKey(key: FullKey): string {
+  if (key instanceof KeyInGroup) return "the key";
   const text = typeof key === "string" ? JSON.stringify(key) : `${key.length} bytes`;
   return text.length > 80 ? `${text.slice(0, 77)}…` : text;
 }

@@ -1,5 +1,5 @@
 import type { Bucket } from "@coterie/quorum";
-import { tokenOf } from "@coterie/shard-engine";
+import { contextOwnerOf } from "@coterie/shard-engine/internal";
 import type { VersionSet } from "@coterie/versions";
 import {
   create,
@@ -58,7 +58,7 @@ export class RemovalFinder {
     if (!("set" in found)) return found;
     const isFirst = !this.#usedReads.has(found.set);
     this.#usedReads.add(found.set);
-    const changes = lookUpRemovals(request, found.set, tokenOf(target.row), isFirst);
+    const changes = lookUpRemovals(request, found.set, contextOwnerOf(target.row), isFirst);
     if ("whyInvalid" in changes) return failure(Error_Code.INVALID, changes.whyInvalid);
     return create(UpdateResponseSchema, { changes, receipt: receiptToWire(found.receipt) });
   }

@@ -67,6 +67,19 @@ export interface RingRecord {
    * an ordinary one meanwhile. Absent if there are none. Only from level 2 on.
    */
   readonly reserved?: readonly string[];
+  /** The change feeds, sorted by name. Absent if there are none. Only from level 3 on. */
+  readonly feeds?: readonly Feed[];
+}
+
+/** The change feed of a bucket. */
+interface Feed {
+  readonly name: string;
+  readonly generation: number;
+  readonly n: number;
+  /** How long entries stay in the journals. */
+  readonly keepMs: number;
+  /** The epoch in which it was enabled. No other feed of the cluster ever has the same. */
+  readonly firstEpoch: number;
 }
 
 /** A bucket of linearizable keys. Its definition never changes. */
@@ -119,6 +132,7 @@ export function encodeRingRecord(record: RingRecord): Uint8Array {
     linearizable = [],
     reserved = [],
     nextGeneration = 0,
+    feeds = [],
   } = record;
   const writer = new ByteWriter(64 + 32 * (owners.length + next.length));
   if (featureLevel === 1) writer.uint8(FORMAT_WITHOUT_LEVEL);
@@ -128,17 +142,18 @@ export function encodeRingRecord(record: RingRecord): Uint8Array {
   writeOwners(writer, next);
   writeIds(writer, [...removed].sort());
   if (change !== undefined) writeChange(writer, change);
-  // Each of the last three parts is written if it or a later one has content.
+  // Each of the last four parts is written if it or a later one has content.
   const buckets = linearizable.toSorted((a, b) => (a.name < b.name ? -1 : 1));
   const generations = [nextGeneration, ...buckets.map(({ generation = 0 }) => generation)];
-  const hasGenerations = generations.some((generation) => generation > 0);
+  const hasGenerations = feeds.length > 0 || generations.some((generation) => generation > 0);
   const hasNames = hasGenerations || reserved.length > 0;
   if (hasNames || buckets.length > 0) writeBuckets(writer, buckets, featureLevel);
   if (hasNames) writeNames(writer, reserved);
   if (hasGenerations) {
-    assert(featureLevel > 2, "generations of buckets need feature level 3");
+    assert(featureLevel > 2, "feeds and generations of buckets need feature level 3");
     for (const generation of generations) writer.varint(generation);
   }
+  if (feeds.length > 0) writeFeeds(writer, feeds);
   return writer.finish();
 }
 
@@ -162,6 +177,7 @@ export function decodeRingRecord(bytes: Uint8Array): RingRecord {
   const reserved = linearizable !== undefined && reader.remaining > 0 ? readNames(reader) : [];
   const generations =
     featureLevel > 2 && reader.remaining > 0 ? readGenerations(reader, linearizable!) : undefined;
+  const feeds = featureLevel > 2 && reader.remaining > 0 ? readFeeds(reader) : undefined;
   reader.end();
   if (owners.length === 0) throw new CodecError("a ring record without owners");
   if ((next.length === 0) !== (phase === "stable")) {
@@ -179,6 +195,7 @@ export function decodeRingRecord(bytes: Uint8Array): RingRecord {
     ...(linearizable !== undefined && linearizable.length > 0 && { linearizable }),
     ...(reserved.length > 0 && { reserved }),
     ...generations,
+    ...(feeds && { feeds }),
   };
 }
 
@@ -294,13 +311,41 @@ function readGenerations(
     const generation = reader.varint();
     return generation === 0 ? bucket : { ...bucket, generation };
   });
-  if (nextGeneration === 0 && linearizable.every(({ generation }) => generation === undefined)) {
+  const hasNone =
+    nextGeneration === 0 && linearizable.every(({ generation }) => generation === undefined);
+  if (hasNone && reader.remaining === 0) {
     throw new CodecError("a ring record that lists generations, and has none");
   }
   return {
     ...(linearizable.length > 0 && { linearizable }),
     ...(nextGeneration > 0 && { nextGeneration }),
   };
+}
+
+function writeFeeds(writer: ByteWriter, feeds: readonly Feed[]): void {
+  writer.varint(feeds.length);
+  for (const feed of feeds.toSorted((a, b) => (a.name < b.name ? -1 : 1))) {
+    writeName(writer, feed.name);
+    writer.varint(feed.generation).uint8(feed.n).varint(feed.keepMs).varint(feed.firstEpoch);
+  }
+}
+
+function readFeeds(reader: ByteReader): Feed[] {
+  const feeds: Feed[] = [];
+  for (let left = reader.varint(); left > 0; left--) {
+    feeds.push({
+      name: readName(reader),
+      generation: reader.varint(),
+      n: reader.uint8(),
+      keepMs: reader.varint(),
+      firstEpoch: reader.varint(),
+    });
+  }
+  if (feeds.some(({ n }) => n === 0)) throw new CodecError("a feed without replicas");
+  if (feeds.length === 0 || !isAscending(feeds.map(({ name }) => name))) {
+    throw new CodecError("feeds are missing or out of order");
+  }
+  return feeds;
 }
 
 function readName(reader: ByteReader): string {

@@ -17,6 +17,7 @@ import { buildNodeReplication, type NodeReplication } from "./assembly/node-repl
 import { buildNodeServices } from "./assembly/node-services.ts";
 import type { Cluster } from "./cluster/cluster.ts";
 import type { NodeReadiness } from "./cluster/node-readiness.ts";
+import type { FeedReader } from "./feed/feed-reader.ts";
 import type { NodePorts } from "./node-ports.ts";
 import type { ClientSessions } from "./operations/client-sessions.ts";
 import type { Monitoring } from "./operators/monitoring.ts";
@@ -65,6 +66,7 @@ export class StorageNode {
   readonly access: Access;
   /** Requests of clients. */
   readonly clients: ClientService;
+  readonly feeds: FeedReader;
   readonly operators: OperatorService;
   /** The condition of this node, in numbers. */
   readonly monitoring: Monitoring;
@@ -165,6 +167,7 @@ export class StorageNode {
     this.access = network.access;
     this.clients = services.clients;
     this.clientSessions = services.clientSessions;
+    this.feeds = services.feeds;
     this.operators = services.operators;
     this.monitoring = services.monitoring;
     this.repairs = services.operators.repairs;
@@ -204,6 +207,7 @@ export class StorageNode {
       abandonedReservations,
       replication.bucketReminders,
       replication.droppedRowRemover,
+      replication.journalMaintenance,
     ];
   }
 

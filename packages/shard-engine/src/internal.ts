@@ -1,6 +1,7 @@
 // For the other packages of Coterie. These names may change in any release.
 
 export { contentFlags, readContent, writeContent } from "@coterie/versions/internal";
+export { type Feed, JOURNAL_TICK_MS } from "./commands/journal-commands.ts";
 export { NamedQuestions } from "./commands/shard-mailbox.ts";
 export type { AnswerTo, QuestionKind, QuestionOf } from "./commands/shard-questions.ts";
 export { STATE_FORM, summaryOf } from "./linearizable/state-summary.ts";

@@ -10,6 +10,7 @@ import {
   ACTOR,
   DROPPED_KEYS,
   getMeta,
+  JOURNAL,
   LAYOUT,
   LEAVES,
   LINEARIZABLE_KEYS,
@@ -50,6 +51,8 @@ const STEP_KEYS = 64;
 export function markAllRecovering(store: OrderedStore): void {
   const transaction = store.begin();
   for (const promises of PROMISES) drop(transaction, promises);
+  // Cursors may be ahead of these journals, so the next start begins new ones.
+  drop(transaction, JOURNAL);
   // The mark of a single partition would count instead of this one, with the epoch of an earlier loss.
   drop(transaction, RECOVERING);
   putMeta(transaction, RECOVERING_ALL, new Uint8Array());

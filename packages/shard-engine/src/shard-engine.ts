@@ -11,6 +11,7 @@ import type {
 } from "./commands/linearizable-commands.ts";
 import { roundCommandFromMailbox } from "./commands/mailbox-round-commands.ts";
 import type { MerkleAnswer, MerkleQuestion } from "./commands/merkle-question.ts";
+import { MUST_BE_SYNCED } from "./commands/must-be-synced.ts";
 import { isRefused, type Refused, refusedByStore } from "./commands/refusal.ts";
 import type {
   CommitResult,
@@ -28,6 +29,7 @@ import type {
 import type { AnswerTo, QuestionKind, QuestionOf } from "./commands/shard-questions.ts";
 import { HintMinter } from "./hints/hint-minter.ts";
 import { HintStore } from "./hints/hint-store.ts";
+import { ShardJournals } from "./journal/shard-journals.ts";
 import { DamagedRows } from "./leaves/damaged-rows.ts";
 import { MerkleLeaves } from "./leaves/merkle-leaves.ts";
 import { Scrub } from "./leaves/scrub.ts";
@@ -57,30 +59,6 @@ const RESTAGINGS_MAX = 64;
  * reported all the time.
  */
 const READ_FAULT_MS = 120_000;
-/**
- * Normally every commit waits for the disk, and this table does not matter. With `--durability normal`, commits do not
- * wait. The writes with `true` are synced even then, because other nodes rely on them, or because this node must not
- * forget that it lacks data.
- */
-const MUST_BE_SYNCED: Readonly<Record<WriteCommand["type"], boolean>> = {
-  mint: false,
-  merge: false,
-  keepHint: false,
-  dropHint: false,
-  dropRow: false,
-  installRing: true,
-  putMeta: true,
-  setRecoveryEpoch: true,
-  setRecovering: true,
-  dropDamaged: false,
-  sweepPartition: true,
-  closeRound: true,
-  collectRows: true,
-  adoptEra: true,
-  linearizable: true,
-  clearLinearizableKeys: true,
-  noteDroppedKeys: true,
-};
 
 export interface ShardEngineOptions extends RowWriterOptions {
   /** The number of this shard, from 0 to `shards` - 1. It stores the partitions p with p mod `shards` = `shard`. */
@@ -116,6 +94,7 @@ export class ShardEngine {
   readonly #rows: CommittedRows;
   readonly #changer: RowChanger;
   readonly #counter: BucketCounter;
+  readonly #journals: ShardJournals;
   readonly #scrub: Scrub;
   readonly #clock: Pick<Clock, "nowMs">;
   readonly #sums = { minted: 0, merged: 0, read: 0, refused: 0, batches: 0, failedBatches: 0 };
@@ -159,6 +138,7 @@ export class ShardEngine {
       const engine = new ShardEngine(store, meta, eraStore, hints, leaves, counter, options);
       engine.#transaction = transaction;
       engine.#writing = true;
+      engine.#mustSync = engine.#journals.open(transaction);
       const failure = engine.#endBatch();
       if (failure !== undefined) throw failure;
       return engine;
@@ -187,7 +167,8 @@ export class ShardEngine {
     this.#rows = new CommittedRows(meta, eraStore, leaves, this.#damagedRows);
     this.#clock = options.clock;
     this.#counter = counter;
-    const observers = [counter, ...(options.observers ?? [])];
+    this.#journals = new ShardJournals(store, meta, options);
+    const observers = [counter, this.#journals, ...(options.observers ?? [])];
     const changer = new RowChanger(meta, leaves, this.#damagedRows, observers);
     this.#changer = changer;
     const eraGuard = new EraGuard(eraStore, meta, changer, hints);
@@ -236,6 +217,7 @@ export class ShardEngine {
     [K in QuestionKind]: (transaction: OrderedTransaction, question: QuestionOf<K>) => AnswerTo<K>;
   } = {
     hints: (transaction, scan) => ({ type: "hints", ...this.#hints.scan(transaction, scan) }),
+    journal: (transaction, question) => this.#journals.read(transaction, question),
     merkle: (transaction, question) => this.#rows.merkle(transaction, question),
     collection: (transaction, question) => this.#collector.answer(transaction, question),
     scanLinearizableKeys: (transaction, scan) => this.#linearizable.scan(transaction, scan),
@@ -348,7 +330,10 @@ export class ShardEngine {
         return { type: "accepted" };
       case "dropDamaged":
         return this.#dropper.dropDamaged(transaction, command);
+      case "maintainJournals":
+        return this.#journals.maintain(transaction, command);
       case "setRecovering":
+        this.#journals.noteRecovery();
         return this.#meta.setRecovering(transaction, command) ?? { type: "accepted" };
       case "setRecoveryEpoch":
         this.#meta.setRecoveryEpoch(transaction, command);
@@ -440,6 +425,7 @@ export class ShardEngine {
       recoveryEpochs: marks.map(([, from]) => from),
       recoveryMark: recoveryMarks.lastMark,
       ...this.#hints.counts,
+      ...this.#journals.stats,
       eras: this.#eraStore.list,
       ...this.#sums,
       lastFault: this.#lastFault,
@@ -531,6 +517,7 @@ export class ShardEngine {
   #commitIn(transaction: OrderedTransaction): StorageError | undefined {
     try {
       this.#writer.stageActor(transaction);
+      this.#journals.beforeCommit(transaction);
       transaction.commit();
       return undefined;
     } catch (error) {

@@ -93,6 +93,7 @@ const write: fc.Arbitrary<WriteCommand> = fc.oneof(
     partition: fc.nat(65_535),
     which: fc.constantFrom("damaged", "leftover"),
   }),
+  whole<Command<"maintainJournals">>({ type: fc.constant("maintainJournals"), tick: fc.boolean() }),
   whole<Command<"noteDroppedKeys">>({
     type: fc.constant("noteDroppedKeys"),
     partition: fc.nat(65_535),

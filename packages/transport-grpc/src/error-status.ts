@@ -23,6 +23,7 @@ const statusOf: Record<Code, Status> = {
   [Code.NOT_PRIMARY]: Status.UNAVAILABLE,
   [Code.VERSION_MISMATCH]: Status.ABORTED,
   [Code.FENCED]: Status.FAILED_PRECONDITION,
+  [Code.CURSOR_EXPIRED]: Status.FAILED_PRECONDITION,
   [Code.FORBIDDEN]: Status.PERMISSION_DENIED,
 };
 

@@ -42,6 +42,10 @@ export function weighPeerReply({ body }: PeerReply): number {
       return SMALL + valuesOf(body.value.siblings);
     case "linearizableKey":
       return SMALL + body.value.state.length;
+    case "journal":
+      return body.value.pages
+        .flatMap(({ runs }) => runs)
+        .reduce((sum, { rows }) => sum + LITTLE + rows.length, SMALL);
     case "scanLinearizableKeys":
       return body.value.keys.reduce(
         (sum, { row, state }) => sum + SMALL + row.length + state.length,
@@ -79,6 +83,12 @@ export function weighClientReply({ body }: ClientReply): number {
   switch (body.case) {
     case "get":
       return SMALL + valuesOf(body.value.siblings);
+    case "readFeed":
+      return body.value.entries.reduce(
+        (sum, { group, entry }) =>
+          sum + LITTLE + group.length + (entry ? entry.key.length + valuesOf(entry.siblings) : 0),
+        SMALL + body.value.cursor.length,
+      );
     case "update":
       return SMALL + weighChanges(body.value.changes);
     case "listKeys":

@@ -22,6 +22,7 @@ export function connectCallbacks(
     buckets,
     bucketReminders,
     droppedRowRemover,
+    journalMaintenance,
     replicas,
     handoff,
     eraSync,
@@ -48,6 +49,7 @@ export function connectCallbacks(
     leftoverRemover.onRing(state.value.record);
     buckets.hideLinearizableNames();
     droppedRowRemover.start();
+    journalMaintenance.start();
     unrecordedStart.onRing();
     linearizableUpkeep.onRing();
     abandonedReservations.onRing();

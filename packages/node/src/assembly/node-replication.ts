@@ -8,6 +8,7 @@ import { RedefinedRowMover } from "../buckets/redefined-row-mover.ts";
 import { CollectionLeader } from "../collection/collection-leader.ts";
 import { CollectionParticipant } from "../collection/collection-participant.ts";
 import { EraSync } from "../collection/era-sync.ts";
+import { journalMaintenance } from "../feed/journal-maintenance.ts";
 import { Handoff } from "../hints/handoff.ts";
 import { LinearizableCopier } from "../linearizable/linearizable-copier.ts";
 import { PeerComparison } from "../repair/peer-comparison.ts";
@@ -37,6 +38,7 @@ export interface NodeReplication {
   readonly bucketFinder: BucketFinder;
   readonly bucketReminders: PassLoop;
   readonly droppedRowRemover: DroppedRowRemover;
+  readonly journalMaintenance: PassLoop;
   readonly replicas: ClusterReplicas;
   readonly emptyPartitions: EmptyPartitions;
   readonly coordinator: Coordinator;
@@ -157,6 +159,7 @@ export function buildNodeReplication(
     bucketFinder,
     bucketReminders,
     droppedRowRemover,
+    journalMaintenance: journalMaintenance({ ...common, buckets, ringRegister }),
     replicas,
     emptyPartitions,
     coordinator,

@@ -9,6 +9,7 @@ import {
 } from "@coterie/wire";
 import { ClusterBackup } from "../backup/cluster-backup.ts";
 import { GRACE_MS } from "../collection/collection-leader.ts";
+import { FeedReader } from "../feed/feed-reader.ts";
 import { faultEvent } from "../node-event.ts";
 import type { NodePorts } from "../node-ports.ts";
 import { SlowRequests } from "../observation/slow-requests.ts";
@@ -43,6 +44,7 @@ export interface NodeServices {
   readonly clients: ClientService;
   readonly clientSessions: ClientSessions;
   readonly operators: OperatorService;
+  readonly feeds: FeedReader;
   readonly monitoring: Monitoring;
   readonly sessions: SessionServer<NodeHello, PeerCall, PeerReply>;
 }
@@ -196,6 +198,16 @@ export function buildNodeServices(parts: NodeServicesParts): NodeServices {
     logLevels,
     nodeStart,
   });
+  const feeds = new FeedReader({
+    ...common,
+    readiness,
+    buckets,
+    bucketFinder,
+    replicas,
+    coordinator,
+    gate,
+    limits,
+  });
   const monitoring = new Monitoring({
     ...common,
     readiness,
@@ -229,7 +241,8 @@ export function buildNodeServices(parts: NodeServicesParts): NodeServices {
   });
   return {
     clients,
-    clientSessions: clientSessions({ ...common, startId, clients, operators, onFault }),
+    clientSessions: clientSessions({ ...common, startId, clients, operators, feeds, onFault }),
+    feeds,
     operators,
     monitoring,
     sessions,

@@ -1,6 +1,7 @@
 import type { DescMessage, MessageInitShape, MessageShape } from "@bufbuild/protobuf";
 import type { AdminService, ClientCall, ClientReply, KvService } from "@coterie/wire";
 import type { Access, Caller, Need } from "../access/access.ts";
+import type { FeedReader } from "../feed/feed-reader.ts";
 import type { OperatorService } from "../operators/operator-service.ts";
 import type { ClientService } from "../requests/client-service.ts";
 import { type Failure, isFailure } from "../wire/failure.ts";
@@ -9,6 +10,7 @@ import type { AnswerOf, Bodies, RequestKind, RequestOf } from "../wire/request-k
 export interface ServingNode {
   readonly access: Access;
   readonly clients: ClientService;
+  readonly feeds: FeedReader;
   readonly operators: OperatorService;
 }
 
@@ -78,6 +80,15 @@ const OPERATIONS: OperationTable = {
     audited: false,
     serve: ({ clients }, request, { traceparent }) => clients.listKeys(request, traceparent),
   },
+  readFeed: {
+    need: ({ bucket }) => ({ right: "read", bucket }),
+    audited: false,
+    serve: async ({ feeds, access }, request, { caller, leftMs }) => {
+      const page = await feeds.read(request, leftMs);
+      // The permission may have been revoked during the wait.
+      return access.refusal(caller, { right: "read", bucket: request.bucket }) ?? page;
+    },
+  },
   explainKey: {
     need: ({ bucket }) => ({ right: "read", bucket }),
     audited: false,
@@ -113,6 +124,11 @@ const OPERATIONS: OperationTable = {
     need: ({ name }) => ({ right: "admin", bucket: name }),
     audited: true,
     serve: ({ operators }, request) => operators.buckets.alter(request),
+  },
+  setFeed: {
+    need: ({ bucket }) => ({ right: "admin", bucket }),
+    audited: true,
+    serve: ({ operators }, request) => operators.buckets.setFeed(request),
   },
   showBucket: {
     need: ({ name }) => ({ right: "any", bucket: name }),

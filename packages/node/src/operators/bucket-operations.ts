@@ -8,6 +8,8 @@ import {
   type DropBucketRequest,
   type DropBucketResponse,
   DropBucketResponseSchema,
+  type SetFeedRequest,
+  type SetFeedResponse,
 } from "@coterie/wire/internal";
 import {
   type Definition,
@@ -18,15 +20,15 @@ import {
 } from "../buckets/bucket-definition.ts";
 import type { BucketFinder } from "../buckets/bucket-finder.ts";
 import type { Buckets } from "../buckets/buckets.ts";
-import type { Cluster } from "../cluster/cluster.ts";
+import { describeBucket } from "../buckets/feed-of-bucket.ts";
 import { whyNotFinalized } from "../cluster/feature-levels.ts";
 import type { NodeReadiness } from "../cluster/node-readiness.ts";
+import { type SetFeedParts, setFeed } from "../feed/set-feed.ts";
 import type { LinearizableBuckets } from "../linearizable/linearizable-buckets.ts";
 import { bucketToWire, droppedBucket, whyInvalidBucketName } from "../wire/bucket.ts";
 import { type Failure, failure, isFailure } from "../wire/failure.ts";
 
-export interface BucketOperationsParts {
-  readonly cluster: Pick<Cluster, "ring">;
+export interface BucketOperationsParts extends SetFeedParts {
   readonly readiness: Pick<NodeReadiness, "whyNotReady">;
   readonly buckets: Pick<
     Buckets,
@@ -99,7 +101,16 @@ export class BucketOperations {
       const sentence = `somebody else has changed bucket "${name}" at the same time: look at it, and change it again`;
       return failure(Error_Code.IN_DOUBT, sentence);
     }
-    return create(AlterBucketResponseSchema, { bucket: bucketToWire(stands), ...stored });
+    return create(AlterBucketResponseSchema, {
+      bucket: describeBucket(this.#parts.cluster, stands),
+      ...stored,
+    });
+  }
+
+  async setFeed(request: SetFeedRequest): Promise<SetFeedResponse | Failure> {
+    const { bucket: name } = request;
+    const found = (await this.#find(name, "changing a feed")) ?? this.#unknown(name);
+    return isFailure(found) ? found : setFeed(this.#parts, found, request);
   }
 
   /** The names whose bucket was dropped, and not created again. */

@@ -57,6 +57,7 @@ import type { ClusterBackup } from "../backup/cluster-backup.ts";
 import { REPLICAS_MAX } from "../buckets/bucket-definition.ts";
 import type { BucketFinder } from "../buckets/bucket-finder.ts";
 import type { Buckets } from "../buckets/buckets.ts";
+import { describeBucket } from "../buckets/feed-of-bucket.ts";
 import { askPeer } from "../cluster/ask-peer.ts";
 import type { Cluster } from "../cluster/cluster.ts";
 import { whyNotFinalized } from "../cluster/feature-levels.ts";
@@ -72,6 +73,7 @@ import {
 } from "../linearizable/explain-linearizable-key.ts";
 import type { LinearizableBuckets } from "../linearizable/linearizable-buckets.ts";
 import type { NodePorts } from "../node-ports.ts";
+import type { RingGossip } from "../ring/installed/ring-gossip.ts";
 import type { RingReportPoller } from "../ring-changes/ring-report-poller.ts";
 import type { NodeStart } from "../start/node-start.ts";
 import type { NodeStore } from "../storage/node-store.ts";
@@ -102,6 +104,7 @@ export interface OperatorServiceParts extends ExplainLinearizableKeyParts, Bucke
   readonly store: NodeStore;
   readonly reporter: NodeReporter;
   readonly handoff: Handoff;
+  readonly ringGossip: Pick<RingGossip, "agreeWith">;
   readonly ringRegister: RingRegister;
   readonly reportPoller: RingReportPoller;
   readonly collectionLeader: CollectionLeader;
@@ -241,7 +244,9 @@ export class OperatorService {
   listBuckets(): ListBucketsResponse {
     return create(ListBucketsResponseSchema, {
       buckets: [
-        ...this.#parts.buckets.listForClients().map(bucketToWire),
+        ...this.#parts.buckets
+          .listForClients()
+          .map((each) => describeBucket(this.#parts.cluster, each)),
         ...this.#parts.linearizableBuckets.list(),
       ].sort((a, b) => (a.name < b.name ? -1 : 1)),
     });
@@ -254,7 +259,9 @@ export class OperatorService {
     }
     const bucket = this.#parts.buckets.get(name);
     if (bucket === undefined) return unknownBucket(this.#parts.buckets, name);
-    return create(ShowBucketResponseSchema, { bucket: bucketToWire(bucket) });
+    return create(ShowBucketResponseSchema, {
+      bucket: describeBucket(this.#parts.cluster, bucket),
+    });
   }
 
   bucketSizes(buckets: readonly WireBucket[]): Promise<BucketSize[]> {

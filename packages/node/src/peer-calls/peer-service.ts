@@ -15,6 +15,7 @@ import type { Users } from "../access/users.ts";
 import type { Buckets } from "../buckets/buckets.ts";
 import type { Membership } from "../cluster/membership.ts";
 import type { CollectionParticipant } from "../collection/collection-participant.ts";
+import { readJournals } from "../feed/ask-journals.ts";
 import type { LinearizableKeyService } from "../linearizable/linearizable-key-service.ts";
 import type { SpanName, Spans } from "../observation/spans.ts";
 import { isForwarded } from "../operations/operations.ts";
@@ -99,6 +100,7 @@ const ANSWERERS: {
   collection: ({ collectionParticipant }, request) => collectionParticipant.answer(request),
   repair: ({ repairs }, request) => repairs.answer(request),
   logLevel: ({ logLevels }, request) => logLevels.answer(request),
+  journal: ({ store }, request) => readJournals(store, request),
   countBuckets: ({ store }) => countBuckets(store),
   explain: ({ rowService }, { row }) => rowService.explain(row),
   report: async ({ reporter }) => create(NodeReportSchema, await reporter.report()),

@@ -6,10 +6,10 @@ import {
   GetTopologyResponseSchema,
 } from "@coterie/wire";
 import type { Buckets } from "../buckets/buckets.ts";
+import { describeBucket } from "../buckets/feed-of-bucket.ts";
 import type { Cluster } from "../cluster/cluster.ts";
 import type { NodeReadiness } from "../cluster/node-readiness.ts";
 import type { LinearizableBuckets } from "../linearizable/linearizable-buckets.ts";
-import { bucketToWire } from "../wire/bucket.ts";
 import { type Failure, failure } from "../wire/failure.ts";
 
 export interface TopologyParts {
@@ -34,7 +34,10 @@ export function topologyOf(parts: TopologyParts): GetTopologyResponse | Failure 
     partitions,
     owners: owners.map(({ id, weight, zone, seat = id }) => ({ id, weight, zone, seat })),
     addresses: cluster.addressesForClients(),
-    buckets: [...buckets.listForClients().map(bucketToWire), ...linearizableBuckets.list()],
+    buckets: [
+      ...buckets.listForClients().map((each) => describeBucket(cluster, each)),
+      ...linearizableBuckets.list(),
+    ],
     wallMs: clock.nowMs(),
     collectGraceMs,
   });

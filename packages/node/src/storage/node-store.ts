@@ -306,6 +306,20 @@ export class NodeStore {
     await durable(this.#shardWith(partition).write(note));
   }
 
+  // The journals of feeds.
+
+  /** A page from each shard. The shards share the limits. */
+  readJournals(question: QuestionOf<"journal">): Promise<AnswerTo<"journal">[]> {
+    const limit = Math.ceil(question.limit / this.#shards.length);
+    const share = { ...question, limit, bytesMax: question.bytesMax / this.#shards.length };
+    return Promise.all(this.#shards.map((shard) => shard.ask("journal", share)));
+  }
+
+  /** See `MaintainJournalsCommand`. Throws `StoreFailure`. */
+  async maintainJournals(tick: boolean): Promise<void> {
+    await this.#onEveryShard({ type: "maintainJournals", tick });
+  }
+
   // The node's own facts, and the condition of its shards.
 
   /** Reads the facts whose keys begin with `prefix`. Throws `StoreFailure`. */

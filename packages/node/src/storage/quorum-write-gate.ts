@@ -29,6 +29,7 @@ const COUNTS_FOR_QUORUM: Readonly<Record<WriteCommand["type"], boolean>> = {
   linearizable: true,
   clearLinearizableKeys: false,
   noteDroppedKeys: false,
+  maintainJournals: false,
 };
 
 /** The commit of a row. `ringMayBeOld`: its epoch was checked while the ring was not trusted (`distrustRing`). */

@@ -104,6 +104,7 @@ const FORGETS: Readonly<Record<WriteCommand["type"], boolean>> = {
   linearizable: false,
   clearLinearizableKeys: false,
   noteDroppedKeys: false,
+  maintainJournals: false,
 };
 
 /**

@@ -4,6 +4,7 @@ import type { Dot } from "@coterie/vector-clock";
 import type { Era, Mode, ValueEncoding, WriteContent } from "@coterie/versions";
 import type { StorageErrorKind } from "../store/ordered-store.ts";
 import type { AdoptEraCommand, Collected } from "./collection-commands.ts";
+import type { MaintainJournalsCommand } from "./journal-commands.ts";
 import type {
   ClearLinearizableCommand,
   NoteDroppedKeysCommand,
@@ -171,6 +172,7 @@ export type WriteCommand =
   | RecoveryCommand
   | MailboxRoundCommand
   | AdoptEraCommand
+  | MaintainJournalsCommand
   | WriteLinearizableCommand
   | ClearLinearizableCommand
   | NoteDroppedKeysCommand;

@@ -1,4 +1,5 @@
 import type { CollectionAnswer, CollectionQuestion } from "./collection-commands.ts";
+import type { JournalPage, JournalQuestion } from "./journal-commands.ts";
 import type { LinearizableScan, LinearizableScanResult } from "./linearizable-commands.ts";
 import type { MerkleAnswer, MerkleQuestion } from "./merkle-question.ts";
 import type { Refused } from "./refusal.ts";
@@ -10,6 +11,7 @@ import type { HintScan, HintScanResult, MetaResult } from "./shard-commands.ts";
  */
 interface ShardQuestions {
   hints: [HintScan, HintScanResult];
+  journal: [JournalQuestion, JournalPage];
   merkle: [MerkleQuestion, MerkleAnswer];
   collection: [CollectionQuestion, CollectionAnswer];
   scanLinearizableKeys: [LinearizableScan, LinearizableScanResult];

@@ -1,5 +1,6 @@
 import type { ActorId } from "@coterie/vector-clock";
 import type { StoreStats } from "../store/ordered-store.ts";
+import type { JournalStats } from "./journal-commands.ts";
 
 /** What a shard reports about itself. Counters begin when it is opened. */
 export interface ShardStats {
@@ -39,6 +40,8 @@ export interface ShardStats {
   readonly hintBytes: number;
   /** The eras of all partitions that were ever swept: [partition, swept, collected]. */
   readonly eras: readonly (readonly [number, number, number])[];
+  /** Absent if the shard stores nothing for feeds. */
+  readonly journals?: JournalStats;
   readonly minted: number;
   readonly merged: number;
   readonly read: number;

@@ -23,6 +23,10 @@ export const RING = "ring";
 export const LINEARIZABLE_KEYS = "registers";
 /** The epoch up to which deleted linearizable keys were dropped: `dropped/<partition>`. See `droppedBefore`. */
 export const DROPPED_KEYS = "dropped/";
+/** The id and the spans of a feed's journal: `journal/<first epoch>`. See `ShardJournals`. */
+export const JOURNAL = "journal/";
+/** Present while the space `journal` may have entries. */
+export const HAS_JOURNALS = "has-journals";
 
 /** Entries that are read at a time. */
 const PAGE_ENTRIES = 10_000;

@@ -60,6 +60,7 @@ export class ShardMeta {
   readonly shards: number;
   readonly actors: ActorId[] = [];
   #shardRing: ShardRing | undefined;
+  #stagedRing: ShardRing | undefined;
   readonly #marks: RecoveryMarks;
   #linearizableKeys: number;
   /** The number of linearizable keys in the open transaction. */
@@ -86,6 +87,11 @@ export class ShardMeta {
 
   get shardRing(): ShardRing | undefined {
     return this.#shardRing;
+  }
+
+  /** The ring that will be in force if the open transaction commits. */
+  get currentRing(): ShardRing | undefined {
+    return this.#stagedRing ?? this.#shardRing;
   }
 
   /** The epoch of the ring. 0 if none is installed. */
@@ -187,6 +193,7 @@ export class ShardMeta {
     const value = new ByteWriter(record.length + 80);
     value.block(encodeUtf8(self)).raw(record);
     putMeta(transaction, RING, value.finish());
+    this.#stagedRing = installed;
     this.#staged.push(() => {
       this.#shardRing = installed;
     });
@@ -221,6 +228,7 @@ export class ShardMeta {
   afterTransaction(committed: boolean): void {
     if (committed) for (const apply of this.#staged) apply();
     this.#staged = [];
+    this.#stagedRing = undefined;
     if (committed) this.#linearizableKeys = this.#currentLinearizableKeys;
     else this.#currentLinearizableKeys = this.#linearizableKeys;
     this.#marks.afterTransaction(committed);

@@ -40,6 +40,7 @@ const DROP_HINT = 8;
 const DROP_ROW = 9;
 const COLLECTION = 10;
 const DROP_DAMAGED = 11;
+const MAINTAIN_JOURNALS = 85;
 const SET_RECOVERY_EPOCH = 12;
 const LINEARIZABLE = 13;
 const READ_LINEARIZABLE = 14;
@@ -140,6 +141,10 @@ export function encodeWriteCommand(frame: FrameWriter, command: WriteCommand): v
       frame.text(command.key);
       frame.optionalBlock(command.value);
       break;
+    case "maintainJournals":
+      frame.uint8(MAINTAIN_JOURNALS);
+      frame.uint8(command.tick ? 1 : 0);
+      break;
     case "dropDamaged":
       frame.uint8(DROP_DAMAGED);
       frame.uint32(command.partition);
@@ -195,6 +200,8 @@ export function decodeCommand(frame: FrameReader): Command {
       return { type: "installRing", self: frame.text(), record: frame.block() };
     case COLLECTION:
       return decodeCollection(frame);
+    case MAINTAIN_JOURNALS:
+      return { type: "maintainJournals", tick: frame.uint8() === 1 };
     case DROP_DAMAGED:
       return { type: "dropDamaged", partition: frame.uint32() };
     case SET_RECOVERY_EPOCH:

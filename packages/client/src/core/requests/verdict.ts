@@ -131,6 +131,8 @@ export function judgeFailure(
     // A linearizable key knows its last operations, and its versions only grow. So the answer is true of all attempts.
     case Error_Code.VERSION_MISMATCH:
       return { ...final, code: "VERSION_MISMATCH", version: failure.version, endsDoubt: true };
+    case Error_Code.CURSOR_EXPIRED:
+      return { ...final, code: "INVALID" };
     case Error_Code.FENCED:
       return { ...final, code: "FENCED", version: failure.version, endsDoubt: true };
     case Error_Code.INVALID:

@@ -21,7 +21,9 @@ type AskedInEpoch<Value> =
 const PAGE_TIMEOUT_MS = 3_000;
 
 /** Asks a question that a replica answers only under the same ring. If the rings differ, both take the newer one. */
-export async function askInEpoch<Kind extends PagedKind | "roots" | "leaves" | "linearizableKey">(
+export async function askInEpoch<
+  Kind extends PagedKind | "journal" | "roots" | "leaves" | "linearizableKey",
+>(
   { peers, ringGossip }: AskInEpochParts,
   node: NodeId,
   kind: Kind,

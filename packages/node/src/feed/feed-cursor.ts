@@ -1,0 +1,67 @@
+import {
+  ByteReader,
+  ByteWriter,
+  bytesEqual,
+  CodecError,
+  decodeUtf8,
+  encodeUtf8,
+  xxh64,
+} from "@coterie/core";
+
+/** How far a consumer has read. */
+export interface FeedProgress {
+  /** All deletes that were collected before this epoch have been delivered. */
+  readonly epoch: number;
+  /** By the id of a journal: its last entry that was delivered. */
+  readonly positions: ReadonlyMap<number, number>;
+}
+
+/** All that is known of a consumer. Nodes remember nothing. */
+export interface FeedCursor extends FeedProgress {
+  readonly clusterId: Uint8Array;
+  /** The `origin` of the ring register, which changes with each `ring force`. */
+  readonly origin: string;
+  readonly bucket: string;
+  /** The feed's `firstEpoch`. */
+  readonly feed: number;
+}
+
+const FORMAT = 1;
+const CHECKSUM_BYTES = 8;
+
+export function encodeFeedCursor(cursor: FeedCursor): Uint8Array {
+  const writer = new ByteWriter(128).uint8(FORMAT).block(cursor.clusterId);
+  writer.block(encodeUtf8(cursor.origin)).block(encodeUtf8(cursor.bucket));
+  writer.varint(cursor.feed).varint(cursor.epoch);
+  for (const [journal, position] of cursor.positions) writer.varint(journal).varint(position);
+  const body = writer.finish();
+  return new ByteWriter(body.length + CHECKSUM_BYTES).raw(body).raw(checksumOf(body)).finish();
+}
+
+/** Undefined if the bytes are no cursor. */
+export function decodeFeedCursor(bytes: Uint8Array): FeedCursor | undefined {
+  const body = bytes.subarray(0, -CHECKSUM_BYTES);
+  if (body[0] !== FORMAT || !bytesEqual(checksumOf(body), bytes.subarray(body.length)))
+    return undefined;
+  try {
+    const reader = new ByteReader(body.subarray(1));
+    const cursor = {
+      clusterId: reader.block(),
+      origin: decodeUtf8(reader.block()),
+      bucket: decodeUtf8(reader.block()),
+      feed: reader.varint(),
+      epoch: reader.varint(),
+      positions: new Map<number, number>(),
+    };
+    while (reader.remaining > 0) cursor.positions.set(reader.varint(), reader.varint());
+    return cursor;
+  } catch (error) {
+    if (error instanceof CodecError) return undefined;
+    throw error;
+  }
+}
+
+function checksumOf(body: Uint8Array): Uint8Array {
+  const { high, low } = xxh64(body);
+  return new ByteWriter(CHECKSUM_BYTES).uint32(high).uint32(low).finish();
+}

@@ -1,0 +1,249 @@
+import { bytesEqual, sleep } from "@coterie/core";
+import type { RingRecord } from "@coterie/hash-ring";
+import type { Bucket, Replicas } from "@coterie/quorum";
+import type { Feed } from "@coterie/shard-engine/internal";
+import { create, Error_Code } from "@coterie/wire";
+import {
+  type ReadFeedRequest,
+  type ReadFeedResponse,
+  ReadFeedResponseSchema,
+} from "@coterie/wire/internal";
+import type { BucketFinder } from "../buckets/bucket-finder.ts";
+import type { Buckets } from "../buckets/buckets.ts";
+import { feedOfBucket } from "../buckets/feed-of-bucket.ts";
+import type { ClockCheck } from "../cluster/clock-check.ts";
+import type { Cluster } from "../cluster/cluster.ts";
+import { whyNotFinalized } from "../cluster/feature-levels.ts";
+import type { NodeReadiness } from "../cluster/node-readiness.ts";
+import type { OverloadGate } from "../overload/overload-gate.ts";
+import type { ClientLimits } from "../requests/client-service.ts";
+import type { InstalledRing } from "../ring/installed/installed-ring.ts";
+import { whyInvalidBucketName } from "../wire/bucket.ts";
+import { type Failure, failure, isFailure } from "../wire/failure.ts";
+import { type AskJournalsParts, askJournals } from "./ask-journals.ts";
+import { decodeFeedCursor, encodeFeedCursor, type FeedCursor } from "./feed-cursor.ts";
+import { fillPage, PAGE_BYTES } from "./fill-page.ts";
+import { StateReader, type StateReaderParts } from "./state-reader.ts";
+
+export interface FeedReaderParts extends AskJournalsParts, StateReaderParts {
+  readonly replicas: Replicas;
+  readonly cluster: Pick<Cluster, "ring" | "clusterId">;
+  readonly installedRing: Pick<InstalledRing, "state">;
+  readonly readiness: Pick<NodeReadiness, "whyNotReady">;
+  readonly buckets: Pick<Buckets, "get" | "isDropped">;
+  readonly bucketFinder: Pick<BucketFinder, "refresh" | "refreshRing">;
+  readonly clockCheck: Pick<ClockCheck, "earliestMs">;
+  readonly gate: Pick<OverloadGate, "pass">;
+  readonly limits: ClientLimits;
+}
+
+interface Target {
+  readonly record: RingRecord;
+  readonly bucket: Bucket;
+  readonly feed: Feed;
+}
+
+const ENTRIES_MAX = 1_000;
+const WAIT_MS_MAX = 50_000;
+const POLL_MS = 100;
+/** An owner that takes longer is left out of this page. */
+const JOURNAL_TIMEOUT_MS = 2_000;
+/** Each waiting call asks all owners ten times a second. */
+const CALLS_MAX = 256;
+
+/** Answers `ReadFeed`, at any node. docs/internals/feed.md explains the rules. */
+export class FeedReader {
+  readonly #parts: FeedReaderParts;
+  #calls = 0;
+
+  constructor(parts: FeedReaderParts) {
+    this.#parts = parts;
+  }
+
+  /** `leftMs` is the caller's deadline for waiting and working together. */
+  async read(request: ReadFeedRequest, leftMs = Infinity): Promise<ReadFeedResponse | Failure> {
+    const { readiness, limits } = this.#parts;
+    const why = whyInvalid(request);
+    if (why !== undefined) return failure(Error_Code.INVALID, why);
+    if (readiness.whyNotReady !== undefined)
+      return failure(Error_Code.NOT_READY, readiness.whyNotReady);
+    if (this.#calls >= CALLS_MAX) {
+      const sentence = `this node serves ${CALLS_MAX} consumers of feeds already: ask another one`;
+      return failure(Error_Code.OVERLOADED, sentence, { retryAfterMs: POLL_MS });
+    }
+    const workMs = Math.min(
+      request.timeoutMs || limits.requestTimeoutMs,
+      limits.requestTimeoutMsMax,
+      Math.max(leftMs - request.waitMs, leftMs / 2),
+    );
+    this.#calls++;
+    try {
+      if (request.fromNow) return await this.#firstCursor(request.bucket, workMs);
+      return await this.#awaitPage(request, Math.min(request.waitMs, leftMs - workMs), workMs);
+    } finally {
+      this.#calls--;
+    }
+  }
+
+  async #firstCursor(name: string, workMs: number): Promise<ReadFeedResponse | Failure> {
+    const { cluster } = this.#parts;
+    const isCertain = this.#find(name) !== undefined || (await this.#refresh(name));
+    const target = this.#find(name);
+    if (target === undefined) {
+      if (!isCertain) return notKnownHere(name);
+      const sentence = `bucket "${name}" has no feed: run "coterie feed enable ${name}" first`;
+      return failure(
+        Error_Code.INVALID,
+        whyNotFinalized(cluster.ring.record, "a feed") ?? sentence,
+      );
+    }
+    const { record, feed, bucket } = target;
+    const identity = {
+      clusterId: cluster.clusterId,
+      origin: this.#origin,
+      bucket: name,
+      feed: feed.firstEpoch,
+    };
+    const from = { epoch: record.epoch, positions: new Map() };
+    const { silent, progress } = await askJournals(this.#parts, record, feed, from, 0, workMs / 2);
+    // So many owners could acknowledge writes under a ring that does not have the feed yet.
+    if (silent.length >= bucket.wMin) {
+      const sentence = `no cursor was made, because too many owners do not answer (${silent.join(", ")}): try again`;
+      return failure(Error_Code.UNAVAILABLE, sentence);
+    }
+    return create(ReadFeedResponseSchema, {
+      cursor: encodeFeedCursor({ ...identity, ...progress }),
+      caughtUp: true,
+    });
+  }
+
+  async #awaitPage(
+    request: ReadFeedRequest,
+    waitMs: number,
+    workMs: number,
+  ): Promise<ReadFeedResponse | Failure> {
+    const { clock, timers, readiness } = this.#parts;
+    const untilMs = clock.monotonicMs() + waitMs;
+    for (let { cursor } = request; ; ) {
+      const page = await this.#page(request, cursor, workMs);
+      const leftMs = untilMs - clock.monotonicMs();
+      if (isFailure(page) || page.entries.length > 0 || leftMs <= 0) return page;
+      await sleep(timers, Math.min(POLL_MS, leftMs));
+      if (readiness.whyNotReady !== undefined) return page;
+      cursor = page.cursor;
+    }
+  }
+
+  async #page(
+    { bucket: name, limit = ENTRIES_MAX, keysOnly }: ReadFeedRequest,
+    encoded: Uint8Array,
+    workMs: number,
+  ): Promise<ReadFeedResponse | Failure> {
+    const { clock, clockCheck, gate } = this.#parts;
+    const deadlineMs = clock.monotonicMs() + workMs;
+    const cursor = this.#decode(encoded, name);
+    if (typeof cursor === "string") return failure(Error_Code.INVALID, cursor);
+    if (this.#targetOf(cursor) === undefined) await this.#refresh(name);
+    const target = this.#targetOf(cursor) ?? notKnownHere(name);
+    if (isFailure(target)) return target;
+    const { record, feed, bucket } = target;
+    const timeoutMs = Math.min(JOURNAL_TIMEOUT_MS, workMs / 3);
+    const round = await askJournals(this.#parts, record, feed, cursor, limit, timeoutMs);
+    const { whyExpired } = round;
+    if (whyExpired !== undefined) return expired(name, whyExpired);
+    const deliver = async (): Promise<ReadFeedResponse> => {
+      const reader = new StateReader(this.#parts, bucket, round.silent, deadlineMs);
+      const options = { bucket, limit, keysOnly, nowMs: clockCheck.earliestMs };
+      const entries = await fillPage(round.entries, reader, options);
+      return {
+        $typeName: "coterie.v1.ReadFeedResponse",
+        entries,
+        cursor: encodeFeedCursor({ ...cursor, ...round.progress }),
+        caughtUp: round.isCaughtUp(bucket.wMin),
+      };
+    };
+    // A consumer that only waits is no load, and must not hold back the work that a quiet node does.
+    if (round.entries.length === 0) return deliver();
+    return gate.pass({ bytes: PAGE_BYTES, timeoutMs: workMs }, deliver);
+  }
+
+  /** The cursor, or the sentence that refuses it. */
+  #decode(encoded: Uint8Array, name: string): FeedCursor | string {
+    const cursor = decodeFeedCursor(encoded);
+    if (cursor === undefined)
+      return "the cursor is damaged, or is not from a feed: pass it exactly as you got it";
+    if (!bytesEqual(cursor.clusterId, this.#parts.cluster.clusterId)) {
+      return "the cursor is from another cluster: check the address. After a restore, take a new cursor and load the bucket again";
+    }
+    return cursor.bucket === name
+      ? cursor
+      : `the cursor is for bucket "${cursor.bucket}", not for "${name}"`;
+  }
+
+  /** Undefined if this node knows less than the one that has made the cursor. */
+  #targetOf({
+    bucket: name,
+    epoch,
+    origin,
+    feed: firstEpoch,
+  }: FeedCursor): Target | Failure | undefined {
+    const { cluster, buckets } = this.#parts;
+    const { record } = cluster.ring;
+    if (record.epoch < epoch) return undefined;
+    if (origin !== this.#origin) return expired(name, "the ring was forced");
+    const feed = record.feeds?.find((each) => each.firstEpoch === firstEpoch && each.name === name);
+    if (feed === undefined || buckets.isDropped(name, feed.generation)) {
+      return expired(name, "the feed was disabled, or the bucket was dropped");
+    }
+    const bucket = buckets.get(name);
+    if (bucket === undefined || (bucket.generation ?? 0) !== feed.generation) return undefined;
+    return bucket.n === feed.n
+      ? { record, bucket, feed }
+      : expired(name, "the bucket has got another n");
+  }
+
+  #find(name: string): Target | undefined {
+    const { record } = this.#parts.cluster.ring;
+    const bucket = this.#parts.buckets.get(name);
+    const feed = bucket && feedOfBucket(record, bucket);
+    return bucket && feed && { record, bucket, feed };
+  }
+
+  /** Learns the newest ring and definition. Returns whether a majority has answered. */
+  async #refresh(name: string): Promise<boolean> {
+    const { bucketFinder } = this.#parts;
+    return (await Promise.all([bucketFinder.refresh(name), bucketFinder.refreshRing()])).every(
+      Boolean,
+    );
+  }
+
+  get #origin(): string {
+    return this.#parts.installedRing.state?.value.origin ?? "";
+  }
+}
+
+function whyInvalid({
+  bucket,
+  cursor,
+  fromNow,
+  limit = 1,
+  waitMs,
+}: ReadFeedRequest): string | undefined {
+  if (fromNow && cursor.length > 0)
+    return "cursor and from_now contradict each other: name one of them";
+  if (!fromNow && cursor.length === 0)
+    return "the cursor is empty: get the first one with from_now";
+  if (limit < 1 || limit > ENTRIES_MAX) return `limit=${limit} is outside 1 to ${ENTRIES_MAX}`;
+  if (waitMs > WAIT_MS_MAX) return `wait_ms=${waitMs} is above ${WAIT_MS_MAX}`;
+  return whyInvalidBucketName(bucket);
+}
+
+function expired(bucket: string, why: string): Failure {
+  const sentence = `the cursor of bucket "${bucket}" has expired: ${why}. Take a new cursor, then load the bucket again`;
+  return failure(Error_Code.CURSOR_EXPIRED, sentence);
+}
+
+function notKnownHere(bucket: string): Failure {
+  const sentence = `too few owners answer to tell this node about the feed of bucket "${bucket}": try again`;
+  return failure(Error_Code.UNAVAILABLE, sentence);
+}

@@ -1,0 +1,110 @@
+import type { RowKey } from "@coterie/core";
+import type { Bucket } from "@coterie/quorum";
+import { parseRowKey } from "@coterie/shard-engine";
+import { contextOwnerOf } from "@coterie/shard-engine/internal";
+import { create, ReceiptSchema, type Sibling } from "@coterie/wire";
+import type { FeedEntry } from "@coterie/wire/internal";
+import { typedAnswer } from "../requests/data-types/typed-answer.ts";
+import { readAnswer } from "../requests/read-answer.ts";
+import { ROOM_BYTES } from "../wire/message-room.ts";
+import type { JournalEntry, Source } from "./journal-round.ts";
+import type { KeyState, StateReader } from "./state-reader.ts";
+
+export interface PageOptions {
+  readonly bucket: Bucket;
+  readonly limit: number;
+  readonly keysOnly: boolean;
+  /** Decides which values have expired. */
+  readonly nowMs: number;
+}
+
+export const PAGE_BYTES = 1 << 20;
+/** Keys that are read at a time. The first ones show how large the values are. */
+const WAVE_KEYS = { first: 8, growth: 8, max: 512 };
+const OVERHEAD_BYTES = 64;
+const NO_BYTES = new Uint8Array(0);
+const NO_RECEIPT = create(ReceiptSchema);
+
+/**
+ * Delivers each key that the entries name once, and moves the positions of their sources. A source stops before its
+ * first entry that is not delivered. The others go on.
+ */
+export async function fillPage(
+  entries: readonly JournalEntry[],
+  reader: StateReader,
+  options: PageOptions,
+): Promise<FeedEntry[]> {
+  const page = new Map<string, FeedEntry>();
+  const states = new Map<string, KeyState | undefined>();
+  const stopped = new Set<Source>();
+  let bytes = 0;
+  let isFull = false;
+  let waveKeys = WAVE_KEYS.first;
+
+  const readWave = async (from: number): Promise<void> => {
+    const rows = new Map<string, RowKey>();
+    const wanted = Math.min(waveKeys, options.limit - page.size);
+    for (let at = from; at < entries.length && rows.size < wanted; at++) {
+      const { name, row, source } = entries[at]!;
+      if (!states.has(name) && !stopped.has(source)) rows.set(name, row);
+    }
+    const read = await reader.read([...rows.values()]);
+    for (const [i, name] of [...rows.keys()].entries()) states.set(name, read[i]);
+    const readBytes = read.reduce((sum, state) => sum + (state?.versions.length ?? 0), 1);
+    const fitting = Math.floor((rows.size * (PAGE_BYTES - bytes - readBytes)) / readBytes);
+    waveKeys = Math.max(1, Math.min(fitting, waveKeys * WAVE_KEYS.growth, WAVE_KEYS.max));
+  };
+
+  const deliver = ({ name, row, source }: JournalEntry): boolean => {
+    const state = states.get(name);
+    if (state === undefined || state.ahead.includes(source.node)) return false;
+    if (page.has(name)) return true;
+    if (page.size === options.limit || bytes > PAGE_BYTES) return false;
+    const delivered = feedEntryOf(row, state, options);
+    bytes += row.length + delivered.entry!.context.length + bytesOf(delivered.entry!.siblings);
+    if (bytes <= PAGE_BYTES || page.size === 0) page.set(name, delivered);
+    isFull ||= bytes > PAGE_BYTES || page.size === options.limit;
+    return page.has(name);
+  };
+
+  for (const [at, entry] of entries.entries()) {
+    const { source, name, position } = entry;
+    if (stopped.has(source)) continue;
+    if (!states.has(name) && !isFull && reader.leftMs > 0) await readWave(at);
+    if (deliver(entry)) source.position = position;
+    else stopped.add(source);
+    // If the others ran ahead of this journal, it would name their keys again on the next page.
+    isFull ||= source.position === source.end && source.page.more;
+  }
+  return [...page.values()];
+}
+
+function feedEntryOf(
+  row: RowKey,
+  state: KeyState,
+  { bucket, keysOnly, nowMs }: PageOptions,
+): FeedEntry {
+  const { key, keyGroup: group = NO_BYTES } = parseRowKey(row);
+  const token = contextOwnerOf(row);
+  const { siblings: whole, context } =
+    bucket.mode === "types"
+      ? typedAnswer(state, [], token, NO_RECEIPT, nowMs)
+      : readAnswer(state.versions, [], token, NO_RECEIPT, nowMs);
+  const siblings = keysOnly ? whole.map((each) => ({ ...each, value: NO_BYTES })) : whole;
+  const tooLarge = bytesOf(siblings) > ROOM_BYTES;
+  return {
+    $typeName: "coterie.v1.FeedEntry",
+    group,
+    entry: {
+      $typeName: "coterie.v1.RangeEntry",
+      key,
+      siblings: tooLarge ? [] : siblings,
+      context: tooLarge ? NO_BYTES : context,
+      tooLarge,
+    },
+  };
+}
+
+function bytesOf(siblings: readonly Sibling[]): number {
+  return siblings.reduce((sum, { value }) => sum + OVERHEAD_BYTES + value.length, 0);
+}

@@ -1,0 +1,111 @@
+import { ByteReader, type NodeId, type RowKey } from "@coterie/core";
+import type { RingRecord } from "@coterie/hash-ring";
+import type { JournalPage } from "@coterie/wire/internal";
+import type { FeedProgress } from "./feed-cursor.ts";
+
+/** The page of one journal, and how far it has been delivered. */
+export interface Source {
+  readonly node: NodeId;
+  readonly page: JournalPage;
+  position: number;
+  /** The position of the page's last entry. */
+  end: number;
+}
+
+export interface JournalEntry {
+  readonly source: Source;
+  readonly position: number;
+  readonly row: RowKey;
+  /** The row as a key for a `Map`. */
+  readonly name: string;
+  readonly writtenAtMs: number;
+}
+
+/** What the owners have answered under one ring, and what follows from it for a cursor. Pure. */
+export class JournalRound {
+  readonly silent: NodeId[] = [];
+  /**
+   * Each journal's entries are in its own order. Journals are interleaved by time, so the N entries of a write mostly
+   * fall on one page, and cost one read. A wrong clock only causes repeats.
+   */
+  readonly entries: JournalEntry[] = [];
+  readonly #record: RingRecord;
+  readonly #from: FeedProgress;
+  readonly #sources: Source[] = [];
+
+  /** `answers` has every owner, with undefined if it is silent. */
+  constructor(
+    record: RingRecord,
+    from: FeedProgress,
+    answers: ReadonlyMap<NodeId, readonly JournalPage[] | undefined>,
+  ) {
+    this.#record = record;
+    this.#from = from;
+    for (const [node, pages] of answers) {
+      if (pages === undefined) this.silent.push(node);
+      else
+        for (const page of pages) this.#add({ node, page, position: page.after, end: page.after });
+    }
+    this.entries.sort((a, b) => a.writtenAtMs - b.writtenAtMs);
+  }
+
+  /** Why changes since the cursor may be lost. */
+  get whyExpired(): string | undefined {
+    const broken = this.#sources.find(({ page }) => page.gap !== "");
+    if (broken !== undefined)
+      return `the journal of ${broken.node} has a gap, because ${broken.page.gap}`;
+    if (this.silent.length > 0 || this.#from.epoch === this.#record.epoch) return undefined;
+    const witnessed = new Set(this.#sources.flatMap(({ page }) => page.witnessed));
+    if (witnessed.size === this.#record.partitions) return undefined;
+    return "all replicas of some keys have been replaced or have lost their data since, so deletes may be missing";
+  }
+
+  /** The progress after the entries that were delivered. */
+  get progress(): FeedProgress {
+    // A journal has ended only if no owner has it.
+    const positions = new Map(this.silent.length === 0 ? [] : this.#from.positions);
+    for (const { page, position } of this.#sources) positions.set(page.journal, position);
+    return { epoch: this.#coveredEpoch(), positions };
+  }
+
+  /** A strict write is in `wMin` journals. So it has been delivered, unless that many owners cannot tell. */
+  isCaughtUp(wMin: number): boolean {
+    const recovering = this.#sources.filter(({ page }) => page.recovering).map(({ node }) => node);
+    const unheard = this.silent.length + new Set(recovering).size;
+    return (
+      unheard < wMin && this.#sources.every(isRead) && this.#coveredEpoch() === this.#record.epoch
+    );
+  }
+
+  /** The epoch up to which every partition has a witness whose journal is read to its end. */
+  #coveredEpoch(): number {
+    const { epoch, partitions } = this.#record;
+    if (this.#from.epoch === epoch) return epoch;
+    const covered = new Array<number>(partitions).fill(this.#from.epoch);
+    for (const { page } of this.#sources.filter(isRead)) {
+      for (const [i, partition] of page.witnessed.entries()) {
+        covered[partition] = Math.max(covered[partition]!, page.covered[i]!);
+      }
+    }
+    return covered.reduce((lowest, each) => Math.min(lowest, each));
+  }
+
+  #add(source: Source): void {
+    this.#sources.push(source);
+    let writtenAtMs = 0;
+    for (const run of source.page.runs) {
+      writtenAtMs = Math.max(writtenAtMs, run.writtenAtMs);
+      const reader = new ByteReader(run.rows);
+      for (let position = run.first; reader.remaining > 0; position++) {
+        const row = reader.block();
+        const name: string = Reflect.apply(String.fromCharCode, undefined, row);
+        this.entries.push({ source, position, row, name, writtenAtMs });
+        source.end = position;
+      }
+    }
+  }
+}
+
+function isRead({ page, position, end }: Source): boolean {
+  return position === end && !page.more;
+}

@@ -1,0 +1,194 @@
+import { ByteReader, ByteWriter, type Clock, type RowKey } from "@coterie/core";
+import {
+  type Feed,
+  JOURNAL_TICK_MS,
+  type JournalPage,
+  type JournalQuestion,
+  type JournalRun,
+} from "../commands/journal-commands.ts";
+import { bucketIdOf, isRowKey, rowKey } from "../row-format/row-key.ts";
+import { entriesOf, successor } from "../store/entries-of.ts";
+import {
+  type Block,
+  blocksAfter,
+  decodeBlock,
+  type Head,
+  lastPositionOf,
+  putBlock,
+  putHead,
+  type Transaction,
+} from "./journal-format.ts";
+
+/** A block of this size still shares a page of the store with others. */
+const BLOCK_BYTES = 1_700;
+/** More entries than a power cut can take away. */
+const START_JUMP = 2 ** 32;
+/** An idle journal stores its age this seldom, because each time costs a sync. */
+const TICKS_PER_SAVE = 60;
+/** Reading this many bytes counts as one further unit of work. */
+const WORK_BYTES = 4_096;
+const DAMAGED = "a part of it is damaged";
+
+/** The keys of one bucket that have changed in one shard, in the order of the changes. */
+export class Journal {
+  readonly id: number;
+  /** The `bucketIdOf` its rows, without and with a group. */
+  readonly bucketIds: readonly string[];
+  readonly #clock: Pick<Clock, "nowMs">;
+  #committed: Head;
+  /** The head in the open transaction, if that changes it. */
+  #staged: Head | undefined;
+  /** The entries of the open transaction that are in no block yet. */
+  #pending: ByteWriter | undefined;
+  #pendingEntries = 0;
+  #ticks: number;
+  #ageMs = 0;
+
+  constructor(id: number, { name, generation }: Feed, head: Head, clock: Pick<Clock, "nowMs">) {
+    const any = Uint8Array.of(0);
+    this.id = id;
+    this.#clock = clock;
+    this.bucketIds = [undefined, any].map((group) =>
+      bucketIdOf(rowKey(name, any, generation, group)),
+    );
+    this.#committed = head;
+    this.#ticks = head.ticks;
+  }
+
+  get isRefilling(): boolean {
+    return this.#committed.refillFrom !== undefined;
+  }
+
+  get size(): { bytes: number; ageMs: number } {
+    return { bytes: this.#committed.bytes, ageMs: this.#ageMs };
+  }
+
+  /** A power cut may have taken entries that a consumer has read. Their positions must not be used again. */
+  skipPositions(): void {
+    this.#stageHead().next += START_JUMP;
+  }
+
+  append(transaction: Transaction, row: RowKey): void {
+    if ((this.#pending?.length ?? 0) + row.length > BLOCK_BYTES) this.#endBlock(transaction);
+    this.#pending ??= new ByteWriter(256);
+    this.#pending.block(row);
+    this.#pendingEntries++;
+  }
+
+  beforeCommit(transaction: Transaction): void {
+    this.#endBlock(transaction);
+    if (this.#staged === undefined) return;
+    this.#staged.ticks = this.#ticks;
+    putHead(transaction, this.id, this.#staged);
+  }
+
+  afterTransaction(committed: boolean): void {
+    if (committed && this.#staged !== undefined) this.#committed = this.#staged;
+    this.#staged = undefined;
+    this.#pending = undefined;
+    this.#pendingEntries = 0;
+  }
+
+  /** The committed entries after the cursor's position. */
+  read(
+    transaction: Transaction,
+    { journals, positions, limit, bytesMax }: JournalQuestion,
+  ): Pick<JournalPage, "after" | "runs" | "more" | "gap"> {
+    const { floor, end, next } = this.#committed;
+    const after = limit === 0 ? end : (positions[journals.indexOf(this.id)] ?? 0);
+    const runs: JournalRun[] = [];
+    const page = (gap: string, more = true) => ({ after, runs, more, gap });
+    if (after < floor) return page("unread entries were older than the feed keeps them");
+    if (after >= next) return page("it was set back");
+    let position = after;
+    let entries = 0;
+    let bytes = 0;
+    for (const stored of after < end ? blocksAfter(transaction, this.id, after) : []) {
+      if (entries >= limit || bytes >= bytesMax) return page("");
+      const block = decodeBlock(stored);
+      if (block === undefined || block.previous > position) return page(DAMAGED);
+      const run = runAfter(block, position);
+      runs.push(run);
+      position = lastPositionOf(stored);
+      entries += position - run.first + 1;
+      bytes += stored.value.length;
+    }
+    return position < end ? page(DAMAGED) : page("", this.isRefilling);
+  }
+
+  tick(): void {
+    this.#ticks++;
+    const { ticks, bytes } = this.#committed;
+    if (bytes > 0 && this.#ticks - ticks >= TICKS_PER_SAVE) this.#stageHead();
+  }
+
+  /** Enters the next rows that the shard had when the journal began. Returns the work done. */
+  refill(transaction: Transaction, workMax: number): number {
+    const from = (this.#staged ?? this.#committed).refillFrom;
+    if (from === undefined || workMax <= 0) return 0;
+    const head = this.#stageHead();
+    head.refillFrom = undefined;
+    let work = 0;
+    for (const { key, value } of entriesOf(transaction, "rows", from, undefined)) {
+      if (this.bucketIds.includes(bucketIdOf(key)) && isRowKey(key)) this.append(transaction, key);
+      work += 1 + value.length / WORK_BYTES;
+      if (work < workMax) continue;
+      head.refillFrom = successor(key);
+      break;
+    }
+    return work;
+  }
+
+  /** Deletes blocks that are older than `keepMs`, and damaged ones among them. Returns the work done. */
+  trim(transaction: Transaction, workMax: number, keepMs: number): number {
+    let work = 0;
+    for (const stored of blocksAfter(transaction, this.id, 0)) {
+      const block = decodeBlock(stored);
+      // The block may have been written at the very end of its tick.
+      if (block !== undefined)
+        this.#ageMs = Math.max(0, this.#ticks - block.ticks - 1) * JOURNAL_TICK_MS;
+      if (work >= workMax || (block !== undefined && this.#ageMs < keepMs)) return work;
+      const head = this.#stageHead();
+      if (block !== undefined) head.floor = lastPositionOf(stored);
+      head.bytes = Math.max(0, head.bytes - stored.key.length - stored.value.length);
+      transaction.delete("journal", stored.key);
+      work++;
+    }
+    this.#ageMs = 0;
+    return work;
+  }
+
+  #stageHead(): Head {
+    this.#staged ??= { ...this.#committed };
+    return this.#staged;
+  }
+
+  #endBlock(transaction: Transaction): void {
+    if (this.#pending === undefined) return;
+    const head = this.#stageHead();
+    const block: Block = {
+      previous: head.end,
+      first: head.next,
+      ticks: this.#ticks,
+      writtenAtMs: Math.max(0, Math.floor(this.#clock.nowMs())),
+      rows: this.#pending.finish(),
+    };
+    head.next += this.#pendingEntries;
+    head.end = head.next - 1;
+    head.bytes += putBlock(transaction, this.id, head.end, block);
+    this.#pending = undefined;
+    this.#pendingEntries = 0;
+  }
+}
+
+/** The bytes are copied, because a view would take its whole buffer along to another thread. */
+function runAfter(block: Block, position: number): JournalRun {
+  const reader = new ByteReader(block.rows);
+  let { first } = block;
+  for (; first <= position; first++) reader.block();
+  return {
+    first,
+    writtenAtMs: block.writtenAtMs,
+    rows: new Uint8Array(reader.raw(reader.remaining)),
+  };
+}

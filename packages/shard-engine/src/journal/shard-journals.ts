@@ -1,0 +1,231 @@
+import { ByteReader, ByteWriter, type Clock, encodeUtf8, type Random } from "@coterie/core";
+import type { Cause, RowChange, RowObserver } from "../changes/row-changer.ts";
+import type {
+  Feed,
+  JournalPage,
+  JournalQuestion,
+  JournalStats,
+  MaintainJournalsCommand,
+} from "../commands/journal-commands.ts";
+import { isRefused, NOT_PRIMARY, type Refused, refused } from "../commands/refusal.ts";
+import type { Staged } from "../commands/shard-commands.ts";
+import { getMeta, HAS_JOURNALS, JOURNAL, listMeta, putMeta } from "../meta/meta-space.ts";
+import type { ShardMeta, ShardRing } from "../meta/shard-meta.ts";
+import { ringOfEpoch } from "../ring/ring-check.ts";
+import { bucketIdOf, isRowKey } from "../row-format/row-key.ts";
+import type { OrderedStore } from "../store/ordered-store.ts";
+import { Journal } from "./journal.ts";
+import { getHead, journalKey, putHead, type Transaction } from "./journal-format.ts";
+import {
+  extendSpans,
+  readSpans,
+  type WitnessSpans,
+  witnessedIn,
+  writeSpans,
+} from "./witness-spans.ts";
+
+/** The changes that a reader of the key could notice. */
+const ENTERED: ReadonlySet<Cause> = new Set(["write", "merge", "collected"]);
+/** Rows or blocks in one step of maintenance. The writes of the shard wait meanwhile. */
+const STEP_WORK = 512;
+const NO_BYTES = new Uint8Array(0);
+
+interface Ports {
+  readonly clock: Pick<Clock, "nowMs">;
+  readonly random: Random;
+}
+
+interface FeedJournal {
+  readonly feed: Feed;
+  readonly journal: Journal;
+  /** See `extendSpans`. */
+  readonly wholeFrom: number;
+  readonly spans: WitnessSpans;
+}
+
+/**
+ * Keeps a journal for each feed of the ring, while this node is an owner (docs/internals/feed.md). A journal begins and
+ * ends in the transaction that installs the ring, so no write of an epoch with the feed is without its entry.
+ */
+export class ShardJournals implements RowObserver {
+  readonly #store: Pick<OrderedStore, "hasJournal">;
+  readonly #meta: ShardMeta;
+  readonly #ports: Ports;
+  #committed: readonly FeedJournal[] = [];
+  #staged: readonly FeedJournal[] | undefined;
+  readonly #byBucketId = new Map<string, Journal>();
+  #mustFollowRing = true;
+  /** Whether the store may have blocks of journals that have ended. */
+  #hasRemains = false;
+  #areRemainsDeleted = false;
+  #isBehind = false;
+
+  constructor(store: Pick<OrderedStore, "hasJournal">, meta: ShardMeta, ports: Ports) {
+    this.#store = store;
+    this.#meta = meta;
+    this.#ports = ports;
+  }
+
+  /** Reads the journals at a start. Returns whether there are any. Then the transaction must be synced. */
+  open(transaction: Transaction): boolean {
+    if (!this.#store.hasJournal) return false;
+    this.#hasRemains = getMeta(transaction, HAS_JOURNALS) !== undefined;
+    const feeds = feedsOf(this.#meta.shardRing);
+    this.#committed = feeds.flatMap((feed) => {
+      const stored = getMeta(transaction, JOURNAL + feed.firstEpoch);
+      if (stored === undefined) return [];
+      const reader = new ByteReader(stored);
+      const id = reader.varint();
+      const head = getHead(transaction, id);
+      if (head === undefined) return [];
+      const journal = new Journal(id, feed, head, this.#ports.clock);
+      journal.skipPositions();
+      return [{ feed, journal, wholeFrom: reader.varint(), spans: readSpans(reader) }];
+    });
+    return feeds.length > 0;
+  }
+
+  changed(transaction: Transaction, { space, row, cause }: RowChange): void {
+    if (this.#byBucketId.size === 0 || space !== "rows") return;
+    const journal = this.#byBucketId.get(bucketIdOf(row));
+    if (journal === undefined) return;
+    // A row must not leave before the refill has come to it.
+    if (ENTERED.has(cause) || (journal.isRefilling && isRowKey(row)))
+      journal.append(transaction, row);
+  }
+
+  /** Called when the open transaction may end a recovery. */
+  noteRecovery(): void {
+    this.#mustFollowRing = true;
+  }
+
+  beforeCommit(transaction: Transaction): void {
+    // A new store gets the space only after its first ring. Its journals begin a commit later, and are refilled.
+    if (!this.#store.hasJournal) return;
+    for (const { journal } of this.#committed) journal.beforeCommit(transaction);
+    if (this.#mustFollowRing || this.#meta.currentRing !== this.#meta.shardRing)
+      this.#followRing(transaction);
+  }
+
+  afterTransaction(committed: boolean): void {
+    for (const { journal } of this.#committed) journal.afterTransaction(committed);
+    if (committed && this.#areRemainsDeleted) this.#hasRemains = false;
+    if (committed && this.#staged !== undefined) this.#putInForce(this.#staged);
+    this.#staged = undefined;
+    if (committed && this.#store.hasJournal) this.#mustFollowRing = false;
+    this.#areRemainsDeleted = false;
+  }
+
+  read(transaction: Transaction, question: JournalQuestion): JournalPage | Refused {
+    const shardRing = ringOfEpoch(this.#meta, question.epoch);
+    if (isRefused(shardRing)) return shardRing;
+    const found = this.#find(question.feed);
+    if (found === undefined) return refused(NOT_PRIMARY, "it keeps no journal for this feed");
+    return {
+      type: "journalPage",
+      journal: found.journal.id,
+      recovering: this.#meta.recoveryMarks.list.length > 0,
+      ...found.journal.read(transaction, question),
+      ...witnessedIn(found.spans, question.cursorEpoch, question.epoch),
+    };
+  }
+
+  maintain(transaction: Transaction, { tick }: MaintainJournalsCommand): Staged {
+    let left = STEP_WORK;
+    for (const { feed, journal } of this.#committed) {
+      if (tick) journal.tick();
+      left -= journal.trim(transaction, left, feed.keepMs);
+    }
+    for (const { journal } of this.#committed) left -= journal.refill(transaction, left);
+    if (this.#hasRemains && left > 0) this.#deleteRemains(transaction, Math.ceil(left));
+    this.#isBehind = left <= 0;
+    return { type: "accepted" };
+  }
+
+  /** Empty if the store has nothing of any journal. */
+  get stats(): { readonly journals?: JournalStats } {
+    if (this.#committed.length === 0 && !this.#hasRemains) return {};
+    const feeds = this.#committed.map(({ feed, journal }) => ({
+      bucket: feed.name,
+      ...journal.size,
+    }));
+    return { journals: { feeds, isBehind: this.#isBehind || this.#hasRemains } };
+  }
+
+  #find(firstEpoch: number): FeedJournal | undefined {
+    return this.#committed.find(({ feed }) => feed.firstEpoch === firstEpoch);
+  }
+
+  /** Stages the journals and spans that the ring of the open transaction asks for. */
+  #followRing(transaction: Transaction): void {
+    const feeds = feedsOf(this.#meta.currentRing);
+    if (feeds.length === 0 && this.#committed.length === 0 && !this.#hasRemains) return;
+    for (const { key } of listMeta(transaction, JOURNAL))
+      transaction.delete("meta", encodeUtf8(key));
+    this.#staged = feeds.map((feed) => {
+      const {
+        journal,
+        wholeFrom,
+        spans: before,
+      } = this.#find(feed.firstEpoch) ?? this.#begin(transaction, feed);
+      const spans = extendSpans(before, this.#meta, feed.n, wholeFrom);
+      const writer = new ByteWriter(16 + 4 * spans.size).varint(journal.id).varint(wholeFrom);
+      writeSpans(writer, spans);
+      putMeta(transaction, JOURNAL + feed.firstEpoch, writer.finish());
+      return { feed, journal, wholeFrom, spans };
+    });
+  }
+
+  #begin(transaction: Transaction, feed: Feed): FeedJournal {
+    const { random, clock } = this.#ports;
+    const { shardRing, epoch } = this.#meta;
+    const id = (random.uint32() >>> 12) * 2 ** 32 + random.uint32();
+    // Rows that are older than the feed need no entries, because a consumer loads them.
+    const isFeedNew = shardRing !== undefined && epoch < feed.firstEpoch;
+    const mustRefill = !isFeedNew && transaction.range("rows", NO_BYTES, undefined, 1).length > 0;
+    const head = {
+      floor: 0,
+      end: 0,
+      next: 1,
+      bytes: 0,
+      ticks: 0,
+      refillFrom: mustRefill ? NO_BYTES : undefined,
+    };
+    putHead(transaction, id, head);
+    putMeta(transaction, HAS_JOURNALS, NO_BYTES);
+    return {
+      feed,
+      journal: new Journal(id, feed, head, clock),
+      wholeFrom: epoch + 1,
+      spans: new Map(),
+    };
+  }
+
+  #putInForce(next: readonly FeedJournal[]): void {
+    const journals = new Set(next.map(({ journal }) => journal));
+    this.#hasRemains ||= this.#committed.some(({ journal }) => !journals.has(journal));
+    this.#committed = next;
+    this.#byBucketId.clear();
+    for (const journal of journals) {
+      for (const bucketId of journal.bucketIds) this.#byBucketId.set(bucketId, journal);
+    }
+  }
+
+  /** Deletes what lies before, between and after the living journals. */
+  #deleteRemains(transaction: Transaction, limit: number): void {
+    const ids = this.#committed.map(({ journal }) => journal.id).sort((a, b) => a - b);
+    for (let i = 0; i <= ids.length; i++) {
+      const from = i === 0 ? NO_BYTES : journalKey(ids[i - 1]! + 1, 0);
+      const to = i === ids.length ? undefined : journalKey(ids[i]!, 0);
+      const remains = transaction.range("journal", from, to, limit);
+      for (const { key } of remains) transaction.delete("journal", key);
+      if (remains.length > 0) return;
+    }
+    if (ids.length === 0) transaction.delete("meta", encodeUtf8(HAS_JOURNALS));
+    this.#areRemainsDeleted = true;
+  }
+}
+
+function feedsOf(shardRing: ShardRing | undefined): readonly Feed[] {
+  return shardRing?.ring.isOldOrNewOwner(shardRing.self) ? (shardRing.ring.record.feeds ?? []) : [];
+}

@@ -66,6 +66,12 @@ export const commands: readonly CommandEntry[] = [
   { name: "touch", summary: "let a value expire later", load: () => import("./commands/touch.ts") },
   { name: "delete", summary: "delete a key", load: () => import("./commands/delete.ts") },
   {
+    name: "range",
+    summary: "read the keys of a group in order",
+    load: () => import("./commands/range.ts"),
+    endsWithReader: true,
+  },
+  {
     name: "keys",
     summary: "list a bucket's keys",
     load: () => import("./commands/keys.ts"),

@@ -63,6 +63,8 @@ export {
   type NodeRefusal,
   type PutEntry,
   type PutOptions,
+  type RangeOptions,
+  type RangePage,
   type RawBucket,
   type RawConditions,
   type RawEntry,

@@ -1,4 +1,5 @@
 import type { GetOutcome, WriteOutcome } from "./outcomes.ts";
+import { type PageOutcome, type PageRequest, readPage } from "./range/read-page.ts";
 import { HedgeBudget, type HedgeOptions } from "./read/hedge-budget.ts";
 import { areReadsAlike, type ReadRequest, type ReadTools, read } from "./read/read.ts";
 import { ReadRepair, type ReadRepairOptions } from "./read/read-repair.ts";
@@ -78,6 +79,11 @@ export class Coordinator {
    */
   get(request: ReadRequest, replicas?: Replicas): Promise<GetOutcome> {
     return new Promise((resolve) => this.#reads.get(request, resolve, replicas));
+  }
+
+  /** Reads a page of a group's keys. For Coterie's own packages: this method may change in any release. */
+  getRange<Entry>(request: PageRequest<Entry>, replicas?: Replicas): Promise<PageOutcome<Entry>> {
+    return readPage(this.#ports, this.#tools, (read) => this.get(read, replicas), request);
   }
 
   /** Cancels the timer. To be called when no request is running and none will come. */

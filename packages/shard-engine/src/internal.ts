@@ -2,10 +2,18 @@
 
 export { contentFlags, readContent, writeContent } from "@coterie/versions/internal";
 export { type Feed, JOURNAL_TICK_MS } from "./commands/journal-commands.ts";
+export {
+  FIRST_KEY,
+  type KeyRange,
+  PAGE_BYTES_MAX,
+  type RangeQuestion,
+  type RangeRows,
+} from "./commands/range-question.ts";
 export { NamedQuestions } from "./commands/shard-mailbox.ts";
 export type { AnswerTo, QuestionKind, QuestionOf } from "./commands/shard-questions.ts";
 export { STATE_FORM, summaryOf } from "./linearizable/state-summary.ts";
 export { type AnyMailbox, refusedWrite, type Shard, shardOf } from "./local/shard.ts";
+export { rangeAfter, rangeWithPrefix, rowInGroup } from "./ranges/read-range.ts";
 export { contextOwnerOf, rowHashOf } from "./row-format/row-key.ts";
 export { LATE_MS } from "./rows/mint-stamp.ts";
 export type { AnySpace } from "./store/ordered-store.ts";

@@ -36,6 +36,7 @@ import { Scrub } from "./leaves/scrub.ts";
 import { LinearizableStore } from "./linearizable/linearizable-store.ts";
 import { EraStore } from "./meta/era-store.ts";
 import { ShardMeta } from "./meta/shard-meta.ts";
+import { readRange } from "./ranges/read-range.ts";
 import { installRing } from "./ring/install-ring.ts";
 import { BucketCounter } from "./rows/bucket-counter.ts";
 import { CommittedRows } from "./rows/committed-rows.ts";
@@ -216,6 +217,7 @@ export class ShardEngine {
   readonly #answers: {
     [K in QuestionKind]: (transaction: OrderedTransaction, question: QuestionOf<K>) => AnswerTo<K>;
   } = {
+    range: (reading, asked) => readRange(reading, asked, this.#meta, this.#eraStore, this.#rows),
     hints: (transaction, scan) => ({ type: "hints", ...this.#hints.scan(transaction, scan) }),
     journal: (transaction, question) => this.#journals.read(transaction, question),
     merkle: (transaction, question) => this.#rows.merkle(transaction, question),

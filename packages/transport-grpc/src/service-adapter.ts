@@ -75,7 +75,7 @@ type Handlers<S extends DescService> = {
 };
 
 /** Methods that Coterie's services have gained since release 0.2.0. Older implementations lack them. */
-type LaterMethod = "touch" | "dropBucket" | "alterBucket" | "readFeed" | "setFeed";
+type LaterMethod = "touch" | "getRange" | "dropBucket" | "alterBucket" | "readFeed" | "setFeed";
 
 /** One handler for each unary method of a protobuf-es service, and one listener for each bidirectional method. */
 export type ServiceImplementation<S extends DescService> = Omit<Handlers<S>, LaterMethod> &

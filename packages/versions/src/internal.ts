@@ -1,6 +1,6 @@
 // For the other packages of Coterie. These names may change in any release.
 export { contentFlags, readContent, writeContent } from "./content-codec.ts";
-export { hasValue } from "./has-value.ts";
+export { hasLiveValue, hasValue } from "./has-value.ts";
 export { mergeEncoded } from "./merge-encoded.ts";
 export { mintContent } from "./mint.ts";
 export { touch } from "./touch.ts";

@@ -116,7 +116,15 @@ export function readPayload(reader: ByteReader, dot: Dot): Version {
 
 /** Checks and skips what a version has after its operation id. Returns the operations that it follows. */
 export function skipRest(reader: ByteReader, flags: number): readonly string[] | undefined {
-  const { tombstone } = readContent(reader, flags);
+  return skipAfterContent(reader, flags, readContent(reader, flags).tombstone);
+}
+
+/** Like `skipRest`, after `readContent`. */
+export function skipAfterContent(
+  reader: ByteReader,
+  flags: number,
+  tombstone: boolean,
+): readonly string[] | undefined {
   const follows = (flags & FOLLOWS) === 0 ? undefined : readSomeFollows(reader);
   if ((flags & WRITE_TIME) !== 0) reader.varint();
   if ((flags & MORE_FLAGS) !== 0) readTouchOf(reader);

@@ -53,6 +53,8 @@ export {
   OwnerSchema, type PutRequest, PutRequestSchema, type PutResponse, PutResponseSchema, type ServerHello,
   ServerHelloSchema, type Sibling, SiblingSchema, type UpdateRequest, UpdateRequestSchema, type UpdateResponse,
   UpdateResponseSchema, WriteEffect, WriteEffectSchema,
+  type GetRangeRequest, GetRangeRequestSchema, type GetRangeResponse, GetRangeResponseSchema,
+  type RangeEntry, RangeEntrySchema,
   type TouchRequest, TouchRequestSchema, type TouchResponse, TouchResponseSchema,
 } from "./gen/coterie/v1/kv_pb.ts";
 // biome-ignore format: a long list of generated names

@@ -1,4 +1,5 @@
-import type { Change, ClientCall, ClientReply, PutRequest } from "./gen/coterie/v1/kv_pb.ts";
+import type { Change, ClientCall, ClientReply, GetRangeResponse, PutRequest } from "./gen/coterie/v1/kv_pb.ts";
+
 import type { PeerCall, PeerReply } from "./gen/coterie/v1/replica_pb.ts";
 
 // Approximate sizes of messages in bytes: the large fields, and a constant for the rest. Both ends of a session limit
@@ -36,8 +37,12 @@ export function weighPeerReply({ body }: PeerReply): number {
     case "read":
     case "explain":
       return LITTLE + body.value.versions.length;
+    case "readRange":
+      return SMALL + body.value.index.length + body.value.versions.length;
     case "leaves":
       return LITTLE + body.value.reply.length;
+    case "getRange":
+      return weighPage(body.value);
     case "get":
       return SMALL + valuesOf(body.value.siblings);
     case "linearizableKey":
@@ -81,6 +86,8 @@ export function weighClientCall({ body }: ClientCall): number {
 
 export function weighClientReply({ body }: ClientReply): number {
   switch (body.case) {
+    case "getRange":
+      return weighPage(body.value);
     case "get":
       return SMALL + valuesOf(body.value.siblings);
     case "readFeed":
@@ -99,6 +106,13 @@ export function weighClientReply({ body }: ClientReply): number {
     default:
       return SMALL;
   }
+}
+
+export function weighPage({ entries }: GetRangeResponse): number {
+  return entries.reduce(
+    (sum, { key, context, siblings }) => sum + key.length + context.length + valuesOf(siblings),
+    SMALL,
+  );
 }
 
 export function weighChanges(changes: readonly Change[]): number {

@@ -11,14 +11,17 @@ const TOUCH = [...EXPIRY, ...LIMITS, "level", "mode", "w"];
 const CONDITIONS = ["ifVersion", "fence"];
 const NOT_IN_BASIS = [...EXPIRY, ...CONDITIONS];
 const RANGE = ["prefix", "after", "concurrency"];
+const BOUNDS = ["from", "to"];
+const PAGE = [...LIMITS, "level", "mode", "r", ...BOUNDS, "prefix", "after", "reverse", "limit"];
 const CODEC = ["schema", "encoding", "definition"];
 const WAIT = [...LIMITS, "waitMs", "onWait", "onRenew"];
 
 const READS = {
   get: READ,
-  entries: [...READ, ...RANGE],
-  keys: [...READ, ...RANGE, "limit"],
-  clear: [...READ, ...RANGE, "onProgress"],
+  range: PAGE,
+  entries: [...READ, ...BOUNDS, "reverse", ...RANGE],
+  keys: [...READ, ...BOUNDS, "reverse", ...RANGE, "limit"],
+  clear: [...READ, ...BOUNDS, ...RANGE, "onProgress"],
 };
 const GET_MANY = [...READ, "concurrency"];
 const DELETE_MANY = [...LIMITS, "level", "mode", "w", "concurrency"];
@@ -84,6 +87,8 @@ export const OPTION_TABLE = {
 export type Kind = keyof typeof OPTION_TABLE;
 type Call = { [K in Kind]: keyof (typeof OPTION_TABLE)[K] }[Kind];
 
+const LIKE_BOUND =
+  /^((start|end)(_?(key|at|after|before))?|before|until|since|[lg]te?|cursor|next)$/i;
 const LIKE_EXPIRY = /^(ttl.*|expir.*|keep_?(ttl|expiry)|ex|px)$/i;
 /** A time in 1973. Any date in seconds is below it. */
 const PLAUSIBLE_EXPIRY_MS_MIN = 1e11;
@@ -252,6 +257,9 @@ function whyNotIgnored(call: Call, name: string): string | undefined {
     return `The call would delete other keys: write bucket.group(name).${call}(…)`;
   }
   if (name === "limit" && call === "clear") return "The call would delete more keys than that";
+  if ((call === "clear" || call === "range") && LIKE_BOUND.test(name))
+    return "The bounds in a group are from (inclusive), to (exclusive), prefix and after";
+  if (call === "clear" && name === "reverse") return "With it, after would select other keys";
   // To a read, `maxAge` would be the limit of a cache, and there is none.
   const meant =
     /^max_?age/i.test(name) && ["put", "putMany", "update", "touch", "definition"].includes(call)

@@ -90,7 +90,7 @@ export function buildNodeServices(parts: NodeServicesParts): NodeServices {
           traces: ports.spans,
         });
   const batching = new BatchingCoordinator(coordinator, clock, timers);
-  const coordinatorAdapter = new CoordinatorAdapter(batching, clockCheck, replicas);
+  const coordinatorAdapter = new CoordinatorAdapter(batching, clockCheck, replicas, coordinator);
   const router = new RequestRouter({
     ...common,
     replicas,

@@ -3,7 +3,7 @@ import { Error_Code, Level } from "@coterie/wire";
 import { isFailure } from "../wire/failure.ts";
 import type { RequestKind } from "../wire/request-kinds.ts";
 
-export type ClientOperation = RequestKind | "list_keys";
+export type ClientOperation = Exclude<RequestKind, "getRange"> | "get_range" | "list_keys";
 
 /** How many replicas the client asked for. `number`: it named R or W. `default`: the bucket decides. */
 export type RequestLevel = "one" | "quorum" | "all" | "number" | "default";
@@ -37,6 +37,11 @@ const RESULTS = {
   [Error_Code.CURSOR_EXPIRED]: "invalid",
   [Error_Code.FORBIDDEN]: "forbidden",
 } as const;
+
+/** The name of a kind of request in metrics and traces. */
+export function operationOf(kind: RequestKind): ClientOperation {
+  return kind === "getRange" ? "get_range" : kind;
+}
 
 /** The result of a request with this answer. */
 export function resultOf(answer: { readonly $typeName: string }): RequestResult {

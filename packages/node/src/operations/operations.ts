@@ -66,6 +66,7 @@ const UPDATE = ofKey("update", ({ lookUp }) => (lookUp ? "read" : "write"));
 const OPERATIONS: OperationTable = {
   put: ofKey("put", () => "write"),
   get: ofKey("get", () => "read"),
+  getRange: ofKey("getRange", () => "read"),
   delete: ofKey("delete", () => "write"),
   update: {
     ...UPDATE,

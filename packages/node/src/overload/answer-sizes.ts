@@ -1,4 +1,5 @@
-import type { GetResponse } from "@coterie/wire";
+import type { GetRangeResponse, GetResponse } from "@coterie/wire";
+import { weighPage } from "@coterie/wire/internal";
 import { KEY_SLOTS } from "./key-slot.ts";
 
 /** The mean is over about this many answers. */
@@ -25,6 +26,8 @@ export class AnswerSizes {
       const bytes = siblings.reduce((sum, { value }) => sum + value.length, 0);
       if (this.#largeBytes[keySlot] === 0) this.#bytes += (bytes - this.#bytes) / ANSWERS;
       this.#largeBytes[keySlot] = bytes < LARGE_BYTES ? 0 : bytes;
+    } else if ("entries" in answer) {
+      this.#largeBytes[keySlot] = weighPage(answer as unknown as GetRangeResponse);
     }
     return answer;
   }

@@ -93,6 +93,7 @@ const ANSWERERS: {
     const reply = await acceptor.answer(request);
     return create(RegisterReplySchema, reply && { reply });
   },
+  readRange: ({ rowService }, question) => rowService.readRange(question),
   scan: ({ partitionService }, request) => partitionService.scan(request),
   roots: ({ partitionService }, request) => partitionService.compareRoots(request),
   leaves: ({ partitionService }, request) => partitionService.exchangeLeaves(request),
@@ -109,6 +110,7 @@ const ANSWERERS: {
 /** Calls that are about the ring and its partitions. Others may send them before this node has a ring. */
 const NEED_A_RING: readonly PeerCall["body"]["case"][] = [
   "ringReport",
+  "readRange",
   "scan",
   "roots",
   "leaves",

@@ -9,6 +9,7 @@ import type {
   MintStaged,
   Placement,
   ReadOptions,
+  ReplicaFailure,
   ReplicaRead,
   Replicas,
   ReplicaWrite,
@@ -20,6 +21,7 @@ import {
   partitionOfRow,
   WRONG_ERA,
 } from "@coterie/shard-engine";
+import type { RangeQuestion, RangeRows } from "@coterie/shard-engine/internal";
 import { IntervalClock } from "@coterie/vector-clock";
 import { causalityOf, decodeCausality, partOfVersions } from "@coterie/versions";
 import {
@@ -262,6 +264,27 @@ export class ClusterReplicas implements Replicas {
     return this.#callReplica(from, { case: "read", value }, deadlineMs, readAll, traceparent);
   }
 
+  /** Asks one replica for a step of a range read. */
+  readRange(
+    from: NodeId,
+    question: RangeQuestion,
+    bucket: Bucket,
+    deadlineMs: number,
+  ): Promise<RangeRows | ReplicaFailure> {
+    if (from === this.self)
+      return this.#isDropped(bucket)
+        ? Promise.resolve(DROPPED)
+        : this.#store.readRange(question, bucket);
+    const value = { $typeName: "coterie.v1.ReadRange" as const, ...question };
+    return this.#callReplica(
+      from,
+      { case: "readRange", value },
+      deadlineMs,
+      rangeResultOf,
+      undefined,
+    );
+  }
+
   rank(nodes: readonly NodeId[]): readonly NodeId[] {
     return this.#peers.rank(nodes);
   }
@@ -301,7 +324,7 @@ export class ClusterReplicas implements Replicas {
       if (result.type !== "reply") return toResult(result);
       const reply = result.reply.body;
       const unknownBucket =
-        (reply.case === "merge" || reply.case === "read") &&
+        (reply.case === "merge" || reply.case === "read" || reply.case === "readRange") &&
         reply.value.refusal === WireRefusal.BUCKET;
       return unknownBucket
         ? this.#sendBucketAndRetry(to, body, deadlineMs).then(toResult)
@@ -388,6 +411,15 @@ function readResultOf(result: CallResult<PeerReply>): ReplicaRead {
   return (
     refusalFromWire(body.value) ?? { type: "row", versions, recovering, era: eraFromWire(era) }
   );
+}
+
+function rangeResultOf(result: CallResult<PeerReply>): RangeRows | ReplicaFailure {
+  if (result.type !== "reply") return result;
+  const { body } = result.reply;
+  if (body.case !== "readRange") return unexpected(body);
+  const { index, versions, bound, recovering } = body.value;
+  const era = eraFromWire(body.value.era);
+  return refusalFromWire(body.value) ?? { type: "range", index, versions, bound, recovering, era };
 }
 
 function durabilityOf(committed: RowCommit): ReplicaWrite {

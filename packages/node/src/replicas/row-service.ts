@@ -16,6 +16,11 @@ import {
   ReadRowResultSchema,
   Refusal,
 } from "@coterie/wire";
+import {
+  type ReadRange,
+  type ReadRangeResult,
+  ReadRangeResultSchema,
+} from "@coterie/wire/internal";
 import { bucketNameOf, bucketOfRow } from "../buckets/bucket-of-row.ts";
 import type { Buckets } from "../buckets/buckets.ts";
 import type { ClockCheck } from "../cluster/clock-check.ts";
@@ -29,7 +34,7 @@ import { isOutdone, mayRestamp } from "./outdone.ts";
 export interface RowServiceParts {
   readonly clock: Pick<Clock, "nowMs">;
   readonly clockCheck: Pick<ClockCheck, "whyUntrusted">;
-  readonly store: Pick<NodeStore, "read" | "write">;
+  readonly store: Pick<NodeStore, "read" | "readRange" | "write">;
   readonly buckets: Pick<Buckets, "get">;
   readonly cluster: Pick<Cluster, "ring">;
   /** Why this node may not keep hints as a fallback yet (`EraSync`). Undefined if it may. */
@@ -115,6 +120,24 @@ export class RowService {
     return read instanceof Promise
       ? read.then((result) => readReplyOf(id, readResultOf(result, have)))
       : readReplyOf(id, readResultOf(read, have));
+  }
+
+  /** Answers one step of a range read. */
+  async readRange(question: ReadRange): Promise<ReadRangeResult> {
+    const bucket = this.#bucketOf(question.row);
+    const rows = "reason" in bucket ? bucket : await this.#parts.store.readRange(question, bucket);
+    if (rows.type === "refused") return create(ReadRangeResultSchema, refusalToWire(rows));
+    return {
+      $typeName: "coterie.v1.ReadRangeResult",
+      refusal: Refusal.UNSPECIFIED,
+      epoch: question.epoch,
+      recovering: rows.recovering,
+      detail: "",
+      index: rows.index,
+      versions: rows.versions,
+      bound: rows.bound,
+      era: eraToWire(rows.era),
+    };
   }
 
   /** The row as it is here, for an operator. */

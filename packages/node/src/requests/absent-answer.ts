@@ -7,6 +7,9 @@ import { EMPTY_VERSIONS } from "@coterie/versions";
 import {
   create,
   Error_Code,
+  type GetRangeRequest,
+  type GetRangeResponse,
+  GetRangeResponseSchema,
   type GetRequest,
   type GetResponse,
   GetResponseSchema,
@@ -19,7 +22,7 @@ import {
 import type { AbsentBucket } from "../buckets/bucket-finder.ts";
 import { type Failure, failure } from "../wire/failure.ts";
 import { consistencyOf } from "../wire/request-checks.ts";
-import { isSloppy } from "../wire/request-kinds.ts";
+import { isRange, isSloppy } from "../wire/request-kinds.ts";
 import { lookUpRemovals } from "./data-types/data-type-changes.ts";
 import { contextOfAbsent } from "./data-types/typed-answer.ts";
 
@@ -29,11 +32,11 @@ import { contextOfAbsent } from "./data-types/typed-answer.ts";
  * count as the replicas that a read of an existing bucket would ask. `UNAVAILABLE` if they are too few for the request.
  */
 export function absentAnswer(
-  request: GetRequest | UpdateRequest,
+  request: GetRequest | GetRangeRequest | UpdateRequest,
   row: RowKey,
   { toldBy, wouldBe }: AbsentBucket,
   { self, ring }: { readonly self: NodeId; readonly ring: RingView },
-): GetResponse | UpdateResponse | Failure {
+): GetResponse | GetRangeResponse | UpdateResponse | Failure {
   const { epoch, partitions } = ring.record;
   const { r, level } = "r" in request ? request : { r: 0, level: Level.UNSPECIFIED };
   const consistency = consistencyOf(r, level, request.strict);
@@ -53,6 +56,7 @@ export function absentAnswer(
   const intersects = primaries.length + wouldBe.w > wouldBe.n;
   const counted = { acknowledged, primaries: primaries.length, required, intersects };
   const receipt = create(ReceiptSchema, { ...counted, epoch, coordinator: self });
+  if (isRange(request)) return create(GetRangeResponseSchema, { receipt });
   const token = contextOwnerOf(row);
   if (request.$typeName === "coterie.v1.GetRequest") {
     // The bucket may be created later for data types.

@@ -25,6 +25,7 @@ import {
   type AnsweredRequest,
   type ClientOperation,
   observed,
+  operationOf,
   type RequestLevel,
   requestLevelOf,
 } from "../observation/answered-request.ts";
@@ -41,7 +42,6 @@ import { keyOf } from "../wire/request-key.ts";
 import {
   type AnswerOf,
   type AnyWrite,
-  isGet,
   isTouch,
   isWrite,
   type RequestKind,
@@ -135,8 +135,8 @@ export class ClientService {
     traceparent: string | undefined,
   ): Promise<AnswerOf<Kind> | Failure> {
     const level = levelOf(request);
-    const span = this.#beginSpan(kind, level, request, traceparent);
-    return this.#observe(kind, level, span, () =>
+    const span = this.#beginSpan(operationOf(kind), level, request, traceparent);
+    return this.#observe(operationOf(kind), level, span, () =>
       this.#runWithinLimits(kind, request, undefined, span),
     );
   }
@@ -147,7 +147,13 @@ export class ClientService {
     request: RequestOf<Kind>,
     forwarded: ForwardingFacts,
   ): Promise<AnswerOf<Kind> | Failure> {
-    const span = this.#beginSpan(kind, levelOf(request), request, forwarded.traceparent, true);
+    const span = this.#beginSpan(
+      operationOf(kind),
+      levelOf(request),
+      request,
+      forwarded.traceparent,
+      true,
+    );
     const answer = this.#runWithinLimits(kind, request, forwarded, span);
     return span === undefined ? answer : endRequest(span, answer);
   }
@@ -171,7 +177,7 @@ export class ClientService {
       { bytes, timeoutMs: this.#timeoutMs(request), keySlot },
       () => this.#checkAndResolve(kind, request, forwarded, span),
     );
-    return isGet(request) ? answer.then((got) => this.#answerSizes.note(keySlot, got)) : answer;
+    return isWrite(request) ? answer : answer.then((got) => this.#answerSizes.note(keySlot, got));
   }
 
   /** Checks the fields of a request, and finds its row and bucket. It waits only if the bucket is not known here. */
@@ -283,7 +289,7 @@ export class ClientService {
   #contentBytes(request: RequestOf<RequestKind>, keySlot: number): number {
     if ("value" in request) return request.value.length;
     if ("changes" in request) return weighChanges(request.changes);
-    return isGet(request) ? this.#answerSizes.expected(keySlot) : 0;
+    return isWrite(request) ? 0 : this.#answerSizes.expected(keySlot);
   }
 
   #timeoutMs({ timeoutMs }: { timeoutMs: number }): number {
@@ -343,5 +349,5 @@ export class ClientService {
 
 /** How many replicas the client asked for. */
 function levelOf(request: RequestOf<RequestKind>): RequestLevel {
-  return requestLevelOf(isGet(request) ? request.r : request.w, request.level);
+  return requestLevelOf(isWrite(request) ? request.w : request.r, request.level);
 }

@@ -9,7 +9,7 @@ import type {
   WriteRequest,
 } from "@coterie/quorum";
 import { NOT_PRIMARY } from "@coterie/shard-engine";
-import { contextOwnerOf } from "@coterie/shard-engine/internal";
+import { contextOwnerOf, rowInGroup } from "@coterie/shard-engine/internal";
 import {
   commonEra,
   decodeContextToken,
@@ -21,6 +21,8 @@ import {
 } from "@coterie/versions";
 import {
   Error_Code,
+  type GetRangeRequest,
+  type GetRangeResponse,
   type GetRequest,
   type GetResponse,
   type PutRequest,
@@ -33,14 +35,17 @@ import {
 } from "@coterie/wire";
 import type { ClockCheck } from "../cluster/clock-check.ts";
 import type { Span } from "../observation/spans.ts";
+import type { ClusterReplicas } from "../replicas/cluster-replicas.ts";
 import { TracedReplicas } from "../replicas/traced-replicas.ts";
 import { contentOf } from "../wire/content.ts";
 import { type Failure, failure, isFailure } from "../wire/failure.ts";
+import { PAGE_ENTRIES, rangeOf } from "../wire/range.ts";
 import { consistencyOf } from "../wire/request-checks.ts";
 import type { AnswerOf, AnyWrite, RequestKind } from "../wire/request-kinds.ts";
 import { receiptToWire, type WriteResponse, writeResponseOf } from "../wire/write-response.ts";
 import { shardChangesOf } from "./data-types/data-type-changes.ts";
 import { decodedRead, typedAnswer, valueAfter } from "./data-types/typed-answer.ts";
+import { rangeEntryOf } from "./ranges.ts";
 import { answerPart, readAnswer } from "./read-answer.ts";
 import type { AnyRoutedRequest, RequestTarget, RoutedRequest } from "./routing/routed-request.ts";
 import { isToExtend } from "./touches.ts";
@@ -67,16 +72,19 @@ export class CoordinatorAdapter {
   readonly #coordinator: Pick<Coordinator, "write" | "get">;
   /** Tells when a value expires, and whether it has. */
   readonly #clockCheck: Pick<ClockCheck, "earliestMs" | "latestMs" | "clusterMs">;
-  readonly #replicas: Replicas;
+  readonly #replicas: ClusterReplicas;
+  readonly #pages: Pick<Coordinator, "getRange">;
 
   constructor(
     coordinator: Pick<Coordinator, "write" | "get">,
     clockCheck: Pick<ClockCheck, "earliestMs" | "latestMs" | "clusterMs">,
-    replicas: Replicas,
+    replicas: ClusterReplicas,
+    pages: Pick<Coordinator, "getRange">,
   ) {
     this.#coordinator = coordinator;
     this.#clockCheck = clockCheck;
     this.#replicas = replicas;
+    this.#pages = pages;
   }
 
   /** Carries out a request, with this node as its coordinator. */
@@ -95,6 +103,8 @@ export class CoordinatorAdapter {
         return this.#write("coterie.v1.DeleteResponse", request, target, TOMBSTONE);
       case "get":
         return this.#get(request, target);
+      case "getRange":
+        return this.#getRange(request, target);
       case "touch":
         return this.#touch(request, target);
       case "update":
@@ -184,6 +194,31 @@ export class CoordinatorAdapter {
           }
         }
       });
+  }
+
+  async #getRange(
+    request: GetRangeRequest,
+    { row, bucket, deadlineMs, span }: RequestTarget,
+  ): Promise<GetRangeResponse | Failure> {
+    const nowMs = this.#clockCheck.earliestMs;
+    const asked = {
+      row,
+      bucket,
+      deadlineMs,
+      nowMs,
+      consistency: consistencyOf(request.r, request.level, request.strict),
+      range: rangeOf(request),
+      limit: request.limit ?? PAGE_ENTRIES.usual,
+      replicas: this.#replicas,
+      entryOf: (key: Uint8Array, versions: Uint8Array) =>
+        rangeEntryOf(key, rowInGroup(row, key), versions, bucket.mode, nowMs, request.keysOnly),
+    };
+    const page = await this.#pages.getRange(asked, this.#tracedReplicas(span));
+    if (page.type === "invalid") return invalidRequest(page.detail);
+    if (page.type === "failed") return quorumFailure(page);
+    const { entries, next = NO_BYTES } = page;
+    const receipt = receiptToWire(page.receipt);
+    return { $typeName: "coterie.v1.GetRangeResponse", entries, next, receipt, digest: NO_BYTES };
   }
 
   /** Reads the key, and writes what it has found with a later expiry. `whyNoTouch` has accepted the request. */

@@ -7,6 +7,7 @@ import {
   BucketSchema,
   create,
   Error_Code,
+  type GetRangeRequest,
   type GetRequest,
   type UpdateRequest,
 } from "@coterie/wire";
@@ -30,9 +31,9 @@ import {
 import { keyOf } from "../wire/request-key.ts";
 import {
   type AnswerOf,
-  isGet,
   isSloppy,
   isTouch,
+  isWrite,
   type RequestKind,
   type RequestOf,
 } from "../wire/request-kinds.ts";
@@ -198,7 +199,7 @@ export class TargetResolver {
    * `fromAll`: wait for the answer of every owner that can be reached.
    */
   async #findForRead(
-    request: GetRequest | UpdateRequest,
+    request: GetRequest | GetRangeRequest | UpdateRequest,
     partialTarget: PartialTarget,
     fromAll = false,
   ): Promise<Destination | undefined> {
@@ -292,8 +293,10 @@ function bindToGeneration(
   };
 }
 
-function isRead(request: RequestOf<RequestKind>): request is GetRequest | UpdateRequest {
-  return isGet(request) || ("lookUp" in request && request.lookUp);
+function isRead(
+  request: RequestOf<RequestKind>,
+): request is GetRequest | GetRangeRequest | UpdateRequest {
+  return !isWrite(request) || ("lookUp" in request && request.lookUp);
 }
 
 function unknownBucket(request: RequestOf<RequestKind>): Destination {

@@ -31,6 +31,7 @@ import {
   type AnyMailbox,
   type QuestionKind,
   type QuestionOf,
+  type RangeQuestion,
   type Shard,
   shardOf,
 } from "@coterie/shard-engine/internal";
@@ -86,6 +87,15 @@ export class NodeStore {
   /** Reads a committed row. Synchronous if the shard has it in memory. */
   read(command: ReadCommand): ReadResult | Promise<ReadResult> {
     return this.#shardOf(command.row).read(command);
+  }
+
+  /** Reads the live rows at the start of a range of a group. */
+  readRange(question: RangeQuestion, { n }: { readonly n: number }): Promise<AnswerTo<"range">> {
+    // Copies, because a view would take its whole buffer to the shard's thread.
+    const row = new Uint8Array(question.row);
+    const from = new Uint8Array(question.from);
+    const to = new Uint8Array(question.to);
+    return this.#shardOf(row).ask("range", { bucket: { n }, ...question, row, from, to });
   }
 
   /** Reads rows of one partition. */

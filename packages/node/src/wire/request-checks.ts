@@ -1,6 +1,7 @@
 import type { Consistency, Level } from "@coterie/quorum";
 import type { Encoding, ValueEncoding } from "@coterie/versions";
 import {
+  type GetRangeRequest,
   type GetRequest,
   type PutRequest,
   type TouchRequest,
@@ -8,8 +9,15 @@ import {
   Level as WireLevel,
 } from "@coterie/wire";
 import { whyInvalidBucketName } from "./bucket.ts";
+import { whyInvalidRange } from "./range.ts";
 import { type KeyFields, keyOf } from "./request-key.ts";
-import { type AnyWrite, isTouch, type RequestKind, type RequestOf } from "./request-kinds.ts";
+import {
+  type AnyWrite,
+  isRange,
+  isTouch,
+  type RequestKind,
+  type RequestOf,
+} from "./request-kinds.ts";
 
 /** Largest size of a key in bytes. */
 const KEY_BYTES_MAX = 4096;
@@ -21,6 +29,7 @@ const GROUP_BYTES_MAX = 1024;
  */
 export function whyInvalidRequest(request: RequestOf<RequestKind>): string | undefined {
   const why = whyInvalidKey(request.bucket, request) ?? whyInvalidLevel(request.level);
+  if (isRange(request)) return why ?? whyInvalidRange(request, KEY_BYTES_MAX);
   if (why !== undefined || !("operationId" in request)) return why;
   return (
     whyInvalidOperationId(request.operationId) ??
@@ -45,7 +54,10 @@ function whyInvalidLevel(level: WireLevel): string | undefined {
 }
 
 /** Says what is wrong with a bucket's name or a key. Undefined if both are valid. */
-export function whyInvalidKey(bucket: string, fields: KeyFields): string | undefined {
+export function whyInvalidKey(
+  bucket: string,
+  fields: KeyFields | GetRangeRequest,
+): string | undefined {
   const badName = whyInvalidBucketName(bucket);
   if (badName !== undefined) return badName;
   const { key, group } = keyOf(fields);
@@ -54,7 +66,7 @@ export function whyInvalidKey(bucket: string, fields: KeyFields): string | undef
     return `a key has 1 to ${KEY_BYTES_MAX} bytes; this one has ${key.length}. Put what is long into the value`;
   }
   if (group === undefined) return undefined;
-  if (fields.groupedKey !== undefined && fields.key.length > 0) {
+  if ("key" in fields && fields.key.length > 0) {
     return "the request has both key and grouped_key: leave key empty";
   }
   if (group.length === 0 || group.length > GROUP_BYTES_MAX) {

@@ -1,3 +1,6 @@
+import { FIRST_KEY } from "@coterie/shard-engine/internal";
+import type { GetRangeRequest } from "@coterie/wire";
+
 /** A key, with its group if it has one. */
 export interface RequestKey {
   readonly key: Uint8Array;
@@ -10,6 +13,8 @@ export interface KeyFields {
   readonly groupedKey?: RequestKey | undefined;
 }
 
-export function keyOf(request: KeyFields): RequestKey {
+/** A range is routed like the lowest key of its group. */
+export function keyOf(request: KeyFields | GetRangeRequest): RequestKey {
+  if (!("key" in request)) return { key: FIRST_KEY, group: request.group };
   return request.groupedKey ?? request;
 }

@@ -1,5 +1,12 @@
 // The kinds of calls with their requests and answers. All of them follow from the `body` of the messages in proto/.
-import type { ClientCall, GetRequest, PeerCall, PeerReply, TouchRequest } from "@coterie/wire";
+import type {
+  ClientCall,
+  GetRangeRequest,
+  GetRequest,
+  PeerCall,
+  PeerReply,
+  TouchRequest,
+} from "@coterie/wire";
 
 /** The type of each case of a message's body, by its name. */
 export type Bodies<Message extends { body: { case: string | undefined; value?: unknown } }> = {
@@ -22,7 +29,11 @@ export function isSloppy(request: RequestOf<RequestKind>): boolean {
 }
 
 export function isGet(request: RequestOf<RequestKind>): request is GetRequest {
-  return "r" in request;
+  return "monotonic" in request;
+}
+
+export function isRange(request: RequestOf<RequestKind>): request is GetRangeRequest {
+  return request.$typeName === "coterie.v1.GetRangeRequest";
 }
 
 export function isTouch(request: RequestOf<RequestKind>): request is TouchRequest {

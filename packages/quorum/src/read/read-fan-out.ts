@@ -243,7 +243,7 @@ export class ReadFanOut {
  * The nodes that a read may ask, the best first: this node if it is a primary, the other primaries by rank, then
  * fallbacks.
  */
-function candidatesOf(
+export function candidatesOf(
   { readGroups }: Placement,
   fallbacks: readonly NodeId[],
   replicas: Replicas,

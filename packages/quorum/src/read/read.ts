@@ -66,7 +66,7 @@ export function read(
 }
 
 /** Primaries that have not answered after this time may hang, and a fallback is asked in their place. */
-const SLOW_MS = 500;
+export const SLOW_MS = 500;
 
 /**
  * Carries out one read. A `ReadFanOut` asks the replicas. The result of a monotonic read is written back. The caller is

@@ -2,6 +2,7 @@ import type { CollectionAnswer, CollectionQuestion } from "./collection-commands
 import type { JournalPage, JournalQuestion } from "./journal-commands.ts";
 import type { LinearizableScan, LinearizableScanResult } from "./linearizable-commands.ts";
 import type { MerkleAnswer, MerkleQuestion } from "./merkle-question.ts";
+import type { RangeQuestion, RangeRows } from "./range-question.ts";
 import type { Refused } from "./refusal.ts";
 import type { HintScan, HintScanResult, MetaResult } from "./shard-commands.ts";
 
@@ -10,6 +11,7 @@ import type { HintScan, HintScanResult, MetaResult } from "./shard-commands.ts";
  * because they are cloned between threads. Reads and scans of rows are too frequent for that, and have a codec.
  */
 interface ShardQuestions {
+  range: [RangeQuestion & { readonly bucket: { readonly n: number } }, RangeRows];
   hints: [HintScan, HintScanResult];
   journal: [JournalQuestion, JournalPage];
   merkle: [MerkleQuestion, MerkleAnswer];

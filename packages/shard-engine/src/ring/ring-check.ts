@@ -8,7 +8,7 @@ import { partitionOfRow } from "../row-format/row-key.ts";
 interface RowCommand {
   readonly epoch: number;
   readonly row: RowKey;
-  readonly bucket: BucketRules;
+  readonly bucket: Pick<BucketRules, "n">;
 }
 
 /**

@@ -40,7 +40,7 @@ export class CommittedRows {
     const partition = partitionIfPrimary(this.#meta, command);
     if (isRefused(partition)) return partition;
     const held = getRow(transaction, command.row);
-    if (held.state === "damaged") this.#noteDamaged(command.row, partition);
+    if (held.state === "damaged") this.noteDamaged(command.row, partition);
     const versions = held.stored?.versions;
     const causality = versions !== undefined && command.want === "causality";
     return {
@@ -64,7 +64,7 @@ export class CommittedRows {
         ? partitionRange(partition, this.#meta.partitions)
         : leafRange(this.#leaves, partition, leaves.from, leaves.to);
     const slice = scanRows(transaction, range, command);
-    for (const row of slice.damaged) this.#noteDamaged(row, partition);
+    for (const row of slice.damaged) this.noteDamaged(row, partition);
     return {
       type: "rows",
       rows: slice.rows,
@@ -108,7 +108,7 @@ export class CommittedRows {
    * Remembers a damaged row. If it is a new one, the sums of its partition still include it, so the partition is read
    * again.
    */
-  #noteDamaged(row: RowKey, partition: number): void {
+  noteDamaged(row: RowKey, partition: number): void {
     if (this.#damagedRows.add(row)) this.#leaves.doubt(partition);
   }
 }

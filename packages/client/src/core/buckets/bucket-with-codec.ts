@@ -16,6 +16,7 @@ import type { RawRead, RawValue } from "../values/raw-value.ts";
 import type { ValueCodec } from "../values/value-codec.ts";
 import type { Readiness } from "./bucket-guard.ts";
 import { clearBucket } from "./clear-bucket.ts";
+import { type RangeOptions, type RangePage, readRange } from "./group-range.ts";
 import type { ClearOptions, EntriesOptions, KeysOptions } from "./key-range.ts";
 import { lastingBasis } from "./last-seen.ts";
 import { type LiveKey, liveEntries, liveKeys, type ScanParts } from "./live-keys.ts";
@@ -188,6 +189,19 @@ export class BucketWithCodec<T> {
     const { bucket, kvClient, ready } = this.#parts;
     kvClient.throwIfRefused(options);
     return kvClient.touch(bucket, key, await ready(options));
+  }
+
+  /** One page of a group. `settle` gives each read the form that the bucket's `get` returns. */
+  async range<R>(
+    given: RangeOptions,
+    settle: (read: Read<T>) => R,
+  ): Promise<RangePage<LiveKey & R>> {
+    const { scan, gate, ready } = this.#parts;
+    const page = await readRange(scan, this.name, await ready(gate.take("range", given)));
+    const entries: (LiveKey & R)[] = [];
+    for (const { key, keyBytes, read } of page.entries)
+      entries.push({ key, keyBytes, ...settle(await this.#decoded(read)) });
+    return { entries, next: page.next };
   }
 
   /** Every live key once, with its read. */

@@ -25,7 +25,7 @@ export async function clearBucket(
     parts.view.topology.buckets.get(bucket)?.mode === BucketMode.TYPES;
   const queue = new CallQueue();
   const deletes = mapConcurrently(
-    liveEntries(parts, bucket, options),
+    liveEntries(parts, bucket, { keysOnly: true, ...options }),
     concurrency,
     ({ keyBytes, groupBytes = parts.group, read }) => {
       const key = ownKey(keyBytes, groupBytes);

@@ -2,6 +2,7 @@ import { compareBytes, compareTokens, encodeUtf8, isWellFormed } from "@coterie/
 import { keyToken, partitionOf } from "@coterie/hash-ring";
 import type { CallOptions, ReadOptions } from "../call-options.ts";
 import { CoterieError } from "../coterie-error.ts";
+import type { GroupBounds } from "../requests/range-messages.ts";
 import { type Key, keyBytes } from "../values/key.ts";
 import type { ManyOptions } from "./many.ts";
 
@@ -17,7 +18,10 @@ export interface KeyRange {
 }
 
 /** Options of `entries`. */
-export interface EntriesOptions extends ReadOptions, ManyOptions, KeyRange {}
+export interface EntriesOptions extends ReadOptions, ManyOptions, KeyRange, GroupBounds {
+  /** Only in a group: the highest key comes first. */
+  readonly reverse?: boolean | undefined;
+}
 
 /** Options of `keys`. */
 export interface KeysOptions extends EntriesOptions {
@@ -26,7 +30,7 @@ export interface KeysOptions extends EntriesOptions {
 }
 
 /** Options of `clear`. */
-export interface ClearOptions extends CallOptions, ManyOptions, KeyRange {
+export interface ClearOptions extends CallOptions, ManyOptions, KeyRange, GroupBounds {
   /** Called after each deleted key, with the number of keys that are deleted so far. */
   readonly onProgress?: ((deleted: number) => void) | undefined;
 }

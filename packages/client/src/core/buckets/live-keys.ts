@@ -9,6 +9,7 @@ import type { ClusterView } from "../requests/cluster-view.ts";
 import type { KvClient } from "../requests/kv-client.ts";
 import type { Topology } from "../requests/topology.ts";
 import type { RawRead } from "../values/raw-value.ts";
+import { groupEntries, refuseOrder } from "./group-range.ts";
 import { type EntriesOptions, type KeysOptions, RangeOfKeys } from "./key-range.ts";
 
 export interface ScanParts {
@@ -54,13 +55,15 @@ const lossy = new TextDecoder("utf-8", { ignoreBOM: true });
  * comes twice.
  */
 export async function* liveEntries(
-  { kvClient, view }: ScanParts,
+  { kvClient, view, group }: ScanParts,
   bucket: string,
-  options: EntriesOptions,
+  options: EntriesOptions & { readonly keysOnly?: true },
 ): AsyncGenerator<LiveKey & { readonly read: RawRead }, void, undefined> {
   const { concurrency = CONCURRENCY } = options;
   checkCallOptions(options);
   checkBound("concurrency", concurrency, 1);
+  if (group !== undefined) return yield* groupEntries(kvClient, bucket, group, options);
+  refuseOrder(options);
   const range = new RangeOfKeys(bucket, options);
   // N of the bucket says which nodes to ask. The bucket may be newer than what this client knows.
   if (!view.topology.buckets.has(bucket)) await view.refresh();
@@ -290,6 +293,7 @@ export async function* liveKeys(
   let left = limit;
   // A small page should not read ahead more keys than it returns.
   const reads = liveEntries(parts, bucket, {
+    keysOnly: true,
     ...options,
     concurrency: Math.min(concurrency, limit),
   });

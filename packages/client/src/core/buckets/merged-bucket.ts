@@ -4,6 +4,7 @@ import { type FullKey, idOfKey, type Key } from "../values/key.ts";
 import { WritesInDoubt } from "../writes-in-doubt.ts";
 import type { Merge } from "./bucket-options.ts";
 import type { BucketWithCodec } from "./bucket-with-codec.ts";
+import type { RangeOptions, RangePage } from "./group-range.ts";
 import type { ClearOptions, EntriesOptions, KeysOptions } from "./key-range.ts";
 import { LastSeen, lastingBasis } from "./last-seen.ts";
 import type { LiveKey } from "./live-keys.ts";
@@ -194,6 +195,11 @@ export class MergedBucket<T> {
   /** Every live key once, in no particular order. Reads ahead only as fast as the caller takes the entries. */
   entries(options: EntriesOptions = {}): AsyncGenerator<SettledEntry<T>, void, undefined> {
     return this.#calls.gate.list("entries", options, (taken) => this.#entries(taken));
+  }
+
+  /** Reads one page of a group's keys, in the order of their bytes. Only for the result of `group`. */
+  range(options: RangeOptions = {}): Promise<RangePage<SettledEntry<T>>> {
+    return this.#calls.range(options, (read) => this.#mergeSiblings(read) as ValueRead<T>);
   }
 
   async *#entries(options: EntriesOptions): AsyncGenerator<SettledEntry<T>, void, undefined> {

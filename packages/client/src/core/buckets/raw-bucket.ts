@@ -9,6 +9,7 @@ import { type FullKey, groupBytes, type Key, KeyInGroup, ownKey } from "../value
 import type { RawRead, RawValue } from "../values/raw-value.ts";
 import { snapshot } from "../values/snapshot.ts";
 import { clearBucket } from "./clear-bucket.ts";
+import { type RangeOptions, type RangePage, readRange } from "./group-range.ts";
 import type { ClearOptions, EntriesOptions, KeysOptions } from "./key-range.ts";
 import { noGroups } from "./linearizable-bucket.ts";
 import { type LiveKey, liveEntries, liveKeys, type ScanParts } from "./live-keys.ts";
@@ -173,6 +174,19 @@ export class RawBucket {
   /** Every live key once. Reads ahead only as fast as the caller takes the entries. */
   entries(options: EntriesOptions = {}): AsyncGenerator<RawEntry, void, undefined> {
     return this.#parts.gate.list("entries", options, (taken) => this.#entries(taken));
+  }
+
+  /** Reads one page of a group's keys, in the order of their bytes. Only for the result of `group`. */
+  async range(options: RangeOptions = {}): Promise<RangePage<RawEntry>> {
+    const { entries, next } = await readRange(
+      this.#parts,
+      this.name,
+      this.#parts.gate.take("range", options),
+    );
+    return {
+      entries: entries.map(({ key, keyBytes, read }) => ({ key, keyBytes, ...read })),
+      next,
+    };
   }
 
   async *#entries(options: EntriesOptions): AsyncGenerator<RawEntry, void, undefined> {

@@ -3,6 +3,7 @@ import { CoterieError } from "../coterie-error.ts";
 import type { Basis, Read, Seen, SiblingsRead, ValueRead, Written } from "../result.ts";
 import type { Key } from "../values/key.ts";
 import type { BucketWithCodec } from "./bucket-with-codec.ts";
+import type { RangeOptions, RangePage } from "./group-range.ts";
 import type { ClearOptions, EntriesOptions, KeysOptions } from "./key-range.ts";
 import { lastingBasis } from "./last-seen.ts";
 import type { LiveKey } from "./live-keys.ts";
@@ -147,6 +148,11 @@ export class SiblingBucket<T> {
   /** Every live key once, in no particular order. Reads ahead only as fast as the caller takes the entries. */
   entries(options: EntriesOptions = {}): AsyncGenerator<Entry<T>, void, undefined> {
     return this.#calls.gate.list("entries", options, (taken) => this.#entries(taken));
+  }
+
+  /** Reads one page of a group's keys, in the order of their bytes. Only for the result of `group`. */
+  range(options: RangeOptions = {}): Promise<RangePage<Entry<T>>> {
+    return this.#calls.range(options, (read) => read as ValueRead<T> | SiblingsRead<T>);
   }
 
   async *#entries(options: EntriesOptions): AsyncGenerator<Entry<T>, void, undefined> {

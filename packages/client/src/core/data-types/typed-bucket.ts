@@ -1,4 +1,5 @@
 import type { BucketWithCodec } from "../buckets/bucket-with-codec.ts";
+import type { RangeOptions, RangePage } from "../buckets/group-range.ts";
 import type { ClearOptions, EntriesOptions, KeysOptions } from "../buckets/key-range.ts";
 import type { LiveKey } from "../buckets/live-keys.ts";
 import { type DeleteManyOptions, deleteMany, getMany, type ManyOptions } from "../buckets/many.ts";
@@ -159,6 +160,11 @@ export class TypedBucket<Value, Changes> {
   /** Every live key once, in no particular order. Reads ahead only as fast as the caller takes the entries. */
   entries(options: EntriesOptions = {}): AsyncGenerator<TypedEntry<Value>, void, undefined> {
     return this.#calls.gate.list("entries", options, (taken) => this.#entries(taken));
+  }
+
+  /** Reads one page of a group's keys, in the order of their bytes. Only for the result of `group`. */
+  range(options: RangeOptions = {}): Promise<RangePage<TypedEntry<Value>>> {
+    return this.#calls.range(options, (read) => this.#typed(read));
   }
 
   async *#entries(options: EntriesOptions): AsyncGenerator<TypedEntry<Value>, void, undefined> {

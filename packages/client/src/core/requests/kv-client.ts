@@ -27,7 +27,7 @@ import { CoterieError } from "../coterie-error.ts";
 import { checkCallOptions } from "../option-checks.ts";
 import { Recent } from "../recent.ts";
 import type { Basis, Seen, Written } from "../result.ts";
-import { type FullKey, showKey } from "../values/key.ts";
+import { type FullKey, KeyInGroup, showKey } from "../values/key.ts";
 import type { RawRead, RawValue } from "../values/raw-value.ts";
 import { type CallLimits, timeLeft } from "./call-time.ts";
 import type { ClusterView } from "./cluster-view.ts";
@@ -43,6 +43,7 @@ import {
   wireKeyOf,
 } from "./key-messages.ts";
 import { type Operation, operationOf } from "./operation.ts";
+import { type PageOptions, pageOf, type RawPage, rangeFields } from "./range-messages.ts";
 import type { RepeatOptions } from "./repeated-call.ts";
 import type { Performed, Place, Request } from "./request.ts";
 import type { RequestSender } from "./request-sender.ts";
@@ -188,6 +189,23 @@ export class KvClient {
       part = answer.next;
     }
     throw new CoterieError("UNAVAILABLE", `${showKey(key)} changes faster than it can be read`);
+  }
+
+  /** Sends one `GetRange`. Only a get is monotonic, and only its context names the writes that were repeated. */
+  async getRange(bucket: string, group: Uint8Array, options: PageOptions): Promise<RawPage> {
+    const keyFields = this.#keyFields(bucket, new KeyInGroup(group, "any"), options);
+    const { level, strict } = keyFields;
+    const asked = { bucket, group, level, strict, ...rangeFields(options) };
+    const { body } = await this.#sender.perform({
+      writes: false,
+      ...this.#routing(bucket, keyFields, options),
+      body: (timeoutMs) => ({ case: "getRange", value: { timeoutMs, ...asked } }),
+    });
+    if (body.case !== "getRange") throw unexpectedAnswer("range read", body);
+    const full = (key: Uint8Array): FullKey => new KeyInGroup(group, key);
+    const needsGet = (key: Uint8Array): boolean =>
+      options.monotonic || this.#retriedWritesOf(bucket, full(key)).length > 0;
+    return pageOf(body.value, needsGet, (key) => this.get(bucket, full(key), options));
   }
 
   /** When a value that is put now expires, in wall time. Undefined: never, as far as this client knows. */

@@ -4,7 +4,7 @@ import { Error_Code } from "@coterie/wire";
 import type { Cluster } from "../../cluster/cluster.ts";
 import { askCoordinators, type ForwardingParts } from "../../forwarding/ask-coordinators.ts";
 import { type Failure, failure } from "../../wire/failure.ts";
-import type { AnswerOf, RequestKind } from "../../wire/request-kinds.ts";
+import { type AnswerOf, isWrite, type RequestKind } from "../../wire/request-kinds.ts";
 import { afterAttempts, type RoutedRequest } from "./routed-request.ts";
 
 export interface Forwarded<Kind extends RequestKind> {
@@ -57,7 +57,7 @@ export async function forwardToPrimaries<Kind extends RequestKind>(
     failure(
       Error_Code.UNAVAILABLE,
       `none of the key's replicas (${nodes.join(", ")}) can be reached from ${parts.self}: nothing was done`,
-      { required: routed.kind === "get" ? r : w },
+      { required: isWrite(routed.request) ? w : r },
     );
   const isFinal = answer !== undefined;
   return { answer: afterAttempts(last, { ...routed, isInDoubt }), isInDoubt, isFinal };

@@ -2,7 +2,7 @@ import { listNodeIds, type NodeId, type NodeIdList } from "@coterie/core";
 import { Error_Code, WriteEffect } from "@coterie/wire";
 import type { NodeStore } from "../../storage/node-store.ts";
 import { type Failure, failure, isFailure } from "../../wire/failure.ts";
-import { type AnswerOf, isSloppy, type RequestKind } from "../../wire/request-kinds.ts";
+import { type AnswerOf, isSloppy, isWrite, type RequestKind } from "../../wire/request-kinds.ts";
 import type { CoordinatorAdapter } from "../coordinator-adapter.ts";
 import { type EraOfPrimariesParts, eraOfPrimaries } from "./era-of-primaries.ts";
 import { askFallbacks, type Forwarded, forwardToPrimaries } from "./forward.ts";
@@ -50,7 +50,7 @@ export class RequestRouter {
   /** Routes a client's request, and routes it again if the ring changes meanwhile. */
   route<Kind extends RequestKind>(routed: RoutedRequest<Kind>): Promise<AnswerOf<Kind> | Failure> {
     // Rare: a write needs an era, and this node knows none yet.
-    if (routed.target.era === undefined && routed.kind !== "get") {
+    if (routed.target.era === undefined && isWrite(routed.request)) {
       return this.#routeWithoutEra(routed);
     }
     const primaries = this.#primaries(routed.target);
@@ -113,7 +113,7 @@ export class RequestRouter {
   async #routeUnderNewRing<Kind extends RequestKind>(
     first: RoutedRequest<Kind>,
   ): Promise<AnswerOf<Kind> | Failure> {
-    const { kind, target } = first;
+    const { request, target } = first;
     const { deadlineMs, bucket } = target;
     let { isInDoubt } = first;
     for (let routings = 1; routings < ROUTINGS_MAX; routings++) {
@@ -132,7 +132,7 @@ export class RequestRouter {
     }
     if (isInDoubt) return inDoubt(first);
     const message = "the ring changed too often while the request ran: nothing was done";
-    const required = kind === "get" ? bucket.r : bucket.w;
+    const required = isWrite(request) ? bucket.w : bucket.r;
     return failure(Error_Code.UNAVAILABLE, message, { required });
   }
 
@@ -156,7 +156,7 @@ export class RequestRouter {
     }
     // The primaries are up, but busy. Hints would only bring them the same work later.
     if (answer.code === Error_Code.OVERLOADED) return forwarded;
-    const nodes = routed.kind === "get" ? [this.#parts.self] : this.#fallbacks(routed.target);
+    const nodes = isWrite(routed.request) ? this.#fallbacks(routed.target) : [this.#parts.self];
     const here = this.#coordinateAsFallback.bind(this);
     return askFallbacks(this.#parts, { ...routed, isInDoubt }, nodes, here, answer);
   }
@@ -166,7 +166,7 @@ export class RequestRouter {
     routed: RoutedRequest<Kind>,
   ): Promise<AnswerOf<Kind> | Failure> {
     const { self, whyNotFallback, onHintKept } = this.#parts;
-    if (routed.kind === "get") return this.#parts.coordinatorAdapter.coordinate(routed);
+    if (!isWrite(routed.request)) return this.#parts.coordinatorAdapter.coordinate(routed);
     const why = whyNotFallback();
     if (why !== undefined) return failure(Error_Code.UNAVAILABLE, `not written: ${self}: ${why}`);
     const target = { ...routed.target, mayBeFallback: true };

@@ -1,0 +1,95 @@
+import { once } from "node:events";
+import type { RawEntry } from "@coterie/client";
+import type { Command } from "commander";
+import { addClusterOptions, type ClusterOptions, wholeNumber } from "../cluster/cluster-options.ts";
+import {
+  addReadOptions,
+  type ConsistencyOptions,
+  levelOf,
+  readOptionWords,
+} from "../cluster/consistency-options.ts";
+import { withExistingBucket } from "../cluster/with-store.ts";
+import { commandToPaste } from "../output/command-to-paste.ts";
+import { contextBytesToText, valueToJson, valueToText } from "../output/key-value-text.ts";
+import { note, programName, type Terminal } from "../output/terminal.ts";
+import { visible } from "../output/visible.ts";
+
+interface Options extends ClusterOptions, ConsistencyOptions {
+  readonly from?: string;
+  readonly to?: string;
+  readonly prefix?: string;
+  readonly after?: string;
+  readonly reverse?: true;
+  readonly limit?: number;
+}
+
+const LIMIT_MAX = 1_000_000_000;
+
+export function define(command: Command, terminal: Terminal): void {
+  command
+    .argument("<bucket>")
+    .argument("<group>")
+    .option("--from <key>", "this key and higher ones")
+    .option("--to <key>", "keys below this one")
+    .option("--prefix <text>", "keys that begin with it")
+    .option("--after <key>", "go on after this key, the last of the page before")
+    .option("--reverse", "the highest key first; --from is still the lower bound")
+    .option("--limit <n>", "maximum number of keys (default: all)", wholeNumber(1, LIMIT_MAX))
+    .action((bucket: string, group: string, options: Options) =>
+      range(terminal, bucket, group, options),
+    );
+  addClusterOptions(addReadOptions(command));
+  const program = programName(terminal);
+  command.addHelpText(
+    "after",
+    `
+Keys come in the order of their bytes. Each line has a key, a tab and the value, with control characters spelled out.
+A key with siblings has a line for each. Programs should use --json: each line is then {"key","values","context"}.
+
+Examples:
+  ${program} range messages room-1 --reverse --limit 50
+  ${program} range orders alice --from 2026-01 --to 2026-04 --json`,
+  );
+}
+
+async function range(
+  terminal: Terminal,
+  name: string,
+  group: string,
+  options: Options,
+): Promise<void> {
+  const { from, to, prefix, after, reverse, limit, r, timeoutMs } = options;
+  const cutAfter = await withExistingBucket(options, name, async (bucket) => {
+    const asked = { ...levelOf(options), timeoutMs, from, to, prefix, after, reverse, r };
+    let last: RawEntry | undefined;
+    let shown = 0;
+    for await (const entry of bucket.group(group).entries(asked)) {
+      if (shown++ === limit) return last;
+      if (!terminal.stdout.write(linesOf(entry, options))) await once(terminal.stdout, "drain");
+      last = entry;
+    }
+    if (shown === 0 && !options.json)
+      note(terminal, `Group "${visible(group)}" has no keys in this range.`);
+    return undefined;
+  });
+  if (
+    cutAfter === undefined ||
+    options.json ||
+    !Buffer.from(cutAfter.key).equals(cutAfter.keyBytes)
+  )
+    return;
+  const bounds = Object.entries({ from, to, prefix, limit, after: cutAfter.key }).flatMap(
+    ([flag, value]) => (value === undefined ? [] : [`--${flag}`, String(value)]),
+  );
+  const flags = [...readOptionWords(options), ...(reverse ? ["--reverse"] : []), ...bounds];
+  note(
+    terminal,
+    `There are more:\n  ${commandToPaste(terminal, ["range", name, group], options, flags)}`,
+  );
+}
+
+function linesOf({ key, keyBytes, siblings, context }: RawEntry, { json }: Options): string {
+  if (!json) return siblings.map((each) => `${visible(key)}\t${valueToText(each)}\n`).join("");
+  const name = valueToJson({ bytes: keyBytes, encoding: "utf8" });
+  return `{"key":${name},"values":[${siblings.map(valueToJson).join(",")}],"context":"${contextBytesToText(context)}"}\n`;
+}

@@ -1,0 +1,94 @@
+import { bytesEqual, encodeUtf8 } from "@coterie/core";
+import type { ReadOptions } from "../call-options.ts";
+import { CoterieError } from "../coterie-error.ts";
+import type { KvClient } from "../requests/kv-client.ts";
+import type { GroupBounds, PageOptions, RawPage } from "../requests/range-messages.ts";
+import type { Key } from "../values/key.ts";
+import type { RawRead } from "../values/raw-value.ts";
+
+/** Options of `range`. The bounds only narrow one another. */
+export interface RangeOptions extends Omit<ReadOptions, "monotonic">, GroupBounds {
+  /** Only keys that begin with this. */
+  readonly prefix?: Key | undefined;
+  /** Continues after this key, in the direction of the read: `next` of the page before. */
+  readonly after?: Key | undefined;
+  /** The highest key comes first. */
+  readonly reverse?: boolean | undefined;
+  /** The highest number of entries: 1 to 1,000. Default 100. */
+  readonly limit?: number | undefined;
+}
+
+/** Keys of a group, in order. */
+export interface RangePage<Entry> {
+  readonly entries: Entry[];
+  /** Pass it as `after` to read on. It is a key, as text if it is UTF-8. Undefined: the range ends here. */
+  readonly next: Key | undefined;
+}
+
+interface KeyWithRead {
+  readonly key: string;
+  readonly keyBytes: Uint8Array;
+  readonly read: RawRead;
+}
+
+const LIMITS = { usual: 100, max: 1_000 };
+const lossy = new TextDecoder("utf-8", { ignoreBOM: true });
+
+/** Reads one page. A node may answer with fewer entries, so this asks on until it has the limit or the end. */
+export async function readRange(
+  { kvClient, group }: { readonly kvClient: KvClient; readonly group?: Uint8Array | undefined },
+  bucket: string,
+  options: RangeOptions,
+): Promise<RangePage<KeyWithRead>> {
+  if (group === undefined) throw needsGroup("range");
+  const { limit = LIMITS.usual } = options;
+  let page = await kvClient.getRange(bucket, group, options);
+  const entries = page.entries.map(named);
+  while (page.next !== undefined && entries.length < limit) {
+    const rest = { after: page.next, limit: limit - entries.length };
+    page = await kvClient.getRange(bucket, group, { ...options, ...rest });
+    entries.push(...page.entries.map(named));
+  }
+  return { entries, next: page.next && cursorOf(page.next) };
+}
+
+/** Every live key of a range, in order. The first page is small, for callers that stop early. */
+export async function* groupEntries(
+  kvClient: KvClient,
+  bucket: string,
+  group: Uint8Array,
+  options: PageOptions,
+): AsyncGenerator<KeyWithRead, void, undefined> {
+  let { after } = options;
+  let limit = LIMITS.usual;
+  do {
+    const page = await kvClient.getRange(bucket, group, { ...options, after, limit });
+    for (const entry of page.entries) yield named(entry);
+    after = page.next;
+    limit = LIMITS.max;
+  } while (after !== undefined);
+}
+
+/** Throws a `CoterieError` for options that need an order, which a whole bucket does not have. */
+export function refuseOrder(options: PageOptions): void {
+  const name = (["from", "to", "reverse"] as const).find(
+    (each) => (options[each] ?? false) !== false,
+  );
+  if (name !== undefined) throw needsGroup(`the option "${name}"`);
+}
+
+function needsGroup(what: string): CoterieError {
+  return new CoterieError(
+    "INVALID",
+    `${what} needs a group, because only its keys have an order: use bucket.group(name)`,
+  );
+}
+
+function named({ key, read }: RawPage["entries"][number]): KeyWithRead {
+  return { key: lossy.decode(key), keyBytes: key, read };
+}
+
+function cursorOf(key: Uint8Array): Key {
+  const text = lossy.decode(key);
+  return bytesEqual(encodeUtf8(text), key) ? text : new Uint8Array(key);
+}

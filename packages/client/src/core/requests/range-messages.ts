@@ -1,0 +1,106 @@
+import { inLanes } from "@coterie/core";
+import type { GetRangeRequest, GetRangeResponse } from "@coterie/wire";
+import type { ReadOptions } from "../call-options.ts";
+import { CoterieError } from "../coterie-error.ts";
+import type { Receipt } from "../result.ts";
+import { type Key, keyBytes } from "../values/key.ts";
+import type { RawRead } from "../values/raw-value.ts";
+import { receiptOf, siblingOf } from "./key-messages.ts";
+
+/** Selects keys of a group by their order. */
+export interface GroupBounds {
+  /** Only in a group: this key and higher ones, in both directions. */
+  readonly from?: Key | undefined;
+  /** Only in a group: keys below this one, in both directions. */
+  readonly to?: Key | undefined;
+}
+
+/** Options of one `GetRange`. */
+export interface PageOptions extends ReadOptions, GroupBounds {
+  readonly prefix?: Key | undefined;
+  readonly after?: Key | undefined;
+  readonly reverse?: boolean | undefined;
+  readonly limit?: number | undefined;
+  /** The reads need only their contexts. */
+  readonly keysOnly?: boolean | undefined;
+}
+
+/** The answer to one `GetRange`. It may be short or empty, and still have a `next`. */
+export interface RawPage {
+  readonly entries: readonly { readonly key: Uint8Array; readonly read: RawRead }[];
+  readonly next: Uint8Array | undefined;
+  readonly receipt: Receipt;
+}
+
+type Bound = "from" | "to" | "prefix" | "after";
+
+const NOTHING = new Uint8Array(0);
+const LIMIT_MAX = 1_000;
+const GETS_AT_ONCE = 16;
+
+/** The fields of a request that say what to read. Throws a `CoterieError`. */
+export function rangeFields(
+  options: PageOptions,
+): Pick<GetRangeRequest, "$typeName" | Bound | "reverse" | "limit" | "keysOnly" | "r"> {
+  const { limit, reverse = false, keysOnly = false, r = 0 } = options;
+  if (limit !== undefined && !(Number.isInteger(limit) && limit >= 1 && limit <= LIMIT_MAX)) {
+    const advice = "entries() reads any number of keys";
+    throw new CoterieError(
+      "INVALID",
+      `the limit of a page is a whole number from 1 to ${LIMIT_MAX}, not the ${typeof limit} ${limit}: ${advice}`,
+    );
+  }
+  if (typeof reverse !== "boolean")
+    throw new CoterieError("INVALID", `reverse is true or false, not a ${typeof reverse}`);
+  return {
+    $typeName: "coterie.v1.GetRangeRequest",
+    from: boundOf(options, "from"),
+    to: boundOf(options, "to"),
+    prefix: boundOf(options, "prefix"),
+    after: boundOf(options, "after"),
+    reverse,
+    limit,
+    keysOnly,
+    r,
+  };
+}
+
+/** An empty `to` or `after` is refused. Nodes would take it for no bound, and `clear` would delete everything. */
+function boundOf(options: PageOptions, name: Bound): Uint8Array {
+  const bound = options[name];
+  if (bound === undefined || (bound?.length === 0 && (name === "from" || name === "prefix")))
+    return NOTHING;
+  try {
+    return keyBytes(bound);
+  } catch (cause) {
+    throw new CoterieError("INVALID", `"${name}" is no key: ${(cause as Error).message}`, {
+      cause,
+    });
+  }
+}
+
+/** Reads an answer. Keys that are too large for a page, or for which `needsGet` holds, are read with `get`. */
+export async function pageOf(
+  answer: GetRangeResponse,
+  needsGet: (key: Uint8Array) => boolean,
+  get: (key: Uint8Array) => Promise<RawRead>,
+): Promise<RawPage> {
+  const receipt = receiptOf(answer.receipt);
+  const entries = answer.entries.map(({ key, siblings, context, tooLarge }) => {
+    const read: RawRead = { siblings: siblings.map(siblingOf), context, receipt };
+    return { key, read, isByGet: tooLarge || needsGet(key) };
+  });
+  const open = entries.filter(({ isByGet }) => isByGet);
+  await inLanes(
+    open,
+    () => GETS_AT_ONCE,
+    async (entry) => {
+      entry.read = await get(entry.key);
+    },
+  );
+  return {
+    entries: entries.filter(({ isByGet, read }) => !isByGet || read.siblings.length > 0),
+    next: answer.next.length > 0 ? answer.next : undefined,
+    receipt,
+  };
+}

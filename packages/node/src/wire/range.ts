@@ -1,0 +1,25 @@
+import { compareBytes } from "@coterie/core";
+import { type KeyRange, rangeAfter, rangeWithPrefix } from "@coterie/shard-engine/internal";
+import type { GetRangeRequest } from "@coterie/wire";
+
+export const PAGE_ENTRIES = { usual: 100, max: 1_000 };
+const BOUNDS = ["from", "to", "prefix", "after"] as const;
+
+/** Says what is wrong with the limit or the bounds of a range. Undefined if nothing is. */
+export function whyInvalidRange(request: GetRangeRequest, keyBytesMax: number): string | undefined {
+  const { from, to, limit = PAGE_ENTRIES.usual } = request;
+  if (limit < 1 || limit > PAGE_ENTRIES.max)
+    return `a page has a limit of 1 to ${PAGE_ENTRIES.max} entries, not ${limit}`;
+  const long = BOUNDS.find((name) => request[name].length > keyBytesMax);
+  if (long !== undefined)
+    return `"${long}" has ${request[long].length} bytes, and a key has at most ${keyBytesMax}`;
+  if (to.length > 0 && compareBytes(from, to) > 0)
+    return `"from" comes after "to": "from" is the lower key, also when the range is read in reverse`;
+  return undefined;
+}
+
+/** The keys that are within all bounds of a request. */
+export function rangeOf({ from, to, reverse, prefix, after }: GetRangeRequest): KeyRange {
+  const range = rangeWithPrefix({ from, to, reverse }, prefix);
+  return after.length === 0 ? range : rangeAfter(range, after);
+}

@@ -1,0 +1,256 @@
+import type { NodeId } from "@coterie/core";
+import type { KeyRange, RangeQuestion, RangeRows } from "@coterie/shard-engine/internal";
+import type { Bucket } from "../bucket.ts";
+import { EpochAgreement } from "../epoch-agreement.ts";
+import type { Failed } from "../outcomes.ts";
+import { groupsOf } from "../quorum-tally.ts";
+import { type ReadRequest, type ReadTools, SLOW_MS } from "../read/read.ts";
+import { ReadEra } from "../read/read-era.ts";
+import { candidatesOf } from "../read/read-fan-out.ts";
+import { type Candidate, ReadQuorum } from "../read/read-quorum.ts";
+import { type Receipt, receiptOf } from "../receipt.ts";
+import { detailOf, type ReplicaFailure, reasonOf } from "../replica-failure.ts";
+import type { Placement, Ports } from "../replicas.ts";
+import type { TimedRequest } from "../request-timers.ts";
+import { tooFewOwners } from "../write/write-quorum.ts";
+
+/** What range reads need of the replicas besides `Replicas`. */
+interface RangeReplicas {
+  /** Asks a node, this one included. Settles by the deadline. */
+  readRange(
+    from: NodeId,
+    question: RangeQuestion,
+    bucket: Bucket,
+    deadlineMs: number,
+  ): Promise<RangeRows | ReplicaFailure>;
+}
+
+/** What all steps of a page have in common. `row` and `nowMs` are as in `RangeQuestion`. */
+export interface GroupRead extends Omit<ReadRequest, "monotonic"> {
+  readonly nowMs: number;
+  readonly replicas: RangeReplicas;
+}
+
+interface StepRequest {
+  readonly read: GroupRead;
+  readonly range: KeyRange;
+  readonly limit: number;
+  readonly required: number;
+}
+
+export type StepOutcome =
+  | { readonly type: "ok"; readonly answers: readonly RangeRows[]; readonly receipt: Receipt }
+  | Failed;
+
+/** The state of a step under one ring and one era. */
+interface Attempt {
+  readonly placement: Placement;
+  readonly candidates: readonly Candidate[];
+  readonly quorum: ReadQuorum;
+  readonly era: ReadEra;
+  readonly counted: (Candidate & { readonly rows: RangeRows })[];
+  readonly failures: string[];
+  /** The nodes that were asked for versions, and have not failed. */
+  readonly withVersions: Set<NodeId>;
+}
+
+/**
+ * One step of a range read: it gathers the answers of R replicas, and keeps rules 6 to 8 (see `readPage`). Replicas are
+ * chosen, replaced and hedged as for a get. One sends versions, the others only causality.
+ */
+export class RangeStep implements TimedRequest {
+  readonly #ports: Ports;
+  readonly #tools: ReadTools;
+  readonly #request: StepRequest;
+  readonly #answer: (outcome: StepOutcome) => void;
+  readonly #agreement: EpochAgreement;
+  readonly deadlineMs: number;
+  // Kept by `RequestTimers`.
+  dueMs = 0;
+  mayHedge = false;
+  index = 0;
+  #attempt: Attempt;
+  #isAnswered = false;
+  /** No fallback is asked in place of a slow primary before this time. */
+  #slowAtMs = 0;
+
+  constructor(
+    ports: Ports,
+    tools: ReadTools,
+    request: StepRequest,
+    answer: (outcome: StepOutcome) => void,
+  ) {
+    this.#ports = ports;
+    this.#tools = tools;
+    this.#request = request;
+    this.#answer = answer;
+    this.#agreement = new EpochAgreement(ports);
+    this.deadlineMs = request.read.deadlineMs;
+    this.#attempt = this.#newAttempt();
+  }
+
+  begin(): void {
+    const monotonicMs = this.#ports.clock.monotonicMs();
+    this.#slowAtMs = monotonicMs + Math.min(SLOW_MS, (this.deadlineMs - monotonicMs) / 2);
+    this.#tools.hedges.deposit();
+    this.#evaluate();
+    if (!this.#isAnswered) this.#tools.timers.begin(this, monotonicMs);
+  }
+
+  #newAttempt(lastClosed = 0): Attempt {
+    const { replicas } = this.#ports;
+    const { read, required } = this.#request;
+    const { strict } = read.consistency;
+    const placement = replicas.placement(read.row, read.bucket);
+    const fallbacks = strict ? [] : placement.fallbacks;
+    return {
+      placement,
+      candidates: candidatesOf(placement, fallbacks, replicas),
+      quorum: new ReadQuorum({
+        groups: groupsOf(placement.readGroups, required),
+        strict,
+        fallbacks,
+      }),
+      era: new ReadEra(lastClosed),
+      counted: [],
+      failures: [],
+      withVersions: new Set(),
+    };
+  }
+
+  /** Every event ends here. */
+  #evaluate(): void {
+    const { quorum, candidates, counted, withVersions, placement } = this.#attempt;
+    const primaries = placement.readGroups[0]!;
+    if (quorum.outcome.type === "pending") {
+      for (const next of quorum.choose(candidates)) this.#ask(next, withVersions.size > 0);
+    } else if (quorum.outcome.type === "unreachable") {
+      const isSmall = primaries.length < this.#request.required;
+      this.#fail("unreachable", isSmall ? tooFewOwners(primaries.length) : "too few can answer");
+    } else if (counted.some(({ role }) => role === "primary")) {
+      this.#conclude();
+    } else if (!quorum.awaited.some((node) => primaries.includes(node))) {
+      this.#fail(
+        "unreachable",
+        "no primary is among them, and fallbacks have only some keys of a group",
+      );
+    }
+  }
+
+  #ask(candidate: Candidate, causalityOnly: boolean): void {
+    const attempt = this.#attempt;
+    const { read, range, limit } = this.#request;
+    const { row, nowMs, bucket, replicas } = read;
+    const { from, to, reverse } = range;
+    const { epoch } = attempt.placement;
+    const standIn = candidate.role === "fallback";
+    if (!causalityOnly) attempt.withVersions.add(candidate.node);
+    const onReply = (reply: RangeRows | ReplicaFailure): void => {
+      if (this.#isAnswered || this.#attempt !== attempt) return;
+      if (reply.type === "range") this.#onRows(candidate, reply);
+      else if (reply.type === "refused" && reasonOf(reply) === "epoch")
+        this.#onOtherEpoch(candidate, reply);
+      else this.#onFailure(candidate, detailOf(reply));
+      if (!this.#isAnswered) this.#evaluate();
+    };
+    const question = { epoch, row, from, to, reverse, limit, nowMs, causalityOnly, standIn };
+    replicas
+      .readRange(candidate.node, question, bucket, this.deadlineMs)
+      .then(onReply, (error) => onReply({ type: "lost", reason: String(error) }));
+  }
+
+  #onRows(candidate: Candidate, rows: RangeRows): void {
+    const { era, quorum, counted } = this.#attempt;
+    const { node, role } = candidate;
+    const fit = era.add(rows.era);
+    if (fit === "outdatesOthers") this.#attempt = this.#newAttempt(era.lastClosed);
+    else if (fit === "outdated") this.#onFailure(candidate, "its copy is from before a collection");
+    else if (rows.recovering)
+      this.#onFailure(candidate, "is recovering, its data may be incomplete");
+    else {
+      counted.push({ node, role, rows });
+      quorum.add({ node, role, type: "counted" });
+    }
+  }
+
+  #onFailure({ node, role }: Candidate, why: string): void {
+    const { quorum, failures, withVersions } = this.#attempt;
+    withVersions.delete(node);
+    quorum.add({ node, role, type: "failed" });
+    failures.push(`${node}: ${why}`);
+  }
+
+  /** If the other node had the older ring, it alone is asked again. Otherwise the step begins again. */
+  #onOtherEpoch(candidate: Candidate, { epoch, detail }: { epoch: number; detail: string }): void {
+    const attempt = this.#attempt;
+    attempt.withVersions.delete(candidate.node);
+    attempt.quorum.setAside(candidate);
+    this.#agreement.seek(candidate.node, epoch, this.deadlineMs, (agreed) => {
+      if (this.#isAnswered || this.#attempt !== attempt) return;
+      attempt.quorum.expect(candidate);
+      const next = this.#newAttempt();
+      if (!agreed) this.#onFailure(candidate, detail);
+      else if (next.placement.epoch === attempt.placement.epoch) this.#ask(candidate, false);
+      else this.#attempt = next;
+      this.#evaluate();
+    });
+  }
+
+  /** A step reads many rows, so it may take some times as long as the recent calls to its replicas. */
+  hedgeDelayMs(): number {
+    const { replicas, clock } = this.#ports;
+    const latencies = this.#attempt.quorum.awaited.map((node) => replicas.expectedLatencyMs(node));
+    const slowInMs = this.#spare?.role === "fallback" ? this.#slowAtMs - clock.monotonicMs() : 0;
+    return Math.max(slowInMs, HEDGE_FACTOR * Math.max(1, ...latencies));
+  }
+
+  hedge(): boolean {
+    const spare = this.#spare;
+    if (spare === undefined) return false;
+    if (spare.role === "fallback" && this.#ports.clock.monotonicMs() < this.#slowAtMs) return true;
+    if (!this.#tools.hedges.withdraw()) return false;
+    const { quorum, counted, withVersions } = this.#attempt;
+    const hasVersions = counted.some(({ node }) => withVersions.has(node));
+    quorum.ask(spare);
+    this.#ask(spare, hasVersions);
+    return true;
+  }
+
+  get #spare(): Candidate | undefined {
+    const { quorum, candidates } = this.#attempt;
+    return quorum.spare(candidates.filter(({ node }) => !this.#ports.replicas.isDown(node)));
+  }
+
+  onDeadline(): void {
+    this.#fail("deadline", "the deadline passed");
+  }
+
+  #conclude(): void {
+    const { placement, counted } = this.#attempt;
+    const receipt = receiptOf({
+      kind: "r",
+      epoch: placement.epoch,
+      coordinator: this.#ports.replicas.self,
+      required: this.#request.required,
+      acknowledged: counted,
+      groups: placement.readGroups,
+      bucket: this.#request.read.bucket,
+    });
+    this.#finish({ type: "ok", answers: counted.map(({ rows }) => rows), receipt });
+  }
+
+  #fail(reason: Failed["reason"], cause: string): void {
+    const { required, received } = this.#attempt.quorum.progress;
+    const because = [cause, ...this.#attempt.failures].join("; ");
+    const detail = `the range read needs ${required} answers and has ${received} (${because})`;
+    this.#finish({ type: "failed", reason, required, received, detail });
+  }
+
+  #finish(outcome: StepOutcome): void {
+    this.#isAnswered = true;
+    this.#tools.timers.end(this);
+    this.#answer(outcome);
+  }
+}
+
+const HEDGE_FACTOR = 3;

@@ -1,0 +1,140 @@
+import { ByteWriter, compareBytes, cutBytes, type RowKey } from "@coterie/core";
+import { causalityOf } from "@coterie/versions";
+import { hasLiveValue } from "@coterie/versions/internal";
+import {
+  FIRST_KEY,
+  type KeyRange,
+  PAGE_BYTES_MAX,
+  type RangeQuestion,
+  type RangeRows,
+} from "../commands/range-question.ts";
+import { isRefused, type Refused, refused } from "../commands/refusal.ts";
+import type { QuestionOf } from "../commands/shard-questions.ts";
+import { decodeHint } from "../hints/hint-store.ts";
+import type { EraStore } from "../meta/era-store.ts";
+import type { ShardMeta } from "../meta/shard-meta.ts";
+import { partitionIfPrimary, ringOfEpoch } from "../ring/ring-check.ts";
+import { decodeRow } from "../row-format/row-codec.ts";
+import { partitionOfRow } from "../row-format/row-key.ts";
+import type { CommittedRows } from "../rows/committed-rows.ts";
+import { successor } from "../store/entries-of.ts";
+import type { Entry, OrderedTransaction } from "../store/ordered-store.ts";
+
+/** An answer ends after this many rows, live or not, because the shard's writes wait meanwhile. */
+const LOOKED_AT_MAX = 4_096;
+/** The first read from the store shows how large the rows are. Large rows may still stand among small ones. */
+const READ_ROWS = { first: 4, max: 64 };
+
+/** Answers one step of a range read, from the rows of a primary or the hints of a fallback. */
+export function readRange(
+  transaction: OrderedTransaction,
+  question: QuestionOf<"range">,
+  meta: ShardMeta,
+  eraStore: EraStore,
+  rows: Pick<CommittedRows, "noteDamaged">,
+): RangeRows | Refused {
+  const { standIn } = question;
+  const place = standIn ? ringOfEpoch(meta, question.epoch) : partitionIfPrimary(meta, question);
+  if (isRefused(place)) return place;
+  if (question.reverse && transaction.rangeDescending === undefined)
+    return refused("storage", "the shard's store lacks rangeDescending");
+  const partition = partitionOfRow(question.row, meta.partitions);
+  const { index, versions, bound, damaged } = liveRows(transaction, question);
+  if (!standIn) for (const row of damaged) rows.noteDamaged(row, partition);
+  const recovering = damaged.length > 0 || (!standIn && meta.isCommittedAsRecovering(partition));
+  return { type: "range", index, versions, bound, recovering, era: eraStore.committed(partition) };
+}
+
+function liveRows(
+  transaction: OrderedTransaction,
+  question: RangeQuestion,
+): Pick<RangeRows, "index" | "versions" | "bound"> & { readonly damaged: readonly RowKey[] } {
+  const { limit, nowMs, standIn, causalityOnly } = question;
+  const keyAt = question.row.length - FIRST_KEY.length;
+  const index = new ByteWriter(2_048);
+  const sets = new ByteWriter(causalityOnly ? 0 : 8_192);
+  const damaged: RowKey[] = [];
+  let found = 0;
+  let lookedAt = 0;
+  let bytes = 0;
+  let last: RowKey | undefined;
+  let bound: Uint8Array | undefined;
+  for (const { key, value } of storedIn(transaction, question)) {
+    if (found >= limit || lookedAt >= LOOKED_AT_MAX || bytes >= PAGE_BYTES_MAX) {
+      bound = new Uint8Array(last!.subarray(keyAt));
+      break;
+    }
+    last = key;
+    lookedAt++;
+    const versions = (standIn ? decodeHint(key, value) : decodeRow(key, value))?.versions;
+    bytes += key.length + (versions ?? value).length;
+    if (versions === undefined) damaged.push(key);
+    else if (hasLiveValue(versions, nowMs)) {
+      found++;
+      index.block(key.subarray(keyAt)).block(causalityOf(versions));
+      if (!causalityOnly) sets.block(versions.length > PAGE_BYTES_MAX ? NO_BYTES : versions);
+    }
+  }
+  // Copies, because a view would take its whole buffer to the other thread.
+  return { index: index.finish().slice(), versions: sets.finish().slice(), bound, damaged };
+}
+
+const NO_BYTES = new Uint8Array(0);
+
+/** Yields the entries of the range. If all are live, it reads only one beyond the limit, which shows that more follow. */
+function* storedIn(transaction: OrderedTransaction, question: RangeQuestion): Generator<Entry> {
+  const { row, from, to, reverse, limit } = question;
+  const space = question.standIn ? "hints" : "rows";
+  const end = to.length > 0 ? rowInGroup(row, to) : prefixEnd(rowInGroup(row, NO_BYTES));
+  let rest: KeyRange = { from: rowInGroup(row, from), to: end, reverse };
+  let expected = limit + 1;
+  let fitting = READ_ROWS.first;
+  while (compareBytes(rest.from, rest.to) < 0) {
+    const count = Math.min(fitting, READ_ROWS.max, expected > 0 ? expected : READ_ROWS.max);
+    const entries = reverse
+      ? transaction.rangeDescending!(space, rest.from, rest.to, count)
+      : transaction.range(space, rest.from, rest.to, count);
+    yield* entries;
+    if (entries.length < count) return;
+    rest = rangeAfter(rest, entries.at(-1)!.key);
+    expected -= count;
+    const bytes = entries.reduce((sum, { value }) => sum + value.length, 1);
+    fitting = Math.ceil((count * PAGE_BYTES_MAX) / bytes);
+  }
+}
+
+/** The row of `key` in the group whose `FIRST_KEY` has the row `first`. */
+export function rowInGroup(first: RowKey, key: Uint8Array): RowKey {
+  const keyAt = first.length - FIRST_KEY.length;
+  const row = cutBytes(keyAt + key.length);
+  for (let i = 0; i < keyAt; i++) row[i] = first[i]!;
+  row.set(key, keyAt);
+  return row;
+}
+
+/** The part of a range that is read after `key`. */
+export function rangeAfter(range: KeyRange, key: Uint8Array): KeyRange {
+  return range.reverse ? narrowed(range, NO_BYTES, key) : narrowed(range, successor(key), NO_BYTES);
+}
+
+/** The part of a range whose keys begin with `prefix`. */
+export function rangeWithPrefix(range: KeyRange, prefix: Uint8Array): KeyRange {
+  return narrowed(range, prefix, prefixEnd(prefix));
+}
+
+function narrowed(range: KeyRange, from: Uint8Array, to: Uint8Array): KeyRange {
+  const endsSooner = range.to.length === 0 || (to.length > 0 && compareBytes(to, range.to) < 0);
+  return {
+    from: compareBytes(from, range.from) > 0 ? from : range.from,
+    to: endsSooner ? to : range.to,
+    reverse: range.reverse,
+  };
+}
+
+/** The first key above all that begin with `prefix`. Empty if there is none. */
+function prefixEnd(prefix: Uint8Array): Uint8Array {
+  const at = prefix.findLastIndex((byte) => byte < 0xff);
+  const end = new Uint8Array(prefix.subarray(0, at + 1));
+  if (at >= 0) end[at]!++;
+  return end;
+}

@@ -29,6 +29,7 @@ const PROOFS: Readonly<Record<string, Runs>> = {
     linearizable: true,
     types: true,
     sdk: true,
+    ranges: true,
     expiry: true,
     lifecycle: true,
   },

@@ -7,6 +7,7 @@ import { createBucket } from "./clients/create-bucket.ts";
 import { LastWrites } from "./clients/last-writes.ts";
 import { Lifecycle } from "./clients/lifecycle/lifecycle.ts";
 import { LinearizableLoad } from "./clients/linearizable-load.ts";
+import { RangeClients } from "./clients/range-clients.ts";
 import { SdkClients } from "./clients/sdk-clients.ts";
 import { SdkProcess, type SdkProcessOptions } from "./clients/sdk-process.ts";
 import { SimulatedClient, type SimulatedClientOptions } from "./clients/simulated-client.ts";
@@ -79,6 +80,7 @@ const ORDER_SEEDS = 9 * 2 ** 50;
 const LINEARIZABLE_SEEDS = 11 * 2 ** 49;
 const SDK_SEEDS = 15 * 2 ** 49;
 const LIFECYCLE_SEEDS = 19 * 2 ** 48;
+const RANGE_SEEDS = 53 * 2 ** 47;
 const TYPED_SEEDS = 13 * 2 ** 49;
 /** Of the seeds with correct clocks, one in this many has the order of its `lww` writes checked. */
 const ORDER_SHARE = 2;
@@ -117,6 +119,7 @@ export class SimulatedRun {
   #writeOrder: WriteOrder | undefined;
   #linearizable: LinearizableLoad | undefined;
   readonly #linearizableProcesses: SdkProcess[] = [];
+  #ranges: RangeClients | undefined;
   #sdkClients: SdkClients | undefined;
   #lifecycle: Lifecycle | undefined;
   #isHealed = false;
@@ -175,6 +178,7 @@ export class SimulatedRun {
 
   readonly #isPromised = (operation: string): boolean =>
     this.history.write(operation)?.outcome === "ok" ||
+    this.#ranges?.promised.has(operation) === true ||
     this.#lifecycle?.isPromised(operation) === true;
 
   /** Founds the cluster, and draws its clients and the faults to come. */
@@ -290,6 +294,10 @@ export class SimulatedRun {
         expiry: this.#options.expiry === true,
       });
     }
+    if (this.#options.ranges) {
+      const random = new SeededRandom(seed + RANGE_SEEDS);
+      this.#ranges = await RangeClients.begin({ ...shared, random });
+    }
     if (this.#options.types) {
       const random = new SeededRandom(seed + TYPED_SEEDS);
       this.#typedKeys = await TypedKeys.begin({ ...known, random });
@@ -348,6 +356,7 @@ export class SimulatedRun {
     if (this.#options.upgrades) await this.#upgraders.stop();
     await this.#operators.stop();
     await this.#identities.ended();
+    if (this.#ranges) await this.#ranges.stop();
     await this.#sdkClients?.stop();
     if (this.#lifecycle) await this.#lifecycle.stop();
   }
@@ -367,6 +376,7 @@ export class SimulatedRun {
     if (this.#linearizable && !isAbsent) await world.until(this.#linearizable.readAll(), 3_600_000);
     for (const { store } of this.#linearizableProcesses) store.close();
     const linearizableViolations = this.#linearizable?.history.judge() ?? [];
+    const rangeViolations = this.#ranges ? await this.#ranges.judge() : [];
     const sdkViolations = (await this.#sdkClients?.judge()) ?? [];
     const lifecycleViolations = this.#lifecycle ? await this.#lifecycle.judge() : [];
     const lwwAndTypeViolations = [
@@ -396,11 +406,12 @@ export class SimulatedRun {
         ...violations,
         ...lwwAndTypeViolations,
         ...linearizableViolations,
+        ...rangeViolations,
         ...sdkViolations,
         ...lifecycleViolations,
         ...unwritable,
       ],
-      calls: { ...history.tally(), ...this.#lifecycle?.tally },
+      calls: { ...history.tally(), ...this.#ranges?.tally, ...this.#lifecycle?.tally },
       overlapping: history.overlapping(),
       ...(this.#linearizable && {
         linearizable: {

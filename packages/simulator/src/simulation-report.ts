@@ -31,6 +31,8 @@ export interface SimulationOptions {
   readonly types?: boolean;
   /** Further clients use all kinds of buckets, a lock and an election through the SDK, over unreliable connections. */
   readonly sdk?: boolean;
+  /** Further clients put and delete the keys of groups, and read them in pages. */
+  readonly ranges?: boolean;
   /** Like `sdk`, and the processes also share counters, and data types that expire. */
   readonly expiry?: boolean;
   /** Further clients touch sessions, and use a bucket that an operator drops, creates again and changes. */

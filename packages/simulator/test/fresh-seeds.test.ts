@@ -18,6 +18,8 @@ const FEATURES: readonly Partial<SimulationOptions>[] = [
   { sdk: true },
   { expiry: true },
   { sdk: true, linearizable: true, ringChanges: true },
+  { ranges: true, deletes: true },
+  { ranges: true, ringChanges: true },
   { upgrades: true },
   { lifecycle: true, deletes: true, sdk: true },
   { lifecycle: true, linearizable: true, ringChanges: true },

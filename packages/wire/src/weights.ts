@@ -1,5 +1,10 @@
-import type { Change, ClientCall, ClientReply, GetRangeResponse, PutRequest } from "./gen/coterie/v1/kv_pb.ts";
-
+import type {
+  Change,
+  ClientCall,
+  ClientReply,
+  GetRangeResponse,
+  PutRequest,
+} from "./gen/coterie/v1/kv_pb.ts";
 import type { PeerCall, PeerReply } from "./gen/coterie/v1/replica_pb.ts";
 
 // Approximate sizes of messages in bytes: the large fields, and a constant for the rest. Both ends of a session limit

@@ -36,6 +36,7 @@ interface Options {
   readonly linearizable?: true;
   readonly history?: string;
   readonly types?: true;
+  readonly ranges?: true;
   readonly sdk?: true;
   readonly expiry?: true;
   readonly lifecycle?: true;
@@ -79,6 +80,7 @@ export function define(command: Command, terminal: Terminal): void {
       "--history <file>",
       "write the calls on the linearizable bucket to this file, for another checker",
     )
+    .option("--ranges", "more clients change the keys of groups, and read them in pages")
     .option("--expiry", "like --sdk, also with shared counters and data types that expire")
     .option(
       "--lifecycle",
@@ -133,6 +135,7 @@ async function runSimulations(terminal: Terminal, options: Options): Promise<voi
     ...(upgrades && { upgrades }),
     ...(linearizable && { linearizable }),
     ...(types && { types }),
+    ...(options.ranges && { ranges: true }),
     ...(sdk && { sdk }),
     ...(expiry && { expiry }),
     ...(lifecycle && { lifecycle }),

@@ -18,6 +18,7 @@ export interface Setting {
   readonly upgrades?: boolean;
   readonly linearizable?: boolean;
   readonly types?: boolean;
+  readonly ranges?: boolean;
   readonly sdk?: boolean;
   readonly expiry?: boolean;
   readonly lifecycle?: boolean;

@@ -3,6 +3,7 @@ import { EXPIRY_MUTATIONS } from "./expiry-mutations.ts";
 import { LIFECYCLE_MUTATIONS } from "./lifecycle-mutations.ts";
 import { LINEARIZABLE_MUTATIONS } from "./linearizable-mutations.ts";
 import { edit, type Mutation, mutation, mutationIn, mutationShownBy } from "./mutation.ts";
+import { RANGE_MUTATIONS } from "./range-mutations.ts";
 import { SDK_MUTATIONS } from "./sdk-mutations.ts";
 import { TYPE_MUTATIONS } from "./type-mutations.ts";
 
@@ -435,6 +436,7 @@ export const MUTATIONS: readonly Mutation[] = [
   ...LINEARIZABLE_MUTATIONS,
   ...TYPE_MUTATIONS,
   ...EXPIRY_MUTATIONS,
+  ...RANGE_MUTATIONS,
   ...SDK_MUTATIONS,
   ...LIFECYCLE_MUTATIONS,
 ];

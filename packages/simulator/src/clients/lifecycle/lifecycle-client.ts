@@ -16,7 +16,6 @@ export interface LifecycleParts {
 }
 
 export const DAY_MS = 86_400_000;
-const NAME = "life";
 const TIMEOUT_MS = 1_500;
 const LATE_MS_MAX = 3_000;
 const TRIES_MAX = 20;
@@ -26,6 +25,7 @@ const SLOWING_CALLS = 300;
 /** The connections, the pace and the findings that all parts of `Lifecycle` share. */
 export class LifecycleClient {
   readonly #parts: LifecycleParts;
+  readonly #name: string;
   readonly #links: ClientLinks;
   #calls = 0;
   isOver = false;
@@ -33,10 +33,11 @@ export class LifecycleClient {
   readonly tally: Record<string, number> = {};
   readonly violations: Violation[] = [];
 
-  constructor(parts: LifecycleParts) {
+  constructor(parts: LifecycleParts, name = "life") {
+    this.#name = name;
     this.#parts = parts;
-    this.#links = new ClientLinks({ name: NAME, ...parts });
-    parts.world.endpoints.add(NAME);
+    this.#links = new ClientLinks({ name, ...parts });
+    parts.world.endpoints.add(this.#name);
   }
 
   /** Asks any node, once. `about` is for the log. */
@@ -48,10 +49,10 @@ export class LifecycleClient {
     const key = "key" in request ? textOf(request.key) : undefined;
     const kind = "lookUp" in request && request.lookUp ? "lookUp" : body.case!;
     const what = `${kind} ${++this.#calls}`;
-    world.log.add(NAME, `sends ${what} to ${id} ${about}`, key);
+    world.log.add(this.#name, `sends ${what} to ${id} ${about}`, key);
     const result = await this.#links.call(clientAddress, call, TIMEOUT_MS);
-    world.log.add(NAME, `${what} is ${outcomeOf(result)}${describe(result)}`, key);
-    if (["touch", "dropBucket", "alterBucket", "define"].includes(kind)) {
+    world.log.add(this.#name, `${what} is ${outcomeOf(result)}${describe(result)}`, key);
+    if (["touch", "getRange", "dropBucket", "alterBucket", "define"].includes(kind)) {
       const name = `${kind} ${outcomeOf(result)}`;
       this.tally[name] = (this.tally[name] ?? 0) + 1;
     }
@@ -91,7 +92,7 @@ export class LifecycleClient {
   }
 
   blame(checker: string, key: string | undefined, detail: string): void {
-    this.#parts.world.log.add(NAME, `finds that ${detail}`, key);
+    this.#parts.world.log.add(this.#name, `finds that ${detail}`, key);
     this.violations.push({ checker, key, detail });
   }
 

@@ -44,11 +44,17 @@ function unaryHandlers<S extends DescService>(
   const handlers = unary.map(({ localName, input }) => {
     const show = (request: object): string => toJsonString(input, request as never);
     const handle = async (request: object, caller: UnaryContext): Promise<object> => {
-      const { timeoutMs, metadata } = caller;
+      const { timeoutMs, metadata, onCancel } = caller;
       const leftMs =
         timeoutMs === undefined ? undefined : Math.max(1, Math.floor(timeoutMs * NODE_SHARE));
       const traceparent = metadata.get("traceparent")[0]?.toString();
-      return serveOperation(node, localName, request, { caller, leftMs, traceparent, show });
+      return serveOperation(node, localName, request, {
+        caller,
+        leftMs,
+        traceparent,
+        show,
+        onCancel,
+      });
     };
     return [localName, handle];
   });

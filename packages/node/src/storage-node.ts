@@ -293,6 +293,7 @@ export class StorageNode {
     if (this.#stopped) return;
     this.#stopped = true;
     this.#readiness.refuseRequests();
+    this.clients.longPolls.stop();
     this.#network.membership.stop();
     const { collectionLeader, eraSync } = this.#replication;
     for (const each of [

@@ -35,7 +35,9 @@ interface Held<Call, Reply> {
   readonly bytes: number;
   readonly madeMs: number;
   readonly deadlineMs: number;
-  readonly urgent: boolean;
+  readonly isLongPoll: boolean;
+  /** Undefined if the result says nothing about the peer. */
+  readonly circuit: Circuit | undefined;
   /** Later calls have higher numbers. */
   readonly order: number;
   /** Set if the call has a key and went into the queue of large calls. */
@@ -52,7 +54,7 @@ interface Held<Call, Reply> {
  * 2. A call that `take` has returned is never `notSent`, unless the transport refuses it at once (`failUnsendable`).
  *    A call that `take` has not returned is never `lost`.
  * 3. The number of calls in flight is limited, and late calls count. So a peer that answers nothing gets no further
- *    calls.
+ *    calls. Long polls do not count.
  * 4. Small calls may overtake large ones, but never one with the same key. Large calls overtake nothing.
  */
 export class CallTable<Call extends AnyCall, Reply extends AnyReply> {
@@ -68,6 +70,9 @@ export class CallTable<Call extends AnyCall, Reply extends AnyReply> {
   /** The number of calls in `#large`, by key. */
   readonly #largeKeys = new Map<number, number>();
   readonly #keyOf: ((call: Call) => Uint8Array | undefined) | undefined;
+  readonly #isLongPoll: ((call: Call) => boolean) | undefined;
+  /** How many of the calls in flight are long polls. */
+  #longPolls = 0;
   #added = 0;
   readonly #inFlight = new InFlight<Held<Call, Reply>>();
   #heldBytes = 0;
@@ -82,6 +87,7 @@ export class CallTable<Call extends AnyCall, Reply extends AnyReply> {
     limits: LinkLimits;
     weigh: (call: Call) => number;
     keyOf?: ((call: Call) => Uint8Array | undefined) | undefined;
+    isLongPoll?: ((call: Call) => boolean) | undefined;
     whyWaiting: () => string;
     onLate: ((call: Call, reply: Reply) => void) | undefined;
     /** Gets the results of calls that are not urgent. */
@@ -90,13 +96,14 @@ export class CallTable<Call extends AnyCall, Reply extends AnyReply> {
     this.#limits = options.limits;
     this.#weigh = options.weigh;
     this.#keyOf = options.keyOf;
+    this.#isLongPoll = options.isLongPoll;
     this.#whyWaiting = options.whyWaiting;
     this.#onLate = options.onLate;
     this.#circuit = options.circuit;
   }
 
   get inFlight(): number {
-    return this.#inFlight.size;
+    return this.#inFlight.size - this.#longPolls;
   }
 
   get queued(): number {
@@ -124,13 +131,15 @@ export class CallTable<Call extends AnyCall, Reply extends AnyReply> {
     if (refused !== undefined) return Promise.resolve({ type: "notSent", reason: refused });
     const promise = new Promise<CallResult<Reply>>(this.#executor);
     const deadlineMs = monotonicMs + timeoutMs;
+    const isLongPoll = this.#isLongPoll?.(call) === true;
     const held: Held<Call, Reply> = {
       id: 0,
       call,
       bytes,
       madeMs: monotonicMs,
       deadlineMs,
-      urgent,
+      isLongPoll,
+      circuit: urgent || isLongPoll ? undefined : this.#circuit,
       order: this.#added++,
       key: undefined,
       sentMs: undefined,
@@ -165,9 +174,8 @@ export class CallTable<Call extends AnyCall, Reply extends AnyReply> {
   settle(reply: Reply, monotonicMs: number): boolean {
     const held = this.#inFlight.get(reply.id);
     if (held === undefined) return false;
-    this.#inFlight.delete(held);
-    this.#heldBytes -= held.bytes;
-    if (!held.urgent) this.#circuit?.replied();
+    this.#remove(held);
+    held.circuit?.replied();
     if (held.settle === undefined) this.#onLate?.(held.call, reply);
     else held.settle({ type: "reply", reply, latencyMs: monotonicMs - held.madeMs });
     return true;
@@ -177,9 +185,8 @@ export class CallTable<Call extends AnyCall, Reply extends AnyReply> {
   failUnsendable(id: number, reason: string): void {
     const held = this.#inFlight.get(id);
     if (held === undefined) return;
-    this.#inFlight.delete(held);
-    if (!held.urgent) this.#circuit?.unsent();
-    this.#heldBytes -= held.bytes;
+    this.#remove(held);
+    held.circuit?.unsent();
     held.settle?.({ type: "notSent", reason, isUnsendable: true });
   }
 
@@ -199,7 +206,7 @@ export class CallTable<Call extends AnyCall, Reply extends AnyReply> {
     if (this.#urgent.length > 0) this.#urgent.filter(waits);
     this.#inFlight.forEach((held) => {
       if (held.deadlineMs <= monotonicMs && held.settle !== undefined) {
-        if (!held.urgent) this.#circuit?.lost(held.sentMs!);
+        held.circuit?.lost(held.sentMs!);
         held.settle({ type: "lost", reason: `no reply within ${timeoutOf(held)} ms` });
         held.settle = undefined;
       }
@@ -208,14 +215,14 @@ export class CallTable<Call extends AnyCall, Reply extends AnyReply> {
       if (untilMs > monotonicMs) {
         this.#dueMs = Math.min(this.#dueMs, untilMs);
       } else {
-        this.#inFlight.delete(held);
-        this.#heldBytes -= held.bytes;
+        this.#remove(held);
       }
     });
   }
 
   /** To be called when the session broke. Calls in flight are lost, and the others go on waiting. */
   lose(reason: string): void {
+    this.#longPolls = 0;
     for (const held of this.#inFlight.takeAll()) {
       this.#heldBytes -= held.bytes;
       held.settle?.({ type: "lost", reason });
@@ -230,6 +237,12 @@ export class CallTable<Call extends AnyCall, Reply extends AnyReply> {
   /** Ends all waiting calls as `notSent`: the link was closed, or nobody wants to wait for the next session. */
   refuseAll(reason: string): void {
     this.#refuseQueues([this.#urgent, this.#waiting, this.#large], reason);
+  }
+
+  #remove(held: Held<Call, Reply>): void {
+    this.#inFlight.delete(held);
+    this.#heldBytes -= held.bytes;
+    if (held.isLongPoll) this.#longPolls--;
   }
 
   #refuseQueues(queues: readonly Fifo<Held<Call, Reply>>[], reason: string): void {
@@ -290,7 +303,7 @@ export class CallTable<Call extends AnyCall, Reply extends AnyReply> {
   ): number {
     const { frameCallsMax, frameBytesMax } = this.#limits;
     let bytes = bytesBefore;
-    while (frame.length < frameCallsMax && this.#inFlight.size < inFlightMax) {
+    while (frame.length < frameCallsMax && this.inFlight < inFlightMax) {
       const held = queue.peek();
       if (held === undefined || (queue === this.#large && !this.#isLargeNext)) break;
       if (frame.length > 0 && bytes + held.bytes > frameBytesMax) break;
@@ -301,8 +314,9 @@ export class CallTable<Call extends AnyCall, Reply extends AnyReply> {
       }
       this.#countKey(held, -1);
       this.#inFlight.add(held);
+      if (held.isLongPoll) this.#longPolls++;
       held.sentMs = monotonicMs;
-      if (!held.urgent) this.#circuit?.sent(monotonicMs);
+      held.circuit?.sent(monotonicMs);
       const timeoutMs = Math.max(1, Math.ceil(held.deadlineMs - monotonicMs));
       frame.push({ ...held.call, id: held.id, timeoutMs });
       bytes += held.bytes;

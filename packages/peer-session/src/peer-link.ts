@@ -37,6 +37,8 @@ export interface PeerLinkOptions<Hello, Call, Reply, Theirs = Hello> {
    * Without it, calls are sent in order.
    */
   readonly keyOf?: (call: Call) => Uint8Array | undefined;
+  /** Whether a call waits for an event at the peer. It counts neither as in flight nor for the circuit. */
+  readonly isLongPoll?: (call: Call) => boolean;
   /** Called when the state or its reason has changed. `reason` is a sentence. */
   readonly onState?: (state: LinkState, reason: string) => void;
   /** Called for each frame that arrives, heartbeats included, with the monotonic time. Failure detectors need it. */
@@ -108,6 +110,7 @@ export class PeerLink<Hello, Call extends AnyCall, Reply extends AnyReply, Their
       circuit: this.#circuit,
       weigh: options.weigh ?? (() => 0),
       keyOf: options.keyOf,
+      isLongPoll: options.isLongPoll,
       whyWaiting: () => this.#whyWaiting(),
       onLate: options.onLate,
     });
@@ -175,7 +178,11 @@ export class PeerLink<Hello, Call extends AnyCall, Reply extends AnyReply, Their
     const { failFast = false } = this.#options;
     if (this.#state === "idle" || (failFast && this.#state === "down")) this.#dial();
     const monotonicMs = this.#options.clock.monotonicMs();
-    if (!urgent && this.#circuit?.tryCall(monotonicMs) === false) {
+    // A long poll cannot be the trial call of a circuit.
+    const isRefused = this.#options.isLongPoll?.(call)
+      ? this.refusesCalls
+      : !urgent && this.#circuit?.tryCall(monotonicMs) === false;
+    if (isRefused) {
       return Promise.resolve({ type: "notSent", reason: this.#whyRefused() });
     }
     const leftMs = Math.min(timeoutMs, TIMEOUT_MS_MAX);

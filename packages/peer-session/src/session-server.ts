@@ -68,6 +68,8 @@ export interface SessionServerOptions<Hello, Call, Reply, Theirs = Hello> {
   /** The approximate size of a message in bytes. Without it only the number of messages is limited. */
   readonly weighCall?: (call: Call) => number;
   readonly weighReply?: (reply: Reply) => number;
+  /** Whether a call waits for an event. Until its reply, `inFlightMax` ignores it: the handler must limit these. */
+  readonly isLongPoll?: (call: Call) => boolean;
   readonly onOpen?: (session: Session<Theirs>) => void;
   readonly onClose?: (session: Session<Theirs>, reason: string) => void;
   /** Called for each frame of an accepted session, the hello included, with the monotonic time. */
@@ -180,6 +182,7 @@ class ServerSession<Hello, Call extends AnyCall, Reply extends AnyReply, Theirs>
   /** Set when the session ends as soon as nothing is in flight. */
   #endReason: string | undefined;
   #inFlight = 0;
+  #longPolls = 0;
   #heldBytes = 0;
   #writingCount = 0;
   #writingBytes = 0;
@@ -238,6 +241,7 @@ class ServerSession<Hello, Call extends AnyCall, Reply extends AnyReply, Theirs>
       if (this.#closed) return;
       const callBytes = this.#options.weighCall?.(call) ?? 0;
       this.#inFlight++;
+      if (this.#options.isLongPoll?.(call)) this.#longPolls++;
       this.#heldBytes += callBytes;
       this.#carryOut(call, callBytes, monotonicMs);
     }
@@ -316,6 +320,7 @@ class ServerSession<Hello, Call extends AnyCall, Reply extends AnyReply, Theirs>
 
   #answer(call: Call, callBytes: number, reply: Reply): void {
     if (this.#closed) return;
+    if (this.#longPolls > 0 && this.#options.isLongPoll?.(call)) this.#longPolls--;
     let answered = reply.id === call.id ? reply : { ...reply, id: call.id };
     let replyBytes = this.#options.weighReply?.(answered) ?? 0;
     if (replyBytes > this.#limits.replyBytesMax) {
@@ -411,11 +416,12 @@ class ServerSession<Hello, Call extends AnyCall, Reply extends AnyReply, Theirs>
   /** Stops reading at the limit and resumes at half of it, because each pause costs the transport something. */
   #regulate(): void {
     const { inFlightMax, heldBytesMax } = this.#limits;
+    const inFlight = this.#inFlight - this.#longPolls;
     if (!this.#paused) {
-      if (this.#inFlight < inFlightMax && this.#heldBytes < heldBytesMax) return;
+      if (inFlight < inFlightMax && this.#heldBytes < heldBytesMax) return;
       this.#paused = true;
       this.#channel.pause();
-    } else if (this.#inFlight * 2 <= inFlightMax && this.#heldBytes * 2 <= heldBytesMax) {
+    } else if (inFlight * 2 <= inFlightMax && this.#heldBytes * 2 <= heldBytesMax) {
       this.#paused = false;
       this.#pulse.heard(this.#options.clock.monotonicMs());
       this.#channel.resume();

@@ -42,6 +42,8 @@ export interface UnaryContext {
   /** Who the caller has proved to be. Undefined on connections without encryption. */
   readonly identity: Identity | undefined;
   readonly metadata: Metadata;
+  /** Calls the listener when the caller cancels the call, or its connection ends. */
+  readonly onCancel?: (listener: () => void) => void;
 }
 
 /**
@@ -166,6 +168,7 @@ function unary(
       from: call.getPeer(),
       identity: identityOf(call),
       metadata: call.metadata,
+      onCancel: (listener) => (call.cancelled ? listener() : call.once("cancelled", listener)),
     };
     const run = async () => handler(request, context); // a handler that throws at once is caught as well
     run().then(

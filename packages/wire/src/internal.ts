@@ -6,4 +6,5 @@ export * from "./gen/coterie/v1/common_pb.ts";
 export * from "./gen/coterie/v1/kv_pb.ts";
 export * from "./gen/coterie/v1/membership_pb.ts";
 export * from "./gen/coterie/v1/replica_pb.ts";
+export { isLongPoll } from "./long-poll.ts";
 export { weighPage } from "./weights.ts";

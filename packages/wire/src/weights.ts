@@ -78,6 +78,8 @@ export function weighClientCall({ body }: ClientCall): number {
       const { value, context } = body.value;
       return SMALL + weighKey(body.value) + value.length + context.length;
     }
+    case "get":
+      return SMALL + (body.value.wait?.context.length ?? 0);
     case "delete":
       return SMALL + weighKey(body.value) + body.value.context.length;
     case "update": {

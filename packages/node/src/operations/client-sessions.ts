@@ -14,6 +14,7 @@ import {
   weighClientReply,
   whyNoCommonProtocol,
 } from "@coterie/wire";
+import { isLongPoll } from "@coterie/wire/internal";
 import type { Cluster } from "../cluster/cluster.ts";
 import { failure, isFailure } from "../wire/failure.ts";
 import { type ServingNode, serveOperation } from "./operations.ts";
@@ -41,20 +42,26 @@ export function clientSessions(parts: ClientSessionsParts): ClientSessions {
     clock,
     timers,
     greet: (theirs) => greet(parts, theirs),
-    handle: ({ id, body: { case: kind, value }, timeoutMs, traceparent }, { session }) => {
+    handle: ({ id, body: { case: kind, value }, timeoutMs, traceparent, waitId }, { session }) => {
       if (kind === undefined) {
         const detail = "this node does not know the call: the client is of a newer version";
         return reply(id, "error", failure(Error_Code.INVALID, detail));
       }
+      if (kind === "endWait") {
+        parts.clients.longPolls.end(session, value.waitId);
+        return reply(id, kind, value);
+      }
       // The call may have waited for its turn on the stream. A request without a deadline gets the node's default.
       const isLimited = timeoutMs > 0 && "timeoutMs" in value && value.timeoutMs > 0;
       const leftMs = isLimited ? timeoutMs : undefined;
-      const call = { caller: session, leftMs, traceparent, show };
+      const call = { caller: session, leftMs, traceparent, show, waitId };
       const answer = serveOperation(parts, kind === "topology" ? "getTopology" : kind, value, call);
       return answer instanceof Promise
         ? answer.then((answered) => reply(id, kind, answered))
         : reply(id, kind, answer);
     },
+    isLongPoll: ({ body }) => isLongPoll(body.value),
+    onClose: (session) => parts.clients.longPolls.endAllOf(session),
     weighCall: weighClientCall,
     weighReply: weighClientReply,
     reject: (call, { type, detail }) => {

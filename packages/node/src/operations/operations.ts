@@ -1,8 +1,10 @@
 import type { DescMessage, MessageInitShape, MessageShape } from "@bufbuild/protobuf";
 import type { AdminService, ClientCall, ClientReply, KvService } from "@coterie/wire";
+import { isLongPoll } from "@coterie/wire/internal";
 import type { Access, Caller, Need } from "../access/access.ts";
 import type { FeedReader } from "../feed/feed-reader.ts";
 import type { OperatorService } from "../operators/operator-service.ts";
+import type { LongPoll, PollOrigin } from "../overload/long-polls.ts";
 import type { ClientService } from "../requests/client-service.ts";
 import { type Failure, isFailure } from "../wire/failure.ts";
 import type { AnswerOf, Bodies, RequestKind, RequestOf } from "../wire/request-kinds.ts";
@@ -15,7 +17,9 @@ export interface ServingNode {
 }
 
 /** What a transport knows of a call besides its request. */
-interface Call {
+interface Call extends PollOrigin {
+  /** Set by `serveOperation` if the request may wait for a change. */
+  readonly poll?: LongPoll;
   readonly caller: Caller;
   /** The time that the node may take. Undefined if the caller has set no deadline. */
   readonly leftMs: number | undefined;
@@ -45,7 +49,7 @@ type OfMethod<M extends { input: DescMessage; output: DescMessage }> = Operation
   MessageShape<M["input"]>,
   MessageInitShape<M["output"]>
 >;
-type SessionOnly = Exclude<keyof Bodies<ClientCall>, keyof Methods | "topology">;
+type SessionOnly = Exclude<keyof Bodies<ClientCall>, keyof Methods | "topology" | "endWait">;
 type OperationTable = { readonly [Name in keyof Methods]: OfMethod<Methods[Name]> } & {
   readonly [Name in SessionOnly]: Operation<Bodies<ClientCall>[Name], Bodies<ClientReply>[Name]>;
 };
@@ -229,7 +233,12 @@ export function serveOperation(
     const method = name[0]!.toUpperCase() + name.slice(1);
     access.audit(call.caller, method, call.show(request).slice(0, REQUEST_LENGTH_MAX));
   }
-  return serve(node, request, call);
+  if (!isLongPoll(request)) return serve(node, request, call);
+  return node.clients.longPolls.hold(call, async (poll) => {
+    const answer = await serve(node, request, { poll, ...call });
+    // The caller may have lost its permission while it waited.
+    return access.refusal(call.caller, need(request)) ?? answer;
+  });
 }
 
 /** What a request needs. An unknown method is for administrators. */

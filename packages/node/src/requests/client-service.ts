@@ -1,4 +1,4 @@
-import { type Random, randomBytes } from "@coterie/core";
+import { type Random, randomBytes, type Timers } from "@coterie/core";
 import {
   BucketMode,
   type DeleteRequest,
@@ -33,6 +33,7 @@ import { beginRequest, endRequest } from "../observation/request-span.ts";
 import type { Span, Spans } from "../observation/spans.ts";
 import { AnswerSizes } from "../overload/answer-sizes.ts";
 import { keySlotOf } from "../overload/key-slot.ts";
+import { LongPolls } from "../overload/long-polls.ts";
 import type { OverloadGate } from "../overload/overload-gate.ts";
 import type { NodeStore } from "../storage/node-store.ts";
 import { bucketToWire } from "../wire/bucket.ts";
@@ -63,6 +64,7 @@ import { whyNoTouch } from "./touches.ts";
 
 export interface ClientServiceParts extends TargetResolverParts {
   readonly random: Random;
+  readonly timers: Timers;
   readonly linearizableBuckets: LinearizableBuckets;
   readonly linearizableRequests: LinearizableRequests;
   readonly store: NodeStore;
@@ -102,12 +104,14 @@ export interface ClientLimits {
  * `traceparent` is the W3C trace header of a client that records a trace.
  */
 export class ClientService {
+  readonly longPolls: LongPolls;
   readonly #parts: ClientServiceParts;
   readonly #resolver: TargetResolver;
   readonly #answerSizes = new AnswerSizes();
 
   constructor(parts: ClientServiceParts) {
     this.#parts = parts;
+    this.longPolls = new LongPolls(parts.timers);
     this.#resolver = new TargetResolver(parts);
   }
 

@@ -50,6 +50,7 @@ export interface NodeLinkOptions {
 const SHARED_CALLS = 32;
 /** A node that takes longer than this is not preferred to a quicker one. */
 const PROMPT_MS = 250;
+const END_WAIT_MS = 5_000;
 
 /** The session to one node, and how well the node answers. */
 export class NodeLink {
@@ -57,6 +58,7 @@ export class NodeLink {
   readonly #link: PeerLink<ClientHello, ClientCall, ClientReply, ServerHello>;
   readonly #clock: Clock;
   readonly #latency = new PeakEwma();
+  #lastWaitId = 0;
   #nodeId: NodeId | undefined;
   /** What the last hello said of the node's process, and when it came. */
   #hello: { readonly process: ProcessTime; readonly atMs: number } | undefined;
@@ -106,6 +108,7 @@ export class NodeLink {
       isRefusalFinal: () => this.whyForbidden !== undefined,
       weigh: weighClientCall,
       keyOf: keyOfCall,
+      isLongPoll: ({ waitId }) => waitId !== undefined,
     });
   }
 
@@ -204,6 +207,32 @@ export class NodeLink {
       this.#closeIfRetired();
       return read(result, monotonicMs);
     });
+  }
+
+  /** Sends a long poll. Returns a function that gives it up, so that it no longer takes a place at the node. */
+  poll(
+    body: ClientCall["body"],
+    timeoutMs: number,
+    read: (result: CallResult<ClientReply>, monotonicMs: number) => void,
+  ): () => void {
+    const waitId = ++this.#lastWaitId >>> 0;
+    const call: ClientCall = {
+      $typeName: "coterie.v1.ClientCall",
+      id: 0,
+      timeoutMs: 0,
+      body,
+      waitId,
+    };
+    let isAnswered = false;
+    void this.#link.call(call, timeoutMs).then((result) => {
+      isAnswered = result.type === "reply";
+      read(result, this.#clock.monotonicMs());
+    });
+    return () => {
+      if (isAnswered || this.state !== "up") return;
+      const value = { $typeName: "coterie.v1.EndWait", waitId } as const;
+      void this.#link.call({ ...call, body: { case: "endWait", value } }, END_WAIT_MS);
+    };
   }
 
   /** To be called when the link gets no more calls. It closes itself when no node works on a call of it any longer. */

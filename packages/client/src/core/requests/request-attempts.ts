@@ -60,6 +60,7 @@ const NODE_SHARE = 0.9;
 export class RequestAttempts {
   /** See `BURST_CALLS`. */
   readonly isInBurst: boolean;
+  readonly isLongPoll: boolean;
   readonly #shared: SharedByRequests;
   readonly #request: Request;
   readonly #deadlineMs: number;
@@ -80,6 +81,7 @@ export class RequestAttempts {
    */
   #isRetryFree = false;
   #isOver = false;
+  #endPoll: (() => void) | undefined;
   #valueKiB = 0;
   /** With `Request.once`: who got the last attempt. */
   #receiver: { readonly link: NodeLink; readonly process: ProcessTime | undefined } | undefined;
@@ -98,6 +100,7 @@ export class RequestAttempts {
     this.#shared = shared;
     this.#request = request;
     this.#done = done;
+    this.isLongPoll = (request.waitMs ?? 0) > 0;
     this.isInBurst = this.#countCall(1) > BURST_CALLS;
     this.#deadlineMs = shared.clock.monotonicMs() + request.timeoutMs;
   }
@@ -143,7 +146,8 @@ export class RequestAttempts {
       this.#awaitConnection(first, leftMs);
       return;
     }
-    const isBudgetSpent = this.#attempts > 0 && !this.#isRetryFree && !retries.spend();
+    const isBudgetSpent =
+      this.#attempts > 0 && !this.#isRetryFree && !this.isLongPoll && !retries.spend();
     if (first === undefined || isBudgetSpent) {
       this.#fail();
       return;
@@ -163,7 +167,7 @@ export class RequestAttempts {
   }
 
   get #isHedged(): boolean {
-    return !this.#request.once && this.#request.hedges !== false;
+    return !this.#request.once && this.#request.hedges !== false && !this.isLongPoll;
   }
 
   /**
@@ -179,7 +183,7 @@ export class RequestAttempts {
     { address, whyEnded = "it has not answered yet" }: NodeLink,
     leftMs: number,
   ): void {
-    this.#wait(Math.min(NODE_WAIT_MS, leftMs), () => {
+    this.#wait(Math.min(this.isLongPoll ? BACKOFF_MS_MAX : NODE_WAIT_MS, leftMs), () => {
       if (this.#deadlineMs - this.#shared.clock.monotonicMs() >= 1) {
         this.#attempt();
         return;
@@ -243,7 +247,9 @@ export class RequestAttempts {
       if (verdict.type === "done" && this.#mayArriveAgain(body)) this.#confirm(link, endMs);
       else this.#onVerdict(verdict, endMs, result.type === "notSent");
     };
-    return link.call(body, leftMs, answered, this.#request.traceparent);
+    if (!this.isLongPoll) return link.call(body, leftMs, answered, this.#request.traceparent);
+    this.#endPoll = link.poll(body, leftMs + this.#request.waitMs!, answered);
+    return Promise.resolve();
   }
 
   /** Nodes refuse a message of an older generation. So a late copy cannot write to a new bucket of the same name. */
@@ -314,7 +320,8 @@ export class RequestAttempts {
     const { writes } = this.#request;
     if (result.type === "reply") {
       view.noticeEpoch(result.reply.epoch);
-      if (!isHedge) latency[writes ? "writes" : "reads"].add(monotonicMs - startMs);
+      if (!isHedge && !this.isLongPoll)
+        latency[writes ? "writes" : "reads"].add(monotonicMs - startMs);
     }
     const judged = judge(result, writes, link.state === "up");
     const isAnswer = judged.type !== "done" || this.#request.accepts?.(judged.reply.body) !== false;
@@ -325,11 +332,11 @@ export class RequestAttempts {
       view.noticeDrop(this.#bucket, this.#bound.generation, result.reply);
     if (verdict.type === "again" && verdict.avoidMs > 0 && !isOutdated) {
       const ms = verdict.avoidMs * (0.5 + fraction(random));
-      if (verdict.code === "OVERLOADED") {
+      if (verdict.code !== "OVERLOADED") {
+        link.avoidFor(ms);
+      } else if (!this.isLongPoll) {
         link.pauseFor(ms);
         this.#shared.pauseEndsMs = Math.max(this.#shared.pauseEndsMs, monotonicMs + ms);
-      } else {
-        link.avoidFor(ms);
       }
     }
     return verdict;
@@ -436,6 +443,7 @@ export class RequestAttempts {
     if (this.#isOver) return;
     this.#isOver = true;
     this.#countCall(-1);
+    this.#endPoll?.();
     this.#timer?.cancel();
     this.#done(outcome);
   }

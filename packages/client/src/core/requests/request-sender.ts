@@ -29,6 +29,7 @@ interface WantedCall {
   readonly operationId?: string | undefined;
   readonly place?: Place | undefined;
   readonly isUrgent?: boolean | undefined;
+  readonly waitMs?: number | undefined;
 }
 
 /**
@@ -65,6 +66,9 @@ export class RequestSender {
    * doubt stays when a later attempt is refused.
    */
   readonly #failedOperations = new Recent<boolean>();
+  #longPolls = 0;
+  /** Each ends a `pause`. */
+  readonly #pauses = new Set<() => void>();
   #closed = false;
 
   constructor(options: RequestSenderOptions) {
@@ -151,6 +155,23 @@ export class RequestSender {
   close(): void {
     this.#closed = true;
     for (const call of this.#active.keys()) call.end(closedError);
+    for (const end of this.#pauses) end();
+  }
+
+  /** Resolves after this time, or when the signal aborts or the store closes. */
+  pause(ms: number, signal: AbortSignal | undefined): Promise<void> {
+    return new Promise((resolve) => {
+      const end = (): void => {
+        timer.cancel();
+        stopListening?.();
+        this.#pauses.delete(end);
+        resolve();
+      };
+      const timer = this.timers.after(ms, end);
+      const stopListening = signal && onAbort(signal, end);
+      this.#pauses.add(end);
+      if (this.#closed || signal?.aborted) end();
+    });
   }
 
   #remember(name: string | undefined, inDoubt: boolean): void {
@@ -181,7 +202,8 @@ export class RequestSender {
       const isDone = !(outcome instanceof CoterieError);
       if (isDone || wasInDoubt) this.#failedOperations.forget(name || this.#nameToLookUp(request));
       if (!isDone) this.#remember(nameOf(request), outcome.inDoubt);
-      if (!call.isInBurst)
+      if (call.isLongPoll) this.#longPolls--;
+      else if (!call.isInBurst)
         this.#capacity.ended(
           --this.#ordinaryCalls,
           isDone ? clock.monotonicMs() - beganMs : undefined,
@@ -191,7 +213,8 @@ export class RequestSender {
     });
     const stopListening = signal && onAbort(signal, () => call.end(abortedBy(signal)));
     this.#active.set(call, true);
-    if (!call.isInBurst) this.#capacity.began(++this.#ordinaryCalls);
+    if (call.isLongPoll) this.#longPolls++;
+    else if (!call.isInBurst) this.#capacity.began(++this.#ordinaryCalls);
     call.begin();
   }
 
@@ -204,8 +227,8 @@ export class RequestSender {
     const inDoubt = this.#failedOperations.get(this.#nameToLookUp(call)) === true;
     if (this.#closed) return closedError(inDoubt, operationId);
     if (signal?.aborted) return abortedBy(signal)(inDoubt, operationId);
-    if (isUrgent === true) return undefined;
-    const calls = this.#active.size;
+    if (isUrgent === true || call.waitMs) return undefined;
+    const calls = this.#active.size - this.#longPolls;
     const waitMs = this.#capacity.waitMs(this.#ordinaryCalls);
     const isFull = calls >= this.#options.callsMax;
     if (!isFull && waitMs <= QUEUE_SHARE * timeoutMs) return undefined;

@@ -54,6 +54,11 @@ export interface Request {
   readonly place?: Place;
   /** It is sent however many other calls are under way. For the few calls that keep locks. */
   readonly isUrgent?: boolean;
+  /**
+   * Makes it a long poll: the node may wait this long for a change, on top of `timeoutMs`. It is not hedged, and counts
+   * for no limit, budget or latency.
+   */
+  readonly waitMs?: number | undefined;
   readonly timeoutMs: number;
   readonly signal?: AbortSignal | undefined;
   /** The span of this request, if a trace is recorded. */

@@ -36,6 +36,7 @@ export class TracedRequestSender extends RequestSender {
   }
 
   override async perform(request: Request): Promise<Performed> {
+    if (request.waitMs) return super.perform(request);
     const { operation, bucket } = subjectOf(request);
     const span = this.#tracer.startSpan(`${operation} ${bucket}`, {
       kind: CLIENT,

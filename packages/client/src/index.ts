@@ -95,6 +95,7 @@ export {
   type Store,
   type StoreOptions,
   set,
+  sortable,
   type TouchOptions,
   type Tracer,
   type TracerSpan,

@@ -16,6 +16,7 @@ export interface DiskRow {
   /** Of the bucket. Absent: 0. */
   readonly generation?: number;
   readonly key: Uint8Array;
+  readonly keyGroup?: Uint8Array;
   /** Undefined if the row is damaged. */
   readonly versions: VersionSet | undefined;
   /** The primaries that a hint is for. Empty for a row. */

@@ -26,6 +26,8 @@ export interface BackupFacts {
   readonly buckets: readonly Bucket[];
   /** The generations above 0 that buckets had in the cluster. The rows of a backup have none. */
   readonly generations?: readonly (readonly [bucket: string, generation: number])[];
+  /** Buckets that have keys in groups. Undefined if there is none. */
+  readonly groupedBuckets?: readonly string[];
   /** Buckets that were dropped while the backup ran. It may have a part of their rows. */
   readonly droppedBuckets?: readonly string[];
   /** All users with their rights. Undefined if an earlier version has made the backup, which left them out. */
@@ -40,7 +42,8 @@ export interface BackupFacts {
   readonly incompleteBuckets: readonly string[];
 }
 
-const FORMAT = 1;
+/** Only a backup with groups has this format. Others have format 1, which release 0.2.0 reads. */
+const FORMAT = 2;
 const FACTS = "backup.json";
 const SUMS = "SHA256SUMS";
 /** The files of `DirectoryLock`, and the first one of a backup that was stopped at once. */
@@ -114,7 +117,8 @@ export async function writeFacts(directory: string, facts: BackupFacts): Promise
   const past = { generation: 0, revision: 0, rLowest: 0, wLowest: 0 };
   const buckets = facts.buckets.map((bucket) => toJson(BucketSchema, { ...bucket, ...past }));
   const users = facts.users?.map((user) => toJson(UserSchema, user));
-  const text = `${JSON.stringify({ format: FORMAT, ...facts, buckets, users }, undefined, 2)}\n`;
+  const format = facts.groupedBuckets === undefined ? 1 : FORMAT;
+  const text = `${JSON.stringify({ format, ...facts, buckets, users }, undefined, 2)}\n`;
   if (facts.endedAt !== undefined) {
     const own = { name: FACTS, sha256: createHash("sha256").update(text).digest("hex") };
     const lines = [own, ...facts.files].map(({ name, sha256 }) => `${sha256}  ${name}\n`);

@@ -13,6 +13,7 @@ import {
   type VersionSet,
 } from "@coterie/versions";
 import type { BackupRow } from "@coterie/wire";
+import { inGroup } from "../cluster/group-option.ts";
 
 /** Keys of a backup that were deleted in the cluster since. */
 export interface DeletedKeys {
@@ -88,8 +89,8 @@ export class Undeleter {
     const set = decodeVersions(versions);
     const [value, another] = live(set, Date.now());
     if (value === undefined) return;
-    const { bucket: name, key } = parseRowKey(row);
-    const bucket = store.rawBucket(name);
+    const { bucket: name, key, keyGroup } = parseRowKey(row);
+    const bucket = inGroup(store.rawBucket(name), keyGroup);
     const there = await this.#read(bucket, key);
     if (there.siblings.length > 0) return;
     if (!undelete) {

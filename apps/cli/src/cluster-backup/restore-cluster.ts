@@ -45,6 +45,7 @@ export interface RestoreOptions {
 
 /** Pages that are sent at the same time. Each has about 256 KiB. */
 const PAGES_AT_ONCE = 8;
+const GROUPS_LEVEL = 3;
 
 export interface Restored {
   /** Rows of the backup that the cluster has taken. */
@@ -87,6 +88,7 @@ async function restoreInto(options: RestoreOptions, store: Store | undefined): P
   const buckets = options.buckets && new Set(options.buckets);
   const skipped = await bucketsToSkip(cluster, toHex(status.clusterId), options);
   const isWanted = (name: string): boolean => buckets?.has(name) ?? !skipped.has(name);
+  checkGroups(status, facts.groupedBuckets?.find(isWanted));
   const hasTokens = options.aboveToken !== undefined || linearizableBucketsOf(facts).some(isWanted);
   const minEpoch = hasTokens
     ? await restoredEpoch(options, toHex(status.clusterId), Date.now())
@@ -179,6 +181,15 @@ async function bucketsToSkip(
     );
   }
   return skipped;
+}
+
+/** Nodes would refuse only the first row of a group, when others are restored already. */
+function checkGroups({ featureLevel }: GetStatusResponse, groupedBucket: string | undefined): void {
+  if (groupedBucket === undefined || featureLevel >= GROUPS_LEVEL) return;
+  throw new CliError(
+    "usage",
+    `bucket "${groupedBucket}" of the backup has groups of keys, which need feature level ${GROUPS_LEVEL}: upgrade all nodes, and run "coterie upgrade finalize". Nothing was restored`,
+  );
 }
 
 /** Throws `CliError` unless it is certain that the cluster has no data. */

@@ -3,8 +3,10 @@ import { setTimeout as pause } from "node:timers/promises";
 import type { MessageInitShape } from "@bufbuild/protobuf";
 import { mapConcurrently } from "@coterie/client/core";
 import { toHex } from "@coterie/core";
+import { parseRowKey } from "@coterie/shard-engine";
 import type { DirectoryLock } from "@coterie/storage-node";
 import type {
+  BackupRow,
   Bucket,
   PlanClusterBackupResponse,
   ReadClusterBackupRequestSchema,
@@ -103,6 +105,7 @@ class ClusterSaver {
   /** Partitions of which acknowledged writes may be missing. */
   readonly #incomplete: Set<number>;
   readonly #incompleteBuckets: Set<string>;
+  readonly #groupedBuckets: Set<string>;
   #facts: BackupFacts;
   #saved: Promise<void> = Promise.resolve();
   #partitions = 0;
@@ -126,6 +129,7 @@ class ClusterSaver {
     this.#buckets = new Map(facts.buckets.map((each) => [each.name, each]));
     this.#generations = new Map(facts.generations);
     this.#noteBuckets(plan.buckets);
+    this.#groupedBuckets = new Set(facts.groupedBuckets);
     this.#incomplete = new Set(facts.incompletePartitions);
     this.#incompleteBuckets = new Set(facts.incompleteBuckets);
   }
@@ -175,6 +179,7 @@ class ClusterSaver {
         }
         if (!isVain) await writer.write(page.rows);
         this.#noteBuckets(page.buckets);
+        this.#noteGroups(page.rows);
         this.#progress(next.partition - partition, page.rows.length);
       }
       if (incomplete.size > 0 && !acceptLoss) return incomplete;
@@ -210,6 +215,13 @@ class ClusterSaver {
     }
   }
 
+  #noteGroups(rows: readonly BackupRow[]): void {
+    for (const { row } of rows) {
+      const { bucket, keyGroup } = parseRowKey(row);
+      if (keyGroup !== undefined) this.#groupedBuckets.add(bucket);
+    }
+  }
+
   async #finish(): Promise<void> {
     const now = await this.#pool.ask((admin, call) => admin.listBuckets({}, call));
     const droppedBuckets = droppedSince(this.#facts, now);
@@ -232,6 +244,7 @@ class ClusterSaver {
       epoch: this.#epoch,
       hasFences: this.#hasFences,
       ...(this.#generations.size > 0 && { generations: [...this.#generations] }),
+      ...(this.#groupedBuckets.size > 0 && { groupedBuckets: [...this.#groupedBuckets].sort() }),
       buckets: [...this.#buckets.values()].sort((a, b) => (a.name < b.name ? -1 : 1)),
       files: [...this.#files.values()].sort((a, b) => (a.name < b.name ? -1 : 1)),
       incompletePartitions: [...this.#incomplete].sort((a, b) => a - b),

@@ -3,9 +3,10 @@ import type { Command } from "commander";
 import { CliError } from "../cli-error.ts";
 import { addClusterOptions, type ClusterOptions } from "./cluster-options.ts";
 import { addWriteOptions, type ConsistencyOptions } from "./consistency-options.ts";
+import { type GroupOption, groupOption } from "./group-option.ts";
 
 /** The options of commands that change a value with a data type. */
-export interface TypedOptions extends ClusterOptions, ConsistencyOptions {
+export interface TypedOptions extends ClusterOptions, ConsistencyOptions, GroupOption {
   readonly field?: string;
   readonly ttl?: number;
 }
@@ -18,6 +19,7 @@ export function addTypedOptions(command: Command, kind: "set" | "counter"): Comm
   addWriteOptions(command)
     .argument("<bucket>")
     .argument("<key>")
+    .addOption(groupOption())
     .option(
       "--field <name>",
       `the ${kind} is this field of a map; \`a.b\` is the field b of the field a`,

@@ -1,6 +1,7 @@
 import { set } from "@coterie/client";
 import type { Command } from "commander";
 import { levelOf } from "../cluster/consistency-options.ts";
+import { inGroup } from "../cluster/group-option.ts";
 import { addSetOptions, itemsOf, type SetOptions, ValueAt } from "../cluster/typed-options.ts";
 import { withFailFastStore } from "../cluster/with-store.ts";
 import { ttl } from "../input/ttl.ts";
@@ -37,14 +38,16 @@ async function add(
   const added = itemsOf(items, options);
   const { w, ttl: ttlMs } = options;
   const written = await withFailFastStore(options, (store, left) =>
-    store
-      .bucket(bucket, { type: at.type })
-      .update(key, (changes) => at.changesOf(changes).add(...added), {
+    inGroup(store.bucket(bucket, { type: at.type }), options.group).update(
+      key,
+      (changes) => at.changesOf(changes).add(...added),
+      {
         ...levelOf(options),
         ...left(),
         w,
         ttlMs,
-      }),
+      },
+    ),
   );
   printWritten(terminal, options.json === true, "added", written);
 }

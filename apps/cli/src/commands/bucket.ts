@@ -5,6 +5,7 @@ import { type Command, Option } from "commander";
 import { CliError } from "../cli-error.ts";
 import { ClusterAdmin } from "../cluster/cluster-admin.ts";
 import { addClusterOptions, type ClusterOptions, wholeNumber } from "../cluster/cluster-options.ts";
+import { type GroupOption, groupOption, inGroup } from "../cluster/group-option.ts";
 import { withExistingBucket } from "../cluster/with-store.ts";
 import { onNewNodes } from "../cluster-backup/node-pool.ts";
 import { warnIfRepeated } from "../input/idle-flags.ts";
@@ -251,7 +252,7 @@ function printChange(
   );
 }
 
-interface ClearOptions extends TransferOptions {
+interface ClearOptions extends TransferOptions, GroupOption {
   readonly yes?: true;
   readonly prefix?: string;
 }
@@ -263,9 +264,10 @@ function defineClear(command: Command, terminal: Terminal): void {
     .argument("<name>")
     .option("--yes", "confirm the deletion; it cannot be undone")
     .option("--prefix <text>", "only keys that begin with it", notEmpty)
+    .addOption(groupOption("only the keys of this group"))
     .action((name: string, options: ClearOptions) => clearOne(terminal, name, options));
   addTransferOptions(clear);
-  warnIfRepeated(terminal, clear, ["prefix"]);
+  warnIfRepeated(terminal, clear, ["prefix", "group"]);
   const program = programName(terminal);
   clear.addHelpText(
     "after",
@@ -279,16 +281,20 @@ Examples:
 }
 
 async function clearOne(terminal: Terminal, name: string, options: ClearOptions): Promise<void> {
-  const { yes, prefix, concurrency, json } = options;
+  const { yes, group, prefix, concurrency, json } = options;
   if (!yes) {
     const which = prefix === undefined ? "every key" : `every key that begins with "${prefix}"`;
-    throw new CliError("usage", `this deletes ${which} of bucket "${name}": add --yes to do it`);
+    const where = group === undefined ? "" : ` in group "${group}"`;
+    throw new CliError(
+      "usage",
+      `this deletes ${which}${where} of bucket "${name}": add --yes to do it`,
+    );
   }
   const beganMs = performance.now();
   const bar = transferBar(terminal, undefined);
   try {
     const deleted = await withExistingBucket(options, name, (bucket) =>
-      bucket.clear({
+      inGroup(bucket, group).clear({
         ...callOptionsOf(options),
         prefix,
         concurrency,

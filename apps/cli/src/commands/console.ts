@@ -64,7 +64,11 @@ async function showConsole(terminal: Terminal, options: Options): Promise<void> 
         answers: {
           "cluster.json": forOwner(() => watcher.look()),
           "key.json": forOwner((asked) =>
-            watcher.explain(asked.get("bucket") ?? "", asked.get("key") ?? ""),
+            watcher.explain(
+              asked.get("bucket") ?? "",
+              asked.get("key") ?? "",
+              asked.get("group") ?? "",
+            ),
           ),
         },
       },

@@ -9,13 +9,13 @@ import {
   levelOf,
   readForWrite,
 } from "../cluster/consistency-options.ts";
+import { type GroupOption, groupOption, inGroup } from "../cluster/group-option.ts";
 import { withBucket } from "../cluster/with-store.ts";
-import { contextBytesFromText } from "../output/key-value-text.ts";
+import { contextBytesFromText, keyInWords } from "../output/key-value-text.ts";
 import { programName, type Terminal } from "../output/terminal.ts";
-import { visible } from "../output/visible.ts";
 import { printWritten } from "../output/write-result.ts";
 
-interface Options extends ClusterOptions, ConsistencyOptions, ConditionOptions {
+interface Options extends GroupOption, ClusterOptions, ConsistencyOptions, ConditionOptions {
   readonly context?: string;
 }
 
@@ -29,6 +29,7 @@ export function define(command: Command, terminal: Terminal): void {
         "context of an earlier read; deletes only the values that the read returned",
       ),
     )
+    .addOption(groupOption())
     .action((bucket: string, key: string, options: Options) =>
       erase(terminal, bucket, key, options),
     );
@@ -63,14 +64,15 @@ async function erase(
       "--context is empty, as for a key that never had a value: give the context of a read, or leave out the option to delete what is there now",
     );
   }
-  const deleted = await withBucket(options, bucketName, async (bucket, left) => {
+  const deleted = await withBucket(options, bucketName, async (whole, left) => {
+    const bucket = inGroup(whole, options.group);
     const level = levelOf(options);
     const found =
       given === undefined
         ? await bucket.get(key, { ...readForWrite(level, bucket), ...left() })
         : undefined;
     const isAbsent = found?.siblings.length === 0;
-    if (isAbsent && fence === undefined) throw nothingToDelete(bucket, key);
+    if (isAbsent && fence === undefined) throw nothingToDelete(bucket, key, options);
     // A counter may have gone on since the read, whose context cannot say how far it was.
     const everything = bucket.hasDataTypes ? { context: new Uint8Array(0) } : undefined;
     const seen: Seen & { readonly version?: number } = given ?? everything ?? found!;
@@ -82,15 +84,21 @@ async function erase(
       ...conditions,
     });
     // The fence counts all the same.
-    if (isAbsent) throw nothingToDelete(bucket, key, `. From now on, its fence is ${fence}`);
+    if (isAbsent)
+      throw nothingToDelete(bucket, key, options, `. From now on, its fence is ${fence}`);
     return written;
   });
   printWritten(terminal, options.json === true, "deleted", deleted);
 }
 
-function nothingToDelete({ name }: RawBucket, key: string, more = ""): CliError {
+function nothingToDelete(
+  { name }: RawBucket,
+  key: string,
+  options: GroupOption,
+  more = "",
+): CliError {
   return new CliError(
     "not_found",
-    `bucket ${name} has no key "${visible(key)}": nothing to delete${more}`,
+    `bucket ${name} has no ${keyInWords(key, options.group)}: nothing to delete${more}`,
   );
 }

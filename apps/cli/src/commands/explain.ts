@@ -3,15 +3,16 @@ import type { ExplainKeyResponse, ReplicaView, VersionView } from "@coterie/wire
 import type { Command } from "commander";
 import { ClusterAdmin } from "../cluster/cluster-admin.ts";
 import { addClusterOptions, type ClusterOptions } from "../cluster/cluster-options.ts";
+import { type GroupOption, groupOption } from "../cluster/group-option.ts";
 import { bucketToJson, encodingToText } from "../output/bucket-text.ts";
-import { encodeKey } from "../output/key-value-text.ts";
+import { keyFields } from "../output/key-value-text.ts";
 import { bytesToText } from "../output/table.ts";
 import { colors, print, programName, type Terminal } from "../output/terminal.ts";
 import { visible } from "../output/visible.ts";
 
 export function define(command: Command, terminal: Terminal): void {
-  addClusterOptions(command.argument("<bucket>").argument("<key>")).action(
-    (bucket: string, key: string, options: ClusterOptions) =>
+  addClusterOptions(command.argument("<bucket>").argument("<key>").addOption(groupOption())).action(
+    (bucket: string, key: string, options: ClusterOptions & GroupOption) =>
       explain(terminal, bucket, key, options),
   );
   const program = programName(terminal);
@@ -28,14 +29,15 @@ async function explain(
   terminal: Terminal,
   bucket: string,
   key: string,
-  options: ClusterOptions,
+  options: ClusterOptions & GroupOption,
 ): Promise<void> {
-  const request = { bucket, key: encodeKey(key) };
+  const { group } = options;
+  const request = { bucket, ...keyFields(key, group) };
   const response = await new ClusterAdmin(options).ask((admin, call) =>
     admin.explainKey(request, call),
   );
-  if (options.json) print(terminal, JSON.stringify({ key, ...explainToJson(response) }));
-  else printExplained(terminal, bucket, key, response);
+  if (options.json) print(terminal, JSON.stringify({ group, key, ...explainToJson(response) }));
+  else printExplained(terminal, bucket, group === undefined ? key : `${group} / ${key}`, response);
 }
 
 function explainToJson(response: ExplainKeyResponse) {

@@ -3,6 +3,7 @@ import type { BucketInfo, RawBucket } from "@coterie/client";
 import type { Command } from "commander";
 import { CliError } from "../cli-error.ts";
 import { addReadOptions } from "../cluster/consistency-options.ts";
+import { type GroupOption, groupOption, inGroup } from "../cluster/group-option.ts";
 import { withStore } from "../cluster/with-store.ts";
 import { programName, type Terminal } from "../output/terminal.ts";
 import { writeUserFile } from "../output/user-file.ts";
@@ -15,13 +16,16 @@ import {
   type TransferOptions,
 } from "../transfer/transfer-options.ts";
 
+interface Options extends TransferOptions, GroupOption {}
+
 const STDOUT: readonly (string | undefined)[] = ["-", "/dev/stdout"];
 
 export function define(command: Command, terminal: Terminal): void {
   addReadOptions(command)
     .argument("<bucket>")
     .argument("[file]", "output file (default: stdout, which is also `-`)")
-    .action((bucket: string, file: string | undefined, options: TransferOptions) =>
+    .addOption(groupOption("only the keys of this group"))
+    .action((bucket: string, file: string | undefined, options: Options) =>
       exportBucket(terminal, bucket, STDOUT.includes(file) ? undefined : file, options),
     );
   addTransferOptions(command);
@@ -30,6 +34,7 @@ export function define(command: Command, terminal: Terminal): void {
     "after",
     `
 Writes one line for each key: {"bucket","key","values","encodings","context"}, and "expiresAtMs" if a value expires.
+A key in a group also has "group", and its context is "groupContext".
 The first line also has "definition" if the bucket is not a default one. \`${program} import\` reads this format. The
 file appears when the export is complete; a named pipe gets the lines at once. Without a file, the summary goes to stderr.
 
@@ -46,7 +51,7 @@ async function exportBucket(
   terminal: Terminal,
   name: string,
   file: string | undefined,
-  options: TransferOptions,
+  options: Options,
 ): Promise<void> {
   const beganMs = performance.now();
   const records = await withStore(options, async (store) => {
@@ -54,7 +59,7 @@ async function exportBucket(
     if (info === undefined) {
       throw new CliError("bucket_unknown", `there is no bucket "${name}"`);
     }
-    const source = { info, bucket: store.rawBucket(name) };
+    const source = { info, bucket: inGroup(store.rawBucket(name), options.group) };
     return file === undefined
       ? writeEntries(terminal, source, terminal.stdout, options)
       : writeUserFile(file, (output) => writeEntries(terminal, source, output, options));
@@ -73,14 +78,14 @@ async function writeEntries(
   terminal: Terminal,
   { info, bucket }: Source,
   output: NodeJS.WritableStream,
-  options: TransferOptions,
+  options: Options,
 ): Promise<number> {
   const bar = transferBar(terminal, undefined);
   let records = 0;
   try {
     const { concurrency, r } = options;
     for await (const entry of bucket.entries({ ...callOptionsOf(options), r, concurrency })) {
-      if (!output.write(`${exportLine(info, entry)}\n`)) await once(output, "drain");
+      if (!output.write(`${exportLine(info, entry, options.group)}\n`)) await once(output, "drain");
       bar.update(0, ++records);
     }
     return records;

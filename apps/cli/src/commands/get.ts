@@ -7,14 +7,20 @@ import {
   type ConsistencyOptions,
   levelOf,
 } from "../cluster/consistency-options.ts";
+import { type GroupOption, groupOption, groupWords, inGroup } from "../cluster/group-option.ts";
 import { withBucket } from "../cluster/with-store.ts";
 import { commandToPaste } from "../output/command-to-paste.ts";
-import { contextBytesToText, valueToJson, valueToText } from "../output/key-value-text.ts";
+import {
+  contextBytesToText,
+  keyInWords,
+  valueToJson,
+  valueToText,
+} from "../output/key-value-text.ts";
 import { receiptToJson, receiptToText } from "../output/receipt.ts";
 import { colors, note, print, programName, type Terminal } from "../output/terminal.ts";
-import { visible, visibleLines } from "../output/visible.ts";
+import { visibleLines } from "../output/visible.ts";
 
-interface Options extends ClusterOptions, ConsistencyOptions {
+interface Options extends GroupOption, ClusterOptions, ConsistencyOptions {
   readonly monotonic?: true;
 }
 
@@ -31,6 +37,7 @@ export function define(command: Command, terminal: Terminal): void {
       "--monotonic",
       "later monotonic reads with the same --r, or a higher one, never return an older value",
     )
+    .addOption(groupOption())
     .action((bucket: string, key: string, options: Options) =>
       get(terminal, { bucket, key }, options),
     );
@@ -52,12 +59,20 @@ Examples:
 async function get(terminal: Terminal, target: Target, options: Options): Promise<void> {
   const { r, monotonic } = options;
   const found = await withBucket(options, target.bucket, (bucket, left) =>
-    bucket.get(target.key, { ...levelOf(options), ...left(), r, monotonic }),
+    inGroup(bucket, options.group).get(target.key, {
+      ...levelOf(options),
+      ...left(),
+      r,
+      monotonic,
+    }),
   );
   if (options.json) printJson(terminal, found);
   else printText(terminal, target, options, found);
   if (found.siblings.length === 0) {
-    throw new CliError("not_found", `bucket ${target.bucket} has no key "${visible(target.key)}"`);
+    throw new CliError(
+      "not_found",
+      `bucket ${target.bucket} has no ${keyInWords(target.key, options.group)}`,
+    );
   }
 }
 
@@ -85,7 +100,7 @@ function printText(
   } else if (siblings.length > 1) {
     printSiblings(terminal, siblings);
     const words = ["put", target.bucket, target.key, "VALUE"];
-    const basis = ["--context", contextBytesToText(context)];
+    const basis = [...groupWords(options.group), "--context", contextBytesToText(context)];
     note(
       terminal,
       `\nThe key has ${siblings.length} values from concurrent writes. To replace them by one:`,

@@ -1,5 +1,5 @@
 import { decodeUtf8 } from "@coterie/core";
-import type { HintView, ListHintsResponse } from "@coterie/wire";
+import type { ListHintsResponse } from "@coterie/wire";
 import type { Command } from "commander";
 import { CliError } from "../cli-error.ts";
 import { clusterAddresses } from "../cluster/cluster-address.ts";
@@ -56,7 +56,8 @@ function hintsToJson({ hints, nodes }: ListHintsResponse) {
     ),
     hints: hints.map((hint) => ({
       bucket: hint.bucket,
-      key: keyToText(hint),
+      group: hint.group && keyToText(hint.group),
+      key: keyToText(hint.key),
       intendedFor: hint.intendedFor,
       sinceMs: hint.sinceMs,
       bytes: hint.bytes,
@@ -77,13 +78,17 @@ function printHints(terminal: Terminal, { hints, nodes }: ListHintsResponse): vo
   const rows = oldestFirst.map((hint) => [
     hint.intendedFor,
     durationToText(Math.max(0, nowMs - hint.sinceMs)),
-    `${hint.bucket} / ${visible(keyToText(hint))}`,
+    visible(
+      [hint.bucket, ...(hint.group ? [keyToText(hint.group)] : []), keyToText(hint.key)].join(
+        " / ",
+      ),
+    ),
     bytesToText(hint.bytes),
   ]);
   print(terminal, `\n${table(terminal, ["for", "since", "key", "bytes"], rows)}`);
 }
 
-function keyToText({ key }: HintView): string {
+function keyToText(key: Uint8Array): string {
   try {
     return decodeUtf8(key);
   } catch {

@@ -1,6 +1,7 @@
 import { counter } from "@coterie/client";
 import { type Command, InvalidArgumentError } from "commander";
 import { levelOf } from "../cluster/consistency-options.ts";
+import { inGroup } from "../cluster/group-option.ts";
 import { addTypedOptions, type TypedOptions, ValueAt } from "../cluster/typed-options.ts";
 import { withFailFastStore } from "../cluster/with-store.ts";
 import { ttl } from "../input/ttl.ts";
@@ -45,14 +46,16 @@ async function increment(
   const at = new ValueAt(counter(), options);
   const { w, ttl: ttlMs } = options;
   const written = await withFailFastStore(options, (store, left) =>
-    store
-      .bucket(bucket, { type: at.type })
-      .updateAndGet(key, (changes) => at.changesOf(changes).increment(by), {
+    inGroup(store.bucket(bucket, { type: at.type }), options.group).updateAndGet(
+      key,
+      (changes) => at.changesOf(changes).increment(by),
+      {
         ...levelOf(options),
         ...left(),
         w,
         ttlMs,
-      }),
+      },
+    ),
   );
   // A copy has no `value` if the node has told none, as to a user who may only write.
   const { value } = { ...written };

@@ -7,6 +7,7 @@ import {
   type ConsistencyOptions,
   levelOf,
 } from "../cluster/consistency-options.ts";
+import { type GroupOption, groupOption, inGroup } from "../cluster/group-option.ts";
 import { withBucket } from "../cluster/with-store.ts";
 import { readStdin } from "../input/read-stdin.ts";
 import { ttl } from "../input/ttl.ts";
@@ -15,7 +16,7 @@ import type { Terminal } from "../output/terminal.ts";
 import { programName } from "../output/terminal.ts";
 import { printWritten } from "../output/write-result.ts";
 
-interface Options extends ClusterOptions, ConsistencyOptions, ConditionOptions {
+interface Options extends GroupOption, ClusterOptions, ConsistencyOptions, ConditionOptions {
   readonly context?: string;
   readonly jsonValue?: true;
   readonly ttl?: number;
@@ -34,6 +35,7 @@ export function define(command: Command, terminal: Terminal): void {
     )
     .option("--json-value", "check that the value is valid JSON, and store it as JSON")
     .option("--ttl <duration>", "time after which the value expires: 90s, 15m, 12h, 30d", ttl)
+    .addOption(groupOption())
     .action((bucket: string, key: string, value: string, options: Options) =>
       put(terminal, { bucket, key, value }, options),
     );
@@ -51,6 +53,7 @@ Examples:
   ${program} put users 42 '{"name":"Ada"}' --json-value
   ${program} put photos cat - < cat.jpg
   ${program} put carts alice eggs --context CONTEXT --w 3
+  ${program} put messages 0001 hello --group room-1
   ${program} put sessions 7f3a alice --ttl 30m
   ${program} put usernames ada 42 --if-version 0      fails if somebody else has the name`,
   );
@@ -67,7 +70,7 @@ async function put(
   const value = encodeValue(bytes, options.jsonValue === true);
   const expiresAtMs = ttl === undefined ? undefined : Date.now() + ttl;
   const written = await withBucket(options, target.bucket, (bucket, left) =>
-    bucket.put(target.key, value, basis, {
+    inGroup(bucket, options.group).put(target.key, value, basis, {
       ...levelOf(options),
       ...left(),
       w,

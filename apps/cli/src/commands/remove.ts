@@ -3,6 +3,7 @@ import { set } from "@coterie/client";
 import type { Command } from "commander";
 import { CliError } from "../cli-error.ts";
 import { levelOf, readForWrite } from "../cluster/consistency-options.ts";
+import { inGroup } from "../cluster/group-option.ts";
 import { addSetOptions, itemsOf, type SetOptions, ValueAt } from "../cluster/typed-options.ts";
 import { withFailFastStore } from "../cluster/with-store.ts";
 import { programName, type Terminal } from "../output/terminal.ts";
@@ -39,7 +40,7 @@ async function remove(
     if (!(await store.buckets()).some((bucket) => bucket.name === name)) {
       throw new CliError("bucket_unknown", `there is no bucket "${name}"`);
     }
-    const bucket = store.bucket(name, { type: at.type });
+    const bucket = inGroup(store.bucket(name, { type: at.type }), options.group);
     const level = levelOf(options);
     const seen = await bucket.get(key, {
       ...readForWrite(level, store.rawBucket(name)),

@@ -6,12 +6,13 @@ import {
   type ConsistencyOptions,
   levelOf,
 } from "../cluster/consistency-options.ts";
+import { type GroupOption, groupOption, inGroup } from "../cluster/group-option.ts";
 import { withBucket } from "../cluster/with-store.ts";
 import { ttl } from "../input/ttl.ts";
+import { keyInWords } from "../output/key-value-text.ts";
 import { print, programName, type Terminal } from "../output/terminal.ts";
-import { visible } from "../output/visible.ts";
 
-interface Options extends ClusterOptions, ConsistencyOptions {
+interface Options extends GroupOption, ClusterOptions, ConsistencyOptions {
   readonly ttl?: number;
 }
 
@@ -24,6 +25,7 @@ export function define(command: Command, terminal: Terminal): void {
       "how long the value lives from now: 90s, 15m, 12h, 30d (default: the bucket's ttl)",
       ttl,
     )
+    .addOption(groupOption())
     .action((bucket: string, key: string, options: Options) =>
       touch(terminal, bucket, key, options),
     );
@@ -45,13 +47,18 @@ async function touch(
   options: Options,
 ): Promise<void> {
   const found = await withBucket(options, name, (bucket, left) =>
-    bucket.touch(key, { ...levelOf(options), ...left(), w: options.w, ttlMs: options.ttl }),
+    inGroup(bucket, options.group).touch(key, {
+      ...levelOf(options),
+      ...left(),
+      w: options.w,
+      ttlMs: options.ttl,
+    }),
   );
   if (options.json) print(terminal, JSON.stringify({ found }));
   if (!found)
     throw new CliError(
       "not_found",
-      `bucket ${name} has no key "${visible(key)}": nothing to touch`,
+      `bucket ${name} has no ${keyInWords(key, options.group)}: nothing to touch`,
     );
   if (!options.json) print(terminal, "touched");
 }

@@ -11,7 +11,7 @@ import { CliError } from "../cli-error.ts";
 import { clusterAddresses } from "../cluster/cluster-address.ts";
 import { type Admin, ClusterAdmin } from "../cluster/cluster-admin.ts";
 import type { ClusterOptions } from "../cluster/cluster-options.ts";
-import { encodeKey } from "../output/key-value-text.ts";
+import { keyFields } from "../output/key-value-text.ts";
 
 /** This many nodes are asked for their own view. In larger clusters, these speak for all. */
 const VIEWS_MAX = 9;
@@ -80,13 +80,14 @@ export class ClusterWatcher {
     };
   }
 
-  async explain(bucket: string, key: string): Promise<KeyLook> {
-    const request = { bucket, key: encodeKey(key) };
+  async explain(bucket: string, key: string, group = ""): Promise<KeyLook> {
+    const request = { bucket, ...keyFields(key, group || undefined) };
     const cluster = new ClusterAdmin(this.#options);
     const explained = await cluster.ask((admin, call) => admin.explainKey(request, call));
     return {
       bucket,
       key,
+      ...(group !== "" && { group }),
       partition: explained.partition,
       primaries: explained.preferenceList.slice(0, explained.bucket?.n),
       replicas: explained.replicas.map(({ nodeId, error, recovering, keptBecause, versions }) => ({

@@ -68,8 +68,18 @@ function textOf(bytes: Uint8Array): string | undefined {
   }
 }
 
-export function encodeKey(key: string): Uint8Array {
-  return encodeUtf8(key);
+/** The fields by which a request names a key. */
+export function keyFields(
+  text: string,
+  group: string | undefined,
+): { key: Uint8Array } | { groupedKey: { group: Uint8Array; key: Uint8Array } } {
+  const key = encodeUtf8(text);
+  return group === undefined ? { key } : { groupedKey: { group: encodeUtf8(group), key } };
+}
+
+/** Names a key in a sentence. */
+export function keyInWords(key: string, group: string | undefined): string {
+  return `key "${visible(key)}"${group === undefined ? "" : ` in group "${visible(group)}"`}`;
 }
 
 /** A context in a form that people can copy. */

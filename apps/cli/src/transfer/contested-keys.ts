@@ -1,6 +1,7 @@
 import { CoterieError, type Key, type RawBucket, type ReadOptions } from "@coterie/client";
 import { mapConcurrently } from "@coterie/client/core";
-import { encodeUtf8, xxh64 } from "@coterie/core";
+import { xxh64 } from "@coterie/core";
+import { inGroup } from "../cluster/group-option.ts";
 
 /** Keys that have more than one value after an import. */
 export interface Conflicts {
@@ -8,6 +9,8 @@ export interface Conflicts {
   /** False if there were so many keys to check that some were left out. */
   readonly isExact: boolean;
   readonly example: Key;
+  /** Of `example`. */
+  readonly group?: Key | undefined;
   /** The import itself has written `example` more than once. */
   readonly isRepeated: boolean;
 }
@@ -21,14 +24,17 @@ const FILTER_BITS = 2 ** 26;
  */
 export class ContestedKeys {
   /** By the bytes of the key. */
-  readonly #keys = new Map<string, { readonly key: Key; readonly isRepeated: boolean }>();
+  readonly #keys = new Map<
+    string,
+    { readonly key: Key; readonly group: Key | undefined; readonly isRepeated: boolean }
+  >();
   /** A Bloom filter of the written keys. A key that it takes for another one is only read in vain. */
   readonly #written = new Uint8Array(FILTER_BITS / 8);
   #isExact = true;
 
   /** Call this for each record that is written. */
-  addWritten(key: Key): void {
-    const { high, low } = xxh64(bytesOf(key));
+  addWritten(key: Key, group?: Key): void {
+    const { high, low } = xxh64(bytesOf(key, group));
     let isNew = false;
     for (const hash of [high, low]) {
       const bit = hash % FILTER_BITS;
@@ -36,18 +42,18 @@ export class ContestedKeys {
       isNew ||= (this.#written[bit >>> 3]! & mask) === 0;
       this.#written[bit >>> 3]! |= mask;
     }
-    if (!isNew) this.#add(key, true);
+    if (!isNew) this.#add(key, group, true);
   }
 
   /** Call this if a key had other values before the import. */
-  addOccupied(key: Key): void {
-    this.#add(key, false);
+  addOccupied(key: Key, group?: Key): void {
+    this.#add(key, group, false);
   }
 
-  #add(key: Key, isRepeated: boolean): void {
-    const name = Buffer.from(bytesOf(key)).toString("latin1");
+  #add(key: Key, group: Key | undefined, isRepeated: boolean): void {
+    const name = Buffer.from(bytesOf(key, group)).toString("latin1");
     if (this.#keys.size < KEYS_MAX || this.#keys.has(name))
-      this.#keys.set(name, { key, isRepeated });
+      this.#keys.set(name, { key, group, isRepeated });
     else this.#isExact = false;
   }
 
@@ -58,22 +64,31 @@ export class ContestedKeys {
     options: ReadOptions,
   ): Promise<Conflicts | undefined> {
     let found: Conflicts | undefined;
-    const reads = mapConcurrently(this.#keys.values(), concurrency, async ({ key, isRepeated }) => {
-      const read = await bucket.get(key, options).catch((error: unknown) => {
-        if (error instanceof CoterieError) return undefined;
-        throw error;
-      });
-      return { key, isRepeated, values: read?.siblings.length ?? 0 };
-    });
-    for await (const { key, isRepeated, values } of reads) {
+    const reads = mapConcurrently(
+      this.#keys.values(),
+      concurrency,
+      async ({ key, group, isRepeated }) => {
+        const read = await inGroup(bucket, group)
+          .get(key, options)
+          .catch((error: unknown) => {
+            if (error instanceof CoterieError) return undefined;
+            throw error;
+          });
+        return { key, group, isRepeated, values: read?.siblings.length ?? 0 };
+      },
+    );
+    for await (const { key, group, isRepeated, values } of reads) {
       if (values < 2) continue;
-      const first = found ?? { example: key, isRepeated, count: 0 };
+      const first = found ?? { example: key, group, isRepeated, count: 0 };
       found = { ...first, count: first.count + 1, isExact: this.#isExact };
     }
     return found;
   }
 }
 
-export function bytesOf(key: Key): Uint8Array {
-  return typeof key === "string" ? encodeUtf8(key) : key;
+/** Bytes that name one key of a bucket. */
+export function bytesOf(key: Key, group: Key = ""): Uint8Array {
+  return Buffer.concat(
+    [`${Buffer.byteLength(group)} `, group, key].map((part) => Buffer.from(part)),
+  );
 }

@@ -11,6 +11,7 @@ import { CallQueue, mapConcurrently } from "@coterie/client/core";
 import { bytesEqual } from "@coterie/core";
 import { readContextToken } from "@coterie/versions";
 import { readForWrite } from "../cluster/consistency-options.ts";
+import { inGroup } from "../cluster/group-option.ts";
 import type { Progress } from "./checkpoint.ts";
 import { compactJson } from "./compact-json.ts";
 import type { ContestedKeys } from "./contested-keys.ts";
@@ -163,16 +164,18 @@ async function importLine(
     return operationId(options.bucket.name, knownAs, index, content);
   };
   try {
+    const target = { ...options, bucket: inGroup(options.bucket, record.group) };
     await ready(record);
-    await order.run(record.key, async (before) => {
+    const work = async (before: Seen | undefined): Promise<Seen | undefined> => {
       if (options.bucket.isLinearizable) {
-        type = await writeLinearizable(record, options, queue);
+        type = await writeLinearizable(record, target, queue);
         return undefined;
       }
-      const result = await write(record, before, options, queue, operationIdOf);
+      const result = await write(record, before, target, queue, operationIdOf);
       type = result.fate;
       return result.last;
-    });
+    };
+    await order.run(record.key, work, record.group);
     return { type, detail: "" };
   } catch (error) {
     if (!(error instanceof CoterieError)) throw error;
@@ -256,7 +259,7 @@ function isAmong(
  * `last` is the last write that this call made.
  */
 async function write(
-  { key, values, context, definition: exported }: ImportRecord,
+  { key, group, values, context, definition: exported }: ImportRecord,
   before: Seen | undefined,
   { bucket, replace, mode, contested, write: options, ttlMs }: ImportOptions,
   queue: CallQueue,
@@ -289,7 +292,7 @@ async function write(
       values.every(
         (value) => value.expiresAtMs === undefined && isAmong(siblings, value, { replace, ttlMs }),
       );
-    if (siblings.length > (isThere ? values.length : 0)) contested.addOccupied(key);
+    if (siblings.length > (isThere ? values.length : 0)) contested.addOccupied(key, group);
     // If the export had seen all that is there, somebody has taken the other values out of the record since.
     const isSettled = siblings.length > values.length && covers(context, there!.context);
     if (isThere && !isSettled) return { fate: "unchanged", last: before };
@@ -309,7 +312,7 @@ async function write(
     const now = effect === "superseded" ? "skipped" : (effect ?? "written");
     if (RANKS.indexOf(now) > RANKS.indexOf(fate)) fate = now;
   }
-  if (fate !== "expired") contested.addWritten(key);
+  if (fate !== "expired") contested.addWritten(key, group);
   return { fate, last };
 }
 

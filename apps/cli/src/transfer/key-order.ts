@@ -14,8 +14,8 @@ export class KeyOrder<T> {
   /**
    * `work` gets the result of the work before it. Undefined: there was none under way, or it was refused as invalid.
    */
-  async run(key: Key, work: (before: T | undefined) => Promise<T>): Promise<T> {
-    const name = Buffer.from(bytesOf(key)).toString("latin1");
+  async run(key: Key, work: (before: T | undefined) => Promise<T>, group?: Key): Promise<T> {
+    const name = Buffer.from(bytesOf(key, group)).toString("latin1");
     const inTurn = (before: T | undefined): Promise<T> => {
       if (!this.#failed.has(name)) return work(before);
       const why = "an earlier record of its key has failed, and must be written first";

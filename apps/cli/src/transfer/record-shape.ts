@@ -12,6 +12,7 @@ export type BucketKind = Pick<BucketInfo, "mode" | "ttlMs">;
 /** What a line writes: one value, or the siblings of an exported key. */
 export interface ImportRecord {
   readonly key: Key;
+  readonly group?: Key;
   readonly values: readonly Omit<RawSibling, "writtenAtMs">[];
   /** Covers what the values replace. Empty: nothing. */
   readonly context: Uint8Array;

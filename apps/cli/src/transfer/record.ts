@@ -11,11 +11,14 @@ import {
 /** A line that `export` writes. */
 interface ExportedLine {
   readonly bucket: string;
+  readonly group?: string | Base64 | undefined;
   readonly key: string | Base64;
   readonly values: readonly unknown[];
   readonly encodings: readonly LineEncoding[];
   readonly expiresAtMs?: readonly (number | null)[];
-  readonly context: string;
+  readonly context?: string;
+  /** For a key in a group. Release 0.2.0 would ignore `group`, but it refuses a line without `context`. */
+  readonly groupContext?: string;
   /** The definition of the bucket, if it is not the default. */
   readonly definition?: BucketKind;
 }
@@ -32,21 +35,24 @@ interface Base64 {
 
 /**
  * A key with all its values as one line. `encodings` says how each value was stored, because a string may be text or
- * JSON. `expiresAtMs` is present only if a value expires.
+ * JSON. `expiresAtMs` is present only if a value expires. `onlyGroup` is set in the export of one group.
  */
 export function exportLine(
   { name, mode, ttlMs }: BucketKind & { readonly name: string },
-  { key, keyBytes, siblings, context }: RawEntry,
+  { keyBytes, groupBytes, siblings, context }: RawEntry,
+  onlyGroup?: string,
 ): string {
+  const group = groupBytes === undefined ? onlyGroup : keyToJson(groupBytes);
   const expiries = siblings.map(({ expiresAtMs }) => expiresAtMs ?? null);
   const shown = siblings.map(showValue);
   const line: ExportedLine = {
     bucket: name,
-    key: isText(keyBytes) ? key : base64(keyBytes),
+    group,
+    key: keyToJson(keyBytes),
     values: shown.map(({ value }) => value),
     encodings: shown.map(({ encoding }) => encoding),
     ...(expiries.some((at) => at !== null) ? { expiresAtMs: expiries } : {}),
-    context: contextBytesToText(context),
+    [group === undefined ? "context" : "groupContext"]: contextBytesToText(context),
     ...(mode !== "siblings" || ttlMs !== undefined ? { definition: { mode, ttlMs } } : {}),
   };
   return JSON.stringify(line);
@@ -83,13 +89,16 @@ export function parseLine(
 }
 
 function parseExported(line: Partial<ExportedLine>, bucket: string): ImportRecord | string {
-  const { key, values, encodings, expiresAtMs, context, definition } = line;
+  const { key, values, encodings, expiresAtMs, context = line.groupContext, definition } = line;
   const advice = "; name the field that holds each record's key with --key";
   if (!Array.isArray(values) || values.length === 0) return `it has no "values"${advice}`;
   const keyOf = typeof key === "string" ? key : isBase64(key) ? fromBase64(key) : undefined;
   if (keyOf === undefined || keyOf.length === 0) return `it has no "key"${advice}`;
   if (isBase64(key) && !BASE64.test(key.base64)) return `its "key" is not base64`;
   if (typeof context !== "string") return `it has no "context"${advice}`;
+  const group = line.group ?? undefined;
+  if (group !== undefined && !isName(group))
+    return `its "group" is empty, or neither text nor base64`;
   const siblings: ImportRecord["values"][number][] = [];
   for (const [index, value] of values.entries()) {
     const encoding = encodings?.[index] ?? guess(value);
@@ -103,11 +112,21 @@ function parseExported(line: Partial<ExportedLine>, bucket: string): ImportRecor
   }
   return {
     key: keyOf,
+    ...(group && { group: isBase64(group) ? fromBase64(group) : group }),
     values: siblings,
     context: new Uint8Array(Buffer.from(line.bucket === bucket ? context : "", "base64url")),
     // Other programs write null for what they do not have.
     ...(definition && { definition: kindOf(definition) }),
   };
+}
+
+function isName(name: unknown): boolean {
+  return isBase64(name) ? BASE64.test(name.base64) : typeof name === "string" && name !== "";
+}
+
+/** A key or a group as text, or as base64 if it is not UTF-8. */
+export function keyToJson(bytes: Uint8Array): string | Base64 {
+  return isText(bytes) ? Buffer.from(bytes).toString() : base64(bytes);
 }
 
 function kindOf({ mode, ttlMs }: Partial<BucketKind>): BucketKind {

@@ -1,4 +1,5 @@
 import type { ClusterOptions } from "../cluster/cluster-options.ts";
+import { groupWords } from "../cluster/group-option.ts";
 import { commandToPaste } from "../output/command-to-paste.ts";
 import { print, type Terminal } from "../output/terminal.ts";
 import type { Conflicts } from "./contested-keys.ts";
@@ -50,13 +51,13 @@ export function printImported(terminal: Terminal, summary: ImportSummary, json: 
 export function conflictsText(
   terminal: Terminal,
   bucket: string,
-  { count, isExact, example, isRepeated }: Conflicts,
+  { count, isExact, example, group, isRepeated }: Conflicts,
   options: ClusterOptions,
 ): string {
   const keys = count === 1 ? "1 key has" : `${isExact ? "" : "at least "}${count} keys have`;
   const show =
-    typeof example === "string"
-      ? `\`${commandToPaste(terminal, ["get", bucket, example], options)}\` shows ${count === 1 ? "them" : "those of one"}. `
+    typeof example === "string" && typeof group !== "object"
+      ? `\`${commandToPaste(terminal, ["get", bucket, example], options, groupWords(group))}\` shows ${count === 1 ? "them" : "those of one"}. `
       : "";
   const cure = isRepeated
     ? "The file has several records with this key. Repeat --key to combine fields that tell them apart"

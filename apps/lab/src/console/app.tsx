@@ -153,6 +153,7 @@ function Progress({ look: { ring, repair } }: { look: ClusterLook }) {
 
 function Finder({ buckets }: { buckets: readonly string[] }) {
   const [bucket, setBucket] = useState("");
+  const [group, setGroup] = useState("");
   const [key, setKey] = useState("");
   const chosen = buckets.includes(bucket) ? bucket : (buckets[0] ?? "");
   const found = cluster.key.value;
@@ -162,7 +163,7 @@ function Finder({ buckets }: { buckets: readonly string[] }) {
       class="finder"
       onSubmit={(event) => {
         event.preventDefault();
-        void cluster.explain(chosen, key);
+        void cluster.explain(chosen, key, group);
       }}
     >
       <h2>Where is a key?</h2>
@@ -177,6 +178,12 @@ function Finder({ buckets }: { buckets: readonly string[] }) {
           ))}
         </select>{" "}
         <input
+          aria-label="Group"
+          placeholder="group, if any"
+          value={group}
+          onInput={({ currentTarget }) => setGroup(currentTarget.value)}
+        />{" "}
+        <input
           aria-label="Key"
           placeholder="key"
           required
@@ -188,8 +195,8 @@ function Finder({ buckets }: { buckets: readonly string[] }) {
       <p role="status">{cluster.keyFailure.value}</p>
       {found !== undefined && (
         <p>
-          <b>{found.key}</b> belongs to {list(found.primaries)}. The picture shows what they have of
-          it.{" "}
+          <b>{found.group ? `${found.group} / ${found.key}` : found.key}</b> belongs to{" "}
+          {list(found.primaries)}. The picture shows what they have of it.{" "}
           <button type="button" class="link" onClick={() => cluster.forgetKey()}>
             Back to all data
           </button>

@@ -70,6 +70,8 @@ export interface ChangeLook {
 export interface KeyLook {
   readonly bucket: string;
   readonly key: string;
+  /** Absent or empty: the key has no group. */
+  readonly group?: string;
   readonly partition: number;
   readonly primaries: readonly string[];
   readonly replicas: readonly ReplicaLook[];

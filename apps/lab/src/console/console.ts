@@ -33,9 +33,9 @@ class Console {
     }
   }
 
-  explain(bucket: string, key: string): Promise<void> {
+  explain(bucket: string, key: string, group = ""): Promise<void> {
     this.#choices++;
-    return this.#showKey(bucket, key);
+    return this.#showKey(bucket, key, group);
   }
 
   forgetKey(): void {
@@ -43,9 +43,9 @@ class Console {
     this.key.value = undefined;
   }
 
-  async #showKey(bucket: string, key: string): Promise<void> {
+  async #showKey(bucket: string, key: string, group = ""): Promise<void> {
     const choice = this.#choices;
-    const asked = new URLSearchParams({ bucket, key });
+    const asked = new URLSearchParams({ bucket, key, group });
     try {
       const look = await ask<KeyLook>(`key.json?${asked}`);
       if (choice !== this.#choices) return;
@@ -72,7 +72,7 @@ class Console {
       this.failure.value = "";
       const { value: shown } = this.key;
       // The replicas of a key change as well.
-      if (shown !== undefined) await this.#showKey(shown.bucket, shown.key);
+      if (shown !== undefined) await this.#showKey(shown.bucket, shown.key, shown.group);
     } catch (error) {
       this.failure.value = (error as Error).message;
     }

@@ -100,5 +100,6 @@ export { openStore, Store, type StoreOptions, type StorePorts, type TypeOptions 
 export { contextFromText, contextToText } from "./values/context-text.ts";
 export type { Key } from "./values/key.ts";
 export type { EncodingName, RawRead, RawSibling, RawValue } from "./values/raw-value.ts";
+export { sortable } from "./values/sortable.ts";
 export type { SchemaIssue, SchemaResult, StandardSchema } from "./values/standard-schema.ts";
 export type { Unstorable } from "./values/storable.ts";

@@ -26,6 +26,7 @@ import {
 import { rowInGeneration } from "../buckets/bucket-of-row.ts";
 import type { Buckets } from "../buckets/buckets.ts";
 import type { ClockCheck } from "../cluster/clock-check.ts";
+import { whyNotFinalized } from "../cluster/feature-levels.ts";
 import type { NodeReadiness } from "../cluster/node-readiness.ts";
 import { yieldMs } from "../overload/yield-ms.ts";
 import type { InstalledRing } from "../ring/installed/installed-ring.ts";
@@ -34,6 +35,7 @@ import type { RingReportPoller } from "../ring-changes/ring-report-poller.ts";
 import type { NodeStore } from "../storage/node-store.ts";
 import { bucketToWire } from "../wire/bucket.ts";
 import { type Failure, failure } from "../wire/failure.ts";
+import { whyNoGroups } from "../wire/request-checks.ts";
 import { LinearizableRows, type LinearizableRowsParts } from "./linearizable-rows.ts";
 import {
   type MergedPage,
@@ -346,9 +348,15 @@ export class ClusterBackup {
       return failure(Error_Code.INVALID, `a fence is a whole number from 0 on, not ${fence}`);
     }
     try {
-      const { bucket: name } = parseRowKey(row);
+      const { bucket: name, keyGroup } = parseRowKey(row);
       decodeVersions(versions);
       const key = this.#linearizable.keyOf(row);
+      const why =
+        keyGroup &&
+        (key
+          ? whyNoGroups(name)
+          : whyNotFinalized(this.#parts.cluster.ring.record, "a group of keys"));
+      if (why !== undefined) return failure(Error_Code.INVALID, why);
       if (key !== undefined) return this.#clockRefusal() ?? key;
       // It may have been created a moment ago at another node.
       if (buckets.get(name) === undefined) {

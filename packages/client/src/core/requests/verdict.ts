@@ -137,7 +137,7 @@ export function judgeFailure(
       return { ...final, code: "FENCED", version: failure.version, endsDoubt: true };
     case Error_Code.INVALID:
     case Error_Code.BUCKET_UNKNOWN:
-      return { ...final, code: "INVALID" };
+      return { ...final, code: "INVALID", detail: detail === EMPTY_KEY ? NO_GROUPS : detail };
     case Error_Code.UNSPECIFIED:
     case Error_Code.INTERNAL:
     case Error_Code.NOT_PRIMARY:
@@ -149,6 +149,11 @@ export function judgeFailure(
   // A node that failed while it carried out the request may already have done it.
   return { ...again, doubt: writes, waitMs: UNAVAILABLE_WAIT_MS };
 }
+
+/** The SDK sends an empty key only beside a grouped key. So this refusal is that of a node which knows no groups. */
+const EMPTY_KEY = "a key has 1 to 4096 bytes; this one is empty";
+const NO_GROUPS =
+  'a group of keys needs release 0.3.0 on all nodes: upgrade them, and run "coterie upgrade finalize"';
 
 function overloaded(again: Omit<Again, "doubt" | "waitMs">, retryAfterMs: number): Again {
   const asked = { waitMs: retryAfterMs, avoidMs: retryAfterMs };

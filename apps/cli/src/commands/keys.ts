@@ -1,23 +1,26 @@
 import { once } from "node:events";
 import type { LiveKey } from "@coterie/client";
-import { decodeUtf8 } from "@coterie/core";
 import type { Command } from "commander";
+import { CliError } from "../cli-error.ts";
 import { wholeNumber } from "../cluster/cluster-options.ts";
 import { addReadOptions, readOptionWords } from "../cluster/consistency-options.ts";
+import { type GroupOption, groupOption, groupWords, inGroup } from "../cluster/group-option.ts";
 import { withExistingBucket } from "../cluster/with-store.ts";
 import { commandToPaste } from "../output/command-to-paste.ts";
 import { note, print, programName, type Terminal } from "../output/terminal.ts";
 import { visible } from "../output/visible.ts";
+import { keyToJson } from "../transfer/record.ts";
 import {
   addTransferOptions,
   callOptionsOf,
   type TransferOptions,
 } from "../transfer/transfer-options.ts";
 
-interface Options extends TransferOptions {
+interface Options extends TransferOptions, GroupOption {
   readonly prefix?: string;
   readonly limit?: number;
   readonly after?: string;
+  readonly afterGroup?: string;
 }
 
 const LIMIT_MAX = 1_000_000_000;
@@ -28,6 +31,8 @@ export function define(command: Command, terminal: Terminal): void {
     .option("--prefix <text>", "keys that begin with it")
     .option("--limit <n>", "maximum number of keys (default: all)", wholeNumber(1, LIMIT_MAX))
     .option("--after <key>", "go on after this key, the last of the page before")
+    .option("--after-group <name>", "group of that key, in the listing of a whole bucket")
+    .addOption(groupOption("only the keys of this group, in their order").conflicts("afterGroup"))
     .action((bucket: string, options: Options) => list(terminal, bucket, options));
   addTransferOptions(command);
   const program = programName(terminal);
@@ -38,6 +43,8 @@ One live key a line. The order is that of the keys' hashes, and stays the same. 
 key that is not UTF-8 is {"base64"}. Keys are spread over all nodes by hash, so that every partition is looked through,
 also for a prefix, and each key that fits is read: it costs about as much as reading those values.
 
+Without --group, a key that is in a group follows the name of that group and a tab, or its line has "group".
+
 Examples:
   ${program} keys carts
   ${program} keys users --prefix user: --limit 100
@@ -46,23 +53,28 @@ Examples:
 }
 
 async function list(terminal: Terminal, name: string, options: Options): Promise<void> {
-  const { prefix, limit, after, r, concurrency } = options;
+  const { group, prefix, limit, after, afterGroup, r, concurrency } = options;
+  if (afterGroup !== undefined && after === undefined) {
+    throw new CliError("usage", "--after-group is the group of the key in --after: give both");
+  }
   const last = await withExistingBucket(options, name, async (bucket) => {
-    const range = { ...callOptionsOf(options), prefix, limit, after, r, concurrency };
+    const range = { ...callOptionsOf(options), prefix, limit, after, afterGroup, r, concurrency };
     let last: LiveKey | undefined;
     let listed = 0;
-    for await (const key of bucket.keys(range)) {
+    for await (const key of inGroup(bucket, group).keys(range)) {
       if (!show(terminal, key, options.json === true)) await once(terminal.stdout, "drain");
       last = key;
       listed++;
     }
     return listed === limit ? last : undefined;
   });
-  if (last === undefined || options.json || textOf(last) === undefined) return;
+  if (last === undefined || options.json) return;
+  if (partsOf(last).some((part) => typeof keyToJson(part) !== "string")) return;
   const page = prefix === undefined ? [] : ["--prefix", prefix];
   const strength = readOptionWords(options);
   const rest = ["--limit", String(limit), "--after", last.key];
-  const flags = [...page, ...strength, ...rest];
+  if (last.group !== undefined) rest.push("--after-group", last.group);
+  const flags = [...groupWords(group), ...page, ...strength, ...rest];
   note(
     terminal,
     `There may be more:\n  ${commandToPaste(terminal, ["keys", name], options, flags)}`,
@@ -76,20 +88,17 @@ async function list(terminal: Terminal, name: string, options: Options): Promise
 function show(terminal: Terminal, key: LiveKey, asJson: boolean): boolean {
   const { stdout } = terminal;
   if (asJson) {
-    const base64 = { base64: Buffer.from(key.keyBytes).toString("base64") };
-    return stdout.write(`${JSON.stringify({ key: textOf(key) ?? base64 })}\n`);
+    const group = key.groupBytes && keyToJson(key.groupBytes);
+    return stdout.write(`${JSON.stringify({ group, key: keyToJson(key.keyBytes) })}\n`);
   }
-  if (stdout.isTTY !== true) return stdout.write(Buffer.concat([key.keyBytes, LINE_END]));
-  print(terminal, visible(key.key));
+  if (stdout.isTTY !== true) return stdout.write(Buffer.concat([...partsOf(key), LINE_END]));
+  print(terminal, (key.group === undefined ? "" : `${visible(key.group)}\t`) + visible(key.key));
   return true;
 }
 
 const LINE_END = Buffer.from("\n");
+const TAB = Buffer.from("\t");
 
-function textOf({ keyBytes }: LiveKey): string | undefined {
-  try {
-    return decodeUtf8(keyBytes);
-  } catch {
-    return undefined;
-  }
+function partsOf({ groupBytes, keyBytes }: LiveKey): Uint8Array[] {
+  return groupBytes === undefined ? [keyBytes] : [groupBytes, TAB, keyBytes];
 }

@@ -1,5 +1,5 @@
 import { create } from "@bufbuild/protobuf";
-import type { Clock, RowKey } from "@coterie/core";
+import { bytesEqual, type Clock, compareBytes, type RowKey } from "@coterie/core";
 import { parseRowKey, type Refused } from "@coterie/shard-engine";
 import {
   Error_Code,
@@ -35,7 +35,7 @@ export interface ListKeysParts {
 
 /** Lists one page of the keys that this node's own shard holds. Other replicas may hold others. */
 export async function listKeys(
-  { bucket: name, partition, from, limit, further }: ListKeysRequest,
+  { bucket: name, partition, from, limit, further, withGroups }: ListKeysRequest,
   { cluster, readiness, store, clock, buckets, linearizableBuckets }: ListKeysParts,
 ): Promise<ListKeysResponse | Failure> {
   if (readiness.whyNotReady !== undefined)
@@ -55,14 +55,15 @@ export async function listKeys(
   const untilMs = clock.monotonicMs() + FURTHER_MS;
   const scanned = await scan(partition, from.length === 0 ? undefined : from);
   if (scanned.type === "refused") return failure(Error_Code.UNAVAILABLE, scanned.detail);
-  const keys = keysOf(scanned, bucket);
+  const names: Names = { keys: [], groups: [], bytes: 0 };
+  addNames(names, scanned, bucket);
   const wanted = isWhole(scanned)
     ? further.slice(0, FURTHER_MAX).filter((each) => each < partitions)
     : [];
   let whole = 0;
   let rows = scanned.rows.length;
   while (whole < wanted.length && clock.monotonicMs() <= untilMs) {
-    if (keys.reduce((sum, key) => sum + key.length, 0) > FURTHER_BYTES) break;
+    if (names.bytes > FURTHER_BYTES) break;
     // Reads as many partitions at the same time as have about one page of keys, judging by those before. Most of their
     // time is the way to the worker and back.
     const atOnce = Math.floor((ROWS_MAX * (1 + whole)) / Math.max(1, rows));
@@ -71,13 +72,22 @@ export async function listKeys(
     // A partition that does not fit or cannot be listed is left out. The client asks for it separately.
     const end = scans.findIndex((each) => each.type === "refused" || !isWhole(each));
     const listed = (end < 0 ? scans : scans.slice(0, end)) as readonly Rows[];
-    for (const each of listed) keys.push(...keysOf(each, bucket));
+    for (const each of listed) addNames(names, each, bucket);
     whole += listed.length;
     if (end >= 0) break;
     rows += listed.reduce((sum, each) => sum + each.rows.length, 0);
   }
+  const { keys, groups } = names;
+  if (groups.length > 0 && !withGroups) {
+    const advice = "use a client or program of release 0.3.0 or later. In gRPC, set with_groups";
+    return failure(
+      Error_Code.INVALID,
+      `bucket "${name}" has groups of keys, which this listing would miss: ${advice}`,
+    );
+  }
   return create(ListKeysResponseSchema, {
     keys,
+    groups,
     next: scanned.next ?? new Uint8Array(0),
     recovering: scanned.isLacking,
     further: whole,
@@ -99,7 +109,19 @@ async function scanRows(store: Store, range: Range): Promise<Rows | Refused> {
   const page = await store.scan({ want: "causality", ...range });
   if (page.type === "refused") return page;
   const isLacking = page.recovering || page.suspects > 0;
-  return { type: "rows", rows: page.rows, next: page.next, isLacking };
+  const last = page.rows.at(-1);
+  const next = page.next && last ? skipGroup(last.row, page.next) : page.next;
+  return { type: "rows", rows: page.rows, next, isLacking };
+}
+
+/** Where to go on after the row `last`. A listing only names a group, so it skips the rest of its rows. */
+function skipGroup(last: RowKey, next: Uint8Array): Uint8Array {
+  const { key, keyGroup } = parseRowKey(last);
+  if (keyGroup === undefined) return next;
+  const shared = last.subarray(0, last.length - key.length);
+  const at = shared.findLastIndex((byte) => byte < 0xff);
+  const end = Uint8Array.of(...shared.subarray(0, at), shared[at]! + 1);
+  return compareBytes(end, next) > 0 ? end : next;
 }
 
 async function scanLinearizableKeys(store: Store, range: Range): Promise<Rows | Refused> {
@@ -110,11 +132,22 @@ async function scanLinearizableKeys(store: Store, range: Range): Promise<Rows | 
   return { type: "rows", rows: [], next: undefined, isLacking: true };
 }
 
-function keysOf({ rows }: Rows, { name, generation = 0 }: BucketIdentity): Uint8Array[] {
-  return rows
-    .map(({ row }) => parseRowKey(row))
-    .filter((row) => row.bucket === name && (row.generation ?? 0) === generation)
-    .map(({ key }) => key);
+interface Names {
+  readonly keys: Uint8Array[];
+  readonly groups: Uint8Array[];
+  bytes: number;
+}
+
+/** Adds the bucket's keys that have no group, and each of its groups once. */
+function addNames(names: Names, { rows }: Rows, wanted: BucketIdentity): void {
+  for (const { row } of rows) {
+    const { bucket, generation = 0, key, keyGroup } = parseRowKey(row);
+    if (bucket !== wanted.name || generation !== (wanted.generation ?? 0)) continue;
+    const lastGroup = names.groups.at(-1);
+    if (keyGroup && lastGroup && bytesEqual(keyGroup, lastGroup)) continue;
+    (keyGroup ? names.groups : names.keys).push(keyGroup ?? key);
+    names.bytes += (keyGroup ?? key).length;
+  }
 }
 
 function isWhole(rows: Rows): boolean {

@@ -1,5 +1,6 @@
 import { CHANGE_MUTATIONS } from "./change-mutations.ts";
 import { EXPIRY_MUTATIONS } from "./expiry-mutations.ts";
+import { GROUP_MUTATIONS } from "./group-mutations.ts";
 import { LIFECYCLE_MUTATIONS } from "./lifecycle-mutations.ts";
 import { LINEARIZABLE_MUTATIONS } from "./linearizable-mutations.ts";
 import { edit, type Mutation, mutation, mutationIn, mutationShownBy } from "./mutation.ts";
@@ -438,5 +439,6 @@ export const MUTATIONS: readonly Mutation[] = [
   ...EXPIRY_MUTATIONS,
   ...RANGE_MUTATIONS,
   ...SDK_MUTATIONS,
+  ...GROUP_MUTATIONS,
   ...LIFECYCLE_MUTATIONS,
 ];

@@ -1,9 +1,9 @@
-import { compareBytes, compareTokens, encodeUtf8, isWellFormed } from "@coterie/core";
+import { compareBytes, compareTokens, encodeUtf8, isWellFormed, type Token } from "@coterie/core";
 import { keyToken, partitionOf } from "@coterie/hash-ring";
 import type { CallOptions, ReadOptions } from "../call-options.ts";
 import { CoterieError } from "../coterie-error.ts";
 import type { GroupBounds } from "../requests/range-messages.ts";
-import { type Key, keyBytes } from "../values/key.ts";
+import { groupBytes, type Key, keyBytes } from "../values/key.ts";
 import type { ManyOptions } from "./many.ts";
 
 /** Selects keys of a bucket. */
@@ -15,6 +15,8 @@ export interface KeyRange {
   readonly prefix?: Key | undefined;
   /** Continues after this key, the last one of an earlier page. The key need not exist any more. */
   readonly after?: Key | undefined;
+  /** In a whole bucket: the group of the key `after`, if it has one. */
+  readonly afterGroup?: Key | undefined;
 }
 
 /** Options of `entries`. */
@@ -35,13 +37,34 @@ export interface ClearOptions extends CallOptions, ManyOptions, KeyRange, GroupB
   readonly onProgress?: ((deleted: number) => void) | undefined;
 }
 
-/** The keys of a range, in the order in which a bucket is listed: by token, then by bytes. */
+/** What nodes list: a key that has no group, or a whole group. */
+export interface Listed {
+  readonly name: Uint8Array;
+  readonly isGroup: boolean;
+  readonly token: Token;
+}
+
+export function listedOf(bucket: string, name: Uint8Array, isGroup: boolean): Listed {
+  return { name, isGroup, token: keyToken(bucket, name, isGroup ? name : undefined) };
+}
+
+/** The order in which a bucket is listed. */
+export function compareListed(a: Listed, b: Listed): number {
+  return (
+    compareTokens(a.token, b.token) ||
+    Number(a.isGroup) - Number(b.isGroup) ||
+    compareBytes(a.name, b.name)
+  );
+}
+
+/** Selects from the listing of a bucket. */
 export class RangeOfKeys {
-  readonly #bucket: string;
   readonly #prefix: Uint8Array;
   readonly #after: Uint8Array | undefined;
+  /** That key, or its group. */
+  readonly #start: Listed | undefined;
 
-  constructor(bucket: string, { prefix = "", after }: KeyRange) {
+  constructor(bucket: string, { prefix = "", after, afterGroup }: KeyRange) {
     if (typeof prefix !== "string" && !ArrayBuffer.isView(prefix)) {
       throw new CoterieError("INVALID", `a prefix is text or a Uint8Array, not ${typeof prefix}`);
     }
@@ -51,28 +74,31 @@ export class RangeOfKeys {
         "the prefix has half of a character (a lone surrogate): it would select other keys",
       );
     }
-    this.#bucket = bucket;
     this.#prefix = typeof prefix === "string" ? encodeUtf8(prefix) : prefix;
     this.#after = after === undefined ? undefined : keyBytes(after);
+    const group = afterGroup === undefined ? undefined : groupBytes(afterGroup);
+    if (group !== undefined && after === undefined) {
+      throw new CoterieError("INVALID", "afterGroup is the group of the key `after`: pass both");
+    }
+    this.#start = this.#after && listedOf(bucket, group ?? this.#after, group !== undefined);
   }
 
   /** The first partition that can have keys of the range. */
   firstPartition(partitions: number): number {
-    return this.#after === undefined
-      ? 0
-      : partitionOf(keyToken(this.#bucket, this.#after), partitions);
+    return this.#start === undefined ? 0 : partitionOf(this.#start.token, partitions);
   }
 
-  async *among(keys: AsyncIterable<Uint8Array>): AsyncGenerator<Uint8Array, void, undefined> {
-    let isAfter = this.#after === undefined;
-    for await (const key of keys) {
-      isAfter ||= this.#follows(key, this.#after!);
-      if (isAfter && this.#prefix.every((byte, index) => key[index] === byte)) yield key;
+  /** The keys of the range, and the groups that may have some. */
+  async *among(listing: AsyncIterable<Listed>): AsyncGenerator<Listed, void, undefined> {
+    for await (const listed of listing) {
+      const order = this.#start === undefined ? 1 : compareListed(listed, this.#start);
+      const hasPrefix = this.#prefix.every((byte, index) => listed.name[index] === byte);
+      if (listed.isGroup ? order >= 0 : order > 0 && hasPrefix) yield listed;
     }
   }
 
-  #follows(key: Uint8Array, before: Uint8Array): boolean {
-    const tokens = compareTokens(keyToken(this.#bucket, key), keyToken(this.#bucket, before));
-    return (tokens || compareBytes(key, before)) > 0;
+  /** The key after which the range begins in this group. Undefined: at its first key. */
+  afterIn(group: Listed): Uint8Array | undefined {
+    return this.#start && compareListed(group, this.#start) === 0 ? this.#after : undefined;
   }
 }

@@ -1,5 +1,4 @@
-import { compareBytes, compareTokens, type NodeId, type Token } from "@coterie/core";
-import { keyToken } from "@coterie/hash-ring";
+import type { NodeId } from "@coterie/core";
 import type { ReadOptions } from "../call-options.ts";
 import { CoterieError } from "../coterie-error.ts";
 import { CONCURRENCY, mapConcurrently } from "../map-concurrently.ts";
@@ -10,7 +9,14 @@ import type { KvClient } from "../requests/kv-client.ts";
 import type { Topology } from "../requests/topology.ts";
 import type { RawRead } from "../values/raw-value.ts";
 import { groupEntries, refuseOrder } from "./group-range.ts";
-import { type EntriesOptions, type KeysOptions, RangeOfKeys } from "./key-range.ts";
+import {
+  compareListed,
+  type EntriesOptions,
+  type KeysOptions,
+  type Listed,
+  listedOf,
+  RangeOfKeys,
+} from "./key-range.ts";
 
 export interface ScanParts {
   readonly kvClient: KvClient;
@@ -52,7 +58,7 @@ const lossy = new TextDecoder("utf-8", { ignoreBOM: true });
  * Lists the live keys of a bucket with their reads. The keys of a partition are the union of what R of its primaries
  * list. So a key with W acknowledged copies is among them if R + W > N. Each key is then read like any other, with its
  * quorum, its context and its read repair. A key that is written or deleted meanwhile may be included or not. No key
- * comes twice.
+ * comes twice. Nodes list a group only by its name, and its keys are read as a range.
  */
 export async function* liveEntries(
   { kvClient, view, group }: ScanParts,
@@ -62,6 +68,12 @@ export async function* liveEntries(
   const { concurrency = CONCURRENCY } = options;
   checkCallOptions(options);
   checkBound("concurrency", concurrency, 1);
+  if (group !== undefined && options.afterGroup !== undefined) {
+    throw new CoterieError(
+      "INVALID",
+      "afterGroup is for a whole bucket: within a group, pass only `after`",
+    );
+  }
   if (group !== undefined) return yield* groupEntries(kvClient, bucket, group, options);
   refuseOrder(options);
   const range = new RangeOfKeys(bucket, options);
@@ -79,12 +91,25 @@ export async function* liveEntries(
     },
   );
   const queue = new CallQueue();
-  const reads = mapConcurrently(range.among(flatten(lists)), concurrency, async (keyBytes) => ({
-    keyBytes,
-    read: await queue.run(() => kvClient.get(bucket, keyBytes, options)),
-  }));
-  for await (const { keyBytes, read } of reads) {
-    if (read.siblings.length > 0) yield { key: lossy.decode(keyBytes), keyBytes, read };
+  // The first page of a group is read ahead like a key, so that many small groups do not wait for one another.
+  const begin = async (listed: Listed) => {
+    const { name, isGroup } = listed;
+    if (!isGroup) return { name, read: await kvClient.get(bucket, name, options) };
+    const rest = groupEntries(kvClient, bucket, name, { ...options, after: range.afterIn(listed) });
+    return { name, first: await rest.next(), rest };
+  };
+  const begun = mapConcurrently(range.among(flatten(lists)), concurrency, (listed) =>
+    queue.run(() => begin(listed)),
+  );
+  for await (const { name, read, first, rest } of begun) {
+    const text = lossy.decode(name);
+    if (read !== undefined) {
+      if (read.siblings.length > 0) yield { key: text, keyBytes: name, read };
+      continue;
+    }
+    for (let next = first; !next.done; next = await rest.next()) {
+      yield { group: text, groupBytes: name, ...next.value };
+    }
   }
 }
 
@@ -155,7 +180,7 @@ async function keysInRun(
   bucket: string,
   run: readonly number[],
   options: ReadOptions,
-): Promise<Uint8Array[]> {
+): Promise<Listed[]> {
   const left = kvClient.timeLeft(options);
   for (let waitMs = RING_WAIT_MS.first; ; waitMs = Math.min(2 * waitMs, RING_WAIT_MS.max)) {
     const { topology } = view;
@@ -180,10 +205,10 @@ async function keysUnder(
   bucket: string,
   run: readonly number[],
   options: ReadOptions,
-): Promise<Uint8Array[] | { readonly lacking: Listing; readonly required: number }> {
-  const keys = new Map<string, { key: Uint8Array; token: Token }>();
-  const take = (key: Uint8Array): void => {
-    keys.set(String.fromCharCode(...key), { key, token: keyToken(bucket, key) });
+): Promise<Listed[] | { readonly lacking: Listing; readonly required: number }> {
+  const keys = new Map<string, Listed>();
+  const take = (name: Uint8Array, isGroup: boolean): void => {
+    keys.set(String.fromCharCode(Number(isGroup), ...name), listedOf(bucket, name, isGroup));
   };
   const required = options.r ?? requiredOf(topology, bucket, options);
   let open: readonly Listing[] = run.map((partition) => ({
@@ -208,9 +233,7 @@ async function keysUnder(
     open = open.filter(({ received }) => received < required);
   }
   // A partition is a range of tokens, so this is also the order of partitions.
-  return [...keys.values()]
-    .sort((a, b) => compareTokens(a.token, b.token) || compareBytes(a.key, b.key))
-    .map(({ key }) => key);
+  return [...keys.values()].sort(compareListed);
 }
 
 function tooFew({ partition, faults, received }: Listing, required: number): CoterieError {
@@ -233,7 +256,7 @@ async function listAt(
   epoch: number,
   listings: readonly Listing[],
   options: ReadOptions,
-  take: (key: Uint8Array) => void,
+  take: (name: Uint8Array, isGroup: boolean) => void,
 ): Promise<void> {
   const left = [...listings];
   for (let listing = left.shift(); listing !== undefined; listing = left.shift()) {
@@ -244,7 +267,8 @@ async function listAt(
       do {
         const asked = { bucket, partition: listing.partition, from, further, limit: PAGE_ROWS };
         const page = await kvClient.listKeys(node, asked, options);
-        for (const key of page.keys) take(key);
+        for (const key of page.keys) take(key, false);
+        for (const group of page.groups) take(group, true);
         if (page.epoch !== epoch) {
           for (const each of [listing, ...left]) {
             each.isMoving = true;

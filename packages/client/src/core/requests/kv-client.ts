@@ -438,7 +438,7 @@ export class KvClient {
     },
     options: CallOptions,
   ): Promise<ListKeysResponse & { readonly epoch: number }> {
-    const value = create(ListKeysRequestSchema, asked);
+    const value = create(ListKeysRequestSchema, { withGroups: true, ...asked });
     const { body, epoch } = await this.#sender.perform({
       ...this.#timeLimit(options),
       writes: false,

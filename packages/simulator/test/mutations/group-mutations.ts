@@ -1,0 +1,33 @@
+import { edit, type Mutation, mutationShownBy } from "./mutation.ts";
+
+const ROW_KEY = "shard-engine/row-format/row-key.js";
+const file = "key-groups.test.ts";
+
+/** Bugs that take one key of a group for another, or miss a group. */
+export const GROUP_MUTATIONS: readonly Mutation[] = [
+  mutationShownBy(
+    { file, title: "context of its neighbour" },
+    "key groups: a context belongs to the whole group",
+    edit(ROW_KEY, "row[lengthAt] < GROUPED ? tokenOf(row)", "true ? tokenOf(row)"),
+  ),
+  mutationShownBy(
+    { file, title: "from before a drop" },
+    "key groups: a context belongs to one generation",
+    edit(ROW_KEY, "xxh64(row.subarray(lengthAt))", "rowHashOf(row)"),
+  ),
+  mutationShownBy(
+    { file, title: "flipped bit" },
+    "key groups: the checksum of a row covers only its group",
+    edit(ROW_KEY, "length !== 0 && length < GROUPED", "length !== 0"),
+  ),
+  mutationShownBy(
+    { file, title: "namesakes" },
+    "key groups: the SDK remembers a key without its group",
+    edit("client/core/values/key.js", "toHex(key.group)", "0"),
+  ),
+  mutationShownBy(
+    { file, title: "would miss it" },
+    "key groups: an old client lists a bucket without its groups",
+    edit("node/requests/list-keys.js", "!withGroups", "false"),
+  ),
+];

@@ -6,6 +6,7 @@ import type {
   MerkleTree,
   TreeId,
 } from "@coterie/merkle-tree";
+import type { Slice, SliceRequest } from "@coterie/merkle-tree/internal";
 
 /** Why something could not be done now, as a sentence. */
 export interface Unavailable {
@@ -19,6 +20,20 @@ export interface PeerAnswer {
   readonly reply: ExchangeReply;
   /** Whether the peer may lack rows of the partition. */
   readonly recovering: boolean;
+  /** The leaves have too many rows for one list, and are empty in the reply. Only with `ComparePorts.slices`. */
+  readonly tooLarge?: boolean;
+}
+
+/** Reads parts of a leaf. */
+export interface SlicePorts {
+  /** At this node. Undefined while its rows are still being read. */
+  readonly read: (of: TreeId, leaf: number, request: SliceRequest) => Promise<Slice | undefined>;
+  readonly ask: (
+    peer: NodeId,
+    of: TreeId,
+    leaf: number,
+    request: SliceRequest,
+  ) => Promise<({ readonly type: "slice" } & Slice) | Unavailable>;
 }
 
 /** In which directions a row was copied. `failure` says why something could not be done, as a sentence. */
@@ -51,6 +66,8 @@ export interface ComparePorts {
   readonly tree: (of: TreeId) => Promise<MerkleTree | undefined>;
   /** This node's rows in one leaf, by key. */
   readonly items: (of: TreeId, leaf: number) => Promise<readonly Item[] | undefined>;
+  /** Without these, each leaf is read whole by `items`, however large it is. */
+  readonly slices?: () => SlicePorts | undefined;
   readonly ask: (
     peer: NodeId,
     of: TreeId,

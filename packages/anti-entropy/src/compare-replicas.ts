@@ -120,8 +120,8 @@ async function recheck(
   const exchange = MerkleExchange.recheck(tree, suspects);
   const found = await runExchange(ports, peer, comparison, exchange);
   if (found.type === "unavailable") return failed(found.reason);
-  const differed = found.missing.length + found.differences.length > 0;
-  return { comparison, differed, ...(await repairTree(ports, peer, comparison, found)) };
+  const { differed, pulled, pushed, failure } = await repairTree(ports, peer, comparison, found);
+  return { comparison, differed, pulled, pushed, failure };
 }
 
 function byPeer(comparisons: readonly Comparison[]): Map<NodeId, Comparison[]> {

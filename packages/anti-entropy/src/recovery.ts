@@ -236,10 +236,10 @@ async function readSource(
     const exchange = MerkleExchange.recheck(tree, [{ level: 0, index: 0 }]);
     const found = await runExchange(compare, source, of, exchange);
     if (found.type === "unavailable") return { fetched, recovering, blocker: found.reason };
-    recovering ||= found.recovering;
-    const { pulled, failure } = await repairTree(compare, source, of, found, true);
-    fetched += pulled;
-    blocker ??= failure;
+    const repaired = await repairTree(compare, source, of, found, true);
+    recovering ||= repaired.recovering;
+    fetched += repaired.pulled;
+    blocker ??= repaired.failure;
   }
   return { fetched, recovering, blocker };
 }

@@ -1,6 +1,7 @@
 import { inLanes, type NodeId } from "@coterie/core";
 import type { KeyDifference, TreeId } from "@coterie/merkle-tree";
 import type { ComparePorts } from "./compare-ports.ts";
+import { compareSlices } from "./compare-slices.ts";
 import type { ExchangeFindings } from "./run-exchange.ts";
 
 /** The result of a repair. */
@@ -10,6 +11,10 @@ export interface Repaired {
   readonly pushed: number;
   /** Why some rows could not be repaired, as a sentence. */
   readonly failure: string | undefined;
+  /** Whether any rows differed. */
+  readonly differed: boolean;
+  /** Whether the peer may lack rows of the partition. */
+  readonly recovering: boolean;
 }
 
 /** Number of rows that are copied at the same time. */
@@ -20,13 +25,15 @@ export async function repairTree(
   ports: ComparePorts,
   peer: NodeId,
   of: TreeId,
-  { missing, differences }: ExchangeFindings,
+  found: ExchangeFindings,
   pullOnly = false,
 ): Promise<Repaired> {
   let pulled = 0;
   let pushed = 0;
   let failure: string | undefined;
-  for (const { where, from, to } of missing) {
+  let differed = found.missing.length > 0;
+  let { recovering } = found;
+  for (const { where, from, to } of found.missing) {
     if (where === "there" && pullOnly) continue;
     const move = where === "here" ? ports.pullLeaves : ports.pushLeaves;
     const moved = await move(peer, of, from, to);
@@ -34,18 +41,36 @@ export async function repairTree(
     else pushed += moved.rows;
     failure ??= moved.failure;
   }
-  const queue = differences.filter(({ there }) => there !== undefined || !pullOnly);
-  await inLanes(
-    queue,
-    () => ROWS_AT_ONCE,
-    async (difference) => {
-      const row = await ports.repairRow(peer, difference.key, directionOf(difference, pullOnly));
-      if (row.pulled) pulled++;
-      if (row.pushed) pushed++;
-      failure ??= row.failure;
-    },
-  );
-  return { pulled, pushed, failure };
+  const repairRows = (differences: readonly KeyDifference[]): Promise<void> => {
+    differed ||= differences.length > 0;
+    const queue = differences.filter(({ there }) => there !== undefined || !pullOnly);
+    return inLanes(
+      queue,
+      () => ROWS_AT_ONCE,
+      async (difference) => {
+        const row = await ports.repairRow(peer, difference.key, directionOf(difference, pullOnly));
+        if (row.pulled) pulled++;
+        if (row.pushed) pushed++;
+        failure ??= row.failure;
+      },
+    );
+  };
+  await repairRows(found.differences);
+  for (const leaf of found.large) {
+    const reason = await compareSlices(
+      ports.slices!()!,
+      peer,
+      of,
+      leaf,
+      (differences, isRecovering) => {
+        recovering ||= isRecovering;
+        return repairRows(differences);
+      },
+    );
+    if (reason !== undefined)
+      return { pulled, pushed, failure: reason, differed: true, recovering };
+  }
+  return { pulled, pushed, failure, differed, recovering };
 }
 
 function directionOf({ here, there }: KeyDifference, pullOnly: boolean): "pull" | "push" | "both" {

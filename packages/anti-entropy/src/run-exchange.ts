@@ -1,12 +1,13 @@
 import type { NodeId } from "@coterie/core";
 import type {
   ExchangeEffect,
+  Item,
   KeyDifference,
   MerkleExchange,
   Suspect,
   TreeId,
 } from "@coterie/merkle-tree";
-import type { ComparePorts, Unavailable } from "./compare-ports.ts";
+import type { ComparePorts, PeerAnswer, Unavailable } from "./compare-ports.ts";
 
 /** Leaves in which one side has no rows. */
 interface MissingLeaves {
@@ -21,6 +22,8 @@ export interface ExchangeFindings {
   readonly suspects: readonly Suspect[];
   readonly missing: readonly MissingLeaves[];
   readonly differences: readonly KeyDifference[];
+  /** Leaves that differ, and have too many rows for one list at either side. See `compareSlices`. */
+  readonly large: ReadonlySet<number>;
   /** Whether the peer may lack rows of the partition. */
   readonly recovering: boolean;
 }
@@ -35,6 +38,7 @@ export async function runExchange(
   const suspects: Suspect[] = [];
   const missing: MissingLeaves[] = [];
   const differences: KeyDifference[] = [];
+  const large = new Set<number>();
   let recovering = false;
   const todo: ExchangeEffect[] = exchange.start();
   for (let effect = todo.shift(); effect !== undefined; effect = todo.shift()) {
@@ -43,11 +47,12 @@ export async function runExchange(
         const answer = await ports.ask(peer, of, effect.request);
         if (answer.type === "unavailable") return answer;
         recovering ||= answer.recovering;
+        noteLarge(answer, large);
         todo.push(...exchange.receive(answer.reply));
         break;
       }
       case "scan": {
-        const items = await ports.items(of, effect.leaf);
+        const items = await ownItems(ports, of, effect.leaf, large);
         if (items === undefined) return { type: "unavailable", reason: NOT_READ };
         todo.push(...exchange.scanned(effect.leaf, items));
         break;
@@ -56,7 +61,7 @@ export async function runExchange(
         missing.push(effect);
         break;
       case "differences":
-        differences.push(...effect.differences);
+        if (!large.has(effect.leaf)) differences.push(...effect.differences);
         break;
       case "compared":
         suspects.push(...effect.suspects);
@@ -70,7 +75,27 @@ export async function runExchange(
         break;
     }
   }
-  return { type: "found", suspects, missing, differences, recovering };
+  return { type: "found", suspects, missing, differences, large, recovering };
+}
+
+function noteLarge({ reply, tooLarge }: PeerAnswer, large: Set<number>): void {
+  if (tooLarge && reply.type === "items") for (const { leaf } of reply.leaves) large.add(leaf);
+}
+
+/** This node's rows of a leaf. If they are more than one slice, it adds the leaf to `large` instead. */
+async function ownItems(
+  ports: ComparePorts,
+  of: TreeId,
+  leaf: number,
+  large: Set<number>,
+): Promise<readonly Item[] | undefined> {
+  const slices = ports.slices?.();
+  if (slices === undefined) return ports.items(of, leaf);
+  if (large.has(leaf)) return [];
+  const slice = await slices.read(of, leaf, {});
+  if (slice?.next === undefined) return slice?.items;
+  large.add(leaf);
+  return [];
 }
 
 export const NOT_READ = "this node is still adding up the rows of the partition";

@@ -45,7 +45,10 @@ export function weighPeerReply({ body }: PeerReply): number {
     case "readRange":
       return SMALL + body.value.index.length + body.value.versions.length;
     case "leaves":
-      return LITTLE + body.value.reply.length;
+      return (body.value.slice?.rows ?? []).reduce(
+        (sum, row) => sum + LITTLE + row.length,
+        LITTLE + body.value.reply.length,
+      );
     case "getRange":
       return weighPage(body.value);
     case "get":

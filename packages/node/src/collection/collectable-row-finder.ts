@@ -25,7 +25,7 @@ export interface CollectableRowFinderParts {
 /** Rows that are read at a time. All writes of the shard wait meanwhile. */
 const PAGE_ROWS = 256;
 /** Rows that one round collects at most. The leader keeps their clocks in memory. */
-export const ROUND_ROWS = 16_384;
+const ROUND_ROWS = 16_384;
 /**
  * The grace period of a tombstone that is dated in the future begins when this node first sees it. The node remembers
  * that moment for at most this many tombstones (20 MB). Further ones wait.
@@ -41,6 +41,8 @@ export type RoundScope = TreeId;
 /** A scope whose rows must be read. `root` is its Merkle root before the reading, if that is known. */
 export interface ChangedScope extends RoundScope {
   readonly root: Token | undefined;
+  /** The row at which the reading goes on after a full round. */
+  readonly from?: Uint8Array;
 }
 
 /** What could be collected in one scope. */
@@ -50,6 +52,8 @@ export interface DueRows {
   readonly tombstones: number;
   /** Number of deleted rows whose grace period has not ended. */
   readonly inGrace: number;
+  /** The first due row for which the round has no room. The counts end before it. */
+  readonly next?: Uint8Array;
 }
 
 /** A row that could be collected, and when it changed last. */
@@ -108,7 +112,7 @@ export class CollectableRowFinder {
    * undefined, no clock is folded. Returns undefined if the shard refuses, for example because the ring has changed.
    */
   async findDue(
-    { partition, n, root }: ChangedScope,
+    { partition, n, root, from: first }: ChangedScope,
     livingActors: readonly string[] | undefined,
   ): Promise<DueRows | undefined> {
     const { store, cluster, buckets } = this.#parts;
@@ -117,7 +121,7 @@ export class CollectableRowFinder {
     const due: CollectableRow[] = [];
     const found = { candidates: 0, tombstones: 0, inGrace: 0 };
     let nextExpiresAtMs = Number.POSITIVE_INFINITY;
-    let from: Uint8Array | undefined;
+    let from = first;
     do {
       const question = { type: "candidates", epoch, partition, from, limit: PAGE_ROWS } as const;
       const page = await store.ask(question.partition, "collection", {
@@ -129,11 +133,15 @@ export class CollectableRowFinder {
         found.candidates++;
         if (bucketOfRow(buckets, candidate.row)?.n !== n) continue;
         const isInGrace = this.graceLeftMs(candidate) > 0;
+        if (!isInGrace && due.length === ROUND_ROWS) {
+          this.#idleScopes.delete(key);
+          return { due, tombstones: found.tombstones, inGrace: found.inGrace, next: candidate.row };
+        }
         if (isDeletable(candidate)) {
           found.tombstones++;
           if (isInGrace) found.inGrace++;
         }
-        if (!isInGrace && due.length < ROUND_ROWS) due.push(candidate);
+        if (!isInGrace) due.push(candidate);
       }
       nextExpiresAtMs = Math.min(nextExpiresAtMs, page.expiryMs ?? nextExpiresAtMs);
       from = page.next;

@@ -25,7 +25,6 @@ import type { NodeStore } from "../storage/node-store.ts";
 import {
   type ChangedScope,
   CollectableRowFinder,
-  ROUND_ROWS,
   type RoundScope,
 } from "./collectable-row-finder.ts";
 import type { CollectionParticipant } from "./collection-participant.ts";
@@ -140,20 +139,26 @@ export class CollectionLeader {
     this.#status.endPass(count);
   }
 
-  /** Leads further rounds while each is full and deletes most of its rows. So collection keeps up with expiry. */
+  /**
+   * After a full round, the next begins at once at the following row. So a pass reads each row once, however many are
+   * due. After a round that was blocked, the remaining tombstones are only counted.
+   */
   async #collect(
     scope: ChangedScope,
     livingActors: readonly string[] | undefined,
     count: TombstoneCount,
   ): Promise<void> {
-    const found = await this.#rowFinder.findDue(scope, livingActors);
-    const result = found?.due.length ? await this.#leadRound(scope, found.due) : { deleted: 0 };
-    const deleted = typeof result === "string" ? 0 : result.deleted;
-    if (found?.due.length === ROUND_ROWS && deleted > ROUND_ROWS / 2) {
-      count.found += deleted;
-      return this.#collect({ ...scope, root: undefined }, livingActors, count);
+    let obstacle: TombstoneWait | undefined;
+    for (let rest = scope; ; ) {
+      const found = await this.#rowFinder.findDue(rest, livingActors);
+      const result: RoundResult = found?.due.length
+        ? (obstacle ?? (await this.#leadRound(scope, found.due)))
+        : { deleted: 0 };
+      this.#status.countTombstones(count, scope, found, result, rest !== scope);
+      if (found?.next === undefined || this.#loop.isStopped) return;
+      if (typeof result === "string" && result !== "unequal") obstacle = result;
+      rest = { ...scope, root: undefined, from: found.next };
     }
-    this.#status.countTombstones(count, scope, found, result);
   }
 
   /** Leads one round for these rows. */

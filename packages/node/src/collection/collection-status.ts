@@ -17,7 +17,7 @@ export interface CollectionFacts {
 /**
  * Why tombstones are still kept.
  * - `grace`: their grace period has not ended.
- * - `queued`: a round takes only so many rows. A later pass takes these.
+ * - `queued`: their round was interrupted. A later pass takes these.
  * - `ring_change`: no round begins during a ring change.
  * - `unequal`: the primaries do not have the same versions yet, or the row was written during the round.
  * - `blocked`: an owner did not answer or refused a step of the round, or this node could not read the rows.
@@ -94,34 +94,40 @@ export class CollectionStatus {
     return sentence;
   }
 
-  /** Adds the tombstones of one scope to the count of a pass. `rows` is undefined if they could not be read. */
+  /**
+   * Adds the tombstones of one scope to the count of a pass. `rows` is undefined if they could not be read.
+   * `isContinued`: this pass has counted earlier rows of the scope already.
+   */
   countTombstones(
     count: TombstoneCount,
     scope: RoundScope,
     rows: DueRows | undefined,
     result: RoundResult,
+    isContinued = false,
   ): void {
     const key = scopeKey(scope);
     const { waiting } = count;
+    const lastCount = this.#tombstonesLeft.get(key) ?? 0;
     if (rows === undefined) {
-      const lastCount = this.#tombstonesLeft.get(key) ?? 0;
+      if (isContinued) return;
       waiting.blocked += lastCount;
       count.found += lastCount;
       return;
     }
     const { due, tombstones, inGrace } = rows;
     if (tombstones === 0 && due.length === 0) this.#obstacles.delete(key);
+    const leftBefore = isContinued ? lastCount : 0;
     count.found += tombstones;
     waiting.grace += inGrace;
     if (typeof result === "string") {
       waiting[result] += tombstones - inGrace;
-      this.#tombstonesLeft.set(key, tombstones);
+      this.#tombstonesLeft.set(key, leftBefore + tombstones);
     } else {
       // The round had no room for some, and has left out those on which the primaries differ.
       const offered = due.filter(isDeletable).length;
       waiting.queued += tombstones - inGrace - offered;
       waiting.unequal += offered - result.deleted;
-      this.#tombstonesLeft.set(key, tombstones - result.deleted);
+      this.#tombstonesLeft.set(key, leftBefore + tombstones - result.deleted);
     }
   }
 

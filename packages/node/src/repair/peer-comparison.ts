@@ -39,7 +39,7 @@ import type { Cluster } from "../cluster/cluster.ts";
 import { type AskInEpochParts, askInEpoch } from "../ring/installed/ask-in-epoch.ts";
 import type { NodeStore } from "../storage/node-store.ts";
 import { eraFromWire } from "../wire/era.ts";
-import { bytesOfTokens } from "../wire/tokens.ts";
+import { bytesOfTokens, tokensOf } from "../wire/tokens.ts";
 
 export interface PeerComparisonParts extends AskInEpochParts {
   readonly self: NodeId;
@@ -50,6 +50,8 @@ export interface PeerComparisonParts extends AskInEpochParts {
   readonly buckets: Buckets;
   readonly replicas: Pick<Replicas, "read" | "merge">;
 }
+
+type SlicePorts = ReturnType<Required<ComparePorts>["slices"]>;
 
 /** How long another node may take for one step, one page or one row. */
 const ASK_TIMEOUT_MS = 3_000;
@@ -105,6 +107,30 @@ export class PeerComparison implements ComparePorts {
     return answer.type === "items" ? answer.items : undefined;
   };
 
+  /** Nodes before feature level 3 know no slices, and have no groups that would need them. */
+  slices = (): SlicePorts =>
+    (this.#parts.cluster.ring.record.featureLevel ?? 1) >= 3 ? this.#slices : undefined;
+
+  readonly #slices: SlicePorts = {
+    read: async (of, leaf, slice) => {
+      const question = { type: "items", epoch: this.#epoch, of, leaf, slice } as const;
+      const answer = await this.#parts.store.merkle(question);
+      return answer.type === "items" ? answer : undefined;
+    },
+    ask: async (peer, { partition, n }, leaf, { from, to, sum }) => {
+      const slice = { leaf, from, to, sum: bytesOfTokens(sum ? [sum] : []) };
+      const value = create(ExchangeLeavesSchema, { epoch: this.#epoch, partition, n, slice });
+      const reply = await askInEpoch(this.#parts, peer, "leaves", value, ASK_TIMEOUT_MS);
+      if (reply.type === "unavailable") return reply;
+      const { slice: found, recovering } = reply.value;
+      if (found === undefined || found.hashes.length !== 8 * found.rows.length) {
+        return { type: "unavailable", reason: "its answer is no slice of a leaf" };
+      }
+      const items = tokensOf(found.hashes).map((hash, at) => ({ key: found.rows[at]!, hash }));
+      return { type: "slice", items, next: found.next, same: found.same, recovering };
+    },
+  };
+
   ask = async (
     peer: NodeId,
     { partition, n }: TreeId,
@@ -112,11 +138,12 @@ export class PeerComparison implements ComparePorts {
   ): Promise<PeerAnswer | Unavailable> => {
     const fields = { epoch: this.#epoch, partition, n, request: encodeExchangeRequest(request) };
     const value = create(ExchangeLeavesSchema, fields);
+    if (request.type === "list" && this.slices() !== undefined) value.bounded = true;
     const reply = await askInEpoch(this.#parts, peer, "leaves", value, ASK_TIMEOUT_MS);
     if (reply.type === "unavailable") return reply;
     try {
-      const { reply: bytes, recovering } = reply.value;
-      return { type: "reply", reply: decodeExchangeReply(bytes), recovering };
+      const { reply: bytes, recovering, tooLarge = false } = reply.value;
+      return { type: "reply", reply: decodeExchangeReply(bytes), recovering, tooLarge };
     } catch (error) {
       if (!(error instanceof CodecError)) throw error;
       return { type: "unavailable", reason: `its answer cannot be decoded: ${error.message}` };

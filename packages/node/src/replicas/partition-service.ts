@@ -18,7 +18,7 @@ import type { NodeStore } from "../storage/node-store.ts";
 import { eraField } from "../wire/era.ts";
 import { ROOM_BYTES } from "../wire/message-room.ts";
 import { refusalToWire } from "../wire/refusal.ts";
-import { tokensOf } from "../wire/tokens.ts";
+import { bytesOfTokens, tokensOf } from "../wire/tokens.ts";
 
 /** Size of a row in a page, without its key and versions. */
 const ROW_BYTES = 64;
@@ -66,14 +66,32 @@ export class PartitionService {
     partition,
     n,
     request,
+    bounded = false,
+    slice,
   }: ExchangeLeaves): Promise<ExchangeLeavesResult> {
-    const answer = await this.#store.merkle({
-      type: "exchange",
-      epoch,
-      of: { partition, n },
-      request,
-    });
+    const of = { partition, n };
+    const answer = await this.#store.merkle(
+      slice === undefined
+        ? { type: "exchange", epoch, of, request, bounded }
+        : {
+            type: "items",
+            epoch,
+            of,
+            leaf: slice.leaf,
+            slice: { from: slice.from, to: slice.to, sum: tokensOf(slice.sum)[0] },
+          },
+    );
     if (answer.type === "refused") return create(ExchangeLeavesResultSchema, refusalToWire(answer));
+    if (answer.type === "items") {
+      const { items, next, same = false, recovering = false } = answer;
+      const rows = items.map(({ key }) => key);
+      const hashes = bytesOfTokens(items.map(({ hash }) => hash));
+      return create(ExchangeLeavesResultSchema, {
+        epoch,
+        recovering,
+        slice: { same, rows, hashes, next },
+      });
+    }
     if (answer.type !== "reply") {
       return create(ExchangeLeavesResultSchema, {
         refusal: Refusal.UNREAD,
@@ -81,8 +99,13 @@ export class PartitionService {
         detail: "it is still adding up the rows of the partition",
       });
     }
-    const { reply, recovering } = answer;
-    return create(ExchangeLeavesResultSchema, { epoch, reply, recovering });
+    const { reply, recovering, tooLarge } = answer;
+    return create(ExchangeLeavesResultSchema, {
+      epoch,
+      reply,
+      recovering,
+      ...(tooLarge && { tooLarge }),
+    });
   }
 
   async scan(request: ScanRows): Promise<ScanRowsResult> {

@@ -40,6 +40,8 @@ const PASS_PAUSE_MS_MAX = 8_000;
 /** Pause between two partitions that had leftovers. */
 const PAUSE_MS = 2;
 const PAGE_ROWS = 256;
+/** Leftovers that are handed over and deleted together. Their clocks are in memory meanwhile. */
+const BATCH_ROWS = 4_096;
 const MERGE_TIMEOUT_MS = 3_000;
 
 /** A leftover row, without its values. */
@@ -47,6 +49,13 @@ interface Leftover {
   readonly row: RowKey;
   readonly causality: Uint8Array;
   readonly bucket: Bucket;
+}
+
+/** The leftovers between two row keys. Undefined stands for the start or the end of the partition. */
+interface Batch {
+  readonly rows: readonly Leftover[];
+  readonly from: RowKey | undefined;
+  readonly to: RowKey | undefined;
 }
 
 /**
@@ -184,10 +193,25 @@ export class LeftoverRemover {
     );
     const hasNoReachablePrimary = (n: number): boolean =>
       ring.allPrimaries(partition, n).every((primary) => obstacles.has(primary));
-    if (leftoverNs.length > 0 && leftoverNs.every(hasNoReachablePrimary)) return false;
-    const rows = await this.#listLeftovers(partition, epoch, (n) =>
-      this.#isLeftover(ring, partition, n),
-    );
+    let isDone = true;
+    let from: RowKey | undefined;
+    do {
+      if (leftoverNs.length > 0 && leftoverNs.every(hasNoReachablePrimary)) return false;
+      const batch: Batch = await this.#listLeftovers(ring, partition, from);
+      if (!(await this.#handOverBatch(ring, partition, batch, obstacles))) isDone = false;
+      from = batch.to;
+    } while (from !== undefined && !this.#loop.isStopped);
+    return isDone && from === undefined;
+  }
+
+  async #handOverBatch(
+    ring: RingView,
+    partition: number,
+    batch: Batch,
+    obstacles: Map<NodeId, Obstacle>,
+  ): Promise<boolean> {
+    const { epoch } = ring.record;
+    const { rows } = batch;
     if (rows.length === 0) return true;
     const primaries = new Set(rows.flatMap(({ bucket }) => ring.allPrimaries(partition, bucket.n)));
     let allPrimariesHaveThem = true;
@@ -195,7 +219,8 @@ export class LeftoverRemover {
       const rowsForPrimary = rows.filter(({ bucket }) =>
         ring.isPrimary(primary, partition, bucket.n),
       );
-      const sendMissing = () => this.#sendMissing(primary, partition, rowsForPrimary);
+      const sendMissing = () =>
+        this.#sendMissing(primary, partition, { ...batch, rows: rowsForPrimary });
       const obstacle =
         obstacles.get(primary) ?? (await guardDecoding(sendMissing, (reason) => reason));
       if (obstacle === undefined) continue;
@@ -211,24 +236,25 @@ export class LeftoverRemover {
   async #sendMissing(
     primary: NodeId,
     partition: number,
-    rows: readonly Leftover[],
+    { rows, from, to }: Batch,
   ): Promise<Obstacle | undefined> {
-    const causalitiesAtPrimary = new Map<string, Uint8Array>();
+    const missing = new Map(rows.map((leftover) => [toHex(leftover.row), leftover]));
     const read = await readPartition(
       this.#parts,
       primary,
       partition,
-      { as: "loser" },
+      { as: "loser", from, to },
       async ({ rows: page }) => {
-        for (const { row, causality } of page) causalitiesAtPrimary.set(toHex(row), causality);
+        for (const { row, causality } of page) {
+          const id = toHex(row);
+          const ours = missing.get(id)?.causality;
+          if (ours !== undefined && includes(causality, ours)) missing.delete(id);
+        }
         return undefined;
       },
     );
     if (read.obstacle !== undefined) return read.obstacle;
-    for (const leftover of rows) {
-      const theirs = causalitiesAtPrimary.get(toHex(leftover.row));
-      const ours = decodeCausality(leftover.causality);
-      if (theirs !== undefined && subsumes(decodeCausality(theirs), ours)) continue;
+    for (const leftover of missing.values()) {
       if (!(await this.#sendRow(primary, partition, leftover)))
         return "it lacks a row that could not be sent to it";
     }
@@ -253,15 +279,16 @@ export class LeftoverRemover {
     return merged.type === "durable";
   }
 
-  /** Lists this node's rows of the partition with their causality, if their N is wanted. */
+  /** Lists the next leftovers of the partition with their causality. */
   async #listLeftovers(
+    ring: RingView,
     partition: number,
-    epoch: number,
-    isWanted: (n: number) => boolean,
-  ): Promise<Leftover[]> {
+    first: RowKey | undefined,
+  ): Promise<Batch> {
+    const { epoch } = ring.record;
     const { store, buckets } = this.#parts;
     const rows: Leftover[] = [];
-    let from: Uint8Array | undefined;
+    let from = first;
     do {
       const scan = { epoch, partition, from, limit: PAGE_ROWS, want: "causality" as const };
       const page = await store.scan(scan);
@@ -269,11 +296,12 @@ export class LeftoverRemover {
       // The scan has left out the values, so `versions` is only the causality of each row.
       for (const { row, versions: causality } of page.rows) {
         const bucket = bucketOfRow(buckets, row);
-        if (bucket !== undefined && isWanted(bucket.n)) rows.push({ row, causality, bucket });
+        if (bucket !== undefined && this.#isLeftover(ring, partition, bucket.n))
+          rows.push({ row, causality, bucket });
       }
       from = page.next;
-    } while (from !== undefined);
-    return rows;
+    } while (from !== undefined && rows.length < BATCH_ROWS);
+    return { rows, from: first, to: from };
   }
 
   async #deleteRows(rows: readonly Leftover[], epoch: number): Promise<void> {
@@ -304,4 +332,9 @@ export class LeftoverRemover {
     }
     return partitions;
   }
+}
+
+/** Whether a replica with the causality `theirs` needs nothing of one with `ours`. */
+function includes(theirs: Uint8Array, ours: Uint8Array): boolean {
+  return bytesEqual(theirs, ours) || subsumes(decodeCausality(theirs), decodeCausality(ours));
 }

@@ -1,5 +1,5 @@
 import { create } from "@bufbuild/protobuf";
-import type { NodeId } from "@coterie/core";
+import { compareBytes, type NodeId, type RowKey } from "@coterie/core";
 import type { Era } from "@coterie/versions";
 import { type RowClock, ScanRowsSchema } from "@coterie/wire";
 import type { Obstacle } from "../background/obstacle.ts";
@@ -23,6 +23,10 @@ export interface ReadPartitionOptions {
   readonly as: "gainer" | "loser";
   /** Whether to read the values too, as far as they fit into a page. Otherwise only the clocks are read. */
   readonly withValues?: boolean;
+  /** The first row to read. Default: the start of the partition. */
+  readonly from?: RowKey | undefined;
+  /** The reading ends with the page that reaches this row. Default: the end of the partition. */
+  readonly to?: RowKey | undefined;
 }
 
 /** Rows that another node has, and the state in which it read them. */
@@ -43,7 +47,7 @@ export interface ReadPartitionResult {
 }
 
 /**
- * Reads a whole partition from `peer`, page by page. Before a page is passed to `onPage`, this node adopts the era of
+ * Reads a partition from `peer`, page by page. Before a page is passed to `onPage`, this node adopts the era of
  * that page. If the two nodes have different rings, they agree on the newer one, and the reading ends with an obstacle,
  * so that the caller tries again later.
  */
@@ -51,13 +55,14 @@ export async function readPartition(
   parts: ReadPartitionParts,
   peer: NodeId,
   partition: number,
-  { as, withValues = false }: ReadPartitionOptions,
+  { as, withValues = false, from: first, to }: ReadPartitionOptions,
   onPage: (page: PartitionPage) => Promise<Obstacle | undefined>,
 ): Promise<ReadPartitionResult> {
   const { cluster, store } = parts;
   let recovering = false;
   let epoch = 0;
-  const pages = pagesAt(parts, peer, "scan", (from) => {
+  const pages = pagesAt(parts, peer, "scan", (next) => {
+    const from = next.length === 0 ? (first ?? next) : next;
     epoch = cluster.ring.record.epoch;
     return create(ScanRowsSchema, { epoch, partition, from, versions: withValues });
   });
@@ -78,6 +83,7 @@ export async function readPartition(
       (reason) => reason,
     );
     if (obstacle !== undefined) return { obstacle, recovering };
+    if (to !== undefined && compareBytes(page.next, to) >= 0) break;
   }
   return { obstacle: undefined, recovering };
 }

@@ -1,4 +1,4 @@
-import type { RowKey, Token } from "@coterie/core";
+import { CodecError, compareBytes, type RowKey, type Token } from "@coterie/core";
 import {
   decodeExchangeRequest,
   encodeExchangeReply,
@@ -9,6 +9,7 @@ import {
   respond,
   type TreeId,
 } from "@coterie/merkle-tree";
+import { type Slice, type SliceRequest, sameDigest } from "@coterie/merkle-tree/internal";
 import { causalityOf } from "@coterie/versions";
 import type { MerkleAnswer, MerkleQuestion } from "../commands/merkle-question.ts";
 import { decodeFoundRow } from "../row-format/row-codec.ts";
@@ -18,6 +19,9 @@ import type { OrderedTransaction } from "../store/ordered-store.ts";
 import type { MerkleLeaves } from "./merkle-leaves.ts";
 
 const EMPTY: Token = { high: 0, low: 0 };
+
+/** What one question reads at most. All requests of the shard wait meanwhile, and the keys must fit into a message. */
+const SLICE = { rows: 1_024, keyBytes: 256 << 10, valueBytes: 4 << 20 };
 
 /**
  * Answers a question from the leaves, and from the rows if it asks for keys. If rows do not add up to their leaf, the
@@ -36,22 +40,48 @@ export function answerMerkle(
   const { of } = question;
   const tree = treeOf(leaves, of);
   if (tree === undefined) return { type: "unread" };
-  const scan = (leaf: number): Item[] => itemsOf(transaction, leaves, of, leaf, noteDamaged);
   if (question.type === "leaves") {
     return { type: "leaves", shape: tree.shape, leaves: tree.encodeLeaves() };
   }
-  if (question.type === "items") {
-    const items = scan(question.leaf);
-    const sum = leafSum(items);
-    const leaf = tree.leaf(question.leaf);
-    if (sum.high !== leaf.high || sum.low !== leaf.low) leaves.compareAgain(of.partition);
-    return { type: "items", items };
-  }
-  const { reply, rebuild } = respond(decodeExchangeRequest(question.request), tree, scan);
-  if (rebuild.length > 0) leaves.compareAgain(of.partition);
-  // The rows are fewer than the leaves say. They may be damaged or lost, so this replica is not whole.
-  const recovering = rebuild.length > 0 || isRecovering(of.partition);
-  return { type: "reply", reply: encodeExchangeReply(reply), recovering };
+  const isBounded = question.type === "items" ? question.slice !== undefined : question.bounded;
+  const reader = new LeafReader(transaction, leaves, of, noteDamaged, isBounded === true);
+  const answer =
+    question.type === "items"
+      ? answerItems(reader, tree, question.leaf, question.slice ?? {})
+      : answerExchange(reader, tree, question.request);
+  if (reader.hasMetWrongSum) leaves.compareAgain(of.partition);
+  // If the rows are not what the leaves say, some may be damaged or lost. So this replica is not whole.
+  return { ...answer, recovering: reader.hasMetWrongSum || isRecovering(of.partition) };
+}
+
+function answerItems(
+  reader: LeafReader,
+  tree: MerkleTree,
+  leaf: number,
+  request: SliceRequest,
+): { type: "items" } & Slice {
+  if (leaf >= tree.shape.leaves) throw new CodecError(`the tree has no leaf ${leaf}`);
+  const { items, next } = reader.read(tree, leaf, request);
+  const { sum } = request;
+  const same = next === undefined && sum !== undefined && sameDigest(leafSum(items), sum);
+  return { type: "items", items: same ? [] : items, next, same };
+}
+
+function answerExchange(
+  reader: LeafReader,
+  tree: MerkleTree,
+  encoded: Uint8Array,
+): { type: "reply"; reply: Uint8Array; tooLarge: boolean } {
+  const request = decodeExchangeRequest(encoded);
+  let tooLarge = false;
+  const listed = respond(request, tree, (leaf) => {
+    if (tooLarge) return [];
+    const { items, next } = reader.read(tree, leaf, {});
+    tooLarge = next !== undefined;
+    return items;
+  });
+  const { reply } = tooLarge ? respond(request, tree, () => []) : listed;
+  return { type: "reply", reply: encodeExchangeReply(reply), tooLarge };
 }
 
 function rootOf(leaves: MerkleLeaves, { partition, n }: TreeId): Token | undefined {
@@ -66,22 +96,57 @@ function treeOf(leaves: MerkleLeaves, { partition, n }: TreeId): MerkleTree | un
   return known && (known.tree(n) ?? new MerkleTree(known.shape));
 }
 
-/** The rows of one tree in one leaf, by key. Damaged rows are left out, and `noteDamaged` is called for them. */
-function itemsOf(
-  transaction: OrderedTransaction,
-  leaves: MerkleLeaves,
-  { partition, n }: TreeId,
-  leaf: number,
-  noteDamaged: (row: RowKey) => void,
-): Item[] {
-  const { from, to } = leafRange(leaves, partition, leaf, leaf + 1);
-  const items: Item[] = [];
-  for (const { key, value } of entriesOf(transaction, "rows", from, to)) {
-    const stored = decodeFoundRow(key, value);
-    if (stored === undefined) noteDamaged(key);
-    else if (stored.n === n) items.push({ key, hash: itemHash(key, causalityOf(stored.versions)) });
+/** Reads the rows of one tree for one question. If it is bounded, all its reads together are at most one slice. */
+class LeafReader {
+  /** Whether a leaf was read whole, and its rows did not add up. `Scrub` checks the leaves of several slices. */
+  hasMetWrongSum = false;
+  readonly #transaction: OrderedTransaction;
+  readonly #leaves: MerkleLeaves;
+  readonly #of: TreeId;
+  readonly #noteDamaged: (row: RowKey) => void;
+  readonly #isBounded: boolean;
+  readonly #left = { ...SLICE };
+
+  constructor(
+    transaction: OrderedTransaction,
+    leaves: MerkleLeaves,
+    of: TreeId,
+    noteDamaged: (row: RowKey) => void,
+    isBounded: boolean,
+  ) {
+    this.#transaction = transaction;
+    this.#leaves = leaves;
+    this.#of = of;
+    this.#noteDamaged = noteDamaged;
+    this.#isBounded = isBounded;
   }
-  return items;
+
+  /** Damaged rows and those of another N are left out, but count as read. */
+  read(tree: MerkleTree, leaf: number, request: SliceRequest): Slice {
+    const { partition, n } = this.#of;
+    const whole = leafRange(this.#leaves, partition, leaf, leaf + 1);
+    const { from = whole.from, to = whole.to } = request;
+    if (compareBytes(from, whole.from) < 0 || (to && whole.to && compareBytes(to, whole.to) > 0)) {
+      throw new CodecError(`the slice is not within leaf ${leaf}`);
+    }
+    const left = this.#left;
+    const items: Item[] = [];
+    for (const { key, value } of entriesOf(this.#transaction, "rows", from, to)) {
+      if (this.#isBounded && Math.min(left.rows, left.keyBytes, left.valueBytes) <= 0) {
+        return { items, next: key };
+      }
+      left.rows--;
+      left.keyBytes -= key.length;
+      left.valueBytes -= value.length;
+      const stored = decodeFoundRow(key, value);
+      if (stored === undefined) this.#noteDamaged(key);
+      else if (stored.n === n)
+        items.push({ key, hash: itemHash(key, causalityOf(stored.versions)) });
+    }
+    const isWhole = request.from === undefined && request.to === undefined;
+    if (isWhole && !sameDigest(leafSum(items), tree.leaf(leaf))) this.hasMetWrongSum = true;
+    return { items };
+  }
 }
 
 /** The row keys of the leaves `from` … `to` - 1 of a partition. */

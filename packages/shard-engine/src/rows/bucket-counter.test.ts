@@ -67,6 +67,20 @@ test("after a run that stored no counts, they are estimated, and become exact wh
   expect(counted(engine)).toMatchObject({ estimated: false, counts: [{ keys }] });
 });
 
+test("the keys of a group are no sample of their bucket, so an estimate does not multiply them", () => {
+  const first = start();
+  for (let key = 0; key < 5_000; key++) {
+    const row = rowKey("carts", encodeUtf8(`k${key}`), 0, encodeUtf8("room"));
+    first.engine.stage(mintOf("milk", { row, mode: "lww" }));
+  }
+  first.engine.commit();
+  first.store.close();
+  const { engine } = restart(first);
+  const estimates = Array.from({ length: 8 }, () => counted(engine));
+  expect(estimates[0]!.estimated).toBe(true);
+  expect(Math.max(...estimates.map(({ counts }) => counts[0]!.keys))).toBe(5_000);
+});
+
 test("a key that is written over its damaged row counts once", () => {
   const { engine, store } = start();
   fill(engine, 0, 3);

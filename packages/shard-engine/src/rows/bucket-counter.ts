@@ -19,7 +19,7 @@ const BYTES_PER_ROW = 4_096;
 const STEP_PAUSE_MS = 5;
 
 type Sums = Pick<BucketCount, "keys" | "tombstones" | "bytes">;
-type Count = BucketCount & { n: number };
+type Count = BucketCount & { n: number; isGrouped: boolean };
 
 interface CountedSpace {
   readonly space: RowChange["space"];
@@ -38,7 +38,8 @@ type Saved = [actors: number, spaces: [string, Count][][]];
  * actors is the same.
  *
  * Otherwise (after a crash, a run of an older release, or damage) the rows are counted again, in steps, once somebody
- * asks. Rows lie in the order of their hashes, so those before the cursor are a fair sample of all.
+ * asks. Rows lie in the order of their hashes, so those before the cursor are a fair sample of all. That does not
+ * hold for groups, whose keys share one hash. So grouped keys are not extrapolated.
  */
 export class BucketCounter implements RowObserver {
   readonly #meta: ShardMeta;
@@ -107,9 +108,9 @@ export class BucketCounter implements RowObserver {
   answer(transaction: OrderedTransaction): BucketCounts {
     this.step(transaction, SAMPLE_ROWS);
     const counts = this.#spaces.flatMap((space) =>
-      entriesWithRows(space).map(([, { n, ...count }]) => ({
+      entriesWithRows(space).map(([, { n, isGrouped, ...count }]) => ({
         ...count,
-        ...scaled(count, 1 / this.#shareBefore(space.cursor, n)),
+        ...scaled(count, isGrouped ? 1 : 1 / this.#shareBefore(space.cursor, n)),
       })),
     );
     return { type: "bucketCounts", counts, estimated: !this.#isComplete };
@@ -161,9 +162,10 @@ function countOf({ space, counts }: CountedSpace, row: RowKey, { n }: StoredRow)
   const id = bucketIdOf(row);
   let count = counts.get(id);
   if (count === undefined) {
-    const { bucket, generation = 0 } = parseRowKey(row);
+    const { bucket, generation = 0, keyGroup } = parseRowKey(row);
     const linearizable = space === "linearizableKeys";
-    count = { bucket, generation, linearizable, n, keys: 0, tombstones: 0, bytes: 0 };
+    const isGrouped = keyGroup !== undefined;
+    count = { bucket, generation, linearizable, n, isGrouped, keys: 0, tombstones: 0, bytes: 0 };
     counts.set(id, count);
   }
   return count;

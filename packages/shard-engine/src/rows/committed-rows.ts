@@ -122,7 +122,7 @@ function eraOf(era: Era | undefined): { readonly era?: Era } {
 const BYTES_MAX = 1 << 20;
 /** A slice without values reads them all the same, and the shard's writes wait meanwhile. */
 const READ_BYTES_MAX = 4 << 20;
-/** This many rows of another N are passed over in one slice, because everybody else waits for the shard meanwhile. */
+/** One slice passes over this many rows that are damaged or of another N. All others wait for the shard meanwhile. */
 const PASSED_MAX = 4_096;
 
 interface ScanSlice {
@@ -148,7 +148,7 @@ function scanRows(
   let passed = 0;
   for (const { key, value } of entriesOf(transaction, "rows", from ?? range.from, range.to)) {
     const isLarge = bytes >= BYTES_MAX || readBytes >= READ_BYTES_MAX;
-    if (rows.length >= limit || isLarge || passed >= PASSED_MAX) {
+    if (rows.length >= limit || isLarge || passed + damaged.length >= PASSED_MAX) {
       return { rows, damaged, next: key };
     }
     const stored = decodeFoundRow(key, value);

@@ -401,6 +401,11 @@ export const MUTATIONS: readonly Mutation[] = [
     "replicas are not compared",
     edit("anti-entropy/anti-entropy.js", "await this.#compare(comparisons, () => { });", ""),
   ),
+  mutationShownBy(
+    { file: "large-groups.test.ts", title: "a replica with few of its keys recovers" },
+    "the next slice of a leaf begins after the asker's rows, although the peer has stopped earlier",
+    edit("anti-entropy/compare-slices.js", "from = end;", "from = ours.next;"),
+  ),
   mutation(
     "differences between replicas are found and not repaired",
     edit("anti-entropy/repair-tree.js", "const queue = differences", "const queue = [].concat([])"),

@@ -1,0 +1,5 @@
+// For the other packages of Coterie. These names may change in any release.
+
+export { ascend, itemDifferences } from "./item-difference.ts";
+export type { Slice, SliceRequest } from "./slice.ts";
+export { sameDigest } from "./sum.ts";

@@ -1,0 +1,129 @@
+// How long one large group keeps its shard from other requests. A shard on a real file gets the commands that a node
+// sends it in a move, a repair and a collection. `tsx bench/large-group.ts [KEYS]`
+import { mkdtempSync, rmSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { assert, encodeUtf8, systemClock, systemRandom } from "@coterie/core";
+import {
+  encodeRingRecord,
+  rowKey,
+  ShardEngine,
+  stableRing,
+  tokenOf,
+  type WriteCommand,
+} from "@coterie/shard-engine";
+import { CachedStore } from "@coterie/shard-engine/local";
+import { SqliteStore } from "../src/sqlite-store.ts";
+import { putOf } from "../test/rows.ts";
+
+const KEYS = Number(process.argv[2] ?? 1_000_000);
+assert(Number.isInteger(KEYS) && KEYS > 0, "the argument is the number of keys");
+const PAGE_ROWS = 256;
+const DAY_MS = 86_400_000;
+
+const group = encodeUtf8("room");
+const rowOf = (key: number): Uint8Array => rowKey("test", encodeUtf8(String(1e9 + key)), 0, group);
+// With 1,024 partitions of 256 leaves, these are the first 10 bits of the token, and the next 8.
+const partition = tokenOf(rowOf(0)).high >>> 22;
+const leaf = (tokenOf(rowOf(0)).high >>> 14) & 0xff;
+const where = { epoch: 1, partition };
+
+const directory = mkdtempSync(join(tmpdir(), "coterie-large-group-"));
+process.on("exit", () => rmSync(directory, { recursive: true }));
+let laterMs = 0;
+const shard = ShardEngine.open(
+  new CachedStore(SqliteStore.open(join(directory, "shard")), 8 << 20),
+  {
+    shard: 0,
+    shards: 1,
+    clock: { nowMs: () => systemClock.nowMs() + laterMs },
+    random: systemRandom,
+  },
+);
+const stepsMs = new Map<string, number[]>();
+
+/** Measures one transaction. */
+function step<T>(name: string, work: () => T): T {
+  const beganMs = performance.now();
+  const result = work();
+  assert(shard.commit().type === "committed", `${name} was not committed`);
+  if (!stepsMs.has(name)) stepsMs.set(name, []);
+  stepsMs.get(name)!.push(performance.now() - beganMs);
+  return result;
+}
+
+function stage(command: WriteCommand): void {
+  const staged = shard.stage(command);
+  if (staged.type === "refused") throw new Error(staged.detail);
+}
+
+/** `page` returns its number of rows, and where the next one begins. */
+function inPages(page: (from: Uint8Array | undefined) => [number, Uint8Array | undefined]): void {
+  let [rows, next] = page(undefined);
+  for (let more = 0; next !== undefined; rows += more) [more, next] = page(next);
+  assert(rows === KEYS, `the pages had ${rows} rows`);
+}
+
+const owners = [{ id: "a", weight: 1, zone: "" }];
+const ring = stableRing({ epoch: 1, partitions: 1_024, owners, featureLevel: 3 });
+stage({ type: "installRing", self: "a", record: encodeRingRecord(ring) });
+shard.commit();
+while (!shard.stats().counted) shard.scrub(PAGE_ROWS);
+const put = putOf("any", "x".repeat(100), { row: rowOf(0), expiresAtMs: Date.now() + DAY_MS });
+const minted = shard.stage(put);
+assert(minted.type === "minted", "the first put was refused");
+const versions = Uint8Array.from(minted.versions);
+
+for (let key = 0; key < KEYS; ) {
+  step("move: store a page", () => {
+    for (const end = Math.min(KEYS, key + PAGE_ROWS); key < end; key++) {
+      stage({ type: "merge", epoch: 1, row: rowOf(key), bucket: put.bucket, versions });
+    }
+  });
+}
+inPages((from) => {
+  const page = step("move: read a page", () =>
+    shard.scan({ ...where, from, limit: PAGE_ROWS, want: "versions" }),
+  );
+  assert(page.type === "rows", "the scan was refused");
+  return [page.rows.length, page.next];
+});
+inPages((from) => {
+  const slice = step("repair: read a slice", () =>
+    shard.merkle({ type: "items", epoch: 1, of: { partition, n: 1 }, leaf, slice: { from } }),
+  );
+  assert(slice.type === "items", "the slice was refused");
+  return [slice.items.length, slice.next];
+});
+
+laterMs = 2 * DAY_MS;
+const round = { ...where, round: "00000000000000aa" };
+stage({ type: "sweepPartition", ...round, swept: 1, collected: 0 });
+stage({ type: "closeRound", ...round });
+shard.commit();
+inPages((from) => {
+  const found = step("collection: find", () =>
+    shard.collection({
+      type: "candidates",
+      ...where,
+      from,
+      limit: 2 * PAGE_ROWS,
+      living: undefined,
+    }),
+  );
+  assert(found.type === "candidates", "the search was refused");
+  const { rows, next } = found;
+  step("collection: vote", () => shard.collection({ type: "vote", ...where, rows }));
+  step("collection: delete", () => stage({ type: "collectRows", ...round, rows }));
+  return [rows.length, next];
+});
+assert(shard.stats().rows === 0, "rows are left");
+shard.close();
+
+console.log("| step | count | median ms | p99 ms | longest ms |\n|---|--:|--:|--:|--:|");
+for (const [name, all] of stepsMs) {
+  all.sort((a, b) => a - b);
+  const figures = [0.5, 0.99, 1].map((share) => all[Math.ceil(share * all.length) - 1]!.toFixed(1));
+  console.log(`| ${name} | ${all.length} | ${figures.join(" | ")} |`);
+}
+console.log(`\nMemory at most: ${Math.round(process.resourceUsage().maxRSS / 1_024)} MiB`);

@@ -131,6 +131,7 @@ describe("a ring record", () => {
 
   test.each([
     { nextGeneration: 2 },
+    { feeds: [{ name: "a", generation: 1, n: 3, keepMs: 2 ** 34, firstEpoch: 2 }] },
     {
       linearizable: [
         { name: "a", n: 3 },
@@ -138,7 +139,7 @@ describe("a ring record", () => {
       ],
     },
     { nextGeneration: 1, linearizable: [{ name: "a", n: 3 }], reserved: ["b"] },
-  ])("keeps the generations of buckets: %j", (buckets) => {
+  ])("keeps the generations and feeds of buckets: %j", (buckets) => {
     const withGenerations = { ...STABLE, featureLevel: 3, ...buckets };
     expect(decodeRingRecord(encodeRingRecord(withGenerations))).toEqual(withGenerations);
   });

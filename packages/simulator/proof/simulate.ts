@@ -30,6 +30,7 @@ const PROOFS: Readonly<Record<string, Runs>> = {
     types: true,
     sdk: true,
     ranges: true,
+    feed: true,
     expiry: true,
     lifecycle: true,
   },

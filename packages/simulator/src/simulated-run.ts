@@ -4,6 +4,7 @@ import { AmbushScene } from "./ambushes/ambush-scene.ts";
 import { drawAmbush, faultsBeside, playAmbush } from "./ambushes/draw-ambush.ts";
 import { judge } from "./checkers/judge.ts";
 import { createBucket } from "./clients/create-bucket.ts";
+import { FeedLoad } from "./clients/feed/feed-load.ts";
 import { LastWrites } from "./clients/last-writes.ts";
 import { Lifecycle } from "./clients/lifecycle/lifecycle.ts";
 import { LinearizableLoad } from "./clients/linearizable-load.ts";
@@ -78,6 +79,7 @@ const AMBUSH_SEEDS = 2 ** 51;
 const LAST_SEEDS = 7 * 2 ** 50;
 const ORDER_SEEDS = 9 * 2 ** 50;
 const LINEARIZABLE_SEEDS = 11 * 2 ** 49;
+const FEED_SEEDS = 53 * 2 ** 46;
 const SDK_SEEDS = 15 * 2 ** 49;
 const LIFECYCLE_SEEDS = 19 * 2 ** 48;
 const RANGE_SEEDS = 53 * 2 ** 47;
@@ -115,6 +117,7 @@ export class SimulatedRun {
   #identities!: IdentityFaults;
   #nemesis!: Nemesis;
   #scene: AmbushScene | undefined;
+  #feed: FeedLoad | undefined;
   #lastWrites: LastWrites | undefined;
   #writeOrder: WriteOrder | undefined;
   #linearizable: LinearizableLoad | undefined;
@@ -178,6 +181,7 @@ export class SimulatedRun {
 
   readonly #isPromised = (operation: string): boolean =>
     this.history.write(operation)?.outcome === "ok" ||
+    this.#feed?.promised.has(operation) === true ||
     this.#ranges?.promised.has(operation) === true ||
     this.#lifecycle?.isPromised(operation) === true;
 
@@ -298,6 +302,9 @@ export class SimulatedRun {
       const random = new SeededRandom(seed + RANGE_SEEDS);
       this.#ranges = await RangeClients.begin({ ...shared, random });
     }
+    if (this.#options.feed) {
+      this.#feed = await FeedLoad.begin({ ...shared, random: new SeededRandom(seed + FEED_SEEDS) });
+    }
     if (this.#options.types) {
       const random = new SeededRandom(seed + TYPED_SEEDS);
       this.#typedKeys = await TypedKeys.begin({ ...known, random });
@@ -357,6 +364,7 @@ export class SimulatedRun {
     await this.#operators.stop();
     await this.#identities.ended();
     if (this.#ranges) await this.#ranges.stop();
+    if (this.#feed) await this.#feed.stop();
     await this.#sdkClients?.stop();
     if (this.#lifecycle) await this.#lifecycle.stop();
   }
@@ -377,6 +385,7 @@ export class SimulatedRun {
     for (const { store } of this.#linearizableProcesses) store.close();
     const linearizableViolations = this.#linearizable?.history.judge() ?? [];
     const rangeViolations = this.#ranges ? await this.#ranges.judge() : [];
+    const feedViolations = this.#feed ? await this.#feed.judge() : [];
     const sdkViolations = (await this.#sdkClients?.judge()) ?? [];
     const lifecycleViolations = this.#lifecycle ? await this.#lifecycle.judge() : [];
     const lwwAndTypeViolations = [
@@ -407,11 +416,17 @@ export class SimulatedRun {
         ...lwwAndTypeViolations,
         ...linearizableViolations,
         ...rangeViolations,
+        ...feedViolations,
         ...sdkViolations,
         ...lifecycleViolations,
         ...unwritable,
       ],
-      calls: { ...history.tally(), ...this.#ranges?.tally, ...this.#lifecycle?.tally },
+      calls: {
+        ...history.tally(),
+        ...this.#feed?.tally,
+        ...this.#ranges?.tally,
+        ...this.#lifecycle?.tally,
+      },
       overlapping: history.overlapping(),
       ...(this.#linearizable && {
         linearizable: {

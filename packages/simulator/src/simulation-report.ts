@@ -33,6 +33,8 @@ export interface SimulationOptions {
   readonly sdk?: boolean;
   /** Further clients put and delete the keys of groups, and read them in pages. */
   readonly ranges?: boolean;
+  /** Further clients write to a bucket with a feed, and consumers follow it. */
+  readonly feed?: boolean;
   /** Like `sdk`, and the processes also share counters, and data types that expire. */
   readonly expiry?: boolean;
   /** Further clients touch sessions, and use a bucket that an operator drops, creates again and changes. */

@@ -20,6 +20,7 @@ const FEATURES: readonly Partial<SimulationOptions>[] = [
   { sdk: true, linearizable: true, ringChanges: true },
   { ranges: true, deletes: true },
   { ranges: true, ringChanges: true },
+  { feed: true, deletes: true, ringChanges: true },
   { upgrades: true },
   { lifecycle: true, deletes: true, sdk: true },
   { lifecycle: true, linearizable: true, ringChanges: true },

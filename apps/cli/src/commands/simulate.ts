@@ -37,6 +37,7 @@ interface Options {
   readonly history?: string;
   readonly types?: true;
   readonly ranges?: true;
+  readonly feed?: true;
   readonly sdk?: true;
   readonly expiry?: true;
   readonly lifecycle?: true;
@@ -81,6 +82,7 @@ export function define(command: Command, terminal: Terminal): void {
       "write the calls on the linearizable bucket to this file, for another checker",
     )
     .option("--ranges", "more clients change the keys of groups, and read them in pages")
+    .option("--feed", "more clients write to a bucket with a feed, and consumers follow it")
     .option("--expiry", "like --sdk, also with shared counters and data types that expire")
     .option(
       "--lifecycle",
@@ -136,6 +138,7 @@ async function runSimulations(terminal: Terminal, options: Options): Promise<voi
     ...(linearizable && { linearizable }),
     ...(types && { types }),
     ...(options.ranges && { ranges: true }),
+    ...(options.feed && { feed: true }),
     ...(sdk && { sdk }),
     ...(expiry && { expiry }),
     ...(lifecycle && { lifecycle }),

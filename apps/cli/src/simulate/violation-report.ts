@@ -38,13 +38,14 @@ export function replayCommand(terminal: Terminal, options: SimulationOptions): s
   const lifecycle = options.lifecycle ? " --lifecycle" : "";
   const sdk = options.sdk ? " --sdk" : "";
   const ranges = options.ranges ? " --ranges" : "";
+  const feed = options.feed ? " --feed" : "";
   const typed = options.types ? " --types" : "";
   const kinds = faults.length === FAULT_KINDS.length ? "all" : faults.join(",") || "none";
   const kept = keep === undefined ? "" : ` --keep ${keep.join(",") || "none"}`;
   const rings = ringChanges === undefined ? "" : ` --${ringChanges ? "" : "no-"}ring-changes`;
   const deleting = deletes ? " --deletes" : "";
   const aimed = ambushes ? " --ambushes" : "";
-  return `${programName(terminal)} simulate --seed ${seed} --nodes ${nodes} --ops ${operations} --faults ${kinds}${kept}${rings}${deleting}${aimed}${upgrading}${registers}${typed}${ranges}${sdk}${lifecycle}${expiry}`;
+  return `${programName(terminal)} simulate --seed ${seed} --nodes ${nodes} --ops ${operations} --faults ${kinds}${kept}${rings}${deleting}${aimed}${upgrading}${registers}${feed}${typed}${ranges}${sdk}${lifecycle}${expiry}`;
 }
 
 /**

@@ -1,5 +1,5 @@
-import { bytesEqual, sleep } from "@coterie/core";
-import type { RingRecord } from "@coterie/hash-ring";
+import { bytesEqual } from "@coterie/core";
+import { oldAndNewOwners, type RingRecord } from "@coterie/hash-ring";
 import type { Bucket, Replicas } from "@coterie/quorum";
 import type { Feed } from "@coterie/shard-engine/internal";
 import { create, Error_Code } from "@coterie/wire";
@@ -15,6 +15,7 @@ import type { ClockCheck } from "../cluster/clock-check.ts";
 import type { Cluster } from "../cluster/cluster.ts";
 import { whyNotFinalized } from "../cluster/feature-levels.ts";
 import type { NodeReadiness } from "../cluster/node-readiness.ts";
+import type { LongPoll } from "../overload/long-polls.ts";
 import type { OverloadGate } from "../overload/overload-gate.ts";
 import type { ClientLimits } from "../requests/client-service.ts";
 import type { InstalledRing } from "../ring/installed/installed-ring.ts";
@@ -45,6 +46,8 @@ interface Target {
 
 const ENTRIES_MAX = 1_000;
 const WAIT_MS_MAX = 50_000;
+/** A page with a key that cannot be read must still reach the caller in time, with the other keys. */
+const READING_SHARE = 0.8;
 const POLL_MS = 100;
 /** An owner that takes longer is left out of this page. */
 const JOURNAL_TIMEOUT_MS = 2_000;
@@ -60,8 +63,12 @@ export class FeedReader {
     this.#parts = parts;
   }
 
-  /** `leftMs` is the caller's deadline for waiting and working together. */
-  async read(request: ReadFeedRequest, leftMs = Infinity): Promise<ReadFeedResponse | Failure> {
+  /** `leftMs` is the caller's deadline for waiting and working together. Without `poll`, it does not wait. */
+  async read(
+    request: ReadFeedRequest,
+    leftMs = Infinity,
+    poll?: LongPoll,
+  ): Promise<ReadFeedResponse | Failure> {
     const { readiness, limits } = this.#parts;
     const why = whyInvalid(request);
     if (why !== undefined) return failure(Error_Code.INVALID, why);
@@ -79,7 +86,12 @@ export class FeedReader {
     this.#calls++;
     try {
       if (request.fromNow) return await this.#firstCursor(request.bucket, workMs);
-      return await this.#awaitPage(request, Math.min(request.waitMs, leftMs - workMs), workMs);
+      return await this.#awaitPage(
+        request,
+        Math.min(request.waitMs, leftMs - workMs),
+        workMs,
+        poll,
+      );
     } finally {
       this.#calls--;
     }
@@ -107,10 +119,7 @@ export class FeedReader {
     const from = { epoch: record.epoch, positions: new Map() };
     const { silent, progress } = await askJournals(this.#parts, record, feed, from, 0, workMs / 2);
     // So many owners could acknowledge writes under a ring that does not have the feed yet.
-    if (silent.length >= bucket.wMin) {
-      const sentence = `no cursor was made, because too many owners do not answer (${silent.join(", ")}): try again`;
-      return failure(Error_Code.UNAVAILABLE, sentence);
-    }
+    if (silent.length >= bucket.wMin) return tooFewAnswer(silent);
     return create(ReadFeedResponseSchema, {
       cursor: encodeFeedCursor({ ...identity, ...progress }),
       caughtUp: true,
@@ -121,15 +130,16 @@ export class FeedReader {
     request: ReadFeedRequest,
     waitMs: number,
     workMs: number,
+    poll: LongPoll | undefined,
   ): Promise<ReadFeedResponse | Failure> {
-    const { clock, timers, readiness } = this.#parts;
+    const { clock } = this.#parts;
     const untilMs = clock.monotonicMs() + waitMs;
     for (let { cursor } = request; ; ) {
       const page = await this.#page(request, cursor, workMs);
       const leftMs = untilMs - clock.monotonicMs();
       if (isFailure(page) || page.entries.length > 0 || leftMs <= 0) return page;
-      await sleep(timers, Math.min(POLL_MS, leftMs));
-      if (readiness.whyNotReady !== undefined) return page;
+      await poll?.sleep(Math.min(POLL_MS, leftMs));
+      if (poll === undefined || poll.isOver) return page;
       cursor = page.cursor;
     }
   }
@@ -140,7 +150,7 @@ export class FeedReader {
     workMs: number,
   ): Promise<ReadFeedResponse | Failure> {
     const { clock, clockCheck, gate } = this.#parts;
-    const deadlineMs = clock.monotonicMs() + workMs;
+    const deadlineMs = clock.monotonicMs() + READING_SHARE * workMs;
     const cursor = this.#decode(encoded, name);
     if (typeof cursor === "string") return failure(Error_Code.INVALID, cursor);
     if (this.#targetOf(cursor) === undefined) await this.#refresh(name);
@@ -151,10 +161,13 @@ export class FeedReader {
     const round = await askJournals(this.#parts, record, feed, cursor, limit, timeoutMs);
     const { whyExpired } = round;
     if (whyExpired !== undefined) return expired(name, whyExpired);
-    const deliver = async (): Promise<ReadFeedResponse> => {
+    const deliver = async (): Promise<ReadFeedResponse | Failure> => {
       const reader = new StateReader(this.#parts, bucket, round.silent, deadlineMs);
       const options = { bucket, limit, keysOnly, nowMs: clockCheck.earliestMs };
       const entries = await fillPage(round.entries, reader, options);
+      // This node may be the one that is cut off. An error lets the consumer try another.
+      if (entries.length === 0 && 2 * round.silent.length >= oldAndNewOwners(record).length)
+        return tooFewAnswer(round.silent);
       return {
         $typeName: "coterie.v1.ReadFeedResponse",
         entries,
@@ -241,6 +254,11 @@ function whyInvalid({
 function expired(bucket: string, why: string): Failure {
   const sentence = `the cursor of bucket "${bucket}" has expired: ${why}. Take a new cursor, then load the bucket again`;
   return failure(Error_Code.CURSOR_EXPIRED, sentence);
+}
+
+function tooFewAnswer(silent: readonly string[]): Failure {
+  const sentence = `the feed needs the journals of more owners, and has no answer from ${silent.join(", ")}: try again`;
+  return failure(Error_Code.UNAVAILABLE, sentence);
 }
 
 function notKnownHere(bucket: string): Failure {

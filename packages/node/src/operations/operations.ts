@@ -88,11 +88,7 @@ const OPERATIONS: OperationTable = {
   readFeed: {
     need: ({ bucket }) => ({ right: "read", bucket }),
     audited: false,
-    serve: async ({ feeds, access }, request, { caller, leftMs }) => {
-      const page = await feeds.read(request, leftMs);
-      // The permission may have been revoked during the wait.
-      return access.refusal(caller, { right: "read", bucket: request.bucket }) ?? page;
-    },
+    serve: ({ feeds }, request, { leftMs, poll }) => feeds.read(request, leftMs, poll),
   },
   explainKey: {
     need: ({ bucket }) => ({ right: "read", bucket }),

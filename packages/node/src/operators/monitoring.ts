@@ -58,6 +58,9 @@ export interface StorageCondition {
   readonly failedCommits: number;
   readonly hints: number;
   readonly hintBytes: number;
+  /** The size of the journals of all feeds, and the running time since their oldest entry. */
+  readonly journalBytes?: number;
+  readonly journalAgeMs?: number;
   readonly recoveringPartitions: number;
   readonly suspectRows: number;
   /** When a backup of the whole cluster was last complete, in wall time. 0: this node knows of none. */
@@ -143,6 +146,8 @@ export class Monitoring {
       failedCommits: sum(({ failedBatches }) => failedBatches),
       hints: sum(({ hints }) => hints),
       hintBytes: sum(({ hintBytes }) => hintBytes),
+      journalBytes: sum(({ journals }) => journals?.bytes),
+      journalAgeMs: Math.max(...shards.map(({ journals }) => journals?.ageMs ?? 0)),
       recoveringPartitions: sum(({ recoveringPartitions }) => recoveringPartitions.length),
       suspectRows: sum(({ suspectRows }) => suspectRows),
       lastBackupMs: await lastBackupMs(this.#parts.store),

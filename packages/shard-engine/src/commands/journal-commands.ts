@@ -52,6 +52,7 @@ export interface JournalPage {
 export interface JournalStats {
   /** Whether `maintainJournals` has work left. */
   readonly isBehind: boolean;
-  /** `ageMs` is the running time since the oldest entry. */
-  readonly feeds: readonly { bucket: string; bytes: number; ageMs: number }[];
+  readonly bytes: number;
+  /** The running time since the oldest entry. */
+  readonly ageMs: number;
 }

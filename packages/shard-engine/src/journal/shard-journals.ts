@@ -145,11 +145,10 @@ export class ShardJournals implements RowObserver {
   /** Empty if the store has nothing of any journal. */
   get stats(): { readonly journals?: JournalStats } {
     if (this.#committed.length === 0 && !this.#hasRemains) return {};
-    const feeds = this.#committed.map(({ feed, journal }) => ({
-      bucket: feed.name,
-      ...journal.size,
-    }));
-    return { journals: { feeds, isBehind: this.#isBehind || this.#hasRemains } };
+    const sizes = this.#committed.map(({ journal }) => journal.size);
+    const bytes = sizes.reduce((sum, size) => sum + size.bytes, 0);
+    const ageMs = Math.max(0, ...sizes.map((size) => size.ageMs));
+    return { journals: { bytes, ageMs, isBehind: this.#isBehind || this.#hasRemains } };
   }
 
   #find(firstEpoch: number): FeedJournal | undefined {

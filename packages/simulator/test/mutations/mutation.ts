@@ -19,6 +19,7 @@ export interface Setting {
   readonly linearizable?: boolean;
   readonly types?: boolean;
   readonly ranges?: boolean;
+  readonly feed?: boolean;
   readonly sdk?: boolean;
   readonly expiry?: boolean;
   readonly lifecycle?: boolean;

@@ -1,5 +1,6 @@
 import { CHANGE_MUTATIONS } from "./change-mutations.ts";
 import { EXPIRY_MUTATIONS } from "./expiry-mutations.ts";
+import { FEED_MUTATIONS } from "./feed-mutations.ts";
 import { GROUP_MUTATIONS } from "./group-mutations.ts";
 import { LIFECYCLE_MUTATIONS } from "./lifecycle-mutations.ts";
 import { LINEARIZABLE_MUTATIONS } from "./linearizable-mutations.ts";
@@ -445,5 +446,6 @@ export const MUTATIONS: readonly Mutation[] = [
   ...RANGE_MUTATIONS,
   ...SDK_MUTATIONS,
   ...GROUP_MUTATIONS,
+  ...FEED_MUTATIONS,
   ...LIFECYCLE_MUTATIONS,
 ];

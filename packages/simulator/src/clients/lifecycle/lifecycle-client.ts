@@ -52,7 +52,7 @@ export class LifecycleClient {
     world.log.add(this.#name, `sends ${what} to ${id} ${about}`, key);
     const result = await this.#links.call(clientAddress, call, TIMEOUT_MS);
     world.log.add(this.#name, `${what} is ${outcomeOf(result)}${describe(result)}`, key);
-    if (["touch", "getRange", "dropBucket", "alterBucket", "define"].includes(kind)) {
+    if (["touch", "getRange", "readFeed", "dropBucket", "alterBucket", "define"].includes(kind)) {
       const name = `${kind} ${outcomeOf(result)}`;
       this.tally[name] = (this.tally[name] ?? 0) + 1;
     }

@@ -1,0 +1,94 @@
+import { edit, type Mutation, mutationIn, mutationShownBy, type Setting } from "./mutation.ts";
+
+const FEED: Setting = { feed: true, operations: 200, faults: ["partition", "crash"] };
+const JOURNALS = "shard-engine/journal/shard-journals.js";
+const JOURNAL = "shard-engine/journal/journal.js";
+const ROUND = "node/feed/journal-round.js";
+const STATES = "node/feed/state-reader.js";
+const file = "feed.test.ts";
+
+/** A bug for each rule of docs/internals/feed.md. */
+export const FEED_MUTATIONS: readonly Mutation[] = [
+  mutationIn(
+    FEED,
+    "feed: copies of a row get no entry",
+    edit(JOURNALS, '"write", "merge",', '"write",'),
+  ),
+  mutationIn(
+    FEED,
+    "feed: only some owners are asked",
+    edit(
+      "node/feed/ask-journals.js",
+      "oldAndNewOwners(record)",
+      "oldAndNewOwners(record).slice(3)",
+    ),
+  ),
+  mutationShownBy(
+    { file, title: "keeps the position of an owner" },
+    "feed: the position of a silent owner is dropped",
+    edit(ROUND, "this.silent.length === 0 ?", "true ?"),
+  ),
+  mutationShownBy(
+    { file, title: "takes no state from a replica" },
+    "feed: a state needs no quorum",
+    edit(STATES, "placement.writeGroups.every(isEnough)", "true"),
+  ),
+  mutationShownBy(
+    { file, title: "stores a state on a quorum" },
+    "feed: a state is not written back",
+    edit(STATES, "monotonic: true", "monotonic: false"),
+  ),
+  mutationShownBy(
+    { file, title: "a write that only one replica has" },
+    "feed: a read may miss the replica that named the key",
+    edit(STATES, "!isIncluded(replies[i], i)", "false"),
+  ),
+  mutationIn(
+    FEED,
+    "feed: a key that cannot be read uses up its entry",
+    edit(
+      "node/feed/fill-page.js",
+      "if (deliver(entry))",
+      "if (deliver(entry) || (states.has(name) && !states.get(name)))",
+    ),
+  ),
+  mutationShownBy(
+    { file, title: "all keys of a restored disk" },
+    "feed: an unknown journal is read from its end",
+    edit(JOURNAL, "(this.id)] ?? 0", "(this.id)] ?? end"),
+  ),
+  mutationIn(
+    FEED,
+    "feed: trimmed entries are skipped",
+    edit(
+      JOURNAL,
+      "(positions[journals.indexOf(this.id)] ?? 0)",
+      "Math.max(floor, positions[journals.indexOf(this.id)] ?? 0)",
+    ),
+  ),
+  mutationShownBy(
+    { file, title: "all witnesses were restored" },
+    "feed: a restored store keeps its journal",
+    edit("shard-engine/offline-store.js", "drop(transaction, JOURNAL);", ""),
+  ),
+  mutationShownBy(
+    { file, title: "all keys of a restored disk" },
+    "feed: a new journal lacks the rows that are there",
+    edit(JOURNALS, "mustRefill ? NO_BYTES", "false ? NO_BYTES"),
+  ),
+  mutationShownBy(
+    { file, title: "witnesses of a collected delete have left" },
+    "feed: a later primary counts as a witness",
+    edit("shard-engine/journal/witness-spans.js", "cursorEpoch < from ||", ""),
+  ),
+  mutationIn(
+    FEED,
+    "feed: caught up although a write quorum is silent",
+    edit(ROUND, "unheard < wMin", "true"),
+  ),
+  mutationIn(
+    FEED,
+    "feed: a restart ends cursors",
+    edit(JOURNAL, "block.previous > position", "block.first > position + 1"),
+  ),
+];

@@ -111,6 +111,7 @@ export {
   type ValueRead,
   type VersionedRead,
   type VersionedWrite,
+  type WatchOptions,
   type WriteOptions,
   type Written,
 } from "./core/index.ts";

@@ -163,7 +163,7 @@ export class StorageNode {
       admissionService,
       nodeStart,
     });
-    connectCallbacks(network, replication, linearizable);
+    connectCallbacks(network, replication, linearizable, services);
     this.access = network.access;
     this.clients = services.clients;
     this.clientSessions = services.clientSessions;

@@ -48,6 +48,7 @@ export function conditionMetrics(condition: Condition): Registry {
     degraded.set({ reason }, Number(why !== undefined));
   }
   gauge("requests_running", "Client requests that are running", node.requests);
+  gauge("waiters", "Requests that wait for a change", node.waiters ?? 0);
 
   const members = gauges("members", "Other nodes, by their state as this node sees it", [
     "state",

@@ -33,6 +33,7 @@ export type { RawBucket, RawConditions, RawEntry } from "./buckets/raw-bucket.ts
 export type { Entry, PutEntry, SiblingBucket } from "./buckets/sibling-bucket.ts";
 export type { AsyncStorage } from "./buckets/turns.ts";
 export type { UpdateOptions } from "./buckets/updates.ts";
+export type { WatchOptions } from "./buckets/watch.ts";
 export type {
   CallOptions,
   Level,

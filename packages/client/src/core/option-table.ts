@@ -19,6 +19,8 @@ const WAIT = [...LIMITS, "waitMs", "onWait", "onRenew"];
 const READS = {
   get: READ,
   range: PAGE,
+  watch: [...READ, "onRetry"],
+  watchRange: [...PAGE, "onRetry"],
   entries: [...READ, ...BOUNDS, "reverse", ...RANGE],
   keys: [...READ, ...BOUNDS, "reverse", ...RANGE, "limit"],
   clear: [...READ, ...BOUNDS, ...RANGE, "onProgress"],
@@ -57,6 +59,7 @@ export const OPTION_TABLE = {
   linearizable: {
     bucket: [...CODEC, "mode"],
     get: LIMITS,
+    watch: [...LIMITS, "onRetry"],
     keys: [...LIMITS, ...RANGE, "limit"],
     put: [...LIMITS, ...REPEAT, ...CONDITIONS, ...EXPIRY],
     delete: [...LIMITS, ...REPEAT, ...CONDITIONS],
@@ -257,7 +260,7 @@ function whyNotIgnored(call: Call, name: string): string | undefined {
     return `The call would delete other keys: write bucket.group(name).${call}(…)`;
   }
   if (name === "limit" && call === "clear") return "The call would delete more keys than that";
-  if ((call === "clear" || call === "range") && LIKE_BOUND.test(name))
+  if (["clear", "range", "watchRange"].includes(call) && LIKE_BOUND.test(name))
     return "The bounds in a group are from (inclusive), to (exclusive), prefix and after";
   if (call === "clear" && name === "reverse") return "With it, after would select other keys";
   // To a read, `maxAge` would be the limit of a cache, and there is none.

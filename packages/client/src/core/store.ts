@@ -35,6 +35,7 @@ import { TypeUpdates } from "./data-types/type-updates.ts";
 import { Election, type ElectionOptions } from "./locks/election.ts";
 import { type Lock, type LockOptions, type LockPorts, takeLock } from "./locks/lock.ts";
 import type { LockRecord } from "./locks/lock-claim.ts";
+import { VersionWatch } from "./locks/version-watch.ts";
 import {
   checkEncoding,
   checkLinearizableBucket,
@@ -200,11 +201,12 @@ export class Store implements AsyncDisposable {
         ? new RequestSender(senderOptions)
         : new TracedRequestSender(senderOptions, tracer);
     this.#kvClient = new KvClient(this.#sender, this.#view, random, timeoutMs);
-    this.#ports = { ...ports, timeoutMs, whenClosed: this.#whenClosed };
     this.#running = new RunningFunctions(asyncStorage);
     const parts = { sender: this.#sender, view: this.#view, random, timers, timeoutMs };
     this.#linearizableKvClient = new LinearizableKvClient({ ...parts, isUrgent: false });
     this.#urgentKvClient = new LinearizableKvClient({ ...parts, isUrgent: true });
+    const versions = new VersionWatch(this.#sender, this.#urgentKvClient);
+    this.#ports = { ...ports, timeoutMs, whenClosed: this.#whenClosed, versions };
     this.#admin = new BucketAdmin(parts);
     this.#guard = new BucketGuard({ ...parts, failFast, onWarning });
   }

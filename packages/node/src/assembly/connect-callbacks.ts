@@ -1,6 +1,7 @@
 import type { NodeLinearizableKeys } from "./node-linearizable-keys.ts";
 import type { NodeNetwork } from "./node-network.ts";
 import type { NodeReplication } from "./node-replication.ts";
+import type { NodeServices } from "./node-services.ts";
 
 /**
  * Sets the callbacks through which earlier parts of the node tell later ones something. They cannot be passed to
@@ -30,6 +31,7 @@ export function connectCallbacks(
     unrecordedStart,
   }: NodeReplication,
   { linearizableUpkeep, abandonedReservations }: NodeLinearizableKeys,
+  { clients }: NodeServices,
 ): void {
   peers.hooks = {
     hello: () => cluster.hello(),
@@ -53,12 +55,14 @@ export function connectCallbacks(
     unrecordedStart.onRing();
     linearizableUpkeep.onRing();
     abandonedReservations.onRing();
+    clients.watches.checkPlaces();
     membership.forget(state.value.record.removed);
     // Hints may now belong to other primaries, and a node that leaves must deliver the hints that it keeps.
     handoff.passNow();
   };
   buckets.onChanged = () => {
     bucketReminders.start();
+    clients.watches.checkPlaces();
     droppedRowRemover.start();
   };
   replicas.onMissed = (node, row, versions, era) => handoff.keepHint(node, row, versions, era);

@@ -218,6 +218,7 @@ export function buildNodeServices(parts: NodeServicesParts): NodeServices {
     changeReporter,
     troubles,
     requests: () => clients.requests,
+    waiters: () => clients.longPolls.size,
   });
   const sessions: NodeServices["sessions"] = new SessionServer({
     clock,
@@ -231,9 +232,11 @@ export function buildNodeServices(parts: NodeServicesParts): NodeServices {
       }
       const { case: kind, value } = call.body;
       if (kind === "swim") lives.hear(peer.nodeId, peer.startId, value.beat);
-      return peerService.answer(call, peer.address);
+      return peerService.answer(call, peer.address, session);
     },
     reject: rejectedCall,
+    isLongPoll: ({ body }) => body.case === "awaitChange",
+    onClose: (session) => clients.longPolls.endAllOf(session),
     weighCall: weighPeerCall,
     weighReply: weighPeerReply,
     onArrival: ({ peer }) => processes.heard(peer.nodeId, peer.startId),

@@ -220,6 +220,7 @@ export class Peers {
     if (asFallback) call.asFallback = true;
     if (traceparent !== undefined) call.traceparent = traceparent;
     return peer.link.call(call, timeoutMs, urgent).then((result) => {
+      if (body.case === "awaitChange") return read(result);
       if (result.type === "lost") peer.latency.replied(timeoutMs);
       else if (result.type === "reply" && saysLatency(result, peer.latency)) {
         peer.latency.replied(result.latencyMs);
@@ -329,6 +330,7 @@ export class Peers {
       },
       weigh: weighPeerCall,
       keyOf: keyOfCall,
+      isLongPoll: ({ body }) => body.case === "awaitChange",
       ...on,
     });
   }

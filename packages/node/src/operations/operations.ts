@@ -203,7 +203,9 @@ function ofKey<Kind extends RequestKind>(
     need: (request) => ({ right: rightOf(request), bucket: request.bucket }),
     audited: false,
     forwarded: true,
-    serve: ({ clients }, request, { leftMs, traceparent }) => {
+    serve: ({ clients }, request, { leftMs, traceparent, poll }) => {
+      if (poll !== undefined && "r" in request)
+        return clients.watches.serve(request, poll, leftMs) as Promise<AnswerOf<Kind> | Failure>;
       if (leftMs !== undefined) request.timeoutMs = Math.min(request.timeoutMs || leftMs, leftMs);
       return clients.serve(kind, request, traceparent);
     },

@@ -37,6 +37,8 @@ export interface NodeCondition {
   readonly ring: Pick<RingRecord, "epoch" | "phase"> | undefined;
   /** Client requests that are running. */
   readonly requests: number;
+  /** Requests that wait for a change. */
+  readonly waiters?: number;
   /** How long the oldest hint has waited. */
   readonly oldestHintMs: number;
   /** The time since the comparison that is most overdue found both replicas equal. Up to a minute too long. */
@@ -92,6 +94,7 @@ export interface MonitoringParts {
   readonly changeReporter: RingChangeReporter;
   readonly troubles: () => NodeCondition["troubles"];
   readonly requests: () => number;
+  readonly waiters: () => number;
 }
 
 /**
@@ -123,6 +126,7 @@ export class Monitoring {
       others: this.#others(),
       ring: cluster.hasRing ? cluster.ring.record : undefined,
       requests: requests(),
+      waiters: this.#parts.waiters(),
       oldestHintMs: handoff.oldestHintMs,
       comparisonAgeMs: this.#comparisonAgeMs(),
       tombstones: collectionLeader.waiting,

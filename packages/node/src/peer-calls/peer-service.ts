@@ -75,7 +75,7 @@ type FrequentKind = "merge" | "read" | "linearizableKey";
 
 /** Who answers each call. Forwarded requests of clients are in the table of operations. */
 const ANSWERERS: {
-  readonly [Kind in Exclude<PeerCallKind, FrequentKind | RequestKind>]: Answerer<
+  readonly [Kind in Exclude<PeerCallKind, FrequentKind | RequestKind | "awaitChange">]: Answerer<
     PeerRequests[Kind],
     PeerAnswers[Kind]
   >;
@@ -128,7 +128,7 @@ export class PeerService {
   }
 
   /** `from` is the address at which the calling node listens. */
-  answer(call: PeerCall, from: string): PeerReply | Promise<PeerReply> {
+  answer(call: PeerCall, from: string, session: object): PeerReply | Promise<PeerReply> {
     const { id, body, traceparent } = call;
     const { rowService } = this.#parts;
     switch (body.case) {
@@ -144,6 +144,12 @@ export class PeerService {
           : this.#watch("read", traceparent, async () => rowService.read(body.value, id));
       case "linearizableKey":
         return this.#answerForKey(body.value, id);
+      case "awaitChange": {
+        const { longPolls, watches } = this.#parts.clients;
+        return longPolls
+          .hold({ caller: session }, (poll) => watches.awaitChange(body.value, poll))
+          .then((answer) => replyOf(id, body.case, answer));
+      }
       default:
         return this.#answerOther(body, call, from).then((answer) => replyOf(id, body.case, answer));
     }
@@ -158,7 +164,7 @@ export class PeerService {
   }
 
   async #answerOther(
-    { case: kind, value }: Exclude<PeerCall["body"], { case: FrequentKind }>,
+    { case: kind, value }: Exclude<PeerCall["body"], { case: FrequentKind | "awaitChange" }>,
     { era, asFallback = false, traceparent }: PeerCall,
     from: string,
   ): Promise<object> {

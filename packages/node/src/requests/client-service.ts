@@ -61,8 +61,11 @@ import {
 } from "./target-resolver.ts";
 import { topologyOf } from "./topology.ts";
 import { whyNoTouch } from "./touches.ts";
+import { Watches, type WatchesParts } from "./watches/watches.ts";
 
-export interface ClientServiceParts extends TargetResolverParts {
+export interface ClientServiceParts
+  extends TargetResolverParts,
+    Pick<WatchesParts, "clockCheck" | "peers"> {
   readonly random: Random;
   readonly timers: Timers;
   readonly linearizableBuckets: LinearizableBuckets;
@@ -105,6 +108,7 @@ export interface ClientLimits {
  */
 export class ClientService {
   readonly longPolls: LongPolls;
+  readonly watches: Watches;
   readonly #parts: ClientServiceParts;
   readonly #resolver: TargetResolver;
   readonly #answerSizes = new AnswerSizes();
@@ -112,6 +116,9 @@ export class ClientService {
   constructor(parts: ClientServiceParts) {
     this.#parts = parts;
     this.longPolls = new LongPolls(parts.timers);
+    this.watches = new Watches(parts, (read) =>
+      this.#runWithinLimits("key" in read ? "get" : "getRange", read, undefined, undefined),
+    );
     this.#resolver = new TargetResolver(parts);
   }
 

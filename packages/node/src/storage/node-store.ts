@@ -36,6 +36,7 @@ import {
   shardOf,
 } from "@coterie/shard-engine/internal";
 import { type Era, FIRST_ERA, type RoundNumber } from "@coterie/versions";
+import { CommitListeners } from "./commit-listeners.ts";
 import { QuorumWriteGate, type RowCommand, type RowWrite } from "./quorum-write-gate.ts";
 import { StoreFailure } from "./store-failure.ts";
 import { StoredHints } from "./stored-hints.ts";
@@ -60,6 +61,7 @@ export interface RecoveringPartition {
 export class NodeStore {
   readonly writeGate: QuorumWriteGate;
   readonly hints: StoredHints;
+  readonly commits = new CommitListeners((row) => this.#indexOf(row));
   readonly #shards: readonly Shard[];
   readonly #eras = new Map<number, Era>();
   #partitions = 1;
@@ -71,7 +73,12 @@ export class NodeStore {
     assert(shards.length > 0, "a node has at least one shard");
     this.#shards = shards;
     this.writeGate = new QuorumWriteGate({
-      write: (command) => this.#shardOf(command.row).write(command),
+      write: (command) => {
+        const shard = this.#indexOf(command.row);
+        const write = shards[shard]!.write(command);
+        this.commits.note(command.row, shard, write);
+        return write;
+      },
       partitionOf: (row) => partitionOfRow(row, this.#partitions),
     });
     this.hints = new StoredHints(shards, () => this.#partitions);
@@ -378,7 +385,11 @@ export class NodeStore {
   }
 
   #shardOf(row: RowKey): Shard {
-    return this.#shards[shardOfRow(row, this.#partitions, this.#shards.length)]!;
+    return this.#shards[this.#indexOf(row)]!;
+  }
+
+  #indexOf(row: RowKey): number {
+    return shardOfRow(row, this.#partitions, this.#shards.length);
   }
 
   async #onEveryShard(command: WriteCommand): Promise<void> {

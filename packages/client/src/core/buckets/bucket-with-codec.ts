@@ -16,12 +16,13 @@ import type { RawRead, RawValue } from "../values/raw-value.ts";
 import type { ValueCodec } from "../values/value-codec.ts";
 import type { Readiness } from "./bucket-guard.ts";
 import { clearBucket } from "./clear-bucket.ts";
-import { type RangeOptions, type RangePage, readRange } from "./group-range.ts";
+import { type KeyWithRead, type RangeOptions, type RangePage, readRange } from "./group-range.ts";
 import type { ClearOptions, EntriesOptions, KeysOptions } from "./key-range.ts";
 import { lastingBasis } from "./last-seen.ts";
 import { type LiveKey, liveEntries, liveKeys, type ScanParts } from "./live-keys.ts";
 import type { OwnWrites } from "./own-writes.ts";
 import { asFirst, expiryAfter, type UpdateDecision, type UpdateOptions } from "./updates.ts";
+import { KEY, PAGE, type WatchOptions, watch } from "./watch.ts";
 
 export interface BucketWithCodecParts<T> {
   readonly bucket: string;
@@ -198,6 +199,45 @@ export class BucketWithCodec<T> {
   ): Promise<RangePage<LiveKey & R>> {
     const { scan, gate, ready } = this.#parts;
     const page = await readRange(scan, this.name, await ready(gate.take("range", given)));
+    return this.#decodedPage(page, settle);
+  }
+
+  watch<R>(
+    key: Key,
+    given: ReadOptions & WatchOptions,
+    settle: (read: Read<T>, key: FullKey) => R,
+  ): AsyncGenerator<R, void, undefined> {
+    const { bucket, kvClient, gate, ready } = this.#parts;
+    return gate.list("watch", given, (taken) => {
+      const own = this.ownKey(key);
+      return watch(taken, {
+        sender: kvClient.sender,
+        subject: KEY,
+        read: async (options, sender) => kvClient.get(bucket, own, await ready(options), sender),
+        show: async (read) => settle(await this.#decoded(read), own),
+      });
+    });
+  }
+
+  watchRange<R>(
+    given: RangeOptions & WatchOptions,
+    settle: (read: Read<T>) => R,
+  ): AsyncGenerator<RangePage<LiveKey & R>, void, undefined> {
+    const { bucket, kvClient, scan, gate, ready } = this.#parts;
+    return gate.list("watchRange", given, (taken) =>
+      watch(taken, {
+        sender: kvClient.sender,
+        subject: PAGE,
+        read: async (options, sender) => readRange(scan, bucket, await ready(options), sender),
+        show: (page) => this.#decodedPage(page, settle),
+      }),
+    );
+  }
+
+  async #decodedPage<R>(
+    page: RangePage<KeyWithRead>,
+    settle: (read: Read<T>) => R,
+  ): Promise<RangePage<LiveKey & R>> {
     const entries: (LiveKey & R)[] = [];
     for (const { key, keyBytes, read } of page.entries)
       entries.push({ key, keyBytes, ...settle(await this.#decoded(read)) });

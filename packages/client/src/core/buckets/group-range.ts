@@ -3,6 +3,7 @@ import type { ReadOptions } from "../call-options.ts";
 import { CoterieError } from "../coterie-error.ts";
 import type { KvClient } from "../requests/kv-client.ts";
 import type { GroupBounds, PageOptions, RawPage } from "../requests/range-messages.ts";
+import type { Sender } from "../requests/waiting-sender.ts";
 import type { Key } from "../values/key.ts";
 import type { RawRead } from "../values/raw-value.ts";
 
@@ -25,7 +26,7 @@ export interface RangePage<Entry> {
   readonly next: Key | undefined;
 }
 
-interface KeyWithRead {
+export interface KeyWithRead {
   readonly key: string;
   readonly keyBytes: Uint8Array;
   readonly read: RawRead;
@@ -39,14 +40,15 @@ export async function readRange(
   { kvClient, group }: { readonly kvClient: KvClient; readonly group?: Uint8Array | undefined },
   bucket: string,
   options: RangeOptions,
+  sender?: Sender,
 ): Promise<RangePage<KeyWithRead>> {
   if (group === undefined) throw needsGroup("range");
   const { limit = LIMITS.usual } = options;
-  let page = await kvClient.getRange(bucket, group, options);
+  let page = await kvClient.getRange(bucket, group, options, sender);
   const entries = page.entries.map(named);
   while (page.next !== undefined && entries.length < limit) {
     const rest = { after: page.next, limit: limit - entries.length };
-    page = await kvClient.getRange(bucket, group, { ...options, ...rest });
+    page = await kvClient.getRange(bucket, group, { ...options, ...rest }, sender);
     entries.push(...page.entries.map(named));
   }
   return { entries, next: page.next && cursorOf(page.next) };

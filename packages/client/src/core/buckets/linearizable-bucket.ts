@@ -13,6 +13,7 @@ import type {
 } from "../requests/linearizable-kv-client.ts";
 import type { Receipt } from "../result.ts";
 import { type Key, keyBytes } from "../values/key.ts";
+import type { RawRead } from "../values/raw-value.ts";
 import { snapshot } from "../values/snapshot.ts";
 import type { ValueCodec } from "../values/value-codec.ts";
 import type { Readiness } from "./bucket-guard.ts";
@@ -22,6 +23,7 @@ import { type LiveKey, liveKeys, type ScanParts } from "./live-keys.ts";
 import { refuseTouch } from "./refuse-touch.ts";
 import { type RunningFunctions, Turns } from "./turns.ts";
 import { expiryAfter, type UpdateOptions } from "./updates.ts";
+import { KEY, type WatchOptions, watch } from "./watch.ts";
 
 /** How a linearizable bucket is opened. A write never has a rival that survives, so there is nothing to merge. */
 export interface LinearizableOptions<T> extends Omit<BucketOptions<T>, "definition"> {
@@ -89,11 +91,32 @@ export class LinearizableBucket<T> {
 
   /** Reads a key: `kind` is `"value"`, with the `value`, or `"absent"`. Both have the `version`. */
   async get(key: Key, options: LinearizableCallOptions = {}): Promise<VersionedRead<T>> {
-    const { codec, gate } = this.#parts;
-    const { siblings, version, receipt } = await this.#read(
-      snapshot(key),
-      gate.take("get", options),
+    return this.#decoded(await this.#read(snapshot(key), this.#parts.gate.take("get", options)));
+  }
+
+  /**
+   * Yields what `get` returns now, and then each new state. It may skip states, but not the latest one. It goes on
+   * while nodes fail, and ends with `signal`, `break` or `store.close()`.
+   */
+  watch(
+    key: Key,
+    options: LinearizableCallOptions & WatchOptions = {},
+  ): AsyncGenerator<VersionedRead<T>, void, undefined> {
+    const { bucket, linearizableKvClient, scan, gate, ready } = this.#parts;
+    const ownKey = snapshot(key);
+    return gate.list("watch", options, (taken) =>
+      watch(taken, {
+        sender: scan.kvClient.sender,
+        subject: KEY,
+        read: async (each, sender) =>
+          linearizableKvClient.get(bucket, ownKey, await ready(each), sender),
+        show: (read) => this.#decoded(read),
+      }),
     );
+  }
+
+  async #decoded({ siblings, version = 0, receipt }: RawRead): Promise<VersionedRead<T>> {
+    const { codec } = this.#parts;
     const [stored] = siblings;
     if (stored === undefined) return { kind: "absent", version: 0, receipt };
     return { kind: "value", value: await codec.decode(stored), version, receipt };

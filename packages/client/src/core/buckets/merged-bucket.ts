@@ -11,6 +11,7 @@ import type { LiveKey } from "./live-keys.ts";
 import { type DeleteManyOptions, deleteMany, getMany, type ManyOptions, putMany } from "./many.ts";
 import { type RunningFunctions, Turns } from "./turns.ts";
 import { type UpdateDecision, type UpdateOptions, Updates } from "./updates.ts";
+import type { WatchOptions } from "./watch.ts";
 
 /** One live key of a bucket with a merge. */
 export interface SettledEntry<T> extends ValueRead<T>, LiveKey {}
@@ -195,6 +196,28 @@ export class MergedBucket<T> {
   /** Every live key once, in no particular order. Reads ahead only as fast as the caller takes the entries. */
   entries(options: EntriesOptions = {}): AsyncGenerator<SettledEntry<T>, void, undefined> {
     return this.#calls.gate.list("entries", options, (taken) => this.#entries(taken));
+  }
+
+  /**
+   * Yields what `get` returns now, and then each new state. It may skip states, but not the latest one. It goes on
+   * while nodes fail, and ends with `signal`, `break` or `store.close()`.
+   */
+  watch(
+    key: Key,
+    options: ReadOptions & WatchOptions = {},
+  ): AsyncGenerator<SettledRead<T>, void, undefined> {
+    return this.#calls.watch(key, options, (found, ownKey) => {
+      const read = this.#mergeSiblings(found);
+      this.#remember(ownKey, read);
+      return read;
+    });
+  }
+
+  /** Like `watch`, for what `range` returns: yields the whole page whenever it has changed. */
+  watchRange(
+    options: RangeOptions & WatchOptions = {},
+  ): AsyncGenerator<RangePage<SettledEntry<T>>, void, undefined> {
+    return this.#calls.watchRange(options, (read) => this.#mergeSiblings(read) as ValueRead<T>);
   }
 
   /** Reads one page of a group's keys, in the order of their bytes. Only for the result of `group`. */

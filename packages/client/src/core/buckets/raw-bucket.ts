@@ -9,10 +9,11 @@ import { type FullKey, groupBytes, type Key, KeyInGroup, ownKey } from "../value
 import type { RawRead, RawValue } from "../values/raw-value.ts";
 import { snapshot } from "../values/snapshot.ts";
 import { clearBucket } from "./clear-bucket.ts";
-import { type RangeOptions, type RangePage, readRange } from "./group-range.ts";
+import { type KeyWithRead, type RangeOptions, type RangePage, readRange } from "./group-range.ts";
 import type { ClearOptions, EntriesOptions, KeysOptions } from "./key-range.ts";
 import { noGroups } from "./linearizable-bucket.ts";
 import { type LiveKey, liveEntries, liveKeys, type ScanParts } from "./live-keys.ts";
+import { KEY, PAGE, type WatchOptions, watch } from "./watch.ts";
 
 /** One live key of a bucket, with values as bytes. */
 export interface RawEntry extends RawRead, LiveKey {}
@@ -176,17 +177,48 @@ export class RawBucket {
     return this.#parts.gate.list("entries", options, (taken) => this.#entries(taken));
   }
 
+  /**
+   * Yields what `get` returns now, and then each new state. It may skip states, but not the latest one. It goes on
+   * while nodes fail, and ends with `signal`, `break` or `store.close()`.
+   */
+  watch(
+    key: Key,
+    options: ReadOptions & WatchOptions = {},
+  ): AsyncGenerator<RawRead, void, undefined> {
+    const { kvClient, linearizableKvClient, gate } = this.#parts;
+    return gate.list("watch", options, (taken) => {
+      const ownKey = this.#ownKey(key);
+      return watch(taken, {
+        sender: kvClient.sender,
+        subject: KEY,
+        read: (each, sender) =>
+          this.isLinearizable
+            ? linearizableKvClient.get(this.name, this.#plain(ownKey), each, sender)
+            : kvClient.get(this.name, ownKey, each, sender),
+        show: (read) => read,
+      });
+    });
+  }
+
+  /** Like `watch`, for what `range` returns: yields the whole page whenever it has changed. */
+  watchRange(
+    options: RangeOptions & WatchOptions = {},
+  ): AsyncGenerator<RangePage<RawEntry>, void, undefined> {
+    return this.#parts.gate.list("watchRange", options, (taken) =>
+      watch(taken, {
+        sender: this.#parts.kvClient.sender,
+        subject: PAGE,
+        read: (each, sender) => readRange(this.#parts, this.name, each, sender),
+        show: rawPage,
+      }),
+    );
+  }
+
   /** Reads one page of a group's keys, in the order of their bytes. Only for the result of `group`. */
   async range(options: RangeOptions = {}): Promise<RangePage<RawEntry>> {
-    const { entries, next } = await readRange(
-      this.#parts,
-      this.name,
-      this.#parts.gate.take("range", options),
+    return rawPage(
+      await readRange(this.#parts, this.name, this.#parts.gate.take("range", options)),
     );
-    return {
-      entries: entries.map(({ key, keyBytes, read }) => ({ key, keyBytes, ...read })),
-      next,
-    };
   }
 
   async *#entries(options: EntriesOptions): AsyncGenerator<RawEntry, void, undefined> {
@@ -236,4 +268,8 @@ export class RawBucket {
       throw error;
     }
   }
+}
+
+function rawPage({ entries, next }: RangePage<KeyWithRead>): RangePage<RawEntry> {
+  return { entries: entries.map(({ key, keyBytes, read }) => ({ key, keyBytes, ...read })), next };
 }

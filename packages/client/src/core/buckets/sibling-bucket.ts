@@ -10,6 +10,7 @@ import type { LiveKey } from "./live-keys.ts";
 import { type DeleteManyOptions, getMany, type ManyOptions, putMany } from "./many.ts";
 import { refuseTouch } from "./refuse-touch.ts";
 import { type UpdateDecision, type UpdateOptions, Updates } from "./updates.ts";
+import type { WatchOptions } from "./watch.ts";
 
 /** One live key of a bucket without a merge. */
 export type Entry<T> = (ValueRead<T> | SiblingsRead<T>) & LiveKey;
@@ -148,6 +149,24 @@ export class SiblingBucket<T> {
   /** Every live key once, in no particular order. Reads ahead only as fast as the caller takes the entries. */
   entries(options: EntriesOptions = {}): AsyncGenerator<Entry<T>, void, undefined> {
     return this.#calls.gate.list("entries", options, (taken) => this.#entries(taken));
+  }
+
+  /**
+   * Yields what `get` returns now, and then each new state. It may skip states, but not the latest one. It goes on
+   * while nodes fail, and ends with `signal`, `break` or `store.close()`.
+   */
+  watch(
+    key: Key,
+    options: ReadOptions & WatchOptions = {},
+  ): AsyncGenerator<Read<T>, void, undefined> {
+    return this.#calls.watch(key, options, (read) => read);
+  }
+
+  /** Like `watch`, for what `range` returns: yields the whole page whenever it has changed. */
+  watchRange(
+    options: RangeOptions & WatchOptions = {},
+  ): AsyncGenerator<RangePage<Entry<T>>, void, undefined> {
+    return this.#calls.watchRange(options, (read) => read as ValueRead<T> | SiblingsRead<T>);
   }
 
   /** Reads one page of a group's keys, in the order of their bytes. Only for the result of `group`. */

@@ -4,6 +4,7 @@ import type { ClearOptions, EntriesOptions, KeysOptions } from "../buckets/key-r
 import type { LiveKey } from "../buckets/live-keys.ts";
 import { type DeleteManyOptions, deleteMany, getMany, type ManyOptions } from "../buckets/many.ts";
 import { refuseTouch } from "../buckets/refuse-touch.ts";
+import type { WatchOptions } from "../buckets/watch.ts";
 import type { ReadOptions } from "../call-options.ts";
 import { CoterieError } from "../coterie-error.ts";
 import type { Read, Receipt, Seen, Written } from "../result.ts";
@@ -160,6 +161,27 @@ export class TypedBucket<Value, Changes> {
   /** Every live key once, in no particular order. Reads ahead only as fast as the caller takes the entries. */
   entries(options: EntriesOptions = {}): AsyncGenerator<TypedEntry<Value>, void, undefined> {
     return this.#calls.gate.list("entries", options, (taken) => this.#entries(taken));
+  }
+
+  /**
+   * Yields what `get` returns now, and then each new state. It may skip states, but not the latest one. It goes on
+   * while nodes fail, and ends with `signal`, `break` or `store.close()`.
+   */
+  watch(
+    key: Key,
+    options: ReadOptions & WatchOptions = {},
+  ): AsyncGenerator<TypedRead<Value>, void, undefined> {
+    return this.#calls.watch(key, options, (read, ownKey) => {
+      this.#updates.remember(ownKey, read);
+      return this.#typed(read);
+    });
+  }
+
+  /** Like `watch`, for what `range` returns: yields the whole page whenever it has changed. */
+  watchRange(
+    options: RangeOptions & WatchOptions = {},
+  ): AsyncGenerator<RangePage<TypedEntry<Value>>, void, undefined> {
+    return this.#calls.watchRange(options, (read) => this.#typed(read));
   }
 
   /** Reads one page of a group's keys, in the order of their bytes. Only for the result of `group`. */

@@ -1,6 +1,5 @@
 import type { LinearizableBucket, VersionedRead } from "../buckets/linearizable-bucket.ts";
 import { CoterieError } from "../coterie-error.ts";
-import { onAbort } from "../on-abort.ts";
 import type { OptionGate } from "../option-table.ts";
 import {
   type Lock,
@@ -111,7 +110,7 @@ export class Election {
     yield* this.#watch(await this.#read(signal, undefined), signal);
   }
 
-  /** Goes on from a first read, and asks the cluster three times in each `ttlMs`. */
+  /** Goes on from a first read, and reads again after each change. Without a watch, three times in each `ttlMs`. */
   async *#watch(
     first: VersionedRead<LockRecord> | undefined,
     signal: AbortSignal | undefined,
@@ -133,15 +132,30 @@ export class Election {
       }
       const pollMs = Math.min(this.#ttlMs, term?.ttlMs || this.#ttlMs) / 3;
       // Its end must be told in time, so a term limits the pause and the read. A last read still gets a chance.
-      await pause(
-        this.#ports,
-        isRunning ? Math.min(pollMs, Math.max(leftMs(), 1)) : pollMs,
+      await this.#awaitChange(
+        read,
+        pollMs,
+        isRunning ? leftMs() : Number.POSITIVE_INFINITY,
         signal,
       );
       askedMs = clock.monotonicMs();
       const limitMs = Math.max(leftMs(), pollMs / 4);
       read = await this.#read(signal, isRunning ? Math.ceil(limitMs) : undefined);
     }
+  }
+
+  /** The last part of a term is polled, because the node that watches may have missed a renewal. */
+  async #awaitChange(
+    read: VersionedRead<LockRecord> | undefined,
+    pollMs: number,
+    leftMs: number,
+    signal: AbortSignal | undefined,
+  ): Promise<void> {
+    const { clock, versions } = this.#ports;
+    const pollAtMs = clock.monotonicMs() + Math.min(pollMs, Math.max(leftMs, 1));
+    const keys = read && [{ key: this.name, version: read.version }];
+    if (keys && (await versions.wait(this.#bucket.name, keys, signal, leftMs - pollMs))) return;
+    await versions.pause(pollAtMs - clock.monotonicMs(), signal);
   }
 
   /** A leader renews its lease, which makes a new version each time. `askedMs` is when the read was sent. */
@@ -175,24 +189,4 @@ function holderOf(read: VersionedRead<LockRecord>): LockHolder | undefined {
   if (read.kind === "absent") return undefined;
   const { about = "" } = read.value;
   return { about, token: fencingTokenOf(read.value, read.version) };
-}
-
-/** Resolves after this time, or when the signal aborts or the store closes. */
-function pause(
-  { timers, whenClosed }: LockPorts,
-  ms: number,
-  signal: AbortSignal | undefined,
-): Promise<void> {
-  return new Promise((resolve) => {
-    const end = (): void => {
-      timer.cancel();
-      stopListening?.();
-      whenClosed.delete(end);
-      resolve();
-    };
-    const timer = timers.after(ms, end);
-    const stopListening = signal && onAbort(signal, end);
-    whenClosed.add(end);
-    if (signal?.aborted) end();
-  });
 }

@@ -70,7 +70,7 @@ const RELIES_FOR = 0.9;
 const RENEWS_AFTER = 1 / 3;
 /** The longest pause after a call that has failed. */
 const RETRY_MS = 200;
-/** A claim that waits reads the key after these pauses. They grow while nothing changes, and with each claim ahead. */
+/** Without a watch, a claim reads after these pauses. They grow while nothing changes, and with each claim ahead. */
 const POLL_MS = { min: 15, max: 500 };
 /** A free lock is left to each claim ahead in the queue for this time. One that has not taken it then seems gone. */
 const TURN_MS = 3 * POLL_MS.max;
@@ -84,6 +84,9 @@ export interface Sighting {
   readonly sinceMs: number;
   readonly readMs: number;
 }
+
+/** What a watch says of the lock and its queue since the last read. */
+type WatchState = "none" | "quiet" | "changed";
 
 /** The last write of this claim that was confirmed. */
 interface Lease {
@@ -121,6 +124,7 @@ export class LockClaim {
   /** A write that was sent and not settled. It is repeated as it was. */
   #pending: LockWrite | undefined;
   #pausedUntilMs = Number.NEGATIVE_INFINITY;
+  #watch: WatchState = "none";
   #isTaken = false;
   #isReleased = false;
   #isOver = false;
@@ -194,13 +198,24 @@ export class LockClaim {
     if (isTurn && this.mayTake(sighting, monotonicMs)) {
       return this.#write(own, sighting.version, monotonicMs);
     }
-    const leastMs = POLL_MS.min * (1 + this.#ahead.length);
-    // A free lock always has version 0, so only the queue shows that it was used between two reads.
-    const quietMs = sighting.readMs - Math.max(sighting.sinceMs, this.#movedMs);
-    const pollMs = Math.max(quietMs / 2, leastMs);
-    const readAgainMs = sighting.readMs + Math.min(pollMs, POLL_MS.max);
+    const readAgainMs = sighting.readMs + this.#pauseAfter(sighting);
     if (monotonicMs >= readAgainMs) return { type: "read" };
     return { type: "wait", untilMs: Math.min(turnMs ?? freeMs, readAgainMs) };
+  }
+
+  #pauseAfter({ readMs, sinceMs }: Sighting): number {
+    if (this.#watch === "quiet") return Number.POSITIVE_INFINITY;
+    // Every change wakes all waiters. Those far behind need not read each time.
+    const placeMs = POLL_MS.min * this.#ahead.length;
+    if (this.#watch === "changed") return Math.min(placeMs, POLL_MS.max);
+    // A free lock always has version 0, so only the queue shows that it was used between two reads.
+    const quietMs = readMs - Math.max(sinceMs, this.#movedMs);
+    return Math.min(Math.max(quietMs / 2, POLL_MS.min + placeMs), POLL_MS.max);
+  }
+
+  /** This only decides when the claim reads again. */
+  watched(state: WatchState): void {
+    this.#watch = state;
   }
 
   /** These claims are ahead in the queue (`LockQueue`). That can only delay this one, so the rules hold as before. */

@@ -1,5 +1,6 @@
 import type { LinearizableBucket } from "../buckets/linearizable-bucket.ts";
 import { CoterieError } from "../coterie-error.ts";
+import type { KeyAtVersion } from "./version-watch.ts";
 
 export const QUEUE_PREFIX = ".waiters/";
 /** Each waiter reads the whole queue, so it is kept small. Further claims wait behind it until there is room. */
@@ -28,6 +29,7 @@ export class LockQueue {
   #ahead: readonly string[] = [];
   /** `maybe`: the write that joins was not confirmed. */
   #joined: "no" | "maybe" | "yes" = "no";
+  #version = 0;
   #backoffMs = 0;
   #hasSetExpiry = false;
 
@@ -47,6 +49,10 @@ export class LockQueue {
     return this.#joined === "maybe" ? this.#backoffMs : 0;
   }
 
+  get lastRead(): KeyAtVersion {
+    return { key: this.#key, version: this.#version };
+  }
+
   get hasJoined(): boolean {
     return this.#joined === "yes";
   }
@@ -58,6 +64,7 @@ export class LockQueue {
   async refresh(isIdle: boolean, shouldJoin: () => boolean): Promise<void> {
     try {
       const read = await this.#bucket.get(this.#key, CALL);
+      this.#version = read.version;
       const ids = read.kind === "value" ? read.value : [];
       if (!Array.isArray(ids)) return;
       const place = ids.indexOf(this.#id);

@@ -13,6 +13,7 @@ import { onAbort } from "../on-abort.ts";
 import { checkLockOptions } from "../option-checks.ts";
 import { isOverdue, LockClaim, type LockRecord, type LockWrite, type Rival } from "./lock-claim.ts";
 import { LockQueue, QUEUE_PREFIX } from "./lock-queue.ts";
+import type { VersionWatch } from "./version-watch.ts";
 
 /** Who holds a lock or leads an election. */
 export interface LockHolder {
@@ -74,6 +75,7 @@ export interface LockPorts {
   readonly clock: Clock;
   readonly timers: Timers;
   readonly random: Random;
+  readonly versions: VersionWatch;
   /** The default time limit of a call. */
   readonly timeoutMs: number;
   /** Called when the store closes, so that nothing waits then. */
@@ -145,6 +147,8 @@ class LockKeeper {
   #failure: unknown;
   /** Aborts `signal` when the lock can no longer be relied on. */
   #alarm: Timer | undefined;
+  /** Ends the watch that began after the last read. */
+  #watch: AbortController | undefined;
   #wake: () => void = () => {};
   /** Resolves when the lock was given back or lost. */
   #over = Promise.resolve();
@@ -311,6 +315,7 @@ class LockKeeper {
   }
 
   #leaveQueue(hasLock: boolean): Promise<void> {
+    this.#endWatch();
     this.#left ??= this.#queue.leave(hasLock);
     return this.#left;
   }
@@ -339,6 +344,7 @@ class LockKeeper {
   }
 
   async #read(): Promise<void> {
+    this.#endWatch();
     const read = await this.#bucket.get(this.#name, { timeoutMs: this.#callMs });
     const record = read.kind === "value" ? read.value : undefined;
     if (record !== undefined && !isRecord(record)) {
@@ -353,6 +359,26 @@ class LockKeeper {
     // A claim that is next learns nothing from the queue while the lock stays as it is.
     const isNext = this.#queue.ahead.length === 0 && (this.#queue.hasJoined || !this.#isPatient);
     if (this.#state === "waiting" && !(isSame && isNext)) await this.#readQueue();
+    if (this.#state === "waiting" && this.#queue.hasJoined) void this.#watchFrom(read.version);
+  }
+
+  /** Lets the claim rest until the lock changes, or the queue before it. */
+  async #watchFrom(version: number): Promise<void> {
+    const keys = [{ key: this.#name, version }];
+    if (this.#queue.ahead.length > 0) keys.push(this.#queue.lastRead);
+    else if (this.#claim.rival === undefined) return;
+    this.#watch = new AbortController();
+    const { signal } = this.#watch;
+    this.#claim.watched("quiet");
+    const hasWaited = await this.#ports.versions.wait(this.#bucket.name, keys, signal);
+    if (signal.aborted) return;
+    this.#claim.watched(hasWaited ? "changed" : "none");
+    this.#wake();
+  }
+
+  #endWatch(): void {
+    this.#watch?.abort();
+    this.#claim.watched("none");
   }
 
   /** Finds out who is ahead, and joins the queue if the claim has to wait. */

@@ -47,6 +47,7 @@ import { type PageOptions, pageOf, type RawPage, rangeFields } from "./range-mes
 import type { RepeatOptions } from "./repeated-call.ts";
 import type { Performed, Place, Request } from "./request.ts";
 import type { RequestSender } from "./request-sender.ts";
+import type { Sender } from "./waiting-sender.ts";
 
 const LEVELS = { one: Level.ONE, quorum: Level.QUORUM, all: Level.ALL };
 const EFFECTS = {
@@ -134,7 +135,12 @@ export class KvClient {
   // `get` and `put` write their messages as literals, which is several times faster than `create`.
 
   /** Reads a key. If its siblings are too large for one answer, they arrive in several. */
-  async get(bucket: string, key: FullKey, options: ReadOptions): Promise<RawRead> {
+  async get(
+    bucket: string,
+    key: FullKey,
+    options: ReadOptions,
+    sender: Sender = this.#sender,
+  ): Promise<RawRead> {
     const keyFields = this.#keyFields(bucket, key, options);
     const r = options.r ?? 0;
     const monotonic = options.monotonic ?? false;
@@ -149,7 +155,7 @@ export class KvClient {
     let siblings: readonly Sibling[] = [];
     let part: Uint8Array = NOTHING;
     for (let answers = 0; answers < ANSWERS_MAX; answers++) {
-      const { body } = await this.#sender.perform({
+      const { body } = await sender.perform({
         token,
         primaries,
         preferenceList,
@@ -192,11 +198,16 @@ export class KvClient {
   }
 
   /** Sends one `GetRange`. Only a get is monotonic, and only its context names the writes that were repeated. */
-  async getRange(bucket: string, group: Uint8Array, options: PageOptions): Promise<RawPage> {
+  async getRange(
+    bucket: string,
+    group: Uint8Array,
+    options: PageOptions,
+    sender: Sender = this.#sender,
+  ): Promise<RawPage> {
     const keyFields = this.#keyFields(bucket, new KeyInGroup(group, "any"), options);
     const { level, strict } = keyFields;
     const asked = { bucket, group, level, strict, ...rangeFields(options) };
-    const { body } = await this.#sender.perform({
+    const { body } = await sender.perform({
       writes: false,
       ...this.#routing(bucket, keyFields, options),
       body: (timeoutMs) => ({ case: "getRange", value: { timeoutMs, ...asked } }),
@@ -412,6 +423,10 @@ export class KvClient {
     const written = this.#written(bucket, key, body.value, operation, attempts);
     const json = body.value.value;
     return json === undefined ? written : { json, ...written };
+  }
+
+  get sender(): RequestSender {
+    return this.#sender;
   }
 
   get timers(): Timers {

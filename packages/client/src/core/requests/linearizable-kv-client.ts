@@ -30,6 +30,7 @@ import { type Operation, operationOf } from "./operation.ts";
 import type { RepeatOptions } from "./repeated-call.ts";
 import type { Place, Request } from "./request.ts";
 import type { RequestSender } from "./request-sender.ts";
+import type { Sender } from "./waiting-sender.ts";
 
 /** A read of a linearizable key whose value is not decoded yet. Version 0: the key is absent. */
 export interface RawVersionedRead extends RawRead {
@@ -127,9 +128,14 @@ export class LinearizableKvClient {
     return this.#parts.sender.trackOperation(place, options, work);
   }
 
-  async get(bucket: string, key: Key, options: LinearizableCallOptions): Promise<RawVersionedRead> {
+  async get(
+    bucket: string,
+    key: Key,
+    options: LinearizableCallOptions,
+    sender?: Sender,
+  ): Promise<RawVersionedRead> {
     checkLinearizableOptions(options);
-    const { answer, version } = await this.#read(bucket, keyBytes(key), options);
+    const { answer, version } = await this.#read(bucket, keyBytes(key), options, sender);
     const siblings = answer.siblings.map(siblingOf);
     return { siblings, context: NOTHING, receipt: receiptOf(answer.receipt), version };
   }
@@ -138,10 +144,11 @@ export class LinearizableKvClient {
     bucket: string,
     key: Uint8Array,
     options: LinearizableCallOptions,
+    sender: Sender = this.#parts.sender,
   ): Promise<Known & { readonly answer: GetResponse }> {
     // Field by field, because a spread is slow on this path (docs/decisions/0024).
     const { primaries, signal, timeoutMs, isUrgent, accepts } = this.#routed(bucket, key, options);
-    const { body } = await this.#parts.sender.perform({
+    const { body } = await sender.perform({
       primaries,
       signal,
       timeoutMs,

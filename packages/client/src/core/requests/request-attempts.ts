@@ -242,6 +242,7 @@ export class RequestAttempts {
     if (body.case === "put") this.#valueKiB = body.value.value.length >> 10;
     const answered = (result: CallResult<ClientReply>, endMs: number): void => {
       this.#pending--;
+      if (this.#isOver && this.isLongPoll) return;
       const verdict = this.#judge(link, isHedge, monotonicMs, endMs, result);
       if (this.#isOver) return;
       if (verdict.type === "done" && this.#mayArriveAgain(body)) this.#confirm(link, endMs);

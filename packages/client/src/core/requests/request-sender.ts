@@ -102,6 +102,15 @@ export class RequestSender {
     return Math.floor(this.#options.clock.nowMs());
   }
 
+  get random(): Random {
+    return this.#options.random;
+  }
+
+  /** The generation that a request for the bucket names now. */
+  generationOf(bucket: string): number {
+    return this.#options.view.generationOf(bucket).generation;
+  }
+
   /** Returns the reply to the request. Rejects with a `CoterieError`. */
   perform(request: Request): Promise<Performed> {
     const refusal = this.refusal(request);

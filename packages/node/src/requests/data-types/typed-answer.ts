@@ -102,13 +102,23 @@ function siblingsOf(set: VersionSet): Sibling[] {
   if (json === undefined) return [];
   const value = encodeUtf8(json);
   const writtenAtMs = highestStamp(set).wallMs;
-  return [
-    {
-      $typeName: "coterie.v1.Sibling",
-      value,
-      encoding: Encoding.JSON,
-      writtenAtMs,
-      expiresAtMs: 0,
-    },
-  ];
+  const $typeName = "coterie.v1.Sibling";
+  const sibling: Sibling = {
+    $typeName,
+    value,
+    encoding: Encoding.JSON,
+    writtenAtMs,
+    expiresAtMs: 0,
+  };
+  let firstMs = Number.POSITIVE_INFINITY;
+  for (const { expiresAtMs = firstMs } of set.siblings) firstMs = Math.min(firstMs, expiresAtMs);
+  if (Number.isFinite(firstMs)) firstExpiries.set(sibling, firstMs);
+  return [sibling];
+}
+
+const firstExpiries = new WeakMap<Sibling, number>();
+
+/** When a value of this node's answer expires, or the first entry in it. Infinite: never. */
+export function firstExpiryOf(sibling: Sibling): number {
+  return sibling.expiresAtMs || (firstExpiries.get(sibling) ?? Number.POSITIVE_INFINITY);
 }

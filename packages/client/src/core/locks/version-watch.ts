@@ -1,0 +1,63 @@
+import { CoterieError } from "../coterie-error.ts";
+import { onAbort } from "../on-abort.ts";
+import type { LinearizableKvClient } from "../requests/linearizable-kv-client.ts";
+import type { RequestSender } from "../requests/request-sender.ts";
+import { WaitingSender } from "../requests/waiting-sender.ts";
+
+const WAIT_MS_MAX = 30_000;
+/** After a node of an older release has answered, callers poll for this time. */
+const POLLING_MS = 60_000;
+
+/** A key, with the version at which it was last read. */
+export interface KeyAtVersion {
+  readonly key: string;
+  readonly version: number;
+}
+
+/** Tells locks and elections when to read again. Their safety does not depend on it. */
+export class VersionWatch {
+  readonly #sender: RequestSender;
+  readonly #client: LinearizableKvClient;
+  #pollingEndsMs = Number.NEGATIVE_INFINITY;
+
+  constructor(sender: RequestSender, client: LinearizableKvClient) {
+    this.#sender = sender;
+    this.#client = client;
+  }
+
+  /** Waits until one of the keys has another version, or for `ms`. Returns false if it cannot: the caller polls then. */
+  async wait(
+    bucket: string,
+    keys: readonly KeyAtVersion[],
+    signal: AbortSignal | undefined,
+    ms = WAIT_MS_MAX,
+  ): Promise<boolean> {
+    const sender = this.#sender;
+    if (ms < 1 || signal?.aborted || sender.monotonicMs < this.#pollingEndsMs) return false;
+    const ended = new AbortController();
+    const stopListening = signal && onAbort(signal, () => ended.abort());
+    const changes = keys.map(async ({ key, version }) => {
+      const waiting = new WaitingSender(sender, WAIT_MS_MAX, { version });
+      await this.#client.get(bucket, key, { signal: ended.signal }, waiting);
+      if (waiting.watched === undefined) this.#pollingEndsMs = sender.monotonicMs + POLLING_MS;
+      return waiting.watched !== undefined;
+    });
+    try {
+      return await Promise.race([
+        ...changes,
+        sender.pause(Math.min(ms, WAIT_MS_MAX), ended.signal).then(() => true),
+      ]);
+    } catch (error) {
+      if (error instanceof CoterieError) return false;
+      throw error;
+    } finally {
+      stopListening?.();
+      ended.abort();
+    }
+  }
+
+  /** The pause of a caller that polls. */
+  pause(ms: number, signal: AbortSignal | undefined): Promise<void> {
+    return this.#sender.pause(Math.max(0, ms), signal);
+  }
+}

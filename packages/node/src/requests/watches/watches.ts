@@ -1,0 +1,249 @@
+import { type Clock, type NodeId, type RowKey, sleep, type Timers } from "@coterie/core";
+import { Error_Code } from "@coterie/wire";
+import type {
+  AwaitChange,
+  AwaitChangeResult,
+  GetRangeRequest,
+  GetRequest,
+  Wait,
+} from "@coterie/wire/internal";
+import { rowOf } from "../../buckets/bucket-of-row.ts";
+import type { Buckets } from "../../buckets/buckets.ts";
+import { askPeer } from "../../cluster/ask-peer.ts";
+import type { ClockCheck } from "../../cluster/clock-check.ts";
+import type { Cluster } from "../../cluster/cluster.ts";
+import type { Peers } from "../../cluster/peers.ts";
+import type { LinearizableBuckets } from "../../linearizable/linearizable-buckets.ts";
+import type { LongPoll } from "../../overload/long-polls.ts";
+import type { NodeStore } from "../../storage/node-store.ts";
+import { type Failure, failure, isFailure } from "../../wire/failure.ts";
+import { whyInvalidRequest } from "../../wire/request-checks.ts";
+import { keyOf } from "../../wire/request-key.ts";
+import { isGet } from "../../wire/request-kinds.ts";
+import { partitionUnder } from "../routing/routed-request.ts";
+import {
+  asUnchanged,
+  compare,
+  digestOf,
+  nextExpiryOf,
+  type WatchedResult,
+  whyInvalidWait,
+} from "./watched-result.ts";
+
+type WatchedRead = GetRequest | GetRangeRequest;
+type Reader = (request: WatchedRead) => Promise<WatchedResult | Failure>;
+
+export interface WatchesParts {
+  readonly clock: Clock;
+  readonly timers: Timers;
+  readonly clockCheck: ClockCheck;
+  readonly cluster: Cluster;
+  readonly peers: Peers;
+  readonly store: NodeStore;
+  readonly buckets: Buckets;
+  readonly linearizableBuckets: LinearizableBuckets;
+}
+
+const WAIT_MS = 30_000;
+/** The pause between reads that find nothing new. */
+const PAUSE_MS = 50;
+/** So many reads need no pause: the first, and one for each of the two commits of a linearizable write. */
+const PROMPT_READS = 3;
+/** A quorum read may not show this node's own commit yet. So it is repeated after these pauses. */
+const RECHECKS_MS = [50, 250, 1_000];
+/** How often to read if no event will tell of the change. */
+const POLL_MS = 1_000;
+/** Thousands of watches may begin or wake at once. They must leave room for other requests. */
+const READS_MAX = 128;
+
+/** One read that waits. */
+interface Waiter {
+  readonly request: WatchedRead;
+  readonly wait: Wait;
+  readonly row: RowKey;
+  readonly poll: LongPoll;
+  readonly endMs: number;
+  /** `asked`: a primary waits for this node. `never`: this node waits for another one. */
+  relay: "none" | "asked" | "never";
+  /** The bucket's generation and the primaries, to notice when they change. */
+  place: string;
+  /** The result may have changed since the last read began. */
+  isStale: boolean;
+}
+
+/**
+ * Serves reads with a `wait`. A primary gets every write of its keys, so it needs no subscription at other replicas.
+ *
+ * 1. The waiter listens for commits, and then reads. The other order would lose a write in between.
+ * 2. If the result differs from what the caller has, it answers.
+ * 3. Otherwise it reads again after a commit, an expiry, or a change of the bucket or the primaries.
+ * 4. When its time is over, it answers `unchanged`, and the caller asks again. So a write that this node has missed is
+ *    late by one wait at most.
+ */
+export class Watches {
+  readonly #parts: WatchesParts;
+  readonly #read: Reader;
+  readonly #waiters = new Set<Waiter>();
+  readonly #turns: (() => void)[] = [];
+  #reads = 0;
+
+  constructor(parts: WatchesParts, read: Reader) {
+    this.#parts = parts;
+    this.#read = read;
+  }
+
+  /** `leftMs` is what the caller's deadline allows. */
+  async serve(
+    request: WatchedRead,
+    poll: LongPoll,
+    leftMs = Number.POSITIVE_INFINITY,
+    relay: Waiter["relay"] = "none",
+  ): Promise<WatchedResult | Failure> {
+    const { clock, store } = this.#parts;
+    const wait = request.wait!;
+    const why = whyInvalidRequest(request) ?? whyInvalidWait(wait);
+    if (why !== undefined) return failure(Error_Code.INVALID, why);
+    const { key, group } = keyOf(request);
+    const row = rowOf({ name: request.bucket }, key, group);
+    const endMs = clock.monotonicMs() + Math.min(wait.waitMs || WAIT_MS, leftMs);
+    const waiter: Waiter = { request, wait, row, poll, endMs, relay, place: "", isStale: false };
+    waiter.place = this.#placeOf(waiter);
+    this.#waiters.add(waiter);
+    const stopListening = store.commits.listen(row, isGet(request) ? "key" : "group", () =>
+      wake(waiter),
+    );
+    try {
+      void store.commits.earlierWrites(row).then(() => wake(waiter));
+      await poll.sleep(PAUSE_MS);
+      return await this.#readUntilChanged(waiter);
+    } finally {
+      stopListening();
+      this.#waiters.delete(waiter);
+    }
+  }
+
+  /** Waits for a node that is no primary. */
+  async awaitChange(
+    { get, getRange }: AwaitChange,
+    poll: LongPoll,
+  ): Promise<AwaitChangeResult | Failure> {
+    const request = get ?? getRange;
+    if (request?.wait === undefined)
+      return failure(Error_Code.INVALID, "the call has no read that waits");
+    const result = await this.serve(request, poll, undefined, "never");
+    return isFailure(result)
+      ? result
+      : { $typeName: "coterie.v1.AwaitChangeResult", changed: !result.unchanged };
+  }
+
+  /** To be called when the ring or a bucket has changed. */
+  checkPlaces(): void {
+    for (const waiter of this.#waiters) {
+      const place = this.#placeOf(waiter);
+      if (place !== waiter.place) wake(waiter);
+      waiter.place = place;
+    }
+  }
+
+  async #readUntilChanged(waiter: Waiter): Promise<WatchedResult | Failure> {
+    const { clock } = this.#parts;
+    const { poll, endMs } = waiter;
+    let rechecks = RECHECKS_MS.length;
+    for (let reads = 1; ; reads++) {
+      const { answer, againMs, isOlder } = await this.#look(waiter);
+      if (againMs === undefined) return answer;
+      const readMs = clock.monotonicMs();
+      const untilMs = Math.min(
+        endMs,
+        readMs + Math.min(againMs, RECHECKS_MS[rechecks++] ?? againMs),
+      );
+      const earliestMs = Math.min(untilMs, reads < PROMPT_READS ? readMs : readMs + PAUSE_MS);
+      const leftMs = (): number => (waiter.isStale ? earliestMs : untilMs) - clock.monotonicMs();
+      while (!poll.isOver && leftMs() > 0) await poll.sleep(Math.ceil(leftMs()));
+      if (poll.isOver || (clock.monotonicMs() >= endMs && !isOlder)) return answer;
+      if (waiter.isStale) rechecks = 0;
+    }
+  }
+
+  /** Reads once. With `againMs`, the wait goes on, and `answer` is for its end. It keeps no values in memory. */
+  async #look(
+    waiter: Waiter,
+  ): Promise<{ answer: WatchedResult | Failure; againMs?: number; isOlder?: boolean }> {
+    const { clock, clockCheck } = this.#parts;
+    const result = await this.#readInTurn(waiter);
+    if (isFailure(result)) return { answer: result };
+    const digest = digestOf(result);
+    const found = compare(result, digest, waiter.wait);
+    const isOlder = found === "older";
+    // A state that stays older for a whole wait is the truth: the caller's writes were collected, dropped or lost.
+    if (found === "changed" || (isOlder && clock.monotonicMs() >= waiter.endMs))
+      return { answer: { ...result, digest, unchanged: false } };
+    const answer = asUnchanged(result, isOlder ? waiter.wait.digest : digest);
+    const expiresInMs = nextExpiryOf(result) - clockCheck.earliestMs;
+    // A value outlives its expiry if another clock decides, or another entry of its register.
+    const againMs = expiresInMs < -POLL_MS ? POLL_MS : Math.max(expiresInMs, PAUSE_MS);
+    const isTold = this.#hearOfWrites(waiter) && !isOlder;
+    return { answer, isOlder, againMs: isTold ? againMs : Math.min(againMs, POLL_MS) };
+  }
+
+  async #readInTurn(waiter: Waiter): Promise<WatchedResult | Failure> {
+    if (this.#reads++ >= READS_MAX) await new Promise<void>((go) => this.#turns.push(go));
+    try {
+      if (waiter.poll.isOver) return failure(Error_Code.UNAVAILABLE, "the wait was given up");
+      waiter.isStale = false;
+      return await this.#read({ ...waiter.request, wait: undefined });
+    } finally {
+      this.#reads--;
+      this.#turns.shift()?.();
+    }
+  }
+
+  /** A node that is no primary gets no writes, so it lets a primary wait. Returns false if it may not. */
+  #hearOfWrites(waiter: Waiter): boolean {
+    const { cluster, peers } = this.#parts;
+    const primaries = this.#primariesOf(waiter);
+    if (primaries.length === 0 || primaries.includes(cluster.self)) return true;
+    if (waiter.relay === "none") void this.#relay(waiter, peers.rank(primaries)[0]!);
+    return waiter.relay === "asked";
+  }
+
+  async #relay(waiter: Waiter, primary: NodeId): Promise<void> {
+    const { clock, peers, timers } = this.#parts;
+    const askedMs = clock.monotonicMs();
+    const waitMs = Math.max(1, Math.floor(waiter.endMs - askedMs));
+    const read = { ...waiter.request, wait: { ...waiter.wait, waitMs } };
+    const call: AwaitChange = {
+      $typeName: "coterie.v1.AwaitChange",
+      ...(isGet(read) ? { get: read } : { getRange: read }),
+    };
+    waiter.relay = "asked";
+    const asked = await askPeer(peers, primary, "awaitChange", call, waitMs + POLL_MS);
+    if (asked.type === "answer" && asked.value.changed) wake(waiter);
+    // A primary that is down, full or of an older release answers at once. Then this becomes a poll.
+    await sleep(timers, Math.max(0, askedMs + POLL_MS - clock.monotonicMs()));
+    waiter.relay = "none";
+    wake(waiter);
+  }
+
+  /** None if the bucket does not exist. */
+  #primariesOf({ request, row }: Waiter): readonly NodeId[] {
+    const { cluster, buckets, linearizableBuckets } = this.#parts;
+    if (!cluster.hasRing) return [];
+    const bucket = buckets.getForClients(request.bucket) ?? linearizableBuckets.get(request.bucket);
+    return bucket ? cluster.ring.allPrimaries(partitionUnder(row, cluster.ring), bucket.n) : [];
+  }
+
+  #placeOf(waiter: Waiter): string {
+    const { cluster, buckets, linearizableBuckets } = this.#parts;
+    if (!cluster.hasRing) return "";
+    const { bucket } = waiter.request;
+    const generation = linearizableBuckets.get(bucket)?.generation ?? buckets.generationOf(bucket);
+    return `${generation} ${this.#primariesOf(waiter)}`;
+  }
+}
+
+function wake(waiter: Waiter): void {
+  if (waiter.isStale) return;
+  waiter.isStale = true;
+  waiter.poll.wake();
+}

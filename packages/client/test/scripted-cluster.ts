@@ -119,6 +119,7 @@ export class ScriptedCluster {
       const value = { ...topology(this.epoch, this.partitions), wallMs: this.time.nowMs() };
       return { case: "topology", value };
     }
+    if (call.body.case === "endWait") return call.body;
     const nth = this.asked.push({ node: id, call });
     const answer = (this.scripts.get(id) ?? obey)(call, nth);
     return answer ?? new Promise<never>(() => {});

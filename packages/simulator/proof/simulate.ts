@@ -31,6 +31,7 @@ const PROOFS: Readonly<Record<string, Runs>> = {
     sdk: true,
     ranges: true,
     feed: true,
+    watches: true,
     expiry: true,
     lifecycle: true,
   },

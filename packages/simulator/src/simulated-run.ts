@@ -13,6 +13,7 @@ import { SdkClients } from "./clients/sdk-clients.ts";
 import { SdkProcess, type SdkProcessOptions } from "./clients/sdk-process.ts";
 import { SimulatedClient, type SimulatedClientOptions } from "./clients/simulated-client.ts";
 import { TypedKeys } from "./clients/typed-keys.ts";
+import { Watchers } from "./clients/watchers.ts";
 import { runWorkload } from "./clients/workload.ts";
 import { writeEverywhere } from "./clients/write-everywhere.ts";
 import { WriteOrder } from "./clients/write-order.ts";
@@ -75,6 +76,7 @@ const CLOCK_FAULTS: readonly FaultKind[] = ["clockJump", "clockDrift", "clockLea
 
 /** Offsets for separate random streams. They are greater than any seed that can be given. */
 const RING_SEEDS = 2 ** 50;
+const WATCH_SEEDS = 101 * 2 ** 46;
 const AMBUSH_SEEDS = 2 ** 51;
 const LAST_SEEDS = 7 * 2 ** 50;
 const ORDER_SEEDS = 9 * 2 ** 50;
@@ -119,6 +121,7 @@ export class SimulatedRun {
   #scene: AmbushScene | undefined;
   #feed: FeedLoad | undefined;
   #lastWrites: LastWrites | undefined;
+  #watchers: Watchers | undefined;
   #writeOrder: WriteOrder | undefined;
   #linearizable: LinearizableLoad | undefined;
   readonly #linearizableProcesses: SdkProcess[] = [];
@@ -305,6 +308,12 @@ export class SimulatedRun {
     if (this.#options.feed) {
       this.#feed = await FeedLoad.begin({ ...shared, random: new SeededRandom(seed + FEED_SEEDS) });
     }
+    if (this.#options.watches) {
+      this.#watchers = await Watchers.begin({
+        ...known,
+        random: new SeededRandom(seed + WATCH_SEEDS),
+      });
+    }
     if (this.#options.types) {
       const random = new SeededRandom(seed + TYPED_SEEDS);
       this.#typedKeys = await TypedKeys.begin({ ...known, random });
@@ -365,6 +374,7 @@ export class SimulatedRun {
     await this.#identities.ended();
     if (this.#ranges) await this.#ranges.stop();
     if (this.#feed) await this.#feed.stop();
+    if (this.#watchers) await this.#watchers.stop();
     await this.#sdkClients?.stop();
     if (this.#lifecycle) await this.#lifecycle.stop();
   }
@@ -393,6 +403,7 @@ export class SimulatedRun {
       ...((await this.#writeOrder?.judge()) ?? []),
       ...((await this.#typedKeys?.judge()) ?? []),
     ];
+    const watchViolations = this.#watchers ? await this.#watchers.judge() : [];
     const unwritable = await writeEverywhere(world, cluster, this.#clientOptions);
     for (const each of this.#clients) each.close();
     const checksLeftovers = seed % PARTING_SHARE === 1;
@@ -414,6 +425,7 @@ export class SimulatedRun {
       violations: [
         ...violations,
         ...lwwAndTypeViolations,
+        ...watchViolations,
         ...linearizableViolations,
         ...rangeViolations,
         ...feedViolations,
@@ -424,6 +436,7 @@ export class SimulatedRun {
       calls: {
         ...history.tally(),
         ...this.#feed?.tally,
+        ...this.#watchers?.tally,
         ...this.#ranges?.tally,
         ...this.#lifecycle?.tally,
       },

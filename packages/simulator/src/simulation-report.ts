@@ -31,6 +31,8 @@ export interface SimulationOptions {
   readonly types?: boolean;
   /** Further clients use all kinds of buckets, a lock and an election through the SDK, over unreliable connections. */
   readonly sdk?: boolean;
+  /** A further process watches keys of every kind and a page, while another one writes them. */
+  readonly watches?: boolean;
   /** Further clients put and delete the keys of groups, and read them in pages. */
   readonly ranges?: boolean;
   /** Further clients write to a bucket with a feed, and consumers follow it. */

@@ -16,6 +16,7 @@ const FEATURES: readonly Partial<SimulationOptions>[] = [
   { types: true },
   { linearizable: true },
   { sdk: true },
+  { watches: true },
   { expiry: true },
   { sdk: true, linearizable: true, ringChanges: true },
   { ranges: true, deletes: true },

@@ -7,6 +7,7 @@ import {
   type ConsistencyOptions,
   levelOf,
 } from "../cluster/consistency-options.ts";
+import { follow } from "../cluster/follow.ts";
 import { type GroupOption, groupOption, groupWords, inGroup } from "../cluster/group-option.ts";
 import { withBucket } from "../cluster/with-store.ts";
 import { commandToPaste } from "../output/command-to-paste.ts";
@@ -22,6 +23,7 @@ import { visibleLines } from "../output/visible.ts";
 
 interface Options extends GroupOption, ClusterOptions, ConsistencyOptions {
   readonly monotonic?: true;
+  readonly follow?: true;
 }
 
 interface Target {
@@ -38,6 +40,7 @@ export function define(command: Command, terminal: Terminal): void {
       "later monotonic reads with the same --r, or a higher one, never return an older value",
     )
     .addOption(groupOption())
+    .option("--follow", "print a line now and after each change, until Ctrl-C")
     .action((bucket: string, key: string, options: Options) =>
       get(terminal, { bucket, key }, options),
     );
@@ -58,6 +61,16 @@ Examples:
 
 async function get(terminal: Terminal, target: Target, options: Options): Promise<void> {
   const { r, monotonic } = options;
+  if (options.follow) {
+    const asked = { ...levelOf(options), r, monotonic };
+    return follow(
+      terminal,
+      options,
+      target.bucket,
+      (bucket, more) => inGroup(bucket, options.group).watch(target.key, { ...asked, ...more }),
+      options.json ? jsonOf : lineOf,
+    );
+  }
   const found = await withBucket(options, target.bucket, (bucket, left) =>
     inGroup(bucket, options.group).get(target.key, {
       ...levelOf(options),
@@ -66,7 +79,7 @@ async function get(terminal: Terminal, target: Target, options: Options): Promis
       monotonic,
     }),
   );
-  if (options.json) printJson(terminal, found);
+  if (options.json) print(terminal, jsonOf(found));
   else printText(terminal, target, options, found);
   if (found.siblings.length === 0) {
     throw new CliError(
@@ -76,10 +89,14 @@ async function get(terminal: Terminal, target: Target, options: Options): Promis
   }
 }
 
-function printJson(terminal: Terminal, { siblings, context, version, receipt }: RawRead): void {
+function lineOf({ siblings }: RawRead): string {
+  return siblings.length === 0 ? "(absent)" : siblings.map((each) => valueToText(each)).join("\t");
+}
+
+function jsonOf({ siblings, context, version, receipt }: RawRead): string {
   const values = siblings.map(valueToJson).join(",");
   const rest = { context: contextBytesToText(context), version, receipt: receiptToJson(receipt) };
-  print(terminal, `{"values":[${values}],${JSON.stringify(rest).slice(1)}`);
+  return `{"values":[${values}],${JSON.stringify(rest).slice(1)}`;
 }
 
 function printText(

@@ -1,6 +1,7 @@
 import { once } from "node:events";
 import type { RawEntry } from "@coterie/client";
 import type { Command } from "commander";
+import { CliError } from "../cli-error.ts";
 import { addClusterOptions, type ClusterOptions, wholeNumber } from "../cluster/cluster-options.ts";
 import {
   addReadOptions,
@@ -8,6 +9,7 @@ import {
   levelOf,
   readOptionWords,
 } from "../cluster/consistency-options.ts";
+import { follow } from "../cluster/follow.ts";
 import { withExistingBucket } from "../cluster/with-store.ts";
 import { commandToPaste } from "../output/command-to-paste.ts";
 import { contextBytesToText, valueToJson, valueToText } from "../output/key-value-text.ts";
@@ -20,9 +22,11 @@ interface Options extends ClusterOptions, ConsistencyOptions {
   readonly prefix?: string;
   readonly after?: string;
   readonly reverse?: true;
+  readonly follow?: true;
   readonly limit?: number;
 }
 
+const FOLLOWED_MAX = 1_000;
 const LIMIT_MAX = 1_000_000_000;
 
 export function define(command: Command, terminal: Terminal): void {
@@ -35,8 +39,12 @@ export function define(command: Command, terminal: Terminal): void {
     .option("--after <key>", "go on after this key, the last of the page before")
     .option("--reverse", "the highest key first; --from is still the lower bound")
     .option("--limit <n>", "maximum number of keys (default: all)", wholeNumber(1, LIMIT_MAX))
+    .option(
+      "--follow",
+      "print one page (default: 100 keys) now and after each change, until Ctrl-C",
+    )
     .action((bucket: string, group: string, options: Options) =>
-      range(terminal, bucket, group, options),
+      (options.follow ? followPage : range)(terminal, bucket, group, options),
     );
   addClusterOptions(addReadOptions(command));
   const program = programName(terminal);
@@ -85,6 +93,31 @@ async function range(
   note(
     terminal,
     `There are more:\n  ${commandToPaste(terminal, ["range", name, group], options, flags)}`,
+  );
+}
+
+async function followPage(
+  terminal: Terminal,
+  name: string,
+  group: string,
+  options: Options,
+): Promise<void> {
+  const { from, to, prefix, after, reverse, limit, r } = options;
+  if ((limit ?? 0) > FOLLOWED_MAX)
+    throw new CliError("usage", `--follow watches one page, so --limit is ${FOLLOWED_MAX} at most`);
+  const asked = { ...levelOf(options), from, to, prefix, after, reverse, limit, r };
+  await follow(
+    terminal,
+    options,
+    name,
+    (bucket, more) => bucket.group(group).watchRange({ ...asked, ...more }),
+    ({ entries, next }) => {
+      const lines = entries.map((entry) => linesOf(entry, options));
+      const hasMore = next !== undefined;
+      if (options.json)
+        return `{"entries":[${lines.map((line) => line.trimEnd())}],"more":${hasMore}}`;
+      return `${lines.join("") || "(no keys)\n"}${hasMore ? "(later keys are not watched)\n" : ""}`;
+    },
   );
 }
 

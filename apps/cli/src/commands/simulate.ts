@@ -38,6 +38,7 @@ interface Options {
   readonly types?: true;
   readonly ranges?: true;
   readonly feed?: true;
+  readonly watches?: true;
   readonly sdk?: true;
   readonly expiry?: true;
   readonly lifecycle?: true;
@@ -81,6 +82,7 @@ export function define(command: Command, terminal: Terminal): void {
       "--history <file>",
       "write the calls on the linearizable bucket to this file, for another checker",
     )
+    .option("--watches", "more clients watch keys and a page while they change")
     .option("--ranges", "more clients change the keys of groups, and read them in pages")
     .option("--feed", "more clients write to a bucket with a feed, and consumers follow it")
     .option("--expiry", "like --sdk, also with shared counters and data types that expire")
@@ -137,6 +139,7 @@ async function runSimulations(terminal: Terminal, options: Options): Promise<voi
     ...(upgrades && { upgrades }),
     ...(linearizable && { linearizable }),
     ...(types && { types }),
+    ...(options.watches && { watches: true }),
     ...(options.ranges && { ranges: true }),
     ...(options.feed && { feed: true }),
     ...(sdk && { sdk }),

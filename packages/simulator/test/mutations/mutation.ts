@@ -21,6 +21,7 @@ export interface Setting {
   readonly ranges?: boolean;
   readonly feed?: boolean;
   readonly sdk?: boolean;
+  readonly watches?: boolean;
   readonly expiry?: boolean;
   readonly lifecycle?: boolean;
   /** Only these kinds of faults. Default: all. */

@@ -8,6 +8,7 @@ import { edit, type Mutation, mutation, mutationIn, mutationShownBy } from "./mu
 import { RANGE_MUTATIONS } from "./range-mutations.ts";
 import { SDK_MUTATIONS } from "./sdk-mutations.ts";
 import { TYPE_MUTATIONS } from "./type-mutations.ts";
+import { WATCH_MUTATIONS } from "./watch-mutations.ts";
 
 /** Each bug breaks a rule of the design, and the simulator has to notice it. */
 export const MUTATIONS: readonly Mutation[] = [
@@ -447,5 +448,6 @@ export const MUTATIONS: readonly Mutation[] = [
   ...SDK_MUTATIONS,
   ...GROUP_MUTATIONS,
   ...FEED_MUTATIONS,
+  ...WATCH_MUTATIONS,
   ...LIFECYCLE_MUTATIONS,
 ];

@@ -1,0 +1,204 @@
+import { CoterieError, type RawRead, type Store, set } from "@coterie/client/core";
+import { below, type SeededRandom } from "@coterie/core";
+import type { Violation } from "../checkers/violation.ts";
+import type { SimulatedCluster } from "../cluster/simulated-cluster.ts";
+import type { World } from "../world/world.ts";
+import { textOf } from "./client-answer.ts";
+import { createBucket } from "./create-bucket.ts";
+import { SdkProcess } from "./sdk-process.ts";
+import { orError } from "./single-writes.ts";
+
+interface WatchersOptions {
+  readonly world: World;
+  readonly cluster: SimulatedCluster;
+  readonly random: SeededRandom;
+  readonly areClocksRight: boolean;
+}
+
+type State = RawRead | { readonly entries: readonly RawRead[] };
+
+/** A key or a page, with what its watcher has seen last. */
+interface Subject {
+  readonly name: string;
+  readonly write: (value: number, options: { readonly ttlMs?: number }) => Promise<unknown>;
+  readonly remove: () => Promise<unknown>;
+  readonly read: () => Promise<State>;
+  readonly states: AsyncIterable<State>;
+  seen?: string;
+}
+
+const NUMBERS = { n: 3, r: 2, w: 2, rMin: 2, wMin: 2 };
+const MODES = ["siblings", "lww", "types", "linearizable"] as const;
+const PATIENCE_MS = 3_600_000;
+/** One wait for a missed write, and one in which an older state is held back. */
+const CATCH_UP_MS = 65_000;
+/** Without faults. It is far less than a wait, so only a wake-up can achieve it. */
+const PROMPT_MS = 3_000;
+const TTL_MS = 2_000;
+const STEP_MS = 100;
+
+/** One process watches a key of each kind and a page, over unreliable connections. Another one writes them. */
+export class Watchers {
+  readonly #options: WatchersOptions;
+  readonly #stores: readonly Store[];
+  readonly #subjects: Set<Subject>;
+  readonly #violations: Violation[] = [];
+  readonly #work: Promise<unknown>;
+  #writes = 0;
+  #isOver = false;
+  readonly tally = { "watch ok": 0 };
+
+  private constructor(options: WatchersOptions, writer: SdkProcess, watcher: SdkProcess) {
+    const subjects = subjectsOf(writer.store, watcher.store);
+    this.#options = options;
+    this.#stores = [writer.store, watcher.store];
+    this.#subjects = new Set(subjects);
+    for (const subject of subjects) void this.#follow(subject);
+    this.#work = Promise.all([
+      watcher.disturbUntil(() => this.#isOver),
+      ...subjects.map((each) => this.#keepWriting(each)),
+    ]);
+  }
+
+  static async begin(options: WatchersOptions): Promise<Watchers> {
+    for (const mode of MODES)
+      await createBucket(options.world, options.cluster, {
+        name: `watched-${mode}`,
+        mode,
+        ...NUMBERS,
+      });
+    const writer = await SdkProcess.start({ name: "writer", ...options });
+    return new Watchers(options, writer, await SdkProcess.start({ name: "watcher", ...options }));
+  }
+
+  async stop(): Promise<void> {
+    this.#isOver = true;
+    await this.#options.world.until(this.#work, PATIENCE_MS);
+  }
+
+  /** Call this when the nodes agree. */
+  async judge(): Promise<Violation[]> {
+    const { world } = this.#options;
+    await world.until(
+      Promise.all([...this.#subjects].map((each) => this.#check(each))),
+      PATIENCE_MS,
+    );
+    for (const store of this.#stores) store.close();
+    await world.run(STEP_MS);
+    for (const subject of this.#subjects) this.#blame(subject, "its watch outlives the store");
+    return this.#violations;
+  }
+
+  async #follow(subject: Subject): Promise<void> {
+    let highest = 0;
+    try {
+      for await (const state of subject.states) {
+        const version = ("version" in state && state.version) || undefined;
+        if (version !== undefined && version <= highest)
+          this.#blame(subject, `version ${version} comes after ${highest}`);
+        highest = version ?? highest;
+        subject.seen = inWords(state);
+        this.tally["watch ok"]++;
+        this.#options.world.log.add("watcher", `sees ${subject.seen}`, subject.name);
+      }
+      if (!this.#isOver) this.#blame(subject, "its watch has ended");
+    } catch (error) {
+      // Without a finalized upgrade there are no groups.
+      if (!String(error).includes("upgrade finalize"))
+        this.#blame(subject, `its watch has failed: ${error}`);
+    }
+    this.#subjects.delete(subject);
+  }
+
+  async #keepWriting({ write, remove }: Subject): Promise<void> {
+    const { world, random } = this.#options;
+    while (!this.#isOver) {
+      const options = below(random, 4) === 0 ? { ttlMs: 1 + below(random, TTL_MS) } : {};
+      await orError(below(random, 4) === 0 ? remove() : write(++this.#writes, options));
+      // Pauses grow, so that a run of minutes stays cheap.
+      await world.sleep(below(random, 400 + 10 * this.#writes));
+    }
+  }
+
+  async #check(subject: Subject): Promise<void> {
+    const { world, areClocksRight } = this.#options;
+    await this.#expectLatest(subject, CATCH_UP_MS, "the faults");
+    await orError(subject.write(++this.#writes, {}));
+    await this.#expectLatest(subject, PROMPT_MS, "a write");
+    if (areClocksRight) {
+      await orError(subject.write(++this.#writes, { ttlMs: TTL_MS }));
+      await world.sleep(TTL_MS + 5 * STEP_MS);
+      await this.#expectLatest(subject, PROMPT_MS, "an expiry");
+    }
+    await orError(subject.remove());
+    await this.#expectLatest(subject, PROMPT_MS, "a delete");
+  }
+
+  async #expectLatest(subject: Subject, withinMs: number, after: string): Promise<void> {
+    let latest = "";
+    for (let waitedMs = 0; waitedMs < withinMs; waitedMs += STEP_MS) {
+      await this.#options.world.sleep(STEP_MS);
+      const state = await orError(subject.read());
+      latest = state instanceof CoterieError ? state.message : inWords(state);
+      if (latest === subject.seen) return;
+    }
+    this.#blame(
+      subject,
+      `${withinMs} ms after ${after}, its watcher has ${subject.seen}, and a read ${latest}`,
+    );
+  }
+
+  #blame({ name }: Subject, detail: string): void {
+    this.#violations.push({ checker: "watches", key: name, detail });
+  }
+}
+
+function subjectsOf(writer: Store, watcher: Store): Subject[] {
+  const siblings = writer.bucket<number>("watched-siblings");
+  const room = writer.bucket<number>("watched-lww", { merge: "lww" }).group("room");
+  const sets = writer.bucket("watched-types", { type: set<number>() });
+  const register = writer.bucket<number>("watched-linearizable", { mode: "linearizable" });
+  const rawRoom = watcher.rawBucket(room.name).group("room");
+  const page = { prefix: "p", limit: 3, reverse: true };
+  const key = (
+    name: string,
+    bucket = watcher.rawBucket(name),
+  ): Omit<Subject, "write" | "remove"> => ({
+    name,
+    read: () => bucket.get("k"),
+    states: bucket.watch("k"),
+  });
+  return [
+    {
+      ...key(siblings.name),
+      write: (value, options) => siblings.put("k", value, "unseen", options),
+      remove: () => siblings.update("k", () => undefined),
+    },
+    {
+      ...key(room.name, rawRoom),
+      write: (value, options) => room.put("k", value, options),
+      remove: () => room.delete("k"),
+    },
+    {
+      ...key(sets.name),
+      write: (value, options) => sets.add("k", value, options),
+      remove: () => sets.delete("k"),
+    },
+    {
+      ...key(register.name),
+      write: (value, options) => register.put("k", value, options),
+      remove: () => register.delete("k"),
+    },
+    {
+      name: "watched-page",
+      read: () => rawRoom.range(page),
+      states: rawRoom.watchRange(page),
+      write: (value, options) => room.put(`p${value % 4}`, value, options),
+      remove: () => room.delete("p3"),
+    },
+  ];
+}
+
+function inWords(state: State): string {
+  return `[${"entries" in state ? state.entries.map(inWords) : state.siblings.map(({ bytes }) => textOf(bytes))}]`;
+}

@@ -1,0 +1,64 @@
+import { edit, type Mutation, mutationIn, mutationShownBy, type Setting } from "./mutation.ts";
+
+const WATCHED: Setting = { watches: true, operations: 100, faults: ["partition", "crash"] };
+const WATCHES = "node/requests/watches/watches.js";
+const RESULT = "node/requests/watches/watched-result.js";
+const COMMITS = "node/storage/commit-listeners.js";
+const file = "watches.test.ts";
+
+export const WATCH_MUTATIONS: readonly Mutation[] = [
+  mutationIn(
+    WATCHED,
+    "watch: a commit does not wake the watchers of its key",
+    edit(COMMITS, "this.#tellAfter(write, ofKey);", ""),
+  ),
+  mutationIn(
+    WATCHED,
+    "watch: a commit does not wake the watchers of its group",
+    edit(COMMITS, "ofGroup !== ofKey", "false"),
+  ),
+  mutationIn(
+    WATCHED,
+    "watch: an expiry wakes nobody",
+    edit(WATCHES, "nextExpiryOf(result)", "Infinity"),
+  ),
+  mutationIn(
+    WATCHED,
+    "watch: a change without a new dot is held back",
+    edit(RESULT, " && !context.descends(seen)", ""),
+  ),
+  mutationIn(
+    WATCHED,
+    "watch: the digest of a page has only its keys",
+    edit(RESULT, "add(key, siblings)", "add(key, [])"),
+  ),
+  mutationShownBy(
+    { file, title: "while the wait begins" },
+    "watch: a write that is being committed is missed",
+    edit(WATCHES, "store.commits.earlierWrites(row)", "Promise.resolve()"),
+  ),
+  mutationShownBy(
+    { file, title: "while the wait begins" },
+    "watch: a commit during the read is missed",
+    edit(
+      WATCHES,
+      "const digest = digestOf(result);",
+      "waiter.isStale = false; const digest = digestOf(result);",
+    ),
+  ),
+  mutationShownBy(
+    { file, title: "leaves the ring" },
+    "watch: a new ring wakes nobody",
+    edit(WATCHES, "place !== waiter.place", "false"),
+  ),
+  mutationShownBy(
+    { file, title: "lagging replica" },
+    "watch: an older state counts as a change",
+    edit(RESULT, "seen.descends(context)", "false"),
+  ),
+  mutationShownBy(
+    { file, title: "has missed" },
+    "watch: a wait never ends",
+    edit(WATCHES, "Math.min(wait.waitMs || WAIT_MS, leftMs)", "1e9"),
+  ),
+];

@@ -25,6 +25,7 @@ export type ErrorCode =
   | "bucket_unknown"
   | "version_mismatch"
   | "fenced"
+  | "cursor_expired"
   | "locked"
   | "deleted"
   | "not_ready"
@@ -39,6 +40,7 @@ const exits: Readonly<Record<ErrorCode, number>> = {
   usage: ExitCode.usage,
   invalid: ExitCode.usage,
   bucket_exists: ExitCode.usage,
+  cursor_expired: ExitCode.usage,
   not_found: ExitCode.notFound,
   bucket_unknown: ExitCode.notFound,
   in_doubt: ExitCode.inDoubt,

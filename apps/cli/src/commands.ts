@@ -78,6 +78,12 @@ export const commands: readonly CommandEntry[] = [
     endsWithReader: true,
   },
   {
+    name: "feed",
+    summary: "record and read the changes of a bucket",
+    load: () => import("./commands/feed.ts"),
+    endsWithReader: true,
+  },
+  {
     name: "import",
     summary: "load records from a JSON, CSV or TSV file",
     load: () => import("./commands/import.ts"),

@@ -55,6 +55,8 @@ export {
   UpdateResponseSchema, WriteEffect, WriteEffectSchema,
   type GetRangeRequest, GetRangeRequestSchema, type GetRangeResponse, GetRangeResponseSchema,
   type RangeEntry, RangeEntrySchema,
+  type FeedEntry, FeedEntrySchema,
+  type ReadFeedRequest, ReadFeedRequestSchema, type ReadFeedResponse, ReadFeedResponseSchema,
   type TouchRequest, TouchRequestSchema, type TouchResponse, TouchResponseSchema,
 } from "./gen/coterie/v1/kv_pb.ts";
 // biome-ignore format: a long list of generated names

@@ -12,6 +12,7 @@ const CODES: Readonly<Record<CoterieError["code"], ErrorCode>> = {
   MODE_MISMATCH: "bucket_exists",
   VERSION_MISMATCH: "version_mismatch",
   FENCED: "fenced",
+  CURSOR_EXPIRED: "cursor_expired",
   LOCKED: "locked",
   LOCK_LOST: "internal",
   WRONG_CLUSTER: "wrong_cluster",

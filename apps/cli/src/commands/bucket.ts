@@ -397,10 +397,11 @@ function row({ name, mode, n, r, w, rMin, wMin, ttlMs }: Bucket): string[] {
   return [name, modeToText(mode), ...[n, r, w, rMin, wMin].map(String), expiry];
 }
 
-function line({ name, mode, n, r, w, rMin, wMin, ttlMs }: Bucket): string {
+function line({ name, mode, n, r, w, rMin, wMin, ttlMs, feedKeepMs }: Bucket): string {
   if (mode === modes.linearizable) {
     return `${name}  ${modeToText(mode)}  N=${n}; each call needs ${w} of these replicas`;
   }
   const expiry = ttlMs > 0 ? `  puts live ${ttlToText(ttlMs)}` : "";
-  return `${name}  ${modeToText(mode)}  N=${n} R=${r} W=${w}  strict minimum R=${rMin} W=${wMin}${expiry}`;
+  const feed = feedKeepMs ? `  feed keeps ${ttlToText(feedKeepMs)}` : "";
+  return `${name}  ${modeToText(mode)}  N=${n} R=${r} W=${w}  strict minimum R=${rMin} W=${wMin}${expiry}${feed}`;
 }

@@ -38,8 +38,8 @@ interface Base64 {
  * JSON. `expiresAtMs` is present only if a value expires. `onlyGroup` is set in the export of one group.
  */
 export function exportLine(
-  { name, mode, ttlMs }: BucketKind & { readonly name: string },
-  { keyBytes, groupBytes, siblings, context }: RawEntry,
+  { name, mode = "siblings", ttlMs }: Partial<BucketKind> & { readonly name: string },
+  { keyBytes, groupBytes, siblings, context }: Omit<RawEntry, "receipt">,
   onlyGroup?: string,
 ): string {
   const group = groupBytes === undefined ? onlyGroup : keyToJson(groupBytes);

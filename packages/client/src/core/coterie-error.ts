@@ -14,6 +14,7 @@
  * - `FENCED`: the key was written with a higher `fence`, so another one holds the lock now. Nothing was written.
  * - `LOCKED`: somebody else held the lock for as long as the caller wanted to wait.
  * - `LOCK_LOST`: the cluster did not confirm the lock in time, so another one may take it.
+ * - `CURSOR_EXPIRED`: the feed no longer has all changes since the cursor. Take a new one, then load the bucket.
  * - `ABORTED`: the call's signal has ended it. If a write was already sent, it may be carried out.
  * - `WRONG_CLUSTER`: the nodes belong to another cluster, or speak another protocol version.
  * - `FORBIDDEN`: the cluster does not know this user, or the user has no right to do this.
@@ -31,6 +32,7 @@ export type ErrorCode =
   | "FENCED"
   | "LOCKED"
   | "LOCK_LOST"
+  | "CURSOR_EXPIRED"
   | "ABORTED"
   | "WRONG_CLUSTER"
   | "FORBIDDEN"

@@ -12,6 +12,7 @@ export type {
   Merge,
   MergeFunction,
 } from "./buckets/bucket-options.ts";
+export type { EnableFeedOptions, FeedEntry, FeedOptions, FeedPage } from "./buckets/feed.ts";
 export type { RangeOptions, RangePage } from "./buckets/group-range.ts";
 export type { ClearOptions, EntriesOptions, KeyRange, KeysOptions } from "./buckets/key-range.ts";
 export type {

@@ -25,11 +25,18 @@ const READS = {
   keys: [...READ, ...BOUNDS, "reverse", ...RANGE, "limit"],
   clear: [...READ, ...BOUNDS, ...RANGE, "onProgress"],
 };
+const FEED = {
+  enableFeed: [...LIMITS, "keepMs"],
+  disableFeed: LIMITS,
+  feedCursor: LIMITS,
+  feed: [...LIMITS, "cursor", "limit", "onRetry"],
+};
 const GET_MANY = [...READ, "concurrency"];
 const DELETE_MANY = [...LIMITS, "level", "mode", "w", "concurrency"];
 const SIBLINGS = {
   bucket: CODEC,
   ...READS,
+  ...FEED,
   getMany: GET_MANY,
   put: [...WRITE, ...EXPIRY],
   putMany: ["concurrency"],
@@ -51,6 +58,7 @@ export const OPTION_TABLE = {
   typed: {
     bucket: ["type", "definition"],
     ...READS,
+    ...FEED,
     getMany: GET_MANY,
     delete: [...WRITE, "seen"],
     deleteMany: DELETE_MANY,
@@ -68,6 +76,7 @@ export const OPTION_TABLE = {
   // `RawBucket` refuses those that do not fit the mode which the bucket turns out to have.
   raw: {
     ...READS,
+    ...FEED,
     put: [...WRITE, ...CONDITIONS, ...EXPIRY],
     delete: [...WRITE, ...CONDITIONS],
     touch: TOUCH,
@@ -255,6 +264,7 @@ function whyNotIgnored(call: Call, name: string): string | undefined {
     return "A repeated call would write again";
   }
   if (call === "dropBucket") return "The call would drop the whole bucket";
+  if (call === "enableFeed") return "The time for which a feed keeps changes is keepMs";
   if (call === "alterBucket") return "Only r, w and ttlMs can change";
   if (name === "group" && ["clear", "delete", "deleteMany"].includes(call)) {
     return `The call would delete other keys: write bucket.group(name).${call}(…)`;

@@ -15,7 +15,7 @@ import {
   bucketInfoOf,
   type DropBucketOptions,
 } from "./buckets/bucket-admin.ts";
-import { BucketGuard } from "./buckets/bucket-guard.ts";
+import { BucketGuard, type Readiness } from "./buckets/bucket-guard.ts";
 import type {
   BucketDefinition,
   BucketInfo,
@@ -23,6 +23,7 @@ import type {
   Merge,
 } from "./buckets/bucket-options.ts";
 import { BucketWithCodec } from "./buckets/bucket-with-codec.ts";
+import { Feed } from "./buckets/feed.ts";
 import { LinearizableBucket, type LinearizableOptions } from "./buckets/linearizable-bucket.ts";
 import { MergedBucket } from "./buckets/merged-bucket.ts";
 import { OwnWrites } from "./buckets/own-writes.ts";
@@ -371,6 +372,7 @@ export class Store implements AsyncDisposable {
     }
     const merge = mergeOf<T>(options as { merge?: unknown });
     const mode = merge === "lww" ? "lww" : "siblings";
+    const ready = this.#guard.readinessOf(name, mode, definition);
     const calls = new BucketWithCodec<T>({
       bucket: name,
       kvClient: this.#kvClient,
@@ -378,7 +380,8 @@ export class Store implements AsyncDisposable {
       codec,
       scan,
       ...(typeof merge === "function" && { ownWrites: this.#ownWrites() }),
-      ready: this.#guard.readinessOf(name, mode, definition),
+      ready,
+      feed: this.#feed(name, gate, ready),
     });
     return merge === undefined
       ? new SiblingBucket(calls)
@@ -387,6 +390,11 @@ export class Store implements AsyncDisposable {
 
   #gate(kind: Kind): OptionGate {
     return new OptionGate(kind, this.#warnOnce);
+  }
+
+  #feed(bucket: string, gate: OptionGate, ready: Readiness): Feed {
+    const shared = { sender: this.#sender, admin: this.#admin, kvClient: this.#kvClient };
+    return new Feed({ bucket, gate, ready, timeoutMs: this.#ports.timeoutMs, ...shared });
   }
 
   #ownWrites(): OwnWrites {
@@ -409,8 +417,9 @@ export class Store implements AsyncDisposable {
     const ready = this.#guard.readinessOf(name, "types", definition);
     const codec = new ValueCodec<unknown>(name, "json");
     const scan = { kvClient, view: this.#view };
+    const feed = this.#feed(name, gate, ready);
     return type.open({
-      calls: new BucketWithCodec({ bucket: name, kvClient, gate, codec, scan, ready }),
+      calls: new BucketWithCodec({ bucket: name, kvClient, gate, codec, scan, ready, feed }),
       updates: new TypeUpdates({ bucket: name, kvClient, ready }),
     });
   }
@@ -465,6 +474,7 @@ export class Store implements AsyncDisposable {
   rawBucket(name: string): RawBucket {
     return new RawBucket(name, {
       gate: this.#gate("raw"),
+      feed: this.#feed(name, this.#gate("raw"), async (options) => options),
       kvClient: this.#kvClient,
       view: this.#view,
       linearizableKvClient: this.#linearizableKvClient,

@@ -4,6 +4,7 @@ import {
   type ClientCall,
   type ClientReply,
   DropBucketRequestSchema,
+  SetFeedRequestSchema,
   type Bucket as WireBucket,
 } from "@coterie/wire/internal";
 import type { CallOptions } from "../call-options.ts";
@@ -37,6 +38,7 @@ export interface BucketChanged {
   readonly unheard: readonly string[];
 }
 
+type Answer<Case> = Extract<ClientReply["body"], { case: Case }>["value"];
 type BucketAdminParts = Pick<BucketGuardParts, "sender" | "view" | "timeoutMs">;
 
 /** Drops buckets and changes their settings. */
@@ -86,11 +88,19 @@ export class BucketAdmin {
     return { bucket: bucketInfoOf(bucket!), unheard };
   }
 
-  async #send(
-    call: ClientCall["body"],
+  async setFeed(
+    asked: { bucket: string; enabled: boolean; keepMs: number },
+    limits: CallLimits,
+  ): Promise<void> {
+    checkCall(asked.bucket, limits);
+    await this.#send({ case: "setFeed", value: create(SetFeedRequestSchema, asked) }, limits, true);
+  }
+
+  async #send<Case extends "dropBucket" | "alterBucket" | "setFeed">(
+    call: ClientCall["body"] & { case: Case },
     { timeoutMs = this.#parts.timeoutMs, signal }: CallLimits,
     writes: boolean,
-  ): Promise<Extract<ClientReply["body"], { case: "dropBucket" | "alterBucket" }>["value"]> {
+  ): Promise<Answer<Case>> {
     const request = {
       writes,
       hedges: false,
@@ -108,7 +118,7 @@ export class BucketAdmin {
           : `${call.case} was not confirmed: call it again`;
       throw new CoterieError("IN_DOUBT", sentence, { refusal });
     });
-    if (body.case === "dropBucket" || body.case === "alterBucket") return body.value;
+    if (body.case === call.case) return body.value as Answer<Case>;
     throw new CoterieError("UNAVAILABLE", `a node answered ${call.case} with ${body.case}`);
   }
 }

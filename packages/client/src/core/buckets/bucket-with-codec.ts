@@ -16,6 +16,7 @@ import type { RawRead, RawValue } from "../values/raw-value.ts";
 import type { ValueCodec } from "../values/value-codec.ts";
 import type { Readiness } from "./bucket-guard.ts";
 import { clearBucket } from "./clear-bucket.ts";
+import type { Feed, FeedOptions, FeedPage } from "./feed.ts";
 import { type KeyWithRead, type RangeOptions, type RangePage, readRange } from "./group-range.ts";
 import type { ClearOptions, EntriesOptions, KeysOptions } from "./key-range.ts";
 import { lastingBasis } from "./last-seen.ts";
@@ -35,6 +36,7 @@ export interface BucketWithCodecParts<T> {
    */
   readonly ready: Readiness;
   readonly scan: ScanParts;
+  readonly feed: Feed;
   /**
    * Only for buckets that merge. If a read has missed this client's last write, it gets that write as one more sibling.
    */
@@ -265,6 +267,17 @@ export class BucketWithCodec<T> {
     const remove = (...of: [FullKey, RawRead, WriteOptions]): Promise<Written> =>
       this.#delete(...of);
     return clearBucket(this.#parts.scan, this.name, remove, options);
+  }
+
+  get feed(): Feed {
+    return this.#parts.feed.unlessIn(this.group);
+  }
+
+  feedPages<R>(
+    options: FeedOptions,
+    settle: (read: Read<T>) => R,
+  ): AsyncGenerator<FeedPage<R>, void, undefined> {
+    return this.feed.pages(options, async (read) => settle(await this.#decoded(read)));
   }
 
   #withOwnWrite(key: FullKey, read: RawRead): RawRead {

@@ -1,8 +1,10 @@
 import type { PutOptions, ReadOptions, WriteOptions } from "../call-options.ts";
 import { CoterieError } from "../coterie-error.ts";
+import type { CallLimits } from "../requests/call-time.ts";
 import type { Basis, Read, Seen, SiblingsRead, ValueRead, Written } from "../result.ts";
 import type { Key } from "../values/key.ts";
 import type { BucketWithCodec } from "./bucket-with-codec.ts";
+import type { EnableFeedOptions, FeedOptions, FeedPage } from "./feed.ts";
 import type { RangeOptions, RangePage } from "./group-range.ts";
 import type { ClearOptions, EntriesOptions, KeysOptions } from "./key-range.ts";
 import { lastingBasis } from "./last-seen.ts";
@@ -195,5 +197,28 @@ export class SiblingBucket<T> {
    */
   async clear(options: ClearOptions = {}): Promise<number> {
     return this.#calls.clear(this.#calls.gate.take("clear", options));
+  }
+
+  /** Begins to record which keys change, or changes for how long. It needs the admin permission. */
+  async enableFeed(options: EnableFeedOptions = {}): Promise<void> {
+    return this.#calls.feed.set("enableFeed", options);
+  }
+
+  /** Ends the feed. All its cursors expire. */
+  async disableFeed(options: CallLimits = {}): Promise<void> {
+    return this.#calls.feed.set("disableFeed", options);
+  }
+
+  /** A cursor for the changes from now on. */
+  async feedCursor(options: CallLimits = {}): Promise<string> {
+    return this.#calls.feed.cursor(options);
+  }
+
+  /**
+   * The keys that have changed since the cursor, each at least once and never backwards. The loop waits for more, and
+   * outlasts failing nodes. If changes could be missing, it throws `CURSOR_EXPIRED`.
+   */
+  feed(options: FeedOptions): AsyncGenerator<FeedPage<Read<T>>, void, undefined> {
+    return this.#calls.feedPages(options, (read) => read);
   }
 }

@@ -132,7 +132,7 @@ export function judgeFailure(
     case Error_Code.VERSION_MISMATCH:
       return { ...final, code: "VERSION_MISMATCH", version: failure.version, endsDoubt: true };
     case Error_Code.CURSOR_EXPIRED:
-      return { ...final, code: "INVALID" };
+      return { ...final, code: "CURSOR_EXPIRED" };
     case Error_Code.FENCED:
       return { ...final, code: "FENCED", version: failure.version, endsDoubt: true };
     case Error_Code.INVALID:

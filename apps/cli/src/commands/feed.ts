@@ -1,0 +1,166 @@
+import { fstatSync, fsyncSync } from "node:fs";
+import { CoterieError, type RawBucket } from "@coterie/client";
+import type { Command } from "commander";
+import { CliError } from "../cli-error.ts";
+import { cliErrorOf } from "../cluster/client-error.ts";
+import { ClusterAdmin } from "../cluster/cluster-admin.ts";
+import {
+  addClusterOptions,
+  type ClusterOptions,
+  describeTimeout,
+} from "../cluster/cluster-options.ts";
+import { withExistingBucket } from "../cluster/with-store.ts";
+import { onNewNodes } from "../cluster-backup/node-pool.ts";
+import { notEmpty } from "../input/not-empty.ts";
+import { ttl, ttlToText } from "../input/ttl.ts";
+import { note, print, programName, type Terminal } from "../output/terminal.ts";
+import { readCursorFile, writeCursorFile } from "../transfer/cursor-file.ts";
+import { exportLine } from "../transfer/record.ts";
+
+interface SetOptions extends ClusterOptions {
+  readonly keep?: number;
+}
+
+interface ReadOptions extends ClusterOptions {
+  readonly cursorFile: string;
+  readonly follow?: true;
+}
+
+const TIMEOUT_MS = 30_000;
+
+export function define(command: Command, terminal: Terminal): void {
+  const enable = command
+    .command("enable")
+    .description("record which keys of a bucket change, or change for how long")
+    .argument("<bucket>")
+    .option(
+      "--keep <duration>",
+      "how long a reader may be away: 15m, 12h, 7d (default: as before, or 24h)",
+      ttl,
+    )
+    .action((name: string, options: SetOptions) => setFeed(terminal, name, true, options));
+  addClusterOptions(enable, TIMEOUT_MS);
+  const disable = command
+    .command("disable")
+    .description("stop recording; all cursors expire")
+    .argument("<bucket>")
+    .action((name: string, options: SetOptions) => setFeed(terminal, name, false, options));
+  addClusterOptions(disable, TIMEOUT_MS);
+  const read = command
+    .command("read")
+    .description("print a line of JSON for each key that has changed since the last call")
+    .argument("<bucket>")
+    .requiredOption(
+      "--cursor-file <file>",
+      "keeps the position. If it does not exist, reading begins now",
+      notEmpty,
+    )
+    .option("--follow", "wait for further changes")
+    .action((name: string, options: ReadOptions) =>
+      withExistingBucket(options, name, (bucket) => readFeed(terminal, bucket, options)),
+    );
+  describeTimeout(
+    addClusterOptions(read, TIMEOUT_MS),
+    "milliseconds without progress until it fails, or warns with --follow",
+  );
+  const program = programName(terminal);
+  command.addHelpText(
+    "after",
+    `
+The lines are those of an export. A deleted key has no values. A key may come more than once.
+
+Examples:
+  ${program} feed enable users --keep 7d
+  ${program} feed read users --cursor-file users.cursor --follow`,
+  );
+}
+
+async function setFeed(
+  terminal: Terminal,
+  bucket: string,
+  enabled: boolean,
+  options: SetOptions,
+): Promise<void> {
+  const request = { bucket, enabled, keepMs: options.keep ?? 0 };
+  const { keepMs, changed, unheard } = await onNewNodes(
+    () => new ClusterAdmin(options).command((admin, call) => admin.setFeed(request, call)),
+    "keep a feed",
+  );
+  const state = enabled ? `a feed that keeps changes for ${ttlToText(keepMs)}` : "no feed";
+  print(
+    terminal,
+    options.json
+      ? JSON.stringify({ bucket, enabled, keepMs, changed, unheard })
+      : `${bucket} has ${state}${changed ? " now" : ", as before"}`,
+  );
+  if (unheard.length === 0) return;
+  note(
+    terminal,
+    `warning: ${unheard.join(", ")} did not confirm, and will hear of it from other nodes`,
+  );
+}
+
+async function readFeed(
+  terminal: Terminal,
+  bucket: RawBucket,
+  options: ReadOptions,
+): Promise<void> {
+  const { cursorFile: file, timeoutMs } = options;
+  let cursor = readCursorFile(file);
+  if (cursor === undefined) {
+    cursor = await bucket.feedCursor({ timeoutMs });
+    await writeCursorFile(file, cursor);
+    note(terminal, `${file} does not exist, so reading begins now: earlier changes are left out`);
+  }
+  try {
+    await printPages(terminal, bucket, cursor, options);
+  } catch (error) {
+    if (!(error instanceof CoterieError && ["CURSOR_EXPIRED", "INVALID"].includes(error.code)))
+      throw error;
+    const advice = `To begin again, delete ${file}, repeat this command, and then export the bucket`;
+    throw cliErrorOf(error, `${error.message}. ${advice}`);
+  }
+}
+
+async function printPages(
+  terminal: Terminal,
+  bucket: RawBucket,
+  from: string,
+  { cursorFile, follow, timeoutMs }: ReadOptions,
+): Promise<void> {
+  let saved = from;
+  let progressMs = performance.now();
+  let cause: string | undefined;
+  const onRetry = (error: CoterieError): void => {
+    cause = cliErrorOf(error).message;
+  };
+  const pages = bucket.feed({ cursor: from, timeoutMs, onRetry });
+  for await (const { entries, cursor, caughtUp } of pages) {
+    const lines = entries.map(({ read, ...key }) =>
+      exportLine({ name: bucket.name }, { ...key, ...read }),
+    );
+    if (lines.length > 0) await writeOut(terminal, `${lines.join("\n")}\n`);
+    if (cursor !== saved) await writeCursorFile(cursorFile, cursor);
+    if (caughtUp && !follow) return;
+    if (caughtUp || cursor !== saved || lines.length > 0) {
+      progressMs = performance.now();
+      cause = undefined;
+    }
+    saved = cursor;
+    if (performance.now() - progressMs < timeoutMs) continue;
+    cause ??= `nodes are down or recovering. See "${programName(terminal)} status"`;
+    const stall = `the feed cannot catch up: ${cause}`;
+    if (!follow) throw new CliError("unavailable", `${stall}. The same command goes on later`);
+    note(terminal, `warning: ${stall}`);
+    progressMs = performance.now();
+  }
+}
+
+/** Resolves when the system has the text. A file is synced, or a power cut could keep the cursor and lose the lines. */
+async function writeOut({ stdout }: Terminal, text: string): Promise<void> {
+  await new Promise<void>((resolve, reject) => {
+    stdout.write(text, (error) => (error ? reject(error) : resolve()));
+  });
+  if ("fd" in stdout && typeof stdout.fd === "number" && fstatSync(stdout.fd).isFile())
+    fsyncSync(stdout.fd);
+}

@@ -1,0 +1,280 @@
+import { create } from "@bufbuild/protobuf";
+import { xxh64 } from "@coterie/core";
+import {
+  ReadFeedRequestSchema,
+  type ReadFeedResponse,
+  type FeedEntry as WireEntry,
+} from "@coterie/wire";
+import { CoterieError } from "../coterie-error.ts";
+import { checkCallOptions } from "../option-checks.ts";
+import type { OptionGate } from "../option-table.ts";
+import { Recent } from "../recent.ts";
+import type { CallLimits } from "../requests/call-time.ts";
+import { siblingOf, unexpectedAnswer } from "../requests/key-messages.ts";
+import type { KvClient } from "../requests/kv-client.ts";
+import type { RequestSender } from "../requests/request-sender.ts";
+import { idOfKey, KeyInGroup, showKey } from "../values/key.ts";
+import type { RawRead } from "../values/raw-value.ts";
+import type { BucketAdmin } from "./bucket-admin.ts";
+import type { Readiness } from "./bucket-guard.ts";
+import type { LiveKey } from "./live-keys.ts";
+
+/** Options of `enableFeed`. */
+export interface EnableFeedOptions extends CallLimits {
+  /** How long a consumer may be away, in milliseconds: at least 1,000. Default: as before, or 24 hours. */
+  readonly keepMs?: number | undefined;
+}
+
+/** Options of `feed`. `timeoutMs` limits each request, not the loop. */
+export interface FeedOptions extends CallLimits {
+  /** From `feedCursor`, or of the last page that was handled. */
+  readonly cursor: string;
+  /** The highest number of entries in a page, from 1 to 1,000, which is the default. */
+  readonly limit?: number | undefined;
+  /** Gets each failure after which the loop goes on. If it throws, the loop ends. */
+  readonly onRetry?: ((error: CoterieError) => void) | undefined;
+}
+
+/** A key that has changed. `R` is the result of the bucket's `get`. */
+export interface FeedEntry<R> extends LiveKey {
+  /** The state of the key. If it is absent, it was deleted or has expired. */
+  readonly read: WithoutReceipt<R>;
+  /** When its last value expires, in milliseconds since the Unix epoch. The feed tells of the expiry only later. */
+  readonly expiresAtMs: number | undefined;
+}
+
+/** Some changes of a bucket, or none. */
+export interface FeedPage<R> {
+  readonly entries: readonly FeedEntry<R>[];
+  /** Save it after the entries are handled. */
+  readonly cursor: string;
+  /** All strict writes have been delivered that were acknowledged before this page was asked for. */
+  readonly caughtUp: boolean;
+}
+
+type WithoutReceipt<R> = R extends unknown ? Omit<R, "receipt"> : never;
+type Decode<R> = (read: RawRead) => R | Promise<R>;
+
+interface Change {
+  readonly key: Uint8Array | KeyInGroup;
+  readonly read: WithoutReceipt<RawRead>;
+}
+
+interface FeedParts {
+  readonly bucket: string;
+  readonly sender: RequestSender;
+  readonly admin: BucketAdmin;
+  readonly kvClient: KvClient;
+  readonly gate: OptionGate;
+  readonly ready: Readiness;
+  /** The default time limit of a call. */
+  readonly timeoutMs: number;
+}
+
+const PAGE_ENTRIES_MAX = 1_000;
+const WAIT_MS = 10_000;
+/** After a request that has brought the consumer no further. */
+const PAUSE_MS = 250;
+
+const lossy = new TextDecoder("utf-8", { ignoreBOM: true });
+
+/** The feed of one bucket (docs/feed.md). */
+export class Feed {
+  readonly #parts: FeedParts;
+
+  constructor(parts: FeedParts) {
+    this.#parts = parts;
+  }
+
+  /** For the calls of a bucket, which its groups have too. */
+  unlessIn(group: Uint8Array | undefined): Feed {
+    if (group === undefined) return this;
+    throw new CoterieError(
+      "INVALID",
+      "a feed belongs to the whole bucket: call this on the bucket, and look at `group` of each entry",
+    );
+  }
+
+  async set(call: "enableFeed" | "disableFeed", options: EnableFeedOptions): Promise<void> {
+    const { bucket, admin, gate, ready } = this.#parts;
+    const taken = gate.take(call, options);
+    const { keepMs } = taken;
+    if (keepMs !== undefined && !(Number.isSafeInteger(keepMs) && keepMs >= 1_000)) {
+      throw new CoterieError(
+        "INVALID",
+        `keepMs is a whole number of milliseconds from 1000 on, not ${keepMs}`,
+      );
+    }
+    await admin.setFeed(
+      { bucket, enabled: call === "enableFeed", keepMs: keepMs ?? 0 },
+      await ready(taken),
+    );
+  }
+
+  async cursor(options: CallLimits): Promise<string> {
+    const { gate, ready } = this.#parts;
+    const limits = await ready(gate.take("feedCursor", options));
+    return cursorToText((await this.#ask({ fromNow: true, waitMs: 0 }, limits)).cursor);
+  }
+
+  pages<R>(options: FeedOptions, decode: Decode<R>): AsyncGenerator<FeedPage<R>, void, undefined> {
+    return this.#parts.gate.list("feed", options, (taken) => this.#pages(taken, decode));
+  }
+
+  async *#pages<R>(
+    { cursor, limit = PAGE_ENTRIES_MAX, onRetry, ...limits }: FeedOptions,
+    decode: Decode<R>,
+  ): AsyncGenerator<FeedPage<R>, void, undefined> {
+    if (!Number.isInteger(limit) || limit < 1 || limit > PAGE_ENTRIES_MAX) {
+      throw new CoterieError(
+        "INVALID",
+        `limit is a whole number from 1 to ${PAGE_ENTRIES_MAX}, not ${limit}`,
+      );
+    }
+    if (onRetry !== undefined && typeof onRetry !== "function")
+      throw new CoterieError("INVALID", `onRetry is a function, not a ${typeof onRetry}`);
+    const { ready, sender } = this.#parts;
+    const delivered = new Recent<string | undefined>();
+    let caughtUp = false;
+    for (;;) {
+      // A consumer that is behind hears at once that it has caught up. As a long poll, a full page is not hedged.
+      const asked = { cursor: cursorFromText(cursor), limit, waitMs: caughtUp ? WAIT_MS : 1 };
+      const before = cursor;
+      let changes: Change[] = [];
+      try {
+        const answer: ReadFeedResponse = await this.#ask(asked, await ready(limits));
+        // Each large key gets a page of its own, which bounds the memory. The cursor moves when all have come.
+        for (const large of answer.entries.filter(({ entry }) => entry!.tooLarge)) {
+          const entries = await newEntries(
+            [await this.#readWhole(large, limits)],
+            delivered,
+            decode,
+          );
+          yield { entries, cursor, caughtUp: false };
+        }
+        changes = answer.entries.filter(({ entry }) => !entry!.tooLarge).map(changeOf);
+        cursor = cursorToText(answer.cursor);
+        caughtUp = answer.caughtUp;
+      } catch (error) {
+        if (!(error instanceof CoterieError && error.retryable)) throw error;
+        onRetry?.(error);
+        caughtUp = false;
+      }
+      yield { entries: await newEntries(changes, delivered, decode), cursor, caughtUp };
+      if (!caughtUp && cursor === before) await sender.pause(PAUSE_MS, limits.signal);
+    }
+  }
+
+  async #ask(
+    asked: { cursor?: Uint8Array; fromNow?: true; limit?: number; waitMs: number },
+    limits: CallLimits,
+  ): Promise<ReadFeedResponse> {
+    checkCallOptions(limits);
+    const { bucket, sender } = this.#parts;
+    const { timeoutMs = this.#parts.timeoutMs, signal } = limits;
+    const { body } = await sender.perform({
+      writes: false,
+      waitMs: asked.waitMs,
+      primaries: () => [],
+      timeoutMs,
+      signal,
+      body: (leftMs) => ({
+        case: "readFeed",
+        value: create(ReadFeedRequestSchema, { bucket, timeoutMs: leftMs, ...asked }),
+      }),
+    });
+    if (body.case !== "readFeed") throw unexpectedAnswer("readFeed", body);
+    return body.value;
+  }
+
+  /** Reads as the node does for the feed, so that the key does not go backwards. */
+  async #readWhole(entry: WireEntry, limits: CallLimits): Promise<Change> {
+    const { bucket, kvClient } = this.#parts;
+    const { key } = changeOf(entry);
+    return {
+      key,
+      read: await kvClient.get(bucket, key, { mode: "strict", monotonic: true, ...limits }),
+    };
+  }
+}
+
+function changeOf({ group, entry }: WireEntry): Change {
+  const { key, siblings, context } = entry!;
+  return {
+    key: group.length === 0 ? key : new KeyInGroup(group, key),
+    read: { siblings: siblings.map(siblingOf), context },
+  };
+}
+
+/** Decodes the changes that differ from the last delivered state of their key. */
+async function newEntries<R>(
+  changes: readonly Change[],
+  delivered: Recent<string | undefined>,
+  decode: Decode<R>,
+): Promise<FeedEntry<R>[]> {
+  const entries: FeedEntry<R>[] = [];
+  for (const change of changes) {
+    const id = idOfKey(change.key);
+    const fingerprint = fingerprintOf(change.read);
+    if (fingerprint !== undefined && delivered.get(id) === fingerprint) continue;
+    entries.push(await entryOf(change, decode));
+    delivered.keep(id, fingerprint);
+  }
+  return entries;
+}
+
+async function entryOf<R>({ key, read: raw }: Change, decode: Decode<R>): Promise<FeedEntry<R>> {
+  const names = namesOf(key);
+  try {
+    // The decoders of buckets only pass a receipt on, and the feed has none.
+    const { receipt: _, ...read } = (await decode(raw as RawRead)) as R & { receipt: unknown };
+    return { read: read as WithoutReceipt<R>, expiresAtMs: lastExpiryOf(raw), ...names };
+  } catch (error) {
+    if (!(error instanceof CoterieError)) throw error;
+    const group = names.group === undefined ? "" : ` of group ${showKey(names.group)}`;
+    const message = `the feed stops at key ${showKey(names.key)}${group}, until it is corrected or deleted: ${error.message}`;
+    throw new CoterieError(error.code, message, { cause: error.cause });
+  }
+}
+
+function namesOf(key: Change["key"]): LiveKey {
+  return key instanceof KeyInGroup
+    ? { group: lossy.decode(key.group), groupBytes: key.group, ...namesOf(key.key) }
+    : { key: lossy.decode(key), keyBytes: key };
+}
+
+/**
+ * What a repeat has in common with the state before it. The context alone is not enough: a touch or an expiry may leave
+ * it as it is. Undefined for a collected key, which looks the same after it was written and collected again.
+ */
+function fingerprintOf({ context, siblings }: Change["read"]): string | undefined {
+  if (context.length === 0) return undefined;
+  const values = siblings.map(({ bytes, expiresAtMs }) => [xxh64(bytes), expiresAtMs]);
+  return JSON.stringify([xxh64(context), values]);
+}
+
+function lastExpiryOf({ siblings }: Change["read"]): number | undefined {
+  const lastMs = Math.max(
+    ...siblings.map(({ expiresAtMs }) => expiresAtMs ?? Number.POSITIVE_INFINITY),
+  );
+  return Number.isFinite(lastMs) ? lastMs : undefined;
+}
+
+function cursorToText(cursor: Uint8Array): string {
+  return Buffer.from(cursor).toString("base64url");
+}
+
+function cursorFromText(text: string): Uint8Array {
+  if (typeof text !== "string" || text === "") {
+    throw new CoterieError(
+      "INVALID",
+      "feed needs a cursor: pass the text from feedCursor() or from the last page",
+    );
+  }
+  const bytes = Buffer.from(text, "base64url");
+  if (cursorToText(bytes) === text.trim()) return new Uint8Array(bytes);
+  throw new CoterieError(
+    "INVALID",
+    "the cursor is damaged: this text is not one that a feed gives",
+  );
+}

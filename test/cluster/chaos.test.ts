@@ -16,6 +16,7 @@ test("five processes under all faults keep what they promise, and leave no data 
     expect(code).toBe(0);
     expect(report.calls["put ok"]).toBeGreaterThan(50);
     expect(report.calls["get ok"]).toBeGreaterThan(50);
+    expect(report.calls["feed entries"]).toBeGreaterThan(20);
     expect(Object.keys(report.faults).length).toBeGreaterThan(2);
     expect(report.faults.ringMove).toBeGreaterThan(0);
     expect(existsSync(data)).toBe(false);

@@ -11,6 +11,7 @@ import {
 import { CounterLoad, LinearizableLoad, RecordedClient } from "@coterie/simulator/internal";
 import { checkFaults, checkProgress } from "./check-progress.ts";
 import { CHAOS_BUCKET, ClientLoad } from "./clients/client-load.ts";
+import { FeedCopy } from "./clients/feed-copy.ts";
 import { LagWatch } from "./clients/lag-watch.ts";
 import { RecordingDialer } from "./clients/recording-dialer.ts";
 import { ChaosCluster } from "./cluster/chaos-cluster.ts";
@@ -111,6 +112,7 @@ export async function runChaos(options: ChaosOptions): Promise<ChaosReport> {
     const clients = Array.from({ length: CLIENTS }, (_, i) => client(`c${i + 1}`, i));
     const operator = client("repair", 0);
     const skipped = impossible(faults, cluster);
+    const feedCopy = await FeedCopy.begin(stores[0]!, log);
     const load = new ClientLoad(clients, random.fork());
     // It has randomness of its own, so that the same seed gives the same faults with it and without it.
     const linearizableLoad = options.linearizable
@@ -198,11 +200,12 @@ export async function runChaos(options: ChaosOptions): Promise<ChaosReport> {
         ...violations,
         ...(linearizableLoad?.history.judge() ?? []),
         ...(await counterLoad.judge()),
+        ...(await feedCopy.judge()),
         ...checkFaults(missing),
         ...checkProgress(achieved, faultsMs / 60_000),
       ],
       ...achieved,
-      calls: { ...achieved.calls, ...counterLoad.tally },
+      calls: { ...achieved.calls, ...counterLoad.tally, ...feedCopy.tally },
       faults: injector.counts,
       skipped: [...skipped.values()],
       keys: history.keys.length,

@@ -27,6 +27,11 @@ export function printChaos(terminal: Terminal, report: ChaosReport): void {
   const increments = outcomes.reduce((sum, each) => sum + (calls[`increment ${each}`] ?? 0), 0);
   const percent = (100 * (calls["increment inDoubt"] ?? 0)) / Math.max(1, increments);
   print(terminal, `${percent.toFixed(1)} % of the increments ended in doubt`);
+  const { "feed entries": entries = 0, "feed expired": expired = 0 } = calls;
+  print(
+    terminal,
+    `a copy has followed the feed: ${countToText(entries)} entries, ${expired} expired cursors`,
+  );
   print(terminal, overlapText(overlapping));
   if (report.linearizable !== undefined) printLinearizable(terminal, report.linearizable);
   const done = CHAOS_FAULTS.filter((kind) => (faults[kind] ?? 0) > 0);

@@ -76,6 +76,14 @@ const TRIALS: Record<string, () => Promise<void>> = {
     await visitor.do([off("n1")]);
     expect(await visitor.ask(put("alice", "milk", "more"))).toBe("failed");
   },
+  async following() {
+    const visitor = await Visitor.after("following", 1);
+    const bob = visitor.experiment.followers.get("bob")!;
+    await visitor.do([{ type: "cut", from: "bob", to: "n3" }, put("alice", "D", "D")], 3_000);
+    expect(bob.keys.join("")).toBe("ABC");
+    await visitor.do([{ type: "heal" }], 5_000);
+    expect(bob.keys.join("")).toBe("ABCD");
+  },
   async again() {
     const visitor = await Visitor.after("again", 1);
     expect(visitor.experiment.observed.mints.find(({ key }) => key === "table 4")?.node).toBe("n2");

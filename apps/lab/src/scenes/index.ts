@@ -7,6 +7,7 @@ import { crowd } from "./crowd.ts";
 import { cut } from "./cut.ts";
 import { didItHappen } from "./did-it-happen.ts";
 import { distance } from "./distance.ts";
+import { following } from "./following.ts";
 import { forgetting } from "./forgetting.ts";
 import { forum } from "./forum.ts";
 import { freePlay } from "./free-play.ts";
@@ -45,6 +46,7 @@ export const scenes: readonly Scene[] = [
   forum,
   transfer,
   newcomer,
+  following,
   operators,
   nobodyWins,
   sleeping,

@@ -73,7 +73,9 @@ function personPicture(
   );
   const order = experiment.orders.findLast((each) => each.client === client);
   const isOrder = order !== undefined && order.beganMs >= (call?.beganMs ?? 0);
-  const { text, isWaiting } = isOrder ? orderOf(order) : speechOf(call, elapsedMs);
+  const { text: said, isWaiting } = isOrder ? orderOf(order) : speechOf(call, elapsedMs);
+  const heard = experiment.followers.get(client)?.keys.join("");
+  const text = [heard && `knows ${heard}`, said].filter(Boolean).join(", ");
   const person = nameOf(client);
   const name = `${person}, ${text || "silent"}. Let ${person} read or write`;
   return { id: client, title: person, home, text, isWaiting, name };

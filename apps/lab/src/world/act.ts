@@ -58,6 +58,10 @@ export type Act =
   | { type: "burn"; node: NodeId }
   /** An operator gives a node its share of the data. */
   | { type: "join"; node: NodeId }
+  /** An operator gives a node the place of one that is lost. */
+  | { type: "replace"; old: NodeId; node: NodeId }
+  /** The client reads the feed from now on. */
+  | { type: "follow"; client: string }
   /** A person orders the machine that they ask to give a node its share, and hears what became of it. */
   | { type: "order"; client: string; node: NodeId }
   /** A step of a scene begins. Number 0 is a call that the visitor makes. */
@@ -123,6 +127,8 @@ const FIELDS: { readonly [T in Act["type"]]: Fields<Extract<Act, { type: T }>> }
   clock: { node: "node", ms: "offset" },
   burn: { node: "node" },
   join: { node: "node" },
+  replace: { old: "node", node: "node" },
+  follow: { client: "place" },
   order: { client: "place", node: "node" },
   step: { number: "number" },
 };

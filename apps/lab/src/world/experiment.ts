@@ -11,6 +11,7 @@ import {
 } from "@coterie/simulator/scenario";
 import { plainText } from "../words.ts";
 import type { Act, Click } from "./act.ts";
+import { Follower } from "./follower.ts";
 import { Observations } from "./observations.ts";
 import { Wires } from "./wires.ts";
 
@@ -32,6 +33,8 @@ export interface Settings {
   readonly w: number;
   /** The least number of copies that a write may ask for. Default 1. */
   readonly wMin?: number;
+  /** The same for a strict read. With the default of 1, a ring change waits even for a machine that is lost. */
+  readonly rMin?: number;
   /** How long a client waits for an answer. */
   readonly timeoutMs: number;
   /** What happens to concurrent writes. Default: they are kept as siblings. */
@@ -87,6 +90,7 @@ export class Experiment {
   readonly wires: Wires;
   readonly calls: Call[] = [];
   readonly orders: Order[] = [];
+  readonly followers = new Map<string, Follower>();
   /** What each node held when the last one joined. */
   readonly heldBefore = new Map<NodeId, readonly string[]>();
   readonly homes = new Map<string, NodeId>();
@@ -121,7 +125,7 @@ export class Experiment {
 
   /** Founds the cluster and waits until it is at rest. */
   static async begin(settings: Settings): Promise<Experiment> {
-    const { seed, nodes, r, w, wMin = 1, timeoutMs, mode = "siblings" } = settings;
+    const { seed, nodes, r, w, rMin = 1, wMin = 1, timeoutMs, mode = "siblings" } = settings;
     const { collection, owners, partitions, kinds = {} } = settings;
     const observed = new Observations();
     const scenario = await Scenario.begin({
@@ -131,7 +135,7 @@ export class Experiment {
       ...(collection && { collection }),
       ...(owners === undefined ? {} : { owners }),
       ...(partitions === undefined ? {} : { partitions }),
-      bucket: { r, w, rMin: 1, wMin, mode },
+      bucket: { r, w, rMin, wMin, mode },
       otherKeys: new Map(
         Object.entries(kinds).map(([key, kind]) => [key, kind === "linearizable" ? kind : "types"]),
       ),
@@ -289,10 +293,15 @@ export class Experiment {
         this.observed.message(act.message)?.carrier.release();
         this.#caught.delete(act.message);
         break;
+      case "follow":
+        this.#follow(act.client);
+        break;
       case "join":
+      case "replace":
         void this.#join(
           this.nodes.find((id) => id !== act.node && scenario.machine(id).isRunning)!,
           act.node,
+          "old" in act ? act.old : undefined,
         );
         break;
       case "order":
@@ -305,9 +314,18 @@ export class Experiment {
     }
   }
 
-  #join(at: NodeId, id: NodeId): Promise<string> {
+  #follow(client: string): void {
+    if (!this.homes.has(client) || this.followers.has(client)) return;
+    this.followers.set(client, new Follower(this.scenario, client, () => this.homes.get(client)!));
+  }
+
+  /** With `old`, the node takes the place of that one. */
+  #join(at: NodeId, id: NodeId, old?: NodeId): Promise<string> {
     for (const each of this.nodes) this.heldBefore.set(each, this.keysOn(each));
-    const request = { kind: "join", nodes: [{ id, weight: 1, zone: "" }] } as const;
+    const request =
+      old !== undefined
+        ? ({ kind: "replace", old, by: id } as const)
+        : ({ kind: "join", nodes: [{ id, weight: 1, zone: "" }] } as const);
     return this.scenario.cluster.changeRing(at, request, false);
   }
 

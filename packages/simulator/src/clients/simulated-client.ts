@@ -21,6 +21,11 @@ import {
   PutRequestSchema,
   UpdateRequestSchema,
 } from "@coterie/wire";
+import {
+  ReadFeedRequestSchema,
+  type ReadFeedResponse,
+  SetFeedRequestSchema,
+} from "@coterie/wire/internal";
 import type { CallOutcome, History, ReadRecord, WriteRecord } from "../history/history.ts";
 import type { World } from "../world/world.ts";
 import {
@@ -183,6 +188,24 @@ export class SimulatedClient {
       receipts: receipt === undefined ? [] : [receiptOf(receipt)],
       ...(reason !== undefined && { reason }),
     };
+  }
+
+  /** Without a cursor, it enables the feed and begins now. Undefined if that fails. The history does not note it. */
+  async readFeed(
+    cursor: Uint8Array | undefined,
+    via?: string,
+  ): Promise<ReadFeedResponse | undefined> {
+    const bucket = this.#options.bucket.name;
+    if (cursor === undefined) {
+      const value = create(SetFeedRequestSchema, { bucket, enabled: true });
+      await this.#call({ case: "setFeed", value }, via);
+    }
+    const from = cursor === undefined ? { fromNow: true } : { cursor };
+    const timeoutMs = Math.ceil(this.#options.timeoutMs * 0.9);
+    const value = create(ReadFeedRequestSchema, { bucket, timeoutMs, ...from });
+    const { result } = await this.#call({ case: "readFeed", value }, via);
+    const reply = result.type === "reply" ? result.reply.body : undefined;
+    return reply?.case === "readFeed" ? reply.value : undefined;
   }
 
   put(key: string, options: WriteOptions): Promise<WriteRecord> {

@@ -116,6 +116,16 @@ export class ScenarioClient {
     return toldOf(await this.#wait(this.simulated.update(key, [changeOf(change)], this.#via)));
   }
 
+  /** The keys that have changed since the cursor. See `SimulatedClient.readFeed`. */
+  async readFeed(
+    cursor: Uint8Array | undefined,
+  ): Promise<{ keys: string[]; cursor: Uint8Array } | undefined> {
+    const page = await this.#wait(this.simulated.readFeed(cursor, this.#via));
+    return (
+      page && { keys: page.entries.map(({ entry }) => decodeUtf8(entry!.key)), cursor: page.cursor }
+    );
+  }
+
   /** Sends the last write of this object again, with the same operation id, to `node`. */
   async retry(node: NodeId): Promise<Told> {
     const record = this.#last!;

@@ -59,6 +59,11 @@ test("the blocks of the page on the SDK are one program, which prints what their
   expect(await runBlock(program)).toBe(promised.join(""));
 });
 
+test("the program of the page on the feed prints its change", async () => {
+  const page = readFileSync(join(root, "docs/feed.md"), "utf8");
+  expect(await runBlock(/^```ts\n([\s\S]*?)^```/m.exec(page)![1]!)).toBe("tea 3\n");
+});
+
 test("the shopping cart keeps what devices add at once, and what one takes out stays out", async () => {
   const told = await example("shopping-cart.ts");
   expect(told).toContain("the cart has milk, tea\n");

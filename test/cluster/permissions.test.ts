@@ -132,3 +132,19 @@ test("only an administrator of a bucket changes or drops it, and both are in the
     expect(cluster.log("n1")).toMatch(/user admin.*"DropBucket".*old.*generation/);
   });
 });
+
+test("an administrator enables a feed, which is audited, and only readers follow it", async () => {
+  const bucket = "carts";
+  const [admin, noAdmin] = [adminClient(...grpcOf("admin")), adminClient(...grpcOf("writer"))];
+  const [reader, writer] = [kvClient(...grpcOf("reader")), kvClient(...grpcOf("writer"))];
+  const results = [
+    await noAdmin.setFeed({ bucket, enabled: true }),
+    await admin.setFeed({ bucket, enabled: true }),
+    await writer.readFeed({ bucket, fromNow: true }),
+    await reader.readFeed({ bucket, fromNow: true }),
+  ];
+  for (const client of [admin, noAdmin, reader, writer]) client.close();
+  const codes = results.map((each) => (each.type === "ok" ? "ok" : Error_Code[each.error.code]));
+  expect(codes).toEqual(["FORBIDDEN", "ok", "FORBIDDEN", "ok"]);
+  await eventually(() => expect(cluster.log("n1")).toMatch(/user admin.*"SetFeed".*carts/));
+});

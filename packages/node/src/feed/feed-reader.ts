@@ -25,11 +25,12 @@ import { type AskJournalsParts, askJournals } from "./ask-journals.ts";
 import { decodeFeedCursor, encodeFeedCursor, type FeedCursor } from "./feed-cursor.ts";
 import { fillPage, PAGE_BYTES } from "./fill-page.ts";
 import { StateReader, type StateReaderParts } from "./state-reader.ts";
+import { withinTime } from "./within-time.ts";
 
 export interface FeedReaderParts extends AskJournalsParts, StateReaderParts {
   readonly replicas: Replicas;
   readonly cluster: Pick<Cluster, "ring" | "clusterId">;
-  readonly installedRing: Pick<InstalledRing, "state">;
+  readonly installedRing: Pick<InstalledRing, "state" | "untilInstalled">;
   readonly readiness: Pick<NodeReadiness, "whyNotReady">;
   readonly buckets: Pick<Buckets, "get" | "isDropped">;
   readonly bucketFinder: Pick<BucketFinder, "refresh" | "refreshRing">;
@@ -98,7 +99,8 @@ export class FeedReader {
   }
 
   async #firstCursor(name: string, workMs: number): Promise<ReadFeedResponse | Failure> {
-    const { cluster } = this.#parts;
+    const { cluster, clock } = this.#parts;
+    const deadlineMs = clock.monotonicMs() + READING_SHARE * workMs;
     const isCertain = this.#find(name) !== undefined || (await this.#refresh(name));
     const target = this.#find(name);
     if (target === undefined) {
@@ -118,6 +120,8 @@ export class FeedReader {
     };
     const from = { epoch: record.epoch, positions: new Map() };
     const { silent, progress } = await askJournals(this.#parts, record, feed, from, 0, workMs / 2);
+    if (silent.length > 0 && (await this.#isOutdated(record, deadlineMs)))
+      return this.#firstCursor(name, deadlineMs - clock.monotonicMs());
     // So many owners could acknowledge writes under a ring that does not have the feed yet.
     if (silent.length >= bucket.wMin) return tooFewAnswer(silent);
     return create(ReadFeedResponseSchema, {
@@ -145,10 +149,11 @@ export class FeedReader {
   }
 
   async #page(
-    { bucket: name, limit = ENTRIES_MAX, keysOnly }: ReadFeedRequest,
+    request: ReadFeedRequest,
     encoded: Uint8Array,
     workMs: number,
   ): Promise<ReadFeedResponse | Failure> {
+    const { bucket: name, limit = ENTRIES_MAX, keysOnly } = request;
     const { clock, clockCheck, gate } = this.#parts;
     const deadlineMs = clock.monotonicMs() + READING_SHARE * workMs;
     const cursor = this.#decode(encoded, name);
@@ -159,6 +164,8 @@ export class FeedReader {
     const { record, feed, bucket } = target;
     const timeoutMs = Math.min(JOURNAL_TIMEOUT_MS, workMs / 3);
     const round = await askJournals(this.#parts, record, feed, cursor, limit, timeoutMs);
+    if (round.silent.length > 0 && (await this.#isOutdated(record, deadlineMs)))
+      return this.#page(request, encoded, deadlineMs - clock.monotonicMs());
     const { whyExpired } = round;
     if (whyExpired !== undefined) return expired(name, whyExpired);
     const deliver = async (): Promise<ReadFeedResponse | Failure> => {
@@ -178,6 +185,13 @@ export class FeedReader {
     // A consumer that only waits is no load, and must not hold back the work that a quiet node does.
     if (round.entries.length === 0) return deliver();
     return gate.pass({ bytes: PAGE_BYTES, timeoutMs: workMs }, deliver);
+  }
+
+  /** Whether owners may have refused only because a new ring has come, and there is time to ask them again. */
+  async #isOutdated(record: RingRecord, deadlineMs: number): Promise<boolean> {
+    const { clock, timers, cluster, installedRing } = this.#parts;
+    await withinTime(timers, POLL_MS, [installedRing.untilInstalled()]);
+    return cluster.ring.record.epoch > record.epoch && clock.monotonicMs() < deadlineMs;
   }
 
   /** The cursor, or the sentence that refuses it. */

@@ -19,8 +19,10 @@ export interface PageOptions {
 }
 
 export const PAGE_BYTES = 1 << 20;
+/** A page without values, or of data types, reads more than it delivers. */
+const HELD_BYTES_MAX = 8 * PAGE_BYTES;
 /** Keys that are read at a time. The first ones show how large the values are. */
-const WAVE_KEYS = { first: 8, growth: 8, max: 512 };
+const WAVE_KEYS = { first: 8, growth: 8, max: 256 };
 const OVERHEAD_BYTES = 64;
 const NO_BYTES = new Uint8Array(0);
 const NO_RECEIPT = create(ReceiptSchema);
@@ -38,6 +40,7 @@ export async function fillPage(
   const states = new Map<string, KeyState | undefined>();
   const stopped = new Set<Source>();
   let bytes = 0;
+  let heldBytes = 0;
   let isFull = false;
   let waveKeys = WAVE_KEYS.first;
 
@@ -51,6 +54,8 @@ export async function fillPage(
     const read = await reader.read([...rows.values()]);
     for (const [i, name] of [...rows.keys()].entries()) states.set(name, read[i]);
     const readBytes = read.reduce((sum, state) => sum + (state?.versions.length ?? 0), 1);
+    heldBytes += readBytes;
+    isFull ||= heldBytes > HELD_BYTES_MAX;
     const fitting = Math.floor((rows.size * (PAGE_BYTES - bytes - readBytes)) / readBytes);
     waveKeys = Math.max(1, Math.min(fitting, waveKeys * WAVE_KEYS.growth, WAVE_KEYS.max));
   };

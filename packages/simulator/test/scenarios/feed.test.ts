@@ -10,6 +10,7 @@ import {
 import { afterEach, describe, expect, it } from "vitest";
 import { createBucket } from "../../src/clients/create-bucket.ts";
 import { Scenario, type ScenarioOptions } from "../../src/scenario/scenario.ts";
+import { operatorAt } from "./ring-operator.ts";
 
 const OWNERS = ["n1", "n2", "n3"];
 const JOINERS = ["n4", "n5", "n6"].map((id) => ({ id, weight: 1, zone: "" }));
@@ -179,6 +180,16 @@ describe("a feed", () => {
     expect(await ask(FROM_NOW, "n3")).toMatchObject(saying(UNAVAILABLE, "n1, n2"));
   });
 
+  it("answers every call while the epoch rises", async () => {
+    await begin();
+    const { buckets } = node("n1").operators;
+    for (const keepMs of [5_000, 6_000, 7_000]) {
+      void buckets.setFeed(create(SetFeedRequestSchema, { bucket, enabled: true, keepMs }));
+      for (let calls = 0; calls < 40; calls++) await next();
+    }
+    expect(node("n4").operators.listBuckets().buckets).toMatchObject([{ feedKeepMs: 7_000 }]);
+  });
+
   it("names all keys of a restored disk again", async () => {
     await begin();
     const copy = scenario.machine("n3").disk.copy();
@@ -228,6 +239,14 @@ describe("a cursor expires", () => {
     for (const [i, id] of OWNERS.entries())
       await restartAfter(id, () => scenario.machine(id).restoreCopy(copies[i]!));
     expect(await ask()).toMatchObject(saying(CURSOR_EXPIRED, "deletes may be missing"));
+  });
+
+  it("when the ring was forced", async () => {
+    await begin();
+    scenario.crash("n2", "n3");
+    await scenario.run(20_000);
+    await operatorAt(scenario, "n1").force("n2", "n3");
+    expect(await ask({}, "n1")).toMatchObject(saying(CURSOR_EXPIRED, "forced"));
   });
 
   it("when unread entries are trimmed, and not before", async () => {

@@ -124,3 +124,36 @@ test("a retry from another process that meets too many siblings is in doubt, a f
     store.close();
   }
 });
+
+test("plain gRPC and coterie range read a group in order, with all siblings", async () => {
+  const group = encodeUtf8("alice");
+  for (const [key, value] of [
+    ["b", "tea"],
+    ["a", "two\nlines"],
+    ["b", "tea"],
+    ["c", "jam"],
+  ] as const) {
+    const groupedKey = { group, key: encodeUtf8(key) };
+    await clients[0]!.put({
+      bucket,
+      groupedKey,
+      value: encodeUtf8(value),
+      encoding: Encoding.UTF8,
+    });
+  }
+  expect(await clients[1]!.getRange({ bucket, group, limit: 2 })).toMatchObject({
+    response: { entries: [{ siblings: [{}] }, { siblings: [{}, {}] }] },
+  });
+  const range = (...flags: string[]) => cluster.run(["range", bucket, "alice", ...flags]);
+  const first = await range("--reverse", "--limit", "2");
+  expect(first.stdout).toBe("c\tjam\nb\ttea\nb\ttea\n");
+  expect(first.stderr).toContain("--reverse --limit 2 --after b");
+  const rest = await range("--reverse", "--after", "b", "--json");
+  expect(JSON.parse(rest.stdout)).toMatchObject({ key: "a", values: ["two\nlines"] });
+  for (const bad of [
+    ["--limit", "0"],
+    ["--from", "b", "--to", "a"],
+    ["--to", ""],
+  ])
+    expect(await range(...bad)).toMatchObject({ code: 2, stdout: "" });
+});

@@ -25,7 +25,12 @@ async function begin(options: ScenarioOptions = {}): Promise<void> {
 
 const until = <T>(work: Promise<T>): Promise<T> => scenario.world.until(work, 600_000);
 const at = (node: NodeId) => scenario.machine(node).storageNode!.clients;
-const rowOf = (key: string) => rowKey(bucket, encodeUtf8(key), 0, ROOM);
+
+function placeOfRoom(): { primaries: readonly NodeId[]; fallback: NodeId } {
+  const { ring } = scenario.cluster;
+  const partition = partitionOfRow(rowKey(bucket, ROOM, 0, ROOM), ring.record.partitions);
+  return { primaries: ring.allPrimaries(partition, 3), fallback: ring.fallbacks(partition, 3)[0]! };
+}
 
 async function put(node: NodeId, keys: Iterable<string>, more = {}, group = ROOM): Promise<void> {
   const puts = [...keys].map((key) => {
@@ -97,14 +102,16 @@ it("a replica that meets a damaged row does not count", async () => {
 });
 
 it("a replica that has lost its disk does not count", async () => {
-  await begin();
-  scenario.crash("n3");
-  await put("n1", "a", { w: 2, strict: true });
-  scenario.crash("n1", "n2");
-  scenario.machine("n2").wipe();
-  await scenario.start("n3", "n2");
+  await begin({ nodes: 5 });
+  const [whole, wiped, behind] = placeOfRoom().primaries as [NodeId, NodeId, NodeId];
+  scenario.crash(behind);
+  await put(whole, "a", { w: 2, strict: true });
+  scenario.crash(whole, wiped);
+  scenario.machine(wiped).wipe();
+  await scenario.start(behind);
+  await scenario.start(wiped);
   await scenario.run(3_000);
-  expect(await page("n3", { strict: true })).toMatch(/^UNAVAILABLE.*n2: is recovering/);
+  expect(await page(behind, { strict: true })).toMatch(/^UNAVAILABLE.*is recovering/);
 });
 
 it("a step that waits for its shard during a ring change begins again", async () => {
@@ -129,10 +136,7 @@ it("a step that waits for its shard during a ring change begins again", async ()
 
 it("fallbacks count beside a primary, and never alone", async () => {
   await begin({ nodes: 5 });
-  const { ring } = scenario.cluster;
-  const partition = partitionOfRow(rowOf("a"), ring.record.partitions);
-  const primaries = ring.allPrimaries(partition, 3);
-  const fallback = ring.fallbacks(partition, 3)[0]!;
+  const { primaries, fallback } = placeOfRoom();
   await put(fallback, "a");
   scenario.crash(...primaries);
   await scenario.run(5_000);

@@ -51,8 +51,8 @@ function liveRows(
 ): Pick<RangeRows, "index" | "versions" | "bound"> & { readonly damaged: readonly RowKey[] } {
   const { limit, nowMs, standIn, causalityOnly } = question;
   const keyAt = question.row.length - FIRST_KEY.length;
-  const index = new ByteWriter(2_048);
-  const sets = new ByteWriter(causalityOnly ? 0 : 8_192);
+  const index = new ByteWriter(4_096);
+  const sets = causalityOnly ? undefined : new ByteWriter(16_384);
   const damaged: RowKey[] = [];
   let found = 0;
   let lookedAt = 0;
@@ -72,11 +72,10 @@ function liveRows(
     else if (hasLiveValue(versions, nowMs)) {
       found++;
       index.block(key.subarray(keyAt)).block(causalityOf(versions));
-      if (!causalityOnly) sets.block(versions.length > PAGE_BYTES_MAX ? NO_BYTES : versions);
+      sets?.block(versions.length > PAGE_BYTES_MAX ? NO_BYTES : versions);
     }
   }
-  // Copies, because a view would take its whole buffer to the other thread.
-  return { index: index.finish().slice(), versions: sets.finish().slice(), bound, damaged };
+  return { index: index.finish(), versions: sets?.finish() ?? NO_BYTES, bound, damaged };
 }
 
 const NO_BYTES = new Uint8Array(0);

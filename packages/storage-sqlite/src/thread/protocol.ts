@@ -21,10 +21,9 @@ export type Opened =
   | { readonly type: "failed"; readonly kind: StorageErrorKind; readonly message: string };
 
 /**
- * What the event loop sends: a frame of commands (their number, then each command), or a question that is too rare for
- * a codec.
+ * What the event loop sends: a frame of commands (their number, then each command), or questions, which need no codec.
  */
-export type ToThread = ArrayBuffer | Question;
+export type ToThread = ArrayBuffer | Question | Question[];
 
 export interface Question {
   readonly id: number;
@@ -49,7 +48,7 @@ export interface Question {
  *
  * COMMITTED comes before the others.
  */
-export type FromThread = ArrayBuffer | Answer;
+export type FromThread = ArrayBuffer | Answer | Answer[];
 
 export const COMMITTED = 1;
 export const RESULTS = 2;

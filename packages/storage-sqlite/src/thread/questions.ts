@@ -1,12 +1,16 @@
 import type { Answer, Question } from "./protocol.ts";
 
+/** Limits the size of the message with their answers. */
+const GATHERED_MAX = 16;
+
 /** Questions to a shard's thread that wait for their answers. */
 export class Questions {
-  readonly #send: (question: Question) => void;
+  readonly #send: (question: Question | Question[]) => void;
   readonly #waiting = new Map<number, (result: Answer["result"] | undefined) => void>();
+  readonly #gathered: Question[] = [];
   #id = 0;
 
-  constructor(send: (question: Question) => void) {
+  constructor(send: (question: Question | Question[]) => void) {
     this.#send = send;
   }
 
@@ -15,7 +19,16 @@ export class Questions {
     const id = this.#id++;
     return new Promise((resolve) => {
       this.#waiting.set(id, resolve);
-      this.#send({ id, ask });
+      if (ask.type === "ask" && ask.kind === "range") this.#gather({ id, ask });
+      else this.#send({ id, ask });
+    });
+  }
+
+  /** Range reads are frequent, so those of one turn share a message, and so do their answers. */
+  #gather(question: Question): void {
+    if (this.#gathered.push(question) > 1) return;
+    setImmediate(() => {
+      while (this.#gathered.length > 0) this.#send(this.#gathered.splice(0, GATHERED_MAX));
     });
   }
 

@@ -1,4 +1,5 @@
 import { type MessagePort, receiveMessageOnPort } from "node:worker_threads";
+import { assert } from "@coterie/core";
 import {
   type CommitResult,
   type ShardEngine,
@@ -103,7 +104,7 @@ export class ShardLoop {
 
   #runBatch(first: ToThread): void {
     const frames: ArrayBuffer[] = [];
-    const questions: Question[] = [];
+    const questions: (Question | Question[])[] = [];
     let bytes = 0;
     for (let message: ToThread | undefined = first; message !== undefined; ) {
       if (message instanceof ArrayBuffer) frames.push(message);
@@ -116,7 +117,10 @@ export class ShardLoop {
     if (frames.length > 0) this.#applyAndCommit(frames);
     if (questions.length > 0 || this.#store.isBehind) this.#sendCommitted();
     if (this.#store.isBehind) this.#store.catchUp();
-    for (const question of questions) this.#answer(question);
+    for (const asked of questions) {
+      if (Array.isArray(asked)) this.#answerTogether(asked);
+      else this.#answer(asked);
+    }
     collectBuffersAfter(bytes);
   }
 
@@ -195,6 +199,16 @@ export class ShardLoop {
     const countAt = reply.length;
     reply.uint32(frames);
     return { reply, contents, countAt };
+  }
+
+  #answerTogether(questions: readonly Question[]): void {
+    if (this.#closed) return;
+    const answers = questions.map(({ id, ask }): Answer => {
+      assert(ask.type === "ask", "only questions about data are gathered");
+      return { id, result: { type: "answer", answer: this.#engine.ask(ask.kind, ask.question) } };
+    });
+    this.#port.postMessage(answers);
+    this.#engine.commit();
   }
 
   #answer({ id, ask }: Question): void {

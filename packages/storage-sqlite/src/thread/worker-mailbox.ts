@@ -238,7 +238,8 @@ export class WorkerMailbox extends NamedQuestions implements WatchableMailbox {
 
   #receive(message: FromThread): void {
     if (!(message instanceof ArrayBuffer)) {
-      this.#questions.answer(message);
+      for (const answer of Array.isArray(message) ? message : [message])
+        this.#questions.answer(answer);
       return;
     }
     const frame = new FrameReader(message);

@@ -2,6 +2,7 @@ import type { MessageInitShape } from "@bufbuild/protobuf";
 import { counter, type Store } from "@coterie/client/core";
 import { encodeUtf8, type NodeId } from "@coterie/core";
 import { isFailure } from "@coterie/node";
+import { Coordinator } from "@coterie/quorum";
 import { partitionOfRow, rowKey } from "@coterie/shard-engine";
 import { LocalMailbox } from "@coterie/shard-engine/local";
 import { create, Error_Code, GetRangeRequestSchema, PutRequestSchema } from "@coterie/wire";
@@ -208,6 +209,18 @@ it("the SDK pages, lists and clears a range", async () => {
     expect(await room.clear({ from: "b", to: "e" })).toBe(3);
     expect(await keysOf(room.entries())).toBe("a e");
     expect(await messages.get("b")).toMatchObject({ value: "plain" });
+  });
+});
+
+it("a page of equal replicas needs no get, and has the context that a get would have", async () => {
+  await begin();
+  await withSdk(async (store) => {
+    const room = store.bucket<string>("notes").group("room");
+    await room.put("a", "repeated", "unseen", { operationId: "ab".repeat(16), w: 3 });
+    const { context } = await room.get("a");
+    const gets = vi.spyOn(Coordinator.prototype, "get");
+    expect((await room.range()).entries).toMatchObject([{ context }]);
+    expect(gets).not.toHaveBeenCalled();
   });
 });
 

@@ -43,7 +43,13 @@ import {
   wireKeyOf,
 } from "./key-messages.ts";
 import { type Operation, operationOf } from "./operation.ts";
-import { type PageOptions, pageOf, type RawPage, rangeFields } from "./range-messages.ts";
+import {
+  followingAll,
+  type PageOptions,
+  pageOf,
+  type RawPage,
+  rangeFields,
+} from "./range-messages.ts";
 import type { RepeatOptions } from "./repeated-call.ts";
 import type { Performed, Place, Request } from "./request.ts";
 import type { RequestSender } from "./request-sender.ts";
@@ -197,7 +203,7 @@ export class KvClient {
     throw new CoterieError("UNAVAILABLE", `${showKey(key)} changes faster than it can be read`);
   }
 
-  /** Sends one `GetRange`. Only a get is monotonic, and only its context names the writes that were repeated. */
+  /** Sends one `GetRange`. With `monotonic`, each key is then read with a get. */
   async getRange(
     bucket: string,
     group: Uint8Array,
@@ -214,9 +220,12 @@ export class KvClient {
     });
     if (body.case !== "getRange") throw unexpectedAnswer("range read", body);
     const full = (key: Uint8Array): FullKey => new KeyInGroup(group, key);
-    const needsGet = (key: Uint8Array): boolean =>
-      options.monotonic || this.#retriedWritesOf(bucket, full(key)).length > 0;
-    return pageOf(body.value, needsGet, (key) => this.get(bucket, full(key), options));
+    const contextFor = (key: Uint8Array, context: Uint8Array): Uint8Array | undefined => {
+      if (options.monotonic) return undefined;
+      if (this.#retried.isEmpty) return context;
+      return followingAll(this.#retried, nameOfKey(bucket, full(key)), context);
+    };
+    return pageOf(body.value, contextFor, (key) => this.get(bucket, full(key), options));
   }
 
   /** When a value that is put now expires, in wall time. Undefined: never, as far as this client knows. */

@@ -1,4 +1,5 @@
-import { inLanes } from "@coterie/core";
+import { inLanes, toHex } from "@coterie/core";
+import { type RepeatedOperations, readContextToken } from "@coterie/versions";
 import type { GetRangeRequest, GetRangeResponse } from "@coterie/wire";
 import type { ReadOptions } from "../call-options.ts";
 import { CoterieError } from "../coterie-error.ts";
@@ -79,16 +80,33 @@ function boundOf(options: PageOptions, name: Bound): Uint8Array {
   }
 }
 
-/** Reads an answer. Keys that are too large for a page, or for which `needsGet` holds, are read with `get`. */
+/**
+ * Adds the repeated writes of a key to its context. Undefined if it has not seen the acknowledged attempt of each. Then
+ * only a get, which names them to the node, can tell whether it has seen another attempt.
+ */
+export function followingAll(
+  retried: RepeatedOperations,
+  key: string,
+  context: Uint8Array,
+): Uint8Array | undefined {
+  const ids = retried.of(key);
+  if (ids.length === 0) return context;
+  const following = retried.follow(key, context);
+  const follows = readContextToken(following)?.follows ?? [];
+  return ids.every((id) => follows.includes(toHex(id))) ? following : undefined;
+}
+
+/** Reads an answer. Keys that are too large for a page, or get no context from `contextFor`, are read with `get`. */
 export async function pageOf(
   answer: GetRangeResponse,
-  needsGet: (key: Uint8Array) => boolean,
+  contextFor: (key: Uint8Array, context: Uint8Array) => Uint8Array | undefined,
   get: (key: Uint8Array) => Promise<RawRead>,
 ): Promise<RawPage> {
   const receipt = receiptOf(answer.receipt);
   const entries = answer.entries.map(({ key, siblings, context, tooLarge }) => {
-    const read: RawRead = { siblings: siblings.map(siblingOf), context, receipt };
-    return { key, read, isByGet: tooLarge || needsGet(key) };
+    const own = tooLarge ? undefined : contextFor(key, context);
+    const read: RawRead = { siblings: siblings.map(siblingOf), context: own ?? context, receipt };
+    return { key, read, isByGet: own === undefined };
   });
   const open = entries.filter(({ isByGet }) => isByGet);
   await inLanes(

@@ -18,6 +18,8 @@ import { putOf } from "../test/rows.ts";
 
 const KEYS = Number(process.argv[2] ?? 1_000_000);
 assert(Number.isInteger(KEYS) && KEYS > 0, "the argument is the number of keys");
+/** The repair reads all keys. The move and the collection are measured on this many, to save time. */
+const SAMPLE_KEYS = Math.ceil(KEYS / 10);
 const PAGE_ROWS = 256;
 const DAY_MS = 86_400_000;
 
@@ -26,20 +28,19 @@ const rowOf = (key: number): Uint8Array => rowKey("test", encodeUtf8(String(1e9 
 // With 1,024 partitions of 256 leaves, these are the first 10 bits of the token, and the next 8.
 const partition = tokenOf(rowOf(0)).high >>> 22;
 const leaf = (tokenOf(rowOf(0)).high >>> 14) & 0xff;
-const where = { epoch: 1, partition };
+const where = { epoch: 2, partition };
 
 const directory = mkdtempSync(join(tmpdir(), "coterie-large-group-"));
 process.on("exit", () => rmSync(directory, { recursive: true }));
 let laterMs = 0;
-const shard = ShardEngine.open(
-  new CachedStore(SqliteStore.open(join(directory, "shard")), 8 << 20),
-  {
+const openShard = (): ShardEngine =>
+  ShardEngine.open(new CachedStore(SqliteStore.open(join(directory, "shard")), 8 << 20), {
     shard: 0,
     shards: 1,
     clock: { nowMs: () => systemClock.nowMs() + laterMs },
     random: systemRandom,
-  },
-);
+  });
+let shard = openShard();
 const stepsMs = new Map<string, number[]>();
 
 /** Measures one transaction. */
@@ -58,39 +59,57 @@ function stage(command: WriteCommand): void {
 }
 
 /** `page` returns its number of rows, and where the next one begins. */
-function inPages(page: (from: Uint8Array | undefined) => [number, Uint8Array | undefined]): void {
+function inPages(
+  keys: number,
+  page: (from: Uint8Array | undefined) => [number, Uint8Array | undefined],
+): void {
   let [rows, next] = page(undefined);
-  for (let more = 0; next !== undefined; rows += more) [more, next] = page(next);
-  assert(rows === KEYS, `the pages had ${rows} rows`);
+  for (let more = 0; next !== undefined && rows < keys; rows += more) [more, next] = page(next);
+  assert(rows >= keys, `the pages had ${rows} rows`);
 }
 
-const owners = [{ id: "a", weight: 1, zone: "" }];
-const ring = stableRing({ epoch: 1, partitions: 1_024, owners, featureLevel: 3 });
-stage({ type: "installRing", self: "a", record: encodeRingRecord(ring) });
-shard.commit();
+function installRing(epoch: number, featureLevel: number): void {
+  const owners = [{ id: "a", weight: 1, zone: "" }];
+  const ring = stableRing({ epoch, partitions: 1_024, owners, featureLevel });
+  stage({ type: "installRing", self: "a", record: encodeRingRecord(ring) });
+  shard.commit();
+}
+
+// Rows in order are written faster without the commit log, which comes with level 3.
+installRing(1, 2);
 while (!shard.stats().counted) shard.scrub(PAGE_ROWS);
 const put = putOf("any", "x".repeat(100), { row: rowOf(0), expiresAtMs: Date.now() + DAY_MS });
 const minted = shard.stage(put);
 assert(minted.type === "minted", "the first put was refused");
 const versions = Uint8Array.from(minted.versions);
 
-for (let key = 0; key < KEYS; ) {
+let key = 0;
+for (; key < KEYS - SAMPLE_KEYS; key++) {
+  stage({ type: "merge", epoch: 1, row: rowOf(key), bucket: put.bucket, versions });
+  if (key % 2_000 === 0) shard.commit();
+}
+shard.commit();
+shard.close();
+shard = openShard();
+installRing(2, 3);
+
+while (key < KEYS) {
   step("move: store a page", () => {
     for (const end = Math.min(KEYS, key + PAGE_ROWS); key < end; key++) {
-      stage({ type: "merge", epoch: 1, row: rowOf(key), bucket: put.bucket, versions });
+      stage({ type: "merge", epoch: 2, row: rowOf(key), bucket: put.bucket, versions });
     }
   });
 }
-inPages((from) => {
+inPages(SAMPLE_KEYS, (from) => {
   const page = step("move: read a page", () =>
     shard.scan({ ...where, from, limit: PAGE_ROWS, want: "versions" }),
   );
   assert(page.type === "rows", "the scan was refused");
   return [page.rows.length, page.next];
 });
-inPages((from) => {
+inPages(KEYS, (from) => {
   const slice = step("repair: read a slice", () =>
-    shard.merkle({ type: "items", epoch: 1, of: { partition, n: 1 }, leaf, slice: { from } }),
+    shard.merkle({ type: "items", epoch: 2, of: { partition, n: 1 }, leaf, slice: { from } }),
   );
   assert(slice.type === "items", "the slice was refused");
   return [slice.items.length, slice.next];
@@ -101,7 +120,7 @@ const round = { ...where, round: "00000000000000aa" };
 stage({ type: "sweepPartition", ...round, swept: 1, collected: 0 });
 stage({ type: "closeRound", ...round });
 shard.commit();
-inPages((from) => {
+inPages(SAMPLE_KEYS, (from) => {
   const found = step("collection: find", () =>
     shard.collection({
       type: "candidates",
@@ -117,7 +136,7 @@ inPages((from) => {
   step("collection: delete", () => stage({ type: "collectRows", ...round, rows }));
   return [rows.length, next];
 });
-assert(shard.stats().rows === 0, "rows are left");
+assert(shard.stats().rows <= KEYS - SAMPLE_KEYS, "rows are left");
 shard.close();
 
 console.log("| step | count | median ms | p99 ms | longest ms |\n|---|--:|--:|--:|--:|");

@@ -23,6 +23,7 @@ const { values: flags } = parseArgs({
     turns: { type: "string" },
     seconds: { type: "string" },
     release: { type: "string" },
+    before: { type: "string" },
     filled: { type: "string", default: join(ROOT, ".coterie/filled") },
     quick: { type: "boolean", default: false },
     write: { type: "boolean", default: false },
@@ -56,13 +57,16 @@ if (flags.release === undefined) console.error("building the last release");
 const release = resolve(
   flags.release ?? join((await releasedBuild()).unchangedProgram, "../../../.."),
 );
-if (!existsSync(join(release, "packages/client/dist/index.js"))) {
-  refuse(`--release: ${release} is no built copy of Coterie: run \`npm run build\` there`);
+const before = resolve(flags.before ?? release);
+for (const [flag, copy] of Object.entries({ release, before })) {
+  if (!existsSync(join(copy, "packages/client/dist/index.js"))) {
+    refuse(`--${flag}: ${copy} is no built copy of Coterie: run \`npm run build\` there`);
+  }
 }
 
 const folder = join(ROOT, ".coterie", flags.quick ? "speed-quick" : "speed");
 mkdirSync(folder, { recursive: true });
-const stores = new Stores(release, flags.filled);
+const stores = new Stores(release, flags.filled, before);
 let stopping: Promise<void> | undefined;
 for (const signal of ["SIGINT", "SIGTERM"]) {
   process.on(signal, () => {

@@ -4,7 +4,8 @@ import { createInterface } from "node:readline";
 import { setImmediate as nextTurn } from "node:timers/promises";
 import { closedLoop, Latencies, openLoop, Values } from "@coterie/bench/internal";
 import { systemClock, systemTimers } from "@coterie/core";
-import type { Load, Outcome } from "./load.ts";
+import { ChangesLoad } from "./changes-load.ts";
+import { GROUP, type Load, type Outcome, orderedKey } from "./load.ts";
 
 const TIMEOUT_MS = 10_000;
 /** How often a client looks for a key that no other is using. */
@@ -16,6 +17,7 @@ const sdk: typeof import("@coterie/client") = await import(
   join(build, "packages/client/dist/index.js")
 );
 const store = await sdk.connect(addresses, { timeoutMs: TIMEOUT_MS });
+const changes = new ChangesLoad(store, () => sdk.connect(addresses, { timeoutMs: TIMEOUT_MS }));
 
 interface Calls {
   /** Resolves to whether the key has a value. */
@@ -24,9 +26,14 @@ interface Calls {
 }
 
 /** A put is based on the one before. If there is none, or it has failed, the key is read first. */
-function callsOf({ bucket: name, mode }: Pick<Load, "bucket" | "mode">): Calls {
+function callsOf({
+  bucket: name,
+  mode,
+  pageKeys,
+}: Pick<Load, "bucket" | "mode" | "pageKeys">): Calls {
   if (mode === "lww") {
-    const bucket = store.bucket(name, { encoding: "bytes", merge: "lww" });
+    const whole = store.bucket(name, { encoding: "bytes", merge: "lww" });
+    const bucket = pageKeys === undefined ? whole : whole.group(GROUP);
     return {
       get: async (key, options) => (await bucket.get(key, options)).kind === "value",
       put: (key, value) => bucket.put(key, value),
@@ -57,21 +64,24 @@ function callsOf({ bucket: name, mode }: Pick<Load, "bucket" | "mode">): Calls {
   };
 }
 
-function requestOf(
-  { operation, asksOne }: Load,
-  calls: Calls,
-  values: Values,
-): (key: string) => Promise<unknown> {
-  const put = (key: string): Promise<unknown> => calls.put(key, values.next());
-  const get = async (key: string): Promise<void> => {
-    if (!(await calls.get(key, asksOne ? { r: 1 } : undefined)))
-      throw new Error(`${key} has no value`);
+/** Resolves to its latency, if that is not the time of the call. */
+type Request = (key: number) => Promise<unknown>;
+
+function requestOf(load: Load, calls: Calls, values: Values): Request {
+  const { operation, asksOne, pageKeys } = load;
+  if (operation === "range" || operation === "getMany") return changes.pageReader(load);
+  if (operation === "watch") return () => changes.writeToWatcher(values.next());
+  const nameOf = pageKeys === undefined ? (key: number) => `user${key}` : orderedKey;
+  const put: Request = (key) => calls.put(nameOf(key), values.next());
+  const get: Request = async (key) => {
+    if (!(await calls.get(nameOf(key), asksOne ? { r: 1 } : undefined)))
+      throw new Error(`${nameOf(key)} has no value`);
   };
   if (operation === "half") return (key) => (Math.random() < 0.5 ? get(key) : put(key));
   return operation === "get" ? get : put;
 }
 
-async function run(load: Load, request: (key: string) => Promise<unknown>): Promise<Outcome> {
+async function run(load: Load, request: Request): Promise<Outcome> {
   const latencies = new Latencies();
   const busy = new Set<number>();
   let errors = 0;
@@ -85,8 +95,8 @@ async function run(load: Load, request: (key: string) => Promise<unknown>): Prom
   const operate = async (intendedMs: number, key = draw()): Promise<void> => {
     busy.add(key);
     try {
-      await request(`user${key}`);
-      latencies.record(performance.now() - intendedMs);
+      const result = await request(key);
+      latencies.record(typeof result === "number" ? result : performance.now() - intendedMs);
     } catch (error) {
       errors++;
       firstError ||= String(error);
@@ -124,6 +134,10 @@ for await (const line of createInterface(process.stdin)) {
   const load: Load = JSON.parse(line);
   const bucket = buckets.get(load.bucket) ?? [callsOf(load), new Values(load.valueBytes)];
   buckets.set(load.bucket, bucket);
-  console.log(JSON.stringify(await run(load, requestOf(load, ...bucket))));
+  await changes.prepare(load);
+  const outcome =
+    load.operation === "feed" ? changes.catchUp(load) : run(load, requestOf(load, ...bucket));
+  console.log(JSON.stringify(await outcome));
 }
+changes.endWatches();
 store.close();

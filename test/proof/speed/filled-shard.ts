@@ -1,5 +1,5 @@
 // Large stores are filled offline, in the order of their rows. Ten million puts would take an hour for each build.
-// The last release writes the files, so that both builds can open them.
+// The last release writes the files, so that both builds can open them. Only this build can write a group.
 import { randomBytes } from "node:crypto";
 import { existsSync, mkdirSync, renameSync, rmSync } from "node:fs";
 import { copyFile, open } from "node:fs/promises";
@@ -7,6 +7,7 @@ import { join } from "node:path";
 import { encodeUtf8, systemClock, systemRandom } from "@coterie/core";
 import type { OrderedStore } from "@coterie/shard-engine";
 import { thousands } from "../report/text-table.ts";
+import { GROUP, orderedKey } from "./load.ts";
 
 /** The bucket of the rows. Its mode is `lww`, so a put needs no read that would bring its row into the caches. */
 export const FILLED = { bucket: "filled", mode: "lww", valueBytes: 100 } as const;
@@ -25,14 +26,15 @@ export async function filledShard(
   release: string,
   directory: string,
   keys: number,
+  isGroup = false,
 ): Promise<string> {
-  const file = join(directory, `${keys}-keys.sqlite`);
+  const file = join(directory, `${keys}-keys${isGroup ? "-in-a-group" : ""}.sqlite`);
   if (existsSync(file)) return file;
   const unfinished = `${file}.unfinished`;
   mkdirSync(directory, { recursive: true });
   for (const ending of ["", "-wal"]) rmSync(unfinished + ending, { force: true });
   const engine: Engine = await import(join(release, "packages/shard-engine/dist/index.js"));
-  fill(engine, await openStore(release, unfinished), keys);
+  fill(engine, await openStore(release, unfinished), keys, isGroup);
   renameSync(unfinished, file);
   return file;
 }
@@ -84,6 +86,7 @@ function fill(
   { ShardEngine, encodeRingRecord, rowKey, tokenOf }: Engine,
   store: OrderedStore,
   keys: number,
+  isGroup: boolean,
 ): void {
   const shard = ShardEngine.open(store, {
     shard: 0,
@@ -107,12 +110,16 @@ function fill(
       next: [],
       change: undefined,
       removed: [],
+      ...(isGroup && { featureLevel: 3 }),
     }),
   });
   commit();
   // Once the leaves of the empty partitions are known, they follow each write. No node has to read all rows then.
   while (!shard.stats().counted) shard.scrub(BATCH_ROWS);
-  const rowOf = (key: number): Uint8Array => rowKey(FILLED.bucket, encodeUtf8(`user${key}`));
+  const rowOf = (key: number): Uint8Array =>
+    isGroup
+      ? rowKey(FILLED.bucket, encodeUtf8(orderedKey(key)), 0, encodeUtf8(GROUP))
+      : rowKey(FILLED.bucket, encodeUtf8(`user${key}`));
   const bucket = { n: 3, mode: FILLED.mode };
   const first = shard.stage({
     type: "mint",

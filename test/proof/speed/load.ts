@@ -4,8 +4,20 @@ import { spawn } from "node:child_process";
 import { createInterface } from "node:readline";
 
 export interface Load {
-  /** `fill` writes each key once. `tidy` drops old versions, in a store that keeps them. */
-  readonly operation: "put" | "get" | "half" | "fill" | "tidy";
+  /**
+   * `fill` writes each key once. `tidy` drops old versions, in a store that keeps them. `range` and `getMany` read a
+   * page. `watch` times writes from their acknowledgement to their watcher. `feed` reads the last puts from the feed.
+   */
+  readonly operation:
+    | "put"
+    | "get"
+    | "half"
+    | "fill"
+    | "tidy"
+    | "range"
+    | "getMany"
+    | "watch"
+    | "feed";
   readonly bucket: string;
   /** With `linearizable`, a put is a compare-and-set. With `lww`, it has no context. */
   readonly mode: "siblings" | "lww" | "linearizable";
@@ -17,7 +29,19 @@ export interface Load {
   readonly perSecond?: number;
   /** A get asks one replica. It may return an old value. */
   readonly asksOne?: boolean;
+  /** The keys of a page. With it, all keys are in `GROUP`, and are named by `orderedKey`. Only for `lww`. */
+  readonly pageKeys?: number;
+  /** Watches of keys that nobody writes. They stay open until a load has none. */
+  readonly idleWatches?: number;
+  readonly hasFeed?: boolean;
   readonly seconds: number;
+}
+
+export const GROUP = "room";
+
+/** Sorts like its number. */
+export function orderedKey(key: number): string {
+  return `user${String(key).padStart(8, "0")}`;
 }
 
 export interface Outcome {

@@ -1,5 +1,6 @@
 // What the proof `speed` measures. A row is one measurement, and gives one or more lines of the table.
 import { thousands } from "../report/text-table.ts";
+import { feed, page, pages, plain, watch } from "./changes-rows.ts";
 import { FILLED } from "./filled-shard.ts";
 import type { Curve } from "./plot.ts";
 import { figures, type Run, type Turns, type Work } from "./run.ts";
@@ -52,6 +53,14 @@ export const PARTS: Readonly<Record<string, Readonly<Record<string, Row>>>> = {
   keys: { "keys-put": manyKeys("put"), "keys-get": manyKeys("get") },
   disk: { bytes, start },
   nodes: { nodes },
+  changes: {
+    // First, while both clusters have had the same load.
+    plain: (run) => plain(run, [PUT, GET]),
+    page,
+    pages,
+    watch: (run) => watch(run, GET),
+    feed,
+  },
   more: {
     "get-one": beside("get, 100 B, asks one replica", { ...GET, asksOne: true }, NO_GOALS),
     half: beside("half puts, 100 B", { ...PUT, operation: "half" }, NO_GOALS),

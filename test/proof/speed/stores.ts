@@ -36,11 +36,16 @@ export function versionOf(name: keyof typeof PROGRAMS): string | undefined {
 export class Stores {
   readonly #release: string;
   readonly #filled: string;
+  readonly #before: string;
   readonly #started = new Map<string, Promise<Store>>();
   readonly #closers: (() => unknown)[] = [];
 
-  /** `release` is a built copy of the last release. `filled` is the directory that keeps the files of large stores. */
-  constructor(release: string, filled: string) {
+  /**
+   * `release` and `before` are built copies of the last release and of an earlier commit. `filled` is the directory
+   * that keeps the files of large stores.
+   */
+  constructor(release: string, filled: string, before: string = release) {
+    this.#before = before;
     this.#release = release;
     this.#filled = filled;
   }
@@ -50,6 +55,15 @@ export class Stores {
     const of = (name: string, build: string): Promise<Coterie> =>
       this.#once(`${name} ${nodes} ${keys}`, () => this.#startCoterie(name, build, nodes, keys));
     return [await of("this build", ROOT), await of("the release", this.#release)];
+  }
+
+  /** Three nodes of this build, with a group of this many keys. */
+  present(keys = 0): Promise<Coterie> {
+    return this.#once(`group ${keys}`, () => this.#startCoterie("this build", ROOT, 3, keys, true));
+  }
+
+  before(): Promise<Coterie> {
+    return this.#once("before", () => this.#startCoterie("the earlier build", this.#before, 3, 0));
   }
 
   /** Those of the peers that are installed. */
@@ -75,15 +89,22 @@ export class Stores {
     return this.#started.get(key) as Promise<T>;
   }
 
-  async #startCoterie(name: string, build: string, nodes: number, keys: number): Promise<Coterie> {
-    const filled = keys > 0 && (await filledShard(this.#release, this.#filled, keys));
+  async #startCoterie(
+    name: string,
+    build: string,
+    nodes: number,
+    keys: number,
+    isGroup = false,
+  ): Promise<Coterie> {
+    const writer = isGroup ? ROOT : this.#release;
+    const filled = keys > 0 && (await filledShard(writer, this.#filled, keys, isGroup));
     console.error(`  ${name}: ${nodes} nodes start with ${keys} keys`);
     const programOf = (root: string) => (): string => join(root, "apps/cli/bin/coterie");
     const cluster = await RealCluster.start(
       nodes,
       ["--shards", "1"],
       nodes,
-      programOf(filled ? this.#release : build),
+      programOf(filled ? writer : build),
     );
     const ids = cluster.nodes.map(({ id }) => id);
     this.#closers.push(() => cluster.kill(...ids).then(() => cluster.stop()));
@@ -91,13 +112,13 @@ export class Stores {
     if (filled) {
       await cluster.end(...ids);
       await Promise.all(
-        cluster.nodes.map(({ dataDirectory }) => copyRows(this.#release, filled, dataDirectory)),
+        cluster.nodes.map(({ dataDirectory }) => copyRows(writer, filled, dataDirectory)),
       );
       cluster.programOf = programOf(build);
       await cluster.restart(...ids);
       await cluster.settled({ recovered: true });
     }
-    if (filled && build === ROOT) await finalize(cluster);
+    if (filled && build !== writer) await finalize(cluster);
     const pids = (): number[] => ids.map((id) => cluster.process(id).pid!);
     return { name, cluster, pids, load: this.#sdkLoad(build, cluster.addresses) };
   }

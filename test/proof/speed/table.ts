@@ -6,7 +6,7 @@ export type Series = readonly (number | null)[];
 
 export interface Line {
   readonly title: string;
-  /** This build, and the last release. */
+  /** This build, and the last release if it has the feature. */
   readonly builds: readonly Series[];
   readonly better: "higher" | "lower";
   /** What each of the builds is compared with. */
@@ -38,12 +38,14 @@ export function speedTable(lines: readonly Line[], release: string): string {
       const own = [
         title,
         withSpread(present),
-        figure(middle(released)),
-        figure(ratio(present, released)),
+        released ? figure(middle(released)) : "",
+        released ? figure(ratio(present, released)) : "",
       ];
       const compared = against && [
         `${against.name}: ${figure(middle(against.builds[0]))}`,
-        ...builds.map((series, build) => figure(ratio(series, against.builds[build]))),
+        ...[present, released].map((series, build) =>
+          series ? figure(ratio(series, against.builds[build])) : "",
+        ),
       ];
       return [
         ...(lines[index - 1]?.title === title ? own.fill("") : own),
@@ -60,9 +62,9 @@ export function speedTable(lines: readonly Line[], release: string): string {
 export function shortfalls(lines: readonly Line[]): string[] {
   const sentences = new Set<string>();
   for (const line of lines) {
-    const [present, released = []] = line.builds;
+    const [present, released] = line.builds;
     if (!meetsGoal(line)) sentences.add(`${line.title} misses its goal`);
-    if (!known(released).some((value) => isAsGood(line, middle(present), value))) {
+    if (released && !known(released).some((value) => isAsGood(line, middle(present), value))) {
       sentences.add(`${line.title} is worse than in the release`);
     }
   }

@@ -62,7 +62,7 @@ export async function takeTurn(store: Store, load: Load): Promise<Turn> {
   if (operations === 0) throw new Error(`${store.name}: no request succeeded: ${firstError}`);
   const mebibytes = Math.max(...pids.map((pid) => rssBytesOf(pid) ?? 0)) / 2 ** 20;
   const loadCores = (cpuUs([store.load.pid]) - loadUs) / 1e6 / seconds;
-  if (store.name === "etcd" && load.operation !== "get")
+  if (store.name === "etcd" && !["get", "range"].includes(load.operation))
     await store.load.run({ ...load, operation: "tidy" });
   await rest(pids);
   const written = pids.reduce((sum, pid) => sum + writtenBytesOf(pid), 0) / pids.length;

@@ -3,6 +3,7 @@ package main
 import (
 	"context"
 	"errors"
+	"math/rand"
 	"sync"
 
 	"go.etcd.io/etcd/clientv3"
@@ -22,6 +23,13 @@ func connectEtcd(addresses []string) store {
 			latest, err := etcd.Put(ctx, "tidy", "")
 			if err == nil {
 				_, err = etcd.Compact(ctx, latest.Header.Revision, clientv3.WithCompactPhysical())
+			}
+			return err
+		case l.Operation == "range":
+			first := rand.Intn(l.Keys - l.PageKeys)
+			page, err := etcd.Get(ctx, l.orderedKey(first), clientv3.WithRange(l.orderedKey(first+l.PageKeys)))
+			if err == nil && len(page.Kvs) != l.PageKeys {
+				return errors.New("a page lacks keys")
 			}
 			return err
 		case l.nextIsGet():

@@ -5,6 +5,7 @@ package main
 
 import (
 	"encoding/json"
+	"fmt"
 	"log"
 	"math"
 	"math/rand"
@@ -21,6 +22,7 @@ const timeout = 10 * time.Second
 type load struct {
 	Operation, Bucket, Mode   string
 	Keys, ValueBytes, Clients int
+	PageKeys                  int
 	PerSecond, Seconds        float64
 	AsksOne                   bool
 	value                     string
@@ -35,7 +37,14 @@ func (l *load) nextKey(client int) string {
 	} else if l.compares() {
 		key = client + l.Clients*rand.Intn(l.Keys/l.Clients)
 	}
+	if l.PageKeys > 0 {
+		return l.orderedKey(key)
+	}
 	return l.Bucket + "/user" + strconv.Itoa(key)
+}
+
+func (l *load) orderedKey(key int) string {
+	return fmt.Sprintf("%s/user%08d", l.Bucket, key)
 }
 
 func (l *load) compares() bool {

@@ -1,0 +1,123 @@
+// The rows for ranges, watches and the feed. The last release has none of these, so it takes no turns.
+import { thousands } from "../report/text-table.ts";
+import { FILLED } from "./filled-shard.ts";
+import { figures, type Run, type Work } from "./run.ts";
+import { type Line, middle, type Series } from "./table.ts";
+import type { Store } from "./turns.ts";
+
+type Lines = Promise<{ lines: Line[] }>;
+
+const PAGE: Work = { ...FILLED, operation: "range", keys: 10_000, pageKeys: 50, clients: 64 };
+/** So many keys that few are written twice in a turn, which would save the consumer work. */
+const WITHOUT_FEED: Work = {
+  ...FILLED,
+  bucket: "unfed",
+  operation: "put",
+  keys: 100_000,
+  clients: 64,
+};
+const WITH_FEED: Work = { ...WITHOUT_FEED, bucket: "fed", hasFeed: true };
+
+export async function page(run: Run): Lines {
+  const keys = run.pace.isQuick ? 20_000 : 1_000_000;
+  const [small, large] = [await run.stores.present(), await run.stores.present(keys)];
+  await run.fill([small], PAGE);
+  const sides: [Store, Work][] = [
+    [small, PAGE],
+    [small, { ...PAGE, operation: "getMany" }],
+    [large, { ...PAGE, keys }],
+  ];
+  for (const [store, work] of sides) await run.warmUp([store], work);
+  const turns = await run.alternate(sides, ([store, work]) =>
+    run.turn(store, { ...work, clients: 1 }, 0.5),
+  );
+  const [few, byName, many] = figures(turns, "p50");
+  const title = (among: number): string => `page of 50 among ${thousands(among)} keys: median ms`;
+  return {
+    lines: [
+      line(title(PAGE.keys), few, ["`getMany`", byName], "lower", 0.5),
+      line(title(keys), many, [`${thousands(PAGE.keys)} keys`, few], "lower"),
+    ],
+  };
+}
+
+export async function pages(run: Run): Lines {
+  const stores = [await run.stores.present(), ...(await run.stores.peers(["etcd"]))];
+  await run.fill(stores, PAGE);
+  await run.warmUp(stores, PAGE);
+  const turns = await run.alternate(stores, (store) => run.turn(store, PAGE));
+  const [ours = [], etcd] = figures(turns, "perSecond");
+  const title = "page of 50: requests/s";
+  if (etcd === undefined) return { lines: [{ title, builds: [ours], better: "higher" }] };
+  return { lines: [line(title, ours, ["etcd", etcd], "higher", 1)] };
+}
+
+export async function watch(run: Run, get: Work): Lines {
+  const store = await run.stores.present();
+  await run.fill([store], get);
+  const idleWatches = 5_000;
+  const works = (["watch", "get"] as const).map((operation) => ({
+    ...get,
+    operation,
+    idleWatches,
+    clients: 1,
+  }));
+  for (const work of works) await run.warmUp([store], work);
+  const turns = await run.alternate(works, (work) => run.turn(store, work, 0.5));
+  const [watched, got] = figures(turns, "p50");
+  const title = `from a write to its watcher, ${thousands(idleWatches)} idle watches: median ms`;
+  return { lines: [line(title, watched, ["get", got], "lower", 3)] };
+}
+
+export async function feed(run: Run): Lines {
+  const store = await run.stores.present();
+  const catchUp: Work = { ...WITH_FEED, operation: "feed" };
+  for (const work of [WITHOUT_FEED, WITH_FEED, catchUp]) await run.warmUp([store], work);
+  const turns = await run.alternate([WITHOUT_FEED, WITH_FEED, catchUp], (work) =>
+    run.turn(store, work),
+  );
+  const [without, puts, delivered] = figures(turns, "perSecond");
+  return {
+    lines: [
+      line("put with a feed: requests/s", puts, ["without", without], "higher", 0.85),
+      line("consumer that catches up: keys/s", delivered, ["puts", puts], "higher", 2),
+    ],
+  };
+}
+
+/** What requests pay that use none of the three. */
+export async function plain(run: Run, works: readonly Work[]): Lines {
+  const stores = [await run.stores.present(), await run.stores.before()];
+  const lines: Line[] = [];
+  for (const work of works) {
+    await run.fill(stores, work);
+    await run.warmUp(stores, work);
+    const turns = await run.alternate(stores, (store) => run.turn(store, work));
+    const [now, before] = figures(turns, "perSecond");
+    lines.push(
+      line(`plain ${work.operation}: requests/s`, now, ["earlier build", before], "higher"),
+    );
+  }
+  return { lines };
+}
+
+/** Without `goal`, the ratio must be within the spread: no worse than the other side's worst turn to its median. */
+function line(
+  title: string,
+  ours: Series | undefined,
+  [name, theirs = []]: [string, Series | undefined],
+  better: Line["better"],
+  goal?: number,
+): Line {
+  const worst = Math[better === "higher" ? "min" : "max"](
+    ...theirs.filter((each) => each !== null),
+  );
+  const spread = Number((worst / middle(theirs)).toFixed(2));
+  return {
+    title,
+    builds: [ours ?? []],
+    better,
+    against: { name, builds: [theirs] },
+    goal: goal ?? spread,
+  };
+}

@@ -43,8 +43,8 @@ export const FEED_MUTATIONS: readonly Mutation[] = [
     "feed: a read may miss the replica that named the key",
     edit(STATES, "!isIncluded(replies[i], i)", "false"),
   ),
-  mutationIn(
-    FEED,
+  mutationShownBy(
+    { file, title: "stays before a key" },
     "feed: a key that cannot be read uses up its entry",
     edit(
       "node/feed/fill-page.js",
@@ -81,8 +81,8 @@ export const FEED_MUTATIONS: readonly Mutation[] = [
     "feed: a later primary counts as a witness",
     edit("shard-engine/journal/witness-spans.js", "cursorEpoch < from ||", ""),
   ),
-  mutationIn(
-    FEED,
+  mutationShownBy(
+    { file, title: "while a write quorum is silent" },
     "feed: caught up although a write quorum is silent",
     edit(ROUND, "unheard < wMin", "true"),
   ),

@@ -180,6 +180,17 @@ describe("a feed", () => {
     expect(await ask(FROM_NOW, "n3")).toMatchObject(saying(UNAVAILABLE, "n1, n2"));
   });
 
+  it("stays before a key of which too few primaries answer", async () => {
+    await begin({ nodes: 5, owners: 5 });
+    const [first, ...others] = scenario.nodesOf("a").slice(0, 3);
+    await put("a", "2");
+    await scenario.run(100);
+    scenario.crash(...others);
+    expect(await ask({}, first)).toMatchObject({ entries: [], caughtUp: false, cursor });
+    await scenario.start(...others);
+    expect(await catchUp()).toEqual(["a=2"]);
+  });
+
   it("answers every call while the epoch rises", async () => {
     await begin();
     const { buckets } = node("n1").operators;

@@ -1,5 +1,5 @@
 import { kvClient } from "@coterie/transport-grpc";
-import { afterAll, beforeAll, expect, onTestFinished, test } from "vitest";
+import { afterAll, assert, beforeAll, expect, onTestFinished, test } from "vitest";
 import { CoterieProcess } from "../support/coterie-process.ts";
 import { RealCluster } from "../support/real-cluster.ts";
 
@@ -22,8 +22,14 @@ function follow(...args: string[]): CoterieProcess {
 test("a plain gRPC get waits for a change", async () => {
   const client = kvClient(cluster.nodes[0]!.address);
   onTestFinished(() => client.close());
-  const get = (wait: object) =>
-    client.get({ bucket: "notes", key: Buffer.from("plain"), wait }, { timeoutMs: 20_000 });
+  const get = async (wait: object) => {
+    const result = await client.get(
+      { bucket: "notes", key: Buffer.from("plain"), wait },
+      { timeoutMs: 20_000 },
+    );
+    assert(result.type === "ok");
+    return result.response;
+  };
   const { digest } = await get({});
   const waiting = get({ digest });
   expect(await get({ digest, waitMs: 200 })).toMatchObject({ unchanged: true });

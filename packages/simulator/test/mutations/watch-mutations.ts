@@ -26,6 +26,7 @@ export const WATCH_MUTATIONS: readonly Mutation[] = [
     WATCHED,
     "watch: a change without a new dot is held back",
     edit(RESULT, " && !context.descends(seen)", ""),
+    edit(WATCHES, "hasExpired || ", ""),
   ),
   mutationIn(
     WATCHED,
@@ -38,7 +39,7 @@ export const WATCH_MUTATIONS: readonly Mutation[] = [
     edit(WATCHES, "store.commits.earlierWrites(row)", "Promise.resolve()"),
   ),
   mutationShownBy(
-    { file, title: "while the wait begins" },
+    { file, title: "during the read" },
     "watch: a commit during the read is missed",
     edit(
       WATCHES,

@@ -1,6 +1,7 @@
 import { type ClientDialer, Store } from "@coterie/client/core";
 import { encodeUtf8 } from "@coterie/core";
 import { serveOperation } from "@coterie/node/internal";
+import { encodeContextToken, readContextToken } from "@coterie/versions";
 import { create, Error_Code, ErrorSchema, GetRequestSchema, type GetResponse } from "@coterie/wire";
 import { afterEach, beforeEach, expect, it, vi } from "vitest";
 import { SdkProcess } from "../../src/clients/sdk-process.ts";
@@ -119,6 +120,19 @@ it("no write is lost that commits while the wait begins", async () => {
   }
 });
 
+it("no write is lost that commits during the read", async () => {
+  const writer = story(await storeAt(first));
+  await put(1);
+  const { digest } = await done(ask(first, {}));
+  const slow = [scenario.machine(third).address, scenario.machine(first).address] as const;
+  scenario.world.network.hold(...slow);
+  const waiting = ask(first, { digest }, undefined, 3);
+  await scenario.run(30);
+  await done(writer.put("k", 2));
+  scenario.world.network.release(...slow);
+  expect(await within(100, waiting)).toMatchObject({ unchanged: false });
+});
+
 it("a watch goes on when its node crashes, and after all have been down", async () => {
   const onRetry = vi.fn();
   const seen = await follow(store, { onRetry });
@@ -152,6 +166,18 @@ it("the state of a lagging replica is held back", async () => {
   await scenario.run(1_000);
   scenario.heal();
   expect(await done(answer)).toMatchObject({ unchanged: true, digest });
+});
+
+it("an expiry is not held back if the key's clock was pruned", async () => {
+  await done(story().put("k", 1, { ttlMs: 1_000 }));
+  const { digest, context } = await done(ask(first, {}));
+  const read = readContextToken(context)!;
+  const longer = read.context.add({ actor: read.context.intervals()[0]!.actor, counter: 1_000 });
+  const unpruned = encodeContextToken({ ...read, context: longer }, read.token);
+  expect(await within(1_500, ask(first, { digest, context: unpruned }))).toMatchObject({
+    unchanged: false,
+    siblings: [],
+  });
 });
 
 it("a write that the node has missed shows after the wait", async () => {

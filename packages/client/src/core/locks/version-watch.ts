@@ -25,7 +25,7 @@ export class VersionWatch {
     this.#client = client;
   }
 
-  /** Waits until one of the keys has another version, or for `ms`. Returns false if it cannot: the caller polls then. */
+  /** Waits until one of the keys has another version, or for `ms`. Returns false if the caller must poll. */
   async wait(
     bucket: string,
     keys: readonly KeyAtVersion[],

@@ -69,6 +69,8 @@ interface Waiter {
   place: string;
   /** The result may have changed since the last read began. */
   isStale: boolean;
+  /** When the caller's state expires, if a read has found it. Then a clock that was pruned meanwhile hides nothing. */
+  expiresAtMs?: number;
 }
 
 /**
@@ -174,12 +176,15 @@ export class Watches {
     if (isFailure(result)) return { answer: result };
     const digest = digestOf(result);
     const found = compare(result, digest, waiter.wait);
+    const expiresAtMs = nextExpiryOf(result);
+    if (found === "same") waiter.expiresAtMs = expiresAtMs;
+    const hasExpired = clockCheck.earliestMs >= (waiter.expiresAtMs ?? Number.POSITIVE_INFINITY);
     const isOlder = found === "older";
     // A state that stays older for a whole wait is the truth: the caller's writes were collected, dropped or lost.
-    if (found === "changed" || (isOlder && clock.monotonicMs() >= waiter.endMs))
+    if (found === "changed" || (isOlder && (hasExpired || clock.monotonicMs() >= waiter.endMs)))
       return { answer: { ...result, digest, unchanged: false } };
     const answer = asUnchanged(result, isOlder ? waiter.wait.digest : digest);
-    const expiresInMs = nextExpiryOf(result) - clockCheck.earliestMs;
+    const expiresInMs = expiresAtMs - clockCheck.earliestMs;
     // A value outlives its expiry if another clock decides, or another entry of its register.
     const againMs = expiresInMs < -POLL_MS ? POLL_MS : Math.max(expiresInMs, PAUSE_MS);
     const isTold = this.#hearOfWrites(waiter) && !isOlder;

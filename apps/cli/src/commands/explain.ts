@@ -1,6 +1,7 @@
 import { toHex } from "@coterie/core";
 import type { ExplainKeyResponse, ReplicaView, VersionView } from "@coterie/wire";
 import type { Command } from "commander";
+import { CliError } from "../cli-error.ts";
 import { ClusterAdmin } from "../cluster/cluster-admin.ts";
 import { addClusterOptions, type ClusterOptions } from "../cluster/cluster-options.ts";
 import { type GroupOption, groupOption } from "../cluster/group-option.ts";
@@ -33,9 +34,13 @@ async function explain(
 ): Promise<void> {
   const { group } = options;
   const request = { bucket, ...keyFields(key, group) };
-  const response = await new ClusterAdmin(options).ask((admin, call) =>
-    admin.explainKey(request, call),
-  );
+  const response = await new ClusterAdmin(options)
+    .ask((admin, call) => admin.explainKey(request, call))
+    .catch((error: Error) => {
+      // A node of an earlier release sees only the empty field `key`.
+      if (key === "" || !error.message.endsWith("this one is empty")) throw error;
+      throw new CliError("invalid", "--group needs nodes of release 0.3.0 or later");
+    });
   if (options.json) print(terminal, JSON.stringify({ group, key, ...explainToJson(response) }));
   else printExplained(terminal, bucket, group === undefined ? key : `${group} / ${key}`, response);
 }

@@ -61,7 +61,8 @@ describe("a key in a group", () => {
         [bucket.group("a"), "c"],
         [bucket.group("ab"), "c"],
       ] as const;
-      for (const [at, [place, key]] of places.entries()) await done(place.put(key, at, { w: 1 }));
+      for (const [at, [place, key]] of places.entries())
+        expect(await outcome(place.put(key, at, { w: 1 }))).toMatchObject({ kind: "written" });
       await scenario.run(500);
       const reads = await done(Promise.all(places.map(([place, key]) => place.get(key, { r: 1 }))));
       expect(reads).toMatchObject([0, 1, 2, 3, 4].map((value) => ({ value })));
@@ -84,7 +85,7 @@ describe("a key in a group", () => {
     await done(group.put("a", 1));
     await done(store.dropBucket("b", { keepSettings: true }));
     expect(await done(all(lww().keys()))).toEqual([]);
-    await done(group.put("a", 2));
+    expect(await outcome(group.put("a", 2))).toMatchObject({ kind: "written" });
     expect(await done(group.get("a"))).toMatchObject({ value: 2 });
   });
 

@@ -80,7 +80,7 @@ function liveRows(
 
 const NO_BYTES = new Uint8Array(0);
 
-/** Yields the entries of the range. If all are live, it reads only one beyond the limit, which shows that more follow. */
+/** Yields the entries of the range. If all are live, it reads only one beyond the limit, to see if more follow. */
 function* storedIn(transaction: OrderedTransaction, question: RangeQuestion): Generator<Entry> {
   const { row, from, to, reverse, limit } = question;
   const space = question.standIn ? "hints" : "rows";

@@ -199,7 +199,7 @@ export class RangeClients {
       const life = lives.get(key);
       if (life === undefined) continue;
       life.context = context;
-      // A delete need not have seen both versions of a put that was carried out twice. A fallback may keep an old value.
+      // A delete need not have seen both versions of a put that was minted twice. A fallback may keep an old value.
       if (cluster.watch.timesMinted.get(life.operation)! > 1 || receipt!.primaries === 0)
         delete life.deleted;
     }

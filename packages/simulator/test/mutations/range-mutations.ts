@@ -1,20 +1,16 @@
-import { edit, type Mutation, mutationIn, mutationShownBy, type Setting } from "./mutation.ts";
+import { edit, type Mutation, mutationShownBy } from "./mutation.ts";
 
-const RANGES: Setting = {
-  ranges: true,
-  operations: 200,
-  faults: ["partition", "crash", "diskFull"],
-};
 const SHARD = "shard-engine/ranges/read-range.js";
 const STEP = "quorum/range/range-step.js";
 const PAGE = "quorum/range/read-page.js";
 const COMPARE = "quorum/range/compare-answers.js";
 const file = "ranges.test.ts";
+const DIFFERING = { file, title: "stop at different keys" };
 
 /** Bugs in range reads, in the order of the rules of `readPage`. */
 export const RANGE_MUTATIONS: readonly Mutation[] = [
-  mutationIn(
-    RANGES,
+  mutationShownBy(
+    DIFFERING,
     "range: a step covers keys up to the farthest bound",
     edit(COMPARE, "sort(order).at(0)", "sort(order).at(-1)"),
   ),
@@ -23,18 +19,18 @@ export const RANGE_MUTATIONS: readonly Mutation[] = [
     "range: an answer with fewer rows than the limit counts as the end",
     edit(SHARD, "bound = new Uint8Array(", "bound = found < limit ? undefined : new Uint8Array("),
   ),
-  mutationIn(
-    RANGES,
+  mutationShownBy(
+    DIFFERING,
     "range: a key that one replica lacks is shown without a get",
     edit(COMPARE, "copies.length === answers.length", "true"),
   ),
-  mutationIn(
-    RANGES,
+  mutationShownBy(
+    DIFFERING,
     "range: a short page ends the range",
     edit(PAGE, "range = rangeAfter(range, bound);", "return pageUpTo(undefined);"),
   ),
-  mutationIn(
-    RANGES,
+  mutationShownBy(
+    DIFFERING,
     "range: the cursor of a cut page is the bound",
     edit(PAGE, "pageUpTo(keys[at - 1].key)", "pageUpTo(bound)"),
   ),

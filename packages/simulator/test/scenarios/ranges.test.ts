@@ -95,6 +95,20 @@ it("a replica that stops among expired keys does not end the range", async () =>
   expect(await page("n1", { reverse: true })).toBe("e a|");
 });
 
+it("a page is exact although its replicas differ and stop at different keys", async () => {
+  await begin();
+  await put("n1", "abfgh");
+  scenario.crash("n3");
+  const expiresAtMs = Math.floor(scenario.world.time.nowMs()) + 500;
+  await put("n1", "bc", { value: new Uint8Array(600_000), expiresAtMs, w: 2 });
+  await put("n1", "d", { w: 2 });
+  scenario.crash("n1");
+  await scenario.run(3_000);
+  await scenario.start("n3");
+  await scenario.run(200);
+  expect(await page("n3", { limit: 3 })).toBe("a d f|f");
+});
+
 it("a replica that meets a damaged row does not count", async () => {
   await begin();
   await put("n1", "abc");

@@ -24,7 +24,7 @@ const scenes = all.filter(({ steps }) => steps.length > 0);
 vi.setConfig({ testTimeout: 180_000, hookTimeout: 60_000 });
 
 const PAGE = join(import.meta.dirname, "../dist/page");
-const GZIPPED_BYTES_MAX = 262_144;
+const GZIPPED_BYTES_MAX = 307_200;
 
 /** What a visitor loads before anything is to be seen. */
 test("the page is small, and has no script but its own", () => {

@@ -31,6 +31,7 @@ test.each([
       },
       { clusterMs: 5, earliestMs: 5, latestMs: 5 },
       {} as Replicas,
+      { getRange: () => expect.fail("a touch reads no range") },
     );
     const era = { swept: 8, collected: 8 };
     const target = {

@@ -1,7 +1,3 @@
-// What the calls for all kinds of keys have in common: how values get into messages, and how answers are read.
-
-import type { Token } from "@coterie/core";
-import { keyToken } from "@coterie/hash-ring";
 import { LINK_LIMITS } from "@coterie/peer-session";
 import {
   type ClientReply,
@@ -63,13 +59,6 @@ export function wireKeyOf(full: FullKey): WireKey {
   if (!(full instanceof KeyInGroup)) return { key: keyBytes(full), groupedKey: undefined };
   const { group, key } = full;
   return { key: NO_KEY, groupedKey: { $typeName: "coterie.v1.GroupedKey", group, key } };
-}
-
-/** Where a key is on the ring. */
-export function tokenOfKey(bucket: string, key: FullKey): Token {
-  return key instanceof KeyInGroup
-    ? keyToken(bucket, key.key, key.group)
-    : keyToken(bucket, keyBytes(key));
 }
 
 /** Names a key in what this client remembers of it. */

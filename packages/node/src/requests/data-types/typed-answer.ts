@@ -81,7 +81,7 @@ export function typedAnswer(
 
 const writtenValues = new WeakMap<object, Map<number | undefined, string>>();
 
-/** The key after an update, as JSON. The updates of a batch have one receipt, and those of one window share the work. */
+/** The key after an update, as JSON. Updates of a batch have one receipt, and those of one window share the work. */
 export function valueAfter(
   request: UpdateRequest,
   { receipt, versions }: Extract<WriteOutcome, { type: "ok" }>,

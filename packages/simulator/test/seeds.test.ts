@@ -207,3 +207,11 @@ it("a retried update may mark its first change and apply its second one anew", a
   const run = { seed: 5_000_001, nodes: 5, operations: 300, faults: FAULT_KINDS };
   expect((await simulate({ ...run, types: true, sdk: true })).violations).toEqual([]);
 });
+
+it.each([
+  [6_008_611, "a late attempt of a put is not restamped over the put that replaced it"],
+  [6_010_403, "leaps of clocks put a stamp and its expiry further apart than the ttl"],
+])("seed %i: %s", async (seed) => {
+  const run = { seed, nodes: 5, operations: 300, faults: FAULT_KINDS, ringChanges: true };
+  expect((await simulate({ ...run, deletes: true, lifecycle: true })).violations).toEqual([]);
+});

@@ -23,6 +23,8 @@ export function isOutdone(sent: Uint8Array, staged: Staged, nowMs: number): bool
   if (winner.dot.actor === written.dot.actor && winner.dot.counter === written.dot.counter) {
     return false;
   }
+  // The winner has replaced another attempt of this write, which had another dot.
+  if (winner.follows?.includes(written.operationId)) return false;
   const { wallMs } = winner.stamp;
   return wallMs - written.stamp.wallMs > CLOCK_DIFFERENCE_MS_MAX || wallMs > nowMs;
 }

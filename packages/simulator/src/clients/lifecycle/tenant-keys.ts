@@ -12,6 +12,10 @@ import { DAY_MS, type LifecycleClient, type LifecycleParts } from "./lifecycle-c
 /** Nodes get this long to delete the rows of dropped buckets. */
 const REMOVAL_SECONDS = 60;
 
+interface TenantParts extends LifecycleParts {
+  readonly areClocksRight: boolean;
+}
+
 interface Acknowledged {
   readonly receipt: Receipt;
   /** Of the bucket, if all nodes had the same settings throughout the put. */
@@ -23,7 +27,7 @@ interface Acknowledged {
  * number of the generation.
  */
 export class TenantKeys {
-  readonly #parts: LifecycleParts;
+  readonly #parts: TenantParts;
   readonly #client: LifecycleClient;
   readonly #operator: BucketOperator;
   /** For each generation, its puts by the number of their key. Undefined: not acknowledged. */
@@ -33,7 +37,7 @@ export class TenantKeys {
   /** For each call of the SDK, the last generation that there may have been when it ended. */
   readonly #sdkGenerations: number[] = [];
 
-  constructor(parts: LifecycleParts, client: LifecycleClient, operator: BucketOperator) {
+  constructor(parts: TenantParts, client: LifecycleClient, operator: BucketOperator) {
     this.#parts = parts;
     this.#client = client;
     this.#operator = operator;
@@ -148,8 +152,12 @@ export class TenantKeys {
           key,
           `generation ${generation} has a value of generation ${textOf(value)}`,
         );
-      // Clocks may be hours apart.
-      else if (put?.ttlMs && Math.abs(expiresAtMs - writtenAtMs - put.ttlMs) > DAY_MS / 2)
+      // Expiry and stamp may come from different clocks, whose leaps add up without a limit.
+      else if (
+        this.#parts.areClocksRight &&
+        put?.ttlMs &&
+        Math.abs(expiresAtMs - writtenAtMs - put.ttlMs) > DAY_MS / 2
+      )
         this.#client.blame(
           "settings",
           key,

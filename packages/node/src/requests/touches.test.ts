@@ -1,11 +1,12 @@
 import { encodeUtf8 } from "@coterie/core";
-import type { Receipt, Replicas, WriteRequest } from "@coterie/quorum";
+import type { Receipt, WriteRequest } from "@coterie/quorum";
 import { rowKey } from "@coterie/shard-engine";
 import { predatesClosedRound } from "@coterie/versions";
 import { create, TouchRequestSchema } from "@coterie/wire";
 import { expect, test } from "vitest";
 import { TOUCHED } from "../../test/touched-value.ts";
 import { defaultBucket } from "../buckets/bucket-definition.ts";
+import type { ClusterReplicas } from "../replicas/cluster-replicas.ts";
 import { CoordinatorAdapter } from "./coordinator-adapter.ts";
 import { routedRequest } from "./routing/routed-request.ts";
 
@@ -30,7 +31,7 @@ test.each([
         },
       },
       { clusterMs: 5, earliestMs: 5, latestMs: 5 },
-      {} as Replicas,
+      {} as ClusterReplicas,
       { getRange: () => expect.fail("a touch reads no range") },
     );
     const era = { swept: 8, collected: 8 };

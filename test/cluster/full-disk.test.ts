@@ -63,8 +63,10 @@ describe.runIf(isMounted)("a node whose data disk is full", () => {
     };
     expect((await run("bucket", "create", "b", "--n", "1")).code).toBe(0);
     expect((await run("put", "b", "k", "before")).code).toBe(0);
-    const { bavail, bsize } = statfsSync(disk);
-    writeFileSync(join(disk, "ballast"), new Uint8Array(bavail * bsize));
+    // The node writes in the background, so the free space is not known in advance.
+    const { blocks, bsize } = statfsSync(disk);
+    const ballast = new Uint8Array(blocks * bsize);
+    expect(() => writeFileSync(join(disk, "ballast"), ballast)).toThrow(/ENOSPC/);
 
     const reason = /its disk fails writes: there is no space left .* \(\d+ KiB free\)/;
     await eventually(async () => expect(await degraded("status")).toMatch(reason));

@@ -16,7 +16,7 @@ import type { RawRead, RawValue } from "../values/raw-value.ts";
 import type { ValueCodec } from "../values/value-codec.ts";
 import type { Readiness } from "./bucket-guard.ts";
 import { clearBucket } from "./clear-bucket.ts";
-import type { Feed, FeedOptions, FeedPage } from "./feed.ts";
+import type { Feed } from "./feed.ts";
 import { type KeyWithRead, type RangeOptions, type RangePage, readRange } from "./group-range.ts";
 import type { ClearOptions, EntriesOptions, KeysOptions } from "./key-range.ts";
 import { lastingBasis } from "./last-seen.ts";
@@ -91,7 +91,7 @@ export class BucketWithCodec<T> {
   }
 
   async get(key: FullKey, options: ReadOptions): Promise<Read<T>> {
-    return this.#decoded(await this.#read(key, options));
+    return this.decoded(await this.#read(key, options));
   }
 
   async #read(key: FullKey, options: ReadOptions): Promise<RawRead> {
@@ -112,7 +112,7 @@ export class BucketWithCodec<T> {
     return {
       basis: lastingBasis(read),
       expiry: expiryAfter(read.siblings, options, hasBucketTtl),
-      value: await change(await this.#decoded(read)),
+      value: await change(await this.decoded(read)),
     };
   }
 
@@ -201,7 +201,7 @@ export class BucketWithCodec<T> {
   ): Promise<RangePage<LiveKey & R>> {
     const { scan, gate, ready } = this.#parts;
     const page = await readRange(scan, this.name, await ready(gate.take("range", given)));
-    return this.#decodedPage(page, settle);
+    return this.decodedPage(page, settle);
   }
 
   watch<R>(
@@ -216,7 +216,7 @@ export class BucketWithCodec<T> {
         sender: kvClient.sender,
         subject: KEY,
         read: async (options, sender) => kvClient.get(bucket, own, await ready(options), sender),
-        show: async (read) => settle(await this.#decoded(read), own),
+        show: async (read) => settle(await this.decoded(read), own),
       });
     });
   }
@@ -231,18 +231,18 @@ export class BucketWithCodec<T> {
         sender: kvClient.sender,
         subject: PAGE,
         read: async (options, sender) => readRange(scan, bucket, await ready(options), sender),
-        show: (page) => this.#decodedPage(page, settle),
+        show: (page) => this.decodedPage(page, settle),
       }),
     );
   }
 
-  async #decodedPage<R>(
+  async decodedPage<R>(
     page: RangePage<KeyWithRead>,
     settle: (read: Read<T>) => R,
   ): Promise<RangePage<LiveKey & R>> {
     const entries: (LiveKey & R)[] = [];
     for (const { key, keyBytes, read } of page.entries)
-      entries.push({ key, keyBytes, ...settle(await this.#decoded(read)) });
+      entries.push({ key, keyBytes, ...settle(await this.decoded(read)) });
     return { entries, next: page.next };
   }
 
@@ -252,7 +252,7 @@ export class BucketWithCodec<T> {
   ): AsyncGenerator<LiveKey & { readonly read: Read<T> }, void, undefined> {
     await this.#parts.ready(options);
     for await (const { read, ...names } of liveEntries(this.#parts.scan, this.name, options)) {
-      yield { read: await this.#decoded(read), ...names };
+      yield { read: await this.decoded(read), ...names };
     }
   }
 
@@ -270,14 +270,7 @@ export class BucketWithCodec<T> {
   }
 
   get feed(): Feed {
-    return this.#parts.feed.unlessIn(this.group);
-  }
-
-  feedPages<R>(
-    options: FeedOptions,
-    settle: (read: Read<T>) => R,
-  ): AsyncGenerator<FeedPage<R>, void, undefined> {
-    return this.feed.pages(options, async (read) => settle(await this.#decoded(read)));
+    return this.#parts.feed;
   }
 
   #withOwnWrite(key: FullKey, read: RawRead): RawRead {
@@ -295,7 +288,7 @@ export class BucketWithCodec<T> {
     };
   }
 
-  async #decoded({ siblings, context, receipt }: RawRead): Promise<Read<T>> {
+  async decoded({ siblings, context, receipt }: RawRead): Promise<Read<T>> {
     const { codec } = this.#parts;
     const [only] = siblings;
     if (only === undefined) return { kind: "absent", context, receipt };

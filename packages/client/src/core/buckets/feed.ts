@@ -53,7 +53,7 @@ export interface FeedPage<R> {
 }
 
 type WithoutReceipt<R> = R extends unknown ? Omit<R, "receipt"> : never;
-type Decode<R> = (read: RawRead) => R | Promise<R>;
+export type Decode<R> = (read: RawRead) => R | Promise<R>;
 
 interface Change {
   readonly key: Uint8Array | KeyInGroup;
@@ -84,15 +84,6 @@ export class Feed {
 
   constructor(parts: FeedParts) {
     this.#parts = parts;
-  }
-
-  /** For the calls of a bucket, which its groups have too. */
-  unlessIn(group: Uint8Array | undefined): Feed {
-    if (group === undefined) return this;
-    throw new CoterieError(
-      "INVALID",
-      "a feed belongs to the whole bucket: call this on the bucket, and look at `group` of each entry",
-    );
   }
 
   async set(call: "enableFeed" | "disableFeed", options: EnableFeedOptions): Promise<void> {

@@ -1,11 +1,10 @@
 import type { PutOptions, ReadOptions, TouchOptions, WriteOptions } from "../call-options.ts";
-import type { CallLimits } from "../requests/call-time.ts";
 import type { Basis, Read, SettledRead, ValueRead, Written } from "../result.ts";
 import { type FullKey, idOfKey, type Key } from "../values/key.ts";
 import { WritesInDoubt } from "../writes-in-doubt.ts";
 import type { Merge } from "./bucket-options.ts";
 import type { BucketWithCodec } from "./bucket-with-codec.ts";
-import type { EnableFeedOptions, FeedOptions, FeedPage } from "./feed.ts";
+import { BucketWithFeed } from "./bucket-with-feed.ts";
 import type { RangeOptions, RangePage } from "./group-range.ts";
 import type { ClearOptions, EntriesOptions, KeysOptions } from "./key-range.ts";
 import { LastSeen, lastingBasis } from "./last-seen.ts";
@@ -44,7 +43,7 @@ export interface SettledDeleteOptions extends WriteOptions {
  * read. The next write that is based on this read replaces them with the merged value. All calls reject with a
  * `CoterieError`.
  */
-export class MergedBucket<T> {
+export class MergedBucket<T> extends BucketWithFeed<SettledRead<T>> {
   readonly #calls: BucketWithCodec<T>;
   readonly #merge: Merge<T>;
   readonly #running: RunningFunctions;
@@ -61,6 +60,7 @@ export class MergedBucket<T> {
     running: RunningFunctions,
     whole?: MergedBucket<T>,
   ) {
+    super(calls, async (read) => this.#mergeSiblings(await calls.decoded(read)));
     this.#calls = calls;
     this.#merge = merge;
     this.#running = running;
@@ -249,29 +249,6 @@ export class MergedBucket<T> {
    */
   async clear(options: ClearOptions = {}): Promise<number> {
     return this.#calls.clear(this.#calls.gate.take("clear", options));
-  }
-
-  /** Begins to record which keys change, or changes for how long. It needs the admin permission. */
-  async enableFeed(options: EnableFeedOptions = {}): Promise<void> {
-    return this.#calls.feed.set("enableFeed", options);
-  }
-
-  /** Ends the feed. All its cursors expire. */
-  async disableFeed(options: CallLimits = {}): Promise<void> {
-    return this.#calls.feed.set("disableFeed", options);
-  }
-
-  /** A cursor for the changes from now on. */
-  async feedCursor(options: CallLimits = {}): Promise<string> {
-    return this.#calls.feed.cursor(options);
-  }
-
-  /**
-   * The keys that have changed since the cursor, each at least once and never backwards. The loop waits for more, and
-   * outlasts failing nodes. If changes could be missing, it throws `CURSOR_EXPIRED`.
-   */
-  feed(options: FeedOptions): AsyncGenerator<FeedPage<SettledRead<T>>, void, undefined> {
-    return this.#calls.feedPages(options, (read) => this.#mergeSiblings(read));
   }
 
   #mergeSiblings(read: Read<T>): SettledRead<T> {

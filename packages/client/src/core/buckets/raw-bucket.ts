@@ -3,14 +3,14 @@ import type { PutOptions, ReadOptions, TouchOptions, WriteOptions } from "../cal
 import { CoterieError } from "../coterie-error.ts";
 import { deleteTypedKey } from "../data-types/delete-typed-key.ts";
 import type { OptionGate } from "../option-table.ts";
-import type { CallLimits } from "../requests/call-time.ts";
 import type { LinearizableKvClient } from "../requests/linearizable-kv-client.ts";
 import type { Basis, Seen, Written } from "../result.ts";
 import { type FullKey, groupBytes, type Key, KeyInGroup, ownKey } from "../values/key.ts";
 import type { RawRead, RawValue } from "../values/raw-value.ts";
 import { snapshot } from "../values/snapshot.ts";
+import { BucketWithFeed } from "./bucket-with-feed.ts";
 import { clearBucket } from "./clear-bucket.ts";
-import type { EnableFeedOptions, Feed, FeedOptions, FeedPage } from "./feed.ts";
+import type { Feed } from "./feed.ts";
 import { type KeyWithRead, type RangeOptions, type RangePage, readRange } from "./group-range.ts";
 import type { ClearOptions, EntriesOptions, KeysOptions } from "./key-range.ts";
 import { noGroups } from "./linearizable-bucket.ts";
@@ -48,12 +48,13 @@ export interface RawBucketParts extends ScanParts {
  * The stored bytes of a bucket, in any mode and encoding. For tools that copy data without decoding it. All calls
  * reject with a `CoterieError`.
  */
-export class RawBucket {
+export class RawBucket extends BucketWithFeed<RawRead> {
   readonly name: string;
   readonly #parts: RawBucketParts;
 
   /** Use `Store.rawBucket`. */
   constructor(name: string, parts: RawBucketParts) {
+    super(parts, (read) => read);
     this.name = name;
     this.#parts = parts;
   }
@@ -80,10 +81,6 @@ export class RawBucket {
    */
   group(name: Key): RawBucket {
     return new RawBucket(this.name, { ...this.#parts, group: groupBytes(name, this.#parts.group) });
-  }
-
-  get #feed(): Feed {
-    return this.#parts.feed.unlessIn(this.#parts.group);
   }
 
   #ownKey(key: Key): FullKey {
@@ -255,29 +252,6 @@ export class RawBucket {
         ? this.#deleteVersion(key, read, each)
         : this.#parts.kvClient.delete(this.name, key, read, each);
     return clearBucket(this.#parts, this.name, remove, this.#parts.gate.take("clear", options));
-  }
-
-  /** Begins to record which keys change, or changes for how long. It needs the admin permission. */
-  async enableFeed(options: EnableFeedOptions = {}): Promise<void> {
-    return this.#feed.set("enableFeed", options);
-  }
-
-  /** Ends the feed. All its cursors expire. */
-  async disableFeed(options: CallLimits = {}): Promise<void> {
-    return this.#feed.set("disableFeed", options);
-  }
-
-  /** A cursor for the changes from now on. */
-  async feedCursor(options: CallLimits = {}): Promise<string> {
-    return this.#feed.cursor(options);
-  }
-
-  /**
-   * The keys that have changed since the cursor, each at least once and never backwards. The loop waits for more, and
-   * outlasts failing nodes. If changes could be missing, it throws `CURSOR_EXPIRED`.
-   */
-  feed(options: FeedOptions): AsyncGenerator<FeedPage<RawRead>, void, undefined> {
-    return this.#feed.pages(options, (read) => read);
   }
 
   /** Returns false if the key was written since the read. */

@@ -1,10 +1,9 @@
 import type { PutOptions, ReadOptions, WriteOptions } from "../call-options.ts";
 import { CoterieError } from "../coterie-error.ts";
-import type { CallLimits } from "../requests/call-time.ts";
 import type { Basis, Read, Seen, SiblingsRead, ValueRead, Written } from "../result.ts";
 import type { Key } from "../values/key.ts";
 import type { BucketWithCodec } from "./bucket-with-codec.ts";
-import type { EnableFeedOptions, FeedOptions, FeedPage } from "./feed.ts";
+import { BucketWithFeed } from "./bucket-with-feed.ts";
 import type { RangeOptions, RangePage } from "./group-range.ts";
 import type { ClearOptions, EntriesOptions, KeysOptions } from "./key-range.ts";
 import { lastingBasis } from "./last-seen.ts";
@@ -30,7 +29,7 @@ type SeenKey = Seen & { readonly key: Key; readonly keyBytes?: Key };
  * A bucket whose conflicts the caller resolves. A read returns concurrent writes as siblings, which have no
  * `value`. Each write says what it has seen. All calls reject with a `CoterieError`.
  */
-export class SiblingBucket<T> {
+export class SiblingBucket<T> extends BucketWithFeed<Read<T>> {
   readonly #calls: BucketWithCodec<T>;
   readonly #updates: Updates<UpdateDecision>;
 
@@ -43,6 +42,7 @@ export class SiblingBucket<T> {
 
   /** Use `Store.bucket`. */
   constructor(calls: BucketWithCodec<T>, updates: Updates<UpdateDecision> = new Updates()) {
+    super(calls, (read) => calls.decoded(read));
     this.#calls = calls;
     this.#updates = updates;
   }
@@ -197,28 +197,5 @@ export class SiblingBucket<T> {
    */
   async clear(options: ClearOptions = {}): Promise<number> {
     return this.#calls.clear(this.#calls.gate.take("clear", options));
-  }
-
-  /** Begins to record which keys change, or changes for how long. It needs the admin permission. */
-  async enableFeed(options: EnableFeedOptions = {}): Promise<void> {
-    return this.#calls.feed.set("enableFeed", options);
-  }
-
-  /** Ends the feed. All its cursors expire. */
-  async disableFeed(options: CallLimits = {}): Promise<void> {
-    return this.#calls.feed.set("disableFeed", options);
-  }
-
-  /** A cursor for the changes from now on. */
-  async feedCursor(options: CallLimits = {}): Promise<string> {
-    return this.#calls.feed.cursor(options);
-  }
-
-  /**
-   * The keys that have changed since the cursor, each at least once and never backwards. The loop waits for more, and
-   * outlasts failing nodes. If changes could be missing, it throws `CURSOR_EXPIRED`.
-   */
-  feed(options: FeedOptions): AsyncGenerator<FeedPage<Read<T>>, void, undefined> {
-    return this.#calls.feedPages(options, (read) => read);
   }
 }

@@ -1,5 +1,5 @@
 import type { BucketWithCodec } from "../buckets/bucket-with-codec.ts";
-import type { EnableFeedOptions, FeedOptions, FeedPage } from "../buckets/feed.ts";
+import { BucketWithFeed } from "../buckets/bucket-with-feed.ts";
 import type { RangeOptions, RangePage } from "../buckets/group-range.ts";
 import type { ClearOptions, EntriesOptions, KeysOptions } from "../buckets/key-range.ts";
 import type { LiveKey } from "../buckets/live-keys.ts";
@@ -8,7 +8,6 @@ import { refuseTouch } from "../buckets/refuse-touch.ts";
 import type { WatchOptions } from "../buckets/watch.ts";
 import type { ReadOptions } from "../call-options.ts";
 import { CoterieError } from "../coterie-error.ts";
-import type { CallLimits } from "../requests/call-time.ts";
 import type { Read, Receipt, Seen, Written } from "../result.ts";
 import type { Key } from "../values/key.ts";
 import {
@@ -52,7 +51,7 @@ type AddOptions = Omit<TypedUpdateOptions, "seen">;
 export interface TypedEntry<Value> extends TypedRead<Value>, LiveKey {}
 
 /** A bucket whose values merge by themselves, because it knows their type. All calls reject with a `CoterieError`. */
-export class TypedBucket<Value, Changes> {
+export class TypedBucket<Value, Changes> extends BucketWithFeed<TypedRead<Value>> {
   readonly #calls: BucketWithCodec<unknown>;
   readonly #updates: TypeUpdates;
   readonly #type: DataType<Value, Changes>;
@@ -63,6 +62,7 @@ export class TypedBucket<Value, Changes> {
 
   /** Use `Store.bucket`. */
   constructor({ calls, updates }: TypedCalls, type: DataType<Value, Changes>) {
+    super(calls, async (read) => this.#typed(await calls.decoded(read)));
     this.#calls = calls;
     this.#updates = updates;
     this.#type = type;
@@ -206,29 +206,6 @@ export class TypedBucket<Value, Changes> {
   /** Deletes every live key and returns their number. The bucket stays. After a failure, another call continues. */
   async clear(options: ClearOptions = {}): Promise<number> {
     return this.#calls.clear(this.#calls.gate.take("clear", options));
-  }
-
-  /** Begins to record which keys change, or changes for how long. It needs the admin permission. */
-  async enableFeed(options: EnableFeedOptions = {}): Promise<void> {
-    return this.#calls.feed.set("enableFeed", options);
-  }
-
-  /** Ends the feed. All its cursors expire. */
-  async disableFeed(options: CallLimits = {}): Promise<void> {
-    return this.#calls.feed.set("disableFeed", options);
-  }
-
-  /** A cursor for the changes from now on. */
-  async feedCursor(options: CallLimits = {}): Promise<string> {
-    return this.#calls.feed.cursor(options);
-  }
-
-  /**
-   * The keys that have changed since the cursor, each at least once and never backwards. The loop waits for more, and
-   * outlasts failing nodes. If changes could be missing, it throws `CURSOR_EXPIRED`.
-   */
-  feed(options: FeedOptions): AsyncGenerator<FeedPage<TypedRead<Value>>, void, undefined> {
-    return this.#calls.feedPages(options, (read) => this.#typed(read));
   }
 
   #typed(read: Read<unknown>): TypedRead<Value> {

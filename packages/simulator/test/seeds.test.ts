@@ -215,3 +215,8 @@ it.each([
   const run = { seed, nodes: 5, operations: 300, faults: FAULT_KINDS, ringChanges: true };
   expect((await simulate({ ...run, deletes: true, lifecycle: true })).violations).toEqual([]);
 });
+
+it("a read may miss a put whose day to live has ended by leaps of clocks", async () => {
+  const run = { seed: 6_009_414, nodes: 5, operations: 300, faults: FAULT_KINDS, lifecycle: true };
+  expect((await simulate({ ...run, upgrades: true, sdk: true })).violations).toEqual([]);
+});

@@ -4,14 +4,25 @@ import type { Channel, ChannelEvents, Dialer, Listener } from "@coterie/peer-ses
 /** A machine's clock, which may be wrong and may run too fast or too slowly. */
 export class MachineClock {
   readonly #time: Clock;
-  /** Milliseconds by which its wall clock is ahead of the world's. */
-  offsetMs = 0;
+  /** Every `offsetMs` that it has had. */
+  readonly offsetsMs = new Set([0]);
+  #offsetMs = 0;
   #rate = 1;
   #sinceMs = 0;
   #elapsedMs = 0;
 
   constructor(time: Clock) {
     this.#time = time;
+  }
+
+  /** Milliseconds by which its wall clock is ahead of the world's. */
+  get offsetMs(): number {
+    return this.#offsetMs;
+  }
+
+  set offsetMs(offsetMs: number) {
+    this.#offsetMs = offsetMs;
+    this.offsetsMs.add(offsetMs);
   }
 
   /** Its speed, relative to the world's time. 1.0002 is 200 ppm fast. */

@@ -91,6 +91,16 @@ export class LifecycleClient {
     return undefined;
   }
 
+  /** Every offset that the clock of a node has had. Leaps add up, so they can reach days. */
+  get clockOffsetsMs(): number[] {
+    return this.#parts.cluster.nodes.flatMap(({ clock }) => [...clock.offsetsMs]);
+  }
+
+  /** Whether the clock of a node may have shown this time already. */
+  mayHaveReached(wallMs: number): boolean {
+    return this.#parts.world.time.nowMs() + Math.max(...this.clockOffsetsMs) >= wallMs;
+  }
+
   blame(checker: string, key: string | undefined, detail: string): void {
     this.#parts.world.log.add(this.#name, `finds that ${detail}`, key);
     this.violations.push({ checker, key, detail });

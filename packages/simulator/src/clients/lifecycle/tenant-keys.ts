@@ -11,13 +11,13 @@ import { DAY_MS, type LifecycleClient, type LifecycleParts } from "./lifecycle-c
 
 /** Nodes get this long to delete the rows of dropped buckets. */
 const REMOVAL_SECONDS = 60;
-
-interface TenantParts extends LifecycleParts {
-  readonly areClocksRight: boolean;
-}
+/** Covers the duration of a put, and the error with which a node reads another clock. */
+const EXPIRY_ERROR_MS = 60_000;
 
 interface Acknowledged {
   readonly receipt: Receipt;
+  /** By the world's clock. */
+  readonly atMs: number;
   /** Of the bucket, if all nodes had the same settings throughout the put. */
   readonly ttlMs: number | undefined;
 }
@@ -27,7 +27,7 @@ interface Acknowledged {
  * number of the generation.
  */
 export class TenantKeys {
-  readonly #parts: TenantParts;
+  readonly #parts: LifecycleParts;
   readonly #client: LifecycleClient;
   readonly #operator: BucketOperator;
   /** For each generation, its puts by the number of their key. Undefined: not acknowledged. */
@@ -37,7 +37,7 @@ export class TenantKeys {
   /** For each call of the SDK, the last generation that there may have been when it ended. */
   readonly #sdkGenerations: number[] = [];
 
-  constructor(parts: TenantParts, client: LifecycleClient, operator: BucketOperator) {
+  constructor(parts: LifecycleParts, client: LifecycleClient, operator: BucketOperator) {
     this.#parts = parts;
     this.#client = client;
     this.#operator = operator;
@@ -82,7 +82,7 @@ export class TenantKeys {
     const isSettled = JSON.stringify(before) === JSON.stringify(this.#operator.agreed);
     const ttlMs =
       isSentOnce && isSettled && !answer.value.attemptedAgain ? before?.ttlMs : undefined;
-    puts[number] = { receipt: answer.value.receipt!, ttlMs };
+    puts[number] = { receipt: answer.value.receipt!, atMs: this.#parts.world.time.nowMs(), ttlMs };
     this.#promised.set(toHex(operationId), generation);
   }
 
@@ -135,7 +135,7 @@ export class TenantKeys {
     const counts = `a read of ${read.primaries} primaries says that it intersects, after a put to ${written.primaries}`;
     if (isOrdinary && read.primaries + written.primaries <= n)
       this.#client.blame("settings", key, counts);
-    else if (answer.value.siblings.length === 0)
+    else if (this.#misses(answer.value, put))
       this.#client.blame("stale reads", key, `${counts}, and misses it`);
   }
 
@@ -145,25 +145,34 @@ export class TenantKeys {
     generation: number,
     put: Acknowledged | undefined,
   ): void {
-    for (const { value, writtenAtMs, expiresAtMs } of siblings) {
+    for (const { value, expiresAtMs } of siblings) {
       if (textOf(value) !== String(generation))
         this.#client.blame(
           "drops",
           key,
           `generation ${generation} has a value of generation ${textOf(value)}`,
         );
-      // Expiry and stamp may come from different clocks, whose leaps add up without a limit.
-      else if (
-        this.#parts.areClocksRight &&
-        put?.ttlMs &&
-        Math.abs(expiresAtMs - writtenAtMs - put.ttlMs) > DAY_MS / 2
-      )
+      else if (put?.ttlMs && !this.#isOffsetOfAClock(expiresAtMs - put.atMs - put.ttlMs))
         this.#client.blame(
           "settings",
           key,
-          `it lives ${expiresAtMs - writtenAtMs} ms, and was put under a ttl of ${put.ttlMs} ms`,
+          `it lives ${Math.round(expiresAtMs - put.atMs)} ms, and was put under a ttl of ${put.ttlMs} ms`,
         );
     }
+  }
+
+  /** Whether a read lacks an acknowledged put that cannot have expired, even by the two clocks furthest apart. */
+  #misses({ siblings, version }: GetResponse, put: Acknowledged | undefined): boolean {
+    if (put === undefined || siblings.length > 0) return false;
+    // A linearizable bucket has no time to live. That of the others is a day at least.
+    if (version !== undefined) return true;
+    const earliestMs = put.atMs + Math.min(...this.#client.clockOffsetsMs) - EXPIRY_ERROR_MS;
+    return !this.#client.mayHaveReached(earliestMs + (put.ttlMs ?? DAY_MS));
+  }
+
+  /** A time to live counts from the coordinator's clock, or from its last reading of another node's. */
+  #isOffsetOfAClock(ms: number): boolean {
+    return this.#client.clockOffsetsMs.some((each) => Math.abs(ms - each) <= EXPIRY_ERROR_MS);
   }
 
   /** Call this when the nodes agree. The last generation must be whole, and the others must leave the disks. */
@@ -185,7 +194,7 @@ export class TenantKeys {
       const read = await this.#client.readInTheEnd(TENANT, key, r);
       if (read === undefined) return;
       this.#checkValues(key, read, generation, put);
-      if (put !== undefined && read.siblings.length === 0)
+      if (this.#misses(read, put))
         this.#client.blame(
           "lost writes",
           key,

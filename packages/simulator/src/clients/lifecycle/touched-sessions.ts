@@ -90,6 +90,7 @@ export class TouchedSessions {
       const hasTwins = this.#parts.cluster.watch.timesMinted.get(session.operation)! > 1;
       // With a wrong clock, another attempt of the first put may have any stamp.
       if (read === undefined || (hasTwins && !areClocksRight)) continue;
+      if (read.siblings.length === 0 && this.#client.mayHaveReached(session.livesUntilMs)) continue;
       const fault = faultOf(session, read.siblings[0], areClocksRight && !hasTwins);
       if (fault !== undefined) this.#client.blame("touches", session.key, fault);
     }

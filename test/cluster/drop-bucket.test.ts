@@ -55,6 +55,7 @@ test("a bucket that is dropped while a node is down stays away, until a restore 
 test("r and the time to live change at once, and N and the mode by the commands in the error", async () => {
   await run("put notes k text");
   expect(await run("bucket set notes --r 3 --ttl 1h")).toMatch(/^0: changed: .*R=3 W=2.* 1h/);
+  expect(await run("bucket set notes --r 3 --ttl 60m")).toMatch(/^0: was set already: .* 1h$/);
   await follow("bucket set notes --n 2", { DIRECTORY: join(cluster.directory, "for-n") });
   const names = { NEW_NAME: "notes2", "notes.ndjson": join(cluster.directory, "notes.ndjson") };
   await follow("bucket set notes --mode lww", names);

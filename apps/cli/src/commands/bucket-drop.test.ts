@@ -54,3 +54,12 @@ test.each(["drop carts --yes", "set carts --r 1"])(
     expect(stderr).toContain("buckets: upgrade all nodes first");
   },
 );
+
+test.each([
+  ["carts", "bucket set --help"],
+  ["carts --ttl 1h --no-ttl", "--ttl cannot be used with --no-ttl"],
+  ["carts --no-ttl --ttl 1h", "--ttl cannot be used with --no-ttl"],
+])("bucket set %s is wrong usage", async (words, advice) => {
+  const ran = await askScriptedNode(["bucket", "set", ...words.split(" ")], {});
+  expect(ran).toMatchObject({ code: 2, stderr: expect.stringContaining(advice) });
+});

@@ -129,6 +129,13 @@ function defineSet(command: Command, terminal: Terminal): void {
     set.addOption(new Option(`${flag} <n>`).argParser(count).hideHelp());
   }
   addClusterOptions(set);
+  // Both flags set one option, so commander sees no conflict between them.
+  const ttlFlags = new Set<string>();
+  for (const flag of ["ttl", "no-ttl"]) set.on(`option:${flag}`, () => ttlFlags.add(flag));
+  set.hook("preAction", () => {
+    if (ttlFlags.size > 1)
+      throw new CliError("usage", "--ttl cannot be used with --no-ttl: give one of them");
+  });
   const program = programName(terminal);
   set.addHelpText(
     "after",
@@ -145,7 +152,11 @@ Examples:
 async function setOne(terminal: Terminal, name: string, options: SetOptions): Promise<void> {
   const { n, r, w, rMin, wMin, mode, ttl: ttlMs } = options;
   if ([n, r, w, rMin, wMin, mode, ttlMs].every((each) => each === undefined)) {
-    throw new CliError("usage", "nothing to change: give --r, --w, --ttl or --no-ttl");
+    const help = `${programName(terminal)} bucket set --help`;
+    throw new CliError(
+      "usage",
+      `nothing to change: give --r, --w, --ttl or --no-ttl (see \`${help}\`)`,
+    );
   }
   const expiry = ttlMs === false ? { noTtl: true } : { ttlMs };
   const request = { name, n, r, w, rMin, wMin, ...expiry, ...(mode && { mode: modes[mode] }) };
@@ -155,6 +166,7 @@ async function setOne(terminal: Terminal, name: string, options: SetOptions): Pr
     "change buckets",
   );
   const bucket = changed.bucket!;
+  const { unheard, unchanged } = changed;
   await warn(terminal, cluster, bucket);
   if (w === bucket.n && w > 1) {
     note(
@@ -169,11 +181,12 @@ async function setOne(terminal: Terminal, name: string, options: SetOptions): Pr
         : `an earlier write with W=${bucket.wLowest}: run "coterie repair"`;
     note(terminal, `warning: a read with R=${bucket.r} can miss ${missed}`);
   }
-  note(
-    terminal,
-    "programs with SDK 0.2.0 or older cannot open the bucket while their definition has the old values",
-  );
-  printChange(terminal, options, "changed", bucket, changed.unheard);
+  if (!unchanged)
+    note(
+      terminal,
+      "programs with SDK 0.2.0 or older cannot open the bucket while their definition has the old values",
+    );
+  printChange(terminal, options, unchanged ? "was set already" : "changed", bucket, unheard);
 }
 
 interface DropOptions extends ClusterOptions {

@@ -219,8 +219,13 @@ export class BucketFinder {
     if (early !== undefined) return failure(Error_Code.INVALID, early);
     const { name } = definition;
     if (this.#linearizable.has(name)) return takenByLinearizable(name);
-    // If no majority answers, the bucket counts as new, so that the store stays writable.
-    const { known } = await this.#owners.ask(name, this.#owners.minority);
+    // If no majority answers, a name that was never dropped counts as new, so that the store stays writable.
+    await this.#owners.ask(name, this.#owners.minority);
+    if (this.#buckets.generationOf(name) > 0 && !(await this.refresh(name))) {
+      const sentence = `creating bucket "${name}" after a drop needs a majority of the owners, and too few answer: nothing was changed. "coterie status" shows which are down`;
+      return failure(Error_Code.UNAVAILABLE, sentence);
+    }
+    const known = this.#buckets.getKnown(name);
     const isNewest =
       known === undefined &&
       this.#linearizable.areSupported &&
@@ -234,15 +239,9 @@ export class BucketFinder {
     if (isFirstUse && this.#buckets.isDroppedName(name)) {
       return droppedBucket(name, this.#buckets.generationOf(name));
     }
-    // A default that somebody asks for is chosen from now on. Other nodes must hear that.
-    if (known === undefined || known.unchosen !== undefined) {
-      const obstacle = await this.#buckets.define(inGeneration(definition, generation));
-      if (obstacle !== undefined) {
-        const sentence = `this node cannot keep the definition of bucket "${name}" now: ${obstacle}`;
-        return failure(Error_Code.IN_DOUBT, sentence);
-      }
-      if (isNewest && (await this.#isLinearizableNow(name))) return takenByLinearizable(name);
-    }
+    const doubt = await this.#store(inGeneration(definition, generation), known);
+    if (doubt !== undefined) return failure(Error_Code.IN_DOUBT, doubt);
+    if (isNewest && (await this.#isLinearizableNow(name))) return takenByLinearizable(name);
     const stands = this.#buckets.getKnown(name);
     if (stands === undefined) {
       return failure(Error_Code.UNAVAILABLE, `bucket "${name}" was dropped meanwhile: try again`);
@@ -250,6 +249,22 @@ export class BucketFinder {
     return sameDefinition(stands, definition)
       ? { bucket: stands, existed: known !== undefined }
       : taken(definition, stands);
+  }
+
+  /** Stores a definition, or says why that is in doubt. `known` may be left from an attempt that ended in doubt. */
+  async #store(definition: Definition, known: Definition | undefined): Promise<string | undefined> {
+    const { name, generation = 0 } = definition;
+    if (generation > 0) {
+      // A majority that knows only the drop would tell clients that there is no bucket.
+      const { isStored } = await this.#buckets.publish(definition);
+      if (isStored) return undefined;
+      return `bucket "${name}" may have been created, but no majority of the owners has confirmed it: create it again`;
+    }
+    // A default that somebody asks for is chosen from now on. Other nodes must hear that.
+    const isNews = known === undefined || known.unchosen !== undefined;
+    if (!isNews && !this.#buckets.isOnlyInMemory(name)) return undefined;
+    const obstacle = await this.#buckets.define(definition);
+    return obstacle && `this node cannot keep the definition of bucket "${name}" now: ${obstacle}`;
   }
 
   /** Why the bucket must wait until an upgrade of the cluster is finalized. Undefined if it need not. */

@@ -93,6 +93,11 @@ export class Buckets {
     return this.#catalog.get(name);
   }
 
+  /** Whether this node would forget what it knows of the name if it stopped now. */
+  isOnlyInMemory(name: string): boolean {
+    return this.#notDurable.has(name);
+  }
+
   /** The bucket whose rows replicas exchange. Undefined also as long as other nodes may not know it. */
   get(name: string): Bucket | undefined {
     return this.#notSpread.has(name) ? undefined : this.#catalog.get(name);
@@ -260,10 +265,19 @@ export class Buckets {
     await Promise.all(behind.map((id) => this.exchangeWith(id, REMINDER_TIMEOUT_MS)));
   }
 
-  /** Adds a drop or a change of settings, and tells the other nodes. Returns the nodes that have stored it. */
-  async publish(entry: Definition): Promise<ReadonlySet<NodeId>> {
+  /**
+   * Adds a drop, a bucket that follows one, or a change of settings, and tells the other nodes. `heard`: the nodes that
+   * have stored it. `isStored`: they are a majority of the owners, and during a ring change also of the new ones.
+   */
+  async publish(entry: Definition): Promise<{ heard: ReadonlySet<NodeId>; isStored: boolean }> {
     await this.merge([entry]).catch((error) => this.#noteRefusal(error));
-    return this.#spread(entry.name);
+    const heard = await this.#spread(entry.name);
+    const { owners, next } = this.#installedRing.ring!.record;
+    const isStored = [owners, next].every(
+      (group) =>
+        group.length === 0 || 2 * group.filter(({ id }) => heard.has(id)).length > group.length,
+    );
+    return { heard, isStored };
   }
 
   /** Reports that the disk refuses a definition, and returns why. Other errors are bugs. */

@@ -103,6 +103,7 @@ export class BucketOperations {
     }
     return create(AlterBucketResponseSchema, {
       bucket: describeBucket(this.#parts.cluster, stands),
+      unchanged: found.r === next.r && found.w === next.w && found.ttlMs === (next.ttlMs ?? 0),
       ...stored,
     });
   }
@@ -148,14 +149,10 @@ export class BucketOperations {
   /** Stores an entry on a majority of the owners, and during a ring change also on a majority of the new ones. */
   async #publish(entry: Definition, done: string): Promise<{ unheard: NodeId[] } | Failure> {
     const { cluster, buckets, living } = this.#parts;
-    const heard = await buckets.publish(entry);
+    const { heard, isStored } = await buckets.publish(entry);
     const { record } = cluster.ring;
     const nodes = new Set([...oldAndNewOwners(record), ...living()]);
     const unheard = [...nodes].filter((id) => !heard.has(id)).sort();
-    const isStored = [record.owners, record.next].every(
-      (group) =>
-        group.length === 0 || 2 * group.filter(({ id }) => heard.has(id)).length > group.length,
-    );
     if (isStored) return { unheard };
     const sentence = `bucket "${entry.name}" may have been ${done}, but ${unheard.join(", ")} did not confirm it: repeat the command`;
     return failure(Error_Code.IN_DOUBT, sentence);

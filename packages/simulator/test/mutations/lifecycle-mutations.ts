@@ -8,6 +8,7 @@ const LIFE: Setting = {
 const ROW = "node/buckets/bucket-of-row.js";
 const DEFINITION = "node/buckets/bucket-definition.js";
 const OPERATIONS = "node/operators/bucket-operations.js";
+const FINDER = "node/buckets/bucket-finder.js";
 const RESOLVER = "node/requests/target-resolver.js";
 const REMOVER = "node/buckets/dropped-row-remover.js";
 const MERGE = "versions/merge.js";
@@ -44,6 +45,15 @@ export const LIFECYCLE_MUTATIONS: readonly Mutation[] = [
     "drop: hints of a dropped bucket wait for ever",
     edit("node/hints/handoff.js", "isDroppedRow(buckets, row)", "false"),
   ),
+  mutationShownBy(
+    { file: DROPS, title: "siblings does not hold up a new owner" },
+    "drop: a ring change waits for the rows of a dropped bucket",
+    edit(
+      "node/ring-changes/partition-copier.js",
+      "isDroppedRow(this.#parts.buckets, row)",
+      "false",
+    ),
+  ),
   mutationIn(
     LIFE,
     "drop: a repeated request drops the next generation",
@@ -58,6 +68,21 @@ export const LIFECYCLE_MUTATIONS: readonly Mutation[] = [
     { file: DROPS, title: "is in doubt until a majority" },
     "drop: an order is confirmed before a majority has stored it",
     edit(OPERATIONS, "if (isStored)", "if (true)"),
+  ),
+  mutationShownBy(
+    { file: DROPS, title: "refused by a node that is cut off" },
+    "drop: a minority creates the next bucket",
+    edit(FINDER, "!(await this.refresh(name))", "false"),
+  ),
+  mutationShownBy(
+    { file: DROPS, title: "succeeds only when a majority" },
+    "drop: the next bucket is confirmed before a majority has stored it",
+    edit(FINDER, "if (isStored)", "if (true)"),
+  ),
+  mutationShownBy(
+    { file: DROPS, title: "as long as the disk refuses" },
+    "settings: a repeated creation is confirmed from memory",
+    edit(FINDER, "this.#buckets.isOnlyInMemory(name)", "false"),
   ),
   mutationIn(
     LIFE,
@@ -201,10 +226,29 @@ export const LIFECYCLE_MUTATIONS: readonly Mutation[] = [
     "settings: intersects counts with the present r",
     edit("quorum/receipt.js", "bucket.rLowest ?? bucket.r", "bucket.r"),
   ),
+  mutationIn(
+    { ...LIFE, faults: ["clockJump", "clockLeap"] },
+    "settings: puts get the first time to live, while clocks are wrong",
+    edit("node/requests/coordinator-adapter.js", "latestMs) + ttlMs", "latestMs) + 86_400_000"),
+  ),
   mutationShownBy(
     { file: DROPS, title: "only to later writes" },
     "settings: later writes keep the old time to live",
     edit(OPERATIONS, "{ ...old, r, w, ttlMs }", "{ ...old, r, w }"),
+  ),
+  mutationShownBy(
+    { file: DROPS, title: "only to later writes" },
+    "settings: the SDK refuses a bucket that was changed",
+    edit("client/core/buckets/bucket-guard.js", "known.revision > 0", "false"),
+  ),
+  mutationShownBy(
+    { file, title: "cannot be meant" },
+    "touch: a bucket with siblings takes it",
+    edit(
+      "node/requests/touches.js",
+      'bucket.mode !== "lww"',
+      '!["lww", "siblings"].includes(bucket.mode)',
+    ),
   ),
   mutationShownBy(
     { file, title: "a slow touch" },

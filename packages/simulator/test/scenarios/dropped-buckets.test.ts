@@ -1,7 +1,14 @@
 import { counter, type Store } from "@coterie/client/core";
 import { encodeUtf8 } from "@coterie/core";
 import { linearizableKeysOnDisk, rowKey, rowsOnDisk } from "@coterie/shard-engine";
-import { create, Error_Code, GetRequestSchema, PutRequestSchema } from "@coterie/wire";
+import {
+  BucketMode,
+  BucketSchema,
+  create,
+  Error_Code,
+  GetRequestSchema,
+  PutRequestSchema,
+} from "@coterie/wire";
 import { AlterBucketRequestSchema, DropBucketRequestSchema } from "@coterie/wire/internal";
 import { afterEach, describe, expect, it } from "vitest";
 import { SdkProcess } from "../../src/clients/sdk-process.ts";
@@ -314,6 +321,45 @@ describe("a drop", () => {
   });
 });
 
+describe("creating a bucket", () => {
+  const createAt = (id: string) =>
+    done(
+      node(id).clients.define(
+        create(BucketSchema, { name: "b", n: 3, mode: BucketMode.LWW, ttlMs: 60_000 }),
+      ),
+    );
+
+  it("after a drop is refused by a node that is cut off", async () => {
+    await begin();
+    await fill(1);
+    await dropAt("n1");
+    scenario.isolate("n3");
+    expect(await createAt("n3")).toMatchObject(saying(Error_Code.UNAVAILABLE, "needs a majority"));
+    expect(bucketAt("n3")).toBeUndefined();
+  });
+
+  it("after a drop succeeds only when a majority has stored it, also if it is repeated", async () => {
+    await begin();
+    await fill(1);
+    await dropAt("n1");
+    for (const id of ["n2", "n3"]) scenario.machine(id).disk.isFull = true;
+    expect(await createAt("n1")).toMatchObject({ code: Error_Code.IN_DOUBT });
+    for (const id of NODES) expect(await createAt(id)).toHaveProperty("code");
+    scenario.machine("n2").disk.heal();
+    expect(await createAt("n1")).toMatchObject({ name: "b", generation: 1 });
+  });
+
+  it("stays in doubt for as long as the disk refuses it", async () => {
+    await begin();
+    scenario.machine("n1").disk.isFull = true;
+    const doubt = { code: Error_Code.IN_DOUBT };
+    expect([await createAt("n1"), await createAt("n1")]).toMatchObject([doubt, doubt]);
+    scenario.machine("n1").disk.heal();
+    await createAt("n1");
+    expect(NODES.map(bucketAt)).toMatchObject(Array(3).fill({ ttlMs: 60_000 }));
+  });
+});
+
 describe("changed settings", () => {
   it("reach a node that was down, also if they are lower than its own", async () => {
     await begin();
@@ -332,7 +378,7 @@ describe("changed settings", () => {
       store.bucket<number>("b", { merge: "lww", definition: { ttlMs: 60_000 } });
     await done(open(app).put("before", 1));
     await done(admin.alterBucket("b", { ttlMs: 500 }));
-    await done(open(admin).put("k", 1));
+    expect(await outcome(open(admin).put("k", 1))).not.toBeInstanceOf(Error);
     await done(admin.alterBucket("b", { ttlMs: null }));
     await done(open(app).put("after", 1));
     await scenario.run(1_000);

@@ -154,11 +154,13 @@ export class FeedReader {
     workMs: number,
   ): Promise<ReadFeedResponse | Failure> {
     const { bucket: name, limit = ENTRIES_MAX, keysOnly } = request;
-    const { clock, clockCheck, gate } = this.#parts;
+    const { clock, clockCheck, cluster, gate } = this.#parts;
     const deadlineMs = clock.monotonicMs() + READING_SHARE * workMs;
     const cursor = this.#decode(encoded, name);
     if (typeof cursor === "string") return failure(Error_Code.INVALID, cursor);
-    if (this.#targetOf(cursor) === undefined) await this.#refresh(name);
+    const isNewest = this.#targetOf(cursor) === undefined && (await this.#refresh(name));
+    if (isNewest && cluster.ring.record.epoch < cursor.epoch)
+      return expired(name, "the cluster was set back to an older state");
     const target = this.#targetOf(cursor) ?? notKnownHere(name);
     if (isFailure(target)) return target;
     const { record, feed, bucket } = target;

@@ -52,8 +52,11 @@ export class JournalRound {
   /** Why changes since the cursor may be lost. */
   get whyExpired(): string | undefined {
     const broken = this.#sources.find(({ page }) => page.gap !== "");
-    if (broken !== undefined)
-      return `the journal of ${broken.node} has a gap, because ${broken.page.gap}`;
+    if (broken !== undefined) {
+      const why = `the journal of ${broken.node} has a gap, because ${broken.page.gap}`;
+      if (this.#from.positions.has(broken.page.journal)) return why;
+      return `${why}. The cursor needs all of this journal: it is new, or its node was down when the first cursor was made`;
+    }
     if (this.silent.length > 0 || this.#from.epoch === this.#record.epoch) return undefined;
     const witnessed = new Set(this.#sources.flatMap(({ page }) => page.witnessed));
     if (witnessed.size === this.#record.partitions) return undefined;

@@ -14,6 +14,11 @@ export const FEED_MUTATIONS: readonly Mutation[] = [
     "feed: copies of a row get no entry",
     edit(JOURNALS, '"write", "merge",', '"write",'),
   ),
+  mutationShownBy(
+    { file: "feed-in-sdk.test.ts", title: "an expiry comes as a delete" },
+    "feed: a collected key gets no entry",
+    edit(JOURNALS, ', "collected"]', "]"),
+  ),
   mutationIn(
     FEED,
     "feed: only some owners are asked",

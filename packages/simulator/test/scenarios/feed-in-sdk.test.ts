@@ -8,7 +8,7 @@ let scenario: Scenario;
 let store: Store;
 
 beforeEach(async () => {
-  scenario = await Scenario.begin({ nodes: 3 });
+  scenario = await Scenario.begin({ nodes: 3, collection: { graceMs: 0, intervalMs: 500 } });
   const { world, cluster } = scenario;
   store = (await SdkProcess.start({ name: "app", world, cluster, random: world.random })).store;
   await scenario.run(200);
@@ -56,6 +56,30 @@ it("a set comes with its items, and with its group", async () => {
   expect(await done(orError(carts.group("g").disableFeed()))).toMatchObject(
     saying("INVALID", "whole bucket"),
   );
+});
+
+it("a set that was written and collected between two pages comes each time", async () => {
+  const carts = store.bucket("b", { type: set<string>() });
+  const pages = carts.feed(await enable(carts));
+  for (const _ of [1, 2]) {
+    await done(carts.add("k", "tea"));
+    await done(carts.delete("k"));
+    await scenario.run(10_000);
+    expect(await catchUp(pages)).toMatchObject([{ read: { kind: "absent", value: [] } }]);
+  }
+});
+
+it("an expiry comes as a delete, of a value and of the last item of a set", async () => {
+  const carts = store.bucket("carts", { type: set<string>() });
+  const feeds = [lww().feed(await enable(lww())), carts.feed(await enable(carts))];
+  await done(lww().put("k", 1, { ttlMs: 2_000 }));
+  await done(carts.add("k", "tea", { ttlMs: 2_000 }));
+  await scenario.run(100);
+  for (const kind of ["value", "absent"]) {
+    for (const pages of feeds)
+      expect(await catchUp<unknown>(pages)).toMatchObject([{ read: { kind } }]);
+    await scenario.run(15_000);
+  }
 });
 
 it("a repeat is dropped, but neither a touch nor the same value written again", async () => {

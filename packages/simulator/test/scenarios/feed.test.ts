@@ -9,6 +9,7 @@ import {
 } from "@coterie/wire/internal";
 import { afterEach, describe, expect, it } from "vitest";
 import { createBucket } from "../../src/clients/create-bucket.ts";
+import { SdkProcess } from "../../src/clients/sdk-process.ts";
 import { Scenario, type ScenarioOptions } from "../../src/scenario/scenario.ts";
 import { operatorAt } from "./ring-operator.ts";
 
@@ -123,6 +124,26 @@ describe("a feed", () => {
       "2 false",
       "1 true",
     ]);
+  });
+
+  it("only names a key whose siblings are too large for one answer, and the SDK fetches them", async () => {
+    await begin({ owners: 4, bucket: { n: 4, r: 3 } });
+    const { world, cluster } = scenario;
+    const all = [...OWNERS, "n4"];
+    for (const id of all) scenario.isolate(id);
+    for (const [i, id] of [...all, ...all].entries()) {
+      const large = { bucket, w: 1, key: encodeUtf8("k"), value: new Uint8Array(1e6).fill(i) };
+      await done(node(id).clients.put(create(PutRequestSchema, large)));
+    }
+    scenario.heal();
+    const { store } = await SdkProcess.start({ name: "app", world, cluster, random: world.random });
+    await scenario.run(10_000);
+    const pages = store
+      .rawBucket(bucket)
+      .feed({ cursor: Buffer.from(cursor).toString("base64url") });
+    expect((await next()).entries.map(({ entry }) => entry!.tooLarge)).toEqual([true]);
+    expect((await done(pages.next())).value!.entries[0]!.read.siblings.length).toBe(8);
+    expect((await done(pages.next())).value!.caughtUp).toBe(true);
   });
 
   it("goes on while the coordinator of a write is down", async () => {
@@ -250,6 +271,34 @@ describe("a cursor expires", () => {
     for (const [i, id] of OWNERS.entries())
       await restartAfter(id, () => scenario.machine(id).restoreCopy(copies[i]!));
     expect(await ask()).toMatchObject(saying(CURSOR_EXPIRED, "deletes may be missing"));
+  });
+
+  it("each time that all nodes are brought back from copies, also to an epoch before its own", async () => {
+    scenario = await Scenario.begin({ nodes: 3 });
+    await setFeed();
+    const copies = OWNERS.map((id) => scenario.machine(id).disk.copy());
+    for (const cause of ["forced", "set back"]) {
+      for (const keepMs of [50_000, 60_000, 70_000]) await setFeed({ keepMs });
+      await next(FROM_NOW, "n1");
+      scenario.crash(...OWNERS);
+      for (const [i, id] of OWNERS.entries()) scenario.machine(id).restoreCopy(copies[i]!);
+      await scenario.start(...OWNERS);
+      await scenario.run(3_000);
+      await operatorAt(scenario, "n1").force();
+      await scenario.run(3_000);
+      expect(await ask({}, "n1")).toMatchObject(saying(CURSOR_EXPIRED, cause));
+    }
+  });
+
+  it("when an owner that it has never heard returns with a trimmed journal", async () => {
+    await begin({}, 1_000);
+    await put("a", "1");
+    await scenario.run(4_000);
+    scenario.crash("n3");
+    await next(FROM_NOW);
+    await scenario.start("n3");
+    await scenario.run(1_000);
+    expect(await ask({}, "n3")).toMatchObject(saying(CURSOR_EXPIRED, "its node was down"));
   });
 
   it("when the ring was forced", async () => {

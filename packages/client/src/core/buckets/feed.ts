@@ -1,5 +1,6 @@
 import { create } from "@bufbuild/protobuf";
 import { xxh64 } from "@coterie/core";
+import { readContextToken } from "@coterie/versions";
 import {
   ReadFeedRequestSchema,
   type ReadFeedResponse,
@@ -239,7 +240,8 @@ function namesOf(key: Change["key"]): LiveKey {
  * it as it is. Undefined for a collected key, which looks the same after it was written and collected again.
  */
 function fingerprintOf({ context, siblings }: Change["read"]): string | undefined {
-  if (context.length === 0) return undefined;
+  if (siblings.length === 0 && (readContextToken(context)?.context.isEmpty ?? true))
+    return undefined;
   const values = siblings.map(({ bytes, expiresAtMs }) => [xxh64(bytes), expiresAtMs]);
   return JSON.stringify([xxh64(context), values]);
 }

@@ -21,7 +21,7 @@ export interface PageOptions {
 export const PAGE_BYTES = 1 << 20;
 /** A page without values, or of data types, reads more than it delivers. */
 const HELD_BYTES_MAX = 8 * PAGE_BYTES;
-/** Keys that are read at a time. The first ones show how large the values are. */
+/** Keys that are read at a time. The first ones show whether the rows have grown since their entries. */
 const WAVE_KEYS = { first: 8, growth: 8, max: 256 };
 const OVERHEAD_BYTES = 64;
 const NO_BYTES = new Uint8Array(0);
@@ -47,9 +47,12 @@ export async function fillPage(
   const readWave = async (from: number): Promise<void> => {
     const rows = new Map<string, RowKey>();
     const wanted = Math.min(waveKeys, options.limit - page.size);
-    for (let at = from; at < entries.length && rows.size < wanted; at++) {
-      const { name, row, source } = entries[at]!;
-      if (!states.has(name) && !stopped.has(source)) rows.set(name, row);
+    let roomBytes = PAGE_BYTES - bytes;
+    for (let at = from; at < entries.length && rows.size < wanted && roomBytes >= 0; at++) {
+      const { name, row, source, rowBytes } = entries[at]!;
+      if (states.has(name) || rows.has(name) || stopped.has(source)) continue;
+      rows.set(name, row);
+      roomBytes -= rowBytes;
     }
     const read = await reader.read([...rows.values()]);
     for (const [i, name] of [...rows.keys()].entries()) states.set(name, read[i]);

@@ -19,6 +19,8 @@ export interface JournalEntry {
   /** The row as a key for a `Map`. */
   readonly name: string;
   readonly writtenAtMs: number;
+  /** An estimate. The row may have changed since. */
+  readonly rowBytes: number;
 }
 
 /** What the owners have answered under one ring, and what follows from it for a cursor. Pure. */
@@ -102,7 +104,7 @@ export class JournalRound {
       for (let position = run.first; reader.remaining > 0; position++) {
         const row = reader.block();
         const name: string = Reflect.apply(String.fromCharCode, undefined, row);
-        this.entries.push({ source, position, row, name, writtenAtMs });
+        this.entries.push({ source, position, row, name, writtenAtMs, rowBytes: run.meanRowBytes });
         source.end = position;
       }
     }

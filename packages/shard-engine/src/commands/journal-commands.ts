@@ -29,6 +29,8 @@ export interface JournalQuestion {
 export interface JournalRun {
   readonly first: number;
   readonly writtenAtMs: number;
+  /** The mean size of these rows when they were entered. It tells how many can be read at a time. */
+  readonly meanRowBytes: number;
   /** Row keys, each as a `ByteWriter.block`. */
   readonly rows: Uint8Array;
 }

@@ -81,7 +81,8 @@ export function getHead(transaction: Transaction, id: number): Head | undefined 
 export function putBlock(transaction: Transaction, id: number, last: number, block: Block): number {
   const writer = new ByteWriter(48 + block.rows.length).raw(NO_CHECKSUM);
   writer.varint(block.previous).varint(block.first).varint(block.ticks).varint(block.writtenAtMs);
-  return putSealed(transaction, journalKey(id, last), writer.raw(block.rows).finish());
+  writer.varint(block.meanRowBytes).raw(block.rows);
+  return putSealed(transaction, journalKey(id, last), writer.finish());
 }
 
 /** Undefined if it is damaged. */
@@ -93,6 +94,7 @@ export function decodeBlock(stored: Entry): Block | undefined {
     first: reader.varint(),
     ticks: reader.varint(),
     writtenAtMs: reader.varint(),
+    meanRowBytes: reader.varint(),
     rows: reader.raw(reader.remaining),
   };
 }

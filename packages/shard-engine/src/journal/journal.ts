@@ -41,6 +41,7 @@ export class Journal {
   /** The entries of the open transaction that are in no block yet. */
   #pending: ByteWriter | undefined;
   #pendingEntries = 0;
+  #pendingRowBytes = 0;
   #ticks: number;
   #ageMs = 0;
 
@@ -68,11 +69,12 @@ export class Journal {
     this.#stageHead().next += START_JUMP;
   }
 
-  append(transaction: Transaction, row: RowKey): void {
+  append(transaction: Transaction, row: RowKey, rowBytes: number): void {
     if ((this.#pending?.length ?? 0) + row.length > BLOCK_BYTES) this.#endBlock(transaction);
     this.#pending ??= new ByteWriter(256);
     this.#pending.block(row);
     this.#pendingEntries++;
+    this.#pendingRowBytes += rowBytes;
   }
 
   beforeCommit(transaction: Transaction): void {
@@ -87,6 +89,7 @@ export class Journal {
     this.#staged = undefined;
     this.#pending = undefined;
     this.#pendingEntries = 0;
+    this.#pendingRowBytes = 0;
   }
 
   /** The committed entries after the cursor's position. */
@@ -130,7 +133,8 @@ export class Journal {
     head.refillFrom = undefined;
     let work = 0;
     for (const { key, value } of entriesOf(transaction, "rows", from, undefined)) {
-      if (this.bucketIds.includes(bucketIdOf(key)) && isRowKey(key)) this.append(transaction, key);
+      if (this.bucketIds.includes(bucketIdOf(key)) && isRowKey(key))
+        this.append(transaction, key, value.length);
       work += 1 + value.length / WORK_BYTES;
       if (work < workMax) continue;
       head.refillFrom = successor(key);
@@ -171,6 +175,7 @@ export class Journal {
       first: head.next,
       ticks: this.#ticks,
       writtenAtMs: Math.max(0, Math.floor(this.#clock.nowMs())),
+      meanRowBytes: Math.ceil(this.#pendingRowBytes / this.#pendingEntries),
       rows: this.#pending.finish(),
     };
     head.next += this.#pendingEntries;
@@ -178,6 +183,7 @@ export class Journal {
     head.bytes += putBlock(transaction, this.id, head.end, block);
     this.#pending = undefined;
     this.#pendingEntries = 0;
+    this.#pendingRowBytes = 0;
   }
 }
 
@@ -189,6 +195,7 @@ function runAfter(block: Block, position: number): JournalRun {
   return {
     first,
     writtenAtMs: block.writtenAtMs,
+    meanRowBytes: block.meanRowBytes,
     rows: new Uint8Array(reader.raw(reader.remaining)),
   };
 }

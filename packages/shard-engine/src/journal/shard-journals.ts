@@ -85,13 +85,13 @@ export class ShardJournals implements RowObserver {
     return feeds.length > 0;
   }
 
-  changed(transaction: Transaction, { space, row, cause }: RowChange): void {
+  changed(transaction: Transaction, { space, row, after, cause }: RowChange): void {
     if (this.#byBucketId.size === 0 || space !== "rows") return;
     const journal = this.#byBucketId.get(bucketIdOf(row));
     if (journal === undefined) return;
     // A row must not leave before the refill has come to it.
     if (ENTERED.has(cause) || (journal.isRefilling && isRowKey(row)))
-      journal.append(transaction, row);
+      journal.append(transaction, row, after?.versions.length ?? 0);
   }
 
   /** Called when the open transaction may end a recovery. */

@@ -126,6 +126,18 @@ describe("a feed", () => {
     ]);
   });
 
+  it("reads little more than a page holds, also when large values follow small ones", async () => {
+    await begin();
+    for (let i = 0; i < 30; i++)
+      await done(putRaw({ key: encodeUtf8(`${i}`), value: new Uint8Array(i < 8 ? 1 : 300_000) }));
+    const rowsRead = async () => (await done(scenario.machine("n1").stats())).read;
+    // A new process has no cache, so its shard counts each read.
+    await restartAfter("n1", () => {});
+    const before = await rowsRead();
+    expect((await next()).entries.length).toBe(11);
+    expect((await rowsRead()) - before).toBe(12);
+  });
+
   it("only names a key whose siblings are too large for one answer, and the SDK fetches them", async () => {
     await begin({ owners: 4, bucket: { n: 4, r: 3 } });
     const { world, cluster } = scenario;

@@ -4,6 +4,7 @@ import { existsSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { fileURLToPath } from "node:url";
 import { promisify } from "node:util";
+import { connect } from "@coterie/client";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
 import { program } from "../support/coterie-process.ts";
 import { eventually, PATIENCE_MS } from "../support/eventually.ts";
@@ -13,7 +14,7 @@ const root = fileURLToPath(new URL("../..", import.meta.url));
 
 let cluster: RealCluster;
 beforeAll(async () => {
-  cluster = await RealCluster.start(4, [], 3);
+  cluster = await RealCluster.start(4, ["--shards", "2"], 3);
 });
 afterAll(() => cluster.stop());
 
@@ -72,6 +73,21 @@ describe("coterie feed", () => {
       expect(await read("edited")).toMatchObject({ code: 2, stdout: "", stderr });
       expect(readFileSync(fileOf("edited"), "utf8")).toBe(content);
     }
+  });
+
+  test("brings the keys of all shards, also in small pages", async () => {
+    const cursor = await begin("spread");
+    await using store = await connect(cluster.addresses, { timeoutMs: PATIENCE_MS });
+    const bucket = store.bucket<number>("spread", { merge: "lww" });
+    const keys = Array.from({ length: 60 }, (_, i) => `k${i}`);
+    await Promise.all(keys.map((key) => bucket.put(key, 1, { mode: "strict" })));
+    const delivered: string[] = [];
+    for await (const { entries, caughtUp } of bucket.feed({ cursor, limit: 7 })) {
+      expect(entries.length).toBeLessThanOrEqual(7);
+      delivered.push(...entries.map(({ key }) => key));
+      if (caughtUp) break;
+    }
+    expect(delivered.sort()).toEqual(keys.sort());
   });
 
   test("makes no cursor file for a bucket without a feed", async () => {

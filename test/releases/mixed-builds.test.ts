@@ -1,6 +1,6 @@
 import { rmSync } from "node:fs";
 import { join } from "node:path";
-import { connect } from "@coterie/client";
+import { connect, type Store } from "@coterie/client";
 import { FEATURE_LEVEL } from "@coterie/shard-engine";
 import { beforeAll, describe, expect, test } from "vitest";
 import { CoterieProcess, program } from "../support/coterie-process.ts";
@@ -44,6 +44,20 @@ async function finalizeUpgrade(cluster: RealCluster, raisesLevel: boolean): Prom
     featureLevel: FEATURE_LEVEL,
     existed: !raisesLevel,
   });
+}
+
+/** The stores were made by the release, and have got their space for journals while they ran. */
+async function expectFeed(store: Store): Promise<void> {
+  const bucket = store.bucket<number>("followed", { merge: "lww" });
+  await eventually(() => bucket.enableFeed());
+  const cursor = await bucket.feedCursor();
+  await bucket.put("k", 1, { mode: "strict" });
+  const delivered: unknown[] = [];
+  for await (const { entries, caughtUp } of bucket.feed({ cursor })) {
+    delivered.push(...entries);
+    if (caughtUp) break;
+  }
+  expect(delivered[0]).toMatchObject({ key: "k", read: { value: 1 } });
 }
 
 /** Starts the release once more, as a new node and on data of the present build. */
@@ -104,6 +118,7 @@ describe.each(RELEASES)("with $commit", ({ commit, featureLevel }) => {
         await cluster.settled();
       }
       await finalizeUpgrade(cluster, raisesLevel);
+      await expectFeed(present);
       await load.addBuckets();
       await load.goesOn(100);
       if (raisesLevel) await expectReleaseRefused(cluster, released);

@@ -1,8 +1,15 @@
 // Large stores are filled offline, in the order of their rows. Ten million puts would take an hour for each build.
 // The last release writes the files, so that both builds can open them. Only this build can write a group.
 import { randomBytes } from "node:crypto";
-import { existsSync, mkdirSync, renameSync, rmSync } from "node:fs";
-import { copyFile, open } from "node:fs/promises";
+import {
+  createReadStream,
+  existsSync,
+  mkdirSync,
+  renameSync,
+  rmSync,
+  writeFileSync,
+} from "node:fs";
+import { open } from "node:fs/promises";
 import { join } from "node:path";
 import { encodeUtf8, systemClock, systemRandom } from "@coterie/core";
 import type { OrderedStore } from "@coterie/shard-engine";
@@ -15,6 +22,7 @@ export const FILLED = { bucket: "filled", mode: "lww", valueBytes: 100 } as cons
 const SHARD_FILE = "shard-0-of-1.sqlite";
 /** A store asks for a pause of this length when it has no background work left. */
 const REST_PAUSE_MS = 1_000;
+const PAGE_BYTES = 8_192;
 const BATCH_ROWS = 2_000;
 const PROGRESS_ROWS = 1_000_000;
 const META_ENTRIES_MAX = 100_000;
@@ -51,10 +59,7 @@ export async function copyRows(
   const meta = reading.range("meta", new Uint8Array(), undefined, META_ENTRIES_MAX);
   reading.rollback();
   empty.close();
-  await copyFile(filled, file);
-  // Otherwise the system would write the copy to the disk during a measurement.
-  const copy = await open(file, "r+");
-  await copy.sync().finally(() => copy.close());
+  await copyByPages(filled, file);
   const store = await openStore(release, file);
   const writing = store.begin();
   for (const { key, value } of meta) {
@@ -63,6 +68,24 @@ export async function copyRows(
   }
   writing.commit();
   store.close();
+}
+
+/**
+ * Writes the copy as SQLite would. After larger writes, Linux may cache a file in larger pieces (folios), and then
+ * counts a whole piece as written when one page of it changes.
+ */
+async function copyByPages(from: string, to: string): Promise<void> {
+  const copy = await open(to, "w");
+  try {
+    for await (const chunk of createReadStream(from, { highWaterMark: 128 * PAGE_BYTES })) {
+      for (let at = 0; at < chunk.length; at += PAGE_BYTES)
+        writeFileSync(copy.fd, chunk.subarray(at, at + PAGE_BYTES));
+    }
+    // Otherwise the system would write the copy to the disk during a measurement.
+    await copy.sync();
+  } finally {
+    await copy.close();
+  }
 }
 
 /** Ends the conversion that a stopped node has begun after an upgrade. With the node's pauses, it takes minutes. */

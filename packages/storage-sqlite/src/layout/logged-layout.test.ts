@@ -4,7 +4,7 @@ import { below, pick, SeededRandom } from "@coterie/core";
 import type { OrderedTransaction, Space } from "@coterie/shard-engine";
 import { orderedStoreContract } from "@coterie/shard-engine/testing";
 import Database from "better-sqlite3";
-import { describe, expect, test } from "vitest";
+import { describe, expect, onTestFinished, test, vi } from "vitest";
 import { destroyLeaf, flipBits } from "../../test/damage-files.ts";
 import { temporaryDirectory } from "../../test/temporary-directory.ts";
 import { SqliteStore } from "../sqlite-store.ts";
@@ -145,6 +145,19 @@ describe("the commit log", () => {
     put(store, ["a", "z"], "once");
     for (let i = 0; i < 200; i++) put(store, keysOf(i), "x".repeat(1_800));
     expect(sql(abandon(store), LOG_BYTES)).toBeLessThan(7 << 20);
+  });
+
+  test.each([
+    [32, 500],
+    [256, 1_000],
+  ])("gives up %i rows in a background step, %i ms after the last write", (rows, ms) => {
+    const now = vi.spyOn(performance, "now").mockReturnValue(0);
+    onTestFinished(() => now.mockRestore());
+    const store = upgraded();
+    put(store, keysFrom(0, 300), "value");
+    now.mockReturnValue(ms);
+    store.maintain();
+    expect(sql(abandon(store), "SELECT count(*) FROM rows")).toBe(rows);
   });
 
   test("is part of a backup, also while rows move", async () => {

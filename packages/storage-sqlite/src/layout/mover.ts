@@ -20,6 +20,11 @@ const PACE = 3;
 /** The limits of one slice. Requests wait while it runs. */
 const SLICE_ROWS = 256;
 const SLICE_BYTES = 128 << 10;
+/**
+ * The slice of a background step while writes go on. A row that moves early shares its page with fewer others. This is
+ * just enough that old values leave a full log in about an hour, however few the writes are.
+ */
+const EARLY_SLICE_ROWS = 32;
 
 /** While background work is waiting, the pause after a step is this many times as long as the step, up to a limit. */
 const PAUSE_FACTOR = 4;
@@ -103,8 +108,8 @@ export class Mover {
   step(): number {
     const startedMs = performance.now();
     const hasConverted = this.#isConverting && this.#convertSome();
-    if (this.#overlay.logBytes > 0) this.#moveSlice();
     const isIdle = performance.now() - this.#appendedMs >= REST_PAUSE_MS;
+    if (this.#overlay.logBytes > 0) this.#moveSlice(isIdle ? SLICE_ROWS : EARLY_SLICE_ROWS);
     const isDraining = isIdle && this.#overlay.logBytes > 0 && this.#fault === undefined;
     if (!hasConverted && !isDraining) return REST_PAUSE_MS;
     return Math.min(PAUSE_FACTOR * (performance.now() - startedMs), WORK_PAUSE_MS_MAX);
@@ -136,8 +141,8 @@ export class Mover {
   }
 
   /** Returns the size of the slice. */
-  #moveSlice(): number {
-    const { space, entries, bytes } = this.#nextSlice();
+  #moveSlice(rowsMax: number = SLICE_ROWS): number {
+    const { space, entries, bytes } = this.#nextSlice(rowsMax);
     this.#fault = this.#commit(() => {
       for (const { key, value } of entries) {
         const before = this.#trees[space]!.replace(key, value);
@@ -160,13 +165,13 @@ export class Mover {
   }
 
   /** Takes the next live entries of one space, and goes past them. */
-  #nextSlice(): { space: number; entries: StoredEntry[]; bytes: number } {
+  #nextSlice(rowsMax: number): { space: number; entries: StoredEntry[]; bytes: number } {
     for (;;) {
       const space = this.#space;
-      const found = this.#overlay.range(space, this.#from, undefined, SLICE_ROWS + 1);
+      const found = this.#overlay.range(space, this.#from, undefined, rowsMax + 1);
       let count = 0;
       let bytes = 0;
-      for (; count < Math.min(found.length, SLICE_ROWS) && bytes < SLICE_BYTES; count++) {
+      for (; count < Math.min(found.length, rowsMax) && bytes < SLICE_BYTES; count++) {
         bytes += entryBytes(found[count]!.key, found[count]!.value);
       }
       this.#from = found[count]?.key.slice() ?? FIRST_KEY;

@@ -18,8 +18,8 @@ const { file, shard, shards, store: storeOptions, engine: limits } = workerData 
 // hangs if one of them waits for this thread to collect garbage (nodejs/node#54918).
 port.once("close", () => process.exit());
 
-/** Memory for the rows that were used last. About 150,000 rows with values of 100 bytes fit. */
-const ROWS_BYTES = 48 << 20;
+/** Memory for the rows that were used last. About 100,000 rows with values of 100 bytes fit. */
+const ROWS_BYTES = 32 << 20;
 
 try {
   const store = SqliteStore.open(file, storeOptions);

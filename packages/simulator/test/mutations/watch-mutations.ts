@@ -4,6 +4,7 @@ const WATCHED: Setting = { watches: true, operations: 100, faults: ["partition",
 const WATCHES = "node/requests/watches/watches.js";
 const RESULT = "node/requests/watches/watched-result.js";
 const COMMITS = "node/storage/commit-listeners.js";
+const NEVER_CONFIRMED = edit(WATCHES, "confirmed !== undefined", "false");
 const file = "watches.test.ts";
 
 export const WATCH_MUTATIONS: readonly Mutation[] = [
@@ -27,6 +28,12 @@ export const WATCH_MUTATIONS: readonly Mutation[] = [
     "watch: a change without a new dot is held back",
     edit(RESULT, " && !context.descends(seen)", ""),
     edit(WATCHES, "hasExpired || ", ""),
+    NEVER_CONFIRMED,
+  ),
+  mutationShownBy(
+    { file, title: "collected before the watcher" },
+    "watch: a collected key passes for a lagging replica",
+    NEVER_CONFIRMED,
   ),
   mutationIn(
     WATCHED,
@@ -41,11 +48,7 @@ export const WATCH_MUTATIONS: readonly Mutation[] = [
   mutationShownBy(
     { file, title: "during the read" },
     "watch: a commit during the read is missed",
-    edit(
-      WATCHES,
-      "const digest = digestOf(result);",
-      "waiter.isStale = false; const digest = digestOf(result);",
-    ),
+    edit(WATCHES, "const found = compare(", "waiter.isStale = false; const found = compare("),
   ),
   mutationShownBy(
     { file, title: "leaves the ring" },

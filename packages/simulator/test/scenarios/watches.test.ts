@@ -174,10 +174,23 @@ it("an expiry is not held back if the key's clock was pruned", async () => {
   const read = readContextToken(context)!;
   const longer = read.context.add({ actor: read.context.intervals()[0]!.actor, counter: 1_000 });
   const unpruned = encodeContextToken({ ...read, context: longer }, read.token);
+  scenario.crash(third);
   expect(await within(1_500, ask(first, { digest, context: unpruned }))).toMatchObject({
     unchanged: false,
     siblings: [],
   });
+});
+
+it("a delete is not held back if it was collected before the watcher asks again", async () => {
+  scenario.close();
+  scenario = await Scenario.begin({ nodes: 3, collection: { graceMs: 0, intervalMs: 50 } });
+  await scenario.via("n1").put("k", "1");
+  const { digest, context } = await done(ask("n1", {}));
+  await scenario.via("n1").delete("k");
+  await scenario.run(5_000);
+  expect(scenario.stored("n1")).toEqual([]);
+  const answer = await within(100, ask("n1", { digest, context }));
+  expect(answer).toMatchObject({ unchanged: false, siblings: [] });
 });
 
 it("a write that the node has missed shows after the wait", async () => {

@@ -1,5 +1,5 @@
 import { type Clock, type NodeId, type RowKey, sleep, type Timers } from "@coterie/core";
-import { Error_Code } from "@coterie/wire";
+import { Error_Code, Level } from "@coterie/wire";
 import type {
   AwaitChange,
   AwaitChangeResult,
@@ -53,6 +53,8 @@ const PROMPT_READS = 3;
 const RECHECKS_MS = [50, 250, 1_000];
 /** How often to read if no event will tell of the change. */
 const POLL_MS = 1_000;
+/** A primary that hangs must not hold up a watch for longer. */
+const READ_OF_ALL_MS = 250;
 /** Thousands of watches may begin or wake at once. They must leave room for other requests. */
 const READS_MAX = 128;
 
@@ -183,6 +185,8 @@ export class Watches {
     // A state that stays older for a whole wait is the truth: the caller's writes were collected, dropped or lost.
     if (found === "changed" || (isOlder && (hasExpired || clock.monotonicMs() >= waiter.endMs)))
       return { answer: { ...result, digest, unchanged: false } };
+    const confirmed = isOlder ? await this.#changeAtAllPrimaries(waiter) : undefined;
+    if (confirmed !== undefined) return { answer: confirmed };
     const answer = asUnchanged(result, isOlder ? waiter.wait.digest : digest);
     const expiresInMs = expiresAtMs - clockCheck.earliestMs;
     // A value outlives its expiry if another clock decides, or another entry of its register.
@@ -191,12 +195,27 @@ export class Watches {
     return { answer, isOlder, againMs: isTold ? againMs : Math.min(againMs, POLL_MS) };
   }
 
-  async #readInTurn(waiter: Waiter): Promise<WatchedResult | Failure> {
+  /**
+   * A key that was collected, or whose clock was pruned, looks older, like that of a lagging replica. A read of all
+   * primaries tells them apart. Undefined if it fails, or finds the caller's state.
+   */
+  async #changeAtAllPrimaries(waiter: Waiter): Promise<WatchedResult | undefined> {
+    const leftMs = Math.ceil(waiter.endMs - this.#parts.clock.monotonicMs());
+    const timeoutMs = Math.max(1, Math.min(READ_OF_ALL_MS, leftMs));
+    const ofAll = { ...waiter.request, r: 0, level: Level.ALL, strict: true, timeoutMs };
+    const result = await this.#readInTurn(waiter, ofAll);
+    if (isFailure(result)) return undefined;
+    const digest = digestOf(result);
+    if (compare(result, digest, waiter.wait) === "same") return undefined;
+    return { ...result, digest, unchanged: false };
+  }
+
+  async #readInTurn(waiter: Waiter, request = waiter.request): Promise<WatchedResult | Failure> {
     if (this.#reads++ >= READS_MAX) await new Promise<void>((go) => this.#turns.push(go));
     try {
       if (waiter.poll.isOver) return failure(Error_Code.UNAVAILABLE, "the wait was given up");
       waiter.isStale = false;
-      return await this.#read({ ...waiter.request, wait: undefined });
+      return await this.#read({ ...request, wait: undefined });
     } finally {
       this.#reads--;
       this.#turns.shift()?.();

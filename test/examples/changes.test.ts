@@ -49,6 +49,7 @@ describe("coterie feed", () => {
       group: "g",
       key: "a",
       values: ["007"],
+      definition: { mode: "lww" },
     });
     await coterie("delete news before --w 3");
     expect(JSON.parse((await read("news")).stdout)).toMatchObject({ key: "before", values: [] });

@@ -1,4 +1,5 @@
 import {
+  type BucketInfo,
   type ConnectOptions,
   CoterieError,
   connect,
@@ -34,12 +35,11 @@ export async function withStore<T>(
 export function withExistingBucket<T>(
   options: ClusterAccess,
   name: string,
-  use: (bucket: RawBucket) => Promise<T>,
+  use: (bucket: RawBucket, info: BucketInfo) => Promise<T>,
 ): Promise<T> {
   return withStore(options, async (store) => {
-    if ((await store.buckets()).some((bucket) => bucket.name === name)) {
-      return use(store.rawBucket(name));
-    }
+    const info = (await store.buckets()).find((bucket) => bucket.name === name);
+    if (info !== undefined) return use(store.rawBucket(name), info);
     throw new CliError("bucket_unknown", `there is no bucket "${name}"`);
   });
 }

@@ -1,5 +1,5 @@
 import { fstatSync, fsyncSync } from "node:fs";
-import { CoterieError, type RawBucket } from "@coterie/client";
+import { type BucketInfo, CoterieError, type RawBucket } from "@coterie/client";
 import type { Command } from "commander";
 import { CliError } from "../cli-error.ts";
 import { cliErrorOf } from "../cluster/client-error.ts";
@@ -57,7 +57,9 @@ export function define(command: Command, terminal: Terminal): void {
     )
     .option("--follow", "wait for further changes")
     .action((name: string, options: ReadOptions) =>
-      withExistingBucket(options, name, (bucket) => readFeed(terminal, bucket, options)),
+      withExistingBucket(options, name, (bucket, info) =>
+        readFeed(terminal, bucket, info, options),
+      ),
     );
   describeTimeout(
     addClusterOptions(read, TIMEOUT_MS),
@@ -103,6 +105,7 @@ async function setFeed(
 async function readFeed(
   terminal: Terminal,
   bucket: RawBucket,
+  info: BucketInfo,
   options: ReadOptions,
 ): Promise<void> {
   const { cursorFile: file, timeoutMs } = options;
@@ -113,11 +116,14 @@ async function readFeed(
     note(terminal, `${file} does not exist, so reading begins now: earlier changes are left out`);
   }
   try {
-    await printPages(terminal, bucket, cursor, options);
+    await printPages(terminal, bucket, info, cursor, options);
   } catch (error) {
     if (!(error instanceof CoterieError && ["CURSOR_EXPIRED", "INVALID"].includes(error.code)))
       throw error;
-    const advice = `To begin again, delete ${file}, repeat this command, and then export the bucket`;
+    // A cursor that is invalid here may be the only one of another bucket or cluster.
+    const step =
+      error.code === "INVALID" ? `name a new file in place of ${file}` : `delete ${file}`;
+    const advice = `To begin again, ${step}, repeat this command, and then export the bucket`;
     throw cliErrorOf(error, `${error.message}. ${advice}`);
   }
 }
@@ -125,6 +131,7 @@ async function readFeed(
 async function printPages(
   terminal: Terminal,
   bucket: RawBucket,
+  info: BucketInfo,
   from: string,
   { cursorFile, follow, timeoutMs }: ReadOptions,
 ): Promise<void> {
@@ -136,9 +143,7 @@ async function printPages(
   };
   const pages = bucket.feed({ cursor: from, timeoutMs, onRetry });
   for await (const { entries, cursor, caughtUp } of pages) {
-    const lines = entries.map(({ read, ...key }) =>
-      exportLine({ name: bucket.name }, { ...key, ...read }),
-    );
+    const lines = entries.map(({ read, ...key }) => exportLine(info, { ...key, ...read }));
     if (lines.length > 0) await writeOut(terminal, `${lines.join("\n")}\n`);
     if (cursor !== saved) await writeCursorFile(cursorFile, cursor);
     if (caughtUp && !follow) return;

@@ -54,6 +54,16 @@ export const LIFECYCLE_MUTATIONS: readonly Mutation[] = [
       "false",
     ),
   ),
+  mutationShownBy(
+    { file: DROPS, title: "lets a repair succeed" },
+    "drop: a repair fails at the rows of a dropped bucket",
+    edit(
+      "node/repair/peer-comparison.js",
+      "if (isDroppedRow(this.#parts.buckets, row))",
+      "if (false)",
+    ),
+    edit("node/repair/peer-comparison.js", "|| isDroppedRow(this.#parts.buckets, row)", ""),
+  ),
   mutationIn(
     LIFE,
     "drop: a repeated request drops the next generation",

@@ -8,6 +8,7 @@ import {
   Error_Code,
   GetRequestSchema,
   PutRequestSchema,
+  RepairRequestSchema,
 } from "@coterie/wire";
 import { AlterBucketRequestSchema, DropBucketRequestSchema } from "@coterie/wire/internal";
 import { afterEach, describe, expect, it } from "vitest";
@@ -186,6 +187,22 @@ describe("a drop", () => {
     await dropAt("n1", { keepSettings: true });
     await scenario.run(12_000);
     expect(stored("n1") + stored("n2")).toBe(0);
+  });
+
+  it("lets a repair succeed while one replica still has the rows", async () => {
+    await begin();
+    await fill(5);
+    await scenario.run(100);
+    await dropAt("n1", { keepSettings: true });
+    scenario.machine("n3").disk.isFull = true;
+    await scenario.run(3_000);
+    const { repairs } = node("n1").operators;
+    await done(repairs.begin(create(RepairRequestSchema)));
+    await scenario.run(15_000);
+    expect(await done(repairs.progress())).toMatchObject({
+      nodes: Array(3).fill({ running: false, lastFailure: "" }),
+    });
+    expect(NODES.map((id) => stored(id))).toEqual([0, 0, 5]);
   });
 
   it("holds when a node returns with an old copy of its disk", async () => {

@@ -83,7 +83,9 @@ test("a link stays a link, and the file behind it is written, even if it is new"
 test("what the system refuses is told with the name of the file", async () => {
   await expect(write("x", directory)).rejects.toThrow(`cannot write ${directory}: EISDIR`);
   const nowhere = join(directory, "no", "file");
-  await expect(write("x", nowhere)).rejects.toThrow(`cannot write ${nowhere}: ENOENT`);
+  await expect(write("x", nowhere)).rejects.toThrow(
+    `cannot write ${nowhere}: its directory does not exist`,
+  );
   symlinkSync("carts.jsonl", file);
   await expect(write("x")).rejects.toThrow(`cannot write ${file}: ELOOP`);
 });

@@ -55,7 +55,9 @@ export async function writeUserFile<T>(
     }
     if (error instanceof CliError || !(error instanceof Error) || !("syscall" in error))
       throw error;
-    throw new CliError("usage", `cannot write ${file}: ${error.message}`);
+    const isMissing = "code" in error && error.code === "ENOENT";
+    const why = isMissing ? "its directory does not exist" : error.message;
+    throw new CliError("usage", `cannot write ${file}: ${why}`);
   } finally {
     for (const signal of SIGNALS) process.off(signal, stop);
   }

@@ -40,7 +40,7 @@ await Promise.all([listen(), talk()]);
 let page = await room.range({ ...SCREEN, limit: 25 });
 const history = [...page.entries];
 while (page.next !== undefined) {
-  page = await room.range({ ...SCREEN, limit: 25, after: page.next });
+  page = await room.range({ ...SCREEN, limit: 25, cursor: page.next });
   history.push(...page.entries);
 }
 console.log(`history: ${history.length} messages, back to "${history.at(-1)?.value}"`);

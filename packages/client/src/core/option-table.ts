@@ -12,7 +12,18 @@ const CONDITIONS = ["ifVersion", "fence"];
 const NOT_IN_BASIS = [...EXPIRY, ...CONDITIONS];
 const RANGE = ["prefix", "after", "afterGroup", "concurrency"];
 const BOUNDS = ["from", "to"];
-const PAGE = [...LIMITS, "level", "mode", "r", ...BOUNDS, "prefix", "after", "reverse", "limit"];
+const PAGE = [
+  ...LIMITS,
+  "level",
+  "mode",
+  "r",
+  ...BOUNDS,
+  "prefix",
+  "after",
+  "cursor",
+  "reverse",
+  "limit",
+];
 const CODEC = ["schema", "encoding", "definition"];
 const WAIT = [...LIMITS, "waitMs", "onWait", "onRenew"];
 

@@ -204,9 +204,8 @@ it("the SDK pages, lists and clears a range", async () => {
     const first = await room.range({ reverse: true, limit: 3 });
     expect(first).toMatchObject({
       entries: [{ value: "E" }, { value: "D" }, { value: "C" }],
-      next: "c",
     });
-    const second = await room.range({ reverse: true, limit: 3, after: first.next });
+    const second = await room.range({ reverse: true, limit: 3, cursor: first.next });
     expect(second).toMatchObject({ entries: [{ key: "b" }, { key: "a" }], next: undefined });
     expect(await keysOf(room.keys({ from: "b", limit: 2 }))).toBe("b c");
     for (const refused of [
@@ -223,6 +222,26 @@ it("the SDK pages, lists and clears a range", async () => {
     expect(await room.clear({ from: "b", to: "e" })).toBe(3);
     expect(await keysOf(room.entries())).toBe("a e");
     expect(await messages.get("b")).toMatchObject({ value: "plain" });
+  });
+});
+
+it("the SDK refuses a damaged or foreign cursor", async () => {
+  const roomOf = (store: Store, name = bucket, group = "room") =>
+    store.bucket<string>(name, { merge: "lww" }).group(group);
+  const foreign = { code: "INVALID", message: expect.stringContaining("belongs to another") };
+  const damaged = { code: "INVALID", message: expect.stringContaining("damaged") };
+  await begin();
+  await withSdk(async (store) => {
+    const room = roomOf(store);
+    await room.putMany([..."ab"].map((key) => ({ key, value: key })));
+    const cursor = (await room.range({ limit: 1 })).next!;
+    expect((await room.range({ cursor })).entries).toMatchObject([{ key: "b" }]);
+    for (const other of [roomOf(store, "other"), roomOf(store, bucket, "other")])
+      expect(await orError(other.range({ cursor }))).toMatchObject(foreign);
+    expect(await orError(room.range({ cursor, reverse: true }))).toMatchObject(foreign);
+    for (const text of ["", "a", cursor.slice(0, -2), `${cursor.slice(0, -1)}2`])
+      expect(await orError(room.range({ cursor: text }))).toMatchObject(damaged);
+    expect(await orError(room.range({ after: cursor }))).toMatchObject({ code: "INVALID" });
   });
 });
 
@@ -252,7 +271,7 @@ it("the SDK reads ranges of siblings, data types, large values and keys that are
     const votes = store.bucket("votes", { type: counter() }).group("g");
     for (const byte of [254, 255, 255]) await votes.increment(Uint8Array.of(byte));
     const { next } = await votes.range({ limit: 1 });
-    expect((await votes.range({ after: next })).entries).toMatchObject([{ value: 2 }]);
+    expect((await votes.range({ cursor: next })).entries).toMatchObject([{ value: 2 }]);
     expect(await votes.clear()).toBe(2);
     expect(await keysOf(votes.keys())).toBe("");
   });

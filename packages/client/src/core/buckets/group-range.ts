@@ -1,18 +1,21 @@
-import { bytesEqual, encodeUtf8 } from "@coterie/core";
 import type { ReadOptions } from "../call-options.ts";
 import { CoterieError } from "../coterie-error.ts";
+import type { ClusterView } from "../requests/cluster-view.ts";
 import type { KvClient } from "../requests/kv-client.ts";
 import type { GroupBounds, PageOptions, RawPage } from "../requests/range-messages.ts";
 import type { Sender } from "../requests/waiting-sender.ts";
 import type { Key } from "../values/key.ts";
 import type { RawRead } from "../values/raw-value.ts";
+import { decodeCursor, encodeCursor, isCursor } from "./range-cursor.ts";
 
 /** Options of `range`. The bounds only narrow one another. */
 export interface RangeOptions extends Omit<ReadOptions, "monotonic">, GroupBounds {
   /** Only keys that begin with this. */
   readonly prefix?: Key | undefined;
-  /** Continues after this key, in the direction of the read: `next` of the page before. */
+  /** Only keys after this one, in the direction of the read. */
   readonly after?: Key | undefined;
+  /** `next` of the page before, from the same group and direction. It takes the place of `after`. */
+  readonly cursor?: string | undefined;
   /** The highest key comes first. */
   readonly reverse?: boolean | undefined;
   /** The highest number of entries: 1 to 1,000. Default 100. */
@@ -22,8 +25,8 @@ export interface RangeOptions extends Omit<ReadOptions, "monotonic">, GroupBound
 /** Keys of a group, in order. */
 export interface RangePage<Entry> {
   readonly entries: Entry[];
-  /** Pass it as `after` to read on. It is a key, as text if it is UTF-8. Undefined: the range ends here. */
-  readonly next: Key | undefined;
+  /** Pass it as `cursor` to read on. It is safe in a URL. Undefined: the range ends here. */
+  readonly next: string | undefined;
 }
 
 export interface KeyWithRead {
@@ -37,21 +40,32 @@ const lossy = new TextDecoder("utf-8", { ignoreBOM: true });
 
 /** Reads one page. A node may answer with fewer entries, so this asks on until it has the limit or the end. */
 export async function readRange(
-  { kvClient, group }: { readonly kvClient: KvClient; readonly group?: Uint8Array | undefined },
+  {
+    kvClient,
+    view,
+    group,
+  }: {
+    readonly kvClient: KvClient;
+    readonly view: ClusterView;
+    readonly group?: Uint8Array | undefined;
+  },
   bucket: string,
   options: RangeOptions,
   sender?: Sender,
 ): Promise<RangePage<KeyWithRead>> {
   if (group === undefined) throw needsGroup("range");
-  const { limit = LIMITS.usual } = options;
-  let page = await kvClient.getRange(bucket, group, options, sender);
+  const { limit = LIMITS.usual, cursor, reverse } = options;
+  refuseCursorAsKey(options);
+  const scope = { clusterId: view.topology.clusterId, bucket, group, reverse };
+  const first = cursor === undefined ? options : { ...options, after: decodeCursor(cursor, scope) };
+  let page = await kvClient.getRange(bucket, group, first, sender);
   const entries = page.entries.map(named);
   while (page.next !== undefined && entries.length < limit) {
     const rest = { after: page.next, limit: limit - entries.length };
     page = await kvClient.getRange(bucket, group, { ...options, ...rest }, sender);
     entries.push(...page.entries.map(named));
   }
-  return { entries, next: page.next && cursorOf(page.next) };
+  return { entries, next: page.next && encodeCursor(page.next, scope) };
 }
 
 /** Every live key of a range, in order. The first page is small, for callers that stop early. */
@@ -61,6 +75,7 @@ export async function* groupEntries(
   group: Uint8Array,
   options: PageOptions,
 ): AsyncGenerator<KeyWithRead, void, undefined> {
+  refuseCursorAsKey(options);
   let { after } = options;
   let limit = LIMITS.usual;
   do {
@@ -90,7 +105,10 @@ function named({ key, read }: RawPage["entries"][number]): KeyWithRead {
   return { key: lossy.decode(key), keyBytes: key, read };
 }
 
-function cursorOf(key: Uint8Array): Key {
-  const text = lossy.decode(key);
-  return bytesEqual(encodeUtf8(text), key) ? text : new Uint8Array(key);
+function refuseCursorAsKey({ after }: PageOptions): void {
+  if (isCursor(after))
+    throw new CoterieError(
+      "INVALID",
+      "`after` takes a key: pass `next` of a page to range() as `cursor`",
+    );
 }

@@ -241,6 +241,7 @@ it("the SDK refuses a damaged or foreign cursor", async () => {
     expect(await orError(room.range({ cursor, reverse: true }))).toMatchObject(foreign);
     for (const text of ["", "a", cursor.slice(0, -2), `${cursor.slice(0, -1)}2`])
       expect(await orError(room.range({ cursor: text }))).toMatchObject(damaged);
+    expect(await orError(room.clear({ from: cursor }))).toMatchObject({ code: "INVALID" });
     expect(await orError(room.range({ after: cursor }))).toMatchObject({ code: "INVALID" });
   });
 });

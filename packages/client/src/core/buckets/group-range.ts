@@ -105,10 +105,10 @@ function named({ key, read }: RawPage["entries"][number]): KeyWithRead {
   return { key: lossy.decode(key), keyBytes: key, read };
 }
 
-function refuseCursorAsKey({ after }: PageOptions): void {
-  if (isCursor(after))
+function refuseCursorAsKey({ after, from, to }: PageOptions): void {
+  if ([after, from, to].some(isCursor))
     throw new CoterieError(
       "INVALID",
-      "`after` takes a key: pass `next` of a page to range() as `cursor`",
+      "`after`, `from` and `to` take keys: pass `next` of a page to range() as `cursor`",
     );
 }

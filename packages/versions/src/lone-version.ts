@@ -15,8 +15,6 @@ export interface LoneVersion extends WriteContent {
 /**
  * Decodes a set that has one version, which was sent once and has no twin, no followed operations and no time beside
  * its stamp. Undefined for all other sets. The bytes must have been checked before.
- *
- * @deprecated Use `decodeVersions`, which reads every set.
  */
 export function loneVersionOf(encoded: Uint8Array): LoneVersion | undefined {
   const reader = new ByteReader(encoded);
@@ -33,5 +31,6 @@ export function loneVersionOf(encoded: Uint8Array): LoneVersion | undefined {
   reader.skip(OPERATION_ID_BYTES);
   const content = readContent(reader, flags);
   if (!content.tombstone) content.value = reader.block();
-  return { context, stamp, ...content };
+  const { tombstone, encoding, expiresAtMs, value } = content;
+  return { context, stamp, tombstone, encoding, expiresAtMs, value };
 }

@@ -241,8 +241,15 @@ export class BucketWithCodec<T> {
     settle: (read: Read<T>) => R,
   ): Promise<RangePage<LiveKey & R>> {
     const entries: (LiveKey & R)[] = [];
-    for (const { key, keyBytes, read } of page.entries)
-      entries.push({ key, keyBytes, ...settle(await this.decoded(read)) });
+    for (const { key, keyBytes, read } of page.entries) {
+      const { siblings, context, receipt } = read;
+      // The usual entry needs no promise.
+      const value =
+        siblings.length === 1 ? this.#parts.codec.decodeAtOnce(siblings[0]!) : undefined;
+      const decoded: Read<T> =
+        value === undefined ? await this.decoded(read) : { kind: "value", value, context, receipt };
+      entries.push({ key, keyBytes, ...settle(decoded) });
+    }
     return { entries, next: page.next };
   }
 

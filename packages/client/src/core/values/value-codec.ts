@@ -66,6 +66,11 @@ export class ValueCodec<T> {
     return this.#valueOf(await this.#schema["~standard"].validate(read), "that was read");
   }
 
+  /** Like `decode`, but without a promise. Undefined if there is a schema, which may need one. */
+  decodeAtOnce({ bytes, encoding }: RawValue): T | undefined {
+    return this.#schema === undefined ? (this.#read(bytes, encoding) as T) : undefined;
+  }
+
   #read(bytes: Uint8Array, encoding: EncodingName): unknown {
     if (this.#encoding === "bytes") return bytes;
     if (encoding === "bytes") {

@@ -108,6 +108,9 @@ catalogs:
     tsx:
       specifier: 4.23.15
       version: 4.23.15
+    uplot:
+      specifier: 1.6.32
+      version: 1.6.32
     vite:
       specifier: 8.3.8
       version: 8.3.8
@@ -471,6 +474,9 @@ importers:
       preact:
         specifier: 'catalog:'
         version: 11.3.0
+      uplot:
+        specifier: 'catalog:'
+        version: 1.6.32
     devDependencies:
       '@types/node':
         specifier: 'catalog:'
@@ -3547,6 +3553,9 @@ packages:
   undici-types@6.21.0:
     resolution: {integrity: sha512-iwDZqg0QAGrg9Rav5H4n0M64c3mkR59cJ6wQp+7C4nI0gsmExaedaYLNO44eT4AtBBwjbTiGPMlt2Md0T9H9JQ==}
 
+  uplot@1.6.32:
+    resolution: {integrity: sha512-KIMVnG68zvu5XXUbC4LQEPnhwOxBuLyW1AHtpm6IKTXImkbLgkMy+jabjLgSLMasNuGGzQm/ep3tOkyTxpiQIw==}
+
   util-deprecate@1.0.2:
     resolution: {integrity: sha512-EPD5q1uXyFxJpCrLnCc1nHnq3gOa6DZBocAIiI2TaSCA7VCJ1UJDMagCzIkXNsUYfD1daK//LTEQ8xiIbrHtcw==}
 
@@ -5553,6 +5562,8 @@ snapshots:
   unbash@6.0.4: {}
 
   undici-types@6.21.0: {}
+
+  uplot@1.6.32: {}
 
   util-deprecate@1.0.2: {}
 

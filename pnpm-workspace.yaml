@@ -53,6 +53,7 @@ catalog:
   prom-client: 15.1.3
   reflect-metadata: 0.2.2
   tsx: 4.23.15
+  uplot: 1.6.32
   vite: 8.3.8
   vitest: 4.1.12
   xxhash-wasm: 1.1.0

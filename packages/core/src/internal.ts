@@ -1,2 +1,3 @@
 // For the other packages of Coterie. These names may change in any release.
+export { isNodeName, NODE_NAME_FORM } from "./node-id.ts";
 export { TransientMap } from "./transient-map.ts";

@@ -10,6 +10,17 @@ export function isNodeId(text: string): text is NodeId {
   return PATTERN.test(text);
 }
 
+/** What `isNodeName` accepts, for messages. */
+export const NODE_NAME_FORM = "1 to 255 characters of printable ASCII without spaces";
+
+/**
+ * Whether `text` can name a node for a package that is used alone: a node id, an address such as `10.0.0.1:6379`, or a
+ * URL. A cluster needs `isNodeId`, because its ids are also part of paths and certificates.
+ */
+export function isNodeName(text: unknown): text is NodeId {
+  return typeof text === "string" && /^[!-~]{1,255}$/.test(text);
+}
+
 /** Ids of nodes in one text (`n1, n2`): `listNodeIds` makes it, `nodeIdsIn` reads it. */
 export type NodeIdList = string;
 

@@ -1,6 +1,8 @@
 import { describe, expect, test } from "vitest";
 import { type OwnerInput, ownersById } from "./owner.ts";
 
+const ADVICE = "Use 1 to 255 characters of printable ASCII without spaces.";
+
 describe("ownersById", () => {
   test("owners come in the order of their ids, with weight 1 and the common zone unless told", () => {
     expect(ownersById([{ id: "c" }, { id: "a", weight: 7 }, { id: "B", zone: "cellar" }])).toEqual([
@@ -31,9 +33,9 @@ describe("ownersById", () => {
     ['The owner "a" is named twice.', [{ id: "a" }, { id: "b" }, { id: "a", weight: 2 }]],
     ['The owners "a" and "b" share a seat.', [{ id: "a" }, { id: "b", seat: "a" }]],
     ['The seat of "a" is not a node id.', [{ id: "a", seat: "no spaces" }]],
-    ['"" is not a node id.', [{ id: "" }]],
-    ['"no spaces" is not a node id.', [{ id: "no spaces" }]],
-    ["undefined is not a node id.", [{} as OwnerInput]],
+    [`"" is not a node id. ${ADVICE}`, [{ id: "" }]],
+    [`"no spaces" is not a node id. ${ADVICE}`, [{ id: "no spaces" }]],
+    [`undefined is not a node id. ${ADVICE}`, [{} as OwnerInput]],
     ['The weight of "a" must be an integer from 1 to 100, not 0.', [{ id: "a", weight: 0 }]],
     ['The weight of "a" must be an integer from 1 to 100, not 101.', [{ id: "a", weight: 101 }]],
     ['The weight of "a" must be an integer from 1 to 100, not 1.5.', [{ id: "a", weight: 1.5 }]],

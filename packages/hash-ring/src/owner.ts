@@ -1,7 +1,9 @@
-import { isNodeId, type NodeId } from "@coterie/core";
+import type { NodeId } from "@coterie/core";
+import { isNodeName, NODE_NAME_FORM } from "@coterie/core/internal";
 
 /** A node that owns a part of the hash space. */
 export interface Owner {
+  /** A name, an address or a URL: 1 to 255 characters of printable ASCII without spaces. */
   readonly id: NodeId;
   /**
    * The node's share relative to the others: an integer from 1 to 100. A ring computes `weight` × 128 tokens when it is
@@ -28,7 +30,8 @@ const MAX_WEIGHT = 100;
  * Returns the owners with their defaults, sorted by id, so that a ring does not depend on the order of the input.
  * Throws a `RangeError` if the input is no valid set of owners.
  */
-export function ownersById(inputs: readonly OwnerInput[]): readonly Owner[] {
+export function ownersById(inputs: readonly (OwnerInput | string)[]): readonly Owner[] {
+  if (!Array.isArray(inputs)) throw new RangeError("The owners of a ring must be an array.");
   if (inputs.length === 0) throw new RangeError("A ring needs at least one owner.");
   if (inputs.length > MAX_OWNERS) {
     throw new RangeError(`A ring has at most ${MAX_OWNERS} owners, not ${inputs.length}.`);
@@ -56,16 +59,18 @@ export function seatOf({ id, seat = id }: Owner): NodeId {
   return seat;
 }
 
-function ownerOf({ id, weight = 1, zone = "", seat = id }: OwnerInput): Owner {
+function ownerOf(input: OwnerInput | string): Owner {
+  const given: OwnerInput = typeof input === "object" && input !== null ? input : { id: input };
+  const { id, weight = 1, zone = "", seat = id } = given;
   const name = JSON.stringify(id);
-  if (typeof id !== "string" || !isNodeId(id)) throw new RangeError(`${name} is not a node id.`);
+  if (!isNodeName(id)) throw new RangeError(`${name} is not a node id. Use ${NODE_NAME_FORM}.`);
   if (!Number.isInteger(weight) || weight < 1 || weight > MAX_WEIGHT) {
     throw new RangeError(
       `The weight of ${name} must be an integer from 1 to ${MAX_WEIGHT}, not ${weight}.`,
     );
   }
   if (typeof zone !== "string") throw new RangeError(`The zone of ${name} must be a string.`);
-  if (typeof seat !== "string" || !isNodeId(seat)) {
+  if (!isNodeName(seat)) {
     throw new RangeError(`The seat of ${name} is not a node id.`);
   }
   return Object.freeze(seat === id ? { id, weight, zone } : { id, weight, zone, seat });

@@ -1,8 +1,8 @@
-import type { NodeId } from "@coterie/core";
+import { encodeUtf8, type NodeId, xxh64 } from "@coterie/core";
 import type { Assignment } from "./assignment.ts";
 import { type Bounds, boundsOf } from "./bounds.ts";
 import { type Owner, type OwnerInput, ownersById, seatOf } from "./owner.ts";
-import { checkPartitions } from "./partition.ts";
+import { checkPartitions, partitionOf } from "./partition.ts";
 import { placeBounded } from "./place-bounded.ts";
 import { walkOrders } from "./walk.ts";
 
@@ -39,12 +39,15 @@ export class Ring {
 
   /**
    * Builds the ring of these owners. Memory grows with Q × owners. Time grows with that as well, and with the number of
-   * tokens: 128 for each unit of weight.
+   * tokens: 128 for each unit of weight. A string stands for an owner with that id. By default, Q is 4096 and N is 1.
    *
    * Throws a `RangeError` that says what is wrong if there are no owners or more than 1024, an id is malformed or given
    * twice, a weight is no integer from 1 to 100, or an option is out of range.
    */
-  static build(owners: readonly OwnerInput[], { partitions, replicas }: RingOptions): Ring {
+  static build(
+    owners: readonly (OwnerInput | string)[],
+    { partitions = 4096, replicas = 1 }: Partial<RingOptions> = {},
+  ): Ring {
     checkPartitions(partitions);
     if (!Number.isSafeInteger(replicas) || replicas < 1) {
       throw new RangeError(`The number of replicas must be a positive integer, not ${replicas}.`);
@@ -76,6 +79,35 @@ export class Ring {
     });
     for (const list of partitionsOf.values()) Object.freeze(list);
     this.#partitionsOf = partitionsOf;
+  }
+
+  /** The owner of `key`. With several replicas, the first of them. */
+  get(key: string | Uint8Array): NodeId {
+    return this.replicasOf(key)[0]!;
+  }
+
+  /** The min(N, owners) distinct owners that hold `key`. */
+  replicasOf(key: string | Uint8Array): readonly NodeId[] {
+    return this.primaries(this.partitionOf(key));
+  }
+
+  /** The partition of `key`, by its XXH64. Text counts as UTF-8. A cluster hashes the bucket too: see `keyToken`. */
+  partitionOf(key: string | Uint8Array): number {
+    if (typeof key !== "string" && !ArrayBuffer.isView(key)) {
+      throw new TypeError(`A key must be a string or a Uint8Array, not of type ${typeof key}.`);
+    }
+    return partitionOf(xxh64(typeof key === "string" ? encodeUtf8(key) : key), this.partitions);
+  }
+
+  /** A new ring that has these owners as well. */
+  with(...owners: readonly (OwnerInput | string)[]): Ring {
+    return Ring.build([...this.owners, ...owners], this);
+  }
+
+  /** A new ring without these owners. Ids of other nodes are ignored. */
+  without(...ids: readonly NodeId[]): Ring {
+    const others = this.owners.filter(({ id }) => !ids.includes(id));
+    return Ring.build(others, this);
   }
 
   /**

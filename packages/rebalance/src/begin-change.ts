@@ -1,5 +1,6 @@
-import { assert, type NodeId } from "@coterie/core";
-import { type Owner, type RecordedChange, Ring, type RingRecord } from "@coterie/hash-ring";
+import type { NodeId } from "@coterie/core";
+import type { Owner, RecordedChange, RingRecord } from "@coterie/hash-ring";
+import { whyNoClusterRing } from "@coterie/hash-ring/internal";
 import { type ChangeVerdict, changeInWords, refused } from "./change-orders.ts";
 
 /** The ring change that an operator asks for. */
@@ -202,14 +203,7 @@ function ownersAfter(owners: readonly Owner[], request: ChangeRequest): readonly
 
 function whyOwnersUnfit({ partitions }: RingRecord, next: readonly Owner[]): string | undefined {
   if (next.length === 0) return "the last owner cannot go: no node would have the data";
-  try {
-    // `Ring.build` checks ids, weights and zones. A ring of two partitions is enough for that, and is built at once.
-    Ring.build(next, { partitions: Math.min(partitions, 2), replicas: 1 });
-    return undefined;
-  } catch (error) {
-    assert(error instanceof Error, "a ring is refused with an Error");
-    return error.message;
-  }
+  return whyNoClusterRing(next, partitions);
 }
 
 /** Refuses a ring in which too few owners are alive for the next step of the register. */

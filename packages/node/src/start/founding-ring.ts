@@ -1,5 +1,6 @@
-import { assert, type NodeId } from "@coterie/core";
-import { type Owner, Ring, type RingRecord, stableRing } from "@coterie/hash-ring";
+import type { NodeId } from "@coterie/core";
+import { type Owner, type RingRecord, stableRing } from "@coterie/hash-ring";
+import { whyNoClusterRing } from "@coterie/hash-ring/internal";
 import { StartRefused } from "../storage/node-facts.ts";
 
 /** The first ring of a new cluster. Throws `StartRefused` if it cannot have these owners. */
@@ -15,11 +16,7 @@ export function foundingRing(
     );
   }
   founders.sort((a, b) => (a.id < b.id ? -1 : 1));
-  try {
-    Ring.build(founders, { partitions, replicas: 1 });
-  } catch (error) {
-    assert(error instanceof Error, "a ring is refused with an Error");
-    throw new StartRefused(`no ring can be built of these owners: ${error.message}`);
-  }
+  const why = whyNoClusterRing(founders, partitions);
+  if (why !== undefined) throw new StartRefused(`no ring can be built of these owners: ${why}`);
   return stableRing({ epoch: 1, partitions, owners: founders });
 }

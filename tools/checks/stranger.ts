@@ -20,16 +20,21 @@ export class Stranger {
   /**
    * Installs the last of `tarballs` with what it needs (the others), imports all its entries, and runs the snippet of
    * its README. It uses pnpm, because there a package can import only what it has declared. Libraries that the snippet
-   * itself imports are installed as well, in the version that the package declares.
+   * itself imports are installed as well, in the version that the package declares. So is the `client`, which the
+   * snippets of adapters import.
    */
-  installAlone(tarballs: readonly Tarball[]): string[] {
+  installAlone(tarballs: readonly Tarball[], client: Tarball): string[] {
     const alone = tarballs.at(-1) as Tarball;
     const { name, short, path: source } = alone.of;
-    const { exports, dependencies } = manifestIn(alone);
+    const { exports, dependencies, devDependencies } = manifestIn(alone);
     const snippet = readmeSnippet(source);
     const ours = Object.fromEntries(tarballs.map(({ of, path }) => [of.name, `file:${path}`]));
-    const beside = Object.entries(dependencies ?? {}).filter(
-      ([library]) => !(library in ours) && snippet?.includes(`from "${library}`),
+    if (snippet?.includes(`from "${client.of.name}`))
+      ours[client.of.name] ??= `file:${client.path}`;
+    const beside = Object.entries({ ...devDependencies, ...dependencies }).filter(
+      ([library]) =>
+        !library.startsWith("@coterie/") &&
+        new RegExp(`from "${library.replace("@types/", "")}["/]`).test(snippet ?? ""),
     );
     const project = this.#project(short, { ...ours, ...Object.fromEntries(beside) });
     writeFileSync(
@@ -52,35 +57,42 @@ export class Stranger {
     ];
   }
 
-  /**
-   * The command that `npm run pack` prints must work with npm. Scripts are ignored, because they would only compile
-   * SQLite again.
-   */
+  /** The command that `npm run pack` prints must work with npm. */
   installWithNpm(tarballs: readonly Tarball[]): string[] {
-    const project = this.#project("with-npm", {});
-    const flags = ["--ignore-scripts", "--no-audit", "--no-fund", "--prefer-offline"];
-    const { status, stdout, stderr } = spawnSync(
-      "npm",
-      ["install", "--loglevel=error", ...flags, ...tarballs.map(({ path }) => path)],
-      { cwd: project, encoding: "utf8" },
-    );
-    return status === 0 ? [] : [`npm install: ${stdout}${stderr}`];
+    return npmInstall(this.#project("with-npm", {}), tarballs);
+  }
+
+  /** Self-contained tarballs have their own copies of our packages. Types and classes must agree all the same. */
+  combine(tarballs: readonly Tarball[]): string[] {
+    const project = this.#project("combined", {});
+    return [...npmInstall(project, tarballs), ...run(project, "service", COMBINED)];
+  }
+
+  /** Installs only the client, and runs a service with a real cluster: as it is, and bundled in both formats. */
+  bundleClient(client: Tarball): string[] {
+    const project = this.#project("bundled-client", {});
+    const service = serviceOf(client.of.name, join(root, "apps/cli/bin/coterie"));
+    return [
+      ...npmInstall(project, [client]),
+      ...run(project, "service", service),
+      ...runBundled(project, "mjs"),
+      ...runBundled(project, "cjs"),
+    ];
   }
 
   /** Installs `coterie` with npm, starts a cluster with its command, and writes and reads with its SDK. */
   useCoterie(tarball: string): string[] {
     const project = this.#project("coterie", {});
-    const flags = ["--ignore-scripts", "--no-audit", "--no-fund", "--prefer-offline"];
-    const installed = spawnSync("npm", ["install", "--loglevel=error", ...flags, tarball], {
-      cwd: project,
-      encoding: "utf8",
-    });
-    if (installed.status !== 0) return [`npm install: ${installed.stdout}${installed.stderr}`];
+    const faults = npmInstall(project, [{ path: tarball }]);
+    if (faults.length > 0) return faults;
     cpSync(
       join(compiledSqlite(root)!, "build/Release/better_sqlite3.node"),
       join(project, "node_modules/better-sqlite3/build/better_sqlite3.node"),
     );
-    return [...run(project, "service", SERVICE), ...runBundled(project)];
+    const service = `${serviceOf("coterie", "node_modules/.bin/coterie")}
+      import { testCluster } from "coterie/testing";
+      assert.equal(typeof testCluster, "function");`;
+    return [...run(project, "service", service), ...runBundled(project, "mjs")];
   }
 
   /** Type-checks all entries and snippets against the declarations in the tarballs. */
@@ -111,44 +123,85 @@ export class Stranger {
   }
 }
 
+/** Scripts are ignored, because they would only compile SQLite again. */
+function npmInstall(project: string, tarballs: readonly Pick<Tarball, "path">[]): string[] {
+  const flags = ["--ignore-scripts", "--no-audit", "--no-fund", "--prefer-offline"];
+  const { status, stdout, stderr } = spawnSync(
+    "npm",
+    ["install", "--loglevel=error", ...flags, ...tarballs.map(({ path }) => path)],
+    { cwd: project, encoding: "utf8" },
+  );
+  return status === 0 ? [] : [`npm install: ${stdout}${stderr}`];
+}
+
 function run(project: string, name: string, text: string): string[] {
   const { status, signal, stdout, stderr } = runSnippet(project, name, text);
   return status === 0 ? [] : [`${name}.ts: exit ${status ?? signal}\n${stdout}${stderr}`];
 }
 
 /** Bundles service.ts with the command of the manual, and runs the bundle with a new cluster. */
-function runBundled(project: string): string[] {
-  const [, args] = /^esbuild (.*?)\n```/ms.exec(readFileSync(join(root, "docs/sdk.md"), "utf8"))!;
-  const script = `rm -rf data && "$0" ${args} && exec node service.mjs`;
+function runBundled(project: string, extension: "mjs" | "cjs"): string[] {
+  const manual = readFileSync(join(root, "docs/sdk.md"), "utf8");
+  const args = manual
+    .match(/(?<=^esbuild ).*?(?=\n```)/gms)!
+    .find((text) => text.includes(`service.${extension}`));
+  const script = `rm -rf data && "$0" ${args} && exec node service.${extension}`;
   const options = { cwd: project, encoding: "utf8", timeout: 120_000 } as const;
   const { status, stderr } = spawnSync("sh", ["-c", script, bin("esbuild")], options);
-  return status === 0 ? [] : [`the bundle of service.ts: ${stderr}`];
+  return status === 0 ? [] : [`the bundle service.${extension}: ${stderr}`];
 }
 
-const SERVICE = `import { spawn } from "node:child_process";
+/** Starts a cluster with `command`, and writes and reads with `sdk`. CommonJS has no `await` at the top level. */
+function serviceOf(sdk: string, command: string): string {
+  return `import assert from "node:assert/strict";
+import { spawn } from "node:child_process";
 import { once } from "node:events";
-import { connect } from "coterie";
-import { counter } from "coterie/merge";
-import { testCluster } from "coterie/testing";
+import { connect } from "${sdk}";
+import { counter } from "${sdk}/merge";
 
-const started = ["dev", "--json", "--base-port", "0", "--nodes", "2", "--data", "data"];
-const dev = spawn("node_modules/.bin/coterie", started, { stdio: ["ignore", "pipe", "inherit"] });
-const closed = once(dev, "close");
-try {
-  const [line] = await once(dev.stdout, "data");
-  const { nodes } = JSON.parse(String(line));
-  await using store = await connect(nodes[0].address);
-  const notes = store.bucket<string>("notes");
-  await notes.put("n1", "milk", "unseen");
-  const read = await notes.get("n1");
-  if (read.kind !== "value" || read.value !== "milk") throw new Error(JSON.stringify(read));
-} finally {
-  dev.kill("SIGTERM");
+async function main() {
+  const started = ["dev", "--json", "--base-port", "0", "--nodes", "2", "--data", "data"];
+  const dev = spawn(${JSON.stringify(command)}, started, { stdio: ["ignore", "pipe", "inherit"] });
+  const closed = once(dev, "close");
+  try {
+    const [line] = await once(dev.stdout, "data");
+    const { nodes } = JSON.parse(String(line));
+    await using store = await connect(nodes[0].address);
+    const notes = store.bucket<string>("notes");
+    await notes.put("n1", "milk", "unseen");
+    const read = await notes.get("n1");
+    assert.equal(read.kind === "value" && read.value, "milk");
+  } finally {
+    dev.kill("SIGTERM");
+  }
+  assert.deepEqual(await closed, [0, null]);
+  assert.equal(typeof counter, "function");
+  process.exitCode = 0;
 }
-const [code] = await closed;
-if (code !== 0 || typeof counter !== "function" || typeof testCluster !== "function") {
-  throw new Error("dev ended with " + code);
-}`;
+process.exitCode = 1;
+void main();`;
+}
+
+const COMBINED = `import assert from "node:assert/strict";
+import { CoterieError } from "@coterie/client";
+import * as withoutGrpc from "@coterie/client/core";
+import { AssertionError, ByteReader, CodecError } from "@coterie/core";
+import { testCluster } from "@coterie/testing";
+import { IntervalClock } from "@coterie/vector-clock";
+
+assert.equal(withoutGrpc.CoterieError, CoterieError);
+// The reader is of one copy of core, and the error of another.
+const damaged = new ByteReader(Uint8Array.of(1, ...new Uint8Array(64)));
+assert.throws(() => IntervalClock.decode(damaged), CodecError);
+assert.throws(() => IntervalClock.of([{ actor: "0123456789abcdef", counter: 0 }]), AssertionError);
+assert(!(new CodecError("") instanceof AssertionError));
+assert(!(new CodecError("") instanceof class extends CodecError {}));
+
+await using cluster = await testCluster({ nodes: 3 });
+const notes = cluster.store.bucket<string>("notes");
+await notes.put("n1", "milk", "unseen");
+assert.equal((await notes.get("n1")).kind, "value");
+await assert.rejects(notes.get("n1", { r: 9 }), CoterieError);`;
 
 /** Copies the compiled SQLite of the workspace, because compiling it takes a minute and a half. */
 function lendCompiledAddon(project: string): void {

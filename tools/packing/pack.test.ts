@@ -7,6 +7,12 @@ function pack(...names: string[]) {
   return spawnSync(process.execPath, args, { cwd: root, encoding: "utf8" });
 }
 
+test("a package that people use alone is one file", () => {
+  expect(pack("phi-accrual").stdout.match(/(?<=packed\/coterie-)[a-z-]+(?=-\d)/g)).toEqual([
+    "phi-accrual",
+  ]);
+});
+
 test("every named package is packed, and what they share only once", () => {
   const { stdout } = pack("hash-ring", "@coterie/vector-clock");
   expect(stdout.match(/(?<=packed\/coterie-)[a-z-]+(?=-\d)/g)).toEqual([

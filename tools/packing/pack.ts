@@ -1,17 +1,28 @@
-// `npm run pack` writes a tarball of `coterie` to packed/. `npm run pack -- NAME…` writes those of workspace packages
-// and of the packages that they need. Both print the commands that install them somewhere else.
+// `npm run pack` writes a tarball of `coterie` to packed/. `npm run pack -- NAME…` writes those of workspace packages.
+// Both print the commands that install them somewhere else.
 import { join } from "node:path";
 import { publishablePackages, root, withNeeds } from "../workspace.ts";
-import { packCoterie, packTarball } from "./tarballs.ts";
+import { SELF_CONTAINED } from "./self-contained.ts";
+import { packCoterie, packSelfContained, packTarball } from "./tarballs.ts";
 
 const packages = publishablePackages();
 const destination = join(root, "packed");
 const asked = process.argv.slice(2);
 const hasCoterie = asked.length === 0 || asked.includes("coterie");
-const names = asked.filter((name) => name !== "coterie").map(fullNameOf);
-const needed = [...new Set(names.flatMap((name) => withNeeds(packages, name)))];
+const names = [...new Set(asked.filter((name) => name !== "coterie").map(fullNameOf))];
+const needed = names.flatMap((name) => withNeeds(packages, name));
+// If the named packages need the same one, each gets a tarball of its own, so that a program loads it only once.
+const isAnyShared = new Set(needed).size < needed.length;
 
-const paths = needed.map((each) => packTarball(each, destination).path);
+const paths: string[] = [];
+const separate = new Set(needed);
+for (const name of isAnyShared ? [] : names) {
+  const named = packages.get(name)!;
+  if (!SELF_CONTAINED.includes(named.short)) continue;
+  paths.push((await packSelfContained(named, destination)).path);
+  for (const inside of withNeeds(packages, name)) separate.delete(inside);
+}
+for (const each of separate) paths.push(packTarball(each, destination).path);
 if (hasCoterie) paths.push(packCoterie(destination));
 if (hasCoterie || needed.some(({ short }) => short === "storage-sqlite")) {
   // Without this permission, npm 12 does not compile SQLite.

@@ -11,7 +11,8 @@ import {
 } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { root, type WorkspacePackage } from "../workspace.ts";
+import { publishablePackages, root, type WorkspacePackage, withNeeds } from "../workspace.ts";
+import { makeSelfContained } from "./self-contained.ts";
 
 export interface Tarball {
   readonly of: WorkspacePackage;
@@ -21,13 +22,33 @@ export interface Tarball {
 export interface Manifest {
   readonly exports: Record<string, unknown>;
   readonly dependencies?: Record<string, string>;
+  readonly devDependencies?: Record<string, string>;
 }
 
 /** Packs a package as npm would publish it. */
 export function packTarball(of: WorkspacePackage, destination: string): Tarball {
   removeStaleOutputs(of.path);
+  if (of.short === "client") {
+    cpSync(join(root, "proto/coterie"), join(of.path, "proto/coterie"), { recursive: true });
+  }
   const { filename } = JSON.parse(pack("pnpm", of.path, destination)) as { filename: string };
   return { of, path: join(destination, filename.split("/").at(-1) as string) };
+}
+
+/** Packs a package with all that it needs of our other packages inside. */
+export async function packSelfContained(
+  of: WorkspacePackage,
+  destination: string,
+): Promise<Tarball> {
+  for (const { path } of withNeeds(publishablePackages(), of.name)) removeStaleOutputs(path);
+  const staged = mkdtempSync(join(tmpdir(), "coterie-pack-"));
+  try {
+    execFileSync("tar", ["-xzf", packTarball(of, staged).path, "-C", staged]);
+    await makeSelfContained(of, join(staged, "package"));
+    return { of, path: packFolder(join(staged, "package"), destination) };
+  } finally {
+    rmSync(staged, { recursive: true, force: true });
+  }
 }
 
 /**
@@ -53,14 +74,18 @@ export function packCoterie(destination: string): string {
       cpSync(join(root, name), join(staged, name), { recursive: true });
     }
     writeFileSync(join(staged, "package.json"), `${JSON.stringify(manifest, undefined, 2)}\n`);
-    // npm 12 prints an object with an entry for each package. Earlier versions print an array.
-    const [packed] = Object.values<{ filename: string }>(
-      JSON.parse(pack("npm", staged, destination)),
-    );
-    return join(destination, packed!.filename);
+    return packFolder(staged, destination);
   } finally {
     rmSync(staged, { recursive: true, force: true });
   }
+}
+
+function packFolder(folder: string, destination: string): string {
+  // npm 12 prints an object with an entry for each package. Earlier versions print an array.
+  const [packed] = Object.values<{ filename: string }>(
+    JSON.parse(pack("npm", folder, destination)),
+  );
+  return join(destination, packed!.filename);
 }
 
 function pack(program: "npm" | "pnpm", folder: string, destination: string): string {

@@ -1,5 +1,10 @@
+import { shareInstances } from "./share-instances.ts";
 /** Thrown when something impossible has happened. This is always a bug of ours, never bad input. */
 export class AssertionError extends Error {
+  static {
+    shareInstances(AssertionError, "AssertionError");
+  }
+
   override readonly name = "AssertionError";
 }
 

@@ -1,8 +1,13 @@
 import { AssertionError } from "./assert.ts";
 import { CUT_BYTES_MAX, cutBytes } from "./cut-bytes.ts";
+import { shareInstances } from "./share-instances.ts";
 
 /** Thrown by a decoder if the bytes are cut short, not canonical, or of another format. */
 export class CodecError extends Error {
+  static {
+    shareInstances(CodecError, "CodecError");
+  }
+
   override readonly name = "CodecError";
 }
 

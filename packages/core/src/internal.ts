@@ -1,3 +1,4 @@
 // For the other packages of Coterie. These names may change in any release.
 export { isNodeName, NODE_NAME_FORM } from "./node-id.ts";
+export { shareInstances } from "./share-instances.ts";
 export { TransientMap } from "./transient-map.ts";

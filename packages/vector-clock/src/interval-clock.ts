@@ -1,4 +1,5 @@
 import { assert, type ByteReader, type ByteWriter } from "@coterie/core";
+import { shareInstances } from "@coterie/core/internal";
 import type { ActorId } from "./actor.ts";
 import {
   boundsContain,
@@ -30,6 +31,10 @@ export interface DotInterval {
  */
 export class IntervalClock {
   static readonly EMPTY: IntervalClock = new IntervalClock([]);
+
+  static {
+    shareInstances(IntervalClock, "IntervalClock");
+  }
 
   /** The representation, for tests and tools. Other callers use the methods. */
   readonly entries: readonly ClockEntry[];

@@ -28,6 +28,7 @@ import { NodeCertificates } from "./node-certificates.ts";
 import { openData } from "./open-data.ts";
 import { buildServer, tellFault } from "./services.ts";
 import { StartFailure } from "./start-failure.ts";
+import { RequestTally } from "./status/request-tally.ts";
 import type { StatusPages } from "./status/status-pages.ts";
 import { readOtelVariables } from "./traces/otel-variables.ts";
 import type { OtlpTraces } from "./traces/otlp-traces.ts";
@@ -102,6 +103,7 @@ async function start(
   );
   for (const file of data.damagedLogs) onEvent({ type: "damagedLog", file });
   const traces = await openTraces(config, onEvent);
+  const requests = status?.requests ?? new RequestTally();
   let tellDisk = (_isWell: boolean): void => {};
   let node: StorageNode;
   try {
@@ -122,7 +124,8 @@ async function start(
         if (event.type === "disk") tellDisk(event.reason === undefined);
         if (event.type === "barred") breakDown(new StartFailure("refused", event.reason));
       },
-      ...(status === undefined ? {} : { onRequest: status.requests.count }),
+      onRequest: requests.count,
+      requestCounts: () => requests.totals(),
       ...(traces === undefined ? {} : { spans: traces }),
       ...(log === undefined ? {} : { log }),
     });

@@ -2,6 +2,7 @@ import type { Clock, Random, Timers } from "@coterie/core";
 import type { Dialer } from "@coterie/peer-session";
 import type { ShardMailbox } from "@coterie/shard-engine";
 import type { ExchangeRequest, ExchangeResponse } from "@coterie/wire";
+import type { RequestCounts } from "@coterie/wire/internal";
 import type { NodeEvent } from "./node-event.ts";
 import type { AnsweredRequest } from "./observation/answered-request.ts";
 import type { Spans } from "./observation/spans.ts";
@@ -28,6 +29,8 @@ export interface NodePorts<Mailbox = ShardMailbox> {
   readonly onEvent: (event: NodeEvent) => void;
   /** Called for every request of a client when it is answered, for metrics. Must be fast, and must not throw. */
   readonly onRequest?: (request: AnsweredRequest) => void;
+  /** What `onRequest` has counted, for the status of the node. */
+  readonly requestCounts?: () => RequestCounts;
   /** Changes which events are logged. Without it, the node refuses to. */
   readonly log?: LogLevelPort;
   /** Records traces. */

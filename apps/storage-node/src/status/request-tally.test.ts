@@ -21,3 +21,16 @@ test("requests with the same labels share a histogram, whose buckets add up", ()
   expect(sample(`count{${labels}}`)).toBe("4");
   expect(sample('count{operation="get",level="default",result="overloaded"}')).toBe("1");
 });
+
+test("the totals tell reads from writes, and failures from requests that were wrong", () => {
+  const tally = new RequestTally();
+  tally.count({ operation: "get", level: "one", result: "ok", tookMs: 0 });
+  tally.count({ operation: "get_range", level: "all", result: "invalid", tookMs: 0.125 });
+  tally.count({ operation: "put", level: "one", result: "in_doubt", tookMs: 1e9 });
+  expect(tally.totals()).toMatchObject({
+    reads: [1, 0, 0, 0, 1],
+    writes: [...Array(80).fill(0), 1],
+    failed: 1,
+    rejected: 1,
+  });
+});

@@ -1,4 +1,5 @@
 import type { AnsweredRequest } from "@coterie/node";
+import type { RequestCounts } from "@coterie/wire/internal";
 
 const NAME = "coterie_request_duration_seconds";
 const HELP = "Requests of clients that this node has answered, by the time until the answer";
@@ -7,12 +8,26 @@ const BOUNDS: readonly number[] = [
   0.0005, 0.001, 0.0025, 0.005, 0.01, 0.025, 0.05, 0.1, 0.25, 0.5, 1, 2.5, 5, 10,
 ];
 
+/** The histograms of `RequestCounts` have finer bins, of which the last is for a minute and more. */
+const FINE_BINS = 81;
+const READS: readonly string[] = ["get", "get_range", "list_keys"];
+/** The results that are the cluster's fault, as in the alert CoterieRequestsFail. */
+const FAILURES: readonly string[] = [
+  "unavailable",
+  "in_doubt",
+  "overloaded",
+  "not_ready",
+  "internal",
+];
+
 /** The requests that have the same labels. */
 interface Series {
   readonly labels: string;
   /** Number of requests by bin. The last one is for those that took longer than every bound. */
   readonly counts: Float64Array;
   sumMs: number;
+  /** Shared by all reads, or by all writes. */
+  readonly fineCounts: Float64Array;
 }
 
 /**
@@ -22,6 +37,10 @@ interface Series {
 export class RequestTally {
   /** By operation, level and result. Each is one of a few words, so there are few series. */
   readonly #series = new Map<string, Map<string, Map<string, Series>>>();
+  readonly #reads = new Float64Array(FINE_BINS);
+  readonly #writes = new Float64Array(FINE_BINS);
+  #failed = 0;
+  #rejected = 0;
 
   /** For `NodePorts.onRequest`. */
   readonly count = (request: AnsweredRequest): void => {
@@ -33,7 +52,26 @@ export class RequestTally {
     while (bin < BOUNDS.length && seconds > BOUNDS[bin]!) bin++;
     series.counts[bin]!++;
     series.sumMs += tookMs;
+    const fineBin = Math.round(4 * Math.log2(Math.max(1, 16 * tookMs)));
+    series.fineCounts[Math.min(fineBin, FINE_BINS - 1)]!++;
+    if (result === "ok") return;
+    if (FAILURES.includes(result)) this.#failed++;
+    else this.#rejected++;
   };
+
+  /** For `NodePorts.requestCounts`. */
+  totals(): RequestCounts {
+    const used = (bins: Float64Array): number[] => [
+      ...bins.subarray(0, bins.findLastIndex((count) => count > 0) + 1),
+    ];
+    return {
+      $typeName: "coterie.v1.RequestCounts",
+      reads: used(this.#reads),
+      writes: used(this.#writes),
+      failed: this.#failed,
+      rejected: this.#rejected,
+    };
+  }
 
   /** Returns a histogram in the text format of Prometheus. */
   render(): string {
@@ -48,7 +86,8 @@ export class RequestTally {
 
   #begin(operation: string, level: string, result: string): Series {
     const labels = `operation="${operation}",level="${level}",result="${result}"`;
-    const series = { labels, counts: new Float64Array(BOUNDS.length + 1), sumMs: 0 };
+    const fineCounts = READS.includes(operation) ? this.#reads : this.#writes;
+    const series = { labels, fineCounts, counts: new Float64Array(BOUNDS.length + 1), sumMs: 0 };
     const byLevel = this.#series.get(operation) ?? new Map<string, Map<string, Series>>();
     const byResult = byLevel.get(level) ?? new Map<string, Series>();
     this.#series.set(operation, byLevel.set(level, byResult.set(result, series)));

@@ -1,4 +1,5 @@
 import type { Clock, Timer, Timers } from "@coterie/core";
+import type { RequestCounts } from "@coterie/wire/internal";
 import type { Membership } from "../cluster/membership.ts";
 import type { CollectionLeader } from "../collection/collection-leader.ts";
 import type { CollectionFacts } from "../collection/collection-status.ts";
@@ -37,6 +38,7 @@ export interface NodeStatusFacts extends ComparisonFacts, CollectionFacts {
   readonly diskSilent: boolean;
   /** Empty if the node has no log of its own. */
   readonly logLevel: string;
+  readonly requests?: RequestCounts | undefined;
 }
 
 export interface NodeReporterParts {
@@ -50,7 +52,7 @@ export interface NodeReporterParts {
   readonly clock: Clock;
   readonly timers: Pick<Timers, "after">;
   readonly featureLevel: number;
-  readonly ports: Pick<NodePorts, "freeBytes" | "diskBytes" | "log">;
+  readonly ports: Pick<NodePorts, "freeBytes" | "diskBytes" | "log" | "requestCounts">;
 }
 
 /** Other nodes wait a second for the report. It is needed most when the disk is slow, so it does not wait for that. */
@@ -109,6 +111,7 @@ export class NodeReporter {
       diskSizeBytes,
       diskSilent: inTime === undefined,
       logLevel: ports.log?.level ?? "",
+      requests: ports.requestCounts?.(),
       ...replicaComparison.facts,
       ...collectionLeader.facts,
     };

@@ -177,7 +177,7 @@ export class OperatorService {
     });
   }
 
-  ring({ n }: GetRingRequest): GetRingResponse | Failure {
+  ring({ n, withPartitions }: GetRingRequest): GetRingResponse | Failure {
     const refusal = this.#startRefusal();
     if (refusal !== undefined) return refusal;
     const replicas = n === 0 ? 3 : n;
@@ -201,6 +201,9 @@ export class OperatorService {
         share: ownersRing.partitionsOf(id).length / slots,
         fair: weight / weights,
       })),
+      firstPrimaries: withPartitions
+        ? Array.from({ length: partitions }, (_, partition) => ownersRing.primaries(partition)[0]!)
+        : [],
     });
   }
 

@@ -1,0 +1,160 @@
+// A session has two keys, and exists while both do. Each save writes `data/ID`. Only the first save writes `live/ID`,
+// and all later calls touch it. A touch never undoes a delete. So a request that has loaded a session before the logout
+// cannot bring it back, however late it ends.
+import session, { type SessionData } from "express-session";
+
+/** What the adapter needs of the SDK. It is a shape, so that the stores of `@coterie/client` and `coterie` both fit. */
+interface Store {
+  bucket(name: string, options: { merge: "lww"; encoding: "utf8" }): Bucket;
+}
+
+interface Bucket {
+  get(key: string, options: Strict): Promise<{ kind: "value"; value: string } | { kind: "absent" }>;
+  put(key: string, value: string, options: Strict & { ttlMs: number }): Promise<unknown>;
+  touch(key: string, options: Strict & { ttlMs: number }): Promise<boolean>;
+  delete(key: string, options: Strict): Promise<unknown>;
+  keys(options: Strict & { prefix: string }): AsyncIterable<{ key: string }>;
+  clear(options: Strict & { prefix: string }): Promise<unknown>;
+}
+
+export interface CoterieSessionStoreOptions {
+  /** An `lww` bucket. Its first use creates it. Default: `express-sessions`. */
+  readonly bucket?: string | undefined;
+  /** How long an idle session lives if its cookie has no `maxAge`, in milliseconds. Default: one day. */
+  readonly ttlMs?: number | undefined;
+}
+
+type Callback<T = void> = (error: unknown, result?: T) => void;
+
+/**
+ * `storedAs` tells a session that was loaded or saved from a new one. express-session keeps unknown properties of the
+ * cookie during a request, but neither sends nor serializes them.
+ */
+type MarkedSession = SessionData & { cookie: { storedAs?: string } };
+
+/** A sloppy read could miss a logout. */
+const STRICT = { mode: "strict" } as const;
+type Strict = typeof STRICT;
+
+const DATA = "data/";
+const LIVE = "live/";
+const DAY_MS = 86_400_000;
+
+/** The `store` for express-session. It never closes the store that it is given. */
+export class CoterieSessionStore extends session.Store {
+  readonly #bucket: Bucket;
+  readonly #ttlMs: number;
+
+  constructor(
+    store: Store,
+    { bucket = "express-sessions", ttlMs = DAY_MS }: CoterieSessionStoreOptions = {},
+  ) {
+    super();
+    if (typeof store?.bucket !== "function") {
+      throw new TypeError(
+        "CoterieSessionStore needs a store: pass the result of `await connect()`",
+      );
+    }
+    if (!Number.isSafeInteger(ttlMs) || ttlMs <= 0) {
+      throw new RangeError(
+        `ttlMs must be a whole number above 0, not the ${typeof ttlMs} ${ttlMs}`,
+      );
+    }
+    this.#bucket = store.bucket(bucket, { merge: "lww", encoding: "utf8" });
+    this.#ttlMs = ttlMs;
+  }
+
+  get(id: string, callback: Callback<SessionData | null>): void {
+    answer(this.#load(id), callback);
+  }
+
+  /** Does nothing if the session has ended since `data` was loaded. */
+  set(id: string, data: SessionData, callback?: Callback): void {
+    answer(this.#save(id, data), callback);
+  }
+
+  override touch(id: string, data: SessionData, callback?: Callback): void {
+    answer(this.#extend(id, data), callback);
+  }
+
+  destroy(id: string, callback?: Callback): void {
+    answer(this.#end(id), callback);
+  }
+
+  /** All sessions by their ids. */
+  override all(callback: Callback<Record<string, SessionData>>): void {
+    answer(this.#loadAll().then(Object.fromEntries), callback);
+  }
+
+  override length(callback: Callback<number>): void {
+    answer(
+      this.#loadAll().then(({ size }) => size),
+      callback,
+    );
+  }
+
+  override clear(callback?: Callback): void {
+    answer(this.#endAll(), callback);
+  }
+
+  async #load(id: string): Promise<SessionData | null> {
+    const [live, stored] = await Promise.all([
+      this.#bucket.get(LIVE + id, STRICT),
+      this.#bucket.get(DATA + id, STRICT),
+    ]);
+    if (live.kind === "absent" || stored.kind === "absent") return null;
+    const data: MarkedSession = JSON.parse(stored.value);
+    data.cookie.storedAs = id;
+    return data;
+  }
+
+  async #save(id: string, data: MarkedSession): Promise<void> {
+    const options = { ...STRICT, ttlMs: this.#ttlOf(data) };
+    if (options.ttlMs <= 0) return this.#end(id);
+    const text = JSON.stringify(data);
+    const isNew = data.cookie.storedAs !== id;
+    if (!isNew && !(await this.#bucket.touch(LIVE + id, options))) return;
+    await this.#bucket.put(DATA + id, text, options);
+    if (isNew) await this.#bucket.put(LIVE + id, "", options);
+    data.cookie.storedAs = id;
+  }
+
+  async #extend(id: string, data: SessionData): Promise<void> {
+    const options = { ...STRICT, ttlMs: this.#ttlOf(data) };
+    if (options.ttlMs <= 0) return this.#end(id);
+    await Promise.all([LIVE, DATA].map((prefix) => this.#bucket.touch(prefix + id, options)));
+  }
+
+  async #end(id: string): Promise<void> {
+    // A delete wins over what this client has read, also if the clocks of the nodes differ.
+    await this.#bucket.get(LIVE + id, STRICT);
+    await Promise.all([LIVE, DATA].map((prefix) => this.#bucket.delete(prefix + id, STRICT)));
+  }
+
+  async #loadAll(): Promise<Map<string, SessionData>> {
+    const found = new Map<string, SessionData>();
+    for await (const { key } of this.#bucket.keys({ ...STRICT, prefix: LIVE })) {
+      const id = key.slice(LIVE.length);
+      const data = await this.#load(id);
+      if (data !== null) found.set(id, data);
+    }
+    return found;
+  }
+
+  async #endAll(): Promise<void> {
+    for (const prefix of [LIVE, DATA]) await this.#bucket.clear({ ...STRICT, prefix });
+  }
+
+  /** Not from `cookie.expires`: a touch leaves the stored date as it is, so it may have passed in a live session. */
+  #ttlOf({ cookie: { originalMaxAge } }: SessionData): number {
+    return Number.isFinite(originalMaxAge) ? Math.ceil(originalMaxAge!) : this.#ttlMs;
+  }
+}
+
+function answer<T>(work: Promise<T>, callback: Callback<T> = warnOfError): void {
+  work.then((result) => callback(null, result), callback);
+}
+
+function warnOfError(error: unknown): void {
+  if (error instanceof Error) process.emitWarning(error);
+}

@@ -1,0 +1,1 @@
+export { CoterieSessionStore, type CoterieSessionStoreOptions } from "./coterie-session-store.ts";

@@ -1,0 +1,1 @@
+export { KeyvCoterie, type KeyvCoterieOptions } from "./keyv-coterie.ts";

@@ -1,0 +1,1 @@
+export { CoterieProvider, type CoterieProviderOptions } from "./coterie-provider.ts";

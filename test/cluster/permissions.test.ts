@@ -103,7 +103,7 @@ test("of the operators' calls, a reader may make only those that show something"
   }
   client.close();
   expect(allowed.sort().join(" ")).toBe(
-    "explainKey getRepair getRing getRingChange getStatus listBuckets showBucket",
+    "explainKey getRepair getRing getRingChange getStatus getTop listBuckets showBucket",
   );
 });
 

@@ -143,6 +143,11 @@ export const commands: readonly CommandEntry[] = [
     load: () => import("./commands/hints.ts"),
   },
   {
+    name: "top",
+    summary: "show the most read and most written keys and partitions",
+    load: () => import("./commands/top.ts"),
+  },
+  {
     name: "log-level",
     summary: "show or change what the nodes log, while they run",
     load: () => import("./commands/log-level.ts"),

@@ -77,7 +77,14 @@ type Handlers<S extends DescService> = {
 };
 
 /** Methods that Coterie's services have gained since release 0.2.0. Older implementations lack them. */
-type LaterMethod = "touch" | "getRange" | "dropBucket" | "alterBucket" | "readFeed" | "setFeed";
+type LaterMethod =
+  | "touch"
+  | "getRange"
+  | "dropBucket"
+  | "alterBucket"
+  | "readFeed"
+  | "setFeed"
+  | "getTop";
 
 /** One handler for each unary method of a protobuf-es service, and one listener for each bidirectional method. */
 export type ServiceImplementation<S extends DescService> = Omit<Handlers<S>, LaterMethod> &

@@ -55,6 +55,17 @@ export function weighPeerReply({ body }: PeerReply): number {
       return SMALL + valuesOf(body.value.siblings);
     case "linearizableKey":
       return SMALL + body.value.state.length;
+    case "traffic":
+      return [...body.value.reads, ...body.value.writes].reduce(
+        (sum, { keys, groups, partitions }) => {
+          const counts = [...(keys?.top ?? []), ...(groups?.top ?? [])];
+          return counts.reduce(
+            (bytes, { row }) => bytes + LITTLE + row.length,
+            sum + 4 * partitions.length,
+          );
+        },
+        SMALL,
+      );
     case "journal":
       return body.value.pages
         .flatMap(({ runs }) => runs)

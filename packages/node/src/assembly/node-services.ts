@@ -13,6 +13,7 @@ import { FeedReader } from "../feed/feed-reader.ts";
 import { faultEvent } from "../node-event.ts";
 import type { NodePorts } from "../node-ports.ts";
 import { SlowRequests } from "../observation/slow-requests.ts";
+import { TrafficCounter } from "../observation/traffic-counter.ts";
 import { type ClientSessions, clientSessions } from "../operations/client-sessions.ts";
 import { LogLevels } from "../operators/log-levels.ts";
 import { Monitoring } from "../operators/monitoring.ts";
@@ -101,6 +102,7 @@ export function buildNodeServices(parts: NodeServicesParts): NodeServices {
   const increments = new RecentIncrements(clock, startId, new Tallies(clock, timers, random));
   const removalFinder = new RemovalFinder(coordinatorAdapter);
   const dataTypeRequests = new DataTypeRequests({ ...common, removalFinder, increments, router });
+  const traffic = new TrafficCounter(clock, () => cluster.ring.record.partitions);
   const clients = new ClientService({
     ...common,
     readiness,
@@ -111,6 +113,7 @@ export function buildNodeServices(parts: NodeServicesParts): NodeServices {
     router,
     dataTypeRequests,
     gate,
+    traffic,
     limits,
     collectGraceMs: config.collection?.graceMs ?? GRACE_MS,
     knowsEras: () => eraSync.whyNotFallback === undefined,
@@ -164,6 +167,7 @@ export function buildNodeServices(parts: NodeServicesParts): NodeServices {
     repairs,
     logLevels,
     admissionService,
+    traffic,
     spans,
   });
   const clusterBackup = new ClusterBackup({
@@ -197,6 +201,7 @@ export function buildNodeServices(parts: NodeServicesParts): NodeServices {
     repairs,
     logLevels,
     nodeStart,
+    traffic,
   });
   const feeds = new FeedReader({
     ...common,

@@ -157,6 +157,11 @@ const OPERATIONS: OperationTable = {
     serve: ({ operators }, r, { leftMs = DEFAULT_LEFT_MS }) => operators.foundCluster(r, leftMs),
   },
   getStatus: { ...KNOWN_USERS, serve: ({ operators }) => operators.status() },
+  getTop: {
+    ...KNOWN_USERS,
+    serve: ({ operators, access }, _, { caller }) =>
+      operators.top((bucket) => access.mayRead(caller, bucket)),
+  },
   getRing: { ...KNOWN_USERS, serve: ({ operators }, r) => operators.ring(r) },
   getRingChange: { ...KNOWN_USERS, serve: ({ operators }, r) => operators.rings.progress(r) },
   beginRingChange: { ...ADMINS_AUDITED, serve: ({ operators }, r) => operators.rings.begin(r) },

@@ -47,6 +47,7 @@ import {
 } from "@coterie/wire";
 import {
   type BucketSize,
+  type GetTopResponse,
   type RevokeCertificateRequest,
   type RevokeCertificateResponse,
   RevokeCertificateResponseSchema,
@@ -88,9 +89,13 @@ import type { LogLevels } from "./log-levels.ts";
 import type { NodeReporter } from "./node-reporter.ts";
 import type { RepairOperations } from "./repair-operations.ts";
 import { RingOperations } from "./ring-operations.ts";
+import { type TopParts, top } from "./top.ts";
 import { UpgradeOperations } from "./upgrade-operations.ts";
 
-export interface OperatorServiceParts extends ExplainLinearizableKeyParts, BucketSizesParts {
+export interface OperatorServiceParts
+  extends ExplainLinearizableKeyParts,
+    BucketSizesParts,
+    TopParts {
   readonly self: NodeId;
   readonly cluster: Cluster;
   readonly processes: Pick<KnownProcesses, "protocolWith">;
@@ -269,6 +274,10 @@ export class OperatorService {
 
   bucketSizes(buckets: readonly WireBucket[]): Promise<BucketSize[]> {
     return bucketSizes(this.#parts, buckets);
+  }
+
+  async top(mayRead: (bucket: string) => boolean): Promise<GetTopResponse | Failure> {
+    return this.#startRefusal() ?? top(this.#parts, this.#nodeIds(), mayRead);
   }
 
   async setUser({ user }: SetUserRequest): Promise<SetUserResponse | Failure> {

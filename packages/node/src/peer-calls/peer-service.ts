@@ -18,6 +18,7 @@ import type { CollectionParticipant } from "../collection/collection-participant
 import { readJournals } from "../feed/ask-journals.ts";
 import type { LinearizableKeyService } from "../linearizable/linearizable-key-service.ts";
 import type { SpanName, Spans } from "../observation/spans.ts";
+import type { TrafficCounter } from "../observation/traffic-counter.ts";
 import { isForwarded } from "../operations/operations.ts";
 import { countBuckets } from "../operators/bucket-sizes.ts";
 import type { LogLevels } from "../operators/log-levels.ts";
@@ -59,6 +60,7 @@ export interface PeerServiceParts {
   readonly partitionService: PartitionService;
   readonly repairs: Pick<RepairOperations, "answer">;
   readonly logLevels: Pick<LogLevels, "answer">;
+  readonly traffic: TrafficCounter;
   readonly membership: Membership;
   readonly admissionService: Pick<AdmissionService, "answer">;
   readonly spans: Spans | undefined;
@@ -103,6 +105,7 @@ const ANSWERERS: {
   logLevel: ({ logLevels }, request) => logLevels.answer(request),
   journal: ({ store }, request) => readJournals(store, request),
   countBuckets: ({ store }) => countBuckets(store),
+  traffic: ({ traffic }, { period }) => traffic.report(period),
   explain: ({ rowService }, { row }) => rowService.explain(row),
   report: async ({ reporter }) => create(NodeReportSchema, await reporter.report()),
 };

@@ -31,6 +31,7 @@ import {
 } from "../observation/answered-request.ts";
 import { beginRequest, endRequest } from "../observation/request-span.ts";
 import type { Span, Spans } from "../observation/spans.ts";
+import type { TrafficCounter } from "../observation/traffic-counter.ts";
 import { AnswerSizes } from "../overload/answer-sizes.ts";
 import { keySlotOf } from "../overload/key-slot.ts";
 import { LongPolls } from "../overload/long-polls.ts";
@@ -75,6 +76,7 @@ export interface ClientServiceParts
   readonly router: RequestRouter;
   readonly dataTypeRequests: DataTypeRequests;
   readonly gate: OverloadGate;
+  readonly traffic: TrafficCounter;
   readonly limits: ClientLimits;
   /** How long a deleted key is remembered at least. */
   readonly collectGraceMs: number;
@@ -223,6 +225,10 @@ export class ClientService {
     if (destination.type !== "ordinary") span?.tell({ answeredAs: destination.type });
     if (destination.type === "absentBucket")
       return Promise.resolve(destination.answer as AnswerOf<Kind>);
+    if (forwarded === undefined) {
+      const { row } = destination.type === "ordinary" ? destination.target : destination.key;
+      this.#parts.traffic.count(request, row);
+    }
     if (isTouch(request)) {
       const bucket =
         destination.type === "ordinary" ? destination.target.bucket : { mode: destination.type };

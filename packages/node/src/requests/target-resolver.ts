@@ -31,9 +31,9 @@ import {
 import { keyOf } from "../wire/request-key.ts";
 import {
   type AnswerOf,
+  isRead,
   isSloppy,
   isTouch,
-  isWrite,
   type RequestKind,
   type RequestOf,
 } from "../wire/request-kinds.ts";
@@ -291,12 +291,6 @@ function bindToGeneration(
     type: "refused",
     failure: { ...failure(Error_Code.UNAVAILABLE, sentence), generation, mode },
   };
-}
-
-function isRead(
-  request: RequestOf<RequestKind>,
-): request is GetRequest | GetRangeRequest | UpdateRequest {
-  return !isWrite(request) || ("lookUp" in request && request.lookUp);
 }
 
 function unknownBucket(request: RequestOf<RequestKind>): Destination {

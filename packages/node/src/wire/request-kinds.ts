@@ -6,6 +6,7 @@ import type {
   PeerCall,
   PeerReply,
   TouchRequest,
+  UpdateRequest,
 } from "@coterie/wire";
 
 /** The type of each case of a message's body, by its name. */
@@ -42,4 +43,11 @@ export function isTouch(request: RequestOf<RequestKind>): request is TouchReques
 
 export function isWrite(request: RequestOf<RequestKind>): request is AnyWrite {
   return "operationId" in request;
+}
+
+/** Unlike `isWrite`, this takes an update that only looks something up for a read. */
+export function isRead(
+  request: RequestOf<RequestKind>,
+): request is GetRequest | GetRangeRequest | UpdateRequest {
+  return !isWrite(request) || ("lookUp" in request && request.lookUp);
 }

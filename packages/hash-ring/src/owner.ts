@@ -12,6 +12,8 @@ export interface Owner {
   readonly weight: number;
   /** Owners that may fail together, such as those of one rack or room, have the same zone. `""` if none is given. */
   readonly zone: string;
+  /** A group of zones that is far from the others, and holds N copies of its own. All owners have one, or none has. */
+  readonly region?: string;
   /**
    * The id whose tokens this owner uses. An owner that replaced another one keeps that one's tokens, so that nothing
    * else moves. If absent, the owner's own id. No two owners share a seat.
@@ -51,7 +53,20 @@ export function ownersById(inputs: readonly (OwnerInput | string)[]): readonly O
     }
     seats.set(seatOf(owner), owner.id);
   }
+  const without = owners.find(({ region }) => region === undefined);
+  if (without !== undefined && owners.some(({ region }) => region !== undefined)) {
+    throw new RangeError(`The owner ${JSON.stringify(without.id)} has no region, but others have.`);
+  }
   return Object.freeze(owners);
+}
+
+/** The regions of these owners, sorted. Owners without a region are in the region `""`. */
+export function regionsOf(owners: readonly Owner[]): string[] {
+  return [...new Set(owners.map(({ region = "" }) => region))].sort();
+}
+
+export function ownersIn(owners: readonly Owner[], name: string): Owner[] {
+  return owners.filter(({ region = "" }) => region === name);
 }
 
 /** The id whose tokens the owner uses. */
@@ -61,7 +76,7 @@ export function seatOf({ id, seat = id }: Owner): NodeId {
 
 function ownerOf(input: OwnerInput | string): Owner {
   const given: OwnerInput = typeof input === "object" && input !== null ? input : { id: input };
-  const { id, weight = 1, zone = "", seat = id } = given;
+  const { id, weight = 1, zone = "", seat = id, region = "" } = given;
   const name = JSON.stringify(id);
   if (!isNodeName(id)) throw new RangeError(`${name} is not a node id. Use ${NODE_NAME_FORM}.`);
   if (!Number.isInteger(weight) || weight < 1 || weight > MAX_WEIGHT) {
@@ -73,5 +88,12 @@ function ownerOf(input: OwnerInput | string): Owner {
   if (!isNodeName(seat)) {
     throw new RangeError(`The seat of ${name} is not a node id.`);
   }
-  return Object.freeze(seat === id ? { id, weight, zone } : { id, weight, zone, seat });
+  if (typeof region !== "string") throw new RangeError(`The region of ${name} must be a string.`);
+  return Object.freeze({
+    id,
+    weight,
+    zone,
+    ...(seat !== id && { seat }),
+    ...(region !== "" && { region }),
+  });
 }

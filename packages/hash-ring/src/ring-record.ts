@@ -89,6 +89,8 @@ export interface LinearizableBucket {
   readonly n: number;
   /** Tells this bucket from dropped ones of the same name. Absent: 0. */
   readonly generation?: number;
+  /** The region that has its replicas, or `"all"` if they are spread over the regions. Absent: there are no regions. */
+  readonly home?: string;
 }
 
 /** The ring change that is in progress. */
@@ -138,8 +140,8 @@ export function encodeRingRecord(record: RingRecord): Uint8Array {
   if (featureLevel === 1) writer.uint8(FORMAT_WITHOUT_LEVEL);
   else writer.uint8(FORMAT).varint(featureLevel);
   writer.varint(record.epoch).varint(record.partitions).uint8(PHASES.indexOf(record.phase));
-  writeOwners(writer, owners);
-  writeOwners(writer, next);
+  writeOwners(writer, owners, featureLevel);
+  writeOwners(writer, next, featureLevel);
   writeIds(writer, [...removed].sort());
   if (change !== undefined) writeChange(writer, change);
   // Each of the last four parts is written if it or a later one has content.
@@ -169,11 +171,12 @@ export function decodeRingRecord(bytes: Uint8Array): RingRecord {
   }
   const phase = PHASES[reader.uint8()];
   if (phase === undefined) throw new CodecError("a ring record in an unknown phase");
-  const owners = readOwners(reader);
-  const next = readOwners(reader);
+  const owners = readOwners(reader, featureLevel);
+  const next = readOwners(reader, featureLevel);
   const removed = readIds(reader);
   const change = phase === "stable" ? undefined : readChange(reader);
-  const linearizable = featureLevel > 1 && reader.remaining > 0 ? readBuckets(reader) : undefined;
+  const linearizable =
+    featureLevel > 1 && reader.remaining > 0 ? readBuckets(reader, featureLevel) : undefined;
   const reserved = linearizable !== undefined && reader.remaining > 0 ? readNames(reader) : [];
   const generations =
     featureLevel > 2 && reader.remaining > 0 ? readGenerations(reader, linearizable!) : undefined;
@@ -182,6 +185,9 @@ export function decodeRingRecord(bytes: Uint8Array): RingRecord {
   if (owners.length === 0) throw new CodecError("a ring record without owners");
   if ((next.length === 0) !== (phase === "stable")) {
     throw new CodecError(`a ring record in phase ${phase} with ${next.length} new owners`);
+  }
+  if (new Set([...owners, ...next].map(({ region }) => region === undefined)).size > 1) {
+    throw new CodecError("a ring record with owners with and without a region");
   }
   if (!isAscending(removed)) throw new CodecError("removed nodes out of order");
   const record = { epoch, partitions, phase, owners, next, change, removed };
@@ -213,27 +219,44 @@ function readLevel(reader: ByteReader): number {
   return level;
 }
 
-function writeOwners(writer: ByteWriter, owners: readonly Owner[]): void {
+function writeOwners(writer: ByteWriter, owners: readonly Owner[], level: number): void {
   writer.varint(owners.length);
-  for (const { id, weight, zone, seat = id } of [...owners].sort(byId)) {
+  for (const { id, weight, zone, seat = id, region } of [...owners].sort(byId)) {
     assert(isNodeId(id) && isNodeId(seat), `"${id}" or "${seat}" is not a node id`);
     writer.block(encodeUtf8(id)).varint(weight).block(encodeUtf8(zone)).block(encodeUtf8(seat));
+    writeRegion(writer, region, level);
   }
+}
+
+function writeRegion(writer: ByteWriter, region: string | undefined, level: number): void {
+  if (level > 2) writer.block(encodeUtf8(region ?? ""));
+  else assert(!region, "regions need feature level 3");
+}
+
+function readRegion(reader: ByteReader, level: number): string {
+  return level > 2 ? decodeUtf8(reader.block()) : "";
 }
 
 function byId(a: Owner, b: Owner): number {
   return a.id < b.id ? -1 : 1;
 }
 
-function readOwners(reader: ByteReader): Owner[] {
+function readOwners(reader: ByteReader, level: number): Owner[] {
   const owners: Owner[] = [];
   for (let left = reader.varint(); left > 0; left--) {
     const id = readId(reader);
     const weight = reader.varint();
     const zone = decodeUtf8(reader.block());
     const seat = readId(reader);
+    const region = readRegion(reader, level);
     if (weight < 1 || weight > 100) throw new CodecError(`an owner of weight ${weight}`);
-    owners.push(seat === id ? { id, weight, zone } : { id, weight, zone, seat });
+    owners.push({
+      id,
+      weight,
+      zone,
+      ...(seat !== id && { seat }),
+      ...(region !== "" && { region }),
+    });
   }
   if (!isAscending(owners.map(({ id }) => id))) throw new CodecError("owners out of order");
   return owners;
@@ -272,9 +295,10 @@ function writeBuckets(
 ): void {
   assert(level > 1, "linearizable buckets need feature level 2");
   writer.varint(buckets.length);
-  for (const { name, n } of buckets) {
+  for (const { name, n, home } of buckets) {
     writeName(writer, name);
     writer.uint8(n);
+    writeRegion(writer, home, level);
   }
 }
 
@@ -288,13 +312,14 @@ function writeNames(writer: ByteWriter, names: readonly string[]): void {
   for (const name of names.toSorted()) writeName(writer, name);
 }
 
-function readBuckets(reader: ByteReader): LinearizableBucket[] {
+function readBuckets(reader: ByteReader, level: number): LinearizableBucket[] {
   const buckets: LinearizableBucket[] = [];
   for (let left = reader.varint(); left > 0; left--) {
     const name = readName(reader);
     const n = reader.uint8();
     if (n === 0) throw new CodecError("a linearizable bucket without replicas");
-    buckets.push({ name, n });
+    const home = readRegion(reader, level);
+    buckets.push(home === "" ? { name, n } : { name, n, home });
   }
   if (!isAscending(buckets.map(({ name }) => name))) {
     throw new CodecError("linearizable buckets out of order");

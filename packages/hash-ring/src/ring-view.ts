@@ -1,29 +1,67 @@
 import type { NodeId } from "@coterie/core";
-import type { Owner } from "./owner.ts";
+import { type Owner, ownersIn, regionsOf } from "./owner.ts";
 import { Ring } from "./ring.ts";
-import { oldAndNewOwners, type RingRecord } from "./ring-record.ts";
+import type { RingRecord } from "./ring-record.ts";
 
-/** Lists of primaries. A request needs its quorum in each. Only a write during a ring change has more than one list. */
+/** Lists of primaries. A request needs its quorum in each. There is one for each region, or two during a change. */
 export type Groups = readonly (readonly NodeId[])[];
 
 /**
  * The placement of partitions under one ring record: the first table of docs/internals/ring-changes.md. Builds one
- * `Ring` for each N and each set of owners, when it is first needed.
+ * `Ring` for each N and each set of owners, when it is first needed. It speaks of all regions together; `inRegion`
+ * gives the view of one.
  */
 export class RingView {
   readonly record: RingRecord;
+  /** The regions of the old and new owners, sorted. `[""]` if the owners have none. */
+  readonly regions: readonly string[];
+  readonly #regionViews = new Map<string, RingView>();
   readonly #rings = new Map<number, Ring>();
   readonly #nextRings = new Map<number, Ring>();
-  readonly #oldAndNewOwners: ReadonlySet<NodeId>;
+  readonly #regionOfOwner: ReadonlyMap<NodeId, string>;
 
   constructor(record: RingRecord) {
     this.record = record;
-    this.#oldAndNewOwners = new Set(oldAndNewOwners(record));
+    const all = [...record.owners, ...record.next];
+    this.regions = regionsOf(all);
+    this.#regionOfOwner = new Map(all.map(({ id, region = "" }) => [id, region]));
+  }
+
+  /** Undefined if `id` is no owner, old or new. */
+  regionOf(id: NodeId): string | undefined {
+    return this.#regionOfOwner.get(id);
+  }
+
+  /** The regions that answer reads: those of the old owners until the ring has switched, then those of the new ones. */
+  get readRegions(): readonly string[] {
+    const { phase, owners, next } = this.record;
+    return regionsOf(phase === "switched" ? next : owners);
+  }
+
+  /**
+   * The placement within one of `regions`. A region that joins or leaves as a whole has the same old and new owners
+   * here: only the view of all regions has its gainers and losers, and knows that it may keep no hints.
+   */
+  inRegion(region: string): RingView {
+    if (this.regions.length === 1) return this;
+    let view = this.#regionViews.get(region);
+    if (view === undefined) {
+      const { record } = this;
+      const [owners, next] = [ownersIn(record.owners, region), ownersIn(record.next, region)];
+      const leaves = next.length === 0 && record.phase !== "stable";
+      view = new RingView({
+        ...record,
+        owners: owners.length > 0 ? owners : next,
+        next: leaves ? owners : next,
+      });
+      this.#regionViews.set(region, view);
+    }
+    return view;
   }
 
   /** Whether `id` is an owner, old or new. */
   isOldOrNewOwner(id: NodeId): boolean {
-    return this.#oldAndNewOwners.has(id);
+    return this.#regionOfOwner.has(id);
   }
 
   /** The ring of `record.owners`: the only ring while the phase is stable, and the old one during a change. */
@@ -39,13 +77,19 @@ export class RingView {
 
   /** A write needs W nodes of each group. During a change the new primaries are a second group, if they differ. */
   writeGroups(partition: number, n: number): Groups {
+    if (this.regions.length > 1) {
+      return this.regions.flatMap((region) => this.inRegion(region).writeGroups(partition, n));
+    }
     const old = this.ownersRing(n).primaries(partition);
     const next = this.nextRing(n)?.primaries(partition);
     return next === undefined || sameNodes(old, next) ? [old] : [old, next];
   }
 
-  /** A read needs R nodes of one group: the old primaries until the ring has switched, then the new ones. */
+  /** A read needs R nodes of each group: the old primaries until the ring has switched, then the new ones. */
   readGroups(partition: number, n: number): Groups {
+    if (this.regions.length > 1) {
+      return this.readRegions.flatMap((region) => this.inRegion(region).readGroups(partition, n));
+    }
     const ring = this.record.phase === "switched" ? this.nextRing(n)! : this.ownersRing(n);
     return [ring.primaries(partition)];
   }
@@ -154,8 +198,8 @@ function sameNodes(a: readonly NodeId[], b: readonly NodeId[]): boolean {
   return a.length === b.length && a.every((id) => b.includes(id));
 }
 
-/** A ring change has two sets of owners, and buckets rarely have more than three different N. */
-const CACHED_RINGS_MAX = 8;
+/** A ring change has two sets of owners, and buckets rarely have more than three different N. Regions add rings. */
+const CACHED_RINGS_MAX = 16;
 
 const cache = new Map<string, Ring>();
 
@@ -166,7 +210,7 @@ const cache = new Map<string, Ring>();
  */
 function buildOrReuseRing(owners: readonly Owner[], partitions: number, replicas: number): Ring {
   const cacheKey = `${partitions} ${replicas} ${JSON.stringify(owners)}`;
-  const ring = cache.get(cacheKey) ?? Ring.build(owners, { partitions, replicas });
+  const ring = cache.get(cacheKey) ?? Ring.buildByRegion(owners, { partitions, replicas });
   // The last entry of the map is the one that was used last.
   cache.delete(cacheKey);
   cache.set(cacheKey, ring);

@@ -1,7 +1,7 @@
 import { encodeUtf8, type NodeId, xxh64 } from "@coterie/core";
 import type { Assignment } from "./assignment.ts";
 import { type Bounds, boundsOf } from "./bounds.ts";
-import { type Owner, type OwnerInput, ownersById, seatOf } from "./owner.ts";
+import { type Owner, type OwnerInput, ownersById, ownersIn, regionsOf, seatOf } from "./owner.ts";
 import { checkPartitions, partitionOf } from "./partition.ts";
 import { placeBounded } from "./place-bounded.ts";
 import { walkOrders } from "./walk.ts";
@@ -48,31 +48,30 @@ export class Ring {
     owners: readonly (OwnerInput | string)[],
     { partitions = 4096, replicas = 1 }: Partial<RingOptions> = {},
   ): Ring {
-    checkPartitions(partitions);
-    if (!Number.isSafeInteger(replicas) || replicas < 1) {
-      throw new RangeError(`The number of replicas must be a positive integer, not ${replicas}.`);
-    }
+    // A caller's own field `region` must not change its placement. Regions come from a ring record: see `RingView`.
+    const plain = Array.isArray(owners) ? owners.map(withoutRegion) : owners;
+    return new Ring(ownersById(plain), partitions, replicas);
+  }
+
+  /** Like `build`, but each region gets N replicas of its own, as if its owners were the only ones. */
+  static buildByRegion(owners: readonly Owner[], { partitions, replicas }: RingOptions): Ring {
     return new Ring(ownersById(owners), partitions, replicas);
   }
 
   private constructor(owners: readonly Owner[], partitions: number, replicas: number) {
+    checkPartitions(partitions);
+    if (!Number.isSafeInteger(replicas) || replicas < 1) {
+      throw new RangeError(`The number of replicas must be a positive integer, not ${replicas}.`);
+    }
     this.owners = owners;
     this.partitions = partitions;
     this.replicas = replicas;
-    // Sorted by seat, so that an owner that replaces another one takes its place in every respect.
-    const seated = [...owners].sort((a, b) => (seatOf(a) < seatOf(b) ? -1 : 1));
-    const bounds = boundsOf(seated, partitions, replicas);
-    this.#caps = new Map(seated.map(({ id }, i) => [id, bounds.caps[i]!]));
-    const orders = walkOrders(seated, partitions);
-    const assignment = placeBounded(orders, bounds, partitions);
-    const lists: (readonly NodeId[])[] = [];
-    for (let partition = 0; partition < partitions; partition++) {
-      const walk = orders.subarray(partition * owners.length, (partition + 1) * owners.length);
-      const list = inOrderOfPreference(walk, partition, assignment, bounds);
-      lists.push(Object.freeze(list.map((owner) => seated[owner]!.id)));
-    }
-    this.#preferenceLists = lists;
-    this.#primaries = lists.map((list) => Object.freeze(list.slice(0, bounds.copies)));
+    const { caps, primaries, lists } = combine(
+      regionsOf(owners).map((region) => place(ownersIn(owners, region), partitions, replicas)),
+    );
+    this.#caps = new Map(caps);
+    this.#preferenceLists = lists.map((list) => Object.freeze(list));
+    this.#primaries = primaries.map((list) => Object.freeze(list));
     const partitionsOf = new Map<NodeId, number[]>(owners.map(({ id }) => [id, []]));
     this.#primaries.forEach((list, partition) => {
       for (const id of list) partitionsOf.get(id)!.push(partition);
@@ -152,6 +151,50 @@ export class Ring {
 }
 
 const NONE: readonly number[] = Object.freeze([]);
+
+/** The cap of each owner, and the primaries and the preference list of each partition. */
+interface Placed {
+  readonly caps: readonly (readonly [NodeId, number])[];
+  readonly primaries: readonly NodeId[][];
+  readonly lists: readonly NodeId[][];
+}
+
+function withoutRegion(owner: OwnerInput | string): OwnerInput | string {
+  return typeof owner === "string" || owner?.region === undefined
+    ? owner
+    : { ...owner, id: owner.id, region: "" };
+}
+
+function place(owners: readonly Owner[], partitions: number, replicas: number): Placed {
+  // Sorted by seat, so that an owner that replaces another one takes its place in every respect.
+  const seated = [...owners].sort((a, b) => (seatOf(a) < seatOf(b) ? -1 : 1));
+  const bounds = boundsOf(seated, partitions, replicas);
+  const orders = walkOrders(seated, partitions);
+  const assignment = placeBounded(orders, bounds, partitions);
+  const lists = Array.from({ length: partitions }, (_, partition) => {
+    const walk = orders.subarray(partition * owners.length, (partition + 1) * owners.length);
+    return inOrderOfPreference(walk, partition, assignment, bounds).map(
+      (owner) => seated[owner]!.id,
+    );
+  });
+  return {
+    caps: seated.map(({ id }, i) => [id, bounds.caps[i]!]),
+    primaries: lists.map((list) => list.slice(0, bounds.copies)),
+    lists,
+  };
+}
+
+/** The regions take turns at the head of the lists, so that each leads the work of as many partitions. */
+function combine(regions: readonly Placed[]): Placed {
+  if (regions.length === 1) return regions[0]!;
+  const primaries = regions[0]!.primaries.map((_, partition) =>
+    regions.flatMap((_, i) => regions[(partition + i) % regions.length]!.primaries[partition]!),
+  );
+  const lists = primaries.map((first, partition) => [
+    ...new Set([...first, ...regions.flatMap((region) => region.lists[partition]!)]),
+  ]);
+  return { caps: regions.flatMap(({ caps }) => caps), primaries, lists };
+}
 
 function inOrderOfPreference(
   walk: Uint16Array,

@@ -2,10 +2,11 @@
 import { execFile } from "node:child_process";
 import { join } from "node:path";
 import { promisify } from "node:util";
+import type { Store } from "@coterie/client";
 import { CoterieSessionStore } from "@coterie/express-session";
 import { KeyvCoterie } from "@coterie/keyv";
 import { CoterieProvider } from "@coterie/yjs";
-import { afterAll, describe, expect, test } from "vitest";
+import { afterAll, beforeAll, describe, expect, test } from "vitest";
 import { Doc } from "yjs";
 import { PATIENCE_MS } from "../support/eventually.ts";
 import { RealCluster } from "../support/real-cluster.ts";
@@ -13,17 +14,22 @@ import { keyvCases } from "./keyv-cases.ts";
 import { sessionCases } from "./session-cases.ts";
 import { yjsCases } from "./yjs-cases.ts";
 
-const cluster = await RealCluster.start();
-const [store, otherStore] = await Promise.all([cluster.connect(), cluster.connect()]);
+let cluster: RealCluster;
+let store: Store;
+let otherStore: Store;
+beforeAll(async () => {
+  cluster = await RealCluster.start();
+  [store, otherStore] = await Promise.all([cluster.connect(), cluster.connect()]);
+});
 afterAll(() => {
   store.close();
   otherStore.close();
   return cluster.stop();
 });
 
-describe("Keyv", () => keyvCases(store, cluster.addresses));
-describe("express-session", () => sessionCases(store, otherStore));
-describe("Yjs", () => yjsCases(store, otherStore, cluster.node("n1").address));
+describe("Keyv", () => keyvCases(() => [store, cluster.addresses]));
+describe("express-session", () => sessionCases(() => [store, otherStore]));
+describe("Yjs", () => yjsCases(() => [store, otherStore, cluster.node("n1").address]));
 
 test("each adapter names a wrong argument", () => {
   const promise = Promise.resolve(store) as never;

@@ -10,13 +10,22 @@ import Keyv, { type KeyvOptions } from "keyv";
 import * as vitest from "vitest";
 import { PATIENCE_MS } from "../support/eventually.ts";
 
-const { describe, expect, test } = vitest;
+const { beforeAll, beforeEach, describe, expect, test } = vitest;
 
-export function keyvCases(store: Store, addresses: string): void {
+export function keyvCases(shared: () => [Store, string]): void {
+  let store: Store;
+  let addresses: string;
+  beforeAll(() => {
+    [store, addresses] = shared();
+  });
+
   const parts = { keyvApiTests, keyvValueTests, keyvNamespaceTest, keyvIteratorTests };
   // Apart, because each part clears the bucket before every test of its block.
-  describe.each(Object.entries(parts))("%s", (bucket, part) => {
-    part(vitest, Keyv, () => new KeyvCoterie(store, { bucket }));
+  describe.each(Object.entries(parts))("%s", (name, part) => {
+    // Some cases do not await their writes, so each gets its own bucket.
+    let cases = 0;
+    beforeEach(() => void cases++);
+    part(vitest, Keyv, () => new KeyvCoterie(store, { bucket: `${name}-${cases}` }));
   });
 
   const open = (options: KeyvOptions, on = store) =>

@@ -5,7 +5,7 @@ import type { Store } from "@coterie/client";
 import { CoterieSessionStore } from "@coterie/express-session";
 import express, { type Request } from "express";
 import session from "express-session";
-import { expect, onTestFinished, test } from "vitest";
+import { beforeAll, expect, onTestFinished, test } from "vitest";
 import { eventually } from "../support/eventually.ts";
 
 declare module "express-session" {
@@ -45,7 +45,13 @@ async function startApp(store: Store, bucket = "web") {
   return { sessions, visit };
 }
 
-export function sessionCases(store: Store, otherStore: Store): void {
+export function sessionCases(shared: () => [Store, Store]): void {
+  let store: Store;
+  let otherStore: Store;
+  beforeAll(() => {
+    [store, otherStore] = shared();
+  });
+
   const stored = async (key: string) => (await store.rawBucket("web").get(key)).siblings[0]!;
 
   test("a request extends its session, and keeps what another one has saved meanwhile", async () => {

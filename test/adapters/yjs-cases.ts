@@ -3,7 +3,7 @@ import { type AddressInfo, createConnection, createServer, type Socket } from "n
 import { pipeline } from "node:stream";
 import { connect, type Store } from "@coterie/client";
 import { CoterieProvider } from "@coterie/yjs";
-import { expect, onTestFinished, test } from "vitest";
+import { beforeAll, expect, onTestFinished, test } from "vitest";
 import { applyUpdate, Doc } from "yjs";
 import { eventually, PATIENCE_MS } from "../support/eventually.ts";
 
@@ -63,8 +63,16 @@ function docWith(text: string): Doc {
   return doc;
 }
 
-export function yjsCases(store: Store, otherStore: Store, address: string): void {
-  const bucket = store.bucket("yjs", { encoding: "bytes" });
+export function yjsCases(shared: () => [Store, Store, string]): void {
+  let store: Store;
+  let otherStore: Store;
+  let address: string;
+  beforeAll(() => {
+    [store, otherStore, address] = shared();
+  });
+
+  const append = (name: string, update: Uint8Array) =>
+    store.bucket("yjs", { encoding: "bytes" }).put(name, update, "unseen");
   const siblingsOf = async (name: string) => (await store.rawBucket("yjs").get(name)).siblings;
   const sorted = (text: string) => [...text].sort().join("");
 
@@ -122,15 +130,15 @@ export function yjsCases(store: Store, otherStore: Store, address: string): void
 
   test("a compaction keeps an update that waits for an earlier one", async () => {
     const [first, second] = dependentUpdates();
-    await bucket.put("gap", second, "unseen");
+    await append("gap", second);
     await openEditor(store, "gap", docWith("c")).provider.close();
-    await bucket.put("gap", first, "unseen");
+    await append("gap", first);
     expect(sorted(await storedText("gap"))).toBe("abc");
   });
 
   test("an update that another provider brings before the document is loaded is saved", async () => {
     const [first, second] = dependentUpdates();
-    await bucket.put("early", first, "unseen");
+    await append("early", first);
     const { doc, provider } = openEditor(store, "early");
     applyUpdate(doc, second);
     await provider.sync();
@@ -150,7 +158,7 @@ export function yjsCases(store: Store, otherStore: Store, address: string): void
   });
 
   test("a value that is no document is reported, and stays", async () => {
-    await bucket.put("foreign", Buffer.from("hello"), "unseen");
+    await append("foreign", Buffer.from("hello"));
     const { provider } = openEditor(store, "foreign", docWith("a"));
     await expect(provider.sync()).rejects.toThrow('"foreign" is no Yjs document');
     expect(Buffer.from((await siblingsOf("foreign"))[0]!.bytes).toString()).toBe("hello");

@@ -1,7 +1,7 @@
 import type { Clock, Timers } from "@coterie/core";
 import type { Channel, ChannelEvents, Dialer, Listener } from "../ports.ts";
 import { copyMessage } from "./copy-message.ts";
-import { type CarriedFrame, MemoryPipe, type Route } from "./memory-pipe.ts";
+import { type CarriedFrame, type LongLink, MemoryPipe, type Route } from "./memory-pipe.ts";
 
 export interface MemoryNetworkOptions {
   /** The clock and the timers for delays. `VirtualTime` is both. */
@@ -12,6 +12,8 @@ export interface MemoryNetworkOptions {
   readonly windowFrames?: number;
   /** Receives each frame when it is sent. This changes nothing in the run. */
   readonly onFrame?: (frame: CarriedFrame) => void;
+  /** The long link between two endpoints, if they are far apart. Call `deliverDue` when its cut has ended. */
+  readonly longLink?: (from: string, to: string) => LongLink | undefined;
 }
 
 interface MemorySession {
@@ -29,6 +31,7 @@ export class MemoryNetwork {
   readonly #copy: <T>(frame: T) => T;
   readonly #windowFrames: number;
   readonly #onFrame: ((frame: CarriedFrame) => void) | undefined;
+  readonly #longLink: MemoryNetworkOptions["longLink"];
   readonly #listeners = new Map<string, Listener<unknown, unknown>>();
   readonly #routes = new Map<string, Route>();
   readonly #sessions = new Set<MemorySession>();
@@ -38,6 +41,7 @@ export class MemoryNetwork {
     this.#copy = options.copy ?? copyMessage;
     this.#windowFrames = options.windowFrames ?? 4;
     this.#onFrame = options.onFrame;
+    this.#longLink = options.longLink;
   }
 
   /**
@@ -83,6 +87,11 @@ export class MemoryNetwork {
   /** Delivers in order what was held back, and no longer holds back what follows. */
   release(from: string, to: string): void {
     this.#route(from, to).held = false;
+    this.deliverDue();
+  }
+
+  /** Delivers in order what nothing holds back any more. */
+  deliverDue(): void {
     for (const session of this.#sessions) for (const pipe of session.pipes) pipe.pump();
   }
 
@@ -138,7 +147,8 @@ export class MemoryNetwork {
     const name = `${from}\n${to}`;
     let route = this.#routes.get(name);
     if (route === undefined) {
-      route = { from, to, held: false, delayMs: () => 0, onFrame: this.#onFrame };
+      const longLink: Route["longLink"] = () => this.#longLink?.(from, to);
+      route = { from, to, held: false, delayMs: () => 0, longLink, onFrame: this.#onFrame };
       this.#routes.set(name, route);
     }
     return route;

@@ -18,12 +18,22 @@ export interface CarriedFrame {
   release(): void;
 }
 
+/** One direction between two distant places. It adds to the delays and holds of all routes that use it. */
+export interface LongLink {
+  readonly delayMs: number;
+  readonly isCut: boolean;
+}
+
+/** A long link has a larger window, or it would carry only a few frames for each round trip. */
+const LONG_WINDOW_FRAMES = 256;
+
 /** One direction between two endpoints. All sessions in that direction share it. */
 export interface Route {
   readonly from: string;
   readonly to: string;
   held: boolean;
   delayMs: () => number;
+  readonly longLink: () => LongLink | undefined;
   /** Called for each frame when it is sent. */
   readonly onFrame: ((frame: CarriedFrame) => void) | undefined;
 }
@@ -96,7 +106,7 @@ export class MemoryPipe {
     this.#time = time;
     this.#route = route;
     this.#copy = copy;
-    this.#windowFrames = windowFrames;
+    this.#windowFrames = route.longLink() === undefined ? windowFrames : LONG_WINDOW_FRAMES;
   }
 
   /** Whether the reading end knows that the session has ended. */
@@ -187,7 +197,7 @@ export class MemoryPipe {
   };
 
   get #stopped(): boolean {
-    return this.#route.held || this.#hung || this.#paused;
+    return this.#route.held || this.#hung || this.#paused || this.#route.longLink()?.isCut === true;
   }
 
   #deliver(): void {
@@ -231,7 +241,8 @@ export class MemoryPipe {
 
   /** When an item that is sent now arrives. Never before an earlier item. */
   #readyMs(): number {
-    const readyMs = this.#time.monotonicMs() + this.#route.delayMs();
+    const longMs = this.#route.longLink()?.delayMs ?? 0;
+    const readyMs = this.#time.monotonicMs() + this.#route.delayMs() + longMs;
     this.#lastReadyMs = Math.max(readyMs, this.#lastReadyMs);
     return this.#lastReadyMs;
   }

@@ -44,10 +44,10 @@ export function acknowledgementOf(result: CallResult<ClientReply>): {
 }
 
 export function receiptOf(
-  { acknowledged, primaries, intersects }: Receipt,
+  { acknowledged, primaries, intersects, regions }: Receipt,
   holders?: number,
 ): CallReceipt {
-  return { acknowledged, primaries, intersects, holders };
+  return { acknowledged, primaries, intersects, holders, ...(regions.length > 0 && { regions }) };
 }
 
 export function bytesOf(text: string): Uint8Array {

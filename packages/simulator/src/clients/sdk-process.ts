@@ -10,6 +10,9 @@ export interface SdkProcessOptions {
   readonly world: World;
   readonly cluster: SimulatedCluster;
   readonly random: SeededRandom;
+  /** Where the process runs. It begins with the addresses of the nodes there. */
+  readonly region?: string | undefined;
+  readonly storeOptions?: ConstructorParameters<typeof Store>[2];
   /** Sees each reply of a node, also those that the SDK hides from its caller. */
   readonly onReply?: (node: string, body: ClientReply["body"]) => void;
 }
@@ -28,10 +31,11 @@ export class SdkProcess {
   readonly #options: SdkProcessOptions;
 
   private constructor(options: SdkProcessOptions) {
-    const { name, world, cluster, random } = options;
+    const { name, world, cluster, random, region, storeOptions } = options;
     this.#options = options;
     this.process = new SimulatedProcess(world.time, new MachineClock(world.time));
     world.endpoints.add(name);
+    world.geography.place(name, region);
     const network: ClientDialer = this.process.dialer(world.network.dialer(name));
     const dialer: ClientDialer = {
       dial: (to, events) =>
@@ -44,9 +48,11 @@ export class SdkProcess {
         }),
     };
     this.store = new Store(
-      cluster.nodes.map(({ address }) => address),
+      cluster.nodes
+        .filter((node) => !region || node.region === region)
+        .map(({ address }) => address),
       { dialer, clock: this.process, timers: this.process, random: random.fork() },
-      { name, timeoutMs: TIMEOUT_MS, limits: { heartbeatMs: HEARTBEAT_MS } },
+      { name, timeoutMs: TIMEOUT_MS, limits: { heartbeatMs: HEARTBEAT_MS }, ...storeOptions },
     );
   }
 

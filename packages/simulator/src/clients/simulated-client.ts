@@ -24,6 +24,7 @@ import {
 import {
   ReadFeedRequestSchema,
   type ReadFeedResponse,
+  Regions,
   SetFeedRequestSchema,
 } from "@coterie/wire/internal";
 import type { CallOutcome, History, ReadRecord, WriteRecord } from "../history/history.ts";
@@ -56,6 +57,7 @@ export interface SimulatedClientOptions {
 
 export interface GetOptions {
   readonly strict: boolean;
+  readonly regions?: "local" | "each";
   readonly monotonic?: boolean;
   /** 0 means the default of the bucket. */
   readonly r?: number;
@@ -65,6 +67,7 @@ export interface GetOptions {
 
 export interface WriteOptions {
   readonly strict: boolean;
+  readonly regions?: "local" | "each";
   /** Ignores what the client has seen of the key. */
   readonly blind?: boolean;
   /** 0 means the default of the bucket. */
@@ -129,7 +132,7 @@ export class SimulatedClient {
 
   async get(
     key: string,
-    { strict, monotonic = false, r = 0, via }: GetOptions,
+    { strict, regions, monotonic = false, r = 0, via }: GetOptions,
   ): Promise<ReadRecord> {
     const { world, history, bucket, timeoutMs } = this.#options;
     const record: ReadRecord = {
@@ -137,6 +140,7 @@ export class SimulatedClient {
       client: this.#who,
       key,
       strict,
+      ...(regions && { regions }),
       monotonic,
       startMs: world.time.monotonicMs(),
       endMs: Number.POSITIVE_INFINITY,
@@ -148,7 +152,11 @@ export class SimulatedClient {
     history.addRead(record);
     const request = { bucket: bucket.name, key: bytesOf(key), strict, monotonic, timeoutMs, r };
     const attemptedAgain = this.#seen.attemptedAgain(key);
-    const value = create(GetRequestSchema, { ...request, attemptedAgain });
+    const value = create(GetRequestSchema, {
+      ...request,
+      ...regionsToWire(record),
+      attemptedAgain,
+    });
     const body = { case: "get" as const, value };
     const { result, address } = await this.#call(body, via);
     record.endMs = world.time.monotonicMs();
@@ -221,6 +229,7 @@ export class SimulatedClient {
     key: string,
     {
       strict,
+      regions,
       blind = false,
       w = 0,
       via,
@@ -240,6 +249,7 @@ export class SimulatedClient {
       client: this.#who,
       key,
       strict,
+      ...(regions && { regions }),
       startMs: world.time.monotonicMs(),
       endMs: Number.POSITIVE_INFINITY,
       outcome: "pending",
@@ -260,6 +270,7 @@ export class SimulatedClient {
       w,
       operationId: fromHex(operationId)!,
       begunAtMs: nodesMs(),
+      ...regionsToWire(record),
     };
     const bodyOf = (retry: boolean): ClientCall["body"] =>
       kind === "delete"
@@ -328,14 +339,20 @@ export class SimulatedClient {
   }
 
   #note(
-    { kind, strict, key }: ReadRecord | WriteRecord,
+    { kind, strict, regions, key }: ReadRecord | WriteRecord,
     address: string,
     outcome: CallOutcome,
     what: string,
   ): void {
     const { world, name } = this.#options;
-    world.log.add(name, `${strict ? "strict " : ""}${kind} at ${address}: ${outcome} ${what}`, key);
+    const call = `${strict ? "strict " : ""}${kind}${regions === "each" ? " in each region" : ""}`;
+    world.log.add(name, `${call} at ${address}: ${outcome} ${what}`, key);
   }
+}
+
+function regionsToWire({ regions }: ReadRecord | WriteRecord): { regions?: Regions } {
+  if (regions === undefined) return {};
+  return { regions: regions === "each" ? Regions.EACH : Regions.LOCAL };
 }
 
 function noteReason(record: ReadRecord | WriteRecord, reason: string | undefined): void {

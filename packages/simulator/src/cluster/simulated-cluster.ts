@@ -9,11 +9,12 @@ import type { World } from "../world/world.ts";
 import { disagreementsOf } from "./agreement.ts";
 import type { FinalState, ReplicaState } from "./final-state.ts";
 import { type Held, HintWatch } from "./hint-watch.ts";
+import { type Layout, placesOf } from "./layout.ts";
 import type { ProtocolState } from "./protocol-state.ts";
 import { ShardWatch } from "./shard-watch.ts";
 import { SimulatedMachine } from "./simulated-machine.ts";
 
-export interface SimulatedClusterOptions {
+export interface SimulatedClusterOptions extends Layout {
   readonly world: World;
   readonly nodes: number;
   /** How many of them own something at first. Default: all. */
@@ -53,7 +54,7 @@ export class SimulatedCluster {
   #copies = 0;
 
   constructor(options: SimulatedClusterOptions) {
-    const { world, nodes, partitions, bucket, hintBytesMax, reach } = options;
+    const { world, partitions, bucket, hintBytesMax, reach } = options;
     this.#world = world;
     this.#options = options;
     this.featureLevel = options.featureLevel ?? FEATURE_LEVEL;
@@ -68,10 +69,11 @@ export class SimulatedCluster {
       }),
       reach,
     );
-    const ids = Array.from({ length: nodes }, (_, i) => `n${i + 1}`);
+    const places = placesOf(options);
+    const ids = places.map(({ id }) => id);
     this.#places = ids;
-    const founders = ids.slice(0, options.owners ?? nodes);
-    const owners = founders.map((id) => ({ id, weight: 1, zone: "" }));
+    for (const { id, owner } of places) world.geography.place(`${id}/clients`, owner.region);
+    const owners = places.filter(({ isFounder }) => isFounder).map(({ owner }) => owner);
     // Simulated machines refuse connections at once while they are down, so members call at least once a second.
     const founding = { type: "init", owners, partitions, listenMs: 1_200 } as const;
     this.#nodes = ids.map((id, i) => this.#build(id, id, i === 0 ? founding : this.#joining));
@@ -147,9 +149,10 @@ export class SimulatedCluster {
   }
 
   /** A separate machine with a copy of the node's disk and with its settings. Nobody watches what it stores. */
-  copyOf({ id, featureLevel }: SimulatedMachine, disk: MemorySnapshot): SimulatedMachine {
+  copyOf({ id, featureLevel, region }: SimulatedMachine, disk: MemorySnapshot): SimulatedMachine {
     const { world, requestTimeoutMs, collection, hintBytesMax } = this.#options;
     const address = `${id}-copy${++this.#copies}`;
+    world.geography.place(`${address}/clients`, region);
     const copy = new SimulatedMachine({
       id,
       address,
@@ -259,7 +262,11 @@ export class SimulatedCluster {
     const row = rowKey(bucket.name, encodeUtf8(key));
     const ring = this.node(node).storageNode?.ring;
     if (ring === undefined) return [];
-    const [readers] = ring.readGroups(partitionOfRow(row, ring.record.partitions), bucket.n);
+    const partition = partitionOfRow(row, ring.record.partitions);
+    // Other regions get a hint through a relay, which answers before all of their primaries have it.
+    const region = this.node(node).region ?? "";
+    if (!ring.readRegions.includes(region) && ring.regions.length > 1) return [];
+    const [readers] = ring.inRegion(region).readGroups(partition, bucket.n);
     return readers!.map(async (id) => {
       const node = this.node(id);
       const held = node.isRunning ? await node.held(bucket, row) : undefined;

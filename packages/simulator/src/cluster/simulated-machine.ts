@@ -114,6 +114,10 @@ export class SimulatedMachine {
     return this.#options.clientAddress;
   }
 
+  get region(): string | undefined {
+    return this.#options.world.geography.regionOf(this.clientAddress);
+  }
+
   get #name(): string {
     return this.#options.address ?? this.id;
   }
@@ -311,6 +315,7 @@ export class SimulatedMachine {
   #listen(): void {
     const { world } = this.#options;
     world.endpoints.add(this.address);
+    world.geography.place(this.address, this.region);
     this.#listening.push(
       world.network.listen(
         this.address,

@@ -6,6 +6,8 @@ export interface CallReceipt {
   readonly acknowledged: readonly string[];
   readonly primaries: number;
   readonly intersects: boolean;
+  /** The regions whose quorum was met, if the cluster has regions. */
+  readonly regions?: readonly string[];
   /**
    * Number of nodes that had the write durable at that moment, as seen from outside. Undefined if nobody could look.
    */
@@ -19,6 +21,8 @@ export interface WriteRecord {
   readonly client: string;
   readonly key: string;
   readonly strict: boolean;
+  /** Where a quorum was asked for. Absent: `local`. */
+  readonly regions?: "local" | "each";
   readonly startMs: number;
   /** End of the first attempt that was acknowledged, or of the last attempt if there is none. */
   endMs: number;
@@ -40,6 +44,8 @@ export interface ReadRecord {
   readonly client: string;
   readonly key: string;
   readonly strict: boolean;
+  /** Where a quorum was asked for. Absent: `local`. */
+  readonly regions?: "local" | "each";
   readonly monotonic: boolean;
   readonly startMs: number;
   endMs: number;

@@ -15,6 +15,8 @@ export interface Told {
   readonly primaries: number;
   /** Whether the answer's quorum intersects the quorums of the other kind, reads or writes. */
   readonly intersects: boolean;
+  /** The regions whose quorum was met, if the cluster has regions. */
+  readonly regions?: readonly string[];
   /** Why it is not ok, in the words of the node or of the client's connection. */
   readonly reason?: string;
 }
@@ -175,6 +177,7 @@ function toldOf({
     acknowledged: receipt?.acknowledged ?? [],
     primaries: receipt?.primaries ?? 0,
     intersects: receipt?.intersects ?? false,
+    ...(receipt?.regions && { regions: receipt.regions }),
     ...(reason === undefined ? {} : { reason }),
   };
 }

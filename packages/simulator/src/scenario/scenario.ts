@@ -8,6 +8,7 @@ import { judge } from "../checkers/judge.ts";
 import type { Violation } from "../checkers/violation.ts";
 import { createBucket } from "../clients/create-bucket.ts";
 import { SimulatedClient } from "../clients/simulated-client.ts";
+import type { Layout } from "../cluster/layout.ts";
 import { SimulatedCluster } from "../cluster/simulated-cluster.ts";
 import type { SimulatedMachine } from "../cluster/simulated-machine.ts";
 import { History } from "../history/history.ts";
@@ -21,7 +22,7 @@ import { type StoredTree, storedTree } from "./stored-tree.ts";
 
 export type OtherMode = "types" | "linearizable";
 
-export interface ScenarioOptions {
+export interface ScenarioOptions extends Layout {
   /** Default 5. */
   readonly nodes?: number;
   /** How many of them own something at first. Default: all. */
@@ -44,6 +45,8 @@ export interface ScenarioOptions {
   readonly onEvent?: (node: NodeId, event: NodeEvent) => void;
   /** Receives each message when it is sent. */
   readonly onMessage?: (message: Message) => void;
+  /** Between any two regions. Default 80. */
+  readonly roundTripMs?: number;
   /** Default 16. */
   readonly partitions?: number;
 }
@@ -82,6 +85,8 @@ export class Scenario {
     onEvent = () => {},
     onMessage,
     partitions = 16,
+    roundTripMs,
+    ...layout
   }: ScenarioOptions) {
     const reader = new MessageReader((keeper, key, primary) =>
       this.stored(keeper).some((row) => row.key === key && row.hintFor.includes(primary)),
@@ -97,6 +102,7 @@ export class Scenario {
       this.world.log.add("process", sentence, undefined, stack),
     );
     this.cluster = new SimulatedCluster({
+      ...layout,
       world: this.world,
       nodes,
       ...(owners === undefined ? {} : { owners }),
@@ -109,6 +115,7 @@ export class Scenario {
       onEvent,
       reach: () => {},
     });
+    if (roundTripMs !== undefined) this.world.geography.setRoundTrips(() => roundTripMs);
   }
 
   /** Returns a cluster that is founded and at rest, with its buckets. */
@@ -124,11 +131,11 @@ export class Scenario {
     return scenario;
   }
 
-  /** The primaries of a key in the order of preference, then the other nodes. */
-  nodesOf(key: string): NodeId[] {
+  /** The primaries of a key in the order of preference, then the other nodes. Of one region, or of all. */
+  nodesOf(key: string, region?: string): NodeId[] {
     const primaries = this.cluster.primaries(this.#bucketOf(key), key);
     const others = this.cluster.nodes.map(({ id }) => id).filter((id) => !primaries.includes(id));
-    return [...primaries, ...others];
+    return [...primaries, ...others].filter((id) => !region || this.#node(id).region === region);
   }
 
   /** A client with its own memory of what it has seen. It uses the bucket of `key`. Default: the ordinary one. */
@@ -174,8 +181,18 @@ export class Scenario {
     this.splitNetwork([node], others);
   }
 
+  /** Cuts a region off from all others. Clients still reach it, unless they were placed in another region. */
+  cutRegion(region: string): void {
+    this.world.geography.cutOff(region);
+  }
+
+  crossesRegions({ carrier }: Message): boolean {
+    return this.world.geography.longLink(carrier.from, carrier.to) !== undefined;
+  }
+
   /** Repairs the network. */
   heal(): void {
+    this.world.geography.heal();
     this.cluster.healNetwork();
   }
 

@@ -3,6 +3,7 @@ import { VirtualTime } from "@coterie/core/testing";
 import { type CarriedFrame, MemoryNetwork } from "@coterie/peer-session/testing";
 import { EventLog } from "./event-log.ts";
 import { nextTurn } from "./event-loop.ts";
+import { Geography } from "./geography.ts";
 
 /** A run with more events than this does not end by itself. Something goes round in circles for ever. */
 const EVENTS_MAX = 20_000_000;
@@ -28,6 +29,7 @@ export class World {
   readonly random: SeededRandom;
   readonly log: EventLog;
   readonly network: MemoryNetwork;
+  readonly geography: Geography;
   /** Addresses of all ends of connections, of nodes and clients. */
   readonly endpoints = new Set<string>();
   readonly #onRest: (() => void) | undefined;
@@ -38,7 +40,9 @@ export class World {
     this.random = new SeededRandom(seed);
     this.log = new EventLog(this.time);
     this.#onRest = options.onRest;
-    this.network = new MemoryNetwork({ time: this.time, ...options });
+    this.geography = new Geography(this.log, () => this.network.deliverDue());
+    const { longLink } = this.geography;
+    this.network = new MemoryNetwork({ time: this.time, longLink, ...options });
   }
 
   /** Timers fired so far: the unit of the simulator's speed. */

@@ -1,4 +1,4 @@
-import { type NodeId, sleep, type Token } from "@coterie/core";
+import { inLanes, type NodeId, sleep, type Token } from "@coterie/core";
 import { MerkleExchange, type Suspect, type TreeId } from "@coterie/merkle-tree";
 import type { ComparePorts } from "./compare-ports.ts";
 import { repairTree } from "./repair-tree.ts";
@@ -26,6 +26,10 @@ export interface CompareOptions {
    * needs to reach all replicas.
    */
   readonly settleMs: number;
+  /** Only copies rows that this replica lacks. */
+  readonly pullOnly?: boolean;
+  /** Number of trees that are compared at the same time. Default 1. More pay on a long link. */
+  readonly lanes?: number;
   readonly isStopped: () => boolean;
   readonly onCompared: (compared: Compared) => void;
 }
@@ -38,7 +42,7 @@ export interface CompareOptions {
 export async function compareReplicas(
   ports: ComparePorts,
   comparisons: readonly Comparison[],
-  { settleMs, isStopped, onCompared }: CompareOptions,
+  { settleMs, pullOnly = false, lanes = 1, isStopped, onCompared }: CompareOptions,
 ): Promise<void> {
   const suspected: { comparison: Comparison; suspects: readonly Suspect[] }[] = [];
   const fail = (comparison: Comparison, failure: string): void =>
@@ -49,28 +53,36 @@ export async function compareReplicas(
   for (const [peer, trees] of byPeer(comparisons)) {
     if (isStopped()) return;
     const differing = await compareRoots(ports, peer, trees, fail, agree);
-    for (const comparison of differing) {
-      if (isStopped()) return;
-      const tree = await ports.tree(comparison);
-      if (tree === undefined) {
-        fail(comparison, NOT_READ);
-        continue;
-      }
-      const found = await runExchange(ports, peer, comparison, MerkleExchange.compare(tree));
-      if (found.type === "unavailable") fail(comparison, found.reason);
-      else if (found.suspects.length === 0) agree(comparison);
-      else suspected.push({ comparison, suspects: found.suspects });
-    }
+    await inLanes(
+      differing,
+      () => lanes,
+      async (comparison) => {
+        if (isStopped()) return;
+        const tree = await ports.tree(comparison);
+        if (tree === undefined) {
+          fail(comparison, NOT_READ);
+          return;
+        }
+        const found = await runExchange(ports, peer, comparison, MerkleExchange.compare(tree));
+        if (found.type === "unavailable") fail(comparison, found.reason);
+        else if (found.suspects.length === 0) agree(comparison);
+        else suspected.push({ comparison, suspects: found.suspects });
+      },
+    );
   }
-  if (suspected.length === 0) return;
+  if (suspected.length === 0 || isStopped()) return;
   await sleep(ports.timers, settleMs);
-  for (const { comparison, suspects } of suspected) {
-    if (isStopped()) return;
-    const beganMs = ports.clock.monotonicMs();
-    onCompared(await recheck(ports, comparison, suspects));
-    // At most half of the time goes into repair. The rest is for clients.
-    await sleep(ports.timers, ports.clock.monotonicMs() - beganMs);
-  }
+  await inLanes(
+    suspected,
+    () => lanes,
+    async ({ comparison, suspects }) => {
+      if (isStopped()) return;
+      const beganMs = ports.clock.monotonicMs();
+      onCompared(await recheck(ports, comparison, suspects, pullOnly));
+      // At most half of the time goes into repair. The rest is for clients.
+      await sleep(ports.timers, ports.clock.monotonicMs() - beganMs);
+    },
+  );
 }
 
 async function compareRoots(
@@ -106,6 +118,7 @@ async function recheck(
   ports: ComparePorts,
   comparison: Comparison,
   suspects: readonly Suspect[],
+  pullOnly: boolean,
 ): Promise<Compared> {
   const failed = (failure: string): Compared => ({
     comparison,
@@ -120,7 +133,13 @@ async function recheck(
   const exchange = MerkleExchange.recheck(tree, suspects);
   const found = await runExchange(ports, peer, comparison, exchange);
   if (found.type === "unavailable") return failed(found.reason);
-  const { differed, pulled, pushed, failure } = await repairTree(ports, peer, comparison, found);
+  const { differed, pulled, pushed, failure } = await repairTree(
+    ports,
+    peer,
+    comparison,
+    found,
+    pullOnly,
+  );
   return { comparison, differed, pulled, pushed, failure };
 }
 

@@ -1,4 +1,11 @@
-import { inLanes, listNodeIds, type NodeId, nodeIdsIn, type Timer } from "@coterie/core";
+import {
+  inLanes,
+  listNodeIds,
+  type NodeId,
+  type NodeIdList,
+  nodeIdsIn,
+  type Timer,
+} from "@coterie/core";
 import type { Delivery, HandoffPorts, Hint } from "./ports.ts";
 
 export interface HintDrainerOptions {
@@ -28,6 +35,12 @@ export interface DrainReport {
   readonly drained: number;
   /** Hints that some primary could not take yet. */
   readonly waiting: number;
+}
+
+/** A number of hints, and `sinceMs` of the oldest. */
+interface Waiting {
+  readonly hints: number;
+  readonly sinceMs: number;
 }
 
 const SLICE = 128;
@@ -70,8 +83,7 @@ export class HintDrainer {
   /** Somebody asked for a pass that starts later than the running one. */
   #again = false;
   #stopped = false;
-  #lacking: ReadonlyMap<NodeId, number> = new Map();
-  #oldestSinceMs: number | undefined;
+  #waiting: ReadonlyMap<NodeIdList, Waiting> = new Map();
   /** Number of hints that the last pass left. */
   #left = 0;
   /** The next pass starts after this many intervals. */
@@ -85,14 +97,23 @@ export class HintDrainer {
     this.#onPass = options.onPass ?? (() => {});
   }
 
+  /** The hints that the last pass left, by the primaries that lack them. */
+  get waiting(): ReadonlyMap<NodeIdList, Waiting> {
+    return this.#waiting;
+  }
+
   /** The primaries that did not take hints in the last pass, each with their number. */
   get lacking(): ReadonlyMap<NodeId, number> {
-    return this.#lacking;
+    const lacking = new Map<NodeId, number>();
+    for (const [primaries, { hints }] of this.#waiting) {
+      for (const id of nodeIdsIn(primaries)) lacking.set(id, (lacking.get(id) ?? 0) + hints);
+    }
+    return lacking;
   }
 
   /** `sinceMs` of the oldest hint that the last pass left. Undefined if it left none. */
   get oldestSinceMs(): number | undefined {
-    return this.#oldestSinceMs;
+    return [...this.#waiting.values()].sort((a, b) => a.sinceMs - b.sinceMs)[0]?.sinceMs;
   }
 
   start(): void {
@@ -167,8 +188,7 @@ export class HintDrainer {
 
   async #walk(): Promise<DrainReport> {
     const report = { drained: 0, waiting: 0 };
-    const lacking = new Map<NodeId, number>();
-    let oldestSinceMs: number | undefined;
+    const waiting = new Map<NodeIdList, Waiting>();
     let from: Uint8Array | undefined;
     do {
       const slice = await this.#ports.slice(from, SLICE);
@@ -183,14 +203,14 @@ export class HintDrainer {
             return;
           }
           report.waiting++;
-          oldestSinceMs = Math.min(oldestSinceMs ?? hint.sinceMs, hint.sinceMs);
-          for (const primary of without) lacking.set(primary, (lacking.get(primary) ?? 0) + 1);
+          const lacking = listNodeIds(without);
+          const { hints = 0, sinceMs = hint.sinceMs } = waiting.get(lacking) ?? {};
+          waiting.set(lacking, { hints: hints + 1, sinceMs: Math.min(sinceMs, hint.sinceMs) });
         },
       );
       from = slice.next;
     } while (from !== undefined && !this.#stopped);
-    this.#lacking = lacking;
-    this.#oldestSinceMs = oldestSinceMs;
+    this.#waiting = waiting;
     this.#left = report.waiting;
     const isIdle = report.drained === 0;
     this.#intervals = isIdle

@@ -122,6 +122,7 @@ export class StorageNode {
       handoff,
       recovery,
       replicaComparison,
+      regionComparison,
     } = replication;
 
     // The start of this node, and of others that join.
@@ -203,6 +204,7 @@ export class StorageNode {
       handoff,
       recovery,
       replicaComparison,
+      regionComparison,
       linearizableUpkeep,
       abandonedReservations,
       replication.bucketReminders,

@@ -100,3 +100,25 @@ test("a node that seems to run and has not answered in time does not pass for a 
   const told = JSON.parse(stdout).nodes.map(({ answers }: { answers: boolean }) => answers);
   expect(told).toEqual([true, false, false, false]);
 });
+
+test("status says how far a silent region is behind, and what the loss of either would cost", async () => {
+  const inEu = (id: string, hints: number, ms: number) => ({
+    id,
+    owner: true,
+    region: "eu",
+    ...lives,
+    regionLags: [{ region: "us", hints, oldestHintMs: ms, comparedAgoMs: ms + 10_000 }],
+  });
+  const nodes = [
+    inEu("eu1", 3, 20_000),
+    inEu("eu2", 4, 30_000),
+    { id: "us1", region: "us", ...dead },
+  ];
+  const shown = (await status(nodes, { phase: "stable" })).replace(/ +/g, " ");
+  expect(shown).toContain("eu 2 of 2 unknown 7 hints, the oldest 30 s unknown");
+  expect(shown).toContain(
+    "us 0 of 1 7 hints, the oldest 30 s up to 40 s of its local writes 40 s ago",
+  );
+  expect(shown).toContain("Region us is cut off or down.");
+  expect(shown).not.toContain("ring replace");
+});

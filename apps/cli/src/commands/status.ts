@@ -6,6 +6,7 @@ import { ClusterAdmin } from "../cluster/cluster-admin.ts";
 import { addClusterOptions, type ClusterOptions } from "../cluster/cluster-options.ts";
 import { commandToPaste } from "../output/command-to-paste.ts";
 import { GONE, hasAnswered, silenceOf } from "../output/node-silence.ts";
+import { REGION_COLUMNS, regionRow, regionStatus } from "../output/region-status.ts";
 import {
   bytesToText,
   countToText,
@@ -24,7 +25,7 @@ export function define(command: Command, terminal: Terminal): void {
   command.addHelpText(
     "after",
     `
-"Compared" is the time since all data of a node was last known to equal that of the other replicas.
+"Compared" is the time since all data of a node was last known to equal that of the other replicas in its region.
 
 Before you stop a node, all others should be alive, and none should be recovering. A node that "does not answer" may be.
 
@@ -57,12 +58,14 @@ async function ringState(options: ClusterOptions): Promise<RingChangeState | und
 
 function statusToJson(response: GetStatusResponse) {
   const { clusterId, epoch, partitions, answeredBy, nodes, featureLevel } = response;
+  const regions = regionStatus(nodes);
   return {
     nodes: nodes.map((node) => ({
       id: node.id,
       address: node.address,
       state: node.state,
       owner: node.owner,
+      region: node.region,
       answers: hasAnswered(node),
       // Others may know the version of a node that does not answer. All other facts are its own.
       ...(node.uptimeMs === 0
@@ -94,6 +97,7 @@ function statusToJson(response: GetStatusResponse) {
           }),
       ...(node.roundTripMs > 0 ? { roundTripMs: node.roundTripMs } : {}),
     })),
+    ...(regions.length > 0 && { regions }),
     clusterId: toHex(clusterId),
     epoch,
     partitions,
@@ -129,6 +133,9 @@ function printStatus(
       nodes.map((node) => row(terminal, node)),
     ),
   );
+  const regions = regionStatus(nodes);
+  if (regions.length > 0)
+    print(terminal, `\n${table(terminal, REGION_COLUMNS, regions.map(regionRow))}`);
   for (const line of advice(terminal, options, nodes, ring)) print(terminal, line);
   const upgrade = upgradeAdvice(response, (...words) => commandToPaste(terminal, words, options));
   if (upgrade !== undefined) print(terminal, upgrade);
@@ -164,14 +171,23 @@ function advice(
   }
   const idle = nodes.filter((node) => !node.owner && node.state === "alive" && node.hints === 0);
   const ids = idle.map(({ id }) => id);
+  const away = regionStatus(nodes).flatMap(({ name, answering }) =>
+    answering === 0 ? [name] : [],
+  );
+  const single = gone.filter(({ region = "" }) => !away.includes(region));
+  const where = nodes.some(({ region }) => region) ? ["--region", "REGION"] : [];
   return [
     ...(ids.length === 0
       ? []
-      : [`To store data on ${ids.join(", ")}, too: ${command("ring", "join", ...ids)}`]),
-    ...gone.filter(isPod).map(({ id }) => {
+      : [`To store data on ${ids.join(", ")}, too: ${command("ring", "join", ...ids, ...where)}`]),
+    ...away.map(
+      (name) =>
+        `Region ${name} is cut off or down. It catches up when it returns. If it never will, see docs/zones-and-regions.md`,
+    ),
+    ...single.filter(isPod).map(({ id }) => {
       return `Kubernetes starts ${id} again. If its volume is lost: ${emptyVolumeFor(id)}`;
     }),
-    ...adviceOnLost(gone.filter((node) => !isPod(node)).map(({ id }) => id)),
+    ...adviceOnLost(single.filter((node) => !isPod(node)).map(({ id }) => id)),
   ];
 
   function adviceOnLost(lost: readonly string[]): string[] {
@@ -213,6 +229,7 @@ function row(terminal: Terminal, node: NodeStatus): string[] {
     node.roundTripMs > 0 ? `${node.roundTripMs.toFixed(1)} ms` : "",
     hasReport && node.owner ? `${durationToText(node.unrepairedMs)} ago` : "",
     [
+      ...(node.region ? [`in ${node.region}`] : []),
       ...(silence === undefined ? [] : [yellow(silence)]),
       ...(node.owner ? [] : ["stores no data"]),
       ...(node.owner || node.hints === 0

@@ -24,6 +24,7 @@ export function connectCallbacks(
     bucketReminders,
     droppedRowRemover,
     journalMaintenance,
+    regionComparison,
     replicas,
     handoff,
     eraSync,
@@ -52,6 +53,7 @@ export function connectCallbacks(
     buckets.hideLinearizableNames();
     droppedRowRemover.start();
     journalMaintenance.start();
+    regionComparison.start();
     unrecordedStart.onRing();
     linearizableUpkeep.onRing();
     abandonedReservations.onRing();

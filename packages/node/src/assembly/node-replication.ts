@@ -12,6 +12,7 @@ import { journalMaintenance } from "../feed/journal-maintenance.ts";
 import { Handoff } from "../hints/handoff.ts";
 import { LinearizableCopier } from "../linearizable/linearizable-copier.ts";
 import { PeerComparison } from "../repair/peer-comparison.ts";
+import { RegionComparison } from "../repair/region-comparison.ts";
 import { ReplicaComparison } from "../repair/replica-comparison.ts";
 import { ReplicaRecovery } from "../repair/replica-recovery.ts";
 import { UnrecordedStart } from "../repair/unrecorded-start.ts";
@@ -53,6 +54,7 @@ export interface NodeReplication {
   readonly ringChangeDriver: RingChangeDriver;
   readonly unrecordedStart: UnrecordedStart;
   readonly recovery: ReplicaRecovery;
+  readonly regionComparison: RegionComparison;
   readonly replicaComparison: ReplicaComparison;
   readonly eraSync: EraSync;
   readonly collectionParticipant: CollectionParticipant;
@@ -132,13 +134,14 @@ export function buildNodeReplication(
     unrecordedStart,
     damagedMs: antiEntropy.intervalMs ?? COMPARISON_INTERVAL_MS,
   });
-  const replicaComparison = new ReplicaComparison({
+  const comparing = {
     ...common,
     buckets,
     peerComparison,
-    options: antiEntropy,
-    isSlow: () => slowness.trouble !== undefined,
-  });
+    isSlow: (): boolean => slowness.trouble !== undefined,
+  };
+  const replicaComparison = new ReplicaComparison({ ...comparing, options: antiEntropy });
+  const regionComparison = new RegionComparison({ ...comparing, ...antiEntropy, readiness });
   const eraSync = new EraSync({ ...common, facts, buckets });
   const collectionParticipant = new CollectionParticipant({
     ...common,
@@ -175,6 +178,7 @@ export function buildNodeReplication(
     unrecordedStart,
     recovery,
     replicaComparison,
+    regionComparison,
     eraSync,
     collectionParticipant,
     collectionLeader,

@@ -19,6 +19,7 @@ import { LogLevels } from "../operators/log-levels.ts";
 import { Monitoring } from "../operators/monitoring.ts";
 import { NodeReporter } from "../operators/node-reporter.ts";
 import { OperatorService } from "../operators/operator-service.ts";
+import { regionLags } from "../operators/region-lags.ts";
 import { RepairOperations } from "../operators/repair-operations.ts";
 import { BatchingCoordinator } from "../overload/batching-coordinator.ts";
 import { PeerService, rejectedCall } from "../peer-calls/peer-service.ts";
@@ -126,6 +127,7 @@ export function buildNodeServices(parts: NodeServicesParts): NodeServices {
   const reporter = new NodeReporter({
     ...common,
     troubles: () => Object.values(troubles()),
+    regionLags: () => regionLags({ ...common, ...replication }),
     replicaComparison,
     recovery,
     collectionLeader,

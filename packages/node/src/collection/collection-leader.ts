@@ -1,5 +1,6 @@
 import {
   type Clock,
+  inLanes,
   type NodeId,
   type Random,
   type RowKey,
@@ -81,10 +82,12 @@ const SWEEP_TIMEOUT_MS = 10_000;
 const LIVING_ACTORS_REUSE_MS = 1_000;
 /** Pause between two partitions of a pass, which leaves time for clients. */
 const PAUSE_MS = 5;
+/** Rounds at a time if there are several regions. Each takes four long round trips. */
+const REGION_LANES = 8;
 
 /**
  * Decides when a collection round begins, and for which rows. Each node does this for the partitions of which it is the
- * first primary, one round at a time.
+ * first primary.
  *
  * `#pass` goes through these partitions. For each, `CollectableRowFinder` finds the rows whose grace period is over,
  * and `#leadRound` has `runRound` take them through the four steps. Rows that a pass cannot collect wait for the next
@@ -130,12 +133,20 @@ export class CollectionLeader {
       untilMs: clock.monotonicMs() + LIVING_ACTORS_REUSE_MS,
     };
     const count = new TombstoneCount();
+    // The rounds of one partition must not overlap.
+    const byPartition = new Map<number, ChangedScope[]>();
     for (const scope of await this.#rowFinder.changedScopes(this.#ownScopes(), livingActors)) {
-      if (this.#loop.isStopped) return;
-      if (cluster.ring.firstPrimary(scope.partition, scope.n) !== self) continue;
-      await this.#collect(scope, livingActors, count);
-      await sleep(timers, PAUSE_MS);
+      byPartition.set(scope.partition, [...(byPartition.get(scope.partition) ?? []), scope]);
     }
+    const lanes = (): number => (cluster.ring.regions.length > 1 ? REGION_LANES : 1);
+    await inLanes([...byPartition.values()], lanes, async (scopes) => {
+      for (const scope of scopes) {
+        if (this.#loop.isStopped) return;
+        if (cluster.ring.firstPrimary(scope.partition, scope.n) !== self) continue;
+        await this.#collect(scope, livingActors, count);
+        await sleep(timers, PAUSE_MS);
+      }
+    });
     this.#status.endPass(count);
   }
 

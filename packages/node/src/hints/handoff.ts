@@ -103,6 +103,10 @@ export class Handoff {
     return this.#drainer.drain();
   }
 
+  get waiting(): HintDrainer["waiting"] {
+    return this.#drainer.waiting;
+  }
+
   /** How long the oldest hint has waited, as the last pass over the hints found. 0 if it left none. */
   get oldestHintMs(): number {
     const nowMs = this.#parts.clock.nowMs();

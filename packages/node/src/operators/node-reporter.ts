@@ -1,5 +1,5 @@
 import type { Clock, Timer, Timers } from "@coterie/core";
-import type { RequestCounts } from "@coterie/wire/internal";
+import type { RegionLag, RequestCounts } from "@coterie/wire/internal";
 import type { Membership } from "../cluster/membership.ts";
 import type { CollectionLeader } from "../collection/collection-leader.ts";
 import type { CollectionFacts } from "../collection/collection-status.ts";
@@ -38,6 +38,7 @@ export interface NodeStatusFacts extends ComparisonFacts, CollectionFacts {
   readonly diskSilent: boolean;
   /** Empty if the node has no log of its own. */
   readonly logLevel: string;
+  readonly regionLags: RegionLag[];
   readonly requests?: RequestCounts | undefined;
 }
 
@@ -46,6 +47,7 @@ export interface NodeReporterParts {
   readonly membership: Pick<Membership, "localHealth">;
   /** What is wrong with the node at present, as phrases. Undefined entries are skipped. */
   readonly troubles: () => readonly (string | undefined)[];
+  readonly regionLags: () => RegionLag[];
   readonly replicaComparison: Pick<ReplicaComparison, "facts">;
   readonly recovery: Pick<ReplicaRecovery, "waitsFor">;
   readonly collectionLeader: Pick<CollectionLeader, "facts">;
@@ -112,6 +114,7 @@ export class NodeReporter {
       diskSilent: inTime === undefined,
       logLevel: ports.log?.level ?? "",
       requests: ports.requestCounts?.(),
+      regionLags: this.#parts.regionLags(),
       ...replicaComparison.facts,
       ...collectionLeader.facts,
     };

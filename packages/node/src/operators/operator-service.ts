@@ -386,6 +386,7 @@ export class OperatorService {
       id,
       owner: cluster.ring.record.owners.some((each) => each.id === id),
       address: cluster.addresses().find((address) => address.id === id)?.address ?? "",
+      region: cluster.ring.regionOf(id) || undefined,
       incarnation: membership.incarnationOf(id),
       version: membership.versionOf(id),
       state: "alive",

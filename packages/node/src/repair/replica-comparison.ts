@@ -86,7 +86,7 @@ export class ReplicaComparison {
 
   /** Begins a repair, and does not wait for it. Only one runs at a time. */
   begin(request: RepairRequest): RepairState {
-    const { self } = this.#parts;
+    const { self, cluster } = this.#parts;
     if (this.#asked.running) {
       const { compared, failed, comparisons } = this.#asked;
       const detail = `a repair is under way: ${compared + failed} of ${comparisons} comparisons are done`;
@@ -99,7 +99,7 @@ export class ReplicaComparison {
     this.#asked = state;
     void this.#comparer
       .repair(
-        request,
+        { ...request, all: request.all || (cluster.hasRing && cluster.ring.regions.length > 1) },
         (comparisons) => {
           state.comparisons = comparisons;
         },
@@ -120,15 +120,16 @@ export class ReplicaComparison {
     return state;
   }
 
-  /** The comparisons of a partition: one for each N and each other replica. */
+  /** The comparisons of a partition: one for each N and each other replica. Only `all` includes other regions. */
   #comparisons(partition: number, all: boolean): Comparison[] {
     const { self, cluster, buckets } = this.#parts;
     const comparisons: Comparison[] = [];
     for (const n of replicationFactorsOf(buckets.list())) {
       // Only replicas that answer reads. Until the ring has switched, the ring change copies what a gainer lacks.
-      const replicas = cluster.ring.readGroups(partition, n).flat();
-      if (!replicas.includes(self)) continue;
-      for (const peer of replicas) {
+      const groups = cluster.ring.readGroups(partition, n);
+      const own = groups.find((group) => group.includes(self));
+      if (own === undefined) continue;
+      for (const peer of all ? groups.flat() : own) {
         if (peer !== self && (all || isTurnOf(self, peer, partition))) {
           comparisons.push({ partition, n, peer });
         }

@@ -1,0 +1,36 @@
+import { create } from "@bufbuild/protobuf";
+import { type Clock, type NodeId, nodeIdsIn } from "@coterie/core";
+import { type RegionLag, RegionLagSchema } from "@coterie/wire/internal";
+import type { Cluster } from "../cluster/cluster.ts";
+import type { Handoff } from "../hints/handoff.ts";
+import type { RegionComparison } from "../repair/region-comparison.ts";
+
+export interface RegionLagsParts {
+  readonly self: NodeId;
+  readonly clock: Pick<Clock, "nowMs">;
+  readonly cluster: Cluster;
+  readonly handoff: Pick<Handoff, "waiting">;
+  readonly regionComparison: Pick<RegionComparison, "ageMs">;
+}
+
+/** What this node owes to each other region, and when it last fetched from there what it lacked. */
+export function regionLags({
+  self,
+  clock,
+  cluster,
+  handoff,
+  regionComparison,
+}: RegionLagsParts): RegionLag[] {
+  if (!cluster.hasRing || cluster.ring.regions.length === 1) return [];
+  const { ring } = cluster;
+  const others = ring.regions.filter((region) => region !== ring.regionOf(self));
+  return others.map((region) => {
+    const lag = create(RegionLagSchema, { region, comparedAgoMs: regionComparison.ageMs(region) });
+    for (const [lacking, { hints, sinceMs }] of handoff.waiting) {
+      if (!nodeIdsIn(lacking).some((id) => ring.regionOf(id) === region)) continue;
+      lag.hints += hints;
+      lag.oldestHintMs = Math.max(lag.oldestHintMs, clock.nowMs() - sinceMs);
+    }
+    return lag;
+  });
+}

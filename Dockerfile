@@ -4,8 +4,9 @@
 ARG NODE_IMAGE=node:24-bookworm-slim
 
 FROM ${NODE_IMAGE} AS build
-RUN apt-get update && apt-get install -y --no-install-recommends ca-certificates g++ git make python3
-# SQLite is compiled with the headers that come with Node, so nothing is fetched from nodejs.org.
+RUN apt-get update && apt-get install -y --no-install-recommends ca-certificates git
+# Only Node 20 compiles SQLite. It uses the headers that come with Node, so nothing is fetched from nodejs.org.
+RUN node -e 'process.exit(process.versions.napi >= 10 ? 0 : 1)' || apt-get install -y --no-install-recommends g++ make python3
 ENV npm_config_nodedir=/usr/local
 ARG npm_config_registry
 WORKDIR /source
@@ -14,9 +15,9 @@ COPY . .
 RUN git init --quiet && git add --all \
   && git -c user.name=build -c user.email=build@localhost commit --quiet --message "The source of this image"
 RUN npm run pack \
-  && npm install --global --allow-scripts=better-sqlite3 --prefix /opt/coterie ./packed/coterie-*.tgz \
+  && npm install --global --prefix /opt/coterie ./packed/coterie-*.tgz \
   && rm -rf /opt/coterie/lib/node_modules/coterie/node_modules/better-sqlite3/deps
-# npm succeeds even if it has not compiled SQLite.
+# npm succeeds even if SQLite has no binary for this image.
 RUN node -e 'new (require("/opt/coterie/lib/node_modules/coterie/node_modules/better-sqlite3"))(":memory:")'
 
 FROM ${NODE_IMAGE}

@@ -33,7 +33,8 @@ catalog:
   "@types/better-sqlite3": 7.6.13
   "@types/node": ^20.19.0
   "@typescript/native": npm:typescript@7.0.2
-  better-sqlite3: 12.11.1
+  # npm picks the newest one that supports its Node. For a clone, see tools/bootstrap/sqlite.mjs.
+  better-sqlite3: 12.11.1 || 13.2.0
   cli-progress: 3.12.0
   lossless-json: 4.3.3
   "@preact/signals": 2.11.4
@@ -69,6 +70,7 @@ catalog:
   zod: 4.6.7
 
 overrides:
+  better-sqlite3: 12.11.1
   # The suite imports neither, and sqlite3 would be compiled.
   "@keyv/test-suite>sqlite3": "-"
   "@keyv/test-suite>@vitest/coverage-v8": "-"

@@ -1,6 +1,7 @@
-import { accessSync, constants, existsSync, readdirSync, readFileSync } from "node:fs";
+import { accessSync, constants, readFileSync } from "node:fs";
 import { delimiter, join } from "node:path";
-import { Failure, root } from "./processes.mjs";
+import { Failure } from "./processes.mjs";
+import { isSqliteCompiled, mayUsePrebuilt } from "./sqlite.mjs";
 
 const nodeNeeded = { major: 20, minor: 19 };
 
@@ -30,7 +31,11 @@ export function checkRequirements() {
         "Install it from https://nodejs.org or with `nvm install`.",
     );
   }
-  if (addonIsBuilt()) return;
+  if (!mayUsePrebuilt && !isSqliteCompiled()) checkCompiler();
+}
+
+/** Throws a `Failure` if better-sqlite3 cannot be compiled. */
+export function checkCompiler() {
   const missing = compilerTools.filter(({ programs, tool }) => {
     const named = tool === "a C++ compiler" ? process.env["CXX"]?.split(" ")[0] : undefined;
     return ![...(named ? [named] : []), ...programs].some(isOnPath);
@@ -51,19 +56,6 @@ function isOnPath(program) {
   });
 }
 
-/** Whether better-sqlite3 is already compiled in this checkout. Then no compiler is needed. */
-function addonIsBuilt() {
-  const store = join(root, "node_modules/.pnpm");
-  if (!existsSync(store)) return false;
-  return readdirSync(store)
-    .filter((folder) => folder.startsWith("better-sqlite3@"))
-    .some((folder) =>
-      existsSync(
-        join(store, folder, "node_modules/better-sqlite3/build/Release/better_sqlite3.node"),
-      ),
-    );
-}
-
 /** @param {Requirement[]} missing */
 function howToInstall(missing) {
   const names = missing.map(({ tool }) => tool).join(", ");
@@ -78,7 +70,8 @@ function howToInstall(missing) {
   const lines = ours === undefined ? Object.values(ways) : [ways[ours]];
   return (
     `Missing: ${names}. The storage engine (better-sqlite3) is compiled on this machine. ` +
-    `Install with\n  ${lines.join("\n  ")}\nand run the same command again.`
+    `Install with\n  ${lines.join("\n  ")}\nand run the same command again.` +
+    (mayUsePrebuilt ? "" : " Or use Node 24, which needs no compiler.")
   );
 }
 

@@ -19,9 +19,16 @@ afterEach(() => {
   rmSync(checkout, { recursive: true, force: true });
 });
 
-function bootstrap(command: string): { status: number | null; stdout: string; stderr: string } {
+/** As under Node 20, which has version 9 of Node-API. */
+const bootstrap = (command: string) => node(9, "tools/bootstrap.mjs", command);
+
+function node(
+  napi: number,
+  ...args: string[]
+): { status: number | null; stdout: string; stderr: string } {
   const { CXX: _, ...env } = process.env;
-  return spawnSync(process.execPath, ["tools/bootstrap.mjs", command], {
+  const preload = `data:text/javascript,Object.defineProperty(process.versions, "napi", { value: "${napi}" })`;
+  return spawnSync(process.execPath, ["--import", preload, ...args], {
     cwd: checkout,
     env: { ...env, PATH: join(checkout, "bin") },
     encoding: "utf8",
@@ -42,6 +49,11 @@ test("only what is missing is named", () => {
     writeFileSync(join(checkout, "bin", present), "", { mode: 0o755 });
   }
   expect(bootstrap("build").stderr).toContain("Missing: python3.");
+});
+
+test("a Node that can load the prebuilt SQLite goes on without a compiler", () => {
+  const check = 'import("./tools/bootstrap/requirements.mjs").then((it) => it.checkRequirements())';
+  expect([9, 10].map((napi) => node(napi, "-e", check).status)).toEqual([1, 0]);
 });
 
 test("a test run that cannot begin still ends with its count", () => {

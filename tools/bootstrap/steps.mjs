@@ -1,9 +1,10 @@
-import { spawnSync } from "node:child_process";
 import { createHash } from "node:crypto";
 import { existsSync, readFileSync, rmSync, symlinkSync, writeFileSync } from "node:fs";
 import { availableParallelism } from "node:os";
 import { join } from "node:path";
 import { Failure, root, run, say } from "./processes.mjs";
+import { checkCompiler } from "./requirements.mjs";
+import { linkSqlite, mayUsePrebuilt } from "./sqlite.mjs";
 
 /** At least two, because one task can compute while another waits for a disk or a timer. */
 const concurrency = Math.max(2, Math.min(8, availableParallelism()));
@@ -15,12 +16,18 @@ const stampPath = join(root, "node_modules/.coterie-installed");
 export async function install(env) {
   const lockfile = fingerprint("pnpm-lock.yaml");
   const warm = readStamp().lockfile === lockfile;
-  if (!warm) say("installing (the first time takes minutes: better-sqlite3 is compiled)");
+  const remark = mayUsePrebuilt
+    ? ""
+    : " (the first time takes minutes: better-sqlite3 is compiled)";
+  if (!warm) say(`installing${remark}`);
+  // Only better-sqlite3 12 needs its install script.
+  const command = ["install", "--frozen-lockfile", ...(mayUsePrebuilt ? ["--ignore-scripts"] : [])];
   const reporter = warm ? "silent" : process.stdout.isTTY ? "default" : "append-only";
-  let code = await pnpm(env, ["install", "--frozen-lockfile", `--reporter=${reporter}`]);
-  if (code !== 0 && warm) code = await pnpm(env, ["install", "--frozen-lockfile"]);
+  let code = await pnpm(env, [...command, `--reporter=${reporter}`]);
+  if (code !== 0 && warm) code = await pnpm(env, command);
   // pnpm shares what it has compiled between all checkouts, even if that was for another version of Node.
-  if (code === 0 && !sqliteLoads()) {
+  if (code === 0 && !linkSqlite(env)) {
+    checkCompiler();
     say(`compiling better-sqlite3 for Node ${process.versions.node}`);
     code = await pnpm(env, ["rebuild", "--recursive", "better-sqlite3"]);
   }
@@ -85,12 +92,6 @@ function fingerprint(file) {
   return createHash("sha256")
     .update(readFileSync(join(root, file)))
     .digest("hex");
-}
-
-/** Whether the addon was compiled for this version of Node. */
-function sqliteLoads() {
-  const program = 'new (require("better-sqlite3"))(":memory:").close()';
-  return spawnSync(process.execPath, ["-e", program], { cwd: root }).status === 0;
 }
 
 /** @returns {{ lockfile?: string }} */

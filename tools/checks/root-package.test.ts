@@ -1,7 +1,8 @@
-import { existsSync, readFileSync } from "node:fs";
+import { existsSync, readdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect, test } from "vitest";
 import { parse } from "yaml";
+import { SQLITE_USERS } from "../bootstrap/sqlite.mjs";
 import { root } from "../workspace.ts";
 
 // The root is the package `coterie`, which npm can also install from git. npm does not know pnpm's catalog, so the
@@ -41,6 +42,19 @@ test("users of the SDK get the libraries that it imports", () => {
   expect(dependencies).toEqual(
     expect.arrayContaining([...librariesOf("packages/client", "packages/testing")]),
   );
+});
+
+test("the prebuilt SQLite is linked wherever better-sqlite3 is used", () => {
+  const packages = ["packages", "apps"].flatMap((group) =>
+    readdirSync(join(root, group)).map((name) => `${group}/${name}`),
+  );
+  const users = [".", "test", "examples", ...packages]
+    .filter((folder) => existsSync(join(root, folder, "package.json")))
+    .filter(
+      (folder) =>
+        "better-sqlite3" in { ...load(folder).dependencies, ...load(folder).devDependencies },
+    );
+  expect(users).toEqual(SQLITE_USERS);
 });
 
 /** The libraries of other people that these folders and the workspace packages below them depend on. */

@@ -1,5 +1,5 @@
 import { spawnSync } from "node:child_process";
-import { cpSync, mkdirSync, readdirSync, readFileSync, writeFileSync } from "node:fs";
+import { cpSync, existsSync, mkdirSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { manifestIn, type Tarball } from "../packing/tarballs.ts";
 import { root } from "../workspace.ts";
@@ -7,6 +7,10 @@ import { readmeSnippet } from "./readme-snippet.ts";
 import { runSnippet } from "./run-snippet.ts";
 
 const bin = (name: string): string => join(root, "node_modules/.bin", name);
+const sqlite = join(root, "node_modules/better-sqlite3");
+const sqliteVersion: string = JSON.parse(
+  readFileSync(join(sqlite, "package.json"), "utf8"),
+).version;
 
 /** An empty project of a user who has our tarballs and nothing else from us. */
 export class Stranger {
@@ -40,14 +44,15 @@ export class Stranger {
     writeFileSync(
       join(project, "pnpm-workspace.yaml"),
       JSON.stringify({
-        overrides: ours,
+        // Unlike npm, pnpm takes the newest version even if that needs a newer Node.
+        overrides: { ...ours, "better-sqlite3": sqliteVersion },
         allowBuilds: { "better-sqlite3": false, protobufjs: false },
       }),
     );
     const install = ["install", "--prefer-offline", "--reporter=append-only"];
     const installed = spawnSync("pnpm", install, { cwd: project, encoding: "utf8" });
     if (installed.status !== 0) return [`install: ${installed.stdout}${installed.stderr}`];
-    lendCompiledAddon(project);
+    lendCompiledAddon(join(project, `node_modules/.pnpm/better-sqlite3@${sqliteVersion}`));
     const entries = Object.keys(exports)
       .filter((subpath) => subpath !== "./package.json")
       .map((subpath) => `import "${name}${subpath.slice(1)}";`);
@@ -85,10 +90,7 @@ export class Stranger {
     const project = this.#project("coterie", {});
     const faults = npmInstall(project, [{ path: tarball }]);
     if (faults.length > 0) return faults;
-    cpSync(
-      join(compiledSqlite(root)!, "build/Release/better_sqlite3.node"),
-      join(project, "node_modules/better-sqlite3/build/better_sqlite3.node"),
-    );
+    lendCompiledAddon(project);
     const service = `${serviceOf("coterie", "node_modules/.bin/coterie")}
       import { testCluster } from "coterie/testing";
       assert.equal(typeof testCluster, "function");`;
@@ -193,7 +195,7 @@ assert.equal(withoutGrpc.CoterieError, CoterieError);
 // The reader is of one copy of core, and the error of another.
 const damaged = new ByteReader(Uint8Array.of(1, ...new Uint8Array(64)));
 assert.throws(() => IntervalClock.decode(damaged), CodecError);
-assert.throws(() => IntervalClock.of([{ actor: "0123456789abcdef", counter: 0 }]), AssertionError);
+assert.throws(() => IntervalClock.ofIntervals([{ actor: "0123456789abcdef", from: 2, to: 1 }]), AssertionError);
 assert(!(new CodecError("") instanceof AssertionError));
 assert(!(new CodecError("") instanceof class extends CodecError {}));
 
@@ -204,15 +206,8 @@ assert.equal((await notes.get("n1")).kind, "value");
 await assert.rejects(notes.get("n1", { r: 9 }), CoterieError);`;
 
 /** Copies the compiled SQLite of the workspace, because compiling it takes a minute and a half. */
-function lendCompiledAddon(project: string): void {
-  const [from, to] = [compiledSqlite(root), compiledSqlite(project)];
-  if (from === undefined || to === undefined) return;
-  cpSync(join(from, "build/Release/better_sqlite3.node"), join(to, "build/better_sqlite3.node"));
-}
-
-/** The folder in which pnpm has installed better-sqlite3 for the project at `at`. */
-function compiledSqlite(at: string): string | undefined {
-  const store = join(at, "node_modules/.pnpm");
-  const folder = readdirSync(store).find((name) => name.startsWith("better-sqlite3@"));
-  return folder && join(store, folder, "node_modules/better-sqlite3");
+function lendCompiledAddon(folder: string): void {
+  const from = join(sqlite, "build/Release/better_sqlite3.node");
+  const to = join(folder, "node_modules/better-sqlite3");
+  if (existsSync(from) && existsSync(to)) cpSync(from, join(to, "build/better_sqlite3.node"));
 }

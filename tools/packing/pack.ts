@@ -1,5 +1,5 @@
 // `npm run pack` writes a tarball of `coterie` to packed/. `npm run pack -- NAME…` writes those of workspace packages.
-// Both print the commands that install them somewhere else.
+// Both print the command that installs them somewhere else.
 import { join } from "node:path";
 import { publishablePackages, root, withNeeds } from "../workspace.ts";
 import { SELF_CONTAINED } from "./self-contained.ts";
@@ -24,10 +24,6 @@ for (const name of isAnyShared ? [] : names) {
 }
 for (const each of separate) paths.push(packTarball(each, destination).path);
 if (hasCoterie) paths.push(packCoterie(destination));
-if (hasCoterie || needed.some(({ short }) => short === "storage-sqlite")) {
-  // Without this permission, npm 12 does not compile SQLite.
-  console.log("npm pkg set allowScripts.better-sqlite3=true --json");
-}
 console.log(`npm install ${paths.map(quoted).join(" ")}`);
 
 /** Ends the program if there is no such package. */

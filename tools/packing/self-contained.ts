@@ -49,7 +49,7 @@ export async function makeSelfContained(of: WorkspacePackage, folder: string): P
   writeManifest(folder, { ...manifest, dependencies: Object.fromEntries(libraries) });
 }
 
-/** The entries keep their paths, and share one copy of each module. Unlike esbuild, rollup keeps the names of classes. */
+/** The entries keep their paths, and share one copy of each module. Unlike esbuild, rollup keeps class names. */
 async function bundleEntries(
   of: WorkspacePackage,
   libraries: readonly string[],

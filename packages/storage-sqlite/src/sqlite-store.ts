@@ -8,7 +8,7 @@ import {
   StorageError,
   type StoreStats,
 } from "@coterie/shard-engine";
-import Database from "better-sqlite3";
+import type Database from "better-sqlite3";
 import { BackgroundSync } from "./background-sync.ts";
 import { FileShrinker } from "./file-shrinker.ts";
 import { hasLogAside, keepLogAside, setLogAside } from "./files/damaged-log.ts";
@@ -22,6 +22,7 @@ import { LARGE_VALUES_SCHEMA } from "./layout/large-values.ts";
 import { LoggedLayout } from "./layout/logged-layout.ts";
 import { REST_PAUSE_MS } from "./layout/mover.ts";
 import { SPACES, Tree } from "./layout/tree.ts";
+import { openDatabase } from "./open-database.ts";
 import { commitErrorOf, damageOf, storageErrorOf } from "./sqlite-error.ts";
 import { SqliteTransaction, type TransactionHost } from "./sqlite-transaction.ts";
 
@@ -122,7 +123,7 @@ export class SqliteStore implements OrderedStore {
     try {
       accessSync(dirname(file));
       createPrivateFile(file);
-      database = new Database(file, { timeout: 0 });
+      database = openDatabase(file);
       let isNew = checkFile(database, file);
       const { durability = "full" } = options;
       if (secureLog(database, file, durability)) {
@@ -131,7 +132,7 @@ export class SqliteStore implements OrderedStore {
         const damaged = database;
         setLogAside(file, () => damaged.pragma("wal_checkpoint(PASSIVE)"));
         damaged.close();
-        database = new Database(file, { timeout: 0 });
+        database = openDatabase(file);
         isNew = checkFile(database, file);
       }
       configure(database, options, isNew);

@@ -1,6 +1,6 @@
 import process from "node:process";
 import { parentPort, workerData } from "node:worker_threads";
-import Database from "better-sqlite3";
+import { openDatabase } from "../open-database.ts";
 import { storageErrorOf } from "../sqlite-error.ts";
 import { SqliteStore } from "../sqlite-store.ts";
 import { compactedCopyOf } from "./shard-files.ts";
@@ -20,7 +20,7 @@ try {
   } finally {
     store.close();
   }
-  const database = new Database(file, { timeout: 0 });
+  const database = openDatabase(file);
   try {
     database.pragma("locking_mode = EXCLUSIVE");
     // The copy takes these settings over: it is synced to the disk, and it can shrink.

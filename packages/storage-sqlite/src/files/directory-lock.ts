@@ -10,6 +10,7 @@ import {
 import { join } from "node:path";
 import { StorageError } from "@coterie/shard-engine";
 import Database from "better-sqlite3";
+import { openDatabase } from "../open-database.ts";
 import { storageErrorOf } from "../sqlite-error.ts";
 import { createPrivateFile, PRIVATE_DIRECTORY } from "./private-files.ts";
 
@@ -62,7 +63,7 @@ function hold(file: string): Database.Database {
   for (let attempt = 1; ; attempt++) {
     createPrivateFile(file);
     const before = inodeOf(file);
-    const holder = new Database(file, { timeout: 0 });
+    const holder = openDatabase(file);
     try {
       holder.pragma("journal_mode = MEMORY");
       holder.exec("BEGIN EXCLUSIVE");

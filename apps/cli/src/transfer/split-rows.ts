@@ -50,6 +50,8 @@ const isLineEnd = (byte: number | undefined): boolean => byte === NEWLINE || byt
  * - If the next mark is on the same line, as in `"Ada" Lovelace`, the text is taken as it stands.
  * - Otherwise the line is a fault, and reading goes on with the next one. A parser that searched for the end of the
  *   cell would swallow all rows up to the next mark.
+ *
+ * This is no job for csv-parse or Papa Parse: both lose those rows.
  */
 export class RowSplitter {
   readonly #style: CellStyle;

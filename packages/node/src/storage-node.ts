@@ -139,6 +139,7 @@ export class StorageNode {
     });
     const nodeStart = new NodeStart({
       ...common,
+      defaultN: replication.bucketFinder.defaultN,
       birth,
       address,
       facts,

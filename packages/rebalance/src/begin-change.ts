@@ -2,6 +2,13 @@ import type { NodeId } from "@coterie/core";
 import type { Owner, RecordedChange, RingRecord } from "@coterie/hash-ring";
 import { whyNoClusterRing } from "@coterie/hash-ring/internal";
 import { type ChangeVerdict, changeInWords, refused } from "./change-orders.ts";
+import { DEFAULT_RULES } from "./quorum-rules.ts";
+import {
+  leavingRegions,
+  whyHomeLeaves,
+  whyRegionsMixed,
+  whyRegionTooSmall,
+} from "./region-changes.ts";
 
 /** The ring change that an operator asks for. */
 export type ChangeRequest =
@@ -9,7 +16,7 @@ export type ChangeRequest =
   | { readonly kind: "join"; readonly nodes: readonly Owner[] }
   /** Working owners hand over their data. They may join again later. */
   | { readonly kind: "leave"; readonly nodes: readonly NodeId[] }
-  /** A member takes the place, weight and zone of an owner that will not come back. */
+  /** A member takes the place, weight, zone and region of an owner that will not come back. */
   | ({ readonly kind: "replace" } & Replacement)
   /**
    * Members take the places of several owners that were lost together. In separate changes, each would wait for the
@@ -40,6 +47,8 @@ export interface BeginChangeOptions {
   readonly perhapsAlive?: ReadonlySet<NodeId>;
   /** The bytes per second that each node may copy. Undefined: copying gives way to clients. */
   readonly throttle?: number;
+  /** The largest N of the ordinary buckets. Each of several regions needs as many owners. Default 3. */
+  readonly largestN?: number;
 }
 
 /** Returns the first record of a ring change, or a sentence that says why the change is refused. */
@@ -57,8 +66,18 @@ export function beginChange(
   const why = whyInvalid(record, request, nodes, options);
   if (why !== undefined) return refused(why);
   const next = ownersAfter(record.owners, request);
-  const unfit = whyOwnersUnfit(record, next) ?? whyNoMajority(next, options.members);
+  const unfit =
+    whyOwnersUnfit(record, next) ??
+    whyHomeLeaves(record, next) ??
+    whyRegionTooSmall(record, next, options.largestN ?? DEFAULT_RULES.n) ??
+    whyNoMajority(next, options.members);
   if (unfit !== undefined) return refused(unfit);
+  const [leaving] = leavingRegions({ owners: record.owners, next });
+  if (leaving !== undefined && request.kind === "remove" && !options.acceptLoss) {
+    return refused(
+      `region ${leaving} may have acknowledged writes that no other region has: add --accept-loss to give them up`,
+    );
+  }
   const epoch = record.epoch + 1;
   if (sameOwners(record.owners, next)) {
     if (request.kind !== "remove") return refused("nothing would change");
@@ -142,7 +161,7 @@ function whyInvalid(
   };
   switch (request.kind) {
     case "join":
-      return firstReason(nodes, whyCannotJoin);
+      return firstReason(nodes, whyCannotJoin) ?? whyRegionsMixed(record, request.nodes);
     case "leave":
     case "weight":
       return firstReason(nodes, whyNoOwner);

@@ -1,5 +1,6 @@
 import type { NodeId } from "@coterie/core";
 import type { RingRecord, RingView } from "@coterie/hash-ring";
+import { regionsOf } from "@coterie/hash-ring/internal";
 import {
   BlockedPartitions,
   type ChangeBlocker,
@@ -166,10 +167,7 @@ function epochBlockers(
     beingRemoved.includes(id) || skipped.has(id) || (reports.get(id)?.epoch ?? 0) >= record.epoch;
   const blockers = new BlockedPartitions();
   for (const { n, rMin } of weakestRules(reports)) {
-    const ringOfSide = side === "old" ? ring.ownersRing(n) : ring.nextRing(n)!;
-    for (let partition = 0; partition < record.partitions; partition++) {
-      if (ring.gainers(partition, n).length + ring.losers(partition, n).length === 0) continue;
-      const primaries = ringOfSide.primaries(partition);
+    for (const { partition, primaries } of outdatedReadGroups(ring, side, n)) {
       const behind = primaries.filter((id) => !answersNoOldReads(id));
       if (primaries.length - behind.length >= countToOverlapEveryQuorum(primaries.length, rMin))
         continue;
@@ -182,4 +180,25 @@ function epochBlockers(
     }
   }
   return blockers.list();
+}
+
+/**
+ * The primaries on `side` of each partition that moves, region by region. If a whole region joins or leaves, the others
+ * count too, although nothing moves there: an `each` read of the previous phase would ask the wrong set of regions.
+ */
+function* outdatedReadGroups(
+  ring: RingView,
+  side: "old" | "new",
+  n: number,
+): Iterable<{ partition: number; primaries: readonly NodeId[] }> {
+  const { owners, next, partitions } = ring.record;
+  const regionsChange = regionsOf(owners).length !== regionsOf(next).length;
+  for (const region of regionsOf(side === "old" ? owners : next)) {
+    const view = ring.inRegion(region);
+    const ringOfSide = side === "old" ? view.ownersRing(n) : view.nextRing(n)!;
+    for (let partition = 0; partition < partitions; partition++) {
+      const moves = view.gainers(partition, n).length + view.losers(partition, n).length > 0;
+      if (moves || regionsChange) yield { partition, primaries: ringOfSide.primaries(partition) };
+    }
+  }
 }

@@ -1,6 +1,7 @@
 import type { NodeId } from "@coterie/core";
 import type { RingView } from "@coterie/hash-ring";
 import { compareRings } from "@coterie/hash-ring";
+import { ownersIn, regionsOf } from "@coterie/hash-ring/internal";
 import { nodesToRemove } from "./blockers.ts";
 import type { QuorumRules } from "./quorum-rules.ts";
 import { scanDuties } from "./scan-duties.ts";
@@ -24,7 +25,7 @@ export interface PlacementPlan {
   readonly minimum: number;
   /** The new owner that is closest to its cap: how many partitions it will hold, and how many it may hold. */
   readonly fullest: { readonly node: NodeId; readonly holds: number; readonly cap: number };
-  /** Replicas of each partition after the change. If they are fewer than N, strict requests that need more fail. */
+  /** Replicas of a partition in each region afterwards. If fewer than N, strict requests that need more fail. */
   readonly copies: number;
   /**
    * Copies that cannot be proved complete, because too few old primaries are left without the lost nodes. The change
@@ -62,7 +63,10 @@ export function planChange(
     fullest: next.owners
       .map(({ id }) => ({ node: id, holds: next.partitionsOf(id).length, cap: next.capOf(id) }))
       .reduce((most, each) => (each.holds * most.cap > most.holds * each.cap ? each : most)),
-    copies: next.primaries(0).length,
+    copies: Math.min(
+      n,
+      ...regionsOf(next.owners).map((region) => ownersIn(next.owners, region).length),
+    ),
     unproven: unprovenCopies(ring, rules[i]!),
   }));
   const ids = new Set(

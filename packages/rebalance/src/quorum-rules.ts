@@ -11,7 +11,7 @@ export interface QuorumRules {
 }
 
 /** The rules of a bucket that is created by its first use. */
-const DEFAULT_RULES: QuorumRules = { n: 3, rMin: 2, wMin: 2 };
+export const DEFAULT_RULES: QuorumRules = { n: 3, rMin: 2, wMin: 2 };
 
 /**
  * Returns, for each N of a bucket, the smallest quorums that a strict request may use. What is safe for them is safe

@@ -1,12 +1,14 @@
 import type { NodeId } from "@coterie/core";
 import type { RingRecord, RingView } from "@coterie/hash-ring";
+import { nodesAcceptedAsLost } from "./blockers.ts";
 import { countToOverlapEveryQuorum, type QuorumRules } from "./quorum-rules.ts";
+import { leavingRegions } from "./region-changes.ts";
 
 /** What one node must scan before the ring may switch. A *scan* is the reading of a partition in order to copy it. */
 export interface ScanDuty {
   readonly node: NodeId;
   readonly partition: number;
-  /** The old primaries without `node` itself, in the order of preference. */
+  /** The old primaries of one region without `node` itself, in the order in which to read them. */
   readonly sources: readonly NodeId[];
   /** Number of sources to read. Together with `node`, they have every write that the old primaries acknowledged. */
   readonly required: number;
@@ -18,6 +20,8 @@ export interface ScanDuty {
  *
  * If fewer than N owners remain, those that stay scan each other and the nodes that leave. Otherwise, a write that one
  * leaving and one staying node acknowledged would have fewer copies after each change.
+ *
+ * All this holds within each region. A region that joins scans an old one, and those that stay scan one that leaves.
  */
 export function scanDuties(ring: RingView, rules: readonly QuorumRules[]): readonly ScanDuty[] {
   const cacheKey = rules.map(({ n, wMin }) => `${n} ${wMin}`).join();
@@ -32,26 +36,79 @@ export function scanDuties(ring: RingView, rules: readonly QuorumRules[]): reado
 const dutiesCache = new WeakMap<RingRecord, { cacheKey: string; duties: readonly ScanDuty[] }>();
 
 function listDuties(ring: RingView, rules: readonly QuorumRules[]): readonly ScanDuty[] {
+  const { record } = ring;
+  if (record.phase === "stable") return [];
+  const leaving = leavingRegions(record);
+  const staying = ring.regions.filter((region) => !leaving.includes(region));
+  const lost = nodesAcceptedAsLost(record);
+  const handingOver = leaving.filter((region) =>
+    ring.inRegion(region).record.owners.some(({ id }) => !lost.includes(id)),
+  );
   const duties: ScanDuty[] = [];
   for (const { n, wMin } of rules) {
-    const next = ring.nextRing(n);
-    if (next === undefined) continue;
-    const old = ring.ownersRing(n);
-    for (let partition = 0; partition < ring.record.partitions; partition++) {
-      const before = old.primaries(partition);
-      const after = next.primaries(partition);
-      const shrinks = after.length < before.length;
-      // N − wMin + 1: this many old primaries include one of every write quorum.
-      const required = countToOverlapEveryQuorum(before.length, wMin);
-      for (const node of after) {
-        const isOldPrimary = before.includes(node);
-        if (isOldPrimary && !shrinks) continue;
-        const sources = before.filter((id) => id !== node);
-        // A node that holds the partition already counts as one of its sources.
-        const sourcesNeeded = Math.min(sources.length, isOldPrimary ? required - 1 : required);
-        if (sourcesNeeded > 0) duties.push({ node, partition, sources, required: sourcesNeeded });
+    for (let partition = 0; partition < record.partitions; partition++) {
+      for (const region of staying) {
+        const after = ring.inRegion(region).nextRing(n)!.primaries(partition);
+        for (const from of [region, ...handingOver]) {
+          const before = oldPrimariesFor(ring, from, partition, n);
+          duties.push(...dutiesBetween(before, after, partition, wMin));
+        }
       }
     }
   }
+  const sorted = ownZoneFirst(record);
+  return duties.map((duty) => ({ ...duty, sources: sorted(duty.node, duty.sources) }));
+}
+
+/** The scans after which the primaries `after` have every write that the primaries `before` acknowledged. */
+function dutiesBetween(
+  before: readonly NodeId[],
+  after: readonly NodeId[],
+  partition: number,
+  wMin: number,
+): ScanDuty[] {
+  const duties: ScanDuty[] = [];
+  const shrinks = after.length < before.length;
+  // N − wMin + 1: this many old primaries include one of every write quorum.
+  const required = countToOverlapEveryQuorum(before.length, wMin);
+  for (const node of after) {
+    const isOldPrimary = before.includes(node);
+    if (isOldPrimary && !shrinks) continue;
+    const sources = before.filter((id) => id !== node);
+    // A node that holds the partition already counts as one of its sources.
+    const sourcesNeeded = Math.min(sources.length, isOldPrimary ? required - 1 : required);
+    if (sourcesNeeded > 0) duties.push({ node, partition, sources, required: sourcesNeeded });
+  }
   return duties;
+}
+
+/**
+ * The old primaries that have all that was promised to the readers of a region. A region that joins has none of its
+ * own. Any one old region will do for it, because every `each` write has a quorum there.
+ */
+export function oldPrimariesFor(
+  ring: RingView,
+  region: string,
+  partition: number,
+  n: number,
+): readonly NodeId[] {
+  const { owners } = ring.record;
+  const source = owners.find((owner) => (owner.region ?? "") === region) ?? owners[0]!;
+  return ring
+    .inRegion(source.region ?? "")
+    .ownersRing(n)
+    .primaries(partition);
+}
+
+/** Returns a function that puts the sources of a node's own zone first. The first source sends most of the values. */
+export function ownZoneFirst({
+  owners,
+  next,
+}: RingRecord): (node: NodeId, sources: readonly NodeId[]) => NodeId[] {
+  const zones = new Map([...owners, ...next].map(({ id, zone }) => [id, zone]));
+  return (node, sources) => {
+    const zone = zones.get(node);
+    const distance = (id: NodeId): number => (zone !== "" && zones.get(id) === zone ? 0 : 1);
+    return sources.toSorted((a, b) => distance(a) - distance(b));
+  };
 }

@@ -43,8 +43,17 @@ export function copyProgress(
   reports: ReadonlyMap<NodeId, NodeRingReport>,
   by?: NodeId,
 ): CopyProgress {
+  return copyProgressOf(ring, reports, (node) => by === undefined || node === by);
+}
+
+/** Like `copyProgress`, for some of the nodes. */
+export function copyProgressOf(
+  ring: RingView,
+  reports: ReadonlyMap<NodeId, NodeRingReport>,
+  isCounted: (node: NodeId) => boolean,
+): CopyProgress {
   const places = (duties: readonly ScanDuty[]): number => {
-    const counted = duties.filter(({ node }) => by === undefined || node === by);
+    const counted = duties.filter(({ node }) => isCounted(node));
     return new Set(counted.map(({ node, partition }) => `${node} ${partition}`)).size;
   };
   const total = places(scanDuties(ring, weakestRules(reports)));

@@ -20,7 +20,7 @@ export function define(command: Command, terminal: Terminal): void {
   addClusterOptions(command, TIMEOUT_MS)
     .option(
       "--owners <owner,…>",
-      "the nodes that store data at first, ID[:WEIGHT[:ZONE]],… (default: all of --cluster)",
+      "the nodes that store data at first, ID[@REGION][:WEIGHT[:ZONE]],… (default: all of --cluster)",
       notEmpty,
     )
     .option(
@@ -56,14 +56,30 @@ async function init(terminal: Terminal, options: Options): Promise<void> {
   });
   if (resolved.type === "invalid") throw new CliError("usage", resolved.problems.join("; "));
   const { config } = resolved;
-  const request = { members, owners: config.owners, partitions: config.partitions };
+  // An older node would ignore the field `region`, and create a cluster without regions. It refuses these ids.
+  const marked = config.owners.map((each) =>
+    each.region ? { ...each, id: `${each.id}@${each.region}` } : each,
+  );
+  const request = { members, owners: marked, partitions: config.partitions };
   // Always asks the first node only. Two nodes that were asked at the same time would not know of each other.
   const [first] = members;
   const cluster = new ClusterAdmin({ ...options, cluster: first! });
   await cluster.untilAnswered(() => {
     if (!options.json) note(terminal, `waiting for ${first}, which does not answer yet`);
   });
-  const founded = await cluster.ask((admin, call) => admin.foundCluster(request, call));
+  const founded = await cluster
+    .ask((admin, call) => admin.foundCluster(request, call))
+    .catch((error: unknown) => {
+      const isOlder =
+        error instanceof CliError &&
+        marked.some(({ id, region }) => region && error.message.includes(id));
+      throw isOlder
+        ? new CliError(
+            "usage",
+            `regions need release 0.3.0 on all nodes, and ${first} has an older one`,
+          )
+        : error;
+    });
   const clusterId = toHex(founded.clusterId);
   const { existed } = founded;
   if (options.json) {

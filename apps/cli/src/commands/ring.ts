@@ -21,6 +21,7 @@ Examples:
   ${program} ring --n 5 --json
   ${program} ring join n4 n5 --plan
   ${program} ring join n4 --zone north
+  ${program} ring join us1:a us2:b us3:c --region us
   ${program} ring leave n2
   ${program} ring replace n3 n6
   ${program} ring status`,

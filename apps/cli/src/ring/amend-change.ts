@@ -9,6 +9,7 @@ export interface Amendment {
   readonly acceptLoss?: boolean;
   readonly throttle?: number;
   readonly gone?: string[];
+  readonly region?: string;
 }
 
 /**

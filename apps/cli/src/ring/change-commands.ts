@@ -16,11 +16,12 @@ import { followChange } from "./follow-change.ts";
 import { defineForce } from "./force-command.ts";
 import { planToJson, printPlan } from "./plan-text.ts";
 import { emptyVolumeFor, isPod } from "./pods.ts";
+import { nodesOrRegion, type RegionOptions, requireFinalized } from "./regions.ts";
 import { printState, stateToJson } from "./state-text.ts";
 import { throttle } from "./throttle.ts";
 import { TimeLeft } from "./time-left.ts";
 
-interface ChangeOptions extends ClusterOptions {
+interface ChangeOptions extends RegionOptions {
   readonly plan?: boolean;
   readonly acceptLoss?: boolean;
   readonly throttle: number;
@@ -35,7 +36,10 @@ interface JoinOptions extends ChangeOptions {
 
 /** An order that begins a ring change. */
 type Change =
-  | { case: "join"; value: { nodes: string[]; zone: string; weight: number } }
+  | {
+      case: "join";
+      value: { nodes: string[]; zone: string; zones: string[]; weight: number; region?: string };
+    }
   | { case: "leave" | "remove"; value: { nodes: string[] } }
   | { case: "replace"; value: { old: string; by: string } }
   | { case: "replaceAll"; value: { pairs: { old: string; by: string }[] } }
@@ -44,6 +48,7 @@ type Change =
 /** Long, because a step needs majorities of owners, and each owner may be slow. */
 const STEP_TIMEOUT_MS = 30_000;
 const LOOK_AGAIN_MS = 2_000;
+const WHOLE_REGION = "all owners of this region, in place of their ids";
 const FOR_EVER = "confirm that no pod of Kubernetes will ever have this id again";
 
 /** Defines the subcommands of `ring` that change the ring or show the progress of a change. */
@@ -65,8 +70,21 @@ export function defineChanges(command: Command, terminal: Terminal): void {
       )
       .option("--no-wait", "return as soon as the change has started");
   const act = (change: Change, options: ChangeOptions) => changeRing(terminal, options, change);
+  const takeOut = async (kind: "leave" | "remove", named: string[], options: ChangeOptions) => {
+    const nodes = await nodesOrRegion(named, options);
+    if (nodes.length === 0)
+      throw new CliError("usage", "name at least one node, or a region with --region");
+    await act({ case: kind, value: { nodes } }, options);
+  };
   define("join", "let new members store their share of the data")
-    .argument("<node...>", "ids of running nodes that were started with --join")
+    .argument(
+      "<node...>",
+      "ids of running nodes that were started with --join, each as ID or ID:ZONE",
+    )
+    .option(
+      "--region <region>",
+      "region of the nodes. A new name adds a region, which gets copies of all data",
+    )
     .option("--zone <zone>", "zone of the nodes, such as a rack or data centre", "")
     .option(
       "--weight <weight>",
@@ -74,14 +92,13 @@ export function defineChanges(command: Command, terminal: Terminal): void {
       wholeNumber(1, 100),
       1,
     )
-    .action((nodes: string[], { zone, weight, ...options }: JoinOptions) =>
-      act({ case: "join", value: { nodes, zone, weight } }, options),
+    .action(async (nodes: string[], options: JoinOptions) =>
+      act(await joinOf(nodes, options), options),
     );
   define("leave", "move all data away from nodes, so that they can be stopped")
-    .argument("<node...>")
-    .action((nodes: string[], options: ChangeOptions) =>
-      act({ case: "leave", value: { nodes } }, options),
-    );
+    .argument("[node...]")
+    .option("--region <region>", WHOLE_REGION)
+    .action((nodes: string[], options: ChangeOptions) => takeOut("leave", nodes, options));
   define("replace", "let a new member replace a node that will never come back")
     .argument("<old>")
     .argument("<new>")
@@ -94,11 +111,10 @@ export function defineChanges(command: Command, terminal: Terminal): void {
       act(replacementOf([old, by, ...more]), options),
     );
   define("remove", "remove nodes that will never come back; their ids can never be used again")
-    .argument("<dead...>")
+    .argument("[dead...]")
+    .option("--region <region>", WHOLE_REGION)
     .option("--yes", FOR_EVER)
-    .action((nodes: string[], options: ChangeOptions) =>
-      act({ case: "remove", value: { nodes } }, options),
-    );
+    .action((nodes: string[], options: ChangeOptions) => takeOut("remove", nodes, options));
   define("weight", "change the share of the data that a node stores")
     .argument("<node>")
     .argument("<weight>", "share relative to other nodes, 1 to 100", wholeNumber(1, 100))
@@ -106,6 +122,27 @@ export function defineChanges(command: Command, terminal: Terminal): void {
       act({ case: "weigh", value: { node, weight } }, options),
     );
   defineOrders(command, terminal);
+}
+
+async function joinOf(named: readonly string[], options: JoinOptions): Promise<Change> {
+  const { zone, weight, region } = options;
+  const parts = named.map((each) => each.split(":"));
+  // An address, and the ID:WEIGHT:ZONE of `init`, must not pass for ID:ZONE.
+  const wrong = named.find((each) => /:.*:|:$|:\d{4,5}$|@/.test(each));
+  if (wrong !== undefined) {
+    throw new CliError(
+      "usage",
+      `"${wrong}" is not a node id or ID:ZONE. See also --weight, --zone and --region`,
+    );
+  }
+  const nodes = parts.map(([id]) => id!);
+  const zones = parts.some(({ length }) => length > 1) ? parts.map(([, own = zone]) => own) : [];
+  if (region !== undefined) await requireFinalized(options, "--region");
+  else if (zones.length > 0) await requireFinalized(options, "ID:ZONE in place of --zone");
+  return {
+    case: "join",
+    value: { nodes, zone, zones, weight, ...(region !== undefined && { region }) },
+  };
 }
 
 function replacementOf(nodes: readonly string[]): Change {
@@ -146,6 +183,12 @@ function defineOrders(command: Command, terminal: Terminal): void {
   define("abort", "cancel the current change and undo it").action((options: ClusterOptions) =>
     act(options, Order.ABORT),
   );
+  define("name-region", "name the region of the present owners, so that another region can join")
+    .argument("<region>")
+    .action(async (region: string, options: ClusterOptions) => {
+      await requireFinalized(options, "a region");
+      await act(options, Order.NAME_REGION, { region });
+    });
   defineForce(command, terminal);
   define("status", "show the progress of the current change, and what it waits for")
     .option("--follow", "follow the change until it is complete")

@@ -1,16 +1,17 @@
 import { AmendRingChangeRequest_Order as Order } from "@coterie/wire";
 import type { Command } from "commander";
 import { CliError } from "../cli-error.ts";
-import { addClusterOptions, type ClusterOptions } from "../cluster/cluster-options.ts";
+import { addClusterOptions } from "../cluster/cluster-options.ts";
 import type { Terminal } from "../output/terminal.ts";
 import { amendChange } from "./amend-change.ts";
+import { nodesOrRegion, type RegionOptions } from "./regions.ts";
 
 /** Long, because the node first asks the old register, and some owners may be slow. */
 const TIMEOUT_MS = 60_000;
 
 const WARNING = `this is the last resort. The owners that answer will decide about the ring alone, and decisions that the others have made without them become void. If an owner that you name as gone, or leave out, still runs somewhere, acknowledged writes can be lost, a linearizable key can get two values, and a lock two holders. Make sure that it is switched off for ever, then add --yes`;
 
-interface ForceOptions extends ClusterOptions {
+interface ForceOptions extends RegionOptions {
   readonly yes?: true;
 }
 
@@ -26,9 +27,11 @@ export function defineForce(command: Command, terminal: Terminal): void {
     TIMEOUT_MS,
   )
     .argument("[gone...]", "owners that will never answer again; all others must answer")
+    .option("--region <region>", "all owners of this region are gone")
     .option("--yes", "confirm that the named owners are lost for ever")
-    .action((gone: string[], { yes, ...options }: ForceOptions) => {
+    .action(async (named: string[], { yes, ...options }: ForceOptions) => {
       if (!yes) throw new CliError("usage", WARNING);
+      const gone = await nodesOrRegion(named, options);
       return amendChange(terminal, options, { order: Order.FORCE, gone });
     });
 }

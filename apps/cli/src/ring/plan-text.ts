@@ -1,8 +1,9 @@
 import type { RingPlan } from "@coterie/wire";
 import { bytesToText, countToText, table } from "../output/table.ts";
 import { colors, note, print, type Terminal } from "../output/terminal.ts";
+import { regionInWords } from "./regions.ts";
 
-export function planToJson({ placements, nodes, bytes }: RingPlan) {
+export function planToJson({ placements, nodes, bytes, regions }: RingPlan) {
   return {
     placements: placements.map(
       ({ n, moved, minimum, fullest, fullestHolds, fullestCap, copies, unproven }) => ({
@@ -14,20 +15,24 @@ export function planToJson({ placements, nodes, bytes }: RingPlan) {
         unproven,
       }),
     ),
-    nodes: nodes.map(({ id, gained, lost, bytes: copied }) => ({
+    nodes: nodes.map(({ id, region, gained, lost, bytes: copied }) => ({
       id,
+      region,
       gained,
       lost,
       bytes: Math.round(copied),
     })),
     bytes: Math.round(bytes),
+    ...(regions.length > 0 && {
+      regions: regions.map(({ name, owners, nextOwners }) => ({ name, owners, nextOwners })),
+    }),
   };
 }
 
 /** Prints which data moves where, and then what an operator should know about it. */
 export function printPlan(
   terminal: Terminal,
-  { placements, nodes, bytes }: RingPlan,
+  { placements, nodes, bytes, regions }: RingPlan,
   acceptLoss: boolean,
 ): void {
   const { dim } = colors(terminal);
@@ -35,18 +40,27 @@ export function printPlan(
   const head = placements.flatMap(({ n }) =>
     several ? [`N=${n} gains`, `N=${n} gives up`] : ["gains", "gives up"],
   );
-  const rows = nodes.map(({ id, gained, lost, bytes: copied }) => [
+  const rows = nodes.map(({ id, region, gained, lost, bytes: copied }) => [
     id,
+    ...(region === undefined ? [] : [region]),
     ...placements.flatMap((_, i) => [partitions(gained[i]!), partitions(lost[i]!)]),
     copied === 0 ? "" : `about ${bytesToText(Math.round(copied))}`,
   ]);
-  print(terminal, table(terminal, ["node", ...head, "copies"], rows));
+  print(
+    terminal,
+    table(terminal, ["node", ...(regions.length > 0 ? ["region"] : []), ...head, "copies"], rows),
+  );
+  for (const region of regions) print(terminal, regionInWords(region));
+  const leaving = regions.filter(({ nextOwners }) => nextOwners === 0);
   for (const [i, placement] of placements.entries()) {
     const { n, moved, minimum, fullest, fullestHolds, fullestCap } = placement;
     const ratio = minimum === 0 ? "" : ` (${(moved / minimum).toFixed(2)} × the minimum)`;
     const full = `${fullest} will hold ${countToText(fullestHolds)}, at most ${countToText(fullestCap)}`;
     print(terminal, dim(`N=${n}: ${countToText(moved)} replicas move${ratio}; fullest: ${full}`));
-    if (nodes.reduce((copies, { gained, lost }) => copies + gained[i]! - lost[i]!, 0) < 0) {
+    if (
+      leaving.length === 0 &&
+      nodes.reduce((copies, { gained, lost }) => copies + gained[i]! - lost[i]!, 0) < 0
+    ) {
       const why = "because each partition will have fewer replicas";
       const progress = "The progress counts these partitions as replicas to copy.";
       print(
@@ -61,6 +75,14 @@ export function printPlan(
     terminal,
     dim(`about ${bytesToText(Math.round(bytes))} will be copied in total (${basis})`),
   );
+  for (const { name } of leaving) {
+    note(
+      terminal,
+      acceptLoss
+        ? `Writes that only region ${name} has may be lost.`
+        : `The other regions first compare their data with ${name}. Meanwhile, writes in ${name} wait for every region.`,
+    );
+  }
   for (const { n, copies, unproven } of placements) {
     if (copies < n) {
       note(

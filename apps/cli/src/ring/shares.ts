@@ -27,8 +27,9 @@ function ringToJson({ epoch, partitions, n, owners }: GetRingResponse) {
     epoch,
     partitions,
     n,
-    owners: owners.map(({ id, zone, weight, replicas, share, fair }) => ({
+    owners: owners.map(({ id, region, zone, weight, replicas, share, fair }) => ({
       id,
+      region,
       zone,
       weight,
       replicas,
@@ -41,9 +42,20 @@ function ringToJson({ epoch, partitions, n, owners }: GetRingResponse) {
 function printRing(terminal: Terminal, { epoch, partitions, n, owners }: GetRingResponse): void {
   const { dim } = colors(terminal);
   const zones = owners.some(({ zone }) => zone !== "");
-  const head = ["node", "weight", ...(zones ? ["zone"] : []), "replicas of", "share", "fair"];
-  const rows = owners.map((owner) => [
+  const regions = owners.some(({ region }) => region !== undefined);
+  const byRegion = owners.toSorted(({ region: a = "" }, { region: b = "" }) => a.localeCompare(b));
+  const head = [
+    "node",
+    ...(regions ? ["region"] : []),
+    "weight",
+    ...(zones ? ["zone"] : []),
+    "replicas of",
+    "share",
+    "fair",
+  ];
+  const rows = byRegion.map((owner) => [
     owner.id,
+    ...(regions ? [owner.region!] : []),
     String(owner.weight),
     ...(zones ? [owner.zone] : []),
     `${countToText(owner.replicas)} partitions`,
@@ -51,7 +63,12 @@ function printRing(terminal: Terminal, { epoch, partitions, n, owners }: GetRing
     percent(owner.fair),
   ]);
   print(terminal, table(terminal, head, rows));
-  print(terminal, dim(`${countToText(partitions)} partitions, N=${n}, ring epoch ${epoch}`));
+  print(
+    terminal,
+    dim(
+      `${countToText(partitions)} partitions, N=${n}${regions ? " in each region" : ""}, ring epoch ${epoch}`,
+    ),
+  );
 }
 
 function percent(share: number): string {

@@ -1,6 +1,7 @@
 import type { RingBlocker, RingChangeState } from "@coterie/wire";
 import { countToText, table } from "../output/table.ts";
 import { colors, note, print, type Terminal } from "../output/terminal.ts";
+import { regionInWords } from "./regions.ts";
 import { throttleInWords } from "./throttle.ts";
 import { leftInWords } from "./time-left.ts";
 
@@ -11,12 +12,30 @@ export function stateToJson(state: RingChangeState, secondsLeft?: number) {
     id === "" ? undefined : { id, kind, nodes, acceptLoss, aborting, paused, throttle };
   const blockers = state.blockers.map(({ node, reason }) => ({ node, reason }));
   const { rivals } = state;
-  return { epoch, phase, ...(change && { change, copied, toCopy, secondsLeft }), blockers, rivals };
+  const regions = state.regions.map(({ name, owners, nextOwners, copied, toCopy }) => ({
+    name,
+    owners,
+    nextOwners,
+    copied,
+    toCopy,
+  }));
+  return {
+    epoch,
+    phase,
+    ...(change && { change, copied, toCopy, secondsLeft }),
+    blockers,
+    rivals,
+    ...(regions.length > 0 && { regions }),
+  };
 }
 
 export function printState(terminal: Terminal, state: RingChangeState, secondsLeft?: number): void {
   const { dim } = colors(terminal);
   print(terminal, stateInWords(state, secondsLeft));
+  for (const region of state.regions) {
+    const copied = `: copied ${countToText(region.copied)} of ${countToText(region.toCopy)} replicas`;
+    print(terminal, regionInWords(region) + (region.toCopy > 0 ? copied : ""));
+  }
   const rows = state.blockers.map(({ node, reason }) => [node, reason]);
   if (rows.length > 0) print(terminal, table(terminal, ["waits for", "because"], rows));
   const throttle = state.phase === "joining" ? `; ${throttleInWords(state.throttle)}` : "";

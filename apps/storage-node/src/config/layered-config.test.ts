@@ -87,7 +87,7 @@ describe("a wrong setting is reported with its source:", () => {
     [
       "a setting that owners do not have",
       { flags: { init: "1" }, file: file({ owners: [{ id: "a", wieght: 3 }] }) },
-      /^node.yaml: owners \(0\) has no setting "wieght"; it has id, weight and zone$/,
+      /^node.yaml: owners \(0\) has no setting "wieght"; it has id, weight, zone and region$/,
     ],
     [
       "an owner without a name",

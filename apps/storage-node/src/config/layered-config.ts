@@ -119,7 +119,7 @@ const EXPECTED: Readonly<Record<string, string>> = {
 function sentence(issue: z.core.$ZodIssue): string {
   if (issue.code === "unrecognized_keys") {
     const unknown = issue.keys.map((key) => `"${key}"`).join(" and ");
-    return `has no setting ${unknown}; it has id, weight and zone`;
+    return `has no setting ${unknown}; it has id, weight, zone and region`;
   }
   const isOwn = !issue.message.startsWith("Invalid input");
   if (isOwn || issue.code !== "invalid_type") return issue.message;
@@ -132,6 +132,10 @@ function contradiction(config: NodeSettings): string | undefined {
   const { init, owners, listen, advertise, insecure } = config;
   if (owners.length > 0 && !init) {
     return "--owners needs --init: an existing cluster already has its owners";
+  }
+  const without = owners.find(({ region }) => region === undefined);
+  if (without !== undefined && owners.some(({ region }) => region !== undefined)) {
+    return `--owners: ${without.id} has no region, but others have: write ${without.id}@REGION`;
   }
   const host = parseAddress(listen)?.host ?? "";
   const hasTls = config["tls-cert"] !== undefined;

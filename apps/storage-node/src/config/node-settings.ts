@@ -26,6 +26,13 @@ const owner = z.strictObject({
   id: nodeId,
   weight: whole(1, 100).default(1),
   zone: z.string().max(64, "has a zone of more than 64 characters").default(""),
+  region: z
+    .string()
+    .refine(
+      (name) => isNodeId(name) && name !== "all",
+      'is not the name of a region: 1 to 64 characters of A-Z a-z 0-9 . _ -, and not "all"',
+    )
+    .exactOptional(),
 });
 
 /**
@@ -73,7 +80,7 @@ export const nodeSettingsSchema = z.object({
     .array(owner)
     .default([])
     .describe(
-      "with --init: the nodes that store data at first, ID[:WEIGHT[:ZONE]],… (default: this node and those of --join)",
+      "with --init: the nodes that store data at first, ID[@REGION][:WEIGHT[:ZONE]],… (default: this node and those of --join)",
     ),
   partitions: whole(1, 65_536)
     .refine((q) => (q & (q - 1)) === 0, "is not a power of two")

@@ -74,12 +74,14 @@ function parseBoolean(text: string): unknown {
   return /^(0|false|no|off|)$/i.test(text) ? false : text;
 }
 
-/** ID[:WEIGHT[:ZONE]] */
+/** ID[@REGION][:WEIGHT[:ZONE]] */
 export function parseOwner(text: string): unknown {
-  const [id, weight, ...zone] = text.split(":");
+  const [name = "", weight, ...zone] = text.split(":");
+  const [id, ...region] = name.split("@");
   return {
     id,
     ...(weight === undefined || weight === "" ? {} : { weight: parseSetting("number", weight) }),
     ...(zone.length === 0 ? {} : { zone: zone.join(":") }),
+    ...(region.length === 0 ? {} : { region: region.join("@") }),
   };
 }

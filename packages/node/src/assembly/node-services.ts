@@ -188,6 +188,7 @@ export function buildNodeServices(parts: NodeServicesParts): NodeServices {
   });
   const operators = new OperatorService({
     ...common,
+    defaultN: bucketFinder.defaultN,
     readiness,
     buckets,
     bucketFinder,

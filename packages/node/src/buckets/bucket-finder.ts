@@ -1,4 +1,5 @@
 import type { Clock, NodeId, Timers } from "@coterie/core";
+import { whyTooFewOwners } from "@coterie/hash-ring/internal";
 import type { Bucket } from "@coterie/quorum";
 import { Error_Code, type Bucket as WireBucket } from "@coterie/wire";
 import { whyNotFinalized } from "../cluster/feature-levels.ts";
@@ -49,7 +50,7 @@ export interface BucketFinderParts extends OwnerInquiryParts {
   readonly clock: Clock;
   readonly timers: Timers;
   readonly buckets: Buckets;
-  readonly installedRing: Pick<InstalledRing, "ring" | "untilInstalled">;
+  readonly installedRing: Pick<InstalledRing, "ring" | "givenUp" | "untilInstalled">;
   /** Holds the ring record, which names the linearizable buckets. */
   readonly ringRegisterClient: Pick<RingRegisterClient, "read">;
   /** N of new buckets that name none. Default 3. */
@@ -81,6 +82,11 @@ export class BucketFinder {
     this.#owners = new OwnerInquiry(parts);
     this.#linearizable = new LinearizableNames(clock, timers, installedRing, ringRegisterClient);
     this.#replicasDefault = replicasDefault;
+  }
+
+  /** N of new buckets that name none. */
+  get defaultN(): number {
+    return defaultBucket("", this.#replicasDefault).n;
   }
 
   /** Learns of each drop, creation and change under this name that a majority has stored. False if none answers. */
@@ -226,6 +232,8 @@ export class BucketFinder {
       return failure(Error_Code.UNAVAILABLE, sentence);
     }
     const known = this.#buckets.getKnown(name);
+    const tooLarge = known === undefined ? this.#whyTooLarge(definition) : undefined;
+    if (tooLarge !== undefined) return failure(Error_Code.INVALID, tooLarge);
     const isNewest =
       known === undefined &&
       this.#linearizable.areSupported &&
@@ -265,6 +273,15 @@ export class BucketFinder {
     if (!isNews && !this.#buckets.isOnlyInMemory(name)) return undefined;
     const obstacle = await this.#buckets.define(definition);
     return obstacle && `this node cannot keep the definition of bucket "${name}" now: ${obstacle}`;
+  }
+
+  #whyTooLarge({ name, n }: Definition): string | undefined {
+    const { owners = [], next = [] } = this.#installedRing.ring?.record ?? {};
+    const why = whyTooFewOwners(owners, n) ?? whyTooFewOwners(next, n);
+    return (
+      why &&
+      `bucket "${name}" would have N copies in each region, but ${why}: choose a smaller N, or add nodes`
+    );
   }
 
   /** Why the bucket must wait until an upgrade of the cluster is finalized. Undefined if it need not. */

@@ -13,6 +13,7 @@ import { StoreFailure } from "../storage/store-failure.ts";
 import { bucketToWire } from "../wire/bucket.ts";
 import { BucketCatalog } from "./bucket-catalog.ts";
 import { type Definition, definitionsFromWire, knownDefinition } from "./bucket-definition.ts";
+import { countedOwners } from "./counted-owners.ts";
 
 const META = "bucket/";
 /**
@@ -32,7 +33,7 @@ export interface BucketsParts {
   readonly self: NodeId;
   readonly store: Pick<NodeStore, "meta" | "putMeta">;
   readonly peers: Pick<Peers, "up" | "isUp" | "call">;
-  readonly installedRing: Pick<InstalledRing, "ring">;
+  readonly installedRing: Pick<InstalledRing, "ring" | "givenUp">;
   readonly ringGossip: Pick<RingGossip, "agreeWith">;
   readonly onEvent: (event: NodeEvent) => void;
 }
@@ -272,7 +273,8 @@ export class Buckets {
   async publish(entry: Definition): Promise<{ heard: ReadonlySet<NodeId>; isStored: boolean }> {
     await this.merge([entry]).catch((error) => this.#noteRefusal(error));
     const heard = await this.#spread(entry.name);
-    const { owners, next } = this.#installedRing.ring!.record;
+    const owners = countedOwners(this.#installedRing);
+    const next = countedOwners(this.#installedRing, "next");
     const isStored = [owners, next].every(
       (group) =>
         group.length === 0 || 2 * group.filter(({ id }) => heard.has(id)).length > group.length,
@@ -304,7 +306,7 @@ export class Buckets {
           .map(tell),
       );
       if (!this.#notDurable.has(name)) heard.add(this.#self);
-      const owners = this.#installedRing.ring?.record.owners ?? [];
+      const owners = countedOwners(this.#installedRing);
       const missing = owners.filter(({ id }) => !heard.has(id));
       const isMajority = 2 * missing.length < owners.length;
       if (isMajority || !missing.some(({ id }) => this.#peers.isUp(id))) break;

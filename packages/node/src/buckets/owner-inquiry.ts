@@ -3,6 +3,7 @@ import type { Peers } from "../cluster/peers.ts";
 import type { InstalledRing } from "../ring/installed/installed-ring.ts";
 import type { NodeStore } from "../storage/node-store.ts";
 import type { Buckets } from "./buckets.ts";
+import { countedOwners } from "./counted-owners.ts";
 
 /** How long this node waits for the answers of the owners. */
 const ANSWERS_TIMEOUT_MS = 500;
@@ -15,7 +16,7 @@ export interface OwnerInquiryParts {
   readonly timers: Timers;
   readonly store: Pick<NodeStore, "recoveringPartitions">;
   readonly peers: Pick<Peers, "addressOf">;
-  readonly installedRing: Pick<InstalledRing, "ring">;
+  readonly installedRing: Pick<InstalledRing, "ring" | "givenUp">;
   readonly buckets: Pick<Buckets, "getKnown" | "exchangeWith">;
 }
 
@@ -43,7 +44,7 @@ export class OwnerInquiry {
   }
 
   get #owners(): readonly { readonly id: NodeId }[] {
-    return this.#parts.installedRing.ring?.record.owners ?? [];
+    return countedOwners(this.#parts.installedRing);
   }
 
   /** Asks until somebody knows the bucket, or only `silentMax` owners have not answered, or the time is over. */

@@ -1,6 +1,6 @@
 import type { NodeId } from "@coterie/core";
 import type { RingView } from "@coterie/hash-ring";
-import { nodesAcceptedAsLost } from "@coterie/rebalance/internal";
+import { nodesAcceptedAsLost, oldPrimariesFor, ownZoneFirst } from "@coterie/rebalance/internal";
 
 /** The replicas from which a recovering primary gets its rows, or its linearizable keys. */
 export interface RecoverySources {
@@ -12,6 +12,8 @@ export interface RecoverySources {
 }
 
 /**
+ * A node recovers within its region, whose quorums it was part of. Only a region that joins reads from another one.
+ *
  * During a ring change, a gainer reads from the old primaries until the ring has switched, then from the new ones.
  * The change waits for the recoveries of its gainers. So a recovery must not wait for nodes that the change gives up.
  */
@@ -20,10 +22,12 @@ export function recoverySources(
   { self, partition, n }: { self: NodeId; partition: number; n: number },
   requiredOf: (group: readonly NodeId[]) => number,
 ): RecoverySources {
-  const [readers] = ring.readGroups(partition, n);
-  const group = readers!.includes(self) ? readers! : ring.ownersRing(n).primaries(partition);
+  const readers = ring.readGroups(partition, n).find((each) => each.includes(self));
+  const group = readers ?? oldPrimariesFor(ring, ring.regionOf(self) ?? "", partition, n);
   const lost = nodesAcceptedAsLost(ring.record).filter((id) => group.includes(id));
-  const others = group.filter((id) => id !== self && !lost.includes(id));
+  const others = ownZoneFirst(ring.record)(self, group).filter(
+    (id) => id !== self && !lost.includes(id),
+  );
   const required = requiredOf(group);
   return { others, required, isLossAccepted: lost.length > 0 && others.length < required };
 }

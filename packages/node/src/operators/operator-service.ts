@@ -1,5 +1,6 @@
 import { create } from "@bufbuild/protobuf";
 import type { NodeId } from "@coterie/core";
+import { ownersIn, whyNoClusterRing, whyTooFewOwners } from "@coterie/hash-ring/internal";
 import type { RingRegister } from "@coterie/rebalance";
 import { parseRowKey, StorageError } from "@coterie/shard-engine";
 import {
@@ -103,6 +104,7 @@ export interface OperatorServiceParts
   readonly buckets: Buckets;
   readonly bucketFinder: Pick<BucketFinder, "define" | "refresh" | "refreshRing">;
   readonly linearizableBuckets: Pick<LinearizableBuckets, "define" | "drop" | "get" | "list">;
+  readonly defaultN: number;
   readonly users: Users;
   readonly peers: Peers;
   readonly membership: Membership;
@@ -154,8 +156,19 @@ export class OperatorService {
     { members: seeds, owners: named, partitions }: FoundClusterRequest,
     withinMs: number,
   ): Promise<FoundClusterResponse | Failure> {
-    const owners = named.map(({ id, weight, zone }) => ({ id, weight: weight || 1, zone }));
+    const owners = named.map(({ id, weight, zone, region }) => ({
+      id: region === undefined ? id : id.replace(`@${region}`, ""),
+      weight: weight || 1,
+      zone,
+      ...(region !== undefined && { region }),
+    }));
     const founding = { seeds, owners, partitions: partitions || PARTITIONS };
+    if (owners.some(({ region }) => region !== undefined)) {
+      const why =
+        whyNoClusterRing(owners, founding.partitions) ??
+        whyTooFewOwners(owners, this.#parts.defaultN);
+      if (why !== undefined) return failure(Error_Code.INVALID, why);
+    }
     const outcome = await this.#parts.nodeStart.found(founding, withinMs);
     if (typeof outcome === "object") return failure(Error_Code.NOT_READY, outcome.reason);
     const { cluster } = this.#parts;
@@ -192,19 +205,22 @@ export class OperatorService {
     const { ring } = this.#parts.cluster;
     const ownersRing = ring.ownersRing(replicas);
     const { epoch, partitions, owners } = ring.record;
-    const slots = partitions * Math.min(replicas, owners.length);
-    const weights = owners.reduce((sum, { weight }) => sum + weight, 0);
+    const slotsIn = (region = ""): number =>
+      partitions * Math.min(replicas, ownersIn(owners, region).length);
+    const weightOf = (region = ""): number =>
+      ownersIn(owners, region).reduce((sum, { weight }) => sum + weight, 0);
     return create(GetRingResponseSchema, {
       epoch,
       partitions,
       n: replicas,
-      owners: owners.map(({ id, zone, weight }) => ({
+      owners: owners.map(({ id, zone, weight, region }) => ({
         id,
+        ...(region !== undefined && { region }),
         zone,
         weight,
         replicas: ownersRing.partitionsOf(id).length,
-        share: ownersRing.partitionsOf(id).length / slots,
-        fair: weight / weights,
+        share: ownersRing.partitionsOf(id).length / slotsIn(region),
+        fair: weight / weightOf(region),
       })),
       firstPrimaries: withPartitions
         ? Array.from({ length: partitions }, (_, partition) => ownersRing.primaries(partition)[0]!)

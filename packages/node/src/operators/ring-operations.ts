@@ -1,6 +1,7 @@
 import { create } from "@bufbuild/protobuf";
 import { isNodeId, type NodeId } from "@coterie/core";
 import { type RingRecord, RingView } from "@coterie/hash-ring";
+import { ownersIn } from "@coterie/hash-ring/internal";
 import {
   abortChange,
   beginChange,
@@ -14,11 +15,12 @@ import {
   type QuorumRules,
   type ReplaceOutcome,
   type RingRegister,
+  type RingReports,
   resumeChange,
   throttleChange,
   weakestRules,
 } from "@coterie/rebalance";
-import { changeAsOrdered } from "@coterie/rebalance/internal";
+import { changeAsOrdered, copyProgressOf, nameRegion } from "@coterie/rebalance/internal";
 import {
   type AmendRingChangeRequest,
   AmendRingChangeRequest_Order,
@@ -36,7 +38,8 @@ import {
   RingChangeStateSchema,
   RingPlanSchema,
 } from "@coterie/wire";
-import { linearizableQuorumRules, rulesOf } from "../buckets/bucket-rules.ts";
+import { type RegionChange, RegionChangeSchema } from "@coterie/wire/internal";
+import { linearizableQuorumRules, replicationFactorsOf, rulesOf } from "../buckets/bucket-rules.ts";
 import type { Buckets } from "../buckets/buckets.ts";
 import type { Cluster } from "../cluster/cluster.ts";
 import type { Membership } from "../cluster/membership.ts";
@@ -50,6 +53,8 @@ export interface RingOperationsParts {
   readonly cluster: Cluster;
   readonly readiness: Pick<NodeReadiness, "whyNotReady">;
   readonly buckets: Buckets;
+  /** N of new buckets that name none. */
+  readonly defaultN: number;
   readonly membership: Membership;
   readonly peers: Pick<Peers, "isUp">;
   readonly ringRegister: RingRegister;
@@ -71,6 +76,8 @@ const ORDERS: Readonly<
   [AmendRingChangeRequest_Order.PAUSE]: pauseChange,
   [AmendRingChangeRequest_Order.RESUME]: (record, { acceptLoss }) =>
     resumeChange(record, acceptLoss),
+  [AmendRingChangeRequest_Order.NAME_REGION]: (record, { region = "" }) =>
+    nameRegion(record, region),
   [AmendRingChangeRequest_Order.ABORT]: abortChange,
   [AmendRingChangeRequest_Order.THROTTLE]: (record, { throttle }) =>
     throttleChange(record, throttle === 0 ? undefined : throttle),
@@ -127,7 +134,7 @@ export class RingOperations {
     return isThrottle(throttle) ? change : badThrottle(throttle);
   }
 
-  /** Pauses, resumes, throttles or aborts the running change, or forces a ring. */
+  /** Pauses, resumes, throttles or aborts the running change, forces a ring, or names its region. */
   async amend(request: AmendRingChangeRequest): Promise<AmendRingChangeResponse | Failure> {
     const { cluster, readiness, ringRegister } = this.#parts;
     if (readiness.whyNotReady !== undefined)
@@ -183,7 +190,7 @@ export class RingOperations {
     changeRequest: ChangeRequest,
     { id, acceptLoss, throttle }: BeginRingChangeRequest,
   ): ChangeVerdict {
-    const { self, membership, peers } = this.#parts;
+    const { self, membership, peers, buckets, defaultN } = this.#parts;
     const members = new Map<NodeId, boolean>([[self, true]]);
     const perhapsAlive = new Set<NodeId>();
     for (const { id: member, state } of membership.others) {
@@ -194,7 +201,8 @@ export class RingOperations {
     for (const owner of record.owners) {
       if (!members.has(owner.id) && peers.isUp(owner.id)) perhapsAlive.add(owner.id);
     }
-    const options = { id, acceptLoss, members, perhapsAlive };
+    const largestN = Math.max(defaultN, ...replicationFactorsOf(buckets.list()));
+    const options = { id, acceptLoss, members, perhapsAlive, largestN };
     return beginChange(record, changeRequest, throttle === 0 ? options : { ...options, throttle });
   }
 
@@ -212,11 +220,13 @@ export class RingOperations {
       })),
       nodes: nodes.map(({ id, gained, lost, bytes: copied }) => ({
         id,
+        ...(ring.regionOf(id) && { region: ring.regionOf(id)! }),
         gained: [...gained],
         lost: [...lost],
         bytes: copied,
       })),
       bytes: all,
+      regions: regionChanges(ring),
     });
   }
 
@@ -263,11 +273,28 @@ export class RingOperations {
       phase,
       copied: done,
       toCopy: total,
+      regions: regionChanges(ring, reports),
       rivals: [...cluster.rivals],
       blockers: step.type === "wait" ? step.blockers.map((blocker) => ({ ...blocker })) : [],
       ...(change === undefined ? {} : { ...change, nodes: [...change.nodes] }),
     });
   }
+}
+
+/** What a change does to each region, and with `reports` how far it has come. Empty if the owners have no regions. */
+function regionChanges(ring: RingView, reports?: RingReports): RegionChange[] {
+  const { owners, next, phase } = ring.record;
+  return ring.regions
+    .filter((name) => name !== "")
+    .map((name) => {
+      const progress = reports && copyProgressOf(ring, reports, (id) => ring.regionOf(id) === name);
+      return create(RegionChangeSchema, {
+        name,
+        owners: ownersIn(owners, name).length,
+        nextOwners: ownersIn(phase === "stable" ? owners : next, name).length,
+        ...(progress && { copied: progress.done, toCopy: progress.total }),
+      });
+    });
 }
 
 /**
@@ -366,17 +393,24 @@ export function failureOf(outcome: NotDone, nodes: readonly NodeStatus[]): Failu
 function changeFromWire({ change }: BeginRingChangeRequest): ChangeRequest | string {
   const request = requestOf(change);
   if (request === undefined) return "the request names no change of the ring";
+  if (typeof request === "string") return request;
   const wrong = nodesOf(request).find((id) => !isNodeId(id));
   return wrong === undefined ? request : `"${wrong}" is not a node id`;
 }
 
-function requestOf(change: BeginRingChangeRequest["change"]): ChangeRequest | undefined {
+function requestOf(change: BeginRingChangeRequest["change"]): ChangeRequest | string | undefined {
   switch (change.case) {
     case "join": {
-      const { nodes, zone, weight } = change.value;
+      const { nodes, zone, zones, weight, region } = change.value;
+      if (zones.length > 0 && zones.length !== nodes.length) return "name one zone for each node";
       return {
         kind: "join",
-        nodes: nodes.map((id) => ({ id, zone, weight: weight === 0 ? 1 : weight })),
+        nodes: nodes.map((id, i) => ({
+          id,
+          zone: zones[i] ?? zone,
+          weight: weight === 0 ? 1 : weight,
+          ...(region !== undefined && { region }),
+        })),
       };
     }
     case "leave":

@@ -201,7 +201,7 @@ export class ReplicaRecovery {
     for (const { n, wMin } of rulesOf(buckets.list())) {
       const wasCounted =
         ring.ownersRing(n).isPrimary(self, partition) ||
-        ring.readGroups(partition, n)[0]!.includes(self);
+        ring.readGroups(partition, n).flat().includes(self);
       if (wMin === 1 && wasCounted) this.#inPart.add(n);
     }
   }

@@ -79,6 +79,8 @@ export class LeftoverRemover {
   #pauseMs = PASS_PAUSE_MS;
   /** Primaries that kept the last pass from deleting leftovers. */
   #obstacles = new Map<NodeId, Obstacle>();
+  /** The region in which this process was last an owner. */
+  #region: string | undefined;
 
   constructor(parts: LeftoverRemoverParts) {
     this.#parts = parts;
@@ -111,6 +113,8 @@ export class LeftoverRemover {
    * are now leftovers.
    */
   onRing(record: RingRecord): void {
+    const own = [...record.owners, ...record.next].find(({ id }) => id === this.#parts.self);
+    this.#region = own?.region ?? this.#region;
     if (this.#cleanPlacement === undefined) return;
     if (this.#placementFingerprint(record) !== this.#cleanPlacement)
       this.#cleanPlacement = undefined;
@@ -192,7 +196,7 @@ export class LeftoverRemover {
       this.#isLeftover(ring, partition, n),
     );
     const hasNoReachablePrimary = (n: number): boolean =>
-      ring.allPrimaries(partition, n).every((primary) => obstacles.has(primary));
+      this.#receivers(ring, partition, n).every((primary) => obstacles.has(primary));
     let isDone = true;
     let from: RowKey | undefined;
     do {
@@ -213,7 +217,9 @@ export class LeftoverRemover {
     const { epoch } = ring.record;
     const { rows } = batch;
     if (rows.length === 0) return true;
-    const primaries = new Set(rows.flatMap(({ bucket }) => ring.allPrimaries(partition, bucket.n)));
+    const primaries = new Set(
+      rows.flatMap(({ bucket }) => this.#receivers(ring, partition, bucket.n)),
+    );
     let allPrimariesHaveThem = true;
     for (const primary of primaries) {
       const rowsForPrimary = rows.filter(({ bucket }) =>
@@ -230,6 +236,13 @@ export class LeftoverRemover {
     if (allPrimariesHaveThem) await this.#deleteRows(rows, epoch);
     await sleep(this.#parts.timers, PAUSE_MS);
     return allPrimariesHaveThem;
+  }
+
+  /** The primaries of this node's region, so that a cut between regions delays nothing. Without one: all primaries. */
+  #receivers(ring: RingView, partition: number, n: number): readonly NodeId[] {
+    const region = ring.regionOf(this.#parts.self) ?? this.#region;
+    const isServing = region !== undefined && ring.readRegions.includes(region);
+    return (isServing ? ring.inRegion(region) : ring).allPrimaries(partition, n);
   }
 
   /** Sends the primary the rows that it lacks. Returns undefined if it has them all now. */

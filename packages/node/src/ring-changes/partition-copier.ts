@@ -184,13 +184,22 @@ export class PartitionCopier {
       if (copied.whole.length >= stillNeeded || this.#loop.isStopped) break;
       if (isWhole(source) || copiedPartitions.obstacles.has(source)) continue;
       // After one source, most rows are here. From the others, read only the clocks, and fetch the rows that differ.
-      const withValues = copied.whole.length === 0 && !copiedPartitions.hasAny(partition);
+      const withValues =
+        copied.whole.length === 0 &&
+        !copiedPartitions.hasAny(partition) &&
+        !this.#isInLeavingRegion(source);
       const result = await this.#copyFromSource(source, partition, withValues);
       if (result !== "incomplete") copied[result].push(source);
       await sleep(timers, SOURCE_PAUSE_MS);
     }
     if (copied.whole.length + copied.partial.length > 0)
       await copiedPartitions.add(partition, copied);
+  }
+
+  /** The regions that stay have nearly all rows of such a source already. */
+  #isInLeavingRegion(source: NodeId): boolean {
+    const { ring } = this.#parts.cluster;
+    return !ring.record.next.some(({ region = "" }) => region === ring.regionOf(source));
   }
 
   /**

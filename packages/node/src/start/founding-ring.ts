@@ -1,6 +1,6 @@
 import type { NodeId } from "@coterie/core";
 import { type Owner, type RingRecord, stableRing } from "@coterie/hash-ring";
-import { whyNoClusterRing } from "@coterie/hash-ring/internal";
+import { whyNoClusterRing, whyTooFewOwners } from "@coterie/hash-ring/internal";
 import { StartRefused } from "../storage/node-facts.ts";
 
 /** The first ring of a new cluster. Throws `StartRefused` if it cannot have these owners. */
@@ -8,6 +8,7 @@ export function foundingRing(
   self: NodeId,
   owners: readonly Owner[],
   partitions: number,
+  defaultN = 3,
 ): RingRecord {
   const founders = owners.length === 0 ? [{ id: self, weight: 1, zone: "" }] : [...owners];
   if (!founders.some((owner) => owner.id === self)) {
@@ -16,7 +17,7 @@ export function foundingRing(
     );
   }
   founders.sort((a, b) => (a.id < b.id ? -1 : 1));
-  const why = whyNoClusterRing(founders, partitions);
+  const why = whyNoClusterRing(founders, partitions) ?? whyTooFewOwners(founders, defaultN);
   if (why !== undefined) throw new StartRefused(`no ring can be built of these owners: ${why}`);
   return stableRing({ epoch: 1, partitions, owners: founders });
 }

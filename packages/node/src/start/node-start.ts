@@ -18,7 +18,7 @@ import type { Users } from "../access/users.ts";
 import { definitionsFromWire } from "../buckets/bucket-definition.ts";
 import type { Buckets } from "../buckets/buckets.ts";
 import type { Cluster } from "../cluster/cluster.ts";
-import { featureLevelKnownBy } from "../cluster/feature-levels.ts";
+import { featureLevelKnownBy, releaseOf } from "../cluster/feature-levels.ts";
 import type { Greeting } from "../cluster/greeting.ts";
 import type { NodeReadiness } from "../cluster/node-readiness.ts";
 import type { Peers } from "../cluster/peers.ts";
@@ -61,6 +61,8 @@ export interface NodeStartParts {
   readonly remembered: ReadonlyMap<NodeId, string>;
   readonly store: NodeStore;
   readonly buckets: Buckets;
+  /** N of new buckets that name none. */
+  readonly defaultN: number;
   readonly users: Pick<Users, "learn">;
   readonly grants: FoundingGrants;
   readonly installedRing: InstalledRing;
@@ -129,7 +131,7 @@ export class NodeStart {
     }
     // A cluster that cannot be founded is refused before the node waits for others.
     if (beginning?.type === "init" && beginning.owners.length > 0) {
-      foundingRing(birth.nodeId, beginning.owners, beginning.partitions);
+      foundingRing(birth.nodeId, beginning.owners, beginning.partitions, this.#parts.defaultN);
     }
     if (beginning === undefined) {
       throw new StartRefused(
@@ -170,7 +172,10 @@ export class NodeStart {
     if (installedRing.state === undefined) {
       const ring = foundingRing(this.#parts.birth.nodeId, [], cluster.partitions);
       const { featureLevel } = this.#parts.cluster;
-      const { linearizable, nextGeneration, epoch = 0 } = (await facts.ringLeft()) ?? {};
+      const left = await facts.ringLeft();
+      const { nextGeneration, epoch = 0 } = left ?? {};
+      // The new cluster has no regions.
+      const linearizable = left?.linearizable?.map(({ home: _, ...bucket }) => bucket);
       await this.#foundRingRegister({
         ...ring,
         featureLevel,
@@ -332,10 +337,21 @@ export class NodeStart {
     const founder: NodeId = birth.nodeId;
     const firstOwners = [...new Set([founder, ...present.map(({ nodeId }) => nodeId)])];
     const equal = firstOwners.map((id) => ({ id, weight: 1, zone: "" }));
-    const ring = foundingRing(founder, owners.length === 0 ? equal : owners, partitions);
+    const ring = foundingRing(
+      founder,
+      owners.length === 0 ? equal : owners,
+      partitions,
+      this.#parts.defaultN,
+    );
+    const featureLevel = Math.min(cluster.featureLevel, ...present.map(featureLevelKnownBy));
+    if (featureLevel < 3 && ring.owners[0]!.region !== undefined) {
+      const older = present.find((hello) => featureLevelKnownBy(hello) < 3)?.nodeId ?? founder;
+      throw new StartRefused(
+        `regions need release ${releaseOf(3)} on all nodes, and ${older} has an older one`,
+      );
+    }
     const id = randomBytes(random, 16);
     await grants.grantFounder(founder, birth.directoryId);
-    const featureLevel = Math.min(cluster.featureLevel, ...present.map(featureLevelKnownBy));
     await this.#foundRingRegister({ ...ring, featureLevel });
     await this.#enter({ id, partitions, founder }, [], "founder");
     onEvent({ type: "born", clusterId: toHex(id), owners: ring.owners.length });

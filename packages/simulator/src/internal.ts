@@ -2,3 +2,4 @@
 export { CounterLoad } from "./clients/counter-load.ts";
 export { LinearizableLoad } from "./clients/linearizable-load.ts";
 export { RecordedClient } from "./clients/recorded-client.ts";
+export { whyNoRegions } from "./faults/region-plan.ts";

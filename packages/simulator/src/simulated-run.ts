@@ -1,4 +1,4 @@
-import { below, SeededRandom } from "@coterie/core";
+import { below, pick, SeededRandom } from "@coterie/core";
 import type { Bucket } from "@coterie/quorum";
 import { AmbushScene } from "./ambushes/ambush-scene.ts";
 import { drawAmbush, faultsBeside, playAmbush } from "./ambushes/draw-ambush.ts";
@@ -26,6 +26,7 @@ import type { FaultKind } from "./faults/fault.ts";
 import type { FaultPlan } from "./faults/fault-plan.ts";
 import { IdentityFaults } from "./faults/identity-faults.ts";
 import { Nemesis } from "./faults/nemesis.ts";
+import { drawLayout, whyNoRegions } from "./faults/region-plan.ts";
 import type { RingFaultKind } from "./faults/ring-fault.ts";
 import { RingOperators } from "./faults/ring-operators.ts";
 import { OLD, UpgradeOperators } from "./faults/upgrade-operators.ts";
@@ -39,6 +40,7 @@ const BUCKET: Bucket = { name: "sim", n: 3, r: 2, w: 2, rMin: 2, wMin: 2, mode: 
 const KEYS_MAX = 16;
 const KEYS_IN_AMBUSH_MAX = 6;
 const TIMEOUT_MS = 1_000;
+const ROUND_TRIPS_MS = [30, 80, 150];
 const CLIENTS_MAX = 16;
 /** The time after which sessions of clients that have gone are given up. */
 const PARTING_MS = 6_000;
@@ -85,6 +87,7 @@ const FEED_SEEDS = 53 * 2 ** 46;
 const SDK_SEEDS = 15 * 2 ** 49;
 const LIFECYCLE_SEEDS = 19 * 2 ** 48;
 const RANGE_SEEDS = 53 * 2 ** 47;
+const REGION_SEEDS = 59 * 2 ** 46;
 const TYPED_SEEDS = 13 * 2 ** 49;
 /** Of the seeds with correct clocks, one in this many has the order of its `lww` writes checked. */
 const ORDER_SHARE = 2;
@@ -133,6 +136,8 @@ export class SimulatedRun {
 
   constructor(world: World, options: SimulationOptions) {
     const { seed, nodes, upgrades = false } = options;
+    const unfit = options.regions && whyNoRegions(options);
+    if (unfit) throw new RangeError(unfit);
     const ambush = options.ambushes ? drawAmbush(new SeededRandom(seed), options) : undefined;
     this.#world = world;
     this.#options = options;
@@ -146,7 +151,9 @@ export class SimulatedRun {
     // three still are a majority.
     const drawn = Math.min(nodes, 3 + below(this.#ringRandom, nodes));
     const owners = ambush === undefined ? drawn : Math.max(3, nodes - 2);
+    const regionRandom = new SeededRandom(seed + REGION_SEEDS);
     this.cluster = new SimulatedCluster({
+      ...(options.regions && drawLayout(regionRandom, nodes, this.#ringFaults.length > 0)),
       world,
       nodes,
       owners: this.#ringFaults.length === 0 ? nodes : owners,
@@ -168,6 +175,7 @@ export class SimulatedRun {
       },
       reach: this.#reach,
     });
+    world.geography.setRoundTrips(() => pick(regionRandom, ROUND_TRIPS_MS));
     this.#upgraders = new UpgradeOperators(world, this.cluster);
     this.#operators = new RingOperators({
       world,
@@ -203,6 +211,7 @@ export class SimulatedRun {
       faults: this.#faults,
       ringFaults: this.#ringFaults,
       places: cluster.nodes.map(({ id }) => id),
+      regions: world.geography.regions,
       clients: this.#clients.length,
       random: world.random,
       ringRandom: this.#ringRandom,
@@ -241,12 +250,21 @@ export class SimulatedRun {
       const fault = `${node} answered a ${body.case} as for an ordinary bucket`;
       this.#linearizable?.history.blame("accounts", fault);
     };
-    for (const name of ["app1", "app2", "app3"]) {
+    const { regions } = world.geography;
+    for (const [i, name] of ["app1", "app2", "app3"].entries()) {
+      const region = regions[i] ?? regions[0];
       processes.push(
-        await SdkProcess.start({ name, world, cluster: this.cluster, random, onReply }),
+        await SdkProcess.start({ name, region, world, cluster: this.cluster, random, onReply }),
       );
     }
-    await createBucket(world, this.cluster, { ...BUCKET, name: "accounts", mode: "linearizable" });
+    const home =
+      regions.length > 0 ? pick(random, [...this.cluster.ring.regions, "all"]) : undefined;
+    await createBucket(
+      world,
+      this.cluster,
+      { ...BUCKET, name: "accounts", mode: "linearizable" },
+      home,
+    );
     this.#linearizable = new LinearizableLoad({
       stores: processes.map(({ store }) => store),
       log: world.log,
@@ -260,12 +278,17 @@ export class SimulatedRun {
 
   #addClient(): void {
     const cluster = this.cluster;
+    const { geography } = this.#world;
+    const name = `c${this.#clients.length + 1}`;
+    // Clients take the regions in turn. One more is in none, and carries its contexts from region to region.
+    const region = geography.regions[this.#clients.length % (geography.regions.length + 1)];
+    const nodes = region === undefined ? cluster.nodes : cluster.nodesIn(region);
     const client = new SimulatedClient({
-      name: `c${this.#clients.length + 1}`,
+      name,
       world: this.#world,
       history: this.history,
-      nodes: cluster.nodes.map(({ clientAddress }) => clientAddress),
-      committersOf: (operation) => cluster.watch.committersOf(operation),
+      nodes: nodes.map(({ clientAddress }) => clientAddress),
+      committersOf: (operation, regions) => cluster.watch.committersOf(operation, regions),
       ...this.#clientOptions,
     });
     this.#clients.push(client);
@@ -369,6 +392,7 @@ export class SimulatedRun {
     this.#writeOrder?.stop();
     this.#typedKeys?.stop();
     this.#nemesis.healAll();
+    if (this.#options.regions) await this.#nemesis.waitForRegions();
     if (this.#options.upgrades) await this.#upgraders.stop();
     await this.#operators.stop();
     await this.#identities.ended();

@@ -19,6 +19,8 @@ export interface SimulationOptions {
    * Undefined: this depends on the seed, and one in three has ring changes if `faults` allows them.
    */
   readonly ringChanges?: boolean;
+  /** Two or three distant regions, with 3 to `nodes` nodes in each. Faults also cut them off, add and remove them. */
+  readonly regions?: boolean;
   /** Clients delete at least as often as they put, and collection never rests. */
   readonly deletes?: boolean;
   /** The seed also draws an ambush: faults that wait for steps of the protocols (see `Ambush`). */

@@ -9,6 +9,7 @@ import {
   simulate,
   simulateSeeds,
 } from "@coterie/simulator";
+import { whyNoRegions } from "@coterie/simulator/internal";
 import { type Command, InvalidArgumentError } from "commander";
 import { CliError } from "../cli-error.ts";
 import { wholeNumber } from "../cluster/cluster-options.ts";
@@ -42,6 +43,7 @@ interface Options {
   readonly sdk?: true;
   readonly expiry?: true;
   readonly lifecycle?: true;
+  readonly regions?: true;
   readonly minimise: boolean;
   readonly json?: true;
 }
@@ -74,6 +76,7 @@ export function define(command: Command, terminal: Terminal): void {
     )
     .option("--ring-changes", "change the ring in every run (default: in every third run)")
     .option("--no-ring-changes", "never change the ring")
+    .option("--regions", "use two or three distant regions, with 3 to --nodes nodes in each")
     .option("--deletes", "delete as often as put, and remove deleted keys all the time")
     .option("--ambushes", "also inject faults at chosen steps of one protocol")
     .option("--upgrades", "also upgrade the nodes of each run from an earlier release")
@@ -122,6 +125,8 @@ async function runSimulations(terminal: Terminal, options: Options): Promise<voi
   if (history !== undefined && options.seeds > 1) {
     throw new CliError("usage", "--history takes one run: leave out --seeds");
   }
+  const unfit = options.regions && whyNoRegions(options);
+  if (unfit) throw new CliError("usage", unfit);
   const first = options.seed ?? Math.floor(Math.random() * 1_000_000_000);
   const campaign = new Campaign();
   const bar = simulationBar(terminal, options.json === undefined ? options.seeds : 0);
@@ -142,6 +147,7 @@ async function runSimulations(terminal: Terminal, options: Options): Promise<voi
     ...(options.watches && { watches: true }),
     ...(options.ranges && { ranges: true }),
     ...(options.feed && { feed: true }),
+    ...(options.regions && { regions: true }),
     ...(sdk && { sdk }),
     ...(expiry && { expiry }),
     ...(lifecycle && { lifecycle }),

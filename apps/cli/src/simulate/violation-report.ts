@@ -40,13 +40,14 @@ export function replayCommand(terminal: Terminal, options: SimulationOptions): s
   const watches = options.watches ? " --watches" : "";
   const ranges = options.ranges ? " --ranges" : "";
   const feed = options.feed ? " --feed" : "";
+  const regions = options.regions ? " --regions" : "";
   const typed = options.types ? " --types" : "";
   const kinds = faults.length === FAULT_KINDS.length ? "all" : faults.join(",") || "none";
   const kept = keep === undefined ? "" : ` --keep ${keep.join(",") || "none"}`;
   const rings = ringChanges === undefined ? "" : ` --${ringChanges ? "" : "no-"}ring-changes`;
   const deleting = deletes ? " --deletes" : "";
   const aimed = ambushes ? " --ambushes" : "";
-  return `${programName(terminal)} simulate --seed ${seed} --nodes ${nodes} --ops ${operations} --faults ${kinds}${kept}${rings}${deleting}${aimed}${upgrading}${registers}${feed}${typed}${ranges}${watches}${sdk}${lifecycle}${expiry}`;
+  return `${programName(terminal)} simulate --seed ${seed} --nodes ${nodes} --ops ${operations} --faults ${kinds}${kept}${regions}${rings}${deleting}${aimed}${upgrading}${registers}${feed}${typed}${ranges}${watches}${sdk}${lifecycle}${expiry}`;
 }
 
 /**

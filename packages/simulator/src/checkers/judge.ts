@@ -7,6 +7,7 @@ import { checkConvergence } from "./convergence.ts";
 import { checkFailedWrites } from "./failed-writes.ts";
 import { checkLostWrites } from "./lost-writes.ts";
 import { checkReceipts } from "./receipts.ts";
+import { checkRegionReceipts } from "./regions.ts";
 import { checkResurrections } from "./resurrections.ts";
 import { checkSiblings } from "./siblings.ts";
 import { checkStaleReads } from "./stale-reads.ts";
@@ -26,6 +27,7 @@ export interface Evidence {
     "timesMinted" | "crowdedKeys" | "reusedDots" | "needlessMints" | "strays"
   > & {
     readonly hints: Pick<HintWatch, "droppedEarly" | "unbounded">;
+    readonly ringsByEpoch?: ShardWatch["ringsByEpoch"];
   };
   /** Hints that still wait after everything has healed. */
   readonly waitingHints: number;
@@ -63,6 +65,7 @@ export function judge(evidence: Evidence): Violation[] {
     ...checkFailedWrites(history, final),
     ...checkConvergence(final),
     ...checkReceipts(history),
+    ...checkRegionReceipts(history, watch.ringsByEpoch ?? new Map()),
     ...checkAnswers(history),
     ...leftRows,
   ];

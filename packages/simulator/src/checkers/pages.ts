@@ -11,6 +11,7 @@ export interface Acknowledged {
   /** The W of a strict write. 0 for a sloppy one. */
   readonly copies: number;
   readonly epoch: number;
+  readonly regions?: readonly string[];
 }
 
 /** The bounds of a range. An empty one is absent. */

@@ -44,10 +44,17 @@ export function acknowledgementOf(result: CallResult<ClientReply>): {
 }
 
 export function receiptOf(
-  { acknowledged, primaries, intersects, regions }: Receipt,
+  { acknowledged, primaries, intersects, regions, epoch }: Receipt,
   holders?: number,
+  via?: string,
 ): CallReceipt {
-  return { acknowledged, primaries, intersects, holders, ...(regions.length > 0 && { regions }) };
+  return {
+    acknowledged,
+    primaries,
+    intersects,
+    holders,
+    ...(regions.length > 0 && { regions, epoch, via }),
+  };
 }
 
 export function bytesOf(text: string): Uint8Array {

@@ -15,12 +15,13 @@ export async function createBucket(
   world: World,
   cluster: SimulatedCluster,
   { mode, ...numbers }: Omit<Bucket, "mode"> & { readonly mode: Bucket["mode"] | "linearizable" },
+  home?: string,
 ): Promise<void> {
   const { name, n } = numbers;
   // The quorums of a linearizable bucket are always majorities.
   const bucket =
     mode === "linearizable"
-      ? { name, n, mode: BucketMode.LINEARIZABLE }
+      ? { name, n, mode: BucketMode.LINEARIZABLE, ...(home && { home }) }
       : { ...numbers, mode: MODES[mode] };
   const request = create(CreateBucketRequestSchema, { bucket });
   await world.until(cluster.nodes[0]!.storageNode!.operators.createBucket(request), 10_000);

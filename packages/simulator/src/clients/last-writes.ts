@@ -6,6 +6,7 @@ import type { SimulatedCluster } from "../cluster/simulated-cluster.ts";
 import { History } from "../history/history.ts";
 import type { World } from "../world/world.ts";
 import { createBucket } from "./create-bucket.ts";
+import { inEachRegion } from "./first-region.ts";
 import { SimulatedClient } from "./simulated-client.ts";
 
 const BUCKET: Bucket = { name: "last", n: 3, r: 2, w: 2, rMin: 2, wMin: 2, mode: "lww" };
@@ -101,7 +102,9 @@ export class LastWrites {
     for (const kind of ["put", "delete"] as const) {
       late.disk.isFull = kind === "put" && primaries.length > BUCKET.w;
       const via = kind === "put" ? {} : { via: late.clientAddress };
-      const written = await this.#insist(() => this.#client[kind](key, { ...STRICT, ...via }));
+      const written = await this.#insist(() =>
+        this.#client[kind](key, { ...STRICT, ...via, ...inEachRegion(world) }),
+      );
       if (written === undefined) return `it takes no ${kind}, though all clocks are right`;
       const read = await this.#insist(() => this.#client.get(key, { strict: true }));
       const expected = kind === "put" ? written.operationId : "";

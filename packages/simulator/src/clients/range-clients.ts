@@ -1,5 +1,6 @@
 import { below, pick, randomBytes, toHex } from "@coterie/core";
 import { type Acknowledged, type Bounds, faultOfPage, type KeyLife } from "../checkers/pages.ts";
+import { overlap } from "../checkers/regions.ts";
 import type { Violation } from "../checkers/violation.ts";
 import { bytesOf, textOf } from "./client-answer.ts";
 import { createBucket } from "./create-bucket.ts";
@@ -117,8 +118,13 @@ export class RangeClients {
     if (answer.case !== "put" && answer.case !== "delete") return;
     this.promised.add(toHex(operationId));
     life.context = answer.value.context;
-    const { epoch } = answer.value.receipt!;
-    life[kind === "put" ? "put" : "deleted"] = { atMs: world.time.monotonicMs(), copies, epoch };
+    const { epoch, regions } = answer.value.receipt!;
+    life[kind === "put" ? "put" : "deleted"] = {
+      atMs: world.time.monotonicMs(),
+      copies,
+      epoch,
+      regions,
+    };
   }
 
   /** Reads some range to its end. Any node continues from the cursor of another. */
@@ -204,10 +210,14 @@ export class RangeClients {
         delete life.deleted;
     }
     // Every page has heard one whole primary, so it misses nothing that all primaries of its ring have.
-    const mustSee = ({ atMs, copies, epoch }: Acknowledged): boolean =>
+    const mustSee = ({ atMs, copies, epoch, regions }: Acknowledged): boolean =>
       this.#isSettled ||
       (atMs < beganMs &&
-        (options.strict ? copies > 0 : copies === QUORUMS.n && epoch === receipt!.epoch));
+        (options.strict
+          ? copies > 0
+          : copies === QUORUMS.n &&
+            epoch === receipt!.epoch &&
+            overlap(regions, receipt!.regions)));
     const fault = faultOfPage({ ...bounds, limit: options.limit, keys, next, mustSee }, lives);
     if (fault === undefined) return next;
     const page = `${about} gave [${keys.join(" ")}] up to "${next}", from ${receipt!.acknowledged.join(", ")}`;

@@ -78,7 +78,9 @@ export class SdkClients {
     for (const [name, mode] of [...BUCKETS, ...counters]) {
       await createBucket(world, cluster, { name, mode, n: 3, r: 2, w: 2, rMin: 2, wMin: 2 });
     }
-    const start = (name: string): Promise<SdkProcess> => SdkProcess.start({ ...options, name });
+    const [region] = world.geography.regions;
+    const start = (name: string): Promise<SdkProcess> =>
+      SdkProcess.start({ ...options, name, region });
     return new SdkClients(options, [await start("sdk1"), await start("sdk2")]);
   }
 

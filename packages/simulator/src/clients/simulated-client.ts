@@ -52,7 +52,7 @@ export interface SimulatedClientOptions {
   /** The wall clock of the nodes, as far as a client can know it. */
   readonly nodesMs: () => number;
   /** Number of nodes that have committed an operation, as seen from outside. */
-  readonly committersOf: (operationId: string) => number;
+  readonly committersOf: (operationId: string, regions?: readonly string[]) => number;
 }
 
 export interface GetOptions {
@@ -166,7 +166,8 @@ export class SimulatedClient {
       const { siblings, context, receipt } = result.reply.body.value;
       record.returned = siblings.map(({ value }) => textOf(value));
       record.isBlank = context.length === 0;
-      if (receipt !== undefined) record.receipts.push(receiptOf(receipt));
+      if (receipt !== undefined)
+        record.receipts.push(receiptOf(receipt, undefined, placeOf(address)));
       this.#seen.read(key, context, record.returned);
     }
     this.#note(
@@ -295,7 +296,7 @@ export class SimulatedClient {
       noteReason(record, reasonOf(result));
       record.repeatedMs = world.time.monotonicMs();
       this.#note(record, address, outcome, `${operationId}${describe(result)}`);
-      if (outcome === "ok") this.#onAcknowledged(record, seen, result, retry);
+      if (outcome === "ok") this.#onAcknowledged(record, seen, { result, address }, retry);
       else if (record.outcome !== "ok") {
         record.endMs = world.time.monotonicMs();
         // Once an attempt is in doubt, a later refusal cannot take it back.
@@ -311,7 +312,7 @@ export class SimulatedClient {
   #onAcknowledged(
     record: WriteRecord,
     seen: Seen,
-    result: CallResult<ClientReply>,
+    { result, address }: { result: CallResult<ClientReply>; address: string },
     retry: boolean,
   ): void {
     const { world, committersOf } = this.#options;
@@ -319,7 +320,10 @@ export class SimulatedClient {
     const { context, receipt, attemptedAgain } = acknowledgementOf(result);
     if (record.outcome !== "ok") record.endMs = world.time.monotonicMs();
     record.outcome = "ok";
-    if (receipt !== undefined) record.receipts.push(receiptOf(receipt, committersOf(operationId)));
+    if (receipt !== undefined) {
+      const holders = committersOf(operationId, receipt.regions);
+      record.receipts.push(receiptOf(receipt, holders, placeOf(address)));
+    }
     this.#seen.acknowledged(key, operationId, seen, context, retry || attemptedAgain);
   }
 
@@ -348,6 +352,10 @@ export class SimulatedClient {
     const call = `${strict ? "strict " : ""}${kind}${regions === "each" ? " in each region" : ""}`;
     world.log.add(name, `${call} at ${address}: ${outcome} ${what}`, key);
   }
+}
+
+function placeOf(clientAddress: string): string {
+  return clientAddress.split("/")[0]!;
 }
 
 function regionsToWire({ regions }: ReadRecord | WriteRecord): { regions?: Regions } {

@@ -27,6 +27,7 @@ import type { CallOutcome } from "../history/history.ts";
 import type { World } from "../world/world.ts";
 import { bytesOf, describe, outcomeOf, textOf } from "./client-answer.ts";
 import { ClientLinks } from "./client-links.ts";
+import { includeFirstRegion } from "./first-region.ts";
 import { SeenKeys } from "./seen-keys.ts";
 
 export interface TypedClientOptions {
@@ -331,6 +332,7 @@ export class TypedClient {
     const { nodes, timeoutMs } = this.#options;
     const address = pick(this.#random, nodes);
     const call = create(ClientCallSchema, { body });
+    includeFirstRegion(this.#options.world, address, call);
     return { result: await this.#links.call(address, call, timeoutMs), address };
   }
 }

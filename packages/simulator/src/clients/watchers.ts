@@ -67,8 +67,13 @@ export class Watchers {
         mode,
         ...NUMBERS,
       });
-    const writer = await SdkProcess.start({ name: "writer", ...options });
-    return new Watchers(options, writer, await SdkProcess.start({ name: "watcher", ...options }));
+    const { regions } = options.world.geography;
+    const writer = await SdkProcess.start({ name: "writer", region: regions[0], ...options });
+    return new Watchers(
+      options,
+      writer,
+      await SdkProcess.start({ name: "watcher", region: regions.at(-1), ...options }),
+    );
   }
 
   async stop(): Promise<void> {

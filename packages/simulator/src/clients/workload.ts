@@ -35,21 +35,24 @@ export async function runWorkload({
   const blindShare = fraction(random) / 2;
   const strictShare = fraction(random);
   const monotonicShare = fraction(random) / 2;
+  const eachShare = world.geography.regions.length > 0 ? fraction(random) * 0.6 : 0;
   const work = async (client: SimulatedClient, own: SeededRandom): Promise<void> => {
     while (left-- > 0) {
       await world.sleep(below(own, thinkMs));
       // Squared, so that some keys are used more than others.
       const key = keys[Math.floor(fraction(own) ** 2 * keys.length)]!;
       const strict = fraction(own) < strictShare;
+      const isEach = eachShare > 0 && fraction(own) < eachShare;
+      const quorum = { strict, ...(isEach && { regions: "each" as const }) };
       const drawn = fraction(own);
       if (drawn < 0.4) {
-        await client.get(key, { strict, monotonic: fraction(own) < monotonicShare });
+        await client.get(key, { ...quorum, monotonic: fraction(own) < monotonicShare });
       } else if (drawn < 0.41) {
-        await client.put(key, { strict, contextOf: pick(own, keys) });
+        await client.put(key, { ...quorum, contextOf: pick(own, keys) });
       } else if (drawn < (deletes ? 0.65 : 0.88)) {
-        await client.put(key, { strict, blind: fraction(own) < blindShare });
+        await client.put(key, { ...quorum, blind: fraction(own) < blindShare });
       } else {
-        await client.delete(key, { strict });
+        await client.delete(key, quorum);
       }
     }
   };

@@ -2,6 +2,7 @@ import type { Violation } from "../checkers/violation.ts";
 import type { SimulatedCluster } from "../cluster/simulated-cluster.ts";
 import { History } from "../history/history.ts";
 import type { World } from "../world/world.ts";
+import { inEachRegion } from "./first-region.ts";
 import { SimulatedClient, type SimulatedClientOptions } from "./simulated-client.ts";
 
 const TRIES_MAX = 20;
@@ -25,7 +26,9 @@ export async function writeEverywhere(
   const violations: Violation[] = [];
   for (const [i, { id, clientAddress: via }] of cluster.nodes.entries()) {
     const key = `at-${id}`;
-    const put = await lastOf(world, () => client.put(key, { strict: true, via }));
+    const put = await lastOf(world, () =>
+      client.put(key, { strict: true, via, ...inEachRegion(world) }),
+    );
     const reader = cluster.nodes[(i + 1) % cluster.nodes.length]!;
     const get = await lastOf(world, () =>
       client.get(key, { strict: true, via: reader.clientAddress }),

@@ -1,7 +1,8 @@
-import type { RowKey } from "@coterie/core";
+import { decodeUtf8, type RowKey, toHex } from "@coterie/core";
 import type { RingView } from "@coterie/hash-ring";
 import { nextStep } from "@coterie/rebalance";
-import { parseRowKey, partitionOfRow } from "@coterie/shard-engine";
+import { parseRowKey, partitionOfRow, rowsOnDisk } from "@coterie/shard-engine";
+import { causalityOf, encodeVersions } from "@coterie/versions";
 import type { World } from "../world/world.ts";
 import type { SimulatedMachine } from "./simulated-machine.ts";
 
@@ -45,10 +46,32 @@ export async function disagreementsOf(
   if (rings.size > 1) sentences.push(`rings differ: ${[...rings].join(" and ")}`);
   if (ring.record.change !== undefined) sentences.push(`the ring is ${[...rings][0]} still`);
   if (buckets.size > 1) sentences.push(`buckets differ: ${[...buckets].join(" and ")}`);
+  if (ring.regions.length > 1 && sentences.length === 0)
+    sentences.push(...unequalRows(nodes, ring));
   const [first] = nodes;
   return first?.storageNode === undefined
     ? sentences
     : [...sentences, ...(await ringBlockers(world, first.storageNode))];
+}
+
+/** Compares the rows of all buckets, because no quorum carries a `local` write to the readers of another region. */
+function unequalRows(nodes: readonly SimulatedMachine[], ring: RingView): string[] {
+  const states = new Map<string, { bucket: string; key: Uint8Array; holders: string[] }>();
+  for (const { id, disk } of nodes) {
+    for (const { row, bucket, key, versions, hintFor } of rowsOnDisk(disk.copy())) {
+      if (versions === undefined || hintFor.length > 0) continue;
+      const state = `${toHex(row)} ${toHex(causalityOf(encodeVersions(versions)))}`;
+      states.set(state, { bucket, key, holders: [...(states.get(state)?.holders ?? []), id] });
+    }
+  }
+  const { buckets } = nodes[0]!.storageNode!.operators.listBuckets();
+  const copies = new Map(buckets.map(({ name, n }) => [name, ring.allPrimaries(0, n).length]));
+  return [...states.values()]
+    .filter(({ bucket, holders }) => holders.length < copies.get(bucket)!)
+    .map(
+      ({ bucket, key, holders }) =>
+        `only ${holders.join("+")} have their state of ${decodeUtf8(key)} in ${bucket}`,
+    );
 }
 
 /**

@@ -1,5 +1,5 @@
 import { bytesEqual, type NodeId, type RowKey } from "@coterie/core";
-import { decodeRingRecord } from "@coterie/hash-ring";
+import { decodeRingRecord, type RingRecord } from "@coterie/hash-ring";
 import {
   type CollectionQuestion,
   type CommitResult,
@@ -13,6 +13,8 @@ import {
 import { type AnyMailbox, rowHashOf, shardOf } from "@coterie/shard-engine/internal";
 import { operationsOf } from "@coterie/versions";
 import type { EventLog } from "../world/event-log.ts";
+import type { Geography } from "../world/geography.ts";
+import type { World } from "../world/world.ts";
 import type { HintWatch } from "./hint-watch.ts";
 import type { ProtocolState } from "./protocol-state.ts";
 import { statesOfStep } from "./step-state.ts";
@@ -25,6 +27,7 @@ type RowWrite = Exclude<Extract<WriteCommand, { row: RowKey }>, { type: "lineari
  */
 export class ShardWatch {
   readonly #log: EventLog;
+  readonly #geography: Geography;
   readonly #reach: (state: ProtocolState) => void;
   readonly #keys = new Map<number, string>();
   readonly #dots = new Map<string, string>();
@@ -38,6 +41,8 @@ export class ShardWatch {
   readonly #crowdedKeys = new Set<string>();
   /** The ring that each node installed last, encoded. */
   readonly #rings = new Map<NodeId, Uint8Array>();
+  /** Every ring that a node has installed, by its epoch. */
+  readonly ringsByEpoch = new Map<number, RingRecord>();
   /** Sentences about what must not happen and did. */
   readonly reusedDots: string[] = [];
   readonly needlessMints: string[] = [];
@@ -51,8 +56,9 @@ export class ShardWatch {
   /** Called for every hint before it is staged. */
   onHint: (node: NodeId, key: string) => void = () => {};
 
-  constructor(log: EventLog, hints: HintWatch, reach: (state: ProtocolState) => void) {
+  constructor({ log, geography }: World, hints: HintWatch, reach: (state: ProtocolState) => void) {
     this.#log = log;
+    this.#geography = geography;
     this.hints = hints;
     this.#reach = reach;
   }
@@ -70,15 +76,25 @@ export class ShardWatch {
     return this.#timesMinted;
   }
 
-  /** Number of nodes that ever committed the operation. */
-  committersOf(operationId: string): number {
-    return this.#committers.get(operationId)?.size ?? 0;
+  /** Number of nodes that ever committed the operation, in the one of `regions` that has the fewest. */
+  committersOf(operationId: string, regions: readonly string[] = []): number {
+    const nodes = [...(this.#committers.get(operationId) ?? [])];
+    const countIn = (region: string): number =>
+      nodes.filter((node) => this.#geography.regionOf(node) === region).length;
+    return Math.min(nodes.length, ...regions.map(countIn));
   }
 
-  /** Whether no operation that matters is held by this node alone. */
+  /**
+   * Whether no operation that matters is held by this node alone. A copy in another region counts only if that is the
+   * first one: the others may leave the ring, and hand over only what a quorum of them has.
+   */
   canLose(node: NodeId, matters: (operationId: string) => boolean): boolean {
+    const geography = this.#geography;
+    const regions = [geography.regionOf(node), geography.regions[0]];
+    const keeps = (other: NodeId): boolean =>
+      other !== node && regions.includes(geography.regionOf(other));
     for (const [operation, holders] of this.#holders) {
-      if (holders.has(node) && holders.size === 1 && matters(operation)) return false;
+      if (holders.has(node) && ![...holders].some(keeps) && matters(operation)) return false;
     }
     return true;
   }
@@ -130,7 +146,9 @@ export class ShardWatch {
       const before = this.#rings.get(node);
       this.#rings.set(node, command.record);
       if (before !== undefined && bytesEqual(before, command.record)) return;
-      const { phase, owners, removed } = decodeRingRecord(command.record);
+      const record = decodeRingRecord(command.record);
+      this.ringsByEpoch.set(record.epoch, record);
+      const { phase, owners, removed } = record;
       const isOut = owners.every(({ id }) => id !== node) && !removed.includes(node);
       if (phase === "stable" && isOut) void this.hints.left(node, mailbox);
     }

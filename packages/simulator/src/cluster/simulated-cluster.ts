@@ -37,6 +37,8 @@ export class SimulatedCluster {
   readonly watch: ShardWatch;
   /** Nodes that lost their disk and may still lack data, or that are to be removed. */
   readonly mending = new Set<SimulatedMachine>();
+  /** The losses of disks since `isWhole` was last true. */
+  readonly lostSinceWhole: SimulatedMachine[] = [];
   #lastRing: RingView | undefined;
   /** Nodes that operators gave up. They are not started again. */
   readonly gone = new Set<SimulatedMachine>();
@@ -49,6 +51,7 @@ export class SimulatedCluster {
   readonly #world: World;
   readonly #options: SimulatedClusterOptions;
   readonly #places: readonly NodeId[];
+  readonly #zones: readonly string[];
   readonly #nodes: SimulatedMachine[];
   readonly #latencies: Random;
   #copies = 0;
@@ -59,7 +62,7 @@ export class SimulatedCluster {
     this.#options = options;
     this.featureLevel = options.featureLevel ?? FEATURE_LEVEL;
     this.watch = new ShardWatch(
-      world.log,
+      world,
       new HintWatch({
         partitions,
         bytesMax: hintBytesMax,
@@ -72,6 +75,7 @@ export class SimulatedCluster {
     const places = placesOf(options);
     const ids = places.map(({ id }) => id);
     this.#places = ids;
+    this.#zones = places.map(({ owner }) => owner.zone);
     for (const { id, owner } of places) world.geography.place(`${id}/clients`, owner.region);
     const owners = places.filter(({ isFounder }) => isFounder).map(({ owner }) => owner);
     // Simulated machines refuse connections at once while they are down, so members call at least once a second.
@@ -113,6 +117,15 @@ export class SimulatedCluster {
   /** One node for each place. */
   get nodes(): readonly SimulatedMachine[] {
     return this.#nodes;
+  }
+
+  /** In a cluster without regions, the region of every node is undefined. */
+  nodesIn(region: string | undefined): SimulatedMachine[] {
+    return this.#nodes.filter((node) => node.region === region);
+  }
+
+  zoneOf(node: SimulatedMachine): string {
+    return this.#zones[this.#nodes.indexOf(node)]!;
   }
 
   /** Starts every node that is not `absent`, and waits until all of them belong to the cluster. */
@@ -306,7 +319,9 @@ export class SimulatedCluster {
       this.mending.delete(node);
     }
     // Another disk may have been lost while the nodes were asked.
-    return this.mending.size === 0 && this.#acceptorsAreCurrent();
+    if (this.mending.size > 0 || !this.#acceptorsAreCurrent()) return false;
+    this.lostSinceWhole.length = 0;
+    return true;
   }
 
   /** Whether the node has founded a second cluster. Its operator is about to wipe it. */

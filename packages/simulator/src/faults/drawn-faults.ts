@@ -8,6 +8,7 @@ import { IdentityPlan } from "./identity-plan.ts";
 import { MACHINE_FAULT_KINDS } from "./machine-fault.ts";
 import { MachineFaultPlan } from "./machine-fault-plan.ts";
 import { RefusalPlan } from "./refusal-plan.ts";
+import { RegionPlan } from "./region-plan.ts";
 import { PEACEFUL_RING_FAULTS, RING_FAULT_KINDS, type RingFaultKind } from "./ring-fault.ts";
 import { RingPlan } from "./ring-plan.ts";
 import { UpgradePlan } from "./upgrade-plan.ts";
@@ -17,6 +18,7 @@ const FORCE_SEEDS = 2 ** 52;
 const REFUSAL_SEEDS = 3 * 2 ** 50;
 const MACHINE_SEEDS = 5 * 2 ** 50;
 const IDENTITY_SEEDS = 6 * 2 ** 50;
+const CUT_SEEDS = 57 * 2 ** 46;
 const UPGRADE_SEEDS = 2 ** 49;
 /** One in this many seeds has faults of identity. */
 const IDENTITY_SHARE = 3;
@@ -43,6 +45,7 @@ export interface FaultDraw {
   readonly ringFaults: readonly RingFaultKind[];
   /** Ids of the places of nodes. */
   readonly places: readonly string[];
+  readonly regions: readonly string[];
   /** Number of clients. */
   readonly clients: number;
   readonly random: SeededRandom;
@@ -76,6 +79,7 @@ export function drawFaults(draw: FaultDraw): DrawnFaults {
     machines,
     ring,
     new IdentityPlan(new SeededRandom(seed + IDENTITY_SEEDS), places, identityKinds),
+    new RegionPlan(new SeededRandom(seed + CUT_SEEDS), draw.regions, faults),
   ];
   const isFocused = ringFaults.length <= FOCUSED_KINDS_MAX;
   const replaces = isFocused && ringFaults.includes("ringReplace");

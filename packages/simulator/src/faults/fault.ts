@@ -35,14 +35,21 @@ export const FAULT_KINDS = [
 
 export type HarmKind = (typeof HARM_KINDS)[number];
 
-export type FaultKind = (typeof FAULT_KINDS)[number] | UpgradeFaultKind;
+export type FaultKind = (typeof FAULT_KINDS)[number] | UpgradeFaultKind | RegionCut["kind"];
 
 export function isFaultKind(text: string): text is FaultKind {
   return (FAULT_KINDS as readonly string[]).includes(text);
 }
 
 /** One fault with everything about it that is random. It is undone after `forMs` or `downMs`. */
-export type Fault = Harm | MachineFault | IdentityFault | RingFault | RefusalFault | UpgradeFault;
+export type Fault =
+  | Harm
+  | MachineFault
+  | IdentityFault
+  | RingFault
+  | RefusalFault
+  | UpgradeFault
+  | RegionCut;
 
 export type Harm =
   | {
@@ -109,6 +116,15 @@ export type Harm =
 export interface RefusalFault {
   readonly kind: "refusal";
   readonly node: NodeId;
+  readonly forMs: number;
+}
+
+/** The long links from one region to others are cut. */
+export interface RegionCut {
+  readonly kind: "regionCut";
+  readonly from: string;
+  readonly to: readonly string[];
+  readonly isOneWay: boolean;
   readonly forMs: number;
 }
 

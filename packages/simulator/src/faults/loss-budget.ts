@@ -18,8 +18,30 @@ export async function mayLose(
   );
 }
 
+/**
+ * Each region has a budget of its own. Majorities span all regions, though: that of the ring register survives two
+ * losses, and that of a linearizable bucket with the home `all` only one.
+ */
+export function mayLoseInSecondRegion(
+  cluster: SimulatedCluster,
+  node: SimulatedMachine,
+  matters: (operationId: string) => boolean,
+): boolean {
+  const [first, second] = cluster.lostSinceWhole;
+  if (first === undefined || second !== undefined || first.region === node.region) return false;
+  if (cluster.gone.has(node) || cluster.withheld.size > 0) return false;
+  const { record, regions } = cluster.ring;
+  const hasSpreadBucket = record.linearizable?.some(({ home }) => home === "all");
+  if (regions.length === 1 || record.phase !== "stable" || hasSpreadBucket) return false;
+  return cluster.watch.canLose(node.id, matters);
+}
+
 /** Records that the node's disk was lost. A part of it counts as the whole disk, to be on the safe side. */
-export function noteLoss({ watch, mending }: SimulatedCluster, node: SimulatedMachine): void {
+export function noteLoss(
+  { watch, mending, lostSinceWhole }: SimulatedCluster,
+  node: SimulatedMachine,
+): void {
+  lostSinceWhole.push(node);
   watch.lose(node.id);
   mending.add(node);
 }

@@ -3,11 +3,11 @@ import type { SimulatedClient } from "../clients/simulated-client.ts";
 import { latencyMs, type SimulatedCluster } from "../cluster/simulated-cluster.ts";
 import type { SimulatedMachine } from "../cluster/simulated-machine.ts";
 import type { World } from "../world/world.ts";
-import type { Fault, FaultKind, Harm, PlannedFault, RefusalFault } from "./fault.ts";
+import type { Fault, FaultKind, Harm, PlannedFault, RefusalFault, RegionCut } from "./fault.ts";
 import type { FaultSchedule } from "./fault-schedule.ts";
 import { isIdentityFault } from "./identity-fault.ts";
 import type { IdentityFaults } from "./identity-faults.ts";
-import { mayLose, noteLoss } from "./loss-budget.ts";
+import { mayLose, mayLoseInSecondRegion, noteLoss } from "./loss-budget.ts";
 import { isMachineFault, type MachineFault } from "./machine-fault.ts";
 import { isRingFault } from "./ring-fault.ts";
 import type { RingOperators } from "./ring-operators.ts";
@@ -47,6 +47,7 @@ export class Nemesis {
   /** Functions that undo leaps of clocks. Each runs once. */
   readonly #leaps = new Set<() => void>();
   #startMs = 0;
+  #cutUntilMs = 0;
   #active = false;
   #next: Timer | undefined;
 
@@ -100,6 +101,11 @@ export class Nemesis {
     }
   }
 
+  /** A cut between regions outlasts `healAll`, or short runs would never see a long one. */
+  async waitForRegions(): Promise<void> {
+    await this.#world.run(Math.max(0, this.#cutUntilMs - this.#world.time.monotonicMs()));
+  }
+
   #await(): void {
     const planned = this.#schedule.next();
     if (planned === undefined) return;
@@ -112,7 +118,9 @@ export class Nemesis {
         const isLoss = kind === "wipe" || kind === "restore" || kind === "rot";
         const isOrder = isRingFault(planned.fault) || isUpgradeFault(planned.fault);
         const isLater = isLoss || isIdentityFault(planned.fault) || isOrder;
-        if (!isLater) this.#count(kind);
+        if (planned.fault.kind === "regionCut")
+          this.#count(planned.fault.isOneWay ? "oneWay" : "partition");
+        else if (!isLater) this.#count(kind);
       }
       this.#await();
     });
@@ -123,8 +131,20 @@ export class Nemesis {
     if (isRingFault(fault)) return this.#operators.play(fault);
     if (isUpgradeFault(fault)) return this.#upgraders.play(fault);
     if (isMachineFault(fault)) return this.#harmMachine(fault);
+    if (fault.kind === "regionCut") return this.#cutRegions(fault);
     if (fault.kind === "copy") return this.#identities.playCopy(fault, () => this.#count("copy"));
     return fault.kind === "refusal" ? this.#refuse(fault) : this.#harm(fault);
+  }
+
+  #cutRegions({ from, to, isOneWay, forMs }: RegionCut): boolean {
+    const { geography, time } = this.#world;
+    for (const other of to) {
+      geography.cutOneWay(from, other);
+      if (!isOneWay) geography.cutOneWay(other, from);
+    }
+    this.#cutUntilMs = time.monotonicMs() + forMs;
+    time.after(forMs, () => geography.heal());
+    return true;
   }
 
   #refuse({ node: id, forMs }: RefusalFault): boolean {
@@ -288,7 +308,10 @@ export class Nemesis {
   }
 
   async #mayLose(node: SimulatedMachine): Promise<boolean> {
-    return (await mayLose(this.#cluster, node, this.#isPromised)) && this.#active;
+    const isFirst = await mayLose(this.#cluster, node, this.#isPromised);
+    return (
+      (isFirst || mayLoseInSecondRegion(this.#cluster, node, this.#isPromised)) && this.#active
+    );
   }
 
   #addressesOf({ from, to }: { from: NodeId; to: NodeId }): [string, string] {

@@ -49,7 +49,9 @@ export class NodeRemoval {
   /** Whether the node runs, and enough other nodes exist for N. */
   isPossible(): boolean {
     const { cluster, node } = this.#parts;
-    return node.isRunning && !cluster.gone.has(node) && cluster.nodes.length > OWNERS_MIN;
+    return (
+      node.isRunning && !cluster.gone.has(node) && cluster.nodesIn(node.region).length > OWNERS_MIN
+    );
   }
 
   async run(): Promise<void> {
@@ -114,11 +116,12 @@ export class NodeRemoval {
 
   #change(): RingOrder {
     const { cluster, node, fault, random } = this.#parts;
-    const { owners, removed } = cluster.ring.record;
+    const { removed } = cluster.ring.record;
+    const owners = cluster.ring.record.owners.filter(({ region }) => region === node.region);
     const owns = (id: string): boolean => owners.some((owner) => owner.id === id);
-    const spares = cluster.nodes.filter(
-      ({ id, isRunning }) => isRunning && !owns(id) && !removed.includes(id),
-    );
+    const spares = cluster
+      .nodesIn(node.region)
+      .filter(({ id, isRunning }) => isRunning && !owns(id) && !removed.includes(id));
     const isNeeded = owners.length <= OWNERS_MIN || fault.kind === "ringReplace";
     if (owns(node.id) && spares.length > 0 && isNeeded) {
       return { case: "replace", value: { old: node.id, by: pick(random, spares).id } };

@@ -90,7 +90,11 @@ export class RingForcing {
   #mayLose(node: SimulatedMachine): boolean {
     const { cluster, isPromised } = this.#parts;
     const { nodes, watch } = cluster;
-    return node !== nodes[0] && nodes.length > OWNERS_MIN && watch.canLose(node.id, isPromised);
+    return (
+      node !== nodes[0] &&
+      cluster.nodesIn(node.region).length > OWNERS_MIN &&
+      watch.canLose(node.id, isPromised)
+    );
   }
 
   #majority(): SimulatedMachine[] {

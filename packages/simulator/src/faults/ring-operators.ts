@@ -1,5 +1,6 @@
 import { create } from "@bufbuild/protobuf";
 import { pick, randomBytes, type SeededRandom, toHex } from "@coterie/core";
+import { ownersIn } from "@coterie/hash-ring/internal";
 import { isFailure, type StorageNode } from "@coterie/node";
 import {
   AmendRingChangeRequestSchema,
@@ -229,6 +230,8 @@ export class RingOperators {
   #moveOf(places: readonly string[]): RingOrder | undefined {
     const record = this.#knownRing();
     if (record === undefined) return undefined;
+    const first = this.#cluster.at(places[0]!);
+    if (first.region !== undefined) return this.#moveIn(first.region, first, places.length > 1);
     const ids = places.map((place) => this.#cluster.at(place).id);
     const owns = (id: string): boolean => record.owners.some((owner) => owner.id === id);
     const nodes = ids.filter((id) => owns(id) === owns(ids[0]!));
@@ -237,6 +240,22 @@ export class RingOperators {
     // survive the loss of one.
     const spare = record.owners.length - OWNERS_MIN - 1;
     return spare <= 0 ? undefined : { case: "leave", value: { nodes: nodes.slice(0, spare) } };
+  }
+
+  /** The node joins or leaves. So does its whole region if `asRegion` is set, or if the node alone cannot. */
+  #moveIn(region: string, node: SimulatedMachine, asRegion: boolean): RingOrder | undefined {
+    const cluster = this.#cluster;
+    const owners = ownersIn(cluster.ring.record.owners, region).map(({ id }) => id);
+    if (!owners.includes(node.id)) {
+      const joining = owners.length === 0 ? cluster.nodesIn(region) : [node];
+      const zones = joining.map((each) => cluster.zoneOf(each));
+      return { case: "join", value: { nodes: joining.map(({ id }) => id), region, zones } };
+    }
+    const hasFounder = region === cluster.nodes[0]!.region;
+    if (owners.length > OWNERS_MIN && (hasFounder || !asRegion)) {
+      return { case: "leave", value: { nodes: [node.id] } };
+    }
+    return hasFounder ? undefined : { case: "leave", value: { nodes: owners } };
   }
 
   #knownRing() {

@@ -8,6 +8,9 @@ export interface CallReceipt {
   readonly intersects: boolean;
   /** The regions whose quorum was met, if the cluster has regions. */
   readonly regions?: readonly string[];
+  /** With `regions`: the epoch of the ring, and the place of the node that was asked, if the client knows it. */
+  readonly epoch?: number;
+  readonly via?: string | undefined;
   /**
    * Number of nodes that had the write durable at that moment, as seen from outside. Undefined if nobody could look.
    */

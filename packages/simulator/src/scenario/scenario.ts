@@ -152,7 +152,7 @@ export class Scenario {
         bucket,
         timeoutMs: this.#timeoutMs,
         nodesMs: () => this.cluster.nodes[0]!.clock.nowMs(),
-        committersOf: (operation) => this.cluster.watch.committersOf(operation),
+        committersOf: (operation, regions) => this.cluster.watch.committersOf(operation, regions),
       });
       client = new ScenarioClient(
         this.world,

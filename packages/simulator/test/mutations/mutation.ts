@@ -23,6 +23,7 @@ export interface Setting {
   readonly sdk?: boolean;
   readonly watches?: boolean;
   readonly expiry?: boolean;
+  readonly regions?: boolean;
   readonly lifecycle?: boolean;
   /** Only these kinds of faults. Default: all. */
   readonly faults?: readonly FaultKind[];

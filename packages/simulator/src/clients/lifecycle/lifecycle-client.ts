@@ -6,6 +6,7 @@ import type { SimulatedCluster } from "../../cluster/simulated-cluster.ts";
 import type { World } from "../../world/world.ts";
 import { bytesOf, describe, outcomeOf, textOf } from "../client-answer.ts";
 import { ClientLinks } from "../client-links.ts";
+import { includeFirstRegion } from "../first-region.ts";
 
 export type CallBody = NonNullable<MessageInitShape<typeof ClientCallSchema>["body"]>;
 
@@ -45,6 +46,7 @@ export class LifecycleClient {
     const { world, cluster, random } = this.#parts;
     const { id, clientAddress } = pick(random, cluster.nodes);
     const call = create(ClientCallSchema, { body });
+    includeFirstRegion(world, clientAddress, call);
     const request = call.body.value!;
     const key = "key" in request ? textOf(request.key) : undefined;
     const kind = "lookUp" in request && request.lookUp ? "lookUp" : body.case!;

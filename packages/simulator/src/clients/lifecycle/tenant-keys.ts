@@ -4,6 +4,7 @@ import { keyToken } from "@coterie/hash-ring";
 import { linearizableKeysOnDisk, rowsOnDisk } from "@coterie/shard-engine";
 import { decodeContextToken } from "@coterie/versions";
 import { type Bucket, BucketMode, type GetResponse, type Receipt } from "@coterie/wire";
+import { overlap } from "../../checkers/regions.ts";
 import { bytesOf, textOf } from "../client-answer.ts";
 import { orError } from "../single-writes.ts";
 import { type BucketOperator, TENANT } from "./bucket-operator.ts";
@@ -129,6 +130,7 @@ export class TenantKeys {
     this.#checkValues(key, answer.value, generation, put);
     const [read, written] = [answer.value.receipt!, put?.receipt];
     if (!read.intersects || written === undefined || written.primaries < written.required) return;
+    if (!overlap(read.regions, written.regions)) return;
     // A node that has not heard of a lower w cannot allow for it. Then the receipt of the write promises nothing.
     if (!written.intersects && agreed?.generation !== generation) return;
     const isOrdinary = answer.value.version === undefined;

@@ -1,0 +1,68 @@
+import { below, pick, type SeededRandom, shuffle } from "@coterie/core";
+import type { Layout } from "../cluster/layout.ts";
+import type { FaultKind } from "./fault.ts";
+import type { FaultMoment, Plan } from "./fault-schedule.ts";
+import { OWNERS_MIN } from "./ring-order.ts";
+
+/** The first region has the founder, and never leaves. It sorts first, so nodes that own nothing use it. */
+const REGIONS = ["eu", "jp", "us"];
+/** During the longest cut, each side declares the other dead. */
+const CUTS_MS = [100, 400, 1_500, 1_500, 5_000, 30_000];
+
+/** Why runs with these options cannot have regions. Undefined if they can. */
+export function whyNoRegions({
+  nodes,
+  upgrades,
+}: {
+  readonly nodes: number;
+  readonly upgrades?: boolean;
+}): string | undefined {
+  if (upgrades)
+    return "--upgrades begins with a release that has no regions: leave out --regions or --upgrades";
+  if (nodes >= OWNERS_MIN) return undefined;
+  return `each region holds ${OWNERS_MIN} copies: --regions needs --nodes ${OWNERS_MIN} or more`;
+}
+
+/** If the ring changes, some nodes or whole regions own nothing at first. */
+export function drawLayout(random: SeededRandom, nodesMax: number, hasSpares: boolean): Layout {
+  const upTo = (most: number): number => OWNERS_MIN + below(random, most - OWNERS_MIN + 1);
+  const regions: Record<string, number> = {};
+  const spares: Record<string, number> = {};
+  for (const [i, name] of REGIONS.slice(0, pick(random, [2, 2, 3])).entries()) {
+    // Later regions tend to be small, because the cost of a run grows with the square of its nodes.
+    const nodes = upTo(i === 0 ? nodesMax : upTo(nodesMax));
+    const founders = i > 0 && below(random, 3) === 0 ? 0 : upTo(nodes);
+    regions[name] = hasSpares ? founders : nodes;
+    spares[name] = nodes - regions[name];
+  }
+  return { regions, spares, zones: pick(random, [[""], ["a", "b", "c"]]) };
+}
+
+/** Plans cuts between regions, one after the other. They count as `partition` or `oneWay`, and need that kind. */
+export class RegionPlan implements Plan {
+  readonly #random: SeededRandom;
+  readonly #regions: readonly string[];
+  readonly #kinds: readonly FaultKind[];
+  readonly #gapMsMax: number;
+  #healedMs = 0;
+
+  constructor(random: SeededRandom, regions: readonly string[], faults: readonly FaultKind[]) {
+    this.#random = random;
+    this.#regions = regions;
+    this.#kinds = faults.filter((kind) => kind === "partition" || kind === "oneWay");
+    this.#gapMsMax = 2_000 * 2 ** below(random, 5);
+  }
+
+  next(): FaultMoment | undefined {
+    if (this.#regions.length === 0 || this.#kinds.length === 0) return undefined;
+    const random = this.#random;
+    const [from, ...others] = shuffle(random, [...this.#regions]);
+    // Of three regions, one may still reach both others.
+    const to = others.slice(below(random, others.length));
+    const isOneWay = pick(random, this.#kinds) === "oneWay";
+    const forMs = pick(random, CUTS_MS);
+    const atMs = this.#healedMs + 1 + below(random, this.#gapMsMax);
+    this.#healedMs = atMs + forMs;
+    return { atMs, fault: { kind: "regionCut", from: from!, to, isOneWay, forMs } };
+  }
+}

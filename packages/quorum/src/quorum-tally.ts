@@ -1,4 +1,5 @@
 import type { NodeId } from "@coterie/core";
+import type { RegionPlacement } from "./replicas.ts";
 
 /**
  * The primaries of a row under one ring. `required` distinct ones of them must answer. During a ring change a request
@@ -7,6 +8,8 @@ import type { NodeId } from "@coterie/core";
 export interface ReplicaGroup {
   readonly primaries: readonly NodeId[];
   readonly required: number;
+  /** Only the fallbacks of its region count for the group. */
+  readonly region?: RegionPlacement | undefined;
 }
 
 /** The role of a node in a request. A fallback stands in for a primary that cannot be reached. */
@@ -87,8 +90,22 @@ export class QuorumTally {
   /** Whether an answer of `node` counts for group `index`. */
   belongs(node: NodeId, role: Role, index: number): boolean {
     const { groups, strict, fallbacks } = this.#shape;
-    if (groups[index]!.primaries.includes(node)) return true;
-    return role === "fallback" && !strict && fallbacks.includes(node);
+    const { primaries, region } = groups[index]!;
+    if (primaries.includes(node)) return true;
+    return role === "fallback" && !strict && (region?.fallbacks ?? fallbacks).includes(node);
+  }
+
+  /** Whether group `index` has fewer answers than it needs. */
+  lacks(index: number): boolean {
+    return this.#received[index]! < this.#shape.groups[index]!.required;
+  }
+
+  /** The groups that are to blame for a failure: those that cannot be completed, or else those that are not. */
+  get lacking(): readonly ReplicaGroup[] {
+    const isLost = this.#outcome.type === "unreachable";
+    return this.#shape.groups.filter(
+      ({ required }, i) => this.#received[i]! + (isLost ? this.#open[i]! : 0) < required,
+    );
   }
 
   #evaluate(): QuorumOutcome {
@@ -107,14 +124,31 @@ export class QuorumTally {
 export function groupsOf(
   lists: readonly (readonly NodeId[])[],
   required: number,
+  regions: readonly RegionPlacement[] | undefined,
 ): readonly ReplicaGroup[] {
-  if (lists.length === 1) return [{ primaries: lists[0]!, required }];
-  return lists.map((primaries) => ({ primaries, required }));
+  if (regions === undefined && lists.length === 1)
+    return [{ primaries: lists[0]!, required, region: undefined }];
+  return lists.map((primaries) => ({ primaries, required, region: regionOf(primaries, regions) }));
+}
+
+export function regionOf(
+  group: readonly NodeId[],
+  regions: readonly RegionPlacement[] | undefined,
+): RegionPlacement | undefined {
+  return regions?.find(({ primaries }) => primaries.includes(group[0]!));
+}
+
+/** Names the regions of these groups for an error message: " in region us". Empty if they have none. */
+export function inRegions(groups: readonly ReplicaGroup[]): string {
+  const names = [...new Set(groups.flatMap(({ region }) => region?.name ?? []))];
+  if (names.length === 0) return "";
+  return ` in ${names.length === 1 ? "region" : "each of the regions"} ${names.join(", ")}`;
 }
 
 /** How many nodes may answer for the group. */
-function openIn({ primaries }: ReplicaGroup, { strict, fallbacks }: QuorumShape): number {
+function openIn({ primaries, region }: ReplicaGroup, { strict, fallbacks }: QuorumShape): number {
   let open = primaries.length;
-  if (!strict) for (const node of fallbacks) if (!primaries.includes(node)) open++;
+  if (!strict)
+    for (const node of region?.fallbacks ?? fallbacks) if (!primaries.includes(node)) open++;
   return open;
 }

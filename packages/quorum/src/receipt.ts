@@ -1,5 +1,7 @@
 import type { NodeId } from "@coterie/core";
 import type { Bucket } from "./bucket.ts";
+import { regionOf } from "./quorum-tally.ts";
+import type { Placement } from "./replicas.ts";
 import type { Acknowledgement } from "./write/write-quorum.ts";
 
 /** The facts behind an answer. */
@@ -19,6 +21,8 @@ export interface Receipt {
   readonly intersects: boolean;
   /** The node that coordinated the request. */
   readonly coordinator: NodeId;
+  /** The regions whose quorum was met, sorted. `intersects` speaks of these only. Undefined without regions. */
+  readonly regions?: readonly string[] | undefined;
 }
 
 /** Makes a receipt. During a ring change the group with the fewest answers decides on `intersects`. */
@@ -28,6 +32,7 @@ export function receiptOf(facts: {
   readonly required: number;
   readonly acknowledged: readonly Acknowledgement[];
   readonly groups: readonly (readonly NodeId[])[];
+  readonly regions?: Placement["regions"];
   readonly bucket: Bucket;
   readonly kind: "r" | "w";
 }): Receipt {
@@ -42,7 +47,9 @@ export function receiptOf(facts: {
     groups.length === 1
       ? countIn(groups[0]!, acknowledged)
       : acknowledged.filter((node) => groups.some((group) => group.includes(node))).length;
-  return { epoch, acknowledged, primaries, required, intersects, coordinator };
+  const names = facts.regions && groups.map((group) => regionOf(group, facts.regions)!.name);
+  const regions = names && names.length > 1 ? [...new Set(names)].sort() : names;
+  return { epoch, acknowledged, primaries, required, intersects, coordinator, regions };
 }
 
 function nodeOf({ node }: Acknowledgement): NodeId {

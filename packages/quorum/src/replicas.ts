@@ -9,12 +9,39 @@ export interface Placement {
   readonly epoch: number;
   /** Lists of primaries. A write needs W of each. */
   readonly writeGroups: readonly (readonly NodeId[])[];
-  /** A read needs R of these primaries. The list has one group; it has the same form as `writeGroups`. */
+  /** A read needs R of each of these lists. There is one for each region that it asks. */
   readonly readGroups: readonly (readonly NodeId[])[];
   /**
    * The nodes that may take the place of primaries, in order. If there are none, a sloppy request is like a strict one.
    */
   readonly fallbacks: readonly NodeId[];
+  /** All regions, that of the coordinator first. Undefined if the owners have none. */
+  readonly regions?: readonly RegionPlacement[] | undefined;
+}
+
+/** The nodes of one row in one region. */
+export interface RegionPlacement extends Pick<Placement, "writeGroups" | "fallbacks"> {
+  readonly name: string;
+  /** The members of its write groups. */
+  readonly primaries: readonly NodeId[];
+  /** Whether a write waits for this region. It gets a copy in any case. */
+  readonly mustConfirm: boolean;
+}
+
+/** The quorum that a `Relay` is to reach in its region. */
+export interface RelayOrder {
+  readonly required: number;
+  readonly strict: boolean;
+}
+
+/** What a `Relay` has achieved. */
+interface Relayed {
+  /** The nodes that have the copy on disk. */
+  readonly confirmed: readonly NodeId[];
+  /** Undefined if they are a quorum. */
+  readonly whyTooFew: string | undefined;
+  /** One of them that has answered with `outdone`. */
+  readonly outdoneAt: NodeId | undefined;
 }
 
 /** A write that this node's own shard mints. The coordinator passes it on unchanged. */
@@ -37,6 +64,8 @@ export type ReplicaWrite =
        * The replica has lost data, and no majority has told it the newest ring since. Strict writes do not count it.
        */
       readonly ringMayBeOld?: true;
+      /** The answer is that of a relay, and speaks only for the nodes that it names. */
+      readonly relayed?: Relayed;
     }
   | ReplicaFailure;
 
@@ -55,6 +84,8 @@ export interface MergeOptions {
   readonly repair: boolean;
   /** The receiver keeps the versions as a durable hint for these primaries, and does not merge them into its row. */
   readonly hintFor?: NodeIdList;
+  /** The receiver passes the versions on to the replicas of its region. */
+  readonly relay?: RelayOrder | undefined;
   /**
    * The era in which the versions were read. The replica refuses them if that was before the sweep of its last closed
    * round. Undefined: the first era.
@@ -81,8 +112,8 @@ export interface ReadOptions {
  */
 export interface Replicas {
   readonly self: NodeId;
-  /** The nodes of the row under the newest ring that this node has made durable. */
-  placement(rowKey: RowKey, bucket: Bucket): Placement;
+  /** The nodes of the row under the newest ring that this node has made durable. `eachRegion`: see `Consistency`. */
+  placement(rowKey: RowKey, bucket: Bucket, eachRegion?: boolean): Placement;
   /** `durable` settles after `staged`. Ignore `durable` if `staged` is refused. */
   mint(command: LocalMint): {
     readonly staged: Promise<MintStaged>;
@@ -120,7 +151,7 @@ export interface Replicas {
   agreeOnEpoch(node: NodeId, theirEpoch: number): Promise<void>;
   /**
    * Stores a hint on this node for a primary that did not confirm a write. The write may have reached the primary
-   * anyway. That does no harm, because merging is idempotent.
+   * anyway. That does no harm, because merging is idempotent. For another region, `node` lists its primaries.
    */
   onMissed(
     node: NodeId,

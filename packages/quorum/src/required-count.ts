@@ -13,6 +13,8 @@ export interface Consistency {
   readonly level?: Level | undefined;
   /** Only primaries count, and numbers below the bucket's minimum are refused. */
   readonly strict: boolean;
+  /** The quorum is needed in every region, and not only in that of the coordinator. */
+  readonly eachRegion?: boolean | undefined;
 }
 
 /** The number of replicas, or a sentence that says why the requested number is not possible. */

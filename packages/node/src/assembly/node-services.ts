@@ -150,6 +150,7 @@ export function buildNodeServices(parts: NodeServicesParts): NodeServices {
   );
   const rowService = new RowService({
     ...common,
+    replicas,
     buckets,
     whyNotFallback: () => eraSync.whyNotFallback,
     onHintKept: (intendedFor) => handoff.onHintKept(intendedFor),

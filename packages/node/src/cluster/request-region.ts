@@ -2,13 +2,25 @@ import type { NodeId } from "@coterie/core";
 import type { RingView } from "@coterie/hash-ring";
 
 /**
- * The region in which `node` has its `local` requests carried out: its own, if that answers reads. A node that owns
- * nothing, or whose region is joining or has been switched off, uses the first region that does. The choice depends
- * only on the ring, so that a client of such a node reads its own writes.
+ * The region in which `node` has its `local` requests carried out: its own, if that serves. A region that joins serves
+ * once the ring is stable, and one that leaves until the ring has switched. Other nodes use the first region that
+ * serves. The choice depends only on the ring, so that a client of such a node reads its own writes.
  */
 export function requestRegion(ring: RingView, node: NodeId): string {
-  if (ring.regions.length === 1) return ring.regions[0]!;
-  const { readRegions } = ring;
+  const { regions, record } = ring;
+  if (regions.length === 1) return regions[0]!;
+  const serving = record.phase === "stable" ? regions : servingDuringChange(ring);
   const own = ring.regionOf(node);
-  return own !== undefined && readRegions.includes(own) ? own : readRegions[0]!;
+  return own !== undefined && serving.includes(own) ? own : serving[0]!;
+}
+
+function servingDuringChange({ readRegions, record }: RingView): readonly string[] {
+  return readRegions.filter((name) => record.owners.some(({ region }) => region === name));
+}
+
+/** Whether both nodes are owners, and in different regions. */
+export function areFarApart(ring: RingView, a: NodeId, b: NodeId): boolean {
+  return (
+    ring.regionOf(a) !== ring.regionOf(b) && ring.isOldOrNewOwner(a) && ring.isOldOrNewOwner(b)
+  );
 }

@@ -137,10 +137,8 @@ export class PeerService {
     switch (body.case) {
       case "merge":
         return traceparent === undefined
-          ? rowService.merge(body.value, id)
-          : this.#watch(mergeKindOf(body.value), traceparent, () =>
-              rowService.merge(body.value, id),
-            );
+          ? this.#merge(body.value, call)
+          : this.#watch(mergeKindOf(body.value), traceparent, () => this.#merge(body.value, call));
       case "read":
         return traceparent === undefined
           ? rowService.read(body.value, id)
@@ -156,6 +154,13 @@ export class PeerService {
       default:
         return this.#answerOther(body, call, from).then((answer) => replyOf(id, body.case, answer));
     }
+  }
+
+  #merge(merge: MergeRow, { id, timeoutMs }: PeerCall): Promise<PeerReply> {
+    const { rowService } = this.#parts;
+    return merge.relay === undefined
+      ? rowService.merge(merge, id)
+      : rowService.relay(merge, id, timeoutMs);
   }
 
   #answerForKey(call: LinearizableCall, id: number): PeerReply | Promise<PeerReply> {

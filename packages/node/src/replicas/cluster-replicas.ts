@@ -1,6 +1,12 @@
-import type { Clock, NodeId, RowKey } from "@coterie/core";
+import {
+  type Clock,
+  type NodeId,
+  nodeIdsIn,
+  type Random,
+  type RowKey,
+  type Timers,
+} from "@coterie/core";
 import { setsRegister } from "@coterie/data-types";
-import type { RingView } from "@coterie/hash-ring";
 import type { CallResult } from "@coterie/peer-session";
 import type {
   Bucket,
@@ -8,6 +14,7 @@ import type {
   MergeOptions,
   MintStaged,
   Placement,
+  Ports,
   ReadOptions,
   ReplicaFailure,
   ReplicaRead,
@@ -15,12 +22,8 @@ import type {
   ReplicaWrite,
   Want,
 } from "@coterie/quorum";
-import {
-  type KeepHintCommand,
-  type MergeCommand,
-  partitionOfRow,
-  WRONG_ERA,
-} from "@coterie/shard-engine";
+import { Relay } from "@coterie/quorum/internal";
+import { type KeepHintCommand, type MergeCommand, WRONG_ERA } from "@coterie/shard-engine";
 import type { RangeQuestion, RangeRows } from "@coterie/shard-engine/internal";
 import { IntervalClock } from "@coterie/vector-clock";
 import { causalityOf, decodeCausality, partOfVersions } from "@coterie/versions";
@@ -43,12 +46,15 @@ import type { RowCommit } from "../storage/quorum-write-gate.ts";
 import { eraFromWire, eraToWire } from "../wire/era.ts";
 import { ROOM_BYTES } from "../wire/message-room.ts";
 import { NO_EPOCH, refusalFromWire } from "../wire/refusal.ts";
-import { mayRestamp } from "./outdone.ts";
+import { isOutdone, mayRestamp } from "./outdone.ts";
+import { Placements } from "./placements.ts";
 import { type PartialRead, readInParts } from "./read-in-parts.ts";
 
 export interface ClusterReplicasParts {
   readonly self: NodeId;
   readonly clock: Clock;
+  readonly timers: Timers;
+  readonly random: Random;
   readonly clockCheck: Pick<ClockCheck, "whyUntrusted">;
   readonly cluster: Cluster;
   readonly ringGossip: RingGossip;
@@ -74,15 +80,14 @@ export class ClusterReplicas implements Replicas {
   readonly #store: NodeStore;
   readonly #peers: Peers;
   readonly #membership: Membership;
-  /** Placements under the current ring, by N and partition. */
-  #placements: { readonly under: RingView | undefined; readonly byN: Map<number, Placement[]> } = {
-    under: undefined,
-    byN: new Map(),
-  };
+  readonly #relayPorts: Ports;
+  #lastPlacements: Placements | undefined;
 
   constructor({
     self,
     clock,
+    timers,
+    random,
     clockCheck,
     cluster,
     ringGossip,
@@ -93,6 +98,7 @@ export class ClusterReplicas implements Replicas {
   }: ClusterReplicasParts) {
     this.self = self;
     this.#clock = clock;
+    this.#relayPorts = { clock, timers, random, replicas: this };
     this.#clockCheck = clockCheck;
     this.#cluster = cluster;
     this.#ringGossip = ringGossip;
@@ -103,23 +109,14 @@ export class ClusterReplicas implements Replicas {
   }
 
   /** The nodes of the row under the ring in force. Placements are cached until the ring changes. */
-  placement(row: RowKey, bucket: Bucket): Placement {
+  placement(row: RowKey, bucket: Bucket, eachRegion = false): Placement {
+    return this.#placements.of(row, bucket.n, eachRegion);
+  }
+
+  get #placements(): Placements {
     const { ring } = this.#cluster;
-    const { epoch, partitions } = ring.record;
-    const partition = partitionOfRow(row, partitions);
-    if (ring !== this.#placements.under) this.#placements = { under: ring, byN: new Map() };
-    let placements = this.#placements.byN.get(bucket.n);
-    if (placements === undefined) {
-      placements = [];
-      this.#placements.byN.set(bucket.n, placements);
-    }
-    placements[partition] ??= {
-      epoch,
-      writeGroups: ring.writeGroups(partition, bucket.n).map(unfrozenCopy),
-      readGroups: ring.readGroups(partition, bucket.n).map(unfrozenCopy),
-      fallbacks: ring.fallbacks(partition, bucket.n),
-    };
-    return placements[partition];
+    if (this.#lastPlacements?.ring !== ring) this.#lastPlacements = new Placements(ring, this.self);
+    return this.#lastPlacements;
   }
 
   /**
@@ -159,6 +156,10 @@ export class ClusterReplicas implements Replicas {
     bucket: Bucket,
     options: MergeOptions,
   ): Promise<ReplicaWrite> {
+    // The parts of a large set depend on what each replica has. So this node does the relay's work itself.
+    if (options.relay !== undefined && (to === this.self || versions.length > ROOM_BYTES)) {
+      return this.#relay(to, row, versions, bucket, options);
+    }
     if (to === this.self) {
       if (this.#isDropped(bucket)) return Promise.resolve(DROPPED);
       const { epoch, era, hintFor } = options;
@@ -173,6 +174,24 @@ export class ClusterReplicas implements Replicas {
       : this.#mergeAtPeer(to, row, versions, options);
   }
 
+  /** Spreads a version set over the replicas in the region of `to`. */
+  #relay(
+    to: NodeId,
+    row: RowKey,
+    versions: Uint8Array,
+    bucket: Bucket,
+    { epoch, era, deadlineMs, repair, relay }: MergeOptions,
+  ): Promise<ReplicaWrite> {
+    const ours = this.#cluster.hasRing ? this.#cluster.ring.record.epoch : NO_EPOCH;
+    if (ours !== epoch) {
+      const detail = `the copy is for epoch ${epoch}, and the relay has epoch ${ours}`;
+      return Promise.resolve({ type: "refused", reason: "epoch", epoch: ours, detail });
+    }
+    const placement = this.#placements.forRelay(to, row, bucket.n, !repair);
+    const target = { replicas: this, row, bucket, placement, deadlineMs };
+    return new Relay(this.#relayPorts, target, { repair, ...relay! }).spread({ versions, era });
+  }
+
   /** Work that began before a drop must not read half-deleted data, or write behind the `DroppedRowRemover`. */
   #isDropped({ name, generation }: BucketIdentity): boolean {
     return this.#buckets.isDropped(name, generation);
@@ -182,7 +201,7 @@ export class ClusterReplicas implements Replicas {
     to: NodeId,
     row: RowKey,
     versions: Uint8Array,
-    { epoch, deadlineMs, repair, hintFor = "", era, traceparent }: MergeOptions,
+    { epoch, deadlineMs, repair, hintFor = "", era, relay, traceparent }: MergeOptions,
   ): Promise<ReplicaWrite> {
     // A literal is several times faster than `create`, and this runs for every copy.
     const value: MergeRow = {
@@ -195,6 +214,10 @@ export class ClusterReplicas implements Replicas {
     };
     const wireEra = eraToWire(era);
     if (wireEra !== undefined) value.era = wireEra;
+    if (relay !== undefined) {
+      value.relay = relay.required;
+      value.strict = relay.strict;
+    }
     return this.#callReplica(to, { case: "merge", value }, deadlineMs, mergeResultOf, traceparent);
   }
 
@@ -229,7 +252,14 @@ export class ClusterReplicas implements Replicas {
     const write = this.#store.write(command);
     const staged = await write.staged;
     if (staged.type === "refused") return staged;
-    return durabilityOf(await write.committed);
+    const reply = durabilityOf(await write.committed);
+    // As a relay, this node may have a version that the coordinator does not know.
+    const mayBeOutdone = command.bucket.mode === "lww" && this.#cluster.ring.regions.length > 1;
+    return reply.type === "durable" &&
+      mayBeOutdone &&
+      isOutdone(command.versions, staged, this.#clock.nowMs())
+      ? { outdone: true, ...reply }
+      : reply;
   }
 
   read(
@@ -383,11 +413,6 @@ function hasMore(result: CallResult<PeerReply>): boolean {
   );
 }
 
-/** Every request filters these lists, and V8 does that ten times slower with a frozen one. */
-function unfrozenCopy(nodes: readonly NodeId[]): readonly NodeId[] {
-  return [...nodes];
-}
-
 // Translates the answers of shards and other nodes into the coordinator's types.
 
 const DURABLE = { type: "durable" } as const;
@@ -397,7 +422,11 @@ function mergeResultOf(result: CallResult<PeerReply>): ReplicaWrite {
   if (result.type !== "reply") return result;
   const { body } = result.reply;
   if (body.case !== "merge") return unexpected(body);
-  const { outdone, ringMayBeOld } = body.value;
+  const { outdone, ringMayBeOld, confirmed, outdoneAt, detail } = body.value;
+  if (confirmed !== undefined) {
+    const whyTooFew = detail || undefined;
+    return { type: "durable", relayed: { confirmed: nodeIdsIn(confirmed), whyTooFew, outdoneAt } };
+  }
   const durable = outdone ? OUTDONE : DURABLE;
   return refusalFromWire(body.value) ?? (ringMayBeOld ? { ...durable, ringMayBeOld } : durable);
 }

@@ -1,7 +1,14 @@
 import { create } from "@bufbuild/protobuf";
-import { assert, ByteReader, type Clock, type NodeIdList, type RowKey } from "@coterie/core";
-import type { ReplicaRefused } from "@coterie/quorum";
-import type { BucketRules, ReadResult, RowRead } from "@coterie/shard-engine";
+import {
+  assert,
+  ByteReader,
+  type Clock,
+  listNodeIds,
+  type NodeIdList,
+  type RowKey,
+} from "@coterie/core";
+import { type Bucket, type ReplicaRefused, type Replicas, reasonOf } from "@coterie/quorum";
+import type { ReadResult, RowRead } from "@coterie/shard-engine";
 import { IntervalClock } from "@coterie/vector-clock";
 import { partOfVersions, type VersionsPart } from "@coterie/versions";
 import {
@@ -32,11 +39,12 @@ import { NO_EPOCH, type PeerRefusal, refusalToWire } from "../wire/refusal.ts";
 import { isOutdone, mayRestamp } from "./outdone.ts";
 
 export interface RowServiceParts {
-  readonly clock: Pick<Clock, "nowMs">;
+  readonly clock: Clock;
+  readonly replicas: Pick<Replicas, "self" | "merge" | "placement">;
   readonly clockCheck: Pick<ClockCheck, "whyUntrusted">;
   readonly store: Pick<NodeStore, "read" | "readRange" | "write">;
   readonly buckets: Pick<Buckets, "get">;
-  readonly cluster: Pick<Cluster, "ring">;
+  readonly cluster: Pick<Cluster, "ring" | "hasRing">;
   /** Why this node may not keep hints as a fallback yet (`EraSync`). Undefined if it may. */
   readonly whyNotFallback: () => string | undefined;
   /** Called when this node has kept a hint for these primaries. */
@@ -48,6 +56,9 @@ export interface RowServiceParts {
     versions: Uint8Array | undefined,
   ) => string | undefined;
 }
+
+/** The share of a call's time that a relay gives its copies. The rest is for the long way there and back. */
+const RELAY_SHARE = 0.8;
 
 /**
  * Answers coordinators on other nodes, which merge and read rows here. `LinearizableKeyService` does the same for
@@ -108,6 +119,41 @@ export class RowService {
     });
   }
 
+  /** Spreads the versions over the replicas of this node's region (see `Relay`). */
+  async relay(
+    { epoch, row, versions, repair, era, relay: required = 1, strict = false }: MergeRow,
+    id: number,
+    timeoutMs: number,
+  ): Promise<PeerReply> {
+    const { replicas, cluster, clock, whyNotFallback } = this.#parts;
+    const bucket = this.#bucketOf(row);
+    if ("reason" in bucket) return mergeRefused(id, bucket);
+    const detail = cluster.hasRing ? whyNotFallback() : undefined;
+    if (detail !== undefined && replicas.placement(row, bucket).fallbacks.includes(replicas.self)) {
+      return mergeRefused(id, { reason: "keepsNoHints", epoch, detail });
+    }
+    const reply = await replicas.merge(replicas.self, row, versions, bucket, {
+      epoch,
+      deadlineMs: clock.monotonicMs() + RELAY_SHARE * timeoutMs,
+      repair,
+      era: eraFromWire(era),
+      relay: { required, strict },
+    });
+    if (reply.type === "refused") return mergeRefused(id, { ...reply, reason: reasonOf(reply) });
+    assert(reply.type === "durable" && reply.relayed !== undefined, "a relay refuses or reports");
+    const { confirmed, whyTooFew = "", outdoneAt } = reply.relayed;
+    return mergeReplyOf(id, {
+      $typeName: "coterie.v1.MergeRowResult",
+      refusal: Refusal.UNSPECIFIED,
+      epoch,
+      detail: whyTooFew,
+      outdone: false,
+      ringMayBeOld: false,
+      confirmed: listNodeIds(confirmed),
+      outdoneAt,
+    });
+  }
+
   /** Reads the row, or the hint of it if this node is asked as a fallback. Synchronous if it is in memory. */
   read(
     { epoch, row, causalityOnly, standIn, have }: ReadRow,
@@ -156,7 +202,7 @@ export class RowService {
   }
 
   /** The bucket of a row from another node, or why there is none. */
-  #bucketOf(row: RowKey): BucketRules | ReplicaRefused {
+  #bucketOf(row: RowKey): Bucket | ReplicaRefused {
     return bucketOfRow(this.#parts.buckets, row) ?? unknownBucket(row);
   }
 }

@@ -89,8 +89,8 @@ export class TracedReplicas implements Replicas {
     return kept;
   }
 
-  placement(row: RowKey, bucket: Bucket): Placement {
-    return this.#replicas.placement(row, bucket);
+  placement(row: RowKey, bucket: Bucket, eachRegion?: boolean): Placement {
+    return this.#replicas.placement(row, bucket, eachRegion);
   }
 
   rank(nodes: readonly NodeId[]): readonly NodeId[] {

@@ -1,7 +1,7 @@
 import type { NodeId, RowKey } from "@coterie/core";
 import type { RingView } from "@coterie/hash-ring";
-import { requiredCount } from "@coterie/quorum";
-import { partitionOfRow } from "@coterie/shard-engine";
+import { type Acknowledgement, requiredCount } from "@coterie/quorum";
+import { groupsOf, inRegions, receiptOf } from "@coterie/quorum/internal";
 import { contextOwnerOf } from "@coterie/shard-engine/internal";
 import { EMPTY_VERSIONS } from "@coterie/versions";
 import {
@@ -14,15 +14,16 @@ import {
   type GetResponse,
   GetResponseSchema,
   Level,
-  ReceiptSchema,
   type UpdateRequest,
   type UpdateResponse,
   UpdateResponseSchema,
 } from "@coterie/wire";
 import type { AbsentBucket } from "../buckets/bucket-finder.ts";
+import { Placements } from "../replicas/placements.ts";
 import { type Failure, failure } from "../wire/failure.ts";
 import { consistencyOf } from "../wire/request-checks.ts";
 import { isRange, isSloppy } from "../wire/request-kinds.ts";
+import { receiptToWire } from "../wire/write-response.ts";
 import { lookUpRemovals } from "./data-types/data-type-changes.ts";
 import { contextOfAbsent } from "./data-types/typed-answer.ts";
 
@@ -37,25 +38,29 @@ export function absentAnswer(
   { toldBy, wouldBe }: AbsentBucket,
   { self, ring }: { readonly self: NodeId; readonly ring: RingView },
 ): GetResponse | GetRangeResponse | UpdateResponse | Failure {
-  const { epoch, partitions } = ring.record;
   const { r, level } = "r" in request ? request : { r: 0, level: Level.UNSPECIFIED };
-  const consistency = consistencyOf(r, level, request.strict);
+  const consistency = consistencyOf(r, { level, strict: request.strict, regions: request.regions });
   const wanted = requiredCount("r", consistency, wouldBe);
   if (wanted.type === "invalid") return failure(Error_Code.INVALID, wanted.detail);
   const required = wanted.count;
-  const group = ring.readGroups(partitionOfRow(row, partitions), wouldBe.n)[0]!;
-  const primaries = toldBy.filter((id) => group.includes(id));
-  const others = isSloppy(request) ? toldBy.filter((id) => !group.includes(id)) : [];
-  const stoodIn = others.slice(0, Math.max(0, required - primaries.length));
-  const acknowledged = [...primaries, ...stoodIn];
-  const received = acknowledged.length;
-  if (received < required) {
-    const detail = `the read needs ${required} answers and has ${received}`;
-    return failure(Error_Code.UNAVAILABLE, detail, { required, received });
+  const placement = new Placements(ring, self).of(row, wouldBe.n, consistency.eachRegion === true);
+  const { epoch, readGroups: groups, regions } = placement;
+  const acknowledged: Acknowledgement[] = [];
+  for (const group of groupsOf(groups, required, regions)) {
+    const told = toldBy.filter((id) => !group.region || ring.regionOf(id) === group.region.name);
+    const primaries = told.filter((id) => group.primaries.includes(id));
+    const others = isSloppy(request) ? told.filter((id) => !primaries.includes(id)) : [];
+    const stoodIn = others.slice(0, Math.max(0, required - primaries.length));
+    const received = primaries.length + stoodIn.length;
+    if (received < required) {
+      const detail = `the read needs ${required} answers${inRegions([group])} and has ${received}`;
+      return failure(Error_Code.UNAVAILABLE, detail, { required, received });
+    }
+    for (const node of primaries) acknowledged.push({ node, role: "primary" });
+    for (const node of stoodIn) acknowledged.push({ node, role: "fallback" });
   }
-  const intersects = primaries.length + wouldBe.w > wouldBe.n;
-  const counted = { acknowledged, primaries: primaries.length, required, intersects };
-  const receipt = create(ReceiptSchema, { ...counted, epoch, coordinator: self });
+  const facts = { epoch, coordinator: self, required, acknowledged, groups, regions };
+  const receipt = receiptToWire(receiptOf({ kind: "r", bucket: wouldBe, ...facts }));
   if (isRange(request)) return create(GetRangeResponseSchema, { receipt });
   const token = contextOwnerOf(row);
   if (request.$typeName === "coterie.v1.GetRequest") {

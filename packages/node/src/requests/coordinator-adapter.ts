@@ -135,7 +135,7 @@ export class CoordinatorAdapter {
     { row, bucket, deadlineMs, era, mayBeFallback, span }: RequestTarget,
     content: Content,
   ): Promise<WriteResponse<Name> | Failure> {
-    const consistency = consistencyOf(request.w, request.level, request.strict);
+    const consistency = consistencyOf(request.w, request);
     const keyToken = contextOwnerOf(row);
     const seen = seenBy("context" in request ? request.context : NO_BYTES, keyToken);
     if ("whyInvalid" in seen) return Promise.resolve(invalidRequest(seen.whyInvalid));
@@ -161,7 +161,7 @@ export class CoordinatorAdapter {
   }
 
   #get(request: GetRequest, target: RequestTarget): Promise<GetResponse | Failure> {
-    const consistency = consistencyOf(request.r, request.level, request.strict);
+    const consistency = consistencyOf(request.r, request);
     const { row, bucket, deadlineMs, span } = target;
     const { monotonic, attemptedAgain } = request;
     return this.#coordinator
@@ -206,7 +206,7 @@ export class CoordinatorAdapter {
       bucket,
       deadlineMs,
       nowMs,
-      consistency: consistencyOf(request.r, request.level, request.strict),
+      consistency: consistencyOf(request.r, request),
       range: rangeOf(request),
       limit: request.limit ?? PAGE_ENTRIES.usual,
       replicas: this.#replicas,
@@ -225,7 +225,7 @@ export class CoordinatorAdapter {
   async #touch(request: TouchRequest, target: RequestTarget): Promise<TouchResponse | Failure> {
     const $typeName = "coterie.v1.TouchResponse";
     const { row, bucket, deadlineMs, span } = target;
-    const consistency = consistencyOf(0, request.level, request.strict);
+    const consistency = consistencyOf(0, request);
     const asked = { row, bucket, deadlineMs, consistency, monotonic: false };
     const read = await this.#coordinator.get(asked, this.#tracedReplicas(span));
     if (read.type === "invalid") return invalidRequest(read.detail);
@@ -274,8 +274,9 @@ export class CoordinatorAdapter {
     count: number | undefined,
     strict: boolean,
     monotonic: boolean,
+    eachRegion: boolean,
   ): Promise<{ readonly set: VersionSet; readonly receipt: Receipt } | Failure> {
-    const consistency = { count, level: undefined, strict };
+    const consistency = { count, level: undefined, strict, eachRegion };
     const read = { row, bucket, deadlineMs, consistency, monotonic };
     const outcome = await this.#coordinator.get(read, this.#tracedReplicas(span));
     if (outcome.type === "invalid") return invalidRequest(outcome.detail);

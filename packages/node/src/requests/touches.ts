@@ -23,7 +23,7 @@ export function whyNoTouch(
     return `touch needs an lww bucket, and "${name}" ${INSTEAD[bucket.mode]}`;
   if (expiresAtMs === 0 && bucket.ttlMs === undefined)
     return `bucket "${name}" has no ttl, so a touch must say how long the value shall live`;
-  const required = requiredCount("w", consistencyOf(w, level, strict), bucket);
+  const required = requiredCount("w", consistencyOf(w, { level, strict }), bucket);
   return required.type === "invalid" ? required.detail : undefined;
 }
 

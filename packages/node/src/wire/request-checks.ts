@@ -8,6 +8,7 @@ import {
   Encoding as WireEncoding,
   Level as WireLevel,
 } from "@coterie/wire";
+import { Regions } from "@coterie/wire/internal";
 import { whyInvalidBucketName } from "./bucket.ts";
 import { whyInvalidRange } from "./range.ts";
 import { type KeyFields, keyOf } from "./request-key.ts";
@@ -28,7 +29,10 @@ const GROUP_BYTES_MAX = 1024;
  * is found, because the first write creates it. What depends on the bucket or on the row is checked where it is known.
  */
 export function whyInvalidRequest(request: RequestOf<RequestKind>): string | undefined {
-  const why = whyInvalidKey(request.bucket, request) ?? whyInvalidLevel(request.level);
+  const why =
+    whyInvalidKey(request.bucket, request) ??
+    whyInvalidLevel(request.level) ??
+    whyInvalidRegions(request.regions);
   if (isRange(request)) return why ?? whyInvalidRange(request, KEY_BYTES_MAX);
   if (why !== undefined || !("operationId" in request)) return why;
   return (
@@ -51,6 +55,11 @@ function whyInvalidExpiry(expiresAtMs: number): string | undefined {
 function whyInvalidLevel(level: WireLevel): string | undefined {
   if (level === WireLevel.UNSPECIFIED || LEVELS[level] !== undefined) return undefined;
   return `level ${level} is not known: use one, quorum or all`;
+}
+
+function whyInvalidRegions(regions: Regions | undefined): string | undefined {
+  if (regions === undefined || regions in Regions) return undefined;
+  return `regions ${regions} is not known: use local or each`;
 }
 
 /** Says what is wrong with a bucket's name or a key. Undefined if both are valid. */
@@ -118,13 +127,23 @@ const LEVELS: Readonly<Record<number, Level | undefined>> = {
 };
 
 /** The bucket's default quorum, which nearly all requests use. */
-const SLOPPY: Consistency = { count: undefined, level: undefined, strict: false };
-const STRICT: Consistency = { count: undefined, level: undefined, strict: true };
+const SLOPPY: Consistency = {
+  count: undefined,
+  level: undefined,
+  strict: false,
+  eachRegion: false,
+};
+const STRICT: Consistency = { count: undefined, level: undefined, strict: true, eachRegion: false };
 
 /** The quorum that a request asks for, after `whyInvalidRequest` has checked its level. */
-export function consistencyOf(count: number, level: WireLevel, strict: boolean): Consistency {
-  if (count === 0 && level === WireLevel.UNSPECIFIED) return strict ? STRICT : SLOPPY;
-  return { count: count === 0 ? undefined : count, level: LEVELS[level], strict };
+export function consistencyOf(
+  count: number,
+  { level, strict, regions }: Pick<GetRequest, "level" | "strict" | "regions">,
+): Consistency {
+  const eachRegion = regions === Regions.EACH;
+  if (count === 0 && level === WireLevel.UNSPECIFIED && !eachRegion)
+    return strict ? STRICT : SLOPPY;
+  return { count: count === 0 ? undefined : count, level: LEVELS[level], strict, eachRegion };
 }
 
 const ENCODINGS: Readonly<Record<number, ValueEncoding | undefined>> = {

@@ -1,4 +1,5 @@
 // The kinds of calls with their requests and answers. All of them follow from the `body` of the messages in proto/.
+
 import type {
   ClientCall,
   GetRangeRequest,
@@ -8,6 +9,7 @@ import type {
   TouchRequest,
   UpdateRequest,
 } from "@coterie/wire";
+import { Regions } from "@coterie/wire/internal";
 
 /** The type of each case of a message's body, by its name. */
 export type Bodies<Message extends { body: { case: string | undefined; value?: unknown } }> = {
@@ -27,6 +29,11 @@ export type AnswerOf<Kind extends RequestKind> = PeerAnswers[Kind];
 /** Whether fallbacks count for the request's quorum. */
 export function isSloppy(request: RequestOf<RequestKind>): boolean {
   return !request.strict && !("monotonic" in request && request.monotonic);
+}
+
+/** Whether the message is a request that needs its quorum in every region. */
+export function isForEachRegion(message: object): boolean {
+  return "regions" in message && message.regions === Regions.EACH;
 }
 
 export function isGet(request: RequestOf<RequestKind>): request is GetRequest {

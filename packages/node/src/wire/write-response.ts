@@ -39,7 +39,7 @@ export function receiptToWire(receipt: Receipt): WireReceipt {
   const { epoch, acknowledged, primaries, required, intersects, coordinator } = receipt;
   return {
     $typeName: "coterie.v1.Receipt",
-    regions: [],
+    regions: receipt.regions?.slice() ?? [],
     epoch,
     acknowledged: acknowledged.slice(),
     primaries,

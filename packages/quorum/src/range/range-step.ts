@@ -100,14 +100,14 @@ export class RangeStep implements TimedRequest {
   #newAttempt(lastClosed = 0): Attempt {
     const { replicas } = this.#ports;
     const { read, required } = this.#request;
-    const { strict } = read.consistency;
-    const placement = replicas.placement(read.row, read.bucket);
+    const { strict, eachRegion } = read.consistency;
+    const placement = replicas.placement(read.row, read.bucket, eachRegion);
     const fallbacks = strict ? [] : placement.fallbacks;
     return {
       placement,
       candidates: candidatesOf(placement, fallbacks, replicas),
       quorum: new ReadQuorum({
-        groups: groupsOf(placement.readGroups, required),
+        groups: groupsOf(placement.readGroups, required, placement.regions),
         strict,
         fallbacks,
       }),
@@ -121,15 +121,16 @@ export class RangeStep implements TimedRequest {
   /** Every event ends here. */
   #evaluate(): void {
     const { quorum, candidates, counted, withVersions, placement } = this.#attempt;
-    const primaries = placement.readGroups[0]!;
+    const { readGroups } = placement;
     if (quorum.outcome.type === "pending") {
       for (const next of quorum.choose(candidates)) this.#ask(next, withVersions.size > 0);
     } else if (quorum.outcome.type === "unreachable") {
-      const isSmall = primaries.length < this.#request.required;
-      this.#fail("unreachable", isSmall ? tooFewOwners(primaries.length) : "too few can answer");
+      const fewest = Math.min(...readGroups.map((group) => group.length));
+      const isSmall = fewest < this.#request.required;
+      this.#fail("unreachable", isSmall ? tooFewOwners(fewest) : "too few can answer");
     } else if (counted.some(({ role }) => role === "primary")) {
       this.#conclude();
-    } else if (!quorum.awaited.some((node) => primaries.includes(node))) {
+    } else if (!quorum.awaited.some((node) => readGroups.flat().includes(node))) {
       this.#fail(
         "unreachable",
         "no primary is among them, and fallbacks have only some keys of a group",
@@ -234,6 +235,7 @@ export class RangeStep implements TimedRequest {
       required: this.#request.required,
       acknowledged: counted,
       groups: placement.readGroups,
+      regions: placement.regions,
       bucket: this.#request.read.bucket,
     });
     this.#finish({ type: "ok", answers: counted.map(({ rows }) => rows), receipt });
@@ -242,7 +244,7 @@ export class RangeStep implements TimedRequest {
   #fail(reason: Failed["reason"], cause: string): void {
     const { required, received } = this.#attempt.quorum.progress;
     const because = [cause, ...this.#attempt.failures].join("; ");
-    const detail = `the range read needs ${required} answers and has ${received} (${because})`;
+    const detail = `the range read needs ${required} answers${this.#attempt.quorum.where} and has ${received} (${because})`;
     this.#finish({ type: "failed", reason, required, received, detail });
   }
 

@@ -67,7 +67,7 @@ export class ReadFanOut {
     this.#era = new ReadEra(options.lastClosed);
     this.merge = new ReadMerge(bucket.mode);
     this.quorum = new ReadQuorum({
-      groups: groupsOf(placement.readGroups, required),
+      groups: groupsOf(placement.readGroups, required, placement.regions),
       strict,
       fallbacks,
     });

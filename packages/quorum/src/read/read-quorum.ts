@@ -1,5 +1,11 @@
 import type { NodeId } from "@coterie/core";
-import { type QuorumOutcome, type QuorumShape, QuorumTally, type Role } from "../quorum-tally.ts";
+import {
+  inRegions,
+  type QuorumOutcome,
+  type QuorumShape,
+  QuorumTally,
+  type Role,
+} from "../quorum-tally.ts";
 import type { Acknowledgement } from "../write/write-quorum.ts";
 
 /** How one replica's answer counts for a read. */
@@ -43,6 +49,11 @@ export class ReadQuorum {
     return this.#tally.progress;
   }
 
+  /** The regions that lack answers, for error messages (`inRegions`). */
+  get where(): string {
+    return inRegions(this.#tally.lacking);
+  }
+
   /** Nodes whose answers counted, in the order of the answers. */
   get acknowledged(): readonly Acknowledgement[] {
     return this.#counted;
@@ -74,9 +85,16 @@ export class ReadQuorum {
     return false;
   }
 
-  /** The best candidate that was not asked yet. */
+  /** The best candidate that was not asked yet. While answers are missing, it is of a region that lacks some. */
   spare(candidates: readonly Candidate[]): Candidate | undefined {
-    return candidates.find(({ node }) => !this.#asked.includes(node));
+    const tally = this.#tally;
+    const isPending = tally.outcome.type === "pending";
+    const isOfUse = ({ node, role }: Candidate): boolean =>
+      this.#shape.groups.some(
+        ({ region }, i) =>
+          region === undefined || (tally.belongs(node, role, i) && (!isPending || tally.lacks(i))),
+      );
+    return candidates.find((each) => !this.#asked.includes(each.node) && isOfUse(each));
   }
 
   /** Marks a candidate as asked that `choose` did not return. */

@@ -107,7 +107,7 @@ export class ReadRepair {
   }
 
   #send({ node, row, bucket, versions, era, replicas = this.#ports.replicas }: Repair): void {
-    const { epoch, writeGroups } = replicas.placement(row, bucket);
+    const { epoch, writeGroups } = replicas.placement(row, bucket, true);
     if (!writeGroups.some((group) => group.includes(node))) return;
     this.#underWay++;
     this.#sent++;

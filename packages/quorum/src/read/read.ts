@@ -127,7 +127,7 @@ class ReadFlow implements TimedRequest, ReadFanOutListener {
       replicas: this.#ports.replicas,
       row,
       bucket,
-      placement: this.#ports.replicas.placement(row, bucket),
+      placement: this.#ports.replicas.placement(row, bucket, consistency.eachRegion),
       required: this.#required,
       strict: consistency.strict || monotonic,
       deadlineMs,
@@ -208,6 +208,7 @@ class ReadFlow implements TimedRequest, ReadFanOutListener {
       required: this.#required,
       acknowledged: quorum.acknowledged,
       groups: placement.readGroups,
+      regions: placement.regions,
       bucket: this.#request.bucket,
     });
     if (this.#request.monotonic && !merge.isEmpty) this.#startWriteBack(receipt);
@@ -272,13 +273,14 @@ class ReadFlow implements TimedRequest, ReadFanOutListener {
   }
 
   #fail(reason: FailureReason, causes: readonly string[]): void {
-    const { required, received } = (this.#writeBack ?? this.#fanOut.quorum).progress;
+    const { progress, where } = (this.#writeBack ?? this.#fanOut).quorum;
+    const { required, received } = progress;
     const because = [...causes, ...this.#fanOut.failures].join("; ");
     const what = this.#writeBack === undefined ? "answers" : "primaries to hold what it returns";
     const isBlank = this.#fanOut.isBlank && this.#fanOut.quorum.outcome.type === "reached";
     const detail = isBlank
       ? `no primary of the key answered, and no fallback keeps anything of it: it may exist all the same (${because})`
-      : `the read needs ${required} ${what} and has ${received} (${because})`;
+      : `the read needs ${required} ${what}${where} and has ${received} (${because})`;
     this.#finish({ type: "failed", reason, required, received, detail });
   }
 

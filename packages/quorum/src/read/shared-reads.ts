@@ -1,10 +1,12 @@
 import { type RowKey, type Timer, type Timers, toHex } from "@coterie/core";
 import { TransientMap } from "@coterie/core/internal";
 import type { Replicas } from "../replicas.ts";
+import type { Consistency } from "../required-count.ts";
 
 /** What every get has. */
 interface Get {
   readonly row: RowKey;
+  readonly consistency?: Pick<Consistency, "eachRegion">;
   /** On the monotonic clock, in milliseconds. */
   readonly deadlineMs: number;
 }
@@ -77,7 +79,8 @@ export class SharedReads<Request extends Get, Outcome> {
 
   /** `replicas`: see `Coordinator.write`. */
   get(request: Request, answer: Answer<Outcome>, replicas?: Replicas): void {
-    const row = toHex(request.row);
+    // A local get neither joins a read of all regions nor waits for one.
+    const row = toHex(request.row) + (request.consistency?.eachRegion ? " each" : "");
     const reads = this.#byRow.get(row);
     if (reads !== undefined) {
       this.#gather(reads, request, answer, replicas);

@@ -2,7 +2,7 @@ import type { NodeId, RowKey } from "@coterie/core";
 import { WRONG_ERA } from "@coterie/shard-engine";
 import type { Era } from "@coterie/versions";
 import type { Bucket } from "../bucket.ts";
-import type { QuorumOutcome } from "../quorum-tally.ts";
+import { type QuorumOutcome, regionOf } from "../quorum-tally.ts";
 import { detailOf, reasonOf } from "../replica-failure.ts";
 import type { Placement, Replicas, ReplicaWrite } from "../replicas.ts";
 import { forStrictQuorum } from "../strict-reply.ts";
@@ -41,16 +41,17 @@ export interface WriteBackRequest {
  */
 export class WriteBack {
   readonly #request: WriteBackRequest;
-  readonly #quorum: WriteQuorum;
+  readonly quorum: WriteQuorum;
   readonly #failures: string[] = [];
   #done = false;
 
   constructor(request: WriteBackRequest) {
     this.#request = request;
     const { bucket, r, placement } = request;
-    this.#quorum = new WriteQuorum({
+    this.quorum = new WriteQuorum({
       groups: placement.writeGroups.map((primaries) => ({
         primaries,
+        region: regionOf(primaries, placement.regions),
         required: Math.min(primaries.length, Math.max(primaries.length - r + 1, bucket.wMin)),
       })),
       strict: true,
@@ -58,21 +59,17 @@ export class WriteBack {
     });
   }
 
-  get progress(): { readonly required: number; readonly received: number } {
-    return this.#quorum.progress;
-  }
-
   begin(): void {
     const primaries = new Set(this.#request.placement.writeGroups.flat());
     for (const node of primaries) {
       if (!this.#request.holds(node)) continue;
-      this.#quorum.noteSent();
+      this.quorum.noteSent();
       this.#count(node, { type: "durable" });
       primaries.delete(node);
     }
     for (const node of primaries) {
       if (this.#done) return;
-      this.#quorum.noteSent();
+      this.quorum.noteSent();
       this.#send(node);
     }
   }
@@ -107,7 +104,7 @@ export class WriteBack {
 
   #count(node: NodeId, answer: ReplicaWrite): void {
     const reply = forStrictQuorum(answer);
-    const outcome = this.#quorum.add({ node, role: "primary", type: reply.type });
+    const outcome = this.quorum.add({ node, role: "primary", type: reply.type });
     if (reply.type !== "durable") this.#failures.push(`${node}: ${detailOf(reply)}`);
     if (this.#done || outcome.type === "pending") return;
     this.#done = true;

@@ -3,7 +3,13 @@ import type { Era } from "@coterie/versions";
 import type { Bucket } from "../bucket.ts";
 import { groupsOf, type QuorumShape } from "../quorum-tally.ts";
 import { detailOf, reasonOf } from "../replica-failure.ts";
-import type { MergeOptions, Placement, Replicas, ReplicaWrite } from "../replicas.ts";
+import type {
+  MergeOptions,
+  Placement,
+  RegionPlacement,
+  Replicas,
+  ReplicaWrite,
+} from "../replicas.ts";
 import { forStrictQuorum } from "../strict-reply.ts";
 import { FallbackAssignments } from "./fallback-assignments.ts";
 import { WriteQuorum } from "./write-quorum.ts";
@@ -39,9 +45,11 @@ export interface WriteFanOutOptions {
   readonly asFallback: boolean;
   /** An earlier fan-out may have left the write somewhere. */
   readonly mayBeStored: boolean;
+  /** See `MergeOptions`. */
+  readonly repair?: boolean;
 }
 
-/** Who gets a copy: a primary, or a fallback. */
+/** Who gets a copy: a primary, a fallback, or the relay of another region. */
 export interface Receiver {
   readonly fanOut: WriteFanOut;
   readonly node: NodeId;
@@ -49,10 +57,25 @@ export interface Receiver {
   readonly inPlaceOf: NodeId | undefined;
   /** What it was sent last. Undefined for this node's own commit. */
   sent: Copy | undefined;
+  readonly relay: RelayAttempt | undefined;
+}
+
+interface RelayAttempt {
+  readonly region: RegionPlacement;
+  /** Another relay has failed before this one. */
+  readonly isSecond: boolean;
+  /** How often this relay was sent the copy. */
+  sends: number;
+}
+
+/** The nodes that get their copies straight from the coordinator: those of its region. */
+export function nearPartOf(placement: Placement): Pick<Placement, "writeGroups" | "fallbacks"> {
+  return placement.regions?.[0] ?? placement;
 }
 
 /**
  * Sends the copies of one write to its primaries, and to fallbacks in place of those that fail. It reports each reply.
+ * Each other region gets one copy, which a `Relay` spreads there.
  *
  * A fan-out belongs to one ring. When the ring changes, a new fan-out asks every node again, and the old answers do not
  * count. The reason is that a node may have confirmed the write, lost its disk, and recovered without the write. Such a
@@ -70,9 +93,9 @@ export class WriteFanOut {
   #copy: Copy | undefined;
   /** The commit of this node's own mint. Undefined if the ring has changed since, and this node gets a copy too. */
   ownCommit: Promise<ReplicaWrite> | undefined;
-  /** Primaries that have missed the write, and for which no fallback keeps it. */
+  /** Primaries that have missed the write, and for which no fallback keeps it. Another region is one entry. */
   #missedPrimaries = NO_NODES;
-  /** Number of copies that are in flight or wait for an agreement on the ring. */
+  /** Number of copies that are in flight or wait for an agreement on the ring, and that the quorum needs. */
   #pendingCopies = 0;
 
   constructor(listener: ReplyListener, target: RowTarget, options: WriteFanOutOptions) {
@@ -82,7 +105,7 @@ export class WriteFanOut {
     this.target = target;
     this.#options = options;
     this.shape = {
-      groups: groupsOf(placement.writeGroups, required),
+      groups: groupsOf(placement.writeGroups, required, placement.regions),
       strict,
       fallbacks: strict ? NO_NODES : placement.fallbacks,
     };
@@ -91,6 +114,12 @@ export class WriteFanOut {
 
   get placement(): Placement {
     return this.target.placement;
+  }
+
+  /** The fallbacks that this node may ask itself. */
+  get nearFallbacks(): readonly NodeId[] {
+    const { fallbacks } = this.shape;
+    return fallbacks.length === 0 ? fallbacks : nearPartOf(this.placement).fallbacks;
   }
 
   /** One phrase for each copy that failed, for error messages. */
@@ -123,7 +152,7 @@ export class WriteFanOut {
     this.#copy = { versions, era };
     this.ownCommit = ownCommit;
     const { replicas, placement } = this.target;
-    const { writeGroups } = placement;
+    const { writeGroups } = nearPartOf(placement);
     const primaries = writeGroups.length === 1 ? writeGroups[0]! : new Set(writeGroups.flat());
     if (this.#options.asFallback) this.#replicateAsFallback([...primaries], ownCommit);
     else if (ownCommit !== undefined) this.#beginCopy(replicas.self, undefined, ownCommit);
@@ -134,6 +163,48 @@ export class WriteFanOut {
       if (node === replicas.self || !replicas.isDown(node)) continue;
       if (this.#fallbackAssignments?.has(node) !== true) this.#assignFallback(node);
     }
+    if (placement.regions === undefined) return;
+    for (const region of placement.regions.slice(1)) {
+      this.#beginRelay(this.#chooseRelay(region) ?? region.primaries[0]!, region, false);
+    }
+  }
+
+  /** The first primary that is up. A fallback will do if the write needs the region and may use fallbacks. */
+  #chooseRelay(region: RegionPlacement, failed?: NodeId): NodeId | undefined {
+    const isFit = (node: NodeId): boolean => node !== failed && !this.target.replicas.isDown(node);
+    const fallbacks = region.mustConfirm && !this.shape.strict ? region.fallbacks : NO_NODES;
+    return region.primaries.find(isFit) ?? fallbacks.find(isFit);
+  }
+
+  #beginRelay(node: NodeId, region: RegionPlacement, isSecond: boolean): void {
+    if (region.mustConfirm) this.#pendingCopies++;
+    this.quorum.noteSent();
+    const relay = { region, isSecond, sends: 0 };
+    this.send({ fanOut: this, node, inPlaceOf: undefined, sent: undefined, relay });
+  }
+
+  /** Counts the nodes that a relay names. If it has failed, one more is tried. After that, this node keeps a hint. */
+  #settleRelay(node: NodeId, attempt: RelayAttempt, reply: ReplicaWrite): void {
+    const { region, isSecond, sends } = attempt;
+    // A relay's refusal proves nothing: it may be that of one replica, while another has stored the copy.
+    if (reply.type === "notSent" && sends === 1) this.quorum.noteNotSent();
+    const confirmed = (reply.type === "durable" && reply.relayed?.confirmed) || NO_NODES;
+    const why = reply.type === "durable" ? reply.relayed?.whyTooFew : detailOf(reply);
+    if (region.mustConfirm) {
+      this.#pendingCopies--;
+      for (const holder of confirmed) {
+        const role = region.primaries.includes(holder) ? "primary" : "fallback";
+        this.quorum.add({ node: holder, role, type: "durable" });
+      }
+      if (why !== undefined) this.#failures = [...this.#failures, `relay ${node}: ${why}`];
+    }
+    // Once the copy is in the region, the relay keeps the hints.
+    const hasArrived = confirmed.length > 0;
+    if (hasArrived && (why === undefined || !region.mustConfirm)) return;
+    const next = isSecond ? undefined : this.#chooseRelay(region, node);
+    if (next !== undefined) this.#beginRelay(next, region, true);
+    else if (!hasArrived)
+      this.#missedPrimaries = [...this.#missedPrimaries, listNodeIds(region.primaries)];
   }
 
   /**
@@ -147,8 +218,8 @@ export class WriteFanOut {
   ): void {
     const { self } = this.target.replicas;
     const [first] = primaries;
-    if (first === undefined || !this.shape.fallbacks.includes(self)) return;
-    this.#fallbackAssignments = new FallbackAssignments(this.shape.fallbacks, {
+    if (first === undefined || !this.nearFallbacks.includes(self)) return;
+    this.#fallbackAssignments = new FallbackAssignments(this.nearFallbacks, {
       fallback: self,
       primary: first,
     });
@@ -157,7 +228,7 @@ export class WriteFanOut {
   }
 
   #beginCopy(node: NodeId, inPlaceOf?: NodeId, ownCommit?: Promise<ReplicaWrite>): void {
-    const receiver: Receiver = { fanOut: this, node, inPlaceOf, sent: undefined };
+    const receiver: Receiver = { fanOut: this, node, inPlaceOf, sent: undefined, relay: undefined };
     this.#pendingCopies++;
     if (ownCommit === undefined) {
       this.quorum.noteSent();
@@ -175,10 +246,13 @@ export class WriteFanOut {
     receiver.sent = copy;
     const { versions, era } = copy;
     const { epoch } = placement;
+    const { required, strict, repair = false } = this.#options;
+    const relay = receiver.relay && { required, strict };
+    if (receiver.relay !== undefined) receiver.relay.sends++;
     const options: MergeOptions =
       inPlaceOf === undefined
-        ? { epoch, deadlineMs, repair: false, era }
-        : { epoch, deadlineMs, repair: false, era, hintFor: this.#hintRecipients(inPlaceOf) };
+        ? { epoch, deadlineMs, repair, era, relay }
+        : { epoch, deadlineMs, repair, era, hintFor: this.#hintRecipients(inPlaceOf) };
     this.#report(replicas.merge(receiver.node, row, versions, bucket, options), receiver);
   }
 
@@ -190,7 +264,7 @@ export class WriteFanOut {
     const { replicas, placement } = this.target;
     const isMissing = (node: NodeId): boolean =>
       node !== replicas.self && (node === primary || replicas.isDown(node));
-    return listNodeIds(placement.writeGroups.flat().filter(isMissing));
+    return listNodeIds(nearPartOf(placement).writeGroups.flat().filter(isMissing));
   }
 
   #report(write: Promise<ReplicaWrite>, receiver: Receiver): void {
@@ -203,7 +277,11 @@ export class WriteFanOut {
 
   /** Passes the final reply of one node to the quorum. Fallbacks are asked only while the caller waits. */
   settle(receiver: Receiver, reply: ReplicaWrite, isCallerWaiting: boolean): void {
-    const { node, inPlaceOf } = receiver;
+    const { node, inPlaceOf, relay } = receiver;
+    if (relay !== undefined) {
+      this.#settleRelay(node, relay, reply);
+      return;
+    }
     this.#pendingCopies--;
     const role = inPlaceOf === undefined ? "primary" : "fallback";
     this.quorum.add({ node, role, type: this.#isReplyReliable(node, reply) ? reply.type : "lost" });
@@ -244,7 +322,7 @@ export class WriteFanOut {
 
   #assignFallback(primary: NodeId): boolean {
     const { replicas } = this.target;
-    this.#fallbackAssignments ??= new FallbackAssignments(this.shape.fallbacks);
+    this.#fallbackAssignments ??= new FallbackAssignments(this.nearFallbacks);
     const node = this.#fallbackAssignments.take(primary, (fallback) => replicas.isDown(fallback));
     if (node !== undefined) this.#beginCopy(node, primary);
     return node !== undefined;

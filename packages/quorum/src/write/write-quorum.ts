@@ -1,5 +1,11 @@
 import { assert, type NodeId } from "@coterie/core";
-import { type QuorumOutcome, type QuorumShape, QuorumTally, type Role } from "../quorum-tally.ts";
+import {
+  inRegions,
+  type QuorumOutcome,
+  type QuorumShape,
+  QuorumTally,
+  type Role,
+} from "../quorum-tally.ts";
 
 /** The result of the write at one node that was asked. */
 export interface WriteReply {
@@ -43,6 +49,11 @@ export class WriteQuorum {
     return this.#tally.progress;
   }
 
+  /** The regions that lack answers, for error messages (`inRegions`). */
+  get where(): string {
+    return inRegions(this.#tally.lacking);
+  }
+
   /** Nodes that have the write on disk, in the order of their answers. */
   get acknowledged(): readonly Acknowledgement[] {
     return this.#acknowledged;
@@ -62,6 +73,11 @@ export class WriteQuorum {
   /** To be called once for each node that is sent the write. From then on it may have it. */
   noteSent(): void {
     this.#possibleHolders++;
+  }
+
+  /** Takes back a `noteSent` for a relay. That node may still get the write from another relay. */
+  noteNotSent(): void {
+    this.#possibleHolders--;
   }
 
   /** Adds the reply of a node that was asked. A second reply of the same node changes nothing. */
@@ -99,12 +115,14 @@ export function whyUnreachable(
   shape: QuorumShape,
   isDown: (node: NodeId) => boolean,
 ): string | undefined {
-  for (const { primaries, required } of shape.groups) {
+  for (const { primaries, required, region } of shape.groups) {
     const down = primaries.filter(isDown);
     let up = primaries.length - down.length;
     if (up >= required) continue;
     if (!shape.strict) {
-      up += shape.fallbacks.filter((node) => !primaries.includes(node) && !isDown(node)).length;
+      up += (region ?? shape).fallbacks.filter(
+        (node) => !primaries.includes(node) && !isDown(node),
+      ).length;
       if (up >= required) continue;
     }
     if (down.length > 0) {

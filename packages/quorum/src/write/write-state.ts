@@ -1,9 +1,11 @@
+import type { NodeId } from "@coterie/core";
 import { NOT_PRIMARY } from "@coterie/shard-engine";
 import { confirmedOutcome, type FailureReason, type WriteOutcome } from "../outcomes.ts";
+import { inRegions } from "../quorum-tally.ts";
 import { receiptOf } from "../receipt.ts";
 import type { LocalMint, MintStaged, Replicas } from "../replicas.ts";
 import type { Consistency } from "../required-count.ts";
-import { type ReplyListener, WriteFanOut } from "./write-fan-out.ts";
+import { nearPartOf, type ReplyListener, WriteFanOut } from "./write-fan-out.ts";
 import { whyUnreachable } from "./write-quorum.ts";
 
 /** A put, a delete or an update: what to mint, and the quorum that must store it. */
@@ -57,8 +59,10 @@ export class WriteState {
   #newFanOut(deadlineMs: number, mayBeStored: boolean): WriteFanOut {
     const { row, bucket, consistency } = this.request;
     const replicas = this.#replicas;
-    const placement = replicas.placement(row, bucket);
-    const isPrimary = placement.writeGroups.some((group) => group.includes(replicas.self));
+    const placement = replicas.placement(row, bucket, consistency.eachRegion);
+    const isPrimary = nearPartOf(placement).writeGroups.some((group) =>
+      group.includes(replicas.self),
+    );
     if (this.minted === undefined) this.mintsAsPrimary = isPrimary;
     // If a new ring has made this fallback a primary, it gets a copy like every other primary.
     const asFallback = !this.mintsAsPrimary && !isPrimary;
@@ -79,22 +83,27 @@ export class WriteState {
       required: this.#required,
       acknowledged: quorum.acknowledged,
       groups: placement.writeGroups,
+      regions: placement.regions,
       bucket: this.request.bucket,
     });
     return confirmedOutcome(this.minted!, receipt);
   }
 
   /** W cannot be reached: `failed` if it is certain that nothing was written, otherwise `inDoubt`. */
-  failure(reason: FailureReason, why: string): WriteOutcome {
+  failure(
+    reason: FailureReason,
+    why: string,
+    where: string = this.fanOut.quorum.where,
+  ): WriteOutcome {
     const { quorum, failures } = this.fanOut;
     const { required, received } = quorum.progress;
     const causes = [why, ...failures].join("; ");
     if (quorum.verdict === "failed") {
-      const detail = `not written: the write needs ${required} durable copies (${causes})`;
+      const detail = `not written: the write needs ${required} durable copies${where} (${causes})`;
       return { type: "failed", reason, required, received, detail };
     }
     const { operationId } = this.request;
-    const detail = `in doubt: the write needs ${required} durable copies and ${received} confirmed (${causes}). Some replica may have it. A retry with the same operation id is safe`;
+    const detail = `in doubt: the write needs ${required} durable copies${where} and ${received} confirmed (${causes}). Some replica may have it. A retry with the same operation id is safe`;
     return { type: "inDoubt", required, received, operationId, detail };
   }
 
@@ -102,13 +111,18 @@ export class WriteState {
   failureBeforeMint(): WriteOutcome | undefined {
     const replicas = this.#replicas;
     const { self } = replicas;
-    const { shape, placement } = this.fanOut;
-    if (!this.mintsAsPrimary && !(this.request.mayBeFallback && shape.fallbacks.includes(self))) {
-      const primaries = [...new Set(placement.writeGroups.flat())].join(", ");
+    const { shape, placement, nearFallbacks } = this.fanOut;
+    if (!this.mintsAsPrimary && !(this.request.mayBeFallback && nearFallbacks.includes(self))) {
+      const primaries = [...new Set(nearPartOf(placement).writeGroups.flat())].join(", ");
       const why = `${self} keeps no copy of this key and cannot coordinate the write: ${primaries} can`;
       return this.failure(NOT_PRIMARY, why);
     }
-    const why = whyUnreachable(shape, (node) => node !== self && replicas.isDown(node));
-    return why === undefined ? undefined : this.failure("unreachable", why);
+    const isDown = (node: NodeId): boolean => node !== self && replicas.isDown(node);
+    const why = whyUnreachable(shape, isDown);
+    if (why === undefined) return undefined;
+    const lacking = shape.groups.filter((group) =>
+      whyUnreachable({ ...shape, groups: [group] }, isDown),
+    );
+    return this.failure("unreachable", why, inRegions(lacking));
   }
 }

@@ -150,7 +150,11 @@ export const TYPE_MUTATIONS: readonly Mutation[] = [
   mutationShownBy(
     { file: MAPS, title: "a removal that is sent again" },
     "a removal that is sent again does not read monotonically",
-    edit(LOOK_UP, "found = await this.#reader.readEntries(target, undefined, true, true);", ""),
+    edit(
+      LOOK_UP,
+      "found = await this.#reader.readEntries(target, undefined, true, true, eachRegion);",
+      "",
+    ),
   ),
   mutationShownBy(
     { file: MAPS, title: "a strict removal is not acknowledged" },

@@ -10,6 +10,7 @@ import {
   UpdateResponseSchema,
 } from "@coterie/wire";
 import { type Failure, failure } from "../../wire/failure.ts";
+import { isForEachRegion } from "../../wire/request-kinds.ts";
 import { receiptToWire } from "../../wire/write-response.ts";
 import type { CoordinatorAdapter } from "../coordinator-adapter.ts";
 import type { RequestTarget } from "../routing/routed-request.ts";
@@ -44,9 +45,10 @@ export class RemovalFinder {
     const { n, wMin } = target.bucket;
     const r = lookUpCount(request, target.bucket);
     const monotonic = strict && (r ?? target.bucket.r) + wMin > n;
-    let found = await this.#reader.readEntries(target, r, strict, monotonic);
+    const eachRegion = isForEachRegion(request);
+    let found = await this.#reader.readEntries(target, r, strict, monotonic, eachRegion);
     if (!monotonic && "set" in found && wasCarriedOut(request, found.set)) {
-      found = await this.#reader.readEntries(target, undefined, true, true);
+      found = await this.#reader.readEntries(target, undefined, true, true, eachRegion);
       if (!("set" in found && wasCarriedOut(request, found.set))) {
         const why =
           "an earlier attempt was carried out, but too few primaries confirm it: try again";

@@ -12,6 +12,7 @@ import { CHANGES_MAX, countText } from "@coterie/data-types";
 import { joinContextTokens } from "@coterie/versions";
 import { type Change, Error_Code, type UpdateRequest, type UpdateResponse } from "@coterie/wire";
 import { failure, isFailure } from "../../wire/failure.ts";
+import { isForEachRegion } from "../../wire/request-kinds.ts";
 import { type Answer, isInDoubt, type Send, TallyWrite, UNCONFIRMED } from "./tally-write.ts";
 
 /** A request with increments that waits for its turn. */
@@ -87,7 +88,9 @@ export class Tallies {
   ): Promise<Answer> {
     return new Promise((answer) => {
       const known = windowOf(request) === undefined ? this.#lasting : this.#windows;
-      const series = this.#seriesOf(known, `${toHex(row)} ${windowOf(request)}`);
+      // Local increments have their own series, so that they never wait behind one that needs another region.
+      const name = `${toHex(row)} ${windowOf(request)} ${isForEachRegion(request)}`;
+      const series = this.#seriesOf(known, name);
       const waiting: Waiting = { request, deadlineMs, send, onWrite, answer };
       series.waiting.add(waiting);
       if (series.isWriting) {

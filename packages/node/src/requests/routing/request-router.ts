@@ -1,5 +1,7 @@
 import { listNodeIds, type NodeId, type NodeIdList } from "@coterie/core";
+import type { RingView } from "@coterie/hash-ring";
 import { Error_Code, WriteEffect } from "@coterie/wire";
+import { requestRegion } from "../../cluster/request-region.ts";
 import type { NodeStore } from "../../storage/node-store.ts";
 import { type Failure, failure, isFailure } from "../../wire/failure.ts";
 import { type AnswerOf, isSloppy, isWrite, type RequestKind } from "../../wire/request-kinds.ts";
@@ -95,7 +97,7 @@ export class RequestRouter {
     const { ring } = cluster;
     const partition = partitionUnder(target.row, ring);
     // Gainers are not asked, because a node that is just joining has taken part in no round.
-    const primaries = ring.ownersRing(target.bucket.n).primaries(partition);
+    const primaries = this.#regionRing.ownersRing(target.bucket.n).primaries(partition);
     const fallbacks = isSloppy(request) ? this.#fallbacks(target) : [];
     const others = fallbacks.filter((id) => id !== self);
     const eraOfOthers = primaries.includes(self)
@@ -186,14 +188,20 @@ export class RequestRouter {
       .then((answer) => afterAttempts(answer, routed));
   }
 
+  /** A request is coordinated in the region of the node that received it, also if it needs the others too. */
+  get #regionRing(): RingView {
+    const { self, cluster } = this.#parts;
+    return cluster.ring.inRegion(requestRegion(cluster.ring, self));
+  }
+
   #primaries({ row, bucket }: RequestTarget): readonly NodeId[] {
-    const { ring } = this.#parts.cluster;
+    const ring = this.#regionRing;
     return ring.allPrimaries(partitionUnder(row, ring), bucket.n);
   }
 
   /** The fallbacks that may coordinate when no primary can be reached, in order. */
   #fallbacks({ row, bucket }: RequestTarget): readonly NodeId[] {
-    const { ring } = this.#parts.cluster;
+    const ring = this.#regionRing;
     return ring.fallbacks(partitionUnder(row, ring), bucket.n);
   }
 }

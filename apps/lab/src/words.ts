@@ -23,7 +23,7 @@ export function nameOf(client: string): string {
 
 /** A machine or a client, as people read it. */
 export function placeName(place: string): string {
-  return /^n\d$/.test(place) ? place : nameOf(place);
+  return /\d$/.test(place) ? place : nameOf(place);
 }
 
 /** The beginning of an operation id. It is enough to tell the few writes of a scene apart. */

@@ -28,6 +28,8 @@ export type Act =
   | { type: "increment"; client: string; key: string; by: number }
   /** A put with the number of a lock. A linearizable key refuses it if a higher number was there before. */
   | { type: "fenced"; client: string; key: string; value: string; fence: number }
+  /** A put that waits for its copies in every region. */
+  | { type: "putEach"; client: string; key: string; value: string }
   /** The client sends its last write again, under the same name. */
   | { type: "retry"; client: string }
   /** The client asks this node from now on. */
@@ -108,6 +110,7 @@ const FIELDS: { readonly [T in Act["type"]]: Fields<Extract<Act, { type: T }>> }
   remove: { client: "place", key: "text", item: "text" },
   increment: { client: "place", key: "text", by: "offset" },
   fenced: { client: "place", key: "text", value: "text", fence: "number" },
+  putEach: { client: "place", key: "text", value: "text" },
   retry: { client: "place" },
   get: { client: "place", key: "text", r: "number", strict: "flag", isMonotonic: "flag" },
   move: { client: "place", node: "node" },
@@ -137,8 +140,8 @@ const TEXT_MAX = 80;
 const CLICKS_MAX = 1_000;
 /** The latest click of an address: an hour. Going there takes a browser some seconds. */
 const AT_MS_MAX = 3_600_000;
-const NODE = /^n[1-9]$/;
-const PLACE = /^(n[1-9]|[a-z]{1,12})$/;
+const NODE = /^(n|eu|us)[1-9]$/;
+const PLACE = /^((n|eu|us)[1-9]|[a-z]{1,12})$/;
 
 /** Writes clicks as part of an address. */
 export function encodeClicks(clicks: readonly Click[]): string {

@@ -24,6 +24,8 @@ export interface Settings {
   readonly nodes: number;
   /** How many of them keep data at first. Default: all. */
   readonly owners?: number;
+  /** How many of the nodes stand in each region. They are named after it. */
+  readonly regions?: Readonly<Record<"eu" | "us", number>>;
   /** The node that each client asks at first: its id, or a key and which of the nodes that keep it. */
   readonly clients: Readonly<Record<string, NodeId | readonly [key: string, replica: number]>>;
   /** The number of equal parts of the hash space. Default 16. */
@@ -78,6 +80,7 @@ export interface Order {
 const NODES_MS = 18;
 const NODES_SPREAD_MS = 14;
 const CLIENTS_MS = 12;
+const REGIONS_ROUND_TRIP_MS = 140;
 
 /**
  * A real cluster on virtual time, and what a visitor did to it. The settings and the clicks are all that there is to
@@ -126,12 +129,13 @@ export class Experiment {
   /** Founds the cluster and waits until it is at rest. */
   static async begin(settings: Settings): Promise<Experiment> {
     const { seed, nodes, r, w, rMin = 1, wMin = 1, timeoutMs, mode = "siblings" } = settings;
-    const { collection, owners, partitions, kinds = {} } = settings;
+    const { collection, owners, partitions, regions, kinds = {} } = settings;
     const observed = new Observations();
     const scenario = await Scenario.begin({
       seed,
       nodes,
       timeoutMs,
+      ...(regions && { regions, roundTripMs: REGIONS_ROUND_TRIP_MS }),
       ...(collection && { collection }),
       ...(owners === undefined ? {} : { owners }),
       ...(partitions === undefined ? {} : { partitions }),
@@ -232,7 +236,7 @@ export class Experiment {
 
   /** The nodes that are to keep a key, in the order of preference. */
   primaries(key: string): NodeId[] {
-    return this.scenario.nodesOf(key).slice(0, 3);
+    return this.scenario.nodesOf(key).slice(0, this.settings.regions ? 6 : 3);
   }
 
   close(): void {
@@ -250,6 +254,7 @@ export class Experiment {
     if (!places.every((place) => this.#isPlace(place))) return;
     switch (act.type) {
       case "put":
+      case "putEach":
       case "fenced":
       case "get":
       case "delete":
@@ -381,7 +386,7 @@ export class Experiment {
       ...(act.type === "add" && { added: act.item }),
     };
     this.calls.push(call);
-    if (act.type === "put" || act.type === "fenced") {
+    if (kind === "put" && act.type !== "retry") {
       this.#lastPuts.set(act.client, { client, call });
     }
     call.told = await (act.type === "retry" ? last!.client.retry(node) : this.#ask(client, act));
@@ -401,6 +406,8 @@ export class Experiment {
         const isFree = kind !== "linearizable";
         return client.put(key, value, isFree ? { strict, w, blind: isBlind } : {});
       }
+      case "putEach":
+        return client.put(key, act.value, { regions: "each" });
       case "fenced":
         return client.put(key, act.value, { fence: act.fence });
       case "get": {
@@ -425,6 +432,7 @@ type CallAct = Extract<Act, { type: keyof typeof KINDS }>;
 
 const KINDS = {
   put: "put",
+  putEach: "put",
   fenced: "put",
   retry: "put",
   get: "get",

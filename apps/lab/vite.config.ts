@@ -147,8 +147,10 @@ export default defineConfig(({ mode }) => {
       modulePreload: false,
       cssCodeSplit: false,
       assetsInlineLimit: 0,
-      // The other pages use a part of the same libraries.
-      license: name === "lab" && { fileName: "licenses.txt" },
+      // The page of a run uses a part of the lab's libraries.
+      license: name !== "run" && {
+        fileName: name === "lab" ? "licenses.txt" : `${name}-licenses.txt`,
+      },
       reportCompressedSize: false,
       // The code of the node and of the simulator. A test bounds its compressed size.
       chunkSizeWarningLimit: 1_000,

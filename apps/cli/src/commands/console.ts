@@ -3,7 +3,9 @@ import type { IncomingMessage } from "node:http";
 import type { Command } from "commander";
 import { CliError } from "../cli-error.ts";
 import { addAccessOptions, type ClusterAccess, wholeNumber } from "../cluster/cluster-options.ts";
+import { ClusterRecorder } from "../console/cluster-recorder.ts";
 import { ClusterWatcher } from "../console/cluster-watcher.ts";
+import { DataBrowser, type KeyPlace } from "../console/data-browser.ts";
 import { programName, type Terminal } from "../output/terminal.ts";
 import { Refusal, servePages } from "../pages/page-server.ts";
 
@@ -25,8 +27,8 @@ export function define(command: Command, terminal: Terminal): void {
   command.addHelpText(
     "after",
     `
-Shows a running cluster in the browser: its nodes and how they see one another, hints, repair, ring changes, and which
-nodes store a key. It only reads. Ctrl-C stops the server; the cluster goes on.
+Shows a running cluster in the browser: plots of the last 15 minutes, the nodes and the ring, hot keys, and the buckets
+with their keys and values. It only reads, with your permissions. Ctrl-C stops the server; the cluster goes on.
 
 Only this machine reaches the page, and it shows the cluster only to those who have the printed address. The address
 ends in a secret that is new each time.
@@ -38,13 +40,20 @@ Examples:
 }
 
 async function showConsole(terminal: Terminal, options: Options): Promise<void> {
-  const watcher = new ClusterWatcher({ ...options, timeoutMs: ANSWER_MS });
+  const access = { ...options, timeoutMs: ANSWER_MS };
+  const watcher = new ClusterWatcher(access);
+  const recorder = new ClusterRecorder(watcher);
+  const browser = new DataBrowser(access);
+  const end = new AbortController();
+  let recording: Promise<void> | undefined;
   try {
+    await recorder.record();
     // A wrong address is reported here, not in the browser.
-    await watcher.look();
+    recorder.latest();
+    recording = recorder.recordUntil(end.signal);
     const secret = randomBytes(SECRET_BYTES).toString("base64url");
     const forOwner =
-      <T>(answer: (asked: URLSearchParams) => Promise<T>) =>
+      <T>(answer: (asked: URLSearchParams) => T | Promise<T>) =>
       async ({ headers, url = "" }: IncomingMessage): Promise<T> => {
         if (headers.authorization !== `Bearer ${secret}`) {
           throw new Refusal(401, "Open the address that the command has printed last.");
@@ -52,7 +61,10 @@ async function showConsole(terminal: Terminal, options: Options): Promise<void> 
         try {
           return await answer(new URL(url, "http://127.0.0.1").searchParams);
         } catch (error) {
-          throw error instanceof CliError ? new Refusal(502, error.message) : error;
+          if (!(error instanceof CliError)) throw error;
+          throw error.code === "forbidden"
+            ? new Refusal(403, `No permission: ${error.message}`)
+            : new Refusal(502, error.message);
         }
       };
     await servePages(
@@ -62,18 +74,40 @@ async function showConsole(terminal: Terminal, options: Options): Promise<void> 
         index: "console.html",
         files: ["console.html", "console.css", "console.js"],
         answers: {
-          "cluster.json": forOwner(() => watcher.look()),
-          "key.json": forOwner((asked) =>
-            watcher.explain(
-              asked.get("bucket") ?? "",
-              asked.get("key") ?? "",
-              asked.get("group") ?? "",
-            ),
+          "cluster.json": forOwner(() => recorder.latest()),
+          "history.json": forOwner((asked) => recorder.history.after(Number(asked.get("after")))),
+          "keys.json": forOwner((asked) =>
+            browser.list(placeIn(asked), asked.get("prefix") ?? "", {
+              after: bytesIn(asked, "after"),
+              afterGroup: bytesIn(asked, "afterGroup"),
+            }),
+          ),
+          "key.json": forOwner((asked) => browser.explain(placeIn(asked))),
+          "value.json": forOwner((asked) => browser.read(placeIn(asked))),
+          "download.json": forOwner((asked) =>
+            browser.download(placeIn(asked), asked.get("digest") ?? ""),
           ),
         },
       },
     );
   } finally {
+    end.abort();
+    await recording;
     watcher.close();
   }
+}
+
+function placeIn(asked: URLSearchParams): KeyPlace {
+  return {
+    bucket: asked.get("bucket") ?? "",
+    group: bytesIn(asked, "group"),
+    key: bytesIn(asked, "key") ?? new Uint8Array(),
+  };
+}
+
+/** A parameter such as `key` has text. `key64` has any bytes, in base64. */
+function bytesIn(asked: URLSearchParams, name: string): Uint8Array | undefined {
+  const exact = asked.get(`${name}64`);
+  const bytes = exact ? Buffer.from(exact, "base64url") : Buffer.from(asked.get(name) ?? "");
+  return bytes.length === 0 ? undefined : bytes;
 }

@@ -1,8 +1,20 @@
 import { nodeIdsIn, toHex } from "@coterie/core";
-import type { ClusterLook, KeyLook, LinkLook, NodeLook, RingLook } from "@coterie/lab/console";
+import type {
+  BucketLook,
+  ClusterLook,
+  LinkLook,
+  Name,
+  NodeLook,
+  PlacementLook,
+  RankingLook,
+  RingLook,
+  TopLook,
+} from "@coterie/lab/console";
 import {
   Error_Code,
+  type GetRingResponse,
   type GetStatusResponse,
+  type ListBucketsResponse,
   type NodeStatus,
   type RepairState,
   type RingChangeState,
@@ -11,7 +23,9 @@ import { CliError } from "../cli-error.ts";
 import { clusterAddresses } from "../cluster/cluster-address.ts";
 import { type Admin, ClusterAdmin } from "../cluster/cluster-admin.ts";
 import type { ClusterOptions } from "../cluster/cluster-options.ts";
-import { keyFields } from "../output/key-value-text.ts";
+import { type Ranked, type Ranking, readTop, type Top } from "../cluster/read-top.ts";
+import { modeToText } from "../output/bucket-text.ts";
+import { nameOf } from "./stored-text.ts";
 
 /** This many nodes are asked for their own view. In larger clusters, these speak for all. */
 const VIEWS_MAX = 9;
@@ -20,6 +34,9 @@ const VIEW_MS = 2_000;
 /** This many hints of a node are read to learn for whom they are. */
 const HINTS_READ = 20;
 const REPLICAS = 3;
+const TOP_ENTRIES = 5;
+/** The picture of the ring has no room for more partitions. */
+const SLICES_MAX = 1_024;
 
 /** What one node says. */
 interface View {
@@ -39,6 +56,10 @@ export class ClusterWatcher {
   /** False when a node has refused it: the user is no administrator. */
   #mayListHints = true;
   #advertised: readonly string[] = [];
+  #clusterId = "";
+  /** These two stay as they were if a call fails. */
+  #placed: GetRingResponse | undefined;
+  #listed: ListBucketsResponse | undefined;
 
   constructor(options: ClusterOptions) {
     this.#options = options;
@@ -46,8 +67,8 @@ export class ClusterWatcher {
     this.#given = clusterAddresses(options.cluster);
   }
 
-  /** Throws `CliError` if no node answers. */
-  async look(): Promise<ClusterLook> {
+  /** `reports` has what each node says of itself. Throws `CliError` if no node answers. */
+  async look(): Promise<{ look: ClusterLook; reports: NodeStatus[] }> {
     const seen = new Map<string, View>();
     for (const view of await Promise.all(this.#addresses().map((each) => this.#view(each)))) {
       if (view !== undefined) seen.set(view.status.answeredBy, view);
@@ -63,46 +84,31 @@ export class ClusterWatcher {
     const { status, admin } = newest;
     this.#advertised = status.nodes.map(({ address }) => address).filter((each) => each !== "");
     const call = { timeoutMs: VIEW_MS };
-    const [change, placed, repairs, listed] = await Promise.all([
+    const isSameCluster = this.#clusterId === toHex(status.clusterId);
+    this.#clusterId = toHex(status.clusterId);
+    const [change, placed, repairs, listed, top] = await Promise.all([
       admin.getRingChange({}, call),
-      admin.getRing({ n: REPLICAS }, call),
+      this.#placed?.epoch === status.epoch && isSameCluster
+        ? undefined
+        : admin.getRing({ n: REPLICAS, withPartitions: true }, call),
       admin.getRepair({}, call),
-      admin.listBuckets({}, call),
+      admin.listBuckets({ withSizes: true }, call),
+      readTop(admin, call, TOP_ENTRIES),
     ]);
-    const owners = placed.type === "ok" ? placed.response.owners : [];
+    if (placed?.type === "ok") this.#placed = placed.response;
+    if (listed.type === "ok") this.#listed = listed.response;
+    const owners = this.#placed?.owners ?? [];
     const shares = new Map(owners.map(({ id, share }) => [id, share]));
-    return {
+    const look: ClusterLook = {
       nodes: status.nodes.map((node) => nodeLook(node, seen, shares.get(node.id) ?? 0)),
       links: views.flatMap((view) => linksOf(view.status)),
       ring: ringLook(status, change.type === "ok" ? change.response.state : undefined),
       repair: repairLook(repairs.type === "ok" ? repairs.response.nodes : []),
-      buckets: listed.type === "ok" ? listed.response.buckets.map(({ name }) => name).sort() : [],
+      buckets: this.#listed ? bucketLooks(this.#listed) : [],
+      top: top.type === "ok" ? topLook(top.response) : top.error.message,
+      placement: this.#placed && placementLook(this.#placed),
     };
-  }
-
-  async explain(bucket: string, key: string, group = ""): Promise<KeyLook> {
-    const request = { bucket, ...keyFields(key, group || undefined) };
-    const cluster = new ClusterAdmin(this.#options);
-    const explained = await cluster.ask((admin, call) => admin.explainKey(request, call));
-    return {
-      bucket,
-      key,
-      ...(group !== "" && { group }),
-      partition: explained.partition,
-      primaries: explained.preferenceList.slice(0, explained.bucket?.n),
-      replicas: explained.replicas.map(({ nodeId, error, recovering, keptBecause, versions }) => ({
-        node: nodeId,
-        error: error?.message ?? "",
-        isRecovering: recovering,
-        keptBecause,
-        versions: versions.map(({ operationId, tombstone, valueBytes, writtenAtMs }) => ({
-          operation: toHex(operationId),
-          isDeleted: tombstone,
-          valueBytes,
-          writtenAtMs,
-        })),
-      })),
-    };
+    return { look, reports: status.nodes.map((node) => reportOf(node, seen)) };
   }
 
   close(): void {
@@ -143,14 +149,20 @@ export class ClusterWatcher {
   }
 }
 
-/** Prefers what a node says of itself. Its state is what most of the others say. */
-function nodeLook(node: NodeStatus, views: ReadonlyMap<string, View>, share: number): NodeLook {
+/** Prefers what a node says of itself to what it has told others. */
+function reportOf(node: NodeStatus, views: ReadonlyMap<string, View>): NodeStatus {
   const { id } = node;
   const reports = [...views.values()].flatMap(({ status }) =>
     status.nodes.filter((each) => each.id === id),
   );
   const own = views.get(id)?.status.nodes.find((each) => each.id === id);
-  const told = own ?? reports.find(({ uptimeMs }) => uptimeMs > 0) ?? node;
+  return own ?? reports.find(({ uptimeMs }) => uptimeMs > 0) ?? node;
+}
+
+/** The state of a node is what most of the others say. */
+function nodeLook(node: NodeStatus, views: ReadonlyMap<string, View>, share: number): NodeLook {
+  const { id } = node;
+  const told = reportOf(node, views);
   const opinions = [...views]
     .filter(([by]) => by !== id)
     .flatMap(([, { status }]) => status.nodes.filter((each) => each.id === id))
@@ -168,6 +180,7 @@ function nodeLook(node: NodeStatus, views: ReadonlyMap<string, View>, share: num
     share,
     rows: told.rows,
     diskBytes: told.diskBytes,
+    diskFreeBytes: told.diskSizeBytes > 0 ? told.diskFreeBytes : undefined,
     hints: told.hints,
     hintsFor: views.get(id)?.hintsFor ?? [],
     recoveringPartitions: told.recoveringPartitions,
@@ -216,4 +229,43 @@ function ringLook(
     blockers: (state?.blockers ?? []).map(({ node, reason }) => ({ node, reason })),
     rivals: state?.rivals ?? [],
   };
+}
+
+function placementLook({ owners, firstPrimaries }: GetRingResponse): PlacementLook {
+  const step = Math.ceil(firstPrimaries.length / SLICES_MAX);
+  return {
+    owners: owners.map(({ id, zone, share, fair }) => ({ id, zone, share, fair })),
+    slices: firstPrimaries.filter((_, partition) => partition % step === 0),
+  };
+}
+
+function bucketLooks({ buckets, sizes }: ListBucketsResponse): BucketLook[] {
+  const sizeOf = new Map(
+    sizes.map(({ name, keys, bytes, whyEstimated }) => [name, { keys, bytes, whyEstimated }]),
+  );
+  return buckets.map(({ name, mode, n, r, w, ttlMs }) => ({
+    name,
+    mode: modeToText(mode),
+    n,
+    r,
+    w,
+    ttlMs,
+    size: sizeOf.get(name),
+  }));
+}
+
+function topLook(top: Top): TopLook {
+  const named = (name: Ranked["key"]): Name | undefined =>
+    name === undefined
+      ? undefined
+      : nameOf(typeof name === "string" ? Buffer.from(name) : Buffer.from(name.base64, "base64"));
+  const ranking = ({ keys, groups, partitions, ...counts }: Ranking): RankingLook => ({
+    ...counts,
+    entries: [...keys, ...groups, ...partitions].map((entry) => ({
+      ...entry,
+      group: named(entry.group),
+      key: named(entry.key),
+    })),
+  });
+  return { ...top, reads: ranking(top.reads), writes: ranking(top.writes) };
 }

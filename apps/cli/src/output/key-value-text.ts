@@ -51,7 +51,7 @@ export function valueToText({ bytes, encoding }: RawValue, show = visible): stri
 /** Number of bytes that are shown if a value is no text. */
 const SHOWN_BYTES_MAX = 192;
 
-function isJson(text: string): boolean {
+export function isJson(text: string): boolean {
   try {
     JSON.parse(text);
     return true;

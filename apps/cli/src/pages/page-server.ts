@@ -104,7 +104,8 @@ async function answer(
         "Cross-Origin-Resource-Policy": "same-origin",
         "X-Content-Type-Options": "nosniff",
         "Referrer-Policy": "no-referrer",
-        "Cache-Control": "no-cache",
+        // Stored values must not end up in the browser's cache on disk.
+        "Cache-Control": type === "json" ? "no-store" : "no-cache",
       })
       .end(method === "HEAD" ? undefined : body);
   };

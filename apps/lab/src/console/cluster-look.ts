@@ -7,7 +7,11 @@ export interface ClusterLook {
   readonly ring: RingLook;
   /** The comparison of replicas that somebody has asked for. Undefined: none is running. */
   readonly repair: { readonly comparisons: number; readonly compared: number } | undefined;
-  readonly buckets: readonly string[];
+  /** Those that the user may see. */
+  readonly buckets: readonly BucketLook[];
+  readonly placement?: PlacementLook | undefined;
+  /** A string says why it is not known. */
+  readonly top?: TopLook | string;
 }
 
 export interface NodeLook {
@@ -24,6 +28,7 @@ export interface NodeLook {
   readonly share: number;
   readonly rows: number;
   readonly diskBytes: number;
+  readonly diskFreeBytes?: number | undefined;
   readonly hints: number;
   /** Some of the nodes that its hints are for. */
   readonly hintsFor: readonly string[];
@@ -91,4 +96,132 @@ export interface VersionLook {
   readonly isDeleted: boolean;
   readonly valueBytes: number;
   readonly writtenAtMs: number;
+}
+
+/** Where the partitions are, for buckets with three replicas. */
+export interface PlacementLook {
+  /** `fair` is the share that the owner's weight entitles it to. */
+  readonly owners: readonly {
+    readonly id: string;
+    readonly zone: string;
+    readonly share: number;
+    readonly fair: number;
+  }[];
+  /** The first primary of each partition, or of evenly spaced ones in a large ring. */
+  readonly slices: readonly string[];
+}
+
+export interface BucketLook {
+  readonly name: string;
+  readonly mode: string;
+  readonly n: number;
+  readonly r: number;
+  readonly w: number;
+  readonly ttlMs: number;
+  /** Without the copies. Undefined: no owner could tell. */
+  readonly size:
+    | { readonly keys: number; readonly bytes: number; readonly whyEstimated: string }
+    | undefined;
+}
+
+/** What clients have asked for most, as in `coterie top`. */
+export interface TopLook {
+  readonly seconds: number;
+  readonly reads: RankingLook;
+  readonly writes: RankingLook;
+  readonly uncounted: readonly { readonly id: string; readonly reason: string }[];
+}
+
+export interface RankingLook {
+  readonly requests: number;
+  /** Keys, then groups, then partitions. */
+  readonly entries: readonly RankedLook[];
+  readonly hidden: number;
+  readonly undercountMax: number;
+}
+
+export interface RankedLook {
+  readonly partition: number;
+  readonly bucket?: string | undefined;
+  readonly group: Name | undefined;
+  readonly key: Name | undefined;
+  readonly requests: number;
+  readonly share: number;
+  readonly hot: boolean;
+}
+
+/** One moment of the plots. What is absent was not measured. */
+export interface Sample {
+  readonly number: number;
+  readonly atMs: number;
+  /** Empty: nobody has answered. */
+  readonly nodes: readonly NodeSample[];
+  /** Of all nodes that have reported theirs. */
+  readonly traffic?: Traffic | undefined;
+}
+
+export interface NodeSample {
+  readonly id: string;
+  readonly traffic?: Traffic | undefined;
+  readonly hints?: number;
+  readonly diskBytes?: number;
+  /** Only in the first sample after a restart. */
+  readonly restartedAtMs?: number;
+}
+
+/** Requests per second since the sample before, and their latencies if there were any. */
+export interface Traffic {
+  readonly reads: number;
+  readonly writes: number;
+  readonly failed: number;
+  readonly rejected: number;
+  readonly readMs: Readonly<Record<"p50" | "p95" | "p99", number>> | undefined;
+  readonly writeMs: Traffic["readMs"];
+}
+
+/** A key or a group: as people read it, and its exact bytes. A name that was typed has only its text. */
+export interface Name {
+  readonly text: string;
+  readonly base64?: string;
+}
+
+export interface KeyPage {
+  readonly rows: readonly KeyRow[];
+  readonly hasMore: boolean;
+}
+
+export type KeyRow =
+  | {
+      readonly type: "group";
+      readonly name: Name;
+      readonly keys: number;
+      readonly hasMore: boolean;
+    }
+  | {
+      readonly type: "key";
+      readonly name: Name;
+      readonly preview: string;
+      readonly siblings: number;
+      readonly bytes: number;
+    };
+
+export interface ValueLook {
+  /** Empty: the key is absent. */
+  readonly siblings: readonly SiblingLook[];
+  /** Only of a linearizable key. */
+  readonly version: number | undefined;
+}
+
+export interface ValueText {
+  readonly format: "text" | "JSON" | "binary";
+  readonly text: string;
+  /** The text is only the beginning of the value. */
+  readonly isCut: boolean;
+}
+
+export interface SiblingLook extends ValueText {
+  readonly digest: string;
+  readonly bytes: number;
+  readonly writtenAtMs: number;
+  readonly expiresAtMs: number | undefined;
 }

@@ -1,10 +1,11 @@
 import { signal } from "@preact/signals";
-import type { Selection } from "../stage/cluster-picture.ts";
-import type { ClusterLook, KeyLook } from "./cluster-look.ts";
+import { ask } from "./ask.ts";
+import type { ClusterLook, Sample } from "./cluster-look.ts";
 import { changesBetween, type News } from "./news.ts";
 
 const PAUSE_MS = 1_000;
 const NEWS_MAX = 50;
+const KEEP_MS = 15 * 60_000;
 
 interface TimedNews extends News {
   readonly number: number;
@@ -17,49 +18,30 @@ class Console {
   /** Why there is no newer look. Empty: the last one is new. */
   readonly failure = signal("");
   readonly news = signal<readonly TimedNews[]>([]);
-  readonly selection = signal<Selection | undefined>(undefined);
-  /** The key that the visitor has asked for. */
-  readonly key = signal<KeyLook | undefined>(undefined);
-  readonly keyFailure = signal("");
+  readonly samples = signal<readonly Sample[]>([]);
   #number = 0;
-  /** Number of times that the visitor has chosen what to see. Answers to earlier questions come too late. */
-  #choices = 0;
 
   async watch(): Promise<void> {
     for (;;) {
-      // Nobody looks at a page in the background, and each look costs the cluster some calls.
-      if (!document.hidden) await this.#see();
+      await this.#see();
       await new Promise((resolve) => setTimeout(resolve, PAUSE_MS));
     }
   }
 
-  explain(bucket: string, key: string, group = ""): Promise<void> {
-    this.#choices++;
-    return this.#showKey(bucket, key, group);
-  }
-
-  forgetKey(): void {
-    this.#choices++;
-    this.key.value = undefined;
-  }
-
-  async #showKey(bucket: string, key: string, group = ""): Promise<void> {
-    const choice = this.#choices;
-    const asked = new URLSearchParams({ bucket, key, group });
-    try {
-      const look = await ask<KeyLook>(`key.json?${asked}`);
-      if (choice !== this.#choices) return;
-      this.key.value = look;
-      this.keyFailure.value = "";
-    } catch (error) {
-      if (choice !== this.#choices) return;
-      this.key.value = undefined;
-      this.keyFailure.value = (error as Error).message;
-    }
+  async #addSamples(): Promise<void> {
+    const known = this.samples.value;
+    const added = await ask<Sample[]>(`history.json?after=${known.at(-1)?.number ?? 0}`);
+    if (added.length === 0) return;
+    const [fromMs, untilMs] = [added.at(-1)!.atMs - KEEP_MS, added[0]!.atMs];
+    this.samples.value = [
+      ...known.filter(({ atMs }) => atMs >= fromMs && atMs < untilMs),
+      ...added,
+    ];
   }
 
   async #see(): Promise<void> {
     try {
+      await this.#addSamples();
       const look = await ask<ClusterLook>("cluster.json");
       const before = this.look.value;
       const changes = before === undefined ? [] : changesBetween(before, look);
@@ -70,29 +52,10 @@ class Console {
       }
       this.look.value = look;
       this.failure.value = "";
-      const { value: shown } = this.key;
-      // The replicas of a key change as well.
-      if (shown !== undefined) await this.#showKey(shown.bucket, shown.key, shown.group);
     } catch (error) {
       this.failure.value = (error as Error).message;
     }
   }
-}
-
-/** The secret stands in the address behind "#", which browsers send to nobody. */
-async function ask<T>(path: string): Promise<T> {
-  const headers = { Authorization: `Bearer ${location.hash.slice(1)}` };
-  let response: Response;
-  try {
-    response = await fetch(path, { headers });
-  } catch {
-    throw new Error(
-      "“coterie console” has ended. Start it again, and open the address that it prints.",
-    );
-  }
-  const answer = await response.json();
-  if (!response.ok) throw new Error(answer.error ?? `the answer has status ${response.status}`);
-  return answer as T;
 }
 
 export const cluster = new Console();

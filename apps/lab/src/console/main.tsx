@@ -6,3 +6,5 @@ const root = document.getElementById("console")!;
 root.replaceChildren();
 render(<App />, root);
 void cluster.watch();
+// A new secret means a new command, with a history of its own. Browsers do not load the page again for it.
+addEventListener("hashchange", () => location.reload());

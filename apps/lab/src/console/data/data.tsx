@@ -1,0 +1,50 @@
+import { useState } from "preact/hooks";
+import type { ClusterLook } from "../cluster-look.ts";
+import { Link } from "../parts.tsx";
+import { place } from "../place.ts";
+import { Buckets } from "./buckets.tsx";
+import { Keys } from "./keys.tsx";
+import { Replicas } from "./replicas.tsx";
+import { Value } from "./value.tsx";
+
+/** From the buckets down to one value. Data is read only when the visitor asks, because reads are load. */
+export function Data({ look }: { look: ClusterLook }) {
+  const [turn, setTurn] = useState(0);
+  const at = place.value;
+  const { tab, bucket, group, key } = at;
+  if (bucket === undefined) return <Buckets buckets={look.buckets} />;
+  const list = { ...at, key: undefined };
+  return (
+    <>
+      <div class="bar">
+        <nav class="path" aria-label="Path">
+          <Link to={{ tab }}>Buckets</Link> /{" "}
+          <Link to={group ? { tab, bucket } : list}>{bucket}</Link>
+          {group && (
+            <>
+              {" "}
+              / <Link to={list}>{group.text}</Link>
+            </>
+          )}
+          {key && (
+            <>
+              {" "}
+              / <b>{key.text}</b>
+            </>
+          )}
+        </nav>
+        <button type="button" class="act" onClick={() => setTurn(turn + 1)}>
+          Read again
+        </button>
+      </div>
+      {key === undefined ? (
+        <Keys at={at} turn={turn} />
+      ) : (
+        <>
+          <Value at={at} turn={turn} />
+          <Replicas look={look} at={at} turn={turn} />
+        </>
+      )}
+    </>
+  );
+}

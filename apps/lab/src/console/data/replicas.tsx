@@ -1,0 +1,71 @@
+import { useEffect, useState } from "preact/hooks";
+import { list } from "../../words.ts";
+import { pathOf, useAnswer } from "../ask.ts";
+import type { ClusterLook, KeyLook } from "../cluster-look.ts";
+import { operationName } from "../console-picture.ts";
+import { dateTime, size } from "../figures.ts";
+import { Awaited, Card, Table, World } from "../parts.tsx";
+import type { Place } from "../place.ts";
+
+const PAUSE_MS = 2_000;
+
+/** Where a key is stored. It follows the replicas as they change, and needs no quorum. */
+export function Replicas({
+  look,
+  at: { bucket, group, key },
+  turn,
+}: {
+  look: ClusterLook;
+  at: Place;
+  turn: number;
+}) {
+  const [round, setRound] = useState(0);
+  const answer = useAnswer<KeyLook>(pathOf("key.json", { bucket, group, key }), turn + round);
+  const found = answer.value;
+  useEffect(() => {
+    // A refused request is not repeated, because nodes log each one.
+    if (found === undefined) return;
+    const timer = setTimeout(() => setRound(round + 1), PAUSE_MS);
+    return () => clearTimeout(timer);
+  }, [found]);
+  return (
+    <Card
+      title="Replicas"
+      aside={found && `partition ${found.partition}, at ${list(found.primaries)}`}
+    >
+      <Awaited answer={answer} />
+      {found && (
+        <div class="columns two">
+          <Versions found={found} />
+          <World look={look} found={found} />
+        </div>
+      )}
+    </Card>
+  );
+}
+
+function Versions({ found }: { found: KeyLook }) {
+  return (
+    <Table words={["node", "operation", "size", "written"]}>
+      {found.replicas.flatMap(({ node, error, isRecovering, versions }) =>
+        versions.length === 0
+          ? [
+              <tr key={node}>
+                <td>{node}</td>
+                <td colSpan={3}>
+                  {error || (isRecovering ? "still copies its data" : "has nothing")}
+                </td>
+              </tr>,
+            ]
+          : versions.map(({ operation, isDeleted, valueBytes, writtenAtMs }) => (
+              <tr key={`${node} ${operation}`}>
+                <td>{node}</td>
+                <td>{operationName(operation)}</td>
+                <td>{isDeleted ? "deleted" : size(valueBytes)}</td>
+                <td>{dateTime(writtenAtMs)}</td>
+              </tr>
+            )),
+      )}
+    </Table>
+  );
+}

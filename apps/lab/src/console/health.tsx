@@ -1,0 +1,102 @@
+import { useEffect } from "preact/hooks";
+import { list } from "../words.ts";
+import type { ClusterLook } from "./cluster-look.ts";
+import { cluster } from "./console.ts";
+import { count, type News, nameOfChange, problemsOf } from "./news.ts";
+import { Card } from "./parts.tsx";
+
+/** What needs attention. It stands above every tab. */
+export function Health({ look, failure }: { look: ClusterLook; failure: string }) {
+  const isOld = failure !== "";
+  const problems = isOld ? [] : problemsOf(look);
+  const title = isOld ? "No news from the cluster" : headline(look.nodes.length, problems);
+  useEffect(() => {
+    document.title = `${title} – Coterie`;
+  }, [title]);
+  return (
+    <article class={isOld || problems.length > 0 ? "health ill" : "health"}>
+      <h1>{title}</h1>
+      {isOld && <p role="status">The picture shows what was seen last. {failure}</p>}
+      {problems.length > 0 && (
+        <ul class="news" aria-live="polite">
+          {problems.map((problem) => (
+            <Told key={`${problem.node} ${problem.text}`} news={problem} />
+          ))}
+        </ul>
+      )}
+      <Progress look={look} />
+    </article>
+  );
+}
+
+export function Changes() {
+  return (
+    <Card title="What has changed" aside="since this page was opened">
+      {cluster.news.value.length === 0 && <p class="hint">Nothing so far.</p>}
+      <ol class="news">
+        {cluster.news.value.map((news) => (
+          <li key={news.number}>
+            <time>{news.at.toLocaleTimeString("en-GB")}</time>{" "}
+            {news.node !== undefined && <b>{news.node}</b>} {news.text}.
+          </li>
+        ))}
+      </ol>
+    </Card>
+  );
+}
+
+function headline(nodes: number, problems: readonly News[]): string {
+  const ill = [...new Set(problems.map(({ node }) => node ?? "The ring"))];
+  if (ill.length === 0) return nodes === 1 ? "The node is well" : `All ${nodes} nodes are well`;
+  return `${list(ill)} ${ill.length === 1 ? "needs" : "need"} attention`;
+}
+
+function Told({ news: { node, text } }: { news: News }) {
+  return (
+    <li>
+      {node !== undefined && <b>{node}</b>} {text}
+    </li>
+  );
+}
+
+/** Work that takes long: a ring change, and a repair that somebody has ordered. */
+function Progress({ look: { ring, repair } }: { look: ClusterLook }) {
+  const { change, blockers } = ring;
+  return (
+    <>
+      {change !== undefined && (
+        <section>
+          <h2>
+            {nameOfChange(change)}
+            {change.isPaused && ", paused"}
+            {change.isAborting && ", being cancelled"}
+          </h2>
+          <progress aria-label="Copied" value={change.copied} max={Math.max(1, change.toCopy)} />
+          <p class="hint">
+            {change.copied.toLocaleString("en")} of {count(change.toCopy, "copy", "copies")} of
+            partitions are complete.
+          </p>
+        </section>
+      )}
+      {blockers.length > 0 && (
+        <ul class="news">
+          {blockers.map(({ node, reason }) => (
+            <li key={node}>
+              waits for <b>{node}</b>: {reason}
+            </li>
+          ))}
+        </ul>
+      )}
+      {repair !== undefined && (
+        <section>
+          <h2>Replicas are being compared</h2>
+          <progress
+            aria-label="Compared"
+            value={repair.compared}
+            max={Math.max(1, repair.comparisons)}
+          />
+        </section>
+      )}
+    </>
+  );
+}

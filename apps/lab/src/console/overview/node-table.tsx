@@ -1,0 +1,37 @@
+import type { ClusterLook } from "../cluster-look.ts";
+import { cluster } from "../console.ts";
+import { duration, figure, percent, size } from "../figures.ts";
+import { Card, colourOf, Dot, Link, Table } from "../parts.tsx";
+
+export function NodeTable({ look }: { look: ClusterLook }) {
+  const sampled = cluster.samples.value.at(-1)?.nodes;
+  return (
+    <Card title="Nodes">
+      <Table
+        words={["node", "state"]}
+        figures={["share", "requests/s", "rows", "files", "free", "up for"]}
+      >
+        {look.nodes.map(
+          ({ id, state, share, isAnswering, rows, diskBytes, diskFreeBytes, uptimeMs }) => {
+            const traffic = sampled?.find((each) => each.id === id)?.traffic;
+            return (
+              <tr key={id}>
+                <td>
+                  <Dot colour={colourOf(look, id)} />
+                  <Link to={{ tab: "Nodes", node: id }}>{id}</Link>
+                </td>
+                <td class={state === "alive" ? "" : "bad"}>{state}</td>
+                <td class="figure">{percent(share)}</td>
+                <td class="figure">{traffic ? figure(traffic.reads + traffic.writes) : "–"}</td>
+                <td class="figure">{isAnswering ? figure(rows) : "–"}</td>
+                <td class="figure">{isAnswering ? size(diskBytes) : "–"}</td>
+                <td class="figure">{diskFreeBytes === undefined ? "–" : size(diskFreeBytes)}</td>
+                <td class="figure">{isAnswering ? duration(uptimeMs) : "–"}</td>
+              </tr>
+            );
+          },
+        )}
+      </Table>
+    </Card>
+  );
+}

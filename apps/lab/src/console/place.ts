@@ -1,0 +1,29 @@
+import { signal } from "@preact/signals";
+import type { Name } from "./cluster-look.ts";
+
+/** What the visitor looks at. */
+export interface Place {
+  readonly tab: "Overview" | "Nodes" | "Data";
+  readonly node?: string | undefined;
+  readonly bucket?: string | undefined;
+  readonly group?: Name | undefined;
+  readonly key?: Name | undefined;
+  readonly prefix?: string;
+  /** The last row of each page before this one. */
+  readonly pages?: readonly { readonly after?: Name; readonly afterGroup?: Name }[];
+}
+
+const stored = (): Place => history.state ?? { tab: "Overview" };
+
+/** It survives a reload, and "back" works. It is no part of the address, because keys may be secrets. */
+export const place = signal(stored());
+
+addEventListener("popstate", () => {
+  place.value = stored();
+});
+
+export function go(to: Place): void {
+  history.pushState(to, "");
+  if (to.tab !== place.value.tab) scrollTo(0, 0);
+  place.value = to;
+}

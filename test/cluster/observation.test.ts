@@ -182,7 +182,8 @@ test("an operator changes the log level of one node while it runs, and status te
 
 test("the console shows a node that dies and the writes that wait for it, but only to those who have its address", async () => {
   const shown = new CoterieProcess(["console", "--no-open", "--port", "0"], {
-    env: { COTERIE_CLUSTER: cluster.addresses },
+    // The console must go on without the only node that it was given.
+    env: { COTERIE_CLUSTER: cluster.node("n3").address },
   });
   const address = new URL((await shown.firstLine()).trim());
   const ask = async (path: string, secret: string) =>
@@ -190,8 +191,10 @@ test("the console shows a node that dies and the writes that wait for it, but on
   const look = async () =>
     (await (await ask("cluster.json", address.hash.slice(1))).json()) as ClusterLook;
   expect((await ask("cluster.json", "guess")).status).toBe(401);
-  expect((await look()).nodes.map(({ id, state }) => `${id} ${state}`)).toEqual(
-    ["n1", "n2", "n3", "n4"].map((id) => `${id} alive`),
+  await eventually(async () =>
+    expect((await look()).nodes.map(({ id, state }) => `${id} ${state}`)).toEqual(
+      ["n1", "n2", "n3", "n4"].map((id) => `${id} alive`),
+    ),
   );
 
   await using store = await connect(cluster.node("n1").address, {

@@ -44,7 +44,7 @@ const look = (state: string): ClusterLook => ({
     rivals: [],
   },
   repair: undefined,
-  buckets: ["<i>carts</i>"],
+  buckets: [{ name: "<i>carts</i>", mode: "lww", n: 3, r: 2, w: 2, ttlMs: 0, size: undefined }],
 });
 
 describe.skipIf(isMissing)(`in a browser${SKIPPED}`, () => {
@@ -97,6 +97,9 @@ describe.skipIf(isMissing)(`in a browser${SKIPPED}`, () => {
   test("the console says what has changed, shows names as text, and says when there is no news", async () => {
     let answer: [status: number, body: unknown] = [200, look("alive")];
     const server = createServer(({ url = "", headers }, response) => {
+      if (url.startsWith("/history.json")) return response.end("[]");
+      if (url.startsWith("/keys.json"))
+        return response.writeHead(403).end('{"error":"No permission"}');
       if (!url.startsWith("/cluster.json")) return response.end(readFileSync(join(PAGES, url)));
       expect(headers.authorization).toBe("Bearer secret");
       return response.writeHead(answer[0]).end(JSON.stringify(answer[1]));
@@ -107,12 +110,13 @@ describe.skipIf(isMissing)(`in a browser${SKIPPED}`, () => {
       const { port } = server.address() as AddressInfo;
       await page.goto(`http://127.0.0.1:${port}/console.html#secret`);
       await page.getByRole("heading", { name: "All 2 nodes are well" }).waitFor();
-      await expectShown(() => page.getByLabel("Bucket").locator("option").textContent()).toBe(
-        "<i>carts</i>",
-      );
+      await page.getByRole("button", { name: "<i>carts</i>" }).click();
+      expect(await page.getByRole("alert").textContent()).toBe("No permission");
+      await page.goBack();
       answer = [200, look("dead")];
       await page.getByRole("heading", { name: "<b>n2</b> needs attention" }).waitFor();
       await page.getByText("<b>n2</b> is down, as far as the others can tell").waitFor();
+      await page.getByRole("button", { name: "Nodes" }).click();
       await page.getByRole("button", { name: /^Machine <b>n2<.b>, off/ }).click();
       await page.getByRole("heading", { name: "<b>n2</b>", exact: true }).waitFor();
       answer = [502, { error: "Nobody answers." }];

@@ -40,10 +40,9 @@ Examples:
 }
 
 async function showConsole(terminal: Terminal, options: Options): Promise<void> {
-  const access = { ...options, timeoutMs: ANSWER_MS };
-  const watcher = new ClusterWatcher(access);
+  const watcher = new ClusterWatcher({ ...options, timeoutMs: ANSWER_MS });
   const recorder = new ClusterRecorder(watcher);
-  const browser = new DataBrowser(access);
+  const browser = new DataBrowser(() => watcher.reachable);
   const end = new AbortController();
   let recording: Promise<void> | undefined;
   try {

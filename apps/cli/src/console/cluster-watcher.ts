@@ -111,6 +111,12 @@ export class ClusterWatcher {
     return { look, reports: status.nodes.map((node) => reportOf(node, seen)) };
   }
 
+  /** The options with the nodes that have answered last. The ones that the user has named may be down by now. */
+  get reachable(): ClusterOptions {
+    const answering = this.#addresses().filter((address) => this.#nodeAt.has(address));
+    return answering.length === 0 ? this.#options : { ...this.#options, cluster: answering.join() };
+  }
+
   close(): void {
     for (const client of this.#clients.values()) client.close();
   }

@@ -33,9 +33,9 @@ interface Position {
 
 /** Reads keys and values for the console, with the permissions of its user. All calls throw `CliError`. */
 export class DataBrowser {
-  readonly #options: ClusterOptions;
+  readonly #options: () => ClusterOptions;
 
-  constructor(options: ClusterOptions) {
+  constructor(options: () => ClusterOptions) {
     this.#options = options;
   }
 
@@ -84,7 +84,7 @@ export class DataBrowser {
 
   async explain({ bucket, group, key }: KeyPlace): Promise<KeyLook> {
     const request = group === undefined ? { bucket, key } : { bucket, groupedKey: { group, key } };
-    const cluster = new ClusterAdmin(this.#options);
+    const cluster = new ClusterAdmin(this.#options());
     const explained = await cluster.ask((admin, call) => admin.explainKey(request, call));
     return {
       bucket,
@@ -109,7 +109,7 @@ export class DataBrowser {
 
   #get(place: KeyPlace): Promise<RawRead> {
     return this.#open(place, (bucket) =>
-      bucket.get(place.key, { timeoutMs: this.#options.timeoutMs }),
+      bucket.get(place.key, { timeoutMs: this.#options().timeoutMs }),
     );
   }
 
@@ -119,8 +119,8 @@ export class DataBrowser {
     use: (bucket: RawBucket) => Promise<T>,
   ): Promise<T> {
     // To the SDK, a bucket that the user may not see looks absent. This call names the missing permission.
-    await new ClusterAdmin(this.#options).ask((admin, call) => admin.showBucket({ name }, call));
-    return withExistingBucket(this.#options, name, (bucket) =>
+    await new ClusterAdmin(this.#options()).ask((admin, call) => admin.showBucket({ name }, call));
+    return withExistingBucket(this.#options(), name, (bucket) =>
       use(group === undefined ? bucket : bucket.group(group)),
     );
   }

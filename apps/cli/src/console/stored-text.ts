@@ -18,7 +18,10 @@ export function nameOf(bytes: Uint8Array): Name {
 }
 
 export function previewOf(value: RawValue): string {
-  return isText(value) ? visible(beginOf(value.bytes, PREVIEW_BYTES)) : "(binary)";
+  if (!isText(value)) return "(binary)";
+  return (
+    visible(beginOf(value.bytes, PREVIEW_BYTES)) + (value.bytes.length > PREVIEW_BYTES ? "…" : "")
+  );
 }
 
 export function textOf(value: RawValue): ValueText {

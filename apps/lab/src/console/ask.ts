@@ -37,7 +37,7 @@ export interface Answer<T> {
 }
 
 /** Asks for `path`, and again when `turn` changes. It is empty until this path has an answer. */
-export function useAnswer<T>(path: string, turn: unknown): Answer<T> {
+export function useAnswer<T>(path: string, turn = 0): Answer<T> {
   const [last, setLast] = useState<Answer<T> & { path: string }>();
   useEffect(() => {
     let isWanted = true;

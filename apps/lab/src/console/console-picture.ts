@@ -6,6 +6,7 @@ import { count } from "./news.ts";
 const WIRES_OF_ALL = 10;
 /** With more nodes, there is no room to say how much each of them holds. */
 const ROWS_OF_ALL = 12;
+const VERSIONS_MAX = 3;
 
 /** The cluster, or, if somebody has asked for a key, where it is and what each replica has of it. */
 export function consolePicture(
@@ -22,7 +23,8 @@ export function consolePicture(
     nodes,
     people: [],
     messages: [],
-    wires: wiresOf(look, chosen),
+    // Wires with a label are drawn last, so that no other one crosses it.
+    wires: wiresOf(look, chosen).sort((a, b) => Number(a.label !== "") - Number(b.label !== "")),
     lines: Math.max(isCrowded ? 1 : 2, ...nodes.map(({ lines }) => lines.length)),
   };
 }
@@ -53,8 +55,10 @@ export function operationName(operation: string): string {
 }
 
 function versionsAt(node: string, { replicas }: KeyLook): Line[] {
-  const replica = replicas.find((each) => each.node === node);
-  return (replica?.versions ?? []).map(({ operation, isDeleted }) => ({
+  const versions = replicas.find((each) => each.node === node)?.versions ?? [];
+  if (versions.length > VERSIONS_MAX)
+    return [{ text: count(versions.length, "version"), isMarked: true, hintFor: [] }];
+  return versions.map(({ operation, isDeleted }) => ({
     text: operationName(operation),
     isMarked: true,
     isDeleted,

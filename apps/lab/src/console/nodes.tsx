@@ -13,13 +13,12 @@ export function Nodes({ look }: { look: ClusterLook }) {
         <Card title="Connections" aside="choose a node for its details and plots">
           <World look={look} chosen={node?.id} />
         </Card>
-        {node === undefined ? (
+        <div class="columns">
           <Card title="Members" aside="with the highest phi and latency that others see">
             <Members look={look} />
           </Card>
-        ) : (
-          <Machine look={look} node={node} />
-        )}
+          {node !== undefined && <Machine look={look} node={node} />}
+        </div>
       </div>
       {node !== undefined && <Plots look={look} node={node.id} />}
     </>
@@ -56,7 +55,7 @@ function Machine({ look, node }: { look: ClusterLook; node: NodeLook }) {
   const seenBy = look.links.filter(({ to }) => to === node.id);
   const { isAnswering, version, address, diskBytes, uptimeMs, repairFailure } = node;
   return (
-    <Card title={node.id} aside={<Link to={{ tab: "Nodes" }}>All nodes</Link>}>
+    <Card title={node.id}>
       <p class="hint">
         {address}
         {isAnswering &&

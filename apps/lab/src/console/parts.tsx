@@ -95,7 +95,7 @@ export function World({
 }) {
   const [box, size] = useSize();
   return (
-    <div class="stage" ref={box}>
+    <div class={look.nodes.length > 5 ? "stage crowded" : "stage"} ref={box}>
       {size !== undefined && (
         <Drawing
           size={size}

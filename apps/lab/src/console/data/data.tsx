@@ -38,12 +38,12 @@ export function Data({ look }: { look: ClusterLook }) {
         </button>
       </div>
       {key === undefined ? (
-        <Keys at={at} turn={turn} />
+        <Keys key={turn} at={at} />
       ) : (
-        <>
-          <Value at={at} turn={turn} />
-          <Replicas look={look} at={at} turn={turn} />
-        </>
+        <div key={turn} class="columns">
+          <Value at={at} />
+          <Replicas look={look} at={at} />
+        </div>
       )}
     </>
   );

@@ -7,10 +7,10 @@ import { Awaited, Card, Link, Table } from "../parts.tsx";
 import { go, type Place } from "../place.ts";
 
 /** One page of a bucket, or of a group. */
-export function Keys({ at, turn }: { at: Place; turn: number }) {
+export function Keys({ at }: { at: Place }) {
   const { bucket, group, prefix, pages = [] } = at;
   const path = pathOf("keys.json", { bucket, group, prefix, ...pages.at(-1) });
-  const answer = useAnswer<KeyPage>(path, turn);
+  const answer = useAnswer<KeyPage>(path);
   const { rows, hasMore = false } = answer.value ?? {};
   const next = (): void => {
     const { type, name } = rows!.at(-1)!;

@@ -10,17 +10,9 @@ import type { Place } from "../place.ts";
 const PAUSE_MS = 2_000;
 
 /** Where a key is stored. It follows the replicas as they change, and needs no quorum. */
-export function Replicas({
-  look,
-  at: { bucket, group, key },
-  turn,
-}: {
-  look: ClusterLook;
-  at: Place;
-  turn: number;
-}) {
+export function Replicas({ look, at: { bucket, group, key } }: { look: ClusterLook; at: Place }) {
   const [round, setRound] = useState(0);
-  const answer = useAnswer<KeyLook>(pathOf("key.json", { bucket, group, key }), turn + round);
+  const answer = useAnswer<KeyLook>(pathOf("key.json", { bucket, group, key }), round);
   const found = answer.value;
   useEffect(() => {
     // A refused request is not repeated, because nodes log each one.

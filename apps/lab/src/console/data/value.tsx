@@ -7,9 +7,9 @@ import { Awaited, Card } from "../parts.tsx";
 import type { Place } from "../place.ts";
 
 /** The value of a key, or its siblings side by side. */
-export function Value({ at, turn }: { at: Place; turn: number }) {
+export function Value({ at }: { at: Place }) {
   const { bucket, group, key } = at;
-  const answer = useAnswer<ValueLook>(pathOf("value.json", { bucket, group, key }), turn);
+  const answer = useAnswer<ValueLook>(pathOf("value.json", { bucket, group, key }));
   const { siblings = [], version } = answer.value ?? {};
   const texts = useMemo(() => markDifferences(siblings), [answer.value]);
   const isConflict = siblings.length > 1;

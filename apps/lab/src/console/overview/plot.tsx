@@ -103,7 +103,7 @@ function optionsOf(
       {
         ...axis,
         size: 22,
-        space: 70,
+        space: 58,
         grid: { show: false },
         // A label at the right edge would be cut.
         values: (plot, times, _, __, stepMs) =>
@@ -115,7 +115,7 @@ function optionsOf(
       },
       {
         ...axis,
-        size: 56,
+        size: 60,
         space: 26,
         grid: { stroke: () => colour("--grid"), width: 1 },
         values: (_, values) => values.map(format),

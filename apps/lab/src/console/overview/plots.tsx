@@ -50,7 +50,7 @@ export function Plots({ look, node }: { look: ClusterLook; node?: string }) {
   return (
     <section aria-label="Plots">
       <div class="bar">
-        <Events samples={samples} />
+        <Events subject={node ?? "All nodes"} samples={samples} />
         <span class="choice">
           {[1, 5, 15].map((each) => (
             <button
@@ -108,7 +108,7 @@ function onlyOf(node: string, sample: Sample): Sample {
 }
 
 /** Explains the shades and dashed lines. */
-function Events({ samples }: { samples: readonly Sample[] }) {
+function Events({ subject, samples }: { subject: string; samples: readonly Sample[] }) {
   const nodes = samples.flatMap((sample) => sample.nodes);
   const missing = [
     ...new Set(nodes.filter(({ traffic }) => traffic === undefined).map(({ id }) => id)),
@@ -119,7 +119,9 @@ function Events({ samples }: { samples: readonly Sample[] }) {
   return (
     <p class="hint events">
       <span>
-        {samples[0] ? `Since ${clockTime(samples[0].atMs)}` : "The first figures come in a moment."}
+        {samples[0]
+          ? `${subject} since ${clockTime(samples[0].atMs)}`
+          : "The first figures come in a moment."}
       </span>
       {samples.some(isIncomplete) && (
         <span>

@@ -24,14 +24,14 @@ export function Ring({ look }: { look: ClusterLook }) {
     <Card title="Ring" aside={`epoch ${look.ring.epoch}, ${look.ring.phase}`}>
       <svg
         class="ring"
-        viewBox="-180 -124 360 248"
+        viewBox="-172 -130 344 260"
         role="img"
         aria-label={owners.map(({ id, share }) => `${id} ${percent(share)}`).join(", ")}
       >
         {owners.map(({ id, share, fair, zone }) => {
           const from = turn;
           turn += share;
-          const [x, y] = pointAt(109, from + share / 2);
+          const [x, y] = pointAt(114, from + share / 2);
           const isUp = look.nodes.some((node) => node.id === id && node.isAnswering);
           const own = slices.map((first, index) =>
             first === id ? arc(62, index / slices.length, (index + 1) / slices.length) : "",

@@ -42,7 +42,7 @@ async function runBlock(block: string): Promise<string> {
 test("the quick start of the README ends with the conflict resolved", async () => {
   const told = await runBlock(readmeSnippet(root)!);
   expect(told).toContain("kind: 'value'");
-  expect(told).toMatch(/value: \[ 'eggs', 'milk' \]|value: \[ 'milk', 'eggs' \]/);
+  expect(told).toContain("value: [ 'bread', 'eggs', 'milk' ]");
 });
 
 test("the ten lines of the client's README do what they say", async () => {

@@ -81,6 +81,8 @@ export class SimulatedMachine {
   #node: StorageNode | undefined;
   /** Without power nothing answers. Without a process the machine refuses connections. */
   #hasPower = true;
+  /** Holds from the next start on. */
+  comparisonIntervalMs: number = ANTI_ENTROPY.intervalMs;
 
   constructor(options: SimulatedMachineOptions) {
     const { id, world } = options;
@@ -175,7 +177,7 @@ export class SimulatedMachine {
       {
         id,
         address: this.address,
-        antiEntropy: ANTI_ENTROPY,
+        antiEntropy: { ...ANTI_ENTROPY, intervalMs: this.comparisonIntervalMs },
         limits: { requestTimeoutMs, requestTimeoutMsMax: 60_000, valueBytesMax: 1 << 20 },
         collection,
         featureLevel: this.featureLevel,

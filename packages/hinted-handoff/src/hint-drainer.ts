@@ -27,6 +27,11 @@ export interface HintDrainerOptions {
    * more.
    */
   readonly concurrency?: number;
+  /**
+   * For long links, on which a delivery mostly waits: how many slices of 128 hints may be under way now, each with all
+   * its hints at once. While it returns undefined, `concurrency` applies.
+   */
+  readonly slicesAtOnce?: () => number | undefined;
 }
 
 /** The result of a pass over all hints. */
@@ -74,6 +79,7 @@ export class HintDrainer {
   readonly #intervalMs: number;
   readonly #retryMs: number;
   readonly #concurrency: number;
+  readonly #slicesAtOnce: HintDrainerOptions["slicesAtOnce"];
   readonly #onPass: (report: DrainReport) => void;
   #timer: Timer | undefined;
   /** The pause before the next pass, if it should be shorter than `intervalMs`. */
@@ -94,6 +100,7 @@ export class HintDrainer {
     this.#intervalMs = options.intervalMs ?? 10_000;
     this.#retryMs = Math.min(options.retryMs ?? 500, this.#intervalMs);
     this.#concurrency = options.concurrency ?? 16;
+    this.#slicesAtOnce = options.slicesAtOnce;
     this.#onPass = options.onPass ?? (() => {});
   }
 
@@ -190,11 +197,13 @@ export class HintDrainer {
     const report = { drained: 0, waiting: 0 };
     const waiting = new Map<NodeIdList, Waiting>();
     let from: Uint8Array | undefined;
+    const underWay: Promise<void>[] = [];
     do {
       const slice = await this.#ports.slice(from, SLICE);
-      await inLanes(
+      const slicesMax = this.#slicesAtOnce?.();
+      const delivered = inLanes(
         slice.hints,
-        () => this.#concurrency,
+        () => (slicesMax === undefined ? this.#concurrency : SLICE),
         async (hint) => {
           if (this.#stopped) return;
           const without = await this.#deliverHint(hint);
@@ -208,8 +217,11 @@ export class HintDrainer {
           waiting.set(lacking, { hints: hints + 1, sinceMs: Math.min(sinceMs, hint.sinceMs) });
         },
       );
+      underWay.push(delivered);
+      while (underWay.length >= Math.max(1, slicesMax ?? 1)) await underWay.shift();
       from = slice.next;
     } while (from !== undefined && !this.#stopped);
+    for (const delivered of underWay) await delivered;
     this.#waiting = waiting;
     this.#left = report.waiting;
     const isIdle = report.drained === 0;

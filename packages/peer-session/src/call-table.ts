@@ -59,6 +59,7 @@ interface Held<Call, Reply> {
  */
 export class CallTable<Call extends AnyCall, Reply extends AnyReply> {
   readonly #limits: LinkLimits;
+  readonly #inFlightMax: () => number;
   readonly #weigh: (call: Call) => number;
   readonly #whyWaiting: () => string;
   readonly #onLate: ((call: Call, reply: Reply) => void) | undefined;
@@ -85,6 +86,7 @@ export class CallTable<Call extends AnyCall, Reply extends AnyReply> {
 
   constructor(options: {
     limits: LinkLimits;
+    inFlightMax?: (() => number) | undefined;
     weigh: (call: Call) => number;
     keyOf?: ((call: Call) => Uint8Array | undefined) | undefined;
     isLongPoll?: ((call: Call) => boolean) | undefined;
@@ -94,6 +96,7 @@ export class CallTable<Call extends AnyCall, Reply extends AnyReply> {
     circuit?: Circuit | undefined;
   }) {
     this.#limits = options.limits;
+    this.#inFlightMax = options.inFlightMax ?? (() => options.limits.inFlightMax);
     this.#weigh = options.weigh;
     this.#keyOf = options.keyOf;
     this.#isLongPoll = options.isLongPoll;
@@ -155,7 +158,8 @@ export class CallTable<Call extends AnyCall, Reply extends AnyReply> {
   /** Returns copies of the calls for the next frame, with id and remaining time. From then on they are in flight. */
   take(monotonicMs: number): Call[] {
     const frame: Call[] = [];
-    const { inFlightMax, urgentMax } = this.#limits;
+    const { urgentMax } = this.#limits;
+    const inFlightMax = this.#inFlightMax();
     const bytes = this.#takeFrom(this.#urgent, inFlightMax + urgentMax, frame, 0, monotonicMs);
     // Small calls leave a place for an older large one. Otherwise they could keep it waiting for ever.
     const placesMax = this.#isLargeNext ? inFlightMax - 1 : inFlightMax;
@@ -166,7 +170,7 @@ export class CallTable<Call extends AnyCall, Reply extends AnyReply> {
   /** Like `take`, for a frame of large calls. */
   takeLarge(monotonicMs: number): Call[] {
     const frame: Call[] = [];
-    this.#takeFrom(this.#large, this.#limits.inFlightMax, frame, 0, monotonicMs);
+    this.#takeFrom(this.#large, this.#inFlightMax(), frame, 0, monotonicMs);
     return frame;
   }
 

@@ -46,6 +46,8 @@ export interface PeerLinkOptions<Hello, Call, Reply, Theirs = Hello> {
   /** Called when a reply arrives after its call was given up as `lost`. */
   readonly onLate?: (call: Call, reply: Reply) => void;
   readonly limits?: Partial<LinkLimits>;
+  /** Takes the place of `limits.inFlightMax` if that may change. Asked for each frame. */
+  readonly inFlightMax?: () => number;
   /**
    * If true, waiting calls end as `notSent` when the session breaks or an attempt to connect fails. By default they
    * wait until their deadline.
@@ -109,6 +111,7 @@ export class PeerLink<Hello, Call extends AnyCall, Reply extends AnyReply, Their
       limits,
       circuit: this.#circuit,
       weigh: options.weigh ?? (() => 0),
+      inFlightMax: options.inFlightMax,
       keyOf: options.keyOf,
       isLongPoll: options.isLongPoll,
       whyWaiting: () => this.#whyWaiting(),

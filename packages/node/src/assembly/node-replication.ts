@@ -82,7 +82,12 @@ export function buildNodeReplication(
   const droppedRowRemover = new DroppedRowRemover({ ...common, buckets, isQuiet });
   const replicas = new ClusterReplicas({ ...common, buckets });
   const coordinator = new Coordinator({ clock, timers, random, replicas });
-  const handoff = new Handoff({ ...common, buckets, replicas });
+  const handoff = new Handoff({
+    ...common,
+    buckets,
+    replicas,
+    slownessMs: () => slowness.slownessMs,
+  });
 
   // Ring changes.
   const linearizableCopier = new LinearizableCopier(common);

@@ -8,6 +8,7 @@ import {
   weighPeerReply,
 } from "@coterie/wire";
 import { ClusterBackup } from "../backup/cluster-backup.ts";
+import { FAR_IN_FLIGHT_MAX, isLongPoll } from "../cluster/peers.ts";
 import { GRACE_MS } from "../collection/collection-leader.ts";
 import { FeedReader } from "../feed/feed-reader.ts";
 import { faultEvent } from "../node-event.ts";
@@ -244,7 +245,8 @@ export function buildNodeServices(parts: NodeServicesParts): NodeServices {
       return peerService.answer(call, peer.address, session);
     },
     reject: rejectedCall,
-    isLongPoll: ({ body }) => body.case === "awaitChange",
+    limits: { inFlightMax: 2 * FAR_IN_FLIGHT_MAX },
+    isLongPoll,
     onClose: (session) => clients.longPolls.endAllOf(session),
     weighCall: weighPeerCall,
     weighReply: weighPeerReply,

@@ -19,6 +19,7 @@ import {
 } from "@coterie/wire";
 import { keyOfCall } from "@coterie/wire/internal";
 import type { NodeEvent } from "../node-event.ts";
+import { isForEachRegion } from "../wire/request-kinds.ts";
 import { Latency } from "./latency.ts";
 
 export type Link = PeerLink<NodeHello, PeerCall, PeerReply>;
@@ -52,6 +53,20 @@ export interface PeerHooks {
   ) => string | undefined;
   readonly onUp: (id: NodeId) => void;
   readonly onArrival: (id: NodeId) => void;
+  /** Whether the node is in another region. */
+  readonly isFar?: (id: NodeId) => boolean;
+}
+
+/** Calls in flight to another region. With the usual 1,024, a link of 150 ms would carry 6,800 calls a second. */
+export const FAR_IN_FLIGHT_MAX = 8_192;
+
+/**
+ * Whether the peer's answer waits for a change, or for another region. Such a call says nothing about the peer's speed
+ * or health, and takes no place from other calls.
+ */
+export function isLongPoll({ body }: PeerCall): boolean {
+  if (body.case === "merge" || body.case === "read" || body.case === undefined) return false;
+  return body.case === "awaitChange" || isForEachRegion(body.value);
 }
 
 /** Assumed latency of a peer that has not answered yet. */
@@ -220,7 +235,7 @@ export class Peers {
     if (asFallback) call.asFallback = true;
     if (traceparent !== undefined) call.traceparent = traceparent;
     return peer.link.call(call, timeoutMs, urgent).then((result) => {
-      if (body.case === "awaitChange") return read(result);
+      if (isLongPoll(call)) return read(result);
       if (result.type === "lost") peer.latency.replied(timeoutMs);
       else if (result.type === "reply" && saysLatency(result, peer.latency)) {
         peer.latency.replied(result.latencyMs);
@@ -315,7 +330,7 @@ export class Peers {
     onRefused: (reason: string) => void = () => {},
   ): Link {
     const { clock, timers, random, dialer } = this.#parts;
-    const { hello, check } = this.hooks;
+    const { hello, check, isFar } = this.hooks;
     return new PeerLink({
       address,
       dialer,
@@ -330,7 +345,9 @@ export class Peers {
       },
       weigh: weighPeerCall,
       keyOf: keyOfCall,
-      isLongPoll: ({ body }) => body.case === "awaitChange",
+      isLongPoll,
+      inFlightMax: () =>
+        id !== undefined && isFar?.(id) ? FAR_IN_FLIGHT_MAX : LINK_LIMITS.inFlightMax,
       ...on,
     });
   }

@@ -14,7 +14,7 @@ import {
   HintDrainer,
   type HintSlice,
 } from "@coterie/hinted-handoff";
-import type { Bucket, MergeOptions, Replicas } from "@coterie/quorum";
+import type { Bucket, MergeOptions, Replicas, ReplicaWrite } from "@coterie/quorum";
 import type { HintReport } from "@coterie/rebalance";
 import { NOT_PRIMARY, partitionOfRow, type Staged } from "@coterie/shard-engine";
 import {
@@ -29,6 +29,7 @@ import { bucketOfRow, isDroppedRow } from "../buckets/bucket-of-row.ts";
 import type { Buckets } from "../buckets/buckets.ts";
 import type { Cluster } from "../cluster/cluster.ts";
 import type { Peers } from "../cluster/peers.ts";
+import { areFarApart } from "../cluster/request-region.ts";
 import type { NodeEvent } from "../node-event.ts";
 import type { NodeStore } from "../storage/node-store.ts";
 import { guardDecoding } from "../wire/guard-decoding.ts";
@@ -42,11 +43,25 @@ export interface HandoffParts {
   readonly buckets: Buckets;
   readonly peers: Peers;
   readonly replicas: Pick<Replicas, "read" | "merge">;
+  /** The longest time that a step of this node took lately. */
+  readonly slownessMs: () => number;
   readonly onEvent: (event: NodeEvent) => void;
 }
 
 /** How long one delivery may take. */
 const DELIVERY_TIMEOUT_MS = 2_000;
+/** A long link has many deliveries under way, and may be narrow. */
+const FAR_DELIVERY_TIMEOUT_MS = 10_000;
+
+/**
+ * With regions, every hint takes a long round trip. Eight slices carry about 10,000 hints a second over a link of 80
+ * ms. A node whose steps take longer than `BUSY_MS` leaves more room for its clients.
+ */
+const SLICES_AT_ONCE = { usual: 8, busy: 2 };
+const BUSY_MS = 100;
+
+/** During a long cut, every write may find the hint space full. That is logged once in this time. */
+const FULL_LOG_PAUSE_MS = 60_000;
 
 /** How long, and how often, a hint waits until this node has the ring that its shard already has. */
 const RING_PAUSE_MS = 10;
@@ -56,6 +71,9 @@ const HINT_ATTEMPTS_MAX = 100;
 export class Handoff {
   readonly #parts: HandoffParts;
   readonly #drainer: HintDrainer;
+  /** For each hint that is being delivered, the answer of each region's relay. */
+  readonly #relayed = new WeakMap<Hint, Map<string | undefined, Promise<ReplicaWrite>>>();
+  #logsFullAtMs = 0;
   #isStarted = false;
 
   constructor(parts: HandoffParts) {
@@ -80,8 +98,17 @@ export class Handoff {
             () => "later",
           ),
       },
-      { onPass: ({ drained, waiting }) => onEvent({ type: "hintsDrained", drained, waiting }) },
+      {
+        slicesAtOnce: () => this.#slicesAtOnce,
+        onPass: ({ drained, waiting }) => onEvent({ type: "hintsDrained", drained, waiting }),
+      },
     );
+  }
+
+  get #slicesAtOnce(): number | undefined {
+    const { cluster, slownessMs } = this.#parts;
+    if (!cluster.hasRing || cluster.ring.regions.length === 1) return undefined;
+    return slownessMs() > BUSY_MS ? SLICES_AT_ONCE.busy : SLICES_AT_ONCE.usual;
   }
 
   start(): void {
@@ -121,19 +148,19 @@ export class Handoff {
   }
 
   /**
-   * Stores a hint at the coordinator, for a primary that has missed a write.
+   * Stores a hint at the coordinator, for a primary that has missed a write, or for those of another region.
    *
    * This hint does not count for W. If it is lost, the comparison of replicas brings the write to the primary later. So
    * the method does not wait for the commit, and only logs a failure. A node that may not keep hints during a ring
    * change (`RingView.mayKeepHints`) skips this one.
    */
   async keepHint(
-    node: NodeId,
+    node: NodeIdList,
     row: RowKey,
     versions: Uint8Array,
     era: Era | undefined,
   ): Promise<void> {
-    const { cluster, store, timers, onEvent } = this.#parts;
+    const { self, clock, cluster, store, timers, onEvent } = this.#parts;
     const bucket = this.#bucketOf(row);
     if (bucket === undefined) return;
     const hint = { type: "keepHint", row, bucket, versions, era, intendedFor: node } as const;
@@ -146,6 +173,10 @@ export class Handoff {
     }
     if (staged.type === "refused" && staged.reason === NOT_PRIMARY) return;
     if (staged.type === "refused") {
+      if (staged.reason === "overloaded" && areFarApart(cluster.ring, self, nodeIdsIn(node)[0]!)) {
+        if (clock.monotonicMs() < this.#logsFullAtMs) return;
+        this.#logsFullAtMs = clock.monotonicMs() + FULL_LOG_PAUSE_MS;
+      }
       onEvent({ type: "fault", doing: `keeping a hint for ${node}`, detail: staged.detail });
     } else {
       this.onHintKept(node);
@@ -215,11 +246,15 @@ export class Handoff {
   /** Asks for the causality first. Usually the primary already has the version, and its value need not be sent. */
   async #deliver(to: NodeId, hint: Hint): Promise<Delivery> {
     const { row, versions, era } = hint;
-    const { replicas, cluster, clock } = this.#parts;
+    const { self, replicas, cluster, clock } = this.#parts;
     const bucket = this.#bucketOf(row);
     if (bucket === undefined) return "later";
     const { epoch } = cluster.ring.record;
-    const deadlineMs = clock.monotonicMs() + DELIVERY_TIMEOUT_MS;
+    const isFar = areFarApart(cluster.ring, self, to);
+    const relayed = isFar ? await this.#sendToRelay(to, hint, bucket) : undefined;
+    if (relayed?.type === "durable" && relayed.relayed?.confirmed.includes(to)) return "durable";
+    const deadlineMs =
+      clock.monotonicMs() + (isFar ? FAR_DELIVERY_TIMEOUT_MS : DELIVERY_TIMEOUT_MS);
     const theirRow = await replicas.read(to, row, "causality", bucket, { epoch, deadlineMs });
     if (theirRow.type !== "row") return "later";
     if (theirRow.era !== undefined && predatesClosedRound(era ?? FIRST_ERA, theirRow.era)) {
@@ -236,6 +271,31 @@ export class Handoff {
       return "durable";
     }
     return this.#send(to, hint, { epoch, deadlineMs });
+  }
+
+  /**
+   * Sends a hint once to the region of `to`, if several primaries there have missed it. The deliveries to all of them
+   * share the answer. A primary that the relay does not name gets the hint directly.
+   */
+  #sendToRelay(to: NodeId, hint: Hint, bucket: Bucket): Promise<ReplicaWrite> | undefined {
+    const { replicas, cluster, clock } = this.#parts;
+    const { row, versions, era, intendedFor } = hint;
+    const { ring } = cluster;
+    const region = ring.regionOf(to);
+    if (nodeIdsIn(intendedFor).filter((id) => ring.regionOf(id) === region).length < 2)
+      return undefined;
+    const sent = this.#relayed.get(hint) ?? new Map<string | undefined, Promise<ReplicaWrite>>();
+    const reply =
+      sent.get(region) ??
+      replicas.merge(to, row, versions, bucket, {
+        epoch: ring.record.epoch,
+        deadlineMs: clock.monotonicMs() + FAR_DELIVERY_TIMEOUT_MS,
+        repair: true,
+        era,
+        relay: { required: bucket.n, strict: false },
+      });
+    this.#relayed.set(hint, sent.set(region, reply));
+    return reply;
   }
 
   /** Sends a hint to a primary, which merges it, or with `hintFor` to another node, which keeps it. */

@@ -62,6 +62,7 @@ export class OverloadGate {
   /** The backlogs of all keys. */
   #backlog = 0;
   #refused = 0;
+  #forEachRegion: OverloadGate | undefined;
   /** When the last request began. */
   #lastMs = Number.NEGATIVE_INFINITY;
 
@@ -73,19 +74,26 @@ export class OverloadGate {
     this.#capacity = new Capacity(clock);
   }
 
+  /** Requests that need other regions have limits of their own, so a slow region never gets a local one refused. */
+  get forEachRegion(): OverloadGate {
+    this.#forEachRegion ??= new OverloadGate(this.#clock, this.#slownessMs, this.#requestsMax);
+    return this.#forEachRegion;
+  }
+
   /** Running requests. */
   get requests(): number {
-    return this.#requests;
+    return this.#requests + (this.#forEachRegion?.requests ?? 0);
   }
 
   /** Whether no request runs, and none began lately. */
   get isQuiet(): boolean {
+    if (this.#forEachRegion?.isQuiet === false) return false;
     return this.#requests === 0 && this.#clock.monotonicMs() - this.#lastMs > QUIET_MS;
   }
 
   /** Requests refused since the start. */
   get refused(): number {
-    return this.#refused;
+    return this.#refused + (this.#forEachRegion?.refused ?? 0);
   }
 
   /** Does the work, or returns why it is refused now. */

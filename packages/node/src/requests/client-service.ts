@@ -44,6 +44,7 @@ import { keyOf } from "../wire/request-key.ts";
 import {
   type AnswerOf,
   type AnyWrite,
+  isForEachRegion,
   isTouch,
   isWrite,
   type RequestKind,
@@ -186,7 +187,9 @@ export class ClientService {
     const { key, group } = keyOf(request);
     const keySlot = keySlotOf(request.bucket, key, group);
     const bytes = key.length + (group?.length ?? 0) + this.#contentBytes(request, keySlot);
-    const answer = this.#parts.gate.pass(
+    const { gate, cluster } = this.#parts;
+    const goesFar = isForEachRegion(request) && cluster.hasRing && cluster.ring.regions.length > 1;
+    const answer = (goesFar ? gate.forEachRegion : gate).pass(
       { bytes, timeoutMs: this.#timeoutMs(request), keySlot },
       () => this.#checkAndResolve(kind, request, forwarded, span),
     );

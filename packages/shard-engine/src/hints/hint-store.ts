@@ -155,6 +155,12 @@ export class HintStore {
         `this shard keeps ${this.#bytes} bytes of hints and its limit is ${this.#bytesMax}: bring the missing replicas back`,
       );
     }
+    if (grown > 0 && this.#exceedsFarShare(hint.intendedFor, grown)) {
+      return refused(
+        "overloaded",
+        `hints for other regions may fill half of this shard's ${this.#bytesMax} bytes: the comparison of replicas will bring them further writes`,
+      );
+    }
     transaction.put("hints", row, value);
     this.#staged.bytes += grown;
     if (before === undefined) this.#staged.hints++;
@@ -167,7 +173,10 @@ export class HintStore {
     if (before === undefined) return { type: "accepted" };
     const held = decodeHint(row, before);
     const isAsSeen = held === undefined || bytesEqual(held.versions, versions);
-    if (isAsSeen && held !== undefined && stillFor !== undefined) {
+    // Once its own region has it, a hint falls under the limit for other regions. A ring change may still need it.
+    const isStable = this.#meta.shardRing?.ring.record.phase === "stable";
+    const stays = stillFor !== undefined && !(isStable && this.#exceedsFarShare(stillFor, 0));
+    if (isAsSeen && held !== undefined && stays) {
       const value = encodeHint(row, { ...held, intendedFor: stillFor });
       const grown = value.length - before.length;
       // Without this update, deliveries of the hint are only tried more often than necessary.
@@ -244,6 +253,17 @@ export class HintStore {
     if (shardRing === undefined) return {};
     const era = this.#eraStore.committed(partitionOfRow(row, this.#meta.partitions));
     return era === undefined ? {} : { era };
+  }
+
+  /** Hints that only other regions lack get half of the space. Otherwise a long cut would fail sloppy writes here. */
+  #exceedsFarShare(intendedFor: string, grown: number): boolean {
+    if (this.#hasRoom(grown + this.#bytesMax / 2) || this.#meta.shardRing === undefined)
+      return false;
+    const { ring, self } = this.#meta.shardRing;
+    const own = ring.regionOf(self);
+    return (
+      own !== undefined && nodeIdsIn(intendedFor).every((id) => (ring.regionOf(id) ?? own) !== own)
+    );
   }
 
   #hasRoom(grown: number): boolean {

@@ -1,5 +1,5 @@
-import { bytesEqual, type NodeId, type RowKey } from "@coterie/core";
-import { partitionOfRow, type ShardMailbox } from "@coterie/shard-engine";
+import { bytesEqual, type NodeId, nodeIdsIn, type RowKey } from "@coterie/core";
+import { type DropHintCommand, partitionOfRow, type ShardMailbox } from "@coterie/shard-engine";
 import { causalityOf, decodeCausality, subsumes } from "@coterie/versions";
 
 /** What a primary holds of a key now. `versions` is undefined if it has no row. */
@@ -24,6 +24,7 @@ export interface HintWatchParts {
   ) => readonly Promise<Held | undefined>[];
   /** Whether the node is leaving the ring, and so may hand its hints to owners that stay: to one for each primary. */
   readonly mayHandOver: (node: NodeId) => boolean;
+  readonly regionOf?: (node: NodeId) => string | undefined;
 }
 
 /** What one write has added to a hint. */
@@ -36,7 +37,8 @@ interface Addition {
 /**
  * Watches hints from outside, and checks three rules:
  * 1. Hints take no more space than the limit.
- * 2. When a hint is dropped, every primary of its key has durably all that the hint had.
+ * 2. When a hint is dropped, every primary of its key has durably all that the hint had. Only a shard that is short of
+ *    space removes one that its node wants to keep, and then only other regions may lack it.
  * 3. A node that stops being an owner has no hints.
  *
  * Nodes that ever lost their disk are left out, because they may have confirmed the data before they lost it.
@@ -92,8 +94,13 @@ export class HintWatch {
   }
 
   /** A drop is durable. The shard says whether it removed the hint, because a hint that has grown stays. */
-  async dropped(node: NodeId, key: string, row: RowKey, mailbox: ShardMailbox): Promise<void> {
-    const { lookAtPrimaries, mayHandOver } = this.#parts;
+  async dropped(
+    node: NodeId,
+    key: string,
+    { row, stillFor = "" }: DropHintCommand,
+    mailbox: ShardMailbox,
+  ): Promise<void> {
+    const { lookAtPrimaries, mayHandOver, regionOf } = this.#parts;
     const additions = this.#additions(node, key);
     const [present, sweep] = await Promise.all([
       mailbox.hints({ from: row, limit: 1 }),
@@ -104,10 +111,11 @@ export class HintWatch {
     // What came while the shard was asked belongs to the next hint.
     this.#replace(node, key, this.#additions(node, key).slice(additions.length));
     const delivered = additions.filter((each) => each.sweep === sweep);
+    const givenUp = nodeIdsIn(stillFor).filter((id) => regionOf?.(id) !== regionOf?.(node));
     let heirs = mayHandOver(node) ? this.#heirs(node, key, delivered) : 0;
     for (const asked of lookAtPrimaries(key, node, row)) {
       void asked.then((held) => {
-        if (held === undefined || this.#lost.has(held.node)) return;
+        if (held === undefined || this.#lost.has(held.node) || givenUp.includes(held.node)) return;
         if (delivered.every(({ versions }) => isHeld(versions, held.versions))) return;
         // One of the heirs keeps the hint for this primary.
         if (heirs-- > 0) return;

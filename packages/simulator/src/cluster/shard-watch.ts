@@ -180,7 +180,7 @@ export class ShardWatch {
         void sweep?.then((at) => this.hints.kept(node, key, versions, at));
       }
       if (command.type === "dropRow") this.#dropped(node, key);
-      if (command.type === "dropHint") void this.hints.dropped(node, key, command.row, mailbox);
+      if (command.type === "dropHint") void this.hints.dropped(node, key, command, mailbox);
       return result;
     });
     return { staged, committed };

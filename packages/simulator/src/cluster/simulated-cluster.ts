@@ -68,6 +68,7 @@ export class SimulatedCluster {
         bytesMax: hintBytesMax,
         lookAtPrimaries: (key, node, row) =>
           parseRowKey(row).bucket === bucket.name ? this.#look(bucket, key, node) : [],
+        regionOf: (id) => this.node(id).region,
         mayHandOver: (id) => this.node(id).storageNode?.ring?.mayKeepHints(id) === false,
       }),
       reach,

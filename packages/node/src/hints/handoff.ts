@@ -274,7 +274,7 @@ export class Handoff {
   }
 
   /**
-   * Sends a hint once to the region of `to`, if several primaries there have missed it. The deliveries to all of them
+   * Sends a hint once to the region of `to`, if all primaries there have missed it. The deliveries to all of them
    * share the answer. A primary that the relay does not name gets the hint directly.
    */
   #sendToRelay(to: NodeId, hint: Hint, bucket: Bucket): Promise<ReplicaWrite> | undefined {
@@ -282,7 +282,7 @@ export class Handoff {
     const { row, versions, era, intendedFor } = hint;
     const { ring } = cluster;
     const region = ring.regionOf(to);
-    if (nodeIdsIn(intendedFor).filter((id) => ring.regionOf(id) === region).length < 2)
+    if (nodeIdsIn(intendedFor).filter((id) => ring.regionOf(id) === region).length < bucket.n)
       return undefined;
     const sent = this.#relayed.get(hint) ?? new Map<string | undefined, Promise<ReplicaWrite>>();
     const reply =

@@ -20,6 +20,7 @@ interface DevNode {
   readonly pid: number;
   readonly address: string;
   readonly dataDir: string;
+  readonly metrics?: string;
 }
 
 // All tests use one directory, with one cluster at a time. Each test continues where the previous one has ended.
@@ -48,13 +49,14 @@ function demo(): Promise<{ records: number; written: number; reads: number }> {
 const locksIn = (path: string) => readdirSync(path).filter((name) => name.startsWith("lock"));
 
 test("dev says when it is ready and who its nodes are; with --demo it loads a public data set and reads it back through every node", async () => {
-  await start("--demo");
+  await start("--demo", "--status-listen", "127.0.0.1:0");
   expect(nodes).toEqual(
     ["n1", "n2", "n3"].map((id) => ({
       id,
       pid: expect.any(Number),
       address: expect.stringMatching(/^127\.0\.0\.1:\d+$/),
       dataDir: join(data, id),
+      metrics: expect.any(String),
     })),
   );
   expect(new Set(nodes.map(({ pid }) => pid)).size).toBe(3);
@@ -64,6 +66,11 @@ test("dev says when it is ready and who its nodes are; with --demo it loads a pu
   expect(reads).toBe(3 * records);
   const get = await run("get", "languages", "nld", "--json");
   expect(JSON.parse(get.stdout).values).toEqual([expect.objectContaining({ name: "Dutch" })]);
+});
+
+test("with --status-listen each node serves its own metrics", async () => {
+  for (const { id, metrics } of nodes)
+    expect(await (await fetch(metrics!)).text()).toContain(`"${id}"`);
 });
 
 test("a node's log stands beside its data", () => {

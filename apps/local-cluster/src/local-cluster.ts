@@ -257,7 +257,19 @@ export class LocalCluster {
 }
 
 /** With these arguments `coterie` starts the node again, whoever started it before. */
-export function nodeArguments({ id, address, advertise, dataDirectory }: NodeSpec): string[] {
+export function nodeArguments(spec: NodeSpec): string[] {
+  const { id, address, advertise, statusAddress, dataDirectory } = spec;
   const elsewhere = advertise === undefined ? [] : ["--advertise", advertise];
-  return ["node", "--id", id, "--listen", address, ...elsewhere, "--data", dataDirectory];
+  const status = statusAddress === undefined ? [] : ["--status-listen", statusAddress];
+  return [
+    "node",
+    "--id",
+    id,
+    "--listen",
+    address,
+    ...elsewhere,
+    ...status,
+    "--data",
+    dataDirectory,
+  ];
 }

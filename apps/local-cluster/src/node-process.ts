@@ -9,6 +9,8 @@ export interface NodeSpec {
   readonly address: string;
   /** The address for others, if it differs from `address`. */
   readonly advertise?: string;
+  /** HOST:PORT of its metrics and health, if it serves them. */
+  readonly statusAddress?: string | undefined;
   readonly dataDirectory: string;
   /** Gets the output of all its processes. */
   readonly logFile: string;

@@ -1,7 +1,8 @@
 import { join } from "node:path";
 import type { CertificateFiles } from "@coterie/client";
+import { parseAddress } from "@coterie/core";
 import { ClusterNotWhole, freePorts, LocalCluster } from "@coterie/local-cluster";
-import { type Command, Option } from "commander";
+import { type Command, InvalidArgumentError, Option } from "commander";
 import { CliError } from "../cli-error.ts";
 import { wholeNumber } from "../cluster/cluster-options.ts";
 import {
@@ -21,6 +22,7 @@ import { Supervisor } from "../process/supervisor.ts";
 interface Options {
   readonly nodes?: number;
   readonly basePort: number;
+  readonly statusListen?: number | "";
   readonly data: string;
   readonly fresh?: true;
   readonly restart: boolean;
@@ -55,6 +57,14 @@ export function define(command: Command, terminal: Terminal): void {
         .argParser(notEmpty)
         .default(".coterie/dev"),
     )
+    .addOption(
+      new Option(
+        "--status-listen <host:port>",
+        "serve metrics and health from this port on, one for each node. The host is always 127.0.0.1",
+      )
+        .argParser(firstStatusPort)
+        .env("COTERIE_STATUS_LISTEN"),
+    )
     .option("--fresh", "delete the data of earlier runs first")
     .option("--no-restart", "do not restart a node that has died; print the command that starts it")
     .option("--tls", "encrypt all connections, with certificates made for this cluster")
@@ -75,7 +85,18 @@ Examples:
   ${program} dev
   ${program} dev --nodes 5 --base-port 7500 --data ./five
   ${program} dev --tls
+  ${program} dev --status-listen 127.0.0.1:9400
   ${program} dev --fresh --no-restart      to kill nodes by hand and watch the cluster`,
+  );
+}
+
+/** Empty: no metrics. The host is not used: the image sets `[::]`, and nodes without TLS would refuse to start. */
+function firstStatusPort(text: string): number | "" {
+  if (text === "") return text;
+  const address = parseAddress(text);
+  if (address !== undefined && address.port <= 65_535 - NODES_MAX) return address.port;
+  throw new InvalidArgumentError(
+    `Use HOST:PORT, such as 127.0.0.1:9400, with a port up to ${65_535 - NODES_MAX}.`,
   );
 }
 
@@ -101,14 +122,18 @@ async function runCluster(
   options: Options,
 ): Promise<void> {
   const reporter = new DevReporter(terminal, options.json === true);
-  const addresses = await addressesFrom(options.basePort, directory.nodes);
+  const { basePort, statusListen = "" } = options;
+  const addresses = await addressesFrom(basePort, directory.nodes);
+  const statusAddresses =
+    statusListen !== "" ? await addressesFrom(statusListen, directory.nodes) : [];
   const ids = addresses.map((_, index) => `n${index + 1}`);
   const certificates = options.tls && (await makeCertificates(directory, ids));
   const cluster: LocalCluster = new LocalCluster({
     specs: addresses.map((address, index) => {
       const id = ids[index]!;
       const dataDirectory = join(directory.path, id);
-      return { id, address, dataDirectory, logFile: `${dataDirectory}.log` };
+      const statusAddress = statusAddresses[index];
+      return { id, address, statusAddress, dataDirectory, logFile: `${dataDirectory}.log` };
     }),
     program: nodeProgram,
     certificateOf: (id) => certificates?.ofNode(id),

@@ -39,6 +39,7 @@ export class DevReporter {
       pid,
       address: spec.address,
       dataDir: spec.dataDirectory,
+      metrics: spec.statusAddress && `http://${spec.statusAddress}/metrics`,
     }));
     if (this.#json) {
       print(this.#terminal, JSON.stringify({ nodes: facts }));
@@ -46,8 +47,9 @@ export class DevReporter {
     }
     const { green, bold } = colors(this.#terminal);
     print(this.#terminal, green(bold(up(nodes.length))));
-    for (const { id, pid, address, dataDir } of facts) {
+    for (const { id, pid, address, dataDir, metrics } of facts) {
       print(this.#terminal, `  ${bold(id)}  ${address}  process ${pid}  data in ${here(dataDir)}`);
+      if (metrics !== undefined) print(this.#terminal, `      ${metrics}`);
     }
   }
 

@@ -148,3 +148,27 @@ test("an administrator enables a feed, which is audited, and only readers follow
   expect(codes).toEqual(["FORBIDDEN", "ok", "FORBIDDEN", "ok"]);
   await eventually(() => expect(cluster.log("n1")).toMatch(/user admin.*"SetFeed".*carts/));
 });
+
+test("top shows keys as text, and only to a user who may read their bucket", async () => {
+  const top = async (user: string, ...flags: string[]) =>
+    (await cluster.run(["top", "--limit", "100", "--tls-cert", tlsOf(user).cert, ...flags])).stdout;
+  const client = kvClient(...grpcOf("writer"));
+  await client.put({ bucket: "carts", key: encodeUtf8("secret\n\u001b[31m\u202e") });
+  await client.put({
+    bucket: "carts",
+    groupedKey: { group: encodeUtf8("secrets"), key: Uint8Array.of(255) },
+  });
+  client.close();
+  const [shown, json, hidden] = await Promise.all([
+    top("reader"),
+    top("reader", "--json"),
+    top("writer"),
+  ]);
+  expect(shown).toContain('key "secret\\n\\u001b[31m\\u202e"');
+  expect(shown).toContain('key base64:/w== in group "secrets"');
+  expect(JSON.parse(json).writes.keys).toContainEqual(
+    expect.objectContaining({ group: "secrets", key: { base64: "/w==" }, requests: 1 }),
+  );
+  expect(hidden).toContain("that you may not read");
+  expect(hidden).not.toMatch(/secret|carts/);
+});

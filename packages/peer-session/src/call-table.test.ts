@@ -72,3 +72,18 @@ test("each call always gets one result, which tells whether the call was sent", 
     { numRuns: 300 },
   );
 });
+
+test("more calls are sent as soon as the limit of calls in flight rises", () => {
+  let limit = 1;
+  const table = new CallTable<Call, Reply>({
+    limits: LINK_LIMITS,
+    inFlightMax: () => limit,
+    weigh: () => 1,
+    whyWaiting: () => "",
+    onLate: () => {},
+  });
+  for (const name of "abcd") void table.add(call(name), 10, 0, false);
+  expect(table.take(0)).toHaveLength(1);
+  limit = 3;
+  expect(table.take(0)).toHaveLength(2);
+});

@@ -79,3 +79,18 @@ test("it always asks enough replicas: the quorum is reached when all of them ans
     { numRuns: 300 },
   );
 });
+
+test("a hedge goes to the region that lacks an answer", () => {
+  const groups = ["eu", "us"].map((name) => {
+    const primaries = [`${name}1`, `${name}2`];
+    const region = { name, primaries, writeGroups: [primaries], fallbacks: [], mustConfirm: true };
+    return { primaries, required: 1, region };
+  });
+  const all = groups.flatMap(({ primaries }) =>
+    primaries.map((node) => ({ node, role: "primary" as const })),
+  );
+  const quorum = new ReadQuorum({ groups, strict: true, fallbacks: [] });
+  expect(quorum.choose(all).map(({ node }) => node)).toEqual(["eu1", "us1"]);
+  quorum.add({ node: "eu1", role: "primary", type: "counted" });
+  expect(quorum.spare(all)?.node).toBe("us2");
+});

@@ -6,6 +6,7 @@ import { LIFECYCLE_MUTATIONS } from "./lifecycle-mutations.ts";
 import { LINEARIZABLE_MUTATIONS } from "./linearizable-mutations.ts";
 import { edit, type Mutation, mutation, mutationIn, mutationShownBy } from "./mutation.ts";
 import { RANGE_MUTATIONS } from "./range-mutations.ts";
+import { REGION_QUORUM_MUTATIONS } from "./region-quorum-mutations.ts";
 import { REGION_REPAIR_MUTATIONS } from "./region-repair-mutations.ts";
 import { SDK_MUTATIONS } from "./sdk-mutations.ts";
 import { TYPE_MUTATIONS } from "./type-mutations.ts";
@@ -445,6 +446,7 @@ export const MUTATIONS: readonly Mutation[] = [
   ...LINEARIZABLE_MUTATIONS,
   ...TYPE_MUTATIONS,
   ...EXPIRY_MUTATIONS,
+  ...REGION_QUORUM_MUTATIONS,
   ...RANGE_MUTATIONS,
   ...REGION_REPAIR_MUTATIONS,
   ...SDK_MUTATIONS,

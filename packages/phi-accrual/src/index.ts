@@ -1,1 +1,2 @@
+export { FailureDetector, type FailureDetectorOptions } from "./failure-detector.ts";
 export { PhiAccrual, type PhiAccrualOptions } from "./phi-accrual.ts";

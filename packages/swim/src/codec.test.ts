@@ -2,7 +2,7 @@ import { CodecError } from "@coterie/core";
 import fc from "fast-check";
 import { expect, test } from "vitest";
 import { anyMessage } from "../test/any-message.ts";
-import { decodeMessage, encodeMessage } from "./codec.ts";
+import { decodeMessage, decodeNodeMessage, encodeMessage } from "./codec.ts";
 import { MESSAGE_BYTES_MIN } from "./config.ts";
 import { ADDRESS_CHARACTERS_MAX, METADATA_BYTES_MAX } from "./member-record.ts";
 import { emptyMessageBytes, RANGE_BYTES_MAX, recordBytes } from "./message-size.ts";
@@ -75,4 +75,14 @@ test("the largest record fits into the smallest budget, beside the longest heade
   const empty = { type: "records", records: [] } as const;
   const header = emptyMessageBytes(longest, 2 ** 53 - 1, longest, 2 ** 53 - 1, empty);
   expect(header + RANGE_BYTES_MAX + recordBytes(largest)).toBeLessThanOrEqual(MESSAGE_BYTES_MIN);
+});
+
+test("an address can be the id of a member, but not of a storage node", () => {
+  const head = { from: "a", session: 1, incarnation: 1, to: undefined, knows: 0, updates: [] };
+  const about = (of: string): Uint8Array =>
+    encodeMessage({ ...head, body: { type: "ack", sequence: 1, of } });
+  expect(decodeMessage(about("10.0.0.1:6379")).body).toMatchObject({ of: "10.0.0.1:6379" });
+  expect(() => decodeMessage(about("x".repeat(65)))).toThrow("not a member id");
+  expect(decodeNodeMessage(about("b")).body).toMatchObject({ of: "b" });
+  expect(() => decodeNodeMessage(about("10.0.0.1:6379"))).toThrow("not a member id");
 });

@@ -2,6 +2,7 @@ import { ByteReader, ByteWriter, CodecError, isNodeId, type NodeId } from "@cote
 import {
   ADDRESS_CHARACTERS_MAX,
   isAddress,
+  isMemberId,
   METADATA_BYTES_MAX,
   type MemberRecord,
   type MemberState,
@@ -38,17 +39,28 @@ export function encodeMessage(message: Message): Uint8Array {
 
 /** @throws CodecError for bytes that `encodeMessage` cannot have written. */
 export function decodeMessage(bytes: Uint8Array): Message {
+  return decode(bytes, isMemberId);
+}
+
+/** Like `decodeMessage`, but also refuses ids that a storage node cannot have, such as addresses. */
+export function decodeNodeMessage(bytes: Uint8Array): Message {
+  return decode(bytes, isNodeId);
+}
+
+type IdRule = (text: string) => boolean;
+
+function decode(bytes: Uint8Array, isId: IdRule): Message {
   const reader = new ByteReader(bytes);
   const format = reader.uint8();
   if (format !== FORMAT) throw new CodecError(`message format ${format}, not ${FORMAT}`);
   const type = BODIES[reader.uint8()];
-  const from = readId(reader);
+  const from = readId(reader, isId);
   const session = reader.uint32();
   const incarnation = reader.varint();
-  const to = readOptionalId(reader);
+  const to = readOptionalId(reader, isId);
   const knows = reader.varint();
-  const body = readBody(reader, type);
-  const updates = readRecords(reader);
+  const body = readBody(reader, isId, type);
+  const updates = readRecords(reader, isId);
   reader.end();
   return { from, session, incarnation, to, knows, body, updates };
 }
@@ -83,16 +95,20 @@ function writeBody(writer: ByteWriter, body: MessageBody): void {
   }
 }
 
-function readBody(reader: ByteReader, type: MessageBody["type"] | undefined): MessageBody {
+function readBody(
+  reader: ByteReader,
+  isId: IdRule,
+  type: MessageBody["type"] | undefined,
+): MessageBody {
   switch (type) {
     case "ping":
     case "nack":
       return { type, sequence: reader.uint32() };
     case "ack":
-      return { type, sequence: reader.uint32(), of: readId(reader) };
+      return { type, sequence: reader.uint32(), of: readId(reader, isId) };
     case "pingReq": {
       const sequence = reader.uint32();
-      const target = { id: readId(reader), address: readAddress(reader) };
+      const target = { id: readId(reader, isId), address: readAddress(reader) };
       const nackAfterMs = reader.varint();
       if (nackAfterMs > NACK_AFTER_MS_MAX) throw new CodecError("a nack is wanted too late");
       return { type, sequence, target, nackAfterMs };
@@ -100,12 +116,12 @@ function readBody(reader: ByteReader, type: MessageBody["type"] | undefined): Me
     case "syncRequest":
       return { type, digest: { high: reader.uint32(), low: reader.uint32() } };
     case "syncRange": {
-      const after = readOptionalId(reader);
-      const upTo = readOptionalId(reader);
-      return { type, after, upTo, records: readRecords(reader) };
+      const after = readOptionalId(reader, isId);
+      const upTo = readOptionalId(reader, isId);
+      return { type, after, upTo, records: readRecords(reader, isId) };
     }
     case "records":
-      return { type, records: readRecords(reader) };
+      return { type, records: readRecords(reader, isId) };
     case "gossip":
       return { type };
     case undefined:
@@ -124,17 +140,17 @@ function writeRecords(writer: ByteWriter, records: readonly MemberRecord[]): voi
   }
 }
 
-function readRecords(reader: ByteReader): MemberRecord[] {
+function readRecords(reader: ByteReader, isId: IdRule): MemberRecord[] {
   const count = reader.varint();
   // A record has at least ten bytes. A higher count is wrong, and would cost memory.
   if (count > reader.remaining / 10) throw new CodecError("more records than bytes for them");
   const records: MemberRecord[] = [];
-  for (let i = 0; i < count; i++) records.push(readRecord(reader));
+  for (let i = 0; i < count; i++) records.push(readRecord(reader, isId));
   return records;
 }
 
-function readRecord(reader: ByteReader): MemberRecord {
-  const id = readId(reader);
+function readRecord(reader: ByteReader, isId: IdRule): MemberRecord {
+  const id = readId(reader, isId);
   const address = readAddress(reader);
   const incarnation = reader.varint();
   const session = reader.uint32();
@@ -142,7 +158,7 @@ function readRecord(reader: ByteReader): MemberRecord {
   if (state === undefined) throw new CodecError("a member of an unknown state");
   const view = reader.block();
   if (view.length > METADATA_BYTES_MAX) throw new CodecError("metadata too long");
-  const accuser = state === "suspect" ? readId(reader) : undefined;
+  const accuser = state === "suspect" ? readId(reader, isId) : undefined;
   // Copied, because the record outlives the datagram. `slice` of a Node Buffer would not copy.
   const metadata = new Uint8Array(view);
   return { id, address, incarnation, session, state, metadata, accuser };
@@ -164,16 +180,16 @@ function boundedLength(reader: ByteReader): number {
   return length;
 }
 
-function readId(reader: ByteReader): NodeId {
+function readId(reader: ByteReader, isId: IdRule): NodeId {
   const text = readText(reader);
-  if (!isNodeId(text)) throw new CodecError("not a member id");
+  if (!isId(text)) throw new CodecError("not a member id");
   return text;
 }
 
-function readOptionalId(reader: ByteReader): NodeId | undefined {
+function readOptionalId(reader: ByteReader, isId: IdRule): NodeId | undefined {
   const text = readText(reader);
   if (text === "") return undefined;
-  if (!isNodeId(text)) throw new CodecError("not a member id");
+  if (!isId(text)) throw new CodecError("not a member id");
   return text;
 }
 

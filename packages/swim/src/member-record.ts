@@ -1,4 +1,5 @@
 import { ByteWriter, type NodeId, type Token, xxh64 } from "@coterie/core";
+import { isNodeName } from "@coterie/core/internal";
 
 /**
  * `alive` and `suspect` members are *living*: they are probed and hear news. Other members declare a
@@ -32,6 +33,11 @@ export const METADATA_BYTES_MAX = 512;
 /** Whether `text` can stand as a member's address. */
 export function isAddress(text: string): boolean {
   return text.length <= ADDRESS_CHARACTERS_MAX && /^[!-~]+$/.test(text);
+}
+
+/** A name or an address. The length is limited so that the largest record fits into `MESSAGE_BYTES_MIN`. */
+export function isMemberId(text: string): boolean {
+  return isNodeName(text) && text.length <= 64;
 }
 
 const RANK: Readonly<Record<MemberState, number>> = {

@@ -1,10 +1,10 @@
-import { isNodeId, type NodeId, type Random } from "@coterie/core";
+import type { NodeId, Random } from "@coterie/core";
 import type { SwimConfig } from "./config.ts";
-import { isAddress, METADATA_BYTES_MAX } from "./member-record.ts";
+import { isAddress, isMemberId, METADATA_BYTES_MAX } from "./member-record.ts";
 
 /** The identity of this member, and options that differ from the defaults. */
 export interface SwimOptions extends Partial<SwimConfig> {
-  /** Stays the same over restarts and changes of address. */
+  /** 1 to 64 printable ASCII characters without spaces. Stays the same over restarts and changes of address. */
   readonly id: NodeId;
   /** Where others reach this member: 1 to 128 printable ASCII characters, which the protocol does not interpret. */
   readonly address: string;
@@ -18,7 +18,10 @@ export interface SwimOptions extends Partial<SwimConfig> {
 // Programmers and operators set these options, so each refusal is a sentence.
 
 export function demandIdentity({ id, address, incarnation, metadata }: SwimOptions): void {
-  demand(isNodeId(id), `"${id}" cannot be a member's id`);
+  demand(
+    isMemberId(id),
+    `"${id}" cannot be a member's id: use 1 to 64 characters of printable ASCII without spaces`,
+  );
   demandAddress(address);
   demandMetadata(metadata ?? new Uint8Array());
   demand(Number.isSafeInteger(incarnation) && incarnation >= 0, "incarnation must be 0, 1, 2, …");

@@ -41,7 +41,10 @@ describe("starting", () => {
   });
 
   test.each([
-    [{ id: "no spaces" }, '"no spaces" cannot be a member\'s id'],
+    [
+      { id: "no spaces" },
+      '"no spaces" cannot be a member\'s id: use 1 to 64 characters of printable ASCII without spaces',
+    ],
     [{ address: "" }, '"" cannot be a member\'s address'],
     [{ incarnation: -1 }, "incarnation must be 0, 1, 2, …"],
     [{ metadata: new Uint8Array(513) }, "metadata is limited to 512 bytes"],

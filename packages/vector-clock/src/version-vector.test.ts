@@ -121,3 +121,41 @@ describe("the encoding of version vectors", () => {
     expect(() => decode(twice.finish())).toThrow("not in order");
   });
 });
+
+describe("version vectors as JSON", () => {
+  test("both forms are read back, whatever the actors are called", () => {
+    const name = fc.constantFrom("10.0.0.1:6379", "__proto__", "entries", "9", "10", "ä", "");
+    fc.assert(
+      fc.property(fc.array(name), (names) => {
+        const some = names.reduce((grown, each) => grown.increment(each), VersionVector.EMPTY);
+        for (const form of [some.toJSON(), some.toObject()]) {
+          expect(VersionVector.fromJSON(form)).toEqual(some);
+          expect(VersionVector.fromJSON(JSON.stringify(form))).toEqual(some);
+        }
+      }),
+      { seed: 1 },
+    );
+  });
+
+  test("the text lists the entries, without counters of 0", () => {
+    const text = JSON.stringify(VersionVector.fromJSON({ b: 0, a: 2 }));
+    expect(text).toBe('{"entries":[{"actor":"a","counter":2}]}');
+  });
+
+  test.each([
+    [null, "is an object"],
+    ["[1]", "is an object"],
+    [new Map([["a", 1]]), "is an object"],
+    [{ a: "1" }, 'counter of "a"'],
+    [{ a: -1 }, 'counter of "a"'],
+    [{ a: 2 ** 53 }, 'counter of "a"'],
+    [{ entries: [null] }, "must be a string"],
+    [{ entries: [1, 2].map((counter) => ({ actor: "a", counter })) }, "named twice"],
+  ])("%j is refused", (json, cause) => {
+    expect(() => VersionVector.fromJSON(json)).toThrow(cause);
+  });
+
+  test("a name that has no binary form is referred to JSON", () => {
+    expect(() => encode(VersionVector.EMPTY.increment("db_0000000000001"))).toThrow("use JSON");
+  });
+});

@@ -1,5 +1,5 @@
 import { assert, type ByteReader, type ByteWriter, CodecError } from "@coterie/core";
-import { type ActorId, readActor, writeActor } from "./actor.ts";
+import { type ActorId, isActorId, readActor, writeActor } from "./actor.ts";
 import type { Dot } from "./dot.ts";
 
 /** How one clock relates to another. */
@@ -15,6 +15,8 @@ export interface VectorEntry {
  * A version vector (Parker et al. 1983). For each actor it has the number of events that were seen, beginning with the
  * first. Immutable. It is correct only if the events of each actor are seen in order and without gaps. Otherwise it
  * claims events that nobody has seen, and `IntervalClock` must be used.
+ *
+ * An actor may be any text, such as `10.0.0.1:6379`. Only `encode` needs those that `drawActor` makes.
  *
  * Invariant: entries ascend by actor, and counters are 1 … 2^53 - 1.
  */
@@ -43,6 +45,7 @@ export class VersionVector {
 
   /** Adds every event of the dot's actor up to the dot. Returns this object if it has them. */
   advance(dot: Dot): VersionVector {
+    assert(typeof dot.actor === "string", "an actor is a string");
     assert(
       dot.counter >= 1 && Number.isSafeInteger(dot.counter),
       "a counter is an integer from 1 to 2^53 - 1",
@@ -102,10 +105,33 @@ export class VersionVector {
     return this.compare(other) === "equal";
   }
 
+  /** What `JSON.stringify` writes. Equal vectors have equal texts. */
+  toJSON(): { readonly entries: readonly VectorEntry[] } {
+    return { entries: this.entries };
+  }
+
+  /** The counters by actor, as in `{ a: 2, b: 1 }`. This form is shorter, and other libraries use it. */
+  toObject(): Record<ActorId, number> {
+    return Object.fromEntries(this.entries.map(({ actor, counter }) => [actor, counter]));
+  }
+
+  /**
+   * Reads the result of `toJSON` or `toObject`, or its JSON text. Counters of 0 are left out. Throws a `SyntaxError`
+   * for text that is not JSON, and a `TypeError` for JSON that is not a vector.
+   */
+  static fromJSON(json: unknown): VersionVector {
+    const entries = pairsIn(typeof json === "string" ? JSON.parse(json) : json).map(entryOf);
+    entries.sort((a, b) => (a.actor < b.actor ? -1 : 1));
+    const twice = entries.find(({ actor }, i) => actor === entries[i + 1]?.actor);
+    if (twice !== undefined) throw new TypeError(`the actor "${twice.actor}" is named twice`);
+    return new VersionVector(entries.filter(({ counter }) => counter > 0));
+  }
+
   /** Appends the canonical encoding. Equal vectors have equal bytes. */
   encode(writer: ByteWriter): void {
     writer.varint(this.entries.length);
     for (const { actor, counter } of this.entries) {
+      assert(isActorId(actor), "an actor is 16 lower-case hex digits: use JSON for other names");
       writeActor(writer, actor);
       writer.varint(counter);
     }
@@ -125,4 +151,25 @@ export class VersionVector {
     }
     return entries.length === 0 ? VersionVector.EMPTY : new VersionVector(entries);
   }
+}
+
+type UncheckedEntry = readonly [actor: unknown, counter: unknown];
+
+function pairsIn(json: unknown): UncheckedEntry[] {
+  // A `Map` or a promise has no properties, and would pass for an empty vector.
+  if (Object.prototype.toString.call(json) !== "[object Object]") {
+    throw new TypeError('a version vector is an object such as {"a": 2, "b": 1}');
+  }
+  const { entries } = json as { readonly entries?: unknown };
+  return Array.isArray(entries)
+    ? entries.map((entry) => [entry?.actor, entry?.counter])
+    : Object.entries(json as object);
+}
+
+function entryOf([actor, counter]: UncheckedEntry): VectorEntry {
+  if (typeof actor !== "string") throw new TypeError("the actor of an entry must be a string");
+  if (typeof counter !== "number" || !Number.isSafeInteger(counter) || counter < 0) {
+    throw new TypeError(`the counter of "${actor}" must be an integer from 0 to 2^53 - 1`);
+  }
+  return { actor, counter };
 }

@@ -4,13 +4,13 @@ import {
   CodecError,
   decodeUtf8,
   encodeUtf8,
+  isNodeId,
   type NodeId,
   type Random,
   type Timer,
   type Timers,
 } from "@coterie/core";
 import {
-  decodeMessage,
   type Effect,
   encodeMessage,
   type MemberRecord,
@@ -18,6 +18,7 @@ import {
   type Peer,
   Swim,
 } from "@coterie/swim";
+import { decodeNodeMessage } from "@coterie/swim/internal";
 import { PeerCallSchema, SwimMessageSchema } from "@coterie/wire";
 import type { NodeEvent } from "../node-event.ts";
 import type { Lives } from "../storage/lives.ts";
@@ -61,6 +62,7 @@ export class Membership {
   /** `incarnation`: the one that `NodeFacts` kept from the last start. 0 at the first. */
   constructor(parts: MembershipParts, incarnation: number) {
     const { self: id, address, random } = parts;
+    if (!isNodeId(id)) throw new RangeError(`"${id}" cannot be a member's id`);
     this.#parts = parts;
     this.#swim = new Swim({ id, address, incarnation, random, metadata: encodeUtf8(VERSION) });
   }
@@ -82,7 +84,7 @@ export class Membership {
   receive(from: string, bytes: Uint8Array): void {
     if (this.#stopped) return;
     try {
-      this.#carryOut(this.#swim.receive(from, decodeMessage(bytes), this.#monotonicMs));
+      this.#carryOut(this.#swim.receive(from, decodeNodeMessage(bytes), this.#monotonicMs));
     } catch (error) {
       if (!(error instanceof CodecError)) throw error;
     }

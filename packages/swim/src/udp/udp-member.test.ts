@@ -127,3 +127,35 @@ test("closing twice has the effect of closing once, and nothing happens afterwar
   await a.close();
   a.join(["127.0.0.1:1"]);
 });
+
+const fewest = { host: "127.0.0.1", port: 0, keys: new KeyRing(key(1)) };
+
+test("a member without id and storage goes by its address, and is taken back after a restart", async () => {
+  const changes: string[] = [];
+  const a = await member("[::1]:6379", {
+    onChange: ({ type, member }) => changes.push(`${member.id} ${type}`),
+  });
+  const quick = { ...fewest, protocolPeriodMs: 200, probeTimeoutMs: 100 };
+  const b = await UdpMember.open(quick);
+  open.push(b);
+  b.join([a.address]);
+  await eventually(() => expect(states(b)).toContain("[::1]:6379 alive"));
+  await eventually(() => expect(changes).toContain(`${b.address} joined`));
+  await b.leave();
+  await eventually(() => expect(changes).toContain(`${b.address} left`));
+  const again = await UdpMember.open({ ...quick, id: b.address });
+  open.push(again);
+  again.join([a.address]);
+  await eventually(() =>
+    expect(a.member(b.address)).toMatchObject({ state: "alive", address: again.address }),
+  );
+});
+
+test("options that are missing are named", async () => {
+  await expect(UdpMember.open({ ...fewest, keys: undefined as never })).rejects.toThrow(
+    "keys is missing",
+  );
+  await expect(UdpMember.open({ ...fewest, persist: async () => {} })).rejects.toThrow(
+    "needs incarnation",
+  );
+});

@@ -14,10 +14,11 @@ import {
 } from "@coterie/core";
 import { decodeMessage, encodeMessage } from "../codec.ts";
 import { defaultSwimConfig, type SwimConfig } from "../config.ts";
-import type { Effect } from "../effects.ts";
+import type { Effect, MemberChange } from "../effects.ts";
 import type { MemberRecord } from "../member-record.ts";
 import type { Message } from "../messages.ts";
 import { Swim } from "../swim.ts";
+import { demand } from "../swim-options.ts";
 import { type KeyRing, SEAL_BYTES } from "./key-ring.ts";
 
 export interface UdpMemberOptions extends Partial<Omit<SwimConfig, "messageBytesMax">> {
@@ -36,12 +37,16 @@ export interface UdpMemberOptions extends Partial<Omit<SwimConfig, "messageBytes
   readonly metadata?: Uint8Array;
   /** The most bytes in one datagram. 1,400 by default, which common networks do not fragment. */
   readonly datagramBytesMax?: number;
+  /** Called when a member joins, is suspected, dies, comes back, leaves or changes. */
+  readonly onChange?: (change: MemberChange) => void;
   /** Gets each effect before it is carried out: changes of members, clashes, sent messages. */
   readonly observe?: (effect: Effect) => void;
   /** Gets errors of the socket and of `persist`, which no caller waits for. */
   readonly onError?: (error: unknown) => void;
   readonly random?: Random;
 }
+
+type OpenOptions = Pick<UdpMemberOptions, "host" | "port" | "keys"> & Partial<UdpMemberOptions>;
 
 const PERSIST_RETRY_MS = 1_000;
 
@@ -69,9 +74,20 @@ export class UdpMember {
   /**
    * Listens, and makes the first incarnation durable. Rejects if either fails, or with a RangeError for an invalid
    * option. Call `join` next.
+   *
+   * By default, the id is the address. Without `persist` and `incarnation`, nothing is stored. Then the others take a
+   * restarted member back only when it has heard its old record from them and outbid it.
    */
-  static async open(options: UdpMemberOptions): Promise<UdpMember> {
-    const { host, port, advertise } = options;
+  static async open(options: OpenOptions): Promise<UdpMember> {
+    const { host, port, advertise, incarnation = 0, persist = async () => {} } = options;
+    demand(
+      options.keys !== undefined,
+      "keys is missing: give all members a KeyRing of the same 32 bytes",
+    );
+    demand(
+      options.persist === undefined || options.incarnation !== undefined,
+      "persist needs incarnation: the number that it stored last, or 0",
+    );
     if (advertise === undefined && (host === "0.0.0.0" || host === "::")) {
       throw new RangeError(`nobody can reach "${host}": say what to advertise`);
     }
@@ -81,7 +97,8 @@ export class UdpMember {
       await once(socket, "listening");
       const address = advertise ?? formatAddress({ host, port: socket.address().port });
       if (!parseAddress(address)?.port) throw new RangeError(`"${address}" is not host:port`);
-      const member = new UdpMember(options, socket, address);
+      const id = options.id ?? address;
+      const member = new UdpMember({ ...options, id, incarnation, persist }, socket, address);
       for (const effect of member.#swim.start()) {
         if (effect.type === "persist") await member.#store(effect.incarnation);
       }
@@ -172,6 +189,9 @@ export class UdpMember {
     if (this.#isClosed) return;
     for (const effect of effects) {
       this.#options.observe?.(effect);
+      if (effect.type === "member") this.#options.onChange?.(effect.change);
+      // A listener may have closed this member.
+      if (this.#isClosed) return;
       if (effect.type === "send") this.#send(effect.to.address, effect.message);
       if (effect.type === "persist") void this.#keepStoring(effect.incarnation);
     }

@@ -61,7 +61,7 @@ export class ArrivalWindow {
     this.#mean += (sample - leaving) / this.#count;
     this.#squares += (sample - leaving) * (sample - this.#mean + leaving - oldMean);
     const removed = (leaving - oldMean) ** 2;
-    if (this.#next === 0 || this.#squares <= removed * CANCELLATION) this.#sumUp();
+    if (this.#next === 0 || this.#squares < removed * CANCELLATION) this.#sumUp();
   }
 
   #sumUp(): void {

@@ -23,9 +23,23 @@ function excessOf(path: string): readonly string[] {
   return [`its README has ${lines.length} lines; the limit is ${LINES_MAX}`, ...wide];
 }
 
+/** Packages that people use without the store. Their first example is short, and needs no other package of ours. */
+const USED_ALONE = ["hash-ring", "merkle-tree", "phi-accrual", "quorum", "swim", "vector-clock"];
+const EXAMPLE_LINES_MAX = 10;
+
+function faultsOfExample(name: string, block: string): readonly string[] {
+  const others = [...block.matchAll(/["'](@coterie\/[\w-]+|coterie)["'/]/g)].filter(
+    ([, other]) => other !== name,
+  );
+  const faults = others.map(([, other]) => `its first example imports ${other}`);
+  const lines = block.trimEnd().split("\n").length;
+  if (lines <= EXAMPLE_LINES_MAX) return faults;
+  return [`its first example has ${lines} lines; the limit is ${EXAMPLE_LINES_MAX}`, ...faults];
+}
+
 let failures = 0;
 const written: string[] = [];
-for (const { name, path } of publishablePackages().values()) {
+for (const { name, short, path } of publishablePackages().values()) {
   for (const excess of excessOf(path)) {
     console.log(`x ${name}: ${excess}`);
     failures++;
@@ -35,6 +49,10 @@ for (const { name, path } of publishablePackages().values()) {
     console.log(`x ${name}: no \`\`\`ts block in its README`);
     failures++;
     continue;
+  }
+  for (const fault of USED_ALONE.includes(short) ? faultsOfExample(name, block) : []) {
+    console.log(`x ${name}: ${fault}`);
+    failures++;
   }
   // Inside the package but not under node_modules, so that the package's own name resolves to itself.
   const folder = join(path, ".turbo");

@@ -1,4 +1,4 @@
-// Prints the table of the README. It compares bounded loads on equal partitions with plain random tokens.
+// Prints the table of measurements.md. It compares bounded loads on equal partitions with plain random tokens.
 import { performance } from "node:perf_hooks";
 import { SeededRandom, type Token } from "@coterie/core";
 import { compareRings, partitionOf, Ring } from "../src/index.ts";

@@ -1,4 +1,4 @@
-// Makes the table of the README. For each threshold and each kind of arrivals it says how often a live
+// Makes the table of measurements.md. For each threshold and each kind of arrivals it says how often a live
 // peer is suspected, and how long it takes to suspect a dead one. The same seed gives the same table.
 import { below, fraction, type Random, SeededRandom } from "@coterie/core";
 import { PhiAccrual, type PhiAccrualOptions } from "../src/index.ts";

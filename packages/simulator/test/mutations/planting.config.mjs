@@ -1,9 +1,14 @@
-// Lets vitest plant the bug of PLANTED_EDITS in the built modules as a scenario loads them.
-import { plant } from "./plant.mjs";
+// Lets Node plant the bug of PLANTED_EDITS in the built modules as a scenario loads them.
+import usual from "../../../../vitest.config.ts";
 
-const edits = JSON.parse(process.env.PLANTED_EDITS);
+const hooks = JSON.stringify(new URL("./hooks.mjs", import.meta.url));
+const register = `import { register } from "node:module";
+register(${hooks}, { data: JSON.parse(process.env.PLANTED_EDITS) });`;
 
 export default {
-  plugins: [{ name: "plant", enforce: "pre", transform: (source, id) => plant(edits, id, source) }],
-  test: { testTimeout: 180_000 },
+  test: {
+    server: usual.test.server,
+    execArgv: ["--import", `data:text/javascript,${encodeURIComponent(register)}`],
+    testTimeout: 180_000,
+  },
 };

@@ -91,3 +91,17 @@ test("a plan suggests --accept-loss only to those who have not given it", async 
     "goes on without them",
   );
 });
+
+test.each([
+  ["join us1 --region us", "upgrade finalize"],
+  ["join us1:a", "upgrade finalize"],
+  ["name-region eu", "upgrade finalize"],
+  ["join us1:2:a", "ID:ZONE."],
+  ["join 10.0.0.4:7400", "not a node id"],
+  ["leave us1 --region us", "either nodes or a region"],
+  ["leave", "at least one node"],
+])("ring %s sends no order to a node of an older release", async (line, cause) => {
+  const older = { getStatus: async () => ({ featureLevel: 2 }) };
+  const { code, stderr } = await askScriptedNode(["ring", ...line.split(" ")], older);
+  expect([code, stderr]).toEqual([2, expect.stringContaining(cause)]);
+});

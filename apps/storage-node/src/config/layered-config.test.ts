@@ -143,3 +143,14 @@ describe("settings that contradict one another are refused:", () => {
     }
   });
 });
+
+test("a region follows the id of an owner, and all owners have one or none", () => {
+  const resolved = (owners: string) =>
+    resolveConfig({ flags: { init: "true", owners }, environment: {} });
+  expect(resolved("n1@eu:2:a@b:c")).toMatchObject({
+    config: { owners: [{ id: "n1", region: "eu", weight: 2, zone: "a@b:c" }] },
+  });
+  for (const wrong of ["n1@eu,n2", "n1@all", "n1@"]) {
+    expect(resolved(wrong)).toMatchObject({ problems: [expect.stringContaining("region")] });
+  }
+});

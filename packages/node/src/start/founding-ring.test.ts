@@ -27,3 +27,9 @@ test("owners named twice are refused with a sentence", () => {
   const owners = ["n1", "n1"].map((id) => ({ id, weight: 1, zone: "" }));
   expect(() => foundingRing("n1", owners, 64)).toThrow(/no ring can be built/);
 });
+
+test("each of several regions needs as many first owners as the default N", () => {
+  const owners = ["eu", "us"].map((region) => ({ id: `${region}1`, weight: 1, zone: "", region }));
+  expect(() => foundingRing("eu1", owners, 64)).toThrow("region eu has 1 of the 3 owners");
+  expect(foundingRing("eu1", owners, 64, 1).owners).toEqual(owners);
+});

@@ -23,6 +23,8 @@ const FEATURES: readonly Partial<SimulationOptions>[] = [
   { ranges: true, ringChanges: true },
   { feed: true, deletes: true, ringChanges: true },
   { upgrades: true },
+  { regions: true, nodes: 4, ringChanges: true, deletes: true },
+  { regions: true, nodes: 3, linearizable: true, types: true },
   { lifecycle: true, deletes: true, sdk: true },
   { lifecycle: true, linearizable: true, ringChanges: true },
   { deletes: true, types: true },

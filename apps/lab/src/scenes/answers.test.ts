@@ -64,6 +64,14 @@ const burn = (node: NodeId): Act => ({ type: "burn", node });
 
 /** What each answer says, tried out. */
 const TRIALS: Record<string, () => Promise<void>> = {
+  async ocean() {
+    const visitor = await Visitor.after("ocean");
+    await visitor.try("ocean");
+    expect(visitor.experiment.calls.slice(-2)).toMatchObject([
+      { value: "Kyiv", told: { outcome: "ok" } },
+      { client: "bob", told: { values: ["Lima", "Oslo"] } },
+    ]);
+  },
   async hello() {
     const visitor = await Visitor.after("hello");
     await visitor.do([off("n1"), { type: "move", client: "alice", node: "n5" }]);

@@ -18,6 +18,7 @@ import { neighbour } from "./neighbour.ts";
 import { newThenOld } from "./new-then-old.ts";
 import { newcomer } from "./newcomer.ts";
 import { nobodyWins } from "./nobody-wins.ts";
+import { ocean } from "./ocean.ts";
 import { operators } from "./operators.ts";
 import { promise } from "./promise.ts";
 import { quorums } from "./quorums.ts";
@@ -38,6 +39,7 @@ export const scenes: readonly Scene[] = [
   cut,
   neighbour,
   comparing,
+  ocean,
   carts,
   likes,
   clocks,

@@ -1,6 +1,7 @@
 import { below, pick, type SeededRandom } from "@coterie/core";
 import type { FaultKind } from "../faults/fault.ts";
 import { PEACEFUL_RING_FAULTS } from "../faults/ring-fault.ts";
+import { OWNERS_MIN } from "../faults/ring-order.ts";
 import type { Ambush } from "./ambush.ts";
 import type { AmbushScene } from "./ambush-scene.ts";
 import { COLLECTION_AMBUSHES } from "./collection-ambushes.ts";
@@ -15,11 +16,17 @@ const SLEEPER_SHARE = 6;
 /** Draws the ambush that a run plays again and again, from those that make sense for it. */
 export function drawAmbush(
   random: SeededRandom,
-  { deletes = false, ringChanges = false }: { deletes?: boolean; ringChanges?: boolean },
+  {
+    deletes = false,
+    ringChanges = false,
+    regions = false,
+  }: { deletes?: boolean; ringChanges?: boolean; regions?: boolean },
 ): Ambush {
   const goesOn = { deletes, ringChanges };
   const possible = [...RING_AMBUSHES, ...WRITE_AMBUSHES, ...COLLECTION_AMBUSHES].filter(
-    ({ needs }) => {
+    ({ needs, bucket }) => {
+      // Nodes refuse a bucket with more copies than a region has owners.
+      if (regions && (bucket?.n ?? 0) > OWNERS_MIN) return false;
       return needs.length === 0 ? !deletes && !ringChanges : needs.every((need) => goesOn[need]);
     },
   );

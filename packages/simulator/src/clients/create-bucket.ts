@@ -1,4 +1,5 @@
 import { create } from "@bufbuild/protobuf";
+import { isFailure } from "@coterie/node";
 import type { Bucket } from "@coterie/quorum";
 import { BucketMode, CreateBucketRequestSchema } from "@coterie/wire";
 import type { SimulatedCluster } from "../cluster/simulated-cluster.ts";
@@ -24,5 +25,9 @@ export async function createBucket(
       ? { name, n, mode: BucketMode.LINEARIZABLE, ...(home && { home }) }
       : { ...numbers, mode: MODES[mode] };
   const request = create(CreateBucketRequestSchema, { bucket });
-  await world.until(cluster.nodes[0]!.storageNode!.operators.createBucket(request), 10_000);
+  const told = await world.until(
+    cluster.nodes[0]!.storageNode!.operators.createBucket(request),
+    10_000,
+  );
+  if (isFailure(told) && world.geography.regions.length > 0) throw new Error(told.message);
 }

@@ -277,15 +277,14 @@ export class SimulatedCluster {
     const ring = this.node(node).storageNode?.ring;
     if (ring === undefined) return [];
     const partition = partitionOfRow(row, ring.record.partitions);
-    // Other regions get a hint through a relay, which answers before all of their primaries have it.
-    const region = this.node(node).region ?? "";
-    if (!ring.readRegions.includes(region) && ring.regions.length > 1) return [];
-    const [readers] = ring.inRegion(region).readGroups(partition, bucket.n);
-    return readers!.map(async (id) => {
-      const node = this.node(id);
-      const held = node.isRunning ? await node.held(bucket, row) : undefined;
-      return held && { node: id, versions: held.versions };
-    });
+    return ring
+      .readGroups(partition, bucket.n)
+      .flat()
+      .map(async (id) => {
+        const node = this.node(id);
+        const held = node.isRunning ? await node.held(bucket, row) : undefined;
+        return held && { node: id, versions: held.versions };
+      });
   }
 
   #cut(from: SimulatedMachine, to: SimulatedMachine): void {

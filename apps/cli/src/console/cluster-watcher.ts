@@ -106,7 +106,7 @@ export class ClusterWatcher {
       repair: repairLook(repairs.type === "ok" ? repairs.response.nodes : []),
       buckets: this.#listed ? bucketLooks(this.#listed) : [],
       top: top.type === "ok" ? topLook(top.response) : top.error.message,
-      placement: this.#placed && placementLook(this.#placed),
+      placements: this.#placed && placementLooks(this.#placed),
     };
     return { look, reports: status.nodes.map((node) => reportOf(node, seen)) };
   }
@@ -237,12 +237,17 @@ function ringLook(
   };
 }
 
-function placementLook({ owners, firstPrimaries }: GetRingResponse): PlacementLook {
-  const step = Math.ceil(firstPrimaries.length / SLICES_MAX);
-  return {
-    owners: owners.map(({ id, zone, share, fair }) => ({ id, zone, share, fair })),
-    slices: firstPrimaries.filter((_, partition) => partition % step === 0),
-  };
+function placementLooks({ owners, partitions, firstPrimaries }: GetRingResponse): PlacementLook[] {
+  const step = Math.ceil(partitions / SLICES_MAX);
+  return [...new Set(owners.map(({ region }) => region))].map((region) => {
+    const own = owners.filter((owner) => owner.region === region);
+    const ids = new Set(own.map(({ id }) => id));
+    return {
+      region: region ?? "",
+      owners: own.map(({ id, zone, share, fair }) => ({ id, zone, share, fair })),
+      slices: firstPrimaries.filter((id, index) => index % step === 0 && ids.has(id)),
+    };
+  });
 }
 
 function bucketLooks({ buckets, sizes }: ListBucketsResponse): BucketLook[] {

@@ -91,7 +91,7 @@ export class DataBrowser {
       key: nameOf(key).text,
       ...(group && { group: nameOf(group).text }),
       partition: explained.partition,
-      primaries: explained.preferenceList.slice(0, explained.bucket?.n),
+      primaries: explained.replicas.map(({ nodeId }) => nodeId),
       replicas: explained.replicas.map(({ nodeId, error, recovering, keptBecause, versions }) => ({
         node: nodeId,
         error: error?.message ?? "",

@@ -55,7 +55,11 @@ function Overview({ look }: { look: ClusterLook }) {
     <>
       <Plots look={look} />
       <div class="columns third">
-        <Ring look={look} />
+        <div class="columns">
+          {look.placements?.map((each) => (
+            <Ring key={each.region} look={look} placement={each} />
+          ))}
+        </div>
         <div class="columns">
           <NodeTable look={look} />
           <Buckets buckets={look.buckets} />

@@ -9,7 +9,8 @@ export interface ClusterLook {
   readonly repair: { readonly comparisons: number; readonly compared: number } | undefined;
   /** Those that the user may see. */
   readonly buckets: readonly BucketLook[];
-  readonly placement?: PlacementLook | undefined;
+  /** One for each region. */
+  readonly placements?: readonly PlacementLook[] | undefined;
   /** A string says why it is not known. */
   readonly top?: TopLook | string;
 }
@@ -100,6 +101,8 @@ export interface VersionLook {
 
 /** Where the partitions are, for buckets with three replicas. */
 export interface PlacementLook {
+  /** Empty: the cluster has no regions. */
+  readonly region: string;
   /** `fair` is the share that the owner's weight entitles it to. */
   readonly owners: readonly {
     readonly id: string;

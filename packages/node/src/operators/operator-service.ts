@@ -223,7 +223,13 @@ export class OperatorService {
         fair: weight / weightOf(region),
       })),
       firstPrimaries: withPartitions
-        ? Array.from({ length: partitions }, (_, partition) => ownersRing.primaries(partition)[0]!)
+        ? ring.regions.flatMap((region) => {
+            const own = ring.inRegion(region).ownersRing(replicas);
+            return Array.from(
+              { length: partitions },
+              (_, partition) => own.primaries(partition)[0]!,
+            );
+          })
         : [],
     });
   }

@@ -1,4 +1,4 @@
-import type { ClusterLook } from "../cluster-look.ts";
+import type { ClusterLook, PlacementLook } from "../cluster-look.ts";
 import { figure, percent } from "../figures.ts";
 import { Card, colourOf } from "../parts.tsx";
 
@@ -17,11 +17,14 @@ function arc(radius: number, from: number, to: number): string {
 }
 
 /** Outside, each owner's share of all copies. Inside, the partitions in the order of their tokens. */
-export function Ring({ look }: { look: ClusterLook }) {
-  const { owners = [], slices = [] } = look.placement ?? {};
+export function Ring({ look, placement }: { look: ClusterLook; placement: PlacementLook }) {
+  const { region, owners, slices } = placement;
   let turn = 0;
   return (
-    <Card title="Ring" aside={`epoch ${look.ring.epoch}, ${look.ring.phase}`}>
+    <Card
+      title={region ? `Ring of ${region}` : "Ring"}
+      aside={`epoch ${look.ring.epoch}, ${look.ring.phase}`}
+    >
       <svg
         class="ring"
         viewBox="-172 -130 344 260"

@@ -44,6 +44,7 @@ const look = (state: string): ClusterLook => ({
     rivals: [],
   },
   repair: undefined,
+  regions: { columns: ["region", "nodes answer"], rows: [["eu", "1 of 2"]] },
   buckets: [{ name: "<i>carts</i>", mode: "lww", n: 3, r: 2, w: 2, ttlMs: 0, size: undefined }],
 });
 
@@ -110,6 +111,7 @@ describe.skipIf(isMissing)(`in a browser${SKIPPED}`, () => {
       const { port } = server.address() as AddressInfo;
       await page.goto(`http://127.0.0.1:${port}/console.html#secret`);
       await page.getByRole("heading", { name: "All 2 nodes are well" }).waitFor();
+      await page.getByRole("row", { name: "eu 1 of 2" }).waitFor();
       await page.getByRole("button", { name: "<i>carts</i>" }).click();
       expect(await page.getByRole("alert").textContent()).toBe("No permission");
       await page.goBack();

@@ -25,6 +25,7 @@ import { type Admin, ClusterAdmin } from "../cluster/cluster-admin.ts";
 import type { ClusterOptions } from "../cluster/cluster-options.ts";
 import { type Ranked, type Ranking, readTop, type Top } from "../cluster/read-top.ts";
 import { modeToText } from "../output/bucket-text.ts";
+import { REGION_COLUMNS, regionRow, regionStatus } from "../output/region-status.ts";
 import { nameOf } from "./stored-text.ts";
 
 /** This many nodes are asked for their own view. In larger clusters, these speak for all. */
@@ -99,6 +100,7 @@ export class ClusterWatcher {
     if (listed.type === "ok") this.#listed = listed.response;
     const owners = this.#placed?.owners ?? [];
     const shares = new Map(owners.map(({ id, share }) => [id, share]));
+    const reports = status.nodes.map((node) => reportOf(node, seen));
     const look: ClusterLook = {
       nodes: status.nodes.map((node) => nodeLook(node, seen, shares.get(node.id) ?? 0)),
       links: views.flatMap((view) => linksOf(view.status)),
@@ -106,9 +108,10 @@ export class ClusterWatcher {
       repair: repairLook(repairs.type === "ok" ? repairs.response.nodes : []),
       buckets: this.#listed ? bucketLooks(this.#listed) : [],
       top: top.type === "ok" ? topLook(top.response) : top.error.message,
+      regions: { columns: REGION_COLUMNS, rows: regionStatus(reports).map(regionRow) },
       placements: this.#placed && placementLooks(this.#placed),
     };
-    return { look, reports: status.nodes.map((node) => reportOf(node, seen)) };
+    return { look, reports };
   }
 
   /** The options with the nodes that have answered last. The ones that the user has named may be down by now. */

@@ -7,6 +7,7 @@ import { Nodes } from "./nodes.tsx";
 import { HotKeys } from "./overview/hot-keys.tsx";
 import { NodeTable } from "./overview/node-table.tsx";
 import { Plots } from "./overview/plots.tsx";
+import { Regions } from "./overview/regions.tsx";
 import { Ring } from "./overview/ring.tsx";
 import { go, type Place, place } from "./place.ts";
 
@@ -61,6 +62,7 @@ function Overview({ look }: { look: ClusterLook }) {
           ))}
         </div>
         <div class="columns">
+          {look.regions && <Regions regions={look.regions} />}
           <NodeTable look={look} />
           <Buckets buckets={look.buckets} />
         </div>

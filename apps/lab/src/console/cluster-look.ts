@@ -9,6 +9,7 @@ export interface ClusterLook {
   readonly repair: { readonly comparisons: number; readonly compared: number } | undefined;
   /** Those that the user may see. */
   readonly buckets: readonly BucketLook[];
+  readonly regions?: RegionsLook;
   /** One for each region. */
   readonly placements?: readonly PlacementLook[] | undefined;
   /** A string says why it is not known. */
@@ -97,6 +98,12 @@ export interface VersionLook {
   readonly isDeleted: boolean;
   readonly valueBytes: number;
   readonly writtenAtMs: number;
+}
+
+/** The table of `coterie status`. It has no rows unless there are several regions. */
+export interface RegionsLook {
+  readonly columns: readonly string[];
+  readonly rows: readonly (readonly string[])[];
 }
 
 /** Where the partitions are, for buckets with three replicas. */

@@ -40,7 +40,6 @@ const OUTDONE: ReplicaWrite = { type: "lost", reason: "it keeps a version that i
 export class WriteRecovery {
   readonly #write: WriteState;
   readonly #steps: WriteSteps;
-  readonly #clock: Ports["clock"];
   readonly #epochAgreement: EpochAgreement;
   /** Nodes where another version had won over the write, which has got a higher stamp since. */
   readonly #restampedFor: NodeId[] = [];
@@ -49,7 +48,6 @@ export class WriteRecovery {
   constructor(ports: Ports, write: WriteState, steps: WriteSteps) {
     this.#write = write;
     this.#steps = steps;
-    this.#clock = ports.clock;
     this.#epochAgreement = new EpochAgreement(ports);
   }
 
@@ -140,7 +138,7 @@ export class WriteRecovery {
    */
   restamp(receiver: Receiver, durable: ReplicaWrite): void {
     const write = this.#write;
-    const { fanOut, relay } = receiver;
+    const { fanOut } = receiver;
     const node = (durable.type === "durable" && durable.relayed?.outdoneAt) || receiver.node;
     this.#restamping = this.#restamping.then(async () => {
       if (fanOut !== write.fanOut) return;
@@ -150,9 +148,7 @@ export class WriteRecovery {
       const { isCallerWaiting, request } = write;
       const { stamp } = write.minted!;
       // After the answer, others may have written, with similar stamps. Their writes are later ones.
-      // Another region goes on writing while a copy is held up on the link, so there only a future stamp is wrong.
-      const sinceMs = relay ? Math.max(stamp.wallMs, this.#clock.nowMs()) : stamp.wallMs;
-      const afterMs = isCallerWaiting ? 0 : sinceMs + CLOCK_DIFFERENCE_MS_MAX;
+      const afterMs = isCallerWaiting ? 0 : stamp.wallMs + CLOCK_DIFFERENCE_MS_MAX;
       if (above === undefined || above.wallMs <= afterMs) {
         return this.#steps.count(receiver, isCallerWaiting ? OUTDONE : durable); // case 3
       }

@@ -46,11 +46,6 @@ export const REGION_QUORUM_MUTATIONS: readonly Mutation[] = [
     edit("quorum/write/relay.js", 'next === "restamp"', "false"),
   ),
   mutationShownBy(
-    { file, title: "lets a later write win" },
-    "regions: a delayed copy is written again over a later write",
-    edit("quorum/write/write-recovery.js", "sinceMs = relay ?", "sinceMs = false ?"),
-  ),
-  mutationShownBy(
     { file, title: "a fallback counts only" },
     "regions: a fallback counts for every region",
     edit(

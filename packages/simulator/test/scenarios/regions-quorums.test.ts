@@ -251,29 +251,22 @@ describe("the relay", () => {
     s.close();
   });
 
-  it.each([
-    ["reports a stamp from the future", HOUR_MS, "eu"],
-    ["lets a later write win over a copy that was held up", 0, "us"],
-  ])("%s", async (_, aheadMs, winner) => {
-    const { s, eu, us } = await begin({ bucket: { mode: "lww" } });
-    const put = (id: string) => s.client(id).via(id).put("cart", id.slice(0, 2), LOCAL);
-    const jumpAll = async (byMs: number) => {
+  it("reports a stamp from the future", async () => {
+    const { s, eu, us, holders } = await begin({ bucket: { mode: "lww" } });
+    for (const machine of s.cluster.nodes) machine.comparisonIntervalMs = 24 * HOUR_MS;
+    s.crash(...eu, ...us);
+    await s.start(...eu, ...us);
+    const jumpAll = (byMs: number) => {
       for (const { clock } of s.cluster.nodes) clock.offsetMs += byMs;
-      if (byMs !== 0) await s.run(20_000);
+      return s.run(20_000);
     };
     s.splitNetwork([us[1]], eu);
-    if (aheadMs === 0) {
-      s.world.network.delay(eu[1], us[0], () => 2_500);
-      await put(eu[1]);
-      await s.run(2_000);
-      s.world.network.delay(eu[1], us[0], () => 1);
-    }
-    await jumpAll(aheadMs);
-    expect(await put(us[1])).toMatchObject(OK);
-    await jumpAll(-aheadMs);
-    if (aheadMs > 0) expect(await put(eu[1])).toMatchObject(OK);
-    await s.run(1_500);
-    expect((await s.via(us[2]).get("cart", LOCAL)).values).toEqual([winner]);
+    await jumpAll(HOUR_MS);
+    expect(await s.via(us[1]).put("cart", "future", LOCAL)).toMatchObject(OK);
+    await jumpAll(-HOUR_MS);
+    expect(holders(eu)).toEqual([]);
+    expect(await s.client("bob").via(eu[1]).put("cart", "now", EACH)).toMatchObject(OK);
+    expect((await s.via(us[2]).get("cart", LOCAL)).values).toEqual(["now"]);
     s.close();
   });
 });

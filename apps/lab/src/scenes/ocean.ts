@@ -35,7 +35,7 @@ export const ocean: Scene = {
     timeoutMs: 1_000,
   },
   keys: [KEY],
-  lines: 3,
+  lines: 2,
   steps: [
     {
       text: "Alice waits for two copies in her own region. One more copy crosses the ocean, and is passed on there.",
@@ -64,7 +64,7 @@ export const ocean: Scene = {
       ],
     },
     {
-      text: "Each region has a plan that the other one does not know, and keeps a note to send it later.",
+      text: "Each region has a plan that the other one does not know. Will one of them be lost?",
       button: "Mend the cable",
       beats: [{ acts: () => [{ type: "heal" }], until: hasCaughtUp, restMs: 300 }, untilCalm],
     },

@@ -30,12 +30,16 @@ export async function runWorkload({
   const random = world.random.fork();
   let left = operations;
   const keys = Array.from({ length: 1 + below(random, keysMax) }, (_, i) => `k${i}`);
-  const drawnMs = 5 * 2 ** below(random, 5);
+  const hasRegions = world.geography.regions.length > 0;
+  // Over long links a ring change takes seconds, and the calls must outlast it.
+  const drawnMs = hasRegions
+    ? clients.length * pick(random, [10, 50, 100, 100])
+    : 5 * 2 ** below(random, 5);
   const thinkMs = pace.thinkMs ?? drawnMs;
   const blindShare = fraction(random) / 2;
   const strictShare = fraction(random);
   const monotonicShare = fraction(random) / 2;
-  const eachShare = world.geography.regions.length > 0 ? fraction(random) * 0.6 : 0;
+  const eachShare = hasRegions ? fraction(random) * 0.6 : 0;
   const work = async (client: SimulatedClient, own: SeededRandom): Promise<void> => {
     while (left-- > 0) {
       await world.sleep(below(own, thinkMs));

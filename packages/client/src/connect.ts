@@ -63,7 +63,9 @@ export async function connect(
     chosen === undefined ? {} : { credentials: chosen },
   );
   const ports = { dialer, asyncStorage: new AsyncLocalStorage() };
-  return openStore(seeds, ports, { onWarning, ...options });
+  const region = options.region ?? (process.env["COTERIE_REGION"]?.trim() || undefined);
+  const zone = options.zone ?? (process.env["COTERIE_ZONE"]?.trim() || undefined);
+  return openStore(seeds, ports, { onWarning, ...options, region, zone });
 }
 
 function warnInProcess(sentence: string): void {

@@ -7,6 +7,7 @@ export interface ConsistencyOptions {
   readonly w?: number;
   readonly level?: (typeof LEVELS)[number];
   readonly strict?: true;
+  readonly eachRegion?: true;
 }
 
 const COUNT_MAX = 255;
@@ -31,16 +32,27 @@ export function addWriteOptions(command: Command): Command {
 export function levelOf({
   level,
   strict,
-}: ConsistencyOptions): Pick<CallOptions, "level" | "mode"> {
-  return { level, ...(strict === true ? { mode: "strict" } : {}) };
+  eachRegion,
+}: ConsistencyOptions): Pick<CallOptions, "level" | "mode" | "regions"> {
+  return {
+    level,
+    ...(strict === true ? { mode: "strict" } : {}),
+    ...(eachRegion && { regions: "each" }),
+  };
 }
 
 /** The options of a read as words of a command line, for a command that goes on in the same way. */
-export function readOptionWords({ r, level, strict }: ConsistencyOptions): readonly string[] {
+export function readOptionWords({
+  r,
+  level,
+  strict,
+  eachRegion,
+}: ConsistencyOptions): readonly string[] {
   return [
     ...(r === undefined ? [] : ["--r", String(r)]),
     ...(level === undefined ? [] : ["--level", level]),
     ...(strict === undefined ? [] : ["--strict"]),
+    ...(eachRegion === undefined ? [] : ["--each-region"]),
   ];
 }
 
@@ -51,17 +63,17 @@ export function readOptionWords({ r, level, strict }: ConsistencyOptions): reado
  * reads yet.
  */
 export function readForWrite(
-  { level, mode }: Pick<CallOptions, "level" | "mode">,
+  { level, mode, regions }: Pick<CallOptions, "level" | "mode" | "regions">,
   { isLinearizable, readNumbers }: Pick<RawBucket, "isLinearizable" | "readNumbers">,
-): Pick<ReadOptions, "r" | "mode"> {
+): Pick<ReadOptions, "r" | "mode" | "regions"> {
   // Such reads always need a majority, and take no options.
   if (isLinearizable) return {};
   // The write creates the bucket, with defaults that are enough for any write.
-  if (readNumbers === undefined) return { mode };
+  if (readNumbers === undefined) return { mode, regions };
   const { n, r, rMin, w } = readNumbers;
   const majority = level === "quorum" || level === "all" ? Math.floor(n / 2) + 1 : 1;
   const meetingWrites = level === "all" ? n - w + 1 : 1;
-  return { r: Math.max(r, majority, meetingWrites, mode === "strict" ? rMin : 1), mode };
+  return { r: Math.max(r, majority, meetingWrites, mode === "strict" ? rMin : 1), mode, regions };
 }
 
 const LEVELS = ["one", "quorum", "all"] as const;
@@ -71,5 +83,9 @@ function addLevel(command: Command): Command {
     .addOption(
       new Option("--level <level>", "the same by name, instead of a number").choices(LEVELS),
     )
-    .option("--strict", "count only the key's own replicas, not nodes that stand in for them");
+    .option("--strict", "count only the key's own replicas, not nodes that stand in for them")
+    .option(
+      "--each-region",
+      "wait for that many replicas in every region, not only in the near one",
+    );
 }

@@ -10,6 +10,11 @@ export interface CallOptions {
    * primaries count, so R + W > N holds.
    */
   readonly mode?: "sloppy" | "strict" | undefined;
+  /**
+   * Where the quorum is needed. `local` (default): in the region of this client. `each`: in every region, which takes a
+   * round trip to the farthest one and fails while one is away.
+   */
+  readonly regions?: "local" | "each" | undefined;
   /** Ends the call with `ABORTED`. If a write was already sent, it may still be carried out. */
   readonly signal?: AbortSignal | undefined;
   /**

@@ -25,7 +25,7 @@ const ENCODINGS: readonly unknown[] = ["json", "utf8", "bytes"];
 
 /** Checks the options of any call. Throws a `CoterieError` that names the option, its value, and what is allowed. */
 export function checkCallOptions(options: ReadOptions & WriteOptions & PutOptions): void {
-  const { timeoutMs, r, w, expiresAtMs, ttlMs, level, mode, signal } = options;
+  const { timeoutMs, r, w, expiresAtMs, ttlMs, level, mode, regions, signal } = options;
   if (signal && typeof signal.addEventListener !== "function") {
     refuse("signal", signal, "an AbortSignal, such as the `signal` of an AbortController");
   }
@@ -39,13 +39,15 @@ export function checkCallOptions(options: ReadOptions & WriteOptions & PutOption
   }
   if (level !== undefined && !LEVELS.includes(level)) refuse("level", level, "one, quorum or all");
   if (mode !== undefined && !MODES.includes(mode)) refuse("mode", mode, "sloppy or strict");
+  if (regions !== undefined && regions !== "local" && regions !== "each")
+    refuse("regions", regions, "local or each");
 }
 
 /**
  * Options of other buckets. A linearizable one refuses them, because a call that asked fewer replicas would break its
  * promise.
  */
-const QUORUM_OPTIONS = ["r", "w", "level", "mode", "monotonic"] as const;
+const QUORUM_OPTIONS = ["r", "w", "level", "mode", "regions", "monotonic"] as const;
 
 /** Checks the options of a call for a linearizable key. Throws like `checkCallOptions`. */
 export function checkLinearizableOptions(options: LinearizablePutOptions): void {
@@ -98,6 +100,9 @@ interface CheckedStoreOptions {
   readonly timeoutMs?: number;
   readonly connectTimeoutMs?: number;
   readonly callsMax?: number;
+  readonly region?: unknown;
+  readonly zone?: unknown;
+  readonly failover?: unknown;
   readonly limits?: Partial<LinkLimits>;
   readonly tracer?: { readonly startSpan?: unknown };
 }
@@ -110,6 +115,13 @@ export function checkStoreOptions(options: CheckedStoreOptions): void {
   if (connectTimeoutMs !== undefined && connectTimeoutMs !== Number.POSITIVE_INFINITY) {
     checkDuration("connectTimeoutMs", connectTimeoutMs);
   }
+  for (const name of ["region", "zone"] as const) {
+    const value = options[name];
+    if (value === undefined || (typeof value === "string" && value !== "")) continue;
+    refuse(name, value, `the name of a ${name}`);
+  }
+  const { failover = false } = options;
+  if (typeof failover !== "boolean") refuse("failover", failover, "true or false");
   if (callsMax !== undefined) checkBound("callsMax", callsMax, 1);
   if (tracer !== undefined && typeof tracer.startSpan !== "function") {
     refuse("tracer", tracer, 'a tracer of OpenTelemetry, such as trace.getTracer("shop")');

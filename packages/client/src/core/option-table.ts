@@ -1,13 +1,14 @@
+import type { CallOptions } from "./call-options.ts";
 import { CoterieError } from "./coterie-error.ts";
-import { checkLinearizableOptions } from "./option-checks.ts";
+import { checkCallOptions, checkLinearizableOptions } from "./option-checks.ts";
 import { snapshot } from "./values/snapshot.ts";
 
 const LIMITS = ["signal", "timeoutMs"];
-const READ = [...LIMITS, "level", "mode", "r", "monotonic"];
+const READ = [...LIMITS, "level", "mode", "regions", "r", "monotonic"];
 const REPEAT = ["operationId", "firstAttempt"];
-const WRITE = [...LIMITS, "level", "mode", "w", ...REPEAT];
+const WRITE = [...LIMITS, "level", "mode", "regions", "w", ...REPEAT];
 const EXPIRY = ["ttlMs", "expiresAtMs"];
-const TOUCH = [...EXPIRY, ...LIMITS, "level", "mode", "w"];
+const TOUCH = [...EXPIRY, ...LIMITS, "level", "mode", "regions", "w"];
 const CONDITIONS = ["ifVersion", "fence"];
 const NOT_IN_BASIS = [...EXPIRY, ...CONDITIONS];
 const RANGE = ["prefix", "after", "afterGroup", "concurrency"];
@@ -16,6 +17,7 @@ const PAGE = [
   ...LIMITS,
   "level",
   "mode",
+  "regions",
   "r",
   ...BOUNDS,
   "prefix",
@@ -43,9 +45,9 @@ const FEED = {
   feed: [...LIMITS, "cursor", "limit", "onRetry"],
 };
 const GET_MANY = [...READ, "concurrency"];
-const DELETE_MANY = [...LIMITS, "level", "mode", "w", "concurrency"];
+const DELETE_MANY = [...LIMITS, "level", "mode", "regions", "w", "concurrency"];
 const SIBLINGS = {
-  bucket: CODEC,
+  bucket: [...CODEC, "regions"],
   ...READS,
   ...FEED,
   getMany: GET_MANY,
@@ -61,13 +63,13 @@ export const OPTION_TABLE = {
   siblings: SIBLINGS,
   merged: {
     ...SIBLINGS,
-    bucket: [...CODEC, "merge"],
+    bucket: [...CODEC, "regions", "merge"],
     put: [...SIBLINGS.put, "basis"],
     delete: [...WRITE, "basis"],
     touch: TOUCH,
   },
   typed: {
-    bucket: ["type", "definition"],
+    bucket: ["type", "definition", "regions"],
     ...READS,
     ...FEED,
     getMany: GET_MANY,
@@ -95,7 +97,7 @@ export const OPTION_TABLE = {
   store: {
     connect: [
       ...["timeoutMs", "connectTimeoutMs", "callsMax", "discover", "failFast"],
-      ...["onWarning", "tracer", "name", "limits"],
+      ...["onWarning", "tracer", "name", "limits", "region", "zone", "failover"],
     ],
     definition: ["n", "r", "w", "ttlMs"],
     dropBucket: [...LIMITS, "keepSettings"],
@@ -144,6 +146,10 @@ const NEVER_IGNORED: readonly (readonly [RegExp, string])[] = [
     LIKE_EXPIRY,
     "An expiry is ttlMs or expiresAtMs of a put, or { definition: { ttlMs } } of a bucket. Changes of data types take only ttlMs",
   ],
+  [
+    /^(regions|each_?region)$/i,
+    'A quorum in every region is { regions: "each" } of a read, a write or a bucket that is not linearizable',
+  ],
   [/^(abort_?)?signal$/i, "It would not end the call"],
 ];
 
@@ -162,8 +168,12 @@ export class OptionGate {
   readonly #kind: Kind;
   readonly #calls: Partial<Record<Call, readonly string[]>>;
   readonly #warn: (sentence: string) => void;
+  readonly #regions: CallOptions["regions"];
 
-  constructor(kind: Kind, warn: (sentence: string) => void) {
+  /** `regions` is the default of the calls that have this option. */
+  constructor(kind: Kind, warn: (sentence: string) => void, regions?: CallOptions["regions"]) {
+    checkCallOptions({ regions });
+    this.#regions = regions;
     this.#kind = kind;
     this.#calls = OPTION_TABLE[kind];
     this.#warn = warn;
@@ -194,6 +204,8 @@ export class OptionGate {
       // The loop above does not see the getters of a class.
       for (const name of names) taken[name] ??= copyOfOption(name, given[name as keyof Options]);
     }
+    if (this.#regions !== undefined && names.includes("regions"))
+      taken["regions"] ??= this.#regions;
     const { expiresAtMs } = taken;
     if (
       typeof expiresAtMs === "number" &&

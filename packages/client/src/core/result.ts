@@ -12,6 +12,8 @@ export interface Receipt {
   readonly intersects: boolean;
   /** The node that coordinated the request. */
   readonly coordinator: string;
+  /** The regions whose quorum was met. `intersects` speaks of these only. Absent in a cluster without regions. */
+  readonly regions?: readonly string[];
 }
 
 /** Everything that was read or written can stand for what its reader or writer has seen of the key. */

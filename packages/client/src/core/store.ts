@@ -86,6 +86,15 @@ export interface StoreOptions {
    * OpenTelemetry, such as `trace.getTracer("shop")` from `@opentelemetry/api`. Default: none.
    */
   readonly tracer?: Tracer;
+  /** The region whose nodes this client asks. Default: `COTERIE_REGION`, or the region of the first address. */
+  readonly region?: string | undefined;
+  /** The zone in which this client runs. It prefers the replicas there. Default: `COTERIE_ZONE`, or none. */
+  readonly zone?: string | undefined;
+  /**
+   * Which calls go to the nearest other region while no node of the own one answers: all (`true`) or none (`false`).
+   * Default: those that are neither strict nor monotonic, because a call may miss recent writes there.
+   */
+  readonly failover?: boolean | undefined;
   /** The name of this client in the logs of the nodes. */
   readonly name?: string;
   /** Limits and times of each session. */
@@ -109,6 +118,8 @@ export interface StorePorts {
 export interface TypeOptions<Bucket, Value = unknown> {
   /** What each key is: `counter`, `set`, `register`, `flag` or `map`. */
   readonly type: DataType<Value, unknown, Bucket>;
+  /** The default of the option `regions` for all calls of this object. */
+  readonly regions?: "local" | "each" | undefined;
   /** Applies when the bucket is created. Other settings are an error, or a warning if somebody has changed them. */
   readonly definition?: BucketDefinition;
 }
@@ -193,6 +204,10 @@ export class Store implements AsyncDisposable {
       name,
       limits: linkLimits,
       discover,
+      region: options.region,
+      zone: options.zone,
+      failover: options.failover,
+      onWarning,
       failFast,
     });
     const senderOptions = { ...ports, view: this.#view, callsMax, failFast };
@@ -347,7 +362,7 @@ export class Store implements AsyncDisposable {
   ): unknown {
     const kind = kindOf(options);
     if (kind === "linearizable") checkLinearizableBucket(options as LinearizableOptions<T>);
-    const gate = this.#gate(kind);
+    const gate = new OptionGate(kind, this.#warnOnce, options?.regions);
     const {
       encoding = "json",
       schema,
@@ -355,7 +370,7 @@ export class Store implements AsyncDisposable {
     } = gate.take("bucket", options as BucketOptions<T>);
     const definition = this.#gate("store").take("definition", given);
     if (kind === "typed")
-      return this.#typedBucket(name, (options as TypeOptions<unknown>).type, definition);
+      return this.#typedBucket(name, (options as TypeOptions<unknown>).type, definition, gate);
     checkEncoding(encoding);
     const codec = new ValueCodec(name, encoding, schema);
     const scan = { kvClient: this.#kvClient, view: this.#view };
@@ -405,6 +420,7 @@ export class Store implements AsyncDisposable {
     name: string,
     type: TypeOptions<Bucket>["type"],
     definition: BucketDefinition,
+    gate: OptionGate,
   ): Bucket {
     if (typeof type?.open !== "function") {
       throw new CoterieError(
@@ -412,7 +428,6 @@ export class Store implements AsyncDisposable {
         "type must be the result of counter(), set(), register(), flag(), map({ … }) or record(…): write { type: set() }, with the parentheses",
       );
     }
-    const gate = this.#gate("typed");
     const kvClient = this.#kvClient;
     const ready = this.#guard.readinessOf(name, "types", definition);
     const codec = new ValueCodec<unknown>(name, "json");

@@ -7,14 +7,16 @@ import type { RingView } from "@coterie/hash-ring";
  * serves. The choice depends only on the ring, so that a client of such a node reads its own writes.
  */
 export function requestRegion(ring: RingView, node: NodeId): string {
-  const { regions, record } = ring;
+  const { regions } = ring;
   if (regions.length === 1) return regions[0]!;
-  const serving = record.phase === "stable" ? regions : servingDuringChange(ring);
+  const serving = servingRegions(ring);
   const own = ring.regionOf(node);
   return own !== undefined && serving.includes(own) ? own : serving[0]!;
 }
 
-function servingDuringChange({ readRegions, record }: RingView): readonly string[] {
+/** The regions that carry out `local` requests. */
+export function servingRegions({ regions, readRegions, record }: RingView): readonly string[] {
+  if (record.phase === "stable" || regions.length === 1) return regions;
   return readRegions.filter((name) => record.owners.some(({ region }) => region === name));
 }
 

@@ -17,6 +17,7 @@ import {
 import { isLongPoll } from "@coterie/wire/internal";
 import type { Cluster } from "../cluster/cluster.ts";
 import { failure, isFailure } from "../wire/failure.ts";
+import { isForEachRegion } from "../wire/request-kinds.ts";
 import { type ServingNode, serveOperation } from "./operations.ts";
 
 export interface ClientSessionsParts extends ServingNode {
@@ -60,7 +61,9 @@ export function clientSessions(parts: ClientSessionsParts): ClientSessions {
         ? answer.then((answered) => reply(id, kind, answered))
         : reply(id, kind, answer);
     },
-    isLongPoll: ({ body }) => isLongPoll(body.value),
+    // Calls that wait for a silent region must not hold up the others. They have a gate of their own.
+    isLongPoll: ({ body: { value } }) =>
+      isLongPoll(value) || (value !== undefined && isForEachRegion(value)),
     onClose: (session) => parts.clients.longPolls.endAllOf(session),
     weighCall: weighClientCall,
     weighReply: weighClientReply,

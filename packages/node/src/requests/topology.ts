@@ -9,6 +9,7 @@ import type { Buckets } from "../buckets/buckets.ts";
 import { describeBucket } from "../buckets/feed-of-bucket.ts";
 import type { Cluster } from "../cluster/cluster.ts";
 import type { NodeReadiness } from "../cluster/node-readiness.ts";
+import { requestRegion, servingRegions } from "../cluster/request-region.ts";
 import type { LinearizableBuckets } from "../linearizable/linearizable-buckets.ts";
 import { type Failure, failure } from "../wire/failure.ts";
 
@@ -28,12 +29,26 @@ export function topologyOf(parts: TopologyParts): GetTopologyResponse | Failure 
   const { epoch, partitions, phase, next, owners: old } = cluster.ring.record;
   // The owners that answer reads. During a ring change they take writes as well.
   const owners = phase === "switched" ? next : old;
+  const { ring } = cluster;
+  const own = requestRegion(ring, cluster.self);
+  const addresses = cluster.addressesForClients();
+  const partOf = (name: string) => ({
+    owners: owners
+      .filter(({ region = "" }) => region === name || ring.regions.length === 1)
+      .map(({ id, weight, zone, seat = id, region }) => ({ id, weight, zone, seat, region })),
+    // Among several regions, a member that owns nothing may be anywhere.
+    addresses: addresses.filter(
+      ({ id }) => ring.regions.length === 1 || ring.regionOf(id) === name,
+    ),
+  });
   return create(GetTopologyResponseSchema, {
     clusterId: cluster.clusterId,
     epoch,
     partitions,
-    owners: owners.map(({ id, weight, zone, seat = id }) => ({ id, weight, zone, seat })),
-    addresses: cluster.addressesForClients(),
+    ...partOf(own),
+    otherRegions: servingRegions(ring)
+      .filter((name) => name !== own)
+      .map(partOf),
     buckets: [
       ...buckets.listForClients().map((each) => describeBucket(cluster, each)),
       ...linearizableBuckets.list(),

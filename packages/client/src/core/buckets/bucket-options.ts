@@ -50,6 +50,8 @@ export interface BucketOptions<T> {
    * - `bytes`: a `Uint8Array`.
    */
   readonly encoding?: EncodingName;
+  /** The default of the option `regions` for all calls of this object. */
+  readonly regions?: "local" | "each" | undefined;
   /** Applies when the bucket is created. Other settings are an error, or a warning if somebody has changed them. */
   readonly definition?: BucketDefinition;
 }

@@ -20,7 +20,7 @@ export async function clearBucket(
   remove: (key: FullKey, read: RawRead, options: WriteOptions) => Promise<unknown>,
   { onProgress, ...options }: ClearOptions,
 ): Promise<number> {
-  const { concurrency = CONCURRENCY, level, mode, signal, timeoutMs } = options;
+  const { concurrency = CONCURRENCY, level, mode, regions, signal, timeoutMs } = options;
   const hasDataTypes = (): boolean =>
     parts.view.topology.buckets.get(bucket)?.mode === BucketMode.TYPES;
   const queue = new CallQueue();
@@ -29,7 +29,7 @@ export async function clearBucket(
     concurrency,
     ({ keyBytes, groupBytes = parts.group, read }) => {
       const key = ownKey(keyBytes, groupBytes);
-      const each = { level, mode, signal, timeoutMs };
+      const each = { level, mode, regions, signal, timeoutMs };
       return queue.run(() =>
         hasDataTypes()
           ? deleteTypedKey(parts.kvClient, bucket, key, each)

@@ -166,6 +166,7 @@ export class Feed {
     const { timeoutMs = this.#parts.timeoutMs, signal } = limits;
     const { body } = await sender.perform({
       writes: false,
+      reach: "bound",
       waitMs: asked.waitMs,
       primaries: () => [],
       timeoutMs,

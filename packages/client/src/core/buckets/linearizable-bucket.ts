@@ -26,7 +26,7 @@ import { expiryAfter, type UpdateOptions } from "./updates.ts";
 import { KEY, type WatchOptions, watch } from "./watch.ts";
 
 /** How a linearizable bucket is opened. A write never has a rival that survives, so there is nothing to merge. */
-export interface LinearizableOptions<T> extends Omit<BucketOptions<T>, "definition"> {
+export interface LinearizableOptions<T> extends Omit<BucketOptions<T>, "definition" | "regions"> {
   readonly mode: "linearizable";
   /** Only the number of replicas can be chosen. Each call needs a majority of them. */
   readonly definition?: Pick<BucketDefinition, "n">;

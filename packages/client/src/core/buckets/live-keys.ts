@@ -211,13 +211,17 @@ async function keysUnder(
     keys.set(String.fromCharCode(Number(isGroup), ...name), listedOf(bucket, name, isGroup));
   };
   const required = options.r ?? requiredOf(topology, bucket, options);
-  let open: readonly Listing[] = run.map((partition) => ({
-    partition,
-    waiting: [...view.rank(topology.primariesOfPartition(bucket, partition))],
-    faults: [],
-    received: 0,
-    isMoving: false,
-  }));
+  const standIn = view.locality.standInFor(topology.reachOf(bucket, options) === "bound");
+  const regions = options.regions === "each" ? topology.regions : [standIn ?? topology];
+  let open: readonly Listing[] = regions.flatMap((region) =>
+    run.map((partition) => ({
+      partition,
+      waiting: [...view.rank(region.primariesOfPartition(bucket, partition))],
+      faults: [],
+      received: 0,
+      isMoving: false,
+    })),
+  );
   while (open.length > 0) {
     const asked = new Map<NodeId, Listing[]>();
     for (const listing of open) {

@@ -276,9 +276,9 @@ export class MergedBucket<T> extends BucketWithFeed<SettledRead<T>> {
     const first = this.#bases.get(key, options.operationId);
     if (first !== undefined) return first;
     if (this.#merge === "lww") return this.#lastSeen.of(key) ?? "unseen";
-    const { signal, timeoutMs, mode, level } = options;
+    const { signal, timeoutMs, mode, level, regions } = options;
     return this.#calls.trackOperation(key, options, () =>
-      this.#calls.get(key, { signal, timeoutMs, mode, level }),
+      this.#calls.get(key, { signal, timeoutMs, mode, level, regions }),
     );
   }
 

@@ -16,12 +16,13 @@ import {
 } from "@coterie/wire";
 import { CoterieError, type NodeRefusal } from "../coterie-error.ts";
 import { ADVICE_IF_SILENT, attemptsInWords, isSilence } from "./attempts-in-words.ts";
+import { Locality, type LocalityOptions } from "./locality.ts";
 import { type ClientDialer, NodeLink } from "./node-link.ts";
 import { NodesClock } from "./nodes-clock.ts";
 import { Topology } from "./topology.ts";
 import { judge } from "./verdict.ts";
 
-export interface ClusterViewOptions {
+export interface ClusterViewOptions extends LocalityOptions {
   /** `host:port` of some nodes. The client learns the others from them. */
   readonly seeds: readonly string[];
   readonly dialer: ClientDialer;
@@ -71,8 +72,9 @@ const REFRESH_SOON_MS = 500;
 /** While the view opens: the pause before a node is asked again that could not say yet where keys are. */
 const OPEN_AGAIN_MS = 200;
 
-/** The cluster as this client sees it: the ring, and a session to each member. */
+/** The cluster as this client sees it: the ring, and a session to each member of its region. */
 export class ClusterView {
+  readonly locality: Locality;
   readonly #options: ClusterViewOptions;
   readonly #links = new Map<string, NodeLink>();
   /** Links that get no more calls, and still wait for answers. */
@@ -89,6 +91,7 @@ export class ClusterView {
 
   constructor(options: ClusterViewOptions) {
     this.#options = options;
+    this.locality = new Locality(options);
     this.#nodesClock = new NodesClock(options.clock);
     for (const seed of options.seeds) this.#link(seed);
   }
@@ -127,6 +130,7 @@ export class ClusterView {
     } finally {
       this.#onRefused.clear();
     }
+    this.locality.check(this.topology);
   }
 
   get topology(): Topology {
@@ -138,23 +142,26 @@ export class ClusterView {
    * The members to which a call can go, the best first. Members that answer come first, then those that answer but have
    * asked for a pause, then the others. In each group, primaries come first. `preferenceList` returns all owners in
    * their order. If no primary answers, the first owner that does will coordinate the request, so it is asked first.
-   * `inRingOrder`: ask that owner first in any case, so that all clients choose the same one.
+   * `inRingOrder`: ask that owner first in any case, so that all clients choose the same one. `isBound`: see `Reach`.
    */
   candidates(
     primariesOf: () => readonly NodeId[],
     preferenceList?: () => readonly NodeId[],
     inRingOrder = false,
+    isBound = false,
   ): NodeLink[] {
-    const ranked = [...this.#links.values()];
+    const ranked = [...(this.locality.linksFor(isBound) ?? this.#links.values())];
     // To know the primaries, the whole ring must be computed. A command that asks one node does without.
-    if (ranked.length === 1) return ranked;
+    if (ranked.length <= 1) return ranked;
     const primaries = primariesOf();
     const monotonicMs = this.#options.clock.monotonicMs();
     // Sorts by insertion, because the lists are short and each call needs one.
     const costs = new Array<number>(ranked.length);
+    let healthyPrimaries = 0;
     for (let i = 0; i < ranked.length; i++) {
       const link = ranked[i]!;
       const cost = this.#tierOf(link, primaries, monotonicMs) * TIER_MS + link.costMs(monotonicMs);
+      if (cost < TIER_MS) healthyPrimaries++;
       let at = i;
       for (; at > 0 && costs[at - 1]! > cost; at--) {
         ranked[at] = ranked[at - 1]!;
@@ -163,6 +170,7 @@ export class ClusterView {
       ranked[at] = link;
       costs[at] = cost;
     }
+    this.locality.preferZone(ranked, healthyPrimaries, monotonicMs);
     if (preferenceList === undefined || (costs[0]! < TIER_MS && !inRingOrder)) return ranked;
     const owners = preferenceList().map((id) => this.linkTo(id));
     const first = owners.find((link) => link?.state === "up" && !link.isAvoided(monotonicMs));
@@ -193,9 +201,12 @@ export class ClusterView {
     return [...members].sort((a, b) => isUp(a) - isUp(b));
   }
 
-  /** The session to a member. Undefined if its address is not known. */
+  /** The session to a member. Undefined if its address is not known. One to another region opens on demand. */
   linkTo(id: NodeId): NodeLink | undefined {
-    const address = this.topology.addresses.get(id);
+    const region = this.topology.regions.find(({ addresses }) => addresses.has(id));
+    const address = region?.addresses.get(id);
+    if (address !== undefined && this.#options.discover && !this.#closed)
+      return this.#link(address);
     const link = address === undefined ? undefined : this.#links.get(address);
     return link ?? [...this.#links.values()].find(({ nodeId }) => nodeId === id);
   }
@@ -260,7 +271,8 @@ export class ClusterView {
   }
 
   async #refresh(): Promise<boolean> {
-    for (const link of this.candidates(() => [])) {
+    // Any region can say that the own one has moved or left, so the others come last.
+    for (const link of new Set([...this.candidates(() => []), ...this.#links.values()])) {
       if ((await this.#ask(link, REFRESH_MS)) === undefined) return true;
       if (this.#closed) return false;
     }
@@ -310,7 +322,8 @@ export class ClusterView {
       return { detail: "it knows no ring yet", errorName: Error_Code[Error_Code.NOT_READY] };
     }
     this.#nodesClock.learn(body.value.wallMs, askedMs, wasOpen);
-    this.#adopt(new Topology(body.value));
+    this.#adopt(this.locality.choose(new Topology(body.value), link));
+    this.#updateLocality();
     // The connection is open now, so the next answer tells the time better.
     if (body.value.wallMs > 0 && this.nodesMs === 0) this.#refreshIn(REFRESH_SOON_MS);
     return undefined;
@@ -322,8 +335,8 @@ export class ClusterView {
     this.#topology = topology;
     for (const [name, bucket] of topology.buckets) this.#learnGeneration(name, bucket);
     if (!this.#options.discover) return;
-    const addresses = new Set(topology.addresses.values());
-    for (const address of addresses) this.#link(address).connect();
+    const addresses = new Set(topology.regions.flatMap((each) => [...each.addresses.values()]));
+    for (const address of topology.addresses.values()) this.#link(address).connect();
     for (const [address, link] of this.#links) {
       // A seed with another spelling of its address is a second link to a member, and is no longer needed.
       if (addresses.has(address) || addresses.size === 0) continue;
@@ -331,6 +344,20 @@ export class ClusterView {
       this.#retired.add(link);
       link.retire(`no member of the cluster gives ${address} as its address`);
     }
+  }
+
+  /** Connects to the other regions once the own one is away. Links dial again by themselves, which is the way back. */
+  #updateLocality(): void {
+    if (this.#topology === undefined || this.#closed) return;
+    this.locality.update(this.#topology, this.#links.values());
+    if (!this.locality.isFailingOver || !this.#options.discover) return;
+    for (const { addresses } of this.#topology.regions) {
+      for (const address of addresses.values()) {
+        const link = this.#link(address);
+        if (link.state === "idle") link.connect();
+      }
+    }
+    this.locality.update(this.#topology, this.#links.values());
   }
 
   #link(address: string): NodeLink {
@@ -349,6 +376,7 @@ export class ClusterView {
           if (state === "down" && isFinal) {
             this.#onRefused.get(changed)?.({ detail: whyEnded, errorName: Error_Code[refusal!] });
           }
+          if (state === "up" || state === "down") this.#updateLocality();
           if (state === "up") awaySinceMs = undefined;
           if (state !== "down") return;
           awaySinceMs ??= clock.monotonicMs();

@@ -2,18 +2,22 @@ import { LINK_LIMITS } from "@coterie/peer-session";
 import {
   type ClientReply,
   Encoding,
+  Level,
   type PutRequest,
   type Sibling,
   type Receipt as WireReceipt,
 } from "@coterie/wire";
-import type { PutOptions } from "../call-options.ts";
+import { Regions } from "@coterie/wire/internal";
+import type { CallOptions, PutOptions } from "../call-options.ts";
 import { CoterieError } from "../coterie-error.ts";
+import { checkCallOptions } from "../option-checks.ts";
 import type { Receipt } from "../result.ts";
 import { type FullKey, idOfKey, KeyInGroup, keyBytes } from "../values/key.ts";
 import type { EncodingName, RawSibling, RawValue } from "../values/raw-value.ts";
 import type { Operation } from "./operation.ts";
 import type { Place } from "./request.ts";
 
+const LEVELS = { one: Level.ONE, quorum: Level.QUORUM, all: Level.ALL };
 const ENCODINGS = { bytes: Encoding.BYTES, utf8: Encoding.UTF8, json: Encoding.JSON };
 /**
  * The largest value that a session can carry in one call, with room for the key. The limit of the nodes is lower by
@@ -55,10 +59,29 @@ export type WireKey = Pick<PutRequest, "key" | "groupedKey">;
 
 const NO_KEY = new Uint8Array(0);
 
-export function wireKeyOf(full: FullKey): WireKey {
+function wireKeyOf(full: FullKey): WireKey {
   if (!(full instanceof KeyInGroup)) return { key: keyBytes(full), groupedKey: undefined };
   const { group, key } = full;
   return { key: NO_KEY, groupedKey: { $typeName: "coterie.v1.GroupedKey", group, key } };
+}
+
+/** Checks the options, and returns the fields that all requests for a key have. */
+export function keyFieldsOf(
+  bucket: string,
+  key: FullKey,
+  options: CallOptions,
+): WireKey & Pick<PutRequest, "bucket" | "level" | "strict" | "regions"> {
+  checkCallOptions(options);
+  const { level, mode } = options;
+  const wire = wireKeyOf(key);
+  return {
+    bucket,
+    key: wire.key,
+    groupedKey: wire.groupedKey,
+    level: level === undefined ? Level.UNSPECIFIED : LEVELS[level],
+    strict: mode === "strict",
+    regions: options.regions === "each" ? Regions.EACH : undefined,
+  };
 }
 
 /** Names a key in what this client remembers of it. */
@@ -87,7 +110,9 @@ function encodingOf(wire: Encoding): EncodingName {
 
 export function receiptOf(receipt: WireReceipt | undefined, operation?: Operation): Receipt {
   if (receipt === undefined) throw unclearOutcome("a node answered without a receipt", operation);
-  const { epoch, acknowledged, primaries, required, intersects, coordinator } = receipt;
+  const { epoch, acknowledged, primaries, required, intersects, coordinator, regions } = receipt;
+  if (regions.length > 0)
+    return { epoch, acknowledged, primaries, required, intersects, coordinator, regions };
   return { epoch, acknowledged, primaries, required, intersects, coordinator };
 }
 

@@ -7,7 +7,6 @@ import {
   ChangeSchema,
   DeleteRequestSchema,
   type DeleteResponse,
-  Level,
   ListKeysRequestSchema,
   type ListKeysResponse,
   type PutResponse,
@@ -34,13 +33,13 @@ import type { ClusterView } from "./cluster-view.ts";
 import {
   contentOf,
   expiryToSend,
+  keyFieldsOf,
   nameOfKey,
   nameOfWrite,
   receiptOf,
   siblingOf,
   unexpectedAnswer,
   type WireKey,
-  wireKeyOf,
 } from "./key-messages.ts";
 import { type Operation, operationOf } from "./operation.ts";
 import {
@@ -55,7 +54,6 @@ import type { Performed, Place, Request } from "./request.ts";
 import type { RequestSender } from "./request-sender.ts";
 import type { Sender } from "./waiting-sender.ts";
 
-const LEVELS = { one: Level.ONE, quorum: Level.QUORUM, all: Level.ALL };
 const EFFECTS = {
   [WriteEffect.UNSPECIFIED]: undefined,
   [WriteEffect.WRITTEN]: "written",
@@ -147,12 +145,12 @@ export class KvClient {
     options: ReadOptions,
     sender: Sender = this.#sender,
   ): Promise<RawRead> {
-    const keyFields = this.#keyFields(bucket, key, options);
+    const keyFields = keyFieldsOf(bucket, key, options);
     const r = options.r ?? 0;
     const monotonic = options.monotonic ?? false;
-    const { key: bytes, groupedKey, level, strict } = keyFields;
+    const { key: bytes, groupedKey, level, strict, regions } = keyFields;
     const attemptedAgain = this.#retriedWritesOf(bucket, key);
-    const { token, primaries, preferenceList, timeoutMs, signal } = this.#routing(
+    const { token, primaries, preferenceList, timeoutMs, signal, reach } = this.#routing(
       bucket,
       keyFields,
       options,
@@ -165,6 +163,7 @@ export class KvClient {
         token,
         primaries,
         preferenceList,
+        reach,
         timeoutMs: answers === 0 ? timeoutMs : Math.max(1, untilMs - this.#sender.monotonicMs),
         signal,
         writes: false,
@@ -177,6 +176,7 @@ export class KvClient {
             groupedKey,
             level,
             strict,
+            regions,
             r,
             monotonic,
             timeoutMs: leftMs,
@@ -210,9 +210,9 @@ export class KvClient {
     options: PageOptions,
     sender: Sender = this.#sender,
   ): Promise<RawPage> {
-    const keyFields = this.#keyFields(bucket, new KeyInGroup(group, "any"), options);
-    const { level, strict } = keyFields;
-    const asked = { bucket, group, level, strict, ...rangeFields(options) };
+    const keyFields = keyFieldsOf(bucket, new KeyInGroup(group, "any"), options);
+    const { level, strict, regions } = keyFields;
+    const asked = { bucket, group, level, strict, regions, ...rangeFields(options) };
     const { body } = await sender.perform({
       writes: false,
       ...this.#routing(bucket, keyFields, options),
@@ -243,15 +243,15 @@ export class KvClient {
     basis: Basis,
     options: PutOptions,
   ): Promise<AcknowledgedPut> {
-    const keyFields = this.#keyFields(bucket, key, options);
+    const keyFields = keyFieldsOf(bucket, key, options);
     const content = contentOf(value, options, this.#sender);
     const place = { bucket, key };
     const operation = this.#beginWrite(place, options);
     const w = options.w ?? 0;
     const context = contextOf(basis);
     const { begunAtMs } = operation;
-    const { level, strict } = keyFields;
-    const { token, primaries, preferenceList, timeoutMs, signal } = this.#routing(
+    const { level, strict, regions } = keyFields;
+    const { token, primaries, preferenceList, timeoutMs, signal, reach } = this.#routing(
       bucket,
       keyFields,
       options,
@@ -260,6 +260,7 @@ export class KvClient {
       token,
       primaries,
       preferenceList,
+      reach,
       timeoutMs,
       signal,
       writes: true,
@@ -274,6 +275,7 @@ export class KvClient {
           groupedKey: keyFields.groupedKey,
           level,
           strict,
+          regions,
           w,
           timeoutMs: leftMs,
           context,
@@ -299,7 +301,7 @@ export class KvClient {
     basis: Basis,
     options: WriteOptions,
   ): Promise<Written> {
-    const keyFields = this.#keyFields(bucket, key, options);
+    const keyFields = keyFieldsOf(bucket, key, options);
     const place = { bucket, key };
     const operation = this.#beginWrite(place, options);
     const w = options.w ?? 0;
@@ -331,7 +333,7 @@ export class KvClient {
   async touch(bucket: string, key: FullKey, options: TouchOptions): Promise<boolean> {
     const asked = {
       $typeName: "coterie.v1.TouchRequest" as const,
-      ...this.#keyFields(bucket, key, options),
+      ...keyFieldsOf(bucket, key, options),
       w: options.w ?? 0,
       expiresAtMs: expiryToSend(options, this.#sender),
       operationId: NOTHING,
@@ -357,7 +359,7 @@ export class KvClient {
     seen: Seen | undefined,
     options: Pick<WriteOptions, keyof CallOptions | "operationId">,
   ): Promise<Change[]> {
-    const keyFields = this.#keyFields(bucket, key, options);
+    const keyFields = keyFieldsOf(bucket, key, options);
     const context = seen === undefined ? NOTHING : contextOf(seen);
     const asked = {
       bucket,
@@ -365,6 +367,7 @@ export class KvClient {
       groupedKey: keyFields.groupedKey,
       level: keyFields.level,
       strict: keyFields.strict,
+      regions: keyFields.regions,
       changes: [...changes],
       context,
       lookUp: true,
@@ -399,7 +402,7 @@ export class KvClient {
     wantValue = false,
   ): Promise<Updated> {
     const { ttlMs } = options;
-    const keyFields = this.#keyFields(bucket, key, options);
+    const keyFields = keyFieldsOf(bucket, key, options);
     const place = { bucket, key };
     const operation = this.#beginWrite(place, options);
     const isCounted = changes.some(({ act }) => act.case === "increment");
@@ -467,6 +470,7 @@ export class KvClient {
       ...this.#timeLimit(options),
       writes: false,
       only: node,
+      reach: this.#view.topology.reachOf(asked.bucket, options),
       primaries: () => [],
       body: () => ({ case: "listKeys", value }),
     });
@@ -547,27 +551,13 @@ export class KvClient {
     return this.#retried.follow(nameOfKey(bucket, key), context);
   }
 
-  /** Checks the options, and returns the fields that all requests for a key have. */
-  #keyFields(bucket: string, key: FullKey, options: CallOptions) {
-    checkCallOptions(options);
-    const { level, mode } = options;
-    const wire = wireKeyOf(key);
-    return {
-      bucket,
-      key: wire.key,
-      groupedKey: wire.groupedKey,
-      level: level === undefined ? Level.UNSPECIFIED : LEVELS[level],
-      strict: mode === "strict",
-    };
-  }
-
   /** Which nodes to ask for the key, and for how long. */
   #routing(
     bucket: string,
     { key, groupedKey }: WireKey,
     options: CallOptions,
   ): Required<Pick<Request, "token" | "primaries" | "preferenceList" | "timeoutMs">> &
-    Pick<Request, "signal"> {
+    Pick<Request, "signal" | "reach"> {
     const token = keyToken(bucket, key, groupedKey?.group);
     // Calls for different keys of a group are no burst, and need not take turns.
     const hash = groupedKey
@@ -576,7 +566,8 @@ export class KvClient {
     const primaries = () => this.#view.topology.primaries(bucket, token);
     const preferenceList = () => this.#view.topology.preferenceList(bucket, token);
     const { timeoutMs, signal } = this.#timeLimit(options);
-    return { timeoutMs, signal, token: hash, primaries, preferenceList };
+    const reach = this.#view.topology.reachOf(bucket, options);
+    return { timeoutMs, signal, token: hash, primaries, preferenceList, reach };
   }
 
   #timeLimit({ timeoutMs, signal }: CallOptions): Pick<Request, "timeoutMs" | "signal"> {

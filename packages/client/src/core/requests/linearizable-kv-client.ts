@@ -373,6 +373,7 @@ export class LinearizableKvClient {
       signal,
       timeoutMs: timeoutMs ?? defaultMs,
       isUrgent,
+      reach: view.topology.reachOf(bucket, {}),
       accepts: hasVersion,
     };
   }

@@ -58,6 +58,9 @@ export class NodeLink {
   readonly #link: PeerLink<ClientHello, ClientCall, ClientReply, ServerHello>;
   readonly #clock: Clock;
   readonly #latency = new PeakEwma();
+  /** Calls under way for which the node waits for another region. */
+  readonly #farCalls = new Set<ClientCall>();
+  #greetedMs = 0;
   #lastWaitId = 0;
   #nodeId: NodeId | undefined;
   /** What the last hello said of the node's process, and when it came. */
@@ -75,12 +78,10 @@ export class NodeLink {
     this.#clock = options.clock;
     this.#link = new PeerLink({
       ...options,
-      hello: () =>
-        create(ClientHelloSchema, {
-          clusterId: clusterId(),
-          ...protocolsInHello(),
-          name,
-        }),
+      hello: () => {
+        this.#greetedMs = this.#clock.monotonicMs();
+        return create(ClientHelloSchema, { clusterId: clusterId(), ...protocolsInHello(), name });
+      },
       check: (theirs, identity) => {
         this.#nodeId = theirs.nodeId;
         this.#hello = theirs.process && {
@@ -108,7 +109,8 @@ export class NodeLink {
       isRefusalFinal: () => this.whyForbidden !== undefined,
       weigh: weighClientCall,
       keyOf: keyOfCall,
-      isLongPoll: ({ waitId }) => waitId !== undefined,
+      isLongPoll: (call) =>
+        call.waitId !== undefined || (this.#farCalls.size > 0 && this.#farCalls.has(call)),
     });
   }
 
@@ -131,6 +133,16 @@ export class NodeLink {
   /** Whether the node has answered quickly of late. */
   get isPrompt(): boolean {
     return this.#latency.costMs(this.#clock.monotonicMs()) <= PROMPT_MS;
+  }
+
+  latencyMs(monotonicMs: number): number {
+    return this.#latency.costMs(monotonicMs);
+  }
+
+  /** How long the present session took to open, which tells the distance. Infinite without a session. */
+  get helloMs(): number {
+    if (this.state !== "up" || this.#hello === undefined) return Number.POSITIVE_INFINITY;
+    return this.#hello.atMs - this.#greetedMs;
   }
 
   get state(): LinkState {
@@ -190,20 +202,23 @@ export class NodeLink {
     this.#link.connect();
   }
 
-  /** Sends a call. Its promise resolves to what `read` returns for the result. */
+  /** Sends a call. Its promise resolves to what `read` returns for the result. `isFar`: see `Reach`. */
   call<T>(
     body: ClientCall["body"],
     timeoutMs: number,
     read: (result: CallResult<ClientReply>, monotonicMs: number) => T,
     traceparent?: string,
+    isFar = false,
   ): Promise<T> {
-    const waiting = this.#latency.begin(this.#clock.monotonicMs());
+    const waiting = isFar ? undefined : this.#latency.begin(this.#clock.monotonicMs());
     const call: ClientCall = { $typeName: "coterie.v1.ClientCall", id: 0, timeoutMs: 0, body };
     if (traceparent !== undefined) call.traceparent = traceparent;
+    if (isFar) this.#farCalls.add(call);
     return this.#link.call(call, timeoutMs).then((result) => {
       const monotonicMs = this.#clock.monotonicMs();
       const isRefusal = result.type === "reply" && result.reply.body.case === "error";
-      this.#latency.end(waiting, monotonicMs, isRefusal);
+      if (waiting === undefined) this.#farCalls.delete(call);
+      else this.#latency.end(waiting, monotonicMs, isRefusal);
       this.#closeIfRetired();
       return read(result, monotonicMs);
     });
@@ -244,7 +259,8 @@ export class NodeLink {
   /** Calls that wait for a connection were not sent yet, so they can go to another node at once. */
   #closeIfRetired(): void {
     if (this.#retiredFor === undefined) return;
-    if (this.state !== "up" || this.#latency.waiting === 0) this.#link.close(this.#retiredFor);
+    if (this.state !== "up" || this.#latency.waiting + this.#farCalls.size === 0)
+      this.#link.close(this.#retiredFor);
   }
 
   close(): void {

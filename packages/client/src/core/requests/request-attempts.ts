@@ -18,7 +18,7 @@ import type { Performed, Request } from "./request.ts";
 import type { RetryBudget } from "./retry-budget.ts";
 import { BEHIND, judge, UNCONFIRMED, type Verdict } from "./verdict.ts";
 
-/** What the calls of one store share. */
+/** What the calls of one store share. Those that cross regions share another one. */
 export interface SharedByRequests {
   readonly view: ClusterView;
   readonly clock: Clock;
@@ -26,6 +26,7 @@ export interface SharedByRequests {
   readonly random: Random;
   /** Ask each node only once. */
   readonly failFast: boolean;
+  readonly distance: keyof typeof HEDGE_MS;
   readonly hedges: RetryBudget;
   readonly retries: RetryBudget;
   readonly latency: { readonly reads: LatencyWindow; readonly writes: LatencyWindow };
@@ -36,8 +37,10 @@ export interface SharedByRequests {
 }
 
 /** A hedged write can leave a twin (two dots of one operation), so a write waits longer for its hedge than a read. */
-const HEDGE_MS_MIN = { reads: 10, writes: 250 };
-const HEDGE_MS_MAX = { reads: 300, writes: 500 };
+const HEDGE_MS = {
+  near: { reads: { min: 10, max: 300 }, writes: { min: 250, max: 500 } },
+  far: { reads: { min: 50, max: 1_000 }, writes: { min: 1_000, max: 2_000 } },
+};
 /**
  * A batched call that finds this many others for its key is part of a burst. It goes to the first primary and is hedged
  * late. With one coordinator, replicas only replace their row. With several, they merge it for each batch.
@@ -134,7 +137,7 @@ export class RequestAttempts {
   }
 
   #attempt(): void {
-    const { clock, retries, latency, hedges } = this.#shared;
+    const { clock, retries, latency, hedges, view } = this.#shared;
     const monotonicMs = clock.monotonicMs();
     const leftMs = this.#deadlineMs - monotonicMs;
     this.#targets = leftMs < 1 ? [] : this.#rank();
@@ -144,6 +147,10 @@ export class RequestAttempts {
       first.connect();
     } else if (first !== undefined && this.#needsConnection && first.state !== "up") {
       this.#awaitConnection(first, leftMs);
+      return;
+    } else if (leftMs >= 1 && view.locality.linksFor(this.#isBound)?.length === 0 && !first) {
+      const address = `region ${view.topology.region}`;
+      this.#awaitConnection({ address, whyEnded: "no given address leads there" }, leftMs);
       return;
     }
     const isBudgetSpent =
@@ -157,13 +164,18 @@ export class RequestAttempts {
     if (!this.#isHedged) return;
     const kind = this.#request.writes ? "writes" : "reads";
     const lateMs = latency[kind].p95Ms * 1.5;
-    const usualMs = Math.min(Math.max(lateMs, HEDGE_MS_MIN[kind]), HEDGE_MS_MAX[kind]);
+    const { min, max } = HEDGE_MS[this.#shared.distance][kind];
+    const usualMs = Math.min(Math.max(lateMs, min), max);
     const extraMs = this.#valueKiB < LARGE_VALUE_KIB ? 0 : Math.min(this.#valueKiB, leftMs * 0.25);
     this.#hedge(
       1,
       this.isInBurst ? Math.min(BURST_HEDGE_MS, leftMs * 0.4) : usualMs + extraMs,
       hedges,
     );
+  }
+
+  get #isBound(): boolean {
+    return this.#request.reach === "bound";
   }
 
   get #isHedged(): boolean {
@@ -180,7 +192,7 @@ export class RequestAttempts {
 
   /** Looks again soon, until the time is over. This is no attempt, because nothing is sent. */
   #awaitConnection(
-    { address, whyEnded = "it has not answered yet" }: NodeLink,
+    { address, whyEnded = "it has not answered yet" }: Pick<NodeLink, "address" | "whyEnded">,
     leftMs: number,
   ): void {
     this.#wait(Math.min(this.isLongPoll ? BACKOFF_MS_MAX : NODE_WAIT_MS, leftMs), () => {
@@ -206,8 +218,14 @@ export class RequestAttempts {
     // All clients send the increments of a key to its first primary. So the values that they get lack nothing, and the
     // counter has one tally.
     const prefersFirst = once || this.#request.prefersFirstPrimary;
-    let known = view.candidates(primaries, preferenceList, this.isInBurst || prefersFirst);
-    if (prefersFirst && !known[0]!.isPrompt) known = view.candidates(primaries, preferenceList);
+    let known = view.candidates(
+      primaries,
+      preferenceList,
+      this.isInBurst || prefersFirst,
+      this.#isBound,
+    );
+    if (prefersFirst && !known[0]?.isPrompt)
+      known = view.candidates(primaries, preferenceList, false, this.#isBound);
     const connected = this.#needsConnection ? known.filter(({ state }) => state === "up") : [];
     const all = connected.length > 0 ? connected : known;
     const tried = this.#tried;
@@ -248,7 +266,8 @@ export class RequestAttempts {
       if (verdict.type === "done" && this.#mayArriveAgain(body)) this.#confirm(link, endMs);
       else this.#onVerdict(verdict, endMs, result.type === "notSent");
     };
-    if (!this.isLongPoll) return link.call(body, leftMs, answered, this.#request.traceparent);
+    const { traceparent, reach } = this.#request;
+    if (!this.isLongPoll) return link.call(body, leftMs, answered, traceparent, reach === "far");
     this.#endPoll = link.poll(body, leftMs + this.#request.waitMs!, answered);
     return Promise.resolve();
   }
@@ -318,7 +337,7 @@ export class RequestAttempts {
     result: CallResult<ClientReply>,
   ): Verdict {
     const { view, latency, random } = this.#shared;
-    const { writes } = this.#request;
+    const { writes, reach } = this.#request;
     if (result.type === "reply") {
       view.noticeEpoch(result.reply.epoch);
       if (!isHedge && !this.isLongPoll)
@@ -331,7 +350,7 @@ export class RequestAttempts {
       result.type === "reply" &&
       this.#bound !== undefined &&
       view.noticeDrop(this.#bucket, this.#bound.generation, result.reply);
-    if (verdict.type === "again" && verdict.avoidMs > 0 && !isOutdated) {
+    if (verdict.type === "again" && verdict.avoidMs > 0 && !isOutdated && reach !== "far") {
       const ms = verdict.avoidMs * (0.5 + fraction(random));
       if (verdict.code !== "OVERLOADED") {
         link.avoidFor(ms);
@@ -368,6 +387,7 @@ export class RequestAttempts {
     this.#isRetryFree = wasNotSent || verdict.code === "OVERLOADED";
     // If there is a node that was not tried and accepts requests, it is asked at once.
     const tried = this.#tried;
+    if (this.#shared.view.locality.isFailingOver) this.#targets = this.#rank();
     if (this.#shared.failFast && this.#targets.every((link) => tried.includes(link))) {
       this.#fail();
       return;
@@ -435,6 +455,8 @@ export class RequestAttempts {
 
   #fail(): void {
     this.#noteIfForbidden();
+    const whyNoFailover = this.#shared.view.locality.whyNoFailover(this.#isBound);
+    if (whyNoFailover !== undefined) this.#failed?.add(unreachable(whyNoFailover));
     const { operationId, timeoutMs, once } = this.#request;
     const asked = this.#shared.failFast ? { operationId, once } : { operationId, timeoutMs, once };
     this.#finish((this.#failed ?? new FailedAttempts()).error(asked));

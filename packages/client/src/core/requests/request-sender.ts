@@ -7,7 +7,7 @@ import type { ClusterView } from "./cluster-view.ts";
 import { nameOfWrite } from "./key-messages.ts";
 import { LatencyWindow } from "./latency-window.ts";
 import { errorOfRepeat, type RepeatOptions } from "./repeated-call.ts";
-import type { Performed, Place, Request } from "./request.ts";
+import type { Performed, Place, Reach, Request } from "./request.ts";
 import { RequestAttempts, type SharedByRequests } from "./request-attempts.ts";
 import { RetryBudget } from "./retry-budget.ts";
 import { CONGESTED_WAIT_MS } from "./verdict.ts";
@@ -28,6 +28,7 @@ interface WantedCall {
   readonly signal?: AbortSignal | undefined;
   readonly operationId?: string | undefined;
   readonly place?: Place | undefined;
+  readonly reach?: Reach | undefined;
   readonly isUrgent?: boolean | undefined;
   readonly waitMs?: number | undefined;
 }
@@ -44,6 +45,7 @@ const RETRIES_AT_ONCE = 1_000;
 /** The latencies that a client assumes until it has measured some. */
 const FIRST_READ_MS = 50;
 const FIRST_WRITE_MS = 100;
+const FIRST_LONG_TRIP_MS = 300;
 
 /** With these, nodes say that no attempt of the operation was carried out or ever will be. */
 const SETTLING: ReadonlySet<ErrorCode> = new Set(["VERSION_MISMATCH", "FENCED"]);
@@ -56,7 +58,10 @@ const SETTLING: ReadonlySet<ErrorCode> = new Set(["VERSION_MISMATCH", "FENCED"])
  */
 export class RequestSender {
   readonly #options: RequestSenderOptions;
-  readonly #shared: SharedByRequests;
+  readonly #near: SharedByRequests;
+  /** With budgets and latencies of its own, so that a region that is cut off costs local calls nothing. */
+  readonly #far: SharedByRequests;
+  #farCalls = 0;
   readonly #active = new TransientMap<RequestAttempts, true>();
   readonly #capacity: Capacity;
   /** The active calls that are in no burst. A burst waits for its own key, and says nothing about the others. */
@@ -74,18 +79,8 @@ export class RequestSender {
   constructor(options: RequestSenderOptions) {
     this.#options = options;
     this.#capacity = new Capacity(options.clock);
-    this.#shared = {
-      ...options,
-      // One hedge for 10 calls, and one retry for 5: more would add load when nodes are slow because of load.
-      hedges: new RetryBudget(0.1, HEDGES_AT_ONCE),
-      retries: new RetryBudget(0.2, RETRIES_AT_ONCE),
-      latency: {
-        reads: new LatencyWindow(FIRST_READ_MS),
-        writes: new LatencyWindow(FIRST_WRITE_MS),
-      },
-      batchedCalls: new Map(),
-      pauseEndsMs: Number.NEGATIVE_INFINITY,
-    };
+    this.#near = sharedBy(options, "near");
+    this.#far = sharedBy(options, "far");
   }
 
   get timers(): Timers {
@@ -118,8 +113,6 @@ export class RequestSender {
       this.#remember(nameOf(request), refusal.inDoubt);
       return Promise.reject(refusal);
     }
-    this.#shared.hedges.earn();
-    this.#shared.retries.earn();
     return new Promise((resolve, reject) => this.#carryOut(request, resolve, reject));
   }
 
@@ -205,13 +198,18 @@ export class RequestSender {
     const wasInDoubt = this.#failedOperations.get(name) === true;
     // From now on it may be carried out, also if the caller repeats it before this call has ended.
     if (!wasInDoubt) this.#failedOperations.forget(name);
-    const call = new RequestAttempts(this.#shared, request, wasInDoubt, (outcome) => {
+    const isFar = request.reach === "far";
+    const shared = isFar || this.#options.view.locality.isFailingOver ? this.#far : this.#near;
+    shared.hedges.earn();
+    shared.retries.earn();
+    const call = new RequestAttempts(shared, request, wasInDoubt, (outcome) => {
       this.#active.delete(call);
       stopListening?.();
       const isDone = !(outcome instanceof CoterieError);
       if (isDone || wasInDoubt) this.#failedOperations.forget(name || this.#nameToLookUp(request));
       if (!isDone) this.#remember(nameOf(request), outcome.inDoubt);
       if (call.isLongPoll) this.#longPolls--;
+      else if (isFar) this.#farCalls--;
       else if (!call.isInBurst)
         this.#capacity.ended(
           --this.#ordinaryCalls,
@@ -223,6 +221,7 @@ export class RequestSender {
     const stopListening = signal && onAbort(signal, () => call.end(abortedBy(signal)));
     this.#active.set(call, true);
     if (call.isLongPoll) this.#longPolls++;
+    else if (isFar) this.#farCalls++;
     else if (!call.isInBurst) this.#capacity.began(++this.#ordinaryCalls);
     call.begin();
   }
@@ -239,7 +238,9 @@ export class RequestSender {
     if (isUrgent === true || call.waitMs) return undefined;
     const calls = this.#active.size - this.#longPolls;
     const waitMs = this.#capacity.waitMs(this.#ordinaryCalls);
-    const isFull = calls >= this.#options.callsMax;
+    const { callsMax } = this.#options;
+    // Calls that wait for a silent region leave half of the places to the others.
+    const isFull = calls >= callsMax || (call.reach === "far" && this.#farCalls >= callsMax / 2);
     if (!isFull && waitMs <= QUEUE_SHARE * timeoutMs) return undefined;
     const wait = isFull ? "" : `, which take about ${Math.round(waitMs)} ms`;
     return stacklessError(
@@ -248,6 +249,26 @@ export class RequestSender {
       { operationId, inDoubt, retryAfterMs: CONGESTED_WAIT_MS },
     );
   }
+}
+
+function sharedBy(
+  options: RequestSenderOptions,
+  distance: SharedByRequests["distance"],
+): SharedByRequests {
+  const tripMs = distance === "far" ? FIRST_LONG_TRIP_MS : 0;
+  return {
+    ...options,
+    distance,
+    // One hedge for 10 calls, and one retry for 5: more would add load when nodes are slow because of load.
+    hedges: new RetryBudget(0.1, HEDGES_AT_ONCE),
+    retries: new RetryBudget(0.2, RETRIES_AT_ONCE),
+    latency: {
+      reads: new LatencyWindow(FIRST_READ_MS + tripMs),
+      writes: new LatencyWindow(FIRST_WRITE_MS + tripMs),
+    },
+    batchedCalls: new Map(),
+    pauseEndsMs: Number.NEGATIVE_INFINITY,
+  };
 }
 
 function nameOf({ place, operationId }: WantedCall): string | undefined {

@@ -9,6 +9,12 @@ export interface Place {
   readonly key: FullKey;
 }
 
+/**
+ * `bound`: the request relies on earlier quorums of the client's region, so by default it does not fail over. `far`:
+ * the node waits for another region, so a late answer or a failure says nothing about that node.
+ */
+export type Reach = "bound" | "far";
+
 /** One request to the cluster. `RequestSender` may send it several times. */
 export interface Request {
   /**
@@ -34,6 +40,7 @@ export interface Request {
   readonly preferenceList?: (() => readonly NodeId[]) | undefined;
   /** Whether to ask the first node of `preferenceList` that answers, unless it is slow. */
   readonly prefersFirstPrimary?: boolean;
+  readonly reach?: Reach | undefined;
   /** A hash of its key. Hedges for the same key take turns. */
   readonly token?: Token;
   /** Whether a node serves many such requests for one key together: see `BURST_CALLS`. */

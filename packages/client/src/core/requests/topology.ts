@@ -1,13 +1,15 @@
 import type { NodeId, Token } from "@coterie/core";
 import { type Owner, partitionOf, Ring } from "@coterie/hash-ring";
 import type { GetTopologyResponse, Bucket as WireBucket } from "@coterie/wire";
+import type { ReadOptions } from "../call-options.ts";
+import type { Reach } from "./request.ts";
 
 /** N of buckets whose definition is not known yet. */
 const REPLICAS_DEFAULT = 3;
 
 const COLLECT_GRACE_MS_DEFAULT = 3_600_000;
 
-/** Where keys are under one epoch of the ring. Immutable. */
+/** Where keys are in one region, under one epoch of the ring. Immutable. */
 export class Topology {
   readonly clusterId: Uint8Array;
   readonly epoch: number;
@@ -16,11 +18,16 @@ export class Topology {
   readonly buckets: ReadonlyMap<string, WireBucket>;
   /** How long the nodes remember a deleted key at least. */
   readonly collectGraceMs: number;
+  /** Empty if the owners have no regions. */
+  readonly region: string;
+  /** All regions that serve, this one included. */
+  readonly regions: readonly Topology[];
+  readonly zones: ReadonlyMap<NodeId, string>;
   readonly #owners: readonly Owner[];
   readonly #ownerIds: readonly NodeId[];
   readonly #rings = new Map<number, Ring>();
 
-  constructor(response: GetTopologyResponse) {
+  constructor(response: GetTopologyResponse, regions: Topology[] = []) {
     this.clusterId = response.clusterId;
     this.epoch = response.epoch;
     this.partitions = response.partitions;
@@ -31,6 +38,34 @@ export class Topology {
       return { id, weight, zone, seat: seat === "" ? id : seat };
     });
     this.#ownerIds = response.owners.map(({ id }) => id);
+    this.region = response.owners[0]?.region ?? "";
+    this.zones = new Map(response.owners.map(({ id, zone }) => [id, zone]));
+    this.regions = regions;
+    regions.push(this);
+    for (const { owners, addresses } of response.otherRegions)
+      new Topology({ ...response, owners, addresses, otherRegions: [] }, regions);
+  }
+
+  /** The region of a node, by its address as long as its id is not known. */
+  regionOf({
+    nodeId,
+    address,
+  }: {
+    nodeId?: NodeId | undefined;
+    address: string;
+  }): string | undefined {
+    return this.regions.find(({ addresses }) =>
+      nodeId === undefined ? [...addresses.values()].includes(address) : addresses.has(nodeId),
+    )?.region;
+  }
+
+  /** How a call for a key of the bucket depends on regions. */
+  reachOf(bucket: string, { regions, mode, monotonic }: ReadOptions): Reach | undefined {
+    if (this.regions.length === 1) return undefined;
+    const home = this.buckets.get(bucket)?.home;
+    if (home) return home === this.region ? undefined : "far";
+    if (regions === "each") return "far";
+    return mode === "strict" || monotonic ? "bound" : undefined;
   }
 
   /** The number of nodes that store data. */

@@ -1,0 +1,142 @@
+import { CoterieError } from "../coterie-error.ts";
+import type { NodeLink } from "./node-link.ts";
+import type { Topology } from "./topology.ts";
+
+export interface LocalityOptions {
+  readonly seeds: readonly string[];
+  readonly region?: string | undefined;
+  readonly zone?: string | undefined;
+  readonly failover?: boolean | undefined;
+  readonly onWarning?: (sentence: string) => void;
+}
+
+/**
+ * A primary of the own zone is passed over if it takes this much longer than the best one. The slack is needed because
+ * the latency of a node that gets no calls fades to 0.
+ */
+const ZONE_FACTOR = 3;
+const ZONE_SLACK_MS = 50;
+
+/**
+ * Which nodes are near to a client. It keeps one region as long as the cluster has it, because quorums of two regions
+ * do not intersect. While no node there answers, another region stands in for it.
+ */
+export class Locality {
+  readonly #options: LocalityOptions;
+  #topology: Topology | undefined;
+  /** The region that a node has answered with. A node that owns nothing forwards its calls there. */
+  readonly #answered = new WeakMap<NodeLink, string>();
+  /** Undefined if the cluster has only one region. */
+  #near: readonly NodeLink[] | undefined;
+  #far: readonly NodeLink[] = [];
+  #standIn: Topology | undefined;
+  #isAway = false;
+
+  constructor(options: LocalityOptions) {
+    this.#options = options;
+  }
+
+  /** Whether the connections to all nodes of the own region have failed, and calls may go to another one. */
+  get isFailingOver(): boolean {
+    return this.#isAway && this.#options.failover !== false;
+  }
+
+  /** Takes the answer of any node, and returns the topology of the own region. */
+  choose(answer: Topology, from: NodeLink): Topology {
+    this.#answered.set(from, answer.region);
+    const wanted = this.#options.region ?? this.#topology?.region ?? this.#regionOfSeeds(answer);
+    const named = (name?: string) => answer.regions.find(({ region }) => region === name);
+    return named(wanted) ?? named(this.#topology?.region) ?? answer;
+  }
+
+  /** The first seed decides, and not the first answer. So all processes with the same seeds share a region. */
+  #regionOfSeeds(answer: Topology): string | undefined {
+    const { seeds, onWarning } = this.#options;
+    const names = [...new Set(seeds.flatMap((address) => answer.regionOf({ address }) ?? []))];
+    if (names.length > 1) {
+      onWarning?.(
+        `the addresses are in the regions ${names.join(", ")}, and this client uses ${names[0]}: name the nearest one in COTERIE_REGION or the option region`,
+      );
+    }
+    return names[0];
+  }
+
+  /** Throws a `CoterieError` if the cluster lacks the region or the zone of the options. */
+  check({ region: chosen, regions, zones }: Topology): void {
+    const { region, zone } = this.#options;
+    if (region !== undefined && region !== chosen) {
+      const names = regions.map((each) => each.region);
+      throw unknown("region", region, "the cluster", names);
+    }
+    if (zone !== undefined && ![...zones.values()].includes(zone))
+      throw unknown("zone", zone, chosen ? `region ${chosen}` : "the cluster", zones.values());
+  }
+
+  /** To be called when the topology, the links or the state of one has changed. */
+  update(topology: Topology, all: Iterable<NodeLink>): void {
+    this.#topology = topology;
+    const links = Array.from(all, (link) => {
+      return { link, region: topology.regionOf(link) ?? this.#answered.get(link) };
+    });
+    const linksIn = (region: string | undefined): NodeLink[] =>
+      links.filter((each) => each.region === region).map(({ link }) => link);
+    const others = topology.regions.filter((each) => each !== topology);
+    this.#near = others.length === 0 ? undefined : linksIn(topology.region);
+    // A seed that has not said yet who it is gets no calls, but may turn out to be near.
+    this.#isAway = this.#near?.concat(linksIn(undefined)).every(hasFailed) ?? false;
+    const answering = this.#isAway
+      ? others.filter(({ region }) => linksIn(region).some(({ state }) => state === "up"))
+      : [];
+    const distanceMs = ({ region }: Topology): number =>
+      Math.min(...linksIn(region).map(({ helloMs }) => helloMs));
+    this.#standIn =
+      answering.find(({ region }) => region === this.#standIn?.region) ??
+      answering.sort((a, b) => distanceMs(a) - distanceMs(b))[0];
+    this.#far = (this.#standIn === undefined ? others : [this.#standIn])
+      .flatMap(({ region }) => linksIn(region))
+      .filter((link) => !hasFailed(link));
+  }
+
+  /** The links that may get a call. Undefined: all. `isBound`: the call relies on earlier quorums of its region. */
+  linksFor(isBound: boolean): readonly NodeLink[] | undefined {
+    return this.#failsOver(isBound) && this.#far.length > 0 ? this.#far : this.#near;
+  }
+
+  /** The region that gets such a call in place of the own one. */
+  standInFor(isBound: boolean): Topology | undefined {
+    return this.#failsOver(isBound) ? this.#standIn : undefined;
+  }
+
+  /** For the error of a call that another region could have answered. */
+  whyNoFailover(isBound: boolean): string | undefined {
+    if (this.#standIn === undefined || this.#failsOver(isBound)) return undefined;
+    return `no node of region ${this.#topology!.region} answers, and this call goes to another region only with the option failover: true, because it could miss recent writes there`;
+  }
+
+  #failsOver(isBound: boolean): boolean {
+    return this.#isAway && (this.#options.failover ?? !isBound);
+  }
+
+  /** Moves the best link of the own zone to the front, if it is among the first `count` and not slow. */
+  preferZone(ranked: NodeLink[], count: number, monotonicMs: number): void {
+    const { zone } = this.#options;
+    if (zone === undefined) return;
+    const at = ranked.findIndex(({ nodeId = "" }) => this.#topology?.zones.get(nodeId) === zone);
+    if (at < 1 || at >= count) return;
+    const limitMs = ZONE_FACTOR * ranked[0]!.latencyMs(monotonicMs) + ZONE_SLACK_MS;
+    if (ranked[at]!.latencyMs(monotonicMs) <= limitMs) ranked.unshift(...ranked.splice(at, 1));
+  }
+}
+
+function hasFailed({ whyEnded }: NodeLink): boolean {
+  return whyEnded !== undefined;
+}
+
+function unknown(kind: string, name: string, where: string, all: Iterable<string>): CoterieError {
+  const known = [...new Set(all)].filter((each) => each !== "").sort();
+  const advice = known.length === 0 ? "leave it out" : `use one of ${known.join(", ")}`;
+  return new CoterieError(
+    "INVALID",
+    `${where} serves no ${kind} "${name}" (from the option ${kind} or COTERIE_${kind.toUpperCase()}): ${advice}`,
+  );
+}

@@ -170,3 +170,31 @@ test("with --no-restart a dead node stays dead, and the command that brings it b
   started.add(back);
   expect(JSON.parse(await back.firstLine())).toMatchObject({ node: { id: "n3" } });
 });
+
+test.each([
+  ["--regions eu", "2 to 10 different regions"],
+  ["--regions eu,../us", "2 to 10 different regions"],
+  ["--regions eu,us --nodes 5", "use --nodes 6 or more"],
+  ["--regions eu,us --delay 2s", "0ms to 400ms"],
+])("dev %s is refused, and creates nothing", async (flags, why) => {
+  const path = join(directory.path, "refused");
+  const { code, stderr } = await coterie(["dev", "--data", path, ...flags.split(" ")]);
+  expect([code, stderr, existsSync(path)]).toEqual([2, expect.stringContaining(why), false]);
+});
+
+test("the regions of dev go on alone while SIGUSR2 cuts them apart, and catch up afterwards", async () => {
+  await start("--data", join(directory.path, "regions"), "--regions", "eu, us", "--delay", "80ms");
+  expect(nodes.map(({ id }) => id)).toEqual(["eu1", "eu2", "eu3", "us1", "us2", "us3"]);
+  const at = (node: number, ...args: string[]) => command(args, nodes[node]!.address);
+  const reaches = (key: string) =>
+    eventually(async () => expect((await at(3, "get", "carts", key)).stdout).toContain("milk"));
+  await at(0, "put", "carts", "before", "milk");
+  await reaches("before");
+  dev.signal("SIGUSR2");
+  await eventually(() => expect(dev.stderr).toContain('"cut":true'));
+  expect((await at(0, "put", "carts", "during", "milk", "--strict")).code).toBe(0);
+  expect((await at(0, "status")).stdout).toMatch(/us +0 of 3/);
+  expect((await at(3, "get", "carts", "during", "--strict")).code).toBe(1);
+  dev.signal("SIGUSR2");
+  await reaches("during");
+});

@@ -41,6 +41,7 @@ export interface Place {
   readonly advertise: string;
   /** A command that starts the node's process, such as `ip netns exec NAME`. */
   readonly via: readonly string[];
+  readonly region?: string;
 }
 
 /**
@@ -70,11 +71,11 @@ export class RealCluster {
     this.programOf = programOf;
     const partitions = ["--partitions", String(PARTITIONS)];
     this.#cluster = new LocalCluster({
-      specs: places.map(({ listen, advertise, via }, index) => {
+      specs: places.map(({ listen, advertise, via, region }, index) => {
         const id = `n${index + 1}`;
         const dataDirectory = join(this.directory, id);
         const files = { dataDirectory, logFile: `${dataDirectory}.log` };
-        return { id, address: listen, advertise, launcher: via, ...files };
+        return { id, region, address: listen, advertise, launcher: via, ...files };
       }),
       program: ({ id }) => [this.programOf(id)],
       certificateOf: (id) => this.certificates && join(this.certificates, `${id}.crt`),

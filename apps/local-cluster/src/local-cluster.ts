@@ -159,7 +159,9 @@ export class LocalCluster {
     if (this.#isFounded || founding === "over") return back;
     const [first] = this.#nodes;
     if (id !== first!.id) return ["--join", first!.address];
-    const owners = this.#nodes.slice(0, founding.owners).map((node) => node.id);
+    const owners = this.#nodes
+      .slice(0, founding.owners)
+      .map(({ spec }) => (spec.region ? `${spec.id}@${spec.region}` : spec.id));
     const alone = others.length === 0 ? back : [];
     return ["--init", "--owners", owners.join(","), ...(founding.settings ?? []), ...alone];
   }

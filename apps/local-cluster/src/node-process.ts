@@ -5,6 +5,8 @@ import process from "node:process";
 /** A node of a local cluster. */
 export interface NodeSpec {
   readonly id: string;
+  /** Its region, if it is one of the first owners. */
+  readonly region?: string | undefined;
   /** HOST:PORT where the node listens. */
   readonly address: string;
   /** The address for others, if it differs from `address`. */

@@ -8,6 +8,8 @@ export interface ProxyTarget {
   readonly id: string;
   /** The port on 127.0.0.1 where it listens. */
   readonly port: number;
+  /** The port of its proxy. Default: a free one. */
+  readonly proxyPort?: number;
   /** The id of its process, while one runs. */
   readonly pid: () => number | undefined;
 }
@@ -38,7 +40,12 @@ export class ProxyNetwork implements FaultyNetwork {
 
   static async open(targets: readonly ProxyTarget[]): Promise<ProxyNetwork> {
     const network = new ProxyNetwork(targets);
-    for (const target of targets) await network.#listen(target);
+    try {
+      for (const target of targets) await network.#listen(target);
+    } catch (error) {
+      network.close();
+      throw error;
+    }
     return network;
   }
 
@@ -48,13 +55,13 @@ export class ProxyNetwork implements FaultyNetwork {
   }
 
   cut(from: string, to: string): void {
-    this.#route(from, to).held = true;
+    this.route(from, to).held = true;
   }
 
   slow(node: string, delayMs: number): void {
     for (const { id } of this.#targets) {
-      this.#route(node, id).delayMs = delayMs;
-      this.#route(id, node).delayMs = delayMs;
+      this.route(node, id).delayMs = delayMs;
+      this.route(id, node).delayMs = delayMs;
     }
   }
 
@@ -70,6 +77,11 @@ export class ProxyNetwork implements FaultyNetwork {
       route.held = false;
       route.delayMs = 0;
     }
+    this.move();
+  }
+
+  /** Delivers what may go after a route has changed. */
+  move(): void {
     for (const { pumps } of this.#connections) for (const pump of pumps) pump.move();
   }
 
@@ -84,15 +96,15 @@ export class ProxyNetwork implements FaultyNetwork {
     server.on("connection", (socket) => this.#accept(socket, target, portOf(server)));
     await new Promise<void>((resolve, reject) => {
       server.once("error", reject);
-      server.listen(0, "127.0.0.1", resolve);
+      server.listen(target.proxyPort ?? 0, "127.0.0.1", resolve);
     });
   }
 
   #accept(dialled: Socket, { id, port }: ProxyTarget, ownPort: number): void {
     const from = this.#nodeBehind(dialled, ownPort);
     const onward = connect({ port, host: "127.0.0.1", noDelay: true, allowHalfOpen: true });
-    const there = from === undefined ? OPEN : this.#route(from, id);
-    const back = from === undefined ? OPEN : this.#route(id, from);
+    const there = from === undefined ? OPEN : this.route(from, id);
+    const back = from === undefined ? OPEN : this.route(id, from);
     const connection: Connection = {
       from,
       to: id,
@@ -115,11 +127,11 @@ export class ProxyNetwork implements FaultyNetwork {
     return this.#targets.find(({ pid }) => dialler !== undefined && pid() === dialler)?.id;
   }
 
-  #route(from: string, to: string): Route {
+  route(from: string, to: string): Route {
     const name = `${from} ${to}`;
     let route = this.#routes.get(name);
     if (route === undefined) {
-      route = { held: false, delayMs: 0 };
+      route = { held: false, delayMs: 0, bytes: 0 };
       this.#routes.set(name, route);
     }
     return route;
@@ -127,7 +139,7 @@ export class ProxyNetwork implements FaultyNetwork {
 }
 
 /** The route of clients, which is never cut and never slow. */
-const OPEN: Route = { held: false, delayMs: 0 };
+const OPEN: Route = { held: false, delayMs: 0, bytes: 0 };
 
 function portOf(server: Server): number {
   return (server.address() as AddressInfo).port;

@@ -5,6 +5,8 @@ export interface Route {
   /** While this is true, messages wait and nobody is told. */
   held: boolean;
   delayMs: number;
+  /** All that was sent so far. */
+  bytes: number;
 }
 
 interface Chunk {
@@ -29,6 +31,7 @@ export class ProxyPump {
     this.#sink = sink;
     this.#route = route;
     source.on("data", (bytes: Buffer) => {
+      route.bytes += bytes.length;
       this.#chunks.push({ dueMs: performance.now() + route.delayMs, bytes });
       if (this.#chunks.length >= CHUNKS_MAX) source.pause();
       this.move();

@@ -1,14 +1,21 @@
+import { spawnSync } from "node:child_process";
 import { readdirSync, readFileSync, readlinkSync } from "node:fs";
 
 /**
  * Finds out which of these processes has opened the TCP connection over IPv4 from one port of this machine to another.
- * Linux shows it in /proc. Undefined if it is none of them or the system does not show it.
+ * Linux shows it in /proc, and other systems through lsof. Undefined if it is none of them, or is not shown.
  */
 export function socketProcess(
   pids: readonly number[],
   ports: { readonly from: number; readonly to: number },
 ): number | undefined {
   try {
+    if (process.platform !== "linux") {
+      const { stdout } = spawnSync("lsof", ["-tnPa", `-p${pids}`, `-iTCP:${ports.from}`], {
+        encoding: "utf8",
+      });
+      return pids.find((pid) => stdout.split("\n").includes(String(pid)));
+    }
     const inode = inodeOf(readFileSync("/proc/net/tcp", "utf8"), ports);
     if (inode === undefined) return undefined;
     return pids.find((pid) => hasOpen(pid, `socket:[${inode}]`));

@@ -1,4 +1,5 @@
 import { join } from "node:path";
+import process from "node:process";
 import type { CertificateFiles } from "@coterie/client";
 import { parseAddress } from "@coterie/core";
 import { ClusterNotWhole, freePorts, LocalCluster } from "@coterie/local-cluster";
@@ -12,8 +13,10 @@ import {
 } from "../dev/cluster-directory.ts";
 import { loadDemo } from "../dev/demo.ts";
 import type { DevCertificates } from "../dev/dev-certificates.ts";
+import { behindLongLinks, nodeNames, regionNames, roundTrip } from "../dev/dev-regions.ts";
 import { DevReporter } from "../dev/dev-reporter.ts";
 import { progressBar } from "../dev/progress-bar.ts";
+import { warnOfIdleFlags } from "../input/idle-flags.ts";
 import { notEmpty } from "../input/not-empty.ts";
 import { nodeProgram } from "../node-program.ts";
 import { programName, type Terminal } from "../output/terminal.ts";
@@ -21,6 +24,8 @@ import { Supervisor } from "../process/supervisor.ts";
 
 interface Options {
   readonly nodes?: number;
+  readonly regions?: readonly string[];
+  readonly delay?: number;
   readonly basePort: number;
   readonly statusListen?: number | "";
   readonly data: string;
@@ -32,6 +37,7 @@ interface Options {
 }
 
 const NODES_MAX = 32;
+const ROUND_TRIP_MS = 80;
 const READY_MS = 60_000;
 /** Without a wait, because nobody can know a node whose directory is new. */
 const NEW_DIRECTORY = ["--init-wait-ms", "0"];
@@ -65,6 +71,16 @@ export function define(command: Command, terminal: Terminal): void {
         .argParser(firstStatusPort)
         .env("COTERIE_STATUS_LISTEN"),
     )
+    .option(
+      "--regions <names>",
+      "spread the nodes over these regions, by default 3 in each",
+      regionNames,
+    )
+    .option(
+      "--delay <time>",
+      `round trip between two regions (default: ${ROUND_TRIP_MS}ms)`,
+      roundTrip,
+    )
     .option("--fresh", "delete the data of earlier runs first")
     .option("--no-restart", "do not restart a node that has died; print the command that starts it")
     .option("--tls", "encrypt all connections, with certificates made for this cluster")
@@ -73,7 +89,7 @@ export function define(command: Command, terminal: Terminal): void {
       "--json",
       "print one line of JSON when the cluster is ready, and events as JSON on stderr",
     )
-    .action((options: Options) => dev(terminal, options));
+    .action((options: Options) => dev(terminal, command, options));
   const program = programName(terminal);
   command.addHelpText(
     "after",
@@ -84,6 +100,7 @@ after a second.
 Examples:
   ${program} dev
   ${program} dev --nodes 5 --base-port 7500 --data ./five
+  ${program} dev --regions eu,us --delay 80ms --data ./regions
   ${program} dev --tls
   ${program} dev --status-listen 127.0.0.1:9400
   ${program} dev --fresh --no-restart      to kill nodes by hand and watch the cluster`,
@@ -100,12 +117,15 @@ function firstStatusPort(text: string): number | "" {
   );
 }
 
-async function dev(terminal: Terminal, options: Options): Promise<void> {
+async function dev(terminal: Terminal, command: Command, options: Options): Promise<void> {
   const supervisor = new Supervisor();
   try {
     const fresh = options.fresh === true;
-    const directory = openClusterDirectory(options.data, { nodes: options.nodes, fresh });
+    const { nodes, regions } = options;
+    const directory = openClusterDirectory(options.data, { nodes, regions, fresh });
     try {
+      if (directory.regions === undefined)
+        warnOfIdleFlags(terminal, command, ["--delay"], "without --regions");
       await runCluster(terminal, directory, supervisor, options);
     } finally {
       directory.release();
@@ -122,19 +142,20 @@ async function runCluster(
   options: Options,
 ): Promise<void> {
   const reporter = new DevReporter(terminal, options.json === true);
-  const { basePort, statusListen = "" } = options;
+  const { basePort, statusListen = "", delay = ROUND_TRIP_MS } = options;
   const addresses = await addressesFrom(basePort, directory.nodes);
   const statusAddresses =
     statusListen !== "" ? await addressesFrom(statusListen, directory.nodes) : [];
-  const ids = addresses.map((_, index) => `n${index + 1}`);
+  const specs = nodeNames(directory).map(({ id, region }, index) => {
+    const dataDirectory = join(directory.path, id);
+    const [address, statusAddress] = [addresses[index]!, statusAddresses[index]];
+    return { id, region, address, statusAddress, dataDirectory, logFile: `${dataDirectory}.log` };
+  });
+  const ids = specs.map(({ id }) => id);
   const certificates = options.tls && (await makeCertificates(directory, ids));
+  const far = directory.regions && (await behindLongLinks(specs, (id) => cluster.node(id).pid));
   const cluster: LocalCluster = new LocalCluster({
-    specs: addresses.map((address, index) => {
-      const id = ids[index]!;
-      const dataDirectory = join(directory.path, id);
-      const statusAddress = statusAddresses[index];
-      return { id, address, statusAddress, dataDirectory, logFile: `${dataDirectory}.log` };
-    }),
+    specs: far?.specs ?? specs,
     program: nodeProgram,
     certificateOf: (id) => certificates?.ofNode(id),
     founding: directory.isFounded ? "over" : { owners: directory.nodes, settings: NEW_DIRECTORY },
@@ -147,6 +168,16 @@ async function runCluster(
     },
   });
   reporter.starting(directory);
+  if (far !== undefined) {
+    let isCut = false;
+    far.network.setRoundTrip(delay);
+    reporter.longLinks(isCut, delay);
+    process.on("SIGUSR2", () => {
+      isCut = !isCut;
+      far.network.setCut(isCut);
+      reporter.longLinks(isCut, delay);
+    });
+  }
   try {
     const tls = certificates && { cert: certificates.ofUser };
     await bringUp(terminal, cluster, directory, supervisor, reporter, { ...options, tls });
@@ -154,6 +185,7 @@ async function runCluster(
     reporter.stopping();
   } finally {
     await cluster.stop();
+    far?.network.proxies.close();
   }
 }
 

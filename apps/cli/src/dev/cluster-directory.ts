@@ -10,6 +10,7 @@ const DEFAULT_NODES = 3;
 interface Marker {
   readonly format: number;
   readonly nodes: number;
+  readonly regions?: readonly string[] | undefined;
   /** The cluster is founded: all nodes have seen one another once. */
   readonly born: boolean;
 }
@@ -17,6 +18,7 @@ interface Marker {
 export interface ClusterDirectory {
   readonly path: string;
   readonly nodes: number;
+  readonly regions?: readonly string[] | undefined;
   readonly isFounded: boolean;
   /** Releases the directory for the next `coterie dev`. Can be called more than once. */
   release(): void;
@@ -28,14 +30,32 @@ export interface ClusterDirectory {
  */
 export function openClusterDirectory(
   given: string,
-  { nodes, fresh }: { nodes: number | undefined; fresh: boolean },
+  {
+    nodes,
+    regions,
+    fresh,
+  }: { nodes: number | undefined; regions: readonly string[] | undefined; fresh: boolean },
 ): ClusterDirectory {
+  const usualNodes = DEFAULT_NODES * (regions?.length ?? 1);
+  if (regions !== undefined && nodes !== undefined && nodes < usualNodes) {
+    throw new CliError(
+      "usage",
+      `each region needs ${DEFAULT_NODES} nodes: use --nodes ${usualNodes} or more`,
+    );
+  }
   const path = resolve(given);
   readMarker(path);
   const lock = lockOf(path);
   try {
     if (fresh) erase(path);
-    const marker = readMarker(path) ?? create(path, nodes ?? DEFAULT_NODES);
+    const marker = readMarker(path) ?? create(path, nodes ?? usualNodes, regions);
+    if (regions !== undefined && regions.toSorted().join() !== marker.regions?.toSorted().join()) {
+      const has = marker.regions ? `the regions ${marker.regions}` : "no regions";
+      throw new CliError(
+        "usage",
+        `the cluster in ${path} has ${has}: give --data another directory, or erase it with --fresh`,
+      );
+    }
     if (nodes !== undefined && nodes !== marker.nodes) {
       throw new CliError(
         "usage",
@@ -43,7 +63,7 @@ export function openClusterDirectory(
       );
     }
     const release = (): void => lock.release();
-    return { path, nodes: marker.nodes, isFounded: marker.born, release };
+    return { path, nodes: marker.nodes, regions: marker.regions, isFounded: marker.born, release };
   } catch (error) {
     lock.release();
     throw error;
@@ -51,8 +71,8 @@ export function openClusterDirectory(
 }
 
 /** Records that the cluster need not be founded any more. */
-export function markFounded({ path, nodes }: ClusterDirectory): void {
-  writeMarker(path, { format: FORMAT, nodes, born: true });
+export function markFounded({ path, nodes, regions }: ClusterDirectory): void {
+  writeMarker(path, { format: FORMAT, nodes, regions, born: true });
 }
 
 function lockOf(path: string): DirectoryLock {
@@ -108,8 +128,8 @@ function namesIn(path: string): string[] {
   }
 }
 
-function create(path: string, nodes: number): Marker {
-  const marker = { format: FORMAT, nodes, born: false };
+function create(path: string, nodes: number, regions: Marker["regions"]): Marker {
+  const marker = { format: FORMAT, nodes, regions, born: false };
   writeMarker(path, marker);
   return marker;
 }

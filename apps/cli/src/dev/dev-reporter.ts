@@ -37,7 +37,8 @@ export class DevReporter {
     const facts = nodes.map(({ spec, pid }) => ({
       id: spec.id,
       pid,
-      address: spec.address,
+      region: spec.region,
+      address: spec.advertise ?? spec.address,
       dataDir: spec.dataDirectory,
       metrics: spec.statusAddress && `http://${spec.statusAddress}/metrics`,
     }));
@@ -82,7 +83,11 @@ export class DevReporter {
   /** Prints commands that a newcomer may want to try next. `certificate`: the user's, if the cluster has TLS. */
   next(nodes: readonly NodeProcess[], demo: boolean, certificate: string | undefined): void {
     if (this.#json) return;
-    const cluster = nodes.map(({ spec }) => spec.address).join(",");
+    const cluster = nodes
+      .filter(({ spec }) => spec.region === nodes[0]!.spec.region)
+      .map(({ spec }) => spec.advertise ?? spec.address)
+      .join(",");
+    const far = nodes.find(({ spec }) => spec.region !== nodes[0]!.spec.region);
     const isScript = isNpmScript(this.#terminal);
     const program = isScript ? "coterie" : programName(this.#terminal);
     const { dim } = colors(this.#terminal);
@@ -95,6 +100,12 @@ export class DevReporter {
       ...(certificate === undefined ? [] : [`  export COTERIE_TLS_CERT=${quote(certificate)}`]),
       `  ${program} put carts alice milk`,
       `  ${program} get carts alice`,
+      ...(far
+        ? [
+            `  ${program} get carts alice --cluster ${far.address}   # in ${far.spec.region}`,
+            `  kill -USR2 ${process.pid}   # cuts the links between the regions, or repairs them`,
+          ]
+        : []),
       ...(demo ? [`  ${program} get ${DEMO_BUCKET} nld`] : []),
       `  ${program} status`,
       `  ${program} console`,
@@ -124,6 +135,15 @@ export class DevReporter {
     const command = [...nodeArguments(spec), ...beginning];
     const text = `node ${id} dies at every start and is left alone. See ${here(logFile)}, then\n  ${this.#toPaste(command)}`;
     this.#say("gaveUp", { id, command }, text);
+  }
+
+  longLinks(cut: boolean, roundTripMs: number): void {
+    const state = cut ? "are cut" : `have a round trip of ${roundTripMs} ms`;
+    this.#say(
+      "longLinks",
+      { cut, roundTripMs, pid: process.pid },
+      `the links between the regions ${state}`,
+    );
   }
 
   stopping(): void {

@@ -194,7 +194,7 @@ test("the regions of dev go on alone while SIGUSR2 cuts them apart, and catch up
   await eventually(() => expect(dev.stderr).toContain('"cut":true'));
   expect((await at(0, "put", "carts", "during", "milk", "--strict")).code).toBe(0);
   expect((await at(0, "status")).stdout).toMatch(/us +0 of 3/);
-  expect((await at(3, "get", "carts", "during", "--strict")).code).toBe(1);
+  expect((await at(3, "get", "carts", "during", "--strict")).code).toBe(3);
   dev.signal("SIGUSR2");
   await reaches("during");
 });

@@ -54,7 +54,10 @@ export class Ring {
   }
 
   /** Like `build`, but each region gets N replicas of its own, as if its owners were the only ones. */
-  static buildByRegion(owners: readonly Owner[], { partitions, replicas }: RingOptions): Ring {
+  static buildByRegion(
+    owners: readonly (OwnerInput | string)[],
+    { partitions, replicas }: RingOptions,
+  ): Ring {
     return new Ring(ownersById(owners), partitions, replicas);
   }
 
@@ -100,13 +103,14 @@ export class Ring {
 
   /** A new ring that has these owners as well. */
   with(...owners: readonly (OwnerInput | string)[]): Ring {
-    return Ring.build([...this.owners, ...owners], this);
+    const hasRegions = this.owners[0]!.region !== undefined;
+    return (hasRegions ? Ring.buildByRegion : Ring.build)([...this.owners, ...owners], this);
   }
 
   /** A new ring without these owners. Ids of other nodes are ignored. */
   without(...ids: readonly NodeId[]): Ring {
     const others = this.owners.filter(({ id }) => !ids.includes(id));
-    return Ring.build(others, this);
+    return Ring.buildByRegion(others, this);
   }
 
   /**

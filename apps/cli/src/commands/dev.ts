@@ -208,7 +208,9 @@ async function bringUp(
   { demo, tls }: { readonly demo?: true; readonly tls: CertificateFiles | undefined },
 ): Promise<void> {
   const { stopAsked } = supervisor;
-  const nodes = cluster.nodes.map(({ spec }) => spec.address);
+  // The demo reads what it has just written, so it stays in one region.
+  const near = cluster.nodes.filter(({ spec }) => spec.region === directory.regions?.[0]);
+  const nodes = near.map(({ address }) => address);
   try {
     await cluster.start(READY_MS, stopAsked);
     if (supervisor.isStopAsked) return;

@@ -1,3 +1,4 @@
 // For the other packages of Coterie. These names may change in any release.
 export { whyBadRegionName, whyNoClusterRing, whyTooFewOwners } from "./cluster-ring.ts";
+export { ALL_REGIONS, type Layout, layoutName, layoutOfBucket, layoutsOf } from "./homes.ts";
 export { ownersIn, regionsOf } from "./owner.ts";

@@ -1,4 +1,5 @@
 import type { NodeId } from "@coterie/core";
+import { ALL_REGIONS } from "./homes.ts";
 import { type Owner, ownersIn, regionsOf } from "./owner.ts";
 import { Ring } from "./ring.ts";
 import type { RingRecord } from "./ring-record.ts";
@@ -19,11 +20,15 @@ export class RingView {
   readonly #rings = new Map<number, Ring>();
   readonly #nextRings = new Map<number, Ring>();
   readonly #regionOfOwner: ReadonlyMap<NodeId, string>;
+  readonly #isSpread: boolean;
+  #spreadView: RingView | undefined;
 
-  constructor(record: RingRecord) {
+  /** `scope` is for `atHome`. */
+  constructor(record: RingRecord, scope?: typeof ALL_REGIONS) {
+    this.#isSpread = scope === ALL_REGIONS;
     this.record = record;
     const all = [...record.owners, ...record.next];
-    this.regions = regionsOf(all);
+    this.regions = this.#isSpread ? [ALL_REGIONS] : regionsOf(all);
     this.#regionOfOwner = new Map(all.map(({ id, region = "" }) => [id, region]));
   }
 
@@ -57,6 +62,16 @@ export class RingView {
       this.#regionViews.set(region, view);
     }
     return view;
+  }
+
+  /**
+   * The placement of linearizable buckets with this home: N primaries in all, as in a cluster of one region. Those of
+   * the home "all" are chosen among the primaries of the regions, so each is a primary of ordinary buckets too.
+   */
+  atHome(home: string = ALL_REGIONS): RingView {
+    if (this.regions.length === 1 || home !== ALL_REGIONS) return this.inRegion(home);
+    this.#spreadView ??= new RingView(this.record, ALL_REGIONS);
+    return this.#spreadView;
   }
 
   /** Whether `id` is an owner, old or new. */
@@ -165,7 +180,7 @@ export class RingView {
   #cachedRing(rings: Map<number, Ring>, owners: readonly Owner[], n: number): Ring {
     let ring = rings.get(n);
     if (ring === undefined) {
-      ring = buildOrReuseRing(owners, this.record.partitions, n);
+      ring = buildOrReuseRing(owners, this.record.partitions, n, this.#isSpread);
       rings.set(n, ring);
     }
     return ring;
@@ -208,9 +223,15 @@ const cache = new Map<string, Ring>();
  * one before, and several parts of a process look at the same record. Rings are immutable and depend only on the
  * arguments.
  */
-function buildOrReuseRing(owners: readonly Owner[], partitions: number, replicas: number): Ring {
-  const cacheKey = `${partitions} ${replicas} ${JSON.stringify(owners)}`;
-  const ring = cache.get(cacheKey) ?? Ring.buildByRegion(owners, { partitions, replicas });
+function buildOrReuseRing(
+  owners: readonly Owner[],
+  partitions: number,
+  replicas: number,
+  isSpread: boolean,
+): Ring {
+  const cacheKey = `${partitions} ${replicas} ${isSpread} ${JSON.stringify(owners)}`;
+  const ring =
+    cache.get(cacheKey) ?? Ring.buildByRegion(owners, { partitions, replicas }, isSpread);
   // The last entry of the map is the one that was used last.
   cache.delete(cacheKey);
   cache.set(cacheKey, ring);

@@ -53,15 +53,24 @@ export class Ring {
     return new Ring(ownersById(plain), partitions, replicas);
   }
 
-  /** Like `build`, but each region gets N replicas of its own, as if its owners were the only ones. */
+  /**
+   * Like `build`, but each region gets N replicas of its own, as if its owners were the only ones. With `isSpread`,
+   * only N of them all are primaries, in as many regions as possible.
+   */
   static buildByRegion(
     owners: readonly (OwnerInput | string)[],
     { partitions, replicas }: RingOptions,
+    isSpread = false,
   ): Ring {
-    return new Ring(ownersById(owners), partitions, replicas);
+    return new Ring(ownersById(owners), partitions, replicas, isSpread);
   }
 
-  private constructor(owners: readonly Owner[], partitions: number, replicas: number) {
+  private constructor(
+    owners: readonly Owner[],
+    partitions: number,
+    replicas: number,
+    isSpread = false,
+  ) {
     checkPartitions(partitions);
     if (!Number.isSafeInteger(replicas) || replicas < 1) {
       throw new RangeError(`The number of replicas must be a positive integer, not ${replicas}.`);
@@ -71,6 +80,7 @@ export class Ring {
     this.replicas = replicas;
     const { caps, primaries, lists } = combine(
       regionsOf(owners).map((region) => place(ownersIn(owners, region), partitions, replicas)),
+      isSpread ? (lists) => interleave(lists).slice(0, replicas) : (lists) => lists.flat(),
     );
     this.#caps = new Map(caps);
     this.#preferenceLists = lists.map((list) => Object.freeze(list));
@@ -189,15 +199,21 @@ function place(owners: readonly Owner[], partitions: number, replicas: number): 
 }
 
 /** The regions take turns at the head of the lists, so that each leads the work of as many partitions. */
-function combine(regions: readonly Placed[]): Placed {
+function combine(regions: readonly Placed[], choose: (primaries: NodeId[][]) => NodeId[]): Placed {
   if (regions.length === 1) return regions[0]!;
   const primaries = regions[0]!.primaries.map((_, partition) =>
-    regions.flatMap((_, i) => regions[(partition + i) % regions.length]!.primaries[partition]!),
+    choose(regions.map((_, i) => regions[(partition + i) % regions.length]!.primaries[partition]!)),
   );
   const lists = primaries.map((first, partition) => [
     ...new Set([...first, ...regions.flatMap((region) => region.lists[partition]!)]),
   ]);
   return { caps: regions.flatMap(({ caps }) => caps), primaries, lists };
+}
+
+/** The first node of each list, then the second of each, and so on. */
+function interleave(lists: readonly NodeId[][]): NodeId[] {
+  const length = Math.max(...lists.map((list) => list.length));
+  return Array.from({ length }, (_, i) => lists.flatMap((list) => list[i] ?? [])).flat();
 }
 
 function inOrderOfPreference(

@@ -10,7 +10,7 @@ import {
   nodesToRemove,
 } from "./blockers.ts";
 import { withOldOwners } from "./change-orders.ts";
-import { countToOverlapEveryQuorum, weakestRules } from "./quorum-rules.ts";
+import { countToOverlapEveryQuorum, homeRules, weakestRules } from "./quorum-rules.ts";
 import type { NodeRingReport } from "./report.ts";
 import { openDuties } from "./scan-progress.ts";
 
@@ -166,8 +166,18 @@ function epochBlockers(
   const answersNoOldReads = (id: NodeId): boolean =>
     beingRemoved.includes(id) || skipped.has(id) || (reports.get(id)?.epoch ?? 0) >= record.epoch;
   const blockers = new BlockedPartitions();
-  for (const { n, rMin } of weakestRules(reports)) {
-    for (const { partition, primaries } of outdatedReadGroups(ring, side, n)) {
+  const barriers = [
+    ...weakestRules(reports).map(({ n, rMin }) => ({
+      rMin,
+      groups: outdatedReadGroups(ring, side, n),
+    })),
+    ...homeRules(ring).map(({ view, n, majority }) => ({
+      rMin: majority,
+      groups: groupsThatMove(view, side, n, false),
+    })),
+  ];
+  for (const { rMin, groups } of barriers) {
+    for (const { partition, primaries } of groups) {
       const behind = primaries.filter((id) => !answersNoOldReads(id));
       if (primaries.length - behind.length >= countToOverlapEveryQuorum(primaries.length, rMin))
         continue;
@@ -191,14 +201,22 @@ function* outdatedReadGroups(
   side: "old" | "new",
   n: number,
 ): Iterable<{ partition: number; primaries: readonly NodeId[] }> {
-  const { owners, next, partitions } = ring.record;
+  const { owners, next } = ring.record;
   const regionsChange = regionsOf(owners).length !== regionsOf(next).length;
   for (const region of regionsOf(side === "old" ? owners : next)) {
-    const view = ring.inRegion(region);
-    const ringOfSide = side === "old" ? view.ownersRing(n) : view.nextRing(n)!;
-    for (let partition = 0; partition < partitions; partition++) {
-      const moves = view.gainers(partition, n).length + view.losers(partition, n).length > 0;
-      if (moves || regionsChange) yield { partition, primaries: ringOfSide.primaries(partition) };
-    }
+    yield* groupsThatMove(ring.inRegion(region), side, n, regionsChange);
+  }
+}
+
+function* groupsThatMove(
+  view: RingView,
+  side: "old" | "new",
+  n: number,
+  regionsChange: boolean,
+): Iterable<{ partition: number; primaries: readonly NodeId[] }> {
+  const ringOfSide = side === "old" ? view.ownersRing(n) : view.nextRing(n)!;
+  for (let partition = 0; partition < view.record.partitions; partition++) {
+    const moves = view.gainers(partition, n).length + view.losers(partition, n).length > 0;
+    if (moves || regionsChange) yield { partition, primaries: ringOfSide.primaries(partition) };
   }
 }

@@ -1,4 +1,6 @@
 import type { NodeId } from "@coterie/core";
+import type { RingView } from "@coterie/hash-ring";
+import { layoutsOf } from "@coterie/hash-ring/internal";
 
 /** The numbers of a bucket that decide how much of a ring change must be done before the next step. */
 export interface QuorumRules {
@@ -40,4 +42,19 @@ export function weakestRules(
  */
 export function countToOverlapEveryQuorum(copies: number, quorum: number): number {
   return copies - Math.min(copies, quorum) + 1;
+}
+
+/**
+ * Where the linearizable buckets of a cluster with several regions are, and their quorums. Reports leave them out,
+ * because the rules of a report hold in every region.
+ */
+export function homeRules(
+  ring: RingView,
+): readonly { view: RingView; n: number; majority: number }[] {
+  if (ring.regions.length === 1) return [];
+  return layoutsOf(ring.record).map(({ n, home }) => ({
+    view: ring.atHome(home),
+    n,
+    majority: Math.floor(n / 2) + 1,
+  }));
 }

@@ -1,14 +1,15 @@
 import type { NodeId } from "@coterie/core";
 import type { RingRecord, RingView } from "@coterie/hash-ring";
+import { ALL_REGIONS } from "@coterie/hash-ring/internal";
 import { nodesAcceptedAsLost } from "./blockers.ts";
-import { countToOverlapEveryQuorum, type QuorumRules } from "./quorum-rules.ts";
+import { countToOverlapEveryQuorum, homeRules, type QuorumRules } from "./quorum-rules.ts";
 import { leavingRegions } from "./region-changes.ts";
 
 /** What one node must scan before the ring may switch. A *scan* is the reading of a partition in order to copy it. */
 export interface ScanDuty {
   readonly node: NodeId;
   readonly partition: number;
-  /** The old primaries of one region without `node` itself, in the order in which to read them. */
+  /** The old primaries of one region or home without `node` itself, in the order in which to read them. */
   readonly sources: readonly NodeId[];
   /** Number of sources to read. Together with `node`, they have every write that the old primaries acknowledged. */
   readonly required: number;
@@ -22,6 +23,7 @@ export interface ScanDuty {
  * leaving and one staying node acknowledged would have fewer copies after each change.
  *
  * All this holds within each region. A region that joins scans an old one, and those that stay scan one that leaves.
+ * It also holds within the home of each linearizable bucket.
  */
 export function scanDuties(ring: RingView, rules: readonly QuorumRules[]): readonly ScanDuty[] {
   const cacheKey = rules.map(({ n, wMin }) => `${n} ${wMin}`).join();
@@ -54,6 +56,18 @@ function listDuties(ring: RingView, rules: readonly QuorumRules[]): readonly Sca
           duties.push(...dutiesBetween(before, after, partition, wMin));
         }
       }
+    }
+  }
+  for (const { view, n, majority } of homeRules(ring)) {
+    const isCovered =
+      !view.regions.includes(ALL_REGIONS) &&
+      rules.some((each) => each.n === n && each.wMin <= majority);
+    if (isCovered) continue;
+    const [old, next] = [view.ownersRing(n), view.nextRing(n)!];
+    for (let partition = 0; partition < record.partitions; partition++) {
+      duties.push(
+        ...dutiesBetween(old.primaries(partition), next.primaries(partition), partition, majority),
+      );
     }
   }
   const sorted = ownZoneFirst(record);

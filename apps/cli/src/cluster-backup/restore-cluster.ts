@@ -234,11 +234,28 @@ async function createBuckets(
   for (const bucket of saved) {
     const there = known.get(bucket.name);
     if (there === undefined) {
-      await pool.write((admin, call) => admin.createBucket({ bucket }, call));
+      const home = await homeHere(pool, bucket.home);
+      const made = await pool.write((admin, call) =>
+        admin.createBucket({ bucket: { ...bucket, home } }, call),
+      );
+      const got = made.bucket?.home;
+      if (got !== undefined && got !== bucket.home)
+        onNote(
+          `bucket "${bucket.name}" gets the home ${got}. For another one, create the bucket before the restore`,
+        );
     } else if (JSON.stringify(bucketToJson(there)) !== JSON.stringify(bucketToJson(bucket))) {
       onNote(`bucket "${bucket.name}" exists with other settings, and keeps them`);
     }
   }
+}
+
+/** The home that a bucket had, if this cluster can have it. Undefined lets the node choose. */
+async function homeHere(pool: NodePool, home: string | undefined): Promise<string | undefined> {
+  if (home === undefined) return undefined;
+  const { owners } = await pool.ask((admin, call) => admin.getRing({}, call));
+  return owners.some(({ region }) => region && (home === "all" || home === region))
+    ? home
+    : undefined;
 }
 
 /** What a restore has done. */

@@ -30,6 +30,7 @@ interface CreateOptions extends ClusterOptions {
   readonly rMin?: number;
   readonly wMin?: number;
   readonly mode: ModeName;
+  readonly home?: string;
   readonly ttl?: number;
 }
 
@@ -89,6 +90,10 @@ function defineCreate(command: Command, terminal: Terminal): void {
         .default("siblings"),
     )
     .option("--ttl <duration>", "default time after which values expire: 90s, 15m, 12h, 30d", ttl)
+    .option(
+      "--home <region>",
+      'the region that has the replicas of a linearizable bucket, or "all" to spread them (default: that of the node that is asked)',
+    )
     .action((name: string, options: CreateOptions) => createOne(terminal, name, options));
   addClusterOptions(create);
   const program = programName(terminal);
@@ -103,7 +108,7 @@ Examples:
   );
 }
 
-interface SetOptions extends Omit<CreateOptions, "mode" | "ttl"> {
+interface SetOptions extends Omit<CreateOptions, "mode" | "ttl" | "home"> {
   readonly mode?: ModeName;
   /** False with `--no-ttl`. */
   readonly ttl?: number | false;
@@ -343,8 +348,8 @@ function checkMode(options: CreateOptions): void {
 
 async function createOne(terminal: Terminal, name: string, options: CreateOptions): Promise<void> {
   checkMode(options);
-  const { n = 0, r = 0, w = 0, rMin = 0, wMin = 0, mode, ttl: ttlMs = 0 } = options;
-  const bucket = { name, n, r, w, rMin, wMin, mode: modes[mode], ttlMs };
+  const { n = 0, r = 0, w = 0, rMin = 0, wMin = 0, mode, home, ttl: ttlMs = 0 } = options;
+  const bucket = { name, n, r, w, rMin, wMin, mode: modes[mode], ttlMs, home };
   const cluster = new ClusterAdmin(options);
   const created = await cluster.command((admin, call) => admin.createBucket({ bucket }, call));
   if (!created.existed) await warn(terminal, cluster, created.bucket!);
@@ -410,9 +415,10 @@ function row({ name, mode, n, r, w, rMin, wMin, ttlMs }: Bucket): string[] {
   return [name, modeToText(mode), ...[n, r, w, rMin, wMin].map(String), expiry];
 }
 
-function line({ name, mode, n, r, w, rMin, wMin, ttlMs, feedKeepMs }: Bucket): string {
+function line({ name, mode, n, r, w, rMin, wMin, ttlMs, feedKeepMs, home }: Bucket): string {
   if (mode === modes.linearizable) {
-    return `${name}  ${modeToText(mode)}  N=${n}; each call needs ${w} of these replicas`;
+    const place = home === undefined ? "" : `  home ${home}`;
+    return `${name}  ${modeToText(mode)}${place}  N=${n}; each call needs ${w} of these replicas`;
   }
   const expiry = ttlMs > 0 ? `  puts live ${ttlToText(ttlMs)}` : "";
   const feed = feedKeepMs ? `  feed keeps ${ttlToText(feedKeepMs)}` : "";

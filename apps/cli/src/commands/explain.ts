@@ -91,8 +91,8 @@ function printExplained(
 ): void {
   const { bold, dim } = colors(terminal);
   const { n = 0, r = 0, w = 0 } = response.bucket ?? {};
-  const primaries = response.preferenceList.slice(0, n);
-  const fallbacks = response.preferenceList.slice(n);
+  const primaries = response.preferenceList.slice(0, response.primaryCount ?? n);
+  const fallbacks = response.preferenceList.slice(response.primaryCount ?? n);
   print(
     terminal,
     `${bold("key")}          ${bucket} / ${visible(key)}  ${dim(`N=${n} R=${r} W=${w}`)}`,

@@ -8,9 +8,9 @@ export const modes = {
 } as const;
 export type ModeName = keyof typeof modes;
 
-export function bucketToJson({ name, n, r, w, rMin, wMin, mode, ttlMs, feedKeepMs }: Bucket) {
+export function bucketToJson({ name, n, r, w, rMin, wMin, mode, ttlMs, feedKeepMs, home }: Bucket) {
   const ttl = ttlMs > 0 ? { ttlMs } : {};
-  return { name, n, r, w, rMin, wMin, mode: modeToText(mode), ...ttl, feedKeepMs };
+  return { name, n, r, w, rMin, wMin, mode: modeToText(mode), ...ttl, feedKeepMs, home };
 }
 
 export function modeToText(mode: BucketMode): string {

@@ -135,13 +135,15 @@ export function checkStoreOptions(options: CheckedStoreOptions): void {
 
 /** Checks the numbers of a bucket's definition. Zero stands for the default. */
 export function checkDefinition(
-  { n = 0, r = 0, w = 0, ttlMs = 0 }: BucketDefinition,
+  { n = 0, r = 0, w = 0, ttlMs = 0, home }: BucketDefinition,
   prefix = "definition.",
 ): void {
   checkCount(`${prefix}n`, n, 0, REPLICAS_MAX);
   checkCount(`${prefix}r`, r, 0, REPLICAS_MAX);
   checkCount(`${prefix}w`, w, 0, REPLICAS_MAX);
   if (ttlMs !== 0) checkTtl(`${prefix}ttlMs`, ttlMs);
+  if (home !== undefined && (typeof home !== "string" || home === ""))
+    refuse(`${prefix}home`, home, 'the name of a region, or "all"');
 }
 
 export function checkEncoding(encoding: unknown): void {

@@ -99,7 +99,7 @@ export const OPTION_TABLE = {
       ...["timeoutMs", "connectTimeoutMs", "callsMax", "discover", "failFast"],
       ...["onWarning", "tracer", "name", "limits", "region", "zone", "failover"],
     ],
-    definition: ["n", "r", "w", "ttlMs"],
+    definition: ["n", "r", "w", "ttlMs", "home"],
     dropBucket: [...LIMITS, "keepSettings"],
     alterBucket: [...LIMITS, "r", "w", "ttlMs", "n", "mode"],
     lock: [...WAIT, "ttlMs", "about"],

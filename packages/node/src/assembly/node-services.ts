@@ -111,6 +111,7 @@ export function buildNodeServices(parts: NodeServicesParts): NodeServices {
     buckets,
     bucketFinder,
     linearizableBuckets,
+    linearizableKeyService,
     linearizableRequests,
     router,
     dataTypeRequests,

@@ -28,6 +28,7 @@ import type { Buckets } from "../buckets/buckets.ts";
 import type { ClockCheck } from "../cluster/clock-check.ts";
 import { whyNotFinalized } from "../cluster/feature-levels.ts";
 import type { NodeReadiness } from "../cluster/node-readiness.ts";
+import { mostInOneRegion } from "../cluster/request-region.ts";
 import { yieldMs } from "../overload/yield-ms.ts";
 import type { InstalledRing } from "../ring/installed/installed-ring.ts";
 import type { RingGossip } from "../ring/installed/ring-gossip.ts";
@@ -36,7 +37,7 @@ import type { NodeStore } from "../storage/node-store.ts";
 import { bucketToWire } from "../wire/bucket.ts";
 import { type Failure, failure } from "../wire/failure.ts";
 import { whyNoGroups } from "../wire/request-checks.ts";
-import { LinearizableRows, type LinearizableRowsParts } from "./linearizable-rows.ts";
+import { LinearizableRows, type LinearizableRowsParts, PAGE_MS } from "./linearizable-rows.ts";
 import {
   type MergedPage,
   type MergedRow,
@@ -201,6 +202,8 @@ export class ClusterBackup {
     if (typeof pages === "string" || this.#parts.linearizableBuckets.list().length === 0)
       return pages;
     const all: CompletedPage[] = [];
+    const { clock } = this.#parts;
+    const untilMs = clock.monotonicMs() + PAGE_MS;
     for (const [at, page] of pages.entries()) {
       if (page === EMPTY_PAGE) {
         all.push(page);
@@ -223,7 +226,7 @@ export class ClusterBackup {
       const rows = [...ordinary, ...linearizable.rows];
       rows.sort((a, b) => compareBytes(a.row, b.row));
       all.push({ ...page, rows, next, incompleteBuckets });
-      if (next !== undefined) break;
+      if (next !== undefined || clock.monotonicMs() > untilMs) break;
     }
     return all;
   }
@@ -376,11 +379,13 @@ export class ClusterBackup {
    * many nodes as its bucket asks for, so fewer unread nodes cannot hide it.
    */
   #incomplete({ gaps, incompleteBuckets = [] }: CompletedPage): string[] {
-    const owners = this.#parts.cluster.ring.record.owners.length;
+    const { ring } = this.#parts.cluster;
+    const owners = ring.record.owners.length;
+    const unread = mostInOneRegion(ring, [...gaps.keys()]);
     const ordinary = this.#parts.buckets
       .list()
       .filter(
-        ({ w, wLowest = w, wMin }) => gaps.size > 0 && gaps.size >= Math.min(wLowest, wMin, owners),
+        ({ w, wLowest = w, wMin }) => unread > 0 && unread >= Math.min(wLowest, wMin, owners),
       );
     return [...ordinary.map(({ name }) => name), ...incompleteBuckets];
   }

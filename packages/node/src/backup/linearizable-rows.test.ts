@@ -58,7 +58,7 @@ class Partition {
       self: "a",
       clock: new VirtualTime(),
       random: new SeededRandom(1),
-      cluster: { ring: new RingView(ring) },
+      cluster: { ring: new RingView({ ...ring, linearizable: [bucket] }) },
       ringGossip: { agreeWith: async () => {} },
       peers: {
         call: async (node, asked) => {

@@ -8,6 +8,7 @@ import {
   randomBytes,
   toHex,
 } from "@coterie/core";
+import { type Layout, layoutName, layoutsOf } from "@coterie/hash-ring/internal";
 import {
   type LinearizableContent,
   type LinearizableCoordinator,
@@ -53,11 +54,11 @@ interface Reading {
   readonly end: Uint8Array | undefined;
   /** Nodes that could not be read a moment ago. */
   readonly unread: Pick<ReadonlySet<NodeId>, "has">;
-  /** Each N whose keys cannot be read as by a client, because too many of their primaries are unread. */
-  readonly lost: Set<number>;
+  /** Each `layoutName` whose keys cannot be read as by a client, because too many of their primaries are unread. */
+  readonly lost: Set<string>;
 }
 
-interface ListedKey extends LinearizableKey {
+interface ListedKey extends LinearizableKey, Layout {
   /** If the key has no majority: the newest state that one of the other replicas has accepted. */
   readonly survivor?: { readonly ballot: Ballot; readonly state: Uint8Array };
 }
@@ -75,6 +76,8 @@ const KEYS_AT_ONCE = 16;
 const PAGE_BYTES = 1 << 20;
 /** An answer also ends after about this many keys, because deleted ones take time and no bytes. */
 const KEYS_MAX = 4_096;
+/** And after about this time, because each read of a key in another region takes a long round trip. */
+export const PAGE_MS = 5_000;
 /** In a backup, every value looks like one version. All of them have this actor, and their version is the counter. */
 const ACTOR = "0000000000000001";
 
@@ -114,8 +117,15 @@ export class LinearizableRows {
     let bytes = 0;
     let count = 0;
     let next: Uint8Array | undefined = from;
+    const { clock } = this.#parts;
+    const untilMs = clock.monotonicMs() + PAGE_MS;
     // Only as many keys are listed as are read now. A partition may have millions.
-    while (next !== undefined && bytes <= PAGE_BYTES && count < KEYS_MAX) {
+    while (
+      next !== undefined &&
+      bytes <= PAGE_BYTES &&
+      count < KEYS_MAX &&
+      clock.monotonicMs() < untilMs
+    ) {
       const listed = await this.#list(reading, next);
       if (typeof listed === "string") return listed;
       const { keys } = listed;
@@ -136,18 +146,18 @@ export class LinearizableRows {
     }
     const incomplete = this.#parts.linearizableBuckets
       .list()
-      .filter(({ n }) => reading.lost.has(n));
+      .filter((bucket) => reading.lost.has(layoutName(bucket)));
     return { rows, next, incompleteBuckets: incomplete.map(({ name }) => name) };
   }
 
   /** Undefined if there is nothing to save. */
   async #valueOf(reading: Reading, key: ListedKey): Promise<MergedRow | string | undefined> {
-    if (reading.lost.has(key.n)) {
+    if (reading.lost.has(layoutName(key))) {
       return asRow(key, key.survivor && readableLinearizableState(key.survivor.state));
     }
     const { linearizableCoordinator, clock } = this.#parts;
     const read = await linearizableCoordinator.read(key, clock.monotonicMs() + CALL_TIMEOUT_MS);
-    if (read.type === "failed") return this.#isLost(reading, key.n) ? undefined : read.detail;
+    if (read.type === "failed") return this.#isLost(reading, key) ? undefined : read.detail;
     return asRow(key, read.state);
   }
 
@@ -191,15 +201,16 @@ export class LinearizableRows {
    */
   async #list(reading: Reading, from: Uint8Array): Promise<ListedKeys | string> {
     const { partition, end, unread, lost } = reading;
-    const { self, cluster, linearizableBuckets, linearizableKeyService } = this.#parts;
+    const { self, cluster, linearizableKeyService } = this.#parts;
     const { ring } = cluster;
     // All replicas are asked in one epoch, because only together they have each key.
     const { epoch } = ring.record;
     const found = new Map<string, ListedKey>();
     let stop = end;
-    for (const n of new Set(linearizableBuckets.list().map((bucket) => bucket.n))) {
-      const isLost = lost.has(n);
-      const [all] = ring.readGroups(partition, n);
+    for (const layout of layoutsOf(ring.record)) {
+      const { n, home } = layout;
+      const isLost = lost.has(layoutName(layout));
+      const [all] = ring.atHome(home).readGroups(partition, n);
       // Nobody waits for a node that is known not to answer, unless it is needed.
       const primaries = all!.filter((id) => !unread.has(id));
       if (!isLost) primaries.push(...all!.filter((id) => unread.has(id)));
@@ -209,6 +220,7 @@ export class LinearizableRows {
         epoch,
         partition,
         n,
+        home,
         from,
         ballots: !isLost,
       });
@@ -227,14 +239,14 @@ export class LinearizableRows {
         for (const { row, ballot, state } of page.keys) {
           const id = toHex(row);
           const other = found.get(id)?.survivor;
-          if (!isLost || ballot === undefined) found.set(id, { row, n });
+          if (!isLost || ballot === undefined) found.set(id, { row, ...layout });
           else if (other === undefined || compareBallots(ballot, other.ballot) > 0) {
-            found.set(id, { row, n, survivor: { ballot, state } });
+            found.set(id, { row, survivor: { ballot, state }, ...layout });
           }
         }
         if (page.next.length > 0 && isBefore(page.next, stop)) stop = page.next.slice();
       }
-      if (missing > 0 && (isLost || !this.#isLost(reading, n)))
+      if (missing > 0 && (isLost || !this.#isLost(reading, layout)))
         return `too few replicas can list linearizable keys (${obstacle})`;
     }
     const keys = [...found.values()].filter(({ row }) => isBefore(row, stop));
@@ -243,13 +255,13 @@ export class LinearizableRows {
   }
 
   /**
-   * Called when keys with this N could not be read. Without a majority of their primaries, trying again does not help
+   * Called when keys of a layout could not be read. Without a majority of their primaries, trying again does not help
    * before these nodes are back. Then the backup can only have what the other replicas know.
    */
-  #isLost({ partition, unread, lost }: Reading, n: number): boolean {
-    const groups = this.#parts.cluster.ring.writeGroups(partition, n);
-    if (coversMajorities(groups, { has: (id) => !unread.has(id) }, n)) return false;
-    lost.add(n);
+  #isLost({ partition, unread, lost }: Reading, layout: Layout): boolean {
+    const groups = this.#parts.cluster.ring.atHome(layout.home).writeGroups(partition, layout.n);
+    if (coversMajorities(groups, { has: (id) => !unread.has(id) }, layout.n)) return false;
+    lost.add(layoutName(layout));
     return true;
   }
 

@@ -22,6 +22,7 @@ import { replicationFactorsOf } from "../buckets/bucket-rules.ts";
 import type { Buckets } from "../buckets/buckets.ts";
 import type { Cluster } from "../cluster/cluster.ts";
 import type { Peers } from "../cluster/peers.ts";
+import { requestRegion } from "../cluster/request-region.ts";
 import type { EmptyPartitions } from "../replicas/empty-partitions.ts";
 import type { NoPage, Page, PageRequest, ReplicaPages } from "./replica-pages.ts";
 
@@ -180,11 +181,11 @@ export class MergedRows {
     ];
   }
 
-  /** The replica whose rows are read with their values: this node, or the first one that can be reached. */
+  /** The replica whose rows are read with their values: this node, or the first of its region that can be reached. */
   #mainSource(ring: RingView, partition: number): NodeId {
     const { self, buckets, peers } = this.#parts;
     const n = Math.max(1, ...replicationFactorsOf(buckets.list()));
-    const replicas = ring.readGroups(partition, n).flat();
+    const replicas = ring.inRegion(requestRegion(ring, self)).readGroups(partition, n).flat();
     if (replicas.includes(self)) return self;
     const up = peers.up();
     return replicas.find((id) => up.includes(id)) ?? self;

@@ -45,6 +45,7 @@ export class RestoredRows {
 
   /**
    * Stores a version set on as many primaries as an acknowledged write of the bucket, and keeps hints for the others.
+   * That holds in each region, so that restored data can be read everywhere at once.
    */
   async store(
     row: RowKey,
@@ -59,7 +60,7 @@ export class RestoredRows {
     let obstacle = "";
     for (let tries = 0; tries < TRIES && clock.monotonicMs() < untilMs; tries++) {
       const deadlineMs = Math.min(untilMs, clock.monotonicMs() + ATTEMPT_TIMEOUT_MS);
-      const placement = replicas.placement(row, bucket);
+      const placement = replicas.placement(row, bucket, true);
       const { epoch, writeGroups } = placement;
       era ??= store.eraOf(partition);
       const options = { epoch, deadlineMs, repair: true, era };

@@ -58,6 +58,8 @@ export function definitionFromWire(
   const mode = modeFromWire(asked.mode);
   if (mode === undefined)
     return `bucket mode ${asked.mode} is not known: use siblings, lww or types`;
+  if (asked.home !== undefined)
+    return `only a linearizable bucket has a home: every region has copies of a bucket of mode ${mode}`;
   const n = asked.n === 0 ? replicas : asked.n;
   if (n > REPLICAS_MAX)
     return `n=${n} is above ${REPLICAS_MAX}, the most replicas a bucket may have`;

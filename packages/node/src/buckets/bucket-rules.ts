@@ -1,4 +1,5 @@
 import type { RingRecord } from "@coterie/hash-ring";
+import { regionsOf } from "@coterie/hash-ring/internal";
 import type { QuorumRules } from "@coterie/rebalance";
 
 const RULES = new WeakMap<readonly QuorumRules[], readonly QuorumRules[]>();
@@ -27,10 +28,15 @@ export function replicationFactorsOf(buckets: readonly QuorumRules[]): ReadonlyS
 }
 
 /**
- * What ring changes and recoveries must know of the linearizable buckets, as of the others: how many replicas each
- * write and each read needs.
+ * What ring changes must know of the linearizable buckets, as of the others: how many replicas each write and each read
+ * needs. With several regions, `scanDuties` and `nextStep` take that from the ring record, home by home.
  */
-export function linearizableQuorumRules({ linearizable = [] }: RingRecord): readonly QuorumRules[] {
+export function linearizableQuorumRules({
+  linearizable = [],
+  owners,
+  next,
+}: RingRecord): readonly QuorumRules[] {
+  if (regionsOf([...owners, ...next]).length > 1) return [];
   return linearizable.map(({ n }) => {
     const majority = Math.floor(n / 2) + 1;
     return { n, rMin: majority, wMin: majority };

@@ -26,3 +26,12 @@ export function areFarApart(ring: RingView, a: NodeId, b: NodeId): boolean {
     ring.regionOf(a) !== ring.regionOf(b) && ring.isOldOrNewOwner(a) && ring.isOldOrNewOwner(b)
   );
 }
+
+/** The largest number of these owners in one region. Quorums count within a region, so this many can hide a write. */
+export function mostInOneRegion(ring: RingView, nodes: readonly NodeId[]): number {
+  return Math.max(
+    ...ring.regions.map(
+      (name) => nodes.filter((id) => (ring.regionOf(id) ?? name) === name).length,
+    ),
+  );
+}

@@ -1,5 +1,6 @@
 import type { NodeId, Timers } from "@coterie/core";
 import { oldAndNewOwners, type RingRecord } from "@coterie/hash-ring";
+import { regionsOf } from "@coterie/hash-ring/internal";
 import type { Replicas } from "@coterie/quorum";
 import type { Feed } from "@coterie/shard-engine/internal";
 import { create } from "@coterie/wire";
@@ -55,7 +56,9 @@ export async function askJournals(
     journals: [...from.positions.keys()],
     positions: [...from.positions.values()],
     cursorEpoch: from.epoch,
-    limit: Math.ceil(keys * SURPLUS * Math.min(1, feed.n / owners.length)),
+    limit: Math.ceil(
+      keys * SURPLUS * Math.min(1, (feed.n * regionsOf(record.owners).length) / owners.length),
+    ),
   });
   const ask = async (node: NodeId) => {
     if (node === self) return unlessRefused(await readJournals(store, request));

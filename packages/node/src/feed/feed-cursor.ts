@@ -24,6 +24,8 @@ export interface FeedCursor extends FeedProgress {
   readonly bucket: string;
   /** The feed's `firstEpoch`. */
   readonly feed: number;
+  /** The region that has delivered states while another one was away. Only it may have them. Mostly empty. */
+  readonly aloneIn: string;
 }
 
 const FORMAT = 1;
@@ -32,7 +34,7 @@ const CHECKSUM_BYTES = 8;
 export function encodeFeedCursor(cursor: FeedCursor): Uint8Array {
   const writer = new ByteWriter(128).uint8(FORMAT).block(cursor.clusterId);
   writer.block(encodeUtf8(cursor.origin)).block(encodeUtf8(cursor.bucket));
-  writer.varint(cursor.feed).varint(cursor.epoch);
+  writer.varint(cursor.feed).varint(cursor.epoch).block(encodeUtf8(cursor.aloneIn));
   for (const [journal, position] of cursor.positions) writer.varint(journal).varint(position);
   const body = writer.finish();
   return new ByteWriter(body.length + CHECKSUM_BYTES).raw(body).raw(checksumOf(body)).finish();
@@ -51,6 +53,7 @@ export function decodeFeedCursor(bytes: Uint8Array): FeedCursor | undefined {
       bucket: decodeUtf8(reader.block()),
       feed: reader.varint(),
       epoch: reader.varint(),
+      aloneIn: decodeUtf8(reader.block()),
       positions: new Map<number, number>(),
     };
     while (reader.remaining > 0) cursor.positions.set(reader.varint(), reader.varint());

@@ -1,5 +1,5 @@
 import { bytesEqual } from "@coterie/core";
-import { oldAndNewOwners, type RingRecord } from "@coterie/hash-ring";
+import { oldAndNewOwners, type RingRecord, RingView } from "@coterie/hash-ring";
 import type { Bucket, Replicas } from "@coterie/quorum";
 import type { Feed } from "@coterie/shard-engine/internal";
 import { create, Error_Code } from "@coterie/wire";
@@ -15,6 +15,7 @@ import type { ClockCheck } from "../cluster/clock-check.ts";
 import type { Cluster } from "../cluster/cluster.ts";
 import { whyNotFinalized } from "../cluster/feature-levels.ts";
 import type { NodeReadiness } from "../cluster/node-readiness.ts";
+import { mostInOneRegion, requestRegion } from "../cluster/request-region.ts";
 import type { LongPoll } from "../overload/long-polls.ts";
 import type { OverloadGate } from "../overload/overload-gate.ts";
 import type { ClientLimits } from "../requests/client-service.ts";
@@ -35,7 +36,7 @@ export interface FeedReaderParts extends AskJournalsParts, StateReaderParts {
   readonly buckets: Pick<Buckets, "get" | "isDropped">;
   readonly bucketFinder: Pick<BucketFinder, "refresh" | "refreshRing">;
   readonly clockCheck: Pick<ClockCheck, "earliestMs">;
-  readonly gate: Pick<OverloadGate, "pass">;
+  readonly gate: Pick<OverloadGate, "pass" | "forEachRegion">;
   readonly limits: ClientLimits;
 }
 
@@ -117,13 +118,14 @@ export class FeedReader {
       origin: this.#origin,
       bucket: name,
       feed: feed.firstEpoch,
+      aloneIn: "",
     };
     const from = { epoch: record.epoch, positions: new Map() };
     const { silent, progress } = await askJournals(this.#parts, record, feed, from, 0, workMs / 2);
     if (silent.length > 0 && (await this.#isOutdated(record, deadlineMs)))
       return this.#firstCursor(name, deadlineMs - clock.monotonicMs());
     // So many owners could acknowledge writes under a ring that does not have the feed yet.
-    if (silent.length >= bucket.wMin) return tooFewAnswer(silent);
+    if (mostInOneRegion(new RingView(record), silent) >= bucket.wMin) return tooFewAnswer(silent);
     return create(ReadFeedResponseSchema, {
       cursor: encodeFeedCursor({ ...identity, ...progress }),
       caughtUp: true,
@@ -171,22 +173,33 @@ export class FeedReader {
     const { whyExpired } = round;
     if (whyExpired !== undefined) return expired(name, whyExpired);
     const deliver = async (): Promise<ReadFeedResponse | Failure> => {
-      const reader = new StateReader(this.#parts, bucket, round.silent, deadlineMs);
+      const region = requestRegion(cluster.ring, this.#parts.self);
+      // What one region has delivered alone, another one alone could deliver in an older state.
+      const mayReadAlone = cursor.aloneIn === "" || cursor.aloneIn === region;
+      const reader = new StateReader(this.#parts, bucket, round.silent, deadlineMs, mayReadAlone);
       const options = { bucket, limit, keysOnly, nowMs: clockCheck.earliestMs };
       const entries = await fillPage(round.entries, reader, options);
       // This node may be the one that is cut off. An error lets the consumer try another.
-      if (entries.length === 0 && 2 * round.silent.length >= oldAndNewOwners(record).length)
-        return tooFewAnswer(round.silent);
+      if (
+        entries.length === 0 &&
+        isMostlySilent(record, round.silent, mayReadAlone ? region : undefined)
+      )
+        return tooFewAnswer(round.silent, mayReadAlone ? "" : cursor.aloneIn);
+      const aloneIn = reader.hasReadAlone && entries.length > 0 ? region : cursor.aloneIn;
       return {
         $typeName: "coterie.v1.ReadFeedResponse",
         entries,
-        cursor: encodeFeedCursor({ ...cursor, ...round.progress }),
+        cursor: encodeFeedCursor({ ...cursor, ...round.progress, aloneIn }),
         caughtUp: round.isCaughtUp(bucket.wMin),
       };
     };
     // A consumer that only waits is no load, and must not hold back the work that a quiet node does.
     if (round.entries.length === 0) return deliver();
-    return gate.pass({ bytes: PAGE_BYTES, timeoutMs: workMs }, deliver);
+    const goesFar = cluster.ring.regions.length > 1;
+    return (goesFar ? gate.forEachRegion : gate).pass(
+      { bytes: PAGE_BYTES, timeoutMs: workMs },
+      deliver,
+    );
   }
 
   /** Whether owners may have refused only because a new ring has come, and there is time to ask them again. */
@@ -214,12 +227,16 @@ export class FeedReader {
     bucket: name,
     epoch,
     origin,
+    aloneIn,
     feed: firstEpoch,
   }: FeedCursor): Target | Failure | undefined {
     const { cluster, buckets } = this.#parts;
     const { record } = cluster.ring;
     if (record.epoch < epoch) return undefined;
     if (origin !== this.#origin) return expired(name, "the ring was forced");
+    if (aloneIn !== "" && !cluster.ring.regions.includes(aloneIn)) {
+      return expired(name, `region ${aloneIn} has served it during a cut, and is gone`);
+    }
     const feed = record.feeds?.find((each) => each.firstEpoch === firstEpoch && each.name === name);
     if (feed === undefined || buckets.isDropped(name, feed.generation)) {
       return expired(name, "the feed was disabled, or the bucket was dropped");
@@ -272,8 +289,23 @@ function expired(bucket: string, why: string): Failure {
   return failure(Error_Code.CURSOR_EXPIRED, sentence);
 }
 
-function tooFewAnswer(silent: readonly string[]): Failure {
-  const sentence = `the feed needs the journals of more owners, and has no answer from ${silent.join(", ")}: try again`;
+/** Whether at least half of the owners of this region are silent. Without a region: of any one. */
+function isMostlySilent(
+  record: RingRecord,
+  silent: readonly string[],
+  region: string | undefined,
+): boolean {
+  const ring = new RingView(record);
+  return (region === undefined ? ring.regions : [region]).some((name) => {
+    const owners = oldAndNewOwners(ring.inRegion(name).record);
+    return 2 * owners.filter((id) => silent.includes(id)).length >= owners.length;
+  });
+}
+
+function tooFewAnswer(silent: readonly string[], aloneIn = ""): Failure {
+  const advice =
+    aloneIn === "" ? "" : `, or ask region ${aloneIn}, which has served this cursor during a cut`;
+  const sentence = `the feed needs the journals of more owners, and has no answer from ${silent.join(", ")}: try again${advice}`;
   return failure(Error_Code.UNAVAILABLE, sentence);
 }
 

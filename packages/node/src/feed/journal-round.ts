@@ -1,6 +1,7 @@
 import { ByteReader, type NodeId, type RowKey } from "@coterie/core";
-import type { RingRecord } from "@coterie/hash-ring";
+import { type RingRecord, RingView } from "@coterie/hash-ring";
 import type { JournalPage } from "@coterie/wire/internal";
+import { mostInOneRegion } from "../cluster/request-region.ts";
 import type { FeedProgress } from "./feed-cursor.ts";
 
 /** The page of one journal, and how far it has been delivered. */
@@ -73,10 +74,13 @@ export class JournalRound {
     return { epoch: this.#coveredEpoch(), positions };
   }
 
-  /** A strict write is in `wMin` journals. So it has been delivered, unless that many owners cannot tell. */
+  /** A strict write is in `wMin` journals of one region. So it has been delivered, unless that many cannot tell. */
   isCaughtUp(wMin: number): boolean {
     const recovering = this.#sources.filter(({ page }) => page.recovering).map(({ node }) => node);
-    const unheard = this.silent.length + new Set(recovering).size;
+    const unheard = mostInOneRegion(new RingView(this.#record), [
+      ...this.silent,
+      ...new Set(recovering),
+    ]);
     return (
       unheard < wMin && this.#sources.every(isRead) && this.#coveredEpoch() === this.#record.epoch
     );

@@ -26,6 +26,7 @@ export interface KeyState {
 interface Survey {
   readonly row: RowKey;
   readonly placement: Placement;
+  readonly eachRegion: boolean;
   /** The first sends the versions, the others their causality. */
   readonly nodes: readonly NodeId[];
 }
@@ -37,8 +38,13 @@ const EMPTY = encodeVersions(EMPTY_VERSIONS);
 /**
  * Reads the states of the keys of one page. A quorum alone is not enough: an entry may name a write that only its own
  * replica has so far. So every primary whose journal was read is asked. Mostly they agree, and that is the whole read.
+ *
+ * A read needs its quorum in each region, so that a consumer can go on in any of them. If another region has no quorum,
+ * and with `mayReadAlone`, this node's region is enough.
  */
 export class StateReader {
+  hasReadAlone = false;
+  readonly #mayReadAlone: boolean;
   readonly #parts: StateReaderParts;
   readonly #bucket: Bucket;
   readonly #silent: readonly NodeId[];
@@ -49,7 +55,9 @@ export class StateReader {
     bucket: Bucket,
     silent: readonly NodeId[],
     deadlineMs: number,
+    mayReadAlone: boolean,
   ) {
+    this.#mayReadAlone = mayReadAlone;
     this.#parts = parts;
     this.#bucket = bucket;
     this.#silent = silent;
@@ -82,7 +90,7 @@ export class StateReader {
 
   #surveyOf(row: RowKey): Survey {
     const { replicas } = this.#parts;
-    const placement = replicas.placement(row, this.#bucket);
+    const placement = replicas.placement(row, this.#bucket, true);
     const nodes: NodeId[] = [];
     for (const group of placement.writeGroups) {
       for (const node of group) {
@@ -91,7 +99,23 @@ export class StateReader {
         else nodes.push(node);
       }
     }
-    return { row, placement, nodes };
+    if (this.#mayReadAlone && !this.#areEnough(nodes, placement)) {
+      const local = replicas.placement(row, this.#bucket);
+      if (this.#areEnough(nodes, local)) {
+        this.hasReadAlone = true;
+        return { row, placement: local, nodes, eachRegion: false };
+      }
+    }
+    return { row, placement, nodes, eachRegion: true };
+  }
+
+  /** Whether these nodes are enough both for a read and for its write-back. */
+  #areEnough(nodes: readonly NodeId[], { writeGroups }: Placement): boolean {
+    return writeGroups.every(
+      (group) =>
+        group.filter((node) => nodes.includes(node)).length >=
+        Math.max(this.#rOf(group), this.#bucket.wMin),
+    );
   }
 
   /** An r that meets every strict write and every write-back. Unlike the bucket's r, it cannot be altered. */
@@ -99,7 +123,7 @@ export class StateReader {
     return Math.max(this.#bucket.rMin, group.length - this.#bucket.wMin + 1);
   }
 
-  /** The state, if all have the same, and if they are enough both for a read and for its write-back. */
+  /** The state, if all have the same, and if they are enough. */
   #agreedState({ nodes, placement }: Survey, replies: readonly Reply[]): KeyState | undefined {
     const [first] = replies;
     if (first?.type !== "row") return undefined;
@@ -110,10 +134,7 @@ export class StateReader {
       !reply.recovering &&
       (reply.era?.swept ?? 0) === (first.era?.swept ?? 0) &&
       (reply === first || bytesEqual(reply.versions ?? EMPTY, causality));
-    const isEnough = (group: readonly NodeId[]): boolean =>
-      group.filter((node) => nodes.includes(node)).length >=
-      Math.max(this.#rOf(group), this.#bucket.wMin);
-    return replies.every(agrees) && placement.writeGroups.every(isEnough)
+    return replies.every(agrees) && this.#areEnough(nodes, placement)
       ? { versions, ahead: [] }
       : undefined;
   }
@@ -130,14 +151,19 @@ export class StateReader {
   }
 
   async #get(
-    { row, nodes, placement }: Survey,
+    { row, nodes, placement, eachRegion }: Survey,
     replies: readonly Reply[],
   ): Promise<KeyState | undefined> {
     const outcome = await this.#parts.coordinator.get({
       row,
       bucket: this.#bucket,
       deadlineMs: this.#deadlineMs,
-      consistency: { count: this.#rOf(placement.readGroups[0]!), level: undefined, strict: true },
+      consistency: {
+        count: this.#rOf(placement.readGroups[0]!),
+        level: undefined,
+        strict: true,
+        eachRegion,
+      },
       monotonic: true,
     });
     if (outcome.type !== "ok") return undefined;

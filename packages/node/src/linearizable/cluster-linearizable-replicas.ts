@@ -14,6 +14,7 @@ import {
   type PaxosRequest,
   partitionOfRow,
 } from "@coterie/shard-engine";
+import { homeRingOf } from "@coterie/shard-engine/internal";
 import type { LinearizableCall, LinearizableResult } from "@coterie/wire";
 import { askPeer } from "../cluster/ask-peer.ts";
 import type { Cluster } from "../cluster/cluster.ts";
@@ -48,7 +49,7 @@ export class ClusterLinearizableReplicas implements LinearizableReplicas {
   }
 
   placement({ row, n }: LinearizableKey): LinearizablePlacement {
-    const { ring } = this.#parts.cluster;
+    const ring = homeRingOf(this.#parts.cluster.ring, row);
     const { epoch, partitions } = ring.record;
     const partition = partitionOfRow(row, partitions);
     return {

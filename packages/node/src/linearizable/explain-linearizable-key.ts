@@ -38,7 +38,7 @@ export async function explainLinearizableKey(
   bucket: WireBucket,
   key: Uint8Array,
 ): Promise<ExplainKeyResponse> {
-  const { ring } = cluster;
+  const ring = cluster.ring.atHome(bucket.home);
   const { epoch, partitions } = ring.record;
   const row = rowOf(bucket, key);
   const partition = partitionOfRow(row, partitions);

@@ -1,5 +1,6 @@
 import type { Clock } from "@coterie/core";
-import type { LinearizableBucket, RingRecord } from "@coterie/hash-ring";
+import { type LinearizableBucket, type RingRecord, RingView } from "@coterie/hash-ring";
+import { ALL_REGIONS, ownersIn } from "@coterie/hash-ring/internal";
 import type { ReplaceOutcome, RingRegister } from "@coterie/rebalance";
 import {
   BucketMode,
@@ -14,13 +15,14 @@ import type { Buckets } from "../buckets/buckets.ts";
 import type { Cluster } from "../cluster/cluster.ts";
 import { featureLevelOf } from "../cluster/feature-levels.ts";
 import type { Peers } from "../cluster/peers.ts";
+import { requestRegion } from "../cluster/request-region.ts";
 import type { RingGossip } from "../ring/installed/ring-gossip.ts";
 import { whyInvalidBucketName } from "../wire/bucket.ts";
 import { type Failure, failure, isFailure } from "../wire/failure.ts";
 
 export interface LinearizableBucketsParts {
   readonly clock: Pick<Clock, "monotonicMs">;
-  readonly cluster: Pick<Cluster, "hasRing" | "ring">;
+  readonly cluster: Pick<Cluster, "hasRing" | "ring" | "self">;
   readonly buckets: Pick<Buckets, "generationOf">;
   readonly bucketFinder: Pick<BucketFinder, "lookUp">;
   readonly ringRegister: Pick<RingRegister, "replaceRecord">;
@@ -85,7 +87,8 @@ export class LinearizableBuckets {
         "linearizable buckets need the formats of release 0.2.0: finish the upgrade with `coterie upgrade finalize` first",
       );
     }
-    const wanted = { name: asked.name, n: asked.n === 0 ? REPLICAS_DEFAULT : asked.n };
+    const { name, n, home } = asked;
+    const wanted = { name, n: n === 0 ? REPLICAS_DEFAULT : n, ...(home !== undefined && { home }) };
     const known = this.get(wanted.name);
     if (known !== undefined) return existing(known, wanted);
     const outcome = await this.#create(wanted);
@@ -116,14 +119,20 @@ export class LinearizableBuckets {
     const { clock, buckets, bucketFinder, ringRegister } = this.#parts;
     const { name } = wanted;
     const untilMs = clock.monotonicMs() + CREATE_TIMEOUT_MS;
-    const reserved = await ringRegister.replaceRecord((record) => withReservation(record, name));
+    const reserved = await ringRegister.replaceRecord((record) => {
+      const homed = this.#withHome(record, wanted);
+      return typeof homed === "string" ? refused(homed) : withReservation(record, name);
+    });
     if (reserved.type !== "done" && !isReservedAlready(reserved)) return reserved;
     const found = await bucketFinder.lookUp(name);
     if (clock.monotonicMs() > untilMs) return { type: "failed", reason: "it took too long" };
     if (found === "none") {
       const created = await ringRegister.replaceRecord((record) => {
         const generation = Math.max(buckets.generationOf(name), record.nextGeneration ?? 0);
-        return withBucket(record, inGeneration(wanted, generation));
+        const homed = this.#withHome(record, wanted);
+        return typeof homed === "string"
+          ? refused(homed)
+          : withBucket(record, inGeneration(homed, generation));
       });
       if (created.type !== "refused") return created;
       await ringRegister.replaceRecord((record) => withoutReservation(record, name));
@@ -132,6 +141,30 @@ export class LinearizableBuckets {
     await ringRegister.replaceRecord((record) => withoutReservation(record, name));
     if (found !== "unknown") return taken(name, "is ordinary");
     return { type: "failed", reason: "no majority of the owners says which buckets there are" };
+  }
+
+  /** The bucket with its home under this ring, or the clause that refuses it. */
+  #withHome(record: RingRecord, bucket: LinearizableBucket): LinearizableBucket | string {
+    const ring = new RingView(record);
+    const { regions } = ring;
+    if (regions[0] === "") {
+      return bucket.home === undefined
+        ? bucket
+        : "the cluster has no regions: leave the home out, or run `coterie ring name-region NAME` first";
+    }
+    // The home may be joining or leaving.
+    if (record.phase !== "stable") return CHANGING;
+    const { n, home = requestRegion(ring, this.#parts.cluster.self) } = bucket;
+    const isSpread = home === ALL_REGIONS;
+    if (!isSpread && !regions.includes(home)) {
+      return `there is no region ${JSON.stringify(home.slice(0, 80))}: its home can be ${regions.join(", ")} or ${ALL_REGIONS}`;
+    }
+    const needed = isSpread ? Math.ceil(n / regions.length) : n;
+    const small = (isSpread ? regions : [home]).find(
+      (region) => ownersIn(record.owners, region).length < needed,
+    );
+    if (small === undefined || regions.length === 1) return { ...bucket, home };
+    return `with n=${n}, region ${small} needs ${needed} owners: add nodes to it, or choose a lower n`;
   }
 
   /**
@@ -255,6 +288,12 @@ function withoutBucket(
 }
 
 function existing(known: LinearizableBucket, wanted: LinearizableBucket) {
+  if (wanted.home !== undefined && wanted.home !== known.home) {
+    return taken(
+      known.name,
+      known.home === undefined ? "has no home" : `has the home ${known.home}`,
+    );
+  }
   if (known.n === wanted.n) return { bucket: toWire(known), existed: true };
   return taken(known.name, `has n=${known.n}, not ${wanted.n}`);
 }
@@ -266,8 +305,14 @@ function taken(name: string, how: string): Failure {
   );
 }
 
-function toWire({ name, n, generation = 0 }: LinearizableBucket): WireBucket {
+function toWire({ name, n, home, generation = 0 }: LinearizableBucket): WireBucket {
   const majority = Math.floor(n / 2) + 1;
   const numbers = { n, r: majority, w: majority, rMin: majority, wMin: majority };
-  return create(BucketSchema, { name, generation, ...numbers, mode: BucketMode.LINEARIZABLE });
+  return create(BucketSchema, {
+    name,
+    generation,
+    home,
+    ...numbers,
+    mode: BucketMode.LINEARIZABLE,
+  });
 }

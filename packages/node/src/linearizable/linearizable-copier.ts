@@ -1,6 +1,8 @@
 import type { Clock, NodeId, RowKey } from "@coterie/core";
 import type { LinearizableBucket, RingView } from "@coterie/hash-ring";
+import { type Layout, layoutsOf } from "@coterie/hash-ring/internal";
 import { LINEARIZABLE_RULES, type ScannedLinearizableKey } from "@coterie/shard-engine";
+import { homeRingOf } from "@coterie/shard-engine/internal";
 import { type AcceptedKey, create, ScanLinearizableKeysSchema } from "@coterie/wire";
 import type { Obstacle } from "../background/obstacle.ts";
 import { bucketNameOf } from "../buckets/bucket-of-row.ts";
@@ -26,7 +28,7 @@ interface CopyOptions {
 
 /** A key that this replica had before it recovers. */
 interface OwnKey extends Pick<ScannedLinearizableKey, "row" | "ballot"> {
-  readonly n: number;
+  readonly layout: Layout;
 }
 
 const FORGOTTEN_AT_ONCE = 256;
@@ -91,24 +93,24 @@ export class LinearizableCopier {
     const onKey = (row: RowKey): void => void ownOnly.delete(nameOf(row));
     const whole = new Sources((source) => this.copy(source, partition, { onKey }));
     const all = new Sources((source) => this.copy(source, partition, { acceptsLoss: true }));
-    const groups = [...new Set(linearizable.map(({ n }) => n))]
-      .filter((n) => ring.isPrimary(self, partition, n))
-      .map((n) => ({
-        n,
-        ...recoverySources(ring, { self, partition, n }, (group) =>
-          LINEARIZABLE_RULES.sourcesNeeded(group, n),
+    const groups = layoutsOf(ring.record)
+      .filter(({ n, home }) => ring.atHome(home).isPrimary(self, partition, n))
+      .map((layout) => ({
+        layout,
+        ...recoverySources(ring.atHome(layout.home), { self, partition, n: layout.n }, (group) =>
+          LINEARIZABLE_RULES.sourcesNeeded(group, layout.n),
         ),
       }));
-    // All of them before any source is read, because one source may be read for keys with several N at once.
-    for (const { n } of groups) {
-      const own = await this.#ownKeys(epoch, partition, n);
+    // All of them before any source is read, because one source may be read for keys of several layouts at once.
+    for (const { layout } of groups) {
+      const own = await this.#ownKeys(epoch, partition, layout);
       if (typeof own === "string") return own;
       for (const each of own) ownOnly.set(nameOf(each.row), each);
     }
-    for (const { n, others, required, isLossAccepted } of groups) {
+    for (const { layout, others, required, isLossAccepted } of groups) {
       const readsAll = acceptsLoss || isLossAccepted;
       let missing = required - (await whole.read(others, required));
-      if (missing <= 0) await this.#forget(epoch, n, ownOnly);
+      if (missing <= 0) await this.#forget(epoch, layout, ownOnly);
       else if (readsAll) {
         missing = Math.min(required, others.length) - (await all.read(others, others.length));
       }
@@ -123,24 +125,28 @@ export class LinearizableCopier {
   }
 
   /** What is here before others are read. A string says why the recovery has to begin anew. */
-  async #ownKeys(epoch: number, partition: number, n: number): Promise<OwnKey[] | string> {
+  async #ownKeys(epoch: number, partition: number, layout: Layout): Promise<OwnKey[] | string> {
     const { store } = this.#parts;
-    const scan = { epoch, partition, n, want: "ballot", evenRecovering: true } as const;
+    const scan = { epoch, partition, ...layout, want: "ballot", evenRecovering: true } as const;
     const own = await scanWholePartition(store, scan);
-    if (own.type === "keys") return own.keys.map(({ row, ballot }) => ({ row, ballot, n }));
+    if (own.type === "keys") return own.keys.map(({ row, ballot }) => ({ row, ballot, layout }));
     if (own.reason !== "storage") return own.detail;
     await store.clearLinearizableKeys({ epoch, partition, which: "damaged" });
     return "damaged linearizable keys were dropped: their partition has to recover anew";
   }
 
-  /** Deletes the keys with this N that no other replica has, unless they were written since the loss. */
-  async #forget(epoch: number, n: number, ownOnly: ReadonlyMap<string, OwnKey>): Promise<void> {
+  /** Deletes the keys of this layout that no other replica has, unless they were written since the loss. */
+  async #forget(
+    epoch: number,
+    layout: Layout,
+    ownOnly: ReadonlyMap<string, OwnKey>,
+  ): Promise<void> {
     const { store } = this.#parts;
-    const keys = [...ownOnly.values()].filter((each) => each.n === n);
+    const keys = [...ownOnly.values()].filter((each) => each.layout === layout);
     for (let at = 0; at < keys.length; at += FORGOTTEN_AT_ONCE) {
-      const writes = keys.slice(at, at + FORGOTTEN_AT_ONCE).map((key) => {
+      const writes = keys.slice(at, at + FORGOTTEN_AT_ONCE).map(({ row, ballot }) => {
         const forget = { type: "linearizable", step: "forget", epoch, state: NOTHING } as const;
-        return store.write({ ...forget, ...key }).committed;
+        return store.write({ ...forget, row, ballot, n: layout.n }).committed;
       });
       const failed = (await Promise.all(writes)).find(({ type }) => type === "failed");
       if (failed?.type === "failed") throw new StoreFailure(failed.detail);
@@ -158,7 +164,7 @@ export class LinearizableCopier {
     const bucket = bucketNameOf(row);
     const n = buckets.find(({ name }) => name === bucket)?.n;
     if (n === undefined || ballot === undefined) return false;
-    if (!ring.isPrimary(self, partition, n)) return true;
+    if (!homeRingOf(ring, row).isPrimary(self, partition, n)) return true;
     const { epoch } = ring.record;
     const copy = { epoch, row, n, ballot: ballotFromWire(ballot), state };
     const write = store.write({ type: "linearizable", step: "copy", ...copy });

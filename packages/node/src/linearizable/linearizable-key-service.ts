@@ -131,9 +131,15 @@ export class LinearizableKeyService {
 
   /** Gives another replica a page of a partition. */
   async scan(asked: ScanLinearizableKeys): Promise<ScanLinearizableKeysResult> {
-    const { epoch, partition, from, ballots, n, digest, acceptsLoss } = asked;
+    const { epoch, partition, from, ballots, n, home, digest, acceptsLoss } = asked;
     if (digest.length > 0) {
-      const ours = await scanWholePartition(this.#store, { epoch, partition, n, want: "ballot" });
+      const ours = await scanWholePartition(this.#store, {
+        epoch,
+        partition,
+        n,
+        home,
+        want: "ballot",
+      });
       if (ours.type === "refused")
         return create(ScanLinearizableKeysResultSchema, refusalToWire(ours));
       if (bytesEqual(digestOf(ours.keys), digest)) {
@@ -147,6 +153,7 @@ export class LinearizableKeyService {
       limit: PAGE_ROWS,
       want: ballots ? "ballot" : "state",
       ...(n > 0 && { n }),
+      home,
       evenRecovering: acceptsLoss,
     });
     if (page.type === "refused")

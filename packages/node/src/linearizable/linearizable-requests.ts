@@ -1,4 +1,5 @@
 import { type NodeId, type Random, randomBytes, toHex } from "@coterie/core";
+import { ALL_REGIONS } from "@coterie/hash-ring/internal";
 import type {
   ChangeOutcome,
   LinearizableCoordinator,
@@ -8,6 +9,7 @@ import type {
 } from "@coterie/quorum";
 import { lastVersion, visibleVersion } from "@coterie/quorum";
 import { partitionOfRow } from "@coterie/shard-engine";
+import { homeRingOf } from "@coterie/shard-engine/internal";
 import {
   type DeleteRequest,
   Error_Code,
@@ -16,6 +18,7 @@ import {
   type UpdateRequest,
   WriteEffect,
 } from "@coterie/wire";
+import { Regions } from "@coterie/wire/internal";
 import type { Cluster } from "../cluster/cluster.ts";
 import type { Peers } from "../cluster/peers.ts";
 import { askCoordinators, type ForwardingParts } from "../forwarding/ask-coordinators.ts";
@@ -83,17 +86,35 @@ export class LinearizableRequests {
     asked: LinearizableRequest<Kind>,
   ): Promise<AnswerOf<Kind> | Failure> {
     const { request } = asked;
-    const why = whyInvalid(request);
+    const why = whyInvalid(request) ?? this.#whyNotInEachRegion(asked);
     if (why !== undefined) return Promise.resolve(failure(Error_Code.INVALID, why));
     this.#fillInIdAndEpoch(request);
     const { isForwarded, key, kind } = asked;
     const { self } = this.#parts;
     const isPrimary = this.#primaries(key).includes(self);
-    if (!isForwarded)
-      return isPrimary && kind === "get" ? this.#readHere(asked) : this.#route(asked);
+    if (!isForwarded) {
+      const readsHere = kind === "get" && (isPrimary || this.#isSpread(key));
+      return readsHere ? this.#readHere(asked) : this.#route(asked);
+    }
     if (isPrimary) return this.#coordinate(asked, request);
     const sentence = `node ${self} keeps no copy of the key under its ring`;
     return Promise.resolve(failure(Error_Code.NOT_PRIMARY, sentence));
+  }
+
+  /** A read sees the writes of all regions anyway. */
+  #whyNotInEachRegion({ kind, request }: LinearizableRequest): string | undefined {
+    if (
+      request.regions !== Regions.EACH ||
+      kind === "get" ||
+      this.#parts.cluster.ring.regions.length === 1
+    )
+      return undefined;
+    return `bucket "${request.bucket}" is linearizable, so a write has one majority, and no quorum in each region: leave that option out. To outlast the loss of one of three regions, use a bucket with the home "all"`;
+  }
+
+  /** A majority of such a key is one long trip away. Through its coordinator, it could be two. */
+  #isSpread({ row }: LinearizableKey): boolean {
+    return homeRingOf(this.#parts.cluster.ring, row).regions.includes(ALL_REGIONS);
   }
 
   /** Lets one primary after the other coordinate the request, until one has an answer. */
@@ -197,7 +218,7 @@ export class LinearizableRequests {
   }
 
   #primaries({ row, n }: LinearizableKey): readonly NodeId[] {
-    const { ring } = this.#parts.cluster;
+    const ring = homeRingOf(this.#parts.cluster.ring, row);
     return ring.readGroups(partitionOfRow(row, ring.record.partitions), n)[0]!;
   }
 

@@ -1,5 +1,6 @@
 import type { Clock, NodeId, Timers } from "@coterie/core";
 import type { RingView } from "@coterie/hash-ring";
+import { type Layout, layoutName, layoutsOf } from "@coterie/hash-ring/internal";
 import {
   type LinearizableKey,
   type LinearizableReplicas,
@@ -10,6 +11,7 @@ import {
   type LinearizableProposal,
   type ScannedLinearizableKey,
 } from "@coterie/shard-engine";
+import { homeRingOf } from "@coterie/shard-engine/internal";
 import {
   create,
   LinearizableCallSchema,
@@ -70,8 +72,8 @@ export class LinearizableUpkeep {
   readonly #loop: PassLoop;
   readonly #deleted = new Map<string, DeletedKey>();
   /**
-   * By partition and N, how many rows have only a promise: of keys that were deleted or compared although they were
-   * absent. They can go in the next epoch.
+   * By partition and layout, how many rows have only a promise: of keys that were deleted or compared although they
+   * were absent. They can go in the next epoch.
    */
   readonly #promisedOnly = new Map<string, { readonly epoch: number; readonly keys: number }>();
   /** The number of the next pass, which looks after one partition. */
@@ -113,16 +115,17 @@ export class LinearizableUpkeep {
   async #lookAfter(partition: number): Promise<void> {
     const { store, cluster } = this.#parts;
     const { ring } = cluster;
-    const { epoch, linearizable = [] } = ring.record;
+    const { epoch } = ring.record;
     await store.clearLinearizableKeys({ epoch, partition, which: "leftover" });
-    for (const n of new Set(linearizable.map((bucket) => bucket.n))) {
-      await this.#compare(ring, partition, n);
+    for (const layout of layoutsOf(ring.record)) {
+      await this.#compare(ring.atHome(layout.home), partition, layout);
     }
     await this.#dropDeleted(ring, partition);
   }
 
   /** Compares the keys with those of the other primaries, and takes what is newer there. */
-  async #compare(ring: RingView, partition: number, n: number): Promise<void> {
+  async #compare(ring: RingView, partition: number, layout: Layout): Promise<void> {
+    const { n } = layout;
     const { self, store, peers, expiredKeys } = this.#parts;
     const { epoch, phase } = ring.record;
     const primaries = ring.readGroups(partition, n)[0]!;
@@ -131,7 +134,7 @@ export class LinearizableUpkeep {
     const want = isFirst ? "head" : "ballot";
     const found = await scanWholePartition(
       store,
-      { epoch, partition, n, want },
+      { epoch, partition, want, ...layout },
       (key) =>
         expiredKeys.isExpired(key) || summaryOfLinearizableState(key.state)?.isDeleted === true,
     );
@@ -147,7 +150,7 @@ export class LinearizableUpkeep {
     for (const peer of primaries) {
       if (peer === self) continue;
       const theirs = peers.isUp(peer)
-        ? await this.#ballotsOf(peer, ring, partition, n, digest)
+        ? await this.#ballotsOf(peer, ring, partition, layout, digest)
         : undefined;
       if (theirs === undefined) isComplete = false;
       else if (theirs !== "same") {
@@ -157,7 +160,8 @@ export class LinearizableUpkeep {
       }
     }
     if (isComplete) this.#noteDeleted(ring, partition, n, ours, alike);
-    if (isFirst) this.#promisedOnly.set(`${partition}/${n}`, { epoch, keys: promisedOnly });
+    if (isFirst)
+      this.#promisedOnly.set(`${partition}/${layoutName(layout)}`, { epoch, keys: promisedOnly });
     this.#requestEpochIfWorth(epoch);
     if (isFirst) await expiredKeys.deleteExpired(ours, n, () => this.#loop.isStopped);
   }
@@ -166,13 +170,13 @@ export class LinearizableUpkeep {
     peer: NodeId,
     ring: RingView,
     partition: number,
-    n: number,
+    layout: Layout,
     digest: Uint8Array,
   ): Promise<ScannedLinearizableKey[] | "same" | undefined> {
     const { epoch } = ring.record;
     const all: ScannedLinearizableKey[] = [];
     const pages = pagesAt(this.#parts, peer, "scanLinearizableKeys", (from) => {
-      const asked = { epoch, partition, n, from, ballots: true };
+      const asked = { epoch, partition, from, ballots: true, ...layout };
       return create(ScanLinearizableKeysSchema, from.length === 0 ? { digest, ...asked } : asked);
     });
     for await (const page of pages) {
@@ -264,7 +268,7 @@ export class LinearizableUpkeep {
       if (deleted.partition !== partition || deleted.agreedIn >= epoch) continue;
       this.#deleted.delete(name);
       const { key, ballot, agreedIn } = deleted;
-      const primaries = ring.allPrimaries(partition, key.n);
+      const primaries = homeRingOf(ring, key.row).allPrimaries(partition, key.n);
       const isSame = phase === "stable" && primaries.join() === deleted.primaries;
       if (!isSame) continue;
       for (const primary of primaries) {

@@ -168,7 +168,7 @@ export class BucketOperations {
 
 /** The settings alone, without generation and revision. An operator has seen them, and so has chosen them all. */
 function settingsOf(bucket: WireBucket): Definition | string {
-  return definitionFromWire({ ...bucket, unchosen: 0 });
+  return definitionFromWire({ ...bucket, unchosen: 0, home: undefined });
 }
 
 /** The next revision of a bucket, or the sentence that refuses it. */
@@ -234,7 +234,8 @@ function whyFixed(old: WireBucket, request: AlterBucketRequest): string | undefi
     mode: isLinearizable ? BucketMode.SIBLINGS : mode,
   });
   if (typeof checked === "string") return checked;
-  const settings = isLinearizable ? "--mode linearizable" : flagsOf(checked);
+  const home = old.home === undefined ? "" : ` --home ${old.home}`;
+  const settings = isLinearizable ? `--mode linearizable${home}` : flagsOf(checked);
   const creation = (bucket: string): string =>
     `bucket create ${bucket} --n ${checked.n} ${settings}`;
   const commands = changes.mode

@@ -42,7 +42,7 @@ export async function countBuckets(store: NodeStore): Promise<CountBucketsResult
 
 /**
  * The sizes of these buckets. The counts of the owners are added, and divided by the number of copies that these
- * owners hold together. That is N if all of them answer.
+ * owners hold together. If all of them answer, that is N for each region, or N for a linearizable bucket.
  */
 export async function bucketSizes(
   parts: BucketSizesParts,
@@ -65,8 +65,9 @@ export async function bucketSizes(
   for (const { result } of used)
     for (const count of result.counts) countsByName.get(count.bucket)?.push(count);
 
-  return buckets.flatMap(({ name, n, mode, generation = 0 }) => {
-    const held = used.reduce((sum, { id }) => sum + ring.ownersRing(n).partitionsOf(id).length, 0);
+  return buckets.flatMap(({ name, n, mode, home, generation = 0 }) => {
+    const placed = (home === undefined ? ring : ring.atHome(home)).ownersRing(n);
+    const held = used.reduce((sum, { id }) => sum + placed.partitionsOf(id).length, 0);
     if (held === 0) return [];
     const linearizable = mode === BucketMode.LINEARIZABLE;
     const counts = countsByName

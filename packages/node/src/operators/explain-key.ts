@@ -51,6 +51,7 @@ export async function explainKey(
     epoch: record.epoch,
     bucket: bucketToWire(bucket),
     preferenceList: [...ring.ownersRing(bucket.n).preferenceList(partition)],
+    primaryCount: ring.ownersRing(bucket.n).primaries(partition).length,
     replicas: await Promise.all(primaries.map((id) => viewOf(parts, id, row, bucket))),
   });
 }

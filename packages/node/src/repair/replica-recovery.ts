@@ -1,7 +1,8 @@
 import { type ComparePorts, Recovery, type SourceDemand } from "@coterie/anti-entropy";
 import type { Timers } from "@coterie/core";
+import { layoutsOf } from "@coterie/hash-ring/internal";
 import { countToOverlapEveryQuorum, type QuorumRules } from "@coterie/rebalance";
-import { linearizableQuorumRules, rulesOf } from "../buckets/bucket-rules.ts";
+import { rulesOf } from "../buckets/bucket-rules.ts";
 import type { Buckets } from "../buckets/buckets.ts";
 import type { Peers } from "../cluster/peers.ts";
 import { recoverySources } from "../cluster/recovery-sources.ts";
@@ -118,9 +119,12 @@ export class ReplicaRecovery {
    */
   #demands(partition: number): SourceDemand[] {
     const { self, cluster, buckets } = this.#parts;
-    const { ring } = cluster;
     const demands: SourceDemand[] = [];
-    const add = ({ n, wMin }: QuorumRules, acceptsLoss: boolean): void => {
+    const add = (
+      { n, wMin }: Pick<QuorumRules, "n" | "wMin">,
+      acceptsLoss: boolean,
+      ring = cluster.ring,
+    ): void => {
       if (!ring.isPrimary(self, partition, n)) return;
       const { others, required, isLossAccepted } = recoverySources(
         ring,
@@ -134,7 +138,9 @@ export class ReplicaRecovery {
       );
     };
     for (const rules of rulesOf(buckets.list())) add(rules, rules.wMin === 1);
-    for (const rules of linearizableQuorumRules(ring.record)) add(rules, false);
+    for (const { n, home } of layoutsOf(cluster.ring.record)) {
+      add({ n, wMin: Math.floor(n / 2) + 1 }, false, cluster.ring.atHome(home));
+    }
     return demands;
   }
 

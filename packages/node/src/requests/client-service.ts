@@ -21,6 +21,7 @@ import type { Buckets } from "../buckets/buckets.ts";
 import { whyNotFinalized } from "../cluster/feature-levels.ts";
 import type { LinearizableBuckets } from "../linearizable/linearizable-buckets.ts";
 import type { LinearizableRequests } from "../linearizable/linearizable-requests.ts";
+import type { ListAtHomeParts } from "../linearizable/list-at-home.ts";
 import {
   type AnsweredRequest,
   type ClientOperation,
@@ -67,6 +68,7 @@ import { Watches, type WatchesParts } from "./watches/watches.ts";
 
 export interface ClientServiceParts
   extends TargetResolverParts,
+    Omit<ListAtHomeParts, "peers">,
     Pick<WatchesParts, "clockCheck" | "peers"> {
   readonly random: Random;
   readonly timers: Timers;
@@ -187,13 +189,20 @@ export class ClientService {
     const { key, group } = keyOf(request);
     const keySlot = keySlotOf(request.bucket, key, group);
     const bytes = key.length + (group?.length ?? 0) + this.#contentBytes(request, keySlot);
-    const { gate, cluster } = this.#parts;
-    const goesFar = isForEachRegion(request) && cluster.hasRing && cluster.ring.regions.length > 1;
-    const answer = (goesFar ? gate.forEachRegion : gate).pass(
+    const answer = this.#gateFor(request).pass(
       { bytes, timeoutMs: this.#timeoutMs(request), keySlot },
       () => this.#checkAndResolve(kind, request, forwarded, span),
     );
     return isWrite(request) ? answer : answer.then((got) => this.#answerSizes.note(keySlot, got));
+  }
+
+  #gateFor(request: { readonly bucket: string }): OverloadGate {
+    const { self, gate, cluster, linearizableBuckets } = this.#parts;
+    if (!cluster.hasRing || cluster.ring.regions.length === 1) return gate;
+    const home = linearizableBuckets.get(request.bucket)?.home;
+    const goesFar =
+      home === undefined ? isForEachRegion(request) : home !== cluster.ring.regionOf(self);
+    return goesFar ? gate.forEachRegion : gate;
   }
 
   /** Checks the fields of a request, and finds its row and bucket. It waits only if the bucket is not known here. */
@@ -353,7 +362,7 @@ export class ClientService {
     const timeoutMs = this.#parts.limits.requestTimeoutMs;
     const span = this.#beginSpan("list_keys", "one", request, traceparent);
     return this.#observe("list_keys", "one", span, () =>
-      this.#parts.gate.pass({ bytes: 0, timeoutMs }, () => listKeys(request, this.#parts)),
+      this.#gateFor(request).pass({ bytes: 0, timeoutMs }, () => listKeys(request, this.#parts)),
     );
   }
 

@@ -12,6 +12,7 @@ import type { Buckets } from "../buckets/buckets.ts";
 import type { Cluster } from "../cluster/cluster.ts";
 import type { NodeReadiness } from "../cluster/node-readiness.ts";
 import type { LinearizableBuckets } from "../linearizable/linearizable-buckets.ts";
+import { type ListAtHomeParts, listAtHome } from "../linearizable/list-at-home.ts";
 import type { NodeStore } from "../storage/node-store.ts";
 import { droppedBucket } from "../wire/bucket.ts";
 import { type Failure, failure } from "../wire/failure.ts";
@@ -22,9 +23,10 @@ const ROWS_MAX = 1024;
 /** An answer continues with further partitions until its keys have this many bytes, or until it took this long. */
 const FURTHER_BYTES = 64 * 1024;
 const FURTHER_MS = 50;
+const FURTHER_AWAY_MS = 500;
 const FURTHER_MAX = 256;
 
-export interface ListKeysParts {
+export interface ListKeysParts extends ListAtHomeParts {
   readonly cluster: Pick<Cluster, "ring">;
   readonly readiness: Pick<NodeReadiness, "whyNotReady">;
   readonly store: Pick<NodeStore, "scan" | "scanLinearizableKeys">;
@@ -33,14 +35,19 @@ export interface ListKeysParts {
   readonly clock: Clock;
 }
 
-/** Lists one page of the keys that this node's own shard holds. Other replicas may hold others. */
+/**
+ * Lists one page of the keys that this node's own shard holds. Other replicas may hold others. For a linearizable
+ * bucket whose home is not this node's region, it lists the keys of the home.
+ */
 export async function listKeys(
   { bucket: name, partition, from, limit, further, withGroups }: ListKeysRequest,
-  { cluster, readiness, store, clock, buckets, linearizableBuckets }: ListKeysParts,
+  parts: ListKeysParts,
 ): Promise<ListKeysResponse | Failure> {
+  const { self, cluster, readiness, store, clock, buckets, linearizableBuckets } = parts;
   if (readiness.whyNotReady !== undefined)
     return failure(Error_Code.NOT_READY, readiness.whyNotReady);
-  const { epoch, partitions } = cluster.ring.record;
+  const { ring } = cluster;
+  const { epoch, partitions } = ring.record;
   if (partition >= partitions) {
     return failure(Error_Code.INVALID, `there is no partition ${partition}; Q is ${partitions}`);
   }
@@ -50,9 +57,19 @@ export async function listKeys(
   const bucket = linearizable ?? { name, generation };
   const scanPage = linearizable ? scanLinearizableKeys : scanRows;
   const rowsMax = Math.min(limit === 0 ? ROWS_DEFAULT : limit, ROWS_MAX);
-  const scan = (each: number, start: Uint8Array | undefined): Promise<Rows | Refused> =>
-    scanPage(store, { epoch, partition: each, from: start, limit: rowsMax });
-  const untilMs = clock.monotonicMs() + FURTHER_MS;
+  const isAway =
+    linearizable !== undefined &&
+    ring.regions.length > 1 &&
+    linearizable.home !== ring.regionOf(self);
+  const scan = (each: number, start: Uint8Array | undefined): Promise<Rows | Unlisted> =>
+    isAway
+      ? listAtHome(parts, ring, linearizable, each, start).then((page) =>
+          typeof page === "string"
+            ? { type: "refused", detail: page }
+            : { type: "rows", isLacking: false, ...page },
+        )
+      : scanPage(store, { epoch, partition: each, from: start, limit: rowsMax });
+  const untilMs = clock.monotonicMs() + (isAway ? FURTHER_AWAY_MS : FURTHER_MS);
   const scanned = await scan(partition, from.length === 0 ? undefined : from);
   if (scanned.type === "refused") return failure(Error_Code.UNAVAILABLE, scanned.detail);
   const names: Names = { keys: [], groups: [], bytes: 0 };
@@ -102,6 +119,7 @@ interface Rows {
   readonly isLacking: boolean;
 }
 
+type Unlisted = Pick<Refused, "type" | "detail">;
 type Store = ListKeysParts["store"];
 type Range = { epoch: number; partition: number; from: Uint8Array | undefined; limit: number };
 

@@ -9,6 +9,7 @@ import {
   toHex,
 } from "@coterie/core";
 import type { RingRecord, RingView } from "@coterie/hash-ring";
+import { ALL_REGIONS } from "@coterie/hash-ring/internal";
 import type { Bucket, Replicas } from "@coterie/quorum";
 import type { LeftoverReport } from "@coterie/rebalance";
 import { decodeCausality, subsumes } from "@coterie/versions";
@@ -151,6 +152,8 @@ export class LeftoverRemover {
     const lanes = (): number => (this.#parts.isQuiet() ? LANES_IF_QUIET : 1);
     const isInterrupted = (): boolean =>
       this.#loop.isStopped || cluster.ring.record.epoch !== epoch;
+    if (ring.record.linearizable?.some(({ home }) => home === ALL_REGIONS))
+      await this.#clearSpreadKeys(ring.record);
     const foreign = this.#foreignPartitions(ring);
     const empty = new Set(await this.#parts.store.emptyPartitions(epoch, foreign));
     const nonEmpty = foreign.filter((partition) => !empty.has(partition));
@@ -167,6 +170,14 @@ export class LeftoverRemover {
     if (remaining > 0 || rechecks !== this.#rechecks) return;
     this.#cleanEpoch = epoch;
     this.#cleanPlacement = placement;
+  }
+
+  /** A node can lose the linearizable keys of the home "all", and stay a primary of their partition. */
+  async #clearSpreadKeys({ epoch, partitions, phase }: RingRecord): Promise<void> {
+    if (phase !== "stable") return;
+    for (let partition = 0; partition < partitions && !this.#loop.isStopped; partition++) {
+      await this.#parts.store.clearLinearizableKeys({ epoch, partition, which: "leftover" });
+    }
   }
 
   /**

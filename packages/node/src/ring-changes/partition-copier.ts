@@ -187,7 +187,7 @@ export class PartitionCopier {
       const withValues =
         copied.whole.length === 0 &&
         !copiedPartitions.hasAny(partition) &&
-        !this.#isInLeavingRegion(source);
+        !this.#sharesRowsWith(source);
       const result = await this.#copyFromSource(source, partition, withValues);
       if (result !== "incomplete") copied[result].push(source);
       await sleep(timers, SOURCE_PAUSE_MS);
@@ -196,10 +196,11 @@ export class PartitionCopier {
       await copiedPartitions.add(partition, copied);
   }
 
-  /** The regions that stay have nearly all rows of such a source already. */
-  #isInLeavingRegion(source: NodeId): boolean {
+  /** An old region has nearly all rows of another one already. */
+  #sharesRowsWith(source: NodeId): boolean {
     const { ring } = this.#parts.cluster;
-    return !ring.record.next.some(({ region = "" }) => region === ring.regionOf(source));
+    const own = ring.regionOf(this.#parts.self) ?? "";
+    return own !== ring.regionOf(source) && ring.readRegions.includes(own);
   }
 
   /**

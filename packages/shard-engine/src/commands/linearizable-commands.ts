@@ -111,6 +111,8 @@ export interface LinearizableScan {
   readonly want: "state" | "head" | "ballot";
   /** Only keys of buckets with this N. */
   readonly n?: number;
+  /** Only keys of buckets with this home. */
+  readonly home?: string | undefined;
   /** Also reads what a replica has that may lack keys. Otherwise it refuses. */
   readonly evenRecovering?: boolean;
 }

@@ -1,6 +1,7 @@
 import { compareBallots } from "@coterie/caspaxos";
 import type { NodeId, RowKey } from "@coterie/core";
 import type { RingRecord, RingView } from "@coterie/hash-ring";
+import { layoutsOf } from "@coterie/hash-ring/internal";
 import type { Cause, RowChanger } from "../changes/row-changer.ts";
 import type {
   ClearLinearizableCommand,
@@ -27,6 +28,7 @@ import {
 import { entriesOf } from "../store/entries-of.ts";
 import type { OrderedTransaction } from "../store/ordered-store.ts";
 import { droppedBefore, noteDropped } from "./dropped-keys.ts";
+import { homeOf, homeRingOf } from "./home-of-row.ts";
 import { decodeLinearizableRow, linearizableRowOf, storedRowOf } from "./linearizable-row-codec.ts";
 import { LINEARIZABLE_RULES, type ReplicaStanding } from "./rules.ts";
 import {
@@ -135,7 +137,7 @@ export class LinearizableStore {
 
   /** Reads committed linearizable keys for another replica, which takes them as copies. */
   scan(transaction: OrderedTransaction, command: LinearizableScan): LinearizableScanResult {
-    const { partition, epoch, from, limit, want, n, evenRecovering = false } = command;
+    const { partition, epoch, from, limit, want, n, home, evenRecovering = false } = command;
     const { shardRing } = this.#meta;
     if (shardRing === undefined) return this.#abstained(OTHER_EPOCH);
     const keys: ScannedLinearizableKey[] = [];
@@ -153,7 +155,8 @@ export class LinearizableStore {
       const held = decodeLinearizableRow(key, value);
       if (held === undefined) return DAMAGED;
       const isWanted =
-        shardRing.primaryOf.has(partition, held.n) &&
+        this.#isPrimary(key, partition, held.n) &&
+        (home === undefined || home === homeOf(shardRing.ring, key)) &&
         (n ?? held.n) === held.n &&
         !isOfDroppedBucket(key, shardRing.ring.record);
       if (!isWanted || held.accepted === undefined) {
@@ -193,7 +196,7 @@ export class LinearizableStore {
       }
       if (stored === undefined) return undefined;
       if (isOfDroppedBucket(row, shardRing.ring.record)) return "dropped";
-      if (!shardRing.primaryOf.has(partition, stored.n)) return isStable ? "moved" : undefined;
+      if (!this.#isPrimary(row, partition, stored.n)) return isStable ? "moved" : undefined;
       const { accepted, promised } = linearizableRowOf(stored);
       const isOldPromise = accepted === undefined && LINEARIZABLE_RULES.epochOf(promised) < epoch;
       return isOldPromise ? "bookkeeping" : undefined;
@@ -229,17 +232,23 @@ export class LinearizableStore {
     const { linearizable = [], phase, change, partitions } = after.record;
     const isBegun = shardRing?.ring.record.change?.id === change?.id;
     if (linearizable.length === 0 || phase !== "joining" || isBegun) return;
-    const ns = new Set(linearizable.map(({ n }) => n));
+    const layouts = layoutsOf(after.record);
     for (let partition = shard; partition < partitions; partition += shards) {
-      const gained = [...ns].filter((n) => after.gainers(partition, n).includes(self));
-      if (gained.length === 0) continue;
-      // A damaged key may belong to another N, of which this node was a primary before. Then it has to be recovered.
-      const hasOthers = [...ns].some(
-        (n) => !gained.includes(n) && after.isPrimary(self, partition, n),
+      const gained = layouts.filter(({ n, home }) =>
+        after.atHome(home).gainers(partition, n).includes(self),
       );
-      this.#deleteWhere(transaction, partition, partitions, (stored) => {
+      if (gained.length === 0) continue;
+      // A damaged key may belong to another layout, of which this node was a primary before. Then it must be recovered.
+      const hasOthers = layouts.some(
+        (each) =>
+          !gained.includes(each) && after.atHome(each.home).isPrimary(self, partition, each.n),
+      );
+      this.#deleteWhere(transaction, partition, partitions, (stored, row) => {
         if (stored === undefined) return hasOthers ? undefined : "damaged";
-        return gained.includes(stored.n) ? "moved" : undefined;
+        const isGained = gained.some(
+          ({ n, home }) => n === stored.n && home === homeOf(after, row),
+        );
+        return isGained ? "moved" : undefined;
       });
     }
   }
@@ -270,9 +279,15 @@ export class LinearizableStore {
       return this.#abstained(OTHER_EPOCH);
     if (isOfDroppedBucket(row, shardRing.ring.record)) return DROPPED;
     const partition = partitionOfRow(row, this.#meta.partitions);
-    if (shardRing.primaryOf.has(partition, n)) return partition;
+    if (this.#isPrimary(row, partition, n)) return partition;
     const sentence = `${shardRing.self} is none of the ${n} primaries of partition ${partition} in epoch ${epoch}`;
     return refused(NOT_PRIMARY, sentence);
+  }
+
+  #isPrimary(row: RowKey, partition: number, n: number): boolean {
+    const { ring, self, primaryOf } = this.#meta.shardRing!;
+    if (ring.regions.length === 1) return primaryOf.has(partition, n);
+    return homeRingOf(ring, row).isPrimary(self, partition, n);
   }
 
   #standing(partition: number): ReplicaStanding {

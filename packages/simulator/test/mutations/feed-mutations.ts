@@ -36,7 +36,7 @@ export const FEED_MUTATIONS: readonly Mutation[] = [
   mutationShownBy(
     { file, title: "takes no state from a replica" },
     "feed: a state needs no quorum",
-    edit(STATES, "placement.writeGroups.every(isEnough)", "true"),
+    edit(STATES, "&& this.#areEnough(nodes, placement)", ""),
   ),
   mutationShownBy(
     { file, title: "stores a state on a quorum" },

@@ -7,6 +7,7 @@ import { LINEARIZABLE_MUTATIONS } from "./linearizable-mutations.ts";
 import { edit, type Mutation, mutation, mutationIn, mutationShownBy } from "./mutation.ts";
 import { RANGE_MUTATIONS } from "./range-mutations.ts";
 import { REGION_CHANGE_MUTATIONS } from "./region-change-mutations.ts";
+import { REGION_HOME_MUTATIONS } from "./region-home-mutations.ts";
 import { REGION_QUORUM_MUTATIONS } from "./region-quorum-mutations.ts";
 import { REGION_REPAIR_MUTATIONS } from "./region-repair-mutations.ts";
 import { SDK_MUTATIONS } from "./sdk-mutations.ts";
@@ -456,4 +457,5 @@ export const MUTATIONS: readonly Mutation[] = [
   ...WATCH_MUTATIONS,
   ...LIFECYCLE_MUTATIONS,
   ...REGION_CHANGE_MUTATIONS,
+  ...REGION_HOME_MUTATIONS,
 ];

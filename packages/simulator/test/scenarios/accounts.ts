@@ -12,6 +12,7 @@ import {
   RepairRequestSchema,
   RestoreRowsRequestSchema,
 } from "@coterie/wire";
+import type { Regions } from "@coterie/wire/internal";
 import { expect } from "vitest";
 import { Scenario, type ScenarioOptions } from "../../src/scenario/scenario.ts";
 
@@ -21,6 +22,7 @@ export const BUCKET = { name: "accounts", mode: BucketMode.LINEARIZABLE };
 interface WriteOptions {
   readonly bucket?: string;
   readonly ifVersion?: number;
+  readonly regions?: Regions;
   readonly fence?: number;
   readonly operationId?: Uint8Array;
   readonly retry?: boolean;
@@ -37,15 +39,15 @@ export class Accounts {
     this.scenario = scenario;
   }
 
-  static async begin(options: ScenarioOptions = { nodes: 3 }): Promise<Accounts> {
+  static async begin(options: ScenarioOptions = { nodes: 3 }, home?: string): Promise<Accounts> {
     const accounts = new Accounts(await Scenario.begin(options));
-    await accounts.createBucket(BUCKET.name);
+    await accounts.createBucket(BUCKET.name, 3, home);
     return accounts;
   }
 
-  async createBucket(name: string, n = 3): Promise<void> {
-    const { operators } = this.#node("n1");
-    const request = create(CreateBucketRequestSchema, { bucket: { ...BUCKET, name, n } });
+  async createBucket(name: string, n = 3, home?: string): Promise<void> {
+    const { operators } = this.#node(this.scenario.cluster.nodes[0]!.id);
+    const request = create(CreateBucketRequestSchema, { bucket: { ...BUCKET, name, n, home } });
     const created = await this.#until(operators.createBucket(request));
     expect(created).toMatchObject({ existed: false, bucket: { n } });
   }

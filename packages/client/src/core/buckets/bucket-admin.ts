@@ -128,7 +128,7 @@ function checkCall(name: string, { timeoutMs, signal }: CallLimits): void {
   checkCallOptions({ timeoutMs, signal });
 }
 
-export function bucketInfoOf({ name, n, r, w, mode, ttlMs }: WireBucket): BucketInfo {
+export function bucketInfoOf({ name, n, r, w, mode, ttlMs, home }: WireBucket): BucketInfo {
   return {
     name,
     n,
@@ -136,5 +136,6 @@ export function bucketInfoOf({ name, n, r, w, mode, ttlMs }: WireBucket): Bucket
     w,
     mode: modeName(mode) ?? "siblings",
     ttlMs: ttlMs === 0 ? undefined : ttlMs,
+    ...(home !== undefined && { home }),
   };
 }

@@ -127,6 +127,12 @@ export class BucketGuard {
 
   async #check(name: string, mode: BucketModeName, wanted: BucketDefinition): Promise<void> {
     checkDefinition(wanted);
+    if (wanted.home !== undefined && mode !== "linearizable") {
+      throw new CoterieError(
+        "INVALID",
+        `only a linearizable bucket has a home: every region has copies of bucket "${name}"`,
+      );
+    }
     const cached = this.#known(name);
     const fits = cached?.mode === MODES[mode].wire && differences(cached, wanted).length === 0;
     const known = fits ? cached : await this.#make(name, mode, wanted);
@@ -139,7 +145,7 @@ export class BucketGuard {
         continue;
       }
       const advice =
-        field === "n"
+        field === "n" || field === "home"
           ? "choose another name"
           : "change it with alterBucket, or choose another name";
       throw new CoterieError("INVALID", `${fact}: ${advice}`);
@@ -153,13 +159,13 @@ export class BucketGuard {
   async #make(
     name: string,
     mode: BucketModeName,
-    { n = 0, r = 0, w = 0, ttlMs = 0 }: BucketDefinition,
+    { n = 0, r = 0, w = 0, ttlMs = 0, home }: BucketDefinition,
   ): Promise<WireBucket> {
     // The bucket may have been created or changed without this client knowing it. So the client asks first.
     await this.#view.refresh();
     const found = this.#known(name);
     if (found !== undefined) return found;
-    const value = create(BucketSchema, { name, n, r, w, ttlMs, mode: MODES[mode].wire });
+    const value = create(BucketSchema, { name, n, r, w, ttlMs, home, mode: MODES[mode].wire });
     try {
       const { body } = await this.#sender.perform({
         writes: false,
@@ -173,7 +179,7 @@ export class BucketGuard {
       if (body.case === "define") {
         const made = this.#known(name) ?? body.value;
         const warning = shortageOfOwners(made, this.#view.topology.ownerCount);
-        if (warning !== undefined) this.#onWarning(warning);
+        if (warning !== undefined && made.home === undefined) this.#onWarning(warning);
         return made;
       }
       throw new CoterieError("UNAVAILABLE", `a node answered a definition with ${body.case}`);
@@ -208,7 +214,7 @@ function checkMode(name: string, mode: BucketModeName, wire: BucketMode): void {
 }
 
 function differences(known: WireBucket, wanted: BucketDefinition): (keyof BucketDefinition)[] {
-  const fields = ["n", "r", "w", "ttlMs"] as const;
+  const fields = ["n", "r", "w", "ttlMs", "home"] as const;
   return fields.filter((field) => wanted[field] && wanted[field] !== known[field]);
 }
 

@@ -23,6 +23,8 @@ export interface BucketDefinition {
   readonly w?: number;
   /** Time to live of values that are written without an expiry, in milliseconds. Default: for ever. */
   readonly ttlMs?: number;
+  /** The region that has a linearizable bucket's replicas, or `"all"`. Default: that of the node that creates it. */
+  readonly home?: string;
 }
 
 /**
@@ -32,11 +34,13 @@ export interface BucketDefinition {
 export type BucketModeName = "siblings" | "lww" | "types" | "linearizable";
 
 /** The definition of an existing bucket. */
-export interface BucketInfo extends Required<Omit<BucketDefinition, "ttlMs">> {
+export interface BucketInfo extends Required<Omit<BucketDefinition, "ttlMs" | "home">> {
   readonly name: string;
   readonly mode: BucketModeName;
   /** Time to live of values that are written without an expiry, in milliseconds. Undefined: for ever. */
   readonly ttlMs: number | undefined;
+  /** Of a linearizable bucket in a cluster with regions. */
+  readonly home?: string;
 }
 
 /** How the values of a bucket are checked and stored. */

@@ -28,8 +28,8 @@ import { KEY, type WatchOptions, watch } from "./watch.ts";
 /** How a linearizable bucket is opened. A write never has a rival that survives, so there is nothing to merge. */
 export interface LinearizableOptions<T> extends Omit<BucketOptions<T>, "definition" | "regions"> {
   readonly mode: "linearizable";
-  /** Only the number of replicas can be chosen. Each call needs a majority of them. */
-  readonly definition?: Pick<BucketDefinition, "n">;
+  /** Only the number of replicas and their home can be chosen. Each call needs a majority of them. */
+  readonly definition?: Pick<BucketDefinition, "n" | "home">;
 }
 
 /** The value of a key with its version, or the fact that there is none. Version 0 stands for an absent key. */

@@ -298,6 +298,8 @@ async function listAt(
 
 /** The number of replicas that a node asks when it reads a key with these options. */
 function requiredOf(topology: Topology, bucket: string, { level, mode }: ReadOptions): number {
+  // Each node lists such a bucket from enough replicas. A region may have fewer nodes than their majority.
+  if (topology.regions.length > 1 && topology.buckets.get(bucket)?.home === "all") return 1;
   const { n, r, rMin } = topology.buckets.get(bucket) ?? { n: 3, r: 2, rMin: 2 };
   switch (level) {
     case "one":

@@ -7,12 +7,14 @@ import type {
   GetRequest,
   Wait,
 } from "@coterie/wire/internal";
+import { Regions } from "@coterie/wire/internal";
 import { rowOf } from "../../buckets/bucket-of-row.ts";
 import type { Buckets } from "../../buckets/buckets.ts";
 import { askPeer } from "../../cluster/ask-peer.ts";
 import type { ClockCheck } from "../../cluster/clock-check.ts";
 import type { Cluster } from "../../cluster/cluster.ts";
 import type { Peers } from "../../cluster/peers.ts";
+import { requestRegion } from "../../cluster/request-region.ts";
 import type { LinearizableBuckets } from "../../linearizable/linearizable-buckets.ts";
 import type { LongPoll } from "../../overload/long-polls.ts";
 import type { NodeStore } from "../../storage/node-store.ts";
@@ -55,6 +57,7 @@ const RECHECKS_MS = [50, 250, 1_000];
 const POLL_MS = 1_000;
 /** A primary that hangs must not hold up a watch for longer. */
 const READ_OF_ALL_MS = 250;
+const READ_OF_REGIONS_MS = 750;
 /** Thousands of watches may begin or wake at once. They must leave room for other requests. */
 const READS_MAX = 128;
 
@@ -201,8 +204,14 @@ export class Watches {
    */
   async #changeAtAllPrimaries(waiter: Waiter): Promise<WatchedResult | undefined> {
     const leftMs = Math.ceil(waiter.endMs - this.#parts.clock.monotonicMs());
-    const timeoutMs = Math.max(1, Math.min(READ_OF_ALL_MS, leftMs));
+    const hasRegions = this.#parts.cluster.ring.regions.length > 1;
+    const timeoutMs = Math.max(
+      1,
+      Math.min(hasRegions ? READ_OF_REGIONS_MS : READ_OF_ALL_MS, leftMs),
+    );
     const ofAll = { ...waiter.request, r: 0, level: Level.ALL, strict: true, timeoutMs };
+    // The caller may have its state from another region.
+    if (hasRegions) ofAll.regions = Regions.EACH;
     const result = await this.#readInTurn(waiter, ofAll);
     if (isFailure(result)) return undefined;
     const digest = digestOf(result);
@@ -249,12 +258,17 @@ export class Watches {
     wake(waiter);
   }
 
-  /** None if the bucket does not exist. */
+  /** Those that answer the reads of this node. None if the bucket does not exist. */
   #primariesOf({ request, row }: Waiter): readonly NodeId[] {
     const { cluster, buckets, linearizableBuckets } = this.#parts;
     if (!cluster.hasRing) return [];
-    const bucket = buckets.getForClients(request.bucket) ?? linearizableBuckets.get(request.bucket);
-    return bucket ? cluster.ring.allPrimaries(partitionUnder(row, cluster.ring), bucket.n) : [];
+    const { ring, self } = cluster;
+    const linearizable = linearizableBuckets.get(request.bucket);
+    const bucket = buckets.getForClients(request.bucket) ?? linearizable;
+    const view = linearizable
+      ? ring.atHome(linearizable.home)
+      : ring.inRegion(requestRegion(ring, self));
+    return bucket ? view.allPrimaries(partitionUnder(row, ring), bucket.n) : [];
   }
 
   #placeOf(waiter: Waiter): string {

@@ -39,6 +39,10 @@ export class ExpiryCauses {
     );
   }
 
+  hasLeft(region: string): boolean {
+    return this.#cluster.ring.record.owners.every((owner) => owner.region !== region);
+  }
+
   get hasCause(): boolean {
     this.look();
     return this.#wasForced || this.#steady.some((steady) => steady.length === 0);

@@ -168,9 +168,11 @@ export class FeedLoad {
   ): Promise<void> {
     if (code !== Error_Code.INVALID && code !== Error_Code.CURSOR_EXPIRED) return;
     if (consumer.following === undefined) return this.#enable();
+    const { causes } = consumer.following;
+    const region = /region (\S+) has served/.exec(message)?.[1];
     const hasCause = message.includes("older than")
       ? this.#trims
-      : consumer.following.causes.hasCause;
+      : causes.hasCause || (region !== undefined && causes.hasLeft(region));
     if (code === Error_Code.INVALID || !hasCause)
       this.#blame(undefined, `without cause, ${message}`);
     consumer.following = undefined;

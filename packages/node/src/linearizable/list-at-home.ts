@@ -1,0 +1,72 @@
+import { compareBytes, type NodeId, type RowKey, toHex } from "@coterie/core";
+import type { RingView } from "@coterie/hash-ring";
+import type { Layout } from "@coterie/hash-ring/internal";
+import { LINEARIZABLE_RULES } from "@coterie/shard-engine";
+import { create, type ScanLinearizableKeysResult, ScanLinearizableKeysSchema } from "@coterie/wire";
+import type { Obstacle } from "../background/obstacle.ts";
+import type { Peers } from "../cluster/peers.ts";
+import { type AskInEpochParts, askInEpoch, unlessRefused } from "../ring/installed/ask-in-epoch.ts";
+import type { LinearizableKeyService } from "./linearizable-key-service.ts";
+
+export interface ListAtHomeParts extends AskInEpochParts {
+  readonly self: NodeId;
+  readonly peers: Pick<Peers, "call" | "rank">;
+  readonly linearizableKeyService: Pick<LinearizableKeyService, "scan">;
+}
+
+interface HomePage {
+  readonly rows: readonly { readonly row: RowKey }[];
+  readonly next: Uint8Array | undefined;
+}
+
+const CALL_TIMEOUT_MS = 1_500;
+
+/**
+ * Lists a page of a partition from so many replicas that one of them has each key. Clients ask the primaries of their
+ * own region, and need not know where the home is, or be able to reach it.
+ */
+export async function listAtHome(
+  parts: ListAtHomeParts,
+  ring: RingView,
+  { n, home }: Layout,
+  partition: number,
+  from: Uint8Array = new Uint8Array(),
+): Promise<HomePage | Obstacle> {
+  const { self, peers, linearizableKeyService } = parts;
+  const { epoch } = ring.record;
+  const scan = create(ScanLinearizableKeysSchema, {
+    epoch,
+    partition,
+    n,
+    home,
+    from,
+    ballots: true,
+  });
+  const unasked = [...peers.rank(ring.atHome(home).readGroups(partition, n)[0]!)];
+  const required = LINEARIZABLE_RULES.sourcesNeeded(unasked, n);
+  const pages: ScanLinearizableKeysResult[] = [];
+  const obstacles: Obstacle[] = [];
+  const ask = async (node: NodeId): Promise<void> => {
+    const asked =
+      node === self
+        ? unlessRefused(await linearizableKeyService.scan(scan))
+        : await askInEpoch(parts, node, "scanLinearizableKeys", scan, CALL_TIMEOUT_MS);
+    if (asked.type === "answer") pages.push(asked.value);
+    else obstacles.push(`${node}: ${asked.reason}`);
+  };
+  while (pages.length < required) {
+    if (pages.length + unasked.length < required)
+      return `too few replicas of the home "${home}" answer (${obstacles.join("; ")})`;
+    await Promise.all(unasked.splice(0, required - pages.length).map(ask));
+  }
+  // Behind the end of the shortest page, keys may be missing.
+  const [next] = pages
+    .map((page) => page.next)
+    .filter(({ length }) => length > 0)
+    .sort(compareBytes);
+  const keys = pages
+    .flatMap((page) => page.keys)
+    .filter(({ row }) => !next || compareBytes(row, next) < 0);
+  const rows = [...new Map(keys.map((key) => [toHex(key.row), key])).values()];
+  return { rows: rows.sort((a, b) => compareBytes(a.row, b.row)), next };
+}

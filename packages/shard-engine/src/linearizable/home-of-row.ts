@@ -1,0 +1,14 @@
+import type { RowKey } from "@coterie/core";
+import type { RingView } from "@coterie/hash-ring";
+import { layoutOfBucket } from "@coterie/hash-ring/internal";
+import { parseRowKey } from "../row-format/row-key.ts";
+
+/** The home of a linearizable key's bucket. */
+export function homeOf(ring: RingView, row: RowKey): string | undefined {
+  return layoutOfBucket(ring.record, parseRowKey(row).bucket)?.home;
+}
+
+/** The view that places a linearizable key. */
+export function homeRingOf(ring: RingView, row: RowKey): RingView {
+  return ring.regions.length === 1 ? ring : ring.atHome(homeOf(ring, row));
+}

@@ -1,0 +1,53 @@
+import { edit, type Mutation, mutationShownBy } from "./mutation.ts";
+
+const HOMES = "regions-homes.test.ts";
+const FEED = "regions-feed.test.ts";
+
+/** Bugs in linearizable buckets, feeds, watches and backups of a cluster with regions. */
+export const REGION_HOME_MUTATIONS: readonly Mutation[] = [
+  mutationShownBy(
+    { file: HOMES, title: "a home has all" },
+    "regions: a linearizable key has replicas in every region",
+    edit("shard-engine/linearizable/home-of-row.js", "ring.atHome(homeOf(ring, row))", "ring"),
+  ),
+  mutationShownBy(
+    { file: HOMES, title: "the home all spreads" },
+    "regions: the home all has no scans of its own",
+    edit("rebalance/scan-duties.js", "of homeRules(ring)", "of []"),
+  ),
+  mutationShownBy(
+    { file: HOMES, title: "a lost disk gets" },
+    "regions: the home all recovers within one region",
+    edit("node/linearizable/linearizable-copier.js", "ring.atHome(layout.home)", "ring"),
+  ),
+  mutationShownBy(
+    { file: HOMES, title: "upkeep repairs" },
+    "regions: upkeep ignores homes",
+    edit("node/linearizable/linearizable-upkeep.js", "ring.atHome(layout.home)", "ring"),
+  ),
+  mutationShownBy(
+    { file: HOMES, title: "a client in eu" },
+    "regions: a node lists only its own keys of a far home",
+    edit("node/requests/list-keys.js", "linearizable.home !== ring.regionOf(self)", "false"),
+  ),
+  mutationShownBy(
+    { file: HOMES, title: "a client in eu" },
+    "regions: a watch waits outside the home",
+    edit("node/requests/watches/watches.js", "ring.atHome(linearizable.home)", "ring"),
+  ),
+  mutationShownBy(
+    { file: HOMES, title: "a backup has" },
+    "regions: a restore writes to one region",
+    edit("node/backup/restored-rows.js", "bucket, true)", "bucket)"),
+  ),
+  mutationShownBy(
+    { file: FEED, title: "a consumer goes on" },
+    "regions: a cursor is served on both sides of a cut",
+    edit("node/feed/feed-reader.js", "cursor.aloneIn === region", "true"),
+  ),
+  mutationShownBy(
+    { file: FEED, title: "a cursor expires" },
+    "regions: a cursor outlives the region that served it alone",
+    edit("node/feed/feed-reader.js", "!cluster.ring.regions.includes(aloneIn)", "false"),
+  ),
+];

@@ -1,7 +1,7 @@
 import { type AddressInfo, connect, createServer, type Server, type Socket } from "node:net";
 import type { FaultyNetwork } from "./faulty-network.ts";
 import { ProxyPump, type Route } from "./proxy-pump.ts";
-import { socketProcess } from "./socket-process.ts";
+import { socketProcesses } from "./socket-process.ts";
 
 /** A node behind its proxy. */
 export interface ProxyTarget {
@@ -33,6 +33,8 @@ export class ProxyNetwork implements FaultyNetwork {
   readonly #servers = new Map<string, Server>();
   readonly #routes = new Map<string, Route>();
   readonly #connections = new Set<Connection>();
+  /** New connections whose dialler is not known yet. */
+  readonly #arrived = new Map<Socket, ProxyTarget>();
 
   private constructor(targets: readonly ProxyTarget[]) {
     this.#targets = targets;
@@ -87,21 +89,25 @@ export class ProxyNetwork implements FaultyNetwork {
 
   close(): void {
     for (const server of this.#servers.values()) server.close();
+    for (const socket of this.#arrived.keys()) socket.destroy();
     for (const { sockets } of this.#connections) for (const socket of sockets) socket.destroy();
   }
 
   async #listen(target: ProxyTarget): Promise<void> {
     const server = createServer({ noDelay: true, allowHalfOpen: true });
     this.#servers.set(target.id, server);
-    server.on("connection", (socket) => this.#accept(socket, target, portOf(server)));
+    server.on("connection", (socket) => {
+      if (this.#arrived.size === 0) setTimeout(() => this.#acceptArrived(), GATHER_MS);
+      this.#arrived.set(socket, target);
+      socket.on("error", () => socket.destroy());
+    });
     await new Promise<void>((resolve, reject) => {
       server.once("error", reject);
       server.listen(target.proxyPort ?? 0, "127.0.0.1", resolve);
     });
   }
 
-  #accept(dialled: Socket, { id, port }: ProxyTarget, ownPort: number): void {
-    const from = this.#nodeBehind(dialled, ownPort);
+  #accept(dialled: Socket, { id, port }: ProxyTarget, from: string | undefined): void {
     const onward = connect({ port, host: "127.0.0.1", noDelay: true, allowHalfOpen: true });
     const there = from === undefined ? OPEN : this.route(from, id);
     const back = from === undefined ? OPEN : this.route(id, from);
@@ -121,10 +127,15 @@ export class ProxyNetwork implements FaultyNetwork {
     }
   }
 
-  #nodeBehind(dialled: Socket, to: number): string | undefined {
-    const pids = this.#targets.map(({ pid }) => pid()).filter((pid) => pid !== undefined);
-    const dialler = socketProcess(pids, { from: dialled.remotePort ?? 0, to });
-    return this.#targets.find(({ pid }) => dialler !== undefined && pid() === dialler)?.id;
+  #acceptArrived(): void {
+    const diallers = socketProcesses(this.#targets.flatMap(({ pid }) => pid() ?? []));
+    for (const [socket, target] of this.#arrived) {
+      const dialler = diallers.get(`${socket.remotePort} ${socket.localPort}`);
+      const from = this.#targets.find(({ pid }) => dialler !== undefined && pid() === dialler);
+      if (socket.readable) this.#accept(socket, target, from?.id);
+      else socket.destroy();
+    }
+    this.#arrived.clear();
   }
 
   route(from: string, to: string): Route {
@@ -137,6 +148,9 @@ export class ProxyNetwork implements FaultyNetwork {
     return route;
   }
 }
+
+/** Looking up diallers takes 10 ms or more. With a look for each connection, a busy machine would never catch up. */
+const GATHER_MS = 10;
 
 /** The route of clients, which is never cut and never slow. */
 const OPEN: Route = { held: false, delayMs: 0, bytes: 0 };

@@ -2,25 +2,14 @@ import { spawnSync } from "node:child_process";
 import { readdirSync, readFileSync, readlinkSync } from "node:fs";
 
 /**
- * Finds out which of these processes has opened the TCP connection over IPv4 from one port of this machine to another.
- * Linux shows it in /proc, and other systems through lsof. Undefined if it is none of them, or is not shown.
+ * The TCP connections over IPv4 that these processes have open: the process id by "LOCAL_PORT REMOTE_PORT". Linux shows
+ * them in /proc, and other systems through lsof. Empty if the system does not show them.
  */
-export function socketProcess(
-  pids: readonly number[],
-  ports: { readonly from: number; readonly to: number },
-): number | undefined {
+export function socketProcesses(pids: readonly number[]): ReadonlyMap<string, number> {
   try {
-    if (process.platform !== "linux") {
-      const { stdout } = spawnSync("lsof", ["-tnPa", `-p${pids}`, `-iTCP:${ports.from}`], {
-        encoding: "utf8",
-      });
-      return pids.find((pid) => stdout.split("\n").includes(String(pid)));
-    }
-    const inode = inodeOf(readFileSync("/proc/net/tcp", "utf8"), ports);
-    if (inode === undefined) return undefined;
-    return pids.find((pid) => hasOpen(pid, `socket:[${inode}]`));
+    return process.platform === "linux" ? fromProc(pids) : fromLsof(pids);
   } catch {
-    return undefined;
+    return new Map();
   }
 }
 
@@ -28,25 +17,34 @@ export function socketProcess(
  * Columns of the table: the 2nd is the local address:port, the 3rd the remote one (both hexadecimal), the 10th the
  * inode.
  */
-function inodeOf(table: string, { from, to }: { from: number; to: number }): string | undefined {
-  for (const line of table.split("\n")) {
+function fromProc(pids: readonly number[]): Map<string, number> {
+  const pidOfLink = new Map(pids.flatMap((pid) => linksOf(pid).map((link) => [link, pid])));
+  const found = new Map<string, number>();
+  for (const line of readFileSync("/proc/net/tcp", "utf8").split("\n")) {
     const fields = line.trim().split(/\s+/);
-    if (portOf(fields[1]) === from && portOf(fields[2]) === to) return fields[9];
+    const pid = pidOfLink.get(`socket:[${fields[9]}]`);
+    if (pid !== undefined) found.set(`${portOf(fields[1])} ${portOf(fields[2])}`, pid);
   }
-  return undefined;
+  return found;
+}
+
+function fromLsof(pids: readonly number[]): Map<string, number> {
+  const { stdout } = spawnSync("lsof", ["-nPa", `-p${pids}`, "-i4TCP"], { encoding: "utf8" });
+  const lines = [...stdout.matchAll(/^\S+ +(\d+) .*:(\d+)->.*:(\d+)/gm)];
+  return new Map(lines.map(([, pid, from, to]) => [`${from} ${to}`, Number(pid)]));
 }
 
 function portOf(address: string | undefined): number {
   return Number.parseInt(address?.split(":")[1] ?? "", 16);
 }
 
-function hasOpen(pid: number, link: string): boolean {
+function linksOf(pid: number): (string | undefined)[] {
   const directory = `/proc/${pid}/fd`;
   try {
-    return readdirSync(directory).some((fd) => linkOf(`${directory}/${fd}`) === link);
+    return readdirSync(directory).map((fd) => linkOf(`${directory}/${fd}`));
   } catch {
     // The process has ended meanwhile.
-    return false;
+    return [];
   }
 }
 

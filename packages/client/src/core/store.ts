@@ -362,7 +362,7 @@ export class Store implements AsyncDisposable {
   ): unknown {
     const kind = kindOf(options);
     if (kind === "linearizable") checkLinearizableBucket(options as LinearizableOptions<T>);
-    const gate = new OptionGate(kind, this.#warnOnce, options?.regions);
+    const gate = new OptionGate(kind, this.#warnOnce, (options as BucketOptions<T>)?.regions);
     const {
       encoding = "json",
       schema,

@@ -30,10 +30,10 @@ groups:
           summary: "{{ $value }} nodes that store data are gone"
           description: "`coterie status` names them, and says what to do. Each key may have a copy less."
 
-      # Without the requests that were wrong in themselves, and the writes whose condition did not hold.
+      # Without the requests that were wrong in themselves, and those whose condition or bookmark was not met.
       - alert: CoterieRequestsFail
         expr: |
-          sum by (job) (rate(coterie_request_duration_seconds_count{result!~"ok|invalid|forbidden|bucket_.*|wrong_cluster|version_mismatch|fenced"}[5m]))
+          sum by (job) (rate(coterie_request_duration_seconds_count{result!~"ok|invalid|forbidden|bucket_.*|wrong_cluster|version_mismatch|fenced|behind"}[5m]))
             / sum by (job) (rate(coterie_request_duration_seconds_count[5m])) > 0.01
         for: 5m
         labels: { severity: critical }

@@ -42,6 +42,7 @@ test("each adapter names a wrong argument", () => {
 
 const OUTPUTS = {
   "keyv-cache.ts": "tea: { cents: 350 } 12\nwithout prices: undefined 12\n",
+  "bookmark-cookie.ts": 'saved\nthe other server: ["First!"]\nwith a damaged cookie: 200\n',
   "express-login.ts": "/login: welcome\n/me: ada\n/logout: bye\n/me: nobody\n",
   "shared-text.ts": `live: buy tea | buy tea
 offline: buy green tea | buy tea and milk

@@ -24,6 +24,7 @@ export type ErrorCode =
   | "bucket_exists"
   | "bucket_unknown"
   | "version_mismatch"
+  | "behind"
   | "fenced"
   | "cursor_expired"
   | "locked"
@@ -44,6 +45,7 @@ const exits: Readonly<Record<ErrorCode, number>> = {
   not_found: ExitCode.notFound,
   bucket_unknown: ExitCode.notFound,
   in_doubt: ExitCode.inDoubt,
+  behind: ExitCode.failed,
   unavailable: ExitCode.failed,
   overloaded: ExitCode.failed,
   version_mismatch: ExitCode.failed,

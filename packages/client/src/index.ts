@@ -9,6 +9,7 @@ export {
   type AbsentRead,
   type AlterBucketOptions,
   type Basis,
+  type Bookmark,
   type BucketChanged,
   type BucketDefinition,
   type BucketInfo,

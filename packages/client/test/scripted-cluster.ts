@@ -139,6 +139,7 @@ export function topology(epoch: number, partitions = 8): GetTopologyResponse {
   const scores = { ...notes, name: "scores", mode: BucketMode.LINEARIZABLE };
   const quick = { ...notes, name: "quick", r: 1, w: 3, rMin: 2 };
   return create(GetTopologyResponseSchema, {
+    clusterId: new Uint8Array(16),
     epoch,
     partitions,
     owners: NODES.map((id) => ({ id, weight: 1, zone: id })),

@@ -4,6 +4,7 @@ import { HedgeBudget, type HedgeOptions } from "./read/hedge-budget.ts";
 import { areReadsAlike, type ReadRequest, type ReadTools, read } from "./read/read.ts";
 import { ReadRepair, type ReadRepairOptions } from "./read/read-repair.ts";
 import { SharedReads } from "./read/shared-reads.ts";
+import { type Found, type Wanted, WiderRead } from "./read/wider-read.ts";
 import type { Ports, Replicas } from "./replicas.ts";
 import { RequestTimers } from "./request-timers.ts";
 import { requiredCount } from "./required-count.ts";
@@ -84,6 +85,18 @@ export class Coordinator {
   /** Reads a page of a group's keys. For Coterie's own packages: this method may change in any release. */
   getRange<Entry>(request: PageRequest<Entry>, replicas?: Replicas): Promise<PageOutcome<Entry>> {
     return readPage(this.#ports, this.#tools, (read) => this.get(read, replicas), request);
+  }
+
+  /** Asks further nodes for what a get has not found. For Coterie's own packages, like `getRange`. */
+  widen(
+    request: ReadRequest,
+    first: Found,
+    wanted: Wanted,
+    replicas?: Replicas,
+  ): Promise<Found | undefined> {
+    return new WiderRead(this.#portsWith(replicas), request, first, wanted).run(
+      this.#tools.repairs,
+    );
   }
 
   /** Cancels the timer. To be called when no request is running and none will come. */

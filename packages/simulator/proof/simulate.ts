@@ -32,6 +32,7 @@ const PROOFS: Readonly<Record<string, Runs>> = {
     ranges: true,
     feed: true,
     watches: true,
+    bookmarks: true,
     expiry: true,
     lifecycle: true,
   },

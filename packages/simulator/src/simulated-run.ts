@@ -3,6 +3,7 @@ import type { Bucket } from "@coterie/quorum";
 import { AmbushScene } from "./ambushes/ambush-scene.ts";
 import { drawAmbush, faultsBeside, playAmbush } from "./ambushes/draw-ambush.ts";
 import { judge } from "./checkers/judge.ts";
+import { BookmarkUsers } from "./clients/bookmark-users.ts";
 import { createBucket } from "./clients/create-bucket.ts";
 import { FeedLoad } from "./clients/feed/feed-load.ts";
 import { LastWrites } from "./clients/last-writes.ts";
@@ -79,6 +80,7 @@ const CLOCK_FAULTS: readonly FaultKind[] = ["clockJump", "clockDrift", "clockLea
 /** Offsets for separate random streams. They are greater than any seed that can be given. */
 const RING_SEEDS = 2 ** 50;
 const WATCH_SEEDS = 101 * 2 ** 46;
+const BOOKMARK_SEEDS = 103 * 2 ** 46;
 const AMBUSH_SEEDS = 2 ** 51;
 const LAST_SEEDS = 7 * 2 ** 50;
 const ORDER_SEEDS = 9 * 2 ** 50;
@@ -124,6 +126,7 @@ export class SimulatedRun {
   #scene: AmbushScene | undefined;
   #feed: FeedLoad | undefined;
   #lastWrites: LastWrites | undefined;
+  #bookmarks: BookmarkUsers | undefined;
   #watchers: Watchers | undefined;
   #writeOrder: WriteOrder | undefined;
   #linearizable: LinearizableLoad | undefined;
@@ -331,6 +334,10 @@ export class SimulatedRun {
     if (this.#options.feed) {
       this.#feed = await FeedLoad.begin({ ...shared, random: new SeededRandom(seed + FEED_SEEDS) });
     }
+    if (this.#options.bookmarks) {
+      const random = new SeededRandom(seed + BOOKMARK_SEEDS);
+      this.#bookmarks = await BookmarkUsers.begin({ ...known, random });
+    }
     if (this.#options.watches) {
       this.#watchers = await Watchers.begin({
         ...known,
@@ -398,6 +405,7 @@ export class SimulatedRun {
     await this.#identities.ended();
     if (this.#ranges) await this.#ranges.stop();
     if (this.#feed) await this.#feed.stop();
+    if (this.#bookmarks) await this.#bookmarks.stop();
     if (this.#watchers) await this.#watchers.stop();
     await this.#sdkClients?.stop();
     if (this.#lifecycle) await this.#lifecycle.stop();
@@ -427,6 +435,7 @@ export class SimulatedRun {
       ...((await this.#writeOrder?.judge()) ?? []),
       ...((await this.#typedKeys?.judge()) ?? []),
     ];
+    const bookmarkViolations = this.#bookmarks ? await this.#bookmarks.judge() : [];
     const watchViolations = this.#watchers ? await this.#watchers.judge() : [];
     const unwritable = await writeEverywhere(world, cluster, this.#clientOptions);
     for (const each of this.#clients) each.close();
@@ -450,6 +459,7 @@ export class SimulatedRun {
         ...violations,
         ...lwwAndTypeViolations,
         ...watchViolations,
+        ...bookmarkViolations,
         ...linearizableViolations,
         ...rangeViolations,
         ...feedViolations,
@@ -461,6 +471,7 @@ export class SimulatedRun {
         ...history.tally(),
         ...this.#feed?.tally,
         ...this.#watchers?.tally,
+        ...this.#bookmarks?.tally,
         ...this.#ranges?.tally,
         ...this.#lifecycle?.tally,
       },

@@ -35,6 +35,8 @@ export interface SimulationOptions {
   readonly sdk?: boolean;
   /** A further process watches keys of every kind and a page, while another one writes them. */
   readonly watches?: boolean;
+  /** Further users carry bookmarks from process to process. */
+  readonly bookmarks?: boolean;
   /** Further clients put and delete the keys of groups, and read them in pages. */
   readonly ranges?: boolean;
   /** Further clients write to a bucket with a feed, and consumers follow it. */

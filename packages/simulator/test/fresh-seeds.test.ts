@@ -17,6 +17,8 @@ const FEATURES: readonly Partial<SimulationOptions>[] = [
   { linearizable: true },
   { sdk: true },
   { watches: true },
+  { bookmarks: true, deletes: true, ringChanges: true },
+  { bookmarks: true, regions: true, nodes: 3 },
   { expiry: true },
   { sdk: true, linearizable: true, ringChanges: true },
   { ranges: true, deletes: true },

@@ -22,6 +22,7 @@ const statusOf: Record<Code, Status> = {
   [Code.INTERNAL]: Status.INTERNAL,
   [Code.NOT_PRIMARY]: Status.UNAVAILABLE,
   [Code.VERSION_MISMATCH]: Status.ABORTED,
+  [Code.BEHIND]: Status.UNAVAILABLE,
   [Code.FENCED]: Status.FAILED_PRECONDITION,
   [Code.CURSOR_EXPIRED]: Status.FAILED_PRECONDITION,
   [Code.FORBIDDEN]: Status.PERMISSION_DENIED,

@@ -141,3 +141,15 @@ export function hasLaterStamp(a: Uint8Array, b: Uint8Array): boolean {
     decodeStamp(new ByteReader(token.subarray(STAMP_OFFSET)));
   return compareStamps(stampOf(a), stampOf(b)) > 0;
 }
+
+/** Writes only the stamp and the clock, for a list of contexts that has its own checksum. */
+export function writeBareContext(writer: ByteWriter, { stamp, context }: CausalContext): void {
+  encodeStamp(writer, stamp);
+  context.encode(writer);
+}
+
+/** Makes a context token of what `writeBareContext` wrote. Throws `CodecError` for other bytes. */
+export function readBareContext(reader: ByteReader, token: Token): Uint8Array {
+  const stamp = decodeStamp(reader);
+  return encodeContextToken({ stamp, context: IntervalClock.decode(reader), follows: [] }, token);
+}

@@ -1,5 +1,7 @@
 // For the other packages of Coterie. These names may change in any release.
 export { contentFlags, readContent, writeContent } from "./content-codec.ts";
+export { readBareContext, writeBareContext } from "./context-token.ts";
+export { covers } from "./covers.ts";
 export { hasLiveValue, hasValue } from "./has-value.ts";
 export { mergeEncoded } from "./merge-encoded.ts";
 export { mintContent } from "./mint.ts";

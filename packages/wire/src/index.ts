@@ -58,6 +58,7 @@ export {
   type FeedEntry, FeedEntrySchema,
   type ReadFeedRequest, ReadFeedRequestSchema, type ReadFeedResponse, ReadFeedResponseSchema,
   type TouchRequest, TouchRequestSchema, type TouchResponse, TouchResponseSchema,
+  type AtLeast, AtLeastSchema,
 } from "./gen/coterie/v1/kv_pb.ts";
 // biome-ignore format: a long list of generated names
 export {

@@ -1,4 +1,4 @@
-// The rows for ranges, watches and the feed. The last release has none of these, so it takes no turns.
+// The rows for ranges, watches, the feed and bookmarks. The last release has none of these, so it takes no turns.
 import { thousands } from "../report/text-table.ts";
 import { FILLED } from "./filled-shard.ts";
 import { figures, type Run, type Work } from "./run.ts";
@@ -85,7 +85,26 @@ export async function feed(run: Run): Lines {
   };
 }
 
-/** What requests pay that use none of the three. */
+export async function bookmark(run: Run, get: Work): Lines {
+  const store = await run.stores.present();
+  await run.fill([store], get);
+  const works = [{ ...get, hasBookmark: true }, get];
+  for (const work of works) await run.warmUp([store], work);
+  const turns = await run.alternate(works, (work) => run.turn(store, work));
+  const [marked, without] = figures(turns, "cpuUs");
+  const [allMarked, allWithout] = turns.map((side) =>
+    side.map((turn) => (turn ? turn.cpuUs + (1e6 * turn.loadCores) / turn.perSecond : null)),
+  );
+  const title = "get with a bookmark that is met: µs of CPU";
+  return {
+    lines: [
+      line(`${title} at the nodes`, marked, ["without", without], "lower", 1.05),
+      line(`${title} with the SDK`, allMarked, ["without", allWithout], "lower", 1.05),
+    ],
+  };
+}
+
+/** What requests pay that use none of these. */
 export async function plain(run: Run, works: readonly Work[]): Lines {
   const stores = [await run.stores.present(), await run.stores.before()];
   const lines: Line[] = [];

@@ -1,8 +1,10 @@
 // The load program for Coterie (see load.ts). Its arguments are a built copy, whose SDK it uses, and the addresses.
+
 import { join } from "node:path";
 import { createInterface } from "node:readline";
 import { setImmediate as nextTurn } from "node:timers/promises";
 import { closedLoop, Latencies, openLoop, Values } from "@coterie/bench/internal";
+import type { Bookmark, ReadOptions } from "@coterie/client";
 import { systemClock, systemTimers } from "@coterie/core";
 import { ChangesLoad } from "./changes-load.ts";
 import { GROUP, type Load, type Outcome, orderedKey } from "./load.ts";
@@ -19,9 +21,11 @@ const sdk: typeof import("@coterie/client") = await import(
 const store = await sdk.connect(addresses, { timeoutMs: TIMEOUT_MS });
 const changes = new ChangesLoad(store, () => sdk.connect(addresses, { timeoutMs: TIMEOUT_MS }));
 
+const bookmarks: Bookmark[] = [];
+
 interface Calls {
   /** Resolves to whether the key has a value. */
-  get(key: string, options?: { r: number }): Promise<boolean>;
+  get(key: string, options?: ReadOptions): Promise<boolean>;
   put(key: string, value: Uint8Array): Promise<unknown>;
 }
 
@@ -68,13 +72,15 @@ function callsOf({
 type Request = (key: number) => Promise<unknown>;
 
 function requestOf(load: Load, calls: Calls, values: Values): Request {
-  const { operation, asksOne, pageKeys } = load;
+  const { operation, asksOne, pageKeys, hasBookmark } = load;
   if (operation === "range" || operation === "getMany") return changes.pageReader(load);
   if (operation === "watch") return () => changes.writeToWatcher(values.next());
   const nameOf = pageKeys === undefined ? (key: number) => `user${key}` : orderedKey;
   const put: Request = (key) => calls.put(nameOf(key), values.next());
   const get: Request = async (key) => {
-    if (!(await calls.get(nameOf(key), asksOne ? { r: 1 } : undefined)))
+    if (hasBookmark) bookmarks[key] ??= store.bookmark();
+    const options = hasBookmark ? { bookmark: bookmarks[key] } : undefined;
+    if (!(await calls.get(nameOf(key), asksOne ? { r: 1 } : options)))
       throw new Error(`${nameOf(key)} has no value`);
   };
   if (operation === "half") return (key) => (Math.random() < 0.5 ? get(key) : put(key));

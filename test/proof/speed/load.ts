@@ -34,6 +34,8 @@ export interface Load {
   /** Watches of keys that nobody writes. They stay open until a load has none. */
   readonly idleWatches?: number;
   readonly hasFeed?: boolean;
+  /** Each key has a reader of its own, whose bookmark has the last read. */
+  readonly hasBookmark?: boolean;
   readonly seconds: number;
 }
 

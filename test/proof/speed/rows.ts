@@ -1,6 +1,6 @@
 // What the proof `speed` measures. A row is one measurement, and gives one or more lines of the table.
 import { thousands } from "../report/text-table.ts";
-import { feed, page, pages, plain, watch } from "./changes-rows.ts";
+import { bookmark, feed, page, pages, plain, watch } from "./changes-rows.ts";
 import { FILLED } from "./filled-shard.ts";
 import type { Curve } from "./plot.ts";
 import { figures, type Run, type Turns, type Work } from "./run.ts";
@@ -60,6 +60,7 @@ export const PARTS: Readonly<Record<string, Readonly<Record<string, Row>>>> = {
     pages,
     watch: (run) => watch(run, GET),
     feed,
+    bookmark: (run) => bookmark(run, { ...GET, bucket: "marked", keys: 2_000 }),
   },
   more: {
     "get-one": beside("get, 100 B, asks one replica", { ...GET, asksOne: true }, NO_GOALS),

@@ -11,6 +11,7 @@ const CODES: Readonly<Record<CoterieError["code"], ErrorCode>> = {
   UNREADABLE: "invalid",
   MODE_MISMATCH: "bucket_exists",
   VERSION_MISMATCH: "version_mismatch",
+  BEHIND: "behind",
   FENCED: "fenced",
   CURSOR_EXPIRED: "cursor_expired",
   LOCKED: "locked",

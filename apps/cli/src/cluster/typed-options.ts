@@ -1,6 +1,7 @@
 import { type DataType, map, type TypedBucket } from "@coterie/client";
 import type { Command } from "commander";
 import { CliError } from "../cli-error.ts";
+import { bookmarkOption } from "./bookmark-file.ts";
 import { addClusterOptions, type ClusterOptions } from "./cluster-options.ts";
 import { addWriteOptions, type ConsistencyOptions } from "./consistency-options.ts";
 import { type GroupOption, groupOption } from "./group-option.ts";
@@ -20,6 +21,7 @@ export function addTypedOptions(command: Command, kind: "set" | "counter"): Comm
     .argument("<bucket>")
     .argument("<key>")
     .addOption(groupOption())
+    .addOption(bookmarkOption())
     .option(
       "--field <name>",
       `the ${kind} is this field of a map; \`a.b\` is the field b of the field a`,

@@ -1,4 +1,5 @@
 import {
+  type Bookmark,
   type BucketInfo,
   type ConnectOptions,
   CoterieError,
@@ -7,6 +8,7 @@ import {
   type Store,
 } from "@coterie/client";
 import { CliError } from "../cli-error.ts";
+import { withBookmarkFile } from "./bookmark-file.ts";
 import { cliErrorOf } from "./client-error.ts";
 import { clusterAddresses } from "./cluster-address.ts";
 import { type ClusterAccess, type ClusterOptions, certificateOf } from "./cluster-options.ts";
@@ -44,8 +46,8 @@ export function withExistingBucket<T>(
   });
 }
 
-/** Returns what is left of a command's deadline, for its next call. */
-type Left = () => { readonly timeoutMs: number };
+/** Returns what is left of a command's deadline, and its bookmark, for its next call. */
+type Left = () => { readonly timeoutMs: number; readonly bookmark?: Bookmark };
 
 /** Opens a bucket for a command that a person waits for. */
 export function withBucket<T>(
@@ -58,12 +60,17 @@ export function withBucket<T>(
 
 /** Connects for a command that a person waits for. It asks only the nodes of `--cluster`, each once. */
 export function withFailFastStore<T>(
-  options: ClusterOptions,
+  options: ClusterOptions & { readonly bookmark?: string },
   use: (store: Store, left: Left) => Promise<T>,
 ): Promise<T> {
   const endMs = performance.now() + options.timeoutMs;
   const left = () => ({ timeoutMs: Math.max(1, endMs - performance.now()) });
-  return withStore(options, (store) => use(store, left), {
+  const { bookmark: file } = options;
+  const run = (store: Store): Promise<T> =>
+    file === undefined
+      ? use(store, left)
+      : withBookmarkFile(store, file, (bookmark) => use(store, () => ({ bookmark, ...left() })));
+  return withStore(options, run, {
     discover: false,
     failFast: true,
     connectTimeoutMs: options.timeoutMs,

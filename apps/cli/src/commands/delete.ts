@@ -1,6 +1,7 @@
 import type { RawBucket, Seen } from "@coterie/client";
 import { type Command, Option } from "commander";
 import { CliError } from "../cli-error.ts";
+import { bookmarkOption } from "../cluster/bookmark-file.ts";
 import { addClusterOptions, type ClusterOptions } from "../cluster/cluster-options.ts";
 import { addConditionOptions, type ConditionOptions } from "../cluster/condition-options.ts";
 import {
@@ -30,6 +31,7 @@ export function define(command: Command, terminal: Terminal): void {
       ),
     )
     .addOption(groupOption())
+    .addOption(bookmarkOption())
     .action((bucket: string, key: string, options: Options) =>
       erase(terminal, bucket, key, options),
     );

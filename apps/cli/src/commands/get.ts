@@ -1,6 +1,7 @@
 import type { RawRead } from "@coterie/client";
 import type { Command } from "commander";
 import { CliError } from "../cli-error.ts";
+import { bookmarkOption } from "../cluster/bookmark-file.ts";
 import { addClusterOptions, type ClusterOptions } from "../cluster/cluster-options.ts";
 import {
   addReadOptions,
@@ -40,6 +41,7 @@ export function define(command: Command, terminal: Terminal): void {
       "later monotonic reads with the same --r, or a higher one, never return an older value",
     )
     .addOption(groupOption())
+    .addOption(bookmarkOption())
     .option("--follow", "print a line now and after each change, until Ctrl-C")
     .action((bucket: string, key: string, options: Options) =>
       get(terminal, { bucket, key }, options),

@@ -1,5 +1,6 @@
 import { encodeUtf8 } from "@coterie/core";
 import { type Command, Option } from "commander";
+import { bookmarkOption } from "../cluster/bookmark-file.ts";
 import { addClusterOptions, type ClusterOptions } from "../cluster/cluster-options.ts";
 import { addConditionOptions, type ConditionOptions } from "../cluster/condition-options.ts";
 import {
@@ -36,6 +37,7 @@ export function define(command: Command, terminal: Terminal): void {
     .option("--json-value", "check that the value is valid JSON, and store it as JSON")
     .option("--ttl <duration>", "time after which the value expires: 90s, 15m, 12h, 30d", ttl)
     .addOption(groupOption())
+    .addOption(bookmarkOption())
     .action((bucket: string, key: string, value: string, options: Options) =>
       put(terminal, { bucket, key, value }, options),
     );

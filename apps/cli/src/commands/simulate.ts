@@ -40,6 +40,7 @@ interface Options {
   readonly ranges?: true;
   readonly feed?: true;
   readonly watches?: true;
+  readonly bookmarks?: true;
   readonly sdk?: true;
   readonly expiry?: true;
   readonly lifecycle?: true;
@@ -85,6 +86,7 @@ export function define(command: Command, terminal: Terminal): void {
       "--history <file>",
       "write the calls on the linearizable bucket to this file, for another checker",
     )
+    .option("--bookmarks", "more clients carry bookmarks from process to process, with R=W=1")
     .option("--watches", "more clients watch keys and a page while they change")
     .option("--ranges", "more clients change the keys of groups, and read them in pages")
     .option("--feed", "more clients write to a bucket with a feed, and consumers follow it")
@@ -144,6 +146,7 @@ async function runSimulations(terminal: Terminal, options: Options): Promise<voi
     ...(upgrades && { upgrades }),
     ...(linearizable && { linearizable }),
     ...(types && { types }),
+    ...(options.bookmarks && { bookmarks: true }),
     ...(options.watches && { watches: true }),
     ...(options.ranges && { ranges: true }),
     ...(options.feed && { feed: true }),

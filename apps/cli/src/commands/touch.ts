@@ -1,5 +1,6 @@
 import type { Command } from "commander";
 import { CliError } from "../cli-error.ts";
+import { bookmarkOption } from "../cluster/bookmark-file.ts";
 import { addClusterOptions, type ClusterOptions } from "../cluster/cluster-options.ts";
 import {
   addWriteOptions,
@@ -26,6 +27,7 @@ export function define(command: Command, terminal: Terminal): void {
       ttl,
     )
     .addOption(groupOption())
+    .addOption(bookmarkOption())
     .action((bucket: string, key: string, options: Options) =>
       touch(terminal, bucket, key, options),
     );

@@ -37,6 +37,7 @@ export function replayCommand(terminal: Terminal, options: SimulationOptions): s
   const expiry = options.expiry ? " --expiry" : "";
   const lifecycle = options.lifecycle ? " --lifecycle" : "";
   const sdk = options.sdk ? " --sdk" : "";
+  const bookmarks = options.bookmarks ? " --bookmarks" : "";
   const watches = options.watches ? " --watches" : "";
   const ranges = options.ranges ? " --ranges" : "";
   const feed = options.feed ? " --feed" : "";
@@ -47,7 +48,7 @@ export function replayCommand(terminal: Terminal, options: SimulationOptions): s
   const rings = ringChanges === undefined ? "" : ` --${ringChanges ? "" : "no-"}ring-changes`;
   const deleting = deletes ? " --deletes" : "";
   const aimed = ambushes ? " --ambushes" : "";
-  return `${programName(terminal)} simulate --seed ${seed} --nodes ${nodes} --ops ${operations} --faults ${kinds}${kept}${regions}${rings}${deleting}${aimed}${upgrading}${registers}${feed}${typed}${ranges}${watches}${sdk}${lifecycle}${expiry}`;
+  return `${programName(terminal)} simulate --seed ${seed} --nodes ${nodes} --ops ${operations} --faults ${kinds}${kept}${regions}${rings}${deleting}${aimed}${upgrading}${registers}${feed}${typed}${ranges}${watches}${bookmarks}${sdk}${lifecycle}${expiry}`;
 }
 
 /**

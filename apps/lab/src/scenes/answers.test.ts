@@ -72,6 +72,14 @@ const TRIALS: Record<string, () => Promise<void>> = {
       { client: "bob", told: { values: ["Lima", "Oslo"] } },
     ]);
   },
+  async bookmark() {
+    const visitor = await Visitor.after("bookmark");
+    await visitor.try("bookmark");
+    expect(visitor.experiment.calls.at(-1)!.told).toMatchObject({
+      outcome: "failed",
+      reason: expect.stringContaining("bookmark"),
+    });
+  },
   async hello() {
     const visitor = await Visitor.after("hello");
     await visitor.do([off("n1"), { type: "move", client: "alice", node: "n5" }]);

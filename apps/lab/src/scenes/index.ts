@@ -1,4 +1,5 @@
 import { again } from "./again.ts";
+import { bookmark } from "./bookmark.ts";
 import { carts } from "./carts.ts";
 import { clocks } from "./clocks.ts";
 import { transfer } from "./coins.ts";
@@ -45,6 +46,7 @@ export const scenes: readonly Scene[] = [
   clocks,
   forgetting,
   newThenOld,
+  bookmark,
   forum,
   transfer,
   newcomer,

@@ -28,6 +28,8 @@ export type Act =
   | { type: "increment"; client: string; key: string; by: number }
   /** A put with the number of a lock. A linearizable key refuses it if a higher number was there before. */
   | { type: "fenced"; client: string; key: string; value: string; fence: number }
+  /** A get with a bookmark: it includes all that its client has seen of the key. */
+  | { type: "getAtLeast"; client: string; key: string }
   /** A put that waits for its copies in every region. */
   | { type: "putEach"; client: string; key: string; value: string }
   /** The client sends its last write again, under the same name. */
@@ -110,6 +112,7 @@ const FIELDS: { readonly [T in Act["type"]]: Fields<Extract<Act, { type: T }>> }
   remove: { client: "place", key: "text", item: "text" },
   increment: { client: "place", key: "text", by: "offset" },
   fenced: { client: "place", key: "text", value: "text", fence: "number" },
+  getAtLeast: { client: "place", key: "text" },
   putEach: { client: "place", key: "text", value: "text" },
   retry: { client: "place" },
   get: { client: "place", key: "text", r: "number", strict: "flag", isMonotonic: "flag" },

@@ -257,6 +257,7 @@ export class Experiment {
       case "putEach":
       case "fenced":
       case "get":
+      case "getAtLeast":
       case "delete":
       case "retry":
       case "add":
@@ -406,6 +407,8 @@ export class Experiment {
         const isFree = kind !== "linearizable";
         return client.put(key, value, isFree ? { strict, w, blind: isBlind } : {});
       }
+      case "getAtLeast":
+        return client.get(key, { atLeastSeen: true });
       case "putEach":
         return client.put(key, act.value, { regions: "each" });
       case "fenced":
@@ -436,6 +439,7 @@ const KINDS = {
   fenced: "put",
   retry: "put",
   get: "get",
+  getAtLeast: "get",
   delete: "delete",
   add: "update",
   remove: "update",

@@ -1,3 +1,5 @@
+import type { Bookmark } from "./bookmarks/bookmark.ts";
+
 /** How many replicas: one, a majority, or all N. */
 export type Level = "one" | "quorum" | "all";
 
@@ -32,11 +34,20 @@ export interface ReadOptions extends CallOptions {
    * It costs a write-back before the answer.
    */
   readonly monotonic?: boolean | undefined;
+  /** The read includes all that this bookmark has seen of the key, and advances it. Watches refuse it. */
+  readonly bookmark?: Bookmark | undefined;
+  /**
+   * If no node has that. `fail` (default): try until `timeoutMs`, then throw `BEHIND`. `return`: return what there is,
+   * with `behind: true`. Only for `get` and `getMany`.
+   */
+  readonly ifBehind?: "fail" | "return" | undefined;
 }
 
 export interface WriteOptions extends CallOptions {
   /** Number of durable copies to wait for, from 1 to the bucket's N. It has priority over `level`. */
   readonly w?: number | undefined;
+  /** Notes the write, so that reads with this bookmark find it. Where the last write wins, it wins over what was seen. */
+  readonly bookmark?: Bookmark | undefined;
   /**
    * 32 hexadecimal digits. If the caller repeats the call with the same id, both are one write. Default: a new id for
    * each call.
@@ -64,6 +75,8 @@ export type TouchOptions = Omit<PutOptions, "operationId" | "firstAttempt">;
 
 /** Options of every call for a linearizable key. A majority of its replicas always takes part. */
 export interface LinearizableCallOptions {
+  /** Changes nothing here: a linearizable key always keeps the promise of a bookmark. */
+  readonly bookmark?: Bookmark | undefined;
   /** Ends the call with `ABORTED`. If a write was already sent, it may still be carried out. */
   readonly signal?: AbortSignal | undefined;
   /** Time limit of the whole call in milliseconds, including retries: above 0, up to 2147483647 (24 days). */

@@ -15,6 +15,7 @@
  * - `LOCKED`: somebody else held the lock for as long as the caller wanted to wait.
  * - `LOCK_LOST`: the cluster did not confirm the lock in time, so another one may take it.
  * - `CURSOR_EXPIRED`: the feed no longer has all changes since the cursor. Take a new one, then load the bucket.
+ * - `BEHIND`: the nodes that can be reached lack a write that the bookmark has seen. Nothing was written.
  * - `ABORTED`: the call's signal has ended it. If a write was already sent, it may be carried out.
  * - `WRONG_CLUSTER`: the nodes belong to another cluster, or speak another protocol version.
  * - `FORBIDDEN`: the cluster does not know this user, or the user has no right to do this.
@@ -33,6 +34,7 @@ export type ErrorCode =
   | "LOCKED"
   | "LOCK_LOST"
   | "CURSOR_EXPIRED"
+  | "BEHIND"
   | "ABORTED"
   | "WRONG_CLUSTER"
   | "FORBIDDEN"
@@ -67,7 +69,12 @@ export interface ErrorDetail {
   readonly cause?: unknown;
 }
 
-const RETRYABLE: ReadonlySet<ErrorCode> = new Set(["UNAVAILABLE", "IN_DOUBT", "OVERLOADED"]);
+const RETRYABLE: ReadonlySet<ErrorCode> = new Set([
+  "UNAVAILABLE",
+  "IN_DOUBT",
+  "OVERLOADED",
+  "BEHIND",
+]);
 
 /** The only error that this package throws. `message` is a sentence that says what failed and what to do. */
 export class CoterieError extends Error {

@@ -1,3 +1,4 @@
+export type { Bookmark } from "./bookmarks/bookmark.ts";
 export type {
   AlterBucketOptions,
   BucketChanged,

@@ -38,6 +38,8 @@ export function checkCallOptions(options: ReadOptions & WriteOptions & PutOption
     if (expiresAtMs !== undefined) refuse("ttlMs", ttlMs, "left out where expiresAtMs is given");
   }
   if (level !== undefined && !LEVELS.includes(level)) refuse("level", level, "one, quorum or all");
+  const { ifBehind = "fail" } = options;
+  if (ifBehind !== "fail" && ifBehind !== "return") refuse("ifBehind", ifBehind, "fail or return");
   if (mode !== undefined && !MODES.includes(mode)) refuse("mode", mode, "sloppy or strict");
   if (regions !== undefined && regions !== "local" && regions !== "each")
     refuse("regions", regions, "local or each");

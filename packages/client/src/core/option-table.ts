@@ -1,3 +1,4 @@
+import { BookmarkEntries } from "./bookmarks/bookmark.ts";
 import type { CallOptions } from "./call-options.ts";
 import { CoterieError } from "./coterie-error.ts";
 import { checkCallOptions, checkLinearizableOptions } from "./option-checks.ts";
@@ -5,12 +6,13 @@ import { snapshot } from "./values/snapshot.ts";
 
 const LIMITS = ["signal", "timeoutMs"];
 const READ = [...LIMITS, "level", "mode", "regions", "r", "monotonic"];
+const BOOKMARK = ["bookmark", "ifBehind"];
 const REPEAT = ["operationId", "firstAttempt"];
-const WRITE = [...LIMITS, "level", "mode", "regions", "w", ...REPEAT];
+const WRITE = [...LIMITS, "level", "mode", "regions", "w", ...REPEAT, "bookmark"];
 const EXPIRY = ["ttlMs", "expiresAtMs"];
-const TOUCH = [...EXPIRY, ...LIMITS, "level", "mode", "regions", "w"];
+const TOUCH = [...EXPIRY, ...LIMITS, "level", "mode", "regions", "w", "bookmark"];
 const CONDITIONS = ["ifVersion", "fence"];
-const NOT_IN_BASIS = [...EXPIRY, ...CONDITIONS];
+const NOT_IN_BASIS = [...EXPIRY, ...CONDITIONS, "bookmark"];
 const RANGE = ["prefix", "after", "afterGroup", "concurrency"];
 const BOUNDS = ["from", "to"];
 const PAGE = [
@@ -30,7 +32,7 @@ const CODEC = ["schema", "encoding", "definition"];
 const WAIT = [...LIMITS, "waitMs", "onWait", "onRenew"];
 
 const READS = {
-  get: READ,
+  get: [...READ, ...BOOKMARK],
   range: PAGE,
   watch: [...READ, "onRetry"],
   watchRange: [...PAGE, "onRetry"],
@@ -44,15 +46,15 @@ const FEED = {
   feedCursor: LIMITS,
   feed: [...LIMITS, "cursor", "limit", "onRetry"],
 };
-const GET_MANY = [...READ, "concurrency"];
-const DELETE_MANY = [...LIMITS, "level", "mode", "regions", "w", "concurrency"];
+const GET_MANY = [...READ, ...BOOKMARK, "concurrency"];
+const DELETE_MANY = [...LIMITS, "level", "mode", "regions", "w", "concurrency", "bookmark"];
 const SIBLINGS = {
   bucket: [...CODEC, "regions"],
   ...READS,
   ...FEED,
   getMany: GET_MANY,
   put: [...WRITE, ...EXPIRY],
-  putMany: ["concurrency"],
+  putMany: ["concurrency", "bookmark"],
   delete: WRITE,
   deleteMany: DELETE_MANY,
   update: [...WRITE, "r", "monotonic", ...EXPIRY, "keepExpiry", "retries"],
@@ -79,12 +81,12 @@ export const OPTION_TABLE = {
   },
   linearizable: {
     bucket: [...CODEC, "mode"],
-    get: LIMITS,
+    get: [...LIMITS, ...BOOKMARK],
     watch: [...LIMITS, "onRetry"],
     keys: [...LIMITS, ...RANGE, "limit"],
-    put: [...LIMITS, ...REPEAT, ...CONDITIONS, ...EXPIRY],
-    delete: [...LIMITS, ...REPEAT, ...CONDITIONS],
-    update: [...LIMITS, "fence", ...EXPIRY, "keepExpiry"],
+    put: [...LIMITS, ...REPEAT, ...CONDITIONS, ...EXPIRY, "bookmark"],
+    delete: [...LIMITS, ...REPEAT, ...CONDITIONS, "bookmark"],
+    update: [...LIMITS, "fence", ...EXPIRY, "keepExpiry", "bookmark"],
   },
   // `RawBucket` refuses those that do not fit the mode which the bucket turns out to have.
   raw: {
@@ -100,6 +102,7 @@ export const OPTION_TABLE = {
       ...["onWarning", "tracer", "name", "limits", "region", "zone", "failover"],
     ],
     definition: ["n", "r", "w", "ttlMs", "home"],
+    bookmark: ["bytesMax"],
     dropBucket: [...LIMITS, "keepSettings"],
     alterBucket: [...LIMITS, "r", "w", "ttlMs", "n", "mode"],
     lock: [...WAIT, "ttlMs", "about"],
@@ -150,6 +153,10 @@ const NEVER_IGNORED: readonly (readonly [RegExp, string])[] = [
     /^(regions|each_?region)$/i,
     'A quorum in every region is { regions: "each" } of a read, a write or a bucket that is not linearizable',
   ],
+  [
+    /^book_?marks?$/i,
+    "Only calls that name their keys take a bookmark, such as get, getMany and put",
+  ],
   [/^(abort_?)?signal$/i, "It would not end the call"],
 ];
 
@@ -193,6 +200,8 @@ export class OptionGate {
         `${this.#nameOf(call)} takes its options as an object, such as { ${names[0]} }, and got ${String(given)}`,
       );
     }
+    if (given instanceof BookmarkEntries)
+      throw new CoterieError("INVALID", "a bookmark is one of the options: write { bookmark }");
     const taken: Record<string, unknown> = {};
     for (const name in given) {
       const value = given[name];

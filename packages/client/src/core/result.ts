@@ -32,19 +32,24 @@ interface Answered extends Seen {
   readonly receipt: Receipt;
 }
 
+interface AnsweredRead extends Answered {
+  /** Only with `ifBehind: "return"`: the read lacks something that its bookmark has seen. */
+  readonly behind?: true;
+}
+
 /** The key has one value. */
-export interface ValueRead<T> extends Answered {
+export interface ValueRead<T> extends AnsweredRead {
   readonly kind: "value";
   readonly value: T;
 }
 
 /** The key has no value, or it was deleted or has expired. */
-export interface AbsentRead extends Answered {
+export interface AbsentRead extends AnsweredRead {
   readonly kind: "absent";
 }
 
 /** The key has concurrent writes. There is no `value`, because the caller decides which one is right. */
-export interface SiblingsRead<T> extends Answered {
+export interface SiblingsRead<T> extends AnsweredRead {
   readonly kind: "siblings";
   /** Two or more, in no particular order. */
   readonly siblings: readonly T[];

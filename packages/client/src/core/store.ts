@@ -8,6 +8,7 @@ import {
   toHex,
 } from "@coterie/core";
 import { LINK_LIMITS as ALL_LINK_LIMITS, type LinkLimits } from "@coterie/peer-session";
+import { type Bookmark, BookmarkEntries } from "./bookmarks/bookmark.ts";
 import {
   type AlterBucketOptions,
   BucketAdmin,
@@ -522,6 +523,26 @@ export class Store implements AsyncDisposable {
    */
   async alterBucket(name: string, options: AlterBucketOptions): Promise<BucketChanged> {
     return this.#admin.alter(name, this.#gate("store").take("alterBucket", options));
+  }
+
+  /**
+   * The bookmark of this text, or an empty one. Its text stays within `bytesMax`: by default 1,024, about 20 keys.
+   * Throws `INVALID` if the text is damaged or from another cluster. This call sends nothing.
+   *
+   * @example
+   * const bookmark = store.bookmark(request.cookies.seen);
+   * await profiles.put("ada", profile, { bookmark });
+   * response.cookie("seen", bookmark.toString());
+   */
+  bookmark(text?: string | null, options: { readonly bytesMax?: number } = {}): Bookmark {
+    const { bytesMax } = this.#gate("store").take("bookmark", options);
+    const bookmark = new BookmarkEntries(
+      this.#view.topology.clusterId,
+      this.#ports.clock,
+      bytesMax,
+    );
+    bookmark.merge(text ?? "");
+    return bookmark;
   }
 
   /** Which cluster this is: 32 hexadecimal digits. */

@@ -66,6 +66,7 @@ const MEANINGS: Readonly<Record<Error_Code, "final" | "passing" | "other">> = {
   [Error_Code.NOT_PRIMARY]: "other",
   [Error_Code.VERSION_MISMATCH]: "final",
   [Error_Code.FENCED]: "final",
+  [Error_Code.BEHIND]: "final",
   [Error_Code.CURSOR_EXPIRED]: "final",
   [Error_Code.FORBIDDEN]: "final",
 };

@@ -34,6 +34,7 @@ const RESULTS = {
   [Error_Code.NOT_PRIMARY]: "unavailable",
   [Error_Code.VERSION_MISMATCH]: "version_mismatch",
   [Error_Code.FENCED]: "fenced",
+  [Error_Code.BEHIND]: "behind",
   [Error_Code.CURSOR_EXPIRED]: "invalid",
   [Error_Code.FORBIDDEN]: "forbidden",
 } as const;

@@ -51,6 +51,7 @@ import {
   type RequestKind,
   type RequestOf,
 } from "../wire/request-kinds.ts";
+import { absentAtLeast } from "./at-least.ts";
 import { whyInvalidChanges } from "./data-types/data-type-changes.ts";
 import { type DataTypeRequests, needsDataTypes } from "./data-types/data-type-requests.ts";
 import { listKeys } from "./list-keys.ts";
@@ -236,7 +237,7 @@ export class ClientService {
     if (destination.type === "refused") return Promise.resolve(destination.failure);
     if (destination.type !== "ordinary") span?.tell({ answeredAs: destination.type });
     if (destination.type === "absentBucket")
-      return Promise.resolve(destination.answer as AnswerOf<Kind>);
+      return Promise.resolve(absentAtLeast(destination.answer as AnswerOf<Kind>, request));
     if (forwarded === undefined) {
       const { row } = destination.type === "ordinary" ? destination.target : destination.key;
       this.#parts.traffic.count(request, row);

@@ -1,13 +1,15 @@
-import { type Token, toHex } from "@coterie/core";
+import { bytesEqual, listNodeIds, type Token, toHex } from "@coterie/core";
 import { encodeChanges } from "@coterie/data-types";
 import type {
   Coordinator,
   Failed,
+  ReadRequest,
   Receipt,
   Replicas,
   WriteOutcome,
   WriteRequest,
 } from "@coterie/quorum";
+import type { Found } from "@coterie/quorum/internal";
 import { NOT_PRIMARY } from "@coterie/shard-engine";
 import { contextOwnerOf, rowInGroup } from "@coterie/shard-engine/internal";
 import {
@@ -15,11 +17,13 @@ import {
   decodeContextToken,
   decodeVersions,
   FIRST_ERA,
+  joinContextTokens,
   live,
   type VersionSet,
   type WriteContent,
 } from "@coterie/versions";
 import {
+  type AtLeast,
   Error_Code,
   type GetRangeRequest,
   type GetRangeResponse,
@@ -43,10 +47,11 @@ import { PAGE_ENTRIES, rangeOf } from "../wire/range.ts";
 import { consistencyOf } from "../wire/request-checks.ts";
 import type { AnswerOf, AnyWrite, RequestKind } from "../wire/request-kinds.ts";
 import { receiptToWire, type WriteResponse, writeResponseOf } from "../wire/write-response.ts";
-import { shardChangesOf } from "./data-types/data-type-changes.ts";
+import { behind, wantedBy } from "./at-least.ts";
+import { isRemoval, shardChangesOf } from "./data-types/data-type-changes.ts";
 import { decodedRead, typedAnswer, valueAfter } from "./data-types/typed-answer.ts";
 import { rangeEntryOf } from "./ranges.ts";
-import { answerPart, readAnswer } from "./read-answer.ts";
+import { answerPart, contextOf, readAnswer } from "./read-answer.ts";
 import type { AnyRoutedRequest, RequestTarget, RoutedRequest } from "./routing/routed-request.ts";
 import { isToExtend } from "./touches.ts";
 
@@ -73,18 +78,18 @@ export class CoordinatorAdapter {
   /** Tells when a value expires, and whether it has. */
   readonly #clockCheck: Pick<ClockCheck, "earliestMs" | "latestMs" | "clusterMs">;
   readonly #replicas: ClusterReplicas;
-  readonly #pages: Pick<Coordinator, "getRange">;
+  readonly #unbatched: Pick<Coordinator, "getRange" | "widen">;
 
   constructor(
     coordinator: Pick<Coordinator, "write" | "get">,
     clockCheck: Pick<ClockCheck, "earliestMs" | "latestMs" | "clusterMs">,
     replicas: ClusterReplicas,
-    pages: Pick<Coordinator, "getRange">,
+    unbatched: Pick<Coordinator, "getRange" | "widen">,
   ) {
     this.#coordinator = coordinator;
     this.#clockCheck = clockCheck;
     this.#replicas = replicas;
-    this.#pages = pages;
+    this.#unbatched = unbatched;
   }
 
   /** Carries out a request, with this node as its coordinator. */
@@ -155,6 +160,10 @@ export class CoordinatorAdapter {
     };
     return this.#coordinator.write(write, this.#tracedReplicas(span)).then((outcome) => {
       const answer = writeAnswer($typeName, request, keyToken, outcome);
+      if (content.isTouch && outcome.type === "ok" && "atLeast" in request && request.atLeast) {
+        // A touch has no basis. Its client has seen the whole row.
+        return { ...answer, context: contextOf(decodeVersions(outcome.versions!), [], keyToken) };
+      }
       if (outcome.type !== "ok" || !("wantValue" in request && request.wantValue)) return answer;
       return { value: valueAfter(request, outcome, this.#clockCheck.earliestMs), ...answer };
     });
@@ -163,37 +172,80 @@ export class CoordinatorAdapter {
   #get(request: GetRequest, target: RequestTarget): Promise<GetResponse | Failure> {
     const consistency = consistencyOf(request.r, request);
     const { row, bucket, deadlineMs, span } = target;
-    const { monotonic, attemptedAgain } = request;
-    return this.#coordinator
-      .get({ row, bucket, deadlineMs, consistency, monotonic }, this.#tracedReplicas(span))
-      .then((outcome) => {
-        switch (outcome.type) {
-          case "invalid":
-            return invalidRequest(outcome.detail);
-          case "failed":
-            return quorumFailure(outcome);
-          case "ok": {
-            const receipt = receiptToWire(outcome.receipt);
-            const whole =
-              bucket.mode === "types"
-                ? typedAnswer(
-                    outcome,
-                    attemptedAgain,
-                    contextOwnerOf(row),
-                    receipt,
-                    this.#clockCheck.earliestMs,
-                  )
-                : readAnswer(
-                    outcome.versions,
-                    attemptedAgain,
-                    contextOwnerOf(row),
-                    receipt,
-                    this.#clockCheck.earliestMs,
-                  );
-            return answerPart(whole, outcome.versions, request);
-          }
-        }
+    const { monotonic, atLeast } = request;
+    const asked = { row, bucket, deadlineMs, consistency, monotonic };
+    return this.#coordinator.get(asked, this.#tracedReplicas(span)).then((outcome) => {
+      if (outcome.type === "invalid") return invalidRequest(outcome.detail);
+      if (outcome.type === "failed") return quorumFailure(outcome);
+      const answer = this.#getAnswer(request, target, outcome);
+      if (atLeast === undefined || isFailure(answer)) return answer;
+      // Mostly the client has seen exactly this state, and nothing must be decoded.
+      answer.covers = bytesEqual(answer.context, atLeast.context);
+      if (answer.covers) return answer;
+      return this.#cover(asked, outcome, atLeast, target).then((found) => {
+        if (isFailure(found))
+          return found.code === Error_Code.BEHIND && atLeast.returnIfBehind ? answer : found;
+        const covering = found === outcome ? answer : this.#getAnswer(request, target, found);
+        if (!isFailure(covering)) covering.covers = true;
+        return covering;
       });
+    });
+  }
+
+  #getAnswer(
+    request: GetRequest,
+    { row, bucket }: RequestTarget,
+    found: Found,
+  ): GetResponse | Failure {
+    const { attemptedAgain } = request;
+    const receipt = receiptToWire(found.receipt);
+    const nowMs = this.#clockCheck.earliestMs;
+    const whole =
+      bucket.mode === "types"
+        ? typedAnswer(found, attemptedAgain, contextOwnerOf(row), receipt, nowMs)
+        : readAnswer(found.versions, attemptedAgain, contextOwnerOf(row), receipt, nowMs);
+    return answerPart(whole, found.versions, request);
+  }
+
+  /** Returns `first` if it includes what the client has seen. Otherwise it asks more nodes. */
+  async #cover(
+    asked: ReadRequest,
+    first: Found,
+    atLeast: AtLeast,
+    target: RequestTarget,
+  ): Promise<Found | Failure> {
+    const wanted = wantedBy(atLeast, target);
+    if (isFailure(wanted)) return wanted;
+    if (wanted.isCoveredBy(first.versions)) return first;
+    const replicas = this.#tracedReplicas(target.span);
+    return (await this.#unbatched.widen(asked, first, wanted, replicas)) ?? behind();
+  }
+
+  /**
+   * Gives this node's replica what the client has seen, before it mints a removal. A removal adds the dots that it takes
+   * to the clock. A replica that lacked them would cover the bookmark, and still show what they had replaced.
+   */
+  async #catchUp(atLeast: AtLeast, target: RequestTarget): Promise<Failure | undefined> {
+    const { row, bucket, deadlineMs, span } = target;
+    const { self } = this.#replicas;
+    const consistency = { count: 1, level: undefined, strict: false, eachRegion: false };
+    const asked = { row, bucket, deadlineMs, consistency, monotonic: false };
+    const first = await this.#coordinator.get(asked, this.#tracedReplicas(span));
+    if (first.type !== "ok") return failure(Error_Code.UNAVAILABLE, first.detail);
+    const found = await this.#cover(asked, first, atLeast, target);
+    if (isFailure(found)) return found;
+    if (found === first && first.receipt.acknowledged.every((node) => node === self))
+      return undefined;
+    const { epoch, writeGroups } = this.#replicas.placement(row, bucket);
+    const primaries = [...new Set(writeGroups.flat())];
+    const asHint = primaries.includes(self) ? {} : { hintFor: listNodeIds(primaries) };
+    const options = { epoch, deadlineMs, repair: true, era: found.era, ...asHint };
+    const merged = await this.#replicas.merge(self, row, found.versions, bucket, options);
+    if (merged.type === "durable") return undefined;
+    return failure(
+      Error_Code.UNAVAILABLE,
+      `not written: ${self} could not store what the bookmark has seen`,
+    );
   }
 
   async #getRange(
@@ -213,7 +265,7 @@ export class CoordinatorAdapter {
       entryOf: (key: Uint8Array, versions: Uint8Array) =>
         rangeEntryOf(key, rowInGroup(row, key), versions, bucket.mode, nowMs, request.keysOnly),
     };
-    const page = await this.#pages.getRange(asked, this.#tracedReplicas(span));
+    const page = await this.#unbatched.getRange(asked, this.#tracedReplicas(span));
     if (page.type === "invalid") return invalidRequest(page.detail);
     if (page.type === "failed") return quorumFailure(page);
     const { entries, next = NO_BYTES } = page;
@@ -227,13 +279,22 @@ export class CoordinatorAdapter {
     const { row, bucket, deadlineMs, span } = target;
     const consistency = consistencyOf(0, request);
     const asked = { row, bucket, deadlineMs, consistency, monotonic: false };
-    const read = await this.#coordinator.get(asked, this.#tracedReplicas(span));
-    if (read.type === "invalid") return invalidRequest(read.detail);
-    if (read.type === "failed") return quorumFailure(read);
+    const first = await this.#coordinator.get(asked, this.#tracedReplicas(span));
+    if (first.type === "invalid") return invalidRequest(first.detail);
+    if (first.type === "failed") return quorumFailure(first);
+    const { atLeast } = request;
+    const read = atLeast ? await this.#cover(asked, first, atLeast, target) : first;
+    if (isFailure(read)) return read;
+    const context = atLeast && contextOf(decodeVersions(read.versions), [], contextOwnerOf(row));
     const { earliestMs, latestMs } = this.#clockCheck;
     const [version] = live(decodeVersions(read.versions), earliestMs);
     if (version === undefined || !isToExtend(version, request, latestMs))
-      return { $typeName, found: version !== undefined, receipt: receiptToWire(read.receipt) };
+      return {
+        $typeName,
+        found: version !== undefined,
+        context,
+        receipt: receiptToWire(read.receipt),
+      };
     // The value may come from a replica or a hint that has missed a delete, whose tombstone is collected by now.
     const era = commonEra(target.era ?? FIRST_ERA, read.era ?? FIRST_ERA);
     const content: Content = {
@@ -249,6 +310,7 @@ export class CoordinatorAdapter {
       $typeName,
       found: written.effect !== WriteEffect.SUPERSEDED,
       receipt: written.receipt,
+      context: context && joinContextTokens(context, written.context),
     };
   }
 
@@ -256,6 +318,10 @@ export class CoordinatorAdapter {
   async #update(request: UpdateRequest, target: RequestTarget): Promise<UpdateResponse | Failure> {
     const changes = shardChangesOf(request, contextOwnerOf(target.row));
     if ("whyInvalid" in changes) return invalidRequest(changes.whyInvalid);
+    if (request.atLeast?.context.length && request.changes.some(isRemoval)) {
+      const refusal = await this.#catchUp(request.atLeast, target);
+      if (refusal !== undefined) return refusal;
+    }
     const content: Content = {
       tombstone: false,
       encoding: "bytes",
@@ -270,18 +336,21 @@ export class CoordinatorAdapter {
 
   /** Reads the whole version set of a key with data types, for `RemovalFinder`. */
   async readEntries(
-    { row, bucket, deadlineMs, span }: RequestTarget,
+    target: RequestTarget,
     count: number | undefined,
     strict: boolean,
     monotonic: boolean,
     eachRegion: boolean,
+    atLeast: AtLeast | undefined,
   ): Promise<{ readonly set: VersionSet; readonly receipt: Receipt } | Failure> {
+    const { row, bucket, deadlineMs, span } = target;
     const consistency = { count, level: undefined, strict, eachRegion };
     const read = { row, bucket, deadlineMs, consistency, monotonic };
     const outcome = await this.#coordinator.get(read, this.#tracedReplicas(span));
     if (outcome.type === "invalid") return invalidRequest(outcome.detail);
     if (outcome.type === "failed") return quorumFailure(outcome);
-    return { set: decodedRead(outcome).set, receipt: outcome.receipt };
+    const found = atLeast ? await this.#cover(read, outcome, atLeast, target) : outcome;
+    return isFailure(found) ? found : { set: decodedRead(found).set, receipt: found.receipt };
   }
 
   /** The replicas for a request that is observed. Undefined for the others, which use those of the coordinator. */

@@ -59,6 +59,8 @@ export interface GetOptions {
   readonly strict: boolean;
   readonly regions?: "local" | "each";
   readonly monotonic?: boolean;
+  /** Asks for all that this client has seen of the key, as a bookmark does. */
+  readonly atLeastSeen?: boolean;
   /** 0 means the default of the bucket. */
   readonly r?: number;
   /** Address of the node to ask. Default: a random one. */
@@ -132,7 +134,7 @@ export class SimulatedClient {
 
   async get(
     key: string,
-    { strict, regions, monotonic = false, r = 0, via }: GetOptions,
+    { strict, regions, monotonic = false, r = 0, via, atLeastSeen }: GetOptions,
   ): Promise<ReadRecord> {
     const { world, history, bucket, timeoutMs } = this.#options;
     const record: ReadRecord = {
@@ -156,6 +158,7 @@ export class SimulatedClient {
       ...request,
       ...regionsToWire(record),
       attemptedAgain,
+      ...(atLeastSeen && { atLeast: { context: this.#seen.of(key).context } }),
     });
     const body = { case: "get" as const, value };
     const { result, address } = await this.#call(body, via);

@@ -26,6 +26,8 @@ type RowWrite = Exclude<Extract<WriteCommand, { row: RowKey }>, { type: "lineari
  * given twice, and an operation that is minted again although its row holds it.
  */
 export class ShardWatch {
+  /** How often a disk, or a part of one, was lost. */
+  losses = 0;
   readonly #log: EventLog;
   readonly #geography: Geography;
   readonly #reach: (state: ProtocolState) => void;
@@ -101,6 +103,7 @@ export class ShardWatch {
 
   /** The node's disk is lost, so it holds nothing any more. */
   lose(node: NodeId): void {
+    this.losses++;
     for (const holders of this.#holders.values()) holders.delete(node);
     for (const place of [...this.#heldRows.keys()]) {
       if (place.startsWith(`${node} `)) this.#heldRows.delete(place);

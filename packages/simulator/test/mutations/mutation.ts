@@ -22,6 +22,7 @@ export interface Setting {
   readonly feed?: boolean;
   readonly sdk?: boolean;
   readonly watches?: boolean;
+  readonly bookmarks?: boolean;
   readonly expiry?: boolean;
   readonly regions?: boolean;
   readonly lifecycle?: boolean;

@@ -1,3 +1,4 @@
+import { BOOKMARK_MUTATIONS } from "./bookmark-mutations.ts";
 import { CHANGE_MUTATIONS } from "./change-mutations.ts";
 import { EXPIRY_MUTATIONS } from "./expiry-mutations.ts";
 import { FEED_MUTATIONS } from "./feed-mutations.ts";
@@ -455,6 +456,7 @@ export const MUTATIONS: readonly Mutation[] = [
   ...GROUP_MUTATIONS,
   ...FEED_MUTATIONS,
   ...WATCH_MUTATIONS,
+  ...BOOKMARK_MUTATIONS,
   ...LIFECYCLE_MUTATIONS,
   ...REGION_CHANGE_MUTATIONS,
   ...REGION_HOME_MUTATIONS,

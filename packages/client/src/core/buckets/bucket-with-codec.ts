@@ -9,7 +9,8 @@ import type {
 } from "../call-options.ts";
 import { CoterieError } from "../coterie-error.ts";
 import type { OptionGate } from "../option-table.ts";
-import { contextOf, type KvClient } from "../requests/kv-client.ts";
+import { contextOf } from "../requests/key-messages.ts";
+import type { KvClient } from "../requests/kv-client.ts";
 import type { Basis, Read, Written } from "../result.ts";
 import { type FullKey, groupBytes, idOfKey, type Key, ownKey } from "../values/key.ts";
 import type { RawRead, RawValue } from "../values/raw-value.ts";
@@ -91,14 +92,15 @@ export class BucketWithCodec<T> {
   }
 
   async get(key: FullKey, options: ReadOptions): Promise<Read<T>> {
-    return this.decoded(await this.#read(key, options));
+    const read = await this.#read(key, options);
+    return read.behind ? { behind: true, ...(await this.decoded(read)) } : this.decoded(read);
   }
 
   async #read(key: FullKey, options: ReadOptions): Promise<RawRead> {
     const { bucket, kvClient, ready } = this.#parts;
     kvClient.throwIfRefused(options);
     const optionsLeft = await ready(options);
-    return this.#withOwnWrite(key, await kvClient.get(bucket, key, optionsLeft));
+    return this.#withOwnWrite(key, await kvClient.get(bucket, key, optionsLeft), options);
   }
 
   /** The first half of an update: reads the key, and asks `change` for its new value. */
@@ -280,12 +282,13 @@ export class BucketWithCodec<T> {
     return this.#parts.feed;
   }
 
-  #withOwnWrite(key: FullKey, read: RawRead): RawRead {
+  #withOwnWrite(key: FullKey, read: RawRead, { bookmark }: ReadOptions): RawRead {
     const { bucket, ownWrites, kvClient, scan } = this.#parts;
     ownWrites?.enter(scan.view.generationOf(bucket).generation);
     const missing = ownWrites?.missingFrom(idOfKey(key), read);
     if (missing === undefined) return read;
     const { value, context, expiresAtMs } = missing;
+    if (bookmark) kvClient.bookmarks.noteSeen(bookmark, { bucket, key }, context);
     const sibling = { ...value, writtenAtMs: kvClient.wallMs, expiresAtMs };
     // A write that is based on this read replaces the own one, too.
     return {

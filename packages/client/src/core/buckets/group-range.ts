@@ -9,7 +9,9 @@ import type { RawRead } from "../values/raw-value.ts";
 import { decodeCursor, encodeCursor, isCursor } from "./range-cursor.ts";
 
 /** Options of `range`. The bounds only narrow one another. */
-export interface RangeOptions extends Omit<ReadOptions, "monotonic">, GroupBounds {
+export interface RangeOptions
+  extends Omit<ReadOptions, "monotonic" | "bookmark" | "ifBehind">,
+    GroupBounds {
   /** Only keys that begin with this. */
   readonly prefix?: Key | undefined;
   /** Only keys after this one, in the direction of the read. */

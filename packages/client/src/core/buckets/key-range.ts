@@ -20,7 +20,11 @@ export interface KeyRange {
 }
 
 /** Options of `entries`. */
-export interface EntriesOptions extends ReadOptions, ManyOptions, KeyRange, GroupBounds {
+export interface EntriesOptions
+  extends Omit<ReadOptions, "bookmark" | "ifBehind">,
+    ManyOptions,
+    KeyRange,
+    GroupBounds {
   /** Only in a group: the highest key comes first. */
   readonly reverse?: boolean | undefined;
 }

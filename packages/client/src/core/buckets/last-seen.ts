@@ -1,6 +1,6 @@
 import { hasLaterStamp, joinContextTokens } from "@coterie/versions";
 import { Recent } from "../recent.ts";
-import { contextOf } from "../requests/kv-client.ts";
+import { contextOf } from "../requests/key-messages.ts";
 import type { Basis, Seen } from "../result.ts";
 import { type FullKey, idOfKey } from "../values/key.ts";
 

@@ -179,10 +179,11 @@ export class MergedBucket<T> extends BucketWithFeed<SettledRead<T>> {
    */
   async putMany(
     entries: Iterable<SettledPutEntry<T>> | AsyncIterable<SettledPutEntry<T>>,
-    options: ManyOptions = {},
+    options: ManyOptions & Pick<WriteOptions, "bookmark"> = {},
   ): Promise<Written[]> {
-    return putMany(entries, this.#calls.gate.take("putMany", options), ({ key, value, ...each }) =>
-      this.put(key, value, each),
+    const { concurrency, bookmark } = this.#calls.gate.take("putMany", options);
+    return putMany(entries, { concurrency }, ({ key, value, ...each }) =>
+      this.put(key, value, { ...each, bookmark: each.bookmark ?? bookmark }),
     );
   }
 
@@ -253,10 +254,10 @@ export class MergedBucket<T> extends BucketWithFeed<SettledRead<T>> {
 
   #mergeSiblings(read: Read<T>): SettledRead<T> {
     if (read.kind !== "siblings") return read;
-    const { siblings, context, receipt } = read;
+    const { siblings, ...rest } = read;
     // For an `lww` key, the nodes keep only one version.
     const merge = this.#merge === "lww" ? (a: T) => a : this.#merge;
-    return { kind: "value", value: siblings.reduce((a, b) => merge(a, b)), context, receipt };
+    return { value: siblings.reduce((a, b) => merge(a, b)), ...rest, kind: "value" };
   }
 
   async #write(key: FullKey, basis: Basis, write: () => Promise<Written>): Promise<Written> {
@@ -276,9 +277,9 @@ export class MergedBucket<T> extends BucketWithFeed<SettledRead<T>> {
     const first = this.#bases.get(key, options.operationId);
     if (first !== undefined) return first;
     if (this.#merge === "lww") return this.#lastSeen.of(key) ?? "unseen";
-    const { signal, timeoutMs, mode, level, regions } = options;
+    const { signal, timeoutMs, mode, level, regions, bookmark } = options;
     return this.#calls.trackOperation(key, options, () =>
-      this.#calls.get(key, { signal, timeoutMs, mode, level, regions }),
+      this.#calls.get(key, { signal, timeoutMs, mode, level, regions, bookmark }),
     );
   }
 

@@ -121,12 +121,11 @@ export class SiblingBucket<T> extends BucketWithFeed<Read<T>> {
    */
   async putMany(
     entries: Iterable<PutEntry<T>> | AsyncIterable<PutEntry<T>>,
-    options: ManyOptions = {},
+    options: ManyOptions & Pick<WriteOptions, "bookmark"> = {},
   ): Promise<Written[]> {
-    return putMany(
-      entries,
-      this.#calls.gate.take("putMany", options),
-      ({ key, value, basis, ...each }) => this.put(key, value, basis, each),
+    const { concurrency, bookmark } = this.#calls.gate.take("putMany", options);
+    return putMany(entries, { concurrency }, ({ key, value, basis, ...each }) =>
+      this.put(key, value, basis, { ...each, bookmark: each.bookmark ?? bookmark }),
     );
   }
 

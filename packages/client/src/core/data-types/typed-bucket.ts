@@ -31,6 +31,8 @@ export interface TypedRead<Value> extends Seen {
   readonly kind: "value" | "absent";
   readonly value: Value;
   readonly receipt: Receipt;
+  /** Only with `ifBehind: "return"`: the read lacks something that its bookmark has seen. */
+  readonly behind?: true;
 }
 
 /** The result of a write that also tells the value of its key. */
@@ -213,7 +215,8 @@ export class TypedBucket<Value, Changes> extends BucketWithFeed<TypedRead<Value>
     // Nodes make one value of all that stands there.
     const json = read.kind === "value" ? read.value : undefined;
     const kind = read.kind === "value" ? "value" : "absent";
-    return { kind, value: this.#type.read(json, []), context, receipt };
+    const typed: TypedRead<Value> = { kind, value: this.#type.read(json, []), context, receipt };
+    return read.behind ? { behind: true, ...typed } : typed;
   }
 }
 

@@ -11,7 +11,7 @@ import { Regions } from "@coterie/wire/internal";
 import type { CallOptions, PutOptions } from "../call-options.ts";
 import { CoterieError } from "../coterie-error.ts";
 import { checkCallOptions } from "../option-checks.ts";
-import type { Receipt } from "../result.ts";
+import type { Basis, Receipt } from "../result.ts";
 import { type FullKey, idOfKey, KeyInGroup, keyBytes } from "../values/key.ts";
 import type { EncodingName, RawSibling, RawValue } from "../values/raw-value.ts";
 import type { Operation } from "./operation.ts";
@@ -57,9 +57,10 @@ export function expiryToSend(
 /** The fields by which a request names its key. */
 export type WireKey = Pick<PutRequest, "key" | "groupedKey">;
 
+const NO_CONTEXT = new Uint8Array(0);
 const NO_KEY = new Uint8Array(0);
 
-function wireKeyOf(full: FullKey): WireKey {
+export function wireKeyOf(full: FullKey): WireKey {
   if (!(full instanceof KeyInGroup)) return { key: keyBytes(full), groupedKey: undefined };
   const { group, key } = full;
   return { key: NO_KEY, groupedKey: { $typeName: "coterie.v1.GroupedKey", group, key } };
@@ -128,4 +129,15 @@ export function unexpectedAnswer(
 function unclearOutcome(message: string, operation: Operation | undefined): CoterieError {
   if (operation === undefined) return new CoterieError("UNAVAILABLE", message);
   return new CoterieError("IN_DOUBT", message, { operationId: operation.id });
+}
+
+/** What a write with this basis replaces. */
+export function contextOf(basis: Basis): Uint8Array {
+  if (basis === "unseen") return NO_CONTEXT;
+  // Types are not checked at run time, and a write without a basis would replace nothing.
+  if (ArrayBuffer.isView(basis?.context)) return basis.context;
+  throw new CoterieError(
+    "INVALID",
+    `a write is based on a read, on a write or on "unseen"; where a read has been text or JSON, contextToText and contextFromText carry it`,
+  );
 }

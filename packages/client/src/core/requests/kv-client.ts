@@ -15,6 +15,7 @@ import {
   type UpdateResponse,
   WriteEffect,
 } from "@coterie/wire";
+import { BookmarkedCalls } from "../bookmarks/bookmarked-calls.ts";
 import type {
   CallOptions,
   PutOptions,
@@ -32,6 +33,7 @@ import { type CallLimits, timeLeft } from "./call-time.ts";
 import type { ClusterView } from "./cluster-view.ts";
 import {
   contentOf,
+  contextOf,
   expiryToSend,
   keyFieldsOf,
   nameOfKey,
@@ -92,6 +94,7 @@ export interface AcknowledgedPut {
 
 /** The calls of `KvService` for keys and bytes. It makes the messages, and `RequestSender` sends them. */
 export class KvClient {
+  readonly bookmarks: BookmarkedCalls;
   readonly #sender: RequestSender;
   readonly #view: ClusterView;
   readonly #random: Random;
@@ -108,6 +111,7 @@ export class KvClient {
   constructor(sender: RequestSender, view: ClusterView, random: Random, timeoutMs: number) {
     this.#sender = sender;
     this.#view = view;
+    this.bookmarks = new BookmarkedCalls(sender, view);
     this.#random = random;
     this.#timeoutMs = timeoutMs;
   }
@@ -143,7 +147,7 @@ export class KvClient {
     bucket: string,
     key: FullKey,
     options: ReadOptions,
-    sender: Sender = this.#sender,
+    sender: Sender = this.bookmarks.senderFor({ bucket, key }, options),
   ): Promise<RawRead> {
     const keyFields = keyFieldsOf(bucket, key, options);
     const r = options.r ?? 0;
@@ -195,6 +199,7 @@ export class KvClient {
           context,
           receipt: receiptOf(answer.receipt),
         };
+        if (answer.covers === false) return { behind: true, ...read };
         const { version } = answer;
         return version === undefined ? read : { ...read, version };
       }
@@ -256,7 +261,7 @@ export class KvClient {
       keyFields,
       options,
     );
-    const { body, attempts, generation } = await this.#performWrite(bucket, key, operation, {
+    const { body, attempts, generation } = await this.#performWrite(place, options, operation, {
       token,
       primaries,
       preferenceList,
@@ -307,7 +312,7 @@ export class KvClient {
     const w = options.w ?? 0;
     const context = contextOf(basis);
     const { begunAtMs } = operation;
-    const { body, attempts } = await this.#performWrite(bucket, key, operation, {
+    const { body, attempts } = await this.#performWrite(place, options, operation, {
       writes: true,
       place,
       ...this.#routing(bucket, keyFields, options),
@@ -339,7 +344,7 @@ export class KvClient {
       operationId: NOTHING,
       begunAtMs: this.#view.nodesMs,
     };
-    const { body } = await this.#sender.perform({
+    const { body } = await this.bookmarks.senderFor({ bucket, key }, options).perform({
       writes: true,
       ...this.#routing(bucket, asked, options),
       body: (timeoutMs, retry) => ({ case: "touch", value: { timeoutMs, retry, ...asked } }),
@@ -357,7 +362,7 @@ export class KvClient {
     key: FullKey,
     changes: readonly Change[],
     seen: Seen | undefined,
-    options: Pick<WriteOptions, keyof CallOptions | "operationId">,
+    options: Pick<WriteOptions, keyof CallOptions | "operationId" | "bookmark">,
   ): Promise<Change[]> {
     const keyFields = keyFieldsOf(bucket, key, options);
     const context = seen === undefined ? NOTHING : contextOf(seen);
@@ -376,7 +381,7 @@ export class KvClient {
       }),
       attemptedAgain: this.#retriedWritesOf(bucket, key),
     };
-    const { body } = await this.#sender.perform({
+    const { body } = await this.bookmarks.senderFor({ bucket, key }, options).perform({
       writes: false,
       isBatched: true,
       ...this.#routing(bucket, keyFields, options),
@@ -415,7 +420,7 @@ export class KvClient {
       begunAtMs: operation.begunAtMs,
       operationId: operation.bytes,
     };
-    const { body, attempts } = await this.#performWrite(bucket, key, operation, {
+    const { body, attempts } = await this.#performWrite(place, options, operation, {
       writes: true,
       place,
       ...this.#routing(bucket, keyFields, options),
@@ -492,18 +497,18 @@ export class KvClient {
    * may be retried, so later writes of the key list that id in `follows`.
    */
   async #performWrite(
-    bucket: string,
-    key: FullKey,
+    place: Place,
+    options: WriteOptions,
     operation: BegunOperation,
     request: Request,
   ): Promise<Performed> {
     try {
-      return await this.#sender.perform(request);
+      return await this.bookmarks.senderFor(place, options).perform(request);
     } catch (error) {
       if (error instanceof CoterieError && error.inDoubt) {
-        this.#retried.doubt(nameOfKey(bucket, key), operation.id);
+        this.#retried.doubt(nameOfKey(place.bucket, place.key), operation.id);
         if (operation.begunAtMs > 0)
-          this.#begunAtMs.keep(nameOfWrite({ bucket, key }, operation.id), operation.begunAtMs);
+          this.#begunAtMs.keep(nameOfWrite(place, operation.id), operation.begunAtMs);
       }
       throw error;
     }
@@ -573,15 +578,4 @@ export class KvClient {
   #timeLimit({ timeoutMs, signal }: CallOptions): Pick<Request, "timeoutMs" | "signal"> {
     return { timeoutMs: timeoutMs ?? this.#timeoutMs, signal };
   }
-}
-
-/** What a write with this basis replaces. */
-export function contextOf(basis: Basis): Uint8Array {
-  if (basis === "unseen") return NOTHING;
-  // Types are not checked at run time, and a write without a basis would replace nothing.
-  if (ArrayBuffer.isView(basis?.context)) return basis.context;
-  throw new CoterieError(
-    "INVALID",
-    `a write is based on a read, on a write or on "unseen"; where a read has been text or JSON, contextToText and contextFromText carry it`,
-  );
 }

@@ -16,7 +16,7 @@ import type { LatencyWindow } from "./latency-window.ts";
 import type { NodeLink } from "./node-link.ts";
 import type { Performed, Request } from "./request.ts";
 import type { RetryBudget } from "./retry-budget.ts";
-import { BEHIND, judge, UNCONFIRMED, type Verdict } from "./verdict.ts";
+import { judge, MODE_UNKNOWN, UNCONFIRMED, type Verdict } from "./verdict.ts";
 
 /** What the calls of one store share. Those that cross regions share another one. */
 export interface SharedByRequests {
@@ -345,7 +345,7 @@ export class RequestAttempts {
     }
     const judged = judge(result, writes, link.state === "up");
     const isAnswer = judged.type !== "done" || this.#request.accepts?.(judged.reply.body) !== false;
-    const verdict = isAnswer ? judged : BEHIND;
+    const verdict = isAnswer ? judged : MODE_UNKNOWN;
     const isOutdated =
       result.type === "reply" &&
       this.#bound !== undefined &&

@@ -44,7 +44,7 @@ const UNAVAILABLE_AVOID_MS = 1_000;
 const NOT_READY_AVOID_MS = 250;
 
 /** The reply of a node that has not heard of the bucket's mode yet, so it did not look at the key that was meant. */
-export const BEHIND: Verdict = {
+export const MODE_UNKNOWN: Verdict = {
   type: "again",
   code: "UNAVAILABLE",
   detail: "the node does not know yet that the bucket is linearizable",
@@ -133,6 +133,8 @@ export function judgeFailure(
       return { ...final, code: "VERSION_MISMATCH", version: failure.version, endsDoubt: true };
     case Error_Code.CURSOR_EXPIRED:
       return { ...final, code: "CURSOR_EXPIRED" };
+    case Error_Code.BEHIND:
+      return { ...final, code: "BEHIND" };
     case Error_Code.FENCED:
       return { ...final, code: "FENCED", version: failure.version, endsDoubt: true };
     case Error_Code.INVALID:

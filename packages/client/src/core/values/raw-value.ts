@@ -23,6 +23,8 @@ export interface RawSibling extends RawValue {
 export interface RawRead extends Seen {
   readonly siblings: readonly RawSibling[];
   readonly receipt: Receipt;
+  /** Only with `ifBehind: "return"`: the read lacks something that its bookmark has seen. */
+  readonly behind?: true;
   /** Only in linearizable buckets. 0: the key is absent. */
   readonly version?: number;
 }

@@ -164,6 +164,13 @@ export class DataTypeRequests {
       const found = await removalFinder.find(request, target);
       if (isFailure(found) || request.lookUp) return found;
       request.changes = found.changes;
+      if (request.atLeast)
+        request.atLeast = {
+          ...request.atLeast,
+          context: found.context,
+          epoch: 0,
+          generation: undefined,
+        };
       // Another attempt of this request is looked up anew, perhaps by another node. The mark lets later writes name
       // this request, so that such an attempt is recognised.
       request.retry = true;

@@ -13,6 +13,7 @@ import { type Failure, failure } from "../../wire/failure.ts";
 import { isForEachRegion } from "../../wire/request-kinds.ts";
 import { receiptToWire } from "../../wire/write-response.ts";
 import type { CoordinatorAdapter } from "../coordinator-adapter.ts";
+import { contextOf } from "../read-answer.ts";
 import type { RequestTarget } from "../routing/routed-request.ts";
 import { lookUpRemovals, wasCarriedOut } from "./data-type-changes.ts";
 
@@ -41,14 +42,14 @@ export class RemovalFinder {
    * only replaced (`removedBefore`).
    */
   async find(request: UpdateRequest, target: RequestTarget): Promise<UpdateResponse | Failure> {
-    const { strict, operationId } = request;
+    const { strict, operationId, atLeast } = request;
     const { n, wMin } = target.bucket;
     const r = lookUpCount(request, target.bucket);
     const monotonic = strict && (r ?? target.bucket.r) + wMin > n;
     const eachRegion = isForEachRegion(request);
-    let found = await this.#reader.readEntries(target, r, strict, monotonic, eachRegion);
+    let found = await this.#reader.readEntries(target, r, strict, monotonic, eachRegion, atLeast);
     if (!monotonic && "set" in found && wasCarriedOut(request, found.set)) {
-      found = await this.#reader.readEntries(target, undefined, true, true, eachRegion);
+      found = await this.#reader.readEntries(target, undefined, true, true, eachRegion, atLeast);
       if (!("set" in found && wasCarriedOut(request, found.set))) {
         const why =
           "an earlier attempt was carried out, but too few primaries confirm it: try again";
@@ -62,7 +63,15 @@ export class RemovalFinder {
     this.#usedReads.add(found.set);
     const changes = lookUpRemovals(request, found.set, contextOwnerOf(target.row), isFirst);
     if ("whyInvalid" in changes) return failure(Error_Code.INVALID, changes.whyInvalid);
-    return create(UpdateResponseSchema, { changes, receipt: receiptToWire(found.receipt) });
+    const seen = atLeast && {
+      covers: true,
+      context: contextOf(found.set, [], contextOwnerOf(target.row)),
+    };
+    return create(UpdateResponseSchema, {
+      changes,
+      receipt: receiptToWire(found.receipt),
+      ...seen,
+    });
   }
 }
 

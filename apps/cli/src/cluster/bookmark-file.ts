@@ -1,0 +1,67 @@
+import { readFileSync, statSync } from "node:fs";
+import type { Bookmark, Store } from "@coterie/client";
+import { Option } from "commander";
+import { CliError } from "../cli-error.ts";
+import { encodingOf } from "../input/text-encoding.ts";
+import { writeUserFile } from "../output/user-file.ts";
+
+/** About a thousand keys. A file need not fit into a cookie. */
+const BYTES_MAX = 1 << 16;
+const FILE_BYTES_MAX = 1 << 20;
+
+export function bookmarkOption(): Option {
+  return new Option(
+    "--bookmark <file>",
+    "note in this file what was written and read; reads with it return nothing older",
+  ).conflicts("follow");
+}
+
+/** A file that does not exist is an empty bookmark. It is also saved if `use` fails, which may have read before. */
+export async function withBookmarkFile<T>(
+  store: Store,
+  file: string,
+  use: (bookmark: Bookmark) => Promise<T>,
+): Promise<T> {
+  const bookmark = store.bookmark("", { bytesMax: BYTES_MAX });
+  let merged = "";
+  const sync = async (): Promise<void> => {
+    const text = textOf(file);
+    // Another command may have written the file meanwhile.
+    if (text !== merged) mergeText(bookmark, text, file);
+    merged = bookmark.toString();
+    await writeUserFile(file, async (output) => output.write(`${merged}\n`));
+  };
+  // This also finds a file that cannot be written, before anything is stored.
+  await sync();
+  const result = await use(bookmark).catch(async (error: unknown) => {
+    await sync().catch(() => {});
+    throw error;
+  });
+  await sync().catch(({ message }: Error) => {
+    throw new CliError(
+      "internal",
+      `the command was carried out, but its bookmark is not saved: ${message}`,
+    );
+  });
+  return result;
+}
+
+function textOf(file: string): string {
+  if (file === "") throw new CliError("usage", "--bookmark is empty: give the name of a file");
+  const found = statSync(file, { throwIfNoEntry: false });
+  if (found === undefined) return "";
+  if (!found.isFile() || found.size > FILE_BYTES_MAX) {
+    const cause = found.isFile() ? "is too large for a bookmark" : "is no regular file";
+    throw new CliError("usage", `${file} ${cause}: give --bookmark another name`);
+  }
+  const bytes = readFileSync(file);
+  return new TextDecoder(encodingOf(bytes).encoding).decode(bytes).replace(/\s/g, "");
+}
+
+function mergeText(bookmark: Bookmark, text: string, file: string): void {
+  try {
+    bookmark.merge(text);
+  } catch (error) {
+    throw new CliError("usage", `${file}: ${(error as Error).message}, by naming a new file`);
+  }
+}

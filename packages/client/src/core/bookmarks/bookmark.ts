@@ -1,0 +1,184 @@
+import { ByteReader, ByteWriter, bytesEqual, type Clock, type Token } from "@coterie/core";
+import { joinContextTokens, readContextToken } from "@coterie/versions";
+import { CoterieError } from "../coterie-error.ts";
+import {
+  bookmarkFromText,
+  bookmarkToText,
+  type Entry,
+  FRAME_BYTES,
+  invalidBookmark,
+  TEXT_BYTES_MAX,
+  writeEntry,
+} from "./bookmark-text.ts";
+
+/**
+ * What its holders have lately written and read. Calls with the option `bookmark` advance it. A read with it returns
+ * nothing older, in any process and region, or fails with `BEHIND`.
+ */
+export interface Bookmark {
+  /** How often this object has forgotten a key: for lack of room, or after 15 minutes. The promise ends for that key. */
+  readonly dropped: number;
+  /** Adds what another bookmark, or its text, has seen. */
+  merge(other: Bookmark | string): void;
+  /** Text for a cookie, a URL or a message, which `Store.bookmark` takes. It has no keys or values. */
+  toString(): string;
+  /** The same text. */
+  toJSON(): string;
+}
+
+/** Ends the failures of reads that wait for a write which is lost for good. */
+const KEEP_MS = 15 * 60_000;
+const TEXT_BYTES_MIN = 128;
+
+interface Kept {
+  readonly entry: Entry;
+  readonly bytes: number;
+}
+
+/** The entries of a bookmark. */
+export class BookmarkEntries implements Bookmark {
+  dropped = 0;
+  readonly #cluster: number;
+  readonly #clock: Clock;
+  readonly #roomBytes: number;
+  /** In both, the entry whose last answer is oldest comes first. */
+  readonly #read = new Map<string, Kept>();
+  readonly #written = new Map<string, Kept>();
+  #bytes = 0;
+
+  constructor(clusterId: Uint8Array, clock: Clock, bytesMax = 1_024) {
+    if (!Number.isInteger(bytesMax) || bytesMax < TEXT_BYTES_MIN || bytesMax > TEXT_BYTES_MAX) {
+      const allowed = `a whole number from ${TEXT_BYTES_MIN} to ${TEXT_BYTES_MAX}`;
+      throw new CoterieError("INVALID", `bytesMax is ${bytesMax}; it must be ${allowed}`);
+    }
+    this.#cluster = new ByteReader(clusterId).uint32();
+    this.#clock = clock;
+    this.#roomBytes = Math.floor((bytesMax * 3) / 4) - FRAME_BYTES;
+  }
+
+  /** Checks the option of a call. */
+  static of(option: Bookmark, clusterId: Uint8Array): BookmarkEntries {
+    if (!(option instanceof BookmarkEntries))
+      throw new CoterieError(
+        "INVALID",
+        "the option bookmark takes the result of store.bookmark(text)",
+      );
+    if (option.#cluster !== new ByteReader(clusterId).uint32())
+      throw invalidBookmark("belongs to another cluster");
+    return option;
+  }
+
+  merge(other: Bookmark | string): void {
+    const text = other instanceof BookmarkEntries ? other.toString() : (other as string);
+    const entries = [...bookmarkFromText(this.#cluster, text), ...this.#entries()];
+    this.#read.clear();
+    this.#written.clear();
+    this.#bytes = 0;
+    for (const entry of entries.sort((a, b) => a.atMs - b.atMs)) {
+      // A time from the future would keep the entry for too long.
+      entry.atMs = Math.min(entry.atMs, this.#clock.nowMs());
+      if (this.#isOld(entry)) this.dropped++;
+      else this.join(entry);
+    }
+  }
+
+  toString(): string {
+    return bookmarkToText(this.#cluster, this.#entries());
+  }
+
+  toJSON(): string {
+    return this.toString();
+  }
+
+  entryOf(key: Token): Entry | undefined {
+    const name = nameOf(key);
+    const entry = this.#kept(name)?.entry;
+    if (entry === undefined || !this.#isOld(entry)) return entry;
+    this.#remove(name);
+    this.dropped++;
+    return undefined;
+  }
+
+  /** Adds what was seen to the entry of its key. */
+  join(seen: Entry): void {
+    if (isBlank(seen)) return;
+    const before = this.entryOf(seen.key);
+    this.#keep(before === undefined ? seen : joined(before, seen));
+  }
+
+  /** For a read that counts. It replaces the entry that it was sent with, which may have collected dots. */
+  replace(sent: Entry | undefined, read: Entry): void {
+    const name = nameOf(read.key);
+    const kept = this.#kept(name);
+    if (kept === undefined || kept.entry !== sent) {
+      this.join(read);
+      return;
+    }
+    this.#remove(name);
+    if (sent.epoch === read.epoch && bytesEqual(sent.context, read.context)) {
+      sent.atMs = read.atMs;
+      this.#add(name, kept);
+    } else this.join({ ...read, isWritten: sent.isWritten });
+  }
+
+  #keep(seen: Entry): void {
+    const name = nameOf(seen.key);
+    // The context may be a view of a large message.
+    const entry = { ...seen, context: new Uint8Array(seen.context) };
+    const bytes = writeEntry(new ByteWriter(), entry).length;
+    this.#remove(name);
+    if (bytes > this.#roomBytes) this.dropped++;
+    else this.#add(name, { entry, bytes });
+    while (this.#bytes > this.#roomBytes) {
+      const [oldestWrite] = this.#written.values();
+      const takesRead = this.#read.size > 0 && !(oldestWrite && this.#isOld(oldestWrite.entry));
+      this.#remove((takesRead ? this.#read : this.#written).keys().next().value!);
+      this.dropped++;
+    }
+  }
+
+  #entries(): Entry[] {
+    const all = [...this.#read.values(), ...this.#written.values()];
+    return all.flatMap(({ entry }) => this.entryOf(entry.key) ?? []);
+  }
+
+  #isOld({ atMs }: Entry): boolean {
+    return this.#clock.nowMs() - atMs >= KEEP_MS;
+  }
+
+  #kept(name: string): Kept | undefined {
+    return this.#written.get(name) ?? this.#read.get(name);
+  }
+
+  #add(name: string, kept: Kept): void {
+    (kept.entry.isWritten ? this.#written : this.#read).set(name, kept);
+    this.#bytes += kept.bytes;
+  }
+
+  #remove(name: string): void {
+    this.#bytes -= this.#kept(name)?.bytes ?? 0;
+    if (!this.#written.delete(name)) this.#read.delete(name);
+  }
+}
+
+function joined(a: Entry, b: Entry): Entry {
+  if (a.generation !== b.generation) return a.generation > b.generation ? a : b;
+  return {
+    key: a.key,
+    context: joinContextTokens(a.context, b.context),
+    epoch: a.epoch === b.epoch ? a.epoch : 0,
+    generation: a.generation,
+    isWritten: a.isWritten || b.isWritten,
+    atMs: Math.max(a.atMs, b.atMs),
+  };
+}
+
+/** Whether it has seen no write. */
+function isBlank({ context }: Entry): boolean {
+  const seen = readContextToken(context);
+  return seen === undefined || (seen.context.isEmpty && seen.stamp.wallMs === 0);
+}
+
+function nameOf({ high, low }: Token): string {
+  return String.fromCharCode(high >>> 16, high & 0xffff, low >>> 16, low & 0xffff);
+}

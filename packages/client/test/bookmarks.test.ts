@@ -1,0 +1,189 @@
+import { ByteWriter, below, encodeUtf8, randomBytes, SeededRandom, xxh64 } from "@coterie/core";
+import { keyToken } from "@coterie/hash-ring";
+import { IntervalClock } from "@coterie/vector-clock";
+import { encodeContextToken, readContextToken } from "@coterie/versions";
+import { create, GetResponseSchema, PutResponseSchema } from "@coterie/wire";
+import { afterEach, beforeEach, describe, expect, test } from "vitest";
+import { BookmarkEntries } from "../src/core/bookmarks/bookmark.ts";
+import type { Entry } from "../src/core/bookmarks/bookmark-text.ts";
+import { obey, ScriptedCluster } from "./scripted-cluster.ts";
+
+const START_MS = 1_800_000_000_000;
+let nowMs: number;
+beforeEach(() => {
+  nowMs = START_MS;
+});
+
+function bookmarkOf(text = "", cluster = 1, bytesMax?: number): BookmarkEntries {
+  const clock = { nowMs: () => nowMs, monotonicMs: () => 0 };
+  const bookmark = new BookmarkEntries(new Uint8Array(16).fill(cluster), clock, bytesMax);
+  bookmark.merge(text);
+  return bookmark;
+}
+
+function entry(name: string, counters = [1], others: Partial<Entry> = {}): Entry {
+  const key = keyToken("notes", encodeUtf8(name));
+  const clock = IntervalClock.of(
+    counters.map((counter) => ({ actor: "00000000000000aa", counter })),
+  );
+  const stamp = { wallMs: START_MS, logical: 0 };
+  const context = encodeContextToken({ context: clock, stamp, follows: [] }, key);
+  return { key, context, epoch: 1, generation: 0, isWritten: false, atMs: nowMs, ...others };
+}
+
+function withEntries(...entries: Entry[]): BookmarkEntries {
+  const bookmark = bookmarkOf();
+  for (const each of entries) bookmark.join(each);
+  return bookmark;
+}
+
+const has = (bookmark: BookmarkEntries, name: string): boolean =>
+  bookmark.entryOf(entry(name).key) !== undefined;
+
+test("a full bookmark fits a cookie, and drops the oldest reads before any write", () => {
+  const reads = Array.from({ length: 99 }, (_, i) => entry(`r${i}`));
+  const full = withEntries(entry("w", [1], { isWritten: true }), ...reads);
+  expect(`${full}`).toMatch(/^[\w-]{980,1024}$/);
+  expect(100 - full.dropped).toBe(21);
+  expect(["w", "r0", "r98"].map((name) => has(bookmarkOf(`${full}`), name))).toEqual([
+    true,
+    false,
+    true,
+  ]);
+});
+
+test("an entry that is too large by itself pushes out no other", () => {
+  const bookmark = withEntries(
+    entry("a"),
+    entry(
+      "b",
+      Array.from({ length: 500 }, (_, i) => 2 * i + 1),
+    ),
+  );
+  expect([has(bookmark, "a"), has(bookmark, "b"), bookmark.dropped]).toEqual([true, false, 1]);
+});
+
+test("an entry goes after 15 minutes, also one from the future", () => {
+  const bookmark = bookmarkOf(`${withEntries(entry("a"), entry("b", [1], { atMs: nowMs + 1e9 }))}`);
+  nowMs += 15 * 60_000 - 1;
+  expect(has(bookmark, "a")).toBe(true);
+  nowMs++;
+  expect([`${bookmark}`, bookmark.dropped]).toEqual([`${bookmarkOf()}`, 2]);
+});
+
+test("a merge joins clocks, and different epochs give none", () => {
+  const bookmark = withEntries(entry("a", [1]));
+  bookmark.merge(withEntries(entry("a", [3], { epoch: 2 })));
+  expect(bookmark.entryOf(entry("a").key)).toEqual(entry("a", [1, 3], { epoch: 0 }));
+});
+
+test("a slow read does not take back a write that was noted meanwhile", () => {
+  const bookmark = withEntries(entry("a"));
+  const sent = bookmark.entryOf(entry("a").key)!;
+  bookmark.join(entry("a", [3]));
+  bookmark.replace(sent, entry("a"));
+  expect(readContextToken(bookmark.entryOf(sent.key)!.context)!.context.intervals()).toHaveLength(
+    2,
+  );
+});
+
+test("bad text is refused with its cause", () => {
+  const text = `${withEntries(entry("a"))}`;
+  expect(() => bookmarkOf(text, 2)).toThrow("another cluster");
+  expect(() => bookmarkOf(7 as never)).toThrow("no text");
+  expect(() => bookmarkOf(text, 1, 0)).toThrow("bytesMax");
+  for (let at = 1; at < text.length; at++) {
+    expect(() => bookmarkOf(text.slice(0, at))).toThrow("cut short");
+    expect(() =>
+      bookmarkOf(text.slice(0, at) + (text[at] === "A" ? "B" : "A") + text.slice(at + 1)),
+    ).toThrow("damaged");
+  }
+  expect(`${bookmarkOf(` ${text}\r\n`)}`).toBe(text);
+});
+
+test("random changes with a right checksum give INVALID or a bookmark that can be read again", () => {
+  const random = new SeededRandom(1);
+  const valid = withEntries(entry("a", [1, 3, 900]), entry("b", [2], { key: entry("c").key }));
+  const outcomes = new Set<unknown>();
+  for (let run = 0; run < 10_000; run++) {
+    const bytes = [...Buffer.from(`${valid}`, "base64url").subarray(0, -4)];
+    for (let edits = 1 + below(random, 3); edits > 0; edits--) {
+      const added = randomBytes(random, below(random, 10));
+      if (below(random, 4) === 0) added.fill(0xff);
+      bytes.splice(
+        below(random, bytes.length),
+        below(random, 2) ? added.length : below(random, 4),
+        ...added,
+      );
+    }
+    const body = Uint8Array.from(bytes);
+    const text = Buffer.from(new ByteWriter().raw(body).uint32(xxh64(body).low).finish()).toString(
+      "base64url",
+    );
+    let taken = "";
+    try {
+      taken = `${bookmarkOf(text)}`;
+    } catch (error) {
+      outcomes.add((error as { code?: string }).code ?? error);
+    }
+    if (taken !== "") outcomes.add(`${bookmarkOf(taken)}` === taken ? "same" : text);
+  }
+  expect(outcomes).toEqual(new Set(["INVALID", "same"]));
+});
+
+describe("calls", () => {
+  let cluster: ScriptedCluster;
+  beforeEach(() => {
+    cluster = new ScriptedCluster();
+    return cluster.open();
+  });
+  afterEach(() => cluster.store.close());
+  const result = async (call: Promise<unknown>): Promise<unknown> =>
+    (await cluster.outcome(call)).result;
+
+  test("that cannot honour a bookmark refuse it, and send nothing", async () => {
+    const room = cluster.store.bucket("notes").group("g");
+    const bookmark = cluster.store.bookmark();
+    const options = { bookmark } as never;
+    for (const call of [
+      () => room.range(options),
+      () => room.clear(options),
+      () => room.keys(options).next(),
+      () => room.entries(options).next(),
+      () => room.watch("k", options).next(),
+      () => room.watchRange(options).next(),
+      () => room.get("k", bookmark as never),
+      () => room.get("k", { bookmark: `${bookmark}` as never }),
+      () => room.put("k", 1, options),
+      () => room.put("k", 1, "unseen", { bookmark: bookmarkOf() }),
+    ])
+      expect(await result(call())).toMatchObject({
+        code: "INVALID",
+        message: expect.stringContaining("bookmark"),
+      });
+    expect(cluster.asked).toEqual([]);
+  });
+
+  test("to older nodes compare the clocks themselves", async () => {
+    const written = { context: entry("k").context, receipt: {} };
+    let holder = "";
+    for (const node of ["a", "b", "c"]) {
+      cluster.scripts.set(node, (call) => {
+        if (call.body.case === "put")
+          return { case: "put", value: create(PutResponseSchema, written) };
+        return node === holder
+          ? { case: "get", value: create(GetResponseSchema, written) }
+          : obey(call);
+      });
+    }
+    const notes = cluster.store.bucket("notes");
+    const marked = { bookmark: cluster.store.bookmark(), timeoutMs: 500 };
+    await result(notes.put("k", 1, "unseen", marked));
+    expect(await result(notes.get("k", { ifBehind: "return", ...marked }))).toMatchObject({
+      behind: true,
+    });
+    expect(await result(notes.get("k", marked))).toMatchObject({ code: "BEHIND" });
+    for (holder of ["a", "b", "c"])
+      expect(await result(notes.get("k", marked))).toMatchObject({ context: written.context });
+  });
+});

@@ -1,0 +1,54 @@
+// What `at_least` of a request asks for. A bookmark of the SDK fills this field.
+import type { Wanted } from "@coterie/quorum/internal";
+import { contextOwnerOf } from "@coterie/shard-engine/internal";
+import {
+  decodeCausalityOf,
+  decodeContextToken,
+  decodeVersions,
+  highestStamp,
+} from "@coterie/versions";
+import { covers } from "@coterie/versions/internal";
+import { type AtLeast, Error_Code } from "@coterie/wire";
+import { type Failure, failure } from "../wire/failure.ts";
+import type { RequestTarget } from "./routing/routed-request.ts";
+
+const ANYTHING: Wanted = { epoch: 0, isCoveredBy: () => true };
+const NOT_HERE: Wanted = { epoch: 0, isCoveredBy: () => false };
+
+export function wantedBy(atLeast: AtLeast, { row, bucket }: RequestTarget): Wanted | Failure {
+  const present = bucket.generation ?? 0;
+  const { context, epoch, generation = present } = atLeast;
+  if (context.length === 0 || generation < present) return ANYTHING;
+  if (generation > present) return NOT_HERE;
+  const seen = decodeContextToken(context, contextOwnerOf(row));
+  if (seen.type === "invalid") return failure(Error_Code.INVALID, `at_least: ${seen.reason}`);
+  const isCoveredBy = (versions: Uint8Array): boolean => {
+    if (bucket.mode !== "lww")
+      return covers(
+        { context: decodeCausalityOf(versions).context, stamp: seen.stamp },
+        seen,
+        false,
+      );
+    const set = decodeVersions(versions);
+    return covers({ context: set.context, stamp: highestStamp(set) }, seen, true);
+  };
+  return { epoch, isCoveredBy };
+}
+
+export function behind(): Failure {
+  return failure(
+    Error_Code.BEHIND,
+    "the nodes that can be reached lack a write of this key that the bookmark has seen: nothing was done. Try again later, or go on without the bookmark",
+  );
+}
+
+/** The answer for a bucket that most owners do not know. The client may have written to it at the others. */
+export function absentAtLeast<Answer extends { readonly $typeName: string }>(
+  answer: Answer,
+  { atLeast }: { readonly bucket: string; readonly atLeast?: AtLeast | undefined },
+): Answer | Failure {
+  if (atLeast === undefined) return answer;
+  const covers = atLeast.context.length === 0;
+  const mayReturn = atLeast.returnIfBehind && answer.$typeName === "coterie.v1.GetResponse";
+  return covers || mayReturn ? { ...answer, covers } : behind();
+}

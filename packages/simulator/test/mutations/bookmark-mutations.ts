@@ -1,0 +1,78 @@
+import { edit, type Mutation, mutationIn, mutationShownBy } from "./mutation.ts";
+
+const file = "bookmarks.test.ts";
+const USERS = { bookmarks: true, deletes: true, operations: 200 };
+const ADAPTER = "node/requests/coordinator-adapter.js";
+const WIDER = "quorum/read/wider-read.js";
+const CALLS = "client/core/bookmarks/bookmarked-calls.js";
+
+export const BOOKMARK_MUTATIONS: readonly Mutation[] = [
+  mutationIn(
+    USERS,
+    "bookmarks: any quorum counts",
+    edit(ADAPTER, "wanted.isCoveredBy(first.versions)", "true"),
+  ),
+  mutationShownBy(
+    { file, title: "fetches what it would miss" },
+    "bookmarks: other regions are not asked",
+    edit(WIDER, "[near, far, fallbacks]", "[near, fallbacks]"),
+  ),
+  mutationShownBy(
+    { file, title: "last dot of an actor" },
+    "bookmarks: only the last dot of each actor counts",
+    edit(
+      "versions/covers.js",
+      "state.context.descends(seen.context)",
+      "seen.context.entries.every(({ actor }) => state.context.lastOf(actor) >= seen.context.lastOf(actor))",
+    ),
+  ),
+  mutationIn(
+    USERS,
+    "bookmarks: a write replaces the entry",
+    edit(
+      "client/core/bookmarks/bookmark.js",
+      "joinContextTokens(a.context, b.context)",
+      "b.context",
+    ),
+  ),
+  mutationIn(
+    USERS,
+    "bookmarks: a collected key stays behind",
+    edit(WIDER, "&& this.#isRestCollected", "&& false"),
+  ),
+  mutationShownBy(
+    { file, title: "during a cut" },
+    "bookmarks: some primaries speak for all",
+    edit(WIDER, "this.#primaries.every(", "this.#primaries.some("),
+  ),
+  mutationShownBy(
+    { file, title: "only in a hint" },
+    "bookmarks: a write to fallbacks gets an epoch",
+    edit(CALLS, "receipt.epoch : 0", "receipt.epoch : receipt.epoch"),
+  ),
+  mutationShownBy(
+    { file, title: "epoch of its delete" },
+    "bookmarks: primaries of another epoch decide",
+    edit(WIDER, "|| epoch !== this.#everywhere.epoch", ""),
+  ),
+  mutationIn(
+    USERS,
+    "bookmarks: the entry is the basis of a put",
+    edit(CALLS, "(basis, stampOnly)", "(basis, entry.context)"),
+  ),
+  mutationShownBy(
+    { file, title: "faster clock" },
+    "bookmarks: a write does not take the stamp",
+    edit(CALLS, "joinContextTokens(basis, stampOnly)", "basis"),
+  ),
+  mutationIn(
+    USERS,
+    "bookmarks: a stale replica mints a removal",
+    edit(ADAPTER, "request.changes.some(isRemoval)", "false"),
+  ),
+  mutationShownBy(
+    { file, title: "drop of a bucket" },
+    "bookmarks: an entry outlives its bucket",
+    edit("node/requests/at-least.js", "|| generation < present", ""),
+  ),
+];

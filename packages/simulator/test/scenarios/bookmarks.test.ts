@@ -1,0 +1,199 @@
+import { counter, register, type Store, set } from "@coterie/client/core";
+import { hasLaterStamp } from "@coterie/versions";
+import { afterEach, describe, expect, it } from "vitest";
+import { SdkProcess } from "../../src/clients/sdk-process.ts";
+import { orError } from "../../src/clients/single-writes.ts";
+import { Scenario, type ScenarioOptions } from "../../src/scenario/scenario.ts";
+
+let scenario: Scenario;
+afterEach(() => scenario.close());
+
+const done = <T>(call: Promise<T>): Promise<T> => scenario.world.until(call, 60_000);
+const notes = (store: Store) => store.bucket<string>("story");
+const last = (store: Store) => store.bucket<string>("last", { merge: "lww" });
+const sets = (store: Store) => store.bucket("sets", { type: set<string>() });
+const ONE_COPY = { n: 1, r: 1, w: 1, rMin: 1, wMin: 1 };
+
+async function expectBehind(call: Promise<unknown>): Promise<void> {
+  expect(await done(orError(call))).toMatchObject({
+    code: "BEHIND",
+    retryable: true,
+    inDoubt: false,
+  });
+}
+
+async function connect(region?: string): Promise<Store> {
+  const { world, cluster } = scenario;
+  const name = `app-${region}`;
+  const { store } = await SdkProcess.start({ name, region, world, cluster, random: world.random });
+  await done(last(store).put("first", ""));
+  await done(sets(store).add("first", ""));
+  await scenario.run(1_000);
+  return store;
+}
+
+/** A copy needs 100 ms to the other region, and a bookmark no time. */
+async function twoRegions(options: ScenarioOptions = {}) {
+  scenario = await Scenario.begin({ regions: { eu: 3, us: 3 }, roundTripMs: 200, ...options });
+  const [eu, us] = [await connect("eu"), await connect("us")];
+  return { eu, us, marked: { bookmark: eu.bookmark() } };
+}
+
+async function oneRegion(options: ScenarioOptions) {
+  scenario = await Scenario.begin({ nodes: 3, ...options });
+  const store = await connect();
+  return { store, marked: { bookmark: store.bookmark() } };
+}
+
+describe("in another region", () => {
+  it("a read fetches what it would miss, and the next one stays local", async () => {
+    const { eu, us, marked } = await twoRegions();
+    for (const monotonic of [false, true]) {
+      const key = `k${monotonic}`;
+      await done(notes(eu).put(key, "a", "unseen", marked));
+      expect(await done(notes(us).get(key))).toMatchObject({ kind: "absent" });
+      const bookmark = us.bookmark(`${marked.bookmark}`);
+      const far = await done(notes(us).get(key, { bookmark, monotonic, ifBehind: "return" }));
+      expect(far).toMatchObject({ value: "a" });
+      expect(far.receipt.acknowledged.join()).toContain("eu");
+      const near = await done(notes(us).get(key, { bookmark }));
+      expect(near.receipt.acknowledged.join()).not.toContain("eu");
+    }
+  });
+
+  it("batches in a group, updates, touches and counters find the write", async () => {
+    const { eu, us, marked } = await twoRegions();
+    await done(
+      last(eu)
+        .group("g")
+        .putMany(
+          ["a", "b"].map((key) => ({ key, value: key })),
+          marked,
+        ),
+    );
+    const getBoth = async () => {
+      const bookmark = us.bookmark(`${marked.bookmark}`);
+      return [...(await done(last(us).group("g").getMany(["a", "b"], { bookmark }))).values()];
+    };
+    expect(await getBoth()).toMatchObject([{ value: "a" }, { value: "b" }]);
+    await done(last(eu).group("g").deleteMany(["a"], marked));
+    expect(await getBoth()).toMatchObject([{ kind: "absent" }, { value: "b" }]);
+
+    await done(last(eu).put("k", "a", marked));
+    await done(last(us).update("k", (text) => `${text}b`, marked));
+    expect(await done(last(eu).get("k", marked))).toMatchObject({ value: "ab" });
+
+    await done(last(eu).put("t", "a", { ttlMs: 5_000, ...marked }));
+    const expiresAtMs = Math.floor(scenario.world.time.nowMs()) + 60_000;
+    expect(await done(last(us).touch("t", { expiresAtMs, ...marked }))).toBe(true);
+    expect((await done(eu.rawBucket("last").get("t", marked))).siblings).toMatchObject([
+      { expiresAtMs },
+    ]);
+
+    await done(eu.bucket("sets", { type: counter() }).increment("c", 7, marked));
+    expect((await done(us.bucket("sets", { type: counter() }).get("c", marked))).value).toBe(7);
+  });
+
+  it("during a cut, calls that read are behind, and a patient one outlasts it", async () => {
+    const { eu, us, marked } = await twoRegions();
+    scenario.cutRegion("eu");
+    await done(last(eu).put("k", "a", marked));
+    await done(sets(eu).add("k", "a", marked));
+    for (const bucket of [last(us), sets(us)]) {
+      const read = await done<unknown>(bucket.get("k", { ifBehind: "return", ...marked }));
+      expect(read).toMatchObject({ kind: "absent", behind: true });
+      await expectBehind(bucket.get("k", marked));
+    }
+    await expectBehind(sets(us).remove("k", "a", marked));
+    scenario.world.time.after(2_000, () => scenario.heal());
+    expect(await done(last(us).get("k", { timeoutMs: 50_000, ...marked }))).toMatchObject({
+      value: "a",
+    });
+  });
+
+  it("the last dot of an actor does not stand for its earlier sibling", async () => {
+    const { eu, us, marked } = await twoRegions({ bucket: ONE_COPY });
+    scenario.cutRegion("eu");
+    await done(notes(eu).put("k", "a", "unseen", marked));
+    const second = await done(notes(eu).put("k", "b", "unseen", marked));
+    await done(notes(us).put("k", "c", second));
+    await expectBehind(notes(us).get("k", marked));
+  });
+
+  it("a blind put neither forgets nor replaces what was read", async () => {
+    const { eu, us, marked } = await twoRegions();
+    await done(notes(eu).put("k", "a", "unseen"));
+    await done(notes(eu).get("k", marked));
+    await done(notes(us).put("k", "b", "unseen", marked));
+    expect(await done(notes(us).get("k", marked))).toMatchObject({ kind: "siblings" });
+  });
+
+  it("a write wins over one that a faster clock has stamped", async () => {
+    const { eu, us, marked } = await twoRegions();
+    const registers = (store: Store) => store.bucket("sets", { type: register<string>() });
+    scenario.cutRegion("eu");
+    for (const node of ["us1", "us2", "us3"]) scenario.machine(node).clock.offsetMs = -2_000;
+    await scenario.run(2_000);
+    for (const [store, value] of [
+      [eu, "old"],
+      [us, "new"],
+    ] as const) {
+      await done(last(store).put("k", value, marked));
+      await done(registers(store).set("k", value, marked));
+    }
+    const [before, after] = await done(
+      Promise.all([eu, us].map((store) => store.rawBucket("last").get("k"))),
+    );
+    expect(hasLaterStamp(after!.context, before!.context)).toBe(true);
+    scenario.heal();
+    const patient = { timeoutMs: 50_000, ...marked };
+    expect(await done(last(eu).get("k", patient))).toMatchObject({ value: "new" });
+    expect(await done(registers(eu).get("k", patient))).toMatchObject({ value: "new" });
+  });
+});
+
+it("a collected key reads as absent, but only in the epoch of its delete", async () => {
+  const collection = { graceMs: 0, intervalMs: 200 };
+  const { store, marked } = await oneRegion({ nodes: 4, owners: 3, collection });
+  await done(notes(store).delete("k", await done(notes(store).put("k", "a", "unseen")), marked));
+  const text = `${marked.bookmark}`;
+  await scenario.run(10_000);
+  expect((await done(notes(store).get("k", marked))).context).toHaveLength(0);
+  await scenario.changeRing("n1", { kind: "join", nodes: [{ id: "n4", weight: 1, zone: "" }] });
+  await scenario.run(20_000);
+  await expectBehind(notes(store).get("k", { bookmark: store.bookmark(text) }));
+  expect(await done(notes(store).get("k", marked))).toMatchObject({ kind: "absent" });
+});
+
+it("a write that lies only in a hint is not taken for collected", async () => {
+  const { store, marked } = await oneRegion({ nodes: 5, bucket: ONE_COPY });
+  const primary = scenario.nodesOf("k")[0]!;
+  scenario.crash(primary);
+  await scenario.run(3_000);
+  const { receipt } = await done(notes(store).put("k", "a", "unseen", marked));
+  scenario.crash(...receipt.acknowledged);
+  await scenario.start(primary);
+  await scenario.run(5_000);
+  await expectBehind(notes(store).get("k", marked));
+});
+
+it("the drop of a bucket ends its entries, also while a node is down", async () => {
+  const { store, marked } = await oneRegion({});
+  const room = last(store).group("g");
+  await done(room.put("k", "a", marked));
+  await done(notes(store).put("k", "a", "unseen", marked));
+  for (const name of ["last", "story"]) await done(store.dropBucket(name, { keepSettings: true }));
+  scenario.crash("n3");
+  expect(await done(notes(store).get("k", marked))).toMatchObject({ kind: "absent" });
+  await done(room.put("k", "b", marked));
+  expect(await done(room.get("k", marked))).toMatchObject({ value: "b" });
+});
+
+it("linearizable keys and absent ones take no room", async () => {
+  const { store, marked } = await oneRegion({});
+  const accounts = store.bucket<number>("accounts", { mode: "linearizable" });
+  await done(accounts.update("k", () => 1, marked));
+  expect(await done(accounts.get("k", marked))).toMatchObject({ value: 1 });
+  for (const name of ["none", "sets", "story"]) await done(store.rawBucket(name).get("k", marked));
+  expect(`${marked.bookmark}`).toBe(`${store.bookmark()}`);
+});

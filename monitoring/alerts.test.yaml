@@ -212,7 +212,19 @@ tests:
           series: 'coterie_comparison_interval_seconds{job="coterie", instance="n1"}',
           values: "600x90",
         }
+      - {
+          series: 'coterie_region_lag_seconds{job="coterie", instance="n1", other_region="us"}',
+          values: "0+60x90",
+        }
     alert_rule_test:
+      - { alertname: CoterieRegionBehind, eval_time: 5m, exp_alerts: [] }
+      - alertname: CoterieRegionBehind
+        eval_time: 10m
+        exp_alerts:
+          - exp_labels: { severity: warning, job: coterie, other_region: us }
+            exp_annotations:
+              summary: Region us lacks writes of the last 10m 0s
+              description: "These writes are lost if their own region is. Check the link and the nodes there: see `coterie status`."
       - { alertname: CoterieOldHints, eval_time: 10m, exp_alerts: [] }
       - alertname: CoterieOldHints
         eval_time: 20m

@@ -99,6 +99,14 @@ groups:
           summary: "{{ $labels.instance }} has kept a write for another node for {{ $value | humanizeDuration }}"
           description: "The other node is down, or does not take it: see `coterie hints`."
 
+      - alert: CoterieRegionBehind
+        expr: max by (job, other_region) (coterie_region_lag_seconds) > 60
+        for: 5m
+        labels: { severity: warning }
+        annotations:
+          summary: "Region {{ $labels.other_region }} lacks writes of the last {{ $value | humanizeDuration }}"
+          description: "These writes are lost if their own region is. Check the link and the nodes there: see `coterie status`."
+
       - alert: CoterieRecovering
         expr: last_over_time(coterie_recovering_partitions[5m]) > 0
         for: 1h

@@ -167,3 +167,49 @@ describe.each(RELEASES)("with $commit", ({ commit, featureLevel }) => {
     }
   });
 });
+
+test("the released SDKs and the command line write, read and list in each of two regions", async ({
+  skip,
+  onTestFinished,
+}) => {
+  if (withoutRelease !== undefined) skip(withoutRelease);
+  // With N=1 and two owners in a region, a client that computes wrong primaries lists too few keys.
+  const cluster = await RealCluster.start(4, ["--replicas-default", "1"], 2);
+  onTestFinished(() => cluster.stop());
+  const run = async (line: string): Promise<string> => {
+    const { code, stdout, stderr } = await cluster.run(line.split(" "));
+    expect(code, stderr).toBe(0);
+    return stdout + stderr;
+  };
+  await run("ring name-region eu");
+  await run("ring join n3 n4 --region us");
+  const keys: string[] = ["first"];
+  expect(await run("put notes first 0 --each-region")).toContain("w=1 in eu and us");
+  const { receipt } = JSON.parse(await run("get notes first --json"));
+  expect(receipt.regions).toEqual(["eu"]);
+
+  for (const { commit } of RELEASES) {
+    const { client } = await releasedBuild(commit);
+    for (const near of [
+      ["n1", "n2"],
+      ["n3", "n4"],
+    ]) {
+      await using store = await client.connect(cluster.node(near[0]!).address, {
+        timeoutMs: 15_000,
+      });
+      const notes = store.bucket<number>("notes");
+      for (let value = 0; value < 12; value++) {
+        const key = `key${keys.length}`;
+        keys.push(key);
+        const written = await notes.put(key, value, "unseen", { mode: "strict" });
+        expect(near).toContain(written.receipt.coordinator);
+        expect(await notes.get(key, { mode: "strict" })).toMatchObject({ value });
+      }
+      await eventually(async () => {
+        const listed: string[] = [];
+        for await (const { key } of notes.entries()) listed.push(key);
+        expect(listed.sort()).toEqual(keys.toSorted());
+      });
+    }
+  }
+});

@@ -19,6 +19,8 @@ export interface Condition {
 }
 
 const PHASES = ["stable", "joining", "switched"] as const;
+/** To Prometheus, an empty label is no label. */
+const NO_OTHER_REGION = { region: "", hints: 0, oldestHintMs: 0, comparedAgoMs: 0 };
 const STATES = ["alive", "suspect", "dead", "left", "unknown"] as const;
 
 /**
@@ -82,6 +84,27 @@ export function conditionMetrics(condition: Condition): Registry {
     node.comparisonAgeMs / 1_000,
   );
   gauge("comparison_interval_seconds", "The setting repair-interval-s", comparisonIntervalS);
+  const crossed = new Counter({
+    name: "coterie_crossed_bytes_total",
+    help: "Approximate size of calls to other zones and regions, with their replies",
+    labelNames: ["boundary"],
+    ...to,
+  });
+  for (const [boundary, bytes] of Object.entries(node.crossedBytes ?? {}))
+    crossed.inc({ boundary }, bytes);
+  const byRegion = (name: string, help: string) => gauges(name, help, ["other_region"]);
+  const owed = byRegion("region_hints", "Writes that are kept for another region");
+  const lag = byRegion("region_lag_seconds", "Age of the oldest of them");
+  const compared = byRegion(
+    "region_comparison_age_seconds",
+    "Time since this node fetched all that it lacked from another region",
+  );
+  const lags = node.regionLags?.length ? node.regionLags : [NO_OTHER_REGION];
+  for (const { region, hints, oldestHintMs, comparedAgoMs } of lags) {
+    owed.labels(region).set(hints);
+    lag.labels(region).set(oldestHintMs / 1_000);
+    if (comparedAgoMs !== undefined) compared.labels(region).set(comparedAgoMs / 1_000);
+  }
   gauge(
     "certificate_expiry_timestamp_seconds",
     "When the certificate of this node or an authority above it expires, since the Unix epoch; 0 without TLS",

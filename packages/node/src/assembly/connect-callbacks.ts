@@ -1,4 +1,4 @@
-import { areFarApart } from "../cluster/request-region.ts";
+import { boundariesOf } from "../cluster/boundaries.ts";
 import type { NodeLinearizableKeys } from "./node-linearizable-keys.ts";
 import type { NodeNetwork } from "./node-network.ts";
 import type { NodeReplication } from "./node-replication.ts";
@@ -45,7 +45,7 @@ export function connectCallbacks(
       if (cluster.hasRing) void ringGossip.agreeWith(id);
       handoff.passNow();
     },
-    isFar: (id) => cluster.hasRing && areFarApart(cluster.ring, cluster.self, id),
+    boundaryTo: boundariesOf(cluster),
     onArrival: (id) => processes.heard(id),
   };
   installedRing.onState = (state) => {

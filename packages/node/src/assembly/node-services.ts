@@ -230,6 +230,7 @@ export function buildNodeServices(parts: NodeServicesParts): NodeServices {
     troubles,
     requests: () => clients.requests,
     waiters: () => clients.longPolls.size,
+    regionLags: () => regionLags({ ...common, ...replication }),
   });
   const sessions: NodeServices["sessions"] = new SessionServer({
     clock,

@@ -16,10 +16,12 @@ import {
   type PeerCall,
   type PeerReply,
   weighPeerCall,
+  weighPeerReply,
 } from "@coterie/wire";
 import { keyOfCall } from "@coterie/wire/internal";
 import type { NodeEvent } from "../node-event.ts";
 import { isForEachRegion } from "../wire/request-kinds.ts";
+import type { Boundary } from "./boundaries.ts";
 import { Latency } from "./latency.ts";
 
 export type Link = PeerLink<NodeHello, PeerCall, PeerReply>;
@@ -53,8 +55,7 @@ export interface PeerHooks {
   ) => string | undefined;
   readonly onUp: (id: NodeId) => void;
   readonly onArrival: (id: NodeId) => void;
-  /** Whether the node is in another region. */
-  readonly isFar?: (id: NodeId) => boolean;
+  readonly boundaryTo?: (id: NodeId) => Boundary | undefined;
 }
 
 /** Calls in flight to another region. With the usual 1,024, a link of 150 ms would carry 6,800 calls a second. */
@@ -79,6 +80,8 @@ const ASSUMED_LATENCY_MS = 2;
 const PHI_DOUBTFUL = 3;
 /** More than any latency, but less than the cost of a node without an address. */
 const DOUBT_MS = 1e9;
+/** A peer of the own zone is asked first, unless it is this many times slower than another. */
+const OTHER_ZONE_FACTOR = 3;
 
 /**
  * Costs are computed again after this time or this many rankings. Meanwhile, reads that follow one another ask the same
@@ -105,6 +108,8 @@ const NO_OPTIONS: PeerCallOptions = {};
 export class Peers {
   /** `connectCallbacks` sets them, before the first link is opened. */
   hooks!: PeerHooks;
+  /** The approximate size of this node's calls and their replies, by what they have crossed. */
+  readonly crossedBytes: Record<Boundary, number> = { zone: 0, region: 0 };
   readonly #parts: PeersParts;
   readonly #peers = new Map<NodeId, Peer>();
   #weighedMs = Number.NEGATIVE_INFINITY;
@@ -235,6 +240,11 @@ export class Peers {
     if (asFallback) call.asFallback = true;
     if (traceparent !== undefined) call.traceparent = traceparent;
     return peer.link.call(call, timeoutMs, urgent).then((result) => {
+      const boundary = this.hooks.boundaryTo?.(id);
+      if (boundary !== undefined && result.type !== "notSent") {
+        const replyBytes = result.type === "reply" ? weighPeerReply(result.reply) : 0;
+        this.crossedBytes[boundary] += weighPeerCall(call) + replyBytes;
+      }
       if (isLongPoll(call)) return read(result);
       if (result.type === "lost") peer.latency.replied(timeoutMs);
       else if (result.type === "reply" && saysLatency(result, peer.latency)) {
@@ -273,7 +283,7 @@ export class Peers {
     return [...this.#peers.keys()].filter((id) => this.isUp(id));
   }
 
-  /** Sorts the nodes: those that can be reached and answer fast come first. */
+  /** Sorts the nodes: those that can be reached, are in this zone and answer fast come first. */
   rank(nodes: readonly NodeId[]): readonly NodeId[] {
     this.#weigh();
     // By insertion, because the lists are short.
@@ -301,11 +311,12 @@ export class Peers {
     if (this.#ranked++ < RANKED_MAX && monotonicMs - this.#weighedMs < WEIGHED_MS) return;
     this.#ranked = 1;
     this.#weighedMs = monotonicMs;
-    for (const peer of this.#peers.values()) {
+    for (const [id, peer] of this.#peers) {
       const { state, refusesCalls, inFlight, queued } = peer.link;
       const isSound = state === "up" && !refusesCalls && !isDoubtful(peer.rhythm, monotonicMs);
       const doubtMs = isSound ? 0 : DOUBT_MS;
-      peer.cost = doubtMs + peer.latency.averageMs * (1 + (inFlight + queued) / 64);
+      const factor = this.hooks.boundaryTo?.(id) === undefined ? 1 : OTHER_ZONE_FACTOR;
+      peer.cost = doubtMs + factor * peer.latency.averageMs * (1 + (inFlight + queued) / 64);
     }
   }
 
@@ -330,7 +341,7 @@ export class Peers {
     onRefused: (reason: string) => void = () => {},
   ): Link {
     const { clock, timers, random, dialer } = this.#parts;
-    const { hello, check, isFar } = this.hooks;
+    const { hello, check, boundaryTo } = this.hooks;
     return new PeerLink({
       address,
       dialer,
@@ -347,7 +358,9 @@ export class Peers {
       keyOf: keyOfCall,
       isLongPoll,
       inFlightMax: () =>
-        id !== undefined && isFar?.(id) ? FAR_IN_FLIGHT_MAX : LINK_LIMITS.inFlightMax,
+        id !== undefined && boundaryTo?.(id) === "region"
+          ? FAR_IN_FLIGHT_MAX
+          : LINK_LIMITS.inFlightMax,
       ...on,
     });
   }

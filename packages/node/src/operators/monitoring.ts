@@ -3,6 +3,7 @@ import type { RingRecord } from "@coterie/hash-ring";
 import { copyProgress } from "@coterie/rebalance";
 import type { ShardStats } from "@coterie/shard-engine";
 import type { MemberState } from "@coterie/swim";
+import type { RegionLag } from "@coterie/wire/internal";
 import { lastBackupMs } from "../backup/cluster-backup.ts";
 import type { Cluster } from "../cluster/cluster.ts";
 import type { Membership } from "../cluster/membership.ts";
@@ -45,6 +46,10 @@ export interface NodeCondition {
   readonly comparisonAgeMs: number;
   readonly tombstones: Readonly<Record<TombstoneWait, number>>;
   readonly collectedRows: number;
+  /** The approximate size of this node's calls to other zones and regions, with their replies. */
+  readonly crossedBytes?: { readonly zone: number; readonly region: number };
+  /** One for each other region. */
+  readonly regionLags?: readonly RegionLag[];
 }
 
 /** What the shards of this node say, added up. */
@@ -95,6 +100,7 @@ export interface MonitoringParts {
   readonly troubles: () => NodeCondition["troubles"];
   readonly requests: () => number;
   readonly waiters: () => number;
+  readonly regionLags: () => RegionLag[];
 }
 
 /**
@@ -131,6 +137,8 @@ export class Monitoring {
       comparisonAgeMs: this.#comparisonAgeMs(),
       tombstones: collectionLeader.waiting,
       collectedRows: collectionLeader.facts.collectedRows,
+      crossedBytes: { ...this.#parts.peers.crossedBytes },
+      regionLags: this.#parts.regionLags(),
     };
   }
 

@@ -8,7 +8,9 @@ import { LINEARIZABLE_MUTATIONS } from "./linearizable-mutations.ts";
 import { edit, type Mutation, mutation, mutationIn, mutationShownBy } from "./mutation.ts";
 import { RANGE_MUTATIONS } from "./range-mutations.ts";
 import { REGION_CHANGE_MUTATIONS } from "./region-change-mutations.ts";
+import { REGION_CLIENT_MUTATIONS } from "./region-client-mutations.ts";
 import { REGION_HOME_MUTATIONS } from "./region-home-mutations.ts";
+
 import { REGION_QUORUM_MUTATIONS } from "./region-quorum-mutations.ts";
 import { REGION_REPAIR_MUTATIONS } from "./region-repair-mutations.ts";
 import { SDK_MUTATIONS } from "./sdk-mutations.ts";
@@ -452,6 +454,7 @@ export const MUTATIONS: readonly Mutation[] = [
   ...REGION_QUORUM_MUTATIONS,
   ...RANGE_MUTATIONS,
   ...REGION_REPAIR_MUTATIONS,
+  ...REGION_CLIENT_MUTATIONS,
   ...SDK_MUTATIONS,
   ...GROUP_MUTATIONS,
   ...FEED_MUTATIONS,

@@ -28,7 +28,8 @@ export class Locality {
   readonly #answered = new WeakMap<NodeLink, string>();
   /** Undefined if the cluster has only one region. */
   #near: readonly NodeLink[] | undefined;
-  #far: readonly NodeLink[] = [];
+  /** Empty while calls wait for the first region that answers. Undefined if none does. */
+  #far: readonly NodeLink[] | undefined;
   #standIn: Topology | undefined;
   #isAway = false;
 
@@ -92,14 +93,14 @@ export class Locality {
     this.#standIn =
       answering.find(({ region }) => region === this.#standIn?.region) ??
       answering.sort((a, b) => distanceMs(a) - distanceMs(b))[0];
-    this.#far = (this.#standIn === undefined ? others : [this.#standIn])
-      .flatMap(({ region }) => linksIn(region))
-      .filter((link) => !hasFailed(link));
+    const usable = ({ region }: Topology) => linksIn(region).filter((link) => !hasFailed(link));
+    if (this.#standIn !== undefined) this.#far = usable(this.#standIn);
+    else this.#far = others.flatMap(usable).length > 0 ? [] : undefined;
   }
 
   /** The links that may get a call. Undefined: all. `isBound`: the call relies on earlier quorums of its region. */
   linksFor(isBound: boolean): readonly NodeLink[] | undefined {
-    return this.#failsOver(isBound) && this.#far.length > 0 ? this.#far : this.#near;
+    return this.#failsOver(isBound) ? (this.#far ?? this.#near) : this.#near;
   }
 
   /** The region that gets such a call in place of the own one. */

@@ -150,7 +150,10 @@ export class RequestAttempts {
       return;
     } else if (leftMs >= 1 && view.locality.linksFor(this.#isBound)?.length === 0 && !first) {
       const address = `region ${view.topology.region}`;
-      this.#awaitConnection({ address, whyEnded: "no given address leads there" }, leftMs);
+      this.#awaitConnection(
+        { address, whyEnded: "no node there has answered at a known address" },
+        leftMs,
+      );
       return;
     }
     const isBudgetSpent =
@@ -388,7 +391,11 @@ export class RequestAttempts {
     // If there is a node that was not tried and accepts requests, it is asked at once.
     const tried = this.#tried;
     if (this.#shared.view.locality.isFailingOver) this.#targets = this.#rank();
-    if (this.#shared.failFast && this.#targets.every((link) => tried.includes(link))) {
+    if (
+      this.#shared.failFast &&
+      this.#targets.length > 0 &&
+      this.#targets.every((link) => tried.includes(link))
+    ) {
       this.#fail();
       return;
     }

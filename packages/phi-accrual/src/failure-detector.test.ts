@@ -40,3 +40,8 @@ test("wrong options are refused at once", () => {
   expect(() => new FailureDetector({ heartbeatIntervalMs: 0 })).toThrow("interval");
   expect(() => afterThreeSeconds({ threshold: Number.NaN })).toThrow("threshold");
 });
+
+test("names the option that is missing", () => {
+  expect(() => new FailureDetector({} as never)).toThrow("heartbeatIntervalMs");
+  expect(() => new FailureDetector(undefined as never)).toThrow("heartbeatIntervalMs");
+});

@@ -16,8 +16,10 @@ export class FailureDetector {
   readonly #clock: Pick<Clock, "monotonicMs">;
   readonly #peers = new Map<string, PhiAccrual>();
 
-  constructor({ threshold = 8, clock = systemClock, ...options }: FailureDetectorOptions) {
-    assert(threshold > 0, "the threshold is positive");
+  constructor(given: FailureDetectorOptions) {
+    assert(given !== undefined, "the option heartbeatIntervalMs is missing");
+    const { threshold = 8, clock = systemClock, ...options } = given;
+    assert(threshold > 0, "the threshold must be positive");
     // Refuses wrong options now, and not at the first heartbeat.
     new PhiAccrual(options);
     this.#options = options;

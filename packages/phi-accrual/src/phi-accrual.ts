@@ -58,15 +58,18 @@ export class PhiAccrual {
 
   constructor(options: PhiAccrualOptions) {
     const intervalMs = options.heartbeatIntervalMs;
-    assert(intervalMs > 0 && Number.isFinite(intervalMs), "the heartbeat interval is positive");
+    assert(
+      intervalMs > 0 && Number.isFinite(intervalMs),
+      "the interval heartbeatIntervalMs must be a positive number",
+    );
     this.#intervalMs = intervalMs;
     this.#minDeviationMs = options.minDeviationMs ?? intervalMs / 4;
-    assert(this.#minDeviationMs >= 0.001, "the minimum deviation is at least a microsecond");
+    assert(this.#minDeviationMs >= 0.001, "minDeviationMs must be at least 0.001");
     this.#acceptablePauseMs = options.acceptablePauseMs ?? 0;
-    assert(this.#acceptablePauseMs >= 0, "the acceptable pause is not negative");
+    assert(this.#acceptablePauseMs >= 0, "acceptablePauseMs must be at least 0");
     this.#sampleSpacingMs = options.sampleSpacingMs ?? intervalMs / 2;
     this.#outageMs = options.outageMs ?? this.#acceptablePauseMs + 10 * intervalMs;
-    assert(this.#outageMs >= this.#sampleSpacingMs, "an outage outlasts the sample spacing");
+    assert(this.#outageMs >= this.#sampleSpacingMs, "outageMs must be at least sampleSpacingMs");
     this.#window = new ArrivalWindow(options.windowSize ?? 200);
   }
 

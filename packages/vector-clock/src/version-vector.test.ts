@@ -159,3 +159,11 @@ describe("version vectors as JSON", () => {
     expect(() => encode(VersionVector.EMPTY.increment("db_0000000000001"))).toThrow("use JSON");
   });
 });
+
+test("points to fromJSON when it gets JSON in place of a vector", () => {
+  const vector = VersionVector.EMPTY.increment("a");
+  for (const json of [vector.toObject(), vector.toJSON(), JSON.stringify(vector)]) {
+    expect(() => vector.compare(json as never)).toThrow("fromJSON");
+    expect(() => vector.merge(json as never)).toThrow("fromJSON");
+  }
+});

@@ -45,7 +45,7 @@ export class VersionVector {
 
   /** Adds every event of the dot's actor up to the dot. Returns this object if it has them. */
   advance(dot: Dot): VersionVector {
-    assert(typeof dot.actor === "string", "an actor is a string");
+    assert(typeof dot.actor === "string", "an actor must be a string");
     assert(
       dot.counter >= 1 && Number.isSafeInteger(dot.counter),
       "a counter is an integer from 1 to 2^53 - 1",
@@ -83,6 +83,10 @@ export class VersionVector {
 
   /** `before` means that `other` has seen everything that this vector has seen, and more. */
   compare(other: VersionVector): CausalOrder {
+    // `instanceof` would refuse a vector from another copy of this package.
+    if (typeof other?.descends !== "function") {
+      throw new TypeError("expected a VersionVector: convert JSON with VersionVector.fromJSON");
+    }
     const descends = this.descends(other);
     const precedes = other.descends(this);
     if (descends) return precedes ? "equal" : "after";

@@ -45,7 +45,7 @@ async function checkTypes({ path }: Tarball): Promise<string[]> {
 /** Files that users do not need: tests, benchmarks and the compiler's notes. */
 function strayFiles(tarball: Tarball): string[] {
   const wanted =
-    /^package\/(dist\/.*\.(js|d\.ts)(\.map)?|(dist\/node_modules\/@coterie\/[^/]+\/)?package\.json|proto\/.*\.proto|README\.md|LICENSE)$/;
+    /^package\/(dist\/.*\.(js|d\.ts)(\.map)?|(dist\/node_modules\/@coterie\/[^/]+\/)?package\.json|proto\/.*\.proto|dist\/licenses\.txt|README\.md|LICENSE)$/;
   return filesIn(tarball)
     .filter((file) => !wanted.test(file) || file.includes(".test."))
     .map((file) => `holds ${file}`);

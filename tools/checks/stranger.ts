@@ -158,6 +158,7 @@ function serviceOf(sdk: string, command: string): string {
   return `import assert from "node:assert/strict";
 import { spawn } from "node:child_process";
 import { once } from "node:events";
+import { credentials } from "@grpc/grpc-js";
 import { connect } from "${sdk}";
 import { counter } from "${sdk}/merge";
 
@@ -171,7 +172,8 @@ async function main() {
     await using store = await connect(nodes[0].address);
     const notes = store.bucket<string>("notes");
     await notes.put("n1", "milk", "unseen");
-    const read = await notes.get("n1");
+    await using other = await connect(nodes[0].address, { credentials: credentials.createInsecure() });
+    const read = await other.bucket<string>("notes").get("n1");
     assert.equal(read.kind === "value" && read.value, "milk");
   } finally {
     dev.kill("SIGTERM");

@@ -1,9 +1,10 @@
 // Bundles the command line, and every file that it starts as a process or a thread, in apps/cli/program. Libraries are
 // in the bundle as well. Such a program starts in two thirds of the time that single files need.
-import { cpSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { cpSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { build } from "esbuild";
 import { bundleCompiledCommands } from "./bundle-compiled-commands.mjs";
+import { licensesOf } from "./bundled-libraries.mjs";
 
 const root = join(import.meta.dirname, "../..");
 const output = join(root, "apps/cli/program");
@@ -56,23 +57,3 @@ await bundleCompiledCommands(output, installed);
 // The page of `coterie lab`.
 cpSync(join(root, "apps/lab/dist/page"), join(output, "lab"), { recursive: true });
 writeFileSync(join(output, "licenses.txt"), licensesOf(Object.keys(metafile.inputs)));
-
-/**
- * The licenses of all libraries among these files.
- * @param {string[]} files
- */
-function licensesOf(files) {
-  const folders = files.map((file) => /^.*node_modules\/(?:@[^/]+\/)?[^/]+/.exec(file)?.[0]);
-  return [...new Set(folders)]
-    .filter((folder) => folder !== undefined)
-    .map((folder) => {
-      const { name, version, license } = JSON.parse(
-        readFileSync(join(root, folder, "package.json"), "utf8"),
-      );
-      const file = readdirSync(join(root, folder)).find((entry) => /^licen[cs]e/i.test(entry));
-      const text = file === undefined ? "" : `\n${readFileSync(join(root, folder, file), "utf8")}`;
-      return `${name} ${version} (${license})\n${text}`;
-    })
-    .sort()
-    .join(`\n${"-".repeat(80)}\n\n`);
-}

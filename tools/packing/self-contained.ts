@@ -1,9 +1,12 @@
 // Our packages are in no registry, so npm cannot fetch those that a tarball needs. A self-contained package has them
-// inside. Other people's libraries stay dependencies.
-import { cpSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
-import { join } from "node:path";
+// inside.
+import { cpSync, mkdirSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { isBuiltin } from "node:module";
+import { dirname, join } from "node:path";
+import { build, type Plugin } from "esbuild";
 import { rollup } from "rollup";
 import { publishablePackages, root, type WorkspacePackage, withNeeds } from "../workspace.ts";
+import { licensesOf, quickIsIpv6 } from "./bundled-libraries.mjs";
 
 /** The packages that people use without the others. */
 export const SELF_CONTAINED: readonly string[] = [
@@ -71,8 +74,78 @@ async function bundleEntries(
         throw new Error(`${of.name} lacks a dependency: ${message}`);
     },
   });
-  await bundle.write({ dir: dist, format: "es", hoistTransitiveImports: false });
+  const { output } = await bundle.write({ dir: dist, format: "es", hoistTransitiveImports: false });
+  if (libraries.length === 0) return;
+  const written = output.filter((file) => file.type === "chunk" && file.isEntry);
+  await copyLibrariesInto(
+    dist,
+    written.map(({ fileName }) => join(dist, fileName)),
+  );
 }
+
+/**
+ * Loading the files of grpc-js and protobuf-es one by one would take a third of the client's start. They stay
+ * dependencies for their types.
+ */
+async function copyLibrariesInto(dist: string, entryPoints: string[]): Promise<void> {
+  const { outputFiles, metafile } = await build({
+    absWorkingDir: root,
+    nodePaths: [join(root, "node_modules")],
+    entryPoints,
+    outdir: dist,
+    write: false,
+    allowOverwrite: true,
+    metafile: true,
+    bundle: true,
+    splitting: true,
+    format: "esm",
+    platform: "node",
+    target: "node20",
+    // grpc-js needs its loader only for services that we do not use.
+    external: ["@grpc/proto-loader"],
+    minifyWhitespace: true,
+    lineLimit: 100,
+    legalComments: "none",
+    logLevel: "error",
+    plugins: [quickIsIpv6, grpcForClient, builtinsWithoutRequire],
+  });
+  rmSync(dist, { recursive: true });
+  for (const { path, contents } of outputFiles) {
+    mkdirSync(dirname(path), { recursive: true });
+    writeFileSync(path, contents);
+  }
+  writeFileSync(join(dist, "licenses.txt"), licensesOf(Object.keys(metafile.inputs)));
+}
+
+const grpcForClient: Plugin = {
+  name: "grpc-js for the client",
+  setup: ({ onLoad }) => {
+    // The client has no server, and takes no service config that could name these balancers.
+    const unused =
+      /grpc-js\/build\/src\/(server(-\w+)?|orca|load-balancer-(outlier|weighted)[\w-]+)\.js$/;
+    onLoad({ filter: unused }, () => ({ contents: "exports.setup = () => {};" }));
+    // The option `credentials` of `connect` comes from the user's copy of grpc-js.
+    onLoad({ filter: /grpc-js\/build\/src\/(internal-)?channel\.js$/ }, ({ path }) => ({
+      contents: readFileSync(path, "utf8").replace(
+        /credentials instanceof \w+\.ChannelCredentials/,
+        'typeof credentials?._createSecureConnector === "function"',
+      ),
+    }));
+  },
+};
+
+/** An ES module has no `require`. This works in a user's bundle of either format, too. */
+const builtinsWithoutRequire: Plugin = {
+  name: "builtins without require",
+  setup: ({ onResolve, onLoad }) => {
+    onResolve({ filter: /^\w/ }, ({ path, kind }) =>
+      kind === "require-call" && isBuiltin(path) ? { path, namespace: "builtin" } : undefined,
+    );
+    onLoad({ filter: /./, namespace: "builtin" }, ({ path }) => ({
+      contents: `module.exports = process.getBuiltinModule("${path}");`,
+    }));
+  },
+};
 
 function builtFileOf(id: string): string | undefined {
   const [, short, subpath = ""] = /^@coterie\/([^/]+)(\/.+)?$/.exec(id) ?? [];

@@ -30,12 +30,16 @@ export class Stranger {
   installAlone(tarballs: readonly Tarball[], client: Tarball): string[] {
     const alone = tarballs.at(-1) as Tarball;
     const { name, short, path: source } = alone.of;
-    const { exports, dependencies, devDependencies } = manifestIn(alone);
+    const { exports, dependencies, devDependencies, peerDependencies } = manifestIn(alone);
     const snippet = readmeSnippet(source);
     const ours = Object.fromEntries(tarballs.map(({ of, path }) => [of.name, `file:${path}`]));
     if (snippet?.includes(`from "${client.of.name}`))
       ours[client.of.name] ??= `file:${client.path}`;
-    const beside = Object.entries({ ...devDependencies, ...dependencies }).filter(
+    const beside = Object.entries({
+      ...peerDependencies,
+      ...devDependencies,
+      ...dependencies,
+    }).filter(
       ([library]) =>
         !library.startsWith("@coterie/") &&
         new RegExp(`from "${library.replace("@types/", "")}["/]`).test(snippet ?? ""),
@@ -195,7 +199,7 @@ import { IntervalClock } from "@coterie/vector-clock";
 
 assert.equal(withoutGrpc.CoterieError, CoterieError);
 // The reader is of one copy of core, and the error of another.
-const damaged = new ByteReader(Uint8Array.of(1, ...new Uint8Array(64)));
+const damaged = new ByteReader(Uint8Array.of(2, ...new Uint8Array(64)));
 assert.throws(() => IntervalClock.decode(damaged), CodecError);
 assert.throws(() => IntervalClock.ofIntervals([{ actor: "0123456789abcdef", from: 2, to: 1 }]), AssertionError);
 assert(!(new CodecError("") instanceof AssertionError));

@@ -23,6 +23,7 @@ export interface Manifest {
   readonly exports: Record<string, unknown>;
   readonly dependencies?: Record<string, string>;
   readonly devDependencies?: Record<string, string>;
+  readonly peerDependencies?: Record<string, string>;
 }
 
 /** Packs a package as npm would publish it. */

@@ -51,9 +51,7 @@ const ids = targets.map(({ id }) => id);
 await cluster.end(...ids);
 await cluster.restart(...ids);
 await cluster.settled({ recovered: true });
-const stores = await Promise.all(
-  ["n1", "n4"].map((id) => connect({ nodes: [cluster.node(id).address] })),
-);
+const stores = await Promise.all(["n1", "n4"].map((id) => connect(cluster.node(id).address)));
 const buckets = stores.map((store) => store.bucket("proof", { merge: "lww", encoding: "bytes" }));
 const eu = buckets[0]!;
 const small = randomBytes(100);

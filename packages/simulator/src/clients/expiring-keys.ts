@@ -2,6 +2,7 @@ import { CoterieError, counter, flag, map, register, type Store, set } from "@co
 import { below, pick } from "@coterie/core";
 import { type ExpiringWrite, faultOfExpiry } from "../checkers/expiry.ts";
 import type { Violation } from "../checkers/violation.ts";
+import { strictCallOf } from "./first-region.ts";
 import { orError, type SingleWritesOptions } from "./single-writes.ts";
 
 const TYPE = map({ items: set<string>(), on: flag(), note: register<string>(), count: counter() });
@@ -61,7 +62,7 @@ export class ExpiringKeys {
         else if (name === "note") note.set(name);
         else items.add(name);
       },
-      { ttlMs, mode: "strict" },
+      { ttlMs, ...strictCallOf(store, this.#options.farStore) },
     );
     const result = await orError(updating);
     write.endMs = world.time.nowMs();
@@ -75,7 +76,7 @@ export class ExpiringKeys {
     const key = `expiring${index}`;
     const beganMs = world.time.nowMs();
     const bucket = store.bucket("sdk-types", { type: TYPE });
-    const read = await orError(bucket.get(key, { mode: "strict" }));
+    const read = await orError(bucket.get(key, strictCallOf(store, this.#options.farStore)));
     if (read instanceof CoterieError) return;
     const { items, on, note, count } = read.value;
     const bits = [...count.toString(2)].reverse();

@@ -1,6 +1,7 @@
 // The checkers of further clients expect that all strict calls see each other. With regions, that holds because each
 // of these calls has a quorum in the first region: it is `local` there, and `each` anywhere else.
 
+import type { Store } from "@coterie/client/core";
 import type { ClientCall } from "@coterie/wire";
 import { Regions } from "@coterie/wire/internal";
 import type { World } from "../world/world.ts";
@@ -19,4 +20,12 @@ export function includeFirstRegion(
 /** The option of a call that every strict one must see, whichever node gets it. */
 export function inEachRegion({ geography }: World): { readonly regions?: "each" } {
   return geography.regions.length > 0 ? { regions: "each" } : {};
+}
+
+/** The options of a strict call through the SDK. `farStore` is outside the first region. */
+export function strictCallOf(
+  store: Store,
+  farStore: Store | undefined,
+): { readonly mode: "strict"; readonly regions?: "each" } {
+  return store === farStore ? { mode: "strict", regions: "each" } : { mode: "strict" };
 }

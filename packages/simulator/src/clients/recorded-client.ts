@@ -185,6 +185,12 @@ function outcomeOf({ code, inDoubt }: CoterieError): CallOutcome {
   return code === "INVALID" ? "invalid" : "failed";
 }
 
-function receiptOf({ acknowledged, primaries, intersects }: Receipt): CallReceipt {
-  return { acknowledged, primaries, intersects, holders: undefined };
+function receiptOf({ acknowledged, primaries, intersects, regions, epoch }: Receipt): CallReceipt {
+  return {
+    acknowledged,
+    primaries,
+    intersects,
+    holders: undefined,
+    ...(regions?.length && { regions, epoch }),
+  };
 }

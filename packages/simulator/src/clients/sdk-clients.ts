@@ -78,10 +78,11 @@ export class SdkClients {
     for (const [name, mode] of [...BUCKETS, ...counters]) {
       await createBucket(world, cluster, { name, mode, n: 3, r: 2, w: 2, rMin: 2, wMin: 2 });
     }
-    const [region] = world.geography.regions;
-    const start = (name: string): Promise<SdkProcess> =>
-      SdkProcess.start({ ...options, name, region });
-    return new SdkClients(options, [await start("sdk1"), await start("sdk2")]);
+    const { regions } = world.geography;
+    const first = await SdkProcess.start({ ...options, name: "sdk1", region: regions[0] });
+    const second = await SdkProcess.start({ ...options, name: "sdk2", region: regions.at(-1) });
+    const farStore = regions.length > 0 ? second.store : undefined;
+    return new SdkClients({ ...options, farStore }, [first, second]);
   }
 
   async #repeat(turn: () => Promise<void>): Promise<void> {

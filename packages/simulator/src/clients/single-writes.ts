@@ -2,6 +2,7 @@ import { CoterieError, counter, flag, map, register, type Store, set } from "@co
 import { below, pick, type Random } from "@coterie/core";
 import type { Violation } from "../checkers/violation.ts";
 import type { World } from "../world/world.ts";
+import { strictCallOf } from "./first-region.ts";
 
 /** How a program uses one kind of key. */
 interface Calls {
@@ -11,7 +12,6 @@ interface Calls {
   readonly count: () => Promise<number>;
 }
 
-const STRICT = { mode: "strict" } as const;
 const FIELDS = {
   set: set<number>(),
   flag: flag(),
@@ -22,14 +22,15 @@ const KINDS = ["siblings", "lww", "set", "flag", "register", "counter"] as const
 type Kind = (typeof KINDS)[number];
 const READS_MAX = 20;
 
-function callsOf(store: Store, kind: Kind, key: string): Calls {
+function callsOf(store: Store, kind: Kind, key: string, { farStore }: SingleWritesOptions): Calls {
+  const strict = strictCallOf(store, farStore);
   if (kind === "siblings" || kind === "lww") {
     const bucket = store.rawBucket(`sdk-${kind}`);
     return {
       write: () =>
-        bucket.put(key, { bytes: Uint8Array.of(1), encoding: "bytes" }, "unseen", STRICT),
-      remove: async () => bucket.delete(key, await bucket.get(key, STRICT), STRICT),
-      count: async () => (await bucket.get(key, STRICT)).siblings.length,
+        bucket.put(key, { bytes: Uint8Array.of(1), encoding: "bytes" }, "unseen", strict),
+      remove: async () => bucket.delete(key, await bucket.get(key, strict), strict),
+      count: async () => (await bucket.get(key, strict)).siblings.length,
     };
   }
   const bucket = store.bucket("sdk-types", { type: map(FIELDS) });
@@ -40,9 +41,9 @@ function callsOf(store: Store, kind: Kind, key: string): Calls {
     else fields.counter.increment();
   };
   return {
-    write: () => bucket.update(key, change, STRICT),
-    remove: () => bucket.delete(key, STRICT),
-    count: async () => Number((await bucket.get(key, STRICT)).value[kind] ?? 0),
+    write: () => bucket.update(key, change, strict),
+    remove: () => bucket.delete(key, strict),
+    count: async () => Number((await bucket.get(key, strict)).value[kind] ?? 0),
   };
 }
 
@@ -60,6 +61,8 @@ export interface SingleWritesOptions {
   readonly areClocksRight: boolean;
   /** Whether no delete is forgotten. Otherwise a late copy may be taken for a new write, so nothing is removed. */
   readonly keepsDeletes: boolean;
+  /** The store of a process outside the first region. */
+  readonly farStore?: Store | undefined;
 }
 
 /**
@@ -83,13 +86,13 @@ export class SingleWrites {
       world.log.add("sdk", story, key);
       this.#ends.push({ key, kind, story, counts });
     };
-    const written = await orError(callsOf(writer, kind, key).write());
+    const written = await orError(callsOf(writer, kind, key, this.#options).write());
     if (written instanceof CoterieError) {
       return written.inDoubt ? end("its write was in doubt", 0, 1) : end("its write failed", 0);
     }
     const mayRemove = keepsDeletes && (areClocksRight || kind !== "lww");
     if (!mayRemove || below(random, 4) === 0) return end("it was written once", 1);
-    const removed = await orError(callsOf(remover, kind, key).remove());
+    const removed = await orError(callsOf(remover, kind, key, this.#options).remove());
     if (!(removed instanceof CoterieError)) end("it was removed after its write had returned", 0);
     else if (removed.inDoubt) end("its removal was in doubt", 0, 1);
     else end("its removal failed", 1);
@@ -99,7 +102,7 @@ export class SingleWrites {
   async judge(reader: Store): Promise<Violation[]> {
     const violations: Violation[] = [];
     for (const { key, kind, story, counts } of this.#ends) {
-      const { count } = callsOf(reader, kind, key);
+      const { count } = callsOf(reader, kind, key, this.#options);
       let found = await orError(count());
       // Without a finalized upgrade there is no bucket with data types, and so no write in it.
       if (found instanceof CoterieError && found.message.includes("upgrade finalize")) found = 0;

@@ -63,6 +63,7 @@ export function drawFaults(draw: FaultDraw): DrawnFaults {
     random: draw.random.fork(),
     nodes: places,
     clients,
+    hasLongLinks: draw.regions.length > 0,
     allowed: HARM_KINDS.filter((kind) => faults.includes(kind)),
   });
   const machines = new MachineFaultPlan({

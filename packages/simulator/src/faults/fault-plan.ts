@@ -9,6 +9,8 @@ export interface FaultPlanOptions {
   readonly clients: number;
   /** The kinds that may occur. Each plan draws its own subset and frequency (swarm testing, Groce et al. 2012). */
   readonly allowed: readonly HarmKind[];
+  /** Over long links each protocol takes longer, and none would end between faults at the usual pace. */
+  readonly hasLongLinks?: boolean;
 }
 
 /**
@@ -23,13 +25,13 @@ export class FaultPlan {
   readonly #clients: number;
   #atMs = 0;
 
-  constructor({ random, nodes, clients, allowed }: FaultPlanOptions) {
+  constructor({ random, nodes, clients, allowed, hasLongLinks }: FaultPlanOptions) {
     this.#random = random;
     this.#nodes = nodes;
     this.#clients = clients;
     const some = shuffle(random, [...allowed]);
     this.kinds = some.slice(0, allowed.length === 0 ? 0 : 1 + below(random, some.length));
-    this.meanGapMs = 25 * 2 ** below(random, 7);
+    this.meanGapMs = (hasLongLinks ? 100 : 25) * 2 ** below(random, 7);
   }
 
   /** The next fault in the order of time. Undefined if there is none. */

@@ -231,7 +231,7 @@ export class RingOperators {
     const record = this.#knownRing();
     if (record === undefined) return undefined;
     const first = this.#cluster.at(places[0]!);
-    if (first.region !== undefined) return this.#moveIn(first.region, first, places.length > 1);
+    if (first.region !== undefined) return this.#moveInRegion(first, places.length > 1);
     const ids = places.map((place) => this.#cluster.at(place).id);
     const owns = (id: string): boolean => record.owners.some((owner) => owner.id === id);
     const nodes = ids.filter((id) => owns(id) === owns(ids[0]!));
@@ -243,7 +243,8 @@ export class RingOperators {
   }
 
   /** The node joins or leaves. So does its whole region if `asRegion` is set, or if the node alone cannot. */
-  #moveIn(region: string, node: SimulatedMachine, asRegion: boolean): RingOrder | undefined {
+  #moveInRegion(node: SimulatedMachine, asRegion: boolean): RingOrder {
+    const region = node.region!;
     const cluster = this.#cluster;
     const owners = ownersIn(cluster.ring.record.owners, region).map(({ id }) => id);
     if (!owners.includes(node.id)) {
@@ -255,7 +256,9 @@ export class RingOperators {
     if (owners.length > OWNERS_MIN && (hasFounder || !asRegion)) {
       return { case: "leave", value: { nodes: [node.id] } };
     }
-    return hasFounder ? undefined : { case: "leave", value: { nodes: owners } };
+    // The first region stays, so the last one moves in its place.
+    if (hasFounder) return this.#moveInRegion(cluster.nodes.at(-1)!, true);
+    return { case: "leave", value: { nodes: owners } };
   }
 
   #knownRing() {

@@ -13,6 +13,7 @@ import { REGION_HOME_MUTATIONS } from "./region-home-mutations.ts";
 
 import { REGION_QUORUM_MUTATIONS } from "./region-quorum-mutations.ts";
 import { REGION_REPAIR_MUTATIONS } from "./region-repair-mutations.ts";
+import { REGION_SEED_MUTATIONS } from "./region-seed-mutations.ts";
 import { SDK_MUTATIONS } from "./sdk-mutations.ts";
 import { TYPE_MUTATIONS } from "./type-mutations.ts";
 import { WATCH_MUTATIONS } from "./watch-mutations.ts";
@@ -451,6 +452,7 @@ export const MUTATIONS: readonly Mutation[] = [
   ...LINEARIZABLE_MUTATIONS,
   ...TYPE_MUTATIONS,
   ...EXPIRY_MUTATIONS,
+  ...REGION_SEED_MUTATIONS,
   ...REGION_QUORUM_MUTATIONS,
   ...RANGE_MUTATIONS,
   ...REGION_REPAIR_MUTATIONS,

@@ -41,6 +41,7 @@ export class FeedLoad {
   private constructor(parts: LifecycleParts) {
     this.#parts = parts;
     this.#client = new LifecycleClient(parts, "follower");
+    this.#client.staysLocal = true;
     this.#trims = parts.world.seed % TRIMMING_SHARE === 0;
   }
 

@@ -30,6 +30,8 @@ export class LifecycleClient {
   readonly #links: ClientLinks;
   #calls = 0;
   isOver = false;
+  /** Whether its strict calls are `local` in every region. */
+  staysLocal = false;
   /** The calls that no other clients make, by kind and outcome. */
   readonly tally: Record<string, number> = {};
   readonly violations: Violation[] = [];
@@ -46,7 +48,7 @@ export class LifecycleClient {
     const { world, cluster, random } = this.#parts;
     const { id, clientAddress } = pick(random, cluster.nodes);
     const call = create(ClientCallSchema, { body });
-    includeFirstRegion(world, clientAddress, call);
+    if (!this.staysLocal) includeFirstRegion(world, clientAddress, call);
     const request = call.body.value!;
     const key = "key" in request ? textOf(request.key) : undefined;
     const kind = "lookUp" in request && request.lookUp ? "lookUp" : body.case!;

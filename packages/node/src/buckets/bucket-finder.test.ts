@@ -65,7 +65,7 @@ function among(
     timers: time,
     store: { meta: async () => [], putMeta, recoveringPartitions: async () => [] },
     peers,
-    installedRing: { ring, untilInstalled: async () => {} },
+    installedRing: { ring, givenUp: [], untilInstalled: async () => {} },
     ringGossip: { agreeWith: async () => {} },
     ringRegisterClient: {
       read: async () => ({ type: "failed", detail: "nobody answers" }) as const,

@@ -1,12 +1,15 @@
 import type { NodeId } from "@coterie/core";
-import type { RingRecord } from "@coterie/hash-ring";
-import type { Cluster } from "./cluster.ts";
+import type { RingRecord, RingView } from "@coterie/hash-ring";
 
 /** What a message between two nodes crosses. Providers charge for both. */
 export type Boundary = "zone" | "region";
 
 /** Returns a function that says what lies between this node and another. Undefined: nothing that the ring knows. */
-export function boundariesOf(cluster: Cluster): (id: NodeId) => Boundary | undefined {
+export function boundariesOf(cluster: {
+  readonly self: NodeId;
+  readonly hasRing: boolean;
+  readonly ring: RingView;
+}): (id: NodeId) => Boundary | undefined {
   const boundaries = new Map<NodeId, Boundary>();
   let record: RingRecord | undefined;
   return (other) => {

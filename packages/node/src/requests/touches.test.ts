@@ -32,7 +32,10 @@ test.each([
       },
       { clusterMs: 5, earliestMs: 5, latestMs: 5 },
       {} as ClusterReplicas,
-      { getRange: () => expect.fail("a touch reads no range") },
+      {
+        getRange: () => expect.fail("a touch reads no range"),
+        widen: () => expect.fail("it has no bookmark"),
+      },
     );
     const era = { swept: 8, collected: 8 };
     const target = {

@@ -117,7 +117,7 @@ it("a lost disk gets the keys of the home all back from the other regions", asyn
   await begin(THREE, "all");
   // Its only replica is elsewhere, so it must not hold up the recovery.
   await accounts.createBucket("single", 1, "us");
-  expect(accounts.held.eu2).toBeGreaterThan(0);
+  expect(accounts.held["eu2"]).toBeGreaterThan(0);
   s.crash("eu2");
   s.machine("eu2").wipe();
   await s.start("eu2");

@@ -2,15 +2,23 @@ import type { Clock, NodeId } from "@coterie/core";
 import type { Era } from "@coterie/versions";
 import { Error_Code } from "@coterie/wire";
 import { askPeer } from "../cluster/ask-peer.ts";
+import type { Cluster } from "../cluster/cluster.ts";
 import { resultOf } from "../observation/answered-request.ts";
 import type { Span } from "../observation/spans.ts";
 import type { AskInEpochParts } from "../ring/installed/ask-in-epoch.ts";
 import { type Failure, isFailure } from "../wire/failure.ts";
-import { type AnswerOf, isWrite, type RequestKind, type RequestOf } from "../wire/request-kinds.ts";
+import {
+  type AnswerOf,
+  isForEachRegion,
+  isWrite,
+  type RequestKind,
+  type RequestOf,
+} from "../wire/request-kinds.ts";
 
 export interface ForwardingParts extends AskInEpochParts {
   readonly self: NodeId;
   readonly clock: Clock;
+  readonly cluster: Pick<Cluster, "ring">;
 }
 
 interface Forwardable<Kind extends RequestKind> {
@@ -33,6 +41,8 @@ interface Candidates<Kind extends RequestKind> {
   /** Time to keep for what follows, as a share of the time that one node gets. */
   readonly reservedShare?: number;
   readonly asFallback?: boolean;
+  /** The key has its majority over all regions. */
+  readonly isSpread?: boolean;
 }
 
 interface Attempts<Kind extends RequestKind> {
@@ -46,13 +56,15 @@ interface Attempts<Kind extends RequestKind> {
 
 /** Share of its time that another node gets. The rest is for its answer to come back. */
 const COORDINATOR_SHARE = 0.9;
+/** The least time for an attempt over long links. In equal shares of a short timeout, no attempt could succeed. */
+const FAR_PATIENCE_MS = 800;
 
 /**
  * Asks one node after the other to coordinate a request, until one answers. A write may be sent again, because its
  * operation id makes it one write. After an attempt with an unknown outcome, it is marked as a retry.
  */
 export async function askCoordinators<Kind extends RequestKind>(
-  { self, clock, peers, ringGossip }: ForwardingParts,
+  { self, clock, cluster, peers, ringGossip }: ForwardingParts,
   { kind, request, target, isInDoubt }: Forwardable<Kind>,
   {
     nodes,
@@ -61,14 +73,17 @@ export async function askCoordinators<Kind extends RequestKind>(
     refusalIn,
     reservedShare = 0,
     asFallback = false,
+    isSpread = false,
   }: Candidates<Kind>,
 ): Promise<Attempts<Kind>> {
   const refusals: Failure[] = [];
   while (nodes.length > 0) {
-    // Each node gets a share of the remaining time, so that one that hangs leaves time for the next.
-    const patienceMs = (target.deadlineMs - clock.monotonicMs()) / (nodes.length + reservedShare);
-    if (patienceMs < 1) break;
     const node = nodes[0]!;
+    const leftMs = target.deadlineMs - clock.monotonicMs();
+    const leastMs = goesFar(node) ? Math.min(leftMs, FAR_PATIENCE_MS) : 0;
+    // Each node gets a share of the remaining time, so that one that hangs leaves time for the next.
+    const patienceMs = Math.max(leastMs, leftMs / (nodes.length + reservedShare));
+    if (patienceMs < 1) break;
     nodes = nodes.slice(1);
     const attempt = isInDoubt ? { ...request, retry: true } : request;
     const answer = await (node === self && coordinateHere
@@ -86,6 +101,16 @@ export async function askCoordinators<Kind extends RequestKind>(
     nodes = next;
   }
   return { answer: undefined, refusals, isInDoubt };
+
+  function goesFar(node: NodeId): boolean {
+    const { ring } = cluster;
+    if (ring.regions.length === 1) return false;
+    const region = ring.regionOf(node);
+    if (isSpread || isForEachRegion(request) || region !== ring.regionOf(self)) return true;
+    // The writes of a region that leaves need all regions.
+    const { next } = ring.record;
+    return isWrite(request) && next.length > 0 && next.every((owner) => owner.region !== region);
+  }
 
   async function forward(
     node: NodeId,

@@ -129,6 +129,7 @@ export class LinearizableRequests {
     const { answer, refusals, isInDoubt } = await askCoordinators(this.#parts, routed, {
       nodes: this.#coordinators(key),
       coordinateHere: (attempt) => this.#coordinate(asked, attempt),
+      isSpread: this.#isSpread(key),
       refusalIn: refusalOfOlderRing,
       after: (code, rest) => {
         if (code !== Error_Code.NOT_PRIMARY) return MEANINGS[code] === "final" ? undefined : rest;

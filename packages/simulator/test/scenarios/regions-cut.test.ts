@@ -45,3 +45,18 @@ it("both regions work through a cut of ten minutes, and have all writes two minu
   }
   expect(await scenario.settle()).toEqual([]);
 }, 120_000);
+
+it("a node that forwards an each write gives the first coordinator time for its long trips", async () => {
+  const scenario = await Scenario.begin({
+    regions: { eu: 4, us: 3 },
+    spares: { us: 1 },
+    roundTripMs: 150,
+    timeoutMs: 500,
+  });
+  for (const forwarder of [scenario.nodesOf("cart", "eu")[3]!, "us4"]) {
+    expect(await scenario.via(forwarder).put("cart", forwarder, { regions: "each" })).toMatchObject(
+      { outcome: "ok" },
+    );
+  }
+  expect(await scenario.settle()).toEqual([]);
+});

@@ -14,6 +14,9 @@ export interface EraOfPrimariesParts {
   readonly replicas: Pick<Replicas, "read">;
 }
 
+/** The least time for an owner that may be in another region. */
+const FAR_PATIENCE_MS = 300;
+
 /**
  * Finds the era of a write that this node received before it knew which collection rounds were closed. Collection
  * rounds do not sweep a node that owns nothing, or that becomes an owner only at the end of a ring change. So such a
@@ -32,7 +35,9 @@ export async function eraOfPrimaries(
   for (const [tried, owner] of owners.entries()) {
     const monotonicMs = clock.monotonicMs();
     // Half of the time is reserved for the write itself.
-    const patienceMs = (deadlineMs - monotonicMs) / (2 * (owners.length - tried));
+    const leftMs = (deadlineMs - monotonicMs) / 2;
+    const leastMs = cluster.ring.regions.length > 1 ? Math.min(leftMs, FAR_PATIENCE_MS) : 0;
+    const patienceMs = Math.max(leastMs, leftMs / (owners.length - tried));
     const { epoch } = cluster.ring.record;
     const asFallback = fallbacks.includes(owner);
     const options = { epoch, deadlineMs: monotonicMs + patienceMs, asFallback };

@@ -1,7 +1,6 @@
 // Whom a node asks to coordinate a request for a key of which it is no primary: the primaries, then the fallbacks.
 import type { NodeId } from "@coterie/core";
 import { Error_Code } from "@coterie/wire";
-import type { Cluster } from "../../cluster/cluster.ts";
 import { askCoordinators, type ForwardingParts } from "../../forwarding/ask-coordinators.ts";
 import { type Failure, failure } from "../../wire/failure.ts";
 import { type AnswerOf, isWrite, type RequestKind } from "../../wire/request-kinds.ts";
@@ -69,7 +68,7 @@ export async function forwardToPrimaries<Kind extends RequestKind>(
  * coordinate, the answer is the last refusal. If none refuses either, it is `ofPrimaries`.
  */
 export async function askFallbacks<Kind extends RequestKind>(
-  parts: ForwardingParts & { readonly cluster: Pick<Cluster, "ring"> },
+  parts: ForwardingParts,
   routed: RoutedRequest<Kind>,
   nodes: readonly NodeId[],
   coordinateHere: (routed: RoutedRequest<Kind>) => Promise<AnswerOf<Kind> | Failure>,

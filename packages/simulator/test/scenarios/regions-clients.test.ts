@@ -47,7 +47,9 @@ it.each([true, false])(
     const warnings: string[] = [];
     const onWarning = (sentence: string): void => void warnings.push(sentence);
     const eu = await open({ discover, onWarning });
-    const us = await open({ discover, onWarning, region: "us" });
+    const us = await open({ discover, onWarning, region: "us" }).catch((error) =>
+      expect.fail(String(error)),
+    );
     for (const key of KEYS) {
       await until(story(eu).put(key, "v", "unseen"));
       await until(Promise.all([eu.buckets(), us.buckets()]));
@@ -135,7 +137,9 @@ it("only the calls that may do so fail over to the nearest region, and all come 
   expect(await regionsOf(usual)).toEqual(["us"]);
   expect(await until(keysOf(usual))).toEqual(["k"]);
   expect(await regionsOf(always, STRICT)).toEqual(["us"]);
-  await expect(regionsOf(usual, STRICT)).rejects.toThrow(/no node of region eu.*failover: true/);
+  expect(await regionsOf(usual, STRICT).then(String, String)).toMatch(
+    /no node of region eu.*failover: true/,
+  );
   await expect(regionsOf(usual, { monotonic: true })).rejects.toThrow("failover: true");
   await expect(regionsOf(never)).rejects.toMatchObject({ code: "UNAVAILABLE" });
   for (const discover of [true, false]) {

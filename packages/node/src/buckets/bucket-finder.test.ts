@@ -65,7 +65,7 @@ function among(
     timers: time,
     store: { meta: async () => [], putMeta, recoveringPartitions: async () => [] },
     peers,
-    installedRing: { ring, givenUp: [], untilInstalled: async () => {} },
+    installedRing: { ring, givenUp: new Set<string>(), untilInstalled: async () => {} },
     ringGossip: { agreeWith: async () => {} },
     ringRegisterClient: {
       read: async () => ({ type: "failed", detail: "nobody answers" }) as const,

@@ -131,6 +131,12 @@ describe("seeds that found something", () => {
     expect((await simulate(run)).violations).toEqual([]);
   });
 
+  it("seed 7100109: a watcher was blamed for an expiry that another node's clock had not reached", async () => {
+    const run = { seed: 7_100_109, nodes: 5, operations: 300, faults: FAULT_KINDS };
+    const watched = { ...run, deletes: true, ranges: true, watches: true };
+    expect((await simulate(watched)).violations).toEqual([]);
+  });
+
   it("seed 710002185: when two writes in one batch replaced a damaged row, the second one reported no recovery", async () => {
     const run = { seed: 710_002_185, nodes: 5, operations: 400, faults: FAULT_KINDS };
     expect((await simulate(run)).violations).toEqual([]);

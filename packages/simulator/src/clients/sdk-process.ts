@@ -12,6 +12,8 @@ export interface SdkProcessOptions {
   readonly random: SeededRandom;
   /** Where the process runs. It begins with the addresses of the nodes there. */
   readonly region?: string | undefined;
+  /** The only address that it begins with. */
+  readonly address?: string;
   readonly storeOptions?: ConstructorParameters<typeof Store>[2];
   /** Sees each reply of a node, also those that the SDK hides from its caller. */
   readonly onReply?: (node: string, body: ClientReply["body"]) => void;
@@ -30,7 +32,7 @@ export class SdkProcess {
   readonly process: SimulatedProcess;
   readonly #options: SdkProcessOptions;
 
-  private constructor(options: SdkProcessOptions) {
+  constructor(options: SdkProcessOptions) {
     const { name, world, cluster, random, region, storeOptions } = options;
     this.#options = options;
     this.process = new SimulatedProcess(world.time, new MachineClock(world.time));
@@ -48,9 +50,11 @@ export class SdkProcess {
         }),
     };
     this.store = new Store(
-      cluster.nodes
-        .filter((node) => !region || node.region === region)
-        .map(({ address }) => address),
+      options.address
+        ? [options.address]
+        : cluster.nodes
+            .filter((node) => !region || node.region === region)
+            .map(({ address }) => address),
       { dialer, clock: this.process, timers: this.process, random: random.fork() },
       { name, timeoutMs: TIMEOUT_MS, limits: { heartbeatMs: HEARTBEAT_MS }, ...storeOptions },
     );

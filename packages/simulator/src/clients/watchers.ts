@@ -22,7 +22,7 @@ interface Subject {
   readonly name: string;
   readonly write: (value: number, options: { readonly ttlMs?: number }) => Promise<unknown>;
   readonly remove: () => Promise<unknown>;
-  readonly read: () => Promise<State>;
+  readonly read: (store: Store) => Promise<State>;
   readonly states: AsyncIterable<State>;
   seen?: string;
 }
@@ -36,14 +36,17 @@ const CATCH_UP_MS = 65_000;
 const PROMPT_MS = 3_000;
 const TTL_MS = 2_000;
 const STEP_MS = 100;
+const EACH_NODE_MS = 1_000;
 
 /** One process watches a key of each kind and a page, over unreliable connections. Another one writes them. */
 export class Watchers {
   readonly #options: WatchersOptions;
-  readonly #stores: readonly Store[];
+  readonly #stores: Store[];
+  readonly #watcher: Store;
   readonly #subjects: Set<Subject>;
   readonly #violations: Violation[] = [];
   readonly #work: Promise<unknown>;
+  #storesOfOneNode: Promise<Store[]> | undefined;
   #writes = 0;
   #isOver = false;
   readonly tally = { "watch ok": 0 };
@@ -52,6 +55,7 @@ export class Watchers {
     const subjects = subjectsOf(writer.store, watcher.store);
     this.#options = options;
     this.#stores = [writer.store, watcher.store];
+    this.#watcher = watcher.store;
     this.#subjects = new Set(subjects);
     for (const subject of subjects) void this.#follow(subject);
     this.#work = Promise.all([
@@ -141,16 +145,34 @@ export class Watchers {
 
   async #expectLatest(subject: Subject, withinMs: number, after: string): Promise<void> {
     let latest = "";
-    for (let waitedMs = 0; waitedMs < withinMs; waitedMs += STEP_MS) {
+    for (let waitedMs = STEP_MS; waitedMs <= withinMs; waitedMs += STEP_MS) {
       await this.#options.world.sleep(STEP_MS);
-      const state = await orError(subject.read());
-      latest = state instanceof CoterieError ? state.message : inWords(state);
+      latest = await readInWords(subject, this.#watcher);
       if (latest === subject.seen) return;
+      const asksEach = !this.#options.areClocksRight && waitedMs % EACH_NODE_MS === 0;
+      if (asksEach && (await this.#isLatestAtSomeNode(subject))) return;
     }
     this.#blame(
       subject,
       `${withinMs} ms after ${after}, its watcher has ${subject.seen}, and a read ${latest}`,
     );
+  }
+
+  /** A read's coordinator decides what has expired. So equal replicas give different results if clocks differ. */
+  async #isLatestAtSomeNode(subject: Subject): Promise<boolean> {
+    const { world, cluster, random } = this.#options;
+    this.#storesOfOneNode ??= Promise.all(
+      cluster.ring.record.owners.map(async ({ id }) => {
+        const { address, region } = cluster.node(id);
+        const where = { name: `reader-${id}`, address, region, storeOptions: { discover: false } };
+        const { store } = new SdkProcess({ world, cluster, random, ...where });
+        this.#stores.push(store);
+        await orError(store.ready(PROMPT_MS));
+        return store;
+      }),
+    );
+    const states = (await this.#storesOfOneNode).map((store) => readInWords(subject, store));
+    return (await Promise.all(states)).some((state) => state === subject.seen);
   }
 
   #blame({ name }: Subject, detail: string): void {
@@ -163,15 +185,15 @@ function subjectsOf(writer: Store, watcher: Store): Subject[] {
   const room = writer.bucket<number>("watched-lww", { merge: "lww" }).group("room");
   const sets = writer.bucket("watched-types", { type: set<number>() });
   const register = writer.bucket<number>("watched-linearizable", { mode: "linearizable" });
-  const rawRoom = watcher.rawBucket(room.name).group("room");
+  const rawRoom = (store: Store) => store.rawBucket(room.name).group("room");
   const page = { prefix: "p", limit: 3, reverse: true };
   const key = (
     name: string,
-    bucket = watcher.rawBucket(name),
+    bucket = (store: Store) => store.rawBucket(name),
   ): Omit<Subject, "write" | "remove"> => ({
     name,
-    read: () => bucket.get("k"),
-    states: bucket.watch("k"),
+    read: (store) => bucket(store).get("k"),
+    states: bucket(watcher).watch("k"),
   });
   return [
     {
@@ -196,12 +218,17 @@ function subjectsOf(writer: Store, watcher: Store): Subject[] {
     },
     {
       name: "watched-page",
-      read: () => rawRoom.range(page),
-      states: rawRoom.watchRange(page),
+      read: (store) => rawRoom(store).range(page),
+      states: rawRoom(watcher).watchRange(page),
       write: (value, options) => room.put(`p${value % 4}`, value, options),
       remove: () => room.delete("p3"),
     },
   ];
+}
+
+async function readInWords({ read }: Subject, store: Store): Promise<string> {
+  const state = await orError(read(store));
+  return state instanceof CoterieError ? state.message : inWords(state);
 }
 
 function inWords(state: State): string {

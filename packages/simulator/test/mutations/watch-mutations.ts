@@ -51,6 +51,11 @@ export const WATCH_MUTATIONS: readonly Mutation[] = [
     edit(WATCHES, "const found = compare(", "waiter.isStale = false; const found = compare("),
   ),
   mutationShownBy(
+    { file, title: "has when the wait begins" },
+    "watch: a commit from before the wait is missed",
+    edit(WATCHES, "reads === 1 && skipsSelf", "false"),
+  ),
+  mutationShownBy(
     { file, title: "leaves the ring" },
     "watch: a new ring wakes nobody",
     edit(WATCHES, "place !== waiter.place", "false"),

@@ -133,6 +133,34 @@ it("no write is lost that commits during the read", async () => {
   expect(await within(100, waiting)).toMatchObject({ unchanged: false });
 });
 
+it("no write is lost that only a joining replica has when the wait begins", async () => {
+  const writer = story(await storeAt(first));
+  await done(writer.put("k", 0));
+  await scenario.changeRing(first, { kind: "leave", nodes: [third] });
+  scenario.crash(third);
+  await scenario.run(500);
+  for (const id of [first, second]) scenario.machine(id).disk.commitMs = 60;
+  for (let i = 1; i <= 5; i++) {
+    const { digest } = await done(ask(first, {}));
+    const writing = writer.put("k", i);
+    await scenario.run(15);
+    expect(scenario.cluster.ring.record.phase).toBe("joining");
+    expect(await within(400, ask(outsider, { digest }))).toMatchObject({ unchanged: false });
+    await done(writing);
+    await scenario.run(100);
+  }
+});
+
+it("a value expires for each watcher by the clock of its node", async () => {
+  const both = [await follow(await storeAt(first)), await follow(await storeAt(second))];
+  scenario.machine(second).clock.offsetMs = -5_000;
+  await done(story(await storeAt(first)).put("k", 1, { ttlMs: 1_000 }));
+  await scenario.run(4_000);
+  expect(both.map((seen) => seen.at(-1))).toEqual(["absent", 1]);
+  await scenario.run(2_200);
+  for (const seen of both) expect(seen).toEqual(["absent", 1, "absent"]);
+});
+
 it("a watch goes on when its node crashes, and after all have been down", async () => {
   const onRetry = vi.fn();
   const seen = await follow(store, { onRetry });

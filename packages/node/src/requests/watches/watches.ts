@@ -157,8 +157,10 @@ export class Watches {
     const { poll, endMs } = waiter;
     let rechecks = RECHECKS_MS.length;
     for (let reads = 1; ; reads++) {
-      const { answer, againMs, isOlder } = await this.#look(waiter);
+      const { answer, againMs, isOlder, skipsSelf } = await this.#look(waiter);
       if (againMs === undefined) return answer;
+      // This node may have committed a write before the wait began. No event will tell when the others have it.
+      if (reads === 1 && skipsSelf) rechecks = 0;
       const readMs = clock.monotonicMs();
       const untilMs = Math.min(
         endMs,
@@ -173,10 +175,13 @@ export class Watches {
   }
 
   /** Reads once. With `againMs`, the wait goes on, and `answer` is for its end. It keeps no values in memory. */
-  async #look(
-    waiter: Waiter,
-  ): Promise<{ answer: WatchedResult | Failure; againMs?: number; isOlder?: boolean }> {
-    const { clock, clockCheck } = this.#parts;
+  async #look(waiter: Waiter): Promise<{
+    answer: WatchedResult | Failure;
+    againMs?: number;
+    isOlder?: boolean;
+    skipsSelf?: boolean;
+  }> {
+    const { clock, clockCheck, cluster } = this.#parts;
     const result = await this.#readInTurn(waiter);
     if (isFailure(result)) return { answer: result };
     const digest = digestOf(result);
@@ -195,7 +200,10 @@ export class Watches {
     // A value outlives its expiry if another clock decides, or another entry of its register.
     const againMs = expiresInMs < -POLL_MS ? POLL_MS : Math.max(expiresInMs, PAUSE_MS);
     const isTold = this.#hearOfWrites(waiter) && !isOlder;
-    return { answer, isOlder, againMs: isTold ? againMs : Math.min(againMs, POLL_MS) };
+    const skipsSelf =
+      !result.receipt?.acknowledged.includes(cluster.self) &&
+      this.#primariesOf(waiter).includes(cluster.self);
+    return { answer, isOlder, skipsSelf, againMs: isTold ? againMs : Math.min(againMs, POLL_MS) };
   }
 
   /**

@@ -44,7 +44,7 @@ test("writing what is no actor is a bug", () => {
     "",
     "a1b2",
     "A1B2C3D4E5F60718",
-    "000000000000000g",
+    ...[..."/:WZ_`g"].map((digit) => digit.padStart(16, "0")),
     "0".repeat(17),
     "é".repeat(16),
   ]) {

@@ -56,7 +56,7 @@ function wordAt(actor: ActorId, at: number): number {
   let digits = 0;
   for (let i = at; i < at + 8; i++) {
     const code = actor.charCodeAt(i);
-    const digit = code <= 0x39 ? code - 0x30 : code - 0x57;
+    const digit = code >= 0x61 ? code - 0x57 : code <= 0x39 ? code - 0x30 : -1;
     word = (word << 4) | digit;
     // A wrong digit is negative or above 15. It sets bits above the fourth, which are checked at the end.
     digits |= digit;

@@ -1,6 +1,7 @@
 import { create } from "@bufbuild/protobuf";
 import { encodeUtf8 } from "@coterie/core";
 import { Error_Code, GetResponseSchema, ReadFeedResponseSchema } from "@coterie/wire";
+import { Regions } from "@coterie/wire/internal";
 import { expect, test } from "vitest";
 import { refuse, type Script, ScriptedCluster } from "./scripted-cluster.ts";
 
@@ -11,7 +12,7 @@ const group = encodeUtf8("g");
 async function following(entry: object, get: Script) {
   const cluster = new ScriptedCluster();
   const value = create(ReadFeedResponseSchema, {
-    entries: [{ group, entry: { key, ...entry } }],
+    entries: [{ group, r: 3, regions: Regions.EACH, entry: { key, ...entry } }],
     cursor: Buffer.from("next", "base64url"),
     caughtUp: true,
   });
@@ -40,6 +41,8 @@ test("the cursor stays before a key that is too large for a page, until a get ha
     groupedKey: { group, key },
     strict: true,
     monotonic: true,
+    r: 3,
+    regions: Regions.EACH,
   });
 });
 

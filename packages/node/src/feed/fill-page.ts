@@ -3,7 +3,7 @@ import type { Bucket } from "@coterie/quorum";
 import { parseRowKey } from "@coterie/shard-engine";
 import { contextOwnerOf } from "@coterie/shard-engine/internal";
 import { create, ReceiptSchema, type Sibling } from "@coterie/wire";
-import type { FeedEntry } from "@coterie/wire/internal";
+import { type FeedEntry, Regions } from "@coterie/wire/internal";
 import { typedAnswer } from "../requests/data-types/typed-answer.ts";
 import { readAnswer } from "../requests/read-answer.ts";
 import { ROOM_BYTES } from "../wire/message-room.ts";
@@ -103,6 +103,8 @@ function feedEntryOf(
   return {
     $typeName: "coterie.v1.FeedEntry",
     group,
+    r: tooLarge ? state.r : undefined,
+    regions: tooLarge && state.eachRegion ? Regions.EACH : undefined,
     entry: {
       $typeName: "coterie.v1.RangeEntry",
       key,

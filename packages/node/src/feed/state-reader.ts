@@ -21,6 +21,9 @@ export interface KeyState {
   readonly versions: Uint8Array;
   /** Primaries that may have more than this state. It does not use up their entries. */
   readonly ahead: readonly NodeId[];
+  /** The quorum with which another read finds at least this state. */
+  readonly r: number;
+  readonly eachRegion: boolean;
 }
 
 interface Survey {
@@ -124,7 +127,10 @@ export class StateReader {
   }
 
   /** The state, if all have the same, and if they are enough. */
-  #agreedState({ nodes, placement }: Survey, replies: readonly Reply[]): KeyState | undefined {
+  #agreedState(
+    { nodes, placement, eachRegion }: Survey,
+    replies: readonly Reply[],
+  ): KeyState | undefined {
     const [first] = replies;
     if (first?.type !== "row") return undefined;
     const versions = first.versions ?? EMPTY;
@@ -135,7 +141,7 @@ export class StateReader {
       (reply.era?.swept ?? 0) === (first.era?.swept ?? 0) &&
       (reply === first || bytesEqual(reply.versions ?? EMPTY, causality));
     return replies.every(agrees) && this.#areEnough(nodes, placement)
-      ? { versions, ahead: [] }
+      ? { versions, ahead: [], r: this.#rOf(placement.readGroups[0]!), eachRegion }
       : undefined;
   }
 
@@ -154,16 +160,12 @@ export class StateReader {
     { row, nodes, placement, eachRegion }: Survey,
     replies: readonly Reply[],
   ): Promise<KeyState | undefined> {
+    const r = this.#rOf(placement.readGroups[0]!);
     const outcome = await this.#parts.coordinator.get({
       row,
       bucket: this.#bucket,
       deadlineMs: this.#deadlineMs,
-      consistency: {
-        count: this.#rOf(placement.readGroups[0]!),
-        level: undefined,
-        strict: true,
-        eachRegion,
-      },
+      consistency: { count: r, level: undefined, strict: true, eachRegion },
       monotonic: true,
     });
     if (outcome.type !== "ok") return undefined;
@@ -176,6 +178,8 @@ export class StateReader {
     return {
       versions: outcome.versions,
       ahead: nodes.filter((_, i) => !isIncluded(replies[i], i)),
+      r,
+      eachRegion,
     };
   }
 

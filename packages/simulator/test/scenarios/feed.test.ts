@@ -5,6 +5,7 @@ import {
   DropBucketRequestSchema,
   ReadFeedRequestSchema,
   type ReadFeedResponse,
+  Regions,
   SetFeedRequestSchema,
 } from "@coterie/wire/internal";
 import { afterEach, describe, expect, it } from "vitest";
@@ -139,7 +140,7 @@ describe("a feed", () => {
   });
 
   it("only names a key whose siblings are too large for one answer, and the SDK fetches them", async () => {
-    await begin({ owners: 4, bucket: { n: 4, r: 3 } });
+    await begin({ owners: 4, bucket: { n: 4, r: 3, wMin: 1 } });
     const { world, cluster } = scenario;
     const all = [...OWNERS, "n4"];
     for (const id of all) scenario.isolate(id);
@@ -153,7 +154,9 @@ describe("a feed", () => {
     const pages = store
       .rawBucket(bucket)
       .feed({ cursor: Buffer.from(cursor).toString("base64url") });
-    expect((await next()).entries.map(({ entry }) => entry!.tooLarge)).toEqual([true]);
+    expect((await next()).entries).toMatchObject([
+      { entry: { tooLarge: true }, r: 4, regions: Regions.EACH },
+    ]);
     expect((await done(pages.next())).value!.entries[0]!.read.siblings.length).toBe(8);
     expect((await done(pages.next())).value!.caughtUp).toBe(true);
   });

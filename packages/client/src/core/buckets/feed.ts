@@ -6,6 +6,7 @@ import {
   type ReadFeedResponse,
   type FeedEntry as WireEntry,
 } from "@coterie/wire";
+import { Regions } from "@coterie/wire/internal";
 import { CoterieError } from "../coterie-error.ts";
 import { checkCallOptions } from "../option-checks.ts";
 import type { OptionGate } from "../option-table.ts";
@@ -184,9 +185,16 @@ export class Feed {
   async #readWhole(entry: WireEntry, limits: CallLimits): Promise<Change> {
     const { bucket, kvClient } = this.#parts;
     const { key } = changeOf(entry);
+    const regions = entry.regions === Regions.EACH ? "each" : "local";
     return {
       key,
-      read: await kvClient.get(bucket, key, { mode: "strict", monotonic: true, ...limits }),
+      read: await kvClient.get(bucket, key, {
+        mode: "strict",
+        monotonic: true,
+        r: entry.r,
+        regions,
+        ...limits,
+      }),
     };
   }
 }

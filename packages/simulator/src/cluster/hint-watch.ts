@@ -27,6 +27,9 @@ export interface HintWatchParts {
   readonly regionOf?: (node: NodeId) => string | undefined;
 }
 
+/** More than a stored hint takes besides its key and its versions. */
+const HEADER_BYTES = 128;
+
 /** What one write has added to a hint. */
 interface Addition {
   readonly versions: Uint8Array;
@@ -37,8 +40,8 @@ interface Addition {
 /**
  * Watches hints from outside, and checks three rules:
  * 1. Hints take no more space than the limit.
- * 2. When a hint is dropped, every primary of its key has durably all that the hint had. Only a shard that is short of
- *    space removes one that its node wants to keep, and then only other regions may lack it.
+ * 2. When a hint is dropped, every primary of its key has durably all that the hint had. Only a shard whose hint space
+ *    is half full removes one that its node wants to keep, and then only other regions may lack it.
  * 3. A node that stops being an owner has no hints.
  *
  * Nodes that ever lost their disk are left out, because they may have confirmed the data before they lost it.
@@ -47,6 +50,8 @@ export class HintWatch {
   readonly #parts: HintWatchParts;
   /** For each key, the nodes that have kept hints of it, and what the present hint of each consists of. */
   readonly #hints = new Map<string, Map<NodeId, readonly Addition[]>>();
+  /** The most by which the open batch of each shard has made its hints grow. */
+  readonly #growth = new WeakMap<ShardMailbox, { batches: number; bytes: number }>();
   /** Nodes that ever lost their disk. */
   readonly #lost = new Set<NodeId>();
   /** Keys of which a node had kept hints when it lost its disk. */
@@ -75,6 +80,20 @@ export class HintWatch {
     return eras.find(([each]) => each === partition)?.[1] ?? 0;
   }
 
+  /** A write or a drop of a hint is staged. Returns whether more than half of the space was taken before it. */
+  async staged(
+    mailbox: ShardMailbox,
+    row: RowKey,
+    added: Uint8Array | undefined,
+  ): Promise<boolean> {
+    const { batches, hintBytes } = await mailbox.stats();
+    const last = this.#growth.get(mailbox);
+    const grown = last?.batches === batches ? last.bytes : 0;
+    const bytes = grown + HEADER_BYTES + (added === undefined ? 0 : row.length + added.length);
+    this.#growth.set(mailbox, { batches, bytes });
+    return hintBytes + grown > this.#parts.bytesMax / 2;
+  }
+
   /** A hint, or an addition to it, is durable. `sweep` is what `checkShard` returned when the write came. */
   kept(node: NodeId, key: string, versions: Uint8Array, sweep: number): void {
     this.#replace(node, key, [...this.#additions(node, key), { versions, sweep }]);
@@ -99,6 +118,7 @@ export class HintWatch {
     key: string,
     { row, stillFor = "" }: DropHintCommand,
     mailbox: ShardMailbox,
+    wasHalfFull: boolean,
   ): Promise<void> {
     const { lookAtPrimaries, mayHandOver, regionOf } = this.#parts;
     const additions = this.#additions(node, key);
@@ -111,7 +131,9 @@ export class HintWatch {
     // What came while the shard was asked belongs to the next hint.
     this.#replace(node, key, this.#additions(node, key).slice(additions.length));
     const delivered = additions.filter((each) => each.sweep === sweep);
-    const givenUp = nodeIdsIn(stillFor).filter((id) => regionOf?.(id) !== regionOf?.(node));
+    const givenUp = nodeIdsIn(stillFor).filter(
+      (id) => wasHalfFull && regionOf?.(id) !== regionOf?.(node),
+    );
     let heirs = mayHandOver(node) ? this.#heirs(node, key, delivered) : 0;
     for (const asked of lookAtPrimaries(key, node, row)) {
       void asked.then((held) => {

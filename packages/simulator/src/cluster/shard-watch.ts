@@ -169,10 +169,16 @@ export class ShardWatch {
     const sweep = isHint ? this.hints.checkShard(command.row, mailbox) : undefined;
     let operations: string[] = [];
     let hinted: Uint8Array | undefined;
+    let wasHalfFull = false;
     const staged = write.staged.then((result) => {
       operations = this.#onStaged(node, key, command, result);
       if (command.type === "keepHint") hinted = command.versions;
       else if (isHint && result.type === "minted") hinted = result.versions;
+      if (result.type !== "refused" && (isHint || command.type === "dropHint")) {
+        void this.hints.staged(mailbox, command.row, hinted).then((was) => {
+          wasHalfFull = was;
+        });
+      }
       return result;
     });
     const committed = write.committed.then((result) => {
@@ -183,7 +189,8 @@ export class ShardWatch {
         void sweep?.then((at) => this.hints.kept(node, key, versions, at));
       }
       if (command.type === "dropRow") this.#dropped(node, key);
-      if (command.type === "dropHint") void this.hints.dropped(node, key, command, mailbox);
+      if (command.type === "dropHint")
+        void this.hints.dropped(node, key, command, mailbox, wasHalfFull);
       return result;
     });
     return { staged, committed };

@@ -86,6 +86,8 @@ export interface MergeOptions {
   readonly hintFor?: NodeIdList;
   /** The receiver passes the versions on to the replicas of its region. */
   readonly relay?: RelayOrder | undefined;
+  /** The sender is a `Relay`, so the coordinator may never hear the receiver's answer. */
+  readonly fromRelay?: boolean | undefined;
   /**
    * The era in which the versions were read. The replica refuses them if that was before the sweep of its last closed
    * round. Undefined: the first era.

@@ -63,7 +63,12 @@ function among(
     self: "n1",
     clock: time,
     timers: time,
-    store: { meta: async () => [], putMeta, recoveringPartitions: async () => [] },
+    store: {
+      meta: async () => [],
+      putMeta,
+      recoveringPartitions: async () => [],
+      writeGate: { isRingDistrusted: false },
+    },
     peers,
     installedRing: { ring, givenUp: new Set<string>(), untilInstalled: async () => {} },
     ringGossip: { agreeWith: async () => {} },

@@ -31,7 +31,9 @@ const TELLINGS = 4;
 
 export interface BucketsParts {
   readonly self: NodeId;
-  readonly store: Pick<NodeStore, "meta" | "putMeta">;
+  readonly store: Pick<NodeStore, "meta" | "putMeta"> & {
+    readonly writeGate: Pick<NodeStore["writeGate"], "isRingDistrusted">;
+  };
   readonly peers: Pick<Peers, "up" | "isUp" | "call">;
   readonly installedRing: Pick<InstalledRing, "ring" | "givenUp">;
   readonly ringGossip: Pick<RingGossip, "agreeWith">;
@@ -66,6 +68,7 @@ export class Buckets {
   #changes = 0;
   /** For each node, `#changes` at the start of the last exchange of all buckets, if that has succeeded. */
   readonly #changesTold = new Map<NodeId, number>();
+  readonly #mayHaveForgotten = new Set<NodeId>();
   /** The highest epoch of a ring that another node has named. */
   #epochElsewhere = 0;
 
@@ -320,7 +323,14 @@ export class Buckets {
    */
   async exchange({ buckets, names }: BucketSync): Promise<BucketSync> {
     await this.merge(definitionsFromWire(buckets));
-    return this.#sync(names);
+    const ours = this.#sync(names);
+    if (this.#store.writeGate.isRingDistrusted) ours.mayHaveForgotten = true;
+    return ours;
+  }
+
+  /** Whether the peer's last answer came after it had lost data, and before a majority could tell it the buckets. */
+  mayHaveForgotten(peer: NodeId): boolean {
+    return this.#mayHaveForgotten.has(peer);
   }
 
   /**
@@ -339,7 +349,9 @@ export class Buckets {
       const asked = await askPeer(this.#peers, peer, "buckets", value, timeoutMs);
       if (asked.type !== "answer") return false;
       if (names.length === 0) this.#changesTold.set(peer, changes);
-      const { buckets, epoch } = asked.value;
+      const { buckets, epoch, mayHaveForgotten } = asked.value;
+      if (mayHaveForgotten) this.#mayHaveForgotten.add(peer);
+      else this.#mayHaveForgotten.delete(peer);
       this.#epochElsewhere = Math.max(this.#epochElsewhere, epoch);
       await this.merge(definitionsFromWire(buckets));
       const { ring } = this.#installedRing;

@@ -17,7 +17,7 @@ export interface OwnerInquiryParts {
   readonly store: Pick<NodeStore, "recoveringPartitions">;
   readonly peers: Pick<Peers, "addressOf">;
   readonly installedRing: Pick<InstalledRing, "ring" | "givenUp">;
-  readonly buckets: Pick<Buckets, "getKnown" | "exchangeWith">;
+  readonly buckets: Pick<Buckets, "getKnown" | "exchangeWith" | "mayHaveForgotten">;
 }
 
 /** What the owners have said about a bucket. */
@@ -78,7 +78,8 @@ export class OwnerInquiry {
         const leftMs = untilMs - clock.monotonicMs();
         if (leftMs <= 0) return;
         if (peers.addressOf(owner) !== undefined) {
-          if (await buckets.exchangeWith(owner, leftMs, [name])) heard.add(owner);
+          const hasAnswered = await buckets.exchangeWith(owner, leftMs, [name]);
+          if (hasAnswered && !buckets.mayHaveForgotten(owner)) heard.add(owner);
           return;
         }
         await sleep(timers, ADDRESS_PAUSE_MS);

@@ -164,7 +164,11 @@ export class ClusterReplicas implements Replicas {
       if (this.#isDropped(bucket)) return Promise.resolve(DROPPED);
       const { epoch, era, hintFor } = options;
       const versioned = { epoch, row, bucket, versions, era };
-      const restamps = mayRestamp(bucket, options.repair, this.#clockCheck);
+      const restamps = mayRestamp(
+        bucket,
+        options.repair || options.fromRelay === true,
+        this.#clockCheck,
+      );
       return hintFor === undefined
         ? this.#writeToOwnShard({ type: "merge", ...versioned, mayRestamp: restamps })
         : this.#writeToOwnShard({ type: "keepHint", ...versioned, intendedFor: hintFor });
@@ -201,7 +205,7 @@ export class ClusterReplicas implements Replicas {
     to: NodeId,
     row: RowKey,
     versions: Uint8Array,
-    { epoch, deadlineMs, repair, hintFor = "", era, relay, traceparent }: MergeOptions,
+    { epoch, deadlineMs, repair, hintFor = "", era, relay, fromRelay, traceparent }: MergeOptions,
   ): Promise<ReplicaWrite> {
     // A literal is several times faster than `create`, and this runs for every copy.
     const value: MergeRow = {
@@ -214,6 +218,7 @@ export class ClusterReplicas implements Replicas {
     };
     const wireEra = eraToWire(era);
     if (wireEra !== undefined) value.era = wireEra;
+    if (fromRelay) value.fromRelay = true;
     if (relay !== undefined) {
       value.relay = relay.required;
       value.strict = relay.strict;

@@ -31,15 +31,15 @@ export function isOutdone(sent: Uint8Array, staged: Staged, nowMs: number): bool
 
 /**
  * Whether the shard may itself mint a write again that loses to a stamp from the future (`MergeCommand.mayRestamp`). A
- * copy that is no repair has a coordinator, which does this. A node whose clock is behind would mistake correct
+ * coordinator does this for the copies whose answers it hears. A node whose clock is behind would mistake correct
  * stamps for stamps from the future, so it never does.
  */
 export function mayRestamp(
   { mode }: BucketRules,
-  isRepair: boolean,
+  isRepairOrRelayed: boolean,
   clockCheck: Pick<ClockCheck, "whyUntrusted">,
 ): boolean {
-  return isRepair && mode === "lww" && clockCheck.whyUntrusted === undefined;
+  return isRepairOrRelayed && mode === "lww" && clockCheck.whyUntrusted === undefined;
 }
 
 /** An `lww` row keeps one version. */

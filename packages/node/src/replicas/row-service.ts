@@ -73,7 +73,7 @@ export class RowService {
 
   /** Resolves when the versions are durable here, in the row or as a hint. `id` is the number of the call. */
   merge(
-    { epoch, row, versions, repair, hintFor, era: theirs }: MergeRow,
+    { epoch, row, versions, repair, fromRelay = false, hintFor, era: theirs }: MergeRow,
     id: number,
   ): Promise<PeerReply> {
     const bucket = this.#bucketOf(row);
@@ -86,7 +86,7 @@ export class RowService {
         mergeRefused(id, { reason: "keepsNoHints", epoch, detail: whyNotFallback }),
       );
     }
-    const restamps = mayRestamp(bucket, repair, this.#parts.clockCheck);
+    const restamps = mayRestamp(bucket, repair || fromRelay, this.#parts.clockCheck);
     const write = this.#parts.store.write(
       isHint
         ? { type: "keepHint", epoch, row, bucket, versions, intendedFor: hintFor, era }

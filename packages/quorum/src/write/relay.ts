@@ -32,7 +32,14 @@ export class Relay implements ReplyListener {
 
   /** The placement of `target` is that of one region, under the sender's epoch. */
   constructor(ports: Ports, target: RowTarget, { required, strict, repair }: Order) {
-    const options = { required, strict, repair, asFallback: false, mayBeStored: true };
+    const options = {
+      required,
+      strict,
+      repair,
+      fromRelay: true,
+      asFallback: false,
+      mayBeStored: true,
+    };
     this.#fanOut = new WriteFanOut(this, target, options);
     this.#agreement = new EpochAgreement(ports);
     this.#keepsHints = !repair;

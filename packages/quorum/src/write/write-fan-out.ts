@@ -47,6 +47,7 @@ export interface WriteFanOutOptions {
   readonly mayBeStored: boolean;
   /** See `MergeOptions`. */
   readonly repair?: boolean;
+  readonly fromRelay?: boolean;
 }
 
 /** Who gets a copy: a primary, a fallback, or the relay of another region. */
@@ -246,12 +247,12 @@ export class WriteFanOut {
     receiver.sent = copy;
     const { versions, era } = copy;
     const { epoch } = placement;
-    const { required, strict, repair = false } = this.#options;
+    const { required, strict, repair = false, fromRelay } = this.#options;
     const relay = receiver.relay && { required, strict };
     if (receiver.relay !== undefined) receiver.relay.sends++;
     const options: MergeOptions =
       inPlaceOf === undefined
-        ? { epoch, deadlineMs, repair, era, relay }
+        ? { epoch, deadlineMs, repair, era, relay, fromRelay }
         : { epoch, deadlineMs, repair, era, hintFor: this.#hintRecipients(inPlaceOf) };
     this.#report(replicas.merge(receiver.node, row, versions, bucket, options), receiver);
   }

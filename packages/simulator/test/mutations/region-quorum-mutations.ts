@@ -16,6 +16,30 @@ export const REGION_QUORUM_MUTATIONS: readonly Mutation[] = [
     ),
   ),
   mutationShownBy(
+    { file, title: "refuses a copy of an earlier ring" },
+    "regions: a relay gives a copy its own epoch",
+    edit(
+      "node/replicas/row-service.js",
+      "era: eraFromWire(era),",
+      "era: eraFromWire(era), epoch: cluster.ring.record.epoch,",
+    ),
+  ),
+  mutationShownBy(
+    { file, title: "a replica that replies late" },
+    "regions: a relayed copy loses to a future stamp at a late replica",
+    edit("quorum/write/relay.js", "fromRelay: true", "fromRelay: false"),
+  ),
+  mutationShownBy(
+    { file, title: "take no place on a link" },
+    "regions: forwarded each calls count like local ones",
+    edit("node/cluster/peers.js", "isForEachRegion(body.value)", "false"),
+  ),
+  mutationShownBy(
+    { file, title: "stay while there is space" },
+    "regions: a hint for another region is given up although there is space",
+    edit("shard-engine/hints/hint-store.js", "(stillFor, 0)", "(stillFor, Infinity)"),
+  ),
+  mutationShownBy(
     { file, title: "does not confirm alone" },
     "regions: a relay's answer counts for its whole region",
     edit(FAN_OUT, "holder of confirmed", "holder of region.primaries"),

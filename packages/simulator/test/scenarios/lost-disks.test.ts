@@ -3,7 +3,13 @@ import { encodeUtf8 } from "@coterie/core";
 import type { NodeEvent } from "@coterie/node";
 import type { Bucket } from "@coterie/quorum";
 import { partitionOfRow, rowKey } from "@coterie/shard-engine";
-import { type RepairRequest, RepairRequestSchema } from "@coterie/wire";
+import {
+  Error_Code,
+  GetRequestSchema,
+  PutRequestSchema,
+  type RepairRequest,
+  RepairRequestSchema,
+} from "@coterie/wire";
 import { describe, expect, it } from "vitest";
 import { createBucket } from "../../src/clients/create-bucket.ts";
 import { Scenario } from "../../src/scenario/scenario.ts";
@@ -438,5 +444,26 @@ it("a replica that lost its disk counts for no strict read while its only source
   await scenario.run(10_000);
   scenario.crash(holder);
   expect((await bob.get("cart", { strict: true })).values).toEqual(["milk"]);
+  scenario.close();
+});
+
+it("a node that has lost its disk is no witness that a bucket does not exist", async () => {
+  const scenario = await Scenario.begin({ nodes: 3, timeoutMs: 5_000 });
+  const clients = (id: string) => scenario.machine(id).storageNode!.clients;
+  const request = { bucket: "new", key: Uint8Array.of(1), strict: true };
+  const read = () =>
+    scenario.world.until(clients("n1").get(create(GetRequestSchema, request)), 10_000);
+  await scenario.run(3_000);
+  scenario.crash("n1");
+  const put = clients("n2").put(create(PutRequestSchema, request));
+  expect(await scenario.world.until(put, 10_000)).toHaveProperty("receipt");
+  scenario.crash("n2", "n3");
+  await scenario.start("n1");
+  await loseDisk(scenario, "n3");
+  await scenario.run(3_000);
+  expect(await read()).toMatchObject({ code: Error_Code.UNAVAILABLE });
+  await scenario.start("n2");
+  await scenario.run(3_000);
+  expect(await read()).toMatchObject({ siblings: [{}] });
   scenario.close();
 });

@@ -191,6 +191,27 @@ describe("quorums in regions", () => {
     expect(tookMs).toBeLessThan(40);
     s.close();
   });
+
+  it("forwarded each calls take no place on a link, and open no circuit", async () => {
+    const circuits: string[] = [];
+    const { s, eu, clients, wait, timed } = await begin({
+      regions: { eu: 4, us: 3 },
+      onEvent: (node, event) => {
+        if (event.type === "circuit") circuits.push(`${node} ${event.id}`);
+      },
+    });
+    s.cutRegion("us");
+    const get = (regions: Regions) =>
+      clients(eu[3]).get(create(GetRequestSchema, { ...CART, regions }));
+    const waiting = Promise.all(Array.from({ length: 3_200 }, () => get(Regions.EACH)));
+    await s.run(20);
+    const [answer, tookMs] = await timed(() => get(Regions.LOCAL));
+    expect(answer).toMatchObject({ receipt: { regions: ["eu"] } });
+    expect(tookMs).toBeLessThan(40);
+    await wait(waiting);
+    expect(circuits.filter((pair) => !pair.includes("us"))).toEqual([]);
+    s.close();
+  });
 });
 
 describe("the relay", () => {
@@ -251,7 +272,24 @@ describe("the relay", () => {
     s.close();
   });
 
-  it("reports a stamp from the future", async () => {
+  it("refuses a copy of an earlier ring, so that a region that has joined since gets the write", async () => {
+    const { s, eu, us, far, holders, wait } = await begin({ spares: { ap: 3 }, timeoutMs: 5_000 });
+    const told = s.via(us[0]).inBackground.put("cart", "milk", EACH);
+    await s.run(20);
+    const { carrier } = far("merge")[0]!;
+    carrier.hold();
+    const ap = ["ap1", "ap2", "ap3"];
+    const nodes = ap.map((id) => ({ id, weight: 1, zone: "", region: "ap" }));
+    await s.changeRing(eu[1], { kind: "join", nodes });
+    await s.run(500);
+    carrier.release();
+    expect(await wait(told)).toMatchObject({ ...OK, regions: ["ap", "eu", "us"] });
+    expect(holders(ap).length).toBeGreaterThan(1);
+    s.close();
+  });
+
+  /** The last `count` primaries in us have a value that was written while all clocks were ahead. */
+  async function withFutureStamp(aheadMs: number, count: number) {
     const { s, eu, us, holders } = await begin({ bucket: { mode: "lww" } });
     for (const machine of s.cluster.nodes) machine.comparisonIntervalMs = 24 * HOUR_MS;
     s.crash(...eu, ...us);
@@ -260,12 +298,33 @@ describe("the relay", () => {
       for (const { clock } of s.cluster.nodes) clock.offsetMs += byMs;
       return s.run(20_000);
     };
-    s.splitNetwork([us[1]], eu);
-    await jumpAll(HOUR_MS);
-    expect(await s.via(us[1]).put("cart", "future", LOCAL)).toMatchObject(OK);
-    await jumpAll(-HOUR_MS);
-    expect(holders(eu)).toEqual([]);
+    await jumpAll(aheadMs);
+    const others = [...eu, ...us.slice(0, -count)];
+    for (const id of others) s.world.network.hold(us[2], id);
+    expect(await s.via(us[2]).put("cart", "future", { w: count })).toMatchObject(OK);
+    // It stops before it keeps hints.
+    s.splitNetwork([us[2]], others);
+    s.crash(us[2]);
+    await jumpAll(-aheadMs);
+    s.heal();
+    await s.start(us[2]);
+    await s.run(3_000);
+    expect(holders(others)).toEqual([]);
+    return { s, eu, us };
+  }
+
+  it("reports a stamp from the future", async () => {
+    const { s, eu, us } = await withFutureStamp(55_000, 3);
     expect(await s.client("bob").via(eu[1]).put("cart", "now", EACH)).toMatchObject(OK);
+    expect((await s.via(us[2]).get("cart", LOCAL)).values).toEqual(["now"]);
+    s.close();
+  });
+
+  it("loses no write to such a stamp at a replica that replies late", async () => {
+    const { s, eu, us } = await withFutureStamp(HOUR_MS, 1);
+    s.world.network.delay(us[0], us[2], () => 100);
+    expect(await s.client("bob").via(eu[1]).put("cart", "now", EACH)).toMatchObject(OK);
+    await s.run(500);
     expect((await s.via(us[2]).get("cart", LOCAL)).values).toEqual(["now"]);
     s.close();
   });
@@ -287,6 +346,18 @@ describe("hints for another region", () => {
     expect(times.at(-1)! - times[0]!).toBeLessThan(200);
     expect((await wait(s.machine(eu[0]).stats())).hints).toBe(0);
     s.close();
+  });
+
+  it("stay while there is space, when this region has got them", async () => {
+    const { s, eu } = await begin();
+    s.cutRegion("us");
+    s.crash(eu[1]);
+    await s.run(NOTICED_MS);
+    await s.via(eu[0]).put("cart", "milk");
+    await s.start(eu[1]);
+    await s.run(3_000);
+    s.heal();
+    expect(await s.settle()).toEqual([]);
   });
 
   it("fill half of the space, also after they were hints for this region", async () => {

@@ -376,6 +376,7 @@ describe("hints for another region", () => {
     await s.start(eu[1]);
     expect(await share()).toBeCloseTo(0.5, 1);
     expect(s.stored(eu[1])).toHaveLength(75);
+    expect(s.cluster.watch.hints.droppedEarly).toEqual([]);
     s.close();
   });
 });

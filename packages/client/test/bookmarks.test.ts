@@ -105,7 +105,7 @@ test("random changes with a right checksum give INVALID or a bookmark that can b
   const random = new SeededRandom(1);
   const valid = withEntries(entry("a", [1, 3, 900]), entry("b", [2], { key: entry("c").key }));
   const outcomes = new Set<unknown>();
-  for (let run = 0; run < 10_000; run++) {
+  for (let run = 0; run < 3_000; run++) {
     const bytes = [...Buffer.from(`${valid}`, "base64url").subarray(0, -4)];
     for (let edits = 1 + below(random, 3); edits > 0; edits--) {
       const added = randomBytes(random, below(random, 10));

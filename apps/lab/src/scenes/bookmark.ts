@@ -7,6 +7,12 @@ import type { Finding, Scene } from "./scene.ts";
 
 const FIRST = "photo";
 const SECOND = "video";
+const EUROPE = ["eu1", "eu2", "eu3"];
+const AMERICA = ["us1", "us2", "us3"];
+/** Near wires are slow enough to watch, so the long ones must be slower still. */
+const OCEAN = EUROPE.flatMap((from) =>
+  AMERICA.map((to): Act => ({ type: "delay", from, to, ms: 150 })),
+);
 
 const move = (node: string): Act => ({ type: "move", client: "alice", node });
 const getWithBookmark: Act = { type: "getAtLeast", client: "alice", key: SECOND };
@@ -16,7 +22,7 @@ const took = ({ beganMs, endMs }: Call): string => ms(endMs! - beganMs);
 
 function commentAndReload(key: string, comment: string, read: Act): Beat[] {
   return [
-    { acts: () => [move("eu1"), put("alice", key, comment)], restMs: 0 },
+    { acts: () => [move("eu1"), put("alice", key, comment)] },
     { acts: () => [move("us1"), read], restMs: 300 },
   ];
 }
@@ -39,7 +45,7 @@ export const bookmark: Scene = {
     clients: { alice: "eu1" },
     r: 2,
     w: 2,
-    timeoutMs: 1_000,
+    timeoutMs: 2_000,
   },
   keys: [FIRST, SECOND],
   lines: 2,
@@ -47,7 +53,7 @@ export const bookmark: Scene = {
     {
       text: "Alice gets her “ok” when two machines in Europe have the comment. Watch the copy for America.",
       button: "Comment and reload",
-      beats: commentAndReload(FIRST, "Nice!", get("alice", FIRST)),
+      beats: [{ acts: () => OCEAN }, ...commentAndReload(FIRST, "Nice!", get("alice", FIRST))],
     },
     {
       text: "She was faster than the copy. Now she comments on a video, and keeps a bookmark: a short note of what she has seen. Her read shows it to the machine.",
@@ -69,7 +75,7 @@ export const bookmark: Scene = {
     {
       button: "Try it",
       beats: [
-        { acts: () => part(["eu1", "eu2", "eu3"], ["us1", "us2", "us3"]), restMs: 8_000 },
+        { acts: () => part(EUROPE, AMERICA), restMs: 8_000 },
         ...commentAndReload(SECOND, "Great!", getWithBookmark),
       ],
     },
@@ -81,6 +87,7 @@ function findings({ calls }: Experiment): Finding[] | undefined {
   const reads = calls.filter(({ kind }) => kind === "get").slice(0, 3);
   if (reads.map(valuesOf).join() !== ",Wow!,Wow!") return undefined;
   const [plain, far, near] = reads as [Call, Call, Call];
+  if (!far.told!.acknowledged.some((node) => EUROPE.includes(node))) return undefined;
   return [
     {
       subject: "Without a bookmark",

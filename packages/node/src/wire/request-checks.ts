@@ -34,6 +34,8 @@ export function whyInvalidRequest(request: RequestOf<RequestKind>): string | und
     whyInvalidLevel(request.level) ??
     whyInvalidRegions(request.regions);
   if (isRange(request)) return why ?? whyInvalidRange(request, KEY_BYTES_MAX);
+  if ("wait" in request && request.wait && request.atLeast)
+    return "a read takes either wait or at_least: read with at_least first, and then wait";
   if (why !== undefined || !("operationId" in request)) return why;
   return (
     whyInvalidOperationId(request.operationId) ??

@@ -20,6 +20,8 @@ export interface Wanted {
 
 /** Stands for the nodes of the first read. No node has this id. */
 const FIRST_READ = "";
+/** When nobody is left to ask. It allows for the longest links. */
+const LAST_WAIT_MS = 1_000;
 
 /**
  * Goes on with a read whose quorum lacks something that its client has seen. It asks the primaries of its region, then
@@ -81,7 +83,10 @@ export class WiderRead {
     const { clock, timers } = this.#ports;
     const shareMs = Math.max(0, this.#request.deadlineMs - clock.monotonicMs()) / stepsLeft;
     return new Promise((resolve) => {
-      const timer = timers.after(Math.min(SLOW_MS, shareMs), resolve);
+      const timer = timers.after(
+        Math.min(stepsLeft > 1 ? SLOW_MS : LAST_WAIT_MS, shareMs),
+        resolve,
+      );
       this.#wake = (): void => {
         timer.cancel();
         resolve();

@@ -120,11 +120,11 @@ export class BookmarkUsers {
     for (let visits = 0; !this.#isOver; visits++) {
       // Pauses grow, so that a run of minutes stays cheap. Without one, a read races the copies of a write.
       if (below(random, 3) === 0) {
-        await world.sleep(below(random, 100 + 4 * visits));
+        await world.sleep(below(random, 100 + 20 * visits));
         subject = this.#subject();
       }
       const store = pick(random, this.#stores);
-      const bookmark = store.bookmark(user.cookie, { bytesMax: 4_096 });
+      const bookmark = store.bookmark(user.cookie);
       const known = new Known();
       for (const each of below(random, 5) === 0 ? [user, pick(random, this.#users)] : [user]) {
         if (each !== user) bookmark.merge(each.cookie);

@@ -152,7 +152,7 @@ export const TYPE_MUTATIONS: readonly Mutation[] = [
     "a removal that is sent again does not read monotonically",
     edit(
       LOOK_UP,
-      "found = await this.#reader.readEntries(target, undefined, true, true, eachRegion);",
+      "found = await this.#reader.readEntries(target, undefined, true, true, eachRegion, atLeast);",
       "",
     ),
   ),

@@ -184,7 +184,7 @@ it("the drop of a bucket ends its entries, also while a node is down", async () 
   await done(notes(store).put("k", "a", "unseen", marked));
   for (const name of ["last", "story"]) await done(store.dropBucket(name, { keepSettings: true }));
   scenario.crash("n3");
-  expect(await done(notes(store).get("k", marked))).toMatchObject({ kind: "absent" });
+  expect(await done(orError(notes(store).get("k", marked)))).toMatchObject({ kind: "absent" });
   await done(room.put("k", "b", marked));
   expect(await done(room.get("k", marked))).toMatchObject({ value: "b" });
 });

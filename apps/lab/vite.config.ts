@@ -114,13 +114,18 @@ const noCompilerMessages: Plugin = {
       : undefined,
 };
 
-/** Pages use no backups, metrics or log of slow requests. Each node makes these parts, so a bundler keeps them. */
+/** Pages use none of these services for operators. Each node makes these parts, so a bundler keeps them. */
 const noUnusedServices: Plugin = {
   name: "no-unused-services",
   apply: "build",
   transform: (code, id) =>
-    id.endsWith("/node-services.js")
-      ? code.replace(/new (ClusterBackup|Monitoring|SlowRequests)\(/g, "void (")
+    /\/(node-services|operator-service)\.js$/.test(id)
+      ? code
+          .replace(
+            /new (ClusterBackup|Monitoring|SlowRequests|LogLevels|(Ring|Repair)Operations)\(/g,
+            "void (",
+          )
+          .replace(/\b(explainKey|explainLinearizableKey|top)\((?=this)/g, "void (")
       : undefined,
 };
 

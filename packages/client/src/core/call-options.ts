@@ -46,7 +46,7 @@ export interface ReadOptions extends CallOptions {
 export interface WriteOptions extends CallOptions {
   /** Number of durable copies to wait for, from 1 to the bucket's N. It has priority over `level`. */
   readonly w?: number | undefined;
-  /** Notes the write, so that reads with this bookmark find it. Where the last write wins, it wins over what was seen. */
+  /** Notes the write, so that reads with this bookmark find it. An `lww` value or register wins over what was seen. */
   readonly bookmark?: Bookmark | undefined;
   /**
    * 32 hexadecimal digits. If the caller repeats the call with the same id, both are one write. Default: a new id for

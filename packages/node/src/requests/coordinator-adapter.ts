@@ -222,7 +222,7 @@ export class CoordinatorAdapter {
   }
 
   /**
-   * Gives this node's replica what the client has seen, before it mints a removal. A removal adds the dots that it takes
+   * Gives this node's replica what the client has seen, before it mints a removal. That adds the dots that it takes
    * to the clock. A replica that lacked them would cover the bookmark, and still show what they had replaced.
    */
   async #catchUp(atLeast: AtLeast, target: RequestTarget): Promise<Failure | undefined> {

@@ -16,7 +16,7 @@ import {
  * nothing older, in any process and region, or fails with `BEHIND`.
  */
 export interface Bookmark {
-  /** How often this object has forgotten a key: for lack of room, or after 15 minutes. The promise ends for that key. */
+  /** How often this object has forgotten a key: for lack of room, or after 15 minutes. That ends its promise. */
   readonly dropped: number;
   /** Adds what another bookmark, or its text, has seen. */
   merge(other: Bookmark | string): void;

@@ -121,6 +121,15 @@ describe("a store that fails fast", () => {
     expect(tookMs).toBeLessThan(10);
   });
 
+  test("says only once that nothing was done", async () => {
+    cluster = new ScriptedCluster({ failFast: true });
+    await cluster.open();
+    const refusal = refuse(Error_Code.NOT_READY, { message: "too far: nothing was done" });
+    for (const id of ["a", "b", "c"]) cluster.scripts.set(id, () => refusal);
+    const { result } = await cluster.outcome(notes().put("k", value, "unseen"));
+    expect(result).toMatchObject({ message: "too far (nothing was done)" });
+  });
+
   test("does not wait for a node that is gone, and asks it again in the next call", async () => {
     cluster = new ScriptedCluster({ failFast: true, discover: false });
     await cluster.open();

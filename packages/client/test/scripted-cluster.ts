@@ -157,6 +157,9 @@ export function obey(call: ClientCall): Answer {
     : { case: "put", value: create(PutResponseSchema, { receipt }) };
 }
 
-export function refuse(code: Error_Code, detail: { retryAfterMs?: number } = {}): Answer {
+export function refuse(
+  code: Error_Code,
+  detail: { retryAfterMs?: number; message?: string } = {},
+): Answer {
   return { case: "error", value: create(ErrorSchema, { code, message: "scripted", ...detail }) };
 }

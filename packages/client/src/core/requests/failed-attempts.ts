@@ -92,9 +92,10 @@ export class FailedAttempts {
       );
     }
     if (!isAgain) return new CoterieError(last.code, detail, facts);
+    const reason = detail.replace(/[:;] nothing was done$/, "");
     return new CoterieError(
       last.code,
-      `${detail} (${timeoutMs === undefined ? "" : `gave up after ${timeoutMs} ms at most; `}nothing was done)`,
+      `${reason} (${timeoutMs === undefined ? "" : `gave up after ${timeoutMs} ms at most; `}nothing was done)`,
       facts,
     );
   }

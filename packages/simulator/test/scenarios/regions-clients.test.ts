@@ -61,10 +61,17 @@ it.each([true, false])(
   },
 );
 
-it("unknown regions, zones and values are refused with the choices", async () => {
+it("an unknown zone gets a warning with the choices, and calls work", async () => {
+  await begin({ regions: { eu: 3, us: 3 }, zones: ["a", "b"] });
+  const warnings: string[] = [];
+  const store = await open({ zone: "c", onWarning: (each) => void warnings.push(each) }, "eu");
+  expect(await regionsOf(store)).toEqual(["eu"]);
+  expect(warnings).toEqual([expect.stringMatching(/region eu serves no zone "c".*one of a, b/)]);
+});
+
+it("unknown regions and values are refused with the choices", async () => {
   await begin({ regions: { eu: 3, us: 3 }, zones: ["a", "b"] });
   await expect(open({ region: "EU" })).rejects.toThrow(/no region "EU".*one of eu, us/);
-  await expect(open({ zone: "c" })).rejects.toThrow(/region eu serves no zone "c".*one of a, b/);
   await expect(open({ failover: "no" as never })).rejects.toThrow("true or false");
   const store = await open();
   await expect(regionsOf(store, { regions: "all" })).rejects.toThrow("local or each");

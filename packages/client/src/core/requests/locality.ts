@@ -62,15 +62,20 @@ export class Locality {
     return names[0];
   }
 
-  /** Throws a `CoterieError` if the cluster lacks the region or the zone of the options. */
+  /**
+   * Throws a `CoterieError` if the cluster lacks the region of the options. An unknown zone only gets a warning, so
+   * that programs still start when its last node has left.
+   */
   check({ region: chosen, regions, zones }: Topology): void {
-    const { region, zone } = this.#options;
+    const { region, zone, onWarning } = this.#options;
     if (region !== undefined && region !== chosen) {
       const names = regions.map((each) => each.region);
-      throw unknown("region", region, "the cluster", names);
+      throw new CoterieError("INVALID", unknown("region", region, "the cluster", names));
     }
     if (zone !== undefined && ![...zones.values()].includes(zone))
-      throw unknown("zone", zone, chosen ? `region ${chosen}` : "the cluster", zones.values());
+      onWarning?.(
+        unknown("zone", zone, chosen ? `region ${chosen}` : "the cluster", zones.values()),
+      );
   }
 
   /** To be called when the topology, the links or the state of one has changed. */
@@ -133,11 +138,8 @@ function hasFailed({ whyEnded }: NodeLink): boolean {
   return whyEnded !== undefined;
 }
 
-function unknown(kind: string, name: string, where: string, all: Iterable<string>): CoterieError {
+function unknown(kind: string, name: string, where: string, all: Iterable<string>): string {
   const known = [...new Set(all)].filter((each) => each !== "").sort();
   const advice = known.length === 0 ? "leave it out" : `use one of ${known.join(", ")}`;
-  return new CoterieError(
-    "INVALID",
-    `${where} serves no ${kind} "${name}" (from the option ${kind} or COTERIE_${kind.toUpperCase()}): ${advice}`,
-  );
+  return `${where} serves no ${kind} "${name}" (from the option ${kind} or COTERIE_${kind.toUpperCase()}): ${advice}`;
 }

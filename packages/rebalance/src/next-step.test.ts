@@ -340,3 +340,22 @@ describe("stable", () => {
     ]);
   });
 });
+
+test("with the home all, a change waits for two nodes that are a majority only across regions", () => {
+  const ownersOf = (region: string) => [1, 2, 3].map((i) => ({ ...owner(region + i), region }));
+  const owners = ["eu", "us"].flatMap(ownersOf);
+  const stepWith = (home: string, but: Record<NodeId, undefined>) => {
+    const ring = new RingView({
+      ...join.record,
+      phase: "switched",
+      owners,
+      next: [...ownersOf("ap"), ...owners],
+      linearizable: [{ name: "locks", n: 3, home }],
+    });
+    return nextStep(ring, reportsOf(ring, [], { but }));
+  };
+  const two = { eu1: undefined, us1: undefined };
+  expect(stepWith("all", two)).toMatchObject({ blockers: [{ node: "eu1" }, { node: "us1" }] });
+  expect(stepWith("all", { eu1: undefined }).type).toBe("advance");
+  expect(stepWith("eu", two).type).toBe("advance");
+});

@@ -120,6 +120,8 @@ it("a lost disk gets the keys of the home all back from the other regions", asyn
   expect(accounts.held["eu2"]).toBeGreaterThan(0);
   s.crash("eu2");
   s.machine("eu2").wipe();
+  // Upkeep would bring the keys back too, but only after the node has answered without them.
+  s.machine("eu2").comparisonIntervalMs = 36_000_000;
   await s.start("eu2");
   await s.run(30_000);
   expect((await s.machine("eu2").stats()).recoveringPartitions).toEqual([]);
@@ -173,7 +175,8 @@ it.each(["us", "all"])(
     const changed = watch.next();
     await s.run(3_000);
     await done(bucket.put("a", "new"));
-    expect((await world.until(changed, 1_000)).value).toMatchObject({ value: "new" });
+    const inTime = await done(Promise.race([changed, world.sleep(1_000)]));
+    expect(inTime).toMatchObject({ value: { value: "new" } });
   },
 );
 

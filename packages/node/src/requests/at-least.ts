@@ -1,11 +1,14 @@
 // What `at_least` of a request asks for. A bookmark of the SDK fills this field.
 import type { Wanted } from "@coterie/quorum/internal";
 import { contextOwnerOf } from "@coterie/shard-engine/internal";
+import { IntervalClock } from "@coterie/vector-clock";
 import {
   decodeCausalityOf,
   decodeContextToken,
   decodeVersions,
+  encodeContextToken,
   highestStamp,
+  readContextToken,
 } from "@coterie/versions";
 import { covers } from "@coterie/versions/internal";
 import { type AtLeast, Error_Code } from "@coterie/wire";
@@ -33,6 +36,24 @@ export function wantedBy(atLeast: AtLeast, { row, bucket }: RequestTarget): Want
     return covers({ context: set.context, stamp: highestStamp(set) }, seen, true);
   };
   return { epoch, isCoveredBy };
+}
+
+/**
+ * Adds to the context of an update the witnesses of its dots (see `applyChanges`), each of which comes just before one.
+ * It adds no dot of an entry of the row, so the context replaces and removes no more than before.
+ */
+export function withWitnesses(contextToken: Uint8Array, versions: Uint8Array): Uint8Array {
+  const { context, stamp, follows, token } = readContextToken(contextToken)!;
+  const row = decodeCausalityOf(versions);
+  const present = IntervalClock.of(row.dots);
+  const witnesses = context
+    .intervals()
+    .map(({ actor, from }) => ({ actor, counter: from - 1 }))
+    .filter((dot) => row.context.contains(dot) && !present.contains(dot));
+  return encodeContextToken(
+    { context: context.join(IntervalClock.of(witnesses)), stamp, follows },
+    token,
+  );
 }
 
 export function behind(): Failure {

@@ -47,7 +47,7 @@ import { PAGE_ENTRIES, rangeOf } from "../wire/range.ts";
 import { consistencyOf } from "../wire/request-checks.ts";
 import type { AnswerOf, AnyWrite, RequestKind } from "../wire/request-kinds.ts";
 import { receiptToWire, type WriteResponse, writeResponseOf } from "../wire/write-response.ts";
-import { behind, wantedBy } from "./at-least.ts";
+import { behind, wantedBy, withWitnesses } from "./at-least.ts";
 import { isRemoval, shardChangesOf } from "./data-types/data-type-changes.ts";
 import { decodedRead, typedAnswer, valueAfter } from "./data-types/typed-answer.ts";
 import { rangeEntryOf } from "./ranges.ts";
@@ -159,10 +159,13 @@ export class CoordinatorAdapter {
       mayBeFallback,
     };
     return this.#coordinator.write(write, this.#tracedReplicas(span)).then((outcome) => {
-      const answer = writeAnswer($typeName, request, keyToken, outcome);
-      if (content.isTouch && outcome.type === "ok" && "atLeast" in request && request.atLeast) {
+      let answer = writeAnswer($typeName, request, keyToken, outcome);
+      if (outcome.type === "ok" && "atLeast" in request && request.atLeast && !isFailure(answer)) {
         // A touch has no basis. Its client has seen the whole row.
-        return { ...answer, context: contextOf(decodeVersions(outcome.versions!), [], keyToken) };
+        if (content.isTouch)
+          return { ...answer, context: contextOf(decodeVersions(outcome.versions!), [], keyToken) };
+        if (content.isUpdate)
+          answer = { ...answer, context: withWitnesses(answer.context, outcome.versions!) };
       }
       if (outcome.type !== "ok" || !("wantValue" in request && request.wantValue)) return answer;
       return { value: valueAfter(request, outcome, this.#clockCheck.earliestMs), ...answer };
@@ -222,8 +225,8 @@ export class CoordinatorAdapter {
   }
 
   /**
-   * Gives this node's replica what the client has seen, before it mints a removal. That adds the dots that it takes
-   * to the clock. A replica that lacked them would cover the bookmark, and still show what they had replaced.
+   * Gives this node's replica what the client has seen, before it mints a removal. A repeated removal also takes
+   * entries that were only replaced (`removedBefore`). A replica without their successors would show neither.
    */
   async #catchUp(atLeast: AtLeast, target: RequestTarget): Promise<Failure | undefined> {
     const { row, bucket, deadlineMs, span } = target;

@@ -217,6 +217,7 @@ function apply(
     operationId,
     repeated: retry,
     nextDot: () => minter.next(),
+    leavesWitness: true,
     stampAbove,
   });
   if (drift !== undefined) return drift;

@@ -26,8 +26,8 @@ export const BOOKMARK_MUTATIONS: readonly Mutation[] = [
       "seen.context.entries.every(({ actor }) => state.context.lastOf(actor) >= seen.context.lastOf(actor))",
     ),
   ),
-  mutationIn(
-    USERS,
+  mutationShownBy(
+    { file, title: "a blind put" },
     "bookmarks: a write replaces the entry",
     edit(
       "client/core/bookmarks/bookmark.js",
@@ -35,8 +35,8 @@ export const BOOKMARK_MUTATIONS: readonly Mutation[] = [
       "b.context",
     ),
   ),
-  mutationIn(
-    USERS,
+  mutationShownBy(
+    { file, title: "epoch of its delete" },
     "bookmarks: a collected key stays behind",
     edit(WIDER, "&& this.#isRestCollected", "&& false"),
   ),
@@ -55,8 +55,8 @@ export const BOOKMARK_MUTATIONS: readonly Mutation[] = [
     "bookmarks: primaries of another epoch decide",
     edit(WIDER, "|| epoch !== this.#everywhere.epoch", ""),
   ),
-  mutationIn(
-    USERS,
+  mutationShownBy(
+    { file, title: "a blind put" },
     "bookmarks: the entry is the basis of a put",
     edit(CALLS, "(basis, stampOnly)", "(basis, entry.context)"),
   ),
@@ -65,8 +65,8 @@ export const BOOKMARK_MUTATIONS: readonly Mutation[] = [
     "bookmarks: a write does not take the stamp",
     edit(CALLS, "joinContextTokens(basis, stampOnly)", "basis"),
   ),
-  mutationIn(
-    USERS,
+  mutationShownBy(
+    { file, title: "hides no entry" },
     "bookmarks: a stale replica mints a removal",
     edit(ADAPTER, "request.changes.some(isRemoval)", "false"),
   ),
@@ -74,5 +74,15 @@ export const BOOKMARK_MUTATIONS: readonly Mutation[] = [
     { file, title: "drop of a bucket" },
     "bookmarks: an entry outlives its bucket",
     edit("node/requests/at-least.js", "|| generation < present", ""),
+  ),
+  mutationShownBy(
+    { file, title: "does not bring back" },
+    "bookmarks: an update leaves no witness",
+    edit("shard-engine/rows/add-changes-to-row.js", "leavesWitness: true", "leavesWitness: false"),
+  ),
+  mutationShownBy(
+    { file, title: "does not bring back" },
+    "bookmarks: a writer is not told its witness",
+    edit(ADAPTER, "withWitnesses(answer.context, outcome.versions)", "answer.context"),
   ),
 ];

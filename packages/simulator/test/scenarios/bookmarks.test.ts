@@ -1,5 +1,7 @@
 import { counter, register, type Store, set } from "@coterie/client/core";
+import { encodeUtf8 } from "@coterie/core";
 import { hasLaterStamp } from "@coterie/versions";
+import { create, UpdateRequestSchema } from "@coterie/wire";
 import { afterEach, describe, expect, it } from "vitest";
 import { SdkProcess } from "../../src/clients/sdk-process.ts";
 import { orError } from "../../src/clients/single-writes.ts";
@@ -152,13 +154,60 @@ describe("in another region", () => {
   });
 });
 
+describe("a removal that is looked up in eu, and minted at a stale replica in us,", () => {
+  const update = (node: string, fields: object) => {
+    const request = create(UpdateRequestSchema, {
+      bucket: "sets",
+      key: encodeUtf8("k"),
+      ...fields,
+    });
+    return done(scenario.machine(node).storageNode!.clients.update(request));
+  };
+  const lookUp = async (fields: object) => {
+    const found = await update("eu1", { lookUp: true, ...fields });
+    return "code" in found ? expect.fail(found.message) : found;
+  };
+  const removal = (item: string) => [{ act: { case: "remove", value: encodeUtf8(`"${item}"`) } }];
+
+  async function milkAndCut() {
+    const all = await twoRegions();
+    await done(sets(all.eu).add("k", "milk", all.marked));
+    await scenario.run(1_000);
+    scenario.cutRegion("eu");
+    return all;
+  }
+
+  it("does not bring back what a bookmark has seen removed", async () => {
+    const { eu, us, marked } = await milkAndCut();
+    const reader = { bookmark: eu.bookmark() };
+    await done(sets(eu).remove("k", "milk", marked));
+    await done(sets(eu).get("k", reader));
+    const { changes } = await lookUp({ changes: removal("tea") });
+    expect(await update("us1", { changes })).not.toHaveProperty("code");
+    for (const each of [marked, reader]) await expectBehind(sets(us).get("k", each));
+    scenario.heal();
+    const read = await done(sets(us).get("k", { timeoutMs: 50_000, ...marked }));
+    expect([...read.value]).toEqual([]);
+  });
+
+  it("hides no entry if it is a repeat with a bookmark", async () => {
+    const { eu, us, marked } = await milkAndCut();
+    await done(sets(eu).add("k", "milk"));
+    const asked = { changes: removal("tea"), operationId: new Uint8Array(16).fill(7), atLeast: {} };
+    expect(await update("eu1", asked)).not.toHaveProperty("code");
+    const { changes, context } = await lookUp(asked);
+    await update("us1", { ...asked, changes, retry: true, atLeast: { context } });
+    expect([...(await done(sets(us).get("k", marked))).value]).toEqual(["milk"]);
+  });
+});
+
 it("a collected key reads as absent, but only in the epoch of its delete", async () => {
   const collection = { graceMs: 0, intervalMs: 200 };
   const { store, marked } = await oneRegion({ nodes: 4, owners: 3, collection });
   await done(notes(store).delete("k", await done(notes(store).put("k", "a", "unseen")), marked));
   const text = `${marked.bookmark}`;
   await scenario.run(10_000);
-  expect((await done(notes(store).get("k", marked))).context).toHaveLength(0);
+  expect(await done(orError(notes(store).get("k", marked)))).toHaveProperty("context.length", 0);
   await scenario.changeRing("n1", { kind: "join", nodes: [{ id: "n4", weight: 1, zone: "" }] });
   await scenario.run(20_000);
   await expectBehind(notes(store).get("k", { bookmark: store.bookmark(text) }));

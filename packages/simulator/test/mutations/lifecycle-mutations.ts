@@ -46,7 +46,7 @@ export const LIFECYCLE_MUTATIONS: readonly Mutation[] = [
     edit("node/hints/handoff.js", "isDroppedRow(buckets, row)", "false"),
   ),
   mutationShownBy(
-    { file: DROPS, title: "siblings does not hold up a new owner" },
+    { file: DROPS, title: "does not hold up a new owner" },
     "drop: a ring change waits for the rows of a dropped bucket",
     edit(
       "node/ring-changes/partition-copier.js",

@@ -185,6 +185,7 @@ export class SimulatedRun {
       cluster: this.cluster,
       random: this.#ringRandom,
       isPromised: this.#isPromised,
+      acceptsLoss: options.bookmarks === true,
       reach: this.#reach,
     });
   }

@@ -24,6 +24,8 @@ export interface RingOperatorsOptions {
   /** Whether this operation was acknowledged to a client. */
   readonly isPromised: (operationId: string) => boolean;
   readonly reach: (state: ProtocolState) => void;
+  /** Whether some bucket has wMin = 1. Then a node can only be given up with `--accept-loss`. */
+  readonly acceptsLoss: boolean;
 }
 
 type Told = Awaited<ReturnType<RingOperations["begin" | "amend"]>>;
@@ -135,7 +137,11 @@ export class RingOperators {
     if (rings === undefined) return undefined;
     const id = toHex(randomBytes(this.#random, 8));
     this.#world.log.add("operator", `orders at ${node.id}: ${JSON.stringify(change)}`);
-    const told = await rings.begin(create(BeginRingChangeRequestSchema, { id, change }));
+    const acceptLoss =
+      this.#options.acceptsLoss && (change.case === "replace" || change.case === "remove");
+    const told = await rings.begin(
+      create(BeginRingChangeRequestSchema, { id, change, acceptLoss }),
+    );
     return this.#hear(node, told);
   }
 

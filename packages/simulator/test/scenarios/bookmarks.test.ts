@@ -192,7 +192,9 @@ describe("a removal that is looked up in eu, and minted at a stale replica in us
 
   it("hides no entry if it is a repeat with a bookmark", async () => {
     const { eu, us, marked } = await milkAndCut();
-    await done(sets(eu).add("k", "milk"));
+    const cart = sets(eu);
+    await done(cart.get("k"));
+    await done(cart.add("k", "milk"));
     const asked = { changes: removal("tea"), operationId: new Uint8Array(16).fill(7), atLeast: {} };
     expect(await update("eu1", asked)).not.toHaveProperty("code");
     const { changes, context } = await lookUp(asked);

@@ -185,7 +185,6 @@ export class SimulatedRun {
       cluster: this.cluster,
       random: this.#ringRandom,
       isPromised: this.#isPromised,
-      acceptsLoss: options.bookmarks === true,
       reach: this.#reach,
     });
   }

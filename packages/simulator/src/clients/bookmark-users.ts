@@ -51,7 +51,8 @@ interface Visit {
   readonly known: Known;
 }
 
-const NUMBERS = { n: 3, r: 1, w: 1, rMin: 1, wMin: 1 };
+/** With an rMin or wMin of 1, a ring change would wait for a dead node. Only strict calls need that many. */
+const NUMBERS = { n: 3, r: 1, w: 1, rMin: 2, wMin: 2 };
 const VISITS_OF_KEY = 40;
 const PATIENCE_MS = 3_600_000;
 const COLLECTION_MS = 4_000;

@@ -24,8 +24,6 @@ export interface RingOperatorsOptions {
   /** Whether this operation was acknowledged to a client. */
   readonly isPromised: (operationId: string) => boolean;
   readonly reach: (state: ProtocolState) => void;
-  /** Whether some bucket has wMin = 1. Then a node can only be given up with `--accept-loss`. */
-  readonly acceptsLoss: boolean;
 }
 
 type Told = Awaited<ReturnType<RingOperations["begin" | "amend"]>>;
@@ -137,11 +135,7 @@ export class RingOperators {
     if (rings === undefined) return undefined;
     const id = toHex(randomBytes(this.#random, 8));
     this.#world.log.add("operator", `orders at ${node.id}: ${JSON.stringify(change)}`);
-    const acceptLoss =
-      this.#options.acceptsLoss && (change.case === "replace" || change.case === "remove");
-    const told = await rings.begin(
-      create(BeginRingChangeRequestSchema, { id, change, acceptLoss }),
-    );
+    const told = await rings.begin(create(BeginRingChangeRequestSchema, { id, change }));
     return this.#hear(node, told);
   }
 

@@ -247,7 +247,7 @@ export class CoordinatorAdapter {
     if (merged.type === "durable") return undefined;
     return failure(
       Error_Code.UNAVAILABLE,
-      `not written: ${self} could not store what the bookmark has seen`,
+      `not written: ${self} could not store what the client has seen`,
     );
   }
 
@@ -321,8 +321,14 @@ export class CoordinatorAdapter {
   async #update(request: UpdateRequest, target: RequestTarget): Promise<UpdateResponse | Failure> {
     const changes = shardChangesOf(request, contextOwnerOf(target.row));
     if ("whyInvalid" in changes) return invalidRequest(changes.whyInvalid);
-    if (request.atLeast?.context.length && request.changes.some(isRemoval)) {
-      const refusal = await this.#catchUp(request.atLeast, target);
+    const atLeast = request.changes.find((change) => change.atLeast)?.atLeast ?? request.atLeast;
+    if (atLeast?.context.length && request.changes.some(isRemoval)) {
+      const refusal = await this.#catchUp(atLeast, target);
+      if (refusal?.code === Error_Code.BEHIND && request.atLeast === undefined)
+        return failure(
+          Error_Code.UNAVAILABLE,
+          "no replica with the earlier attempt answers: try again",
+        );
       if (refusal !== undefined) return refusal;
     }
     const content: Content = {

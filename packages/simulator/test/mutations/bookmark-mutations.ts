@@ -71,6 +71,11 @@ export const BOOKMARK_MUTATIONS: readonly Mutation[] = [
     edit(ADAPTER, "request.changes.some(isRemoval)", "false"),
   ),
   mutationShownBy(
+    { file, title: "hides no entry" },
+    "bookmarks: a stale replica repeats the removal of a stranger",
+    edit(ADAPTER, "(change) => change.atLeast", "() => false"),
+  ),
+  mutationShownBy(
     { file, title: "drop of a bucket" },
     "bookmarks: an entry outlives its bucket",
     edit("node/requests/at-least.js", "|| generation < present", ""),

@@ -190,15 +190,15 @@ describe("a removal that is looked up in eu, and minted at a stale replica in us
     expect([...read.value]).toEqual([]);
   });
 
-  it("hides no entry if it is a repeat with a bookmark", async () => {
+  it.each([{}, undefined])("hides no entry if it is a repeat with at_least %j", async (atLeast) => {
     const { eu, us, marked } = await milkAndCut();
     const cart = sets(eu);
     await done(cart.get("k"));
     await done(cart.add("k", "milk"));
-    const asked = { changes: removal("tea"), operationId: new Uint8Array(16).fill(7), atLeast: {} };
+    const asked = { changes: removal("tea"), operationId: new Uint8Array(16).fill(7), atLeast };
     expect(await update("eu1", asked)).not.toHaveProperty("code");
     const { changes, context } = await lookUp(asked);
-    await update("us1", { ...asked, changes, retry: true, atLeast: { context } });
+    await update("us1", { ...asked, changes, retry: true, atLeast: atLeast && { context } });
     expect([...(await done(sets(us).get("k", marked))).value]).toEqual(["milk"]);
   });
 });

@@ -17,7 +17,6 @@ const KEYS = [..."abcdefghijkl"];
 const TWO = { regions: { eu: 3, us: 3 }, roundTripMs: 80 };
 const THREE = { regions: { eu: 3, us: 3, ap: 3 } };
 const AP = ["ap1", "ap2", "ap3"];
-const REPAIRING = { antiEntropy: { intervalMs: 2_000 } };
 let accounts: Accounts;
 let s: Scenario;
 
@@ -129,7 +128,7 @@ it("a lost disk gets the keys of the home all back from the other regions", asyn
 });
 
 it("upkeep repairs and drops the keys of each home among its own replicas", async () => {
-  await begin({ ...TWO, ...REPAIRING }, "all");
+  await begin(TWO, "all");
   await accounts.createBucket("near", 3, "us");
   s.crash("us3");
   for (const key of KEYS) {

@@ -2,6 +2,7 @@ import type { Bucket } from "@coterie/quorum";
 import { contextOwnerOf } from "@coterie/shard-engine/internal";
 import type { VersionSet } from "@coterie/versions";
 import {
+  AtLeastSchema,
   create,
   Error_Code,
   Level,
@@ -15,7 +16,7 @@ import { receiptToWire } from "../../wire/write-response.ts";
 import type { CoordinatorAdapter } from "../coordinator-adapter.ts";
 import { contextOf } from "../read-answer.ts";
 import type { RequestTarget } from "../routing/routed-request.ts";
-import { lookUpRemovals, wasCarriedOut } from "./data-type-changes.ts";
+import { isRemoval, lookUpRemovals, wasCarriedOut } from "./data-type-changes.ts";
 
 /** A removal from a key with data types must name the entries that it removes. This class finds them, on any node. */
 export class RemovalFinder {
@@ -39,7 +40,7 @@ export class RemovalFinder {
    * primaries than the write does.
    *
    * A retry of a request that was carried out always reads monotonically, because it also removes entries that were
-   * only replaced (`removedBefore`).
+   * only replaced (`removedBefore`). The replica that applies it first fetches what this read has found.
    */
   async find(request: UpdateRequest, target: RequestTarget): Promise<UpdateResponse | Failure> {
     const { strict, operationId, atLeast } = request;
@@ -63,6 +64,12 @@ export class RemovalFinder {
     this.#usedReads.add(found.set);
     const changes = lookUpRemovals(request, found.set, contextOwnerOf(target.row), isFirst);
     if ("whyInvalid" in changes) return failure(Error_Code.INVALID, changes.whyInvalid);
+    if (wasCarriedOut(request, found.set)) {
+      const context = contextOf(found.set, [], contextOwnerOf(target.row));
+      const atLeast = create(AtLeastSchema, { context, epoch: found.receipt.epoch });
+      const at = changes.findIndex(isRemoval);
+      if (at >= 0) changes[at] = { ...changes[at]!, atLeast };
+    }
     const seen = atLeast && {
       covers: true,
       context: contextOf(found.set, [], contextOwnerOf(target.row)),

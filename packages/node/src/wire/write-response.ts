@@ -37,9 +37,8 @@ export function writeResponseOf<Name extends string>(
 
 export function receiptToWire(receipt: Receipt): WireReceipt {
   const { epoch, acknowledged, primaries, required, intersects, coordinator } = receipt;
-  return {
+  const wire: WireReceipt = {
     $typeName: "coterie.v1.Receipt",
-    regions: receipt.regions?.slice() ?? [],
     epoch,
     acknowledged: acknowledged.slice(),
     primaries,
@@ -47,4 +46,7 @@ export function receiptToWire(receipt: Receipt): WireReceipt {
     intersects,
     coordinator,
   };
+  if (receipt.regions?.length)
+    wire.regions = { $typeName: "coterie.v1.RegionNames", names: receipt.regions.slice() };
+  return wire;
 }

@@ -53,7 +53,7 @@ export function receiptOf(
     primaries,
     intersects,
     holders,
-    ...(regions.length > 0 && { regions, epoch, via }),
+    ...(regions && { regions: regions.names, epoch, via }),
   };
 }
 

@@ -118,7 +118,8 @@ export class RangeClients {
     if (answer.case !== "put" && answer.case !== "delete") return;
     this.promised.add(toHex(operationId));
     life.context = answer.value.context;
-    const { epoch, regions } = answer.value.receipt!;
+    const { epoch } = answer.value.receipt!;
+    const regions = answer.value.receipt!.regions?.names ?? [];
     life[kind === "put" ? "put" : "deleted"] = {
       atMs: world.time.monotonicMs(),
       copies,
@@ -217,7 +218,7 @@ export class RangeClients {
           ? copies > 0
           : copies === QUORUMS.n &&
             epoch === receipt!.epoch &&
-            overlap(regions, receipt!.regions)));
+            overlap(regions, receipt!.regions?.names ?? [])));
     const fault = faultOfPage({ ...bounds, limit: options.limit, keys, next, mustSee }, lives);
     if (fault === undefined) return next;
     const page = `${about} gave [${keys.join(" ")}] up to "${next}", from ${receipt!.acknowledged.join(", ")}`;

@@ -324,7 +324,7 @@ export class SimulatedClient {
     if (record.outcome !== "ok") record.endMs = world.time.monotonicMs();
     record.outcome = "ok";
     if (receipt !== undefined) {
-      const holders = committersOf(operationId, receipt.regions);
+      const holders = committersOf(operationId, receipt.regions?.names ?? []);
       record.receipts.push(receiptOf(receipt, holders, placeOf(address)));
     }
     this.#seen.acknowledged(key, operationId, seen, context, retry || attemptedAgain);

@@ -16,7 +16,7 @@ import { Scenario, type ScenarioOptions } from "../../src/scenario/scenario.ts";
 const LOCAL = { strict: true } as const;
 const EACH = { strict: true, regions: "each" } as const;
 const OK = { outcome: "ok" };
-const BOTH = { receipt: { regions: ["eu", "us"] } };
+const BOTH = { receipt: { regions: { names: ["eu", "us"] } } };
 const CART = { bucket: "story", key: encodeUtf8("cart") };
 /** After this time, the nodes know who does not answer. */
 const NOTICED_MS = 7_000;
@@ -144,7 +144,9 @@ describe("quorums in regions", () => {
       code: Error_Code.INVALID,
       message: "regions 7 is not known: use local or each",
     });
-    expect(await put(Regions.EACH)).toMatchObject({ receipt: { regions: [], intersects: true } });
+    const answer = await put(Regions.EACH);
+    expect(answer).toMatchObject({ receipt: { intersects: true } });
+    expect(answer).not.toHaveProperty("receipt.regions");
     s.close();
   });
 
@@ -187,7 +189,7 @@ describe("quorums in regions", () => {
     const [answers, tookMs] = await timed(() =>
       Promise.all([get(Regions.LOCAL), count(Regions.LOCAL)]),
     );
-    expect(answers).toMatchObject(Array(2).fill({ receipt: { regions: ["eu"] } }));
+    expect(answers).toMatchObject(Array(2).fill({ receipt: { regions: { names: ["eu"] } } }));
     expect(tookMs).toBeLessThan(40);
     s.close();
   });
@@ -206,7 +208,7 @@ describe("quorums in regions", () => {
     const waiting = Promise.all(Array.from({ length: 3_200 }, () => get(Regions.EACH)));
     await s.run(20);
     const [answer, tookMs] = await timed(() => get(Regions.LOCAL));
-    expect(answer).toMatchObject({ receipt: { regions: ["eu"] } });
+    expect(answer).toMatchObject({ receipt: { regions: { names: ["eu"] } } });
     expect(tookMs).toBeLessThan(40);
     await wait(waiting);
     expect(circuits.filter((pair) => !pair.includes("us"))).toEqual([]);

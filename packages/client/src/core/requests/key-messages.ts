@@ -111,8 +111,9 @@ function encodingOf(wire: Encoding): EncodingName {
 
 export function receiptOf(receipt: WireReceipt | undefined, operation?: Operation): Receipt {
   if (receipt === undefined) throw unclearOutcome("a node answered without a receipt", operation);
-  const { epoch, acknowledged, primaries, required, intersects, coordinator, regions } = receipt;
-  if (regions.length > 0)
+  const { epoch, acknowledged, primaries, required, intersects, coordinator } = receipt;
+  const regions = receipt.regions?.names;
+  if (regions !== undefined)
     return { epoch, acknowledged, primaries, required, intersects, coordinator, regions };
   return { epoch, acknowledged, primaries, required, intersects, coordinator };
 }

@@ -130,7 +130,7 @@ export class TenantKeys {
     this.#checkValues(key, answer.value, generation, put);
     const [read, written] = [answer.value.receipt!, put?.receipt];
     if (!read.intersects || written === undefined || written.primaries < written.required) return;
-    if (!overlap(read.regions, written.regions)) return;
+    if (!overlap(read.regions?.names, written.regions?.names)) return;
     // A node that has not heard of a lower w cannot allow for it. Then the receipt of the write promises nothing.
     if (!written.intersects && agreed?.generation !== generation) return;
     const isOrdinary = answer.value.version === undefined;

@@ -2,3 +2,4 @@
 export { whyBadRegionName, whyNoClusterRing, whyTooFewOwners } from "./cluster-ring.ts";
 export { ALL_REGIONS, type Layout, layoutName, layoutOfBucket, layoutsOf } from "./homes.ts";
 export { ownersIn, regionsOf } from "./owner.ts";
+export { hasSeveralRegions } from "./ring-record.ts";

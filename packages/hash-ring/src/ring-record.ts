@@ -123,6 +123,10 @@ export function oldAndNewOwners({ owners, next }: Pick<RingRecord, "owners" | "n
   return [...new Set([...owners, ...next].map(({ id }) => id))];
 }
 
+export function hasSeveralRegions({ owners, next }: RingRecord): boolean {
+  return [...owners, ...next].some(({ region }) => region !== owners[0]!.region);
+}
+
 /** Canonical: a record has one encoding, whatever the order of its owners. */
 export function encodeRingRecord(record: RingRecord): Uint8Array {
   const {

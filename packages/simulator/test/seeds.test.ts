@@ -226,3 +226,9 @@ it("a read may miss a put whose day to live has ended by leaps of clocks", async
   const run = { seed: 6_009_414, nodes: 5, operations: 300, faults: FAULT_KINDS, lifecycle: true };
   expect((await simulate({ ...run, upgrades: true, sdk: true })).violations).toEqual([]);
 });
+
+it("proposers of the ring register let one another finish over long links", async () => {
+  const run = { seed: 7_400_612, nodes: 4, operations: 300, faults: FAULT_KINDS, regions: true };
+  const loads = { feed: true, ranges: true, watches: true };
+  expect((await simulate({ ...run, ...loads })).violations).toEqual([]);
+});

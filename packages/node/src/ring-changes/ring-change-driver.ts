@@ -1,5 +1,6 @@
 import type { Clock, NodeId, Timers } from "@coterie/core";
 import { oldAndNewOwners, type RingRecord, RingView } from "@coterie/hash-ring";
+import { hasSeveralRegions } from "@coterie/hash-ring/internal";
 import { nextStep } from "@coterie/rebalance";
 import { PassLoop } from "../background/pass-loop.ts";
 import type { Membership } from "../cluster/membership.ts";
@@ -41,6 +42,7 @@ export class RingChangeDriver {
   readonly #loop: PassLoop;
   /** The newest version of the ring register that this node has seen. */
   #registerVersion = 0;
+  #acceptedVersion = 0;
   /** When this node first saw that version, or last tried a step. On the monotonic clock. */
   #waitingSinceMs = 0;
 
@@ -73,7 +75,14 @@ export class RingChangeDriver {
     const { state } = installedRing;
     if (state === undefined) return;
     const { record, version } = state.value;
-    if (version !== this.#registerVersion) this.#waitingSinceMs = clock.monotonicMs();
+    // Over long links, many nodes have accepted a record for a while before they hear that it was chosen. Their reads
+    // would interrupt its proposer, so their turns begin anew.
+    const hasJustAccepted =
+      acceptor.acceptedVersion > Math.max(version, this.#acceptedVersion) &&
+      hasSeveralRegions(record);
+    if (version !== this.#registerVersion || hasJustAccepted)
+      this.#waitingSinceMs = clock.monotonicMs();
+    this.#acceptedVersion = acceptor.acceptedVersion;
     this.#registerVersion = version;
     if (!this.#isOurTurn(record)) return;
     // This node has accepted a newer record, whose proposer may have crashed before it told anybody. A read finds out

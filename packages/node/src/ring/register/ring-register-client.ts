@@ -14,6 +14,7 @@ import {
   type Timer,
   type Timers,
 } from "@coterie/core";
+import { hasSeveralRegions } from "@coterie/hash-ring/internal";
 import type { RingRegisterRequest } from "../../storage/ring-register-acceptor.ts";
 import {
   acceptorSetsOf,
@@ -45,6 +46,10 @@ export type RingRegisterOutcome =
   | { readonly type: "failed"; readonly detail: string }
   /** The new value may have been written, or may still be. */
   | { readonly type: "inDoubt"; readonly detail: string };
+
+/** An outvoted proposer waits about as long as its rival's round takes. Otherwise both interrupt each other again. */
+const BACKOFF_MS = 10;
+const FAR_BACKOFF_MS = 600;
 
 interface NextRead {
   /** When the last of its callers gives it up, by the monotonic clock. */
@@ -173,7 +178,15 @@ export class RingRegisterClient {
   #proposerOf({ generation, membership }: RingRegisterState): Proposer {
     const { proposerId: id, random } = this.#parts;
     if (this.#proposer === undefined || this.#proposerGeneration !== generation) {
-      this.#proposer = new Proposer({ id, membership, random });
+      const isFar = (): boolean => hasSeveralRegions(this.#newest!.value.record);
+      this.#proposer = new Proposer({
+        id,
+        membership,
+        random,
+        get backoffMinMs(): number {
+          return isFar() ? FAR_BACKOFF_MS : BACKOFF_MS;
+        },
+      });
       this.#proposerGeneration = generation;
     }
     return this.#proposer;

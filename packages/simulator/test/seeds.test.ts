@@ -232,3 +232,8 @@ it("proposers of the ring register let one another finish over long links", asyn
   const loads = { feed: true, ranges: true, watches: true };
   expect((await simulate({ ...run, ...loads })).violations).toEqual([]);
 });
+
+it("an ambush that needs other nodes is left out where every node is a primary", async () => {
+  const run = { seed: 7_400_901, nodes: 4, operations: 300, faults: FAULT_KINDS, regions: true };
+  expect((await simulate({ ...run, deletes: true, ambushes: true })).violations).toEqual([]);
+});

@@ -12,6 +12,7 @@ export const noPrimary: Ambush = {
   async play(scene) {
     const { key } = await scene.mint();
     const { primaries, others } = scene.aroundKey(key);
+    if (others.length === 0) return;
     scene.part(others);
     await scene.sleep(1_500, 2_500);
     const { node } = await Promise.race([

@@ -23,7 +23,8 @@ export interface LinearizableCopierParts extends AskInEpochParts {
 
 interface CopyOptions {
   readonly acceptsLoss?: boolean;
-  readonly onKey?: (row: RowKey) => void;
+  /** Gets each page of the source when it is stored. The copy waits for the result, and ends with an obstacle. */
+  readonly onPage?: (keys: readonly AcceptedKey[]) => Promise<Obstacle | undefined> | undefined;
 }
 
 /** A key that this replica had before it recovers. */
@@ -47,12 +48,12 @@ export class LinearizableCopier {
 
   /**
    * Takes what `source` has accepted in a partition, if that is newer than what is here. Sources that are recovering
-   * refuse, unless `acceptsLoss` is set. `onKey` is called with each key that the source has.
+   * refuse, unless `acceptsLoss` is set.
    */
   async copy(
     source: NodeId,
     partition: number,
-    { acceptsLoss = false, onKey = () => {} }: CopyOptions = {},
+    { acceptsLoss = false, onPage }: CopyOptions = {},
   ): Promise<Obstacle | undefined> {
     const { cluster, store } = this.#parts;
     const { ring } = cluster;
@@ -69,7 +70,8 @@ export class LinearizableCopier {
         keys.map((each) => this.#take(each, ring, partition, linearizable)),
       );
       if (taken.includes(false)) return "some of its linearizable keys could not be stored";
-      for (const { row } of keys) onKey(row);
+      const obstacle = keys.length > 0 ? await onPage?.(keys) : undefined;
+      if (obstacle !== undefined) return obstacle;
       dropped = Math.max(dropped, droppedBefore);
     }
     if (dropped > 0) await store.noteDroppedKeys(partition, dropped);
@@ -90,8 +92,10 @@ export class LinearizableCopier {
     const { epoch, linearizable } = ring.record;
     if (linearizable === undefined) return undefined;
     const ownOnly = new Map<string, OwnKey>();
-    const onKey = (row: RowKey): void => void ownOnly.delete(nameOf(row));
-    const whole = new Sources((source) => this.copy(source, partition, { onKey }));
+    const onPage = (keys: readonly AcceptedKey[]): undefined => {
+      for (const { row } of keys) ownOnly.delete(nameOf(row));
+    };
+    const whole = new Sources((source) => this.copy(source, partition, { onPage }));
     const all = new Sources((source) => this.copy(source, partition, { acceptsLoss: true }));
     const groups = layoutsOf(ring.record)
       .filter(({ n, home }) => ring.atHome(home).isPrimary(self, partition, n))

@@ -4,6 +4,7 @@ import type { Bucket, Replicas } from "@coterie/quorum";
 import { type ScanDuty, scanDuties, weakestRules } from "@coterie/rebalance";
 import { decodeCausality, decodeCausalityOf, subsumes } from "@coterie/versions";
 import type { RowClock } from "@coterie/wire";
+import type { Obstacle } from "../background/obstacle.ts";
 import { PassLoop } from "../background/pass-loop.ts";
 import { bucketOfRow, isDroppedRow } from "../buckets/bucket-of-row.ts";
 import { linearizableQuorumRules, rulesOf } from "../buckets/bucket-rules.ts";
@@ -214,7 +215,7 @@ export class PartitionCopier {
     partition: number,
     withValues: boolean,
   ): Promise<"whole" | "partial" | "incomplete"> {
-    const { cluster, copiedPartitions, linearizableCopier } = this.#parts;
+    const { cluster, copiedPartitions } = this.#parts;
     const { change, linearizable } = cluster.ring.record;
     const scan = await this.#copyRows(source, partition, withValues);
     const { recovering } = scan;
@@ -226,11 +227,31 @@ export class PartitionCopier {
       return "incomplete";
     }
     const obstacle =
-      scan.obstacle ??
-      (await linearizableCopier.copy(source, partition, { acceptsLoss: recovering }));
+      scan.obstacle ?? (await this.#copyLinearizableKeys(source, partition, recovering));
     if (obstacle === undefined) return recovering ? "partial" : "whole";
     copiedPartitions.obstacles.set(source, obstacle);
     return "incomplete";
+  }
+
+  /** Copies the linearizable keys of one source. They share the throttle with the rows. */
+  #copyLinearizableKeys(
+    source: NodeId,
+    partition: number,
+    acceptsLoss: boolean,
+  ): Promise<Obstacle | undefined> {
+    const { cluster, clock, linearizableCopier } = this.#parts;
+    const changeId = cluster.ring.record.change?.id;
+    let beganMs = clock.monotonicMs();
+    return linearizableCopier.copy(source, partition, {
+      acceptsLoss,
+      onPage: async (keys) => {
+        const pageBytes = keys.reduce((sum, { row, state }) => sum + row.length + state.length, 0);
+        this.#spend(pageBytes);
+        await this.#yieldToClients(source, clock.monotonicMs() - beganMs);
+        beganMs = clock.monotonicMs();
+        return this.#mayCopy(changeId) ? undefined : "the copying was interrupted";
+      },
+    });
   }
 
   /** Reads one partition from one source, page by page, and stores the rows that this node lacks. */
@@ -290,7 +311,7 @@ export class PartitionCopier {
   }
 
   /**
-   * Pauses after a row: as long as the operator's throttle demands, or else long enough to leave time for clients. It
+   * Pauses after a copy: as long as the operator's throttle demands, or else long enough to leave time for clients. It
    * sleeps in short steps, because the throttle may change and the ring change may be paused or aborted.
    */
   async #yieldToClients(source: NodeId, tookMs: number): Promise<void> {
@@ -315,14 +336,9 @@ export class PartitionCopier {
 
   /** Stores a row that came with its page. Returns whether it is durable. */
   async #storeRow({ row, versions }: RowClock, { epoch, era }: PartitionPage): Promise<boolean> {
-    const { self, replicas, cluster, clock } = this.#parts;
-    const monotonicMs = clock.monotonicMs();
-    this.#copyThrottle.spend(
-      row.length + versions.length,
-      cluster.ring.record.change?.throttle,
-      monotonicMs,
-    );
-    const options = { epoch, deadlineMs: monotonicMs + ROW_TIMEOUT_MS, repair: true, era };
+    const { self, replicas, clock } = this.#parts;
+    this.#spend(row.length + versions.length);
+    const options = { epoch, deadlineMs: clock.monotonicMs() + ROW_TIMEOUT_MS, repair: true, era };
     const bucket = this.#bucketOf(row);
     if (bucket === undefined) return false;
     return (await replicas.merge(self, row, versions, bucket, options)).type === "durable";
@@ -343,10 +359,14 @@ export class PartitionCopier {
     const theirs = await replicas.read(source, row, "versions", bucket, options);
     if (theirs.type !== "row" || hasLostListedRow(theirs, causality)) return false;
     if (theirs.versions === undefined) return true;
-    const bytes = row.length + causality.length + theirs.versions.length;
-    this.#copyThrottle.spend(bytes, cluster.ring.record.change?.throttle, clock.monotonicMs());
+    this.#spend(row.length + causality.length + theirs.versions.length);
     const repair = { ...options, repair: true, era: theirs.era };
     return (await replicas.merge(self, row, theirs.versions, bucket, repair)).type === "durable";
+  }
+
+  #spend(bytes: number): void {
+    const { cluster, clock } = this.#parts;
+    this.#copyThrottle.spend(bytes, cluster.ring.record.change?.throttle, clock.monotonicMs());
   }
 
   #bucketOf(row: RowKey): Bucket | undefined {

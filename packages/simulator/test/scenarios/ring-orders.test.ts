@@ -6,6 +6,7 @@ import {
 } from "@coterie/wire";
 import { expect, it } from "vitest";
 import { Scenario } from "../../src/scenario/scenario.ts";
+import { Accounts } from "./accounts.ts";
 import { ID, operatorAt, until } from "./ring-operator.ts";
 
 const JOIN = { case: "join" as const, value: { nodes: ["n4"], zone: "", weight: 0 } };
@@ -143,6 +144,20 @@ it("a throttle slows all copying nodes until an operator removes it, through any
   await until(scenario, operator, ({ id }) => id === "");
   expect(await operator.throttle(1.5)).toMatch(/^a throttle is a whole number of bytes per second/);
   expect(await operator.throttle(5)).toBe("no ring change is in progress");
+});
+
+it("a throttle also limits the copying of linearizable keys", async () => {
+  const accounts = await Accounts.begin({ nodes: 4, owners: 3, seed: 5 });
+  const { scenario } = accounts;
+  for (let i = 0; i < 40; i++) await accounts.put("n1", `account ${i}`, "x".repeat(1_000));
+  const operator = operatorAt(scenario, "n1");
+  const { time } = scenario.world;
+  const beganMs = time.monotonicMs();
+  await operator.begin({ change: JOIN, throttle: 2_000 });
+  await until(scenario, operator, ({ phase }) => phase !== "joining");
+  const keysPerSecond = (1_000 * accounts.held["n4"]!) / (time.monotonicMs() - beganMs);
+  expect(keysPerSecond).toBeGreaterThan(0.5);
+  expect(keysPerSecond).toBeLessThan(2);
 });
 
 it("a node that joins copies each row once, although it reads two sources", async () => {

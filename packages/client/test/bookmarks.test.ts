@@ -71,6 +71,20 @@ test("an entry goes after 15 minutes, also one from the future", () => {
   expect([`${bookmark}`, bookmark.dropped]).toEqual([`${bookmarkOf()}`, 2]);
 });
 
+test("each write of a key stays for 15 to 20 minutes, also through the text", () => {
+  let bookmark = bookmarkOf();
+  for (let minute = 1; minute <= 60; minute++) {
+    nowMs += 60_000;
+    bookmark.join(entry("a", [minute]));
+    bookmark = bookmarkOf(`${bookmark}`);
+    const { context } = readContextToken(bookmark.entryOf(entry("a").key)!.context)!;
+    const [kept, ...others] = context.intervals();
+    expect([kept!.to, others]).toEqual([minute, []]);
+    expect(kept!.from).toBeLessThanOrEqual(Math.max(1, minute - 14));
+    expect(kept!.from).toBeGreaterThan(minute - 20);
+  }
+});
+
 test("a merge joins clocks, and different epochs give none", () => {
   const bookmark = withEntries(entry("a", [1]));
   bookmark.merge(withEntries(entry("a", [3], { epoch: 2 })));

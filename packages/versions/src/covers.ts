@@ -5,9 +5,10 @@ type State = Pick<CausalContext, "context" | "stamp">;
 
 /**
  * Whether a state of a key includes all that a client has seen. The whole clock counts: a replica can have an actor's
- * last dot and lack an earlier sibling. In `lww` the stamp counts too, because a write that lost at once has no dot.
+ * last dot and lack an earlier sibling. In `lww` the stamp decides, because the writes that have lost make no
+ * difference. There the clock only tells a write from its touches, and from others of the same stamp.
  */
 export function covers(state: State, seen: State, isLww: boolean): boolean {
-  if (isLww && compareStamps(state.stamp, seen.stamp) < 0) return false;
-  return state.context.descends(seen.context);
+  const order = isLww ? compareStamps(state.stamp, seen.stamp) : 0;
+  return order !== 0 ? order > 0 : state.context.descends(seen.context);
 }

@@ -14,6 +14,8 @@ export interface FeedProgress {
   readonly epoch: number;
   /** By the id of a journal: its last entry that was delivered. */
   readonly positions: ReadonlyMap<number, number>;
+  /** The region that has delivered states while another one was away. Only it may have them. Mostly empty. */
+  readonly aloneIn: string;
 }
 
 /** All that is known of a consumer. Nodes remember nothing. */
@@ -24,8 +26,6 @@ export interface FeedCursor extends FeedProgress {
   readonly bucket: string;
   /** The feed's `firstEpoch`. */
   readonly feed: number;
-  /** The region that has delivered states while another one was away. Only it may have them. Mostly empty. */
-  readonly aloneIn: string;
 }
 
 const FORMAT = 1;

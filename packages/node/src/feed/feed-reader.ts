@@ -118,9 +118,8 @@ export class FeedReader {
       origin: this.#origin,
       bucket: name,
       feed: feed.firstEpoch,
-      aloneIn: "",
     };
-    const from = { epoch: record.epoch, positions: new Map() };
+    const from = { epoch: record.epoch, positions: new Map(), aloneIn: "" };
     const { silent, progress } = await askJournals(this.#parts, record, feed, from, 0, workMs / 2);
     if (silent.length > 0 && (await this.#isOutdated(record, deadlineMs)))
       return this.#firstCursor(name, deadlineMs - clock.monotonicMs());
@@ -227,16 +226,12 @@ export class FeedReader {
     bucket: name,
     epoch,
     origin,
-    aloneIn,
     feed: firstEpoch,
   }: FeedCursor): Target | Failure | undefined {
     const { cluster, buckets } = this.#parts;
     const { record } = cluster.ring;
     if (record.epoch < epoch) return undefined;
     if (origin !== this.#origin) return expired(name, "the ring was forced");
-    if (aloneIn !== "" && !cluster.ring.regions.includes(aloneIn)) {
-      return expired(name, `region ${aloneIn} has served it during a cut, and is gone`);
-    }
     const feed = record.feeds?.find((each) => each.firstEpoch === firstEpoch && each.name === name);
     if (feed === undefined || buckets.isDropped(name, feed.generation)) {
       return expired(name, "the feed was disabled, or the bucket was dropped");

@@ -60,9 +60,13 @@ export class JournalRound {
       if (this.#from.positions.has(broken.page.journal)) return why;
       return `${why}. The cursor needs all of this journal: it is new, or its node was down when the first cursor was made`;
     }
-    if (this.silent.length > 0 || this.#from.epoch === this.#record.epoch) return undefined;
-    const witnessed = new Set(this.#sources.flatMap(({ page }) => page.witnessed));
+    const { epoch, aloneIn } = this.#from;
+    if (epoch === this.#record.epoch || this.silent.some((node) => this.#mayWitness(node)))
+      return undefined;
+    const witnessed = new Set(this.#witnesses.flatMap(({ page }) => page.witnessed));
     if (witnessed.size === this.#record.partitions) return undefined;
+    if (aloneIn !== "")
+      return `region ${aloneIn} has served it during a cut, and the replicas that it had then are gone`;
     return "all replicas of some keys have been replaced or have lost their data since, so deletes may be missing";
   }
 
@@ -71,7 +75,7 @@ export class JournalRound {
     // A journal has ended only if no owner has it.
     const positions = new Map(this.silent.length === 0 ? [] : this.#from.positions);
     for (const { page, position } of this.#sources) positions.set(page.journal, position);
-    return { epoch: this.#coveredEpoch(), positions };
+    return { epoch: this.#coveredEpoch(), positions, aloneIn: this.#from.aloneIn };
   }
 
   /** A strict write is in `wMin` journals of one region. So it has been delivered, unless that many cannot tell. */
@@ -91,12 +95,26 @@ export class JournalRound {
     const { epoch, partitions } = this.#record;
     if (this.#from.epoch === epoch) return epoch;
     const covered = new Array<number>(partitions).fill(this.#from.epoch);
-    for (const { page } of this.#sources.filter(isRead)) {
+    for (const { page } of this.#witnesses.filter(isRead)) {
       for (const [i, partition] of page.witnessed.entries()) {
         covered[partition] = Math.max(covered[partition]!, page.covered[i]!);
       }
     }
     return covered.reduce((lowest, each) => Math.min(lowest, each));
+  }
+
+  get #witnesses(): Source[] {
+    return this.#sources.filter(({ node }) => this.#mayWitness(node));
+  }
+
+  /** What a region has delivered alone lasts only as long as its own replicas. New ones under its name may lack it. */
+  #mayWitness(node: NodeId): boolean {
+    const { aloneIn } = this.#from;
+    const { owners, next } = this.#record;
+    return (
+      aloneIn === "" ||
+      [...owners, ...next].some(({ id, region }) => id === node && region === aloneIn)
+    );
   }
 
   #add(source: Source): void {

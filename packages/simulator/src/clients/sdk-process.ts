@@ -29,13 +29,15 @@ const HOLD_MS_MAX = 2_000;
 /** An application's process with the shipped SDK, on virtual time. */
 export class SdkProcess {
   readonly store: Store;
+  readonly clock: MachineClock;
   readonly process: SimulatedProcess;
   readonly #options: SdkProcessOptions;
 
   constructor(options: SdkProcessOptions) {
     const { name, world, cluster, random, region, storeOptions } = options;
     this.#options = options;
-    this.process = new SimulatedProcess(world.time, new MachineClock(world.time));
+    this.clock = new MachineClock(world.time);
+    this.process = new SimulatedProcess(world.time, this.clock);
     world.endpoints.add(name);
     world.geography.place(name, region);
     const network: ClientDialer = this.process.dialer(world.network.dialer(name));

@@ -4,6 +4,7 @@ const file = "bookmarks.test.ts";
 const USERS = { bookmarks: true, deletes: true, operations: 200 };
 const ADAPTER = "node/requests/coordinator-adapter.js";
 const WIDER = "quorum/read/wider-read.js";
+const ENTRIES = "client/core/bookmarks/bookmark.js";
 const CALLS = "client/core/bookmarks/bookmarked-calls.js";
 
 export const BOOKMARK_MUTATIONS: readonly Mutation[] = [
@@ -29,11 +30,7 @@ export const BOOKMARK_MUTATIONS: readonly Mutation[] = [
   mutationShownBy(
     { file, title: "a blind put" },
     "bookmarks: a write replaces the entry",
-    edit(
-      "client/core/bookmarks/bookmark.js",
-      "joinContextTokens(a.context, b.context)",
-      "b.context",
-    ),
+    edit(ENTRIES, "joinContextTokens(a.context, b.context)", "b.context"),
   ),
   mutationShownBy(
     { file, title: "epoch of its delete" },
@@ -89,5 +86,20 @@ export const BOOKMARK_MUTATIONS: readonly Mutation[] = [
     { file, title: "does not bring back" },
     "bookmarks: a writer is not told its witness",
     edit(ADAPTER, "withWitnesses(answer.context, outcome.versions)", "answer.context"),
+  ),
+  mutationShownBy(
+    { file, title: "a later lww write" },
+    "bookmarks: a later stamp does not cover a lost write",
+    edit("versions/covers.js", "order !== 0", "order < 0"),
+  ),
+  mutationShownBy(
+    { file, title: "a later lww write" },
+    "bookmarks: an lww write keeps the dots that it has won over",
+    edit(ENTRIES, "isLwwWrite &&", "false &&"),
+  ),
+  mutationShownBy(
+    { file, title: "goes on writing" },
+    "bookmarks: each write renews a lost one",
+    edit(ENTRIES, "if (agesWith(part, seen))", "if (true)"),
   ),
 ];

@@ -48,6 +48,16 @@ export const REGION_HOME_MUTATIONS: readonly Mutation[] = [
   mutationShownBy(
     { file: FEED, title: "a cursor expires" },
     "regions: a cursor outlives the region that served it alone",
-    edit("node/feed/feed-reader.js", "!cluster.ring.regions.includes(aloneIn)", "false"),
+    edit("node/feed/journal-round.js", "&& region === aloneIn", ""),
+  ),
+  mutationShownBy(
+    { file: FEED, title: "added again" },
+    "regions: a cursor knows its region only by the name",
+    edit("node/feed/journal-round.js", "id === node &&", ""),
+  ),
+  mutationShownBy(
+    { file: FEED, title: "disks are wiped" },
+    "regions: a cursor passes the loss of its region with the witnesses of another",
+    edit("node/feed/journal-round.js", "#witnesses.filter(isRead)", "#sources.filter(isRead)"),
   ),
 ];

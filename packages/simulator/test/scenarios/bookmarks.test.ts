@@ -8,7 +8,11 @@ import { orError } from "../../src/clients/single-writes.ts";
 import { Scenario, type ScenarioOptions } from "../../src/scenario/scenario.ts";
 
 let scenario: Scenario;
-afterEach(() => scenario.close());
+const clientClocks: { offsetMs: number }[] = [];
+afterEach(() => {
+  scenario.close();
+  clientClocks.length = 0;
+});
 
 const done = <T>(call: Promise<T>): Promise<T> => scenario.world.until(call, 60_000);
 const notes = (store: Store) => store.bucket<string>("story");
@@ -27,7 +31,14 @@ async function expectBehind(call: Promise<unknown>): Promise<void> {
 async function connect(region?: string): Promise<Store> {
   const { world, cluster } = scenario;
   const name = `app-${region}`;
-  const { store } = await SdkProcess.start({ name, region, world, cluster, random: world.random });
+  const { store, clock } = await SdkProcess.start({
+    name,
+    region,
+    world,
+    cluster,
+    random: world.random,
+  });
+  clientClocks.push(clock);
   await done(last(store).put("first", ""));
   await done(sets(store).add("first", ""));
   await scenario.run(1_000);
@@ -151,6 +162,70 @@ describe("in another region", () => {
     const patient = { timeoutMs: 50_000, ...marked };
     expect(await done(last(eu).get("k", patient))).toMatchObject({ value: "new" });
     expect(await done(registers(eu).get("k", patient))).toMatchObject({ value: "new" });
+  });
+});
+
+describe("after a write was lost with its region,", () => {
+  async function loseUs(): Promise<void> {
+    const nodes = ["us1", "us2", "us3"];
+    scenario.crash(...nodes);
+    await scenario.run(30_000);
+    await scenario.changeRing("eu1", { kind: "remove", nodes }, true);
+    await scenario.run(5_000);
+    expect(scenario.cluster.ring.regions).toEqual(["eu"]);
+  }
+
+  it("a later lww write of anybody ends BEHIND at once", async () => {
+    const { eu, us, marked } = await twoRegions({ regions: { eu: 4, us: 3 } });
+    scenario.cutRegion("us");
+    for (const key of ["own", "other", "deleted"]) await done(last(us).put(key, "lost", marked));
+    await loseUs();
+    await expectBehind(last(eu).get("own", marked));
+    await done(last(eu).put("own", "again", marked));
+    await done(last(eu).put("other", "again"));
+    await done(last(eu).delete("deleted", marked));
+    const reads = ["own", "other", "deleted"].map((key) => orError(last(eu).get(key, marked)));
+    expect(await done(Promise.all(reads))).toMatchObject([
+      { value: "again" },
+      { value: "again" },
+      { kind: "absent" },
+    ]);
+  });
+
+  it("siblings and data types recover although the holder goes on writing", async () => {
+    const { eu, us, marked } = await twoRegions({ regions: { eu: 4, us: 3 } });
+    const write = async (store: Store, value: string): Promise<void> => {
+      await done(notes(store).group("g").put("k", value, "unseen", marked));
+      await done(sets(store).add("k", value, marked));
+      marked.bookmark = eu.bookmark(`${marked.bookmark}`);
+    };
+    scenario.cutRegion("us");
+    await write(us, "lost");
+    await loseUs();
+    for (const value of ["a", "b"]) {
+      await expectBehind(sets(eu).get("k", marked));
+      for (const clock of [...clientClocks, ...scenario.cluster.nodes.map((node) => node.clock)])
+        clock.offsetMs += 8 * 60_000;
+      await write(eu, value);
+    }
+    expect(await done(orError(notes(eu).group("g").get("k", marked)))).toMatchObject({
+      kind: "siblings",
+    });
+    expect([...(await done(sets(eu).get("k", marked))).value]).toEqual(["a", "b"]);
+  });
+
+  it("a client of that region and its watch go on with the state that is left", async () => {
+    const { us } = await twoRegions({ regions: { eu: 4, us: 3 } });
+    await done(last(us).put("k", "kept", { regions: "each" }));
+    scenario.cutRegion("us");
+    await done(last(us).put("k", "lost"));
+    const states = last(us).watch("k");
+    expect((await done(states.next())).value).toMatchObject({ value: "lost" });
+    const next = states.next();
+    await loseUs();
+    scenario.heal();
+    expect((await done(next)).value).toMatchObject({ value: "kept" });
+    expect(await done(last(us).get("k", { mode: "strict" }))).toMatchObject({ value: "kept" });
   });
 });
 

@@ -1,5 +1,6 @@
 import { decodeUtf8 } from "@coterie/core";
 import { isFailure } from "@coterie/node";
+import type { ChangeRequest } from "@coterie/rebalance";
 import { create } from "@coterie/wire";
 import { ReadFeedRequestSchema, SetFeedRequestSchema } from "@coterie/wire/internal";
 import { afterEach, beforeEach, expect, it } from "vitest";
@@ -7,6 +8,9 @@ import { Scenario } from "../../src/scenario/scenario.ts";
 import { operatorAt, until } from "./ring-operator.ts";
 
 const bucket = "story";
+const US = ["us1", "us2", "us3"];
+const FRESH = ["us4", "us5", "us6"];
+const EXPIRED = expect.stringContaining("expired: region us");
 let s: Scenario;
 let cursor: Uint8Array;
 
@@ -20,7 +24,7 @@ async function next(via: string) {
 }
 
 beforeEach(async () => {
-  s = await Scenario.begin({ regions: { eu: 4, us: 3 }, roundTripMs: 80 });
+  s = await Scenario.begin({ regions: { eu: 4, us: 3 }, spares: { us: 3 }, absent: FRESH });
   await s.via("eu1").put("before", "x");
   await s.run(500);
   const enable = create(SetFeedRequestSchema, { bucket, enabled: true });
@@ -50,18 +54,72 @@ it("a consumer goes on in one side of a cut, and gets the other side's writes af
   expect(await next("eu1")).toEqual({ keys: expect.arrayContaining(["far"]), caughtUp: true });
 });
 
+async function deliverInCut(): Promise<void> {
+  s.cutRegion("us");
+  await s.via("us1").put("only in us", "x");
+  await s.run(10_000);
+  expect(await next("us2")).toMatchObject({ keys: ["only in us"] });
+}
+
+async function deliverAndLose(): Promise<void> {
+  await deliverInCut();
+  s.crash(...US);
+  await s.run(30_000);
+  s.heal();
+}
+
+async function change(request: ChangeRequest, acceptLoss = false): Promise<void> {
+  await s.run(3_000);
+  await s.changeRing("eu1", request, acceptLoss);
+  await until(s, operatorAt(s, "eu1"), ({ id }) => id === "");
+  await s.run(1_000);
+}
+
+const joinUs = (ids: readonly string[]) =>
+  change({ kind: "join", nodes: ids.map((id) => ({ id, weight: 1, zone: "", region: "us" })) });
+
 it("a cursor expires with the region that alone had what it delivered", async () => {
   const before = cursor;
-  s.cutRegion("us");
-  await s.via("us1").put("lost", "x");
-  await s.run(10_000);
-  expect(await next("us2")).toMatchObject({ keys: ["lost"] });
-  const nodes = ["us1", "us2", "us3"];
-  s.crash(...nodes);
-  await s.run(30_000);
-  await s.changeRing("eu1", { kind: "remove", nodes }, true);
-  await until(s, operatorAt(s, "eu1"), ({ id }) => id === "");
-  expect(await next("eu1")).toEqual(expect.stringContaining("expired: region us"));
+  await deliverAndLose();
+  await change({ kind: "remove", nodes: US }, true);
+  expect(await next("eu1")).toEqual(EXPIRED);
   cursor = before;
   expect(await next("eu1")).toEqual({ keys: [], caughtUp: true });
+});
+
+it("it stays expired when the region is added again, also while a node elsewhere is down", async () => {
+  await deliverAndLose();
+  await change({ kind: "remove", nodes: US }, true);
+  await s.start(...FRESH);
+  await joinUs(FRESH);
+  expect(s.cluster.ring.regions).toEqual(["eu", "us"]);
+  s.crash("eu4");
+  expect(await next("us4")).toEqual(EXPIRED);
+});
+
+it("it expires when all nodes of the region are replaced", async () => {
+  await deliverAndLose();
+  await s.start(...FRESH);
+  await change({ kind: "replaceAll", pairs: US.map((old, i) => ({ old, by: FRESH[i]! })) }, true);
+  expect(await next("us4")).toEqual(EXPIRED);
+});
+
+it("it expires when the region's disks are wiped, also if it is used while the nodes return", async () => {
+  await deliverAndLose();
+  for (const node of US) s.machine(node).wipe();
+  await s.start("us1", "us2");
+  await s.run(15_000);
+  expect(await next("eu1")).toMatchObject({ caughtUp: false });
+  await s.start("us3");
+  await s.run(15_000);
+  expect(await next("eu1")).toEqual(EXPIRED);
+});
+
+it("it goes on when the region only grows", async () => {
+  await deliverInCut();
+  s.heal();
+  await s.start("us4");
+  await s.run(15_000);
+  await joinUs(["us4"]);
+  expect(await next("us4")).toMatchObject({ caughtUp: true });
 });

@@ -1,5 +1,5 @@
 import { ByteReader, ByteWriter, bytesEqual, type Clock, type Token } from "@coterie/core";
-import { joinContextTokens, readContextToken } from "@coterie/versions";
+import { hasLaterStamp, joinContextTokens, readContextToken } from "@coterie/versions";
 import { CoterieError } from "../coterie-error.ts";
 import {
   bookmarkFromText,
@@ -16,7 +16,7 @@ import {
  * nothing older, in any process and region, or fails with `BEHIND`.
  */
 export interface Bookmark {
-  /** How often this object has forgotten a key: for lack of room, or after 15 minutes. That ends its promise. */
+  /** How often it has forgotten writes of a key: for lack of room, or after 15 minutes. That ends its promise. */
   readonly dropped: number;
   /** Adds what another bookmark, or its text, has seen. */
   merge(other: Bookmark | string): void;
@@ -28,9 +28,14 @@ export interface Bookmark {
 
 /** Ends the failures of reads that wait for a write which is lost for good. */
 const KEEP_MS = 15 * 60_000;
+/** The answers for a key within one such period share a part. So a key has at most four parts. */
+const PERIOD_MS = 5 * 60_000;
 const TEXT_BYTES_MIN = 128;
 
 interface Kept {
+  /** Each part ages by itself. Otherwise a holder who goes on writing would wait for a lost write for ever. */
+  readonly parts: readonly Entry[];
+  /** All parts, joined. */
   readonly entry: Entry;
   readonly bytes: number;
 }
@@ -91,19 +96,22 @@ export class BookmarkEntries implements Bookmark {
   }
 
   entryOf(key: Token): Entry | undefined {
-    const name = nameOf(key);
-    const entry = this.#kept(name)?.entry;
-    if (entry === undefined || !this.#isOld(entry)) return entry;
-    this.#remove(name);
-    this.dropped++;
-    return undefined;
+    return this.#current(key)?.entry;
   }
 
-  /** Adds what was seen to the entry of its key. */
-  join(seen: Entry): void {
+  /** Adds what was seen to the entry of its key. In `lww`, a write stands for all that it has won over. */
+  join(seen: Entry, isLwwWrite = false): void {
     if (isBlank(seen)) return;
-    const before = this.entryOf(seen.key);
-    this.#keep(before === undefined ? seen : joined(before, seen));
+    // The context may be a view of a large message.
+    let newest: Entry = { ...seen, context: new Uint8Array(seen.context) };
+    const others: Entry[] = [];
+    for (const part of this.#current(seen.key)?.parts ?? []) {
+      const isRival = isLwwWrite && part.generation === seen.generation;
+      if (isRival && hasLaterStamp(seen.context, part.context)) continue;
+      if (agesWith(part, seen)) newest = joined(part, newest);
+      else others.push(part);
+    }
+    this.#keep([...others, newest]);
   }
 
   /** For a read that counts. It replaces the entry that it was sent with, which may have collected dots. */
@@ -115,20 +123,20 @@ export class BookmarkEntries implements Bookmark {
       return;
     }
     this.#remove(name);
-    if (sent.epoch === read.epoch && bytesEqual(sent.context, read.context)) {
+    const isSame = sent.epoch === read.epoch && bytesEqual(sent.context, read.context);
+    if (isSame && kept.parts.length === 1) {
       sent.atMs = read.atMs;
       this.#add(name, kept);
     } else this.join({ ...read, isWritten: sent.isWritten });
   }
 
-  #keep(seen: Entry): void {
-    const name = nameOf(seen.key);
-    // The context may be a view of a large message.
-    const entry = { ...seen, context: new Uint8Array(seen.context) };
-    const bytes = writeEntry(new ByteWriter(), entry).length;
+  #keep(parts: readonly Entry[]): void {
+    const entry = parts.reduce(joined);
+    const name = nameOf(entry.key);
+    const bytes = parts.reduce(writeEntry, new ByteWriter()).length;
     this.#remove(name);
     if (bytes > this.#roomBytes) this.dropped++;
-    else this.#add(name, { entry, bytes });
+    else this.#add(name, { parts, entry, bytes });
     while (this.#bytes > this.#roomBytes) {
       const [oldestWrite] = this.#written.values();
       const takesRead = this.#read.size > 0 && !(oldestWrite && this.#isOld(oldestWrite.entry));
@@ -139,7 +147,19 @@ export class BookmarkEntries implements Bookmark {
 
   #entries(): Entry[] {
     const all = [...this.#read.values(), ...this.#written.values()];
-    return all.flatMap(({ entry }) => this.entryOf(entry.key) ?? []);
+    return all.flatMap(({ entry }) => this.#current(entry.key)?.parts ?? []);
+  }
+
+  /** Forgets the old parts of a key, and returns the rest. */
+  #current(key: Token): Kept | undefined {
+    const name = nameOf(key);
+    const kept = this.#kept(name);
+    if (!kept?.parts.some((part) => this.#isOld(part))) return kept;
+    const recent = kept.parts.filter((part) => !this.#isOld(part));
+    this.dropped++;
+    if (recent.length > 0) this.#keep(recent);
+    else this.#remove(name);
+    return this.#kept(name);
   }
 
   #isOld({ atMs }: Entry): boolean {
@@ -159,6 +179,15 @@ export class BookmarkEntries implements Bookmark {
     this.#bytes -= this.#kept(name)?.bytes ?? 0;
     if (!this.#written.delete(name)) this.#read.delete(name);
   }
+}
+
+/** Whether a part may take the time of an answer. */
+function agesWith(part: Entry, seen: Entry): boolean {
+  return (
+    Math.ceil(part.atMs / PERIOD_MS) === Math.ceil(seen.atMs / PERIOD_MS) ||
+    part.generation !== seen.generation ||
+    readContextToken(seen.context)!.context.descends(readContextToken(part.context)!.context)
+  );
 }
 
 function joined(a: Entry, b: Entry): Entry {

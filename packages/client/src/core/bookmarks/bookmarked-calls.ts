@@ -140,11 +140,8 @@ export class BookmarkedCalls {
     return value.covers || call.returnIfBehind;
   }
 
-  #advance(
-    { bookmark, key, sent }: Call,
-    { body, generation }: Performed,
-    isWritten: boolean,
-  ): void {
+  #advance(call: Call, { body, generation }: Performed, isWritten: boolean): void {
+    const { bookmark, key, sent } = call;
     if (body.case === "get" && body.value.next.length > 0) return;
     const { context = NOTHING, receipt, covers } = body.value as KeyAnswer;
     // A touch may have only read.
@@ -152,7 +149,8 @@ export class BookmarkedCalls {
     // An answer that is behind does not renew the entry, or that of a lost write would never go.
     const atMs = covers === false && sent ? sent.atMs : this.#sender.wallMs;
     const seen = { key, context, epoch, generation, isWritten, atMs };
-    if (isWritten || covers === false) bookmark.join(seen);
+    if (isWritten) bookmark.join(seen, this.#modeOf(call) === BucketMode.LWW);
+    else if (covers === false) bookmark.join(seen);
     else bookmark.replace(sent, seen);
   }
 

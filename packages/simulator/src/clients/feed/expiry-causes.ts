@@ -39,12 +39,10 @@ export class ExpiryCauses {
     );
   }
 
-  hasLeft(region: string): boolean {
-    return this.#cluster.ring.record.owners.every((owner) => owner.region !== region);
-  }
-
-  get hasCause(): boolean {
+  /** `aloneIn`: the region that has served the cursor during a cut. Only its replicas are witnesses then. */
+  hasCause(aloneIn: string | undefined): boolean {
     this.look();
-    return this.#wasForced || this.#steady.some((steady) => steady.length === 0);
+    const mayWitness = ({ region }: SimulatedMachine): boolean => !aloneIn || region === aloneIn;
+    return this.#wasForced || this.#steady.some((steady) => !steady.some(mayWitness));
   }
 }

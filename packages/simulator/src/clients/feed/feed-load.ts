@@ -171,9 +171,7 @@ export class FeedLoad {
     if (consumer.following === undefined) return this.#enable();
     const { causes } = consumer.following;
     const region = /region (\S+) has served/.exec(message)?.[1];
-    const hasCause = message.includes("older than")
-      ? this.#trims
-      : causes.hasCause || (region !== undefined && causes.hasLeft(region));
+    const hasCause = message.includes("older than") ? this.#trims : causes.hasCause(region);
     if (code === Error_Code.INVALID || !hasCause)
       this.#blame(undefined, `without cause, ${message}`);
     consumer.following = undefined;

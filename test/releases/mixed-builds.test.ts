@@ -46,7 +46,7 @@ async function finalizeUpgrade(cluster: RealCluster, raisesLevel: boolean): Prom
   });
 }
 
-/** The stores were made by the release, and have got their space for journals while they ran. */
+/** Stores that a release without feeds has made get their space for journals while they run. */
 async function expectFeed(store: Store): Promise<void> {
   const bucket = store.bucket<number>("followed", { merge: "lww" });
   await eventually(() => bucket.enableFeed());
@@ -109,6 +109,7 @@ describe.each(RELEASES)("with $commit", ({ commit, featureLevel }) => {
           await load.addBuckets();
           await load.goesOn(100);
           if (id === "n1") await expectAnswers(cluster, earlierBuild);
+          if (featureLevel >= 3) await expectFeed(id === "n2" ? earlier : present);
         }
       }
       cluster.programOf = () => program;
@@ -168,13 +169,15 @@ describe.each(RELEASES)("with $commit", ({ commit, featureLevel }) => {
   });
 });
 
-test("the released SDKs and the command line write, read and list in each of two regions", async ({
+test("the released SDKs and the command line write, read and list in each of two regions of mixed builds", async ({
   skip,
   onTestFinished,
 }) => {
   if (withoutRelease !== undefined) skip(withoutRelease);
+  const last = await releasedBuild();
+  const programOf = (id: string) => (id === "n2" || id === "n3" ? last.program : program);
   // With N=1 and two owners in a region, a client that computes wrong primaries lists too few keys.
-  const cluster = await RealCluster.start(4, ["--replicas-default", "1"], 2);
+  const cluster = await RealCluster.start(4, ["--replicas-default", "1"], 2, programOf);
   onTestFinished(() => cluster.stop());
   const run = async (line: string): Promise<string> => {
     const { code, stdout, stderr } = await cluster.run(line.split(" "));

@@ -9,7 +9,7 @@ import { execFile } from "node:child_process";
 import { readdirSync } from "node:fs";
 import { promisify } from "node:util";
 import { afterAll, beforeAll, expect, test } from "vitest";
-import { temporaryDirectory } from "../support/real-cluster.ts";
+import { RealCluster, temporaryDirectory } from "../support/real-cluster.ts";
 import { COMMITS, fixture, fixturePath } from "./releases.ts";
 import { compileAsUser } from "./user-project.ts";
 
@@ -31,6 +31,13 @@ beforeAll(() => {
     fixture(commit, `programs/${name}.ts.txt`),
   ]);
   compilerErrors = compileAsUser(directory.path, Object.fromEntries(files));
+});
+
+/** For the programs of the adapters. */
+let cluster: RealCluster;
+beforeAll(async () => {
+  cluster = await RealCluster.start(3);
+  return () => cluster.stop();
 });
 
 /** Node prints an object on one line or on several, depending on its length. */
@@ -62,7 +69,7 @@ for (const { commit, name } of programsWith(".out")) {
   test(`the program for ${name} of ${commit} prints what it printed then`, { retry }, async () => {
     const { stdout } = await promisify(execFile)(process.execPath, [`${commit}/${name}.js`], {
       cwd: directory.path,
-      env: { ...process.env, FORCE_COLOR: "0" },
+      env: { ...process.env, FORCE_COLOR: "0", COTERIE_CLUSTER: cluster.addresses },
       timeout: 60_000,
     });
     expect(onOneLine(stdout)).toMatch(patternOf(fixture(commit, `programs/${name}.out`)));

@@ -5,6 +5,7 @@ import { join } from "node:path";
 export const RELEASES = [
   { commit: "f98fe97", featureLevel: 1 },
   { commit: "bfb511c", featureLevel: 2 },
+  { commit: "92ca22a", featureLevel: 3 },
 ] as const;
 
 export const COMMITS: readonly string[] = RELEASES.map(({ commit }) => commit);

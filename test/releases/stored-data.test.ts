@@ -1,5 +1,5 @@
 import { execFile, execFileSync } from "node:child_process";
-import { readFileSync } from "node:fs";
+import { existsSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { promisify } from "node:util";
 import { expect, onTestFinished, test } from "vitest";
@@ -16,23 +16,41 @@ function unpack(commit: string, archive: string): string {
   return directory.path;
 }
 
-async function expectProgramReads(commit: string, cluster: string): Promise<void> {
-  const read = await promisify(execFile)(
+/** What each step of a release's `program.ts` printed. `resume` goes on from stored cursors of a feed and a range. */
+const OUTPUTS = { read: "expected.txt", resume: "expected-resume.txt" } as const;
+
+async function expectOutput(
+  commit: string,
+  step: keyof typeof OUTPUTS,
+  cluster: string,
+): Promise<void> {
+  const { stdout } = await promisify(execFile)(
     join(root, "node_modules/.bin/tsx"),
-    [fixturePath(commit, "program.ts"), "read"],
+    [fixturePath(commit, "program.ts"), step],
     { env: { ...process.env, COTERIE_CLUSTER: cluster } },
   );
-  expect(read.stdout).toBe(fixture(commit, "expected.txt"));
+  expect(stdout).toBe(fixture(commit, OUTPUTS[step]));
 }
 
-test.each(COMMITS)(
-  "data that nodes of %s left when they were killed opens whole, and its user's program reads what it did",
-  async (commit) => {
-    const data = join(unpack(commit, "data.tar.gz"), "data");
+test.each([
+  ...COMMITS.map((commit) => ({ commit, archive: "data.tar.gz" })),
+  // Regions came with the third release.
+  ...COMMITS.slice(2).map((commit) => ({ commit, archive: "regions.tar.gz" })),
+])(
+  "$archive, which nodes of $commit left when they were killed, opens whole, and its user's program reads what it did",
+  async ({ commit, archive }) => {
+    const data = join(unpack(commit, archive), "data");
     const dev = new CoterieProcess(["dev", "--json", "--base-port", "0", "--data", data]);
     try {
       const { nodes } = JSON.parse(await dev.firstLine()) as { nodes: { address: string }[] };
-      await expectProgramReads(commit, nodes.map(({ address }) => address).join(","));
+      const addresses = nodes.map(({ address }) => address);
+      // A region has three nodes. The program runs in each region.
+      for (let first = 0; first < addresses.length; first += 3) {
+        const region = addresses.slice(first, first + 3).join(",");
+        await expectOutput(commit, "read", region);
+        if (existsSync(fixturePath(commit, OUTPUTS.resume)))
+          await expectOutput(commit, "resume", region);
+      }
     } finally {
       dev.signal("SIGTERM");
       await dev.finished;
@@ -40,7 +58,7 @@ test.each(COMMITS)(
   },
 );
 
-/** The keys and values of an export, in a fixed order. */
+/** The groups, keys and values of an export, in a fixed order. */
 function recordsIn(file: string): string[] {
   const records = readFileSync(file, "utf8")
     .trim()
@@ -48,7 +66,7 @@ function recordsIn(file: string): string[] {
     .map((line) => JSON.parse(line));
   return records
     .filter((record) => "key" in record)
-    .map(({ key, values }) => JSON.stringify([key, values.sort()]))
+    .map(({ group, key, values }) => JSON.stringify([group, key, values.sort()]))
     .sort();
 }
 
@@ -64,12 +82,12 @@ test.each(COMMITS.slice(1))(
       expect(code, stderr).toBe(0);
     };
     await run("restore", join(directory, "backup"));
-    await expectProgramReads(commit, cluster.addresses);
+    await expectOutput(commit, "read", cluster.addresses);
 
     const [theirs, ours] = [join(directory, "notes.ndjson"), join(directory, "copy.ndjson")];
     await run("import", "copy", theirs);
     await run("export", "copy", ours);
-    expect(recordsIn(ours)).toHaveLength(301);
+    expect(recordsIn(ours)).toHaveLength(commit === "bfb511c" ? 301 : 300);
     expect(recordsIn(ours)).toEqual(recordsIn(theirs));
   },
 );

@@ -5,8 +5,8 @@ import { dirname, join } from "node:path";
 const root = join(import.meta.dirname, "../..");
 
 /**
- * Makes the empty `directory` a project that has our packages installed, and compiles these files in it. Each `X.ts`
- * becomes `X.js`. Returns the compiler's errors.
+ * Makes the empty `directory` a project that has our packages and the libraries of the adapters installed, and compiles
+ * these files in it. Each `X.ts` becomes `X.js`. Returns the compiler's errors.
  */
 export function compileAsUser(directory: string, files: Readonly<Record<string, string>>): string {
   const scope = join(directory, "node_modules/@coterie");
@@ -14,7 +14,9 @@ export function compileAsUser(directory: string, files: Readonly<Record<string, 
   for (const name of readdirSync(join(root, "packages"), { withFileTypes: true })) {
     if (name.isDirectory()) symlinkSync(join(root, "packages", name.name), join(scope, name.name));
   }
-  symlinkSync(join(root, "node_modules/@types"), join(directory, "node_modules/@types"));
+  for (const name of ["@types", "express", "express-session", "keyv", "yjs"]) {
+    symlinkSync(join(root, "test/node_modules", name), join(directory, "node_modules", name));
+  }
   const compilerOptions = {
     ...{ target: "es2023", lib: ["es2023"], module: "nodenext", types: ["node"] },
     ...{ strict: true, skipLibCheck: true },

@@ -61,6 +61,22 @@ export async function setFeed(
   });
 }
 
+/**
+ * The answer without a majority, if this node's ring has the wanted feed. Programs enable their feeds at each start,
+ * and must start during a cut.
+ */
+export function unchangedFeed(
+  { cluster, peers }: SetFeedParts,
+  bucket: Parameters<typeof feedOfBucket>[1] | undefined,
+  { enabled, keepMs }: SetFeedRequest,
+): SetFeedResponse | undefined {
+  const { record } = cluster.ring;
+  const feed = bucket && feedOfBucket(record, bucket);
+  if (!enabled || feed === undefined || ![0, feed.keepMs].includes(keepMs)) return undefined;
+  const unheard = oldAndNewOwners(record).filter((id) => id !== cluster.self && !peers.isUp(id));
+  return create(SetFeedResponseSchema, { keepMs: feed.keepMs, unheard });
+}
+
 export function withoutFeeds(record: RingRecord, isEnded: (feed: Feed) => boolean): ChangeVerdict {
   const { feeds = [] } = record;
   if (!feeds.some(isEnded)) return refused(UNCHANGED);

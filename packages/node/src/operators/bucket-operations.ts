@@ -23,7 +23,7 @@ import type { Buckets } from "../buckets/buckets.ts";
 import { describeBucket } from "../buckets/feed-of-bucket.ts";
 import { whyNotFinalized } from "../cluster/feature-levels.ts";
 import type { NodeReadiness } from "../cluster/node-readiness.ts";
-import { type SetFeedParts, setFeed } from "../feed/set-feed.ts";
+import { type SetFeedParts, setFeed, unchangedFeed } from "../feed/set-feed.ts";
 import type { LinearizableBuckets } from "../linearizable/linearizable-buckets.ts";
 import { bucketToWire, droppedBucket, whyInvalidBucketName } from "../wire/bucket.ts";
 import { type Failure, failure, isFailure } from "../wire/failure.ts";
@@ -111,7 +111,9 @@ export class BucketOperations {
   async setFeed(request: SetFeedRequest): Promise<SetFeedResponse | Failure> {
     const { bucket: name } = request;
     const found = (await this.#find(name, "changing a feed")) ?? this.#unknown(name);
-    return isFailure(found) ? found : setFeed(this.#parts, found, request);
+    const answer = isFailure(found) ? found : await setFeed(this.#parts, found, request);
+    if (!isFailure(answer) || answer.code !== Error_Code.UNAVAILABLE) return answer;
+    return unchangedFeed(this.#parts, this.#parts.buckets.getKnown(name), request) ?? answer;
   }
 
   /** The names whose bucket was dropped, and not created again. */

@@ -4,6 +4,7 @@ import type { ChangeRequest } from "@coterie/rebalance";
 import { create } from "@coterie/wire";
 import { ReadFeedRequestSchema, SetFeedRequestSchema } from "@coterie/wire/internal";
 import { afterEach, beforeEach, expect, it } from "vitest";
+import { SdkProcess } from "../../src/clients/sdk-process.ts";
 import { Scenario } from "../../src/scenario/scenario.ts";
 import { operatorAt, until } from "./ring-operator.ts";
 
@@ -77,6 +78,38 @@ async function change(request: ChangeRequest, acceptLoss = false): Promise<void>
 
 const joinUs = (ids: readonly string[]) =>
   change({ kind: "join", nodes: ids.map((id) => ({ id, weight: 1, zone: "", region: "us" })) });
+
+it.each([
+  ["us", 0],
+  ["us", 20_000],
+  ["eu", 0],
+  ["eu", 20_000],
+])(
+  "a program starts in %s, %i ms into a cut, unless it changes its feed without a majority",
+  async (region, cutMs) => {
+    const { world, cluster } = s;
+    s.cutRegion("us");
+    await s.run(cutMs);
+    const storeOptions = { timeoutMs: 5_000 };
+    const { store } = await SdkProcess.start({
+      name: "app",
+      world,
+      cluster,
+      random: world.random,
+      region,
+      storeOptions,
+    });
+    const succeeds = (call: Promise<unknown>) => world.until(call, 60_000).then(() => true, String);
+    const story = store.bucket(bucket, { definition: { n: 3 } });
+    expect(await succeeds(story.enableFeed())).toBe(true);
+    expect(await succeeds(story.enableFeed({ keepMs: 86_400_000 }))).toBe(true);
+    expect(await succeeds(store.buckets())).toBe(true);
+    expect(await succeeds(store.bucket("new", { merge: "lww" }).get("k"))).toBe(true);
+    const changed = region === "eu" || expect.stringMatching(/majority|not confirmed/);
+    expect(await succeeds(story.enableFeed({ keepMs: 5_000 }))).toEqual(changed);
+    expect(await succeeds(story.disableFeed())).toEqual(changed);
+  },
+);
 
 it("a cursor expires with the region that alone had what it delivered", async () => {
   const before = cursor;

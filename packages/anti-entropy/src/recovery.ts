@@ -1,7 +1,7 @@
 import type { NodeId, Timer, Timers } from "@coterie/core";
 import { MerkleExchange } from "@coterie/merkle-tree";
 import type { ComparePorts } from "./compare-ports.ts";
-import { type AskEmpty, findEmptyPartitions } from "./empty-partitions.ts";
+import { type AskEmpty, findEmptyPartitions, type PartitionToRead } from "./empty-partitions.ts";
 import { repairTree } from "./repair-tree.ts";
 import { NOT_READ, runExchange } from "./run-exchange.ts";
 
@@ -15,6 +15,11 @@ export interface SourceDemand {
   readonly required: number;
   /** Sources that are recovering themselves count too. What they lack is lost, or another source has it. */
   readonly evenRecovering?: boolean;
+  /**
+   * Every replica that may have rows of the partition. With `evenRecovering`, all of these must be read unless
+   * `required` of the `others` are complete, because any of them may have the last copy of a write.
+   */
+  readonly survivors?: readonly NodeId[];
 }
 
 /** What recovery needs from the node. No promise of it rejects. */
@@ -121,7 +126,7 @@ export class Recovery {
       (partition) => [partition, beginRecovery(this.#ports, partition)] as const,
     );
     const toRead = begun.flatMap(([partition, { demands }]) =>
-      demands.map(({ others, required }) => ({ partition, sources: others, required })),
+      demands.map((demand) => ({ partition, ...lastResort(demand) })),
     );
     const found = await findEmptyPartitions(toRead, askEmpty);
     return new Map(
@@ -151,12 +156,23 @@ interface BegunRecovery {
   readonly emptySources: readonly NodeId[];
 }
 
+/** What is read if too few of the other primaries are complete. */
+function lastResort({
+  others,
+  required,
+  evenRecovering,
+  survivors,
+}: SourceDemand): Omit<PartitionToRead, "partition"> {
+  return evenRecovering && survivors
+    ? { sources: survivors, required: survivors.length }
+    : { sources: others, required };
+}
+
 function beginRecovery(ports: RecoveryPorts, partition: number): BegunRecovery {
   const acceptsLoss = ports.acceptsLoss(partition);
   const demands = ports.demands(partition).map((demand) => {
     if (!acceptsLoss) return demand;
-    const required = Math.min(demand.required, demand.others.length);
-    return { ...demand, required, evenRecovering: true };
+    return { survivors: demand.others, ...demand, evenRecovering: true };
   });
   const obstacle = acceptsLoss ? undefined : ports.obstacle?.(partition);
   return { obstacle, demands, emptySources: [] };
@@ -181,16 +197,22 @@ export async function recoverPartition(
   const whole = new Set(begun.emptySources);
   /** Sources that were read completely, but may lack rows themselves. */
   const recovering = new Set<NodeId>();
-  const isMet = ({ others, required, evenRecovering = false }: SourceDemand): boolean => {
-    const counts = (id: NodeId) => whole.has(id) || (evenRecovering && recovering.has(id));
-    return others.filter(counts).length >= required;
+  const isMet = (demand: SourceDemand): boolean => {
+    if (demand.others.filter((id) => whole.has(id)).length >= demand.required) return true;
+    const { sources, required } = lastResort(demand);
+    const read = sources.filter((id) => whole.has(id) || recovering.has(id));
+    return demand.evenRecovering === true && read.length >= required;
   };
+  const sourcesOf = (demand: SourceDemand): NodeId[] => [
+    ...demand.others,
+    ...lastResort(demand).sources,
+  ];
   const blockers: string[] = [];
   let fetched = 0;
-  for (const source of new Set(demands.flatMap(({ others }) => others))) {
+  for (const source of new Set(demands.flatMap(sourcesOf))) {
     if (isStopped() || demands.every(isMet)) break;
     if (whole.has(source)) continue;
-    const ns = demands.filter(({ others }) => others.includes(source)).map(({ n }) => n);
+    const ns = demands.filter((demand) => sourcesOf(demand).includes(source)).map(({ n }) => n);
     const read = await readSource(ports, source, partition, new Set(ns));
     fetched += read.fetched;
     if (read.blocker !== undefined) blockers.push(`${source}: ${read.blocker}`);
@@ -198,11 +220,12 @@ export async function recoverPartition(
   }
   const unmet = demands.filter((demand) => !isMet(demand));
   if (unmet.length > 0) {
-    const needed = unmet.flatMap(({ others, evenRecovering }) => (evenRecovering ? [] : others));
+    const lossless = unmet.filter(({ evenRecovering }) => !evenRecovering);
+    const needed = lossless.flatMap(({ others }) => others);
     for (const source of recovering) {
       if (needed.includes(source)) blockers.push(`${source}: it is recovering itself`);
     }
-    const unmeetable = unmet.find(({ others, required }) => others.length < required);
+    const unmeetable = lossless.find(({ others, required }) => others.length < required);
     if (unmeetable !== undefined) {
       const way = "`coterie repair --accept-loss` goes on without what was lost";
       blockers.push(`no other node has a copy of the keys with N=${unmeetable.n}: ${way}`);

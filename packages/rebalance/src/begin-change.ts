@@ -1,5 +1,5 @@
 import type { NodeId } from "@coterie/core";
-import type { Owner, RecordedChange, RingRecord } from "@coterie/hash-ring";
+import { type Owner, type RecordedChange, type RingRecord, RingView } from "@coterie/hash-ring";
 import { whyNoClusterRing } from "@coterie/hash-ring/internal";
 import { type ChangeVerdict, changeInWords, refused } from "./change-orders.ts";
 import { DEFAULT_RULES } from "./quorum-rules.ts";
@@ -9,6 +9,7 @@ import {
   whyRegionsMixed,
   whyRegionTooSmall,
 } from "./region-changes.ts";
+import { scanDuties } from "./scan-duties.ts";
 
 /** The ring change that an operator asks for. */
 export type ChangeRequest =
@@ -49,6 +50,8 @@ export interface BeginChangeOptions {
   readonly throttle?: number;
   /** The largest N of the ordinary buckets. Each of several regions needs as many owners. Default 3. */
   readonly largestN?: number;
+  /** The owners that `ring force` has given up. They have no vote, and can copy nothing. */
+  readonly givenUp?: ReadonlySet<NodeId>;
 }
 
 /** Returns the first record of a ring change, or a sentence that says why the change is refused. */
@@ -66,11 +69,14 @@ export function beginChange(
   const why = whyInvalid(record, request, nodes, options);
   if (why !== undefined) return refused(why);
   const next = ownersAfter(record.owners, request);
+  const isGivenUp = (id: NodeId): boolean =>
+    options.givenUp?.has(id) === true && !options.members.get(id);
+  const voters = next.filter(({ id }) => !isGivenUp(id));
   const unfit =
     whyOwnersUnfit(record, next) ??
     whyHomeLeaves(record, next) ??
     whyRegionTooSmall(record, next, options.largestN ?? DEFAULT_RULES.n) ??
-    whyNoMajority(next, options.members);
+    whyNoMajority(voters.length > 0 ? voters : next, options.members);
   if (unfit !== undefined) return refused(unfit);
   const [leaving] = leavingRegions({ owners: record.owners, next });
   if (leaving !== undefined && request.kind === "remove" && !options.acceptLoss) {
@@ -93,7 +99,15 @@ export function beginChange(
     paused: false,
     ...(options.throttle === undefined ? {} : { throttle: options.throttle }),
   };
-  return { type: "accepted", record: { ...record, epoch, phase: "joining", next, change } };
+  const first: RingRecord = { ...record, epoch, phase: "joining", next, change };
+  // Other changes may wait until such an owner comes back. One that gives up data is meant to end without it.
+  const mustEnd = options.acceptLoss && voters.length < next.length;
+  const duties = mustEnd ? scanDuties(new RingView(first), [DEFAULT_RULES]) : [];
+  const impossible = duties.find(({ node }) => isGivenUp(node));
+  if (impossible === undefined) return { type: "accepted", record: first };
+  return refused(
+    `${impossible.node} was given up, and this change would wait for it to copy data: \`coterie ring status\` names the command that must come first`,
+  );
 }
 
 /**

@@ -39,9 +39,15 @@ export function nodesToRemove({ change }: RingRecord): readonly NodeId[] {
   return change?.kind === "replace" ? change.nodes.slice(0, 1) : [];
 }
 
-/** The nodes that the change removes with `--accept-loss`. Nothing waits for them, neither a copy nor a recovery. */
-export function nodesAcceptedAsLost(record: RingRecord): readonly NodeId[] {
-  return record.change?.acceptLoss ? nodesToRemove(record) : [];
+/**
+ * The nodes whose data a change with `--accept-loss` gives up: those that it removes, and those that `ring force` has
+ * `givenUp`. Nothing waits for them, neither a copy nor a recovery.
+ */
+export function nodesAcceptedAsLost(
+  record: RingRecord,
+  givenUp: Iterable<NodeId> = [],
+): readonly NodeId[] {
+  return record.change?.acceptLoss ? [...nodesToRemove(record), ...givenUp] : [];
 }
 
 /** Nodes that still have rows of partitions that they gave up, and owners with which they cannot compare them. */

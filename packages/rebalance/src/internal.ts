@@ -4,3 +4,4 @@ export { changeAsOrdered } from "./change-orders.ts";
 export { nameRegion } from "./region-changes.ts";
 export { oldPrimariesFor, ownZoneFirst } from "./scan-duties.ts";
 export { copyProgressOf } from "./scan-progress.ts";
+export { wayOut } from "./way-out.ts";

@@ -359,3 +359,13 @@ test("with the home all, a change waits for two nodes that are a majority only a
   expect(stepWith("all", { eu1: undefined }).type).toBe("advance");
   expect(stepWith("eu", two).type).toBe("advance");
 });
+
+test("a change that accepts loss waits until leftovers were sent to all primaries that answer", () => {
+  const ring = begun({ kind: "replace", old: "c", by: "d" }, abc, true);
+  const stepWith = (...unreached: NodeId[]) => {
+    const leftovers = { partitions: 2, obstacles: new Map(unreached.map((id) => [id, "silent"])) };
+    const reports = reportsOf(ring, scanDuties(ring, [RULES]), { scans: 3, but: { c: undefined } });
+    return nextStep(ring, new Map([...reports, ["e", { ...report(8), leftovers }]])).type;
+  };
+  expect([stepWith(), stepWith("c", "d"), stepWith("c")]).toEqual(["wait", "wait", "advance"]);
+});

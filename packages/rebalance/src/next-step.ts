@@ -1,6 +1,6 @@
 import type { NodeId } from "@coterie/core";
 import type { RingRecord, RingView } from "@coterie/hash-ring";
-import { regionsOf } from "@coterie/hash-ring/internal";
+import { layoutsOf, regionsOf } from "@coterie/hash-ring/internal";
 import {
   BlockedPartitions,
   type ChangeBlocker,
@@ -33,7 +33,7 @@ export type RingReports = ReadonlyMap<NodeId, NodeRingReport>;
  *
  * `givenUp` are the owners that an operator has declared lost with `ring force`. A phase does not wait until they have
  * learned of it, because they answer no reads. But they remain sources, so a gainer that cannot read enough others
- * still waits for them.
+ * still waits for them, unless the change accepts loss.
  */
 export function nextStep(
   ring: RingView,
@@ -54,6 +54,7 @@ export function nextStep(
     const blockers = [
       ...epochBlockers(ring, "old", reports, skipped),
       ...hintBlockers(ring, reports),
+      ...switchBlockers(ring, reports),
     ];
     return advance(record, reports, blockers, () => withNewOwners(record), skipped);
   }
@@ -63,9 +64,10 @@ export function nextStep(
     return advance(record, reports, blockers, () => withOldOwners(record), skipped);
   }
   // From `joining` to `switched`, when all copies are complete.
-  return advance(record, reports, copyBlockers(ring, reports), () => {
-    return { ...record, epoch: record.epoch + 1, phase: "switched" };
-  });
+  const copying = copyBlockers(ring, reports, skipped);
+  const blockers = copying.length > 0 ? copying : lastCopyBlockers(ring, reports);
+  const switched = (): RingRecord => ({ ...record, epoch: record.epoch + 1, phase: "switched" });
+  return advance(record, reports, blockers, switched, skipped);
 }
 
 /** Goes on to the next record, unless the phase has blockers or too few owners have reported their buckets. */
@@ -74,11 +76,16 @@ function advance(
   reports: RingReports,
   blockers: readonly ChangeBlocker[],
   next: () => RingRecord,
-  skipped: ReadonlySet<NodeId> = new Set(),
+  skipped: ReadonlySet<NodeId>,
 ): ChangeStep {
   const waitsFor = blockers.length > 0 ? blockers : bucketBlockers(record, reports, skipped);
   if (waitsFor.length > 0) return { type: "wait", blockers: waitsFor };
-  return { type: "advance", record: next() };
+  const after = next();
+  if (after.phase === "stable" && after.owners.every(({ id }) => skipped.has(id))) {
+    const reason = "it was given up, and no owner would be left after this step";
+    return { type: "wait", blockers: after.owners.map(({ id }) => ({ node: id, reason })) };
+  }
+  return { type: "advance", record: after };
 }
 
 /**
@@ -129,9 +136,13 @@ function withNewOwners(record: RingRecord): RingRecord {
 }
 
 /** What the phase `joining` waits for: each scan duty must be met. */
-function copyBlockers(ring: RingView, reports: RingReports): readonly ChangeBlocker[] {
+function copyBlockers(
+  ring: RingView,
+  reports: RingReports,
+  skipped: ReadonlySet<NodeId>,
+): readonly ChangeBlocker[] {
   const blockers = new BlockedPartitions();
-  for (const { duty, unreadable, cannotBeMet } of openDuties(ring, reports)) {
+  for (const { duty, unreadable, cannotBeMet } of openDuties(ring, reports, skipped)) {
     const report = reports.get(duty.node);
     if (report === undefined) blockers.add(duty.node, "it does not answer, and is to copy", duty);
     else if (report.epoch < ring.record.epoch && report.scans === undefined) {
@@ -145,6 +156,46 @@ function copyBlockers(ring: RingView, reports: RingReports): readonly ChangeBloc
       );
     }
     for (const { node, reason } of unreadable) blockers.add(node, reason, duty);
+  }
+  return blockers.list();
+}
+
+/**
+ * If a change accepts loss, leftovers of an earlier change may be the last copies of some rows. So it waits until their
+ * keepers have sent them to all primaries that answer.
+ */
+function lastCopyBlockers(ring: RingView, reports: RingReports): readonly ChangeBlocker[] {
+  if (!ring.record.change!.acceptLoss) return [];
+  const sending = [...reports].filter(([, { epoch, leftovers }]) => {
+    const unreached = [...leftovers.obstacles.keys()];
+    const hasTried = epoch >= ring.record.epoch && unreached.length > 0;
+    return !hasTried || unreached.some((id) => reports.has(id));
+  });
+  return leftoverBlockers(new Map(sending));
+}
+
+/**
+ * Old primaries erase their linearizable keys when the change ends, and hand nothing over. So it does not end while a
+ * majority of the new primaries is silent, if the old ones still have every write.
+ */
+export function switchBlockers(ring: RingView, reports: RingReports): readonly ChangeBlocker[] {
+  const blockers = new BlockedPartitions();
+  const silentMajority = (group: readonly NodeId[]): readonly NodeId[] => {
+    const silent = group.filter((id) => !reports.has(id));
+    return 2 * silent.length > group.length ? silent : [];
+  };
+  for (const { n, home } of layoutsOf(ring.record)) {
+    const view = ring.atHome(home);
+    for (const moving of groupsThatMove(view, "new", n, false)) {
+      if (silentMajority(view.ownersRing(n).primaries(moving.partition)).length > 0) continue;
+      for (const id of silentMajority(moving.primaries)) {
+        blockers.add(
+          id,
+          "it does not answer, and is to take over the linearizable keys of",
+          moving,
+        );
+      }
+    }
   }
   return blockers.list();
 }

@@ -13,6 +13,11 @@ export interface ScanDuty {
   readonly sources: readonly NodeId[];
   /** Number of sources to read. Together with `node`, they have every write that the old primaries acknowledged. */
   readonly required: number;
+  /**
+   * The other primaries of the partition, in all regions. If too few `sources` are complete, each of these that is left
+   * must be read too. Present only if the change accepts loss, and the cluster has several regions.
+   */
+  readonly elsewhere?: readonly NodeId[];
 }
 
 /**
@@ -47,13 +52,18 @@ function listDuties(ring: RingView, rules: readonly QuorumRules[]): readonly Sca
     ring.inRegion(region).record.owners.some(({ id }) => !lost.includes(id)),
   );
   const duties: ScanDuty[] = [];
+  const looksElsewhere = record.change!.acceptLoss && ring.regions.length > 1;
+  const add = (found: readonly ScanDuty[], view: RingView, n: number): void =>
+    void duties.push(
+      ...(looksElsewhere ? found.map((duty) => withOtherPrimaries(duty, view, n)) : found),
+    );
   for (const { n, wMin } of rules) {
     for (let partition = 0; partition < record.partitions; partition++) {
       for (const region of staying) {
         const after = ring.inRegion(region).nextRing(n)!.primaries(partition);
         for (const from of [region, ...handingOver]) {
           const before = oldPrimariesFor(ring, from, partition, n);
-          duties.push(...dutiesBetween(before, after, partition, wMin));
+          add(dutiesBetween(before, after, partition, wMin), ring, n);
         }
       }
     }
@@ -65,13 +75,18 @@ function listDuties(ring: RingView, rules: readonly QuorumRules[]): readonly Sca
     if (isCovered) continue;
     const [old, next] = [view.ownersRing(n), view.nextRing(n)!];
     for (let partition = 0; partition < record.partitions; partition++) {
-      duties.push(
-        ...dutiesBetween(old.primaries(partition), next.primaries(partition), partition, majority),
-      );
+      const [before, after] = [old.primaries(partition), next.primaries(partition)];
+      add(dutiesBetween(before, after, partition, majority), view, n);
     }
   }
   const sorted = ownZoneFirst(record);
   return duties.map((duty) => ({ ...duty, sources: sorted(duty.node, duty.sources) }));
+}
+
+function withOtherPrimaries(duty: ScanDuty, ring: RingView, n: number): ScanDuty {
+  const { node, partition, sources } = duty;
+  const all = ring.allPrimaries(partition, n);
+  return { ...duty, elsewhere: all.filter((id) => id !== node && !sources.includes(id)) };
 }
 
 /** The scans after which the primaries `after` have every write that the primaries `before` acknowledged. */

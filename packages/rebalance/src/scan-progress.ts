@@ -1,7 +1,7 @@
 import type { NodeId } from "@coterie/core";
 import type { RingRecord, RingView } from "@coterie/hash-ring";
 import type { ChangeBlocker } from "./blockers.ts";
-import { nodesToRemove } from "./blockers.ts";
+import { nodesAcceptedAsLost, nodesToRemove } from "./blockers.ts";
 import { changeAsOrdered } from "./change-orders.ts";
 import { weakestRules } from "./quorum-rules.ts";
 import type { NodeRingReport, ScanReport } from "./report.ts";
@@ -26,10 +26,11 @@ export interface CopyProgress {
 export function openDuties(
   ring: RingView,
   reports: ReadonlyMap<NodeId, NodeRingReport>,
+  givenUp: ReadonlySet<NodeId> = new Set(),
 ): readonly OpenDuty[] {
-  const gone = nodesToRemove(ring.record);
+  const lost = nodesAcceptedAsLost(ring.record, givenUp);
   return scanDuties(ring, weakestRules(reports)).flatMap((duty) => {
-    const open = openDutyOf(ring.record, gone, duty, reports);
+    const open = openDutyOf(ring.record, lost, duty, reports);
     return open === undefined ? [] : [open];
   });
 }
@@ -51,6 +52,7 @@ export function copyProgressOf(
   ring: RingView,
   reports: ReadonlyMap<NodeId, NodeRingReport>,
   isCounted: (node: NodeId) => boolean,
+  givenUp?: ReadonlySet<NodeId>,
 ): CopyProgress {
   const places = (duties: readonly ScanDuty[]): number => {
     const counted = duties.filter(({ node }) => isCounted(node));
@@ -59,23 +61,33 @@ export function copyProgressOf(
   const total = places(scanDuties(ring, weakestRules(reports)));
   const { phase, change } = ring.record;
   if (phase !== "joining" || change!.aborting) return { done: total, total };
-  const open = places(openDuties(ring, reports).map(({ duty }) => duty));
+  const open = places(openDuties(ring, reports, givenUp).map(({ duty }) => duty));
   return { done: total - open, total };
 }
 
 function openDutyOf(
   record: RingRecord,
-  gone: readonly NodeId[],
+  lost: readonly NodeId[],
   duty: ScanDuty,
   reports: ReadonlyMap<NodeId, NodeRingReport>,
 ): OpenDuty | undefined {
   const { id, acceptLoss } = record.change!;
-  const { node, partition, sources } = duty;
+  const { node, partition, sources, elsewhere = [] } = duty;
   const report = reports.get(node);
   const scans = report?.scans?.change === id ? report.scans : undefined;
-  const read = sources.filter((source) => hasRead(scans, source, partition, acceptLoss));
-  const left = acceptLoss ? sources.filter((source) => !gone.includes(source)) : sources;
-  const required = Math.min(duty.required, left.length);
+  const isWhole = (source: NodeId): boolean => scans?.whole.get(source)?.has(partition) ?? false;
+  const isPartial = (source: NodeId): boolean =>
+    scans?.partial.get(source)?.has(partition) ?? false;
+  const mayBeWhole = sources.filter(
+    (each) => isWhole(each) || !(lost.includes(each) || isPartial(each)),
+  );
+  // Without enough complete sources, any survivor may have the last copy of a write. So all of them are read.
+  const readsAll = acceptLoss && mayBeWhole.length < duty.required;
+  const survivors = [...sources, ...elsewhere].filter((each) => !lost.includes(each));
+  const usual = acceptLoss ? mayBeWhole : sources;
+  const left = readsAll ? survivors : usual;
+  const required = readsAll ? left.length : duty.required;
+  const read = left.filter((source) => isWhole(source) || (readsAll && isPartial(source)));
   // With no source left there is nothing to copy, but the gainer must end its recovery. After the switch it would ask
   // the other new primaries, which would wait for it in turn.
   const isRecovered = scans !== undefined && !scans.obstacles.has(node);
@@ -83,22 +95,11 @@ function openDutyOf(
   const missing: ChangeBlocker[] = [];
   for (const node of left) {
     if (read.includes(node)) continue;
-    const why = obstacleOf(record, node, partition, scans, gone, reports);
+    const why = obstacleOf(record, node, partition, scans, reports);
     if (why !== undefined) missing.push({ node, reason: why });
   }
   const cannotBeMet = left.length - missing.length < required;
   return { duty, unreadable: cannotBeMet ? missing : [], cannotBeMet };
-}
-
-function hasRead(
-  scans: ScanReport | undefined,
-  source: NodeId,
-  partition: number,
-  acceptLoss: boolean,
-): boolean {
-  if (scans === undefined) return false;
-  if (scans.whole.get(source)?.has(partition)) return true;
-  return acceptLoss && (scans.partial.get(source)?.has(partition) ?? false);
 }
 
 /** Why a source cannot be read, according to the reports. Undefined if they show no reason. */
@@ -107,11 +108,10 @@ function obstacleOf(
   source: NodeId,
   partition: number,
   scans: ScanReport | undefined,
-  gone: readonly NodeId[],
   reports: ReadonlyMap<NodeId, NodeRingReport>,
 ): string | undefined {
   const needed = "is needed for complete copies of";
-  if (gone.includes(source) && !reports.has(source)) {
+  if (nodesToRemove(record).includes(source) && !reports.has(source)) {
     const way = "`coterie ring resume --accept-loss`";
     return `it is to be ${changeAsOrdered(record).kind}d (see ${way}), but ${needed}`;
   }

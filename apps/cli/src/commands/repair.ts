@@ -11,6 +11,7 @@ import { notEmpty } from "../input/not-empty.ts";
 import { countToText, table } from "../output/table.ts";
 import { print, programName, type Terminal } from "../output/terminal.ts";
 import { terminalBar } from "../output/terminal-bar.ts";
+import { noteRisks } from "../ring/advice.ts";
 
 interface RepairOptions extends ClusterOptions {
   readonly bucket?: string;
@@ -68,6 +69,7 @@ async function repair(terminal: Terminal, options: RepairOptions): Promise<void>
     (await patiently(() => cluster.ask((admin, call) => admin.getRepair({}, call)))).nodes;
   const { bucket = "", partition, node: nodeId = "", acceptLoss = false } = options;
   const request = { bucket, nodeId, acceptLoss, ...(partition === undefined ? {} : { partition }) };
+  if (acceptLoss) await noteRisks(terminal, options);
   const begun = (await cluster.command((admin, call) => admin.repair(request, call))).nodes;
   const refused = begun.find(({ error }) => error !== undefined);
   if (refused?.error !== undefined && begun.every(({ error }) => error !== undefined)) {

@@ -12,10 +12,11 @@ const dead = { state: "dead", owner: true };
 async function status(
   nodes: readonly Node[],
   ring?: MessageInitShape<typeof RingChangeStateSchema>,
+  advice?: { lost: string[]; text: string },
 ): Promise<string> {
   const { code, stdout, stderr } = await askScriptedNode(["status"], {
     getStatus: async () => ({ answeredBy: "n1", nodes: [...nodes] }),
-    ...(ring && { getRingChange: async () => ({ state: ring }) }),
+    ...(ring && { getRingChange: async () => ({ state: ring, ...(advice && { advice }) }) }),
   });
   expect({ code, stderr }).toEqual({ code: 0, stderr: "" });
   return stdout;
@@ -27,32 +28,42 @@ const cluster: readonly Node[] = [
   { id: "n5", ...lives },
 ];
 
-test("without a ring change, status says how to use an idle member and how to remove a dead owner", async () => {
-  const shown = await status(cluster, { phase: "stable" });
-  expect(shown).toContain("To store data on n5, too: coterie ring join n5\n");
-  expect(shown).toContain(
-    "Start n2 again. If it will never come back: coterie ring replace n2 NEW",
-  );
+const advice = {
+  lost: ["n2"],
+  withoutData: ["n2"],
+  atRisk: ["carts: recent writes are lost"],
+  text: "Let new nodes take over.",
+  command: ["ring", "replace", "n2", "n5"],
+  flags: ["--accept-loss"],
+};
+
+test("without a ring change, status says how to use an idle member", async () => {
+  const [owner, , idle] = cluster;
+  expect(await status([owner!, idle!], {})).toContain("on n5, too: coterie ring join n5\n");
+  const inRegion = await status([{ id: "n1", owner: true, ...lives, region: "eu" }, idle!], {});
+  expect(inRegion).toContain("coterie ring join n5 --region REGION\n");
 });
 
-test("owners that were lost together are to be replaced together", async () => {
-  const shown = await status([...cluster, { id: "n3", ...dead }], { phase: "stable" });
-  expect(shown).toContain("Start n2, n3 again. Name all nodes that will never come back");
-  expect(shown).toContain("coterie ring replace n2 NEW n3 NEW or coterie ring remove n2 n3");
+test("for a dead owner, status names the harmless way, the cost, and then the command", async () => {
+  const shown = await status(cluster, { phase: "stable" }, advice);
+  expect(shown).toMatch(
+    /Start n2 again.*carts: .*\nNext: coterie ring replace n2 n5 --accept-loss\n/s,
+  );
+  expect(shown).not.toContain("ring join");
 });
 
 test("an owner that was stopped, or that nobody has heard of, gets the same advice as a dead one", async () => {
   for (const state of ["left", "unknown"]) {
     const shown = await status([cluster[0]!, { id: "n2", owner: true, state }], {});
-    expect(shown).toContain("Start n2 again. If it will never come back: ");
+    expect(shown).toContain("Start n2 again.");
   }
 });
 
 test("a dead pod of Kubernetes is not to be removed, because it would come back under its id", async () => {
   const address = "coterie-1.coterie-nodes.default.svc:7400";
-  const shown = await status([cluster[0]!, { id: "coterie-1", address, ...dead }], {});
+  const shown = await status([cluster[0]!, { id: "coterie-1", address, ...dead }], {}, advice);
   expect(shown).toContain("Kubernetes starts coterie-1 again. If its volume is lost: kubectl ");
-  expect(shown).not.toContain("ring remove");
+  expect(shown).not.toContain("ring replace");
 });
 
 test("during a ring change, status names it and proposes no other", async () => {

@@ -1,5 +1,10 @@
 import { toHex } from "@coterie/core";
-import type { GetStatusResponse, NodeStatus, RingChangeState } from "@coterie/wire";
+import type {
+  GetRingChangeResponse,
+  GetStatusResponse,
+  NodeStatus,
+  RingChangeState,
+} from "@coterie/wire";
 import type { Command } from "commander";
 import { CliError } from "../cli-error.ts";
 import { ClusterAdmin } from "../cluster/cluster-admin.ts";
@@ -16,6 +21,7 @@ import {
 } from "../output/table.ts";
 import { colors, print, programName, type Terminal } from "../output/terminal.ts";
 import { upgradeAdvice } from "../output/upgrade-text.ts";
+import { adviceInWords } from "../ring/advice.ts";
 import { emptyVolumeFor, isPod } from "../ring/pods.ts";
 import { stateInWords } from "../ring/state-text.ts";
 
@@ -46,10 +52,10 @@ async function status(terminal: Terminal, options: ClusterOptions): Promise<void
 }
 
 /** Undefined if no node says how far the ring is. The status of the nodes is worth printing even then. */
-async function ringState(options: ClusterOptions): Promise<RingChangeState | undefined> {
+async function ringState(options: ClusterOptions): Promise<GetRingChangeResponse | undefined> {
   try {
     const cluster = new ClusterAdmin(options);
-    return (await cluster.ask((admin, call) => admin.getRingChange({}, call))).state;
+    return await cluster.ask((admin, call) => admin.getRingChange({ advice: true }, call));
   } catch (error) {
     if (error instanceof CliError) return undefined;
     throw error;
@@ -110,7 +116,7 @@ function printStatus(
   terminal: Terminal,
   options: ClusterOptions,
   response: GetStatusResponse,
-  ring: RingChangeState | undefined,
+  ring: GetRingChangeResponse | undefined,
 ): void {
   const { dim } = colors(terminal);
   const { clusterId, epoch, partitions, answeredBy, nodes } = response;
@@ -156,56 +162,38 @@ function advice(
   terminal: Terminal,
   options: ClusterOptions,
   nodes: readonly NodeStatus[],
-  ring: RingChangeState | undefined,
+  ring: GetRingChangeResponse | undefined,
 ): string[] {
-  const command = (...words: string[]): string => commandToPaste(terminal, words, options);
+  const { state } = ring ?? {};
+  const given = state === undefined ? [] : givenUp(state);
   // A node that answers has an uptime. Others may still consider it gone if it has just come back.
   const gone = nodes.filter((node) => node.owner && GONE.has(node.state) && node.uptimeMs === 0);
-  if (ring === undefined) return gone.map(({ id }) => `Start ${id} again.`);
-  if (ring.id !== "") {
-    const given = givenUp(ring);
-    return [
-      `Ring change in progress: ${stateInWords(ring)}. See ${command("ring", "status")}`,
-      ...gone.filter(({ id }) => !given.includes(id)).map(({ id }) => `Start ${id} again.`),
-    ];
-  }
+  const awaited = gone.filter(({ id }) => !given.includes(id));
+  const lines = regionStatus(nodes)
+    .filter(({ answering }) => answering === 0)
+    .map(({ name }) => `Region ${name} is cut off or down. It catches up when it returns.`);
   const idle = nodes.filter((node) => !node.owner && node.state === "alive" && node.hints === 0);
-  const ids = idle.map(({ id }) => id);
-  const away = regionStatus(nodes).flatMap(({ name, answering }) =>
-    answering === 0 ? [name] : [],
-  );
-  const single = gone.filter(({ region = "" }) => !away.includes(region));
-  const where = nodes.some(({ region }) => region) ? ["--region", "REGION"] : [];
-  return [
-    ...(ids.length === 0
-      ? []
-      : [`To store data on ${ids.join(", ")}, too: ${command("ring", "join", ...ids, ...where)}`]),
-    ...away.map(
-      (name) =>
-        `Region ${name} is cut off or down. It catches up when it returns. If it never will, see docs/zones-and-regions.md`,
-    ),
-    ...single.filter(isPod).map(({ id }) => {
-      return `Kubernetes starts ${id} again. If its volume is lost: ${emptyVolumeFor(id)}`;
-    }),
-    ...adviceOnLost(single.filter((node) => !isPod(node)).map(({ id }) => id)),
-  ];
-
-  function adviceOnLost(lost: readonly string[]): string[] {
-    if (lost.length === 0) return [];
-    const successors = lost.flatMap((id) => [id, "NEW"]);
-    const instead = `${command("ring", "replace", ...successors)} or ${command("ring", "remove", ...lost)}`;
-    const which =
-      lost.length === 1
-        ? "If it will never come back"
-        : "Name all nodes that will never come back in one command";
-    return [`Start ${lost.join(", ")} again. ${which}: ${instead}`];
+  if (state?.id) {
+    const see = commandToPaste(terminal, ["ring", "status"], options);
+    lines.push(`Ring change in progress: ${stateInWords(state)}. See ${see}`);
+  } else if (state !== undefined && idle.length > 0 && gone.length === 0) {
+    const ids = idle.map(({ id }) => id);
+    const where = nodes.some(({ region }) => region) ? ["--region", "REGION"] : [];
+    const join = commandToPaste(terminal, ["ring", "join", ...ids], options, where);
+    lines.push(`To store data on ${ids.join(", ")}, too: ${join}`);
   }
+  const wayOut = awaited.some(isPod) ? [] : adviceInWords(terminal, options, ring?.advice);
+  const restart = (node: NodeStatus): string =>
+    isPod(node)
+      ? `Kubernetes starts ${node.id} again. If its volume is lost: ${emptyVolumeFor(node.id)}`
+      : `Start ${node.id} again.`;
+  return [...lines, ...(wayOut.length > 0 ? wayOut : awaited.map(restart))];
 }
 
 /** The nodes that the change treats as lost for ever. */
 function givenUp({ kind, nodes }: RingChangeState): readonly string[] {
   if (kind === "remove") return nodes;
-  return kind === "replace" ? nodes.slice(0, 1) : [];
+  return kind === "replace" ? nodes.filter((_, i) => i % 2 === 0) : [];
 }
 
 /** With less free space, the alert `CoterieDiskNearlyFull` fires as well. */

@@ -2,6 +2,7 @@ import { AmendRingChangeRequest_Order as Order } from "@coterie/wire";
 import { ClusterAdmin } from "../cluster/cluster-admin.ts";
 import type { ClusterOptions } from "../cluster/cluster-options.ts";
 import { print, type Terminal } from "../output/terminal.ts";
+import { noteRisks } from "./advice.ts";
 import { printState, stateToJson } from "./state-text.ts";
 
 export interface Amendment {
@@ -23,6 +24,7 @@ export async function amendChange(
 ): Promise<void> {
   const cluster = new ClusterAdmin(options);
   const isAboutChange = amendment.order !== Order.FORCE;
+  if (amendment.acceptLoss) await noteRisks(terminal, options);
   const id = isAboutChange ? await idOfChange(cluster) : "";
   const { state } = await cluster.command((admin, call) =>
     admin.amendRingChange({ ...amendment, id }, call),

@@ -10,6 +10,7 @@ import { CliError } from "../cli-error.ts";
 import { ClusterAdmin } from "../cluster/cluster-admin.ts";
 import { addClusterOptions, type ClusterOptions, wholeNumber } from "../cluster/cluster-options.ts";
 import { print, type Terminal } from "../output/terminal.ts";
+import { adviceInWords, adviceToJson, askAdvice, noteRisks } from "./advice.ts";
 import { type Amendment, amendChange } from "./amend-change.ts";
 import type { AskedChange } from "./asked-change.ts";
 import { followChange } from "./follow-change.ts";
@@ -212,6 +213,7 @@ async function changeRing(
   const id = randomBytes(8).toString("hex");
   const cluster = new ClusterAdmin(options);
   if (!planOnly && !yes) await refusePods(cluster, change);
+  if (acceptLoss || planOnly) await noteRisks(terminal, options);
   const seen = planOnly
     ? undefined
     : await cluster.ask((admin, call) => admin.getRingChange({ newest: true }, call));
@@ -276,6 +278,11 @@ async function showState(terminal: Terminal, options: ClusterOptions): Promise<v
     state = await look();
   }
   const secondsLeft = timeLeft.secondsLeft(state);
-  if (options.json) print(terminal, JSON.stringify(stateToJson(state, secondsLeft)));
-  else printState(terminal, state, secondsLeft);
+  const advice = await askAdvice(options);
+  if (options.json) {
+    const json = { ...stateToJson(state, secondsLeft), advice: advice && adviceToJson(advice) };
+    return print(terminal, JSON.stringify(json));
+  }
+  printState(terminal, state, secondsLeft);
+  for (const line of adviceInWords(terminal, options, advice)) print(terminal, line);
 }

@@ -7,6 +7,7 @@ import type { ClusterOptions } from "../cluster/cluster-options.ts";
 import { commandToPaste } from "../output/command-to-paste.ts";
 import { note, print, type Terminal } from "../output/terminal.ts";
 import { terminalBar } from "../output/terminal-bar.ts";
+import { adviceInWords, askAdvice } from "./advice.ts";
 import { type AskedChange, shortfall } from "./asked-change.ts";
 import { blockerInWords, stateInWords, stateToJson } from "./state-text.ts";
 import { TimeLeft } from "./time-left.ts";
@@ -65,7 +66,15 @@ export async function followChange(
         : state.blockers.map(blockerInWords).join("\n");
       blocked = blockers === told ? blocked + 1 : 0;
       told = blockers;
-      if (blocked === BLOCKED_POLLS && blockers !== "") bar.say(`waiting for\n${blockers}`);
+      if (blocked === BLOCKED_POLLS && blockers !== "") {
+        const advice = adviceInWords(
+          terminal,
+          options,
+          await askPatiently(() => askAdvice(options)),
+        );
+        const aside = advice.length > 0 ? ["Ctrl-C ends this command, and not the change."] : [];
+        bar.say(["waiting for", blockers, ...aside, ...advice].join("\n"));
+      }
       await sleep(POLL_MS);
     }
   } finally {

@@ -3,6 +3,7 @@ import type { Command } from "commander";
 import { CliError } from "../cli-error.ts";
 import { addClusterOptions } from "../cluster/cluster-options.ts";
 import type { Terminal } from "../output/terminal.ts";
+import { noteRisks } from "./advice.ts";
 import { amendChange } from "./amend-change.ts";
 import { nodesOrRegion, type RegionOptions } from "./regions.ts";
 
@@ -32,6 +33,7 @@ export function defineForce(command: Command, terminal: Terminal): void {
     .action(async (named: string[], { yes, ...options }: ForceOptions) => {
       if (!yes) throw new CliError("usage", WARNING);
       const gone = await nodesOrRegion(named, options);
+      await noteRisks(terminal, options);
       return amendChange(terminal, options, { order: Order.FORCE, gone });
     });
 }

@@ -7,12 +7,15 @@ export interface RecoverySources {
   readonly others: readonly NodeId[];
   /** How many of them have, together, every acknowledged write. */
   readonly required: number;
-  /** Fewer are left, and the operator of the running ring change has accepted that. Then all of them are read. */
+  /** All other primaries that were not given up, in all regions. A recovery that accepts loss reads them all. */
+  readonly survivors: readonly NodeId[];
+  /** Fewer than `required` are left, and the operator of the running ring change has accepted that. */
   readonly isLossAccepted: boolean;
 }
 
 /**
- * A node recovers within its region, whose quorums it was part of. Only a region that joins reads from another one.
+ * A node recovers within its region, whose quorums it was part of. It reads from other regions only if its own
+ * is still joining, or has too few complete replicas left.
  *
  * During a ring change, a gainer reads from the old primaries until the ring has switched, then from the new ones.
  * The change waits for the recoveries of its gainers. So a recovery must not wait for nodes that the change gives up.
@@ -20,14 +23,19 @@ export interface RecoverySources {
 export function recoverySources(
   ring: RingView,
   { self, partition, n }: { self: NodeId; partition: number; n: number },
+  givenUp: ReadonlySet<NodeId>,
   requiredOf: (group: readonly NodeId[]) => number,
 ): RecoverySources {
   const readers = ring.readGroups(partition, n).find((each) => each.includes(self));
   const group = readers ?? oldPrimariesFor(ring, ring.regionOf(self) ?? "", partition, n);
-  const lost = nodesAcceptedAsLost(ring.record).filter((id) => group.includes(id));
+  const lost = nodesAcceptedAsLost(ring.record, givenUp);
   const others = ownZoneFirst(ring.record)(self, group).filter(
     (id) => id !== self && !lost.includes(id),
   );
   const required = requiredOf(group);
-  return { others, required, isLossAccepted: lost.length > 0 && others.length < required };
+  const survivors = ring
+    .allPrimaries(partition, n)
+    .filter((id) => id !== self && !lost.includes(id) && !givenUp.has(id));
+  const isLossAccepted = group.some((id) => lost.includes(id)) && others.length < required;
+  return { others, required, survivors, isLossAccepted };
 }

@@ -17,7 +17,7 @@ import { scanWholePartition } from "./partition-keys.ts";
 export interface LinearizableCopierParts extends AskInEpochParts {
   readonly self: NodeId;
   readonly clock: Clock;
-  readonly cluster: Pick<Cluster, "ring">;
+  readonly cluster: Pick<Cluster, "ring" | "givenUp">;
   readonly store: NodeStore;
 }
 
@@ -101,8 +101,11 @@ export class LinearizableCopier {
       .filter(({ n, home }) => ring.atHome(home).isPrimary(self, partition, n))
       .map((layout) => ({
         layout,
-        ...recoverySources(ring.atHome(layout.home), { self, partition, n: layout.n }, (group) =>
-          LINEARIZABLE_RULES.sourcesNeeded(group, layout.n),
+        ...recoverySources(
+          ring.atHome(layout.home),
+          { self, partition, n: layout.n },
+          cluster.givenUp,
+          (group) => LINEARIZABLE_RULES.sourcesNeeded(group, layout.n),
         ),
       }));
     // All of them before any source is read, because one source may be read for keys of several layouts at once.
@@ -111,12 +114,12 @@ export class LinearizableCopier {
       if (typeof own === "string") return own;
       for (const each of own) ownOnly.set(nameOf(each.row), each);
     }
-    for (const { layout, others, required, isLossAccepted } of groups) {
+    for (const { layout, others, required, survivors, isLossAccepted } of groups) {
       const readsAll = acceptsLoss || isLossAccepted;
       let missing = required - (await whole.read(others, required));
       if (missing <= 0) await this.#forget(epoch, layout, ownOnly);
       else if (readsAll) {
-        missing = Math.min(required, others.length) - (await all.read(others, others.length));
+        missing = survivors.length - (await all.read(survivors, survivors.length));
       }
       if (missing > 0) {
         const { obstacles } = readsAll ? all : whole;

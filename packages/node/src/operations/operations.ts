@@ -163,7 +163,11 @@ const OPERATIONS: OperationTable = {
       operators.top((bucket) => access.mayRead(caller, bucket)),
   },
   getRing: { ...KNOWN_USERS, serve: ({ operators }, r) => operators.ring(r) },
-  getRingChange: { ...KNOWN_USERS, serve: ({ operators }, r) => operators.rings.progress(r) },
+  getRingChange: {
+    ...KNOWN_USERS,
+    serve: ({ access, operators }, r, { caller }) =>
+      operators.rings.progress(r, (name) => access.visible(caller, [{ name }]).length > 0),
+  },
   beginRingChange: { ...ADMINS_AUDITED, serve: ({ operators }, r) => operators.rings.begin(r) },
   amendRingChange: { ...ADMINS_AUDITED, serve: ({ operators }, r) => operators.rings.amend(r) },
   finalizeUpgrade: { ...ADMINS_AUDITED, serve: ({ operators }) => operators.upgrades.finalize() },

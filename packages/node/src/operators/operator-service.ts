@@ -1,7 +1,6 @@
 import { create } from "@bufbuild/protobuf";
 import type { NodeId } from "@coterie/core";
 import { ownersIn, whyNoClusterRing, whyTooFewOwners } from "@coterie/hash-ring/internal";
-import type { RingRegister } from "@coterie/rebalance";
 import { parseRowKey, StorageError } from "@coterie/shard-engine";
 import {
   type BackUpRequest,
@@ -76,6 +75,7 @@ import {
 import type { LinearizableBuckets } from "../linearizable/linearizable-buckets.ts";
 import type { NodePorts } from "../node-ports.ts";
 import type { RingGossip } from "../ring/installed/ring-gossip.ts";
+import type { ClusterRingRegister } from "../ring/register/cluster-ring-register.ts";
 import type { RingReportPoller } from "../ring-changes/ring-report-poller.ts";
 import type { NodeStart } from "../start/node-start.ts";
 import type { NodeStore } from "../storage/node-store.ts";
@@ -112,7 +112,7 @@ export interface OperatorServiceParts
   readonly reporter: NodeReporter;
   readonly handoff: Handoff;
   readonly ringGossip: Pick<RingGossip, "agreeWith">;
-  readonly ringRegister: RingRegister;
+  readonly ringRegister: ClusterRingRegister;
   readonly reportPoller: RingReportPoller;
   readonly collectionLeader: CollectionLeader;
   readonly backUp: NodePorts["backUp"];

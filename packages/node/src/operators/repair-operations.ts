@@ -1,6 +1,7 @@
 import { create } from "@bufbuild/protobuf";
 import type { RepairRequest } from "@coterie/anti-entropy";
 import type { NodeId } from "@coterie/core";
+import { oldAndNewOwners } from "@coterie/hash-ring";
 import {
   Error_Code,
   type GetRepairResponse,
@@ -115,6 +116,6 @@ export class RepairOperations {
   }
 
   #owners(): NodeId[] {
-    return this.#parts.cluster.ring.record.owners.map(({ id }) => id);
+    return oldAndNewOwners(this.#parts.cluster.ring.record);
   }
 }

@@ -7,14 +7,12 @@ import {
   beginChange,
   type ChangeRequest,
   type ChangeVerdict,
-  copyProgress,
   nextStep,
   nodesOf,
   pauseChange,
   planChange,
   type QuorumRules,
   type ReplaceOutcome,
-  type RingRegister,
   type RingReports,
   resumeChange,
   throttleChange,
@@ -40,24 +38,16 @@ import {
 } from "@coterie/wire";
 import { type RegionChange, RegionChangeSchema } from "@coterie/wire/internal";
 import { linearizableQuorumRules, replicationFactorsOf, rulesOf } from "../buckets/bucket-rules.ts";
-import type { Buckets } from "../buckets/buckets.ts";
-import type { Cluster } from "../cluster/cluster.ts";
 import type { Membership } from "../cluster/membership.ts";
 import type { NodeReadiness } from "../cluster/node-readiness.ts";
-import type { Peers } from "../cluster/peers.ts";
 import type { RingReportPoller } from "../ring-changes/ring-report-poller.ts";
 import { type Failure, failure, isFailure } from "../wire/failure.ts";
+import { type RingAdviceParts, ringAdvice } from "./ring-advice.ts";
 
-export interface RingOperationsParts {
+export interface RingOperationsParts extends RingAdviceParts {
   readonly self: NodeId;
-  readonly cluster: Cluster;
   readonly readiness: Pick<NodeReadiness, "whyNotReady">;
-  readonly buckets: Buckets;
-  /** N of new buckets that name none. */
-  readonly defaultN: number;
   readonly membership: Membership;
-  readonly peers: Pick<Peers, "isUp">;
-  readonly ringRegister: RingRegister;
   readonly reportPoller: Pick<RingReportPoller, "poll">;
   /** Used to estimate how much each node holds. */
   readonly status: () => Promise<GetStatusResponse | Failure>;
@@ -149,6 +139,11 @@ export class RingOperations {
       );
     }
     if (!isThrottle(request.throttle)) return badThrottle(request.throttle);
+    const { givenUp, ring } = cluster;
+    if (decide === abortChange && ring.record.owners.every(({ id }) => givenUp.has(id))) {
+      const why = "all old owners were given up, so an abort would leave no owner";
+      return failure(Error_Code.INVALID, `${why}: \`coterie ring status\` names the next command`);
+    }
     const outcome = await ringRegister.replaceRecord((record) =>
       request.id === "" || record.change?.id === request.id
         ? decide(record, request)
@@ -169,14 +164,27 @@ export class RingOperations {
 
   /**
    * Says how far the change has come. With `newest`, it first asks a majority for the ring, which this node may lack.
+   * With `advice`, it says what to do about lost owners, and names the buckets that the caller `maySee`.
    */
-  async progress({ newest = false } = {}): Promise<GetRingChangeResponse | Failure> {
+  async progress(
+    { newest, advice }: { newest?: boolean; advice?: boolean | undefined } = {},
+    maySee: (bucket: string) => boolean = () => true,
+  ): Promise<GetRingChangeResponse | Failure> {
     const { readiness, ringRegister } = this.#parts;
     if (readiness.whyNotReady !== undefined)
       return failure(Error_Code.NOT_READY, readiness.whyNotReady);
     const read = newest ? await ringRegister.newestRecord() : undefined;
     if (read?.type === "failed") return this.#failureOf(read);
-    return create(GetRingChangeResponseSchema, { state: await this.#state() });
+    if (!advice) return create(GetRingChangeResponseSchema, { state: await this.#state() });
+    const [reports, status] = await Promise.all([
+      this.#parts.reportPoller.poll(),
+      this.#parts.status(),
+    ]);
+    if (isFailure(status)) return status;
+    return create(GetRingChangeResponseSchema, {
+      state: await this.#state(reports),
+      advice: ringAdvice(this.#parts, reports, status.nodes, maySee),
+    });
   }
 
   async #failureOf(outcome: NotDone): Promise<Failure> {
@@ -190,7 +198,7 @@ export class RingOperations {
     changeRequest: ChangeRequest,
     { id, acceptLoss, throttle }: BeginRingChangeRequest,
   ): ChangeVerdict {
-    const { self, membership, peers, buckets, defaultN } = this.#parts;
+    const { self, cluster, membership, peers, buckets, defaultN } = this.#parts;
     const members = new Map<NodeId, boolean>([[self, true]]);
     const perhapsAlive = new Set<NodeId>();
     for (const { id: member, state } of membership.others) {
@@ -202,7 +210,7 @@ export class RingOperations {
       if (!members.has(owner.id) && peers.isUp(owner.id)) perhapsAlive.add(owner.id);
     }
     const largestN = Math.max(defaultN, ...replicationFactorsOf(buckets.list()));
-    const options = { id, acceptLoss, members, perhapsAlive, largestN };
+    const options = { id, acceptLoss, members, perhapsAlive, largestN, givenUp: cluster.givenUp };
     return beginChange(record, changeRequest, throttle === 0 ? options : { ...options, throttle });
   }
 
@@ -260,20 +268,20 @@ export class RingOperations {
     return weakestRules(new Map([[self, { rules }]]));
   }
 
-  async #state(): Promise<RingChangeState> {
+  async #state(polled?: RingReports): Promise<RingChangeState> {
     const { cluster, reportPoller } = this.#parts;
-    const reports = await reportPoller.poll();
+    const reports = polled ?? (await reportPoller.poll());
     const { ring } = cluster;
     const { epoch, phase } = ring.record;
     const change = ring.record.change && changeAsOrdered(ring.record);
     const step = nextStep(ring, reports, cluster.givenUp);
-    const { done, total } = copyProgress(ring, reports);
+    const { done, total } = copyProgressOf(ring, reports, () => true, cluster.givenUp);
     return create(RingChangeStateSchema, {
       epoch,
       phase,
       copied: done,
       toCopy: total,
-      regions: regionChanges(ring, reports),
+      regions: regionChanges(ring, reports, cluster.givenUp),
       rivals: [...cluster.rivals],
       blockers: step.type === "wait" ? step.blockers.map((blocker) => ({ ...blocker })) : [],
       ...(change === undefined ? {} : { ...change, nodes: [...change.nodes] }),
@@ -282,12 +290,17 @@ export class RingOperations {
 }
 
 /** What a change does to each region, and with `reports` how far it has come. Empty if the owners have no regions. */
-function regionChanges(ring: RingView, reports?: RingReports): RegionChange[] {
+function regionChanges(
+  ring: RingView,
+  reports?: RingReports,
+  givenUp?: ReadonlySet<NodeId>,
+): RegionChange[] {
   const { owners, next, phase } = ring.record;
   return ring.regions
     .filter((name) => name !== "")
     .map((name) => {
-      const progress = reports && copyProgressOf(ring, reports, (id) => ring.regionOf(id) === name);
+      const progress =
+        reports && copyProgressOf(ring, reports, (id) => ring.regionOf(id) === name, givenUp);
       return create(RegionChangeSchema, {
         name,
         owners: ownersIn(owners, name).length,

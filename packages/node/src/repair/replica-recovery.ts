@@ -4,6 +4,7 @@ import { layoutsOf } from "@coterie/hash-ring/internal";
 import { countToOverlapEveryQuorum, type QuorumRules } from "@coterie/rebalance";
 import { rulesOf } from "../buckets/bucket-rules.ts";
 import type { Buckets } from "../buckets/buckets.ts";
+import type { Cluster } from "../cluster/cluster.ts";
 import type { Peers } from "../cluster/peers.ts";
 import { recoverySources } from "../cluster/recovery-sources.ts";
 import type { LinearizableCopier } from "../linearizable/linearizable-copier.ts";
@@ -17,6 +18,7 @@ import type { UnrecordedStart } from "./unrecorded-start.ts";
 export interface ReplicaRecoveryParts extends RecoveryEpochsParts {
   readonly timers: Timers;
   readonly store: NodeStore;
+  readonly cluster: Pick<Cluster, "ring" | "givenUp">;
   readonly peers: Pick<Peers, "isUp" | "up">;
   readonly buckets: Buckets;
   readonly peerComparison: ComparePorts;
@@ -126,16 +128,13 @@ export class ReplicaRecovery {
       ring = cluster.ring,
     ): void => {
       if (!ring.isPrimary(self, partition, n)) return;
-      const { others, required, isLossAccepted } = recoverySources(
+      const { isLossAccepted, ...sources } = recoverySources(
         ring,
         { self, partition, n },
+        cluster.givenUp,
         (group) => countToOverlapEveryQuorum(group.length, wMin),
       );
-      demands.push(
-        acceptsLoss || isLossAccepted
-          ? { n, others, required: others.length, evenRecovering: true }
-          : { n, others, required },
-      );
+      demands.push({ n, ...sources, evenRecovering: acceptsLoss || isLossAccepted });
     };
     for (const rules of rulesOf(buckets.list())) add(rules, rules.wMin === 1);
     for (const { n, home } of layoutsOf(cluster.ring.record)) {

@@ -78,8 +78,8 @@ export class LeftoverRemover {
   /** Number of partitions with leftovers after the last pass. */
   #partitionsWithLeftovers = 0;
   #pauseMs = PASS_PAUSE_MS;
-  /** Primaries that kept the last pass from deleting leftovers. */
-  #obstacles = new Map<NodeId, Obstacle>();
+  /** Primaries that kept the last pass from deleting leftovers. A later ring has other primaries to try. */
+  #obstacles = { epoch: 0, byNode: new Map<NodeId, Obstacle>() };
   /** The region in which this process was last an owner. */
   #region: string | undefined;
 
@@ -116,6 +116,7 @@ export class LeftoverRemover {
   onRing(record: RingRecord): void {
     const own = [...record.owners, ...record.next].find(({ id }) => id === this.#parts.self);
     this.#region = own?.region ?? this.#region;
+    if (record.epoch !== this.#obstacles.epoch) this.#obstacles.byNode.clear();
     if (this.#cleanPlacement === undefined) return;
     if (this.#placementFingerprint(record) !== this.#cleanPlacement)
       this.#cleanPlacement = undefined;
@@ -127,7 +128,7 @@ export class LeftoverRemover {
     const isClean = cluster.hasRing && this.#cleanEpoch === cluster.ring.record.epoch;
     // Report at least 1 until a pass under this ring has found none.
     const partitions = isClean ? 0 : Math.max(1, this.#partitionsWithLeftovers);
-    return { partitions, obstacles: new Map(this.#obstacles) };
+    return { partitions, obstacles: new Map(this.#obstacles.byNode) };
   }
 
   /**
@@ -166,7 +167,7 @@ export class LeftoverRemover {
     if (remaining > 0 && remaining === this.#partitionsWithLeftovers)
       this.#pauseMs = Math.min(2 * lastPauseMs, PASS_PAUSE_MS_MAX);
     this.#partitionsWithLeftovers = remaining;
-    this.#obstacles = obstacles;
+    this.#obstacles = { epoch, byNode: obstacles };
     if (remaining > 0 || rechecks !== this.#rechecks) return;
     this.#cleanEpoch = epoch;
     this.#cleanPlacement = placement;

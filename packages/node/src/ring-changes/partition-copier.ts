@@ -174,15 +174,19 @@ export class PartitionCopier {
    * records them in `CopiedPartitions`.
    *
    * A recovering source may lack rows. It is copied too, but recorded as `partial`, which counts only with
-   * `--accept-loss`.
+   * `--accept-loss`. If too few sources were complete, such a change goes on with the primaries `elsewhere`.
    */
-  async #copyPartition({ partition, sources, required }: ScanDuty): Promise<void> {
+  async #copyPartition({ partition, sources, required, elsewhere = [] }: ScanDuty): Promise<void> {
     const { copiedPartitions, timers } = this.#parts;
     const isWhole = (source: NodeId): boolean => copiedPartitions.has(source, partition, "whole");
     const stillNeeded = required - sources.filter(isWhole).length;
     const copied = { whole: [] as NodeId[], partial: [] as NodeId[] };
-    for (const source of sources) {
-      if (copied.whole.length >= stillNeeded || this.#loop.isStopped) break;
+    for (const source of [...sources, ...elsewhere]) {
+      if (
+        copied.whole.filter((id) => sources.includes(id)).length >= stillNeeded ||
+        this.#loop.isStopped
+      )
+        break;
       if (isWhole(source) || copiedPartitions.obstacles.has(source)) continue;
       // After one source, most rows are here. From the others, read only the clocks, and fetch the rows that differ.
       const withValues =
@@ -197,11 +201,11 @@ export class PartitionCopier {
       await copiedPartitions.add(partition, copied);
   }
 
-  /** An old region has nearly all rows of another one already. */
+  /** An old owner has nearly all rows of a primary in another region already. */
   #sharesRowsWith(source: NodeId): boolean {
     const { ring } = this.#parts.cluster;
-    const own = ring.regionOf(this.#parts.self) ?? "";
-    return own !== ring.regionOf(source) && ring.readRegions.includes(own);
+    const own = ring.record.owners.find(({ id }) => id === this.#parts.self);
+    return own !== undefined && (own.region ?? "") !== ring.regionOf(source);
   }
 
   /**
@@ -273,14 +277,14 @@ export class PartitionCopier {
   }
 
   /**
-   * Whether to copy the row: this node is an old or new primary of it, and the source an old one. That depends on the
+   * Whether to copy the row: this node and the source are both old or new primaries of it. That depends on the
    * N of the row's bucket, so it can differ between the rows of one partition.
    */
   #isWanted(row: RowKey, source: NodeId, partition: number): boolean {
     const { self } = this.#parts;
     const { n } = this.#bucketOf(row)!;
     const { ring } = this.#parts.cluster;
-    return ring.isPrimary(self, partition, n) && ring.ownersRing(n).isPrimary(source, partition);
+    return ring.isPrimary(self, partition, n) && ring.isPrimary(source, partition, n);
   }
 
   /** Stores the rows of a page, and fetches those that came without values. Returns how many of them are missing. */

@@ -114,11 +114,7 @@ export const CHANGE_MUTATIONS: readonly Mutation[] = [
   mutationIn(
     RING_IN_AMBUSH,
     "a new primary copies a partition from one old primary only",
-    edit(
-      "rebalance/scan-progress.js",
-      "Math.min(duty.required, left.length)",
-      "Math.min(1, left.length)",
-    ),
+    edit("rebalance/scan-progress.js", "left.length : duty.required", "left.length : 1"),
   ),
   mutationIn(
     RING_IN_AMBUSH,

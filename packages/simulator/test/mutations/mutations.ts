@@ -5,6 +5,7 @@ import { FEED_MUTATIONS } from "./feed-mutations.ts";
 import { GROUP_MUTATIONS } from "./group-mutations.ts";
 import { LIFECYCLE_MUTATIONS } from "./lifecycle-mutations.ts";
 import { LINEARIZABLE_MUTATIONS } from "./linearizable-mutations.ts";
+import { LOST_REGION_MUTATIONS } from "./lost-region-mutations.ts";
 import { edit, type Mutation, mutation, mutationIn, mutationShownBy } from "./mutation.ts";
 import { RANGE_MUTATIONS } from "./range-mutations.ts";
 import { REGION_CHANGE_MUTATIONS } from "./region-change-mutations.ts";
@@ -464,5 +465,6 @@ export const MUTATIONS: readonly Mutation[] = [
   ...BOOKMARK_MUTATIONS,
   ...LIFECYCLE_MUTATIONS,
   ...REGION_CHANGE_MUTATIONS,
+  ...LOST_REGION_MUTATIONS,
   ...REGION_HOME_MUTATIONS,
 ];

@@ -70,7 +70,7 @@ it("a change that has switched can also end without a minority that is gone for 
   const operator = operatorAt(scenario, "n1");
   const join = { case: "join" as const, value: { nodes: ["n6"], zone: "", weight: 0 } };
   await operator.begin({ change: join });
-  expect(await operator.force("n4", "n5")).toMatch(/^a majority of the owners answers/);
+  expect(await operator.force("n4", "n5")).toMatch(/^n4 answers/);
   await until(scenario, operator, ({ phase }) => phase === "switched");
   scenario.crash("n4", "n5");
   await scenario.run(30_000);

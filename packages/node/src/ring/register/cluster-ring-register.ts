@@ -57,8 +57,9 @@ export class ClusterRingRegister implements RingRegister {
       }
       const { record } = verdict;
       const acceptors = this.#acceptorsOf(record, current.value);
-      const isOwner = (id: NodeId): boolean => record.owners.some((owner) => owner.id === id);
-      const unknownJoiner = record.next.find(({ id }) => !acceptors.has(id) && !isOwner(id));
+      // A joiner that was given up has no acceptor either, and must not keep its change from ending.
+      const known = oldAndNewOwners(current.value.record);
+      const unknownJoiner = record.next.find(({ id }) => !acceptors.has(id) && !known.includes(id));
       if (unknownJoiner !== undefined) {
         return {
           type: "failed",
@@ -105,6 +106,15 @@ export class ClusterRingRegister implements RingRegister {
       reason += `. The data of ${renewed.join(", ")} was lost or restored, see \`coterie ring force\``;
     }
     return { type: "failed", reason };
+  }
+
+  /** Whether these nodes have enough of the acceptors for a step. A new or restored disk has another acceptor. */
+  hasMajority(nodes: readonly NodeId[]): boolean {
+    const { installedRing, processes } = this.#parts;
+    const present = new Set(nodes.map((id) => processes.acceptorOf(id)));
+    return installedRing.state!.membership.sets.every(
+      (set) => 2 * set.filter((each) => present.has(each)).length > set.length,
+    );
   }
 
   force(gone: readonly NodeId[]): Promise<ReplaceOutcome> {

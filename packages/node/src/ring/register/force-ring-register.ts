@@ -1,6 +1,5 @@
 import { founders } from "@coterie/caspaxos";
 import { type NodeId, type Random, randomBytes, toHex } from "@coterie/core";
-import type { RingRecord } from "@coterie/hash-ring";
 import { forceRing, type ReplaceOutcome, type RingReports } from "@coterie/rebalance";
 import type { KnownProcesses } from "../../cluster/known-processes.ts";
 import { acceptorSetsOf, type RingRegisterValue } from "../../storage/ring-register-state.ts";
@@ -28,8 +27,8 @@ const READ_TIMEOUT_MS = 5_000;
  * must not answer. It also ends the conflict after both sides of a network partition have forced a ring: the side that
  * is asked wins.
  *
- * With a majority, there is only one use for it: a ring change whose last phase waits for owners that are gone. Then
- * the register stays, and goes on without them.
+ * With a majority, there is only one use for it: a ring change that waits for owners that are gone. Then the
+ * register stays, and goes on without them.
  */
 export async function forceRingRegister(
   {
@@ -45,7 +44,7 @@ export async function forceRingRegister(
   const alive = await ringRegisterClient.read(READ_TIMEOUT_MS);
   const isAlive = alive.type === "ok" || alive.type === "outdated";
   if (isAlive && installedRing.rivals.size === 0) {
-    if (gone.length > 0 && isEnding(alive.value.record)) {
+    if (gone.length > 0 && alive.value.record.change !== undefined) {
       const answering = new Set((await reports()).keys());
       const given = await giveUpOwners(alive.value, ringRegisterClient, gone, answering);
       await installedRing.untilInstalled();
@@ -102,9 +101,4 @@ async function giveUpOwners(
   if (swap.type === "outdated")
     return { type: "failed", reason: "the ring has just changed: try again" };
   return { type: swap.type, reason: swap.detail };
-}
-
-/** Whether all data is copied, and a change or its abort waits only until enough nodes know of the phase. */
-function isEnding({ phase, change }: RingRecord): boolean {
-  return phase === "switched" || change?.aborting === true;
 }

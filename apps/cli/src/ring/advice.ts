@@ -1,0 +1,44 @@
+import type { RingAdvice } from "@coterie/wire/internal";
+import { ClusterAdmin } from "../cluster/cluster-admin.ts";
+import type { ClusterOptions } from "../cluster/cluster-options.ts";
+import { commandToPaste } from "../output/command-to-paste.ts";
+import { note, type Terminal } from "../output/terminal.ts";
+
+/** Undefined if no owner and no disk is lost, or if the node has a release that gives no advice. */
+export async function askAdvice(options: ClusterOptions): Promise<RingAdvice | undefined> {
+  const cluster = new ClusterAdmin(options);
+  return (await cluster.ask((admin, call) => admin.getRingChange({ advice: true }, call))).advice;
+}
+
+/** The lines that lead to the next command. The harmless way comes first, and the cost before the command. */
+export function adviceInWords(
+  terminal: Terminal,
+  options: ClusterOptions,
+  advice: RingAdvice | undefined,
+): string[] {
+  if (advice === undefined || advice.text === "") return [];
+  const { lost, text, command, flags } = advice;
+  const harmless = `Start ${lost.join(", ")} again, or repair the network. Go on only if that is impossible, and nothing can start by itself.`;
+  return [
+    ...(lost.length > 0 ? [harmless] : []),
+    ...risksInWords(advice),
+    text,
+    ...(command.length > 0 ? [`Next: ${commandToPaste(terminal, command, options, flags)}`] : []),
+  ];
+}
+
+/** For a command that is about to give data up: names the buckets, and what can happen to them. */
+export async function noteRisks(terminal: Terminal, options: ClusterOptions): Promise<void> {
+  const advice = await askAdvice(options);
+  for (const line of advice === undefined ? [] : risksInWords(advice)) note(terminal, line);
+}
+
+function risksInWords({ withoutData, atRisk }: RingAdvice): string[] {
+  if (atRisk.length === 0) return [];
+  const head = `Without the data of ${withoutData.join(", ")}, these buckets are at risk:`;
+  return [head, ...atRisk.map((risk) => `  ${risk}`)];
+}
+
+export function adviceToJson({ lost, atRisk, text, command, flags }: RingAdvice): object {
+  return { lost, atRisk, text, command, flags };
+}

@@ -1,0 +1,76 @@
+import { create } from "@bufbuild/protobuf";
+import type { NodeId } from "@coterie/core";
+import { oldAndNewOwners } from "@coterie/hash-ring";
+import type { RingReports } from "@coterie/rebalance";
+import { wayOut } from "@coterie/rebalance/internal";
+import { type NodeStatus, type RingAdvice, RingAdviceSchema } from "@coterie/wire/internal";
+import { replicationFactorsOf } from "../buckets/bucket-rules.ts";
+import type { Buckets } from "../buckets/buckets.ts";
+import type { Cluster } from "../cluster/cluster.ts";
+import type { Peers } from "../cluster/peers.ts";
+import type { ClusterRingRegister } from "../ring/register/cluster-ring-register.ts";
+import { bucketsAtRisk } from "./buckets-at-risk.ts";
+
+export interface RingAdviceParts {
+  readonly cluster: Cluster;
+  readonly buckets: Buckets;
+  /** N of new buckets that name none. */
+  readonly defaultN: number;
+  readonly peers: Pick<Peers, "isUp">;
+  readonly ringRegister: ClusterRingRegister;
+}
+
+/** What the operator can do about lost owners and lost disks, and what that may cost. Undefined if all is well. */
+export function ringAdvice(
+  { cluster, buckets, defaultN, peers, ringRegister }: RingAdviceParts,
+  reports: RingReports,
+  nodes: readonly NodeStatus[],
+  maySee: (bucket: string) => boolean,
+): RingAdvice | undefined {
+  const { ring, givenUp, rivals } = cluster;
+  const lost = oldAndNewOwners(ring.record)
+    .filter((id) => !reports.has(id))
+    .sort();
+  const recovering = nodes.filter(
+    ({ id, recoveringPartitions }) => recoveringPartitions > 0 && ring.isOldOrNewOwner(id),
+  );
+  const isStuck = recovering.some(({ recoveryWaitsFor }) =>
+    recoveryWaitsFor.includes("--accept-loss"),
+  );
+  const withoutData = [...new Set([...lost, ...recovering.map(({ id }) => id)])].sort();
+  const visible = [...buckets.list(), ...(ring.record.linearizable ?? [])].filter(({ name }) =>
+    maySee(name),
+  );
+  const atRisk = bucketsAtRisk(ring, withoutData, visible);
+  const mayBeAlive = (id: NodeId): boolean =>
+    peers.isUp(id) ||
+    nodes.some((node) => node.id === id && ["alive", "suspect"].includes(node.state));
+  const unsure = lost.filter(mayBeAlive);
+  if (unsure.length > 0) {
+    const text = `${unsure.join(", ")} may still be alive. Ask again in some seconds.`;
+    return create(RingAdviceSchema, { lost, withoutData, atRisk, text });
+  }
+  const whileNotStuck = recovering.length > 0 ? "running" : "none";
+  const way = wayOut({
+    ring,
+    reports,
+    lost,
+    givenUp,
+    canDecide: rivals.length === 0 && ringRegister.hasMajority([...reports.keys()]),
+    recoveries: isStuck ? "stuck" : whileNotStuck,
+    mayLoseWrites: atRisk.length > 0,
+    largestN: Math.max(defaultN, ...replicationFactorsOf(buckets.list())),
+  });
+  if (way === undefined && withoutData.length === 0) return undefined;
+  const { text = "", command = [], flags = [] } = way ?? {};
+  const isHidden = command[0] === "bucket" && !maySee(command[2]!);
+  const words = isHidden ? command.with(2, "NAME") : [...command];
+  return create(RingAdviceSchema, {
+    lost,
+    withoutData,
+    atRisk,
+    text,
+    command: words,
+    flags: [...flags],
+  });
+}

@@ -224,3 +224,21 @@ it("a node counts the bytes that cross zones and regions, and the lag of a regio
   await scenario.run(30_000);
   expect(condition().regionLags).toMatchObject([{ region: "us", hints: 1 }]);
 });
+
+it.each(["get", "put"])(
+  "during a cut, each %s of a far home leaves room for calls of local buckets",
+  async (call) => {
+    await begin();
+    const store = await open({ callsMax: 10 }, "eu");
+    const far = store.bucket<number>("far", { mode: "linearizable", definition: { home: "us" } });
+    await until(far.put("k", 0));
+    await until(store.buckets());
+    scenario.cutRegion("us");
+    const waiting = Promise.allSettled(
+      KEYS.map((key) => (call === "get" ? far.get(key) : far.put(key, 1, { ifVersion: 1 }))),
+    );
+    await scenario.run(100);
+    expect(await regionsOf(store)).toEqual(["eu"]);
+    await until(waiting);
+  },
+);

@@ -80,7 +80,7 @@ export class BookmarkedCalls {
   ): Promise<Performed> {
     const sender = this.#sender;
     const untilMs = sender.monotonicMs + request.timeoutMs;
-    const key = place.key instanceof KeyInGroup ? hashOf(place) : request.token!;
+    const key = place.key instanceof KeyInGroup ? hashOf(place) : request.route.token!;
     const write = request.operationId && nameOfWrite(place, request.operationId);
     const { sent } = (write && this.#inDoubt.get(write)) || { sent: bookmark.entryOf(key) };
     const call: Call = { place, key, bookmark, sent, returnIfBehind, isBehindAtOlderNode: false };

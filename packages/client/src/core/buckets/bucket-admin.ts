@@ -11,6 +11,7 @@ import type { CallOptions } from "../call-options.ts";
 import { CoterieError } from "../coterie-error.ts";
 import { checkCallOptions, checkDefinition } from "../option-checks.ts";
 import { type CallLimits, timeLeft } from "../requests/call-time.ts";
+import { ANY_NODE } from "../requests/request.ts";
 import { type BucketGuardParts, modeName, modeToWire } from "./bucket-guard.ts";
 import type { BucketInfo } from "./bucket-options.ts";
 
@@ -104,7 +105,7 @@ export class BucketAdmin {
     const request = {
       writes,
       hedges: false,
-      primaries: () => [],
+      route: ANY_NODE,
       body: () => call,
       timeoutMs,
       signal,

@@ -5,6 +5,7 @@ import { CoterieError, type ErrorCode } from "../coterie-error.ts";
 import { checkCallOptions, checkDefinition } from "../option-checks.ts";
 import { type CallLimits, timeLeft, waitInTime } from "../requests/call-time.ts";
 import type { ClusterView } from "../requests/cluster-view.ts";
+import { ANY_NODE } from "../requests/request.ts";
 import type { RequestSender } from "../requests/request-sender.ts";
 import type { BucketDefinition, BucketModeName } from "./bucket-options.ts";
 
@@ -171,7 +172,7 @@ export class BucketGuard {
         writes: false,
         // A linearizable bucket is created by a change of the ring, and two nodes would hold each other up.
         hedges: mode !== "linearizable",
-        primaries: () => [],
+        route: ANY_NODE,
         body: () => ({ case: "define", value }),
         timeoutMs: this.#timeoutMs,
       });

@@ -14,6 +14,7 @@ import { Recent } from "../recent.ts";
 import type { CallLimits } from "../requests/call-time.ts";
 import { siblingOf, unexpectedAnswer } from "../requests/key-messages.ts";
 import type { KvClient } from "../requests/kv-client.ts";
+import { ANY_NODE } from "../requests/request.ts";
 import type { RequestSender } from "../requests/request-sender.ts";
 import { idOfKey, KeyInGroup, showKey } from "../values/key.ts";
 import type { RawRead } from "../values/raw-value.ts";
@@ -167,9 +168,8 @@ export class Feed {
     const { timeoutMs = this.#parts.timeoutMs, signal } = limits;
     const { body } = await sender.perform({
       writes: false,
-      reach: "bound",
       waitMs: asked.waitMs,
-      primaries: () => [],
+      route: { ...ANY_NODE, reach: "bound" },
       timeoutMs,
       signal,
       body: (leftMs) => ({

@@ -6,7 +6,9 @@ import {
   sleep,
   type Timer,
   type Timers,
+  xxh64,
 } from "@coterie/core";
+import { keyToken } from "@coterie/hash-ring";
 import type { LinkLimits } from "@coterie/peer-session";
 import {
   type BucketMode,
@@ -14,11 +16,14 @@ import {
   Error_Code,
   GetTopologyRequestSchema,
 } from "@coterie/wire";
+import type { ReadOptions } from "../call-options.ts";
 import { CoterieError, type NodeRefusal } from "../coterie-error.ts";
 import { ADVICE_IF_SILENT, attemptsInWords, isSilence } from "./attempts-in-words.ts";
+import type { WireKey } from "./key-messages.ts";
 import { Locality, type LocalityOptions } from "./locality.ts";
 import { type ClientDialer, NodeLink } from "./node-link.ts";
 import { NodesClock } from "./nodes-clock.ts";
+import type { Route } from "./request.ts";
 import { Topology } from "./topology.ts";
 import { judge } from "./verdict.ts";
 
@@ -136,6 +141,20 @@ export class ClusterView {
   get topology(): Topology {
     if (this.#topology === undefined) throw new Error("the view was used before it was open");
     return this.#topology;
+  }
+
+  /** Which nodes to ask for a key, in a bucket of any mode. */
+  routeOf(bucket: string, { key, groupedKey }: WireKey, options: ReadOptions): Route {
+    const token = keyToken(bucket, key, groupedKey?.group);
+    return {
+      primaries: () => this.topology.primaries(bucket, token),
+      preferenceList: () => this.topology.preferenceList(bucket, token),
+      reach: this.topology.reachOf(bucket, options),
+      // Calls for different keys of a group are no burst, and need not take turns.
+      token: groupedKey
+        ? { high: token.high, low: (token.low ^ xxh64(groupedKey.key).low) >>> 0 }
+        : token,
+    };
   }
 
   /**

@@ -1,6 +1,5 @@
 import { create } from "@bufbuild/protobuf";
-import { type NodeId, type Random, type Timers, xxh64 } from "@coterie/core";
-import { keyToken } from "@coterie/hash-ring";
+import type { NodeId, Random, Timers } from "@coterie/core";
 import { RepeatedOperations } from "@coterie/versions";
 import {
   type Change,
@@ -52,7 +51,7 @@ import {
   rangeFields,
 } from "./range-messages.ts";
 import type { RepeatOptions } from "./repeated-call.ts";
-import type { Performed, Place, Request } from "./request.ts";
+import { ANY_NODE, type Performed, type Place, type Request } from "./request.ts";
 import type { RequestSender } from "./request-sender.ts";
 import type { Sender } from "./waiting-sender.ts";
 
@@ -154,20 +153,14 @@ export class KvClient {
     const monotonic = options.monotonic ?? false;
     const { key: bytes, groupedKey, level, strict, regions } = keyFields;
     const attemptedAgain = this.#retriedWritesOf(bucket, key);
-    const { token, primaries, preferenceList, timeoutMs, signal, reach } = this.#routing(
-      bucket,
-      keyFields,
-      options,
-    );
+    const route = this.#view.routeOf(bucket, keyFields, options);
+    const { timeoutMs = this.#timeoutMs, signal } = options;
     const untilMs = this.#sender.monotonicMs + timeoutMs;
     let siblings: readonly Sibling[] = [];
     let part: Uint8Array = NOTHING;
     for (let answers = 0; answers < ANSWERS_MAX; answers++) {
       const { body } = await sender.perform({
-        token,
-        primaries,
-        preferenceList,
-        reach,
+        route,
         timeoutMs: answers === 0 ? timeoutMs : Math.max(1, untilMs - this.#sender.monotonicMs),
         signal,
         writes: false,
@@ -256,16 +249,9 @@ export class KvClient {
     const context = contextOf(basis);
     const { begunAtMs } = operation;
     const { level, strict, regions } = keyFields;
-    const { token, primaries, preferenceList, timeoutMs, signal, reach } = this.#routing(
-      bucket,
-      keyFields,
-      options,
-    );
+    const { route, timeoutMs, signal } = this.#routing(bucket, keyFields, options);
     const { body, attempts, generation } = await this.#performWrite(place, options, operation, {
-      token,
-      primaries,
-      preferenceList,
-      reach,
+      route,
       timeoutMs,
       signal,
       writes: true,
@@ -472,11 +458,11 @@ export class KvClient {
   ): Promise<ListKeysResponse & { readonly epoch: number }> {
     const value = create(ListKeysRequestSchema, { withGroups: true, ...asked });
     const { body, epoch } = await this.#sender.perform({
-      ...this.#timeLimit(options),
+      timeoutMs: options.timeoutMs ?? this.#timeoutMs,
+      signal: options.signal,
       writes: false,
       only: node,
-      reach: this.#view.topology.reachOf(asked.bucket, options),
-      primaries: () => [],
+      route: { ...ANY_NODE, reach: this.#view.topology.reachOf(asked.bucket, options) },
       body: () => ({ case: "listKeys", value }),
     });
     if (body.case !== "listKeys") throw unexpectedAnswer("listKeys", body);
@@ -559,23 +545,10 @@ export class KvClient {
   /** Which nodes to ask for the key, and for how long. */
   #routing(
     bucket: string,
-    { key, groupedKey }: WireKey,
+    key: WireKey,
     options: CallOptions,
-  ): Required<Pick<Request, "token" | "primaries" | "preferenceList" | "timeoutMs">> &
-    Pick<Request, "signal" | "reach"> {
-    const token = keyToken(bucket, key, groupedKey?.group);
-    // Calls for different keys of a group are no burst, and need not take turns.
-    const hash = groupedKey
-      ? { high: token.high, low: (token.low ^ xxh64(groupedKey.key).low) >>> 0 }
-      : token;
-    const primaries = () => this.#view.topology.primaries(bucket, token);
-    const preferenceList = () => this.#view.topology.preferenceList(bucket, token);
-    const { timeoutMs, signal } = this.#timeLimit(options);
-    const reach = this.#view.topology.reachOf(bucket, options);
-    return { timeoutMs, signal, token: hash, primaries, preferenceList, reach };
-  }
-
-  #timeLimit({ timeoutMs, signal }: CallOptions): Pick<Request, "timeoutMs" | "signal"> {
-    return { timeoutMs: timeoutMs ?? this.#timeoutMs, signal };
+  ): Pick<Request, "route" | "timeoutMs" | "signal"> {
+    const { timeoutMs = this.#timeoutMs, signal } = options;
+    return { route: this.#view.routeOf(bucket, key, options), timeoutMs, signal };
   }
 }

@@ -1,5 +1,4 @@
 import { fraction, type Random, sleep, type Timers } from "@coterie/core";
-import { keyToken } from "@coterie/hash-ring";
 import {
   type ClientReply,
   type DeleteRequest,
@@ -146,14 +145,13 @@ export class LinearizableKvClient {
     options: LinearizableCallOptions,
     sender: Sender = this.#parts.sender,
   ): Promise<Known & { readonly answer: GetResponse }> {
-    // Field by field, because a spread is slow on this path (docs/decisions/0024).
-    const { primaries, signal, timeoutMs, isUrgent, accepts } = this.#routed(bucket, key, options);
+    const { view, timeoutMs, isUrgent } = this.#parts;
     const { body } = await sender.perform({
-      primaries,
-      signal,
-      timeoutMs,
+      route: view.routeOf(bucket, { key }, options),
+      signal: options.signal,
+      timeoutMs: options.timeoutMs ?? timeoutMs,
       isUrgent,
-      accepts,
+      accepts: hasVersion,
       writes: false,
       body: (leftMs) => ({
         case: "get",
@@ -323,23 +321,19 @@ export class LinearizableKvClient {
         ? { case: "delete", value: Object.assign(common, DELETE) }
         : { case: "put", value: Object.assign(common, PUT, content) };
     };
-    const { primaries, preferenceList, signal, timeoutMs, isUrgent, accepts } = this.#routed(
-      bucket,
-      key,
-      options,
-    );
+    const { view, isUrgent } = this.#parts;
+    const { signal, timeoutMs = this.#parts.timeoutMs } = options;
     // Any other node would forward the write to the first primary, which coordinates it.
     const isDirect = ++this.#writes > FORWARDED_WRITES && timeoutMs >= DIRECT_MS_MIN && !isUrgent;
     try {
       const { body: answer } = await this.#parts.sender.perform({
-        primaries,
+        route: view.routeOf(bucket, { key }, options),
         signal,
         timeoutMs,
         isUrgent,
-        accepts,
+        accepts: hasVersion,
         writes: true,
         prefersFirstPrimary: isDirect,
-        preferenceList: isDirect ? preferenceList : undefined,
         hedges: false,
         place: { bucket, key },
         operationId: operation.id,
@@ -360,22 +354,6 @@ export class LinearizableKvClient {
       }
       throw error;
     }
-  }
-
-  #routed(bucket: string, key: Uint8Array, { timeoutMs, signal }: LinearizableCallOptions) {
-    const { view, timeoutMs: defaultMs, isUrgent } = this.#parts;
-    const token = keyToken(bucket, key);
-    const primaries = () => view.topology.primaries(bucket, token);
-    const preferenceList = () => view.topology.preferenceList(bucket, token);
-    return {
-      primaries,
-      preferenceList,
-      signal,
-      timeoutMs: timeoutMs ?? defaultMs,
-      isUrgent,
-      reach: view.topology.reachOf(bucket, {}),
-      accepts: hasVersion,
-    };
   }
 }
 

@@ -114,8 +114,8 @@ export class RequestAttempts {
 
   /** Returns how many batched calls the key has now. */
   #countCall(step: 1 | -1): number {
-    const { token, isBatched } = this.#request;
-    if (token === undefined || !isBatched) return 0;
+    const { token } = this.#request.route;
+    if (token === undefined || !this.#request.isBatched) return 0;
     const { batchedCalls } = this.#shared;
     const count = (batchedCalls.get(token.low) ?? 0) + step;
     if (count > 0) batchedCalls.set(token.low, count);
@@ -178,7 +178,7 @@ export class RequestAttempts {
   }
 
   get #isBound(): boolean {
-    return this.#request.reach === "bound";
+    return this.#request.route.reach === "bound";
   }
 
   get #isHedged(): boolean {
@@ -212,7 +212,8 @@ export class RequestAttempts {
   /** The nodes to ask, first those that were not tried yet. */
   #rank(): readonly NodeLink[] {
     const { view } = this.#shared;
-    const { primaries, preferenceList, only, once } = this.#request;
+    const { route, only, once } = this.#request;
+    const { primaries, preferenceList } = route;
     if (only !== undefined) {
       const link = view.linkTo(only);
       return link === undefined ? [] : [link];
@@ -269,8 +270,9 @@ export class RequestAttempts {
       if (verdict.type === "done" && this.#mayArriveAgain(body)) this.#confirm(link, endMs);
       else this.#onVerdict(verdict, endMs, result.type === "notSent");
     };
-    const { traceparent, reach } = this.#request;
-    if (!this.isLongPoll) return link.call(body, leftMs, answered, traceparent, reach === "far");
+    const { traceparent, route } = this.#request;
+    if (!this.isLongPoll)
+      return link.call(body, leftMs, answered, traceparent, route.reach === "far");
     this.#endPoll = link.poll(body, leftMs + this.#request.waitMs!, answered);
     return Promise.resolve();
   }
@@ -340,7 +342,7 @@ export class RequestAttempts {
     result: CallResult<ClientReply>,
   ): Verdict {
     const { view, latency, random } = this.#shared;
-    const { writes, reach } = this.#request;
+    const { writes, route } = this.#request;
     if (result.type === "reply") {
       view.noticeEpoch(result.reply.epoch);
       if (!isHedge && !this.isLongPoll)
@@ -353,7 +355,7 @@ export class RequestAttempts {
       result.type === "reply" &&
       this.#bound !== undefined &&
       view.noticeDrop(this.#bucket, this.#bound.generation, result.reply);
-    if (verdict.type === "again" && verdict.avoidMs > 0 && !isOutdated && reach !== "far") {
+    if (verdict.type === "again" && verdict.avoidMs > 0 && !isOutdated && route.reach !== "far") {
       const ms = verdict.avoidMs * (0.5 + fraction(random));
       if (verdict.code !== "OVERLOADED") {
         link.avoidFor(ms);
@@ -447,7 +449,7 @@ export class RequestAttempts {
       if (!isWaiting || this.#failed?.isRefused || this.#deadlineMs - monotonicMs < 1) return;
       return this.#launch(link, true, monotonicMs);
     };
-    const { token } = this.#request;
+    const { token } = this.#request.route;
     void (token === undefined ? hedge() : link.hedgeSlots.run(token, hedge));
   }
 

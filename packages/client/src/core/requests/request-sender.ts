@@ -7,7 +7,7 @@ import type { ClusterView } from "./cluster-view.ts";
 import { nameOfWrite } from "./key-messages.ts";
 import { LatencyWindow } from "./latency-window.ts";
 import { errorOfRepeat, type RepeatOptions } from "./repeated-call.ts";
-import type { Performed, Place, Reach, Request } from "./request.ts";
+import type { Performed, Place, Request, Route } from "./request.ts";
 import { RequestAttempts, type SharedByRequests } from "./request-attempts.ts";
 import { RetryBudget } from "./retry-budget.ts";
 import { CONGESTED_WAIT_MS } from "./verdict.ts";
@@ -28,7 +28,7 @@ interface WantedCall {
   readonly signal?: AbortSignal | undefined;
   readonly operationId?: string | undefined;
   readonly place?: Place | undefined;
-  readonly reach?: Reach | undefined;
+  readonly route?: Route;
   readonly isUrgent?: boolean | undefined;
   readonly waitMs?: number | undefined;
 }
@@ -198,7 +198,7 @@ export class RequestSender {
     const wasInDoubt = this.#failedOperations.get(name) === true;
     // From now on it may be carried out, also if the caller repeats it before this call has ended.
     if (!wasInDoubt) this.#failedOperations.forget(name);
-    const isFar = request.reach === "far";
+    const isFar = request.route.reach === "far";
     const shared = isFar || this.#options.view.locality.isFailingOver ? this.#far : this.#near;
     shared.hedges.earn();
     shared.retries.earn();
@@ -240,7 +240,8 @@ export class RequestSender {
     const waitMs = this.#capacity.waitMs(this.#ordinaryCalls);
     const { callsMax } = this.#options;
     // Calls that wait for a silent region leave half of the places to the others.
-    const isFull = calls >= callsMax || (call.reach === "far" && this.#farCalls >= callsMax / 2);
+    const isFull =
+      calls >= callsMax || (call.route?.reach === "far" && this.#farCalls >= callsMax / 2);
     if (!isFull && waitMs <= QUEUE_SHARE * timeoutMs) return undefined;
     const wait = isFull ? "" : `, which take about ${Math.round(waitMs)} ms`;
     return stacklessError(

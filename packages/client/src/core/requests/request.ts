@@ -15,6 +15,19 @@ export interface Place {
  */
 export type Reach = "bound" | "far";
 
+/** Where a request goes. `ClusterView.routeOf` makes that of a key. */
+export interface Route {
+  /** The nodes to ask first. Called for each attempt, because keys may have moved. */
+  readonly primaries: () => readonly NodeId[];
+  /** All owners in their order. If no primary answers, the first of them that does coordinates the request. */
+  readonly preferenceList?: (() => readonly NodeId[]) | undefined;
+  readonly reach?: Reach | undefined;
+  /** A hash of its key. Hedges for the same key take turns. */
+  readonly token?: Token;
+}
+
+export const ANY_NODE: Route = { primaries: () => [] };
+
 /** One request to the cluster. `RequestSender` may send it several times. */
 export interface Request {
   /**
@@ -34,15 +47,9 @@ export interface Request {
    * Default: every reply is.
    */
   readonly accepts?: (body: ClientReply["body"]) => boolean;
-  /** The nodes to ask first. Called for each attempt, because keys may have moved. */
-  readonly primaries: () => readonly NodeId[];
-  /** All owners in their order. If no primary answers, the first of them that does coordinates the request. */
-  readonly preferenceList?: (() => readonly NodeId[]) | undefined;
+  readonly route: Route;
   /** Whether to ask the first node of `preferenceList` that answers, unless it is slow. */
   readonly prefersFirstPrimary?: boolean;
-  readonly reach?: Reach | undefined;
-  /** A hash of its key. Hedges for the same key take turns. */
-  readonly token?: Token;
   /** Whether a node serves many such requests for one key together: see `BURST_CALLS`. */
   readonly isBatched?: boolean;
   /** Ask only this node, without a hedge. For facts that one replica reports about itself. */

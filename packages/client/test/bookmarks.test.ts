@@ -160,7 +160,7 @@ describe("calls", () => {
     const bookmark = cluster.store.bookmark();
     const options = { bookmark } as never;
     for (const call of [
-      () => room.range(options),
+      () => room.watchRange(options).next(),
       () => room.clear(options),
       () => room.keys(options).next(),
       () => room.entries(options).next(),

@@ -1,6 +1,7 @@
 import { BookmarkEntries } from "./bookmarks/bookmark.ts";
 import type { CallOptions } from "./call-options.ts";
 import { CoterieError } from "./coterie-error.ts";
+import { endable } from "./endable.ts";
 import { checkCallOptions, checkLinearizableOptions } from "./option-checks.ts";
 import { snapshot } from "./values/snapshot.ts";
 
@@ -33,7 +34,8 @@ const WAIT = [...LIMITS, "waitMs", "onWait", "onRenew"];
 
 const READS = {
   get: [...READ, ...BOOKMARK],
-  range: PAGE,
+  getMany: [...READ, ...BOOKMARK, "concurrency"],
+  range: [...PAGE, "bookmark"],
   watch: [...READ, "onRetry"],
   watchRange: [...PAGE, "onRetry"],
   entries: [...READ, ...BOUNDS, "reverse", ...RANGE],
@@ -46,13 +48,11 @@ const FEED = {
   feedCursor: LIMITS,
   feed: [...LIMITS, "cursor", "limit", "onRetry"],
 };
-const GET_MANY = [...READ, ...BOOKMARK, "concurrency"];
 const DELETE_MANY = [...LIMITS, "level", "mode", "regions", "w", "concurrency", "bookmark"];
 const SIBLINGS = {
   bucket: [...CODEC, "regions"],
   ...READS,
   ...FEED,
-  getMany: GET_MANY,
   put: [...WRITE, ...EXPIRY],
   putMany: ["concurrency", "bookmark"],
   delete: WRITE,
@@ -74,7 +74,6 @@ export const OPTION_TABLE = {
     bucket: ["type", "definition", "regions"],
     ...READS,
     ...FEED,
-    getMany: GET_MANY,
     delete: [...WRITE, "seen"],
     deleteMany: DELETE_MANY,
     update: [...WRITE, "seen", "ttlMs"],
@@ -155,7 +154,7 @@ const NEVER_IGNORED: readonly (readonly [RegExp, string])[] = [
   ],
   [
     /^book_?marks?$/i,
-    "Only calls that name their keys take a bookmark, such as get, getMany and put",
+    "Only range and the calls that name their keys take a bookmark, such as get and put",
   ],
   [/^(abort_?)?signal$/i, "It would not end the call"],
 ];
@@ -174,7 +173,7 @@ const IDLE_OPTIONS: Partial<Record<Call, readonly string[]>> = {
 export class OptionGate {
   readonly #kind: Kind;
   readonly #calls: Partial<Record<Call, readonly string[]>>;
-  readonly #warn: (sentence: string) => void;
+  readonly warn: (sentence: string) => void;
   readonly #regions: CallOptions["regions"];
 
   /** `regions` is the default of the calls that have this option. */
@@ -183,7 +182,7 @@ export class OptionGate {
     this.#regions = regions;
     this.#kind = kind;
     this.#calls = OPTION_TABLE[kind];
-    this.#warn = warn;
+    this.warn = warn;
   }
 
   /**
@@ -221,7 +220,7 @@ export class OptionGate {
       expiresAtMs > 0 &&
       expiresAtMs < PLAUSIBLE_EXPIRY_MS_MIN
     ) {
-      this.#warn(
+      this.warn(
         "expiresAtMs is before 1974, so the value expires at once. It counts milliseconds since 1970: multiply seconds by 1000, or give a duration as ttlMs",
       );
     }
@@ -233,21 +232,25 @@ export class OptionGate {
     if (typeof basis !== "object" || basis === null) return;
     for (const name of NOT_IN_BASIS) {
       if ((basis as Record<string, unknown>)[name] === undefined || name in taken) continue;
+      // A read tells its own expiry.
+      if (name === "expiresAtMs" && ("value" in basis || "siblings" in basis)) continue;
       const fact = `${this.#nameOf(call)} does not use "${name}" in its basis. Options are the argument after the basis`;
       // A record that holds a context may have such a field of its own.
       if (!("context" in basis)) throw new CoterieError("INVALID", fact);
-      this.#warn(fact);
+      this.warn(fact);
     }
   }
 
   /** For a call that lists. It takes the options now, and its first step throws if they are refused. */
-  list<Options extends object, Item>(
+  list<Options extends CallOptions, Item>(
     call: Call,
     given: Options,
     list: (options: Options) => AsyncGenerator<Item, void, undefined>,
   ): AsyncGenerator<Item, void, undefined> {
     try {
-      return list(this.take(call, given));
+      const taken = this.take(call, given);
+      checkCallOptions(taken);
+      return endable(taken.signal || undefined, (signal) => list({ ...taken, signal }));
     } catch (error) {
       return failing(error);
     }
@@ -259,7 +262,7 @@ export class OptionGate {
       const isNeeded = name === "operationId" || whyNotIgnored(call, name) !== undefined;
       if (isNeeded && value !== undefined) throw new CoterieError("INVALID", fact);
     }
-    this.#warn(fact);
+    this.warn(fact);
   }
 
   #refuseOrWarn(call: Call, name: string, given: Record<string, unknown>): void {
@@ -274,7 +277,7 @@ export class OptionGate {
       ? undefined
       : (whyNotIgnored(call, name) ?? this.#missingCondition(call, name, given));
     if (advice !== undefined) throw new CoterieError("INVALID", `${fact}. ${advice}. ${known}`);
-    this.#warn(`${fact}, and ignores it. ${known}`);
+    this.warn(`${fact}, and ignores it. ${known}`);
   }
 
   #missingCondition(call: Call, name: string, given: Record<string, unknown>): string | undefined {
@@ -320,6 +323,8 @@ function copyOfOption(name: string, value: unknown): unknown {
   if (name === "operationId" && value !== undefined && typeof value !== "string") {
     throw new CoterieError("INVALID", "an operationId is a string of 32 hexadecimal digits");
   }
+  if (name === "onRetry" && value !== undefined && typeof value !== "function")
+    throw new CoterieError("INVALID", `onRetry is a function, not a ${typeof value}`);
   if (typeof value !== "object" || value === null) return value;
   if (name !== "basis" && name !== "seen")
     return ArrayBuffer.isView(value) ? snapshot(value) : value;

@@ -37,8 +37,18 @@ interface AnsweredRead extends Answered {
   readonly behind?: true;
 }
 
+interface LiveRead extends AnsweredRead {
+  /** When the key's last value expires, in milliseconds since the Unix epoch. Absent: never. */
+  readonly expiresAtMs?: number;
+  /**
+   * When each of the `siblings` expires, if there are several and any of them does. Undefined: never. A value that was
+   * merged from them can change at these times.
+   */
+  readonly siblingsExpireAtMs?: readonly (number | undefined)[];
+}
+
 /** The key has one value. */
-export interface ValueRead<T> extends AnsweredRead {
+export interface ValueRead<T> extends LiveRead {
   readonly kind: "value";
   readonly value: T;
 }
@@ -49,7 +59,7 @@ export interface AbsentRead extends AnsweredRead {
 }
 
 /** The key has concurrent writes. There is no `value`, because the caller decides which one is right. */
-export interface SiblingsRead<T> extends AnsweredRead {
+export interface SiblingsRead<T> extends LiveRead {
   readonly kind: "siblings";
   /** Two or more, in no particular order. */
   readonly siblings: readonly T[];

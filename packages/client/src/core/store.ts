@@ -8,6 +8,7 @@ import {
   toHex,
 } from "@coterie/core";
 import { LINK_LIMITS as ALL_LINK_LIMITS, type LinkLimits } from "@coterie/peer-session";
+import { BucketMode } from "@coterie/wire";
 import { type Bookmark, BookmarkEntries } from "./bookmarks/bookmark.ts";
 import {
   type AlterBucketOptions,
@@ -16,10 +17,11 @@ import {
   bucketInfoOf,
   type DropBucketOptions,
 } from "./buckets/bucket-admin.ts";
-import { BucketGuard, type Readiness } from "./buckets/bucket-guard.ts";
+import { BucketGuard } from "./buckets/bucket-guard.ts";
 import type {
   BucketDefinition,
   BucketInfo,
+  BucketModeName,
   BucketOptions,
   Merge,
 } from "./buckets/bucket-options.ts";
@@ -29,8 +31,11 @@ import { LinearizableBucket, type LinearizableOptions } from "./buckets/lineariz
 import { MergedBucket } from "./buckets/merged-bucket.ts";
 import { OwnWrites } from "./buckets/own-writes.ts";
 import { RawBucket } from "./buckets/raw-bucket.ts";
+import type { Scope } from "./buckets/readable-bucket.ts";
 import { SiblingBucket } from "./buckets/sibling-bucket.ts";
-import { type AsyncStorage, RunningFunctions } from "./buckets/turns.ts";
+import { type AsyncStorage, RunningFunctions, Turns } from "./buckets/turns.ts";
+import { Updates } from "./buckets/updates.ts";
+import { WriteOrder } from "./buckets/write-order.ts";
 import { CoterieError } from "./coterie-error.ts";
 import type { DataType } from "./data-types/data-type.ts";
 import { TypeUpdates } from "./data-types/type-updates.ts";
@@ -53,6 +58,7 @@ import { RequestSender } from "./requests/request-sender.ts";
 import { TracedRequestSender, type Tracer } from "./requests/traced-request-sender.ts";
 import type { LossIn, NameOfUnstorable, Unstorable } from "./values/storable.ts";
 import { ValueCodec } from "./values/value-codec.ts";
+import { WritesInDoubt } from "./writes-in-doubt.ts";
 
 /** Options of a store. All have defaults. */
 export interface StoreOptions {
@@ -172,6 +178,8 @@ export class Store implements AsyncDisposable {
   /** What waits for longer than a call. */
   readonly #whenClosed = new Set<() => void>();
   readonly #running: RunningFunctions;
+  /** For each `lww` bucket that was opened. */
+  readonly #orders = new Map<string, WriteOrder>();
   readonly #warnOnce: (sentence: string) => void;
 
   /** Use `openStore` or `connect`. */
@@ -374,43 +382,48 @@ export class Store implements AsyncDisposable {
       return this.#typedBucket(name, (options as TypeOptions<unknown>).type, definition, gate);
     checkEncoding(encoding);
     const codec = new ValueCodec(name, encoding, schema);
-    const scan = { kvClient: this.#kvClient, view: this.#view };
     if (kind === "linearizable") {
       return new LinearizableBucket({
-        bucket: name,
+        ...this.#scope(name, gate, kind, definition),
         linearizableKvClient: this.#linearizableKvClient,
-        gate,
         codec,
-        scan,
-        ready: this.#guard.readinessOf(name, "linearizable", definition),
         running: this.#running,
       });
     }
     const merge = mergeOf<T>(options as { merge?: unknown });
-    const mode = merge === "lww" ? "lww" : "siblings";
-    const ready = this.#guard.readinessOf(name, mode, definition);
-    const calls = new BucketWithCodec<T>({
-      bucket: name,
-      kvClient: this.#kvClient,
-      gate,
-      codec,
-      scan,
-      ...(typeof merge === "function" && { ownWrites: this.#ownWrites() }),
-      ready,
-      feed: this.#feed(name, gate, ready),
+    const scope = this.#scope(name, gate, merge === "lww" ? "lww" : "siblings", definition);
+    if (merge === undefined) return new SiblingBucket(new BucketWithCodec(scope, codec));
+    const order = merge === "lww" ? this.#orderOf(name) : undefined;
+    const calls = new BucketWithCodec(scope, codec, order ? undefined : this.#ownWrites());
+    return new MergedBucket(calls, {
+      merge,
+      order,
+      turns: order?.turns ?? new Turns(this.#ports.timers, this.#running),
+      bases: order?.bases ?? new WritesInDoubt(),
+      updates: new Updates(),
     });
-    return merge === undefined
-      ? new SiblingBucket(calls)
-      : new MergedBucket(calls, merge, this.#running);
   }
 
   #gate(kind: Kind): OptionGate {
     return new OptionGate(kind, this.#warnOnce);
   }
 
-  #feed(bucket: string, gate: OptionGate, ready: Readiness): Feed {
-    const shared = { sender: this.#sender, admin: this.#admin, kvClient: this.#kvClient };
-    return new Feed({ bucket, gate, ready, timeoutMs: this.#ports.timeoutMs, ...shared });
+  #scope(
+    bucket: string,
+    gate: OptionGate,
+    mode?: BucketModeName,
+    definition: BucketDefinition = {},
+  ): Scope {
+    const ready = this.#guard.readinessOf(bucket, mode, definition);
+    const parts = { bucket, gate, ready, kvClient: this.#kvClient, view: this.#view };
+    const shared = { sender: this.#sender, admin: this.#admin, timeoutMs: this.#ports.timeoutMs };
+    return { feed: new Feed({ ...parts, ...shared }), ...parts };
+  }
+
+  #orderOf(bucket: string): WriteOrder {
+    const order = this.#orders.get(bucket) ?? new WriteOrder(bucket, this.#kvClient, this.#running);
+    this.#orders.set(bucket, order);
+    return order;
   }
 
   #ownWrites(): OwnWrites {
@@ -429,15 +442,9 @@ export class Store implements AsyncDisposable {
         "type must be the result of counter(), set(), register(), flag(), map({ … }) or record(…): write { type: set() }, with the parentheses",
       );
     }
-    const kvClient = this.#kvClient;
-    const ready = this.#guard.readinessOf(name, "types", definition);
-    const codec = new ValueCodec<unknown>(name, "json");
-    const scan = { kvClient, view: this.#view };
-    const feed = this.#feed(name, gate, ready);
-    return type.open({
-      calls: new BucketWithCodec({ bucket: name, kvClient, gate, codec, scan, ready, feed }),
-      updates: new TypeUpdates({ bucket: name, kvClient, ready }),
-    });
+    const scope = this.#scope(name, gate, "types", definition);
+    const calls = new BucketWithCodec(scope, new ValueCodec<unknown>(name, "json"));
+    return type.open({ calls, updates: new TypeUpdates(scope) });
   }
 
   /**
@@ -476,23 +483,19 @@ export class Store implements AsyncDisposable {
 
   #leases(bucket: string): LinearizableBucket<LockRecord> {
     return new LinearizableBucket({
-      bucket,
+      ...this.#scope(bucket, this.#gate("linearizable"), "linearizable"),
       linearizableKvClient: this.#urgentKvClient,
-      gate: this.#gate("linearizable"),
       codec: new ValueCodec<LockRecord>(bucket, "json"),
-      scan: { kvClient: this.#kvClient, view: this.#view },
-      ready: this.#guard.readinessOf(bucket, "linearizable", {}),
       running: this.#running,
     });
   }
 
   /** A bucket's stored bytes. Its first write creates it, with the defaults, if it does not exist. */
   rawBucket(name: string): RawBucket {
-    return new RawBucket(name, {
-      gate: this.#gate("raw"),
-      feed: this.#feed(name, this.#gate("raw"), async (options) => options),
-      kvClient: this.#kvClient,
-      view: this.#view,
+    return new RawBucket({
+      ...this.#scope(name, this.#gate("raw")),
+      order: () =>
+        this.#view.generationOf(name).mode === BucketMode.LWW ? this.#orderOf(name) : undefined,
       linearizableKvClient: this.#linearizableKvClient,
     });
   }

@@ -234,7 +234,8 @@ export class FeedReader {
     if (origin !== this.#origin) return expired(name, "the ring was forced");
     const feed = record.feeds?.find((each) => each.firstEpoch === firstEpoch && each.name === name);
     if (feed === undefined || buckets.isDropped(name, feed.generation)) {
-      return expired(name, "the feed was disabled, or the bucket was dropped");
+      const advice = `Unless it has a new feed, run "coterie feed enable ${name}" or call enableFeed()`;
+      return expired(name, `the feed was disabled, or the bucket was dropped. ${advice}`);
     }
     const bucket = buckets.get(name);
     if (bucket === undefined || (bucket.generation ?? 0) !== feed.generation) return undefined;

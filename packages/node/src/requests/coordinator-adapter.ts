@@ -37,6 +37,7 @@ import {
   type UpdateResponse,
   WriteEffect,
 } from "@coterie/wire";
+import type { Definition } from "../buckets/bucket-definition.ts";
 import type { ClockCheck } from "../cluster/clock-check.ts";
 import type { Span } from "../observation/spans.ts";
 import type { ClusterReplicas } from "../replicas/cluster-replicas.ts";
@@ -207,7 +208,10 @@ export class CoordinatorAdapter {
       bucket.mode === "types"
         ? typedAnswer(found, attemptedAgain, contextOwnerOf(row), receipt, nowMs)
         : readAnswer(found.versions, attemptedAgain, contextOwnerOf(row), receipt, nowMs);
-    return answerPart(whole, found.versions, request);
+    const answer = answerPart(whole, found.versions, request);
+    const { revision, generation, ttlMs = 0 }: Definition = bucket;
+    if ((revision || generation) && !isFailure(answer)) answer.bucketTtlMs = ttlMs;
+    return answer;
   }
 
   /** Returns `first` if it includes what the client has seen. Otherwise it asks more nodes. */

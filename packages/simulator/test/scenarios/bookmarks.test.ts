@@ -74,6 +74,66 @@ describe("in another region", () => {
     }
   });
 
+  it.each([
+    [{}, "a1 b1 d0 e1 f0 g1"],
+    [{ reverse: true }, "g1 f0 e1 d0 b1 a1"],
+    [{ from: "b", to: "g" }, "b1 d0 e1 f0"],
+    [{ after: "e", reverse: true }, "d0 b1 a1"],
+    [{ prefix: "e" }, "e1"],
+  ])("the pages of range %j have the holder's writes and deletes", async (bounds, expected) => {
+    const { eu, us, marked } = await twoRegions();
+    const thread = last(eu).group("thread");
+    const entries = (keys: string, value: string) => [...keys].map((key) => ({ key, value }));
+    await done(thread.putMany(entries("bcdf", "0")));
+    await scenario.run(500);
+    await done(thread.putMany(entries("abeg", "1"), marked));
+    await done(thread.delete("c", marked));
+    await done(thread.get("e", marked));
+    const bookmark = us.bookmark(`${marked.bookmark}`);
+    const there = last(us).group("thread");
+    const wanted = expected.split(" ");
+    // All first pages are asked for before a copy has arrived.
+    const readAll = async (limit: number): Promise<void> => {
+      let cursor: string | undefined;
+      let count = 0;
+      do {
+        const page = await there.range({ ...bounds, limit, cursor, bookmark });
+        expect(page.entries.map(({ key, value }) => key + value)).toEqual(
+          wanted.slice(count, count + limit),
+        );
+        count += page.entries.length;
+        cursor = page.next;
+      } while (cursor !== undefined);
+      expect(count).toBe(wanted.length);
+    };
+    await done(Promise.all([1, 2, 3, 100].map(readAll)));
+  });
+
+  it("a range is behind only if it covers a write that is cut off", async () => {
+    const { eu, us, marked } = await twoRegions();
+    scenario.cutRegion("eu");
+    await done(notes(eu).group("g").put("k", "a", "unseen", marked));
+    await expectBehind(notes(us).group("g").range(marked));
+    expect(
+      (
+        await done(
+          notes(us)
+            .group("g")
+            .range({ to: "k", ...marked }),
+        )
+      ).entries,
+    ).toEqual([]);
+    expect((await done(notes(us).group("other").range(marked))).entries).toEqual([]);
+  });
+
+  it("a get finds a key of a group that is longer than its bookmark", async () => {
+    const { eu, us, marked } = await twoRegions();
+    const key = "k".repeat(2_000);
+    await done(last(eu).group("g").put(key, "a", marked));
+    expect(await done(last(us).group("g").get(key, marked))).toMatchObject({ value: "a" });
+    expect(marked.bookmark.dropped).toBe(1);
+  });
+
   it("batches in a group, updates, touches and counters find the write", async () => {
     const { eu, us, marked } = await twoRegions();
     await done(

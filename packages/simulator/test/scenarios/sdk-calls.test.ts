@@ -1,5 +1,5 @@
 import { counter, register } from "@coterie/client/core";
-import { afterEach, beforeEach, expect, it } from "vitest";
+import { afterEach, beforeEach, describe, expect, it } from "vitest";
 import { SdkProcess } from "../../src/clients/sdk-process.ts";
 import { orError } from "../../src/clients/single-writes.ts";
 import { Scenario } from "../../src/scenario/scenario.ts";
@@ -122,4 +122,134 @@ it("an increment after a blocked event loop counts once", async () => {
   for (const node of NODES) scenario.world.network.release(node, "app");
   expect(await until(call)).toMatchObject({ kind: "written" });
   expect(await until(hits.get("k"))).toMatchObject({ value: 2 });
+});
+
+const cache = () => app.store.bucket<number | string>("cache", { merge: "lww" });
+
+describe("writes of one lww key that are not awaited", () => {
+  beforeEach(() => until(cache().put("k", 0)));
+
+  it("all succeed, however many there are, and the last one holds", async () => {
+    const bucket = cache();
+    const puts = Array.from({ length: 3_000 }, (_, i) => bucket.put("k", i + 1));
+    expect(await until(Promise.all(puts))).toHaveLength(3_000);
+    expect(await until(bucket.get("k"))).toMatchObject({ value: 3_000 });
+  });
+
+  it.each([Number.NaN, "x".repeat(3 << 20)])(
+    "are not lost with a later one that is refused (%#)",
+    async (bad) => {
+      const puts = [1, Number.NaN, 2, bad].map((value) => orError(cache().put("k", value)));
+      const [written, refused] = [{ kind: "written" }, { code: "INVALID" }];
+      expect(await until(Promise.all(puts))).toMatchObject([written, refused, written, refused]);
+      expect(await until(cache().get("k"))).toMatchObject({ value: 2 });
+    },
+  );
+
+  it("say truly which of them may have been done, if no answer comes", async () => {
+    const { world } = scenario;
+    const slow = cache().update("k", async () => {
+      for (const node of NODES) world.network.hold(node, "app");
+      throw new Error("ends the turn");
+    });
+    const outcomes = Promise.allSettled([slow, cache().put("k", 1), cache().put("k", 2)]);
+    expect(await until(outcomes)).toMatchObject([
+      {},
+      { reason: { inDoubt: false } },
+      { reason: { inDoubt: true } },
+    ]);
+    expect(await until(other.store.bucket("cache", { merge: "lww" }).get("k"))).toMatchObject({
+      value: 2,
+    });
+  });
+
+  it("wait within their time limit, are not sent after it, and hold up no other key", async () => {
+    const slow = cache().update("k", () => scenario.world.sleep(3_000).then(() => 1));
+    const calls = ["k", "k", "other"].map((key) => orError(cache().put(key, 2)));
+    const late = { code: "UNAVAILABLE", inDoubt: false };
+    expect(await until(Promise.all(calls))).toMatchObject([late, late, { kind: "written" }]);
+    await until(slow);
+    await scenario.run(500);
+    expect(await until(cache().get("k"))).toMatchObject({ value: 1 });
+  });
+
+  it("do not wait for the update whose function makes them", async () => {
+    const update = cache().update("k", () =>
+      cache()
+        .put("k", 1)
+        .then(() => 2),
+    );
+    expect(await until(update)).toMatchObject({ kind: "written" });
+    expect(await until(cache().get("k"))).toMatchObject({ value: 2 });
+  });
+
+  it("come after the entry of an earlier list, without waiting for the whole list", async () => {
+    const entries = Array.from({ length: 50 }, (_, value) => ({ key: `k${value}`, value }));
+    const list = cache().putMany(entries, { concurrency: 1 });
+    await until(cache().delete("k49"));
+    expect(await until(cache().get("k48"))).toMatchObject({ kind: "absent" });
+    expect(await until(list)).toHaveLength(50);
+    expect(await until(cache().get("k49"))).toMatchObject({ kind: "absent" });
+  });
+});
+
+it("return() ends every loop at once, while its next() waits for silent nodes", async () => {
+  const bucket = cache();
+  await until(bucket.enableFeed());
+  const cursor = (await until(bucket.feedCursor())) as string;
+  await until(app.store.election("e").leader());
+  for (const node of NODES) scenario.world.network.hold(node, "app");
+  const group = bucket.group("g");
+  const loops = [
+    bucket.watch("k"),
+    group.watchRange(),
+    bucket.feed({ cursor }),
+    bucket.entries(),
+    bucket.keys(),
+    group.entries(),
+    app.store.election("e").follow(),
+  ];
+  const ends: unknown[] = [];
+  for (const loop of loops) void loop.next().then(({ done }) => ends.push(done));
+  await scenario.run(100);
+  for (const loop of loops) void loop.return().then(({ done }) => ends.push(done));
+  await scenario.run(1);
+  expect(ends).toEqual(Array(2 * loops.length).fill(true));
+});
+
+it("a signal ends a listing that has read ahead, and a deleteMany whose source goes on", async () => {
+  const group = cache().group("g");
+  await until(group.putMany(["a", "b"].map((key) => ({ key, value: 1 }))));
+  const ended = new AbortController();
+  const { signal } = ended;
+  const entries = group.entries({ signal });
+  await until(entries.next());
+  ended.abort();
+  expect(await until(entries.next())).toMatchObject({ code: "ABORTED" });
+  const source = Array<string>(1_000).fill("a").values();
+  expect(await until(group.deleteMany(source, { signal }))).toMatchObject({ code: "ABORTED" });
+  expect(source.next().done).toBe(false);
+});
+
+it("a copy keeps the expiry of each sibling, and what the program has changed in an entry", async () => {
+  const [from, to] = [app.store.bucket<string>("from"), app.store.bucket<string>("to")];
+  const expiresAtMs = Math.floor(scenario.world.time.nowMs()) + 3_000;
+  await until(from.group("g").put("k", "brief", "unseen", { expiresAtMs }));
+  await until(from.group("g").put("k", "lasting", "unseen"));
+  const { value: entry } = await scenario.world.until(from.entries().next(), 5_000);
+  if (entry?.kind !== "siblings") expect.fail("the key has siblings");
+  expect(entry.siblingsExpireAtMs?.[entry.siblings.indexOf("brief")]).toBe(expiresAtMs);
+  const copy = { ...entry, basis: "unseen" } as const;
+  const renewed = { ...copy, key: "renewed", ttlMs: 60_000 };
+  await until(to.putMany([copy, renewed]));
+  await scenario.run(4_000);
+  expect(await until(to.group("g").get("k"))).toMatchObject({ value: "lasting" });
+  expect(await until(to.group("g").get("renewed"))).toMatchObject({ kind: "siblings" });
+});
+
+it("a clear that can never succeed does not advise another one", async () => {
+  expect(await until(cache().clear({ to: "m" }))).toMatchObject({
+    code: "INVALID",
+    message: expect.not.stringContaining("again"),
+  });
 });

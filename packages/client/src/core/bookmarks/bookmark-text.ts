@@ -8,6 +8,8 @@ import { CoterieError } from "../coterie-error.ts";
 export interface Entry {
   /** A hash of bucket, group and key. */
   readonly key: Token;
+  /** The key itself, if it was written in a group. A range must find it, although its caller does not name it. */
+  readonly keyInGroup?: Uint8Array | undefined;
   /** A valid context token. */
   readonly context: Uint8Array;
   /** An epoch in which primaries had all of the context. 0: none is known. */
@@ -19,7 +21,8 @@ export interface Entry {
   atMs: number;
 }
 
-const FORMAT = 1;
+/** Release 0.3.0 reads only the first. So the second is written only if an entry needs it. */
+const FORMATS = { hashes: 1, keys: 2 };
 const CHECKSUM_BYTES = 4;
 /** What a bookmark takes beside its entries. */
 export const FRAME_BYTES: number = 5 + CHECKSUM_BYTES;
@@ -29,12 +32,15 @@ const UINT32_MAX = 0xffff_ffff;
 const WRITTEN = 1;
 /** The context has another token than `key`, as in groups. */
 const OWN_TOKEN = 2;
+const KEY_IN_GROUP = 4;
 
 export function writeEntry(writer: ByteWriter, entry: Entry): ByteWriter {
-  const { key, epoch, generation, isWritten, atMs } = entry;
+  const { key, keyInGroup, epoch, generation, isWritten, atMs } = entry;
   const seen = readContextToken(entry.context)!;
   const hasOwnToken = seen.token.high !== key.high || seen.token.low !== key.low;
-  writer.uint8((isWritten ? WRITTEN : 0) | (hasOwnToken ? OWN_TOKEN : 0));
+  writer.uint8(
+    (isWritten ? WRITTEN : 0) | (hasOwnToken ? OWN_TOKEN : 0) | (keyInGroup ? KEY_IN_GROUP : 0),
+  );
   for (const { high, low } of hasOwnToken ? [key, seen.token] : [key])
     writer.uint32(high).uint32(low);
   writer
@@ -42,7 +48,7 @@ export function writeEntry(writer: ByteWriter, entry: Entry): ByteWriter {
     .varint(generation)
     .uint32(Math.ceil(atMs / 1_000));
   writeBareContext(writer, seen);
-  return writer;
+  return keyInGroup ? writer.block(keyInGroup) : writer;
 }
 
 function readEntry(reader: ByteReader): Entry {
@@ -51,15 +57,17 @@ function readEntry(reader: ByteReader): Entry {
   const token = flags & OWN_TOKEN ? { high: reader.uint32(), low: reader.uint32() } : key;
   const epoch = reader.varint();
   const generation = reader.varint();
-  if (flags > (WRITTEN | OWN_TOKEN) || epoch > UINT32_MAX || generation > UINT32_MAX)
+  if (flags > (WRITTEN | OWN_TOKEN | KEY_IN_GROUP) || epoch > UINT32_MAX || generation > UINT32_MAX)
     throw new CodecError("a number is too large");
   const atMs = reader.uint32() * 1_000;
   const context = readBareContext(reader, token);
-  return { key, context, epoch, generation, isWritten: (flags & WRITTEN) !== 0, atMs };
+  const keyInGroup = flags & KEY_IN_GROUP ? new Uint8Array(reader.block()) : undefined;
+  return { key, keyInGroup, context, epoch, generation, isWritten: (flags & WRITTEN) !== 0, atMs };
 }
 
 export function bookmarkToText(cluster: number, entries: readonly Entry[]): string {
-  const writer = new ByteWriter().uint8(FORMAT).uint32(cluster);
+  const format = entries.some((entry) => entry.keyInGroup) ? FORMATS.keys : FORMATS.hashes;
+  const writer = new ByteWriter().uint8(format).uint32(cluster);
   for (const entry of entries) writeEntry(writer, entry);
   return Buffer.from(writer.uint32(xxh64(writer.finish()).low).finish()).toString("base64url");
 }
@@ -78,7 +86,8 @@ export function bookmarkFromText(cluster: number, given: string): Entry[] {
     new ByteReader(bytes.subarray(body.length)).uint32() === xxh64(body).low;
   if (!isIntact) throw invalidBookmark("is damaged or cut short, or this text is no bookmark");
   const reader = new ByteReader(body);
-  if (reader.uint8() !== FORMAT) throw invalidBookmark("was made by a newer release");
+  if (!Object.values(FORMATS).includes(reader.uint8()))
+    throw invalidBookmark("was made by a newer release");
   if (reader.uint32() !== cluster) throw invalidBookmark("belongs to another cluster");
   const entries: Entry[] = [];
   try {

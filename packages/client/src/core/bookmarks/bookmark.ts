@@ -20,7 +20,7 @@ export interface Bookmark {
   readonly dropped: number;
   /** Adds what another bookmark, or its text, has seen. */
   merge(other: Bookmark | string): void;
-  /** Text for a cookie, a URL or a message, which `Store.bookmark` takes. It has no keys or values. */
+  /** Text for a cookie or a message, which `Store.bookmark` takes. It shows keys written in groups, and no values. */
   toString(): string;
   /** The same text. */
   toJSON(): string;
@@ -95,6 +95,11 @@ export class BookmarkEntries implements Bookmark {
     return this.toString();
   }
 
+  /** The entries of the keys that were written. */
+  writes(): Entry[] {
+    return [...this.#written.values()].flatMap(({ entry }) => this.entryOf(entry.key) ?? []);
+  }
+
   entryOf(key: Token): Entry | undefined {
     return this.#current(key)?.entry;
   }
@@ -127,7 +132,7 @@ export class BookmarkEntries implements Bookmark {
     if (isSame && kept.parts.length === 1) {
       sent.atMs = read.atMs;
       this.#add(name, kept);
-    } else this.join({ ...read, isWritten: sent.isWritten });
+    } else this.join({ ...read, isWritten: sent.isWritten, keyInGroup: sent.keyInGroup });
   }
 
   #keep(parts: readonly Entry[]): void {
@@ -137,6 +142,9 @@ export class BookmarkEntries implements Bookmark {
     this.#remove(name);
     if (bytes > this.#roomBytes) this.dropped++;
     else this.#add(name, { parts, entry, bytes });
+    // Without its long key, the entry still serves a get.
+    if (bytes > this.#roomBytes && entry.keyInGroup)
+      this.#keep(parts.map((part) => ({ ...part, keyInGroup: undefined })));
     while (this.#bytes > this.#roomBytes) {
       const [oldestWrite] = this.#written.values();
       const takesRead = this.#read.size > 0 && !(oldestWrite && this.#isOld(oldestWrite.entry));
@@ -194,6 +202,7 @@ function joined(a: Entry, b: Entry): Entry {
   if (a.generation !== b.generation) return a.generation > b.generation ? a : b;
   return {
     key: a.key,
+    keyInGroup: a.keyInGroup ?? b.keyInGroup,
     context: joinContextTokens(a.context, b.context),
     epoch: a.epoch === b.epoch ? a.epoch : 0,
     generation: a.generation,

@@ -1,4 +1,4 @@
-import { type Token, xxh64 } from "@coterie/core";
+import { compareTokens, type Token, xxh64 } from "@coterie/core";
 import { keyToken } from "@coterie/hash-ring";
 import {
   EMPTY_VERSIONS,
@@ -18,10 +18,10 @@ import type { ReadOptions } from "../call-options.ts";
 import { CoterieError } from "../coterie-error.ts";
 import { Recent } from "../recent.ts";
 import type { ClusterView } from "../requests/cluster-view.ts";
-import { nameOfWrite, wireKeyOf } from "../requests/key-messages.ts";
+import { nameOfWrite } from "../requests/key-messages.ts";
 import type { Performed, Place, Request } from "../requests/request.ts";
 import type { RequestSender } from "../requests/request-sender.ts";
-import { KeyInGroup } from "../values/key.ts";
+import { KeyInGroup, keyBytes } from "../values/key.ts";
 import { type Bookmark, BookmarkEntries } from "./bookmark.ts";
 import type { Entry } from "./bookmark-text.ts";
 
@@ -62,6 +62,16 @@ export class BookmarkedCalls {
     const bookmark = BookmarkEntries.of(options.bookmark, this.#view.topology.clusterId);
     const returnIfBehind = options.ifBehind === "return";
     return { perform: (request) => this.#perform(request, place, bookmark, returnIfBehind) };
+  }
+
+  /** The keys of a group that the holders of a bookmark have written or deleted. */
+  writtenIn(bookmark: Bookmark, bucket: string, group: Uint8Array): Uint8Array[] {
+    const writes = BookmarkEntries.of(bookmark, this.#view.topology.clusterId).writes();
+    return writes.flatMap(({ key, keyInGroup }) =>
+      keyInGroup && compareTokens(key, hashInGroup(bucket, group, keyInGroup)) === 0
+        ? [new Uint8Array(keyInGroup)]
+        : [],
+    );
   }
 
   /** For a value that the caller got from this client's memory, and not from a node. */
@@ -141,14 +151,15 @@ export class BookmarkedCalls {
   }
 
   #advance(call: Call, { body, generation }: Performed, isWritten: boolean): void {
-    const { bookmark, key, sent } = call;
+    const { bookmark, key, place, sent } = call;
     if (body.case === "get" && body.value.next.length > 0) return;
     const { context = NOTHING, receipt, covers } = body.value as KeyAnswer;
     // A touch may have only read.
     const epoch = epochOf(receipt, isWritten && body.case !== "touch");
     // An answer that is behind does not renew the entry, or that of a lost write would never go.
     const atMs = covers === false && sent ? sent.atMs : this.#sender.wallMs;
-    const seen = { key, context, epoch, generation, isWritten, atMs };
+    const keyInGroup = isWritten && place.key instanceof KeyInGroup ? place.key.key : undefined;
+    const seen = { key, keyInGroup, context, epoch, generation, isWritten, atMs };
     if (isWritten) bookmark.join(seen, this.#modeOf(call) === BucketMode.LWW);
     else if (covers === false) bookmark.join(seen);
     else bookmark.replace(sent, seen);
@@ -204,10 +215,14 @@ function behindOrThrow(error: unknown, before: CoterieError | undefined, call: C
   throw before ?? (call.isBehindAtOlderNode ? new CoterieError("BEHIND", OLDER_NODES) : error);
 }
 
-function hashOf({ bucket, key: fullKey }: Place): Token {
-  const { key, groupedKey } = wireKeyOf(fullKey);
-  const token = keyToken(bucket, key, groupedKey?.group);
-  if (groupedKey === undefined) return token;
-  const { high, low } = xxh64(groupedKey.key);
+function hashOf({ bucket, key }: Place): Token {
+  return key instanceof KeyInGroup
+    ? hashInGroup(bucket, key.group, key.key)
+    : keyToken(bucket, keyBytes(key));
+}
+
+function hashInGroup(bucket: string, group: Uint8Array, key: Uint8Array): Token {
+  const token = keyToken(bucket, NOTHING, group);
+  const { high, low } = xxh64(key);
   return { high: (token.high ^ high) >>> 0, low: (token.low ^ low) >>> 0 };
 }

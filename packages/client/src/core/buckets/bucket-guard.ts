@@ -62,8 +62,11 @@ export function modeToWire(name: string): BucketMode | undefined {
   return MODES[name as BucketModeName]?.wire;
 }
 
-/** Resolves with the same options when a bucket can be used. Their time includes the wait. */
-export type Readiness = <Options extends CallLimits>(options: Options) => Promise<Options>;
+/** Does the work of a call when its bucket can be used. `work` gets the options with the time that is left. */
+export type Readiness = <Options extends CallLimits, R>(
+  options: Options,
+  work: (options: Options) => Promise<R>,
+) => Promise<R>;
 
 /**
  * Makes sure, before a bucket's first call, that it exists and resolves conflicts as the caller expects. A caller that
@@ -89,41 +92,68 @@ export class BucketGuard {
   /**
    * Checks a bucket at its first call, and again after a failure. Calls at the same time share one check, which takes
    * the default time of a call at most. So while a call has more time, the check begins again after a failure that may
-   * pass.
+   * pass. A raw bucket has no `mode`, and is neither checked nor created.
+   *
+   * The check trusts what this client knows, so that opening a bucket costs no request. If the first call shows that
+   * the bucket was dropped since, the client asks the nodes, and begins once more.
    */
-  readinessOf(name: string, mode: BucketModeName, definition: BucketDefinition): Readiness {
+  readinessOf(
+    name: string,
+    mode: BucketModeName | undefined,
+    definition: BucketDefinition,
+  ): Readiness {
     let check: Promise<void> | undefined;
-    let isReady = false;
-    return async (options) => {
-      if (isReady) {
-        // The bucket may have been dropped, and created again. An open bucket never does that itself.
-        const present = this.#view.generationOf(name);
-        if (present.generation > 0) checkMode(name, mode, present.mode!);
-        return options;
-      }
+    let refreshed: Promise<void> | undefined;
+    let isInUse = false;
+    const checked = (): Promise<void> => {
+      check ??= Promise.resolve(refreshed)
+        .then(() => mode && this.#check(name, mode, definition))
+        .catch((error) => {
+          check = undefined;
+          throw error;
+        });
+      return check;
+    };
+    const inMode: Readiness = (options, work) => {
+      // The bucket may have been dropped, and created again. A bucket that is in use never does that itself.
+      const present = this.#view.generationOf(name);
+      if (mode && present.generation > 0) checkMode(name, mode, present.mode!);
+      return work(options);
+    };
+    const first: Readiness = async (options, work) => {
       checkCallOptions(options);
       const left = timeLeft(this.#sender, options, this.#timeoutMs);
-      const late = `no node has said in time whether bucket "${name}" exists: nothing was done`;
-      for (;;) {
-        check ??= this.#check(name, mode, definition).then(
-          () => {
-            isReady = true;
-          },
-          (error) => {
-            check = undefined;
-            throw error;
-          },
-        );
-        try {
-          await waitInTime(check, left(), this.#timers, late);
-          return left();
-        } catch (error) {
-          const isPassing = error instanceof CoterieError && error.retryable && !this.#failFast;
-          if (!isPassing || left().timeoutMs <= CHECK_AGAIN_MS) throw error;
-        }
-        await waitInTime(sleep(this.#timers, CHECK_AGAIN_MS), left(), this.#timers, late);
+      const wasRefreshed = refreshed !== undefined;
+      if (mode || wasRefreshed) await this.#untilChecked(name, checked, left);
+      try {
+        const result = await inMode(left(), work);
+        isInUse = true;
+        return result;
+      } catch (error) {
+        if (wasRefreshed || !tellsOfDrop(error)) throw error;
+        if (refreshed === undefined) check = undefined;
+        refreshed ??= this.#view.refreshAnew();
+        return first(left(), work);
       }
     };
+    return (options, work) => (isInUse ? inMode(options, work) : first(options, work));
+  }
+
+  async #untilChecked(
+    name: string,
+    checked: () => Promise<void>,
+    left: () => { timeoutMs: number },
+  ): Promise<void> {
+    const late = `no node has said in time whether bucket "${name}" exists: nothing was done`;
+    for (;;) {
+      try {
+        return await waitInTime(checked(), left(), this.#timers, late);
+      } catch (error) {
+        const isPassing = error instanceof CoterieError && error.retryable && !this.#failFast;
+        if (!isPassing || left().timeoutMs <= CHECK_AGAIN_MS) throw error;
+      }
+      await waitInTime(sleep(this.#timers, CHECK_AGAIN_MS), left(), this.#timers, late);
+    }
   }
 
   async #check(name: string, mode: BucketModeName, wanted: BucketDefinition): Promise<void> {
@@ -195,6 +225,11 @@ export class BucketGuard {
       return theirs;
     }
   }
+}
+
+function tellsOfDrop(error: unknown): boolean {
+  if (!(error instanceof CoterieError) || error.inDoubt) return false;
+  return error.code === "MODE_MISMATCH" || error.refusal?.code === "BUCKET_UNKNOWN";
 }
 
 /** Throws `MODE_MISMATCH` unless the bucket, which has the mode `wire`, is opened with that mode. */

@@ -6,8 +6,9 @@ import { CONCURRENCY, mapConcurrently } from "../map-concurrently.ts";
 import { CallQueue } from "../requests/call-queue.ts";
 import { type FullKey, ownKey } from "../values/key.ts";
 import type { RawRead } from "../values/raw-value.ts";
+import type { ScanParts } from "./group-range.ts";
 import type { ClearOptions } from "./key-range.ts";
-import { liveEntries, type ScanParts } from "./live-keys.ts";
+import { liveEntries } from "./live-keys.ts";
 
 /**
  * Deletes every live key and returns their number. Each delete is based on a read, so later writes stay. In a bucket
@@ -16,16 +17,16 @@ import { liveEntries, type ScanParts } from "./live-keys.ts";
  */
 export async function clearBucket(
   parts: ScanParts,
-  bucket: string,
   remove: (key: FullKey, read: RawRead, options: WriteOptions) => Promise<unknown>,
   { onProgress, ...options }: ClearOptions,
 ): Promise<number> {
   const { concurrency = CONCURRENCY, level, mode, regions, signal, timeoutMs } = options;
+  const { bucket } = parts;
   const hasDataTypes = (): boolean =>
     parts.view.topology.buckets.get(bucket)?.mode === BucketMode.TYPES;
   const queue = new CallQueue();
   const deletes = mapConcurrently(
-    liveEntries(parts, bucket, { keysOnly: true, ...options }),
+    liveEntries(parts, { keysOnly: true, ...options }),
     concurrency,
     ({ keyBytes, groupBytes = parts.group, read }) => {
       const key = ownKey(keyBytes, groupBytes);
@@ -46,10 +47,12 @@ export async function clearBucket(
     }
   } catch (cause) {
     if (!(cause instanceof CoterieError)) throw cause;
+    const mayGoOn = cause.retryable || cause.code === "ABORTED" || cause.code === "CLOSED";
+    if (!mayGoOn && deleted === 0) throw cause;
     const { code, message, required, received, retryAfterMs, inDoubt, refusal } = cause;
     throw new CoterieError(
       code,
-      `not all of bucket "${bucket}" is deleted, but ${deleted} keys are (${message}): clear it again to go on`,
+      `not all of bucket "${bucket}" is deleted, but ${deleted} keys are (${message})${mayGoOn ? ": clear it again to go on" : ""}`,
       { cause, required, received, retryAfterMs, inDoubt, refusal },
     );
   }

@@ -16,8 +16,9 @@ import { siblingOf, unexpectedAnswer } from "../requests/key-messages.ts";
 import type { KvClient } from "../requests/kv-client.ts";
 import { ANY_NODE } from "../requests/request.ts";
 import type { RequestSender } from "../requests/request-sender.ts";
-import { idOfKey, KeyInGroup, showKey } from "../values/key.ts";
-import type { RawRead } from "../values/raw-value.ts";
+import { idOfKey, KeyInGroup, textOfKey } from "../values/key.ts";
+import { lastExpiryOf, type RawRead } from "../values/raw-value.ts";
+import { shown } from "../values/shown.ts";
 import type { BucketAdmin } from "./bucket-admin.ts";
 import type { Readiness } from "./bucket-guard.ts";
 import type { LiveKey } from "./live-keys.ts";
@@ -56,7 +57,7 @@ export interface FeedPage<R> {
 }
 
 type WithoutReceipt<R> = R extends unknown ? Omit<R, "receipt"> : never;
-export type Decode<R> = (read: RawRead) => R | Promise<R>;
+type Decode<R> = (read: RawRead) => R | Promise<R>;
 
 interface Change {
   readonly key: Uint8Array | KeyInGroup;
@@ -79,8 +80,6 @@ const WAIT_MS = 10_000;
 /** After a request that has brought the consumer no further. */
 const PAUSE_MS = 250;
 
-const lossy = new TextDecoder("utf-8", { ignoreBOM: true });
-
 /** The feed of one bucket (docs/feed.md). */
 export class Feed {
   readonly #parts: FeedParts;
@@ -99,16 +98,14 @@ export class Feed {
         `keepMs is a whole number of milliseconds from 1000 on, not ${keepMs}`,
       );
     }
-    await admin.setFeed(
-      { bucket, enabled: call === "enableFeed", keepMs: keepMs ?? 0 },
-      await ready(taken),
-    );
+    const asked = { bucket, enabled: call === "enableFeed", keepMs: keepMs ?? 0 };
+    await ready(taken, (left) => admin.setFeed(asked, left));
   }
 
   async cursor(options: CallLimits): Promise<string> {
     const { gate, ready } = this.#parts;
-    const limits = await ready(gate.take("feedCursor", options));
-    return cursorToText((await this.#ask({ fromNow: true, waitMs: 0 }, limits)).cursor);
+    const ask = (left: CallLimits) => this.#ask({ fromNow: true, waitMs: 0 }, left);
+    return cursorToText((await ready(gate.take("feedCursor", options), ask)).cursor);
   }
 
   pages<R>(options: FeedOptions, decode: Decode<R>): AsyncGenerator<FeedPage<R>, void, undefined> {
@@ -125,9 +122,7 @@ export class Feed {
         `limit is a whole number from 1 to ${PAGE_ENTRIES_MAX}, not ${limit}`,
       );
     }
-    if (onRetry !== undefined && typeof onRetry !== "function")
-      throw new CoterieError("INVALID", `onRetry is a function, not a ${typeof onRetry}`);
-    const { ready, sender } = this.#parts;
+    const { bucket, ready, sender } = this.#parts;
     const delivered = new Recent<string | undefined>();
     let caughtUp = false;
     for (;;) {
@@ -136,15 +131,15 @@ export class Feed {
       const before = cursor;
       let changes: Change[] = [];
       try {
-        const answer: ReadFeedResponse = await this.#ask(asked, await ready(limits));
+        const answer: ReadFeedResponse = await ready(limits, (left) => this.#ask(asked, left));
         // Each large key gets a page of its own, which bounds the memory. The cursor moves when all have come.
         for (const large of answer.entries.filter(({ entry }) => entry!.tooLarge)) {
-          const entries = await newEntries(
-            [await this.#readWhole(large, limits)],
-            delivered,
-            decode,
-          );
-          yield { entries, cursor, caughtUp: false };
+          const whole = [await this.#readWhole(large, limits)];
+          yield {
+            entries: await newEntries(bucket, whole, delivered, decode),
+            cursor,
+            caughtUp: false,
+          };
         }
         changes = answer.entries.filter(({ entry }) => !entry!.tooLarge).map(changeOf);
         cursor = cursorToText(answer.cursor);
@@ -154,7 +149,7 @@ export class Feed {
         onRetry?.(error);
         caughtUp = false;
       }
-      yield { entries: await newEntries(changes, delivered, decode), cursor, caughtUp };
+      yield { entries: await newEntries(bucket, changes, delivered, decode), cursor, caughtUp };
       if (!caughtUp && cursor === before) await sender.pause(PAUSE_MS, limits.signal);
     }
   }
@@ -209,6 +204,7 @@ function changeOf({ group, entry }: WireEntry): Change {
 
 /** Decodes the changes that differ from the last delivered state of their key. */
 async function newEntries<R>(
+  bucket: string,
   changes: readonly Change[],
   delivered: Recent<string | undefined>,
   decode: Decode<R>,
@@ -218,30 +214,20 @@ async function newEntries<R>(
     const id = idOfKey(change.key);
     const fingerprint = fingerprintOf(change.read);
     if (fingerprint !== undefined && delivered.get(id) === fingerprint) continue;
-    entries.push(await entryOf(change, decode));
+    // The decoders of buckets only pass a receipt on, and the feed has none.
+    const decoded = await shown(decode, change.read as RawRead, bucket, change.key);
+    const { receipt: _, ...read } = decoded as R & { receipt: unknown };
+    const expiresAtMs = lastExpiryOf(change.read.siblings);
+    entries.push({ read: read as WithoutReceipt<R>, expiresAtMs, ...namesOf(change.key) });
     delivered.keep(id, fingerprint);
   }
   return entries;
 }
 
-async function entryOf<R>({ key, read: raw }: Change, decode: Decode<R>): Promise<FeedEntry<R>> {
-  const names = namesOf(key);
-  try {
-    // The decoders of buckets only pass a receipt on, and the feed has none.
-    const { receipt: _, ...read } = (await decode(raw as RawRead)) as R & { receipt: unknown };
-    return { read: read as WithoutReceipt<R>, expiresAtMs: lastExpiryOf(raw), ...names };
-  } catch (error) {
-    if (!(error instanceof CoterieError)) throw error;
-    const group = names.group === undefined ? "" : ` of group ${showKey(names.group)}`;
-    const message = `the feed stops at key ${showKey(names.key)}${group}, until it is corrected or deleted: ${error.message}`;
-    throw new CoterieError(error.code, message, { cause: error.cause });
-  }
-}
-
 function namesOf(key: Change["key"]): LiveKey {
   return key instanceof KeyInGroup
-    ? { group: lossy.decode(key.group), groupBytes: key.group, ...namesOf(key.key) }
-    : { key: lossy.decode(key), keyBytes: key };
+    ? { group: textOfKey(key.group), groupBytes: key.group, ...namesOf(key.key) }
+    : { key: textOfKey(key), keyBytes: key };
 }
 
 /**
@@ -253,13 +239,6 @@ function fingerprintOf({ context, siblings }: Change["read"]): string | undefine
     return undefined;
   const values = siblings.map(({ bytes, expiresAtMs }) => [xxh64(bytes), expiresAtMs]);
   return JSON.stringify([xxh64(context), values]);
-}
-
-function lastExpiryOf({ siblings }: Change["read"]): number | undefined {
-  const lastMs = Math.max(
-    ...siblings.map(({ expiresAtMs }) => expiresAtMs ?? Number.POSITIVE_INFINITY),
-  );
-  return Number.isFinite(lastMs) ? lastMs : undefined;
 }
 
 function cursorToText(cursor: Uint8Array): string {

@@ -2,11 +2,27 @@ import type { ReadOptions } from "../call-options.ts";
 import { CoterieError } from "../coterie-error.ts";
 import type { ClusterView } from "../requests/cluster-view.ts";
 import type { KvClient } from "../requests/kv-client.ts";
-import type { GroupBounds, PageOptions, RawPage } from "../requests/range-messages.ts";
+import {
+  type GroupBounds,
+  LIMITS,
+  type PageOptions,
+  type RawPage,
+} from "../requests/range-messages.ts";
 import type { Sender } from "../requests/waiting-sender.ts";
 import type { Key } from "../values/key.ts";
+import { textOfKey } from "../values/key.ts";
 import type { RawRead } from "../values/raw-value.ts";
+import type { Readiness } from "./bucket-guard.ts";
 import { decodeCursor, encodeCursor, isCursor } from "./range-cursor.ts";
+
+export interface ScanParts {
+  readonly bucket: string;
+  /** Set if the calls are for one group of the bucket. */
+  readonly group?: Uint8Array | undefined;
+  readonly kvClient: KvClient;
+  readonly view: ClusterView;
+  readonly ready: Readiness;
+}
 
 /** Options of `range`. The bounds only narrow one another. */
 export interface RangeOptions
@@ -37,21 +53,9 @@ export interface KeyWithRead {
   readonly read: RawRead;
 }
 
-const LIMITS = { usual: 100, max: 1_000 };
-const lossy = new TextDecoder("utf-8", { ignoreBOM: true });
-
 /** Reads one page. A node may answer with fewer entries, so this asks on until it has the limit or the end. */
 export async function readRange(
-  {
-    kvClient,
-    view,
-    group,
-  }: {
-    readonly kvClient: KvClient;
-    readonly view: ClusterView;
-    readonly group?: Uint8Array | undefined;
-  },
-  bucket: string,
+  { bucket, group, kvClient, view, ready }: ScanParts,
   options: RangeOptions,
   sender?: Sender,
 ): Promise<RangePage<KeyWithRead>> {
@@ -60,7 +64,7 @@ export async function readRange(
   refuseCursorAsKey(options);
   const scope = { clusterId: view.topology.clusterId, bucket, group, reverse };
   const first = cursor === undefined ? options : { ...options, after: decodeCursor(cursor, scope) };
-  let page = await kvClient.getRange(bucket, group, first, sender);
+  let page = await ready(first, (left) => kvClient.getRange(bucket, group, left, sender));
   const entries = page.entries.map(named);
   while (page.next !== undefined && entries.length < limit) {
     const rest = { after: page.next, limit: limit - entries.length };
@@ -72,8 +76,7 @@ export async function readRange(
 
 /** Every live key of a range, in order. The first page is small, for callers that stop early. */
 export async function* groupEntries(
-  kvClient: KvClient,
-  bucket: string,
+  { bucket, kvClient, ready }: ScanParts,
   group: Uint8Array,
   options: PageOptions,
 ): AsyncGenerator<KeyWithRead, void, undefined> {
@@ -81,8 +84,13 @@ export async function* groupEntries(
   let { after } = options;
   let limit = LIMITS.usual;
   do {
-    const page = await kvClient.getRange(bucket, group, { ...options, after, limit });
-    for (const entry of page.entries) yield named(entry);
+    const page = await ready({ ...options, after, limit }, (left) =>
+      kvClient.getRange(bucket, group, left),
+    );
+    for (const entry of page.entries) {
+      kvClient.sender.throwIfEnded(options.signal);
+      yield named(entry);
+    }
     after = page.next;
     limit = LIMITS.max;
   } while (after !== undefined);
@@ -104,7 +112,7 @@ function needsGroup(what: string): CoterieError {
 }
 
 function named({ key, read }: RawPage["entries"][number]): KeyWithRead {
-  return { key: lossy.decode(key), keyBytes: key, read };
+  return { key: textOfKey(key), keyBytes: key, read };
 }
 
 function refuseCursorAsKey({ after, from, to }: PageOptions): void {

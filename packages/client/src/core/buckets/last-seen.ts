@@ -6,20 +6,34 @@ import { type FullKey, idOfKey } from "../values/key.ts";
 
 /** The newest contexts of the keys of a bucket whose nodes compare stamps. */
 export class LastSeen {
-  readonly #contexts = new Recent<Seen>();
+  readonly #contexts = new Recent<{ seen: Seen; generation: number }>();
+  readonly #generation: () => number;
+
+  /** `generation` tells that of the bucket. What was seen before a drop does not count. */
+  constructor(generation: () => number = () => 0) {
+    this.#generation = generation;
+  }
 
   of(key: FullKey): Seen | undefined {
-    return this.#contexts.get(idOfKey(key));
+    return this.#get(idOfKey(key));
+  }
+
+  #get(name: string): Seen | undefined {
+    const kept = this.#contexts.get(name);
+    return kept?.generation === this.#generation() ? kept.seen : undefined;
   }
 
   /** An older answer may come after a newer one. What was seen before is not forgotten then. */
   keep(key: FullKey, context: Uint8Array): void {
     if (context.length === 0) return;
     const name = idOfKey(key);
-    const before = this.#contexts.get(name)?.context;
+    const before = this.#get(name)?.context;
     const isOlder = before !== undefined && hasLaterStamp(before, context);
     const newest = isOlder ? joinContextTokens(before, context) : context;
-    this.#contexts.keep(name, { context: copyOf(newest) });
+    this.#contexts.keep(name, {
+      seen: { context: copyOf(newest) },
+      generation: this.#generation(),
+    });
   }
 }
 

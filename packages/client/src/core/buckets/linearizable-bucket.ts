@@ -5,25 +5,24 @@ import type {
   LinearizableWriteOptions,
 } from "../call-options.ts";
 import { CoterieError } from "../coterie-error.ts";
-import type { OptionGate } from "../option-table.ts";
 import type {
   LinearizableKvClient,
   RawVersionedRead,
   VersionedWrite,
 } from "../requests/linearizable-kv-client.ts";
+import type { Sender } from "../requests/waiting-sender.ts";
 import type { Receipt } from "../result.ts";
 import { type Key, keyBytes } from "../values/key.ts";
 import type { RawRead } from "../values/raw-value.ts";
+import { shown } from "../values/shown.ts";
 import { snapshot } from "../values/snapshot.ts";
 import type { ValueCodec } from "../values/value-codec.ts";
-import type { Readiness } from "./bucket-guard.ts";
 import type { BucketDefinition, BucketOptions } from "./bucket-options.ts";
 import type { KeysOptions } from "./key-range.ts";
-import { type LiveKey, liveKeys, type ScanParts } from "./live-keys.ts";
+import { ReadableKeys, type Scope } from "./readable-bucket.ts";
 import { refuseTouch } from "./refuse-touch.ts";
 import { type RunningFunctions, Turns } from "./turns.ts";
 import { expiryAfter, type UpdateOptions } from "./updates.ts";
-import { KEY, type WatchOptions, watch } from "./watch.ts";
 
 /** How a linearizable bucket is opened. A write never has a rival that survives, so there is nothing to merge. */
 export interface LinearizableOptions<T> extends Omit<BucketOptions<T>, "definition" | "regions"> {
@@ -39,6 +38,8 @@ export type VersionedRead<T> =
       readonly value: T;
       readonly version: number;
       readonly receipt: Receipt;
+      /** When the value expires, in milliseconds since the Unix epoch. Absent: never. */
+      readonly expiresAtMs?: number;
     }
   | { readonly kind: "absent"; readonly version: 0; readonly receipt: Receipt };
 
@@ -47,14 +48,9 @@ export interface LinearizableKeysOptions
   extends LinearizableCallOptions,
     Pick<KeysOptions, "prefix" | "after" | "limit" | "concurrency"> {}
 
-export interface LinearizableBucketParts<T> {
-  readonly bucket: string;
+export interface LinearizableBucketParts<T> extends Scope {
   readonly linearizableKvClient: LinearizableKvClient;
-  readonly gate: OptionGate;
   readonly codec: ValueCodec<T>;
-  readonly scan: ScanParts;
-  /** Resolves when the bucket exists and is linearizable. */
-  readonly ready: Readiness;
   readonly running: RunningFunctions;
 }
 
@@ -62,7 +58,11 @@ export interface LinearizableBucketParts<T> {
  * A bucket in which everyone sees the same value of a key at the same time. Each call needs a majority of the key's
  * replicas, and fails without one. All calls reject with a `CoterieError`.
  */
-export class LinearizableBucket<T> {
+export class LinearizableBucket<T> extends ReadableKeys<
+  VersionedRead<T>,
+  LinearizableCallOptions,
+  LinearizableKeysOptions
+> {
   readonly #parts: LinearizableBucketParts<T>;
   readonly #updates: Turns;
 
@@ -81,51 +81,30 @@ export class LinearizableBucket<T> {
 
   /** Use `Store.bucket`. */
   constructor(parts: LinearizableBucketParts<T>) {
+    super(parts, {
+      read: (key, options, sender) => this.#read(key as Key, options, sender),
+      show: (read) => this.#decoded(read),
+    });
     this.#parts = parts;
     this.#updates = new Turns(parts.linearizableKvClient.timers, parts.running);
-  }
-
-  get name(): string {
-    return this.#parts.bucket;
-  }
-
-  /** Reads a key: `kind` is `"value"`, with the `value`, or `"absent"`. Both have the `version`. */
-  async get(key: Key, options: LinearizableCallOptions = {}): Promise<VersionedRead<T>> {
-    return this.#decoded(await this.#read(snapshot(key), this.#parts.gate.take("get", options)));
-  }
-
-  /**
-   * Yields what `get` returns now, and then each new state. It may skip states, but not the latest one. It goes on
-   * while nodes fail, and ends with `signal`, `break` or `store.close()`.
-   */
-  watch(
-    key: Key,
-    options: LinearizableCallOptions & WatchOptions = {},
-  ): AsyncGenerator<VersionedRead<T>, void, undefined> {
-    const { bucket, linearizableKvClient, scan, gate, ready } = this.#parts;
-    const ownKey = snapshot(key);
-    return gate.list("watch", options, (taken) =>
-      watch(taken, {
-        sender: scan.kvClient.sender,
-        subject: KEY,
-        read: async (each, sender) =>
-          linearizableKvClient.get(bucket, ownKey, await ready(each), sender),
-        show: (read) => this.#decoded(read),
-      }),
-    );
   }
 
   async #decoded({ siblings, version = 0, receipt }: RawRead): Promise<VersionedRead<T>> {
     const { codec } = this.#parts;
     const [stored] = siblings;
     if (stored === undefined) return { kind: "absent", version: 0, receipt };
-    return { kind: "value", value: await codec.decode(stored), version, receipt };
+    const read = { kind: "value", value: await codec.decode(stored), version, receipt } as const;
+    return stored.expiresAtMs === undefined ? read : { ...read, expiresAtMs: stored.expiresAtMs };
   }
 
-  async #read(key: Key, options: LinearizableCallOptions): Promise<RawVersionedRead> {
+  async #read(
+    key: Key,
+    options: LinearizableCallOptions,
+    sender?: Sender,
+  ): Promise<RawVersionedRead> {
     const { bucket, linearizableKvClient, ready } = this.#parts;
-    linearizableKvClient.throwIfRefused(options);
-    return linearizableKvClient.get(bucket, key, await ready(options));
+    if (sender === undefined) linearizableKvClient.throwIfRefused(options);
+    return ready(options, (left) => linearizableKvClient.get(bucket, key, left, sender));
   }
 
   /**
@@ -143,8 +122,8 @@ export class LinearizableBucket<T> {
     const ownKey = snapshot(key);
     return linearizableKvClient.trackOperation({ bucket, key: ownKey }, taken, async () => {
       linearizableKvClient.throwIfRefused(taken);
-      const raw = await codec.encode(value);
-      return linearizableKvClient.write(bucket, ownKey, raw, await ready(taken));
+      const raw = await codec.encode(value, ownKey);
+      return ready(taken, (left) => linearizableKvClient.write(bucket, ownKey, raw, left));
     });
   }
 
@@ -159,7 +138,7 @@ export class LinearizableBucket<T> {
     const ownKey = snapshot(key);
     return linearizableKvClient.trackOperation({ bucket, key: ownKey }, taken, async () => {
       linearizableKvClient.throwIfRefused(taken);
-      return linearizableKvClient.write(bucket, ownKey, undefined, await ready(taken));
+      return ready(taken, (left) => linearizableKvClient.write(bucket, ownKey, undefined, left));
     });
   }
 
@@ -181,9 +160,11 @@ export class LinearizableBucket<T> {
     const timeLeft = linearizableKvClient.timeLeft(taken);
     const name = toHex(keyBytes(ownKey));
     const decide = async (left: () => LinearizableCallOptions) => {
-      const { siblings, version } = await this.#read(ownKey, left());
-      const before = siblings[0] && (await codec.decode(siblings[0]));
-      const value = await this.#updates.run(name, () => codec.encodeChange(change(before)));
+      const read = await this.#read(ownKey, left());
+      const { siblings, version } = read;
+      const before =
+        siblings[0] && (await shown(() => codec.decode(siblings[0]!), read, bucket, ownKey));
+      const value = await this.#updates.run(name, () => codec.encodeChange(change(before), ownKey));
       const expiry = expiryAfter(siblings, taken, false);
       const conditions = { ...taken, ...left(), ...expiry, ifVersion: version };
       return () => linearizableKvClient.write(bucket, ownKey, value, conditions);
@@ -193,20 +174,6 @@ export class LinearizableBucket<T> {
       () => linearizableKvClient.untilFirst(ownKey, timeLeft(), decide),
       timeLeft(),
     );
-  }
-
-  /**
-   * Every live key once, in an order that stays the same. All partitions are searched, and each key is read. It is no
-   * snapshot: a key that is written or deleted meanwhile may be included or not.
-   */
-  keys(options: LinearizableKeysOptions = {}): AsyncGenerator<LiveKey, void, undefined> {
-    return this.#parts.gate.list("keys", options, (taken) => this.#keys(taken));
-  }
-
-  async *#keys(options: LinearizableKeysOptions): AsyncGenerator<LiveKey, void, undefined> {
-    const { bucket, scan, ready } = this.#parts;
-    await ready(options);
-    yield* liveKeys(scan, bucket, options);
   }
 }
 

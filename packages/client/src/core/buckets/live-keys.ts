@@ -4,11 +4,12 @@ import { CoterieError } from "../coterie-error.ts";
 import { CONCURRENCY, mapConcurrently } from "../map-concurrently.ts";
 import { checkBound, checkCallOptions } from "../option-checks.ts";
 import { CallQueue } from "../requests/call-queue.ts";
-import type { ClusterView } from "../requests/cluster-view.ts";
+import { waitInTime } from "../requests/call-time.ts";
 import type { KvClient } from "../requests/kv-client.ts";
 import type { Topology } from "../requests/topology.ts";
+import { textOfKey } from "../values/key.ts";
 import type { RawRead } from "../values/raw-value.ts";
-import { groupEntries, refuseOrder } from "./group-range.ts";
+import { groupEntries, refuseOrder, type ScanParts } from "./group-range.ts";
 import {
   compareListed,
   type EntriesOptions,
@@ -17,13 +18,6 @@ import {
   listedOf,
   RangeOfKeys,
 } from "./key-range.ts";
-
-export interface ScanParts {
-  readonly kvClient: KvClient;
-  readonly view: ClusterView;
-  /** Set if the calls are for one group of the bucket. */
-  readonly group?: Uint8Array | undefined;
-}
 
 /** A key of a bucket, as text and as bytes. */
 export interface LiveKey {
@@ -52,8 +46,6 @@ const PAGE_ROWS = 1024;
 /** If nodes and client know different rings, a run is listed again after this time. It doubles with each attempt. */
 const RING_WAIT_MS = { first: 10, max: 500 };
 
-const lossy = new TextDecoder("utf-8", { ignoreBOM: true });
-
 /**
  * Lists the live keys of a bucket with their reads. The keys of a partition are the union of what R of its primaries
  * list. So a key with W acknowledged copies is among them if R + W > N. Each key is then read like any other, with its
@@ -61,11 +53,11 @@ const lossy = new TextDecoder("utf-8", { ignoreBOM: true });
  * comes twice. Nodes list a group only by its name, and its keys are read as a range.
  */
 export async function* liveEntries(
-  { kvClient, view, group }: ScanParts,
-  bucket: string,
+  parts: ScanParts,
   options: EntriesOptions & { readonly keysOnly?: true },
 ): AsyncGenerator<LiveKey & { readonly read: RawRead }, void, undefined> {
-  const { concurrency = CONCURRENCY } = options;
+  const { bucket, group, kvClient, view, ready } = parts;
+  const { concurrency = CONCURRENCY, signal } = options;
   checkCallOptions(options);
   checkBound("concurrency", concurrency, 1);
   if (group !== undefined && options.afterGroup !== undefined) {
@@ -74,18 +66,21 @@ export async function* liveEntries(
       "afterGroup is for a whole bucket: within a group, pass only `after`",
     );
   }
-  if (group !== undefined) return yield* groupEntries(kvClient, bucket, group, options);
+  if (group !== undefined) return yield* groupEntries(parts, group, options);
   refuseOrder(options);
   const range = new RangeOfKeys(bucket, options);
-  // N of the bucket says which nodes to ask. The bucket may be newer than what this client knows.
-  if (!view.topology.buckets.has(bucket)) await view.refresh();
+  // N and R of the bucket say which nodes to ask. No node would notice if they were out of date, and keys were missed.
+  // If no answer comes in time, the requests that follow say why.
+  const limits = kvClient.timeLeft(options)();
+  await waitInTime(view.refresh(), limits, kvClient.timers, "").catch(() => {});
+  await ready(options, async () => {});
   const { partitions } = view.topology;
   const runs = new Runs(range.firstPartition(partitions), partitions);
   const lists = mapConcurrently(
     runs,
     () => runs.ahead,
     async (run) => {
-      const keys = await keysInRun({ kvClient, view }, bucket, run, options);
+      const keys = await keysInRun(parts, run, options);
       runs.learn(run.length, keys.length);
       return keys;
     },
@@ -95,14 +90,15 @@ export async function* liveEntries(
   const begin = async (listed: Listed) => {
     const { name, isGroup } = listed;
     if (!isGroup) return { name, read: await kvClient.get(bucket, name, options) };
-    const rest = groupEntries(kvClient, bucket, name, { ...options, after: range.afterIn(listed) });
+    const rest = groupEntries(parts, name, { ...options, after: range.afterIn(listed) });
     return { name, first: await rest.next(), rest };
   };
   const begun = mapConcurrently(range.among(flatten(lists)), concurrency, (listed) =>
     queue.run(() => begin(listed)),
   );
   for await (const { name, read, first, rest } of begun) {
-    const text = lossy.decode(name);
+    kvClient.sender.throwIfEnded(signal);
+    const text = textOfKey(name);
     if (read !== undefined) {
       if (read.siblings.length > 0) yield { key: text, keyBytes: name, read };
       continue;
@@ -176,15 +172,15 @@ interface Listing {
  * again.
  */
 async function keysInRun(
-  { kvClient, view }: ScanParts,
-  bucket: string,
+  parts: ScanParts,
   run: readonly number[],
   options: ReadOptions,
 ): Promise<Listed[]> {
+  const { kvClient, view } = parts;
   const left = kvClient.timeLeft(options);
   for (let waitMs = RING_WAIT_MS.first; ; waitMs = Math.min(2 * waitMs, RING_WAIT_MS.max)) {
     const { topology } = view;
-    const listed = await keysUnder(topology, { kvClient, view }, bucket, run, options);
+    const listed = await keysUnder(topology, parts, run, options);
     if (Array.isArray(listed)) return listed;
     // The nodes that failed may have left the ring.
     if (view.topology.epoch > topology.epoch) continue;
@@ -201,8 +197,7 @@ async function keysInRun(
  */
 async function keysUnder(
   topology: Topology,
-  { kvClient, view }: ScanParts,
-  bucket: string,
+  { bucket, kvClient, view }: ScanParts,
   run: readonly number[],
   options: ReadOptions,
 ): Promise<Listed[] | { readonly lacking: Listing; readonly required: number }> {
@@ -316,13 +311,12 @@ function requiredOf(topology: Topology, bucket: string, { level, mode }: ReadOpt
 /** Lists the live keys of a bucket without their values. */
 export async function* liveKeys(
   parts: ScanParts,
-  bucket: string,
   { limit = Number.POSITIVE_INFINITY, concurrency = CONCURRENCY, ...options }: KeysOptions,
 ): AsyncGenerator<LiveKey, void, undefined> {
   checkBound("limit", limit, 1);
   let left = limit;
   // A small page should not read ahead more keys than it returns.
-  const reads = liveEntries(parts, bucket, {
+  const reads = liveEntries(parts, {
     keysOnly: true,
     ...options,
     concurrency: Math.min(concurrency, limit),

@@ -4,7 +4,7 @@ import { CONCURRENCY, mapConcurrently } from "../map-concurrently.ts";
 import { checkBound } from "../option-checks.ts";
 import { CallQueue } from "../requests/call-queue.ts";
 import type { Written } from "../result.ts";
-import { type Key, showKey } from "../values/key.ts";
+import { type Key, showKey, textOfKey } from "../values/key.ts";
 import { snapshot } from "../values/snapshot.ts";
 
 /** Options of calls for many keys. */
@@ -18,6 +18,8 @@ export type DeleteManyOptions = ManyOptions & Omit<WriteOptions, "operationId" |
 /** A write of `putMany` or `deleteMany` that failed. */
 export interface FailedPut {
   readonly key: Key;
+  /** If the entry has named one. */
+  readonly group?: Key;
   readonly error: CoterieError;
 }
 
@@ -28,10 +30,11 @@ export class ManyError extends CoterieError {
 
   constructor(failures: readonly FailedPut[], total: number) {
     const doubt = failures.find((failure) => failure.error.inDoubt);
-    const { key, error } = doubt ?? failures[0]!;
+    const { key, group, error } = doubt ?? failures[0]!;
+    const inGroup = group === undefined ? "" : ` of group ${showKey(group)}`;
     super(
       error.code,
-      `${failures.length} of ${total} writes failed; ${showKey(key ?? "")}: ${error.message}. All of them are in \`failures\``,
+      `${failures.length} of ${total} writes failed; ${showKey(key ?? "")}${inGroup}: ${error.message}. All of them are in \`failures\``,
       {
         cause: error,
         required: error.required,
@@ -67,27 +70,44 @@ export async function getMany<K extends Key, R>(
   return reads;
 }
 
+/** Names the key of a write. It may be an entry that was read, with all its fields. */
+interface Named {
+  readonly key: Key;
+  readonly group?: Key | undefined;
+}
+
+type Write = () => Promise<Written>;
+
+interface Writer<E> {
+  readonly write: (entry: E) => Promise<Written>;
+  /** Gives an entry its place among the writes of its key. Returns what to call instead of `write`. */
+  readonly announce?: (entry: E, write: Write) => Write;
+}
+
 /** Writes all entries, also if some of them fail. Then throws if any has failed. */
-export async function putMany<E extends { readonly key: Key }>(
+export async function putMany<E extends Named>(
   entries: Iterable<E> | AsyncIterable<E>,
-  { concurrency = CONCURRENCY }: ManyOptions & CallOptions,
-  put: (entry: E) => Promise<Written>,
+  { concurrency = CONCURRENCY, signal }: ManyOptions & CallOptions,
+  { write, announce = (_, begin) => begin }: Writer<E>,
 ): Promise<Written[]> {
   checkBound("concurrency", concurrency, 1);
   const writes: Written[] = [];
   const failures: FailedPut[] = [];
   const queue = new CallQueue();
-  const outcomes = mapConcurrently(takenNow(entries, copyOfEntry), concurrency, async (entry) => {
+  const take = (given: E, copies?: Map<object, unknown>): { entry: E; begin: Write } => {
     try {
-      return await queue.run(() => put(entry));
-    } catch (cause) {
-      if (cause instanceof CoterieError) return { key: entry.key, error: cause };
-      // The caller's own code failed, for example a schema. The other writes continue, and this failure is reported
-      // with the others.
-      const error = new CoterieError("INVALID", `the value was refused: ${cause}`, { cause });
-      return { key: entry.key, error };
+      const entry = asWrite(snapshot(given, copies));
+      return { entry, begin: announce(entry, () => queue.run(() => write(entry))) };
+    } catch (error) {
+      // A getter has thrown, or the key is none. The other entries go on.
+      return { entry: given, begin: () => Promise.reject(error) };
     }
-  });
+  };
+  const outcomes = mapConcurrently(
+    takenNow(entries, take, signal),
+    concurrency,
+    ({ entry, begin }) => begin().catch((cause) => failureOf(entry, cause)),
+  );
   for await (const outcome of outcomes) {
     if ("error" in outcome) failures.push(outcome);
     else writes.push(outcome);
@@ -96,11 +116,35 @@ export async function putMany<E extends { readonly key: Key }>(
   return writes;
 }
 
+function failureOf({ key, group }: Named, cause: unknown): FailedPut {
+  // Any other error is from the caller's own code, for example a schema.
+  const error =
+    cause instanceof CoterieError
+      ? cause
+      : new CoterieError("INVALID", `the value was refused: ${cause}`, { cause });
+  return group === undefined ? { key, error } : { key, group, error };
+}
+
+/** Makes a write of an entry that was read. What the caller has changed in it has priority. */
+function asWrite<E extends Named>(entry: E): E {
+  if (!("keyBytes" in entry || "kind" in entry)) return entry;
+  const { keyBytes, groupBytes, kind: _, receipt: __, ...write } = entry as Record<string, unknown>;
+  if (write["ttlMs"] !== undefined) write["expiresAtMs"] = write["siblingsExpireAtMs"] = undefined;
+  return { ...write, key: exact(entry.key, keyBytes), group: exact(entry.group, groupBytes) } as E;
+}
+
+/** The text of a name that is no UTF-8 stands for other bytes. */
+function exact(name: Key | undefined, bytes: unknown): Key | undefined {
+  if (!(bytes instanceof Uint8Array)) return name;
+  const isLossy = typeof name === "string" && name.includes("\ufffd") && name === textOfKey(bytes);
+  return isLossy ? bytes : (name ?? bytes);
+}
+
 /** Deletes all keys, also if some deletes fail. Then throws if any has failed. */
 export function deleteMany(
   keys: Iterable<Key> | AsyncIterable<Key>,
-  options: ManyOptions,
-  remove: (key: Key) => Promise<Written>,
+  options: ManyOptions & CallOptions,
+  writer: Writer<Named>,
 ): Promise<Written[]> {
   if (typeof keys === "string" || ArrayBuffer.isView(keys)) {
     throw new CoterieError(
@@ -111,7 +155,7 @@ export function deleteMany(
   return putMany(
     takenNow(keys, (key) => ({ key })),
     options,
-    ({ key }) => remove(key),
+    writer,
   );
 }
 
@@ -122,8 +166,9 @@ const COPIES_MAX = 100_000;
 function takenNow<Item, Copy>(
   items: Iterable<Item> | AsyncIterable<Item>,
   copy: (item: Item, copies?: Map<object, unknown>) => Copy,
+  signal?: AbortSignal,
 ): Iterable<Copy> | AsyncIterable<Copy> {
-  if (!(Array.isArray(items) || items instanceof Set)) return takenAsTheyCome(items, copy);
+  if (!(Array.isArray(items) || items instanceof Set)) return takenAsTheyCome(items, copy, signal);
   const copies = new Map<object, unknown>();
   return Array.from(items, (item: Item) => {
     if (copies.size > COPIES_MAX) copies.clear();
@@ -134,15 +179,12 @@ function takenNow<Item, Copy>(
 async function* takenAsTheyCome<Item, Copy>(
   items: Iterable<Item> | AsyncIterable<Item>,
   copy: (item: Item) => Copy,
+  signal: AbortSignal | undefined,
 ): AsyncGenerator<Copy> {
-  for await (const item of items) yield copy(item);
-}
-
-function copyOfEntry<Entry>(entry: Entry, copies?: Map<object, unknown>): Entry {
-  try {
-    return snapshot(entry, copies);
-  } catch {
-    // A getter has thrown. The put of this entry reports that, and the others go on.
-    return entry;
+  for await (const item of items) {
+    // The call for this item fails, which tells the caller that the work is not complete.
+    const isLast = signal?.aborted;
+    yield copy(item);
+    if (isLast) return;
   }
 }

@@ -1,21 +1,17 @@
 import { BucketMode } from "@coterie/wire";
-import type { PutOptions, ReadOptions, TouchOptions, WriteOptions } from "../call-options.ts";
+import type { PutOptions, TouchOptions, WriteOptions } from "../call-options.ts";
 import { CoterieError } from "../coterie-error.ts";
 import { deleteTypedKey } from "../data-types/delete-typed-key.ts";
-import type { OptionGate } from "../option-table.ts";
+import { contextOf } from "../requests/key-messages.ts";
 import type { LinearizableKvClient } from "../requests/linearizable-kv-client.ts";
 import type { Basis, Seen, Written } from "../result.ts";
 import { type FullKey, groupBytes, type Key, KeyInGroup, ownKey } from "../values/key.ts";
 import type { RawRead, RawValue } from "../values/raw-value.ts";
 import { snapshot } from "../values/snapshot.ts";
-import { BucketWithFeed } from "./bucket-with-feed.ts";
-import { clearBucket } from "./clear-bucket.ts";
-import type { Feed } from "./feed.ts";
-import { type KeyWithRead, type RangeOptions, type RangePage, readRange } from "./group-range.ts";
-import type { ClearOptions, EntriesOptions, KeysOptions } from "./key-range.ts";
 import { noGroups } from "./linearizable-bucket.ts";
-import { type LiveKey, liveEntries, liveKeys, type ScanParts } from "./live-keys.ts";
-import { KEY, PAGE, type WatchOptions, watch } from "./watch.ts";
+import type { LiveKey } from "./live-keys.ts";
+import { ReadableBucket, type Scope } from "./readable-bucket.ts";
+import type { WriteOrder } from "./write-order.ts";
 
 /** One live key of a bucket, with values as bytes. */
 export interface RawEntry extends RawRead, LiveKey {}
@@ -38,9 +34,9 @@ export interface ReadNumbers {
   readonly w: number;
 }
 
-export interface RawBucketParts extends ScanParts {
-  readonly gate: OptionGate;
-  readonly feed: Feed;
+export interface RawBucketParts extends Scope {
+  /** Undefined unless the bucket is `lww`, as far as this client knows. */
+  readonly order: () => WriteOrder | undefined;
   readonly linearizableKvClient: LinearizableKvClient;
 }
 
@@ -48,14 +44,25 @@ export interface RawBucketParts extends ScanParts {
  * The stored bytes of a bucket, in any mode and encoding. For tools that copy data without decoding it. All calls
  * reject with a `CoterieError`.
  */
-export class RawBucket extends BucketWithFeed<RawRead> {
-  readonly name: string;
+export class RawBucket extends ReadableBucket<RawRead, RawEntry> {
   readonly #parts: RawBucketParts;
 
   /** Use `Store.rawBucket`. */
-  constructor(name: string, parts: RawBucketParts) {
-    super(parts, (read) => read);
-    this.name = name;
+  constructor(parts: RawBucketParts) {
+    const { bucket, kvClient, linearizableKvClient, ready } = parts;
+    super(parts, {
+      read: (key, options, sender) =>
+        ready(options, (left) =>
+          this.isLinearizable
+            ? linearizableKvClient.get(bucket, this.#plain(key), left, sender)
+            : kvClient.get(bucket, key, left, sender),
+        ),
+      show: (read) => read,
+      remove: (key, read, options) =>
+        this.isLinearizable
+          ? this.#deleteVersion(key, read, options)
+          : kvClient.delete(bucket, key, read, options),
+    });
     this.#parts = parts;
   }
 
@@ -80,7 +87,7 @@ export class RawBucket extends BucketWithFeed<RawRead> {
    * range of them. A group need not be created, and this call sends nothing.
    */
   group(name: Key): RawBucket {
-    return new RawBucket(this.name, { ...this.#parts, group: groupBytes(name, this.#parts.group) });
+    return new RawBucket({ ...this.#parts, group: groupBytes(name, this.#parts.group) });
   }
 
   #ownKey(key: Key): FullKey {
@@ -92,16 +99,6 @@ export class RawBucket extends BucketWithFeed<RawRead> {
     return key;
   }
 
-  /** Reads a key. No siblings: the key is absent. */
-  async get(key: Key, options: ReadOptions = {}): Promise<RawRead> {
-    const { kvClient, linearizableKvClient } = this.#parts;
-    const taken = this.#parts.gate.take("get", options);
-    const ownKey = this.#ownKey(key);
-    return this.isLinearizable
-      ? linearizableKvClient.get(this.name, this.#plain(ownKey), taken)
-      : kvClient.get(this.name, ownKey, taken);
-  }
-
   /** Replaces exactly what `basis` has seen. In a linearizable bucket, `ifVersion` takes its place. */
   async put(
     key: Key,
@@ -109,17 +106,11 @@ export class RawBucket extends BucketWithFeed<RawRead> {
     basis: Basis,
     options: PutOptions & RawConditions = {},
   ): Promise<Written> {
-    const { kvClient } = this.#parts;
     const taken = this.#parts.gate.take("put", options);
     this.#parts.gate.checkBasis("put", basis, taken);
-    const ownKey = this.#ownKey(key);
     const ownValue = { bytes: snapshot(value.bytes), encoding: value.encoding };
     const ownBasis = basis === "unseen" ? basis : { context: snapshot(basis?.context) };
-    return kvClient.trackOperation({ bucket: this.name, key: ownKey }, taken, async () => {
-      if (this.isLinearizable) return this.#write(ownKey, ownValue, ownBasis, taken);
-      this.#refuseConditions(taken);
-      return (await kvClient.put(this.name, ownKey, ownValue, ownBasis, taken)).written;
-    });
+    return this.#inOrder(this.#ownKey(key), ownValue, ownBasis, taken);
   }
 
   /**
@@ -127,24 +118,61 @@ export class RawBucket extends BucketWithFeed<RawRead> {
    * with data types, an empty context deletes what is there now.
    */
   async delete(key: Key, seen: Seen, options: WriteOptions & RawConditions = {}): Promise<Written> {
-    const { kvClient } = this.#parts;
     const taken = this.#parts.gate.take("delete", options);
     this.#parts.gate.checkBasis("delete", seen, taken);
-    const ownKey = this.#ownKey(key);
     const ownSeen = typeof seen === "object" ? { context: snapshot(seen?.context) } : seen;
-    return kvClient.trackOperation({ bucket: this.name, key: ownKey }, taken, async () => {
-      if (this.isLinearizable) return this.#write(ownKey, undefined, ownSeen, taken);
-      this.#refuseConditions(taken);
-      return this.hasDataTypes && ownSeen.context.length === 0
-        ? deleteTypedKey(kvClient, this.name, ownKey, taken)
-        : kvClient.delete(this.name, ownKey, ownSeen, taken);
-    });
+    return this.#inOrder(this.#ownKey(key), undefined, ownSeen, taken);
   }
 
   /** Lets a value of an `lww` bucket expire later, and returns whether the key has one. See `MergedBucket.touch`. */
   async touch(key: Key, options: TouchOptions = {}): Promise<boolean> {
-    const { kvClient, gate } = this.#parts;
-    return kvClient.touch(this.name, this.#ownKey(key), gate.take("touch", options));
+    const { kvClient, gate, order } = this.#parts;
+    const ownKey = this.#ownKey(key);
+    const left = kvClient.timeLeft(gate.take("touch", options));
+    const touch = () => kvClient.touch(this.name, ownKey, left());
+    return order()?.take(ownKey, touch, left()) ?? touch();
+  }
+
+  /** A put, or without `value` a delete. */
+  #inOrder(
+    key: FullKey,
+    value: RawValue | undefined,
+    given: Basis,
+    options: PutOptions & RawConditions,
+  ): Promise<Written> {
+    const { bucket, kvClient, ready } = this.#parts;
+    const order = this.#parts.order();
+    return kvClient.trackOperation({ bucket, key }, options, () => {
+      if (order === undefined) return ready(options, (each) => this.#send(key, value, given, each));
+      kvClient.throwIfRefused(options);
+      const left = kvClient.timeLeft(options);
+      // A repeat must not win over what was written since its first attempt.
+      const basis = () => (options.operationId === undefined ? order.basisOf(key, given) : given);
+      const write = async (): Promise<Written> => {
+        const written = await ready(left(), (each) => this.#send(key, value, basis(), each));
+        order.lastSeen.keep(key, written.context);
+        return written;
+      };
+      const isBlind =
+        contextOf(given).length === 0 && (options.ifVersion ?? options.fence) === undefined;
+      return isBlind ? order.replace(key, write, options, left) : order.take(key, write, left());
+    });
+  }
+
+  async #send(
+    key: FullKey,
+    value: RawValue | undefined,
+    basis: Basis,
+    options: PutOptions & RawConditions,
+  ): Promise<Written> {
+    const { bucket, kvClient } = this.#parts;
+    if (this.isLinearizable) return this.#write(key, value, basis, options);
+    this.#refuseConditions(options);
+    if (value !== undefined)
+      return (await kvClient.put(bucket, key, value, basis, options)).written;
+    return this.hasDataTypes && contextOf(basis).length === 0
+      ? deleteTypedKey(kvClient, bucket, key, options)
+      : kvClient.delete(bucket, key, basis, options);
   }
 
   async #write(
@@ -176,84 +204,6 @@ export class RawBucket extends BucketWithFeed<RawRead> {
     );
   }
 
-  /** Every live key once. Reads ahead only as fast as the caller takes the entries. */
-  entries(options: EntriesOptions = {}): AsyncGenerator<RawEntry, void, undefined> {
-    return this.#parts.gate.list("entries", options, (taken) => this.#entries(taken));
-  }
-
-  /**
-   * Yields what `get` returns now, and then each new state. It may skip states, but not the latest one. It goes on
-   * while nodes fail, and ends with `signal`, `break` or `store.close()`.
-   */
-  watch(
-    key: Key,
-    options: ReadOptions & WatchOptions = {},
-  ): AsyncGenerator<RawRead, void, undefined> {
-    const { kvClient, linearizableKvClient, gate } = this.#parts;
-    return gate.list("watch", options, (taken) => {
-      const ownKey = this.#ownKey(key);
-      return watch(taken, {
-        sender: kvClient.sender,
-        subject: KEY,
-        read: (each, sender) =>
-          this.isLinearizable
-            ? linearizableKvClient.get(this.name, this.#plain(ownKey), each, sender)
-            : kvClient.get(this.name, ownKey, each, sender),
-        show: (read) => read,
-      });
-    });
-  }
-
-  /** Like `watch`, for what `range` returns: yields the whole page whenever it has changed. */
-  watchRange(
-    options: RangeOptions & WatchOptions = {},
-  ): AsyncGenerator<RangePage<RawEntry>, void, undefined> {
-    return this.#parts.gate.list("watchRange", options, (taken) =>
-      watch(taken, {
-        sender: this.#parts.kvClient.sender,
-        subject: PAGE,
-        read: (each, sender) => readRange(this.#parts, this.name, each, sender),
-        show: rawPage,
-      }),
-    );
-  }
-
-  /** Reads one page of a group's keys, in the order of their bytes. Only for the result of `group`. */
-  async range(options: RangeOptions = {}): Promise<RangePage<RawEntry>> {
-    return rawPage(
-      await readRange(this.#parts, this.name, this.#parts.gate.take("range", options)),
-    );
-  }
-
-  async *#entries(options: EntriesOptions): AsyncGenerator<RawEntry, void, undefined> {
-    for await (const { read, ...names } of liveEntries(this.#parts, this.name, options)) {
-      yield { ...read, ...names };
-    }
-  }
-
-  /**
-   * Every live key once, without its values. The order stays the same, so the next page begins `after` the last key of
-   * the one before. This costs about as much as `entries`: all partitions are searched, and each key is read with its
-   * quorum.
-   */
-  keys(options: KeysOptions = {}): AsyncGenerator<LiveKey, void, undefined> {
-    return this.#parts.gate.list("keys", options, (taken) =>
-      liveKeys(this.#parts, this.name, taken),
-    );
-  }
-
-  /**
-   * Deletes every live key and returns their number. The bucket stays, with its definition. Concurrent writes may stay.
-   * After a failure, another call continues.
-   */
-  async clear(options: ClearOptions = {}): Promise<number> {
-    const remove = (key: FullKey, read: RawRead, each: WriteOptions): Promise<unknown> =>
-      this.isLinearizable
-        ? this.#deleteVersion(key, read, each)
-        : this.#parts.kvClient.delete(this.name, key, read, each);
-    return clearBucket(this.#parts, this.name, remove, this.#parts.gate.take("clear", options));
-  }
-
   /** Returns false if the key was written since the read. */
   async #deleteVersion(
     key: FullKey,
@@ -272,8 +222,4 @@ export class RawBucket extends BucketWithFeed<RawRead> {
       throw error;
     }
   }
-}
-
-function rawPage({ entries, next }: RangePage<KeyWithRead>): RangePage<RawEntry> {
-  return { entries: entries.map(({ key, keyBytes, read }) => ({ key, keyBytes, ...read })), next };
 }

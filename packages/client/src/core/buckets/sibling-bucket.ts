@@ -1,17 +1,14 @@
-import type { PutOptions, ReadOptions, WriteOptions } from "../call-options.ts";
+import type { PutOptions, WriteOptions } from "../call-options.ts";
 import { CoterieError } from "../coterie-error.ts";
 import type { Basis, Read, Seen, SiblingsRead, ValueRead, Written } from "../result.ts";
-import type { Key } from "../values/key.ts";
+import type { FullKey, Key } from "../values/key.ts";
 import type { BucketWithCodec } from "./bucket-with-codec.ts";
-import { BucketWithFeed } from "./bucket-with-feed.ts";
-import type { RangeOptions, RangePage } from "./group-range.ts";
-import type { ClearOptions, EntriesOptions, KeysOptions } from "./key-range.ts";
 import { lastingBasis } from "./last-seen.ts";
 import type { LiveKey } from "./live-keys.ts";
-import { type DeleteManyOptions, getMany, type ManyOptions, putMany } from "./many.ts";
+import { type DeleteManyOptions, type ManyOptions, putMany } from "./many.ts";
+import { ReadableBucket } from "./readable-bucket.ts";
 import { refuseTouch } from "./refuse-touch.ts";
 import { type UpdateDecision, type UpdateOptions, Updates } from "./updates.ts";
-import type { WatchOptions } from "./watch.ts";
 
 /** One live key of a bucket without a merge. */
 export type Entry<T> = (ValueRead<T> | SiblingsRead<T>) & LiveKey;
@@ -19,17 +16,20 @@ export type Entry<T> = (ValueRead<T> | SiblingsRead<T>) & LiveKey;
 /** A write of `putMany`. */
 export interface PutEntry<T> extends PutOptions {
   readonly key: Key;
+  /** Default: none, or the group whose `putMany` is called. */
+  readonly group?: Key | undefined;
   readonly value: T;
   readonly basis: Basis;
 }
 
-type SeenKey = Seen & { readonly key: Key; readonly keyBytes?: Key };
+type Copy<T> = Entry<T> & { readonly basis: Basis };
+type SeenKey = Seen & { readonly key: Key; readonly keyBytes?: Key; readonly group?: Key };
 
 /**
  * A bucket whose conflicts the caller resolves. A read returns concurrent writes as siblings, which have no
  * `value`. Each write says what it has seen. All calls reject with a `CoterieError`.
  */
-export class SiblingBucket<T> extends BucketWithFeed<Read<T>> {
+export class SiblingBucket<T> extends ReadableBucket<Read<T>, Entry<T>> {
   readonly #calls: BucketWithCodec<T>;
   readonly #updates: Updates<UpdateDecision>;
 
@@ -42,13 +42,13 @@ export class SiblingBucket<T> extends BucketWithFeed<Read<T>> {
 
   /** Use `Store.bucket`. */
   constructor(calls: BucketWithCodec<T>, updates: Updates<UpdateDecision> = new Updates()) {
-    super(calls, (read) => calls.decoded(read));
+    super(calls.scope, {
+      read: (key, options, sender) => calls.read(key, options, sender),
+      show: (read) => calls.codec.decodeRead(read),
+      remove: (key, read, options) => calls.delete(key, read, options),
+    });
     this.#calls = calls;
     this.#updates = updates;
-  }
-
-  get name(): string {
-    return this.#calls.name;
   }
 
   /**
@@ -59,27 +59,31 @@ export class SiblingBucket<T> extends BucketWithFeed<Read<T>> {
     return new SiblingBucket(this.#calls.inGroup(name), this.#updates);
   }
 
-  /**
-   * Reads a key. `kind` is `"value"`, with the `value`, `"absent"`, or `"siblings"`, with the concurrent writes. A put
-   * that is based on this read replaces all of them.
-   */
-  async get(key: Key, options: ReadOptions = {}): Promise<Read<T>> {
-    return this.#calls.get(this.#calls.ownKey(key), this.#calls.gate.take("get", options));
-  }
-
   /** Replaces exactly what `basis` has seen. */
   async put(key: Key, value: T, basis: Basis, options: PutOptions = {}): Promise<Written> {
-    const taken = this.#calls.gate.take("put", options);
-    this.#calls.gate.checkBasis("put", basis, taken);
-    const ownKey = this.#calls.ownKey(key);
+    return this.#put(this.#calls.ownKey(key), value, basis, options);
+  }
+
+  #put(key: FullKey, value: T, basis: Basis, options: PutOptions): Promise<Written> {
+    const calls = this.#calls;
+    const taken = calls.gate.take("put", options);
+    calls.gate.checkBasis("put", basis, taken);
     const ownBasis = lastingBasis(basis);
-    return this.#calls.put(ownKey, await this.#calls.encode(ownKey, value, taken), ownBasis, taken);
+    return calls.trackOperation(key, taken, async () => {
+      // A put that would be refused does not pay for encoding.
+      calls.scope.kvClient.throwIfRefused(taken);
+      return calls.put(key, await calls.codec.encode(value, key), ownBasis, taken);
+    });
   }
 
   /** Deletes what `seen` has seen. Other writes stay. */
   async delete(key: Key, seen: Seen, options: WriteOptions = {}): Promise<Written> {
-    const taken = this.#calls.gate.take("delete", options);
-    return this.#calls.delete(this.#calls.ownKey(key), lastingBasis(seen), taken);
+    const calls = this.#calls;
+    const taken = calls.gate.take("delete", options);
+    const ownKey = calls.ownKey(key);
+    return calls.trackOperation(ownKey, taken, () =>
+      calls.delete(ownKey, lastingBasis(seen), taken),
+    );
   }
 
   /**
@@ -100,33 +104,42 @@ export class SiblingBucket<T> extends BucketWithFeed<Read<T>> {
         ownKey,
         taken,
         calls.timeLeft(taken),
-        () => calls.decide(ownKey, taken, (read) => calls.codec.encodeChange(change(read))),
+        () => calls.decide(ownKey, taken, (read) => calls.codec.encodeChange(change(read), ownKey)),
         (decision) => calls.carryOut(ownKey, decision, taken),
       ),
     );
   }
 
-  /** Reads many keys, a limited number at the same time. The first failure is thrown. */
-  async getMany<K extends Key>(
-    keys: Iterable<K>,
-    options: ReadOptions & ManyOptions = {},
-  ): Promise<Map<K, Read<T>>> {
-    const { concurrency, ...each } = this.#calls.gate.take("getMany", options);
-    return getMany(keys, { concurrency }, (key) => this.get(key, each));
-  }
-
   /**
    * Writes many entries, a limited number at the same time. If some fail, the others are still written. Then throws a
-   * `ManyError`.
+   * `ManyError`. An entry that was read fits if you add a `basis`. It keeps its group, siblings and expiries.
    */
   async putMany(
-    entries: Iterable<PutEntry<T>> | AsyncIterable<PutEntry<T>>,
+    entries: Iterable<PutEntry<T> | Copy<T>> | AsyncIterable<PutEntry<T> | Copy<T>>,
     options: ManyOptions & Pick<WriteOptions, "bookmark"> = {},
   ): Promise<Written[]> {
     const { concurrency, bookmark } = this.#calls.gate.take("putMany", options);
-    return putMany(entries, { concurrency }, ({ key, value, basis, ...each }) =>
-      this.put(key, value, basis, { ...each, bookmark: each.bookmark ?? bookmark }),
-    );
+    const write = async (entry: PutEntry<T> | Copy<T>): Promise<Written> => {
+      const {
+        key,
+        group,
+        value,
+        basis,
+        context: _,
+        ...rest
+      } = entry as PutEntry<T> & Partial<SiblingsRead<T>>;
+      const { siblings, siblingsExpireAtMs, ...each } = rest;
+      const ownKey = this.#calls.ownKey(key, group);
+      const put = (one: T, expiresAtMs = each.expiresAtMs): Promise<Written> =>
+        this.#put(ownKey, one, basis, {
+          ...each,
+          expiresAtMs,
+          bookmark: each.bookmark ?? bookmark,
+        });
+      if (value !== undefined || !siblings?.length) return put(value);
+      return (await Promise.all(siblings.map((one, i) => put(one, siblingsExpireAtMs?.[i]))))[0]!;
+    };
+    return putMany(entries, { concurrency }, { write });
   }
 
   /**
@@ -138,63 +151,14 @@ export class SiblingBucket<T> extends BucketWithFeed<Read<T>> {
     options: DeleteManyOptions = {},
   ): Promise<Written[]> {
     const { concurrency, ...each } = this.#calls.gate.take("deleteMany", options);
-    return putMany(entries, { concurrency }, ({ key, keyBytes = key, context }) => {
-      if (context !== undefined) return this.delete(keyBytes, { context }, each);
+    const write = ({ key, group, context }: SeenKey): Promise<Written> => {
+      if (context !== undefined)
+        return this.#calls.delete(this.#calls.ownKey(key, group), { context }, each);
       throw new CoterieError(
         "INVALID",
         "a bucket with siblings deletes what was read: pass { key, context } for each key",
       );
-    });
-  }
-
-  /** Every live key once, in no particular order. Reads ahead only as fast as the caller takes the entries. */
-  entries(options: EntriesOptions = {}): AsyncGenerator<Entry<T>, void, undefined> {
-    return this.#calls.gate.list("entries", options, (taken) => this.#entries(taken));
-  }
-
-  /**
-   * Yields what `get` returns now, and then each new state. It may skip states, but not the latest one. It goes on
-   * while nodes fail, and ends with `signal`, `break` or `store.close()`.
-   */
-  watch(
-    key: Key,
-    options: ReadOptions & WatchOptions = {},
-  ): AsyncGenerator<Read<T>, void, undefined> {
-    return this.#calls.watch(key, options, (read) => read);
-  }
-
-  /** Like `watch`, for what `range` returns: yields the whole page whenever it has changed. */
-  watchRange(
-    options: RangeOptions & WatchOptions = {},
-  ): AsyncGenerator<RangePage<Entry<T>>, void, undefined> {
-    return this.#calls.watchRange(options, (read) => read as ValueRead<T> | SiblingsRead<T>);
-  }
-
-  /** Reads one page of a group's keys, in the order of their bytes. Only for the result of `group`. */
-  range(options: RangeOptions = {}): Promise<RangePage<Entry<T>>> {
-    return this.#calls.range(options, (read) => read as ValueRead<T> | SiblingsRead<T>);
-  }
-
-  async *#entries(options: EntriesOptions): AsyncGenerator<Entry<T>, void, undefined> {
-    for await (const { read, ...names } of this.#calls.entries(options)) {
-      if (read.kind !== "absent") yield { ...read, ...names };
-    }
-  }
-
-  /**
-   * Every live key once, without its values. The order stays the same, so the next page begins `after` the last key of
-   * the one before. This costs about as much as `entries`: all partitions are searched, and each key is read with its
-   * quorum.
-   */
-  keys(options: KeysOptions = {}): AsyncGenerator<LiveKey, void, undefined> {
-    return this.#calls.gate.list("keys", options, (taken) => this.#calls.keys(taken));
-  }
-
-  /**
-   * Deletes every live key and returns their number. The bucket stays, with its definition. Concurrent writes may stay.
-   * After a failure, another call continues.
-   */
-  async clear(options: ClearOptions = {}): Promise<number> {
-    return this.#calls.clear(this.#calls.gate.take("clear", options));
+    };
+    return putMany(entries, { concurrency, signal: each.signal }, { write });
   }
 }

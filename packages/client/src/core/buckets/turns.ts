@@ -1,4 +1,5 @@
 import type { Timer, Timers } from "@coterie/core";
+import { TransientMap } from "@coterie/core/internal";
 import { CoterieError } from "../coterie-error.ts";
 import { type CallLimits, waitInTime } from "../requests/call-time.ts";
 
@@ -75,7 +76,7 @@ class SynchronousStorage implements AsyncStorage {
 export class Turns {
   readonly #timers: Timers;
   readonly #running: RunningFunctions;
-  readonly #last = new Map<string, Promise<unknown>>();
+  readonly #last = new TransientMap<string, Promise<unknown>>();
   readonly #holders = new Map<string, RunningUpdate>();
 
   constructor(timers: Timers, running: RunningFunctions) {
@@ -115,6 +116,16 @@ export class Turns {
         return givenUp;
       },
     );
+  }
+
+  isTaken(name: string): boolean {
+    return this.#last.get(name) !== undefined;
+  }
+
+  /** The calls of a function that has the turn of a key cannot wait for it. They take turns under another name. */
+  nameFor(name: string): string {
+    const holder = this.#holders.get(name);
+    return holder !== undefined && holder === this.#running.innermost ? `${name} within` : name;
   }
 
   /** Runs a function of the caller within its turn. */
@@ -180,7 +191,7 @@ function isCircle(around: RunningUpdate, wait: Wait): boolean {
 const STUCK_MS = 4_000;
 /** After this many looks, a wait without a circle ends as well. */
 const LOOKS_MAX = 15;
-const LATE = "earlier updates of this key take too long: nothing was done";
+const LATE = "earlier writes of this key take too long: nothing was done";
 const CIRCLE = `an update was called in the function of another one, and for ${STUCK_MS / 1_000} s each has waited for the other: nothing was done. Return the whole change of a key from one function, and update other keys after that`;
 
 const ignore = (): void => {};

@@ -4,7 +4,7 @@ import { checkBound } from "../option-checks.ts";
 import { TIME_MS_MIN } from "../requests/call-time.ts";
 import type { Basis, Written } from "../result.ts";
 import type { FullKey } from "../values/key.ts";
-import type { RawSibling, RawValue } from "../values/raw-value.ts";
+import { lastExpiryOf, type RawSibling, type RawValue } from "../values/raw-value.ts";
 import { WritesInDoubt } from "../writes-in-doubt.ts";
 
 export interface UpdateOptions extends ReadOptions, PutOptions {
@@ -36,10 +36,8 @@ export function expiryAfter(
   hasBucketTtl: boolean,
 ): Expiry {
   const keeps = keepExpiry ?? (ttlMs === undefined && expiresAtMs === undefined && !hasBucketTtl);
-  const latestMs = Math.max(
-    ...siblings.map((each) => each.expiresAtMs ?? Number.POSITIVE_INFINITY),
-  );
-  return keeps && Number.isFinite(latestMs)
+  const latestMs = lastExpiryOf(siblings);
+  return keeps && latestMs !== undefined
     ? { ttlMs: undefined, expiresAtMs: latestMs }
     : { ttlMs, expiresAtMs };
 }

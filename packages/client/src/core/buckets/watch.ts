@@ -1,8 +1,5 @@
 import { below, bytesEqual } from "@coterie/core";
 import { CoterieError } from "../coterie-error.ts";
-import { onAbort } from "../on-abort.ts";
-import { checkCallOptions } from "../option-checks.ts";
-import type { CallLimits } from "../requests/call-time.ts";
 import type { RequestSender } from "../requests/request-sender.ts";
 import { type Sender, WaitingSender, type Watched } from "../requests/waiting-sender.ts";
 import type { RawRead } from "../values/raw-value.ts";
@@ -68,39 +65,10 @@ const POLL_MS = 1_000;
 const FIRST_RETRY_MS = 50;
 
 /** Yields the present state, and then each new one. It asks only while its caller waits, so nothing queues up. */
-export function watch<Options extends WatchOptions & CallLimits, State, Shown>(
+export async function* watch<Options extends WatchOptions, State, Shown>(
   options: Options,
-  what: Watch<Options, State, Shown>,
+  { sender, subject, read, show }: Watch<Options, State, Shown>,
 ): AsyncGenerator<Shown, void, undefined> {
-  checkCallOptions(options);
-  const { signal, onRetry } = options;
-  if (onRetry !== undefined && typeof onRetry !== "function")
-    throw new CoterieError("INVALID", `onRetry is a function, not a ${typeof onRetry}`);
-  const ended = new AbortController();
-  async function* run(): AsyncGenerator<Shown, void, undefined> {
-    if (signal?.aborted) return;
-    const stopListening = signal && onAbort(signal, () => ended.abort());
-    try {
-      for await (const state of statesOf({ ...options, signal: ended.signal }, what))
-        yield what.show(state);
-    } finally {
-      stopListening?.();
-    }
-  }
-  const states = run();
-  const finish = states.return.bind(states);
-  // A generator would first wait for the `next` that is pending, and so for a change.
-  states.return = (value) => {
-    ended.abort();
-    return finish(value);
-  };
-  return states;
-}
-
-async function* statesOf<Options extends WatchOptions, State>(
-  options: Options,
-  { sender, subject, read }: Watch<Options, State, unknown>,
-): AsyncGenerator<State, void, undefined> {
   const { signal, onRetry } = options;
   let last: State | undefined;
   let watched: Watched | undefined;
@@ -132,7 +100,7 @@ async function* statesOf<Options extends WatchOptions, State>(
     retryMs = FIRST_RETRY_MS;
     if (state !== undefined && (last === undefined || !subject.areSame(last, state))) {
       last = state;
-      yield state;
+      yield show(state);
     }
     if (watched === undefined) await sender.pause(POLL_MS, signal);
   }

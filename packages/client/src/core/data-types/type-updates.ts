@@ -1,10 +1,10 @@
 import { clone } from "@bufbuild/protobuf";
 import { type Change, ChangeSchema } from "@coterie/wire";
-import type { Readiness } from "../buckets/bucket-guard.ts";
 import { LastSeen } from "../buckets/last-seen.ts";
+import type { Scope } from "../buckets/readable-bucket.ts";
 import type { WriteOptions } from "../call-options.ts";
 import { CoterieError } from "../coterie-error.ts";
-import type { KvClient, Updated } from "../requests/kv-client.ts";
+import type { Updated } from "../requests/kv-client.ts";
 import type { Seen } from "../result.ts";
 import type { FullKey } from "../values/key.ts";
 import { WritesInDoubt } from "../writes-in-doubt.ts";
@@ -26,13 +26,6 @@ export interface TypedUpdateOptions extends ChangeOptions {
   readonly ttlMs?: number | undefined;
 }
 
-export interface TypeUpdatesParts {
-  readonly bucket: string;
-  readonly kvClient: KvClient;
-  /** Resolves when the bucket exists and has data types. */
-  readonly ready: Readiness;
-}
-
 interface Attempt {
   readonly changes: readonly Change[];
   /** What the client had seen of the key. */
@@ -41,13 +34,15 @@ interface Attempt {
 
 /** Sends the changes of one bucket with a data type. */
 export class TypeUpdates {
-  readonly #parts: TypeUpdatesParts;
+  readonly #parts: Scope;
   /** With the last context that it has seen, this client's next value of a register wins over the one before. */
-  readonly #lastSeen = new LastSeen();
+  readonly #lastSeen = new LastSeen(() =>
+    this.#parts.kvClient.sender.generationOf(this.#parts.bucket),
+  );
   /** Writes in doubt. A retry is the same write, so it must remove and replace no more than the first attempt. */
   readonly #inDoubt = new WritesInDoubt<Attempt>();
 
-  constructor(parts: TypeUpdatesParts) {
+  constructor(parts: Scope) {
     this.#parts = parts;
   }
 
@@ -82,16 +77,17 @@ export class TypeUpdates {
       const why = "an increment takes no operationId: if it were repeated, both would count";
       throw new CoterieError("INVALID", why);
     }
-    await ready(options);
     const attempt: Attempt = this.#inDoubt.get(key, options.operationId) ?? {
       changes: recorded.some(isRemoval)
-        ? await kvClient.lookUp(bucket, key, recorded, options.seen, left())
+        ? await ready(left(), (each) => kvClient.lookUp(bucket, key, recorded, options.seen, each))
         : recorded,
       before: this.#lastSeen.of(key),
     };
     const { changes, before } = attempt;
     try {
-      const written = await kvClient.update(bucket, key, changes, before, left(), wantValue);
+      const written = await ready(left(), (each) =>
+        kvClient.update(bucket, key, changes, before, each, wantValue),
+      );
       this.#inDoubt.forget(key, written.operationId);
       // No later write needs the dot of a tally, and the context of a busy counter would grow with each of them.
       if (changes.some(({ act }) => act.case !== "increment")) this.remember(key, written);

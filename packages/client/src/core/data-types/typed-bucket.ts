@@ -1,15 +1,12 @@
 import type { BucketWithCodec } from "../buckets/bucket-with-codec.ts";
-import { BucketWithFeed } from "../buckets/bucket-with-feed.ts";
-import type { RangeOptions, RangePage } from "../buckets/group-range.ts";
-import type { ClearOptions, EntriesOptions, KeysOptions } from "../buckets/key-range.ts";
 import type { LiveKey } from "../buckets/live-keys.ts";
-import { type DeleteManyOptions, deleteMany, getMany, type ManyOptions } from "../buckets/many.ts";
+import { type DeleteManyOptions, deleteMany } from "../buckets/many.ts";
+import { ReadableBucket } from "../buckets/readable-bucket.ts";
 import { refuseTouch } from "../buckets/refuse-touch.ts";
-import type { WatchOptions } from "../buckets/watch.ts";
-import type { ReadOptions } from "../call-options.ts";
 import { CoterieError } from "../coterie-error.ts";
 import type { Read, Receipt, Seen, Written } from "../result.ts";
 import type { Key } from "../values/key.ts";
+import { andThen } from "../values/shown.ts";
 import {
   type CounterChanges,
   type DataType,
@@ -53,7 +50,10 @@ type AddOptions = Omit<TypedUpdateOptions, "seen">;
 export interface TypedEntry<Value> extends TypedRead<Value>, LiveKey {}
 
 /** A bucket whose values merge by themselves, because it knows their type. All calls reject with a `CoterieError`. */
-export class TypedBucket<Value, Changes> extends BucketWithFeed<TypedRead<Value>> {
+export class TypedBucket<Value, Changes> extends ReadableBucket<
+  TypedRead<Value>,
+  TypedEntry<Value>
+> {
   readonly #calls: BucketWithCodec<unknown>;
   readonly #updates: TypeUpdates;
   readonly #type: DataType<Value, Changes>;
@@ -64,14 +64,18 @@ export class TypedBucket<Value, Changes> extends BucketWithFeed<TypedRead<Value>
 
   /** Use `Store.bucket`. */
   constructor({ calls, updates }: TypedCalls, type: DataType<Value, Changes>) {
-    super(calls, async (read) => this.#typed(await calls.decoded(read)));
+    super(calls.scope, {
+      read: async (key, options, sender) => {
+        const read = await calls.read(key, options, sender);
+        updates.remember(key, read);
+        return read;
+      },
+      show: (raw) => andThen(calls.codec.decodeRead(raw), (read) => this.#typed(read)),
+      remove: (key, read, options) => calls.delete(key, read, options),
+    });
     this.#calls = calls;
     this.#updates = updates;
     this.#type = type;
-  }
-
-  get name(): string {
-    return this.#calls.name;
   }
 
   /**
@@ -80,14 +84,6 @@ export class TypedBucket<Value, Changes> extends BucketWithFeed<TypedRead<Value>
    */
   group(name: Key): this {
     return this.#type.open({ calls: this.#calls.inGroup(name), updates: this.#updates }) as this;
-  }
-
-  async get(key: Key, options: ReadOptions = {}): Promise<TypedRead<Value>> {
-    const taken = this.#calls.gate.take("get", options);
-    const ownKey = this.#calls.ownKey(key);
-    const read = await this.#calls.get(ownKey, taken);
-    this.#updates.remember(ownKey, read);
-    return this.#typed(read);
   }
 
   /**
@@ -144,70 +140,17 @@ export class TypedBucket<Value, Changes> extends BucketWithFeed<TypedRead<Value>
     );
   }
 
-  /** Reads many keys, a limited number at the same time. The first failure is thrown. */
-  async getMany<K extends Key>(
-    keys: Iterable<K>,
-    options: ReadOptions & ManyOptions = {},
-  ): Promise<Map<K, TypedRead<Value>>> {
-    const { concurrency, ...each } = this.#calls.gate.take("getMany", options);
-    return getMany(keys, { concurrency }, (key) => this.get(key, each));
-  }
-
   /** Deletes many keys, each on its own. If some fail, the others are still deleted. Then throws a `ManyError`. */
   async deleteMany(
     keys: Iterable<Key> | AsyncIterable<Key>,
     options: DeleteManyOptions = {},
   ): Promise<Written[]> {
     const { concurrency, ...each } = this.#calls.gate.take("deleteMany", options);
-    return deleteMany(keys, { concurrency }, (key) => this.delete(key, each));
-  }
-
-  /** Every live key once, in no particular order. Reads ahead only as fast as the caller takes the entries. */
-  entries(options: EntriesOptions = {}): AsyncGenerator<TypedEntry<Value>, void, undefined> {
-    return this.#calls.gate.list("entries", options, (taken) => this.#entries(taken));
-  }
-
-  /**
-   * Yields what `get` returns now, and then each new state. It may skip states, but not the latest one. It goes on
-   * while nodes fail, and ends with `signal`, `break` or `store.close()`.
-   */
-  watch(
-    key: Key,
-    options: ReadOptions & WatchOptions = {},
-  ): AsyncGenerator<TypedRead<Value>, void, undefined> {
-    return this.#calls.watch(key, options, (read, ownKey) => {
-      this.#updates.remember(ownKey, read);
-      return this.#typed(read);
-    });
-  }
-
-  /** Like `watch`, for what `range` returns: yields the whole page whenever it has changed. */
-  watchRange(
-    options: RangeOptions & WatchOptions = {},
-  ): AsyncGenerator<RangePage<TypedEntry<Value>>, void, undefined> {
-    return this.#calls.watchRange(options, (read) => this.#typed(read));
-  }
-
-  /** Reads one page of a group's keys, in the order of their bytes. Only for the result of `group`. */
-  range(options: RangeOptions = {}): Promise<RangePage<TypedEntry<Value>>> {
-    return this.#calls.range(options, (read) => this.#typed(read));
-  }
-
-  async *#entries(options: EntriesOptions): AsyncGenerator<TypedEntry<Value>, void, undefined> {
-    for await (const { read, ...names } of this.#calls.entries(options)) {
-      const typed = this.#typed(read);
-      if (typed.kind === "value") yield { ...typed, ...names };
-    }
-  }
-
-  /** Every live key once, without its value, in an order that stays the same. */
-  keys(options: KeysOptions = {}): AsyncGenerator<LiveKey, void, undefined> {
-    return this.#calls.gate.list("keys", options, (taken) => this.#calls.keys(taken));
-  }
-
-  /** Deletes every live key and returns their number. The bucket stays. After a failure, another call continues. */
-  async clear(options: ClearOptions = {}): Promise<number> {
-    return this.#calls.clear(this.#calls.gate.take("clear", options));
+    return deleteMany(
+      keys,
+      { concurrency, signal: each.signal },
+      { write: ({ key }) => this.delete(key, each) },
+    );
   }
 
   #typed(read: Read<unknown>): TypedRead<Value> {

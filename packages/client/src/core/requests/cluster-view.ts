@@ -89,6 +89,8 @@ export class ClusterView {
   #topology: Topology | undefined;
   /** They never go back, also if the topology comes from a node that has missed a drop. */
   readonly #generations = new Map<string, BucketGeneration>();
+  /** What reads have told since the last topology. */
+  readonly #ttls = new Map<string, number>();
   readonly #nodesClock: NodesClock;
   #refreshing: Promise<boolean> | undefined;
   #timer: { readonly dueMs: number; readonly timer: Timer } | undefined;
@@ -235,6 +237,15 @@ export class ClusterView {
     if (epoch > this.topology.epoch) void this.refresh();
   }
 
+  noticeTtl(bucket: string, ttlMs: number): void {
+    this.#ttls.set(bucket, ttlMs);
+  }
+
+  /** The time to live of a bucket, as of its last read. 0: it has none. */
+  ttlOf(bucket: string): number {
+    return this.#ttls.get(bucket) ?? this.topology.buckets.get(bucket)?.ttlMs ?? 0;
+  }
+
   /** The latest generation of a bucket that this client has heard of. */
   generationOf(bucket: string): BucketGeneration {
     return this.#generations.get(bucket) ?? UNKNOWN_BUCKET;
@@ -351,7 +362,9 @@ export class ClusterView {
   #adopt(topology: Topology): void {
     this.#refreshIn(REFRESH_EVERY_MS);
     if (this.#topology !== undefined && topology.epoch < this.#topology.epoch) return;
+    if (this.#topology !== undefined) topology.reuse(this.#topology);
     this.#topology = topology;
+    this.#ttls.clear();
     for (const [name, bucket] of topology.buckets) this.#learnGeneration(name, bucket);
     if (!this.#options.discover) return;
     const addresses = new Set(topology.regions.flatMap((each) => [...each.addresses.values()]));

@@ -49,6 +49,7 @@ import {
   pageOf,
   type RawPage,
   rangeFields,
+  withKeys,
 } from "./range-messages.ts";
 import type { RepeatOptions } from "./repeated-call.ts";
 import { ANY_NODE, type Performed, type Place, type Request } from "./request.ts";
@@ -184,6 +185,7 @@ export class KvClient {
       });
       if (body.case !== "get") throw unexpectedAnswer("get", body);
       const { value: answer } = body;
+      if (answer.bucketTtlMs !== undefined) this.#view.noticeTtl(bucket, answer.bucketTtlMs);
       siblings = answer.continues ? [...siblings, ...answer.siblings] : answer.siblings;
       if (answer.next.length === 0) {
         const context = this.#withRetriedWrites(bucket, key, answer.context);
@@ -201,7 +203,7 @@ export class KvClient {
     throw new CoterieError("UNAVAILABLE", `${showKey(key)} changes faster than it can be read`);
   }
 
-  /** Sends one `GetRange`. With `monotonic`, each key is then read with a get. */
+  /** Sends one `GetRange`. With `monotonic`, each key is then read with a get. So are those of a `bookmark`. */
   async getRange(
     bucket: string,
     group: Uint8Array,
@@ -211,6 +213,11 @@ export class KvClient {
     const keyFields = keyFieldsOf(bucket, new KeyInGroup(group, "any"), options);
     const { level, strict, regions } = keyFields;
     const asked = { bucket, group, level, strict, regions, ...rangeFields(options) };
+    const written =
+      options.bookmark === undefined
+        ? []
+        : this.bookmarks.writtenIn(options.bookmark, bucket, group);
+    const left = this.timeLeft(options);
     const { body } = await sender.perform({
       writes: false,
       ...this.#routing(bucket, keyFields, options),
@@ -223,13 +230,17 @@ export class KvClient {
       if (this.#retried.isEmpty) return context;
       return followingAll(this.#retried, nameOfKey(bucket, full(key)), context);
     };
-    return pageOf(body.value, contextFor, (key) => this.get(bucket, full(key), options));
+    const page = await pageOf(body.value, contextFor, (key) =>
+      this.get(bucket, full(key), options),
+    );
+    if (written.length === 0) return page;
+    return withKeys(page, options, written, (key) => this.get(bucket, full(key), left()));
   }
 
   /** When a value that is put now expires, in wall time. Undefined: never, as far as this client knows. */
   expiryOf(bucket: string, { ttlMs, expiresAtMs = 0 }: PutOptions): number | undefined {
     if (ttlMs === undefined && expiresAtMs > 0) return expiresAtMs;
-    const livesMs = ttlMs ?? this.#view.topology.buckets.get(bucket)?.ttlMs ?? 0;
+    const livesMs = ttlMs ?? this.#view.ttlOf(bucket);
     return livesMs > 0 ? this.wallMs + livesMs : undefined;
   }
 

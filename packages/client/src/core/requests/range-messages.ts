@@ -1,4 +1,4 @@
-import { inLanes, toHex } from "@coterie/core";
+import { bytesEqual, compareBytes, inLanes, toHex } from "@coterie/core";
 import { type RepeatedOperations, readContextToken } from "@coterie/versions";
 import type { GetRangeRequest, GetRangeResponse } from "@coterie/wire";
 import type { ReadOptions } from "../call-options.ts";
@@ -36,7 +36,7 @@ export interface RawPage {
 type Bound = "from" | "to" | "prefix" | "after";
 
 const NOTHING = new Uint8Array(0);
-const LIMIT_MAX = 1_000;
+export const LIMITS = { usual: 100, max: 1_000 };
 const GETS_AT_ONCE = 16;
 
 /** The fields of a request that say what to read. Throws a `CoterieError`. */
@@ -44,11 +44,11 @@ export function rangeFields(
   options: PageOptions,
 ): Pick<GetRangeRequest, "$typeName" | Bound | "reverse" | "limit" | "keysOnly" | "r"> {
   const { limit, reverse = false, keysOnly = false, r = 0 } = options;
-  if (limit !== undefined && !(Number.isInteger(limit) && limit >= 1 && limit <= LIMIT_MAX)) {
+  if (limit !== undefined && !(Number.isInteger(limit) && limit >= 1 && limit <= LIMITS.max)) {
     const advice = "entries() reads any number of keys";
     throw new CoterieError(
       "INVALID",
-      `the limit of a page is a whole number from 1 to ${LIMIT_MAX}, not the ${typeof limit} ${limit}: ${advice}`,
+      `the limit of a page is a whole number from 1 to ${LIMITS.max}, not the ${typeof limit} ${limit}: ${advice}`,
     );
   }
   if (typeof reverse !== "boolean")
@@ -121,4 +121,33 @@ export async function pageOf(
     next: answer.next.length > 0 ? answer.next : undefined,
     receipt,
   };
+}
+
+/**
+ * Reads those of `keys` with `get` that lie in the part of the range which a page covers, and corrects the page. The
+ * replicas that have answered it may lack such a key, or still have it after its delete.
+ */
+export async function withKeys(
+  page: RawPage,
+  options: PageOptions,
+  keys: readonly Uint8Array[],
+  get: (key: Uint8Array) => Promise<RawRead>,
+): Promise<RawPage> {
+  const { from, to, prefix, after, reverse, limit = LIMITS.usual } = rangeFields(options);
+  const compare = (a: Uint8Array, b: Uint8Array): number =>
+    reverse ? compareBytes(b, a) : compareBytes(a, b);
+  const isCovered = (key: Uint8Array): boolean =>
+    compareBytes(key, from) >= 0 &&
+    (to.length === 0 || compareBytes(key, to) < 0) &&
+    bytesEqual(key.subarray(0, prefix.length), prefix) &&
+    (after.length === 0 || compare(key, after) > 0) &&
+    (page.next === undefined || compare(key, page.next) <= 0);
+  const byKey = new Map(page.entries.map((entry) => [toHex(entry.key), entry]));
+  const correct = async (key: Uint8Array): Promise<void> => {
+    byKey.set(toHex(key), { key, read: await get(key) });
+  };
+  await inLanes(keys.filter(isCovered), () => GETS_AT_ONCE, correct);
+  const live = [...byKey.values()].filter(({ read }) => read.siblings.length > 0);
+  const entries = live.sort((a, b) => compare(a.key, b.key)).slice(0, limit);
+  return { ...page, entries, next: live.length > limit ? entries.at(-1)!.key : page.next };
 }

@@ -160,6 +160,11 @@ export class RequestSender {
     for (const end of this.#pauses) end();
   }
 
+  /** For a loop that has read ahead, and would notice its signal only at its next request. */
+  throwIfEnded(signal: AbortSignal | undefined): void {
+    if (signal?.aborted) throw abortedBy(signal)(false, undefined);
+  }
+
   /** Resolves after this time, or when the signal aborts or the store closes. */
   pause(ms: number, signal: AbortSignal | undefined): Promise<void> {
     return new Promise((resolve) => {

@@ -25,7 +25,7 @@ export class Topology {
   readonly zones: ReadonlyMap<NodeId, string>;
   readonly #owners: readonly Owner[];
   readonly #ownerIds: readonly NodeId[];
-  readonly #rings = new Map<number, Ring>();
+  #rings = new Map<number, Ring>();
 
   constructor(response: GetTopologyResponse, regions: Topology[] = []) {
     this.clusterId = response.clusterId;
@@ -44,6 +44,12 @@ export class Topology {
     regions.push(this);
     for (const { owners, addresses } of response.otherRegions)
       new Topology({ ...response, owners, addresses, otherRegions: [] }, regions);
+  }
+
+  /** Takes over the rings of an earlier answer with the same owners, because they take long to compute. */
+  reuse(earlier: Topology): void {
+    const layoutOf = (each: Topology): string => JSON.stringify([each.partitions, each.#owners]);
+    if (layoutOf(earlier) === layoutOf(this)) this.#rings = earlier.#rings;
   }
 
   /** The region of a node, by its address as long as its id is not known. */

@@ -4,6 +4,7 @@ import { snapshot } from "./snapshot.ts";
 
 const KEY_BYTES_MAX = 4096;
 const GROUP_BYTES_MAX = 1024;
+const lossy = new TextDecoder("utf-8", { ignoreBOM: true });
 
 /** The name of a value in its bucket: text, or 1 to 4096 bytes. Text stands for its UTF-8 bytes. */
 export type Key = string | Uint8Array;
@@ -30,7 +31,11 @@ export type FullKey = Key | KeyInGroup;
 
 /** A copy of the caller's key, in its group if there is one. */
 export function ownKey(key: Key, group: Uint8Array | undefined): FullKey {
-  return group === undefined ? snapshot(key) : new KeyInGroup(group, snapshot(key));
+  return fullKey(snapshot(key), group);
+}
+
+export function fullKey(key: Key, group: Uint8Array | undefined): FullKey {
+  return group === undefined ? key : new KeyInGroup(group, key);
 }
 
 /** Names a key in the maps of one bucket. */
@@ -66,9 +71,17 @@ function checkedBytes(key: Key, what: string, bytesMax: number): Uint8Array {
   throw new CoterieError("INVALID", `a ${what} has 1 to ${bytesMax} bytes; this one ${found}`);
 }
 
-/** Describes a key in messages. */
-export function showKey(key: FullKey): string {
-  if (key instanceof KeyInGroup) return "the key";
-  const text = typeof key === "string" ? JSON.stringify(key) : `${key.length} bytes`;
-  return text.length > 80 ? `${text.slice(0, 77)}…` : text;
+/** The text of a key or a group. Bytes that are not valid UTF-8 appear as U+FFFD. */
+export function textOfKey(bytes: Uint8Array): string {
+  return lossy.decode(bytes);
+}
+
+/** Describes a key in messages: as text, or else in hexadecimal digits. It may be no valid key. */
+export function showKey(key: FullKey, lengthMax = 80): string {
+  if (key instanceof KeyInGroup)
+    return `${showKey(key.key, lengthMax)} of group ${showKey(key.group, lengthMax)}`;
+  const isBytes = ArrayBuffer.isView(key);
+  const quoted = JSON.stringify(isBytes ? textOfKey(key) : String(key));
+  const text = isBytes && quoted.includes("\ufffd") ? `0x${toHex(key)}` : quoted;
+  return text.length > lengthMax ? `${text.slice(0, lengthMax - 3)}…` : text;
 }

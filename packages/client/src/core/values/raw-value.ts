@@ -28,3 +28,9 @@ export interface RawRead extends Seen {
   /** Only in linearizable buckets. 0: the key is absent. */
   readonly version?: number;
 }
+
+/** When the last of these values expires. Undefined if there is none, or if one never does. */
+export function lastExpiryOf(siblings: readonly RawSibling[]): number | undefined {
+  const lastMs = Math.max(...siblings.map((each) => each.expiresAtMs ?? Number.POSITIVE_INFINITY));
+  return Number.isFinite(lastMs) ? lastMs : undefined;
+}

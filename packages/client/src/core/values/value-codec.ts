@@ -1,7 +1,10 @@
 import { decodeUtf8, encodeUtf8, isWellFormed } from "@coterie/core";
 import { CoterieError } from "../coterie-error.ts";
+import type { Read } from "../result.ts";
 import { isRestored, type JsonLoss, jsonLosses, pathToText } from "./json-loss.ts";
-import type { EncodingName, RawValue } from "./raw-value.ts";
+import { type FullKey, showKey } from "./key.ts";
+import { type EncodingName, lastExpiryOf, type RawRead, type RawValue } from "./raw-value.ts";
+import { andThen } from "./shown.ts";
 import { snapshot } from "./snapshot.ts";
 import { describeIssues, type StandardSchema } from "./standard-schema.ts";
 
@@ -21,11 +24,11 @@ export class ValueCodec<T> {
   }
 
   /** Encodes what the value is now. The caller may change it before the promise resolves. */
-  async encode(value: T): Promise<RawValue> {
+  async encode(value: T, key?: FullKey): Promise<RawValue> {
     let checked = value;
     if (this.#schema !== undefined) {
       const result = this.#validateNow(this.#schema, value);
-      checked = this.#valueOf(isPromise(result) ? await result : result, "to be written");
+      checked = this.#valueOf(isPromise(result) ? await result : result, "to be written", key);
     }
     switch (this.#encoding) {
       case "bytes":
@@ -43,9 +46,10 @@ export class ValueCodec<T> {
   /** Encodes the result of an update's function as soon as it is there. Undefined stands for a delete. */
   async encodeChange(
     result: T | undefined | Promise<T | undefined>,
+    key: FullKey,
   ): Promise<RawValue | undefined> {
     const value = isPromise(result) ? await result : result;
-    return value === undefined ? undefined : this.encode(value);
+    return value === undefined ? undefined : this.encode(value, key);
   }
 
   /** An asynchronous schema may look at the value later, so it gets a copy. Only a result shows that it is one. */
@@ -66,9 +70,36 @@ export class ValueCodec<T> {
     return this.#valueOf(await this.#schema["~standard"].validate(read), "that was read");
   }
 
-  /** Like `decode`, but without a promise. Undefined if there is a schema, which may need one. */
-  decodeAtOnce({ bytes, encoding }: RawValue): T | undefined {
-    return this.#schema === undefined ? (this.#read(bytes, encoding) as T) : undefined;
+  /** Decodes the values of a read. The usual one, with one value and no schema, needs no promise. */
+  decodeRead({ siblings, context, receipt, behind }: RawRead): Read<T> | Promise<Read<T>> {
+    if (behind)
+      return andThen(this.decodeRead({ siblings, context, receipt }), (read) => ({
+        behind,
+        ...read,
+      }));
+    const [first] = siblings;
+    if (first === undefined) return { kind: "absent", context, receipt };
+    if (siblings.length === 1) {
+      const { bytes, encoding, expiresAtMs } = first;
+      const decoded = this.#schema ? this.decode(first) : (this.#read(bytes, encoding) as T);
+      return andThen(
+        decoded,
+        (value): Read<T> =>
+          expiresAtMs === undefined
+            ? { kind: "value", value, context, receipt }
+            : { kind: "value", value, context, receipt, expiresAtMs },
+      );
+    }
+    const expiresAtMs = lastExpiryOf(siblings);
+    const siblingsExpireAtMs = siblings.map((each) => each.expiresAtMs);
+    return Promise.all(siblings.map((each) => this.decode(each))).then((values) => ({
+      kind: "siblings",
+      siblings: values,
+      context,
+      receipt,
+      ...(expiresAtMs !== undefined && { expiresAtMs }),
+      ...(siblingsExpireAtMs.some(Boolean) && { siblingsExpireAtMs }),
+    }));
   }
 
   #read(bytes: Uint8Array, encoding: EncodingName): unknown {
@@ -84,11 +115,12 @@ export class ValueCodec<T> {
     }
   }
 
-  #valueOf(result: Validated<T>, which: string): T {
+  #valueOf(result: Validated<T>, which: string, key?: FullKey): T {
     if (result.issues === undefined) return result.value;
+    const where = key === undefined ? "" : ` to key ${showKey(key)}`;
     throw new CoterieError(
       "SCHEMA",
-      `the value ${which} is not what the schema of bucket "${this.#bucket}" asks for: ${describeIssues(result.issues)}`,
+      `the value ${which}${where} is not what the schema of bucket "${this.#bucket}" asks for: ${describeIssues(result.issues)}`,
       { cause: result.issues },
     );
   }

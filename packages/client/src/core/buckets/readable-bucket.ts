@@ -1,0 +1,204 @@
+import type { ReadOptions, WriteOptions } from "../call-options.ts";
+import { CoterieError } from "../coterie-error.ts";
+import type { OptionGate } from "../option-table.ts";
+import type { CallLimits } from "../requests/call-time.ts";
+import type { Sender } from "../requests/waiting-sender.ts";
+import { type FullKey, fullKey, type Key, ownKey } from "../values/key.ts";
+import type { RawRead } from "../values/raw-value.ts";
+import { shown } from "../values/shown.ts";
+import { clearBucket } from "./clear-bucket.ts";
+import type { EnableFeedOptions, Feed, FeedOptions, FeedPage } from "./feed.ts";
+import {
+  type KeyWithRead,
+  type RangeOptions,
+  type RangePage,
+  readRange,
+  type ScanParts,
+} from "./group-range.ts";
+import type { ClearOptions, EntriesOptions, KeysOptions } from "./key-range.ts";
+import { type LiveKey, liveEntries, liveKeys } from "./live-keys.ts";
+import { getMany, type ManyOptions } from "./many.ts";
+import { KEY, PAGE, type WatchOptions, watch } from "./watch.ts";
+
+/** A bucket or one of its groups, as one program has opened it. */
+export interface Scope extends ScanParts {
+  readonly gate: OptionGate;
+  readonly feed: Feed;
+}
+
+/** How the reads of one kind of bucket differ from those of the others. */
+interface Reader<R> {
+  /** A watch passes its `sender`. */
+  readonly read: (key: FullKey, options: ReadOptions, sender?: Sender) => Promise<RawRead>;
+  /** Gives a read the form that callers get. */
+  readonly show: (read: RawRead) => R | Promise<R>;
+}
+
+interface BucketReader<R> extends Reader<R> {
+  /** Deletes what `clear` has read. Returns false if it has left the key as it is. */
+  readonly remove: (key: FullKey, read: RawRead, options: WriteOptions) => Promise<unknown>;
+}
+
+/** The reads that every kind of bucket has. `R` is the result of `get`. */
+export abstract class ReadableKeys<
+  R,
+  GetOptions extends ReadOptions,
+  ListOptions extends KeysOptions,
+> {
+  readonly #scope: Scope;
+  readonly #reader: Reader<R>;
+
+  constructor(scope: Scope, reader: Reader<R>) {
+    this.#scope = scope;
+    this.#reader = reader;
+  }
+
+  get name(): string {
+    return this.#scope.bucket;
+  }
+
+  /** Reads a key. An absent key is a result, and no error. */
+  async get(key: Key, options: GetOptions = {} as GetOptions): Promise<R> {
+    const { bucket, gate, group } = this.#scope;
+    const { read, show } = this.#reader;
+    const taken = gate.take("get", options);
+    const own = ownKey(key, group);
+    return shown(show, await read(own, taken), bucket, own);
+  }
+
+  /**
+   * Yields what `get` returns now, and then each new state. It may skip states, but not the latest one. It goes on
+   * while nodes fail, and ends with `signal`, `break` or `store.close()`.
+   */
+  watch(
+    key: Key,
+    options: GetOptions & WatchOptions = {} as GetOptions,
+  ): AsyncGenerator<R, void, undefined> {
+    const { bucket, gate, group, kvClient } = this.#scope;
+    const { read, show } = this.#reader;
+    return gate.list("watch", options, (taken) => {
+      const own = ownKey(key, group);
+      return watch(taken, {
+        sender: kvClient.sender,
+        subject: KEY,
+        read: (each, sender) => read(own, each, sender),
+        show: (state) => shown(show, state, bucket, own),
+      });
+    });
+  }
+
+  /**
+   * Every live key once, without its values. The order stays the same, so the next page begins `after` the last key of
+   * the one before. All partitions are searched, and each key is read with its quorum. It is no snapshot: a key that is
+   * written or deleted meanwhile may be included or not.
+   */
+  keys(options: ListOptions = {} as ListOptions): AsyncGenerator<LiveKey, void, undefined> {
+    return this.#scope.gate.list("keys", options, (taken) => liveKeys(this.#scope, taken));
+  }
+}
+
+/** The reading half of all buckets that can have groups and a feed. `E` is a live key with its read. */
+export abstract class ReadableBucket<R, E> extends ReadableKeys<R, ReadOptions, KeysOptions> {
+  readonly #scope: Scope;
+  readonly #reader: BucketReader<R>;
+
+  constructor(scope: Scope, reader: BucketReader<R>) {
+    super(scope, reader);
+    this.#scope = scope;
+    this.#reader = reader;
+  }
+
+  /** Reads many keys, a limited number at the same time. The first failure is thrown. */
+  async getMany<K extends Key>(
+    keys: Iterable<K>,
+    options: ReadOptions & ManyOptions = {},
+  ): Promise<Map<K, R>> {
+    const { concurrency, ...each } = this.#scope.gate.take("getMany", options);
+    return getMany(keys, { concurrency }, (key) => this.get(key, each));
+  }
+
+  /**
+   * Reads one page of a group's keys, in the order of their bytes. Only for the result of `group`. With a `bookmark`,
+   * the page includes the writes and deletes that it has noted, or the call fails with `BEHIND`.
+   */
+  async range(options: RangeOptions & Pick<ReadOptions, "bookmark"> = {}): Promise<RangePage<E>> {
+    return this.#shownPage(await readRange(this.#scope, this.#scope.gate.take("range", options)));
+  }
+
+  /** Like `watch`, for what `range` returns: yields the whole page whenever it has changed. */
+  watchRange(
+    options: RangeOptions & WatchOptions = {},
+  ): AsyncGenerator<RangePage<E>, void, undefined> {
+    return this.#scope.gate.list("watchRange", options, (taken) =>
+      watch(taken, {
+        sender: this.#scope.kvClient.sender,
+        subject: PAGE,
+        read: (each, sender) => readRange(this.#scope, each, sender),
+        show: (page) => this.#shownPage(page),
+      }),
+    );
+  }
+
+  async #shownPage(page: RangePage<KeyWithRead>): Promise<RangePage<E>> {
+    const { bucket, group } = this.#scope;
+    const entries: E[] = [];
+    for (const { key, keyBytes, read } of page.entries) {
+      const entry = shown(this.#reader.show, read, bucket, fullKey(keyBytes, group));
+      // The usual entry needs no promise.
+      entries.push({ key, keyBytes, ...(entry instanceof Promise ? await entry : entry) } as E);
+    }
+    return { entries, next: page.next };
+  }
+
+  /** Every live key once, in no particular order. Reads ahead only as fast as the caller takes the entries. */
+  entries(options: EntriesOptions = {}): AsyncGenerator<E, void, undefined> {
+    return this.#scope.gate.list("entries", options, (taken) => this.#entries(taken));
+  }
+
+  async *#entries(options: EntriesOptions): AsyncGenerator<E, void, undefined> {
+    const { bucket, group } = this.#scope;
+    for await (const { read, ...names } of liveEntries(this.#scope, options)) {
+      const key = fullKey(names.keyBytes, names.groupBytes ?? group);
+      yield { ...(await shown(this.#reader.show, read, bucket, key)), ...names } as E;
+    }
+  }
+
+  /**
+   * Deletes every live key and returns their number. The bucket stays, with its definition. Concurrent writes may stay.
+   * After a failure, another call continues.
+   */
+  async clear(options: ClearOptions = {}): Promise<number> {
+    return clearBucket(this.#scope, this.#reader.remove, this.#scope.gate.take("clear", options));
+  }
+
+  /** Begins to record which keys change, or changes for how long. It needs the admin permission. */
+  async enableFeed(options: EnableFeedOptions = {}): Promise<void> {
+    return this.#feed.set("enableFeed", options);
+  }
+
+  /** Ends the feed. All its cursors expire. */
+  async disableFeed(options: CallLimits = {}): Promise<void> {
+    return this.#feed.set("disableFeed", options);
+  }
+
+  /** A cursor for the changes from now on. */
+  async feedCursor(options: CallLimits = {}): Promise<string> {
+    return this.#feed.cursor(options);
+  }
+
+  /**
+   * The keys that have changed since the cursor, each at least once and never backwards. The loop waits for more, and
+   * outlasts failing nodes. If changes could be missing, it throws `CURSOR_EXPIRED`.
+   */
+  feed(options: FeedOptions): AsyncGenerator<FeedPage<R>, void, undefined> {
+    return this.#feed.pages(options, this.#reader.show);
+  }
+
+  get #feed(): Feed {
+    if (this.#scope.group === undefined) return this.#scope.feed;
+    throw new CoterieError(
+      "INVALID",
+      "a feed belongs to the whole bucket: call this on the bucket, and look at `group` of each entry",
+    );
+  }
+}

@@ -1,0 +1,32 @@
+import { CoterieError } from "../coterie-error.ts";
+import { type FullKey, showKey } from "./key.ts";
+import type { RawRead } from "./raw-value.ts";
+
+/** Decodes a read with `show`. All reads pass here, so that the error of a bad value always says where it is. */
+export function shown<R>(
+  show: (read: RawRead) => R | Promise<R>,
+  read: RawRead,
+  bucket: string,
+  key: FullKey,
+): R | Promise<R> {
+  try {
+    const result = show(read);
+    return result instanceof Promise ? result.catch((error) => fail(error, bucket, key)) : result;
+  } catch (error) {
+    return fail(error, bucket, key);
+  }
+}
+
+/** Goes on with a result at once, unless it is a promise. Only a schema needs one. */
+export function andThen<A, B>(result: A | Promise<A>, next: (result: A) => B): B | Promise<B> {
+  return result instanceof Promise ? result.then(next) : next(result);
+}
+
+function fail(error: unknown, bucket: string, key: FullKey): never {
+  if (!(error instanceof CoterieError)) throw error;
+  const where = `key ${showKey(key, Number.POSITIVE_INFINITY)} in bucket "${bucket}"`;
+  const advice = `You can replace or delete the key. store.rawBucket("${bucket}") reads it as it is, also as the basis of that write`;
+  throw new CoterieError(error.code, `cannot read ${where}: ${error.message}. ${advice}`, {
+    cause: error.cause,
+  });
+}

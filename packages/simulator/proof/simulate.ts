@@ -14,6 +14,19 @@ interface Runs extends Omit<SimulationOptions, "seed" | "faults"> {
 /** All ambushes on collection rounds, on ring changes, or on both. */
 const AMBUSHES = { nodes: 7, operations: 300, deletes: true, ringChanges: true, ambushes: true };
 
+const FEATURES = {
+  ...AMBUSHES,
+  linearizable: true,
+  types: true,
+  sdk: true,
+  ranges: true,
+  feed: true,
+  watches: true,
+  bookmarks: true,
+  expiry: true,
+  lifecycle: true,
+};
+
 const PROOFS: Readonly<Record<string, Runs>> = {
   simulate: { seeds: 10_000, nodes: 5, operations: 1_000 },
   deletes: { seeds: 3_000, nodes: 5, operations: 300, deletes: true },
@@ -22,20 +35,9 @@ const PROOFS: Readonly<Record<string, Runs>> = {
   types: { seeds: 10_000, nodes: 5, operations: 300, types: true },
   // Other seeds than those of tests and of daily work, which the code is known to pass.
   "fresh-ambushes": { seeds: 10_000, afterSeed: 2_000_000, ...AMBUSHES },
-  everything: {
-    seeds: 10_000,
-    afterSeed: 1_000_000,
-    ...AMBUSHES,
-    linearizable: true,
-    types: true,
-    sdk: true,
-    ranges: true,
-    feed: true,
-    watches: true,
-    bookmarks: true,
-    expiry: true,
-    lifecycle: true,
-  },
+  "one-region": { seeds: 10_000, afterSeed: 1_000_000, ...FEATURES },
+  // With regions, `nodes` is the most that each of them has.
+  everything: { seeds: 2_000, afterSeed: 1_000_000, ...FEATURES, nodes: 4, disasters: true },
 };
 
 interface Violation {
@@ -130,7 +132,7 @@ function print(): void {
   }
   const listed = (counts: readonly (readonly [string, number])[]): string =>
     counts.map(([name, times]) => `${name} ${count(times)}`).join(", ");
-  console.log(`faults: ${listed(campaign.faults)}`);
+  console.log(`faults: ${listed([...campaign.faults, ...campaign.disasters])}`);
   console.log(`states: ${listed(campaign.reached)}`);
   const all = [...campaign.faults, ...campaign.reached];
   const rare = all.filter(([, times]) => times < done * REACHED_MIN);

@@ -1,6 +1,7 @@
 import { PROTOCOL_STATES, type ProtocolState } from "./cluster/protocol-state.ts";
 import { FAULT_KINDS, type FaultKind } from "./faults/fault.ts";
 import { IDENTITY_FAULT_KINDS } from "./faults/identity-fault.ts";
+import { DISASTER_KINDS } from "./faults/region-plan.ts";
 import { PEACEFUL_RING_FAULTS, RING_FAULT_KINDS } from "./faults/ring-fault.ts";
 import type { SimulationOptions, SimulationReport } from "./simulation-report.ts";
 
@@ -163,6 +164,13 @@ export class Campaign {
   /** How often each fault was done, in the order of `FAULT_KINDS`. Includes zeros. */
   get faults(): readonly (readonly [FaultKind, number])[] {
     return FAULT_KINDS.map((kind) => [kind, this.#faults[kind] ?? 0]);
+  }
+
+  /** How many runs had each kind of disaster. Empty if none had any. */
+  get disasters(): readonly (readonly [string, number])[] {
+    return DISASTER_KINDS.flatMap((kind) =>
+      this.#faults[kind] ? [[kind, this.#faults[kind]] as const] : [],
+    );
   }
 
   /** How often each state was reached, in the order of `PROTOCOL_STATES`. Includes zeros. */

@@ -2,7 +2,9 @@ import { below, pick, SeededRandom } from "@coterie/core";
 import type { Bucket } from "@coterie/quorum";
 import { AmbushScene } from "./ambushes/ambush-scene.ts";
 import { drawAmbush, faultsBeside, playAmbush } from "./ambushes/draw-ambush.ts";
+import { excuse } from "./checkers/excuses.ts";
 import { judge } from "./checkers/judge.ts";
+import type { Violation } from "./checkers/violation.ts";
 import { BookmarkUsers } from "./clients/bookmark-users.ts";
 import { createBucket } from "./clients/create-bucket.ts";
 import { FeedLoad } from "./clients/feed/feed-load.ts";
@@ -22,6 +24,7 @@ import { mistakeOf } from "./cluster/mistake.ts";
 import { type ProtocolState, stateOfEvent, stateOfReceipt } from "./cluster/protocol-state.ts";
 import { SimulatedCluster } from "./cluster/simulated-cluster.ts";
 import { underWay } from "./cluster/under-way.ts";
+import { Disaster } from "./disasters/disaster.ts";
 import { type DrawnFaults, drawFaults, ringFaultsOf } from "./faults/drawn-faults.ts";
 import type { FaultKind } from "./faults/fault.ts";
 import type { FaultPlan } from "./faults/fault-plan.ts";
@@ -33,7 +36,7 @@ import { RingOperators } from "./faults/ring-operators.ts";
 import { OLD, UpgradeOperators } from "./faults/upgrade-operators.ts";
 import { History } from "./history/history.ts";
 import type { SimulationOptions, SimulationReport } from "./simulation-report.ts";
-import { untilAgreed } from "./until-agreed.ts";
+import { type Settled, untilAgreed } from "./until-agreed.ts";
 import type { Unhandled } from "./world/unhandled.ts";
 import type { World } from "./world/world.ts";
 
@@ -43,6 +46,7 @@ const KEYS_IN_AMBUSH_MAX = 6;
 const TIMEOUT_MS = 1_000;
 const ROUND_TRIPS_MS = [30, 80, 150];
 const CLIENTS_MAX = 16;
+const CLIENTS_IN_DISASTER = 4;
 /** The time after which sessions of clients that have gone are given up. */
 const PARTING_MS = 6_000;
 /** One in this many seeds waits for that, and then checks what is left. */
@@ -90,6 +94,7 @@ const SDK_SEEDS = 15 * 2 ** 49;
 const LIFECYCLE_SEEDS = 19 * 2 ** 48;
 const RANGE_SEEDS = 53 * 2 ** 47;
 const REGION_SEEDS = 59 * 2 ** 46;
+const DISASTER_SEEDS = 61 * 2 ** 46;
 const TYPED_SEEDS = 13 * 2 ** 49;
 /** Of the seeds with correct clocks, one in this many has the order of its `lww` writes checked. */
 const ORDER_SHARE = 2;
@@ -124,6 +129,7 @@ export class SimulatedRun {
   #identities!: IdentityFaults;
   #nemesis!: Nemesis;
   #scene: AmbushScene | undefined;
+  #disaster: Disaster | undefined;
   #feed: FeedLoad | undefined;
   #lastWrites: LastWrites | undefined;
   #bookmarks: BookmarkUsers | undefined;
@@ -174,6 +180,7 @@ export class SimulatedRun {
         if (mistake !== undefined) this.#mistakes.push(mistake);
         this.#reach(stateOfEvent(event));
         this.#scene?.onEvent(node, event);
+        this.#disaster?.onEvent(node, event);
         this.#identities?.onEvent(node, event);
       },
       reach: this.#reach,
@@ -412,15 +419,12 @@ export class SimulatedRun {
   }
 
   /** Waits until the replicas agree, and runs every checker. */
-  async judge(unhandled: Unhandled): Promise<SimulationReport> {
+  async judge(unhandled: Unhandled): Promise<Violation[]> {
     const { seed } = this.#options;
     const world = this.#world;
     const cluster = this.cluster;
     const history = this.history;
-    const client = this.#clients[0]!;
-    const bucket = this.#bucket;
-    const forgets = collectionOf(this.#options).graceMs === 0;
-    const settled = await untilAgreed({ world, cluster, client, history, bucket, forgets });
+    const settled = await this.#settle();
     // Without a finalized upgrade there is no linearizable bucket.
     const isAbsent = this.#options.upgrades && this.#linearizable?.history.calls.length === 0;
     if (this.#linearizable && !isAbsent) await world.until(this.#linearizable.readAll(), 3_600_000);
@@ -444,29 +448,87 @@ export class SimulatedRun {
     for (const { kind, receipts } of [...history.writes, ...history.reads]) {
       for (const receipt of receipts) this.#reach(stateOfReceipt(kind, receipt));
     }
-    const violations = judge({
+    return [
+      ...this.#judgeHistory(
+        history,
+        settled,
+        unhandled,
+        checksLeftovers ? underWay(cluster.nodes) : [],
+      ),
+      ...lwwAndTypeViolations,
+      ...watchViolations,
+      ...bookmarkViolations,
+      ...linearizableViolations,
+      ...rangeViolations,
+      ...feedViolations,
+      ...sdkViolations,
+      ...lifecycleViolations,
+      ...unwritable,
+    ];
+  }
+
+  /** Strikes the cluster with all that the run has left in it, lets an operator recover, and judges again. */
+  async playDisaster(unhandled: Unhandled): Promise<Violation[]> {
+    const world = this.#world;
+    const cluster = this.cluster;
+    // The earlier clients have closed their sessions.
+    for (let i = 0; i < CLIENTS_IN_DISASTER; i++) this.#addClient();
+    this.#clients.splice(0, this.#clients.length - CLIENTS_IN_DISASTER);
+    const random = new SeededRandom(this.#options.seed + DISASTER_SEEDS);
+    const disaster = new Disaster({
+      world,
+      cluster,
+      random,
+      clients: this.#clients,
+      bucket: this.#bucket,
+    });
+    this.#disaster = disaster;
+    const loss = await disaster.play();
+    if (disaster.violations.length > 0) return disaster.violations;
+    const settled = await this.#settle();
+    // Receipts name the place that was asked, and its new node may own nothing while the lost one still does.
+    cluster.watch.ringsByEpoch.clear();
+    return [
+      ...this.#judgeHistory(excuse(this.history, loss), settled, unhandled, []),
+      ...(await disaster.witnesses.judge(settled.final)),
+      ...(await writeEverywhere(world, cluster, this.#clientOptions)),
+    ];
+  }
+
+  #settle(): Promise<Settled> {
+    return untilAgreed({
+      world: this.#world,
+      cluster: this.cluster,
+      client: this.#clients[0]!,
+      history: this.history,
+      bucket: this.#bucket,
+      forgets: collectionOf(this.#options).graceMs === 0,
+    });
+  }
+
+  #judgeHistory(
+    history: History,
+    settled: Settled,
+    unhandled: Unhandled,
+    underWay: readonly string[],
+  ): Violation[] {
+    return judge({
       history,
-      watch: cluster.watch,
+      watch: this.cluster.watch,
       ...settled,
-      underWay: checksLeftovers ? underWay(cluster.nodes) : [],
+      underWay,
       unhandled: unhandled.sentences,
       mistakes: this.#mistakes,
       identities: [...this.#identities.violations, ...this.#upgraders.violations],
     });
+  }
+
+  report(violations: readonly Violation[]): SimulationReport {
+    const world = this.#world;
+    const history = this.history;
     return {
-      seed,
-      violations: [
-        ...violations,
-        ...lwwAndTypeViolations,
-        ...watchViolations,
-        ...bookmarkViolations,
-        ...linearizableViolations,
-        ...rangeViolations,
-        ...feedViolations,
-        ...sdkViolations,
-        ...lifecycleViolations,
-        ...unwritable,
-      ],
+      seed: this.#options.seed,
+      violations,
       calls: {
         ...history.tally(),
         ...this.#feed?.tally,
@@ -484,7 +546,10 @@ export class SimulatedRun {
         },
       }),
       ...(this.#typedKeys && { types: this.#typedKeys.tally }),
-      faults: Object.fromEntries(this.#nemesis.counts),
+      faults: {
+        ...Object.fromEntries(this.#nemesis.counts),
+        ...(this.#disaster && { [this.#disaster.kind]: 1 }),
+      },
       schedule: this.#nemesis.played,
       reached: this.#reached,
       events: world.events,

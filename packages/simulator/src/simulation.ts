@@ -21,12 +21,17 @@ export async function simulate(
     world.log.add("process", sentence, undefined, stack),
   );
   try {
-    const run = new SimulatedRun(world, options);
+    const run = new SimulatedRun(
+      world,
+      options.disasters ? { ...options, regions: true } : options,
+    );
     recorder?.watch({ world, cluster: run.cluster, history: run.history });
     await run.prepare();
     await run.play();
     await run.heal();
-    return await run.judge(unhandled);
+    const violations = await run.judge(unhandled);
+    const goesOn = options.disasters && violations.length === 0;
+    return run.report(goesOn ? await run.playDisaster(unhandled) : violations);
   } finally {
     unhandled.close();
   }

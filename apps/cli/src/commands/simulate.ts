@@ -45,6 +45,7 @@ interface Options {
   readonly expiry?: true;
   readonly lifecycle?: true;
   readonly regions?: true;
+  readonly disasters?: true;
   readonly minimise: boolean;
   readonly json?: true;
 }
@@ -78,6 +79,7 @@ export function define(command: Command, terminal: Terminal): void {
     .option("--ring-changes", "change the ring in every run (default: in every third run)")
     .option("--no-ring-changes", "never change the ring")
     .option("--regions", "use two or three distant regions, with 3 to --nodes nodes in each")
+    .option("--disasters", "like --regions; in the end lose a zone or a region, and recover")
     .option("--deletes", "delete as often as put, and remove deleted keys all the time")
     .option("--ambushes", "also inject faults at chosen steps of one protocol")
     .option("--upgrades", "also upgrade the nodes of each run from an earlier release")
@@ -127,7 +129,7 @@ async function runSimulations(terminal: Terminal, options: Options): Promise<voi
   if (history !== undefined && options.seeds > 1) {
     throw new CliError("usage", "--history takes one run: leave out --seeds");
   }
-  const unfit = options.regions && whyNoRegions(options);
+  const unfit = (options.regions || options.disasters) && whyNoRegions(options);
   if (unfit) throw new CliError("usage", unfit);
   const first = options.seed ?? Math.floor(Math.random() * 1_000_000_000);
   const campaign = new Campaign();
@@ -151,6 +153,7 @@ async function runSimulations(terminal: Terminal, options: Options): Promise<voi
     ...(options.ranges && { ranges: true }),
     ...(options.feed && { feed: true }),
     ...(options.regions && { regions: true }),
+    ...(options.disasters && { disasters: true }),
     ...(sdk && { sdk }),
     ...(expiry && { expiry }),
     ...(lifecycle && { lifecycle }),
@@ -252,7 +255,7 @@ function toJson(seed: number, campaign: Campaign, { operations, cpuSeconds }: Sp
     calls,
     overlapping,
     ...(linearizable && { linearizable }),
-    faults: Object.fromEntries(faults),
+    faults: Object.fromEntries([...faults, ...campaign.disasters]),
     reached: Object.fromEntries(reached),
     neverReached: [...faults, ...reached].filter(([, count]) => count === 0).map(([name]) => name),
   };

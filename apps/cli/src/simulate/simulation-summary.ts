@@ -48,7 +48,7 @@ export function printSummary(
   print(terminal, table(terminal, ["calls", "ok", "failed", "in doubt", "invalid"], rows));
   print(terminal, overlapText(overlapping));
   if (linearizable !== undefined) printLinearizable(terminal, linearizable);
-  print(terminal, `${bold("faults")} ${listed(faults) || "none"}`);
+  print(terminal, `${bold("faults")} ${listed([...faults, ...campaign.disasters]) || "none"}`);
   print(terminal, `${bold("states")} ${listed(reached)}`);
   if (missed.length > 0) print(terminal, dim(`never reached: ${missed.join(", ")}`));
 }

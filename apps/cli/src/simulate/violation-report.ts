@@ -42,13 +42,14 @@ export function replayCommand(terminal: Terminal, options: SimulationOptions): s
   const ranges = options.ranges ? " --ranges" : "";
   const feed = options.feed ? " --feed" : "";
   const regions = options.regions ? " --regions" : "";
+  const disasters = options.disasters ? " --disasters" : "";
   const typed = options.types ? " --types" : "";
   const kinds = faults.length === FAULT_KINDS.length ? "all" : faults.join(",") || "none";
   const kept = keep === undefined ? "" : ` --keep ${keep.join(",") || "none"}`;
   const rings = ringChanges === undefined ? "" : ` --${ringChanges ? "" : "no-"}ring-changes`;
   const deleting = deletes ? " --deletes" : "";
   const aimed = ambushes ? " --ambushes" : "";
-  return `${programName(terminal)} simulate --seed ${seed} --nodes ${nodes} --ops ${operations} --faults ${kinds}${kept}${regions}${rings}${deleting}${aimed}${upgrading}${registers}${feed}${typed}${ranges}${watches}${bookmarks}${sdk}${lifecycle}${expiry}`;
+  return `${programName(terminal)} simulate --seed ${seed} --nodes ${nodes} --ops ${operations} --faults ${kinds}${kept}${regions}${disasters}${rings}${deleting}${aimed}${upgrading}${registers}${feed}${typed}${ranges}${watches}${bookmarks}${sdk}${lifecycle}${expiry}`;
 }
 
 /**

@@ -78,6 +78,11 @@ export class ShardWatch {
     return this.#timesMinted;
   }
 
+  /** The operations that some node has committed, and has not lost since. */
+  get held(): ReadonlySet<string> {
+    return new Set([...this.#holders].filter(([, nodes]) => nodes.size > 0).map(([id]) => id));
+  }
+
   /** Number of nodes that ever committed the operation, in the one of `regions` that has the fewest. */
   committersOf(operationId: string, regions: readonly string[] = []): number {
     const nodes = [...(this.#committers.get(operationId) ?? [])];

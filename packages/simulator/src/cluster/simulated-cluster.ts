@@ -148,12 +148,13 @@ export class SimulatedCluster {
   }
 
   /** Puts a new node in the place of one that was given up, with an empty disk and its own id. */
-  renew(old: SimulatedMachine): void {
+  renew(old: SimulatedMachine, configure?: (node: SimulatedMachine) => void): void {
     const i = this.#nodes.indexOf(old);
     assert(i >= 0 && this.gone.has(old), `${old.id} was not given up`);
     const place = this.#places[i]!;
     const times = [...this.gone].filter(({ id }) => id.startsWith(place)).length;
     const node = this.#build(`${place}-${times + 1}`, place, this.#joining);
+    configure?.(node);
     this.#nodes[i] = node;
     this.#connect(node);
     for (const other of this.#nodes) {

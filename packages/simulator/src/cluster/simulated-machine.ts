@@ -83,12 +83,15 @@ export class SimulatedMachine {
   #hasPower = true;
   /** Holds from the next start on. */
   comparisonIntervalMs: number = ANTI_ENTROPY.intervalMs;
+  /** Holds from the next start on. */
+  collection: CollectionOptions;
 
   constructor(options: SimulatedMachineOptions) {
     const { id, world } = options;
     this.id = id;
     this.clock = new MachineClock(world.time);
     this.#options = options;
+    this.collection = options.collection;
     this.#random = world.random.fork();
     this.#beginning = options.beginning;
     this.featureLevel = options.featureLevel ?? FEATURE_LEVEL;
@@ -151,7 +154,7 @@ export class SimulatedMachine {
   }
 
   async #start(process: SimulatedProcess): Promise<void> {
-    const { world, id, watch, onEvent, requestTimeoutMs, collection } = this.#options;
+    const { world, id, watch, onEvent, requestTimeoutMs } = this.#options;
     const { hintBytesMax } = this.#options;
     // Half of the seeds, odd and even ones, cache rows as real nodes do: in front of the shard and in its thread.
     const remembers = world.seed % 4 === 1 || world.seed % 4 === 2;
@@ -179,7 +182,7 @@ export class SimulatedMachine {
         address: this.address,
         antiEntropy: { ...ANTI_ENTROPY, intervalMs: this.comparisonIntervalMs },
         limits: { requestTimeoutMs, requestTimeoutMsMax: 60_000, valueBytesMax: 1 << 20 },
-        collection,
+        collection: this.collection,
         featureLevel: this.featureLevel,
       },
       {

@@ -9,6 +9,9 @@ const REGIONS = ["eu", "jp", "us"];
 /** During the longest cut, each side declares the other dead. */
 const CUTS_MS = [100, 400, 1_500, 1_500, 5_000, 30_000];
 
+/** What a run with `disasters` may lose in its last act. */
+export const DISASTER_KINDS = ["zoneLoss", "regionLoss", "regionAndNodeLoss"] as const;
+
 /** Why runs with these options cannot have regions. Undefined if they can. */
 export function whyNoRegions({
   nodes,

@@ -25,6 +25,7 @@ export interface Setting {
   readonly bookmarks?: boolean;
   readonly expiry?: boolean;
   readonly regions?: boolean;
+  readonly disasters?: boolean;
   readonly lifecycle?: boolean;
   /** Only these kinds of faults. Default: all. */
   readonly faults?: readonly FaultKind[];

@@ -1,6 +1,5 @@
-import { create, AmendRingChangeRequest_Order as Order, RepairRequestSchema } from "@coterie/wire";
-import { DropBucketRequestSchema } from "@coterie/wire/internal";
 import { afterEach, expect, it } from "vitest";
+import { CommandLine } from "../../src/disasters/command-line.ts";
 import { Scenario, type ScenarioOptions } from "../../src/scenario/scenario.ts";
 import { Accounts } from "./accounts.ts";
 import { operatorAt, until } from "./ring-operator.ts";
@@ -56,24 +55,9 @@ async function adviceAt(at: string, maySee?: (bucket: string) => boolean) {
 }
 
 /** Does what `coterie LINE` does. Returns the message if it is refused. */
-async function run(at: string, line: string) {
-  const acceptLoss = line.includes("--accept-loss");
-  const [command, verb, ...nodes] = line.split(" ").filter((word) => !word.startsWith("--"));
-  const operator = operatorAt(s, at);
-  const order = { acceptLoss, id: String(s.cluster.ring.record.epoch).padStart(16, "0") };
-  const pairs = nodes.flatMap((old, i) => (i % 2 === 0 ? [{ old, by: nodes[i + 1]! }] : []));
-  const calls: Record<string, () => Promise<string | object>> = {
-    force: () => operator.force(...nodes),
-    abort: () => operator.amend(Order.ABORT),
-    resume: () => operator.amend(Order.RESUME, acceptLoss),
-    remove: () => operator.begin({ ...order, change: { case: "remove", value: { nodes } } }),
-    replace: () => operator.begin({ ...order, change: { case: "replaceAll", value: { pairs } } }),
-    drop: () =>
-      done(operators(at).buckets.drop(create(DropBucketRequestSchema, { name: nodes[0]! }))),
-    repair: () => done(operators(at).repairs.begin(create(RepairRequestSchema, { acceptLoss }))),
-  };
-  const answer = await calls[verb ?? command!]!();
-  return typeof answer === "string" ? answer : (answer as { message?: string }).message;
+function run(at: string, line: string) {
+  const { world, cluster } = s;
+  return new CommandLine({ world, cluster, random: world.random }, [s.machine(at)]).run(line);
 }
 
 /** Runs what the node suggests until all is well, and returns these commands. None may be refused. */

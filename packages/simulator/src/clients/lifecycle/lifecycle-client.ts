@@ -43,10 +43,14 @@ export class LifecycleClient {
     parts.world.endpoints.add(this.#name);
   }
 
-  /** Asks any node, once. `about` is for the log. */
-  async call(body: CallBody, about = ""): Promise<ClientReply["body"]> {
-    const { world, cluster, random } = this.#parts;
-    const { id, clientAddress } = pick(random, cluster.nodes);
+  /** Asks any of `nodes`, once. `about` is for the log. */
+  async call(
+    body: CallBody,
+    about = "",
+    nodes: readonly { id: string; clientAddress: string }[] = this.#parts.cluster.nodes,
+  ): Promise<ClientReply["body"]> {
+    const { world, random } = this.#parts;
+    const { id, clientAddress } = pick(random, nodes);
     const call = create(ClientCallSchema, { body });
     if (!this.staysLocal) includeFirstRegion(world, clientAddress, call);
     const request = call.body.value!;

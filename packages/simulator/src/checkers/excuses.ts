@@ -1,0 +1,27 @@
+import { History, type ReadRecord, type WriteRecord } from "../history/history.ts";
+
+/** Machines that were lost at one moment, beyond the budget of losses. */
+export interface Loss {
+  readonly atMs: number;
+  readonly nodes: readonly string[];
+  /** The operations that another machine had at that moment. */
+  readonly survived: ReadonlySet<string>;
+}
+
+/**
+ * The history with the promises that outlast a loss. It differs only in earlier calls whose whole quorum was lost.
+ * Later quorums need not meet theirs. Such a write must still be there in the end, unless no survivor had it.
+ */
+export function excuse(history: History, { atMs, nodes, survived }: Loss): History {
+  const hasLostQuorum = ({ startMs, receipts }: ReadRecord | WriteRecord): boolean =>
+    startMs <= atMs && receipts[0]?.acknowledged.every((id) => nodes.includes(id)) === true;
+  const excused = new History();
+  excused.late.push(...history.late);
+  for (const read of history.reads)
+    excused.addRead(hasLostQuorum(read) ? { ...read, monotonic: false } : read);
+  for (const write of history.writes) {
+    const outcome = survived.has(write.operationId) ? "ok" : "inDoubt";
+    excused.addWrite(hasLostQuorum(write) ? { ...write, strict: false, outcome } : write);
+  }
+  return excused;
+}

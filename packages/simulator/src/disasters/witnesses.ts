@@ -1,0 +1,205 @@
+import { below, pick } from "@coterie/core";
+import type { Bucket } from "@coterie/quorum";
+import { Error_Code } from "@coterie/wire";
+import type { Violation } from "../checkers/violation.ts";
+import { bytesOf, textOf } from "../clients/client-answer.ts";
+import { createBucket } from "../clients/create-bucket.ts";
+import { LifecycleClient, type LifecycleParts } from "../clients/lifecycle/lifecycle-client.ts";
+import type { SimulatedClient } from "../clients/simulated-client.ts";
+import { runWorkload } from "../clients/workload.ts";
+import type { FinalState } from "../cluster/final-state.ts";
+import type { SimulatedMachine } from "../cluster/simulated-machine.ts";
+import { storedKeys } from "../scenario/stored-key.ts";
+
+export interface WitnessParts extends LifecycleParts {
+  /** The usual clients of the run, and their bucket. */
+  readonly clients: readonly SimulatedClient[];
+  readonly bucket: Bucket;
+}
+
+interface Consumer {
+  readonly region: string;
+  /** The values of each key, as the feed has delivered them last. */
+  readonly copy: Map<string, string>;
+  cursor?: Uint8Array;
+}
+
+/** A linearizable bucket. Each key has one writer, who counts up. */
+const LEDGER = {
+  name: "ledger",
+  n: 3,
+  r: 2,
+  w: 2,
+  rMin: 2,
+  wMin: 2,
+  mode: "linearizable",
+} as const;
+const KEYS = ["w0", "w1", "w2", "w3", "w4", "w5"];
+const PATIENCE_MS = 600_000;
+const LAST_TRIES = 60;
+
+/** The clients that work through a disaster: the usual ones, users of linearizable keys, and consumers of a feed. */
+export class Witnesses {
+  readonly #parts: WitnessParts;
+  readonly #client: LifecycleClient;
+  readonly #consumers: readonly Consumer[];
+  /** For each key of the ledger, the lowest number that a read may return. */
+  readonly #owed = new Map<string, number>(KEYS.map((key) => [key, 0]));
+  #work: Promise<unknown> = Promise.resolve();
+  #hasStruck = false;
+
+  constructor(parts: WitnessParts) {
+    this.#parts = parts;
+    this.#client = new LifecycleClient(parts, "witness");
+    this.#consumers = parts.world.geography.regions.map((region) => ({ region, copy: new Map() }));
+  }
+
+  async begin(): Promise<void> {
+    const { world, cluster, random, clients, bucket } = this.#parts;
+    const client = this.#client;
+    const home = below(random, 3) > 0 ? "all" : pick(random, cluster.ring.regions);
+    await createBucket(world, cluster, LEDGER, home);
+    const feed = client.call({ case: "setFeed", value: { bucket: bucket.name, enabled: true } });
+    // Nobody writes these keys again, which would mend a replica that lacks them.
+    const puts = KEYS.map((key) => clients[0]!.put(key, { strict: true, regions: "each" }));
+    await world.until(Promise.all([feed, ...puts]), PATIENCE_MS);
+    await world.until(Promise.all(this.#consumers.map((each) => this.#poll(each))), PATIENCE_MS);
+    this.#work = Promise.all([
+      client.repeat(1_000, () => runWorkload({ world, clients, operations: 12, keysMax: 16 })),
+      client.repeat(400, async () => {
+        await pick(random, clients).get(pick(random, KEYS), { strict: true });
+      }),
+      client.repeat(1_000, async () => void (await this.#read(pick(random, KEYS)))),
+      ...KEYS.map((key) => this.#count(key)),
+      ...this.#consumers.map((consumer) => this.#follow(consumer)),
+    ]);
+  }
+
+  /** If `repair` gives an all-clear, every replica must have what was acknowledged before. */
+  async checkRepair(repair: () => Promise<boolean>): Promise<void> {
+    const owed = [...this.#owed];
+    if (!(await repair())) return;
+    for (const [key, number] of owed) {
+      const { length } = this.#parts.cluster.nodes.filter((node) => numberAt(node, key) >= number);
+      if (length < LEDGER.n)
+        this.#client.blame("repair", key, `after a repair, ${length} disks have write ${number}`);
+    }
+  }
+
+  /** From now on, a linearizable key owes only what these machines have. */
+  onLoss(survivors: readonly SimulatedMachine[]): void {
+    this.#hasStruck = true;
+    for (const [key, number] of this.#owed) {
+      const kept = Math.max(...survivors.map((node) => numberAt(node, key)));
+      this.#owed.set(key, Math.min(number, kept));
+    }
+  }
+
+  /** A removed node that has had time to hear of its removal must acknowledge nothing. */
+  async checkRemoved({ id, storageNode }: SimulatedMachine): Promise<void> {
+    const { world, bucket } = this.#parts;
+    if (storageNode === undefined) return;
+    // Its successor has taken over its address for clients.
+    const clientAddress = `${id}/removed`;
+    world.network.listen(clientAddress, storageNode.clientSessions);
+    const value = { bucket: bucket.name, key: bytesOf("removed") };
+    const put = this.#client.call({ case: "put", value }, "", [{ id, clientAddress }]);
+    if ((await world.until(put, PATIENCE_MS)).case === "put")
+      this.#client.blame("identities", undefined, `${id} was removed, and acknowledges a write`);
+  }
+
+  async stop(): Promise<void> {
+    this.#client.isOver = true;
+    await this.#parts.world.until(this.#work, PATIENCE_MS);
+  }
+
+  /** Call this when the nodes agree. */
+  async judge(final: FinalState): Promise<Violation[]> {
+    for (const key of KEYS) await this.#until(`${key} cannot be read`, () => this.#read(key));
+    for (const consumer of this.#consumers) {
+      await this.#until("a consumer does not catch up", () => this.#poll(consumer));
+      for (const [key, [replica]] of final) {
+        const stored = listOf(replica!.live);
+        const values = consumer.copy.get(key) ?? stored;
+        const detail = `the store has [${stored}], and a consumer in ${consumer.region} has [${values}]`;
+        if (values !== stored) this.#client.blame("feed", key, detail);
+      }
+    }
+    this.#client.close();
+    return this.#client.violations;
+  }
+
+  /** The fence keeps a write in doubt from taking effect after a later one. */
+  async #count(key: string): Promise<void> {
+    const { world, random } = this.#parts;
+    for (let fence = 1; !this.#hasStruck; fence++) {
+      const value = { bucket: LEDGER.name, key: bytesOf(key), value: bytesOf(`${fence}`), fence };
+      const answer = await this.#client.call({ case: "put", value }, `${fence}`);
+      if (answer.case === "put" && !this.#hasStruck) this.#owed.set(key, fence);
+      await world.sleep(pick(random, [100, 500, 2_000, 15_000]));
+    }
+  }
+
+  /** Returns whether the key could be read, or its bucket was dropped. */
+  async #read(key: string): Promise<boolean> {
+    const isDropped = (): boolean =>
+      !this.#parts.cluster.ring.record.linearizable?.some(({ name }) => name === LEDGER.name);
+    if (isDropped()) return true;
+    const owed = this.#owed.get(key)!;
+    const value = { bucket: LEDGER.name, key: bytesOf(key) };
+    const answer = await this.#client.call({ case: "get", value });
+    if (answer.case !== "get" || isDropped()) return false;
+    const number = Number(answer.value.siblings.map(({ value }) => textOf(value))[0] ?? 0);
+    if (number < Math.min(owed, this.#owed.get(key)!))
+      this.#client.blame("linearizable", key, `it went back from write ${owed} to ${number}`);
+    return true;
+  }
+
+  /** Most consumers sleep from the loss to the end, and so never see that a region was away. */
+  async #follow(consumer: Consumer): Promise<void> {
+    const sleeps = below(this.#parts.random, 4) > 0;
+    await this.#client.repeat(1_000, async () => {
+      if (!sleeps || !this.#hasStruck) await this.#poll(consumer);
+    });
+  }
+
+  /** Returns whether the consumer has caught up. If its cursor has expired, it begins anew. */
+  async #poll(consumer: Consumer): Promise<boolean> {
+    const { cluster, bucket } = this.#parts;
+    const { region, cursor, copy } = consumer;
+    const value = { bucket: bucket.name, ...(cursor ? { cursor } : { fromNow: true }) };
+    const answer = await this.#client.call(
+      { case: "readFeed", value },
+      "",
+      cluster.nodesIn(region),
+    );
+    if (answer.case === "error" && answer.value.code === Error_Code.CURSOR_EXPIRED) {
+      delete consumer.cursor;
+      copy.clear();
+    }
+    if (answer.case !== "readFeed") return false;
+    consumer.cursor = answer.value.cursor;
+    for (const { entry } of answer.value.entries)
+      copy.set(textOf(entry!.key), listOf(entry!.siblings.map(({ value }) => textOf(value))));
+    return answer.value.caughtUp;
+  }
+
+  async #until(fault: string, succeeds: () => Promise<boolean>): Promise<void> {
+    const { world } = this.#parts;
+    for (let tries = 0; tries < LAST_TRIES; tries++) {
+      if (await world.until(succeeds(), PATIENCE_MS)) return;
+      await world.run(500);
+    }
+    this.#client.blame("recovery", undefined, `${fault}, though all has healed`);
+  }
+}
+
+/** The number that a disk has for a key of the ledger, or 0. */
+function numberAt({ disk }: SimulatedMachine, key: string): number {
+  const stored = storedKeys(disk.copy(), () => LEDGER.name).find((each) => each.key === key);
+  return Number(stored?.versions[0]?.operation ?? 0);
+}
+
+function listOf(values: readonly string[]): string {
+  return [...new Set(values)].sort().join(" ");
+}

@@ -121,8 +121,6 @@ export class StorageNode {
       ringChangeDriver,
       handoff,
       recovery,
-      replicaComparison,
-      regionComparison,
     } = replication;
 
     // The start of this node, and of others that join.
@@ -204,8 +202,8 @@ export class StorageNode {
       health.disk,
       handoff,
       recovery,
-      replicaComparison,
-      regionComparison,
+      services.replicaComparison,
+      services.regionComparison,
       linearizableUpkeep,
       abandonedReservations,
       replication.bucketReminders,

@@ -1,5 +1,10 @@
 import { toHex } from "@coterie/core";
-import type { ExplainKeyResponse, ReplicaView, VersionView } from "@coterie/wire";
+import {
+  BucketMode,
+  type ExplainKeyResponse,
+  type ReplicaView,
+  type VersionView,
+} from "@coterie/wire";
 import type { Command } from "commander";
 import { CliError } from "../cli-error.ts";
 import { ClusterAdmin } from "../cluster/cluster-admin.ts";
@@ -104,17 +109,20 @@ function printExplained(
   );
   print(terminal, `${bold("primaries")}    ${primaries.join(", ")}`);
   print(terminal, `${bold("fallbacks")}    ${fallbacks.join(", ") || "none"}`);
-  for (const replica of response.replicas) printReplica(terminal, replica);
+  const isLinearizable = response.bucket?.mode === BucketMode.LINEARIZABLE;
+  for (const replica of response.replicas) printReplica(terminal, replica, isLinearizable);
 }
 
-function printReplica(terminal: Terminal, view: ReplicaView): void {
+function printReplica(terminal: Terminal, view: ReplicaView, isLinearizable: boolean): void {
   const { bold, dim, red, yellow } = colors(terminal);
   const recovering = view.recovering ? yellow("  recovering: does not count for reads") : "";
   if (view.error !== undefined) {
     print(terminal, `\n${bold(view.nodeId)}  ${red(view.error.message)}`);
     return;
   }
-  const size = view.rowBytes === 0 ? "no row" : `row of ${bytesToText(view.rowBytes)}`;
+  // A recovering replica does not tell what it has of a linearizable key.
+  const nothing = isLinearizable && view.recovering ? "unknown" : "no row";
+  const size = view.rowBytes === 0 ? nothing : `row of ${bytesToText(view.rowBytes)}`;
   print(terminal, `\n${bold(view.nodeId)}  ${size}${recovering}`);
   if (view.clock !== "") print(terminal, dim(`  seen ${view.clock}`));
   for (const version of view.versions) print(terminal, `  ${describe(version)}`);
@@ -127,9 +135,15 @@ function describe(version: VersionView): string {
     return `version ${version.version}  absent, accepted with ballot ${dot}`;
   }
   const what = tombstone ? "deleted" : `${bytesToText(valueBytes)} of ${encodingToText(encoding)}`;
-  const expiry = expiresAtMs > 0 ? `, expires ${new Date(expiresAtMs).toISOString()}` : "";
-  const written = `${what}, written ${new Date(writtenAtMs).toISOString()}${expiry}`;
+  const expiry = expiresAtMs > 0 ? `, expires ${timeToText(expiresAtMs)}` : "";
+  const written = `${what}, written ${timeToText(writtenAtMs)}${expiry}`;
   return version.version === undefined
     ? `${dot}  ${written}`
     : `version ${version.version}  ${written}, accepted with ballot ${dot}`;
+}
+
+/** Nodes accept times that are later than any date. */
+function timeToText(ms: number): string {
+  const date = new Date(ms);
+  return Number.isNaN(date.getTime()) ? `${ms} ms after 1970` : date.toISOString();
 }

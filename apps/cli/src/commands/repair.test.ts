@@ -1,10 +1,11 @@
+import { BucketMode } from "@coterie/wire";
 import { expect, test } from "vitest";
 import { askScriptedNode } from "../../test/ask-scripted-node.ts";
 
 /** A repair of two nodes. When it is over, they have run for these times. */
 function repair(...uptimesMs: readonly number[]) {
   const nodes = uptimesMs.map((uptimeMs, index) => ({ id: `n${index + 1}`, uptimeMs }));
-  const states = nodes.map(({ id: nodeId }) => ({ nodeId }));
+  const states = nodes.map(({ id: nodeId }) => ({ nodeId, withLinearizable: true }));
   let looks = 0;
   return askScriptedNode(["repair", "--json"], {
     repair: async () => ({ nodes: states.map((state) => ({ ...state, running: true })) }),
@@ -25,4 +26,18 @@ test("a repair during which a node has restarted is not complete, and names the 
 
 test("nodes that had nothing to compare have repaired everything", async () => {
   expect(await repair(60_000, 60_000)).toMatchObject({ code: 0, stderr: "" });
+});
+
+const olderNode = {
+  repair: async () => ({ nodes: [{ nodeId: "n1" }] }),
+  getRepair: async () => ({ nodes: [{ nodeId: "n1" }] }),
+  getStatus: async () => ({}),
+  listBuckets: async () => ({
+    buckets: [{ name: "carts" }, { name: "locks", mode: BucketMode.LINEARIZABLE }],
+  }),
+};
+
+test("a repair names the nodes that leave linearizable keys out", async () => {
+  const { stderr } = await askScriptedNode(["repair"], olderNode);
+  expect(stderr).toContain("the older release on n1 does not repair linearizable keys");
 });

@@ -1,5 +1,5 @@
 import { setTimeout as sleep } from "node:timers/promises";
-import { create, Error_Code, ErrorSchema, type RepairState } from "@coterie/wire";
+import { BucketMode, create, Error_Code, ErrorSchema, type RepairState } from "@coterie/wire";
 import type { Command } from "commander";
 import { CliError } from "../cli-error.ts";
 import { refusedBy } from "../cluster/ask-cluster.ts";
@@ -9,7 +9,7 @@ import { addClusterOptions, type ClusterOptions, wholeNumber } from "../cluster/
 import { warnIfRepeated } from "../input/idle-flags.ts";
 import { notEmpty } from "../input/not-empty.ts";
 import { countToText, table } from "../output/table.ts";
-import { print, programName, type Terminal } from "../output/terminal.ts";
+import { note, print, programName, type Terminal } from "../output/terminal.ts";
 import { terminalBar } from "../output/terminal-bar.ts";
 import { noteRisks } from "../ring/advice.ts";
 
@@ -46,7 +46,7 @@ export function define(command: Command, terminal: Terminal): void {
     "after",
     `
 Nodes compare and repair their replicas all the time (\`coterie node --repair-interval-s\`). This command does it now and
-waits for the end. It does not compare linearizable buckets: nodes do that by themselves.
+waits for the end. It covers all buckets, also linearizable ones, in all regions.
 
 If W or more disks were lost at the same time, the recovering replicas may wait for each other for ever:
 \`${program} status\` shows them as recovering. --accept-loss lets them continue with the data that is left. Writes that
@@ -77,6 +77,14 @@ async function repair(terminal: Terminal, options: RepairOptions): Promise<void>
   }
   const ended = await follow(terminal, begun, getRepair);
   const nodes = withRestarts(ended, await patiently(() => restartedSince(beganMs, cluster)));
+  const older = begun.filter(({ error, withLinearizable }) => !error && !withLinearizable);
+  if (older.length > 0 && (await patiently(() => hasLinearizableBuckets(cluster)))) {
+    const ids = older.map((node) => node.nodeId).join(", ");
+    note(
+      terminal,
+      `warning: the older release on ${ids} does not repair linearizable keys: upgrade, and run this again`,
+    );
+  }
   if (options.json) print(terminal, JSON.stringify(toJson(nodes)));
   else printNodes(terminal, nodes);
   const failed = nodes.find(({ error, failed: count }) => error !== undefined || count > 0);
@@ -86,6 +94,11 @@ async function repair(terminal: Terminal, options: RepairOptions): Promise<void>
     "unavailable",
     `not everything could be repaired: ${failed.nodeId}: ${reason}`,
   );
+}
+
+async function hasLinearizableBuckets(cluster: ClusterAdmin): Promise<boolean> {
+  const { buckets } = await cluster.ask((admin, call) => admin.listBuckets({}, call));
+  return buckets.some(({ mode }) => mode === BucketMode.LINEARIZABLE);
 }
 
 /** Asks for the progress until every node that has begun is done. */

@@ -13,9 +13,11 @@ async function status(
   nodes: readonly Node[],
   ring?: MessageInitShape<typeof RingChangeStateSchema>,
   advice?: { lost: string[]; text: string },
+  buckets: { name: string; n: number; home?: string }[] = [],
 ): Promise<string> {
   const { code, stdout, stderr } = await askScriptedNode(["status"], {
     getStatus: async () => ({ answeredBy: "n1", nodes: [...nodes] }),
+    listBuckets: async () => ({ buckets }),
     ...(ring && { getRingChange: async () => ({ state: ring, ...(advice && { advice }) }) }),
   });
   expect({ code, stderr }).toEqual({ code: 0, stderr: "" });
@@ -110,6 +112,29 @@ test("a node that seems to run and has not answered in time does not pass for a 
   });
   const told = JSON.parse(stdout).nodes.map(({ answers }: { answers: boolean }) => answers);
   expect(told).toEqual([true, false, false, false]);
+});
+
+test.each([
+  [["eu", "us"], "; up to 40 s of the writes to accounts"],
+  [["eu", "us", "ap"], ""],
+])("the loss of one of the regions %s costs linearizable keys, too", async (regions, writes) => {
+  const regionLags = regions.map((region) => ({ region, comparedAgoMs: 40_000 }));
+  const nodes = regions.map((region) => ({
+    id: `${region}1`,
+    owner: true,
+    region,
+    regionLags,
+    ...lives,
+  }));
+  const buckets = [
+    { name: "accounts", n: 3, home: "all" },
+    { name: "carts", n: 3 },
+    { name: "locks", n: 3, home: "us" },
+  ];
+  const shown = (await status(nodes, { phase: "stable" }, undefined, buckets)).replace(/ +/g, " ");
+  const both = `1 of 1 writes in flight writes in flight${writes}`;
+  expect(shown).toContain(`eu ${both} 40 s ago`);
+  expect(shown).toContain(`us ${both}; all its keys of locks 40 s ago`);
 });
 
 test("status says how far a silent region is behind, and what the loss of either would cost", async () => {

@@ -11,7 +11,12 @@ import { ClusterAdmin } from "../cluster/cluster-admin.ts";
 import { addClusterOptions, type ClusterOptions } from "../cluster/cluster-options.ts";
 import { commandToPaste } from "../output/command-to-paste.ts";
 import { GONE, hasAnswered, silenceOf } from "../output/node-silence.ts";
-import { REGION_COLUMNS, regionRow, regionStatus } from "../output/region-status.ts";
+import {
+  REGION_COLUMNS,
+  type RegionStatus,
+  regionRow,
+  regionStatus,
+} from "../output/region-status.ts";
 import {
   bytesToText,
   countToText,
@@ -32,6 +37,7 @@ export function define(command: Command, terminal: Terminal): void {
     "after",
     `
 "Compared" is the time since all data of a node was last known to equal that of the other replicas in its region.
+Linearizable keys count with all their replicas, wherever these are.
 
 Before you stop a node, all others should be alive, and none should be recovering. A node that "does not answer" may be.
 
@@ -43,12 +49,17 @@ Examples:
 
 async function status(terminal: Terminal, options: ClusterOptions): Promise<void> {
   const asked = new ClusterAdmin(options).ask((admin, call) => admin.getStatus({}, call));
-  if (options.json) {
-    print(terminal, JSON.stringify(statusToJson(await asked)));
-    return;
-  }
-  const [response, ring] = await Promise.all([asked, ringState(options)]);
-  printStatus(terminal, options, response, ring);
+  const [response, ring] = await Promise.all([
+    asked,
+    options.json ? undefined : ringState(options),
+  ]);
+  const { nodes } = response;
+  const listed = nodes.some(({ region }) => region)
+    ? await new ClusterAdmin(options).ask((admin, call) => admin.listBuckets({}, call))
+    : undefined;
+  const regions = regionStatus(nodes, listed?.buckets);
+  if (options.json) print(terminal, JSON.stringify(statusToJson(response, regions)));
+  else printStatus(terminal, options, response, regions, ring);
 }
 
 /** Undefined if no node says how far the ring is. The status of the nodes is worth printing even then. */
@@ -62,9 +73,8 @@ async function ringState(options: ClusterOptions): Promise<GetRingChangeResponse
   }
 }
 
-function statusToJson(response: GetStatusResponse) {
+function statusToJson(response: GetStatusResponse, regions: readonly RegionStatus[]) {
   const { clusterId, epoch, partitions, answeredBy, nodes, featureLevel } = response;
-  const regions = regionStatus(nodes);
   return {
     nodes: nodes.map((node) => ({
       id: node.id,
@@ -116,6 +126,7 @@ function printStatus(
   terminal: Terminal,
   options: ClusterOptions,
   response: GetStatusResponse,
+  regions: readonly RegionStatus[],
   ring: GetRingChangeResponse | undefined,
 ): void {
   const { dim } = colors(terminal);
@@ -139,7 +150,6 @@ function printStatus(
       nodes.map((node) => row(terminal, node)),
     ),
   );
-  const regions = regionStatus(nodes);
   if (regions.length > 0)
     print(terminal, `\n${table(terminal, REGION_COLUMNS, regions.map(regionRow))}`);
   for (const line of advice(terminal, options, nodes, ring)) print(terminal, line);

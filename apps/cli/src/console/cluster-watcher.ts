@@ -108,7 +108,10 @@ export class ClusterWatcher {
       repair: repairLook(repairs.type === "ok" ? repairs.response.nodes : []),
       buckets: this.#listed ? bucketLooks(this.#listed) : [],
       top: top.type === "ok" ? topLook(top.response) : top.error.message,
-      regions: { columns: REGION_COLUMNS, rows: regionStatus(reports).map(regionRow) },
+      regions: {
+        columns: REGION_COLUMNS,
+        rows: regionStatus(reports, this.#listed?.buckets).map(regionRow),
+      },
       placements: this.#placed && placementLooks(this.#placed),
     };
     return { look, reports };

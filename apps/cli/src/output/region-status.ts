@@ -1,4 +1,4 @@
-import type { NodeStatus } from "@coterie/wire";
+import type { Bucket, NodeStatus } from "@coterie/wire";
 import type { RegionLag } from "@coterie/wire/internal";
 import { durationToText, quantityToText } from "./table.ts";
 
@@ -13,18 +13,31 @@ export interface RegionStatus {
   readonly unsent: Backlog | undefined;
   /** Some other region has fetched what it had this long ago. Undefined if none can say so. */
   readonly copiedAgoMs: number | undefined;
+  /** Linearizable buckets with keys that have all their replicas in it. */
+  readonly onlyCopyOf: readonly string[];
+  /** Other linearizable buckets with keys whose majority it has. No hint tells if other regions miss such a write. */
+  readonly majorityOf: readonly string[];
 }
 
 type Backlog = Pick<RegionLag, "hints" | "oldestHintMs">;
 
 /** Empty unless there are several regions. */
-export function regionStatus(nodes: readonly NodeStatus[]): RegionStatus[] {
+export function regionStatus(
+  nodes: readonly NodeStatus[],
+  buckets: readonly Bucket[] = [],
+): RegionStatus[] {
   const owners = nodes.filter(({ owner }) => owner);
   const names = [...new Set(owners.map(({ region = "" }) => region))].sort();
   if (names.length < 2) return [];
   const ownersIn = (name: string): NodeStatus[] => owners.filter(({ region }) => region === name);
   const lags = (from: string, about: string): RegionLag[] =>
     ownersIn(from).flatMap(({ regionLags }) => regionLags.filter(({ region }) => region === about));
+  const namesOf = (fits: (bucket: Bucket) => boolean): string[] =>
+    buckets.filter(fits).map(({ name }) => name);
+  // The home `all` spreads the replicas of a key evenly over the regions.
+  const majorityOf = namesOf(
+    ({ home, n }) => home === "all" && n > 1 && 2 * Math.ceil(n / names.length) > n,
+  );
   return names.map((name) => {
     const others = names.filter((other) => other !== name);
     const copiedAgoMs = Math.min(...others.map((other) => oldestComparisonMs(lags(other, name))));
@@ -37,6 +50,8 @@ export function regionStatus(nodes: readonly NodeStatus[]): RegionStatus[] {
         .flatMap((other) => sum(lags(name, other)) ?? [])
         .sort((a, b) => a.hints - b.hints)[0],
       copiedAgoMs: copiedAgoMs === Infinity ? undefined : Math.round(copiedAgoMs),
+      onlyCopyOf: namesOf(({ home, n }) => home === name || (home === "all" && n === 1)),
+      majorityOf,
     };
   });
 }
@@ -70,15 +85,23 @@ export function regionRow({
   behind,
   unsent,
   copiedAgoMs,
+  onlyCopyOf,
+  majorityOf,
 }: RegionStatus): string[] {
   const age = copiedAgoMs === undefined ? undefined : durationToText(copiedAgoMs);
   const bound = age === undefined ? "unknown" : `up to ${age} of its local writes`;
+  // A silent node may keep hints that nobody knows of.
+  const costs = [unsent === undefined || answering < owners ? bound : backlogInWords(unsent)];
+  if (majorityOf.length > 0)
+    costs.push(
+      `${age === undefined ? "any" : `up to ${age}`} of the writes to ${majorityOf.join(", ")}`,
+    );
+  if (onlyCopyOf.length > 0) costs.push(`all its keys of ${onlyCopyOf.join(", ")}`);
   return [
     name,
     `${answering} of ${owners}`,
     behind === undefined ? "unknown" : backlogInWords(behind),
-    // A silent node may keep hints that nobody knows of.
-    unsent === undefined || answering < owners ? bound : backlogInWords(unsent),
+    costs.join("; "),
     age === undefined ? "unknown" : `${age} ago`,
   ];
 }

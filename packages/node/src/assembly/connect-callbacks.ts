@@ -25,7 +25,6 @@ export function connectCallbacks(
     bucketReminders,
     droppedRowRemover,
     journalMaintenance,
-    regionComparison,
     replicas,
     handoff,
     eraSync,
@@ -33,7 +32,7 @@ export function connectCallbacks(
     unrecordedStart,
   }: NodeReplication,
   { linearizableUpkeep, abandonedReservations }: NodeLinearizableKeys,
-  { clients }: NodeServices,
+  { clients, regionComparison }: NodeServices,
 ): void {
   peers.hooks = {
     hello: () => cluster.hello(),

@@ -5,6 +5,7 @@ import { AbandonedReservations } from "../linearizable/abandoned-reservations.ts
 import { ClusterLinearizableReplicas } from "../linearizable/cluster-linearizable-replicas.ts";
 import { ExpiredKeyRemover } from "../linearizable/expired-key-remover.ts";
 import { LinearizableBuckets } from "../linearizable/linearizable-buckets.ts";
+import { LinearizableComparison } from "../linearizable/linearizable-comparison.ts";
 import { LinearizableKeyService } from "../linearizable/linearizable-key-service.ts";
 import { LinearizableRequests } from "../linearizable/linearizable-requests.ts";
 import { LinearizableUpkeep } from "../linearizable/linearizable-upkeep.ts";
@@ -20,6 +21,7 @@ export interface NodeLinearizableKeys {
   readonly linearizableReplicas: ClusterLinearizableReplicas;
   readonly linearizableCoordinator: LinearizableCoordinator;
   readonly linearizableRequests: LinearizableRequests;
+  readonly linearizableComparison: LinearizableComparison;
   readonly linearizableUpkeep: LinearizableUpkeep;
   readonly abandonedReservations: AbandonedReservations;
 }
@@ -59,10 +61,16 @@ export function buildNodeLinearizableKeys(
     { proposerId: toHex(startId.subarray(0, PROPOSER_BYTES)) },
   );
   const linearizableRequests = new LinearizableRequests({ ...common, linearizableCoordinator });
+  const linearizableComparison = new LinearizableComparison({
+    ...common,
+    linearizableReplicas,
+    linearizableCoordinator,
+  });
   const linearizableUpkeep = new LinearizableUpkeep({
     ...common,
     linearizableKeyService,
     linearizableReplicas,
+    linearizableComparison,
     expiredKeys: new ExpiredKeyRemover({ ...common, linearizableCoordinator }),
     intervalMs: antiEntropy?.intervalMs ?? COMPARISON_INTERVAL_MS,
   });
@@ -72,6 +80,7 @@ export function buildNodeLinearizableKeys(
     linearizableReplicas,
     linearizableCoordinator,
     linearizableRequests,
+    linearizableComparison,
     linearizableUpkeep,
     abandonedReservations: new AbandonedReservations({ ...common, ringRegister }),
   };

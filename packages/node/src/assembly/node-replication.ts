@@ -12,8 +12,6 @@ import { journalMaintenance } from "../feed/journal-maintenance.ts";
 import { Handoff } from "../hints/handoff.ts";
 import { LinearizableCopier } from "../linearizable/linearizable-copier.ts";
 import { PeerComparison } from "../repair/peer-comparison.ts";
-import { RegionComparison } from "../repair/region-comparison.ts";
-import { ReplicaComparison } from "../repair/replica-comparison.ts";
 import { ReplicaRecovery } from "../repair/replica-recovery.ts";
 import { UnrecordedStart } from "../repair/unrecorded-start.ts";
 import { ClusterReplicas } from "../replicas/cluster-replicas.ts";
@@ -54,8 +52,7 @@ export interface NodeReplication {
   readonly ringChangeDriver: RingChangeDriver;
   readonly unrecordedStart: UnrecordedStart;
   readonly recovery: ReplicaRecovery;
-  readonly regionComparison: RegionComparison;
-  readonly replicaComparison: ReplicaComparison;
+  readonly peerComparison: PeerComparison;
   readonly eraSync: EraSync;
   readonly collectionParticipant: CollectionParticipant;
   readonly collectionLeader: CollectionLeader;
@@ -139,14 +136,6 @@ export function buildNodeReplication(
     unrecordedStart,
     damagedMs: antiEntropy.intervalMs ?? COMPARISON_INTERVAL_MS,
   });
-  const comparing = {
-    ...common,
-    buckets,
-    peerComparison,
-    isSlow: (): boolean => slowness.trouble !== undefined,
-  };
-  const replicaComparison = new ReplicaComparison({ ...comparing, options: antiEntropy });
-  const regionComparison = new RegionComparison({ ...comparing, ...antiEntropy, readiness });
   const eraSync = new EraSync({ ...common, facts, buckets });
   const collectionParticipant = new CollectionParticipant({
     ...common,
@@ -182,8 +171,7 @@ export function buildNodeReplication(
     ringChangeDriver,
     unrecordedStart,
     recovery,
-    replicaComparison,
-    regionComparison,
+    peerComparison,
     eraSync,
     collectionParticipant,
     collectionLeader,

@@ -24,6 +24,8 @@ import { regionLags } from "../operators/region-lags.ts";
 import { RepairOperations } from "../operators/repair-operations.ts";
 import { BatchingCoordinator } from "../overload/batching-coordinator.ts";
 import { PeerService, rejectedCall } from "../peer-calls/peer-service.ts";
+import { RegionComparison } from "../repair/region-comparison.ts";
+import { ReplicaComparison } from "../repair/replica-comparison.ts";
 import { PartitionService } from "../replicas/partition-service.ts";
 import { RowService } from "../replicas/row-service.ts";
 import { ClientService } from "../requests/client-service.ts";
@@ -49,6 +51,9 @@ export interface NodeServices {
   readonly operators: OperatorService;
   readonly feeds: FeedReader;
   readonly monitoring: Monitoring;
+  /** These two cover both rows and linearizable keys. */
+  readonly regionComparison: RegionComparison;
+  readonly replicaComparison: ReplicaComparison;
   readonly sessions: SessionServer<NodeHello, PeerCall, PeerReply>;
 }
 
@@ -79,9 +84,9 @@ export function buildNodeServices(parts: NodeServicesParts): NodeServices {
   } = linearizable;
   const { buckets, bucketFinder, replicas, emptyPartitions, coordinator, handoff } = replication;
   const { changeReporter, reportPoller, ringRegister } = replication;
-  const { recovery, replicaComparison, eraSync, collectionParticipant, collectionLeader } =
+  const { recovery, peerComparison, eraSync, collectionParticipant, collectionLeader } =
     replication;
-  const { limits } = config;
+  const { limits, antiEntropy = {} } = config;
   const spans =
     config.slowRequestMs === undefined
       ? ports.spans
@@ -126,10 +131,19 @@ export function buildNodeServices(parts: NodeServicesParts): NodeServices {
     showKeys: config.showKeys === true,
   });
   const onFault = (error: unknown, doing: string): void => onEvent(faultEvent(doing, error));
+  const comparing = {
+    ...common,
+    buckets,
+    peerComparison,
+    linearizableComparison: linearizable.linearizableComparison,
+    isSlow: (): boolean => slowness.trouble !== undefined,
+  };
+  const replicaComparison = new ReplicaComparison({ ...comparing, options: antiEntropy });
+  const regionComparison = new RegionComparison({ ...comparing, ...antiEntropy, readiness });
   const reporter = new NodeReporter({
     ...common,
     troubles: () => Object.values(troubles()),
-    regionLags: () => regionLags({ ...common, ...replication }),
+    regionLags: () => regionLags({ ...common, handoff, regionComparison }),
     replicaComparison,
     recovery,
     collectionLeader,
@@ -224,13 +238,13 @@ export function buildNodeServices(parts: NodeServicesParts): NodeServices {
     readiness,
     handoff,
     replicaComparison,
-    comparisonIntervalMs: config.antiEntropy?.intervalMs ?? COMPARISON_INTERVAL_MS,
+    comparisonIntervalMs: antiEntropy.intervalMs ?? COMPARISON_INTERVAL_MS,
     collectionLeader,
     changeReporter,
     troubles,
     requests: () => clients.requests,
     waiters: () => clients.longPolls.size,
-    regionLags: () => regionLags({ ...common, ...replication }),
+    regionLags: () => regionLags({ ...common, handoff, regionComparison }),
   });
   const sessions: NodeServices["sessions"] = new SessionServer({
     clock,
@@ -261,6 +275,8 @@ export function buildNodeServices(parts: NodeServicesParts): NodeServices {
     feeds,
     operators,
     monitoring,
+    replicaComparison,
+    regionComparison,
     sessions,
   };
 }

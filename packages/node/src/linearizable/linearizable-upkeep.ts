@@ -12,23 +12,18 @@ import {
   type ScannedLinearizableKey,
 } from "@coterie/shard-engine";
 import { homeRingOf } from "@coterie/shard-engine/internal";
-import {
-  create,
-  LinearizableCallSchema,
-  LinearizableStep,
-  ScanLinearizableKeysSchema,
-} from "@coterie/wire";
+import { create, LinearizableCallSchema, LinearizableStep } from "@coterie/wire";
 import { PassLoop } from "../background/pass-loop.ts";
 import type { Cluster } from "../cluster/cluster.ts";
 import type { Peers } from "../cluster/peers.ts";
-import { type AskInEpochParts, askInEpoch, pagesAt } from "../ring/installed/ask-in-epoch.ts";
 import type { NodeStore } from "../storage/node-store.ts";
 import type { ExpiredKeyRemover } from "./expired-key-remover.ts";
+import type { LinearizableComparison } from "./linearizable-comparison.ts";
 import type { LinearizableKeyService } from "./linearizable-key-service.ts";
-import { ballotFromWire, ballotToWire } from "./linearizable-messages.ts";
-import { digestOf, scanWholePartition } from "./partition-keys.ts";
+import { ballotToWire } from "./linearizable-messages.ts";
+import { keyOf, scanWholePartition } from "./partition-keys.ts";
 
-export interface LinearizableUpkeepParts extends AskInEpochParts {
+export interface LinearizableUpkeepParts {
   readonly self: NodeId;
   readonly clock: Clock;
   readonly timers: Timers;
@@ -37,6 +32,7 @@ export interface LinearizableUpkeepParts extends AskInEpochParts {
   readonly store: NodeStore;
   readonly linearizableKeyService: LinearizableKeyService;
   readonly linearizableReplicas: Pick<LinearizableReplicas, "requestEpoch">;
+  readonly linearizableComparison: Pick<LinearizableComparison, "compareKeys" | "onRing">;
   readonly expiredKeys: Pick<ExpiredKeyRemover, "isExpired" | "deleteExpired">;
   /** Every partition is looked at once in this time, in milliseconds. */
   readonly intervalMs: number;
@@ -102,7 +98,9 @@ export class LinearizableUpkeep {
 
   /** To be called when the ring has changed. Without linearizable buckets there is nothing to do. */
   onRing(): void {
-    if (this.#isStarted) this.#loop.start();
+    if (!this.#isStarted) return;
+    this.#parts.linearizableComparison.onRing();
+    this.#loop.start();
   }
 
   #pauseMs(): number | undefined {
@@ -126,7 +124,7 @@ export class LinearizableUpkeep {
   /** Compares the keys with those of the other primaries, and takes what is newer there. */
   async #compare(ring: RingView, partition: number, layout: Layout): Promise<void> {
     const { n } = layout;
-    const { self, store, peers, expiredKeys } = this.#parts;
+    const { self, store, peers, expiredKeys, linearizableComparison } = this.#parts;
     const { epoch, phase } = ring.record;
     const primaries = ring.readGroups(partition, n)[0]!;
     if (!primaries.includes(self)) return;
@@ -144,19 +142,16 @@ export class LinearizableUpkeep {
       return;
     }
     const { keys: ours, promisedOnly } = found;
-    const digest = digestOf(ours);
     let alike: ReadonlySet<string> = new Set(ours.map(nameOf));
     let isComplete = phase === "stable" && primaries[0] === self;
     for (const peer of primaries) {
       if (peer === self) continue;
-      const theirs = peers.isUp(peer)
-        ? await this.#ballotsOf(peer, ring, partition, layout, digest)
-        : undefined;
+      const comparison = { ...layout, partition, peer };
+      const { theirs } = await linearizableComparison.compareKeys(comparison, "pull", epoch, ours);
       if (theirs === undefined) isComplete = false;
-      else if (theirs !== "same") {
+      else if (theirs !== ours) {
         const held = new Set(theirs.map(nameOf));
         alike = new Set([...alike].filter((name) => held.has(name)));
-        await this.#takeNewer(peer, ring, n, ours, theirs);
       }
     }
     if (isComplete) this.#noteDeleted(ring, partition, n, ours, alike);
@@ -164,54 +159,6 @@ export class LinearizableUpkeep {
       this.#promisedOnly.set(`${partition}/${layoutName(layout)}`, { epoch, keys: promisedOnly });
     this.#requestEpochIfWorth(epoch);
     if (isFirst) await expiredKeys.deleteExpired(ours, n, () => this.#loop.isStopped);
-  }
-
-  async #ballotsOf(
-    peer: NodeId,
-    ring: RingView,
-    partition: number,
-    layout: Layout,
-    digest: Uint8Array,
-  ): Promise<ScannedLinearizableKey[] | "same" | undefined> {
-    const { epoch } = ring.record;
-    const all: ScannedLinearizableKey[] = [];
-    const pages = pagesAt(this.#parts, peer, "scanLinearizableKeys", (from) => {
-      const asked = { epoch, partition, from, ballots: true, ...layout };
-      return create(ScanLinearizableKeysSchema, from.length === 0 ? { digest, ...asked } : asked);
-    });
-    for await (const page of pages) {
-      if (page.type !== "answer") return undefined;
-      if (page.value.same) return "same";
-      for (const { row, ballot, state } of page.value.keys) {
-        if (ballot !== undefined) all.push({ row, ballot: ballotFromWire(ballot), state });
-      }
-    }
-    return all;
-  }
-
-  async #takeNewer(
-    peer: NodeId,
-    ring: RingView,
-    n: number,
-    ours: readonly ScannedLinearizableKey[],
-    theirs: readonly ScannedLinearizableKey[],
-  ): Promise<void> {
-    const { store } = this.#parts;
-    const { epoch } = ring.record;
-    const held = new Map(ours.map((each) => [keyOf(each), each.ballot]));
-    for (const their of theirs) {
-      const our = held.get(keyOf(their));
-      const promised = { counter: 0, proposer: "" };
-      if (!LINEARIZABLE_RULES.mayTake(their.ballot, our, promised, epoch)) continue;
-      const step = LinearizableStep.READ;
-      const value = create(LinearizableCallSchema, { epoch, row: their.row, step });
-      const read = await askInEpoch(this.#parts, peer, "linearizableKey", value, CALL_TIMEOUT_MS);
-      if (read.type !== "answer") return;
-      const { accepted, state } = read.value;
-      if (accepted === undefined) continue;
-      const copy = { epoch, row: their.row, n, ballot: ballotFromWire(accepted), state };
-      await store.write({ type: "linearizable", step: "copy", ...copy }).committed;
-    }
   }
 
   /** Remembers deleted keys that all primaries hold alike. */
@@ -283,10 +230,6 @@ export class LinearizableUpkeep {
       }
     }
   }
-}
-
-function keyOf({ row }: Pick<ScannedLinearizableKey, "row">): string {
-  return String.fromCharCode(...row);
 }
 
 function nameOf(each: ScannedLinearizableKey): string {

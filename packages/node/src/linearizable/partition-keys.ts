@@ -46,3 +46,8 @@ export function digestOf(keys: readonly ScannedLinearizableKey[]): Uint8Array {
   }
   return digest;
 }
+
+/** The row of a linearizable key as a key for a `Map`. */
+export function keyOf({ row }: Pick<ScannedLinearizableKey, "row">): string {
+  return String.fromCharCode(...row);
+}

@@ -13,12 +13,12 @@ import {
   ReplicaViewSchema,
 } from "@coterie/wire";
 import { rowOf } from "../buckets/bucket-of-row.ts";
+import { describeBucket } from "../buckets/feed-of-bucket.ts";
 import { askPeer } from "../cluster/ask-peer.ts";
 import type { Cluster } from "../cluster/cluster.ts";
 import type { Peers } from "../cluster/peers.ts";
 import type { CollectionLeader } from "../collection/collection-leader.ts";
 import type { NodeStore } from "../storage/node-store.ts";
-import { bucketToWire } from "../wire/bucket.ts";
 import { failure } from "../wire/failure.ts";
 import { encodingToWire } from "../wire/request-checks.ts";
 
@@ -49,7 +49,7 @@ export async function explainKey(
     token: row.subarray(0, 8),
     partition,
     epoch: record.epoch,
-    bucket: bucketToWire(bucket),
+    bucket: describeBucket(parts.cluster, bucket),
     preferenceList: [...ring.ownersRing(bucket.n).preferenceList(partition)],
     primaryCount: ring.ownersRing(bucket.n).primaries(partition).length,
     replicas: await Promise.all(primaries.map((id) => viewOf(parts, id, row, bucket))),

@@ -364,7 +364,7 @@ export class OperatorService {
   }
 
   async backUp({ directory }: BackUpRequest): Promise<BackUpResponse | Failure> {
-    const { backUp } = this.#parts;
+    const { self, backUp } = this.#parts;
     if (backUp === undefined) {
       return failure(
         Error_Code.INVALID,
@@ -372,7 +372,7 @@ export class OperatorService {
       );
     }
     try {
-      return create(BackUpResponseSchema, await backUp(directory));
+      return create(BackUpResponseSchema, { ...(await backUp(directory)), nodeId: self });
     } catch (error) {
       // The store's own message is about its data disk, where writes wait for space.
       if (error instanceof StorageError && error.kind === "full") {

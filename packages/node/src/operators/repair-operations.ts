@@ -50,12 +50,6 @@ export class RepairOperations {
     if (readiness.whyNotReady !== undefined)
       return failure(Error_Code.NOT_READY, readiness.whyNotReady);
     const { partitions, linearizable = [] } = cluster.ring.record;
-    if (linearizable.some(({ name }) => name === bucket)) {
-      return failure(
-        Error_Code.INVALID,
-        `bucket "${bucket}" is linearizable: nodes compare such buckets by themselves, and this command is for the others`,
-      );
-    }
     if (partition !== undefined && partition >= partitions) {
       return failure(Error_Code.INVALID, `there is no partition ${partition}; Q is ${partitions}`);
     }
@@ -70,7 +64,8 @@ export class RepairOperations {
       const why = "--accept-loss applies to all buckets of a partition: leave out the bucket";
       return failure(Error_Code.INVALID, why);
     }
-    const n = bucket === "" ? 0 : buckets.get(bucket)?.n;
+    const named = linearizable.find(({ name }) => name === bucket) ?? buckets.get(bucket);
+    const n = bucket === "" ? 0 : named?.n;
     if (n === undefined) {
       return failure(Error_Code.BUCKET_UNKNOWN, `there is no bucket "${bucket}"`);
     }

@@ -14,6 +14,7 @@ import type { Buckets } from "../buckets/buckets.ts";
 import type { Cluster } from "../cluster/cluster.ts";
 import type { NodeReadiness } from "../cluster/node-readiness.ts";
 import type { Peers } from "../cluster/peers.ts";
+import type { LinearizableComparison } from "../linearizable/linearizable-comparison.ts";
 import type { NodeEvent } from "../node-event.ts";
 
 export interface RegionComparisonParts extends Pick<AntiEntropyOptions, "intervalMs" | "settleMs"> {
@@ -25,6 +26,7 @@ export interface RegionComparisonParts extends Pick<AntiEntropyOptions, "interva
   readonly buckets: Pick<Buckets, "list">;
   readonly peers: Pick<Peers, "isUp">;
   readonly peerComparison: ComparePorts;
+  readonly linearizableComparison: Pick<LinearizableComparison, "list" | "compare">;
   /** Whether this node is slow. Then comparisons wait. */
   readonly isSlow: () => boolean;
   readonly onEvent: (event: NodeEvent) => void;
@@ -102,7 +104,8 @@ export class RegionComparison {
     if (beganMs < (this.#dueMs.get(region) ?? beganMs)) return;
     if (readiness.whyNotReady !== undefined || isSlow()) return;
     const results = await this.#compare(this.#comparisonsWith(region), true);
-    const isWhole = results.every(({ failure }) => failure === undefined);
+    const hasKeys = await this.#pullLinearizableKeys(region);
+    const isWhole = hasKeys && results.every(({ failure }) => failure === undefined);
     if (isWhole) this.#comparedMs.set(region, beganMs);
     const pulled = results.filter((result) => result.pulled > 0);
     await this.#compare(
@@ -110,6 +113,33 @@ export class RegionComparison {
       false,
     );
     this.#dueMs.set(region, beganMs + (isWhole ? intervalMs : Math.min(intervalMs, RETRY_MS)));
+  }
+
+  /**
+   * Fetches the linearizable writes that only `region` may have. That is possible where it has the majority of a key,
+   * and then each of its replicas has them. Returns whether all have arrived.
+   */
+  async #pullLinearizableKeys(region: string): Promise<boolean> {
+    const { cluster, peers, linearizableComparison } = this.#parts;
+    const { ring } = cluster;
+    const comparisons = linearizableComparison.list().filter(({ partition, n, home, peer }) => {
+      const primaries = ring.atHome(home).readGroups(partition, n)[0]!;
+      const there = primaries.filter((id) => ring.regionOf(id) === region);
+      return (
+        2 * there.length > primaries.length &&
+        peer === (there.find((id) => peers.isUp(id)) ?? there[0])
+      );
+    });
+    let isWhole = true;
+    await inLanes(
+      comparisons,
+      () => LANES,
+      async (comparison) => {
+        const { failure } = await linearizableComparison.compare(comparison, "pull");
+        if (failure !== undefined) isWhole = false;
+      },
+    );
+    return isWhole;
   }
 
   #comparisonsWith(region: string): Comparison[] {

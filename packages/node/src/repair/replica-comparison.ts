@@ -2,23 +2,30 @@ import { create } from "@bufbuild/protobuf";
 import {
   AntiEntropy,
   type AntiEntropyOptions,
+  type Compared,
   type ComparePorts,
   type Comparison,
   type RepairRequest,
 } from "@coterie/anti-entropy";
-import type { NodeId } from "@coterie/core";
+import { inLanes, type NodeId, sleep, type Timers } from "@coterie/core";
 import { Error_Code, type RepairState, RepairStateSchema } from "@coterie/wire";
 import { replicationFactorsOf } from "../buckets/bucket-rules.ts";
 import type { Buckets } from "../buckets/buckets.ts";
 import type { Cluster } from "../cluster/cluster.ts";
+import type {
+  KeyComparison,
+  LinearizableComparison,
+} from "../linearizable/linearizable-comparison.ts";
 import type { NodeEvent } from "../node-event.ts";
 import { failure } from "../wire/failure.ts";
 
 export interface ReplicaComparisonParts {
   readonly self: NodeId;
+  readonly timers: Timers;
   readonly cluster: Cluster;
   readonly buckets: Buckets;
   readonly peerComparison: ComparePorts;
+  readonly linearizableComparison: LinearizableComparison;
   readonly options: AntiEntropyOptions;
   /** Whether this node is slow. Then comparisons wait. */
   readonly isSlow: () => boolean;
@@ -33,12 +40,19 @@ export interface ComparisonFacts {
   readonly repairFailure: string;
 }
 
+/** Comparisons of linearizable keys that a repair makes at a time. */
+const LANES = 8;
+/** They fail when the epoch changes, and while a replica recovers. A repair ends after so many passes in vain. */
+const VAIN_PASSES_MAX = 4;
+const PASS_PAUSE_MS = 3_000;
+
 /** Compares this node's partitions with the other replicas, continuously and when an operator asks. */
 export class ReplicaComparison {
   readonly #parts: ReplicaComparisonParts;
   readonly #comparer: AntiEntropy;
   /** The last repair that an operator asked for. */
   #asked: RepairState;
+  #isStopped = false;
 
   constructor(parts: ReplicaComparisonParts) {
     const { self, cluster, peerComparison, options, onEvent } = parts;
@@ -67,15 +81,17 @@ export class ReplicaComparison {
   }
 
   stop(): void {
+    this.#isStopped = true;
     this.#comparer.stop();
   }
 
   get facts(): ComparisonFacts {
     const { pulled, pushed, lastFailure } = this.#comparer.progress;
+    const { mostOverdue, copiedKeys } = this.#parts.linearizableComparison;
     return {
-      unrepairedMs: Math.round(this.#comparer.oldestMs),
-      repairedRows: pulled + pushed,
-      repairFailure: lastFailure ?? "",
+      unrepairedMs: Math.round(Math.max(this.#comparer.oldestMs, mostOverdue.ageMs)),
+      repairedRows: pulled + pushed + copiedKeys,
+      repairFailure: lastFailure ?? mostOverdue.failure ?? "",
     };
   }
 
@@ -86,7 +102,7 @@ export class ReplicaComparison {
 
   /** Begins a repair, and does not wait for it. Only one runs at a time. */
   begin(request: RepairRequest): RepairState {
-    const { self, cluster } = this.#parts;
+    const { self } = this.#parts;
     if (this.#asked.running) {
       const { compared, failed, comparisons } = this.#asked;
       const detail = `a repair is under way: ${compared + failed} of ${comparisons} comparisons are done`;
@@ -95,29 +111,65 @@ export class ReplicaComparison {
         error: failure(Error_Code.OVERLOADED, detail),
       });
     }
-    const state = create(RepairStateSchema, { nodeId: self, running: true });
-    this.#asked = state;
-    void this.#comparer
-      .repair(
-        { ...request, all: request.all || (cluster.hasRing && cluster.ring.regions.length > 1) },
-        (comparisons) => {
-          state.comparisons = comparisons;
+    this.#asked = create(RepairStateSchema, {
+      nodeId: self,
+      running: true,
+      withLinearizable: true,
+    });
+    void this.#repair(request);
+    return this.#asked;
+  }
+
+  async #repair(request: RepairRequest): Promise<void> {
+    const { cluster, linearizableComparison } = this.#parts;
+    const ofKeys = linearizableComparison
+      .list()
+      .filter(
+        ({ partition, n }) =>
+          partition === (request.partition ?? partition) && n === (request.n ?? n),
+      );
+    await this.#comparer.repair(
+      { ...request, all: request.all || (cluster.hasRing && cluster.ring.regions.length > 1) },
+      (ofRows) => {
+        this.#asked.comparisons = ofRows + ofKeys.length;
+      },
+      (compared) => this.#count(compared),
+    );
+    await this.#repairLinearizableKeys(ofKeys);
+    this.#asked.running = false;
+  }
+
+  async #repairLinearizableKeys(comparisons: readonly KeyComparison[]): Promise<void> {
+    const { timers, linearizableComparison } = this.#parts;
+    const open = new Set(comparisons);
+    let vainPasses = 0;
+    while (open.size > 0 && !this.#isStopped) {
+      const pass = [...open];
+      await inLanes(
+        pass,
+        () => LANES,
+        async (comparison) => {
+          const compared = await linearizableComparison.compare(comparison, "both");
+          if (compared.failure !== undefined && vainPasses < VAIN_PASSES_MAX) return;
+          open.delete(comparison);
+          this.#count(compared);
         },
-        ({ comparison, failure: reason, differed, pulled, pushed }) => {
-          if (reason === undefined) state.compared++;
-          else {
-            state.failed++;
-            state.lastFailure = `${comparison.peer}: ${reason}`;
-          }
-          if (differed) state.differed++;
-          state.pulled += pulled;
-          state.pushed += pushed;
-        },
-      )
-      .then(() => {
-        state.running = false;
-      });
-    return state;
+      );
+      if (open.size === pass.length) vainPasses++;
+      if (open.size > 0) await sleep(timers, PASS_PAUSE_MS);
+    }
+  }
+
+  #count({ comparison, failure: reason, differed, pulled, pushed }: Compared): void {
+    const state = this.#asked;
+    if (reason === undefined) state.compared++;
+    else {
+      state.failed++;
+      state.lastFailure = `${comparison.peer}: ${reason}`;
+    }
+    if (differed) state.differed++;
+    state.pulled += pulled;
+    state.pushed += pushed;
   }
 
   /** The comparisons of a partition: one for each N and each other replica. Only `all` includes other regions. */

@@ -12,6 +12,7 @@ import type { ReadResult, RowRead } from "@coterie/shard-engine";
 import { IntervalClock } from "@coterie/vector-clock";
 import { partOfVersions, type VersionsPart } from "@coterie/versions";
 import {
+  Error_Code,
   type ExplainRowResult,
   ExplainRowResultSchema,
   type MergeRow,
@@ -34,6 +35,7 @@ import type { ClockCheck } from "../cluster/clock-check.ts";
 import type { Cluster } from "../cluster/cluster.ts";
 import type { NodeStore } from "../storage/node-store.ts";
 import { eraFromWire, eraToWire } from "../wire/era.ts";
+import { type Failure, failure } from "../wire/failure.ts";
 import { ROOM_BYTES } from "../wire/message-room.ts";
 import { NO_EPOCH, type PeerRefusal, refusalToWire } from "../wire/refusal.ts";
 import { isOutdone, mayRestamp } from "./outdone.ts";
@@ -187,12 +189,12 @@ export class RowService {
   }
 
   /** The row as it is here, for an operator. */
-  async explain(row: RowKey): Promise<ExplainRowResult> {
+  async explain(row: RowKey): Promise<ExplainRowResult | Failure> {
     const bucket = this.#bucketOf(row);
     const epoch = this.#parts.cluster.ring.record.epoch;
-    if ("reason" in bucket) return create(ExplainRowResultSchema, { epoch });
+    if ("reason" in bucket) return failure(Error_Code.UNAVAILABLE, bucket.detail);
     const result = await this.#parts.store.read({ epoch, row, bucket, want: "versions" });
-    if (result.type === "refused") return create(ExplainRowResultSchema, { epoch });
+    if (result.type === "refused") return failure(Error_Code.UNAVAILABLE, result.detail);
     return create(ExplainRowResultSchema, {
       epoch,
       recovering: result.recovering,

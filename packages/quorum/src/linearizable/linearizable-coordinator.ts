@@ -118,6 +118,19 @@ export class LinearizableCoordinator {
     return new Promise((resolve) => this.#quietReads.get({ row, n, deadlineMs }, resolve));
   }
 
+  /** Reads the value in a round above `counter`. So a replica that has promised that counter accepts the state, too. */
+  chooseAgain(key: LinearizableKey, counter: number, deadlineMs: number): Promise<ReadOutcome> {
+    this.#tools.onCounter(counter);
+    // With a remembered state, the round would go on from its lower ballot.
+    this.#tools.chosen.take(toHex(key.row));
+    return new Promise((resolve) => {
+      const request = new PendingRead(deadlineMs, this.#timers, resolve);
+      request.needsRound = true;
+      this.#timers.begin(request, this.#ports.clock.monotonicMs());
+      this.#roundsOf(key).add(request);
+    });
+  }
+
   /** Cancels the timer. To be called when no request is running and none will come. */
   stop(): void {
     this.#timers.stop();

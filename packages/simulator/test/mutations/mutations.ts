@@ -1,3 +1,4 @@
+import { ALL_CLEAR_MUTATIONS } from "./all-clear-mutations.ts";
 import { BOOKMARK_MUTATIONS } from "./bookmark-mutations.ts";
 import { CHANGE_MUTATIONS } from "./change-mutations.ts";
 import { EXPIRY_MUTATIONS } from "./expiry-mutations.ts";
@@ -466,5 +467,6 @@ export const MUTATIONS: readonly Mutation[] = [
   ...LIFECYCLE_MUTATIONS,
   ...REGION_CHANGE_MUTATIONS,
   ...LOST_REGION_MUTATIONS,
+  ...ALL_CLEAR_MUTATIONS,
   ...REGION_HOME_MUTATIONS,
 ];

@@ -1,6 +1,7 @@
 import { encodeUtf8 } from "@coterie/core";
 import type { NodeEvent } from "@coterie/node";
 import { rowKey } from "@coterie/shard-engine";
+import { create, ExplainKeyRequestSchema } from "@coterie/wire";
 import { expect, it } from "vitest";
 import { Scenario } from "../../src/scenario/scenario.ts";
 import { expectReplicasAgree } from "./agreement.ts";
@@ -43,6 +44,22 @@ it("a page that a disk cannot return is reported, and its rows come back when th
   await scenario.start("n2");
   await scenario.run(60_000);
   await expectReplicasAgree(scenario, "cart", ["eggs"]);
+});
+
+it("explain tells that the disk of another node cannot return the row", async () => {
+  const scenario = await Scenario.begin({ nodes: 3 });
+  await scenario.via("n1").put("cart", "milk", { w: 3 });
+  scenario.crash("n2");
+  await scenario.start("n2");
+  scenario.machine("n2").disk.breakPage(CART);
+  await scenario.run(2_000);
+  const request = create(ExplainKeyRequestSchema, { bucket: "story", key: encodeUtf8("cart") });
+  const told = await scenario.world.until(
+    scenario.machine("n1").storageNode!.operators.explain(request),
+    5_000,
+  );
+  const view = "replicas" in told && told.replicas.find(({ nodeId }) => nodeId === "n2");
+  expect(view).toMatchObject({ error: { message: "a page of the disk cannot be read" } });
 });
 
 it("two writes over a damaged row in one commit do not make the row look complete", async () => {

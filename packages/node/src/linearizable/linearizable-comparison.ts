@@ -1,0 +1,223 @@
+import type { Compared, Comparison } from "@coterie/anti-entropy";
+import { type Ballot, compareBallots } from "@coterie/caspaxos";
+import { type Clock, inLanes, type NodeId } from "@coterie/core";
+import { type Layout, layoutName, layoutsOf } from "@coterie/hash-ring/internal";
+import {
+  detailOf,
+  type LinearizableCoordinator,
+  type LinearizableKey,
+  type LinearizableReplicas,
+  type ReplicaCallOptions,
+} from "@coterie/quorum";
+import type { ScannedLinearizableKey } from "@coterie/shard-engine";
+import { create, ScanLinearizableKeysSchema } from "@coterie/wire";
+import type { Obstacle } from "../background/obstacle.ts";
+import type { Cluster } from "../cluster/cluster.ts";
+import type { Peers } from "../cluster/peers.ts";
+import { type AskInEpochParts, pagesAt } from "../ring/installed/ask-in-epoch.ts";
+import type { NodeStore } from "../storage/node-store.ts";
+import { ballotFromWire } from "./linearizable-messages.ts";
+import { digestOf, keyOf, scanWholePartition } from "./partition-keys.ts";
+
+export interface LinearizableComparisonParts extends AskInEpochParts {
+  readonly self: NodeId;
+  readonly clock: Clock;
+  readonly cluster: Pick<Cluster, "hasRing" | "ring">;
+  readonly peers: Pick<Peers, "call" | "isUp">;
+  readonly store: NodeStore;
+  readonly linearizableReplicas: Pick<LinearizableReplicas, "readAccepted" | "vote">;
+  readonly linearizableCoordinator: Pick<LinearizableCoordinator, "chooseAgain">;
+}
+
+/** The linearizable keys of one partition and layout, and the peer with which they are compared. */
+export type KeyComparison = Comparison & Layout;
+
+/** `pull` takes what is newer at the peer. `both` also sends it what is newer here. */
+type Direction = "pull" | "both";
+type Keys = readonly ScannedLinearizableKey[];
+
+/** When a comparison last succeeded, and why it has failed since. */
+interface Agreement {
+  readonly sinceMs: number;
+  readonly failure?: string;
+}
+
+const CALL_TIMEOUT_MS = 3_000;
+/** Keys that are copied at a time. */
+const LANES = 8;
+const OFFERS_MAX = 3;
+const NOTHING_COPIED = { differed: false, pulled: 0, pushed: 0 } as const;
+
+/**
+ * Compares linearizable keys with another primary by their ballots, and copies the newer states. These keys have no
+ * hints. So this is how a replica gets a write that it has missed, unless somebody uses the key again.
+ */
+export class LinearizableComparison {
+  readonly #parts: LinearizableComparisonParts;
+  #agreements = new Map<string, Agreement>();
+  #copiedKeys = 0;
+
+  constructor(parts: LinearizableComparisonParts) {
+    this.#parts = parts;
+  }
+
+  get copiedKeys(): number {
+    return this.#copiedKeys;
+  }
+
+  /** The comparison that has not succeeded for the longest time. */
+  get mostOverdue(): { readonly ageMs: number; readonly failure: string | undefined } {
+    const monotonicMs = this.#parts.clock.monotonicMs();
+    let oldest: Agreement = { sinceMs: monotonicMs };
+    for (const each of this.#agreements.values()) if (each.sinceMs < oldest.sinceMs) oldest = each;
+    return { ageMs: monotonicMs - oldest.sinceMs, failure: oldest.failure };
+  }
+
+  /** Comparisons come and go with rings. A new one ages from now on. */
+  onRing(): void {
+    const fresh = { sinceMs: this.#parts.clock.monotonicMs() };
+    const names = this.list().map(nameOf);
+    this.#agreements = new Map(names.map((name) => [name, this.#agreements.get(name) ?? fresh]));
+  }
+
+  /** All comparisons of this node: one for each layout, partition and other primary. */
+  list(): KeyComparison[] {
+    const { self, cluster } = this.#parts;
+    if (!cluster.hasRing) return [];
+    const { ring } = cluster;
+    const all: KeyComparison[] = [];
+    for (const layout of layoutsOf(ring.record)) {
+      for (let partition = 0; partition < ring.record.partitions; partition++) {
+        const primaries = ring.atHome(layout.home).readGroups(partition, layout.n)[0]!;
+        if (!primaries.includes(self)) continue;
+        for (const peer of primaries) if (peer !== self) all.push({ ...layout, partition, peer });
+      }
+    }
+    return all;
+  }
+
+  async compare(comparison: KeyComparison, direction: Direction): Promise<Compared> {
+    const { self, cluster, store } = this.#parts;
+    const { peer: _, ...place } = comparison;
+    const { epoch } = cluster.ring.record;
+    const ours = await scanWholePartition(store, { ...place, epoch, want: "ballot" });
+    if (ours.type === "keys") return this.compareKeys(comparison, direction, epoch, ours.keys);
+    return {
+      ...NOTHING_COPIED,
+      comparison,
+      failure: `${self} cannot read its own linearizable keys: ${ours.detail}`,
+    };
+  }
+
+  /** The same for keys that the caller has read in `epoch`. `theirs` is what the peer had, if it has answered. */
+  async compareKeys(
+    comparison: KeyComparison,
+    direction: Direction,
+    epoch: number,
+    ours: Keys,
+  ): Promise<Compared & { readonly theirs?: Keys }> {
+    const { self, clock } = this.#parts;
+    const { peer, n } = comparison;
+    const beganMs = clock.monotonicMs();
+    const theirs = await this.#keysAtPeer(comparison, epoch, ours);
+    if (typeof theirs === "string") {
+      this.#note(comparison, beganMs, theirs);
+      return { ...NOTHING_COPIED, comparison, failure: theirs };
+    }
+    let failure: Obstacle | undefined;
+    const copyAll = async (keys: Keys, from: NodeId, to: NodeId): Promise<number> => {
+      let copied = 0;
+      await inLanes(
+        keys,
+        () => LANES,
+        async ({ row }) => {
+          const obstacle = failure ?? (await this.#copy({ row, n }, epoch, from, to));
+          if (obstacle === undefined) copied++;
+          failure ??= obstacle;
+        },
+      );
+      this.#copiedKeys += copied;
+      return copied;
+    };
+    const pulled = await copyAll(newerKeys(theirs, ours), peer, self);
+    const pushed = direction === "both" ? await copyAll(newerKeys(ours, theirs), self, peer) : 0;
+    this.#note(comparison, beganMs, failure);
+    return { comparison, failure, differed: pulled + pushed > 0, pulled, pushed, theirs };
+  }
+
+  #note(comparison: KeyComparison, beganMs: number, failure: Obstacle | undefined): void {
+    const last = this.#agreements.get(nameOf(comparison));
+    if (last === undefined) return;
+    const next = failure
+      ? { ...last, failure: `${comparison.peer}: ${failure}` }
+      : { sinceMs: beganMs };
+    this.#agreements.set(nameOf(comparison), next);
+  }
+
+  async #keysAtPeer(
+    { peer, ...place }: KeyComparison,
+    epoch: number,
+    ours: Keys,
+  ): Promise<Keys | Obstacle> {
+    if (!this.#parts.peers.isUp(peer)) return "it does not answer";
+    const all: ScannedLinearizableKey[] = [];
+    const digest = digestOf(ours);
+    const pages = pagesAt(this.#parts, peer, "scanLinearizableKeys", (from) => {
+      const asked = { ...place, epoch, from, ballots: true };
+      return create(ScanLinearizableKeysSchema, from.length === 0 ? { digest, ...asked } : asked);
+    });
+    for await (const page of pages) {
+      if (page.type !== "answer") return page.reason;
+      if (page.value.same) return ours;
+      for (const { row, ballot, state } of page.value.keys) {
+        if (ballot !== undefined) all.push({ row, ballot: ballotFromWire(ballot), state });
+      }
+    }
+    return all;
+  }
+
+  /**
+   * Offers one replica what another one has accepted, as a proposal that arrives late (rule 8 of
+   * `LINEARIZABLE_RULES`). A replica that was cut off may have promised a higher ballot to a round that never ended.
+   * It takes the state only from a round above that promise.
+   */
+  async #copy(
+    key: LinearizableKey,
+    epoch: number,
+    from: NodeId,
+    to: NodeId,
+  ): Promise<Obstacle | undefined> {
+    const { clock, linearizableReplicas: replicas, linearizableCoordinator } = this.#parts;
+    const call = (): ReplicaCallOptions => ({
+      epoch,
+      deadlineMs: clock.monotonicMs() + CALL_TIMEOUT_MS,
+    });
+    for (let offers = 0; offers < OFFERS_MAX; offers++) {
+      const read = await replicas.readAccepted(from, key, "state", call());
+      if (read.type !== "accepted") return detailOf(read);
+      const proposal = read.accepted;
+      if (proposal === undefined) return undefined;
+      const reply = await replicas.vote(to, key, { type: "accept", proposal }, call());
+      if (reply.type !== "outvoted") return "reason" in reply ? detailOf(reply) : undefined;
+      const held = await replicas.readAccepted(to, key, "ballot", call());
+      if (held.type !== "accepted") return detailOf(held);
+      if (!isNewer(proposal.ballot, held.accepted?.ballot)) return undefined;
+      await linearizableCoordinator.chooseAgain(key, reply.promised.counter, call().deadlineMs);
+    }
+    return `${to} has promised a later round for a linearizable key, and no majority completes one`;
+  }
+}
+
+function newerKeys(keys: Keys, than: Keys): Keys {
+  if (keys === than) return [];
+  const held = new Map(than.map((each) => [keyOf(each), each.ballot]));
+  return keys.filter((each) => isNewer(each.ballot, held.get(keyOf(each))));
+}
+
+function isNewer(ballot: Ballot, than: Ballot | undefined): boolean {
+  return than === undefined || compareBallots(ballot, than) > 0;
+}
+
+function nameOf(comparison: KeyComparison): string {
+  return `${comparison.partition}/${layoutName(comparison)}/${comparison.peer}`;
+}

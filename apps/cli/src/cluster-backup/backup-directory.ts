@@ -26,6 +26,8 @@ export interface BackupFacts {
   readonly buckets: readonly Bucket[];
   /** The generations above 0 that buckets had in the cluster. The rows of a backup have none. */
   readonly generations?: readonly (readonly [bucket: string, generation: number])[];
+  /** The feeds, without their entries. Releases before 0.4.0 leave them out. */
+  readonly feeds?: readonly { readonly bucket: string; readonly keepMs: number }[];
   /** Buckets that have keys in groups. Undefined if there is none. */
   readonly groupedBuckets?: readonly string[];
   /** Buckets that were dropped while the backup ran. It may have a part of their rows. */

@@ -10,12 +10,12 @@ import { clusterAddresses } from "../cluster/cluster-address.ts";
 import { ClusterAdmin } from "../cluster/cluster-admin.ts";
 import type { ClusterOptions } from "../cluster/cluster-options.ts";
 import { withStore } from "../cluster/with-store.ts";
-import { bucketToJson, modeToText } from "../output/bucket-text.ts";
 import { quantityToText } from "../output/table.ts";
 import { type BackupFacts, linearizableBucketsOf } from "./backup-directory.ts";
 import { type DeletedKeys, type Row, Undeleter } from "./deleted-keys.ts";
 import { droppedSince } from "./dropped-buckets.ts";
 import { NodePool, onNewNodes } from "./node-pool.ts";
+import { createBuckets, restoreFeeds } from "./restore-buckets.ts";
 import { type RestoredUsers, restoreRevocations, restoreUsers } from "./restore-users.ts";
 import { restoredEpoch } from "./restored-epoch.ts";
 import { groupByKeys, readPages } from "./row-file.ts";
@@ -111,7 +111,8 @@ async function restoreInto(options: RestoreOptions, store: Store | undefined): P
   try {
     if (done !== undefined)
       onNote(`continuing: ${done.files.length} of ${facts.files.length} files are done`);
-    await createBuckets(pool, options, isWanted);
+    const saved = facts.buckets.filter(({ name }) => isWanted(name));
+    const existing = await createBuckets(pool, status, saved, onNote);
     const members = status.nodes.map(({ id }) => id);
     // The cluster of the backup knows its revocations, and may have taken some back since.
     const isOtherCluster = toHex(status.clusterId) !== facts.clusterId;
@@ -151,6 +152,8 @@ async function restoreInto(options: RestoreOptions, store: Store | undefined): P
       bytes += file.bytes;
       onProgress(bytes, rows);
     }
+    // After the rows, each of which would otherwise get an entry that no consumer reads.
+    await restoreFeeds(pool, options, saved, existing);
     const known = buckets === undefined ? (facts.users ?? []) : [];
     const given = await restoreUsers(pool, access, known);
     const users = { ...given, unheard: [...new Set([...unheard, ...given.unheard])] };
@@ -212,50 +215,6 @@ function checkEmpty({ nodes }: GetStatusResponse): void {
     "unavailable",
     `${silent.join(", ")} cannot say whether the cluster is empty: start it first, or try again`,
   );
-}
-
-/** Creates the buckets that are missing. A bucket that exists keeps its definition, unless its mode is another one. */
-async function createBuckets(
-  pool: NodePool,
-  { facts, onNote }: Pick<RestoreOptions, "facts" | "onNote">,
-  isWanted: (bucket: string) => boolean,
-): Promise<void> {
-  const saved = facts.buckets.filter(({ name }) => isWanted(name));
-  const { buckets } = await pool.ask((admin, call) => admin.listBuckets({}, call));
-  const known = new Map(buckets.map((bucket) => [bucket.name, bucket]));
-  for (const { name, mode } of saved) {
-    const there = known.get(name);
-    if (there === undefined || there.mode === mode) continue;
-    throw new CliError(
-      "bucket_exists",
-      `bucket "${name}" has the mode ${modeToText(there.mode)} in this cluster and ${modeToText(mode)} in the backup. Nothing was restored`,
-    );
-  }
-  for (const bucket of saved) {
-    const there = known.get(bucket.name);
-    if (there === undefined) {
-      const home = await homeHere(pool, bucket.home);
-      const made = await pool.write((admin, call) =>
-        admin.createBucket({ bucket: { ...bucket, home } }, call),
-      );
-      const got = made.bucket?.home;
-      if (got !== undefined && got !== bucket.home)
-        onNote(
-          `bucket "${bucket.name}" gets the home ${got}. For another one, create the bucket before the restore`,
-        );
-    } else if (JSON.stringify(bucketToJson(there)) !== JSON.stringify(bucketToJson(bucket))) {
-      onNote(`bucket "${bucket.name}" exists with other settings, and keeps them`);
-    }
-  }
-}
-
-/** The home that a bucket had, if this cluster can have it. Undefined lets the node choose. */
-async function homeHere(pool: NodePool, home: string | undefined): Promise<string | undefined> {
-  if (home === undefined) return undefined;
-  const { owners } = await pool.ask((admin, call) => admin.getRing({}, call));
-  return owners.some(({ region }) => region && (home === "all" || home === region))
-    ? home
-    : undefined;
 }
 
 /** What a restore has done. */

@@ -227,6 +227,9 @@ class ClusterSaver {
     const droppedBuckets = droppedSince(this.#facts, now);
     await this.#save({
       endedAt: new Date().toISOString(),
+      feeds: now.buckets.flatMap(({ name, feedKeepMs }) =>
+        feedKeepMs ? { bucket: name, keepMs: feedKeepMs } : [],
+      ),
       ...(droppedBuckets.length > 0 && { droppedBuckets }),
     });
   }

@@ -167,16 +167,24 @@ async function backUpNode(terminal: Terminal, directory: string, options: Option
   if (options.acceptLoss) throw new CliError("usage", "--accept-loss needs --whole-cluster");
   if (options.keep !== undefined) throw new CliError("usage", "--keep needs --whole-cluster");
   const target = resolve(directory);
-  const [first] = clusterAddresses(options.cluster);
-  const { bytes, shards, seconds } = await new ClusterAdmin({ ...options, cluster: first }).command(
-    (admin, call) => admin.backUp({ directory: target }, call),
+  const [first, ...others] = clusterAddresses(options.cluster);
+  const {
+    bytes,
+    shards,
+    seconds,
+    nodeId: node = first,
+  } = await new ClusterAdmin({ ...options, cluster: first }).command((admin, call) =>
+    admin.backUp({ directory: target }, call),
   );
+  const onlyOne = `this backup has only the share of node ${node}, and is on its machine. To save all data, add --whole-cluster`;
   if (options.json) {
-    print(terminal, JSON.stringify({ directory: target, bytes, shards, seconds }));
+    if (others.length > 0) note(terminal, onlyOne);
+    print(terminal, JSON.stringify({ directory: target, bytes, shards, seconds, node }));
     return;
   }
   print(
     terminal,
     `${bytesToText(bytes)} in ${shards} file(s) copied to ${target} in ${seconds.toFixed(1)} s`,
   );
+  note(terminal, onlyOne);
 }

@@ -1,0 +1,116 @@
+import { type Bucket, BucketMode, type GetStatusResponse } from "@coterie/wire";
+import { CliError } from "../cli-error.ts";
+import { bucketToJson, modeToText } from "../output/bucket-text.ts";
+import { quantityToText } from "../output/table.ts";
+import type { BackupFacts } from "./backup-directory.ts";
+import { type NodePool, onNewNodes } from "./node-pool.ts";
+
+type OnNote = (sentence: string) => void;
+
+/**
+ * Creates the buckets that are missing, and returns those that existed before. A bucket that exists keeps its
+ * definition, unless its mode is another one.
+ */
+export async function createBuckets(
+  pool: NodePool,
+  status: GetStatusResponse,
+  saved: readonly Bucket[],
+  onNote: OnNote,
+): Promise<ReadonlyMap<string, Bucket>> {
+  const { buckets } = await pool.ask((admin, call) => admin.listBuckets({}, call));
+  const known = new Map(buckets.map((bucket) => [bucket.name, bucket]));
+  for (const { name, mode } of saved) {
+    const there = known.get(name);
+    if (there === undefined || there.mode === mode) continue;
+    throw new CliError(
+      "bucket_exists",
+      `bucket "${name}" has the mode ${modeToText(there.mode)} in this cluster and ${modeToText(mode)} in the backup. Nothing was restored`,
+    );
+  }
+  for (const bucket of saved) {
+    const there = known.get(bucket.name);
+    if (there === undefined) {
+      const home = homeHere(status, bucket);
+      const made = await pool.write((admin, call) =>
+        admin.createBucket({ bucket: { ...bucket, home } }, call),
+      );
+      const got = made.bucket?.home;
+      if (got !== undefined && got !== bucket.home)
+        onNote(
+          `bucket "${bucket.name}" gets the home ${got}. For another one, create the bucket before the restore`,
+        );
+    } else if (settingsOf(there) !== settingsOf(bucket)) {
+      onNote(`bucket "${bucket.name}" exists with other settings, and keeps them`);
+    }
+    warnOfQuorums(status, there ?? bucket, onNote);
+  }
+  return known;
+}
+
+function settingsOf(bucket: Bucket): string {
+  return JSON.stringify({ ...bucketToJson(bucket), feedKeepMs: undefined });
+}
+
+/** The home that a bucket had, if this cluster can have it. Otherwise the region of the node that was asked. */
+function homeHere(
+  { nodes, answeredBy }: GetStatusResponse,
+  { mode, home }: Bucket,
+): string | undefined {
+  if (mode !== BucketMode.LINEARIZABLE) return undefined;
+  if (nodes.some(({ region }) => region && (home === "all" || home === region))) return home;
+  return nodes.find(({ id }) => id === answeredBy)?.region;
+}
+
+/** The majority of a linearizable key shrinks with the cluster. R and W do not. */
+function warnOfQuorums(
+  { nodes }: GetStatusResponse,
+  { name, mode, r, w }: Bucket,
+  onNote: OnNote,
+): void {
+  const owners = nodes.filter(({ owner }) => owner).length;
+  if (mode === BucketMode.LINEARIZABLE || Math.max(r, w) <= owners) return;
+  const lower = `coterie bucket set ${name} --r ${Math.min(r, owners)} --w ${Math.min(w, owners)}`;
+  onNote(
+    `warning: bucket "${name}" has R=${r} and W=${w}, which ${quantityToText(owners, "node")} cannot meet. Requests fail until you add nodes, or run "${lower}"`,
+  );
+}
+
+/** Enables the feeds that these buckets had. In a merge, a bucket that existed keeps its own choice. */
+export async function restoreFeeds(
+  pool: NodePool,
+  { facts, merge, onNote }: { facts: BackupFacts; merge: boolean; onNote: OnNote },
+  saved: readonly Bucket[],
+  existing: ReadonlyMap<string, Bucket>,
+): Promise<void> {
+  for (const { bucket, keepMs } of facts.feeds ?? []) {
+    if (!saved.some(({ name }) => name === bucket) || existing.get(bucket)?.feedKeepMs) continue;
+    const obstacle =
+      merge && existing.has(bucket)
+        ? "it keeps its present settings"
+        : await enableFeed(pool, bucket, keepMs);
+    onNote(
+      obstacle === undefined
+        ? `bucket "${bucket}" has its feed again. Its consumers must take a new cursor`
+        : `warning: the feed of bucket "${bucket}" is not restored (${obstacle}). To enable it, run "coterie feed enable ${bucket} --keep ${keepMs}ms"`,
+    );
+  }
+}
+
+/** Returns why the cluster refuses, for example during a ring change. The restore goes on all the same. */
+async function enableFeed(
+  pool: NodePool,
+  bucket: string,
+  keepMs: number,
+): Promise<string | undefined> {
+  const request = { bucket, keepMs, enabled: true };
+  try {
+    await onNewNodes(
+      () => pool.write((admin, call) => admin.setFeed(request, call)),
+      "keep a feed",
+    );
+    return undefined;
+  } catch (error) {
+    if (!(error instanceof CliError)) throw error;
+    return error.message;
+  }
+}

@@ -1,0 +1,74 @@
+import { join } from "node:path";
+import { freePorts } from "@coterie/local-cluster";
+import { afterAll, beforeAll, expect, onTestFinished, test } from "vitest";
+import { command } from "../support/coterie-process.ts";
+import { RealCluster, temporaryDirectory } from "../support/real-cluster.ts";
+
+const directory = temporaryDirectory();
+const backup = join(directory.path, "backup");
+const LOCKS = ["doors", "gates", "hatches"];
+let old: RealCluster;
+
+beforeAll(async () => {
+  old = await RealCluster.start(2);
+  for (const line of [
+    "put users ada tea",
+    "feed enable users --keep 7d",
+    ...LOCKS.map((name) => `bucket create ${name} --mode linearizable --n 1`),
+  ])
+    expect(await old.run(line.split(" "))).toMatchObject({ code: 0 });
+  expect(await old.run(["backup", "--whole-cluster", backup])).toMatchObject({ code: 0 });
+});
+
+afterAll(async () => {
+  await old.stop();
+  directory.remove();
+});
+
+async function shown(cluster: RealCluster, bucket: string): Promise<string> {
+  return (await cluster.run(["bucket", "show", bucket, "--json"])).stdout;
+}
+
+/** Runs the command that a message names in quotes. */
+async function follow(cluster: RealCluster, message: string): Promise<void> {
+  const words = /"coterie ([^"]+)"/.exec(message)![1]!.split(" ");
+  expect(await cluster.run(words)).toMatchObject({ code: 0 });
+}
+
+test("the backup of one node names the node, and the flag that saves all", async () => {
+  const { stderr } = await old.run(["backup", join(directory.path, "one")]);
+  expect(stderr).toMatch(/only the share of node n1.*--whole-cluster/);
+});
+
+test("a single node gets the feed back, and the restore says how to meet R and W", async () => {
+  const single = await RealCluster.start(1);
+  onTestFinished(() => single.stop());
+  const { stderr } = await single.run(["restore", backup]);
+  expect(await shown(single, "users")).toContain('"feedKeepMs":604800000');
+  expect(stderr).toContain('bucket "users" has R=2 and W=2, which 1 node cannot meet');
+  await follow(single, stderr);
+  expect((await single.run(["get", "users", "ada"])).stdout).toBe("tea");
+});
+
+test("a merge leaves a feed as it is, and says how to enable one that is off", async () => {
+  expect(await old.run(["restore", backup, "--merge"])).toMatchObject({ code: 0, stderr: "" });
+  await old.run(["feed", "disable", "users"]);
+  const { stderr } = await old.run(["restore", backup, "--merge"]);
+  expect(await shown(old, "users")).not.toContain("feedKeepMs");
+  await follow(old, stderr);
+  expect(await shown(old, "users")).toContain('"feedKeepMs":604800000');
+});
+
+test("buckets whose home is missing get the region of the node that was asked", async () => {
+  const places = (await freePorts(2)).map((port, at) => {
+    const listen = `127.0.0.1:${port}`;
+    return { listen, advertise: listen, via: [], region: at === 0 ? "eu" : "ap" };
+  });
+  const regions = await RealCluster.startAt(places, ["--replicas-default", "1"]);
+  onTestFinished(() => regions.stop());
+  const only = LOCKS.flatMap((name) => ["--bucket", name]);
+  expect(await command(["restore", backup, ...only, "--cluster", places[1]!.listen])).toMatchObject(
+    { code: 0 },
+  );
+  for (const name of LOCKS) expect(await shown(regions, name)).toContain('"home":"ap"');
+});

@@ -18,12 +18,12 @@ import {
   type StorageNodeConfig,
   StoreFailure,
 } from "@coterie/node";
+import { diskSpaceOf } from "@coterie/storage-sqlite/internal";
 import { GrpcDialer, type GrpcServer } from "@coterie/transport-grpc";
 import { ReplicaService } from "@coterie/wire";
 import { whyUsersNeedTls } from "./config/layered-config.ts";
 import type { NodeSettings } from "./config/node-settings.ts";
 import { watchDescriptors } from "./descriptor-watch.ts";
-import { diskSpaceOf } from "./disk-space.ts";
 import { NodeCertificates } from "./node-certificates.ts";
 import { openData } from "./open-data.ts";
 import { buildServer, tellFault } from "./services.ts";

@@ -1,2 +1,3 @@
 // For the other packages of Coterie. These names may change in any release.
 export { compact } from "./files/compact.ts";
+export { type DiskSpace, diskSpaceOf } from "./files/disk-space.ts";

@@ -1,6 +1,6 @@
 import type { NodeCondition, StorageCondition } from "@coterie/node";
+import type { DiskSpace } from "@coterie/storage-sqlite/internal";
 import { Counter, Gauge, Registry } from "prom-client";
-import type { DiskSpace } from "../disk-space.ts";
 import type { TlsCondition } from "../node-certificates.ts";
 
 /** The disk of the data directory. */

@@ -1,7 +1,7 @@
 import { type StorageCondition, type StorageNode, VERSION } from "@coterie/node";
+import { type DiskSpace, diskSpaceOf } from "@coterie/storage-sqlite/internal";
 import { collectDefaultMetrics, Registry } from "prom-client";
 import type { NodeSettings } from "../config/node-settings.ts";
-import { type DiskSpace, diskSpaceOf } from "../disk-space.ts";
 import type { TlsCondition } from "../node-certificates.ts";
 import { conditionMetrics } from "./condition-metrics.ts";
 import { type OpenPages, openPages, type Page } from "./http-pages.ts";

@@ -1,5 +1,5 @@
 import { once } from "node:events";
-import { chmodSync, readdirSync, realpathSync, renameSync, statfsSync, statSync } from "node:fs";
+import { chmodSync, readdirSync, realpathSync, renameSync, statSync } from "node:fs";
 import { dirname, join } from "node:path";
 import { Worker } from "node:worker_threads";
 import { StorageError } from "@coterie/shard-engine";
@@ -7,6 +7,7 @@ import { storageErrorOf } from "../sqlite-error.ts";
 import { SqliteStore } from "../sqlite-store.ts";
 import { damagedLogsOf } from "./damaged-log.ts";
 import { DirectoryLock } from "./directory-lock.ts";
+import { diskSpaceOf } from "./disk-space.ts";
 import { syncDirectory } from "./durable-directory.ts";
 import { createPrivateFile } from "./private-files.ts";
 import {
@@ -78,7 +79,8 @@ export async function compact(
 
 async function rewrite(file: string, onCopied: (share: number) => void): Promise<void> {
   const neededBytes = usedBytesOf(file) + MIB;
-  if (freeBytesAt(file) < neededBytes) throw noRoom(file, neededBytes);
+  const { freeBytes } = await diskSpaceOf(file);
+  if (freeBytes < neededBytes) throw noRoom(file, neededBytes, freeBytes);
   const copy = compactedCopyOf(file);
   onCopied(0);
   const timer = setInterval(
@@ -104,7 +106,7 @@ async function rewrite(file: string, onCopied: (share: number) => void): Promise
   } catch (error) {
     removeCompactedCopy(file);
     throw error instanceof StorageError && error.kind === "full"
-      ? noRoom(file, neededBytes)
+      ? noRoom(file, neededBytes, (await diskSpaceOf(file)).freeBytes)
       : error;
   } finally {
     clearInterval(timer);
@@ -140,14 +142,9 @@ function bytesOf(files: readonly string[]): number {
     .reduce((sum, name) => sum + (statSync(name, { throwIfNoEntry: false })?.size ?? 0), 0);
 }
 
-function freeBytesAt(file: string): number {
-  const { bavail, bsize } = statfsSync(file);
-  return bavail * bsize;
-}
-
-function noRoom(file: string, neededBytes: number): StorageError {
+function noRoom(file: string, neededBytes: number, freeBytes: number): StorageError {
   return new StorageError(
     "full",
-    `there is too little room to compact ${file}: its copy needs up to ${Math.ceil(neededBytes / MIB)} MiB, and ${Math.floor(freeBytesAt(file) / MIB)} MiB are free. No row was changed. Make room, and run the command again`,
+    `there is too little room to compact ${file}: its copy needs up to ${Math.ceil(neededBytes / MIB)} MiB, and ${Math.floor(freeBytes / MIB)} MiB are free. No row was changed. Make room, and run the command again`,
   );
 }

@@ -15,7 +15,7 @@ const MOUNTED = {
 
 test("space is counted in blocks, also where transfers are larger", async () => {
   const space = await diskSpaceOf(".", async () => ({ ...MOUNTED, frsize: 512 }));
-  expect(space).toEqual({ freeBytes: 15_360, sizeBytes: 51_200 });
+  expect(space).toEqual({ freeBytes: 15_360, sizeBytes: 51_200, blockBytes: 512 });
 });
 
 test.runIf(process.platform === "linux")(

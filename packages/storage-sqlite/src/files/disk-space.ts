@@ -15,12 +15,12 @@ const FUSE = 0x65735546;
 export async function diskSpaceOf(
   directory: string,
   readStats: (directory: string) => Promise<StatsFs & { frsize?: number }> = statfs,
-): Promise<DiskSpace> {
+): Promise<DiskSpace & { readonly blockBytes: number }> {
   const { type, bavail, blocks, bsize, frsize } = await readStats(directory);
   // Blocks have `frsize` bytes, which only recent versions of Node report. `bsize` is the best size of a transfer. It
   // is usually the same, but on FUSE it can be 256 times as large.
   const blockBytes = frsize || (type === FUSE && (await askBlockBytes(directory))) || bsize;
-  return { freeBytes: bavail * blockBytes, sizeBytes: blocks * blockBytes };
+  return { freeBytes: bavail * blockBytes, sizeBytes: blocks * blockBytes, blockBytes };
 }
 
 /** Undefined if the system has no `stat`. */

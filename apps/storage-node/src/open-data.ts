@@ -45,6 +45,7 @@ async function open(
       ...(shards === undefined ? {} : { shards }),
       ...(shardsDefault === undefined ? {} : { shardsDefault }),
       durability,
+      reserve: true,
       valueBytesMax: config["value-bytes-max"],
       onFailure,
     });

@@ -5,6 +5,7 @@ import { resolve } from "node:path";
 import { isUnused, StorageError, type WatchableMailbox } from "@coterie/shard-engine";
 import { damagedLogsOf } from "./files/damaged-log.ts";
 import { DirectoryLock } from "./files/directory-lock.ts";
+import { diskSpaceOf } from "./files/disk-space.ts";
 import { ensureDirectory, makeDirectory, syncDirectory } from "./files/durable-directory.ts";
 import {
   absenceOf,
@@ -28,6 +29,8 @@ export interface OpenShardsOptions extends SqliteStoreOptions, MailboxLimits {
   readonly shards?: number;
   /** Number of shards of a new directory. Default: one for every 4 cores, and at least 1. */
   readonly shardsDefault?: number;
+  /** Sets 8 MiB aside for each shard. On a full disk, it then refuses new data, but can still delete. Default false. */
+  readonly reserve?: boolean;
   /** See `ShardEngineOptions`. */
   readonly maxDriftMs?: number;
   readonly siblingsMax?: number;
@@ -130,18 +133,21 @@ function wasNeverUsed(directory: string): boolean {
   }
 }
 
-function openShard(
+async function openShard(
   directory: string,
   shard: number,
   shards: number,
   options: OpenShardsOptions,
 ): Promise<WorkerMailbox> {
   const { durability, cacheMiB, pageBytes, maxDriftMs, siblingsMax, valueBytesMax } = options;
+  // A disk that does not tell its space works all the same.
+  const space = options.reserve && (await diskSpaceOf(directory).catch(() => undefined));
   const data = {
     file: shardFile(directory, shard, shards),
     shard,
     shards,
     store: defined({ durability, cacheMiB, pageBytes }),
+    ...(space && { reserve: space }),
     engine: defined({ maxDriftMs, siblingsMax, valueBytesMax }),
   };
   return WorkerMailbox.open(data, options, (error) => options.onFailure?.(shard, error));

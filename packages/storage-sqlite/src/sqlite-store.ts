@@ -10,6 +10,7 @@ import {
 } from "@coterie/shard-engine";
 import type Database from "better-sqlite3";
 import { BackgroundSync } from "./background-sync.ts";
+import { DiskReserve } from "./disk-reserve.ts";
 import { FileShrinker } from "./file-shrinker.ts";
 import { hasLogAside, keepLogAside, setLogAside } from "./files/damaged-log.ts";
 import { APPLICATION_ID, checkOrigin, FORMAT, FORMAT_WITH_LOG } from "./files/file-origin.ts";
@@ -106,6 +107,7 @@ export class SqliteStore implements OrderedStore {
         ? this.#direct
         : (this.#readCommitLog() ?? this.#direct),
   };
+  #reserve: DiskReserve | undefined;
   #hasTransaction = false;
   /**
    * Whether a sync of the log has failed. The system may have dropped its pages, so a later sync would mean nothing.
@@ -186,10 +188,21 @@ export class SqliteStore implements OrderedStore {
   }
 
   close(): void {
-    if (this.#database.open && !this.#hasTransaction) {
+    this.#reserve?.close();
+    if (this.#database.open && !this.#hasTransaction && this.whyFull === undefined) {
       this.#logged?.mover.drain(performance.now() + CLOSE_DRAIN_MS);
     }
     this.#database.close();
+  }
+
+  /** Sets room aside for a full disk. `blockBytes` is the unit in which the file system counts its space. */
+  keepReserve(blockBytes: number): void {
+    this.#reserve = new DiskReserve(this.#database, blockBytes);
+  }
+
+  /** Set while only the reserve is left. The caller should then write only what frees room. `maintain` renews it. */
+  get whyFull(): string | undefined {
+    return this.#reserve?.whyFull;
   }
 
   /** Adds empty tables in one small transaction. `maintain` then takes the large values out of the trees. */
@@ -223,12 +236,14 @@ export class SqliteStore implements OrderedStore {
   /** Moves as many rows out of the commit log as the last commits require. `begin` does this, if nobody else has. */
   catchUp(): void {
     this.#assertFree();
-    this.#logged?.mover.catchUp();
+    if (this.whyFull === undefined) this.#logged?.mover.catchUp();
   }
 
   /** Does one short step of background work, between transactions. Returns the milliseconds until the next one. */
   maintain(): number {
     this.#assertFree();
+    this.#reserve?.look();
+    if (this.#reserve?.mayMoveRows === false) return REST_PAUSE_MS;
     return this.#logged?.mover.step() ?? REST_PAUSE_MS;
   }
 
@@ -285,6 +300,7 @@ export class SqliteStore implements OrderedStore {
       reusableBytes: this.#readReusableBytes(),
       walBytes: existsSync(wal) ? statSync(wal).size : 0,
       ...this.#sums,
+      ...(this.whyFull !== undefined && { whyFull: this.whyFull }),
     };
   }
 

@@ -233,10 +233,7 @@ export class Buckets {
 
   async #keep(definition: Definition): Promise<void> {
     this.#notDurable.add(definition.name);
-    await this.#store.putMeta(
-      META + definition.name,
-      toBinary(BucketSchema, bucketToWire(definition)),
-    );
+    await this.#write(definition);
     const { name, n, generation } = definition;
     // A later entry may be on its way to the disk.
     if (this.#catalog.entry(name) === definition) this.#notDurable.delete(name);
@@ -244,6 +241,13 @@ export class Buckets {
       this.#onEvent({ type: "bucketDropped", name });
     if (!definition.dropped) this.#onEvent({ type: "bucketKnown", name, n });
     this.#noteDurable(definition);
+  }
+
+  #write(definition: Definition): Promise<void> {
+    return this.#store.putMeta(
+      META + definition.name,
+      toBinary(BucketSchema, bucketToWire(definition)),
+    );
   }
 
   #noteDurable({ name, generation, revision }: Definition): void {
@@ -267,6 +271,20 @@ export class Buckets {
       .up()
       .filter((id) => (this.#changesTold.get(id) ?? 0) < this.#changes);
     await Promise.all(behind.map((id) => this.exchangeWith(id, REMINDER_TIMEOUT_MS)));
+  }
+
+  /**
+   * Writes a drop to this node's disk, before `publish` lets anybody hear of it. Otherwise readers could be told of a
+   * drop that no node has stored, and a restart would bring the bucket back.
+   */
+  async storeDrop(entry: Definition): Promise<Obstacle | undefined> {
+    if ((entry.generation ?? 0) <= this.generationOf(entry.name)) return undefined;
+    try {
+      await this.#write(entry);
+      return undefined;
+    } catch (error) {
+      return this.#noteRefusal(error);
+    }
   }
 
   /**

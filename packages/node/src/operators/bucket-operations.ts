@@ -1,6 +1,12 @@
 import type { NodeId } from "@coterie/core";
 import { oldAndNewOwners } from "@coterie/hash-ring";
-import { BucketMode, create, Error_Code, type Bucket as WireBucket } from "@coterie/wire";
+import {
+  BucketMode,
+  create,
+  Error_Code,
+  type GetStatusResponse,
+  type Bucket as WireBucket,
+} from "@coterie/wire";
 import {
   type AlterBucketRequest,
   type AlterBucketResponse,
@@ -32,12 +38,13 @@ export interface BucketOperationsParts extends SetFeedParts {
   readonly readiness: Pick<NodeReadiness, "whyNotReady">;
   readonly buckets: Pick<
     Buckets,
-    "entries" | "getKnown" | "generationOf" | "isDroppedName" | "publish"
+    "entries" | "getKnown" | "generationOf" | "isDroppedName" | "storeDrop" | "publish"
   >;
   readonly bucketFinder: Pick<BucketFinder, "refresh" | "refreshRing">;
   readonly linearizableBuckets: Pick<LinearizableBuckets, "drop" | "get" | "list">;
   /** The other members that may serve clients. */
   readonly living: () => readonly NodeId[];
+  readonly status: () => Promise<GetStatusResponse | Failure>;
 }
 
 /** How often the owners are asked before a command fails. On a busy cluster, their first answers may come too late. */
@@ -84,7 +91,8 @@ export class BucketOperations {
     const refusal = isLinearizable
       ? await linearizableBuckets.drop(name, generation, keepSettings)
       : undefined;
-    return refusal ?? create(DropBucketResponseSchema, { bucket: found, ...stored });
+    if (refusal !== undefined) return this.#withTroubles(refusal);
+    return create(DropBucketResponseSchema, { bucket: found, ...stored });
   }
 
   async alter(request: AlterBucketRequest): Promise<AlterBucketResponse | Failure> {
@@ -139,7 +147,7 @@ export class BucketOperations {
       (buckets.getKnown(name) === undefined && !(await bucketFinder.refreshRing()))
     ) {
       const sentence = `${what} needs a majority of the owners, and too few answer: nothing was changed. "coterie status" shows which are down`;
-      return failure(Error_Code.UNAVAILABLE, sentence);
+      return this.#withTroubles(failure(Error_Code.UNAVAILABLE, sentence));
     }
     const ordinary = buckets.getKnown(name);
     return (
@@ -151,13 +159,27 @@ export class BucketOperations {
   /** Stores an entry on a majority of the owners, and during a ring change also on a majority of the new ones. */
   async #publish(entry: Definition, done: string): Promise<{ unheard: NodeId[] } | Failure> {
     const { cluster, buckets, living } = this.#parts;
+    const obstacle = await buckets.storeDrop(entry);
+    if (obstacle !== undefined) {
+      // A commit that has failed can still be on the disk.
+      const sentence = `${cluster.self} cannot store the drop of bucket "${entry.name}", and goes on serving it (${obstacle}): repeat the command when its disk works, or at another node`;
+      return this.#withTroubles(failure(Error_Code.IN_DOUBT, sentence));
+    }
     const { heard, isStored } = await buckets.publish(entry);
     const { record } = cluster.ring;
     const nodes = new Set([...oldAndNewOwners(record), ...living()]);
     const unheard = [...nodes].filter((id) => !heard.has(id)).sort();
     if (isStored) return { unheard };
     const sentence = `bucket "${entry.name}" may have been ${done}, but ${unheard.join(", ")} did not confirm it: repeat the command`;
-    return failure(Error_Code.IN_DOUBT, sentence);
+    return this.#withTroubles(failure(Error_Code.IN_DOUBT, sentence));
+  }
+
+  /** Adds what is wrong with nodes that run. An owner with a full disk, for example, confirms nothing. */
+  async #withTroubles(failed: Failure): Promise<Failure> {
+    const status = await this.#parts.status();
+    const degraded = isFailure(status) ? [] : status.nodes.filter((node) => node.degraded !== "");
+    const troubles = degraded.map((node) => `${node.id} says: ${node.degraded}`);
+    return { ...failed, message: [failed.message, ...troubles].join(". ") };
   }
 
   #unknown(name: string): Failure {

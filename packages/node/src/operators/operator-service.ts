@@ -143,7 +143,7 @@ export class OperatorService {
   constructor(parts: OperatorServiceParts) {
     this.#parts = parts;
     const status = () => this.status();
-    this.buckets = new BucketOperations({ ...parts, living: () => this.#living });
+    this.buckets = new BucketOperations({ ...parts, status, living: () => this.#living });
     this.rings = new RingOperations({ ...parts, status });
     this.upgrades = new UpgradeOperations({ ...parts, status });
     this.repairs = parts.repairs;

@@ -73,6 +73,7 @@ export class DiskWatch {
     if (this.#reason !== undefined || (free ?? FREE_BYTES_MIN) < FREE_BYTES_MIN) {
       reason = (await this.#probe()) ?? reason;
     }
+    reason = shards.find(({ storage }) => storage?.whyFull)?.storage?.whyFull ?? reason;
     this.#tell(reason === undefined ? undefined : `its disk fails writes: ${reason}${left(free)}`);
   }
 

@@ -312,9 +312,14 @@ export class NodeStore {
 
   /** Deletes linearizable keys of one partition. Throws `StoreFailure`. */
   async clearLinearizableKeys(command: Omit<ClearLinearizableCommand, "type">): Promise<void> {
-    await durable(
-      this.#shardWith(command.partition).write({ type: "clearLinearizableKeys", ...command }),
-    );
+    for (;;) {
+      const write = this.#shardWith(command.partition).write({
+        type: "clearLinearizableKeys",
+        ...command,
+      });
+      await durable(write);
+      if ((await write.staged).type !== "collected") return;
+    }
   }
 
   /** Notes that another replica has dropped deleted linearizable keys. Throws `StoreFailure`. */

@@ -61,6 +61,8 @@ export interface WriteLinearizableCommand extends OfLinearizableKey {
  * Deletes linearizable keys of one partition.
  * - `damaged`: those whose checksum is wrong. Their promises are lost, so the partition recovers.
  * - `leftover`: what this node does not own any more, and promises of earlier epochs without a value.
+ *
+ * If there are many, the result is `collected`. The caller then repeats the command until it is `accepted`.
  */
 export interface ClearLinearizableCommand {
   readonly type: "clearLinearizableKeys";

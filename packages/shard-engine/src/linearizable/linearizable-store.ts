@@ -46,6 +46,8 @@ const space = "linearizableKeys";
 const SLICE_BYTES_MAX = 1 << 20;
 /** This many other keys are passed over in one slice, because everybody else waits for the shard meanwhile. */
 const PASSED_MAX = 4_096;
+/** Keys that one command clears. On a full disk, a larger commit would find no room. */
+const CLEARED_MAX = 512;
 /** What a key takes in a slice besides its row and state, about. */
 const KEY_BYTES = 64;
 /** The beginning of a state has everything but the value. So the state of a deleted key is not longer. */
@@ -59,6 +61,8 @@ export const STATE_HEAD_BYTES = 256;
 export class LinearizableStore {
   readonly #meta: ShardMeta;
   readonly #changer: RowChanger;
+  /** By partition, the key at which the last `clear` has stopped. */
+  readonly #clearFrom = new Map<number, RowKey>();
 
   constructor(meta: ShardMeta, changer: RowChanger) {
     this.#meta = meta;
@@ -188,7 +192,7 @@ export class LinearizableStore {
     if (shardRing === undefined || !LINEARIZABLE_RULES.isOneRound(epoch, this.#meta.epoch))
       return this.#abstained(OTHER_EPOCH);
     const isStable = shardRing.ring.record.phase === "stable";
-    this.#deleteWhere(transaction, partition, this.#meta.partitions, (stored, row) => {
+    const causeOf = (stored: StoredRow | undefined, row: RowKey): Cause | undefined => {
       if (which === "damaged") {
         if (stored !== undefined) return undefined;
         this.#recoverLost(transaction, row);
@@ -200,8 +204,20 @@ export class LinearizableStore {
       const { accepted, promised } = linearizableRowOf(stored);
       const isOldPromise = accepted === undefined && LINEARIZABLE_RULES.epochOf(promised) < epoch;
       return isOldPromise ? "bookkeeping" : undefined;
-    });
-    return { type: "accepted" };
+    };
+    const slice = { from: this.#clearFrom.get(partition), limit: CLEARED_MAX };
+    const { deleted, next } = this.#deleteWhere(
+      transaction,
+      partition,
+      this.#meta.partitions,
+      causeOf,
+      slice,
+    );
+    if (next === undefined) this.#clearFrom.delete(partition);
+    else this.#clearFrom.set(partition, new Uint8Array(next));
+    // The commit of an earlier slice may have failed. So only a walk over the whole partition ends the work.
+    const isDone = slice.from === undefined && next === undefined;
+    return isDone ? { type: "accepted" } : { type: "collected", deleted, folded: 0, kept: 0 };
   }
 
   /**
@@ -259,14 +275,19 @@ export class LinearizableStore {
     partition: number,
     partitions: number,
     causeOf: (stored: StoredRow | undefined, row: RowKey) => Cause | undefined,
-  ): void {
+    slice?: { readonly from: RowKey | undefined; readonly limit: number },
+  ): { deleted: number; next?: RowKey } {
     const { from, to } = partitionRange(partition, partitions);
-    for (const { key: row, value } of entriesOf(transaction, space, from, to)) {
+    let deleted = 0;
+    for (const { key: row, value } of entriesOf(transaction, space, slice?.from ?? from, to)) {
+      if (deleted === slice?.limit) return { deleted, next: row };
       const before = foundRow(row, value);
       const cause = causeOf(before.stored, row);
-      if (cause !== undefined)
-        this.#changer.change(transaction, { space, partition, row, before, cause });
+      if (cause === undefined) continue;
+      this.#changer.change(transaction, { space, partition, row, before, cause });
+      deleted++;
     }
+    return { deleted };
   }
 
   #partitionOf({

@@ -51,6 +51,8 @@ export interface StoreStats {
   readonly reusableBytes?: number;
   /** Size of the write-ahead log. It shrinks when a checkpoint starts it again. */
   readonly walBytes: number;
+  /** Set while new data is refused, because only a reserve is left of the disk. A sentence. */
+  readonly whyFull?: string;
   readonly commits: number;
   /** Transactions that failed, at their commit or before. */
   readonly failedCommits: number;

@@ -41,4 +41,9 @@ export const ALL_CLEAR_MUTATIONS: readonly Mutation[] = [
       "create(ExplainRowResultSchema)",
     ),
   ),
+  mutationShownBy(
+    { file: "dropped-buckets.test.ts", title: "stays readable if no disk" },
+    "all-clear: readers hear of a drop that no disk has",
+    edit("node/operators/bucket-operations.js", "await buckets.storeDrop(entry)", "undefined"),
+  ),
 ];

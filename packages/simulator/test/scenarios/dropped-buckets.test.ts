@@ -1,6 +1,6 @@
 import { counter, type Store } from "@coterie/client/core";
 import { encodeUtf8 } from "@coterie/core";
-import { linearizableKeysOnDisk, rowKey, rowsOnDisk } from "@coterie/shard-engine";
+import { linearizableKeysOnDisk, partitionOfRow, rowKey, rowsOnDisk } from "@coterie/shard-engine";
 import {
   BucketMode,
   BucketSchema,
@@ -95,6 +95,23 @@ const KINDS: Record<string, (store: Store, name?: string) => Opened> = {
 };
 
 describe.each(Object.entries(KINDS))("a dropped bucket of mode %s", (mode, open) => {
+  it("stays readable if no disk can store the drop, and the error names the disks", async () => {
+    await begin();
+    await done(open(app).write("k"));
+    await scenario.run(100);
+    for (const id of NODES) scenario.machine(id).disk.isFull = true;
+    await outcome(open(app).write("more"));
+    await scenario.run(6_000);
+    for (const id of NODES) {
+      expect(await dropAt(id)).toMatchObject({
+        message: expect.stringContaining("n2 says: its disk fails writes"),
+      });
+      expect(await getAt(id)).not.toHaveProperty("code");
+    }
+    for (const id of NODES) scenario.machine(id).disk.heal();
+    expect(await dropAt("n1")).toMatchObject({ unheard: [] });
+  });
+
   it("leaves every disk, and no request creates it again", async () => {
     await begin();
     const [bucket, other] = [open(app), open(app, "other")];
@@ -255,6 +272,18 @@ describe("a drop", () => {
     expect(await dropAt("n1")).toMatchObject(saying(Error_Code.IN_DOUBT, "n2, n3"));
     for (const id of ["n2", "n3"]) scenario.machine(id).disk.heal();
     expect(await dropAt("n1", { generation: 0 })).toMatchObject({ unheard: [] });
+  });
+
+  it("deletes more linearizable keys of a partition than one commit takes", async () => {
+    await begin({ nodes: 1, partitions: 16 });
+    await done(KINDS["linearizable"]!(app).write("k"));
+    const keys = Array.from({ length: 20_000 }, (_, at) => encodeUtf8(`k${at}`));
+    for (const key of keys.filter((each) => partitionOfRow(rowKey("b", each), 16) === 0))
+      await putAt("n1", { key });
+    expect(stored("n1")).toBeGreaterThan(1_100);
+    await dropAt("n1");
+    await scenario.run(3_000);
+    expect(stored("n1")).toBe(0);
   });
 
   it("goes on deleting rows after a power failure", async () => {

@@ -8,6 +8,8 @@ export interface ThreadData {
   readonly shard: number;
   readonly shards: number;
   readonly store: SqliteStoreOptions;
+  /** Set if the shard keeps a `DiskReserve`. */
+  readonly reserve?: { readonly blockBytes: number };
   readonly engine: {
     readonly maxDriftMs?: number;
     readonly siblingsMax?: number;

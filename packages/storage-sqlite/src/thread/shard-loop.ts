@@ -2,7 +2,9 @@ import { type MessagePort, receiveMessageOnPort } from "node:worker_threads";
 import { assert } from "@coterie/core";
 import {
   type CommitResult,
+  refused,
   type ShardEngine,
+  type Staged,
   StorageError,
   type WriteCommand,
 } from "@coterie/shard-engine";
@@ -127,7 +129,7 @@ export class ShardLoop {
   /** Carries out one batch: the reads, then the writes, then one commit for all of them. */
   #applyAndCommit(frames: ArrayBuffer[]): void {
     const { reply, writes } = this.#answerReads(frames);
-    for (const [i, staged] of this.#engine.stageAll(writes).entries()) {
+    for (const [i, staged] of this.#stage(writes).entries()) {
       const command = writes[i]!;
       const sent = command.type === "merge" ? command.versions : undefined;
       encodeStaged(reply, staged, sent);
@@ -139,9 +141,21 @@ export class ShardLoop {
       .slice(-REUSABLE_BUFFERS_MAX);
     // This waits for the disk. Commands that arrive meanwhile form the next batch.
     const result = this.#engine.commit();
+    // Frees the reserve at once, so that the next command finds room.
+    if (result.type === "failed" && result.kind === "full") this.#store.maintain();
     if (writes.length > 0) this.#unsentCommit = result;
     const large = frames.filter(({ byteLength }) => byteLength > USUAL_FRAME_BYTES_MAX);
     if (large.length > 0) freeFrames(large);
+  }
+
+  /** On a full disk, new data is refused command by command. So it cannot fail the batch that stores a drop. */
+  #stage(writes: readonly WriteCommand[]): Staged[] {
+    const detail = this.#store.whyFull;
+    if (detail === undefined) return this.#engine.stageAll(writes);
+    const staged = this.#engine.stageAll(writes.filter((command) => !addsData(command)));
+    return writes.map((command) =>
+      addsData(command) ? refused("storage", detail) : staged.shift()!,
+    );
   }
 
   #sendCommitted(): void {
@@ -265,4 +279,9 @@ export class ShardLoop {
   #sendAnswer(id: number, result: Answer["result"]): void {
     this.#port.postMessage({ id, result } satisfies Answer);
   }
+}
+
+function addsData(command: WriteCommand): boolean {
+  if (command.type === "linearizable") return command.step !== "drop" && command.step !== "forget";
+  return command.type === "mint" || command.type === "merge" || command.type === "keepHint";
 }

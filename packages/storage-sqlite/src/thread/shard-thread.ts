@@ -12,7 +12,14 @@ import { ShardLoop } from "./shard-loop.ts";
 
 assert(parentPort !== null, "this file runs as a thread of openShards");
 const port = parentPort;
-const { file, shard, shards, store: storeOptions, engine: limits } = workerData as ThreadData;
+const {
+  file,
+  shard,
+  shards,
+  store: storeOptions,
+  engine: limits,
+  reserve,
+} = workerData as ThreadData;
 
 // Without this line the thread ends by itself when nothing is left to do. Node then waits for V8's compilations, and
 // hangs if one of them waits for this thread to collect garbage (nodejs/node#54918).
@@ -24,6 +31,7 @@ const ROWS_BYTES = 32 << 20;
 try {
   const store = SqliteStore.open(file, storeOptions);
   const engine = openEngine(new CachedStore(store, ROWS_BYTES));
+  if (reserve !== undefined) store.keepReserve(reserve.blockBytes);
   port.postMessage({ type: "opened" } satisfies Opened);
   new ShardLoop(port, store, engine).run();
 } catch (error) {

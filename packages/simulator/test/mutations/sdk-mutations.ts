@@ -65,4 +65,43 @@ export const SDK_MUTATIONS: readonly Mutation[] = [
     "SDK: a process that was blocked sends calls on its old sessions",
     edit(LINK, "this.#pulse.mayBeGivenUp(monotonicMs)", "false"),
   ),
+  mutationShownBy(
+    { file, title: "however many there are" },
+    "SDK calls: each waiting write is sent",
+    edit("client/core/buckets/write-order.js", "fits ? open", "false ? open"),
+  ),
+  mutationShownBy(
+    { file, title: "a later one that is refused" },
+    "SDK calls: a refused write takes earlier ones with it",
+    edit("client/core/buckets/write-order.js", "return write();", "return burst.outcome;"),
+  ),
+  mutationShownBy(
+    { file, title: "a later one that is in doubt" },
+    "SDK calls: a write is sent after a later one in doubt",
+    edit("client/core/buckets/write-order.js", "failed.error?.inDoubt", "false"),
+  ),
+  mutationShownBy(
+    { file, title: "the entry of an earlier list" },
+    "SDK calls: a write overtakes the entry of a list",
+    edit(
+      "client/core/buckets/write-order.js",
+      "this.#beginAnnounced(name);\n        return name;",
+      "return name;",
+    ),
+  ),
+  mutationShownBy(
+    { file, title: "whose function makes them" },
+    "SDK calls: a write waits for the update that makes it",
+    edit("client/core/buckets/turns.js", "holder !== undefined &&", "false &&"),
+  ),
+  mutationShownBy(
+    { file, title: "ends every loop at once" },
+    "SDK calls: a loop that is left waits for its request",
+    edit("client/core/endable.js", "ended.abort();", ""),
+  ),
+  mutationShownBy(
+    { file: "bookmarks.test.ts", title: "have the holder's writes" },
+    "SDK calls: a range ignores its bookmark",
+    edit("client/core/requests/kv-client.js", "written.length === 0", "true"),
+  ),
 ];

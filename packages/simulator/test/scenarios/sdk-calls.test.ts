@@ -163,6 +163,25 @@ describe("writes of one lww key that are not awaited", () => {
     });
   });
 
+  it("are not sent after a later one that is in doubt", async () => {
+    const { world, cluster } = scenario;
+    const storeOptions = { failFast: true, discover: false };
+    const where = { name: "hasty", address: "n1", world, cluster, random: world.random };
+    const { store } = await SdkProcess.start({ storeOptions, ...where });
+    const bucket = store.bucket<number>("cache", { merge: "lww" });
+    const puts = [1, 2, 3].map((value) => orError(bucket.put("k", value)));
+    await until(puts[0]!.then(() => world.network.hold("n1/clients", "hasty")));
+    await scenario.run(100);
+    world.network.break("n1/clients", "hasty");
+    world.network.release("n1/clients", "hasty");
+    expect(await until(Promise.all(puts))).toMatchObject([
+      { kind: "written" },
+      { inDoubt: false, cause: { code: "IN_DOUBT" } },
+      { code: "IN_DOUBT" },
+    ]);
+    expect(await until(cache().get("k"))).toMatchObject({ value: 3 });
+  });
+
   it("wait within their time limit, are not sent after it, and hold up no other key", async () => {
     const slow = cache().update("k", () => scenario.world.sleep(3_000).then(() => 1));
     const calls = ["k", "k", "other"].map((key) => orError(cache().put(key, 2)));

@@ -51,7 +51,7 @@ const setups = fc.record({
 });
 
 type Place = Drawn<typeof places>;
-type Write = Omit<Drawn<typeof writes>, "reopens">;
+type Write = Pick<Drawn<typeof writes>, "call" | "place"> & { hours: number | undefined };
 type Step = Drawn<(typeof STEPS)[number]>;
 type Setup = Drawn<typeof setups>;
 /** A run takes seconds, so a life in whole hours is exact. */

@@ -127,7 +127,7 @@ function failureOf({ key, group }: Named, cause: unknown): FailedPut {
 
 /** Makes a write of an entry that was read. What the caller has changed in it has priority. */
 function asWrite<E extends Named>(entry: E): E {
-  if (!("keyBytes" in entry || "kind" in entry)) return entry;
+  if (typeof entry !== "object" || !("keyBytes" in entry || "kind" in entry)) return entry;
   const { keyBytes, groupBytes, kind: _, receipt: __, ...write } = entry as Record<string, unknown>;
   if (write["ttlMs"] !== undefined) write["expiresAtMs"] = write["siblingsExpireAtMs"] = undefined;
   return { ...write, key: exact(entry.key, keyBytes), group: exact(entry.group, groupBytes) } as E;

@@ -60,7 +60,7 @@ export type WireKey = Pick<PutRequest, "key" | "groupedKey">;
 const NO_CONTEXT = new Uint8Array(0);
 const NO_KEY = new Uint8Array(0);
 
-export function wireKeyOf(full: FullKey): WireKey {
+function wireKeyOf(full: FullKey): WireKey {
   if (!(full instanceof KeyInGroup)) return { key: keyBytes(full), groupedKey: undefined };
   const { group, key } = full;
   return { key: NO_KEY, groupedKey: { $typeName: "coterie.v1.GroupedKey", group, key } };

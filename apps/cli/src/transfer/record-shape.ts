@@ -1,5 +1,6 @@
 import type { BucketInfo, Key, RawSibling } from "@coterie/client";
 import { encodeUtf8, isWellFormed } from "@coterie/core";
+import { checkJsonDepth } from "@coterie/core/internal";
 import { isLosslessNumber, isSafeNumber, parse, stringify } from "lossless-json";
 import { compactJson } from "./compact-json.ts";
 
@@ -122,7 +123,9 @@ function digitsOf(text: string, field: string): string {
 
 /** Keeps the digits of numbers. If a field occurs twice, the last one counts, as with `JSON.parse`. */
 function parseExactly(text: string): object {
-  return parse(text, undefined, { onDuplicateKey: ({ newValue }) => newValue }) as object;
+  return parse(checkJsonDepth(text), undefined, {
+    onDuplicateKey: ({ newValue }) => newValue,
+  }) as object;
 }
 
 function fieldOf(value: unknown, name: string): unknown {

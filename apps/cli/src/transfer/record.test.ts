@@ -89,23 +89,53 @@ test("a line has the definition of its bucket if that is not the default", () =>
   expect(exportLine(PLAIN, { ...entry, siblings })).not.toContain("definition");
 });
 
-const DEEP = `${"[".repeat(100_000)}${"]".repeat(100_000)}`;
+const nested = (levels: number, inner = ""): string =>
+  "[".repeat(levels) + inner + "]".repeat(levels);
 
-test("a line that is nested too deeply is refused by itself, where somebody must go through its levels", () => {
-  const refused = "its values are nested too deeply";
-  expect(parseLine(`{"id":7,"v":${DEEP}}`, "b", BY_ID)).toBe(refused);
-  expect(parseLine(`{"id":"a","v":${DEEP}}`, "b", { ...BY_ID, valueField: "v" })).toBe(refused);
-  expect(parseLine(`{"key":"a","values":[${DEEP}],"context":""}`, "b", undefined)).toBe(refused);
-  expect(parseLine(`{"id":"a","v":${DEEP}}`, "b", BY_ID)).toMatchObject({ key: "a" });
+/** Parses three lines in which somebody must go through this many levels. A record is a level itself. */
+function parseNested(levels: number, inner = "") {
+  const field = nested(levels - 1, inner);
+  return [
+    parseLine(`{"id":7,"v":${field}}`, "b", BY_ID),
+    parseLine(`{"id":"7","v":${field}}`, "b", { ...BY_ID, valueField: "v" }),
+    parseLine(`{"key":"7","values":[[${field}]],"context":""}`, "b", undefined),
+  ];
+}
+
+test.each([1_001, 100_000])(
+  "a line of %i levels is refused by itself, where somebody must go through them",
+  (levels) => {
+    for (const parsed of parseNested(levels))
+      expect(parsed).toBe("it is nested more than 1000 levels deep");
+    expect(parseLine(`{"id":"a","v":${nested(levels)}}`, "b", BY_ID)).toMatchObject({ key: "a" });
+  },
+);
+
+test("a line may have 1,000 levels, and brackets in its texts are none", () => {
+  for (const parsed of parseNested(1_000, JSON.stringify('"[{')))
+    expect(parsed).toMatchObject({ key: "7" });
 });
 
-test("a value that is nested deeply is still JSON after an export and an import", () => {
-  const value = { bytes: encode(DEEP), encoding: "json" as const, expiresAtMs: undefined };
-  const siblings = [{ ...value, writtenAtMs: 1 }];
-  const entry = { key: "k", keyBytes: encode("k"), siblings, context: new Uint8Array(0), receipt };
-  const record = parseLine(exportLine(PLAIN, entry), "b", undefined);
-  expect(record).toMatchObject({ values: [{ encoding: "json" }] });
-});
+test.each([1_000, 1_001, 100_000])(
+  "a value of %i levels is still JSON after an export and an import",
+  (levels) => {
+    const value = {
+      bytes: encode(nested(levels)),
+      encoding: "json" as const,
+      expiresAtMs: undefined,
+    };
+    const siblings = [{ ...value, writtenAtMs: 1 }];
+    const entry = {
+      key: "k",
+      keyBytes: encode("k"),
+      siblings,
+      context: new Uint8Array(0),
+      receipt,
+    };
+    const record = parseLine(exportLine(PLAIN, entry), "b", undefined);
+    expect(record).toMatchObject({ values: [{ encoding: "json" }] });
+  },
+);
 
 test("parts of an exported line may be null, as if they were not there", () => {
   const line = '{"key":"a","values":[1],"context":""';

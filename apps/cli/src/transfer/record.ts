@@ -1,5 +1,6 @@
 import type { EncodingName, RawEntry, RawSibling } from "@coterie/client";
 import { decodeUtf8, encodeUtf8, isWellFormed } from "@coterie/core";
+import { checkJsonDepth, VALUE_DEPTH_MAX } from "@coterie/core/internal";
 import { contextBytesToText } from "../output/key-value-text.ts";
 import {
   type BucketKind,
@@ -82,8 +83,8 @@ export function parseLine(
       ? parseExported(value as Partial<ExportedLine>, bucket)
       : shapeRecord(value, text, shape);
   } catch (error) {
-    // `JSON.parse` reads any depth. Whatever else goes through a value calls itself for each level.
-    if (error instanceof RangeError) return "its values are nested too deeply";
+    // `JSON.parse` reads any depth. Whatever else goes through a value has the limit of `checkJsonDepth`.
+    if (error instanceof RangeError) return `it is nested more than ${VALUE_DEPTH_MAX} levels deep`;
     throw error;
   }
 }
@@ -148,7 +149,7 @@ function bytesOf(
 ): { bytes: Uint8Array; encoding: EncodingName } | undefined {
   switch (encoding) {
     case "json":
-      return { bytes: encodeUtf8(JSON.stringify(value)), encoding };
+      return { bytes: encodeUtf8(checkJsonDepth(JSON.stringify(value))), encoding };
     case "json-text":
       return typeof value === "string" ? { bytes: encodeUtf8(value), encoding: "json" } : undefined;
     case "utf8":
@@ -173,10 +174,10 @@ function showValue({ bytes, encoding }: RawSibling): { value: unknown; encoding:
   try {
     const value: unknown = JSON.parse(text);
     // Parsing would change long numbers, duplicate fields and the spelling. Then the text itself is the value.
-    const isExact = JSON.stringify(value) === text;
+    const isExact = checkJsonDepth(text) === JSON.stringify(value);
     return isExact ? { value, encoding } : { value: text, encoding: "json-text" };
   } catch (error) {
-    // It is JSON, but nested too deeply for `stringify`.
+    // It is JSON, but nested too deeply to be imported as a part of the line.
     if (error instanceof RangeError) return { value: text, encoding: "json-text" };
     return { value: base64(bytes), encoding: "bytes" };
   }

@@ -1,3 +1,4 @@
+import { checkJsonDepth, VALUE_DEPTH_MAX } from "@coterie/core/internal";
 import { CoterieError } from "../core/coterie-error.ts";
 
 /**
@@ -8,13 +9,13 @@ import { CoterieError } from "../core/coterie-error.ts";
 export function canonical(value: unknown): string {
   try {
     const text = JSON.stringify(value) as string | undefined;
-    return text === undefined ? "null" : sorted(JSON.parse(text));
+    return text === undefined ? "null" : sorted(JSON.parse(checkJsonDepth(text)));
   } catch (cause) {
     if (!(cause instanceof RangeError)) throw cause;
     // Nodes do not look into values, so another client can store one of any depth.
     throw new CoterieError(
       "UNREADABLE",
-      "a value is nested too deeply to be merged: replace it with a put",
+      `a value is nested more than ${VALUE_DEPTH_MAX} levels deep, and cannot be merged: replace it with a put`,
       { cause },
     );
   }

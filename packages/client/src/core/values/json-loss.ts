@@ -1,3 +1,5 @@
+import { VALUE_DEPTH_MAX } from "@coterie/core/internal";
+
 /**
  * A part of a value that JSON leaves out or changes. A read would then return something other than what was written.
  */
@@ -10,9 +12,6 @@ export interface JsonLoss {
   /** Whether even a schema could not restore the part from JSON. */
   readonly isHopeless: boolean;
 }
-
-/** Deeper values are refused. `JSON.stringify`, schemas and merges call themselves for each level. */
-export const VALUE_DEPTH_MAX = 1_000;
 
 /**
  * Finds the parts of a value that JSON would lose, in their order. An `undefined` field is no loss, because reading it

@@ -1,4 +1,5 @@
-import { hasMethods, VALUE_DEPTH_MAX } from "./json-loss.ts";
+import { VALUE_DEPTH_MAX } from "@coterie/core/internal";
+import { hasMethods } from "./json-loss.ts";
 
 /**
  * Copies an argument that is used after its call has returned a promise, because the caller may change it by then.

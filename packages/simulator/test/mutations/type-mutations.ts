@@ -47,8 +47,8 @@ export const TYPE_MUTATIONS: readonly Mutation[] = [
     "a removal removes nothing",
     edit(REMOVED, "coveredEntries(versions, mayReturn)", "coveredEntries([], mayReturn)"),
   ),
-  mutationIn(
-    TYPES,
+  mutationShownBy(
+    { file: "repeated-removals.test.ts", title: "a delete that arrives a second time" },
     "later removals do not name a request whose removals a node has looked up",
     edit("node/requests/data-types/data-type-requests.js", "request.retry = true", "void 0"),
   ),

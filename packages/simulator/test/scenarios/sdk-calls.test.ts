@@ -109,20 +109,28 @@ it.each(["n1", "n2", "n3"])(
   },
 );
 
-it("an increment after a blocked event loop counts once", async () => {
-  const hits = app.store.bucket("b", { type: counter() });
-  await until(hits.increment("k"));
-  app.process.pause();
-  // A process that runs again makes its next call before it reads from its sockets.
-  for (const node of NODES) scenario.world.network.hold(node, "app");
-  await scenario.run(6_000);
-  app.process.resume();
-  const call = orError(hits.increment("k"));
-  await scenario.run(5);
-  for (const node of NODES) scenario.world.network.release(node, "app");
-  expect(await until(call)).toMatchObject({ kind: "written" });
-  expect(await until(hits.get("k"))).toMatchObject({ value: 2 });
-});
+// Only the process that got an increment can repeat it. After a restart, one on an old session would stay in doubt.
+it.each(["run on", "restart"])(
+  "an increment after a blocked event loop counts once, if the nodes %s",
+  async (nodes) => {
+    const hits = app.store.bucket("b", { type: counter() });
+    await until(hits.increment("k"));
+    app.process.pause();
+    // A process that runs again makes its next call before it reads from its sockets.
+    for (const node of NODES) scenario.world.network.hold(node, "app");
+    await scenario.run(6_000);
+    app.process.resume();
+    const call = orError(hits.increment("k"));
+    await scenario.run(5);
+    if (nodes === "restart") {
+      scenario.crash("n1", "n2", "n3");
+      await scenario.start("n1", "n2", "n3");
+    }
+    for (const node of NODES) scenario.world.network.release(node, "app");
+    expect(await until(call)).toMatchObject({ kind: "written" });
+    expect(await until(hits.get("k"))).toMatchObject({ value: 2 });
+  },
+);
 
 const cache = () => app.store.bucket<number | string>("cache", { merge: "lww" });
 

@@ -127,7 +127,9 @@ async function lookUpWithN1ThenLoseIt(
   scenario.heal();
   await scenario.run(1_200);
   if ("code" in found) return "refused";
-  await update("n3", { ...request, changes: found.changes });
+  // A node of release 0.2.0 ignores `atLeast`, and fetches nothing first. Then only the look-up protects the key.
+  const changes = found.changes.map(({ atLeast: _, ...change }) => change);
+  await update("n3", { ...request, changes });
   return "carried out";
 }
 

@@ -25,14 +25,20 @@ print();
 
 async function plant(mutation: Mutation): Promise<void> {
   if (isOver()) return;
+  const beganMs = performance.now();
+  let finding: Finding = { by: "nothing" };
   try {
-    const finding = await findBug(mutation);
-    findings[mutation.name] = finding;
-    console.error(`found by ${finderOf(finding)}: ${mutation.name}`);
+    finding = await findBug(mutation);
   } catch (error) {
     // Ctrl-C also ends the processes that look for bugs.
-    if (!isOver()) throw error;
+    if (isOver()) return;
+    console.error(`the search for "${mutation.name}" has failed: ${error}`);
   }
+  findings[mutation.name] = finding;
+  const progress = `${Object.keys(findings).length}/${chosen.length}`;
+  const seconds = ((performance.now() - beganMs) / 1000).toFixed(1);
+  const outcome = finding.by === "nothing" ? "MISSED" : `found by ${finderOf(finding)}`;
+  console.error(`${progress} ${seconds} s, ${outcome}: ${mutation.name}`);
 }
 
 function print(): void {

@@ -3,6 +3,7 @@ import { createRequire } from "node:module";
 import { dirname, join } from "node:path";
 import { fileURLToPath } from "node:url";
 import { promisify } from "node:util";
+import { ENGINE_FLAGS } from "../../src/engine-flags.ts";
 import type { Mutation, ScenarioName } from "./mutation.ts";
 
 /** What has shown a planted bug. */
@@ -29,9 +30,13 @@ async function runSeeds(
   operations: number,
 ): Promise<Finding> {
   const args = [edits, 1, seedsMax, operations, setting].map((each) => JSON.stringify(each));
-  const { stdout } = await promisify(execFile)(process.execPath, [pathOf("hunt.mjs"), ...args], {
-    cwd,
-  });
+  const { stdout } = await promisify(execFile)(
+    process.execPath,
+    [...ENGINE_FLAGS, pathOf("hunt.mjs"), ...args],
+    {
+      cwd,
+    },
+  );
   const { found } = JSON.parse(stdout) as { found?: { seed: number; checker: string } };
   return found ? { by: "seed", seed: found.seed, checker: found.checker } : { by: "nothing" };
 }

@@ -17,6 +17,7 @@ import { buildNodeReplication, type NodeReplication } from "./assembly/node-repl
 import { buildNodeServices } from "./assembly/node-services.ts";
 import type { Cluster } from "./cluster/cluster.ts";
 import type { NodeReadiness } from "./cluster/node-readiness.ts";
+import { type RemovalNotice, whyRemovedIsRefused } from "./cluster/removed-node.ts";
 import type { FeedReader } from "./feed/feed-reader.ts";
 import type { NodePorts } from "./node-ports.ts";
 import type { ClientSessions } from "./operations/client-sessions.ts";
@@ -26,6 +27,7 @@ import type { RepairOperations } from "./operators/repair-operations.ts";
 import type { ClientService } from "./requests/client-service.ts";
 import type { RingReportPoller } from "./ring-changes/ring-report-poller.ts";
 import { AdmissionService } from "./start/admission-service.ts";
+import { JoinRefused } from "./start/ask-to-join.ts";
 import { checkOwnAddress } from "./start/check-own-address.ts";
 import { FoundingGrants } from "./start/founding-grants.ts";
 import { type Beginning, NodeStart } from "./start/node-start.ts";
@@ -95,7 +97,10 @@ export class StorageNode {
   readonly #startedBeforeDialling: readonly Background[];
   /** Started after the first member has been dialled. */
   readonly #startedAfterDialling: readonly Background[];
-  #stopped = false;
+  /** Set when the node stops serving. Resolves when no request runs any more. */
+  #ending: Promise<void> | undefined;
+  /** Set when the node hears that it was removed. Resolves when that is stored and reported. */
+  #removal: Promise<void> | undefined;
   #isStoreClosed = false;
 
   private constructor(config: StorageNodeConfig, given: NodePorts, local: LocalState) {
@@ -147,7 +152,7 @@ export class StorageNode {
       grants,
       acceptor,
       readiness,
-      isStopped: () => this.#stopped,
+      isStopped: () => this.#ending !== undefined,
       serve: (...entry) => this.#serve(...entry),
     });
 
@@ -163,7 +168,9 @@ export class StorageNode {
       admissionService,
       nodeStart,
     });
-    connectCallbacks(network, replication, linearizable, services);
+    connectCallbacks(network, replication, linearizable, services, (notice) => {
+      this.#removal ??= this.#endAsRemoved(notice, onEvent);
+    });
     this.access = network.access;
     this.clients = services.clients;
     this.clientSessions = services.clientSessions;
@@ -212,7 +219,7 @@ export class StorageNode {
     ];
   }
 
-  /** Reads the data directory. Throws `StartRefused` or `StoreFailure`. */
+  /** Reads the data directory. Throws `StartRefused` or `StoreFailure`, and `JoinRefused` if the node was removed. */
   static async open(config: StorageNodeConfig, ports: NodePorts<AnyMailbox>): Promise<StorageNode> {
     const { valueBytesMax } = config.limits;
     if (valueBytesMax > VALUE_BYTES_LARGEST) {
@@ -221,9 +228,12 @@ export class StorageNode {
       );
     }
     const local = await openLocalState(config, ports);
+    if (await local.facts.wasRemoved())
+      throw new JoinRefused(whyRemovedIsRefused(local.birth.nodeId));
     // From here on, the mailboxes are used only through `local.store`, which adapts those of earlier releases.
     const node = new StorageNode(config, ports as NodePorts, local);
     if (local.birth.cluster !== undefined) await node.#network.installedRing.restore();
+    await node.#refuseIfRemoved();
     await node.#replication.buckets.load();
     await node.#network.users.load();
     await node.#replication.copiedPartitions.load();
@@ -285,14 +295,42 @@ export class StorageNode {
   /**
    * Resolves when the node serves clients or was stopped. Throws `StartRefused` or `JoinRefused` if it cannot start.
    */
-  begin(beginning: Beginning | undefined): Promise<void> {
-    return this.#nodeStart.begin(beginning);
+  async begin(beginning: Beginning | undefined): Promise<void> {
+    await this.#nodeStart.begin(beginning);
+    await this.#refuseIfRemoved();
+  }
+
+  async #refuseIfRemoved(): Promise<void> {
+    if (this.#removal === undefined) return;
+    await this.#removal;
+    throw new JoinRefused(whyRemovedIsRefused(this.id));
+  }
+
+  /** Stops serving at once. The event comes last, because its receiver ends the process. */
+  async #endAsRemoved(notice: RemovalNotice, onEvent: NodePorts["onEvent"]): Promise<void> {
+    this.#ending ??= this.#stopServing();
+    try {
+      if (notice === "certain") await this.#local.facts.markRemoved();
+    } catch (error) {
+      onEvent({
+        type: "fault",
+        doing: "storing that this node was removed",
+        detail: String(error),
+      });
+    }
+    onEvent({ type: "barred", reason: whyRemovedIsRefused(this.id) });
   }
 
   /** Refuses new requests, lets running ones finish, then closes sessions and shards. Idempotent. */
   async stop(): Promise<void> {
-    if (this.#stopped) return;
-    this.#stopped = true;
+    this.#ending ??= this.#stopServing();
+    await this.#ending;
+    if (this.#isStoreClosed) return;
+    this.#isStoreClosed = true;
+    await this.#local.store.close();
+  }
+
+  async #stopServing(): Promise<void> {
     this.#readiness.refuseRequests();
     this.clients.longPolls.stop();
     this.#network.membership.stop();
@@ -317,13 +355,10 @@ export class StorageNode {
     this.#network.peers.close();
     // Copies that were on their way have just failed. Their hints must reach the shards before these close.
     await sleep(this.#timers, 0);
-    this.#isStoreClosed = true;
-    await this.#local.store.close();
   }
 
   #serve({ founder }: JoinedCluster, members: readonly string[], isFounding: boolean): void {
     this.#admissionService.start(founder);
-    this.#readiness.becomeReady();
     for (const each of this.#startedBeforeDialling) each.start();
     for (const [id, address] of this.#local.remembered) {
       // All owners are dialled, also silent ones. An owner that comes back with an empty disk learns from this that its

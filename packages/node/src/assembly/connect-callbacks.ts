@@ -1,4 +1,5 @@
 import { boundariesOf } from "../cluster/boundaries.ts";
+import { type RemovalNotice, removalNoticeIn } from "../cluster/removed-node.ts";
 import type { NodeLinearizableKeys } from "./node-linearizable-keys.ts";
 import type { NodeNetwork } from "./node-network.ts";
 import type { NodeReplication } from "./node-replication.ts";
@@ -33,10 +34,15 @@ export function connectCallbacks(
   }: NodeReplication,
   { linearizableUpkeep, abandonedReservations }: NodeLinearizableKeys,
   { clients, regionComparison }: NodeServices,
+  onRemoved: (notice: RemovalNotice) => void,
 ): void {
   peers.hooks = {
     hello: () => cluster.hello(),
     check: (id, theirs, identity) => greeting.check(theirs, identity, id),
+    onAnswer: (theirs, address, identity) => {
+      const notice = removalNoticeIn(theirs, address, identity, cluster);
+      if (notice !== undefined) onRemoved(notice);
+    },
     onUp: (id) => {
       processes.heard(id);
       void buckets.exchangeWith(id);
@@ -48,6 +54,11 @@ export function connectCallbacks(
     onArrival: (id) => processes.heard(id),
   };
   installedRing.onState = (state) => {
+    if (state.value.record.removed.includes(cluster.self)) {
+      // Nodes that were removed with this one may reach nobody else.
+      void ringGossip.spread();
+      return onRemoved("certain");
+    }
     ringRegisterClient.learn(state);
     eraSync.onRing(state.value.record);
     leftoverRemover.onRing(state.value.record);

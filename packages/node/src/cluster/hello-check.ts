@@ -35,9 +35,6 @@ export class HelloCheck {
   whyRefused(theirs: NodeHello, meant?: NodeId): string | undefined {
     const { address, startId, cluster } = this.#parts;
     const { self } = cluster;
-    if (cluster.hasRing && cluster.ring.record.removed.includes(theirs.nodeId)) {
-      return whyRemovedIsRefused(theirs.nodeId);
-    }
     const who = `node ${theirs.nodeId} at ${theirs.address}`;
     if (commonProtocol(theirs) === undefined)
       return whyNoCommonProtocol(who, theirs, `node ${self}`);
@@ -48,6 +45,9 @@ export class HelloCheck {
     const areMembers = cluster.clusterId.length > 0 && theirs.clusterId.length > 0;
     if (areMembers && !bytesEqual(theirs.clusterId, cluster.clusterId)) {
       return this.#whyOtherCluster(theirs, who);
+    }
+    if (cluster.hasRing && cluster.ring.record.removed.includes(theirs.nodeId)) {
+      return whyRemovedIsRefused(theirs.nodeId);
     }
     if (meant !== undefined && theirs.nodeId !== meant) {
       return `${theirs.address} is node ${theirs.nodeId}, not ${meant}`;

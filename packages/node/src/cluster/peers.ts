@@ -34,6 +34,8 @@ interface Peer {
   readonly rhythm: PhiAccrual;
   /** The cost of asking this peer in milliseconds, when it was last computed. */
   cost: number;
+  /** Resolves when the first attempt to connect has ended. */
+  readonly tried: Promise<void>;
 }
 
 export interface PeersParts {
@@ -53,6 +55,8 @@ export interface PeerHooks {
     theirs: NodeHello,
     identity: Identity | undefined,
   ) => string | undefined;
+  /** Receives the hello of every node that this one has dialled. */
+  readonly onAnswer?: (theirs: NodeHello, address: string, identity: Identity | undefined) => void;
   readonly onUp: (id: NodeId) => void;
   readonly onArrival: (id: NodeId) => void;
   readonly boundaryTo?: (id: NodeId) => Boundary | undefined;
@@ -135,6 +139,10 @@ export class Peers {
       acceptablePauseMs: LINK_LIMITS.heartbeatMs,
     });
     let wasOpen = false;
+    let onTried: () => void;
+    const tried = new Promise<void>((resolve) => {
+      onTried = resolve;
+    });
     const link = this.#open(address, id, {
       circuit: {},
       onCircuit: (state, reason) => {
@@ -145,15 +153,22 @@ export class Peers {
       },
       onState: (state) => {
         if (state === "up") onUp(id);
+        if (state !== "connecting") onTried();
       },
       onArrival: (monotonicMs) => {
         rhythm.heartbeat(monotonicMs);
         onArrival(id);
       },
     });
-    this.#peers.set(id, { link, latency: new Latency(ASSUMED_LATENCY_MS), rhythm, cost: DOUBT_MS });
+    const latency = new Latency(ASSUMED_LATENCY_MS);
+    this.#peers.set(id, { link, latency, rhythm, cost: DOUBT_MS, tried });
     this.#ranked = RANKED_MAX;
     link.connect();
+  }
+
+  /** Resolves when each of the present links has connected or failed at least once. */
+  async untilTried(): Promise<void> {
+    await Promise.all([...this.#peers.values()].map(({ tried }) => tried));
   }
 
   /** Closes the link to a node that will never come back. */
@@ -196,7 +211,8 @@ export class Peers {
         timers,
         random,
         hello: this.hooks.hello,
-        check: (theirs) => {
+        check: (theirs, identity) => {
+          this.hooks.onAnswer?.(theirs, address, identity);
           end(theirs);
           return "asked";
         },
@@ -341,7 +357,7 @@ export class Peers {
     onRefused: (reason: string) => void = () => {},
   ): Link {
     const { clock, timers, random, dialer } = this.#parts;
-    const { hello, check, boundaryTo } = this.hooks;
+    const { hello, check, onAnswer, boundaryTo } = this.hooks;
     return new PeerLink({
       address,
       dialer,
@@ -350,6 +366,7 @@ export class Peers {
       random,
       hello,
       check: (theirs, identity) => {
+        onAnswer?.(theirs, (id && this.addressOf(id)) ?? address, identity);
         const fault = check(id, theirs, identity);
         if (fault !== undefined) onRefused(fault);
         return fault;

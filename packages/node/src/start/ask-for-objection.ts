@@ -1,7 +1,6 @@
 import { bytesEqual, type Clock, type NodeId, sleep, type Timers } from "@coterie/core";
 import type { Cluster } from "../cluster/cluster.ts";
 import type { Peers } from "../cluster/peers.ts";
-import { whyRemovedIsRefused } from "../cluster/removed-node.ts";
 
 /** How long the original of a copy has to come back. Enough for a restart, not for a repair of the machine. */
 const RETURN_WAIT_MS = 5_000;
@@ -44,12 +43,6 @@ export async function askForObjection(
     const passedMs = clock.monotonicMs() - startMs;
     const hellos = await Promise.all(addresses.map((each) => peers.helloAt(each, ASK_MS)));
     if (isStopped()) return undefined;
-    // With TLS, the certificate of a removed node is refused, and that hello names no cluster.
-    const removed = whyRemovedIsRefused(self);
-    if (
-      hellos.some((theirs) => theirs?.clusterId.length === 0 && theirs.refused?.message === removed)
-    )
-      return removed;
     const members = hellos.filter(
       (theirs) => theirs !== undefined && bytesEqual(theirs.clusterId, cluster.clusterId),
     );

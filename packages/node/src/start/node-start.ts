@@ -24,6 +24,7 @@ import type { NodeReadiness } from "../cluster/node-readiness.ts";
 import type { Peers } from "../cluster/peers.ts";
 import type { NodeEvent } from "../node-event.ts";
 import type { InstalledRing } from "../ring/installed/installed-ring.ts";
+import type { RingGossip } from "../ring/installed/ring-gossip.ts";
 import type { Lives } from "../storage/lives.ts";
 import type { JoinedCluster, NodeBirth } from "../storage/node-birth.ts";
 import { type NodeFacts, StartRefused } from "../storage/node-facts.ts";
@@ -66,9 +67,10 @@ export interface NodeStartParts {
   readonly users: Pick<Users, "learn">;
   readonly grants: FoundingGrants;
   readonly installedRing: InstalledRing;
+  readonly ringGossip: Pick<RingGossip, "agreeWith">;
   readonly acceptor: RingRegisterAcceptor;
   readonly cluster: Cluster;
-  readonly readiness: Pick<NodeReadiness, "whyNotReady" | "setNotReady">;
+  readonly readiness: Pick<NodeReadiness, "whyNotReady" | "setNotReady" | "becomeReady">;
   readonly greeting: Greeting;
   readonly peers: Peers;
   readonly clock: Clock;
@@ -212,6 +214,12 @@ export class NodeStart {
     }
     this.#serve(cluster, members, "member");
     if (seeds.length > 0) void introduce(seeds, this.#parts);
+    // The cluster may have removed this node, or forced the ring without it. Nodes that come back together would make
+    // quorums under their old ring, so the owners are asked before the first client is served.
+    const { peers, ringGossip, readiness } = this.#parts;
+    await peers.untilTried();
+    await Promise.all(peers.up().map((id) => ringGossip.agreeWith(id)));
+    if (!isStopped()) readiness.becomeReady();
   }
 
   /**
@@ -403,6 +411,7 @@ export class NodeStart {
     assert(!this.#belongs, "a node enters one cluster");
     this.#belongs = true;
     this.#parts.cluster.intendToFound(false);
+    if (role !== "member") this.#parts.readiness.becomeReady();
     this.#parts.serve(joined, members, role === "founder" || role === "firstOwner");
     this.#order?.answer(role === "founder" ? "founded" : "existed");
   }

@@ -24,6 +24,7 @@ export class StartRefused extends Error {
 const BIRTH = "node/birth";
 const REGISTER = "node/register";
 const INCARNATION = "node/incarnation";
+const REMOVED = "node/removed";
 const MEMBER = "member/";
 const RING_LEFT = "ring-left";
 const ERAS_KNOWN = "node/knew-eras";
@@ -91,6 +92,15 @@ export class NodeFacts {
     if (!(await this.hasEverKnownEras())) return;
     await this.#store.putMeta(ERAS_KNOWN, undefined);
     this.#hasEverKnownEras = false;
+  }
+
+  /** Whether this node has heard that it was removed from its cluster. */
+  async wasRemoved(): Promise<boolean> {
+    return (await this.#store.meta(REMOVED)).length > 0;
+  }
+
+  markRemoved(): Promise<void> {
+    return this.#store.putMeta(REMOVED, new Uint8Array());
   }
 
   /** The last known addresses of the other members. A node that restarts finds them without its seeds. */

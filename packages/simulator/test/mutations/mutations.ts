@@ -16,6 +16,7 @@ import { REGION_HOME_MUTATIONS } from "./region-home-mutations.ts";
 import { REGION_QUORUM_MUTATIONS } from "./region-quorum-mutations.ts";
 import { REGION_REPAIR_MUTATIONS } from "./region-repair-mutations.ts";
 import { REGION_SEED_MUTATIONS } from "./region-seed-mutations.ts";
+import { REMOVED_NODE_MUTATIONS } from "./removed-node-mutations.ts";
 import { SDK_MUTATIONS } from "./sdk-mutations.ts";
 import { TYPE_MUTATIONS } from "./type-mutations.ts";
 import { WATCH_MUTATIONS } from "./watch-mutations.ts";
@@ -459,6 +460,7 @@ export const MUTATIONS: readonly Mutation[] = [
   ...RANGE_MUTATIONS,
   ...REGION_REPAIR_MUTATIONS,
   ...REGION_CLIENT_MUTATIONS,
+  ...REMOVED_NODE_MUTATIONS,
   ...SDK_MUTATIONS,
   ...GROUP_MUTATIONS,
   ...FEED_MUTATIONS,

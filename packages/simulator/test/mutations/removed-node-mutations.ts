@@ -1,0 +1,39 @@
+import { edit, type Mutation, mutationShownBy } from "./mutation.ts";
+
+const file = "removed-nodes.test.ts";
+const CALLBACKS = "node/assembly/connect-callbacks.js";
+const START = "node/start/node-start.js";
+
+/** Bugs that let a removed node serve, or stop one that must go on. */
+export const REMOVED_NODE_MUTATIONS: readonly Mutation[] = [
+  mutationShownBy(
+    { file, title: "stops when the cut heals" },
+    "removed nodes: a refusal does not count while other nodes admit the node",
+    edit(CALLBACKS, "notice !== undefined", "notice !== undefined && peers.up().length === 0"),
+  ),
+  mutationShownBy(
+    { file, title: "learn its end from the ring" },
+    "removed nodes: a node serves under a ring that has removed it",
+    edit(CALLBACKS, "state.value.record.removed.includes(cluster.self)", "false"),
+  ),
+  mutationShownBy(
+    { file, title: "remember their removal" },
+    "removed nodes: a restart forgets the removal",
+    edit("node/storage-node.js", 'notice === "certain"', "false"),
+  ),
+  mutationShownBy(
+    { file, title: "never begins to serve" },
+    "removed nodes: a node serves before the owners have answered",
+    edit(START, 'role !== "member"', "true"),
+  ),
+  mutationShownBy(
+    { file, title: "under the forced ring" },
+    "removed nodes: a node that was given up begins under its old ring",
+    edit(START, "ringGossip.agreeWith(id)", "id"),
+  ),
+  mutationShownBy(
+    { file, title: "have removed each other" },
+    "removed nodes: the word of a removed node counts",
+    edit("node/cluster/removed-node.js", "cluster.ring.record.removed.includes(sender)", "false"),
+  ),
+];

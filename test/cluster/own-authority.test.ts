@@ -177,16 +177,21 @@ describe.skipIf(!hasOpenSsl)(
       expect(await node.run("stolen", "get", "carts", "k")).toMatchObject({ stdout: "v" });
     });
 
-    test("a removed node that starts at another address ends, and says why", async () => {
+    test("a removed node that starts at another address ends, says why, and remembers it", async () => {
       const [port] = await freePorts(1);
-      const removed = new CoterieProcess([
-        ...["node", "--listen", `127.0.0.1:${port}`, "--join", node.address],
-        ...["--data", file("data-1"), "--tls-cert", file("n2.crt")],
-      ]);
-      processes.push(removed);
-      const { code, stderr } = await removed.finished;
-      expect(code).toBeGreaterThan(0);
-      expect(stderr).toContain("n2 was removed from the cluster for good");
+      for (const isTold of [true, false]) {
+        const removed = new CoterieProcess([
+          ...["node", "--listen", `127.0.0.1:${port}`, "--join", node.address],
+          ...["--data", file("data-1"), "--tls-cert", file("n2.crt")],
+        ]);
+        processes.push(removed);
+        const { code, stderr } = await removed.finished;
+        expect(code).toBe(6);
+        expect(stderr).toContain("n2 was removed from the cluster for good");
+        expect(stderr.includes("the other members refuse this node"), stderr).toBe(isTold);
+      }
+      const copy = new CoterieProcess(["restore", file("data-1"), file("saved"), "--new-cluster"]);
+      expect(await copy.finished).toMatchObject({ code: 0 });
     });
 
     test("a node without clientAuth serves alone, with a warning", async () => {

@@ -175,7 +175,7 @@ test.each([
   ["--regions eu", "2 to 10 different regions"],
   ["--regions eu,../us", "2 to 10 different regions"],
   ["--regions eu,us --nodes 5", "use --nodes 6 or more"],
-  ["--regions eu,us --delay 2s", "0ms to 400ms"],
+  ["--regions eu,us --delay 2s", "0ms to 500ms"],
 ])("dev %s is refused, and creates nothing", async (flags, why) => {
   const path = join(directory.path, "refused");
   const { code, stderr } = await coterie(["dev", "--data", path, ...flags.split(" ")]);
@@ -198,3 +198,30 @@ test("the regions of dev go on alone while SIGUSR2 cuts them apart, and catch up
   dev.signal("SIGUSR2");
   await reaches("during");
 });
+
+test("regions at the two ends of the earth work with TLS, and meet again after a cut", async () => {
+  for (const each of started) each.signal("SIGTERM");
+  await Promise.all([...started].map((each) => each.finished));
+  const far = join(directory.path, "far");
+  await start("--data", far, "--regions", "eu,us", "--delay", "500ms", "--tls");
+  const cert = join(far, "certs", "admin.crt");
+  const at = async (node: number, line: string): Promise<string> => {
+    const ended = await command([...line.split(" "), "--tls-cert", cert], nodes[node]!.address);
+    expect(ended.code, `${line}: ${ended.stderr}`).toBe(0);
+    return ended.stdout;
+  };
+  await at(0, "bucket create carts");
+  await at(3, "bucket create accounts --mode linearizable --home all");
+  await at(4, "feed enable carts");
+  await at(0, "put carts alice milk --regions each");
+  expect(await at(3, "get carts alice --strict")).toContain("milk");
+  await at(1, "put accounts ada 100");
+  expect(await at(5, "get accounts ada")).toContain("100");
+
+  dev.signal("SIGUSR2");
+  await eventually(async () => expect(await at(0, "members")).toContain("dead"));
+  await at(0, "put carts bob tea --strict");
+  dev.signal("SIGUSR2");
+  await eventually(async () => expect(await at(3, "get carts bob")).toContain("tea"));
+  await eventually(async () => expect(await at(0, "status")).toMatch(/us +3 of 3/));
+}, 240_000);

@@ -113,7 +113,7 @@ export class StorageNode {
     const { address } = config;
     const { store, facts, birth, acceptor, lives, remembered } = local;
     const network = buildNodeNetwork(config, ports, local);
-    const { ringGossip, cluster, ringRegisterClient } = network;
+    const { ringGossip, cluster } = network;
     const common = commonParts(ports, local, network);
     const health = buildNodeHealth(config, ports, local, network);
     const { readiness } = health;
@@ -130,16 +130,7 @@ export class StorageNode {
 
     // The start of this node, and of others that join.
     const grants = new FoundingGrants(store);
-    const admissionService = new AdmissionService({
-      ...common,
-      readiness,
-      buckets,
-      grants,
-      newestRegister: async (withinMs) => {
-        const read = await ringRegisterClient.read(withinMs);
-        return read.type === "ok" ? read.value : undefined;
-      },
-    });
+    const admissionService = new AdmissionService({ ...common, readiness, buckets, grants });
     const nodeStart = new NodeStart({
       ...common,
       defaultN: replication.bucketFinder.defaultN,

@@ -48,6 +48,8 @@ export interface PeerLinkOptions<Hello, Call, Reply, Theirs = Hello> {
   readonly limits?: Partial<LinkLimits>;
   /** Takes the place of `limits.inFlightMax` if that may change. Asked for each frame. */
   readonly inFlightMax?: () => number;
+  /** Is added to `limits.connectTimeoutMs` for a peer that may be far away. Asked for each attempt. */
+  readonly handshakeMs?: () => number;
   /**
    * If true, waiting calls end as `notSent` when the session breaks or an attempt to connect fails. By default they
    * wait until their deadline.
@@ -97,6 +99,7 @@ export class PeerLink<Hello, Call extends AnyCall, Reply extends AnyReply, Their
   #pulse: Pulse;
   /** While `connecting`: when the attempt times out. While `down`: when the next one begins. */
   #attemptMs = 0;
+  #connectTimeoutMs = 0;
   #upMs = 0;
 
   constructor(options: PeerLinkOptions<Hello, Call, Reply, Theirs>) {
@@ -219,10 +222,11 @@ export class PeerLink<Hello, Call extends AnyCall, Reply extends AnyReply, Their
   }
 
   #dial(): void {
-    const { clock, dialer, hello } = this.#options;
+    const { clock, dialer, hello, handshakeMs } = this.#options;
     const session = ++this.#session;
     this.#unwritten = 1;
-    this.#attemptMs = clock.monotonicMs() + this.#limits.connectTimeoutMs;
+    this.#connectTimeoutMs = this.#limits.connectTimeoutMs + (handshakeMs?.() ?? 0);
+    this.#attemptMs = clock.monotonicMs() + this.#connectTimeoutMs;
     const channel = dialer.dial(this.#address, {
       frame: (frame) => {
         if (session === this.#session) this.#receive(frame);
@@ -346,7 +350,7 @@ export class PeerLink<Hello, Call extends AnyCall, Reply extends AnyReply, Their
     if (this.#state === "down" && monotonicMs >= this.#attemptMs) {
       this.#dial();
     } else if (this.#state === "connecting" && monotonicMs >= this.#attemptMs) {
-      this.#fail(`no answer from ${this.#address} within ${this.#limits.connectTimeoutMs} ms`);
+      this.#fail(`no answer from ${this.#address} within ${this.#connectTimeoutMs} ms`);
     } else if (this.#state === "up" && monotonicMs >= this.#pulse.silentAtMs) {
       this.#fail(`${this.#address} was silent for ${this.#limits.silenceMs} ms`);
     } else if (

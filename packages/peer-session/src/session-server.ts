@@ -182,7 +182,7 @@ class ServerSession<Hello, Call extends AnyCall, Reply extends AnyReply, Theirs>
   /** Set when the session ends as soon as nothing is in flight. */
   #endReason: string | undefined;
   #inFlight = 0;
-  #longPolls = 0;
+  readonly #longPolls = new Set<Call>();
   #heldBytes = 0;
   #writingCount = 0;
   #writingBytes = 0;
@@ -241,7 +241,7 @@ class ServerSession<Hello, Call extends AnyCall, Reply extends AnyReply, Theirs>
       if (this.#closed) return;
       const callBytes = this.#options.weighCall?.(call) ?? 0;
       this.#inFlight++;
-      if (this.#options.isLongPoll?.(call)) this.#longPolls++;
+      if (this.#options.isLongPoll?.(call)) this.#longPolls.add(call);
       this.#heldBytes += callBytes;
       this.#carryOut(call, callBytes, monotonicMs);
     }
@@ -320,7 +320,7 @@ class ServerSession<Hello, Call extends AnyCall, Reply extends AnyReply, Theirs>
 
   #answer(call: Call, callBytes: number, reply: Reply): void {
     if (this.#closed) return;
-    if (this.#longPolls > 0 && this.#options.isLongPoll?.(call)) this.#longPolls--;
+    if (this.#longPolls.size > 0) this.#longPolls.delete(call);
     let answered = reply.id === call.id ? reply : { ...reply, id: call.id };
     let replyBytes = this.#options.weighReply?.(answered) ?? 0;
     if (replyBytes > this.#limits.replyBytesMax) {
@@ -416,7 +416,7 @@ class ServerSession<Hello, Call extends AnyCall, Reply extends AnyReply, Theirs>
   /** Stops reading at the limit and resumes at half of it, because each pause costs the transport something. */
   #regulate(): void {
     const { inFlightMax, heldBytesMax } = this.#limits;
-    const inFlight = this.#inFlight - this.#longPolls;
+    const inFlight = this.#inFlight - this.#longPolls.size;
     if (!this.#paused) {
       if (inFlight < inFlightMax && this.#heldBytes < heldBytesMax) return;
       this.#paused = true;

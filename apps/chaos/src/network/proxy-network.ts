@@ -111,11 +111,15 @@ export class ProxyNetwork implements FaultyNetwork {
     const onward = connect({ port, host: "127.0.0.1", noDelay: true, allowHalfOpen: true });
     const there = from === undefined ? OPEN : this.route(from, id);
     const back = from === undefined ? OPEN : this.route(id, from);
+    const openMs = performance.now() + there.delayMs + back.delayMs;
     const connection: Connection = {
       from,
       to: id,
       sockets: [dialled, onward],
-      pumps: [new ProxyPump(dialled, onward, there), new ProxyPump(onward, dialled, back)],
+      pumps: [
+        new ProxyPump(dialled, onward, there, openMs),
+        new ProxyPump(onward, dialled, back, openMs),
+      ],
     };
     this.#connections.add(connection);
     for (const socket of connection.sockets) {

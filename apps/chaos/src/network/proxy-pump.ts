@@ -26,13 +26,14 @@ export class ProxyPump {
   #end: "open" | "ended" | "broken" = "open";
   #timer: NodeJS.Timeout | undefined;
 
-  constructor(source: Socket, sink: Socket, route: Route) {
+  /** `openMs`: when the connection would be open if it were as long as the route. Nothing is sent before. */
+  constructor(source: Socket, sink: Socket, route: Route, openMs: number) {
     this.#source = source;
     this.#sink = sink;
     this.#route = route;
     source.on("data", (bytes: Buffer) => {
       route.bytes += bytes.length;
-      this.#chunks.push({ dueMs: performance.now() + route.delayMs, bytes });
+      this.#chunks.push({ dueMs: Math.max(openMs, performance.now()) + route.delayMs, bytes });
       if (this.#chunks.length >= CHUNKS_MAX) source.pause();
       this.move();
     });

@@ -22,6 +22,10 @@ export interface Ask<T> {
 
 /** With less time than this, no further node is asked. */
 const SHARE_MS_MIN = 50;
+/** A node on another continent takes this long to connect and answer. Smaller shares could all be too short. */
+const FAR_MS = 3_000;
+/** It gets that time only if this much is left for the others. */
+const SPARE_MS = 1_000;
 
 /**
  * Asks one node after the other until one carries out the request or the deadline has passed. Each node gets an equal
@@ -35,7 +39,8 @@ export async function askCluster<T>(ask: Ask<T>): Promise<T> {
   for (const [tried, address] of addresses.entries()) {
     const leftMs = endMs - monotonicMs();
     if (tried > 0 && leftMs < SHARE_MS_MIN) break;
-    const result = await call(address, Math.max(1, leftMs / (addresses.length - tried)));
+    const leastMs = leftMs > FAR_MS + SPARE_MS ? FAR_MS : 1;
+    const result = await call(address, Math.max(leastMs, leftMs / (addresses.length - tried)));
     if (result.type === "ok") return result.response;
     attempts.add(judgeFailure(result.error, ask.kind === "write"));
     if (attempts.isRefused && !attempts.inDoubt) throw refusedBy(result.error);

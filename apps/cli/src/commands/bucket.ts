@@ -36,6 +36,9 @@ interface CreateOptions extends ClusterOptions {
 
 const COUNT_MAX = 255;
 
+/** A change takes up to ten round trips to a majority of the owners, which may be far away. */
+const CHANGE_TIMEOUT_MS = 30_000;
+
 export function define(command: Command, terminal: Terminal): void {
   defineCreate(command, terminal);
   const list = command.command("list").description("list all buckets, with their keys and bytes");
@@ -95,7 +98,7 @@ function defineCreate(command: Command, terminal: Terminal): void {
       'the region that has the replicas of a linearizable bucket, or "all" to spread them (default: that of the node that is asked)',
     )
     .action((name: string, options: CreateOptions) => createOne(terminal, name, options));
-  addClusterOptions(create);
+  addClusterOptions(create, CHANGE_TIMEOUT_MS);
   const program = programName(terminal);
   create.addHelpText(
     "after",
@@ -133,7 +136,7 @@ function defineSet(command: Command, terminal: Terminal): void {
   for (const flag of ["--n", "--r-min", "--w-min"]) {
     set.addOption(new Option(`${flag} <n>`).argParser(count).hideHelp());
   }
-  addClusterOptions(set);
+  addClusterOptions(set, CHANGE_TIMEOUT_MS);
   // Both flags set one option, so commander sees no conflict between them.
   const ttlFlags = new Set<string>();
   for (const flag of ["ttl", "no-ttl"]) set.on(`option:${flag}`, () => ttlFlags.add(flag));
@@ -207,7 +210,7 @@ function defineDrop(command: Command, terminal: Terminal): void {
     .option("--yes", "do not ask for confirmation; a drop cannot be undone")
     .option("--keep-settings", "put an empty bucket with the same settings in its place")
     .action((name: string, options: DropOptions) => dropOne(terminal, name, options));
-  addClusterOptions(drop);
+  addClusterOptions(drop, CHANGE_TIMEOUT_MS);
   const program = programName(terminal);
   drop.addHelpText(
     "after",

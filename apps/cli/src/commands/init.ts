@@ -13,8 +13,8 @@ interface Options extends ClusterOptions {
   readonly partitions?: string;
 }
 
-/** Long, because nodes ask one another, each for up to a second. */
-const TIMEOUT_MS = 15_000;
+/** Long, because nodes in distant regions connect to one another several times. */
+const TIMEOUT_MS = 45_000;
 
 export function define(command: Command, terminal: Terminal): void {
   addClusterOptions(command, TIMEOUT_MS)
@@ -34,8 +34,8 @@ export function define(command: Command, terminal: Terminal): void {
     "after",
     `
 Start all nodes, each with --join and the addresses of the others. They wait. Run this command once, with the addresses of
-all. It waits for nodes that are still starting, up to --timeout-ms. To run it again does no harm: an existing cluster is not
-changed.
+all. It waits for nodes that are still starting, and until the owners have joined, up to --timeout-ms. To run it again does no
+harm: an existing cluster is not changed.
 
 Examples:
 Each node needs a terminal of its own:

@@ -7,8 +7,8 @@ import { CliError } from "../cli-error.ts";
 import type { ClusterDirectory } from "./cluster-directory.ts";
 
 const REGIONS_MAX = 10;
-/** A probe of SWIM has 500 ms. */
-const ROUND_TRIP_MS_MAX = 400;
+/** No two places on earth are farther apart. */
+const ROUND_TRIP_MS_MAX = 500;
 
 export function regionNames(text: string): string[] {
   const names = text.split(",").map((name) => name.trim());

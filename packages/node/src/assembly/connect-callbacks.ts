@@ -1,3 +1,4 @@
+import { ALL_REGIONS } from "@coterie/hash-ring/internal";
 import { boundariesOf } from "../cluster/boundaries.ts";
 import { type RemovalNotice, removalNoticeIn } from "../cluster/removed-node.ts";
 import type { NodeLinearizableKeys } from "./node-linearizable-keys.ts";
@@ -32,7 +33,7 @@ export function connectCallbacks(
     leftoverRemover,
     unrecordedStart,
   }: NodeReplication,
-  { linearizableUpkeep, abandonedReservations }: NodeLinearizableKeys,
+  { linearizableBuckets, linearizableUpkeep, abandonedReservations }: NodeLinearizableKeys,
   { clients, regionComparison }: NodeServices,
   onRemoved: (notice: RemovalNotice) => void,
 ): void {
@@ -51,6 +52,7 @@ export function connectCallbacks(
       handoff.passNow();
     },
     boundaryTo: boundariesOf(cluster),
+    isSpread: (bucket) => linearizableBuckets.get(bucket)?.home === ALL_REGIONS,
     onArrival: (id) => processes.heard(id),
   };
   installedRing.onState = (state) => {

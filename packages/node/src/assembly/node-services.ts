@@ -8,7 +8,7 @@ import {
   weighPeerReply,
 } from "@coterie/wire";
 import { ClusterBackup } from "../backup/cluster-backup.ts";
-import { FAR_IN_FLIGHT_MAX, isLongPoll } from "../cluster/peers.ts";
+import { FAR_IN_FLIGHT_MAX } from "../cluster/peers.ts";
 import { GRACE_MS } from "../collection/collection-leader.ts";
 import { FeedReader } from "../feed/feed-reader.ts";
 import { faultEvent } from "../node-event.ts";
@@ -262,7 +262,7 @@ export function buildNodeServices(parts: NodeServicesParts): NodeServices {
     },
     reject: rejectedCall,
     limits: { inFlightMax: 2 * FAR_IN_FLIGHT_MAX },
-    isLongPoll,
+    isLongPoll: common.peers.isLongPoll,
     onClose: (session) => clients.longPolls.endAllOf(session),
     weighCall: weighPeerCall,
     weighReply: weighPeerReply,

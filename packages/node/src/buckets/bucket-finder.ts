@@ -52,7 +52,7 @@ export interface BucketFinderParts extends OwnerInquiryParts {
   readonly buckets: Buckets;
   readonly installedRing: Pick<InstalledRing, "ring" | "givenUp" | "untilInstalled">;
   /** Holds the ring record, which names the linearizable buckets. */
-  readonly ringRegisterClient: Pick<RingRegisterClient, "read">;
+  readonly ringRegisterClient: Pick<RingRegisterClient, "read" | "travelMs">;
   /** N of new buckets that name none. Default 3. */
   readonly replicasDefault?: number | undefined;
 }

@@ -14,13 +14,13 @@ export class LinearizableNames {
   readonly #clock: Clock;
   readonly #timers: Timers;
   readonly #installedRing: Pick<InstalledRing, "ring" | "untilInstalled">;
-  readonly #ringRegisterClient: Pick<RingRegisterClient, "read">;
+  readonly #ringRegisterClient: Pick<RingRegisterClient, "read" | "travelMs">;
 
   constructor(
     clock: Clock,
     timers: Timers,
     installedRing: Pick<InstalledRing, "ring" | "untilInstalled">,
-    ringRegisterClient: Pick<RingRegisterClient, "read">,
+    ringRegisterClient: Pick<RingRegisterClient, "read" | "travelMs">,
   ) {
     this.#clock = clock;
     this.#timers = timers;
@@ -57,7 +57,7 @@ export class LinearizableNames {
     const read = await Promise.race([
       this.#ringRegisterClient.read(timeoutMs),
       // Others may be using the register, and each waits for its turn.
-      sleep(this.#timers, timeoutMs),
+      sleep(this.#timers, timeoutMs + this.#ringRegisterClient.travelMs),
     ]);
     if (read?.type !== "ok") return false;
     await this.#installedRing.untilInstalled();
@@ -72,7 +72,7 @@ export class LinearizableNames {
     for (;;) {
       await this.learn(learnMs);
       if (!this.isReserved(name)) return this.has(name);
-      if (this.#clock.monotonicMs() >= untilMs) return true;
+      if (this.#clock.monotonicMs() >= untilMs + this.#ringRegisterClient.travelMs) return true;
       await sleep(this.#timers, RESERVATION_PAUSE_MS);
     }
   }

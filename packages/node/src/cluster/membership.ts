@@ -24,7 +24,7 @@ import type { NodeEvent } from "../node-event.ts";
 import type { Lives } from "../storage/lives.ts";
 import type { NodeFacts } from "../storage/node-facts.ts";
 import { VERSION } from "../version.ts";
-import type { Peers } from "./peers.ts";
+import { FAR_HANDSHAKE_MS, type Peers } from "./peers.ts";
 
 export interface MembershipParts {
   readonly self: NodeId;
@@ -192,11 +192,12 @@ export class Membership {
     const value = create(SwimMessageSchema, { message, beat: lives.toldBeat });
     const body = { case: "swim" as const, value };
     if (id !== undefined && peers.addressOf(id) === address) {
-      void peers.call(id, body, SEND_TIMEOUT_MS, { urgent: true });
+      // A link that is up sends at once. The longer wait lets it measure a route that has become slow.
+      void peers.call(id, body, (peers.isUp(id) ? 2 : 1) * SEND_TIMEOUT_MS, { urgent: true });
     } else {
       const link = peers.openLink(address);
       void link
-        .call(create(PeerCallSchema, { body }), SEND_TIMEOUT_MS, true)
+        .call(create(PeerCallSchema, { body }), SEND_TIMEOUT_MS + FAR_HANDSHAKE_MS, true)
         .finally(() => link.close("said what there was to say"));
     }
   }

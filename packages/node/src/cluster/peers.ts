@@ -36,6 +36,8 @@ interface Peer {
   cost: number;
   /** Resolves when the first attempt to connect has ended. */
   readonly tried: Promise<void>;
+  /** See `Peers.roundTripMs`. */
+  roundTripMs: number;
 }
 
 export interface PeersParts {
@@ -60,19 +62,21 @@ export interface PeerHooks {
   readonly onUp: (id: NodeId) => void;
   readonly onArrival: (id: NodeId) => void;
   readonly boundaryTo?: (id: NodeId) => Boundary | undefined;
+  /** Whether a bucket has its majorities over all regions. */
+  readonly isSpread?: (bucket: string) => boolean;
 }
 
 /** Calls in flight to another region. With the usual 1,024, a link of 150 ms would carry 6,800 calls a second. */
 export const FAR_IN_FLIGHT_MAX = 8_192;
 
-/**
- * Whether the peer's answer waits for a change, or for another region. Such a call says nothing about the peer's speed
- * or health, and takes no place from other calls.
- */
-export function isLongPoll({ body }: PeerCall): boolean {
-  if (body.case === "merge" || body.case === "read" || body.case === undefined) return false;
-  return body.case === "awaitChange" || isForEachRegion(body.value);
-}
+/** The longest round trip between two places on earth, with a margin. It is assumed until a peer has answered. */
+const ROUND_TRIP_MS_MAX = 600;
+/** Every timeout has room for a round trip of this length. */
+const NEAR_MS = 25;
+/** TCP, TLS, HTTP/2 and the hello each take a round trip. */
+const HANDSHAKES = 4;
+/** What a timeout must add if it includes connecting to an address that may be anywhere. */
+export const FAR_HANDSHAKE_MS: number = HANDSHAKES * ROUND_TRIP_MS_MAX;
 
 /** Assumed latency of a peer that has not answered yet. */
 const ASSUMED_LATENCY_MS = 2;
@@ -98,6 +102,8 @@ const RANKED_MAX = 32;
 export interface PeerCallOptions {
   /** Overtakes waiting calls. Only for calls that failure detection depends on. */
   readonly urgent?: boolean;
+  /** The timeout is what a client's request has left, so the round trip is not added. */
+  readonly isDeadline?: boolean;
   /** The era of a forwarded write, at the node that received it from the client. */
   readonly era?: Era | undefined;
   /** No primary of the key could be reached, so the receiver may coordinate as a fallback. */
@@ -128,6 +134,7 @@ export class Peers {
   connectTo(id: NodeId, address: string): void {
     const known = this.#peers.get(id);
     if (known !== undefined) {
+      if (known.link.address !== address) known.roundTripMs = ROUND_TRIP_MS_MAX;
       known.link.readdress(address);
       known.link.connect();
       return;
@@ -161,7 +168,14 @@ export class Peers {
       },
     });
     const latency = new Latency(ASSUMED_LATENCY_MS);
-    this.#peers.set(id, { link, latency, rhythm, cost: DOUBT_MS, tried });
+    this.#peers.set(id, {
+      link,
+      latency,
+      rhythm,
+      cost: DOUBT_MS,
+      tried,
+      roundTripMs: ROUND_TRIP_MS_MAX,
+    });
     this.#ranked = RANKED_MAX;
     link.connect();
   }
@@ -179,10 +193,10 @@ export class Peers {
 
   /**
    * Opens a separate link to an address whose node is not known yet. The caller closes it. `onRefused` is called if
-   * either side refuses the other.
+   * either side refuses the other. Its calls end when an attempt to connect fails.
    */
   openLink(address: string, onRefused: (reason: string) => void = () => {}): Link {
-    return this.#open(address, undefined, {}, onRefused);
+    return this.#open(address, undefined, { failFast: true }, onRefused);
   }
 
   /**
@@ -211,6 +225,7 @@ export class Peers {
         timers,
         random,
         hello: this.hooks.hello,
+        handshakeMs: () => FAR_HANDSHAKE_MS,
         check: (theirs, identity) => {
           this.hooks.onAnswer?.(theirs, address, identity);
           end(theirs);
@@ -226,18 +241,23 @@ export class Peers {
     });
   }
 
-  /** Calls a member. Never rejects. The result is `notSent` if the node is no member. */
+  /**
+   * Calls a member. `timeoutMs` is the time for its work, and the round trip is added. Never rejects. The result is
+   * `notSent` if the node is no member.
+   */
   call(
     id: NodeId,
     body: PeerCall["body"],
     timeoutMs: number,
     options?: PeerCallOptions,
   ): Promise<CallResult<PeerReply>> {
-    return this.callFor(id, body, timeoutMs, asItIs, options);
+    const tripMs = options?.isDeadline ? 0 : this.roundTripMs(id);
+    return this.callFor(id, body, timeoutMs + tripMs, asItIs, options);
   }
 
   /**
    * Like `call`, but passes the result through `read`. This saves a promise for each copy and each read of a request.
+   * Its timeout is always a deadline.
    */
   callFor<T>(
     id: NodeId,
@@ -261,13 +281,36 @@ export class Peers {
         const replyBytes = result.type === "reply" ? weighPeerReply(result.reply) : 0;
         this.crossedBytes[boundary] += weighPeerCall(call) + replyBytes;
       }
-      if (isLongPoll(call)) return read(result);
+      noteRoundTrip(peer, result, urgent);
+      if (this.isLongPoll(call)) return read(result);
       if (result.type === "lost") peer.latency.replied(timeoutMs);
       else if (result.type === "reply" && saysLatency(result, peer.latency)) {
         peer.latency.replied(result.latencyMs);
       }
       return read(result);
     });
+  }
+
+  /**
+   * Whether the peer's answer waits for a change, or for another region. Such a call says nothing about the peer's
+   * speed or health, and takes no place from other calls.
+   */
+  readonly isLongPoll = ({ body }: PeerCall): boolean => {
+    if (body.case === "merge" || body.case === "read" || body.case === undefined) return false;
+    if (body.case === "awaitChange" || isForEachRegion(body.value)) return true;
+    const isForwarded = body.case === "get" || body.case === "put" || body.case === "delete";
+    return isForwarded && this.hooks.isSpread?.(body.value.bucket) === true;
+  };
+
+  /** What the distance of a peer adds to a call. It is measured, because only owners have a region. 0 if it is near. */
+  roundTripMs(id: NodeId): number {
+    const tripMs = this.#peers.get(id)?.roundTripMs ?? 0;
+    return tripMs > NEAR_MS ? Math.ceil(tripMs) : 0;
+  }
+
+  /** The same for the farthest peer that can be reached. */
+  get longestRoundTripMs(): number {
+    return Math.max(0, ...this.up().map((id) => this.roundTripMs(id)));
   }
 
   /** The address that the link goes to. Undefined if there is no link. */
@@ -350,10 +393,18 @@ export class Peers {
     for (const { link } of this.#peers.values()) link.close("this node is stopping");
   }
 
+  /** A start waits for the first attempt to connect, so that one is long only if the ring says that the peer is far. */
+  #handshakeMs(id: NodeId): number {
+    const isFirst = this.#peers.get(id)?.link.state === "idle";
+    return isFirst && this.hooks.boundaryTo?.(id) !== "region"
+      ? 0
+      : HANDSHAKES * this.roundTripMs(id);
+  }
+
   #open(
     address: string,
     id: NodeId | undefined,
-    on: Pick<LinkOptions, "circuit" | "onCircuit" | "onState" | "onArrival">,
+    on: Pick<LinkOptions, "failFast" | "circuit" | "onCircuit" | "onState" | "onArrival">,
     onRefused: (reason: string) => void = () => {},
   ): Link {
     const { clock, timers, random, dialer } = this.#parts;
@@ -373,7 +424,8 @@ export class Peers {
       },
       weigh: weighPeerCall,
       keyOf: keyOfCall,
-      isLongPoll,
+      isLongPoll: this.isLongPoll,
+      handshakeMs: () => (id === undefined ? FAR_HANDSHAKE_MS : this.#handshakeMs(id)),
       inFlightMax: () =>
         id !== undefined && boundaryTo?.(id) === "region"
           ? FAR_IN_FLIGHT_MAX
@@ -381,6 +433,12 @@ export class Peers {
       ...on,
     });
   }
+}
+
+/** No reply is faster than the round trip. An urgent call waits for nothing else, so it also shows a longer route. */
+function noteRoundTrip(peer: Peer, result: CallResult<PeerReply>, urgent: boolean): void {
+  if (result.type !== "reply") return;
+  peer.roundTripMs = Math.min(result.latencyMs, urgent ? ROUND_TRIP_MS_MAX : peer.roundTripMs);
 }
 
 function isBefore(a: NodeId, costA: number, b: NodeId, costB: number): boolean {

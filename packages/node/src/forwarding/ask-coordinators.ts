@@ -3,6 +3,7 @@ import type { Era } from "@coterie/versions";
 import { Error_Code } from "@coterie/wire";
 import { askPeer } from "../cluster/ask-peer.ts";
 import type { Cluster } from "../cluster/cluster.ts";
+import type { Peers } from "../cluster/peers.ts";
 import { resultOf } from "../observation/answered-request.ts";
 import type { Span } from "../observation/spans.ts";
 import type { AskInEpochParts } from "../ring/installed/ask-in-epoch.ts";
@@ -18,6 +19,7 @@ import {
 export interface ForwardingParts extends AskInEpochParts {
   readonly self: NodeId;
   readonly clock: Clock;
+  readonly peers: Pick<Peers, "call" | "longestRoundTripMs">;
   readonly cluster: Pick<Cluster, "ring">;
 }
 
@@ -57,7 +59,9 @@ interface Attempts<Kind extends RequestKind> {
 /** Share of its time that another node gets. The rest is for its answer to come back. */
 const COORDINATOR_SHARE = 0.9;
 /** The least time for an attempt over long links. In equal shares of a short timeout, no attempt could succeed. */
-const FAR_PATIENCE_MS = 800;
+const FAR_PATIENCE_MS = 500;
+/** It also gets round trips: one to the coordinator, and two for a linearizable round. */
+const FAR_TRIPS = 3;
 
 /**
  * Asks one node after the other to coordinate a request, until one answers. A write may be sent again, because its
@@ -80,7 +84,9 @@ export async function askCoordinators<Kind extends RequestKind>(
   while (nodes.length > 0) {
     const node = nodes[0]!;
     const leftMs = target.deadlineMs - clock.monotonicMs();
-    const leastMs = goesFar(node) ? Math.min(leftMs, FAR_PATIENCE_MS) : 0;
+    const leastMs = goesFar(node)
+      ? Math.min(leftMs, FAR_PATIENCE_MS + FAR_TRIPS * peers.longestRoundTripMs)
+      : 0;
     // Each node gets a share of the remaining time, so that one that hangs leaves time for the next.
     const patienceMs = Math.max(leastMs, leftMs / (nodes.length + reservedShare));
     if (patienceMs < 1) break;
@@ -104,7 +110,8 @@ export async function askCoordinators<Kind extends RequestKind>(
 
   function goesFar(node: NodeId): boolean {
     const { ring } = cluster;
-    if (ring.regions.length === 1) return false;
+    if (ring.regions.length === 1)
+      return !ring.isOldOrNewOwner(self) && peers.longestRoundTripMs > 0;
     const region = ring.regionOf(node);
     if (isSpread || isForEachRegion(request) || region !== ring.regionOf(self)) return true;
     // The writes of a region that leaves need all regions.
@@ -119,7 +126,12 @@ export async function askCoordinators<Kind extends RequestKind>(
   ): Promise<AnswerOf<Kind> | Failure | "lost" | "notSent"> {
     const sent = { ...attempt, timeoutMs: Math.ceil(patienceMs * COORDINATOR_SHARE) };
     const span = target.span?.begin("forward", { node });
-    const options = { era: target.era, asFallback, traceparent: span?.traceparent };
+    const options = {
+      era: target.era,
+      asFallback,
+      traceparent: span?.traceparent,
+      isDeadline: true,
+    };
     const asked = await askPeer(peers, node, kind, sent, patienceMs, options);
     if (asked.type === "answer") span?.end("ok");
     else span?.end(asked.type === "error" ? resultOf(asked.value) : asked.type, asked.reason);

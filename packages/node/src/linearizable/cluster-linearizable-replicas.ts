@@ -30,7 +30,10 @@ export interface ClusterLinearizableReplicasParts {
   readonly timers: Pick<Timers, "after">;
   readonly cluster: Pick<Cluster, "ring">;
   readonly ringGossip: Pick<RingGossip, "agreeWith">;
-  readonly peers: Pick<Peers, "call" | "rank" | "expectedLatencyMs" | "refuses">;
+  readonly peers: Pick<
+    Peers,
+    "isUp" | "roundTripMs" | "call" | "rank" | "expectedLatencyMs" | "refuses"
+  >;
   readonly linearizableKeyService: LinearizableKeyService;
   readonly ringRegister: Pick<RingRegister, "replaceRecord">;
 }
@@ -96,6 +99,11 @@ export class ClusterLinearizableReplicas implements LinearizableReplicas {
     return this.#parts.peers.rank(nodes);
   }
 
+  roundTripMs(node: NodeId): number {
+    const { peers } = this.#parts;
+    return peers.isUp(node) ? peers.roundTripMs(node) : 0;
+  }
+
   expectedLatencyMs(node: NodeId): number {
     return this.#parts.peers.expectedLatencyMs(node);
   }
@@ -150,7 +158,9 @@ export class ClusterLinearizableReplicas implements LinearizableReplicas {
   ): Promise<T | NoAnswer> {
     const leftMs = deadlineMs - this.#parts.clock.monotonicMs();
     if (leftMs <= 0) return { type: "notSent", reason: "the deadline passed" };
-    const asked = await askPeer(this.#parts.peers, to, "linearizableKey", value, leftMs);
+    const asked = await askPeer(this.#parts.peers, to, "linearizableKey", value, leftMs, {
+      isDeadline: true,
+    });
     if (asked.type === "answer") return refusalFromWire(asked.value) ?? read(asked.value);
     return { type: asked.type === "notSent" ? "notSent" : "lost", reason: asked.reason };
   }

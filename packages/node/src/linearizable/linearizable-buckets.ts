@@ -17,6 +17,7 @@ import { featureLevelOf } from "../cluster/feature-levels.ts";
 import type { Peers } from "../cluster/peers.ts";
 import { requestRegion } from "../cluster/request-region.ts";
 import type { RingGossip } from "../ring/installed/ring-gossip.ts";
+import type { ClusterRingRegister } from "../ring/register/cluster-ring-register.ts";
 import { whyInvalidBucketName } from "../wire/bucket.ts";
 import { type Failure, failure, isFailure } from "../wire/failure.ts";
 
@@ -25,7 +26,7 @@ export interface LinearizableBucketsParts {
   readonly cluster: Pick<Cluster, "hasRing" | "ring" | "self">;
   readonly buckets: Pick<Buckets, "generationOf">;
   readonly bucketFinder: Pick<BucketFinder, "lookUp">;
-  readonly ringRegister: Pick<RingRegister, "replaceRecord">;
+  readonly ringRegister: Pick<ClusterRingRegister, "replaceRecord">;
   readonly ringGossip: Pick<RingGossip, "agreeWith">;
   readonly peers: Pick<Peers, "isUp">;
 }
@@ -122,7 +123,7 @@ export class LinearizableBuckets {
     const reserved = await ringRegister.replaceRecord((record) => {
       const homed = this.#withHome(record, wanted);
       return typeof homed === "string" ? refused(homed) : withReservation(record, name);
-    });
+    }, true);
     if (reserved.type !== "done" && !isReservedAlready(reserved)) return reserved;
     const found = await bucketFinder.lookUp(name);
     if (clock.monotonicMs() > untilMs) return { type: "failed", reason: "it took too long" };
@@ -133,7 +134,7 @@ export class LinearizableBuckets {
         return typeof homed === "string"
           ? refused(homed)
           : withBucket(record, inGeneration(homed, generation));
-      });
+      }, true);
       if (created.type !== "refused") return created;
       await ringRegister.replaceRecord((record) => withoutReservation(record, name));
       return created;
@@ -176,8 +177,9 @@ export class LinearizableBuckets {
     generation: number,
     keepsSettings: boolean,
   ): Promise<Failure | undefined> {
-    const outcome = await this.#parts.ringRegister.replaceRecord((record) =>
-      withoutBucket(record, name, generation, keepsSettings),
+    const outcome = await this.#parts.ringRegister.replaceRecord(
+      (record) => withoutBucket(record, name, generation, keepsSettings),
+      true,
     );
     if (outcome.type === "done" || outcome.reason === GONE) {
       await this.#spread();

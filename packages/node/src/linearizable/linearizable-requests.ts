@@ -31,7 +31,7 @@ import { receiptToWire, type WriteResponse } from "../wire/write-response.ts";
 export interface LinearizableRequestsParts extends ForwardingParts {
   readonly random: Random;
   readonly cluster: Pick<Cluster, "ring">;
-  readonly peers: Pick<Peers, "call" | "refuses">;
+  readonly peers: Pick<Peers, "call" | "refuses" | "longestRoundTripMs">;
   readonly linearizableCoordinator: LinearizableCoordinator;
 }
 

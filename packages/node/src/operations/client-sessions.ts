@@ -17,7 +17,6 @@ import {
 import { isLongPoll } from "@coterie/wire/internal";
 import type { Cluster } from "../cluster/cluster.ts";
 import { failure, isFailure } from "../wire/failure.ts";
-import { isForEachRegion } from "../wire/request-kinds.ts";
 import { type ServingNode, serveOperation } from "./operations.ts";
 
 export interface ClientSessionsParts extends ServingNode {
@@ -63,7 +62,8 @@ export function clientSessions(parts: ClientSessionsParts): ClientSessions {
     },
     // Calls that wait for a silent region must not hold up the others. They have a gate of their own.
     isLongPoll: ({ body: { value } }) =>
-      isLongPoll(value) || (value !== undefined && isForEachRegion(value)),
+      isLongPoll(value) ||
+      (value !== undefined && "bucket" in value && parts.clients.goesFar(value)),
     onClose: (session) => parts.clients.longPolls.endAllOf(session),
     weighCall: weighClientCall,
     weighReply: weighClientReply,

@@ -292,7 +292,7 @@ export class ClusterReplicas implements Replicas {
     const askRest = async (have: Uint8Array): Promise<PartialRead> => {
       const leftMs = deadlineMs - this.#clock.monotonicMs();
       const call = { case: "read", value: { ...value, have } } as const;
-      return partOf(await this.#peers.call(from, call, leftMs));
+      return partOf(await this.#peers.call(from, call, leftMs, { isDeadline: true }));
     };
     const readAll = (result: CallResult<PeerReply>) =>
       hasMore(result) ? readInParts(partOf(result), askRest) : readResultOf(result);
@@ -383,7 +383,7 @@ export class ClusterReplicas implements Replicas {
     await this.#buckets.exchangeWith(to, deadlineMs - this.#clock.monotonicMs(), names);
     const leftMs = deadlineMs - this.#clock.monotonicMs();
     if (leftMs <= 0) return { type: "notSent", reason: "the deadline passed" };
-    return this.#peers.call(to, body, leftMs);
+    return this.#peers.call(to, body, leftMs, { isDeadline: true });
   }
 }
 

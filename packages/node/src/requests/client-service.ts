@@ -197,13 +197,17 @@ export class ClientService {
     return isWrite(request) ? answer : answer.then((got) => this.#answerSizes.note(keySlot, got));
   }
 
-  #gateFor(request: { readonly bucket: string }): OverloadGate {
-    const { self, gate, cluster, linearizableBuckets } = this.#parts;
-    if (!cluster.hasRing || cluster.ring.regions.length === 1) return gate;
+  /** Whether the answer to a request waits for another region. */
+  goesFar(request: { readonly bucket: string }): boolean {
+    const { self, cluster, linearizableBuckets } = this.#parts;
+    if (!cluster.hasRing || cluster.ring.regions.length === 1) return false;
     const home = linearizableBuckets.get(request.bucket)?.home;
-    const goesFar =
-      home === undefined ? isForEachRegion(request) : home !== cluster.ring.regionOf(self);
-    return goesFar ? gate.forEachRegion : gate;
+    return home === undefined ? isForEachRegion(request) : home !== cluster.ring.regionOf(self);
+  }
+
+  #gateFor(request: { readonly bucket: string }): OverloadGate {
+    const { gate } = this.#parts;
+    return this.goesFar(request) ? gate.forEachRegion : gate;
   }
 
   /** Checks the fields of a request, and finds its row and bucket. It waits only if the bucket is not known here. */

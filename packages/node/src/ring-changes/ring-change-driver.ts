@@ -1,6 +1,5 @@
 import type { Clock, NodeId, Timers } from "@coterie/core";
 import { oldAndNewOwners, type RingRecord, RingView } from "@coterie/hash-ring";
-import { hasSeveralRegions } from "@coterie/hash-ring/internal";
 import { nextStep } from "@coterie/rebalance";
 import { PassLoop } from "../background/pass-loop.ts";
 import type { Membership } from "../cluster/membership.ts";
@@ -18,7 +17,7 @@ export interface RingChangeDriverParts {
   readonly installedRing: Pick<InstalledRing, "state" | "givenUp">;
   readonly ringRegister: Pick<ClusterRingRegister, "replaceRecord" | "renewAcceptors">;
   readonly reportPoller: Pick<RingReportPoller, "poll">;
-  readonly ringRegisterClient: Pick<RingRegisterClient, "read">;
+  readonly ringRegisterClient: Pick<RingRegisterClient, "read" | "travelMs">;
   readonly acceptor: Pick<RingRegisterAcceptor, "acceptedVersion">;
   readonly membership: Pick<Membership, "stateOf">;
   readonly onEvent: (event: NodeEvent) => void;
@@ -79,7 +78,7 @@ export class RingChangeDriver {
     // would interrupt its proposer, so their turns begin anew.
     const hasJustAccepted =
       acceptor.acceptedVersion > Math.max(version, this.#acceptedVersion) &&
-      hasSeveralRegions(record);
+      ringRegisterClient.travelMs > 0;
     if (version !== this.#registerVersion || hasJustAccepted)
       this.#waitingSinceMs = clock.monotonicMs();
     this.#acceptedVersion = acceptor.acceptedVersion;
@@ -88,7 +87,9 @@ export class RingChangeDriver {
     // This node has accepted a newer record, whose proposer may have crashed before it told anybody. A read finds out
     // whether the record was chosen.
     if (acceptor.acceptedVersion > version) {
-      await ringRegisterClient.read(REGISTER_TIMEOUT_MS);
+      const mayBeUnderWay =
+        clock.monotonicMs() - this.#waitingSinceMs < ringRegisterClient.travelMs;
+      if (!mayBeUnderWay) await ringRegisterClient.read(REGISTER_TIMEOUT_MS);
       return;
     }
     // First, owners that are new or have a new disk become acceptors, because the next step needs their votes.
@@ -97,12 +98,13 @@ export class RingChangeDriver {
   }
 
   #isOurTurn(record: RingRecord): boolean {
-    const { self, clock, membership } = this.#parts;
+    const { self, clock, membership, ringRegisterClient } = this.#parts;
     const alive = oldAndNewOwners(record)
       .filter((id) => id === self || membership.stateOf(id) === "alive")
       .sort();
     const turn = alive.indexOf(self);
-    return turn >= 0 && clock.monotonicMs() - this.#waitingSinceMs >= turn * TAKEOVER_WAIT_MS;
+    const waitMs = Math.max(TAKEOVER_WAIT_MS, ringRegisterClient.travelMs);
+    return turn >= 0 && clock.monotonicMs() - this.#waitingSinceMs >= turn * waitMs;
   }
 
   /** Asks all nodes for their reports, and writes the next phase if they allow it. */

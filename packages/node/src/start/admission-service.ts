@@ -1,5 +1,5 @@
 import { create } from "@bufbuild/protobuf";
-import { bytesEqual, type NodeId } from "@coterie/core";
+import { bytesEqual, type Clock, type NodeId } from "@coterie/core";
 import { Error_Code, type JoinRequest, type JoinResponse, JoinResponseSchema } from "@coterie/wire";
 import type { Users } from "../access/users.ts";
 import type { Buckets } from "../buckets/buckets.ts";
@@ -8,13 +8,16 @@ import type { Cluster } from "../cluster/cluster.ts";
 import type { NodeReadiness } from "../cluster/node-readiness.ts";
 import type { Peers } from "../cluster/peers.ts";
 import type { InstalledRing } from "../ring/installed/installed-ring.ts";
-import { encodeRingRegisterState, type RingRegisterValue } from "../storage/ring-register-state.ts";
+import type { RingRegisterClient } from "../ring/register/ring-register-client.ts";
+import { encodeRingRegisterState } from "../storage/ring-register-state.ts";
 import { bucketToWire } from "../wire/bucket.ts";
 import { type Failure, failure } from "../wire/failure.ts";
 import type { FoundingGrants } from "./founding-grants.ts";
 
 /** How long a member waits for the founder's answer about a first owner. */
 const FOUNDER_TIMEOUT_MS = 2_000;
+/** How long a member that has just started may need to find a distant founder, and to connect to it. */
+const MEETING_MS = 10_000;
 
 export interface AdmissionServiceParts {
   readonly cluster: Cluster;
@@ -24,8 +27,8 @@ export interface AdmissionServiceParts {
   readonly users: Pick<Users, "list">;
   readonly peers: Peers;
   readonly grants: FoundingGrants;
-  /** The ring register, as a majority knows it. Undefined if too few nodes answer. */
-  readonly newestRegister: (withinMs: number) => Promise<RingRegisterValue | undefined>;
+  readonly clock: Clock;
+  readonly ringRegisterClient: Pick<RingRegisterClient, "read" | "travelMs">;
 }
 
 /** A member's side of a join. Tells a newcomer about the cluster, and whether it may start without data. */
@@ -33,6 +36,7 @@ export class AdmissionService {
   readonly #parts: AdmissionServiceParts;
   /** The cluster's founder. Undefined while this node does not serve. */
   #founder: NodeId | undefined;
+  #startedMs = 0;
 
   constructor(parts: AdmissionServiceParts) {
     this.#parts = parts;
@@ -41,6 +45,7 @@ export class AdmissionService {
   /** Lets newcomers in from now on. */
   start(founder: NodeId): void {
     this.#founder = founder;
+    this.#startedMs = this.#parts.clock.monotonicMs();
   }
 
   async answer(newcomer: JoinRequest): Promise<JoinResponse | Failure> {
@@ -53,6 +58,11 @@ export class AdmissionService {
     const state = installedRing.state!;
     const { record } = state.value;
     const founding = await this.#foundingOf(newcomer, this.#founder);
+    if (founding === undefined)
+      return failure(
+        Error_Code.NOT_READY,
+        `node ${cluster.self} has not reached ${this.#founder} yet`,
+      );
     return create(JoinResponseSchema, {
       clusterId: cluster.clusterId,
       epoch: record.epoch,
@@ -68,10 +78,10 @@ export class AdmissionService {
 
   /**
    * Only the founder knows who has started before. If it cannot be asked, the newcomer counts as one that has lost its
-   * data. Recovering is safe. An empty replica that counts for reads is not.
+   * data. Recovering is safe. An empty replica that counts for reads is not. Undefined: it is too early to tell.
    */
-  async #foundingOf(newcomer: JoinRequest, founder: NodeId): Promise<boolean> {
-    const { cluster, peers, grants, newestRegister } = this.#parts;
+  async #foundingOf(newcomer: JoinRequest, founder: NodeId): Promise<boolean | undefined> {
+    const { clock, cluster, peers, grants, ringRegisterClient } = this.#parts;
     const { record } = cluster.ring;
     // Owners of later rings were not there at the founding. One that comes without data has lost it.
     const isFirstOwner =
@@ -79,12 +89,15 @@ export class AdmissionService {
     if (!isFirstOwner) return false;
     if (founder === cluster.self) {
       // A founder that was cut off may have missed that this owner started without a grant, and has lost its data.
-      const newest = await newestRegister(FOUNDER_TIMEOUT_MS / 2);
-      if (newest?.record.epoch !== 1) return false;
-      const hasStarted = newest.acceptors.has(newcomer.nodeId);
+      const newest = await ringRegisterClient.read(FOUNDER_TIMEOUT_MS / 2);
+      if (newest.type !== "ok" || newest.value.record.epoch !== 1) return false;
+      const hasStarted = newest.value.acceptors.has(newcomer.nodeId);
       return grants.grant(founder, newcomer.nodeId, newcomer.identity, hasStarted);
     }
-    const asked = await askPeer(peers, founder, "join", newcomer, FOUNDER_TIMEOUT_MS);
+    if (!peers.isUp(founder) && clock.monotonicMs() < this.#startedMs + MEETING_MS)
+      return undefined;
+    const timeoutMs = FOUNDER_TIMEOUT_MS + ringRegisterClient.travelMs;
+    const asked = await askPeer(peers, founder, "join", newcomer, timeoutMs);
     if (asked.type !== "answer") return false;
     const { founding, clusterId } = asked.value;
     return founding && bytesEqual(clusterId, cluster.clusterId);

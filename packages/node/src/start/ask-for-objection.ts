@@ -1,6 +1,6 @@
 import { bytesEqual, type Clock, type NodeId, sleep, type Timers } from "@coterie/core";
 import type { Cluster } from "../cluster/cluster.ts";
-import type { Peers } from "../cluster/peers.ts";
+import { FAR_HANDSHAKE_MS, type Peers } from "../cluster/peers.ts";
 
 /** How long the original of a copy has to come back. Enough for a restart, not for a repair of the machine. */
 const RETURN_WAIT_MS = 5_000;
@@ -41,7 +41,9 @@ export async function askForObjection(
   for (;;) {
     // Read before the others are asked, because answers from before a pause of this process are old.
     const passedMs = clock.monotonicMs() - startMs;
-    const hellos = await Promise.all(addresses.map((each) => peers.helloAt(each, ASK_MS)));
+    const hellos = await Promise.all(
+      addresses.map((each) => peers.helloAt(each, ASK_MS + FAR_HANDSHAKE_MS)),
+    );
     if (isStopped()) return undefined;
     const members = hellos.filter(
       (theirs) => theirs !== undefined && bytesEqual(theirs.clusterId, cluster.clusterId),

@@ -13,7 +13,8 @@ import type { NodeBirth } from "../storage/node-birth.ts";
 import { StartRefused } from "../storage/node-facts.ts";
 import { decodeRingRegisterState } from "../storage/ring-register-state.ts";
 
-const ATTEMPT_TIMEOUT_MS = 3_000;
+/** The seed may be far away, and must ask the founder. One that cannot be reached fails sooner. */
+const ATTEMPT_TIMEOUT_MS = 15_000;
 const PAUSE_MS = 300;
 /**
  * A node gives up after this many refusals in a row. A refusal because of another process of the same id may end after
@@ -31,6 +32,11 @@ export interface AskToJoinParts {
   readonly timers: Timers;
   readonly onEvent: (event: NodeEvent) => void;
   readonly isStopped: () => boolean;
+}
+
+interface Admission {
+  readonly admitted: JoinResponse;
+  readonly via: string;
 }
 
 /** The time to reach the seeds. Later, membership finds them. */
@@ -53,24 +59,19 @@ export async function askToJoin(
   seeds: () => readonly string[],
   parts: AskToJoinParts,
   isOver: () => Promise<boolean> = async () => false,
-): Promise<{ admitted: JoinResponse; via: string } | undefined> {
+): Promise<Admission | undefined> {
   for (let refusals = 0; !parts.isStopped(); ) {
-    const others = seeds().filter((seed) => seed !== parts.address);
+    const others = [...new Set(seeds())].filter((seed) => seed !== parts.address);
     if (others.length === 0) {
       throw new StartRefused(
         "there is no member to join: --join names none but this node itself. Give the address of a node that runs",
       );
     }
     let refused: string | undefined;
-    for (const seed of others) {
-      if (parts.isStopped()) return undefined;
-      parts.onEvent({ type: "joining", seed });
-      const answer = await ask(seed, parts, (reason) => {
-        refused = reason;
-      });
-      if (typeof answer !== "string") return { admitted: answer, via: seed };
-      parts.onEvent({ type: "joinRefused", seed, reason: answer });
-    }
+    const admission = await askEach(others, parts, (reason) => {
+      refused = reason;
+    });
+    if (admission !== undefined || parts.isStopped()) return admission;
     if (await isOver()) return undefined;
     refusals = refused === undefined ? 0 : refusals + 1;
     if (refused !== undefined && refusals >= REFUSALS_MAX) throw new JoinRefused(refused);
@@ -122,17 +123,36 @@ function meetsSecondCluster(hellos: readonly NodeHello[], { cluster }: AskToJoin
   );
 }
 
+/** Returns the first admission. It does not wait long for a seed before it asks the next, because many may be far. */
+async function askEach(
+  seeds: readonly string[],
+  parts: AskToJoinParts,
+  onRefused: (reason: string) => void,
+): Promise<Admission | undefined> {
+  let admission: Admission | undefined;
+  const waiting = new Set<Promise<void>>();
+  for (const seed of seeds) {
+    if (admission !== undefined || parts.isStopped()) break;
+    parts.onEvent({ type: "joining", seed });
+    const asked: Promise<void> = ask(seed, parts, onRefused).then((answer) => {
+      waiting.delete(asked);
+      if (typeof answer !== "string") admission ??= { admitted: answer, via: seed };
+      else if (admission === undefined)
+        parts.onEvent({ type: "joinRefused", seed, reason: answer });
+    });
+    await Promise.race([...waiting.add(asked), sleep(parts.timers, PAUSE_MS)]);
+  }
+  while (admission === undefined && waiting.size > 0) await Promise.race(waiting);
+  return admission;
+}
+
 /** The response, or a sentence that says why there is none. */
 async function ask(
   seed: string,
-  { birth, address, peers, timers }: AskToJoinParts,
+  { birth, address, peers }: AskToJoinParts,
   onRefused: (reason: string) => void,
 ): Promise<JoinResponse | string> {
-  const link = peers.openLink(seed, (reason) => {
-    onRefused(reason);
-    // Otherwise the call would wait until its deadline.
-    timers.endOfTurn(() => link.close(reason));
-  });
+  const link = peers.openLink(seed, onRefused);
   try {
     const request = create(JoinRequestSchema, {
       nodeId: birth.nodeId,

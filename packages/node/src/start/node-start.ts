@@ -21,7 +21,7 @@ import type { Cluster } from "../cluster/cluster.ts";
 import { featureLevelKnownBy, releaseOf } from "../cluster/feature-levels.ts";
 import type { Greeting } from "../cluster/greeting.ts";
 import type { NodeReadiness } from "../cluster/node-readiness.ts";
-import type { Peers } from "../cluster/peers.ts";
+import { FAR_HANDSHAKE_MS, type Peers } from "../cluster/peers.ts";
 import type { NodeEvent } from "../node-event.ts";
 import type { InstalledRing } from "../ring/installed/installed-ring.ts";
 import type { RingGossip } from "../ring/installed/ring-gossip.ts";
@@ -67,7 +67,7 @@ export interface NodeStartParts {
   readonly users: Pick<Users, "learn">;
   readonly grants: FoundingGrants;
   readonly installedRing: InstalledRing;
-  readonly ringGossip: Pick<RingGossip, "agreeWith">;
+  readonly ringGossip: Pick<RingGossip, "agreeWith" | "spread">;
   readonly acceptor: RingRegisterAcceptor;
   readonly cluster: Cluster;
   readonly readiness: Pick<NodeReadiness, "whyNotReady" | "setNotReady" | "becomeReady">;
@@ -105,7 +105,7 @@ export type FoundingOutcome = "founded" | "existed" | { readonly reason: string 
  */
 const LISTEN_MS = 3_500;
 const PAUSE_MS = 300;
-const HELLO_TIMEOUT_MS = 1_000;
+const HELLO_TIMEOUT_MS = 1_000 + FAR_HANDSHAKE_MS;
 
 /** Starts a node: as the founder of a cluster, as a newcomer to one, or as a member that comes back. */
 export class NodeStart {
@@ -116,6 +116,8 @@ export class NodeStart {
   #belongs = false;
   /** Whether the node was started to found a cluster. */
   #isFounder = false;
+  /** The first owners that were running when this process founded its cluster. */
+  #firstOwners: readonly NodeId[] = [];
 
   constructor(parts: NodeStartParts) {
     this.#parts = parts;
@@ -148,8 +150,23 @@ export class NodeStart {
     }
   }
 
-  /** Founds a cluster of nodes that wait to join one, for an operator. */
+  /**
+   * Founds a cluster of nodes that wait to join one, for an operator. Its owners get their votes on the ring one by
+   * one, and until then the loss of a minority can leave it without a majority. So this waits for them, too.
+   */
   async found(founding: Founding, withinMs: number): Promise<FoundingOutcome> {
+    const { clock, timers, installedRing, ringGossip, isStopped } = this.#parts;
+    const untilMs = clock.monotonicMs() + withinMs - HELLO_TIMEOUT_MS;
+    const outcome = await this.#placeOrder(founding, withinMs);
+    if (outcome !== "founded") return outcome;
+    const hasVote = (id: NodeId): boolean => installedRing.state!.value.acceptors.has(id);
+    while (!this.#firstOwners.every(hasVote) && clock.monotonicMs() < untilMs && !isStopped())
+      await sleep(timers, PAUSE_MS);
+    await ringGossip.spread();
+    return outcome;
+  }
+
+  async #placeOrder(founding: Founding, withinMs: number): Promise<FoundingOutcome> {
     if (this.#belongs) return "existed";
     if (this.#order !== undefined)
       return { reason: "another request is already creating a cluster" };
@@ -228,7 +245,8 @@ export class NodeStart {
    */
   async #foundAlone(founding: Founding): Promise<void> {
     const { birth, address, greeting, clock, timers, isStopped } = this.#parts;
-    const untilMs = clock.monotonicMs() + (founding.listenMs ?? LISTEN_MS);
+    const farMs = founding.owners.some(({ region }) => region) ? FAR_HANDSHAKE_MS : 0;
+    const untilMs = clock.monotonicMs() + (founding.listenMs ?? LISTEN_MS + farMs);
     while (clock.monotonicMs() < untilMs) {
       await sleep(timers, PAUSE_MS);
       if (isStopped()) return;
@@ -358,6 +376,7 @@ export class NodeStart {
         `regions need release ${releaseOf(3)} on all nodes, and ${older} has an older one`,
       );
     }
+    this.#firstOwners = oldAndNewOwners(ring).filter((each) => firstOwners.includes(each));
     const id = randomBytes(random, 16);
     await grants.grantFounder(founder, birth.directoryId);
     await this.#foundRingRegister({ ...ring, featureLevel });

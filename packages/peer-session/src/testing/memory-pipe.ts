@@ -26,6 +26,8 @@ export interface LongLink {
 
 /** A long link has a larger window, or it would carry only a few frames for each round trip. */
 const LONG_WINDOW_FRAMES = 256;
+/** TCP, TLS and HTTP/2 each take a round trip before the first frame leaves. That matters only on a long link. */
+const HANDSHAKES = 3;
 
 /** One direction between two endpoints. All sessions in that direction share it. */
 export interface Route {
@@ -125,7 +127,8 @@ export class MemoryPipe {
 
   /** Puts the attempt to connect into the pipe, as its first item. `arrived` is called when it arrives. */
   whenArrived(arrived: () => void): void {
-    this.#push({ readyMs: this.#readyMs(), deliver: arrived });
+    this.#lastReadyMs = this.#readyMs() + 2 * HANDSHAKES * (this.#route.longLink()?.delayMs ?? 0);
+    this.#push({ readyMs: this.#lastReadyMs, deliver: arrived });
   }
 
   send(frame: unknown, written: () => void): void {

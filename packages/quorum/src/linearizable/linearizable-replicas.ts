@@ -29,6 +29,8 @@ export interface ReplicaCallOptions {
 /** A coordinator's access to the replicas of linearizable keys. Its promises never reject. */
 export interface LinearizableReplicas
   extends Pick<Replicas, "self" | "rank" | "expectedLatencyMs" | "isDown" | "agreeOnEpoch"> {
+  /** What the distance of a node adds to each call. Default 0. */
+  roundTripMs?(node: NodeId): number;
   /** The primaries of the key under the newest ring that this node has made durable. */
   placement(key: LinearizableKey): LinearizablePlacement;
   /** Sends a message of a round to a node, this one included. Resolves when the vote is durable there. */

@@ -198,7 +198,10 @@ export class LinearizableRounds {
     const last = Math.max(...open.map(({ deadlineMs }) => deadlineMs));
     const phase = {
       epoch,
-      deadlineMs: Math.min(last, clock.monotonicMs() + PHASE_MS * 2 ** slowRounds),
+      deadlineMs: Math.min(
+        last,
+        clock.monotonicMs() + PHASE_MS * 2 ** slowRounds + this.#travelMs(placement),
+      ),
     };
     const known = chosen.take(this.#name);
     let ballot = promisedBallot(known, epoch);
@@ -244,6 +247,15 @@ export class LinearizableRounds {
     this.#missedRounds = 0;
     this.#answer(open, plan, placement, accepted);
     return "answered";
+  }
+
+  /** What long links add to a round: a round trip for each phase. */
+  #travelMs({ writeGroups }: LinearizablePlacement): number {
+    const { replicas } = this.#tools;
+    let tripMs = 0;
+    for (const group of writeGroups)
+      for (const id of group) tripMs = Math.max(tripMs, replicas.roundTripMs?.(id) ?? 0);
+    return 2 * tripMs;
   }
 
   /** Says so if too many replicas are known to be down. A proposal to the others would leave its changes in doubt. */
@@ -369,7 +381,7 @@ export class LinearizableRounds {
     missed: NoMajority,
     agreement: EpochAgreement,
   ): Promise<void> {
-    const { timers, random } = this.#tools;
+    const { timers, random, replicas } = this.#tools;
     const { outvotedBy, otherRing, detail, isHindered } = missed;
     const last = Math.max(...open.map(({ deadlineMs }) => deadlineMs));
     if (otherRing !== undefined) {
@@ -387,7 +399,11 @@ export class LinearizableRounds {
         }
       }
     }
-    const ceilingMs = Math.min(LONGEST_PAUSE_MS, FIRST_PAUSE_MS * 2 ** this.#missedRounds++);
+    // Whoever is outvoted again has a rival, and leaves it the time for a whole round.
+    const hasRival = outvotedBy > 0 && this.#missedRounds > 0;
+    const rivalMs = hasRival ? 2 * this.#travelMs(replicas.placement(this.#key)) : 0;
+    const ceilingMs =
+      rivalMs + Math.min(LONGEST_PAUSE_MS, FIRST_PAUSE_MS * 2 ** this.#missedRounds++);
     await sleep(timers, ceilingMs * fraction(random));
   }
 }

@@ -31,4 +31,29 @@ export const REGION_CHANGE_MUTATIONS: readonly Mutation[] = [
     "regions: a lost disk recovers from another region",
     edit("node/cluster/recovery-sources.js", "each.includes(self)", "true"),
   ),
+  mutationShownBy(
+    { file: "regions-far.test.ts", title: "all nodes meet" },
+    "far regions: a first message of SWIM has no time to connect",
+    edit("node/cluster/membership.js", "+ FAR_HANDSHAKE_MS", ""),
+  ),
+  mutationShownBy(
+    { file: "regions-far.test.ts", title: "all nodes meet" },
+    "far regions: a call has no time for its round trip",
+    edit("node/cluster/peers.js", "timeoutMs + tripMs", "timeoutMs"),
+  ),
+  mutationShownBy(
+    { file: "regions-founding.test.ts", title: "right after init" },
+    "far regions: init does not wait for the votes of the owners",
+    edit("node/start/node-start.js", "!this.#firstOwners.every(hasVote)", "false"),
+  ),
+  mutationShownBy(
+    { file: "regions-far.test.ts", title: "home us that wait" },
+    "far regions: calls for a far home fill a client's session",
+    edit("node/operations/client-sessions.js", "parts.clients.goesFar(value)", "false"),
+  ),
+  mutationShownBy(
+    { file: "regions-far.test.ts", title: "home all that wait" },
+    "far regions: forwarded calls for the home all fill a link within the region",
+    edit("node/cluster/peers.js", "return isForwarded &&", "return false &&"),
+  ),
 ];

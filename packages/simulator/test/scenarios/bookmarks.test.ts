@@ -39,8 +39,8 @@ async function connect(region?: string): Promise<Store> {
     random: world.random,
   });
   clientClocks.push(clock);
-  await done(last(store).put("first", ""));
-  await done(sets(store).add("first", ""));
+  await done(last(store).put("first", "", { timeoutMs: 5_000 }));
+  await done(sets(store).add("first", "", { timeoutMs: 5_000 }));
   await scenario.run(1_000);
   return store;
 }

@@ -65,7 +65,9 @@ export class BucketAdmin {
       generation: bucket.generation,
       keepSettings,
     });
-    const { unheard } = await this.#send({ case: "dropBucket", value }, left(), true);
+    // A bucket with a home leaves the ring, over long links. So the default time begins again.
+    const limits = bucket.home !== undefined && options.timeoutMs === undefined ? options : left();
+    const { unheard } = await this.#send({ case: "dropBucket", value }, limits, true);
     await view.refreshAnew();
     return { bucket: bucketInfoOf(bucket), unheard };
   }

@@ -1,3 +1,4 @@
+import type { Clock } from "@coterie/core";
 import type { LinearizableBucket } from "../buckets/linearizable-bucket.ts";
 import { CoterieError } from "../coterie-error.ts";
 import type { KeyAtVersion } from "./version-watch.ts";
@@ -6,7 +7,9 @@ export const QUEUE_PREFIX = ".waiters/";
 /** Each waiter reads the whole queue, so it is kept small. Further claims wait behind it until there is room. */
 const LENGTH_MAX = 256;
 /** The queue may have other replicas than its lock. If these do not answer, the lock must still be usable. */
-const CALL = { timeoutMs: 1_000 };
+const TIMEOUT_MS = 1_000;
+/** Where the home is far away, an update takes as long as this many reads. */
+const READS_IN_UPDATE = 4;
 /** Of those who join at the same moment, one succeeds. The others spread out, so that the holder can leave. */
 const BACKOFF_MS = { first: 50, factor: 4, max: 2_000 };
 /**
@@ -26,14 +29,17 @@ export class LockQueue {
   readonly #bucket: LinearizableBucket<unknown>;
   readonly #key: string;
   readonly #id: string;
+  readonly #clock: Clock;
   #ahead: readonly string[] = [];
   /** `maybe`: the write that joins was not confirmed. */
   #joined: "no" | "maybe" | "yes" = "no";
+  #limits = { timeoutMs: TIMEOUT_MS };
   #version = 0;
   #backoffMs = 0;
   #hasSetExpiry = false;
 
-  constructor(bucket: LinearizableBucket<unknown>, name: string, id: string) {
+  constructor(bucket: LinearizableBucket<unknown>, name: string, id: string, clock: Clock) {
+    this.#clock = clock;
     this.#bucket = bucket;
     this.#key = `${QUEUE_PREFIX}${name}`;
     this.#id = id;
@@ -63,7 +69,10 @@ export class LockQueue {
    */
   async refresh(isIdle: boolean, shouldJoin: () => boolean): Promise<void> {
     try {
-      const read = await this.#bucket.get(this.#key, CALL);
+      const askedMs = this.#clock.monotonicMs();
+      const read = await this.#bucket.get(this.#key, this.#limits);
+      const readMs = Math.min(TIMEOUT_MS, Math.floor(this.#clock.monotonicMs() - askedMs));
+      this.#limits = { timeoutMs: TIMEOUT_MS + READS_IN_UPDATE * readMs };
       this.#version = read.version;
       const ids = read.kind === "value" ? read.value : [];
       if (!Array.isArray(ids)) return;
@@ -80,7 +89,7 @@ export class LockQueue {
       this.#backoffMs = Math.min(this.#backoffMs * factor || first, max);
       const longer = [...ids, this.#id];
       if (isIdle) await this.#writeExpiring(ids, longer);
-      else await this.#bucket.put(this.#key, longer, { ...CALL, ifVersion: read.version });
+      else await this.#bucket.put(this.#key, longer, { ...this.#limits, ifVersion: read.version });
       this.#joined = "yes";
     } catch (error) {
       if (!(error instanceof CoterieError)) throw error;
@@ -95,7 +104,7 @@ export class LockQueue {
       if (tries++ === 0 && String(ids) === String(before)) return after;
       throw new CoterieError("ABORTED", "the queue has changed");
     };
-    await this.#bucket.update(this.#key, replace, { ...CALL, ...IDLE_EXPIRY });
+    await this.#bucket.update(this.#key, replace, { ...this.#limits, ...IDLE_EXPIRY });
   }
 
   /** Takes this claim out. One that has got the lock also takes out those before it, which have missed their turn. */
@@ -110,7 +119,7 @@ export class LockQueue {
     };
     // If this fails, the next claim that gets the lock takes them out.
     await this.#bucket
-      .update(this.#key, withoutGone, { ...CALL, keepExpiry: !hasLock })
+      .update(this.#key, withoutGone, { ...this.#limits, keepExpiry: !hasLock })
       .catch(() => {});
   }
 }

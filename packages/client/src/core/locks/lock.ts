@@ -169,7 +169,12 @@ class LockKeeper {
     this.#caller = caller;
     const holder = toHex(randomBytes(ports.random, 8));
     this.#claim = new LockClaim({ holder, about, ttlMs });
-    this.#queue = new LockQueue(bucket as LinearizableBucket<unknown>, name, holder);
+    this.#queue = new LockQueue(
+      bucket as LinearizableBucket<unknown>,
+      name,
+      holder,
+      this.#ports.clock,
+    );
     this.#timeoutMs = options.timeoutMs ?? ports.timeoutMs;
     this.#patienceEndsMs = this.#monotonicMs + waitMs;
     this.#answerEndsMs = this.#monotonicMs + Math.max(waitMs, this.#timeoutMs);

@@ -400,6 +400,7 @@ export class ClusterView {
       link = new NodeLink({
         ...this.#options,
         address,
+        isFar: this.#topology?.regionOf({ address }) !== this.#topology?.region,
         clusterId: () => this.#topology?.clusterId ?? new Uint8Array(0),
         onState: (changed) => {
           const { state, refusal, whyEnded = "" } = changed;

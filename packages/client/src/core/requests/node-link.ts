@@ -41,6 +41,8 @@ export interface NodeLinkOptions {
   readonly name: string;
   readonly limits: Partial<LinkLimits>;
   readonly failFast: boolean;
+  /** Whether the node is known to be in another region. */
+  readonly isFar?: boolean;
   /** Empty until the id of the cluster is known. */
   readonly clusterId: () => Uint8Array;
   readonly onState: (link: NodeLink) => void;
@@ -51,6 +53,8 @@ const SHARED_CALLS = 32;
 /** A node that takes longer than this is not preferred to a quicker one. */
 const PROMPT_MS = 250;
 const END_WAIT_MS = 5_000;
+/** A session takes four round trips to open, and each may go around the earth. */
+const FAR_HANDSHAKE_MS = 2_400;
 
 /** The session to one node, and how well the node answers. */
 export class NodeLink {
@@ -105,6 +109,8 @@ export class NodeLink {
         this.#closeIfRetired();
         onState(this);
       },
+      // In the own region the first attempt is short, so that calls soon go elsewhere. Later, patience costs nothing.
+      handshakeMs: () => (options.isFar || this.#whyEnded !== undefined ? FAR_HANDSHAKE_MS : 0),
       failOver: true,
       isRefusalFinal: () => this.whyForbidden !== undefined,
       weigh: weighClientCall,

@@ -9,13 +9,10 @@ import type { RequestTarget } from "./routed-request.ts";
 export interface EraOfPrimariesParts {
   readonly clock: Clock;
   readonly cluster: Pick<Cluster, "ring">;
-  readonly peers: Pick<Peers, "rank" | "call">;
+  readonly peers: Pick<Peers, "rank" | "call" | "longestRoundTripMs">;
   readonly ringGossip: Pick<RingGossip, "agreeWith">;
   readonly replicas: Pick<Replicas, "read">;
 }
-
-/** The least time for an owner that may be in another region. */
-const FAR_PATIENCE_MS = 300;
 
 /**
  * Finds the era of a write that this node received before it knew which collection rounds were closed. Collection
@@ -36,7 +33,7 @@ export async function eraOfPrimaries(
     const monotonicMs = clock.monotonicMs();
     // Half of the time is reserved for the write itself.
     const leftMs = (deadlineMs - monotonicMs) / 2;
-    const leastMs = cluster.ring.regions.length > 1 ? Math.min(leftMs, FAR_PATIENCE_MS) : 0;
+    const leastMs = Math.min(leftMs, 2 * peers.longestRoundTripMs);
     const patienceMs = Math.max(leastMs, leftMs / (owners.length - tried));
     const { epoch } = cluster.ring.record;
     const asFallback = fallbacks.includes(owner);

@@ -57,7 +57,6 @@ const RECHECKS_MS = [50, 250, 1_000];
 const POLL_MS = 1_000;
 /** A primary that hangs must not hold up a watch for longer. */
 const READ_OF_ALL_MS = 250;
-const READ_OF_REGIONS_MS = 750;
 /** Thousands of watches may begin or wake at once. They must leave room for other requests. */
 const READS_MAX = 128;
 
@@ -213,10 +212,9 @@ export class Watches {
   async #changeAtAllPrimaries(waiter: Waiter): Promise<WatchedResult | undefined> {
     const leftMs = Math.ceil(waiter.endMs - this.#parts.clock.monotonicMs());
     const hasRegions = this.#parts.cluster.ring.regions.length > 1;
-    const timeoutMs = Math.max(
-      1,
-      Math.min(hasRegions ? READ_OF_REGIONS_MS : READ_OF_ALL_MS, leftMs),
-    );
+    // Replicas that differ are asked twice, and a monotonic read writes back.
+    const tripsMs = 3 * this.#parts.peers.longestRoundTripMs;
+    const timeoutMs = Math.max(1, Math.min(READ_OF_ALL_MS + tripsMs, leftMs));
     const ofAll = { ...waiter.request, r: 0, level: Level.ALL, strict: true, timeoutMs };
     // The caller may have its state from another region.
     if (hasRegions) ofAll.regions = Regions.EACH;

@@ -39,13 +39,21 @@ export class ClusterRingRegister implements RingRegister {
   /**
    * Compare-and-set on the ring record: reads the register, lets `decide` make the next record, and writes that one if
    * the register is still the same. If another node was faster, it begins again with that node's record.
+   *
+   * `isUrgent`: over long links, the first try saves the read and uses the installed record. `decide` must be pure.
    */
   async replaceRecord(
     decide: Parameters<RingRegister["replaceRecord"]>[0],
+    isUrgent = false,
   ): Promise<ReplaceOutcome> {
     const { ringRegisterClient, installedRing } = this.#parts;
     for (let tries = 0; tries < TRIES_MAX; tries++) {
-      const current = await ringRegisterClient.read(REGISTER_TIMEOUT_MS);
+      const installed = { type: "ok", value: installedRing.state!.value } as const;
+      const maySkipRead = isUrgent && tries === 0 && ringRegisterClient.travelMs > 0;
+      const current =
+        maySkipRead && decide(installed.value.record).type === "accepted"
+          ? installed
+          : await ringRegisterClient.read(REGISTER_TIMEOUT_MS);
       if (current.type === "failed" || current.type === "inDoubt") {
         return this.#readFailure(current.detail);
       }
@@ -100,6 +108,10 @@ export class ClusterRingRegister implements RingRegister {
       (id) => processes.acceptorOf(id) !== acceptors.get(id),
     );
     let reason = `too few owners answer: ${detail}`;
+    const voteless = oldAndNewOwners(record).filter(
+      (id) => !acceptors.has(id) && !silent.includes(id),
+    );
+    if (voteless.length > 0) reason += `. ${voteless.join(", ")} joined too late to get a vote`;
     if (silent.length > 0) {
       reason += `. Start ${silent.join(", ")}, or repair the network. For owners that are lost for ever, see \`coterie ring force ${silent.join(" ")}\``;
     } else if (renewed.length > 0) {

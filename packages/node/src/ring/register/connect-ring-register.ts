@@ -69,5 +69,6 @@ export function connectRingRegister(parts: ConnectRingRegisterParts): RingRegist
   };
 
   const onChosen = (state: RingRegisterState): void => void install(state);
-  return new RingRegisterClient({ clock, timers, random, proposerId, send, onChosen });
+  const roundTripMs = (): number => peers.longestRoundTripMs;
+  return new RingRegisterClient({ clock, timers, random, proposerId, send, roundTripMs, onChosen });
 }

@@ -33,6 +33,8 @@ export interface RingRegisterClientParts {
   readonly proposerId: string;
   /** Sends a message to the node that runs the acceptor. Undefined if there is no answer. Never rejects. */
   readonly send: (request: RingRegisterRequest) => Promise<Uint8Array | undefined>;
+  /** The longest round trip to an acceptor. Default 0. */
+  readonly roundTripMs?: () => number;
   /** Called with each state that the register was found to hold. */
   readonly onChosen: (state: RingRegisterState) => void;
 }
@@ -50,6 +52,9 @@ export type RingRegisterOutcome =
 /** An outvoted proposer waits about as long as its rival's round takes. Otherwise both interrupt each other again. */
 const BACKOFF_MS = 10;
 const FAR_BACKOFF_MS = 600;
+const BACKOFF_MS_MAX = 1_000;
+/** A round takes two round trips. This leaves time for one that is outvoted, and for those of its rivals. */
+const ROUND_TRIPS = 8;
 
 interface NextRead {
   /** When the last of its callers gives it up, by the monotonic clock. */
@@ -82,6 +87,11 @@ export class RingRegisterClient {
     this.#parts = parts;
   }
 
+  /** What long links add to the timeout of each read and write. */
+  get travelMs(): number {
+    return ROUND_TRIPS * (this.#parts.roundTripMs?.() ?? 0);
+  }
+
   /** Takes over a chosen state from the disk or another node. Older states are ignored. */
   learn(state: RingRegisterState): void {
     if (this.#newest !== undefined && !isNewerState(state, this.#newest)) return;
@@ -95,7 +105,7 @@ export class RingRegisterClient {
    * has not started counts as given up.
    */
   read(timeoutMs: number): Promise<RingRegisterOutcome> {
-    const untilMs = this.#parts.clock.monotonicMs() + timeoutMs;
+    const untilMs = this.#parts.clock.monotonicMs() + timeoutMs + this.travelMs;
     const next = this.#nextRead;
     if (next !== undefined) {
       next.untilMs = Math.max(next.untilMs, untilMs);
@@ -150,10 +160,11 @@ export class RingRegisterClient {
     const { clock } = this.#parts;
     const { generation } = this.#newest!;
     const monotonicMs = clock.monotonicMs();
+    const deadlineMs = monotonicMs + timeoutMs + this.travelMs;
     const proposer = this.#proposerOf(this.#newest!);
     const outcome = await new Promise<Outcome>((resolve) => {
       this.#endRun = resolve;
-      this.#carryOut(generation, proposer.propose(monotonicMs, change, monotonicMs + timeoutMs));
+      this.#carryOut(generation, proposer.propose(monotonicMs, change, deadlineMs));
     });
     this.#endRun = undefined;
     if (outcome.type !== "ok" && outcome.type !== "refused") {
@@ -179,12 +190,16 @@ export class RingRegisterClient {
     const { proposerId: id, random } = this.#parts;
     if (this.#proposer === undefined || this.#proposerGeneration !== generation) {
       const isFar = (): boolean => hasSeveralRegions(this.#newest!.value.record);
+      const travelMs = (): number => this.travelMs;
       this.#proposer = new Proposer({
         id,
         membership,
         random,
         get backoffMinMs(): number {
           return isFar() ? FAR_BACKOFF_MS : BACKOFF_MS;
+        },
+        get backoffMaxMs(): number {
+          return Math.max(BACKOFF_MS_MAX, travelMs());
         },
       });
       this.#proposerGeneration = generation;

@@ -14,3 +14,15 @@ test.each([["db1"], ["http://db1:7400"], ["10.0.0.1:7400;10.0.0.2:7400"], [["db1
 test("a list without an address is refused", async () => {
   await expect(connect([])).rejects.toMatchObject({ code: "INVALID" });
 });
+
+test.each([{}, false, "secret", { cert: "client.pem" }])(
+  "%j is refused as credentials",
+  async (credentials) => {
+    await expect(
+      connect("127.0.0.1:0", { credentials: credentials as never }),
+    ).rejects.toMatchObject({
+      code: "INVALID",
+      message: expect.stringContaining("@grpc/grpc-js 1.13 or newer"),
+    });
+  },
+);

@@ -18,7 +18,7 @@ export interface ConnectOptions extends StoreOptions {
    * variables `COTERIE_TLS_CERT`, `COTERIE_TLS_KEY` and `COTERIE_TLS_CA`, or no encryption. `false`: no encryption.
    */
   readonly tls?: CertificateFiles | false | undefined;
-  /** gRPC's own credentials, in place of `tls`. */
+  /** Credentials of `@grpc/grpc-js` 1.13 or newer, in place of `tls`. */
   readonly credentials?: ChannelCredentials;
 }
 
@@ -58,6 +58,12 @@ export async function connect(
   const bad = seeds.find((seed) => parseAddress(seed) === undefined && !isTarget(seed));
   if (bad !== undefined) throw new CoterieError("INVALID", `"${bad}" is not ${ADDRESS_FORM}`);
   const chosen = credentials ?? credentialsOf(tls);
+  if (chosen !== undefined && typeof chosen._createSecureConnector !== "function") {
+    throw new CoterieError(
+      "INVALID",
+      "credentials must be channel credentials of @grpc/grpc-js 1.13 or newer: for the files of a certificate, use the option tls",
+    );
+  }
   const dialer = new GrpcDialer(
     KvService.method.connect,
     chosen === undefined ? {} : { credentials: chosen },

@@ -48,7 +48,7 @@ export class GrpcDialer<I extends DescMessage, O extends DescMessage>
 
   #open(address: string, events: ChannelEvents<MessageShape<O>>): Channel<Plain<MessageShape<I>>> {
     const tether = new TetheredCredentials(this.#credentials);
-    const client = new Client(address, tether.credentials, sessionOptions);
+    const client = new Client(address, tether, sessionOptions);
     const stream: ClientDuplexStream<Buffer, MessageShape<O>> = client.makeBidiStreamRequest(
       this.#path,
       asItIs,

@@ -51,6 +51,15 @@ describe("with credentials for TLS", () => {
     expect(await plain.getTopology({})).toMatchObject({ type: "failed" });
   });
 
+  test("credentials need not be of our class, as those of another copy of grpc-js are not", async () => {
+    const { address } = await secureNode();
+    const own = credentials.createSsl(certificate);
+    const foreign = { _createSecureConnector: own._createSecureConnector.bind(own) } as typeof own;
+    const client = kvClient(named(address), { credentials: foreign });
+    cleanup.push(() => client.close());
+    expect(await client.getTopology({})).toMatchObject({ type: "ok" });
+  });
+
   test("a connection that is stuck in its handshake is cut, and a later one works", async () => {
     const { cable } = await secureNode();
     cable.deafen(true);

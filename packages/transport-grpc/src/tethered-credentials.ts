@@ -1,25 +1,33 @@
 import type { Socket } from "node:net";
-import type { ChannelCredentials } from "@grpc/grpc-js";
+import { ChannelCredentials } from "@grpc/grpc-js";
 
-type Connector = ReturnType<ChannelCredentials["_createSecureConnector"]>;
+type CreateConnector = ChannelCredentials["_createSecureConnector"];
 
 /**
  * Credentials that remember the sockets of the one client that they are given to. When a grpc-js client is closed, a
  * connection that is still being made goes on. If the server takes connections and never answers, that connection would
  * stay open for ever, and each attempt would add another one. Credentials are the place where grpc-js hands out the
- * socket.
+ * socket. The inner credentials may come from another copy of grpc-js, which our copy would refuse by their class.
  */
-export class TetheredCredentials {
-  readonly credentials: ChannelCredentials;
+export class TetheredCredentials extends ChannelCredentials {
+  readonly #inner: ChannelCredentials;
   readonly #sockets = new Set<Socket>();
   #isCut = false;
 
   constructor(inner: ChannelCredentials) {
-    const createConnector: ChannelCredentials["_createSecureConnector"] = (...args) =>
-      this.#tether(inner._createSecureConnector(...args));
-    this.credentials = Object.create(inner, {
-      _createSecureConnector: { value: createConnector },
-    }) as ChannelCredentials;
+    super();
+    // grpc-js would notice only while it connects, where nobody can catch the error.
+    if (typeof inner._createSecureConnector !== "function")
+      throw new TypeError("these are no channel credentials of @grpc/grpc-js 1.13 or newer");
+    this.#inner = inner;
+  }
+
+  override _isSecure(): boolean {
+    return this.#inner._isSecure();
+  }
+
+  override _equals(other: ChannelCredentials): boolean {
+    return other === this;
   }
 
   /** Destroys every socket, also those that are still to connect. What was handed over before is sent first. */
@@ -30,7 +38,10 @@ export class TetheredCredentials {
     });
   }
 
-  #tether(inner: Connector): Connector {
+  override _createSecureConnector(
+    ...args: Parameters<CreateConnector>
+  ): ReturnType<CreateConnector> {
+    const inner = this.#inner._createSecureConnector(...args);
     return {
       connect: (socket) => {
         if (this.#isCut)

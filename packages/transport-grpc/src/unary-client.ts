@@ -149,7 +149,7 @@ class Connection {
 
   #connect(): Client {
     this.#tether = new TetheredCredentials(this.#credentials);
-    return new Client(this.#address, this.#tether.credentials, {
+    return new Client(this.#address, this.#tether, {
       ...clientOptions,
       "grpc.use_local_subchannel_pool": 1,
     });

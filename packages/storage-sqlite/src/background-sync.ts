@@ -1,4 +1,6 @@
+import { fdatasync } from "node:fs";
 import { type FileHandle, open } from "node:fs/promises";
+import { promisify } from "node:util";
 
 /**
  * Syncs a file in the background while something else writes it. Otherwise all of it waits for the writer's own sync at
@@ -27,7 +29,8 @@ export class BackgroundSync {
   async finish(): Promise<void> {
     await this.#running;
     this.#handle ??= await open(this.#file, "r");
-    await this.#handle.datasync();
+    // Under Yarn's Plug'n'Play, a file handle cannot sync by itself.
+    await promisify(fdatasync)(this.#handle.fd);
   }
 
   /** Call this only after the writer has closed the file, because closing a handle releases every lock on the file. */
@@ -39,7 +42,7 @@ export class BackgroundSync {
   async #sync(): Promise<void> {
     try {
       this.#handle ??= await open(this.#file, "r");
-      await this.#handle.datasync();
+      await promisify(fdatasync)(this.#handle.fd);
     } catch {
       // The writer's own sync meets the same fault and reports it.
     }

@@ -1,6 +1,6 @@
 import { createHash, randomUUID } from "node:crypto";
 import { createReadStream } from "node:fs";
-import { mkdir, open, readdir, readFile } from "node:fs/promises";
+import { mkdir, readdir, readFile, writeFile } from "node:fs/promises";
 import { dirname, join, resolve } from "node:path";
 import { fromJson, type JsonValue, toJson } from "@bufbuild/protobuf";
 import { DirectoryLock, StorageError } from "@coterie/storage-node";
@@ -213,12 +213,6 @@ async function create(directory: string): Promise<void> {
 }
 
 async function replace(path: string, text: string): Promise<void> {
-  const file = await open(`${path}.new`, "w", BACKUP_FILE_MODE);
-  try {
-    await file.writeFile(text);
-    await file.sync();
-  } finally {
-    await file.close();
-  }
+  await writeFile(`${path}.new`, text, { mode: BACKUP_FILE_MODE, flush: true });
   renameDurably(`${path}.new`, path);
 }

@@ -1,6 +1,7 @@
 import { createHash, type Hash } from "node:crypto";
-import { createReadStream } from "node:fs";
+import { createReadStream, fsync } from "node:fs";
 import { type FileHandle, open } from "node:fs/promises";
+import { promisify } from "node:util";
 import { sizeDelimitedDecodeStream, sizeDelimitedEncode } from "@bufbuild/protobuf/wire";
 import { bytesEqual } from "@coterie/core";
 import { type BackupPage, BackupPageSchema, type BackupRow, create } from "@coterie/wire";
@@ -56,7 +57,8 @@ export class RowFileWriter {
 
   async finish(name: string): Promise<RowFile> {
     await this.#flush();
-    await this.#file.sync();
+    // Under Yarn's Plug'n'Play, a file handle cannot sync by itself.
+    await promisify(fsync)(this.#file.fd);
     await this.#file.close();
     renameDurably(`${this.#path}.partial`, this.#path);
     const sha256 = this.#hash.digest("hex");

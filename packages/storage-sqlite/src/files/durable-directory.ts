@@ -1,5 +1,7 @@
+import { fsync } from "node:fs";
 import { mkdir, open, rename, rm, stat } from "node:fs/promises";
 import { basename, dirname, join } from "node:path";
+import { promisify } from "node:util";
 import { StorageError } from "@coterie/shard-engine";
 import { storageErrorOf } from "../sqlite-error.ts";
 import { ownDirectoryLike, PRIVATE_DIRECTORY } from "./private-files.ts";
@@ -47,7 +49,8 @@ export async function ensureDirectory(directory: string): Promise<void> {
 export async function syncDirectory(directory: string): Promise<void> {
   const handle = await open(directory, "r");
   try {
-    await handle.sync();
+    // Under Yarn's Plug'n'Play, a file handle cannot sync by itself.
+    await promisify(fsync)(handle.fd);
   } finally {
     await handle.close();
   }

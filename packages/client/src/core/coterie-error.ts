@@ -1,3 +1,5 @@
+import { shareInstances } from "@coterie/core/internal";
+
 /**
  * What went wrong, for programs.
  * - `UNAVAILABLE`: too few replicas answered in time. Nothing was written.
@@ -78,6 +80,10 @@ const RETRYABLE: ReadonlySet<ErrorCode> = new Set([
 
 /** The only error that this package throws. `message` is a sentence that says what failed and what to do. */
 export class CoterieError extends Error {
+  static {
+    shareInstances(CoterieError, "CoterieError");
+  }
+
   override readonly name = "CoterieError";
   /** What went wrong, for programs. */
   readonly code: ErrorCode;

@@ -1,3 +1,4 @@
+import { shareInstances } from "@coterie/core/internal";
 import type { CallOptions, WriteOptions } from "../call-options.ts";
 import { CoterieError } from "../coterie-error.ts";
 import { CONCURRENCY, mapConcurrently } from "../map-concurrently.ts";
@@ -25,6 +26,10 @@ export interface FailedPut {
 
 /** Thrown by `putMany` and `deleteMany` when all writes have ended and some have failed. */
 export class ManyError extends CoterieError {
+  static {
+    shareInstances(ManyError, "ManyError");
+  }
+
   /** Every write that failed, with its own error. The others were written. */
   readonly failures: readonly FailedPut[];
 

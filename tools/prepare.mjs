@@ -12,7 +12,7 @@ if (!process.env["npm_config_user_agent"]?.startsWith("pnpm/")) {
   run(".", "tsc", "-b", "packages/client", "packages/testing", "apps/cli");
   run("apps/lab", "node", "build.mjs");
   run(".", "node", "tools/packing/bundle-program.mjs");
-  run(".", "node", "tools/packing/bundle.mjs");
+  run(".", "node", "--import", "tsx", "tools/packing/bundle.ts");
 }
 
 /** npm does not know the workspace. These links let its packages find one another. */

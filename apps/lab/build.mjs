@@ -1,6 +1,14 @@
 // Builds each page of the lab. The mode of vite names the page (see vite.config.ts).
 import { build } from "vite";
+import { describeLibraries } from "../../tools/packing/bundled-libraries.mjs";
 
+/** @type {string[]} */
+const modules = [];
 for (const mode of ["production", "run", "console"]) {
-  await build({ root: import.meta.dirname, mode, logLevel: "warn" });
+  const { output } = await build({ root: import.meta.dirname, mode, logLevel: "warn" });
+  modules.push(...output.flatMap((file) => file.moduleIds ?? []));
 }
+describeLibraries(`${import.meta.dirname}/dist/page`, modules, {
+  "@bufbuild/protobuf":
+    "descriptor_pb.js lacks the parts that only compilers use, and unused enums are left out.",
+});

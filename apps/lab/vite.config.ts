@@ -152,10 +152,6 @@ export default defineConfig(({ mode }) => {
       modulePreload: false,
       cssCodeSplit: false,
       assetsInlineLimit: 0,
-      // The page of a run uses a part of the lab's libraries.
-      license: name !== "run" && {
-        fileName: name === "lab" ? "licenses.txt" : `${name}-licenses.txt`,
-      },
       reportCompressedSize: false,
       // The code of the node and of the simulator. A test bounds its compressed size.
       chunkSizeWarningLimit: 1_000,
@@ -166,6 +162,7 @@ export default defineConfig(({ mode }) => {
         optimization: { inlineConst: { mode: "all", pass: 2 } },
         output: {
           format: "iife",
+          postBanner: "// Includes a changed protobuf-es: see licenses.txt.",
           entryFileNames: `${name}.js`,
           assetFileNames: `${name}[extname]`,
         },

@@ -6,11 +6,14 @@ import { fileURLToPath } from "node:url";
 
 const library = dirname(dirname(fileURLToPath(import.meta.resolve("xxhash-wasm"))));
 const bytes = readFileSync(join(library, "workerd/xxhash.wasm"));
+// Bundlers keep a comment that begins with "!", so the notice also reaches the bundles of users.
+const notice = `/*! xxhash-wasm\n\n${readFileSync(join(library, "LICENSE.md"), "utf8")}*/`;
 const folder = join(import.meta.dirname, "src/gen");
 mkdirSync(folder, { recursive: true });
 writeFileSync(
   join(folder, "xxhash-module.ts"),
-  `/** The WebAssembly module of xxhash-wasm, as hexadecimal digits. */
+  `${notice}
+/** The WebAssembly module of xxhash-wasm, as hexadecimal digits. */
 export const XXHASH_MODULE =
   "${bytes.toString("hex")}";
 `,

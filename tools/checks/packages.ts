@@ -1,10 +1,10 @@
 // Checks every package as a user gets it. The package is packed and checked by publint and are-the-types-wrong. Then it
 // is installed in an empty project outside the workspace, where the snippet of its README is run and type-checked.
+import { execFileSync } from "node:child_process";
 import { mkdtempSync, readdirSync, readFileSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { checkPackage, createPackageFromTarballData } from "@arethetypeswrong/core";
-import { problemAffectsResolutionKind } from "@arethetypeswrong/core/problems";
 import { publint } from "publint";
 import { formatMessage } from "publint/utils";
 import { SELF_CONTAINED } from "../packing/self-contained.ts";
@@ -12,12 +12,12 @@ import {
   filesIn,
   manifestIn,
   packCoterie,
-  packSelfContained,
   packTarball,
   type Tarball,
 } from "../packing/tarballs.ts";
 import { publishablePackages, root, withNeeds } from "../workspace.ts";
 import { Stranger } from "./stranger.ts";
+import { unexportedTypes } from "./unexported-types.ts";
 
 async function lint(tarball: Tarball): Promise<string[]> {
   const data = readFileSync(tarball.path);
@@ -29,23 +29,16 @@ async function lint(tarball: Tarball): Promise<string[]> {
   return messages.map((message) => `publint: ${formatMessage(message, manifest) ?? message.code}`);
 }
 
-/** Uses the ESM-only profile. Problems with `require` and with the module resolution of old Nodes do not count. */
 async function checkTypes({ path }: Tarball): Promise<string[]> {
   const checked = await checkPackage(createPackageFromTarballData(readFileSync(path)));
   if (checked.types === false) return ["attw: no types"];
-  return checked.problems
-    .filter((problem) =>
-      (["node16-esm", "bundler"] as const).some((kind) =>
-        problemAffectsResolutionKind(problem, kind, checked),
-      ),
-    )
-    .map((problem) => `attw: ${JSON.stringify(problem)}`);
+  return checked.problems.map((problem) => `attw: ${JSON.stringify(problem)}`);
 }
 
 /** Files that users do not need: tests, benchmarks and the compiler's notes. */
 function strayFiles(tarball: Tarball): string[] {
   const wanted =
-    /^package\/(dist\/.*\.(js|d\.ts)(\.map)?|(dist\/node_modules\/@coterie\/[^/]+\/)?package\.json|proto\/.*\.proto|dist\/licenses\.txt|README\.md|LICENSE)$/;
+    /^package\/(dist\/.*\.(c?js|d\.c?ts)(\.map)?|(dist\/node_modules\/@coterie\/[^/]+\/)?package\.json|proto\/.*\.proto|README\.md|LICENSE)$/;
   return filesIn(tarball)
     .filter((file) => !wanted.test(file) || file.includes(".test."))
     .map((file) => `holds ${file}`);
@@ -58,12 +51,33 @@ function missingProtos(tarball: Pick<Tarball, "path">): string[] {
     .map((name) => `lacks ${name}`);
 }
 
+/** Whoever passes on code of other people must pass on their notices. */
+function missingNotices(
+  { path }: Pick<Tarball, "path">,
+  place: string,
+  owners: string[],
+): string[] {
+  const text = execFileSync("tar", ["-xzOf", path, `package/${place}`], { maxBuffer: 2 ** 26 });
+  return owners
+    .filter((owner) => !text.includes(owner))
+    .map((owner) => `${place} of ${path} lacks "${owner}"`);
+}
+
 /** The client needs two libraries. The other self-contained packages need none. */
 function strayDependencies(tarball: Tarball): string[] {
   const allowed = tarball.of.short === "client" ? ["@bufbuild/protobuf", "@grpc/grpc-js"] : [];
   return Object.keys(manifestIn(tarball).dependencies ?? {})
     .filter((name) => !allowed.includes(name))
     .map((name) => `depends on ${name}`);
+}
+
+function unexportedTypesOfSdk(): string[] {
+  const entries = ["client/dist/index", "client/dist/merge/index", "testing/dist/index"];
+  // A store passes these to a `DataType`. No program gets hold of them.
+  const inner = ["BucketWithCodec", "Change", "TypeUpdates"];
+  return unexportedTypes(entries.map((entry) => join(root, "packages", `${entry}.d.ts`)))
+    .filter((name) => !inner.includes(name))
+    .map((name) => `export ${name}`);
 }
 
 let failures = 0;
@@ -73,18 +87,22 @@ function report(subject: string, faults: readonly string[]): void {
   failures += faults.length;
 }
 
+report("the types of the SDK's signatures are exported", unexportedTypesOfSdk());
 const outside = mkdtempSync(join(tmpdir(), "coterie-packages-"));
 try {
   const packages = publishablePackages();
   const stranger = new Stranger(outside);
   const tarballs = new Map<string, Tarball>();
   for (const [name, workspacePackage] of packages) {
-    tarballs.set(name, packTarball(workspacePackage, join(outside, "packed")));
+    tarballs.set(name, await packTarball(workspacePackage, join(outside, "packed"), "separate"));
   }
   const selfContained = new Map<string, Tarball>();
   for (const [name, of] of packages) {
     if (!SELF_CONTAINED.includes(of.short)) continue;
-    selfContained.set(name, await packSelfContained(of, join(outside, "self-contained")));
+    selfContained.set(
+      name,
+      await packTarball(of, join(outside, "self-contained"), "self-contained"),
+    );
   }
   const client = selfContained.get("@coterie/client")!;
   for (const [name, tarball] of tarballs) {
@@ -101,6 +119,22 @@ try {
   }
   const coterie = packCoterie(join(outside, "packed"));
   report("the .proto files", [client, { path: coterie }].flatMap(missingProtos));
+  const xxhash = "Copyright © 2017 Michael Jungo";
+  const protobuf = ["Buf Technologies", "Neither the name of Google Inc."];
+  report("the notices of bundled libraries", [
+    ...[client, selfContained.get("@coterie/hash-ring")!, { path: coterie }].flatMap((tarball) =>
+      missingNotices(tarball, "dist", [xxhash]),
+    ),
+    ...["program/licenses.txt", "program/lab/licenses.txt"].flatMap((place) =>
+      missingNotices({ path: coterie }, place, [xxhash, ...protobuf]),
+    ),
+    ...missingNotices({ path: coterie }, "program/sbom.cdx.json", ["pkg:npm/yaml@"]),
+  ]);
+  const yjs = tarballs.get("@coterie/yjs")!;
+  report(
+    "the client beside coterie, from ESM and CommonJS",
+    stranger.mix([client, yjs, { path: coterie }]),
+  );
   report("coterie, installed with npm", stranger.useCoterie(coterie));
   report("the client in bundles", stranger.bundleClient(client));
   report(

@@ -3,6 +3,8 @@ import { join } from "node:path";
 import { expect, test } from "vitest";
 import { parse } from "yaml";
 import { SQLITE_USERS } from "../bootstrap/sqlite.mjs";
+import { fieldsForCommonJs } from "../packing/common-js.ts";
+import { manifestAt } from "../packing/manifest.ts";
 import { root } from "../workspace.ts";
 
 // The root is the package `coterie`, which npm can also install from git. npm does not know pnpm's catalog, so the
@@ -74,15 +76,6 @@ function librariesOf(...folders: readonly string[]): Set<string> {
   return libraries;
 }
 
-test("TypeScript that does not read exports, as before version 6 for CommonJS, finds the same types", () => {
-  const { types, typesVersions, exports } = JSON.parse(
-    readFileSync(join(root, "package.json"), "utf8"),
-  );
-  const { ".": whole, "./package.json": _, ...parts } = exports;
-  expect(types).toBe(whole.types);
-  expect(typesVersions["*"]).toEqual(
-    Object.fromEntries(
-      Object.entries<{ types: string }>(parts).map(([name, part]) => [name.slice(2), [part.types]]),
-    ),
-  );
+test("the root leads to its CommonJS files as every packed package does", () => {
+  expect(manifest).toMatchObject(fieldsForCommonJs(manifestAt(root)));
 });

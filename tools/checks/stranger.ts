@@ -1,6 +1,7 @@
 import { spawnSync } from "node:child_process";
 import { cpSync, existsSync, mkdirSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
+import { transformSync } from "esbuild";
 import { manifestIn, type Tarball } from "../packing/tarballs.ts";
 import { root } from "../workspace.ts";
 import { readmeSnippet } from "./readme-snippet.ts";
@@ -11,6 +12,9 @@ const sqlite = join(root, "node_modules/better-sqlite3");
 const sqliteVersion: string = JSON.parse(
   readFileSync(join(sqlite, "package.json"), "utf8"),
 ).version;
+
+/** With this flag, `require` loads only CommonJS, as that of Jest does. */
+const WITHOUT_ESM = "--no-experimental-require-module";
 
 /** An empty project of a user who has our tarballs and nothing else from us. */
 export class Stranger {
@@ -59,9 +63,12 @@ export class Stranger {
     lendCompiledAddon(join(project, `node_modules/.pnpm/better-sqlite3@${sqliteVersion}`));
     const entries = Object.keys(exports)
       .filter((subpath) => subpath !== "./package.json")
-      .map((subpath) => `import "${name}${subpath.slice(1)}";`);
+      .map((subpath) => `${name}${subpath.slice(1)}`);
     return [
-      ...run(project, "entries", entries.join("\n")),
+      ...run(project, "entries", entries.map((entry) => `import "${entry}";`).join("\n")),
+      ...runCommonJs(project, entries.map((entry) => `require("${entry}");`).join("\n"), [
+        WITHOUT_ESM,
+      ]),
       ...(snippet === undefined ? [] : run(project, "readme", snippet)),
     ];
   }
@@ -75,6 +82,17 @@ export class Stranger {
   combine(tarballs: readonly Tarball[]): string[] {
     const project = this.#project("combined", {});
     return [...npmInstall(project, tarballs), ...run(project, "service", COMBINED)];
+  }
+
+  /** A program on the client and an adapter, which is tested with `coterie/testing`. */
+  mix(tarballs: readonly Pick<Tarball, "path">[]): string[] {
+    const project = this.#project("mixed", {});
+    return [
+      ...npmInstall(project, tarballs),
+      ...run(project, "service", MIXED),
+      ...runCommonJs(project, MIXED, []),
+      ...runCommonJs(project, MIXED, [WITHOUT_ESM]),
+    ];
   }
 
   /** Installs only the client, and runs a service with a real cluster: as it is, and bundled in both formats. */
@@ -111,7 +129,7 @@ export class Stranger {
       types: ["node"],
       typeRoots: [join(root, "node_modules/@types")],
     };
-    const include = ["*/readme.ts", "*/entries.ts", "*/service.ts"];
+    const include = ["*/readme.ts", "*/entries.ts", "*/service.ts", "*/common.cts"];
     writeFileSync(
       join(this.#folder, "tsconfig.json"),
       JSON.stringify({ compilerOptions, include }),
@@ -143,6 +161,15 @@ function npmInstall(project: string, tarballs: readonly Pick<Tarball, "path">[])
 function run(project: string, name: string, text: string): string[] {
   const { status, signal, stdout, stderr } = runSnippet(project, name, text);
   return status === 0 ? [] : [`${name}.ts: exit ${status ?? signal}\n${stdout}${stderr}`];
+}
+
+function runCommonJs(project: string, text: string, flags: readonly string[]): string[] {
+  writeFileSync(join(project, "common.cts"), text);
+  const { code } = transformSync(text, { loader: "ts", format: "cjs", target: "node20" });
+  writeFileSync(join(project, "common.cjs"), code);
+  const options = { cwd: project, encoding: "utf8", timeout: 60_000 } as const;
+  const { status, stderr } = spawnSync(process.execPath, [...flags, "common.cjs"], options);
+  return status === 0 ? [] : [`common.cts ${flags.join(" ")}: ${stderr}`];
 }
 
 /** Bundles service.ts with the command of the manual, and runs the bundle with a new cluster. */
@@ -210,6 +237,32 @@ const notes = cluster.store.bucket<string>("notes");
 await notes.put("n1", "milk", "unseen");
 assert.equal((await notes.get("n1")).kind, "value");
 await assert.rejects(notes.get("n1", { r: 9 }), CoterieError);`;
+
+const MIXED = `import assert from "node:assert/strict";
+import { CoterieError, ManyError, type Store } from "@coterie/client";
+import { CoterieProvider } from "@coterie/yjs";
+import { testCluster } from "coterie/testing";
+import { Doc } from "yjs";
+
+async function main() {
+  await using cluster = await testCluster({ nodes: 3 });
+  const store: Store = cluster.store;
+  const notes = store.bucket<string>("notes");
+  await assert.rejects(notes.get("n1", { r: 9 }), (error) => error instanceof CoterieError && !(error instanceof ManyError));
+  await assert.rejects(notes.putMany([{ key: "", value: "milk", basis: "unseen" }]), ManyError);
+
+  for (const stored of ["", "hello"]) {
+    const doc = new Doc();
+    const provider = new CoterieProvider(store, "note", doc);
+    await provider.sync();
+    assert.equal(doc.getText().toString(), stored);
+    doc.getText().insert(0, "hello");
+    await provider.close();
+  }
+  process.exitCode = 0;
+}
+process.exitCode = 1;
+void main();`;
 
 /** Copies the compiled SQLite of the workspace, because compiling it takes a minute and a half. */
 function lendCompiledAddon(folder: string): void {

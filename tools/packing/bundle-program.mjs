@@ -1,10 +1,10 @@
 // Bundles the command line, and every file that it starts as a process or a thread, in apps/cli/program. Libraries are
 // in the bundle as well. Such a program starts in two thirds of the time that single files need.
-import { cpSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { cpSync, readFileSync, rmSync } from "node:fs";
 import { join } from "node:path";
 import { build } from "esbuild";
 import { bundleCompiledCommands } from "./bundle-compiled-commands.mjs";
-import { licensesOf } from "./bundled-libraries.mjs";
+import { describeLibraries } from "./bundled-libraries.mjs";
 
 const root = join(import.meta.dirname, "../..");
 const output = join(root, "apps/cli/program");
@@ -56,4 +56,4 @@ const { metafile } = await build({
 await bundleCompiledCommands(output, installed);
 // The page of `coterie lab`.
 cpSync(join(root, "apps/lab/dist/page"), join(output, "lab"), { recursive: true });
-writeFileSync(join(output, "licenses.txt"), licensesOf(Object.keys(metafile.inputs)));
+describeLibraries(output, Object.keys(metafile.inputs));

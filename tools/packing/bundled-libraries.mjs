@@ -1,45 +1,63 @@
-// What the bundles that contain other people's libraries have in common.
-import { readdirSync, readFileSync } from "node:fs";
-import { join } from "node:path";
+// A bundle hides other people's libraries from package managers, and loses their notices. Two files beside it make up
+// for that: licenses.txt, and a bill of materials in the format CycloneDX for scanners of vulnerabilities.
+import { readdirSync, readFileSync, writeFileSync } from "node:fs";
+import { join, relative, resolve } from "node:path";
 
 const root = join(import.meta.dirname, "../..");
 
-/**
- * For grpc-js, which asks of each address whether it is IPv6. Node answers with a regular expression that takes 10 ms
- * to compile. An address without a colon needs none.
- */
-const NET = `const net = require("node:net");
-module.exports = Object.create(net, { isIPv6: { value: (host) => host.includes(":") && net.isIPv6(host) } });`;
-
-/** @type {import("esbuild").Plugin} */
-export const quickIsIpv6 = {
-  name: "a quicker isIPv6",
-  setup: ({ onResolve, onLoad }) => {
-    onResolve({ filter: /^net$/ }, ({ importer }) =>
-      /(subchannel-address|load-balancer-pick-first)\.js$/.test(importer)
-        ? { path: "net", namespace: "quick" }
-        : undefined,
-    );
-    onLoad({ filter: /^net$/, namespace: "quick" }, () => ({ contents: NET }));
-  },
-};
+/** No bundler sees this library, because packages/core/generate.mjs has copied it into our own code. */
+const EMBEDDED = "node_modules/xxhash-wasm/package.json";
 
 /**
- * The licenses of all libraries among these files.
- * @param {string[]} files
+ * @param {string} output The folder of the bundle.
+ * @param {string[]} inputs The files that it was made of.
+ * @param {Record<string, string>} changes What the build has changed in a library. The Apache License asks for this.
  */
-export function licensesOf(files) {
-  const folders = files.map((file) => /^.*node_modules\/(?:@[^/]+\/)?[^/]+/.exec(file)?.[0]);
-  return [...new Set(folders)]
-    .filter((folder) => folder !== undefined)
-    .map((folder) => {
-      const { name, version, license } = JSON.parse(
-        readFileSync(join(root, folder, "package.json"), "utf8"),
-      );
-      const file = readdirSync(join(root, folder)).find((entry) => /^licen[cs]e/i.test(entry));
-      const text = file === undefined ? "" : `\n${readFileSync(join(root, folder, file), "utf8")}`;
-      return `${name} ${version} (${license})\n${text}`;
-    })
-    .sort()
-    .join(`\n${"-".repeat(80)}\n\n`);
+export function describeLibraries(output, inputs, changes = {}) {
+  const files = [...inputs, EMBEDDED].map((file) => relative(root, resolve(root, file))).sort();
+  const folders = [...new Set(files.map(libraryOf))].filter((folder) => folder !== undefined);
+  const libraries = folders.map((folder) => {
+    const { name, version, license } = JSON.parse(read(folder, "package.json"));
+    const notices = [
+      `${name} ${version} (${license})`,
+      ...(name in changes ? [`Changed by Coterie: ${changes[name]}`] : []),
+      ...licenseTexts(folder, license),
+      ...new Set(files.filter((file) => libraryOf(file) === folder).flatMap(copyrightComments)),
+    ];
+    const purl = `pkg:npm/${name.replace("@", "%40")}@${version}`;
+    const component = { type: "library", name, version, purl, licenses: [{ expression: license }] };
+    return { text: notices.join("\n\n"), component };
+  });
+  const texts = libraries.map(({ text }) => text);
+  writeFileSync(join(output, "licenses.txt"), texts.join(`\n${"-".repeat(80)}\n\n`));
+  const components = libraries.map(({ component }) => component);
+  const bill = { bomFormat: "CycloneDX", specVersion: "1.5", version: 1, components };
+  writeFileSync(join(output, "sbom.cdx.json"), JSON.stringify(bill, undefined, 2));
+}
+
+/** @param {string} file */
+function libraryOf(file) {
+  return /^.*node_modules\/(?:@[^/]+\/)?[^/]+/.exec(file)?.[0];
+}
+
+/** @param {string} folder @param {string} license */
+function licenseTexts(folder, license) {
+  const names = readdirSync(join(root, folder)).filter((name) =>
+    /^(licen[cs]e|notice|copyright)/i.test(name),
+  );
+  if (names.length > 0) return names.map((name) => read(folder, name));
+  // This text names no owner, so it is the same for everybody.
+  if (license.includes("Apache-2.0")) return [read("LICENSE")];
+  throw new Error(`${folder} has no license file, so it cannot be bundled`);
+}
+
+/** A file may have another owner and license than its library, as varint.js of protobuf-es has. @param {string} file */
+function copyrightComments(file) {
+  const comments = read(file).match(/^\/\*[\s\S]*?\*\/|(?:^\/\/.*\r?\n)+/gm) ?? [];
+  return comments.filter((comment) => /copyright|\(c\) \d/i.test(comment));
+}
+
+/** @param {string[]} path */
+function read(...path) {
+  return readFileSync(join(root, ...path), "utf8");
 }

@@ -3,7 +3,7 @@
 import { join } from "node:path";
 import { publishablePackages, root, withNeeds } from "../workspace.ts";
 import { SELF_CONTAINED } from "./self-contained.ts";
-import { packCoterie, packSelfContained, packTarball } from "./tarballs.ts";
+import { packCoterie, packTarball } from "./tarballs.ts";
 
 const packages = publishablePackages();
 const destination = join(root, "packed");
@@ -19,10 +19,10 @@ const separate = new Set(needed);
 for (const name of isAnyShared ? [] : names) {
   const named = packages.get(name)!;
   if (!SELF_CONTAINED.includes(named.short)) continue;
-  paths.push((await packSelfContained(named, destination)).path);
+  paths.push((await packTarball(named, destination, "self-contained")).path);
   for (const inside of withNeeds(packages, name)) separate.delete(inside);
 }
-for (const each of separate) paths.push(packTarball(each, destination).path);
+for (const each of separate) paths.push((await packTarball(each, destination, "separate")).path);
 if (hasCoterie) paths.push(packCoterie(destination));
 console.log(`npm install ${paths.map(quoted).join(" ")}`);
 

@@ -1,12 +1,10 @@
 // Our packages are in no registry, so npm cannot fetch those that a tarball needs. A self-contained package has them
 // inside.
-import { cpSync, mkdirSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
-import { isBuiltin } from "node:module";
-import { dirname, join } from "node:path";
-import { build, type Plugin } from "esbuild";
-import { rollup } from "rollup";
-import { publishablePackages, root, type WorkspacePackage, withNeeds } from "../workspace.ts";
-import { licensesOf, quickIsIpv6 } from "./bundled-libraries.mjs";
+import { existsSync, mkdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { dirname, join, relative } from "node:path";
+import { type RollupLog, rollup } from "rollup";
+import { root } from "../workspace.ts";
+import { type Entry, entriesOf, manifestAt, writeManifest } from "./manifest.ts";
 
 /** The packages that people use without the others. */
 export const SELF_CONTAINED: readonly string[] = [
@@ -19,152 +17,87 @@ export const SELF_CONTAINED: readonly string[] = [
   "vector-clock",
 ];
 
-interface Manifest {
-  readonly name: string;
-  readonly version: string;
-  readonly type: string;
-  readonly exports: Record<string, string | { readonly default: string }>;
-  readonly dependencies?: Record<string, string>;
-}
+const packages = join(root, "packages");
 
 /** Changes the unpacked tarball in `folder`, so that it needs no other package of ours. */
-export async function makeSelfContained(of: WorkspacePackage, folder: string): Promise<void> {
+export async function makeSelfContained(folder: string): Promise<void> {
   const manifest = manifestAt(folder);
-  const dist = join(folder, "dist");
   const libraries = Object.entries(manifest.dependencies ?? {}).filter(
-    ([name]) => !of.needs.includes(name),
+    ([name]) => !name.startsWith("@coterie/"),
   );
-  rmSync(dist, { recursive: true });
-  await bundleEntries(
-    of,
-    libraries.map(([name]) => name),
-    dist,
-  );
-  copyDeclarations(of, folder);
-  // Declarations are not bundled. TypeScript takes copies of a package with one name and version as the same package.
-  // So a class with private fields stays one type in a program that has two of our tarballs.
-  for (const need of withNeeds(publishablePackages(), of.name).slice(0, -1)) {
-    const copy = join(dist, "node_modules", need.name);
-    const { name, version, type, exports } = manifestAt(need.path);
-    copyDeclarations(need, copy);
-    writeManifest(copy, { name, version, type, exports });
-  }
   writeManifest(folder, { ...manifest, dependencies: Object.fromEntries(libraries) });
-}
-
-/** The entries keep their paths, and share one copy of each module. Unlike esbuild, rollup keeps class names. */
-async function bundleEntries(
-  of: WorkspacePackage,
-  libraries: readonly string[],
-  dist: string,
-): Promise<void> {
-  const entries = Object.values(manifestAt(of.path).exports).flatMap((entry) =>
-    typeof entry === "string" ? [] : [entry.default],
-  );
-  const bundle = await rollup({
-    input: Object.fromEntries(
-      entries.map((file) => [file.slice("./dist/".length, -".js".length), join(of.path, file)]),
-    ),
-    external: (id) =>
-      id.startsWith("node:") || libraries.some((name) => id === name || id.startsWith(`${name}/`)),
-    plugins: [{ name: "workspace", resolveId: builtFileOf }],
-    treeshake: { moduleSideEffects: false },
-    onwarn: ({ code, message }) => {
-      if (code === "UNRESOLVED_IMPORT")
-        throw new Error(`${of.name} lacks a dependency: ${message}`);
-    },
-  });
-  const { output } = await bundle.write({ dir: dist, format: "es", hoistTransitiveImports: false });
-  if (libraries.length === 0) return;
-  const written = output.filter((file) => file.type === "chunk" && file.isEntry);
-  await copyLibrariesInto(
-    dist,
-    written.map(({ fileName }) => join(dist, fileName)),
-  );
+  const entries = entriesOf(manifest).map(([subpath, entry]) => [
+    entry.default.slice("./dist/".length, -".js".length),
+    join(manifest.name, subpath),
+  ]);
+  await bundleEntries(folder, Object.fromEntries(entries));
 }
 
 /**
- * Loading the files of grpc-js and protobuf-es one by one would take a third of the client's start. They stay
- * dependencies for their types.
+ * Makes the dist/ of the package in `folder`. `entries` names its files, each with the module of ours that it exports.
+ * The entries share one copy of each module. Unlike esbuild, rollup keeps class names.
  */
-async function copyLibrariesInto(dist: string, entryPoints: string[]): Promise<void> {
-  const { outputFiles, metafile } = await build({
-    absWorkingDir: root,
-    nodePaths: [join(root, "node_modules")],
-    entryPoints,
-    outdir: dist,
-    write: false,
-    allowOverwrite: true,
-    metafile: true,
-    bundle: true,
-    splitting: true,
-    format: "esm",
-    platform: "node",
-    target: "node20",
-    // grpc-js needs its loader only for services that we do not use.
-    external: ["@grpc/proto-loader"],
-    minifyWhitespace: true,
-    lineLimit: 100,
-    legalComments: "none",
-    logLevel: "error",
-    plugins: [quickIsIpv6, grpcForClient, builtinsWithoutRequire],
+export async function bundleEntries(
+  folder: string,
+  entries: Record<string, string>,
+): Promise<void> {
+  const libraries = Object.keys(manifestAt(folder).dependencies ?? {});
+  const dist = join(folder, "dist");
+  rmSync(dist, { recursive: true, force: true });
+  const bundle = await rollup({
+    input: entries,
+    external: (id) =>
+      id.startsWith("node:") || libraries.some((name) => id === name || id.startsWith(`${name}/`)),
+    plugins: [{ name: "workspace", resolveId: (id) => builtFileOf(id, "default") }],
+    treeshake: { moduleSideEffects: false },
+    onwarn: failOnWarning,
   });
-  rmSync(dist, { recursive: true });
-  for (const { path, contents } of outputFiles) {
-    mkdirSync(dirname(path), { recursive: true });
-    writeFileSync(path, contents);
+  await bundle.write({ dir: dist, format: "es", hoistTransitiveImports: false });
+  for (const [name, id] of Object.entries(entries)) {
+    const types = join(dist, `${name}.d.ts`);
+    const copy = copyDeclarations(builtFileOf(id, "types")!, folder);
+    if (copy !== types) writeFileSync(types, `export * from "${importPath(types, copy)}";\n`);
   }
-  writeFileSync(join(dist, "licenses.txt"), licensesOf(Object.keys(metafile.inputs)));
 }
 
-const grpcForClient: Plugin = {
-  name: "grpc-js for the client",
-  setup: ({ onLoad }) => {
-    // The client has no server, and takes no service config that could name these balancers.
-    const unused =
-      /grpc-js\/build\/src\/(server(-\w+)?|orca|load-balancer-(outlier|weighted)[\w-]+)\.js$/;
-    onLoad({ filter: unused }, () => ({ contents: "exports.setup = () => {};" }));
-    // The option `credentials` of `connect` comes from the user's copy of grpc-js.
-    onLoad({ filter: /grpc-js\/build\/src\/(internal-)?channel\.js$/ }, ({ path }) => ({
-      contents: readFileSync(path, "utf8").replace(
-        /credentials instanceof \w+\.ChannelCredentials/,
-        'typeof credentials?._createSecureConnector === "function"',
-      ),
-    }));
-  },
-};
+export function failOnWarning({ message }: RollupLog): never {
+  throw new Error(message);
+}
 
-/** An ES module has no `require`. This works in a user's bundle of either format, too. */
-const builtinsWithoutRequire: Plugin = {
-  name: "builtins without require",
-  setup: ({ onResolve, onLoad }) => {
-    onResolve({ filter: /^\w/ }, ({ path, kind }) =>
-      kind === "require-call" && isBuiltin(path) ? { path, namespace: "builtin" } : undefined,
-    );
-    onLoad({ filter: /./, namespace: "builtin" }, ({ path }) => ({
-      contents: `module.exports = process.getBuiltinModule("${path}");`,
-    }));
-  },
-};
+/**
+ * Copies a file of declarations and all that it imports into the package in `folder`, and returns the copy's path.
+ *
+ * Declarations are not bundled. TypeScript takes copies of a package with one name and version as the same package.
+ * So a class with private fields stays one type in a program that has two of our tarballs.
+ */
+function copyDeclarations(file: string, folder: string): string {
+  const [short, ...inside] = relative(packages, file).split("/");
+  const { name, version } = manifestAt(join(packages, short!));
+  const home = name === manifestAt(folder).name ? folder : join(folder, "dist/node_modules", name);
+  const copy = join(home, ...inside);
+  if (existsSync(copy)) return copy;
+  mkdirSync(dirname(copy), { recursive: true });
+  if (home !== folder) writeManifest(home, { name, version, type: "module" });
+  // The empty file ends a cycle of imports.
+  writeFileSync(copy, "");
+  // Imports become relative, because Yarn's Plug'n'Play finds only declared dependencies by their names.
+  const imports = /(?<=^(?:import|export) .*from "|import\(")(?:\.|@coterie\/)[^"]+/gm;
+  const text = readFileSync(file, "utf8").replace(imports, (id) => {
+    const imported =
+      builtFileOf(id, "types") ?? join(dirname(file), id.replace(/\.[jt]s$/, ".d.ts"));
+    return importPath(copy, copyDeclarations(imported, folder));
+  });
+  writeFileSync(copy, text);
+  return copy;
+}
 
-function builtFileOf(id: string): string | undefined {
+function importPath(importer: string, declarations: string): string {
+  return `./${relative(dirname(importer), declarations).replace(/\.d\.ts$/, ".js")}`;
+}
+
+function builtFileOf(id: string, kind: keyof Entry): string | undefined {
   const [, short, subpath = ""] = /^@coterie\/([^/]+)(\/.+)?$/.exec(id) ?? [];
   if (short === undefined) return undefined;
-  const folder = join(root, "packages", short);
-  const entry = manifestAt(folder).exports[`.${subpath}`];
-  return typeof entry === "object" ? join(folder, entry.default) : undefined;
-}
-
-function copyDeclarations({ path }: WorkspacePackage, folder: string): void {
-  for (const file of readdirSync(join(path, "dist"), { recursive: true, encoding: "utf8" })) {
-    if (file.endsWith(".d.ts")) cpSync(join(path, "dist", file), join(folder, "dist", file));
-  }
-}
-
-function manifestAt(folder: string): Manifest {
-  return JSON.parse(readFileSync(join(folder, "package.json"), "utf8"));
-}
-
-function writeManifest(folder: string, manifest: Manifest): void {
-  writeFileSync(join(folder, "package.json"), `${JSON.stringify(manifest, undefined, 2)}\n`);
+  const entry = manifestAt(join(packages, short)).exports[`.${subpath}`];
+  return typeof entry === "object" ? join(packages, short, entry[kind]) : undefined;
 }

@@ -7,11 +7,12 @@ import {
   readdirSync,
   readFileSync,
   rmSync,
-  writeFileSync,
 } from "node:fs";
 import { tmpdir } from "node:os";
-import { join } from "node:path";
-import { publishablePackages, root, type WorkspacePackage, withNeeds } from "../workspace.ts";
+import { basename, join } from "node:path";
+import { root, type WorkspacePackage } from "../workspace.ts";
+import { fieldsForCommonJs, writeCommonJs } from "./common-js.ts";
+import { type Manifest, manifestAt, writeManifest } from "./manifest.ts";
 import { makeSelfContained } from "./self-contained.ts";
 
 export interface Tarball {
@@ -19,34 +20,43 @@ export interface Tarball {
   readonly path: string;
 }
 
-export interface Manifest {
-  readonly exports: Record<string, unknown>;
-  readonly dependencies?: Record<string, string>;
-  readonly devDependencies?: Record<string, string>;
-  readonly peerDependencies?: Record<string, string>;
-}
+/**
+ * The workspace pins its libraries. Users get fixes of these two without waiting for us. The range of grpc-js is
+ * narrow, because our credentials implement methods that it has changed in a minor version.
+ */
+const RANGES: Readonly<Record<string, string>> = {
+  "@bufbuild/protobuf": "^",
+  "@grpc/grpc-js": "~",
+};
 
-/** Packs a package as npm would publish it. */
-export function packTarball(of: WorkspacePackage, destination: string): Tarball {
-  removeStaleOutputs(of.path);
-  if (of.short === "client") {
-    cpSync(join(root, "proto/coterie"), join(of.path, "proto/coterie"), { recursive: true });
-  }
-  const { filename } = JSON.parse(pack("pnpm", of.path, destination)) as { filename: string };
-  return { of, path: join(destination, filename.split("/").at(-1) as string) };
-}
-
-/** Packs a package with all that it needs of our other packages inside. */
-export async function packSelfContained(
+/** Packs a package for users. A self-contained one has all that it needs of our other packages inside. */
+export async function packTarball(
   of: WorkspacePackage,
   destination: string,
+  form: "separate" | "self-contained",
 ): Promise<Tarball> {
-  for (const { path } of withNeeds(publishablePackages(), of.name)) removeStaleOutputs(path);
+  removeStaleOutputs(of.path);
   const staged = mkdtempSync(join(tmpdir(), "coterie-pack-"));
+  const folder = join(staged, "package");
   try {
-    execFileSync("tar", ["-xzf", packTarball(of, staged).path, "-C", staged]);
-    await makeSelfContained(of, join(staged, "package"));
-    return { of, path: packFolder(join(staged, "package"), destination) };
+    const { filename } = JSON.parse(pack("pnpm", of.path, staged)) as { filename: string };
+    execFileSync("tar", ["-xzf", basename(filename)], { cwd: staged });
+    if (of.short === "client") {
+      cpSync(join(root, "proto/coterie"), join(folder, "proto/coterie"), { recursive: true });
+    }
+    if (form === "self-contained") await makeSelfContained(folder);
+    await writeCommonJs(folder);
+    const manifest = manifestAt(folder);
+    const dependencies = Object.entries(manifest.dependencies ?? {}).map(([name, version]) => [
+      name,
+      `${RANGES[name] ?? ""}${version}`,
+    ]);
+    writeManifest(folder, {
+      ...manifest,
+      ...fieldsForCommonJs(manifest),
+      dependencies: Object.fromEntries(dependencies),
+    });
+    return { of, path: packFolder(folder, destination) };
   } finally {
     rmSync(staged, { recursive: true, force: true });
   }
@@ -57,7 +67,7 @@ export async function packSelfContained(
  * needs.
  */
 export function packCoterie(destination: string): string {
-  execFileSync("node", ["tools/packing/bundle.mjs"], {
+  execFileSync("node", ["--import", "tsx", "tools/packing/bundle.ts"], {
     cwd: root,
     stdio: ["ignore", "ignore", "inherit"],
   });
@@ -74,7 +84,7 @@ export function packCoterie(destination: string): string {
     for (const name of [...manifest.files, "README.md", "LICENSE"]) {
       cpSync(join(root, name), join(staged, name), { recursive: true });
     }
-    writeFileSync(join(staged, "package.json"), `${JSON.stringify(manifest, undefined, 2)}\n`);
+    writeManifest(staged, manifest);
     return packFolder(staged, destination);
   } finally {
     rmSync(staged, { recursive: true, force: true });

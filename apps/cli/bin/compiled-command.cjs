@@ -37,8 +37,25 @@ function run(/** @type {string} */ file, /** @type {Buffer | undefined} */ cache
   return script;
 }
 
+/** After an override, `npm audit` reports the installed version of a library. A node still runs the program's copy. */
+function warnOfOverride(/** @type {string} */ name) {
+  try {
+    const { components } = require("../program/sbom.cdx.json");
+    const own = components.find((component) => component.name === name).version;
+    const main = require.resolve(name);
+    const { version } = require(join(main.slice(0, main.lastIndexOf(name)), name, "package.json"));
+    if (version === own) return;
+    process.emitWarning(
+      `${name} ${version} is installed, but a node runs its own copy of ${own}. To change that, pack coterie with the other version (docs/install.md).`,
+    );
+  } catch {
+    // A node does not need the installed library.
+  }
+}
+
 if (require.main !== module) module.exports = { filesOf, readCompiled, run };
 else {
+  if (process.argv[2] === "node") ["@grpc/grpc-js", "@bufbuild/protobuf"].forEach(warnOfOverride);
   const { file, compiled } = filesOf(process.argv[2]);
   const code = readCompiled(compiled);
   if (code !== undefined) run(file, code);

@@ -1,6 +1,7 @@
-import { execFileSync } from "node:child_process";
+import { execFileSync, spawnSync } from "node:child_process";
 import {
   cpSync,
+  mkdirSync,
   mkdtempSync,
   readdirSync,
   readFileSync,
@@ -70,6 +71,26 @@ test("a command works although its compiled code is damaged", () => {
     writeFileSync(compiled, readFileSync(compiled).fill(0, 4096, 8192));
     const help = execFileSync(join(copy, "bin/coterie"), ["get", "--help"], { encoding: "utf8" });
     expect(help).toContain("<key>");
+  } finally {
+    rmSync(copy, { recursive: true });
+  }
+});
+
+test("a node warns of an override that does not reach it", () => {
+  const copy = mkdtempSync(join(tmpdir(), "coterie-launcher-"));
+  const warnings = (): string =>
+    spawnSync(join(copy, "cli/bin/coterie"), ["node", "--help"], { encoding: "utf8" }).stderr;
+  try {
+    for (const name of ["bin", "program", "package.json"]) {
+      cpSync(pathOf(`../${name}`), join(copy, "cli", name), { recursive: true });
+    }
+    symlinkSync(pathOf("../../../node_modules"), join(copy, "node_modules"));
+    expect(warnings()).toBe("");
+    const library = join(copy, "cli/node_modules/@grpc/grpc-js");
+    mkdirSync(library, { recursive: true });
+    writeFileSync(join(library, "index.js"), "");
+    writeFileSync(join(library, "package.json"), '{ "version": "1.99.0" }');
+    expect(warnings()).toContain("@grpc/grpc-js 1.99.0 is installed, but a node runs its own copy");
   } finally {
     rmSync(copy, { recursive: true });
   }

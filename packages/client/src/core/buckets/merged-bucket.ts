@@ -103,8 +103,9 @@ export class MergedBucket<T> extends ReadableBucket<SettledRead<T>, SettledEntry
   ): Promise<Written> {
     const calls = this.#calls;
     const left = calls.timeLeft(options);
-    return calls.trackOperation(key, options, async () => {
+    return calls.trackOperation(key, options, () => {
       calls.scope.kvClient.throwIfRefused(options);
+      const mustWait = order?.isTaken(key);
       const encoded = content && calls.codec.encode(content.value, key);
       const write = async (): Promise<Written> => {
         const raw = await encoded;
@@ -114,8 +115,11 @@ export class MergedBucket<T> extends ReadableBucket<SettledRead<T>, SettledEntry
         );
       };
       if (order === undefined) return write();
+      if (!mustWait) return order.take(key, write, options);
       // A bad value is refused, also if a later write takes its place.
-      return (await Promise.all([order.replace(key, write, options, left), encoded]))[0];
+      return Promise.all([order.replace(key, write, options, left), encoded]).then(
+        ([written]) => written,
+      );
     });
   }
 

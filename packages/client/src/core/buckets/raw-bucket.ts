@@ -144,15 +144,17 @@ export class RawBucket extends ReadableBucket<RawRead, RawEntry> {
     const order = this.#parts.order();
     return kvClient.trackOperation({ bucket, key }, options, () => {
       if (order === undefined) return ready(options, (each) => this.#send(key, value, given, each));
-      kvClient.throwIfRefused(options);
-      const left = kvClient.timeLeft(options);
       // A repeat must not win over what was written since its first attempt.
       const basis = () => (options.operationId === undefined ? order.basisOf(key, given) : given);
-      const write = async (): Promise<Written> => {
-        const written = await ready(left(), (each) => this.#send(key, value, basis(), each));
+      const send = async (limits: typeof options): Promise<Written> => {
+        const written = await ready(limits, (each) => this.#send(key, value, basis(), each));
         order.lastSeen.keep(key, written.context);
         return written;
       };
+      if (!order.isTaken(key)) return order.take(key, () => send(options), options);
+      kvClient.throwIfRefused(options);
+      const left = kvClient.timeLeft(options);
+      const write = () => send(left());
       const isBlind =
         contextOf(given).length === 0 && (options.ifVersion ?? options.fence) === undefined;
       return isBlind ? order.replace(key, write, options, left) : order.take(key, write, left());

@@ -122,10 +122,10 @@ export class Turns {
     return this.#last.get(name) !== undefined;
   }
 
-  /** The calls of a function that has the turn of a key cannot wait for it. They take turns under another name. */
+  /** The calls of a function that has the turn of a key cannot wait for it. They use a name that no key has. */
   nameFor(name: string): string {
     const holder = this.#holders.get(name);
-    return holder !== undefined && holder === this.#running.innermost ? `${name} within` : name;
+    return holder !== undefined && holder === this.#running.innermost ? `${name}\u0101` : name;
   }
 
   /** Runs a function of the caller within its turn. */

@@ -44,6 +44,11 @@ export class WriteOrder {
     this.lastSeen = new LastSeen(() => kvClient.sender.generationOf(bucket));
   }
 
+  /** Whether a write of the key would have to wait. Throws a `CoterieError` if it is no key. */
+  isTaken(key: FullKey): boolean {
+    return this.turns.isTaken(this.#lineOf(key));
+  }
+
   /** Runs `work` after the earlier writes of the key. */
   take<T>(key: FullKey, work: () => Promise<T>, limits: CallLimits): Promise<T> {
     return this.#take(this.#lineOf(key), work, limits);
@@ -56,17 +61,16 @@ export class WriteOrder {
   }
 
   /**
-   * Like `take`, for a write that does not depend on what the key has. Without bursts, a key would take one write for
+   * Like `take`, for a waiting write that does not depend on the key. Without bursts, a key would take one write for
    * each round trip, and a program that writes it more often would time out. `left` tells the time that the call has.
    */
-  async replace(
+  replace(
     key: FullKey,
     write: Write,
     options: WriteOptions,
     left: () => CallLimits,
   ): Promise<Written> {
     const name = this.#lineOf(key);
-    if (!this.turns.isTaken(name)) return this.#take(name, write, options);
     if (options.operationId !== undefined || "basis" in options)
       return this.#take(name, write, left());
     const open = this.#bursts.get(name);

@@ -4,6 +4,7 @@ import { snapshot } from "./snapshot.ts";
 
 const KEY_BYTES_MAX = 4096;
 const GROUP_BYTES_MAX = 1024;
+const PLAIN_TEXT = /^[ -~]+$/;
 const lossy = new TextDecoder("utf-8", { ignoreBOM: true });
 
 /** The name of a value in its bucket: text, or 1 to 4096 bytes. Text stands for its UTF-8 bytes. */
@@ -38,9 +39,14 @@ export function fullKey(key: Key, group: Uint8Array | undefined): FullKey {
   return group === undefined ? key : new KeyInGroup(group, key);
 }
 
-/** Names a key in the maps of one bucket. */
+/**
+ * Names a key in the maps of one bucket, with one character for each byte. So the usual key is its own name, which
+ * costs a put nothing. No byte is the character that separates a group from its key.
+ */
 export function idOfKey(key: FullKey): string {
-  return key instanceof KeyInGroup ? `${toHex(key.group)}/${toHex(key.key)}` : toHex(keyBytes(key));
+  if (key instanceof KeyInGroup) return `${idOfKey(key.group)}\u0100${idOfKey(key.key)}`;
+  if (typeof key === "string" && key.length <= KEY_BYTES_MAX && PLAIN_TEXT.test(key)) return key;
+  return Reflect.apply(String.fromCharCode, undefined, keyBytes(key));
 }
 
 /** Returns the bytes of a key. Throws a `CoterieError` if they cannot be a key. */

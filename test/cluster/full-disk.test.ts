@@ -145,7 +145,7 @@ test.runIf(isMounted)(
       const big =
         mode === "lww"
           ? store.bucket<Uint8Array>(mode, { encoding: "bytes", merge: mode })
-          : store.bucket<Uint8Array>(mode, { encoding: "bytes", mode });
+          : store.bucket(mode, { encoding: "bytes", mode });
       let keys = 0;
       const fill = async (): Promise<void> => {
         while (keys < 50_000) await big.put(`k${keys++}`, randomBytes(valueBytes));

@@ -187,7 +187,13 @@ export class LinearizableComparison {
     from: NodeId,
     to: NodeId,
   ): Promise<Obstacle | undefined> {
-    const { clock, linearizableReplicas: replicas, linearizableCoordinator } = this.#parts;
+    const {
+      self,
+      clock,
+      store,
+      linearizableReplicas: replicas,
+      linearizableCoordinator,
+    } = this.#parts;
     const call = (): ReplicaCallOptions => ({
       epoch,
       deadlineMs: clock.monotonicMs() + CALL_TIMEOUT_MS,
@@ -199,6 +205,10 @@ export class LinearizableComparison {
       if (proposal === undefined) return undefined;
       const reply = await replicas.vote(to, key, { type: "accept", proposal }, call());
       if (reply.type !== "outvoted") return "reason" in reply ? detailOf(reply) : undefined;
+      // A promise does not exclude the copy of a ballot of an older epoch. That saves the round.
+      if (to === self)
+        await store.write({ type: "linearizable", step: "copy", epoch, ...key, ...proposal })
+          .committed;
       const held = await replicas.readAccepted(to, key, "ballot", call());
       if (held.type !== "accepted") return detailOf(held);
       if (!isNewer(proposal.ballot, held.accepted?.ballot)) return undefined;

@@ -3,7 +3,7 @@ import { join } from "node:path";
 import { counter, type Store, set } from "@coterie/client";
 import { encodeUtf8 } from "@coterie/core";
 import { afterAll, beforeAll, expect, test } from "vitest";
-import { readFacts } from "../../apps/cli/src/cluster-backup/backup-directory.ts";
+import { readFacts, writeFacts } from "../../apps/cli/src/cluster-backup/backup-directory.ts";
 import { restoreCluster } from "../../apps/cli/src/cluster-backup/restore-cluster.ts";
 import { type Load, startLoad } from "../support/load.ts";
 import { RealCluster, temporaryDirectory } from "../support/real-cluster.ts";
@@ -242,4 +242,36 @@ test("with two nodes down, the backup says which partitions may lack writes, and
     stdout: expect.stringMatching(/^incomplete: /),
     stderr: expect.stringMatching(/keys of accounts.* that had no majority/),
   });
+});
+
+test("a stopped backup or restore does not go on over the drop of a bucket", async () => {
+  const single = await RealCluster.start(1);
+  try {
+    const run = (line: string) => single.run(line.split(" "));
+    const [whole, half] = [join(directory.path, "whole"), join(directory.path, "half")];
+    await run("bucket create parts --n 1");
+    await run("put parts bolt 7");
+    for (const each of [whole, half]) await single.run(["backup", "--whole-cluster", each]);
+    const { endedAt: _, ...unfinished } = await readFacts(half);
+    await writeFacts(half, unfinished);
+    const facts = await readFacts(whole);
+    const stopped = restoreCluster({
+      access: { cluster: single.addresses, timeoutMs: 60_000 },
+      directory: whole,
+      facts: { ...facts, files: [...facts.files, { ...facts.files[0]!, name: "missing" }] },
+      patienceMs: 60_000,
+      merge: true,
+      buckets: ["parts"],
+      onNote: () => {},
+      onProgress: () => {},
+    });
+    await expect(stopped).rejects.toThrow(/ENOENT/);
+    await run("bucket drop parts --keep-settings --yes");
+    await single.run(["restore", whole, "--merge", "--bucket", "parts"]);
+    expect.soft(await run("keys parts")).toMatchObject({ stdout: "bolt\n" });
+    const refused = await single.run(["backup", "--whole-cluster", half]);
+    expect(refused).toMatchObject({ code: 2, stderr: expect.stringContaining("was dropped") });
+  } finally {
+    await single.stop();
+  }
 });

@@ -123,6 +123,68 @@ test("if a file cannot be read to its end, the import says where it stopped, and
   expect(JSON.parse(rest.stdout)).toMatchObject({ records: 3, failed: 0 });
 });
 
+test("an import that was stopped begins again if its bucket was dropped", async () => {
+  const file = join(cluster.directory, "dropped.json");
+  const args = ["import", "dropped", file, "--key", "id"];
+  writeFileSync(file, '[{"id":1},\n{"id":2},\n{"id":');
+  await cluster.run(args);
+  await cluster.run(["bucket", "drop", "dropped", "--keep-settings", "--yes"]);
+  expect((await cluster.run(args)).stderr).not.toContain("continuing");
+  writeFileSync(file, '[{"id":1},\n{"id":2},\n{"id":3}]');
+  expect(await cluster.run(args)).toMatchObject({ code: 0, stderr: "continuing after record 2\n" });
+  expect(await keysOf("dropped")).toEqual(["1", "2", "3"]);
+});
+
+async function keysOf(bucket: string): Promise<string[]> {
+  return (await cluster.run(["keys", bucket])).stdout.trim().split("\n").sort();
+}
+
+test("records go into the named group or that of their field, and an export keeps groups and expiries", async () => {
+  const table = join(cluster.directory, "rooms.csv");
+  const file = join(cluster.directory, "rooms.ndjson");
+  writeFileSync(table, "room,day,id\na/b,1,1\nc,1,1\n");
+  const args = ["import", "rooms", table, "--key", "day", "--key", "id", "--ttl", "1h"];
+  expect((await cluster.run([...args, "--group", "all", "--dry-run"])).stdout).toContain(
+    '{"group":"all","key":"1/1",',
+  );
+  expect(await cluster.run([...args, "--group", "all", "--group-field", "room"])).toMatchObject({
+    code: 2,
+  });
+  await cluster.run([...args, "--group-field", "room"]);
+  await cluster.run([...args, "--group", "all"]);
+  expect(await keysOf("rooms")).toEqual(["a/b\t1/1", "all\t1/1", "c\t1/1"]);
+  await cluster.run(["export", "rooms", file]);
+  await cluster.run(["bucket", "drop", "rooms", "--keep-settings", "--yes"]);
+  const expiriesIn = (text: string): string[] =>
+    text
+      .trim()
+      .split("\n")
+      .map((line) => JSON.parse(line))
+      .map(({ group, expiresAtMs }) => `${group} ${expiresAtMs.sort()}`)
+      .sort();
+  for (const bucket of ["rooms", "rooms-copy"]) {
+    expect(await cluster.run(["import", bucket, file])).toMatchObject({ code: 0 });
+    expect(expiriesIn((await cluster.run(["export", bucket])).stdout)).toEqual(
+      expiriesIn(readFileSync(file, "utf8")),
+    );
+  }
+  const merged = await cluster.run(["import", "one-room", file, "--group", "c"]);
+  expect(merged).toMatchObject({ code: 2, stderr: expect.stringContaining("another group") });
+});
+
+test("an export from before a drop replaces no value of the new bucket, and can move into a group", async () => {
+  const file = join(cluster.directory, "reborn.ndjson");
+  await cluster.run(["put", "reborn", "k", "old"]);
+  await cluster.run(["export", "reborn", file]);
+  await cluster.run(["bucket", "drop", "reborn", "--keep-settings", "--yes"]);
+  await cluster.run(["put", "reborn", "k", "new"]);
+  await cluster.run(["import", "reborn", file]);
+  const { stdout } = await cluster.run(["get", "reborn", "k", "--json"]);
+  expect(JSON.parse(stdout).values.sort()).toEqual(["new", "old"]);
+  await cluster.run(["import", "reborn", file, "--group", "g"]);
+  expect(await keysOf("reborn")).toEqual(["g\tk", "k"]);
+});
+
 test("the last of several records with one key wins where the last write wins", async () => {
   const file = join(cluster.directory, "last.ndjson");
   const records = Array.from({ length: 300 }, (_, n) => ({ id: n % 3, n }));

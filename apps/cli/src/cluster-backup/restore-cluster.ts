@@ -4,7 +4,13 @@ import type { Store } from "@coterie/client";
 import { mapConcurrently } from "@coterie/client/core";
 import { toHex } from "@coterie/core";
 import { parseRowKey } from "@coterie/shard-engine";
-import { type BackupRow, BackupRowSchema, create, type GetStatusResponse } from "@coterie/wire";
+import {
+  type BackupRow,
+  BackupRowSchema,
+  create,
+  type GetStatusResponse,
+  type ListBucketsResponse,
+} from "@coterie/wire";
 import { CliError } from "../cli-error.ts";
 import { clusterAddresses } from "../cluster/cluster-address.ts";
 import { ClusterAdmin } from "../cluster/cluster-admin.ts";
@@ -82,12 +88,16 @@ async function restoreInto(options: RestoreOptions, store: Store | undefined): P
   const cluster = new ClusterAdmin({ ...access, timeoutMs: patienceMs });
   const status = await cluster.ask((admin, call) => admin.getStatus({}, call));
   const progress = new RestoreProgress(directory, toHex(status.clusterId), facts.id, options);
-  const done = await progress.load();
-  if (done === undefined && !merge) checkEmpty(status);
+  const stopped = await progress.load();
+  if (stopped === undefined && !merge) checkEmpty(status);
   const owners = status.nodes.filter(({ owner }) => owner).map(({ address }) => address);
   const buckets = options.buckets && new Set(options.buckets);
-  const skipped = await bucketsToSkip(cluster, toHex(status.clusterId), options);
+  const listed = await cluster.ask((admin, call) => admin.listBuckets({}, call));
+  const skipped = bucketsToSkip(listed, toHex(status.clusterId), options);
   const isWanted = (name: string): boolean => buckets?.has(name) ?? !skipped.has(name);
+  // A drop since the stopped restore has also dropped rows of its finished files.
+  const dropped = droppedSince({ ...facts, generations: stopped?.generations ?? [] }, listed);
+  const done = dropped.some(isWanted) ? undefined : stopped;
   checkGroups(status, facts.groupedBuckets?.find(isWanted));
   const hasTokens = options.aboveToken !== undefined || linearizableBucketsOf(facts).some(isWanted);
   const minEpoch = hasTokens
@@ -113,6 +123,8 @@ async function restoreInto(options: RestoreOptions, store: Store | undefined): P
       onNote(`continuing: ${done.files.length} of ${facts.files.length} files are done`);
     const saved = facts.buckets.filter(({ name }) => isWanted(name));
     const existing = await createBuckets(pool, status, saved, onNote);
+    const created = await pool.ask((admin, call) => admin.listBuckets({}, call));
+    const generations = created.buckets.map(({ name, generation }) => [name, generation] as const);
     const members = status.nodes.map(({ id }) => id);
     // The cluster of the backup knows its revocations, and may have taken some back since.
     const isOtherCluster = toHex(status.clusterId) !== facts.clusterId;
@@ -127,7 +139,7 @@ async function restoreInto(options: RestoreOptions, store: Store | undefined): P
     let bytes = 0;
     let rows = done?.rows ?? 0;
     const save = () =>
-      progress.save({ files: [...finished], rows, deleted: undeleter?.found }, onNote);
+      progress.save({ files: [...finished], rows, generations, deleted: undeleter?.found }, onNote);
     await save();
     for (const file of facts.files) {
       if (!finished.has(file.name)) {
@@ -165,15 +177,14 @@ async function restoreInto(options: RestoreOptions, store: Store | undefined): P
 }
 
 /** A dropped bucket comes back into a cluster with data only if the operator names it. */
-async function bucketsToSkip(
-  cluster: ClusterAdmin,
+function bucketsToSkip(
+  listed: ListBucketsResponse,
   clusterId: string,
   { facts, buckets, merge, onNote }: RestoreOptions,
-): Promise<ReadonlySet<string>> {
+): ReadonlySet<string> {
   if (buckets !== undefined) return new Set();
   const skipped = new Set(facts.droppedBuckets);
   if (merge) {
-    const listed = await cluster.ask((admin, call) => admin.listBuckets({}, call));
     // The generations of two clusters have nothing to do with each other.
     const now = clusterId === facts.clusterId ? listed : { ...listed, buckets: [] };
     for (const name of droppedSince(facts, now)) skipped.add(name);
@@ -222,6 +233,8 @@ interface Done {
   /** Names of the files that the cluster has completely. */
   readonly files: readonly string[];
   readonly rows?: number;
+  /** Of the buckets that got the rows. */
+  readonly generations?: BackupFacts["generations"];
   readonly deleted?: DeletedKeys | undefined;
 }
 

@@ -12,6 +12,7 @@ import type {
   ReadClusterBackupRequestSchema,
   ReadClusterBackupResponse,
 } from "@coterie/wire";
+import { CliError } from "../cli-error.ts";
 import { clusterAddresses } from "../cluster/cluster-address.ts";
 import { ClusterAdmin } from "../cluster/cluster-admin.ts";
 import type { ClusterOptions } from "../cluster/cluster-options.ts";
@@ -78,6 +79,13 @@ export async function saveCluster(options: SaveOptions): Promise<SavedCluster> {
     const clusterId = toHex(plan.clusterId);
     const { partitions } = plan;
     const { facts, continued } = await openBackup(options.directory, { clusterId, partitions });
+    const [replaced] = droppedSince(facts, { buckets: plan.buckets, dropped: [] });
+    if (replaced !== undefined) {
+      throw new CliError(
+        "usage",
+        `bucket "${replaced}" was dropped and created again, so the unfinished backup in ${options.directory} would lack its data: name a new directory`,
+      );
+    }
     if (continued) options.onContinue(facts);
     const revoked = [...revokedCertificates, ...removedNodes.map((id) => `node/${id}`)];
     const saved = await new ClusterSaver(options, pool, plan, { ...facts, users, revoked }).run();

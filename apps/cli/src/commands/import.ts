@@ -3,7 +3,9 @@ import { stat } from "node:fs/promises";
 import type { RawBucket, Store } from "@coterie/client";
 import { type Command, Option } from "commander";
 import { CliError } from "../cli-error.ts";
+import { ClusterAdmin } from "../cluster/cluster-admin.ts";
 import { addWriteOptions, levelOf, readForWrite } from "../cluster/consistency-options.ts";
+import { type GroupOption, groupOption } from "../cluster/group-option.ts";
 import { withStore } from "../cluster/with-store.ts";
 import { ttl } from "../input/ttl.ts";
 import { valueToJson } from "../output/key-value-text.ts";
@@ -24,7 +26,7 @@ import {
   unitOf,
 } from "../transfer/read-records.ts";
 import { parseLine } from "../transfer/record.ts";
-import type { RecordShape } from "../transfer/record-shape.ts";
+import { intoGroup, type RecordShape } from "../transfer/record-shape.ts";
 import { conflictsText, printImported, secondsSince } from "../transfer/summary.ts";
 import { type TransferBar, transferBar } from "../transfer/transfer-bar.ts";
 import {
@@ -33,7 +35,8 @@ import {
   type TransferOptions,
 } from "../transfer/transfer-options.ts";
 
-interface Options extends TransferOptions {
+interface Options extends TransferOptions, GroupOption {
+  readonly groupField?: string;
   readonly key?: readonly string[];
   readonly keySeparator: string;
   readonly value?: string;
@@ -65,6 +68,8 @@ export function define(command: Command, terminal: Terminal): void {
       (field: string, fields: readonly string[] = []) => [...fields, field],
     )
     .option("--key-separator <text>", "text between the parts of a combined key", KEY_SEPARATOR)
+    .addOption(groupOption("put all records into the group of this name").conflicts("groupField"))
+    .option("--group-field <field>", "field or column with the group of each record")
     .option("--value <field>", "field to store (default: the whole record)")
     .option(
       "--ttl <duration>",
@@ -112,6 +117,7 @@ Exit codes:
 Examples:
   ${program} import people people.csv --key id --dry-run
   ${program} import cities cities.ndjson --key country --key id
+  ${program} import messages chat.csv --group-field room --key time
   ${program} export carts carts.ndjson && ${program} import carts carts.ndjson
   curl -s https://example.com/dump.gz | ${program} import events - --key _id`,
   );
@@ -134,9 +140,13 @@ async function importFile(
       );
     }
     const { clusterId } = store;
+    const { buckets } = await new ClusterAdmin(options).ask((admin, call) =>
+      admin.listBuckets({}, call),
+    );
     const job = {
       clusterId,
       bucket: bucketName,
+      generation: buckets.find(({ name }) => name === bucketName)?.generation,
       key: nameOf(shape),
       settings: nameOfRest(options),
     };
@@ -232,6 +242,7 @@ class FileImport {
     return importLines(lines, from, {
       bucket: this.#bucket,
       shape,
+      group: options.group,
       ttlMs: options.ttl,
       replace: options.replace === true,
       mode: known?.mode,
@@ -265,7 +276,8 @@ async function tryOut(
     isCut = line.stopsReading === true;
     if (!isCut) last = line.number;
     if (text?.trim() === "") continue;
-    const record = text === undefined ? unreadable : parseLine(text, bucket, shape);
+    const record =
+      text === undefined ? unreadable : intoGroup(parseLine(text, bucket, shape), options.group);
     if (typeof record === "string") {
       if (++malformed <= SHOWN_MAX) {
         const outcome = {
@@ -277,9 +289,11 @@ async function tryOut(
         note(terminal, faultOf(outcome));
       }
     } else if (++good <= PREVIEWED_MAX) {
-      const key = typeof record.key === "string" ? record.key : Buffer.from(record.key).toString();
+      const [group, key] = [record.group, record.key].map(
+        (name) => name && JSON.stringify(Buffer.from(name).toString()),
+      );
       const values = record.values.map(valueToJson).join(",");
-      print(terminal, `{"key":${JSON.stringify(key)},"values":[${values}]}`);
+      print(terminal, `{${group ? `"group":${group},` : ""}"key":${key},"values":[${values}]}`);
     }
   }
   const counts = { wouldWrite: good, malformed, format };
@@ -293,12 +307,13 @@ function recordsOf(count: number): string {
   return count === 1 ? "1 record" : `${count} records`;
 }
 
-function shapeOf({ key, keySeparator, value }: Options): RecordShape | undefined {
-  if (key !== undefined) return { keyFields: key, keySeparator, valueField: value };
-  if (value === undefined) return undefined;
+function shapeOf({ key, keySeparator, value, groupField }: Options): RecordShape | undefined {
+  if (key !== undefined) return { keyFields: key, keySeparator, valueField: value, groupField };
+  if ((value ?? groupField) === undefined) return undefined;
+  const [flag, own] = value === undefined ? ["--group-field", "groups"] : ["--value", "values"];
   throw new CliError(
     "usage",
-    "--value needs --key: records from `export` contain their own values",
+    `${flag} needs --key: records from \`export\` contain their own ${own}`,
   );
 }
 
@@ -312,10 +327,12 @@ function nameOf(shape: RecordShape | undefined): string | undefined {
 }
 
 /** Names the other options that change what is written, for the checkpoint. */
-function nameOfRest({ ttl: ttlMs, replace, encoding, format, cells }: Options): string {
+function nameOfRest(options: Options): string {
+  const { ttl: ttlMs, replace, encoding, format, cells, group, groupField } = options;
   // Earlier releases name only the first two. So their checkpoints still fit where nothing else is given.
-  const reading = (encoding ?? format ?? cells) === undefined ? [] : [{ encoding, format, cells }];
-  return JSON.stringify([ttlMs ?? null, replace === true, ...reading]);
+  const rest = { encoding, format, cells, group, groupField };
+  const named = Object.values(rest).some((each) => each !== undefined) ? [rest] : [];
+  return JSON.stringify([ttlMs ?? null, replace === true, ...named]);
 }
 
 function open(

@@ -6,7 +6,7 @@ import { BEGINNING, Checkpoint } from "./checkpoint.ts";
 
 let directory: string;
 let file: string;
-const job = { clusterId: "c1", bucket: "b", key: "id" };
+const job = { clusterId: "c1", bucket: "b", generation: 0, key: "id" };
 const progress = { offset: 6, lines: 2, records: 1, malformed: 1 };
 
 beforeEach(async () => {
@@ -26,6 +26,14 @@ test("the same import of the same file continues at its place, even if lines wer
 test("an import into another cluster or bucket, or with another key field, starts from the beginning", async () => {
   for (const other of [{ clusterId: "c2" }, { bucket: "x" }, { key: undefined }]) {
     expect(await new Checkpoint(file, { ...job, ...other }).load()).toEqual(BEGINNING);
+  }
+});
+
+test("an import that has created its bucket continues, unless the bucket was dropped since", async () => {
+  await new Checkpoint(file, { ...job, generation: undefined }).save(progress);
+  expect(await new Checkpoint(file, job).load()).toMatchObject(progress);
+  for (const generation of [1, undefined]) {
+    expect(await new Checkpoint(file, { ...job, generation }).load()).toEqual(BEGINNING);
   }
 });
 

@@ -21,6 +21,8 @@ export interface Progress {
 export interface ImportJob {
   readonly clusterId: string;
   readonly bucket: string;
+  /** Rises with each drop of the bucket. Undefined without a bucket, and in checkpoints of earlier releases. */
+  readonly generation: number | undefined;
   /** What becomes the key and the value of a record. Undefined if the lines come from an export. */
   readonly key: string | undefined;
   /** Options that change what is written. Undefined in checkpoints of earlier releases, which fit any options. */
@@ -69,11 +71,12 @@ export class Checkpoint {
     } catch {
       return BEGINNING;
     }
-    const { clusterId, bucket, key, settings } = this.#job;
+    const { clusterId, bucket, generation, key, settings } = this.#job;
     const isSame =
       stored.format === 1 &&
       stored.clusterId === clusterId &&
       stored.bucket === bucket &&
+      (stored.generation ?? 0) === generation &&
       stored.key === key &&
       (stored.settings ?? settings) === settings &&
       stored.digest === (await this.#digest(stored.offset)) &&

@@ -18,12 +18,14 @@ import type { ContestedKeys } from "./contested-keys.ts";
 import { KeyOrder } from "./key-order.ts";
 import type { Line } from "./read-lines.ts";
 import { parseLine } from "./record.ts";
-import type { BucketKind, ImportRecord, RecordShape } from "./record-shape.ts";
+import { type BucketKind, type ImportRecord, intoGroup, type RecordShape } from "./record-shape.ts";
 
 export interface ImportOptions {
   readonly bucket: RawBucket;
   /** Undefined if the lines come from an export. */
   readonly shape: RecordShape | undefined;
+  /** The group of all records. */
+  readonly group?: string | undefined;
   /** For records that name no expiry. It counts from the moment in which each one is written. */
   readonly ttlMs: number | undefined;
   /** Reads each key first, and replaces what is there. */
@@ -153,7 +155,7 @@ async function importLine(
 ): Promise<Pick<LineOutcome, "type" | "detail"> & { readonly inDoubt?: boolean }> {
   if (text === undefined) return { type: "malformed", detail: fault };
   if (text.trim() === "") return { type: "empty", detail: "" };
-  const record = parseLine(text, options.bucket.name, options.shape);
+  const record = intoGroup(parseLine(text, options.bucket.name, options.shape), options.group);
   if (typeof record === "string") return { type: "malformed", detail: record };
   const compact = compactJson(text);
   let written = 0;

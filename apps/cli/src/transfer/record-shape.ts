@@ -32,16 +32,18 @@ export interface RecordShape {
   readonly keySeparator: string;
   /** The field that is stored. Undefined: the whole object. */
   readonly valueField: string | undefined;
+  /** The field with the name of the record's group. */
+  readonly groupField?: string | undefined;
 }
 
 /** `value` is the parsed `text`. If the result is a string, it says what is wrong. */
 export function shapeRecord(
   value: object,
   text: string,
-  { keyFields, keySeparator, valueField }: RecordShape,
+  { keyFields, keySeparator, valueField, groupField }: RecordShape,
 ): ImportRecord | string {
   const parts: string[] = [];
-  for (const asked of keyFields) {
+  for (const asked of groupField === undefined ? keyFields : [...keyFields, groupField]) {
     const isThere = fieldOf(value, asked) !== undefined;
     const field = isThere ? asked : (meantName(Object.keys(value), asked) ?? asked);
     const found = plain(fieldOf(value, field));
@@ -56,7 +58,8 @@ export function shapeRecord(
     const part = typeof found === "string" ? found : digitsOf(text, field);
     if (part === "") return `its field "${field}" is empty`;
     if (!isWellFormed(part)) return `its field "${field}" holds half of a character`;
-    if (keyFields.length > 1 && part.includes(keySeparator)) {
+    const isJoined = keyFields.length > 1 && parts.length < keyFields.length;
+    if (isJoined && part.includes(keySeparator)) {
       return `its field "${field}" contains "${keySeparator}", which stands between the parts of a key: choose another with --key-separator`;
     }
     parts.push(part);
@@ -66,12 +69,24 @@ export function shapeRecord(
   if (!isWellFormed(stored)) return `its field "${valueField}" holds half of a character`;
   const isText = valueField !== undefined && typeof fieldOf(value, valueField) === "string";
   return {
-    key: parts.join(keySeparator),
+    key: parts.slice(0, keyFields.length).join(keySeparator),
+    ...(groupField !== undefined && { group: parts.at(-1)! }),
     values: [
       { bytes: encodeUtf8(stored), encoding: isText ? "utf8" : "json", expiresAtMs: undefined },
     ],
     context: new Uint8Array(0),
   };
+}
+
+/** Applies `--group` to the result of a line. Keys of different groups are not merged, because they may be equal. */
+export function intoGroup(
+  record: ImportRecord | string,
+  group: string | undefined,
+): ImportRecord | string {
+  if (typeof record === "string" || group === undefined || record.group === group) return record;
+  // The exported context is that of another key.
+  if (record.group === undefined) return { ...record, group, context: new Uint8Array(0) };
+  return "it has another group: leave --group out to keep that, or remove it with `jq -c 'del(.group)'`";
 }
 
 /** The only one of `names` that differs from `name` in nothing but upper and lower case. */

@@ -161,6 +161,7 @@ test.each([
   ['{"id":""}', BY_ID, "is empty"],
   ["{}", { ...BY_ID, keyFields: ["toString"] }, "is missing"],
   ["{}", undefined, 'it has no "values"'],
+  ['{"values":[],"key":"k","context":""}', undefined, "an import deletes nothing"],
   ['{"values":[1]}', undefined, 'it has no "key"'],
   ['{"values":[1],"key":"k"}', undefined, 'it has no "context"'],
   ['{"values":[1],"encodings":["utf8"],"key":"k","context":""}', undefined, "value 1 is not"],

@@ -92,11 +92,13 @@ export function parseLine(
 function parseExported(line: Partial<ExportedLine>, bucket: string): ImportRecord | string {
   const { key, values, encodings, expiresAtMs, context = line.groupContext, definition } = line;
   const advice = "; name the field that holds each record's key with --key";
-  if (!Array.isArray(values) || values.length === 0) return `it has no "values"${advice}`;
+  if (!Array.isArray(values)) return `it has no "values"${advice}`;
   const keyOf = typeof key === "string" ? key : isBase64(key) ? fromBase64(key) : undefined;
   if (keyOf === undefined || keyOf.length === 0) return `it has no "key"${advice}`;
   if (isBase64(key) && !BASE64.test(key.base64)) return `its "key" is not base64`;
   if (typeof context !== "string") return `it has no "context"${advice}`;
+  if (values.length === 0)
+    return "it is a deleted key, and an import deletes nothing: use `coterie delete`";
   const group = line.group ?? undefined;
   if (group !== undefined && !isName(group))
     return `its "group" is empty, or neither text nor base64`;

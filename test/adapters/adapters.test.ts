@@ -1,5 +1,6 @@
 // One cluster serves all adapters. The cases of each are in a file of their own.
 import { execFile } from "node:child_process";
+import { once } from "node:events";
 import { join } from "node:path";
 import { promisify } from "node:util";
 import type { Store } from "@coterie/client";
@@ -40,9 +41,41 @@ test("each adapter names a wrong argument", () => {
   expect(() => new CoterieProvider(store, new Doc() as never, "a" as never)).toThrow("name");
 });
 
+/** Opens each adapter, and makes its first call. */
+const FIRST_CALLS: Record<string, (options: object) => Promise<unknown>> = {
+  keyv: (options) => new KeyvCoterie(store, options).get("k"),
+  sessions: (options) =>
+    promisify(CoterieSessionStore.prototype.get).call(new CoterieSessionStore(store, options), "k"),
+  yjs: (options) => {
+    const provider = new CoterieProvider(store, "k", new Doc(), { onError() {}, ...options });
+    return provider.sync().finally(() => provider.close());
+  },
+};
+
+describe.each(Object.entries(FIRST_CALLS))("%s", (name, firstCall) => {
+  test("warns of an unknown option, and refuses unknown regions", async () => {
+    const warned = once(process, "warning");
+    await firstCall({ ttl: 60 });
+    expect(String(await warned)).toContain('ignores the option "ttl"');
+    expect(() => firstCall({ regions: "all" })).toThrow("regions");
+  });
+
+  test.each([name === "yjs" ? "lww" : "siblings", "types", "linearizable"])(
+    "refuses a bucket of mode %s",
+    async (mode) => {
+      await cluster.run(["bucket", "create", mode, "--mode", mode]);
+      await expect(firstCall({ bucket: mode })).rejects.toMatchObject({ code: "MODE_MISMATCH" });
+    },
+  );
+});
+
 const OUTPUTS = {
   "keyv-cache.ts": "tea: { cents: 350 } 12\nwithout prices: undefined 12\n",
-  "bookmark-cookie.ts": 'saved\nthe other server: ["First!"]\nwith a damaged cookie: 200\n',
+  "bookmark-cookie.ts": `cookies after a read and two writes at once: 2
+cookies after the next write: 1
+the other server: ["First!","Second!","Third!"]
+with a damaged cookie: 200
+`,
   "express-login.ts": "/login: welcome\n/me: ada\n/logout: bye\n/me: nobody\n",
   "shared-text.ts": `live: buy tea | buy tea
 offline: buy green tea | buy tea and milk

@@ -63,4 +63,39 @@ export function keyvCases(shared: () => [Store, string]): void {
     await cache.setMany(keys.map((key) => ({ key, value: key })));
     expect(await cache.getMany(keys)).toEqual(keys);
   });
+
+  test("calls after a delete that is not awaited take effect after it", async () => {
+    const cache = open({ namespace: "order" });
+    await cache.set("k", "old");
+    expect(await Promise.all([cache.delete("k"), cache.get("k")])).toEqual([true, undefined]);
+    await Promise.all([cache.delete("k"), cache.set("k", "new")]);
+    expect(await cache.get("k")).toBe("new");
+  });
+
+  test("an adapter in use refuses a second namespace, but its Keyv can be renamed", async () => {
+    const prices = open({ namespace: "prices" });
+    await prices.set("tea", 1);
+    prices.namespace = "new prices";
+    await prices.set("tea", 2);
+    expect(() => open({ store: prices.store, namespace: "carts" })).toThrow("namespaces");
+    expect(await prices.get("tea")).toBe(2);
+  });
+
+  test("an adapter that is shared from the start refuses only the calls that would mix namespaces", async () => {
+    const adapter = new KeyvCoterie(store);
+    const one = open({ store: adapter, namespace: "one" });
+    const two = open({ store: adapter, namespace: "two" });
+    const bare = open({ store: adapter, namespace: "bare", useKeyPrefix: false });
+    await Promise.all([one.set("k", 1), two.set("k", 2)]);
+    await expect(one.clear()).rejects.toThrow("namespaces");
+    await expect(bare.set("k", 3)).rejects.toThrow("namespaces");
+    expect([await one.get("k"), await two.get("k")]).toEqual([1, 2]);
+  });
+
+  test("a Keyv that asks for capabilities, as version 6 does, gets a result for each deleted key", async () => {
+    const adapter = new KeyvCoterie(store);
+    expect(adapter.capabilities.expires).toBe(false);
+    await adapter.set("there", "1");
+    expect(await adapter.deleteMany(["there", "absent"])).toEqual([true, false]);
+  });
 }

@@ -27,6 +27,10 @@ async function startApp(store: Store, bucket = "web") {
   const handlers: Handler[] = [];
   const server = express()
     .use(session({ store: sessions, secret: "test", resave: false, saveUninitialized: false }))
+    .get("/login", (req, res) => {
+      req.session.user = "ada";
+      res.redirect("/");
+    })
     .get("/:handler", async (req, res) => {
       await handlers[Number(req.params.handler)]!(req);
       res.json({ id: req.sessionID, user: req.session?.user });
@@ -42,7 +46,7 @@ async function startApp(store: Store, bucket = "web") {
     const body = (await response.json()) as { id: string; user?: string };
     return { ...body, cookie: response.headers.get("set-cookie")?.split(";")[0] ?? cookie };
   }
-  return { sessions, visit };
+  return { sessions, visit, port };
 }
 
 export function sessionCases(shared: () => [Store, Store]): void {
@@ -136,5 +140,32 @@ export function sessionCases(shared: () => [Store, Store]): void {
       await expect(call(req, "save")).rejects.toMatchObject({ code: "INVALID" });
     });
     expect((await visit(cookie)).user).toBe("ada");
+  });
+
+  test("the headers of a redirect leave when the session is stored", async () => {
+    // The first save also creates the bucket, so it takes many round trips.
+    const { port, sessions } = await startApp(store, "redirected");
+    const events: string[] = [];
+    const set = sessions.set.bind(sessions);
+    sessions.set = (id, data, callback) =>
+      set(id, data, (error) => {
+        events.push("saved");
+        callback?.(error);
+      });
+    const response = await fetch(`http://127.0.0.1:${port}/login`, { redirect: "manual" });
+    events.push("headers");
+    await response.text();
+    expect(events).toEqual(["saved", "headers"]);
+  });
+
+  test("a load or a logout follows a save that is not awaited", async () => {
+    const sessions = new CoterieSessionStore(store);
+    const data = () => ({ user: "ada", cookie: { originalMaxAge: DAY_MS } });
+    const get = promisify(sessions.get).bind(sessions);
+    sessions.set("loaded", data());
+    expect(await get("loaded")).toMatchObject({ user: "ada" });
+    const saved = promisify(sessions.set).call(sessions, "ended", data());
+    await Promise.all([saved, promisify(sessions.destroy).call(sessions, "ended")]);
+    expect(await get("ended")).toBeNull();
   });
 }

@@ -1,15 +1,17 @@
 import { once } from "node:events";
+import { createRequire } from "node:module";
 import { type AddressInfo, createConnection, createServer, type Socket } from "node:net";
 import { pipeline } from "node:stream";
 import { connect, type Store } from "@coterie/client";
 import { CoterieProvider } from "@coterie/yjs";
 import { beforeAll, expect, onTestFinished, test } from "vitest";
-import { applyUpdate, Doc } from "yjs";
+import { applyUpdate, createDocFromSnapshot, Doc, snapshot } from "yjs";
 import { eventually, PATIENCE_MS } from "../support/eventually.ts";
 
-function openEditor(store: Store, name: string, doc = new Doc()) {
+function openEditor(store: Store, name: string, doc = new Doc(), bucket = "yjs") {
   const errors: Error[] = [];
   const provider = new CoterieProvider(store, name, doc, {
+    bucket,
     onError: (error) => errors.push(error),
   });
   onTestFinished(() => doc.destroy());
@@ -169,5 +171,92 @@ export function yjsCases(shared: () => [Store, Store, string]): void {
     text.insert(0, "last");
     doc.destroy();
     await eventually(async () => expect(await storedText("destroyed")).toBe("last"));
+  });
+
+  test.each(["observer", "listener"])(
+    "changes go both ways after one %s and onError have thrown",
+    async (kind) => {
+      const ada = openEditor(store, kind);
+      const doc = new Doc();
+      onTestFinished(() => doc.destroy());
+      const errors: string[] = [];
+      const fail = (): void => {
+        if (errors.length === 0) throw new Error("a socket is closed");
+      };
+      if (kind === "observer") doc.getText().observe(fail);
+      else doc.on("update", fail);
+      const onError = (error: Error): never => {
+        errors.push(error.message);
+        throw error;
+      };
+      await new CoterieProvider(otherStore, kind, doc, { onError }).sync();
+      ada.text.insert(0, "a");
+      await eventually(() => expect(errors).toEqual(["a socket is closed"]));
+      ada.text.insert(1, "b");
+      await eventually(() => expect(`${doc.getText()}`).toBe("ab"));
+      doc.getText().insert(2, "c");
+      await eventually(() => expect(`${ada.text}`).toBe("abc"));
+    },
+  );
+
+  test("own changes are saved after a listener has thrown", async () => {
+    const { doc, text, provider } = openEditor(store, "stuck");
+    doc.once("update", () => expect.fail("a socket is closed"));
+    expect(() => text.insert(0, "a")).toThrow("a socket is closed");
+    await provider.sync();
+    text.insert(1, "b");
+    await provider.close();
+    expect(await storedText("stuck")).toBe("ab");
+  });
+
+  test("no part of a document expires before its last save", async () => {
+    const { text, provider } = openEditor(store, "note", docWith("a"), "drafts");
+    await provider.sync();
+    await store.alterBucket("drafts", { ttlMs: 3_600_000 });
+    for (const letter of "bcd") {
+      text.insert(text.length, letter);
+      await provider.sync();
+    }
+    const { siblings } = await store.rawBucket("drafts").get("note");
+    const doc = new Doc();
+    applyUpdate(doc, siblings.toSorted((a, b) => b.writtenAtMs - a.writtenAtMs)[0]!.bytes);
+    expect(`${doc.getText()}`).toBe("abcd");
+  });
+
+  test("a save stores the earlier changes again if the key has lost them", async () => {
+    const { text, provider } = openEditor(store, "lost", docWith("a"));
+    await provider.sync();
+    await store.bucket("yjs", { encoding: "bytes" }).update("lost", () => undefined);
+    await openEditor(otherStore, "lost", docWith("c")).provider.close();
+    text.insert(text.length, "b");
+    await provider.close();
+    expect(sorted(await storedText("lost"))).toBe("abc");
+  });
+
+  test("the history of a Doc without gc outlasts compactions by other editors", async () => {
+    const keeper = openEditor(store, "history", new Doc({ gc: false }));
+    keeper.text.insert(0, "old");
+    const before = snapshot(keeper.doc);
+    keeper.text.delete(0, 3);
+    await keeper.provider.close();
+    for (const text of "ab") await openEditor(store, "history", docWith(text)).provider.close();
+    const { doc, provider, text } = openEditor(store, "history", new Doc({ gc: false }));
+    await provider.sync();
+    expect([`${createDocFromSnapshot(doc, before).getText()}`, sorted(`${text}`)]).toEqual([
+      "old",
+      "ab",
+    ]);
+  });
+
+  test("the Doc hears that it is loaded", async () => {
+    await openEditor(store, "loaded", docWith("a")).provider.close();
+    const { doc, text } = openEditor(store, "loaded");
+    await Promise.all([doc.whenLoaded, doc.whenSynced]);
+    expect(`${text}`).toBe("a");
+  });
+
+  test("a Doc of another copy of Yjs is refused", () => {
+    const other = createRequire(import.meta.url)("yjs");
+    expect(() => openEditor(store, "copy", new other.Doc())).toThrow("another copy of Yjs");
   });
 }

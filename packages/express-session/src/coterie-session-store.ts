@@ -1,15 +1,17 @@
 // A session has two keys, and exists while both do. Each save writes `data/ID`. Only the first save writes `live/ID`,
 // and all later calls touch it. A touch never undoes a delete. So a request that has loaded a session before the logout
 // cannot bring it back, however late it ends.
+import type { ServerResponse } from "node:http";
 import session, { type SessionData } from "express-session";
 
 /** What the adapter needs of the SDK. It is a shape, so that the stores of `@coterie/client` and `coterie` both fit. */
 interface Store {
-  bucket(name: string, options: { merge: "lww"; encoding: "utf8" }): Bucket;
+  bucket(name: string, options: { merge: "lww"; encoding: "utf8"; regions: Regions }): Bucket;
+  rawBucket(name: string): { readNumbers: Record<"n" | "r" | "rMin" | "w", number> | undefined };
 }
 
 interface Bucket {
-  get(key: string, options: Strict): Promise<{ kind: "value"; value: string } | { kind: "absent" }>;
+  get(key: string, options: Strict): Promise<Read>;
   put(key: string, value: string, options: Strict & { ttlMs: number }): Promise<unknown>;
   touch(key: string, options: Strict & { ttlMs: number }): Promise<boolean>;
   delete(key: string, options: Strict): Promise<unknown>;
@@ -17,11 +19,18 @@ interface Bucket {
   clear(options: Strict & { prefix: string }): Promise<unknown>;
 }
 
+type Read = ({ kind: "value"; value: string } | { kind: "absent" }) & {
+  receipt: { regions?: readonly string[] };
+};
+type Regions = CoterieSessionStoreOptions["regions"];
+
 export interface CoterieSessionStoreOptions {
   /** An `lww` bucket. Its first use creates it. Default: `express-sessions`. */
   readonly bucket?: string | undefined;
   /** How long an idle session lives if its cookie has no `maxAge`, in milliseconds. Default: one day. */
   readonly ttlMs?: number | undefined;
+  /** Which writes wait for every region: all (`each`) or none (`local`). Default: only logouts. */
+  readonly regions?: "local" | "each" | undefined;
 }
 
 type Callback<T = void> = (error: unknown, result?: T) => void;
@@ -34,7 +43,8 @@ type MarkedSession = SessionData & { cookie: { storedAs?: string } };
 
 /** A sloppy read could miss a logout. */
 const STRICT = { mode: "strict" } as const;
-type Strict = typeof STRICT;
+const LOCAL = { ...STRICT, regions: "local" } as const;
+type Strict = typeof STRICT & { regions?: Regions; level?: "all" | "quorum" | undefined };
 
 const DATA = "data/";
 const LIVE = "live/";
@@ -43,11 +53,20 @@ const DAY_MS = 86_400_000;
 /** The `store` for express-session. It never closes the store that it is given. */
 export class CoterieSessionStore extends session.Store {
   readonly #bucket: Bucket;
+  readonly #definition: ReturnType<Store["rawBucket"]>;
   readonly #ttlMs: number;
+  readonly #logoutRegions: Regions;
+  /** The last running save or logout of each session. Later calls wait for it. It never rejects. */
+  readonly #writes = new Map<string, Promise<void>>();
 
   constructor(
     store: Store,
-    { bucket = "express-sessions", ttlMs = DAY_MS }: CoterieSessionStoreOptions = {},
+    {
+      bucket = "express-sessions",
+      ttlMs = DAY_MS,
+      regions,
+      ...unknown
+    }: CoterieSessionStoreOptions = {},
   ) {
     super();
     if (typeof store?.bucket !== "function") {
@@ -60,7 +79,14 @@ export class CoterieSessionStore extends session.Store {
         `ttlMs must be a whole number above 0, not the ${typeof ttlMs} ${ttlMs}`,
       );
     }
-    this.#bucket = store.bucket(bucket, { merge: "lww", encoding: "utf8" });
+    for (const name of Object.keys(unknown)) {
+      process.emitWarning(
+        `CoterieSessionStore ignores the option "${name}". Its options are bucket, regions and ttlMs, in milliseconds`,
+      );
+    }
+    this.#bucket = store.bucket(bucket, { merge: "lww", encoding: "utf8", regions });
+    this.#definition = store.rawBucket(bucket);
+    this.#logoutRegions = regions ?? "each";
     this.#ttlMs = ttlMs;
   }
 
@@ -70,7 +96,12 @@ export class CoterieSessionStore extends session.Store {
 
   /** Does nothing if the session has ended since `data` was loaded. */
   set(id: string, data: SessionData, callback?: Callback): void {
-    answer(this.#save(id, data), callback);
+    // express-session sends the headers while it saves, and a browser follows a redirect at once, to any server.
+    // So the response stays in its socket until the session is stored.
+    const response = (data as { req?: { res?: ServerResponse } }).req?.res;
+    response?.socket?.cork();
+    const saved = this.#save(id, data).finally(() => response?.socket?.uncork());
+    answer(saved, callback);
   }
 
   override touch(id: string, data: SessionData, callback?: Callback): void {
@@ -79,6 +110,19 @@ export class CoterieSessionStore extends session.Store {
 
   destroy(id: string, callback?: Callback): void {
     answer(this.#end(id), callback);
+  }
+
+  /** No other region knows a session that was never stored. So a login without one works during a cut. */
+  override regenerate(...[req, callback]: Parameters<session.Store["regenerate"]>): void {
+    const data = req.session as MarkedSession | undefined;
+    if (data === undefined || data.cookie.storedAs === req.sessionID) {
+      super.regenerate(req, callback);
+      return;
+    }
+    answer(this.#end(req.sessionID, "local"), (error) => {
+      req.sessionStore.generate(req);
+      callback(error);
+    });
   }
 
   /** All sessions by their ids. */
@@ -98,9 +142,10 @@ export class CoterieSessionStore extends session.Store {
   }
 
   async #load(id: string): Promise<SessionData | null> {
+    await this.#writes.get(id);
     const [live, stored] = await Promise.all([
-      this.#bucket.get(LIVE + id, STRICT),
-      this.#bucket.get(DATA + id, STRICT),
+      this.#bucket.get(LIVE + id, LOCAL),
+      this.#bucket.get(DATA + id, LOCAL),
     ]);
     if (live.kind === "absent" || stored.kind === "absent") return null;
     const data: MarkedSession = JSON.parse(stored.value);
@@ -112,11 +157,13 @@ export class CoterieSessionStore extends session.Store {
     const options = { ...STRICT, ttlMs: this.#ttlOf(data) };
     if (options.ttlMs <= 0) return this.#end(id);
     const text = JSON.stringify(data);
-    const isNew = data.cookie.storedAs !== id;
-    if (!isNew && !(await this.#bucket.touch(LIVE + id, options))) return;
-    await this.#bucket.put(DATA + id, text, options);
-    if (isNew) await this.#bucket.put(LIVE + id, "", options);
-    data.cookie.storedAs = id;
+    await this.#inTurn(id, async () => {
+      const isNew = data.cookie.storedAs !== id;
+      if (!isNew && !(await this.#bucket.touch(LIVE + id, options))) return;
+      await this.#bucket.put(DATA + id, text, options);
+      if (isNew) await this.#bucket.put(LIVE + id, "", options);
+      data.cookie.storedAs = id;
+    });
   }
 
   async #extend(id: string, data: SessionData): Promise<void> {
@@ -125,10 +172,38 @@ export class CoterieSessionStore extends session.Store {
     await Promise.all([LIVE, DATA].map((prefix) => this.#bucket.touch(prefix + id, options)));
   }
 
-  async #end(id: string): Promise<void> {
+  /** The own region comes first, so that the session ends here even if another region is cut off. */
+  #end(id: string, regions: Regions = this.#logoutRegions): Promise<void> {
+    return this.#inTurn(id, async () => {
+      const hasRegions = (await this.#delete(id, LOCAL)).regions !== undefined;
+      if (hasRegions && regions === "each") await this.#delete(id, { ...STRICT, regions });
+    });
+  }
+
+  async #delete(id: string, options: Strict): Promise<Read["receipt"]> {
     // A delete wins over what this client has read, also if the clocks of the nodes differ.
-    await this.#bucket.get(LIVE + id, STRICT);
-    await Promise.all([LIVE, DATA].map((prefix) => this.#bucket.delete(prefix + id, STRICT)));
+    const { receipt } = await this.#bucket.get(LIVE + id, options);
+    const lasting = { ...options, level: this.#logoutLevel };
+    await Promise.all([LIVE, DATA].map((prefix) => this.#bucket.delete(prefix + id, lasting)));
+    return receipt;
+  }
+
+  /** In a bucket with R + W <= N, a logout needs more copies than W, or a read could miss it. */
+  get #logoutLevel(): Strict["level"] {
+    const numbers = this.#definition.readNumbers;
+    if (numbers === undefined) return undefined;
+    const unread = numbers.n - Math.max(numbers.r, numbers.rMin);
+    if (numbers.w > unread) return undefined;
+    return unread > numbers.n / 2 ? "all" : "quorum";
+  }
+
+  async #inTurn(id: string, write: () => Promise<void>): Promise<void> {
+    const written = this.#writes.get(id)?.then(write) ?? write();
+    const ended = written.catch(() => {});
+    this.#writes.set(id, ended);
+    await ended;
+    if (this.#writes.get(id) === ended) this.#writes.delete(id);
+    return written;
   }
 
   async #loadAll(): Promise<Map<string, SessionData>> {
@@ -142,7 +217,8 @@ export class CoterieSessionStore extends session.Store {
   }
 
   async #endAll(): Promise<void> {
-    for (const prefix of [LIVE, DATA]) await this.#bucket.clear({ ...STRICT, prefix });
+    const options = { ...STRICT, regions: this.#logoutRegions, level: this.#logoutLevel };
+    for (const prefix of [LIVE, DATA]) await this.#bucket.clear({ ...options, prefix });
   }
 
   /** Not from `cookie.expires`: a touch leaves the stored date as it is, so it may have passed in a live session. */

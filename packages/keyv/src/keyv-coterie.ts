@@ -1,10 +1,15 @@
 /** What the adapter needs of the SDK. It is a shape, so that the stores of `@coterie/client` and `coterie` both fit. */
 interface Store {
-  bucket(name: string, options: { merge: "lww"; encoding: "utf8" }): Bucket;
+  bucket(name: string, options: { merge: "lww"; encoding: "utf8"; regions: Regions }): Bucket;
 }
 
+type Regions = KeyvCoterieOptions["regions"];
+
 interface Bucket {
-  get(key: string): Promise<{ kind: "value"; value: string } | { kind: "absent" }>;
+  get(
+    key: string,
+    options: { regions: Regions },
+  ): Promise<{ kind: "value"; value: string } | { kind: "absent" }>;
   put(key: string, value: string, options: { ttlMs?: number }): Promise<unknown>;
   delete(key: string): Promise<unknown>;
   clear(options: { prefix: string }): Promise<unknown>;
@@ -14,33 +19,82 @@ interface Bucket {
 export interface KeyvCoterieOptions {
   /** An `lww` bucket. Its first use creates it. Default: `keyv`. */
   readonly bucket?: string | undefined;
+  /** With `each`, a write waits for every region, so that reads find it everywhere. Default: `local`. */
+  readonly regions?: "local" | "each" | undefined;
 }
 
 /** Calls at the same time for a list of keys. A store refuses thousands as `OVERLOADED`. */
 const BATCH_SIZE = 64;
+const SHARED =
+  "one KeyvCoterie cannot keep the namespaces of several Keyv apart: give each Keyv a new KeyvCoterie(store)";
 
 /** A storage adapter for one Keyv: `new Keyv({ store: new KeyvCoterie(store) })`. It never closes the store. */
 export class KeyvCoterie {
   /** Keyv 5 offers `iterator()` only if the dialect is one of seven that it knows. It uses it for nothing else. */
   readonly opts = { dialect: "etcd" };
-  /** Set by Keyv. */
-  namespace: string | undefined = undefined;
   readonly #bucket: Bucket;
+  /** The last running delete of each key. A delete reads first, so later calls wait for it. It never rejects. */
+  readonly #deletes = new Map<string, Promise<unknown>>();
+  /** Empty unless several Keyv with different namespaces share this adapter. */
+  readonly #namespaces = new Set<string | undefined>();
+  #namespace: string | undefined;
+  #keyvCount = 0;
+  #isUsed = false;
+  #isKeyv6 = false;
 
-  constructor(store: Store, { bucket = "keyv" }: KeyvCoterieOptions = {}) {
+  constructor(store: Store, { bucket = "keyv", regions, ...unknown }: KeyvCoterieOptions = {}) {
     if (typeof store?.bucket !== "function") {
       throw new TypeError("KeyvCoterie needs a store: pass the result of `await connect()`");
     }
-    this.#bucket = store.bucket(bucket, { merge: "lww", encoding: "utf8" });
+    for (const name of Object.keys(unknown)) {
+      process.emitWarning(
+        `KeyvCoterie ignores the option "${name}". Its options are bucket and regions. Pass ttl and namespace to Keyv`,
+      );
+    }
+    this.#bucket = store.bucket(bucket, { merge: "lww", encoding: "utf8", regions });
+  }
+
+  /** Each Keyv calls this once, which tells a second Keyv from a renamed one. The adapter emits no events. */
+  on(_event: string, _listener: unknown): this {
+    this.#keyvCount++;
+    return this;
+  }
+
+  /** Only Keyv 6 asks for this. It expects another result of `deleteMany` than Keyv 5. */
+  get capabilities(): { expires: false } {
+    this.#isKeyv6 = true;
+    return { expires: false };
+  }
+
+  /** Set by Keyv. */
+  get namespace(): string | undefined {
+    return this.#namespace;
+  }
+
+  set namespace(namespace: string | undefined) {
+    if (this.#keyvCount > 1 && namespace !== this.#namespace) {
+      // The first Keyv would no longer find its values.
+      if (this.#isUsed) throw new Error(SHARED);
+      process.emitWarning(SHARED);
+      this.#namespaces.add(this.#namespace).add(namespace);
+    }
+    this.#namespace = namespace;
   }
 
   /** Keyv's own prefix is optional, and with it the namespace `a` would include `a:b`. */
-  get #prefix(): string {
-    return `${encodeURIComponent(this.namespace ?? "")}/`;
+  #storedKey(key: string): string {
+    // In a shared adapter, only that prefix tells which Keyv is calling.
+    const shared = [...this.#namespaces];
+    if (shared.length > 0 && !shared.some((each) => key.startsWith(`${each}:`)))
+      throw new Error(SHARED);
+    this.#isUsed = true;
+    return `${encodeURIComponent(this.#namespace ?? "")}/${key}`;
   }
 
   async get(key: string): Promise<string | undefined> {
-    const read = await this.#bucket.get(this.#prefix + key);
+    const stored = this.#storedKey(key);
+    await this.#deletes.get(stored);
+    const read = await this.#bucket.get(stored, { regions: "local" });
     return read.kind === "value" ? read.value : undefined;
   }
 
@@ -49,18 +103,27 @@ export class KeyvCoterie {
   }
 
   async set(key: string, value: string, ttlMs?: number): Promise<boolean> {
-    if (!ttlMs || ttlMs === Infinity) await this.#bucket.put(this.#prefix + key, value, {});
-    else if (ttlMs < 0) await this.delete(key);
-    else await this.#bucket.put(this.#prefix + key, value, { ttlMs: Math.ceil(ttlMs) });
+    const stored = this.#storedKey(key);
+    await this.#deletes.get(stored);
+    if (!ttlMs || ttlMs === Infinity) await this.#bucket.put(stored, value, {});
+    else if (ttlMs < 0) await this.#bucket.delete(stored);
+    else await this.#bucket.put(stored, value, { ttlMs: Math.ceil(ttlMs) });
     return true;
   }
 
   /** Returns whether the key had a value. */
   async delete(key: string): Promise<boolean> {
-    const existed = await this.has(key);
-    // Also if the read has found nothing: another replica may have a value.
-    await this.#bucket.delete(this.#prefix + key);
-    return existed;
+    const stored = this.#storedKey(key);
+    const deleted = this.has(key).then(async (existed) => {
+      // Also if the read has found nothing: another replica may have a value.
+      await this.#bucket.delete(stored);
+      return existed;
+    });
+    const ended = deleted.catch(() => {});
+    this.#deletes.set(stored, ended);
+    await ended;
+    if (this.#deletes.get(stored) === ended) this.#deletes.delete(stored);
+    return deleted;
   }
 
   async getMany(keys: readonly string[]): Promise<(string | undefined)[]> {
@@ -77,18 +140,21 @@ export class KeyvCoterie {
     return inBatches(entries, ({ key, value, ttl }) => this.set(key, value, ttl));
   }
 
-  /** Returns whether all keys had a value. */
-  async deleteMany(keys: readonly string[]): Promise<boolean> {
-    return (await inBatches(keys, (key) => this.delete(key))).every(Boolean);
+  /** Returns whether all keys had a value, or to Keyv 6 whether each had one. */
+  async deleteMany<Result extends boolean | boolean[] = boolean>(
+    keys: readonly string[],
+  ): Promise<Result> {
+    const existed = await inBatches(keys, (key) => this.delete(key));
+    return (this.#isKeyv6 ? existed : existed.every(Boolean)) as Result;
   }
 
   /** Deletes the keys of this namespace. */
   async clear(): Promise<void> {
-    await this.#bucket.clear({ prefix: this.#prefix });
+    await this.#bucket.clear({ prefix: this.#storedKey("") });
   }
 
   async *iterator(): AsyncGenerator<[key: string, value: string], void> {
-    const prefix = this.#prefix;
+    const prefix = this.#storedKey("");
     for await (const { key, value } of this.#bucket.entries({ prefix })) {
       yield [key.slice(prefix.length), value];
     }

@@ -3,19 +3,29 @@
 // A save adds a sibling. When there are many, it compacts instead: it writes the whole document, based on a read whose
 // siblings it has applied. A put replaces only what its basis has seen. So a concurrent update stays, and two
 // concurrent compactions leave two siblings. No lock is needed.
-import { applyUpdate, type Doc, encodeStateAsUpdate, mergeUpdates } from "yjs";
+import {
+  applyUpdate,
+  Doc,
+  decodeStateVector,
+  encodeStateAsUpdate,
+  encodeStateVector,
+  encodeStateVectorFromUpdate,
+  mergeUpdates,
+} from "yjs";
 
 /** What the provider needs of the SDK. It is a shape, so that the stores of `@coterie/client` and `coterie` fit. */
 interface Store {
-  bucket(name: string, options: { encoding: "bytes" }): Bucket;
+  bucket(name: string, options: { encoding: "bytes"; regions: Regions }): Bucket;
 }
 
+type Regions = CoterieProviderOptions["regions"];
+
 interface Bucket {
-  get(key: string): Promise<Read>;
+  get(key: string, options: { regions: Regions }): Promise<Read>;
   put(key: string, value: Uint8Array, basis: Read | "unseen"): Promise<unknown>;
   watch(
     key: string,
-    options: { signal: AbortSignal; onRetry: (error: Error) => void },
+    options: { regions: Regions; signal: AbortSignal; onRetry: (error: Error) => void },
   ): AsyncIterable<Read>;
 }
 
@@ -23,6 +33,8 @@ interface Read {
   readonly context: Uint8Array;
   readonly value?: Uint8Array;
   readonly siblings?: readonly Uint8Array[];
+  readonly expiresAtMs?: unknown;
+  readonly siblingsExpireAtMs?: unknown;
 }
 
 type Failure = Error & { retryable?: boolean; refusal?: { byReplica?: boolean } };
@@ -30,6 +42,8 @@ type Failure = Error & { retryable?: boolean; refusal?: { byReplica?: boolean } 
 export interface CoterieProviderOptions {
   /** A bucket with siblings. Its first use creates it. Default: `yjs`. */
   readonly bucket?: string | undefined;
+  /** With `each`, a save waits for every region. Default: `local`. */
+  readonly regions?: "local" | "each" | undefined;
   /** Gets each failure in the background. Default: a warning of the process, unless the provider tries again. */
   readonly onError?: ((error: Error) => void) | undefined;
 }
@@ -41,6 +55,9 @@ const UNSAVED_MAX = 256;
 const EMPTY_UPDATE_BYTES = 2;
 const ATTEMPTS_MAX = 8;
 const RETRY_MS = 1_000;
+const LOCAL = { regions: "local" } as const;
+/** Follows an update of a document whose deleted text must stay. Yjs does not read beyond the end of an update. */
+const HISTORY_MARK = Buffer.from("coterie:history");
 
 /** Loads a Yjs document, saves its changes and applies those of other editors, until `close`. */
 export class CoterieProvider {
@@ -63,7 +80,7 @@ export class CoterieProvider {
     store: Store,
     name: string,
     doc: Doc,
-    { bucket = "yjs", onError = warnIfLasting }: CoterieProviderOptions = {},
+    { bucket = "yjs", regions, onError = warnIfLasting, ...unknown }: CoterieProviderOptions = {},
   ) {
     if (typeof store?.bucket !== "function") {
       throw new TypeError("CoterieProvider needs a store: pass the result of `await connect()`");
@@ -71,14 +88,24 @@ export class CoterieProvider {
     if (typeof name !== "string" || name === "" || typeof doc?.transact !== "function") {
       throw new TypeError("after the store, CoterieProvider needs a document's name and a Y.Doc");
     }
-    this.#bucket = store.bucket(bucket, { encoding: "bytes" });
+    if (!(doc instanceof Doc)) {
+      throw new TypeError(
+        "the Y.Doc comes from another copy of Yjs, which would damage its text: install one version of yjs, and load it and @coterie/yjs both with import or both with require",
+      );
+    }
+    for (const option of Object.keys(unknown)) {
+      process.emitWarning(
+        `CoterieProvider ignores the option "${option}". Its options are bucket, regions and onError`,
+      );
+    }
+    this.#bucket = store.bucket(bucket, { encoding: "bytes", regions });
     this.#name = name;
     this.#doc = doc;
-    this.#onError = onError;
+    this.#onError = (error) => catching(() => onError(error), process.emitWarning);
     this.#unsaved = encodeStateAsUpdate(doc).length > EMPTY_UPDATE_BYTES ? "all" : [];
     doc.on("update", this.#onUpdate);
     doc.on("destroy", this.#onDestroy);
-    this.#follow().catch(onError);
+    this.#follow().catch(this.#onError);
     this.#saveAfter(0);
   }
 
@@ -101,6 +128,7 @@ export class CoterieProvider {
     this.#doc.off("update", this.#onUpdate);
     this.#doc.off("destroy", this.#onDestroy);
     await this.#idle;
+    this.#resumeEvents();
     if (this.#hasUnsaved) await this.sync();
   }
 
@@ -134,8 +162,10 @@ export class CoterieProvider {
   }
 
   async #follow(): Promise<void> {
-    const options = { signal: this.#closed.signal, onRetry: this.#onError };
-    for await (const read of this.#bucket.watch(this.#name, options)) this.#apply(read);
+    const options = { ...LOCAL, signal: this.#closed.signal, onRetry: this.#onError };
+    for await (const read of this.#bucket.watch(this.#name, options)) {
+      catching(() => this.#apply(read), this.#onError);
+    }
   }
 
   /** If other editors have filled the key since the read, a replica refuses the put. A new read lets it compact. */
@@ -150,35 +180,58 @@ export class CoterieProvider {
   }
 
   async #loadAndSave(): Promise<void> {
-    const read = await this.#bucket.get(this.#name);
+    const known = decodeStateVector(encodeStateVector(this.#doc));
+    const read = await this.#bucket.get(this.#name, LOCAL);
     this.#apply(read);
     if (!this.#hasUnsaved) return;
     const update = this.#unsaved === "all" ? undefined : mergeUpdates(this.#unsaved);
     this.#unsaved = [];
     try {
-      if (update && canAppend(read, update)) await this.#bucket.put(this.#name, update, "unseen");
-      // The state includes the updates that Yjs holds back, so it has everything that the read has seen.
-      else await this.#bucket.put(this.#name, encodeStateAsUpdate(this.#doc), read);
+      if (update && canAppend(read, update, known)) {
+        await this.#bucket.put(this.#name, marked(update, this.#doc), "unseen");
+      } else await this.#bucket.put(this.#name, compacted(read, this.#doc), read);
     } catch (error) {
       this.#unsaved = "all";
       throw error;
     }
   }
 
+  /** Throws only for a bad value. What the program's observers and listeners throw goes to `onError`. */
   #apply(read: Read): void {
     const doc = this.#doc;
     this.#hadGaps = doc.store.pendingStructs !== null || doc.store.pendingDs !== null;
+    let cause: unknown;
     const applyAll = (): void => {
       try {
         for (const update of updatesOf(read)) applyUpdate(doc, update, this);
-      } catch (cause) {
-        throw new Error(
-          `the value of "${this.#name}" is no Yjs document: choose another name or bucket`,
-          { cause },
-        );
+      } catch (error) {
+        cause = error;
       }
     };
-    doc.transact(applyAll, this);
+    this.#resumeEvents();
+    catching(() => doc.transact(applyAll, this), this.#onError);
+    this.#resumeEvents();
+    if (cause !== undefined) {
+      const fact = `the value of "${this.#name}" is no Yjs document`;
+      throw new Error(`${fact}: choose another name or bucket`, { cause });
+    }
+    if (!doc.isSynced) catching(() => doc.emit("sync", [true, doc]), this.#onError);
+  }
+
+  /** After an `update` listener has thrown, Yjs keeps that transaction in its queue, and reports no later change. */
+  #resumeEvents(): void {
+    const unreported = this.#doc._transactionCleanups.splice(0);
+    if (unreported.every(({ origin }) => origin === this)) return;
+    this.#unsaved = "all";
+    this.#saveAfter(0);
+  }
+}
+
+function catching(work: () => void, onError: (error: Error) => void): void {
+  try {
+    work();
+  } catch (cause) {
+    onError(cause instanceof Error ? cause : new Error(String(cause), { cause }));
   }
 }
 
@@ -186,11 +239,35 @@ function updatesOf({ value, siblings = [] }: Read): readonly Uint8Array[] {
   return value === undefined ? siblings : [value];
 }
 
-/** An absent key needs the whole document, because an update is of no use without the earlier ones. */
-function canAppend(read: Read, update: Uint8Array): boolean {
+/**
+ * An update is of no use without the earlier ones. So these must not expire before it, and must all be stored, which
+ * they may not be after a drop or a restore. `known` is the document's state vector from before the read.
+ */
+function canAppend(read: Read, update: Uint8Array, known: Map<number, number>): boolean {
   const stored = updatesOf(read);
   const bytes = stored.reduce((sum, { length }) => sum + length, update.length);
-  return stored.length > 0 && stored.length < COMPACT_AT.siblings && bytes <= COMPACT_AT.bytes;
+  const isFull = stored.length >= COMPACT_AT.siblings || bytes > COMPACT_AT.bytes;
+  if (stored.length === 0 || isFull || read.expiresAtMs || read.siblingsExpireAtMs) return false;
+  const reached = decodeStateVector(encodeStateVectorFromUpdate(mergeUpdates([...stored, update])));
+  return [...known].every(([client, clock]) => clock <= (reached.get(client) ?? 0));
+}
+
+/** The state includes the updates that Yjs holds back, so it has everything that the read has seen. */
+function compacted(read: Read, doc: Doc): Uint8Array {
+  const state = encodeStateAsUpdate(doc);
+  const stored = updatesOf(read);
+  const hasHistory = stored.some((each) =>
+    HISTORY_MARK.equals(each.subarray(-HISTORY_MARK.length)),
+  );
+  if (!hasHistory || !doc.gc) return marked(state, doc);
+  const history = new Doc({ gc: false });
+  // The state comes last, because Yjs keeps the first form of each item that it gets.
+  for (const update of [...stored, state]) applyUpdate(history, update);
+  return marked(encodeStateAsUpdate(history), history);
+}
+
+function marked(update: Uint8Array, { gc }: Doc): Uint8Array {
+  return gc ? update : Buffer.concat([update, HISTORY_MARK]);
 }
 
 function mayPass({ retryable, refusal }: Failure): boolean {

@@ -32,7 +32,8 @@ async function rebuild(): Promise<string> {
   for await (const { key } of entered.keys(STRICT)) {
     if ((await users.get(key, LATEST)).kind === "absent") await index(key, undefined);
   }
-  for await (const { key, value } of users.entries(LATEST)) await index(key, value.email);
+  const everybody = users.entries({ ...LATEST, regions: "each" });
+  for await (const { key, value } of everybody) await index(key, value.email);
   return cursor;
 }
 

@@ -35,7 +35,8 @@ async function sendAll(id: string, outbox: readonly string[]): Promise<void> {
 /** The cursor comes first, so the feed has whatever the listing misses. */
 async function sendBacklog(): Promise<string> {
   const cursor = await orders.feedCursor();
-  for await (const { key, value } of orders.entries(STRICT)) await sendAll(key, value.outbox);
+  const backlog = orders.entries({ ...STRICT, regions: "each" });
+  for await (const { key, value } of backlog) await sendAll(key, value.outbox);
   return cursor;
 }
 

@@ -115,9 +115,10 @@ describe("coterie feed", () => {
 });
 
 const ENDINGS = {
-  "chat-room.ts": `screen: message 59 | message 60 | bye
-history: 62 messages, back to "hello"
+  "chat-room.ts": `live: 201 of 201 messages
+history: 201 messages, back to "hello"
 `,
+  "job-queue.ts": "200 of 200 jobs are done\n",
   "outbox.ts": `the relay is killed after 10 mails
 with the next relay, 60 of 60 orders have their mail
 `,
@@ -127,7 +128,7 @@ with the next relay, 60 of 60 orders have their mail
 `,
 };
 
-test("chat, outbox and index lose nothing while nodes are killed and a node joins", async () => {
+test("chat, queue, outbox and index lose nothing while nodes are killed and a node joins", async () => {
   const begun = new Set<string>();
   let isOver = false;
   const runs = Object.entries(ENDINGS).map(async ([name, ending]) => {

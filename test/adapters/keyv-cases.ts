@@ -72,12 +72,13 @@ export function keyvCases(shared: () => [Store, string]): void {
     expect(await cache.get("k")).toBe("new");
   });
 
-  test("an adapter in use refuses a second namespace, but its Keyv can be renamed", async () => {
+  test("a Keyv can be renamed, and keeps its values when a second one gets its adapter", async () => {
     const prices = open({ namespace: "prices" });
     await prices.set("tea", 1);
     prices.namespace = "new prices";
+    await prices.clear();
     await prices.set("tea", 2);
-    expect(() => open({ store: prices.store, namespace: "carts" })).toThrow("namespaces");
+    await open({ store: prices.store, namespace: "carts" }).set("tea", 3);
     expect(await prices.get("tea")).toBe(2);
   });
 

@@ -37,6 +37,8 @@ export class KeyvCoterie {
   readonly #deletes = new Map<string, Promise<unknown>>();
   /** Empty unless several Keyv with different namespaces share this adapter. */
   readonly #namespaces = new Set<string | undefined>();
+  /** Where these namespaces had their values when a further Keyv came. They stay there. */
+  readonly #earlierPrefixes = new Map<string | undefined, string>();
   #namespace: string | undefined;
   #keyvCount = 0;
   #isUsed = false;
@@ -73,22 +75,27 @@ export class KeyvCoterie {
 
   set namespace(namespace: string | undefined) {
     if (this.#keyvCount > 1 && namespace !== this.#namespace) {
-      // The first Keyv would no longer find its values.
-      if (this.#isUsed) throw new Error(SHARED);
       process.emitWarning(SHARED);
-      this.#namespaces.add(this.#namespace).add(namespace);
+      for (const each of this.#namespaces.add(this.#namespace)) {
+        if (this.#isUsed && !this.#earlierPrefixes.has(each))
+          this.#earlierPrefixes.set(each, this.#prefix);
+      }
+      this.#namespaces.add(namespace);
     }
     this.#namespace = namespace;
   }
 
   /** Keyv's own prefix is optional, and with it the namespace `a` would include `a:b`. */
+  get #prefix(): string {
+    return `${encodeURIComponent(this.#namespace ?? "")}/`;
+  }
+
+  /** In a shared adapter, only Keyv's own prefix tells which Keyv is calling. A call without it is refused. */
   #storedKey(key: string): string {
-    // In a shared adapter, only that prefix tells which Keyv is calling.
-    const shared = [...this.#namespaces];
-    if (shared.length > 0 && !shared.some((each) => key.startsWith(`${each}:`)))
-      throw new Error(SHARED);
+    const caller = [...this.#namespaces].find((each) => key.startsWith(`${each}:`));
+    if (caller === undefined && this.#namespaces.size > 0) throw new Error(SHARED);
     this.#isUsed = true;
-    return `${encodeURIComponent(this.#namespace ?? "")}/${key}`;
+    return (this.#earlierPrefixes.get(caller) ?? this.#prefix) + key;
   }
 
   async get(key: string): Promise<string | undefined> {
@@ -154,7 +161,7 @@ export class KeyvCoterie {
   }
 
   async *iterator(): AsyncGenerator<[key: string, value: string], void> {
-    const prefix = this.#storedKey("");
+    const prefix = this.#prefix;
     for await (const { key, value } of this.#bucket.entries({ prefix })) {
       yield [key.slice(prefix.length), value];
     }

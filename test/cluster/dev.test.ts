@@ -213,7 +213,7 @@ test("regions at the two ends of the earth work with TLS, and meet again after a
   await at(0, "bucket create carts");
   await at(3, "bucket create accounts --mode linearizable --home all");
   await at(4, "feed enable carts");
-  await at(0, "put carts alice milk --regions each");
+  await at(0, "put carts alice milk --each-region");
   expect(await at(3, "get carts alice --strict")).toContain("milk");
   await at(1, "put accounts ada 100");
   expect(await at(5, "get accounts ada")).toContain("100");

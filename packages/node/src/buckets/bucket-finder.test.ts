@@ -73,6 +73,7 @@ function among(
     installedRing: { ring, givenUp: new Set<string>(), untilInstalled: async () => {} },
     ringGossip: { agreeWith: async () => {} },
     ringRegisterClient: {
+      travelMs: 0,
       read: async () => ({ type: "failed", detail: "nobody answers" }) as const,
     },
     onEvent: () => {},

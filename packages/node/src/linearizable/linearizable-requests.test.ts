@@ -33,7 +33,7 @@ test("an answer without a version is of an ordinary bucket: the node is told of 
         told.push(node);
       },
     },
-    peers,
+    peers: { ...peers, longestRoundTripMs: 0 },
     // n4 is no primary, so it coordinates nothing.
     linearizableCoordinator: {} as LinearizableCoordinator,
   });

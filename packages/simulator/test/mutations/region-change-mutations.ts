@@ -47,12 +47,12 @@ export const REGION_CHANGE_MUTATIONS: readonly Mutation[] = [
     edit("node/start/node-start.js", "!this.#firstOwners.every(hasVote)", "false"),
   ),
   mutationShownBy(
-    { file: "regions-far.test.ts", title: "home us that wait" },
+    { file: "regions-far.test.ts", title: "wait in a cut" },
     "far regions: calls for a far home fill a client's session",
     edit("node/operations/client-sessions.js", "parts.clients.goesFar(value)", "false"),
   ),
   mutationShownBy(
-    { file: "regions-far.test.ts", title: "home all that wait" },
+    { file: "regions-far.test.ts", title: "wait in a cut" },
     "far regions: forwarded calls for the home all fill a link within the region",
     edit("node/cluster/peers.js", "return isForwarded &&", "return false &&"),
   ),

@@ -94,11 +94,7 @@ it("ordinary buckets are created, used in each way, changed and dropped", async 
   expect((await done(notes(us).keys(EACH).next())).done).toBe(false);
 
   await done(notes(eu).group("g").put("k", "c"));
-  const page = await done(
-    notes(us)
-      .group("g")
-      .range({ monotonic: true, ...EACH }),
-  );
+  const page = await done(notes(us).group("g").range(EACH));
   expect(page.entries).toMatchObject([{ key: "k" }]);
   const visits = (store: Store) => store.bucket("visits", { type: counter() });
   await done(visits(us).increment("k", 2, EACH));
@@ -190,11 +186,15 @@ it.each(["us", "all"])(
     });
     const [near, far] = [notes(store), homedIn(home, store)];
     await done(near.put("k", "a"));
-    await done(far.get("k"));
     s.cutRegion("us");
     events = [];
     for (let i = 0; i < 2_500; i++) void orError(far.get(`k${i}`));
-    for (const pauseMs of [100, 2_500]) {
+    await s.run(100);
+    // More than a session takes of other calls.
+    expect(s.machine("eu1").storageNode!.clients.requests).toBeGreaterThan(
+      home === "us" ? 2_048 : 0,
+    );
+    for (const pauseMs of [0, 2_500]) {
       await s.run(pauseMs);
       await done(near.put("k", "b", { mode: "strict", level: "all", timeoutMs: 200 }));
     }

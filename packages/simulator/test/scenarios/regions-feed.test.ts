@@ -137,11 +137,12 @@ it("it expires when all nodes of the region are replaced", async () => {
   expect(await next("us4")).toEqual(EXPIRED);
 });
 
-it("it expires when the region's disks are wiped, also if it is used while the nodes return", async () => {
+it("it expires when the region's disks are wiped, also if it is used while a node is away", async () => {
   await deliverAndLose();
   for (const node of US) s.machine(node).wipe();
-  await s.start("us1", "us2");
-  await s.run(15_000);
+  await s.start(...US);
+  await s.run(30_000);
+  s.crash("us3");
   expect(await next("eu1")).toMatchObject({ caughtUp: false });
   await s.start("us3");
   await s.run(15_000);

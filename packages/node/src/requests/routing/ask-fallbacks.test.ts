@@ -47,7 +47,13 @@ async function asked(answers: Record<string, Answer>, { newerRing = false } = {}
     if (newerRing) cluster.ring = ringOf(2);
   };
   const { answer } = await askFallbacks(
-    { self: "a", clock: time, cluster, peers: { call }, ringGossip: { agreeWith } },
+    {
+      self: "a",
+      clock: time,
+      cluster,
+      peers: { longestRoundTripMs: 0, call },
+      ringGossip: { agreeWith },
+    },
     {
       kind: "put",
       request: REQUEST,

@@ -45,7 +45,7 @@ async function put(rings: readonly (readonly string[])[], answers: readonly Answ
     self: "x",
     clock: new VirtualTime(),
     cluster,
-    peers: { rank: (nodes) => nodes, call: async () => answers[calls++]! },
+    peers: { longestRoundTripMs: 0, rank: (nodes) => nodes, call: async () => answers[calls++]! },
     ringGossip: {
       agreeWith: async () => {
         cluster.ring = ringOf(rings.at(-1)!);

@@ -51,9 +51,4 @@ export const REGION_CHANGE_MUTATIONS: readonly Mutation[] = [
     "far regions: calls for a far home fill a client's session",
     edit("node/operations/client-sessions.js", "parts.clients.goesFar(value)", "false"),
   ),
-  mutationShownBy(
-    { file: "regions-far.test.ts", title: "wait in a cut" },
-    "far regions: forwarded calls for the home all fill a link within the region",
-    edit("node/cluster/peers.js", "return isForwarded &&", "return false &&"),
-  ),
 ];

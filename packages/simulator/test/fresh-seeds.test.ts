@@ -35,6 +35,23 @@ const FEATURES: readonly Partial<SimulationOptions>[] = [
   { operations: 200, ambushes: true, deletes: true },
   { operations: 200, ambushes: true, ringChanges: true, nodes: 7 },
   { ringChanges: true, faults: ["ringForce", "ringReplace", "crash", "reset"] },
+  { disasters: true, nodes: 4, operations: 40, ringChanges: true },
+  {
+    disasters: true,
+    nodes: 3,
+    operations: 100,
+    deletes: true,
+    ringChanges: true,
+    linearizable: true,
+    types: true,
+    sdk: true,
+    ranges: true,
+    feed: true,
+    watches: true,
+    bookmarks: true,
+    expiry: true,
+    lifecycle: true,
+  },
 ];
 
 function optionsOf(seed: number): SimulationOptions {

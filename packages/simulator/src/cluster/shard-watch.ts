@@ -78,9 +78,9 @@ export class ShardWatch {
     return this.#timesMinted;
   }
 
-  /** The operations that some node has committed, and has not lost since. */
-  get held(): ReadonlySet<string> {
-    return new Set([...this.#holders].filter(([, nodes]) => nodes.size > 0).map(([id]) => id));
+  /** For each operation, the nodes that have committed it, and have not lost it until now. */
+  copyHolders(): ReadonlyMap<string, readonly NodeId[]> {
+    return new Map([...this.#holders].map(([operation, nodes]) => [operation, [...nodes]]));
   }
 
   /** Number of nodes that ever committed the operation, in the one of `regions` that has the fewest. */

@@ -50,8 +50,8 @@ export class SimulatedCluster {
   readonly withheld = new Set<SimulatedMachine>();
   readonly #world: World;
   readonly #options: SimulatedClusterOptions;
-  readonly #places: readonly NodeId[];
-  readonly #zones: readonly string[];
+  readonly #places: NodeId[];
+  readonly #zones: string[];
   readonly #nodes: SimulatedMachine[];
   readonly #latencies: Random;
   #copies = 0;
@@ -153,7 +153,20 @@ export class SimulatedCluster {
     assert(i >= 0 && this.gone.has(old), `${old.id} was not given up`);
     const place = this.#places[i]!;
     const times = [...this.gone].filter(({ id }) => id.startsWith(place)).length;
-    const node = this.#build(`${place}-${times + 1}`, place, this.#joining);
+    this.#install(i, `${place}-${times + 1}`, configure);
+  }
+
+  /** Adds a place with a new node, in the region and zone of `neighbour`. */
+  addBeside(neighbour: SimulatedMachine, configure: (node: SimulatedMachine) => void): void {
+    const place = `${neighbour.region}${this.nodesIn(neighbour.region).length + 1}`;
+    this.#world.geography.place(`${place}/clients`, neighbour.region);
+    this.#zones.push(this.zoneOf(neighbour));
+    this.#places.push(place);
+    this.#install(this.#nodes.length, place, configure);
+  }
+
+  #install(i: number, id: NodeId, configure?: (node: SimulatedMachine) => void): void {
+    const node = this.#build(id, this.#places[i]!, this.#joining);
     configure?.(node);
     this.#nodes[i] = node;
     this.#connect(node);

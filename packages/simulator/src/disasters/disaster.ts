@@ -69,7 +69,7 @@ export class Disaster {
     const loss = await this.#strike();
     if (this.kind !== "zoneLoss" && below(random, 2) === 0) {
       await world.run(DEAD_MS);
-      await this.#commands.run(`ring remove --region ${this.#region} --accept-loss`);
+      await this.#run(`ring remove --region ${this.#region} --accept-loss`);
     }
     for (let left = below(random, ATTEMPTS_MAX + 1); left > 0; left--) {
       await world.run(pick(random, [0, 300, 1_000, 6_000]));
@@ -118,9 +118,8 @@ export class Disaster {
       node.crash(true);
       cluster.watch.lose(node.id);
     }
-    this.witnesses.onLoss(this.#survivors);
     world.geography.heal();
-    return { atMs: world.time.monotonicMs(), nodes, survived: cluster.watch.held };
+    return this.witnesses.onLoss(nodes);
   }
 
   #changeRing(): Promise<unknown> {
@@ -128,7 +127,7 @@ export class Disaster {
     const { id, region } = pick(random, cluster.nodes);
     if (!cluster.ring.isOldOrNewOwner(id)) return this.#join(region!);
     const changes = [`weight ${id} 4`, `leave ${id}`, `leave --region ${this.#region}`];
-    return this.#commands.run(`ring ${pick(random, changes)}`);
+    return this.#run(`ring ${pick(random, changes)}`);
   }
 
   /** One thing that an operator in a hurry may try. The product has to refuse what is unsafe. */
@@ -138,19 +137,18 @@ export class Disaster {
     const owners = down.filter(({ id }) => cluster.ring.isOldOrNewOwner(id));
     const some = below(random, 3) > 0 ? owners : owners.filter(() => below(random, 2) === 0);
     const flag = below(random, 4) > 0 ? " --accept-loss" : "";
-    const run = (line: string): Promise<unknown> => this.#commands.run(line);
     const homed = cluster.ring.record.linearizable?.find(({ home }) => home === this.#region);
     return pick<() => unknown>(random, [
-      () => run(`ring force ${idsOf(owners)} --yes`),
-      () => run(`ring force ${idsOf(some)} --yes`),
-      () => run("ring abort"),
-      () => run("ring resume --accept-loss"),
-      () => run(`ring remove ${idsOf(some)}${flag}`),
-      () => run(`ring remove --region ${this.#region}${flag}`),
+      () => this.#run(`ring force ${idsOf(owners)} --yes`),
+      () => this.#run(`ring force ${idsOf(some)} --yes`),
+      () => this.#run("ring abort"),
+      () => this.#run("ring resume --accept-loss"),
+      () => this.#run(`ring remove ${idsOf(some)}${flag}`),
+      () => this.#run(`ring remove --region ${this.#region}${flag}`),
       () => this.#replace(some, flag),
       () => this.#replace(owners, flag),
-      () => homed && run(`bucket drop ${homed.name} --yes`),
-      () => run(`repair${flag}`),
+      () => homed && this.#run(`bucket drop ${homed.name} --yes`),
+      () => this.#run(`repair${flag}`),
       () => this.#join(this.#region),
       () => this.#bringBack(some),
       () => this.#restart([pick(random, this.#survivors)], below(random, 1_000)),
@@ -160,7 +158,7 @@ export class Disaster {
   async #replace(lost: readonly SimulatedMachine[], flag: string): Promise<void> {
     await this.#renew(lost);
     const pairs = lost.flatMap((old) => [old, this.#successorOf(old)]);
-    await this.#commands.run(`ring replace ${idsOf(pairs)}${flag}`);
+    await this.#run(`ring replace ${idsOf(pairs)}${flag}`);
   }
 
   /** With their own disks, empty ones or old copies. One after the other, as the manual demands after a force. */
@@ -182,13 +180,13 @@ export class Disaster {
     let waitsFor = "";
     for (let round = 0; round < ADVICE_ROUNDS; round++) {
       await this.#renew(this.#victims.filter((node) => !node.isRunning || cluster.isRemoved(node)));
+      await this.#addSpares();
       const { state, advice } = (await this.#commands.ringStatus()) ?? {};
       const isStable = state?.phase === "stable" && state.epoch === cluster.ring.record.epoch;
       if (isStable && advice === undefined) return true;
       const blockers = state?.blockers.map(({ node, reason }) => `${node}: ${reason}`);
       waitsFor = `it says "${advice?.text ?? ""}", [${advice?.withoutData ?? ""}] lack data, and the ${state?.phase} ring waits for [${blockers}]`;
-      if (advice?.command.length)
-        await this.#commands.run([...advice.command, ...advice.flags].join(" "));
+      if (advice?.command.length) await this.#run([...advice.command, ...advice.flags].join(" "));
       await world.run(ADVICE_MS);
     }
     const detail = `the advice of ring status does not make the cluster well: ${waitsFor}`;
@@ -207,7 +205,7 @@ export class Disaster {
     const { world, cluster, random } = this.#parts;
     for (const node of this.#victims) {
       if (node.isRunning || cluster.isRemoved(node)) continue;
-      await this.#commands.run(`ring remove ${node.id} --accept-loss`);
+      await this.#run(`ring remove ${node.id} --accept-loss`);
       await this.#followAdvice();
     }
     if (below(random, 2) === 0) return;
@@ -219,10 +217,8 @@ export class Disaster {
   }
 
   async #join(region: string): Promise<void> {
-    const { cluster } = this.#parts;
-    const spares = cluster.nodesIn(region).filter(({ id }) => !cluster.ring.isOldOrNewOwner(id));
-    if (spares.length > 0)
-      await this.#commands.run(`ring join ${idsOf(spares)} --region ${region}`);
+    const spares = this.#sparesIn(region);
+    if (spares.length > 0) await this.#run(`ring join ${idsOf(spares)} --region ${region}`);
   }
 
   /** Gives these machines up, and starts new ones in their places. */
@@ -235,6 +231,30 @@ export class Disaster {
       cluster.renew(node, (successor) => this.#configure(successor));
     }
     if (present.length > 0) await world.run(MEET_MS);
+  }
+
+  /** Each lost owner needs a member in its region that owns nothing. The first successors may have joined instead. */
+  async #addSpares(): Promise<void> {
+    const { world, cluster } = this.#parts;
+    const { ring } = cluster;
+    if (ring.record.phase !== "stable") return;
+    const lost = [...cluster.gone].filter(({ id }) => ring.isOldOrNewOwner(id));
+    for (const node of lost) {
+      const needed = lost.filter(({ region }) => region === node.region).length;
+      if (this.#sparesIn(node.region!).length >= needed) continue;
+      cluster.addBeside(this.#successorOf(node), (spare) => this.#configure(spare));
+      await world.run(MEET_MS);
+    }
+  }
+
+  #sparesIn(region: string): SimulatedMachine[] {
+    const { cluster } = this.#parts;
+    return cluster.nodesIn(region).filter(({ id }) => !cluster.ring.isOldOrNewOwner(id));
+  }
+
+  #run(line: string): Promise<unknown> {
+    if (line === "ring abort") this.witnesses.beforeAbort();
+    return this.#commands.run(line);
   }
 
   #successorOf({ clientAddress }: SimulatedMachine): SimulatedMachine {

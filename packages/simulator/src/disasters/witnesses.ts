@@ -1,6 +1,9 @@
-import { below, pick } from "@coterie/core";
+import { below, type NodeId, pick } from "@coterie/core";
+import type { RingView } from "@coterie/hash-ring";
 import type { Bucket } from "@coterie/quorum";
+import { type MemorySnapshot, partitionOfRow, rowKey } from "@coterie/shard-engine";
 import { Error_Code } from "@coterie/wire";
+import type { Loss } from "../checkers/excuses.ts";
 import type { Violation } from "../checkers/violation.ts";
 import { bytesOf, textOf } from "../clients/client-answer.ts";
 import { createBucket } from "../clients/create-bucket.ts";
@@ -15,6 +18,12 @@ export interface WitnessParts extends LifecycleParts {
   /** The usual clients of the run, and their bucket. */
   readonly clients: readonly SimulatedClient[];
   readonly bucket: Bucket;
+}
+
+interface MomentOfLoss {
+  readonly ring: RingView;
+  readonly victims: readonly NodeId[];
+  readonly disks: readonly { readonly id: NodeId; readonly disk: MemorySnapshot }[];
 }
 
 interface Consumer {
@@ -42,11 +51,14 @@ const LAST_TRIES = 60;
 export class Witnesses {
   readonly #parts: WitnessParts;
   readonly #client: LifecycleClient;
+  #home = "all";
   readonly #consumers: readonly Consumer[];
   /** For each key of the ledger, the lowest number that a read may return. */
   readonly #owed = new Map<string, number>(KEYS.map((key) => [key, 0]));
   #work: Promise<unknown> = Promise.resolve();
-  #hasStruck = false;
+  #atLoss: MomentOfLoss | undefined;
+  /** Whether the ring change that ran at the loss was taken back. */
+  #isAborted = false;
 
   constructor(parts: WitnessParts) {
     this.#parts = parts;
@@ -57,8 +69,8 @@ export class Witnesses {
   async begin(): Promise<void> {
     const { world, cluster, random, clients, bucket } = this.#parts;
     const client = this.#client;
-    const home = below(random, 3) > 0 ? "all" : pick(random, cluster.ring.regions);
-    await createBucket(world, cluster, LEDGER, home);
+    if (below(random, 3) === 0) this.#home = pick(random, cluster.ring.regions);
+    await createBucket(world, cluster, LEDGER, this.#home);
     const feed = client.call({ case: "setFeed", value: { bucket: bucket.name, enabled: true } });
     // Nobody writes these keys again, which would mend a replica that lacks them.
     const puts = KEYS.map((key) => clients[0]!.put(key, { strict: true, regions: "each" }));
@@ -80,17 +92,46 @@ export class Witnesses {
     const owed = [...this.#owed];
     if (!(await repair())) return;
     for (const [key, number] of owed) {
-      const { length } = this.#parts.cluster.nodes.filter((node) => numberAt(node, key) >= number);
+      const { length } = this.#parts.cluster.nodes.filter(
+        ({ disk }) => numberOn(disk.copy(), key) >= number,
+      );
       if (length < LEDGER.n)
         this.#client.blame("repair", key, `after a repair, ${length} disks have write ${number}`);
     }
   }
 
-  /** From now on, a linearizable key owes only what these machines have. */
-  onLoss(survivors: readonly SimulatedMachine[]): void {
-    this.#hasStruck = true;
+  /** Notes what each machine has at the moment at which these are lost. */
+  onLoss(victims: readonly NodeId[]): Loss {
+    const { world, cluster, bucket } = this.#parts;
+    const disks = cluster.nodes.map(({ id, disk }) => ({ id, disk: disk.copy() }));
+    this.#atLoss = { ring: cluster.ring, victims, disks };
+    this.#excuseLostNumbers();
+    return {
+      atMs: world.time.monotonicMs(),
+      holders: cluster.watch.copyHolders(),
+      isLost: (node, key) => this.#isLost(node, bucket, key),
+    };
+  }
+
+  /** An abort erases what the gainers of its change have, even the last copy of a write. */
+  beforeAbort(): void {
+    this.#isAborted ||=
+      this.#parts.cluster.ring.record.change?.id === this.#atLoss!.ring.record.change?.id;
+    this.#excuseLostNumbers();
+  }
+
+  #isLost(node: NodeId, { name, n }: Pick<Bucket, "name" | "n">, key: string): boolean {
+    const { ring, victims } = this.#atLoss!;
+    if (victims.includes(node)) return true;
+    const view = name === LEDGER.name ? ring.atHome(this.#home) : ring;
+    const partition = partitionOfRow(rowKey(name, bytesOf(key)), ring.record.partitions);
+    return this.#isAborted && view.gainers(partition, n).includes(node);
+  }
+
+  #excuseLostNumbers(): void {
     for (const [key, number] of this.#owed) {
-      const kept = Math.max(...survivors.map((node) => numberAt(node, key)));
+      const left = this.#atLoss!.disks.filter(({ id }) => !this.#isLost(id, LEDGER, key));
+      const kept = Math.max(0, ...left.map(({ disk }) => numberOn(disk, key)));
       this.#owed.set(key, Math.min(number, kept));
     }
   }
@@ -132,10 +173,10 @@ export class Witnesses {
   /** The fence keeps a write in doubt from taking effect after a later one. */
   async #count(key: string): Promise<void> {
     const { world, random } = this.#parts;
-    for (let fence = 1; !this.#hasStruck; fence++) {
+    for (let fence = 1; !this.#atLoss; fence++) {
       const value = { bucket: LEDGER.name, key: bytesOf(key), value: bytesOf(`${fence}`), fence };
       const answer = await this.#client.call({ case: "put", value }, `${fence}`);
-      if (answer.case === "put" && !this.#hasStruck) this.#owed.set(key, fence);
+      if (answer.case === "put" && !this.#atLoss) this.#owed.set(key, fence);
       await world.sleep(pick(random, [100, 500, 2_000, 15_000]));
     }
   }
@@ -159,7 +200,7 @@ export class Witnesses {
   async #follow(consumer: Consumer): Promise<void> {
     const sleeps = below(this.#parts.random, 4) > 0;
     await this.#client.repeat(1_000, async () => {
-      if (!sleeps || !this.#hasStruck) await this.#poll(consumer);
+      if (!sleeps || !this.#atLoss) await this.#poll(consumer);
     });
   }
 
@@ -195,8 +236,8 @@ export class Witnesses {
 }
 
 /** The number that a disk has for a key of the ledger, or 0. */
-function numberAt({ disk }: SimulatedMachine, key: string): number {
-  const stored = storedKeys(disk.copy(), () => LEDGER.name).find((each) => each.key === key);
+function numberOn(disk: MemorySnapshot, key: string): number {
+  const stored = storedKeys(disk, () => LEDGER.name).find((each) => each.key === key);
   return Number(stored?.versions[0]?.operation ?? 0);
 }
 

@@ -1,6 +1,7 @@
 import { edit, type Mutation, mutationIn } from "./mutation.ts";
 
 const CUTS = { regions: true, nodes: 3, operations: 200, faults: ["partition", "oneWay"] } as const;
+const DISASTERS = { disasters: true, nodes: 3, operations: 20, faults: [] } as const;
 
 /** Bugs that show whether seeds with regions reach their checkers. Scenarios show those of the single rules. */
 export const REGION_SEED_MUTATIONS: readonly Mutation[] = [
@@ -13,5 +14,31 @@ export const REGION_SEED_MUTATIONS: readonly Mutation[] = [
     CUTS,
     "regions: under load, every node serves from the first region",
     edit("node/cluster/request-region.js", "serving.includes(own)", "false"),
+  ),
+  mutationIn(
+    DISASTERS,
+    "disasters: the successors of a region copy nothing from the others",
+    edit("rebalance/scan-duties.js", "looksElsewhere ?", "false ?"),
+  ),
+  mutationIn(
+    DISASTERS,
+    "disasters: removed nodes admit each other and serve on",
+    edit("node/assembly/connect-callbacks.js", "notice !== undefined", "false"),
+  ),
+  mutationIn(
+    DISASTERS,
+    "disasters: neither a repair nor the end of an outage compares linearizable keys",
+    edit("node/repair/replica-comparison.js", "await this.#repairLinearizableKeys(ofKeys);", ""),
+    edit("node/repair/region-comparison.js", "await this.#pullLinearizableKeys(region)", "true"),
+  ),
+  mutationIn(
+    DISASTERS,
+    "disasters: a change waits for lost nodes that it does not remove",
+    edit("rebalance/blockers.js", ", ...givenUp]", "]"),
+  ),
+  mutationIn(
+    DISASTERS,
+    "disasters: a cursor takes a new region for the lost one of the same name",
+    edit("node/feed/journal-round.js", "id === node &&", ""),
   ),
 ];

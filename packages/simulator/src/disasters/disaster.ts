@@ -67,10 +67,7 @@ export class Disaster {
     const { world, random } = this.#parts;
     await this.#prepare();
     const loss = await this.#strike();
-    if (this.kind !== "zoneLoss" && below(random, 2) === 0) {
-      await world.run(DEAD_MS);
-      await this.#run(`ring remove --region ${this.#region} --accept-loss`);
-    }
+    if (below(random, 2) === 0) await this.#giveUpAtOnce();
     for (let left = below(random, ATTEMPTS_MAX + 1); left > 0; left--) {
       await world.run(pick(random, [0, 300, 1_000, 6_000]));
       await this.#attempt();
@@ -128,6 +125,17 @@ export class Disaster {
     if (!cluster.ring.isOldOrNewOwner(id)) return this.#join(region!);
     const changes = [`weight ${id} 4`, `leave ${id}`, `leave --region ${this.#region}`];
     return this.#run(`ring ${pick(random, changes)}`);
+  }
+
+  /** The two obvious first moves. Random attempts seldom get their order right. */
+  async #giveUpAtOnce(): Promise<unknown> {
+    const { world, cluster, random } = this.#parts;
+    await world.run(DEAD_MS);
+    if (cluster.ring.regions.length > 2 && below(random, 2) === 0)
+      return this.#run(`ring remove --region ${this.#region} --accept-loss`);
+    const owners = this.#victims.filter(({ id }) => cluster.ring.isOldOrNewOwner(id));
+    await this.#run(`ring force ${idsOf(owners)} --yes`);
+    return this.#replace(owners, " --accept-loss");
   }
 
   /** One thing that an operator in a hurry may try. The product has to refuse what is unsafe. */

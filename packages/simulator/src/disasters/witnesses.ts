@@ -76,12 +76,17 @@ export class Witnesses {
     const puts = KEYS.map((key) => clients[0]!.put(key, { strict: true, regions: "each" }));
     await world.until(Promise.all([feed, ...puts]), PATIENCE_MS);
     await world.until(Promise.all(this.#consumers.map((each) => this.#poll(each))), PATIENCE_MS);
+    let singles = 0;
     this.#work = Promise.all([
       client.repeat(1_000, () => runWorkload({ world, clients, operations: 12, keysMax: 16 })),
       client.repeat(400, async () => {
         await pick(random, clients).get(pick(random, KEYS), { strict: true });
       }),
       client.repeat(1_000, async () => void (await this.#read(pick(random, KEYS)))),
+      // A later write to the same key would correct a consumer that has a lost value.
+      client.repeat(1_000, async () => {
+        if (!this.#atLoss) await pick(random, clients).put(`once${singles++}`, { strict: true });
+      }),
       ...KEYS.map((key) => this.#count(key)),
       ...this.#consumers.map((consumer) => this.#follow(consumer)),
     ]);

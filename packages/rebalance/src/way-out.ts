@@ -91,7 +91,11 @@ function takeOut(situation: Situation): WayOut | undefined {
   if (single.length === 0) {
     const homed = linearizable.find(({ home }) => lostRegions.includes(home!));
     if (homed === undefined) {
-      return step(`Remove ${lostRegions.join(" and ")}.`, ["ring", "remove", ...lost], ...flags);
+      return step(
+        `Remove the lost region ${lostRegions.join(" and the region ")}.`,
+        ["ring", "remove", ...lost],
+        ...flags,
+      );
     }
     const text = `Only region ${homed.home} had the keys of a linearizable bucket. Drop the bucket. \`coterie restore DIR --merge --bucket NAME\` can later bring it back from a backup.`;
     return step(text, ["bucket", "drop", homed.name], "--yes");

@@ -18,7 +18,7 @@ export function adviceInWords(
 ): string[] {
   if (advice === undefined || advice.text === "") return [];
   const { lost, text, command, flags } = advice;
-  const harmless = `Start ${lost.join(", ")} again, or repair the network. Go on only if that is impossible, and nothing can start by itself.`;
+  const harmless = `Start ${lost.join(", ")} again, or repair the network. What follows is only for nodes that are switched off for ever.`;
   return [
     ...(lost.length > 0 ? [harmless] : []),
     ...risksInWords(advice),

@@ -2,7 +2,8 @@ import { AmendRingChangeRequest_Order as Order } from "@coterie/wire";
 import type { Command } from "commander";
 import { CliError } from "../cli-error.ts";
 import { addClusterOptions } from "../cluster/cluster-options.ts";
-import type { Terminal } from "../output/terminal.ts";
+import { commandToPaste } from "../output/command-to-paste.ts";
+import { note, type Terminal } from "../output/terminal.ts";
 import { noteRisks } from "./advice.ts";
 import { amendChange } from "./amend-change.ts";
 import { nodesOrRegion, type RegionOptions } from "./regions.ts";
@@ -34,6 +35,10 @@ export function defineForce(command: Command, terminal: Terminal): void {
       if (!yes) throw new CliError("usage", WARNING);
       const gone = await nodesOrRegion(named, options);
       await noteRisks(terminal, options);
-      return amendChange(terminal, options, { order: Order.FORCE, gone });
+      await amendChange(terminal, options, { order: Order.FORCE, gone });
+      note(
+        terminal,
+        `${commandToPaste(terminal, ["ring", "status"], options)} names the next step.`,
+      );
     });
 }

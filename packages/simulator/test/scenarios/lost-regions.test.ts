@@ -237,6 +237,9 @@ it("a leaving region stays if the other one is lost", async () => {
   await untilSwitched();
   await s.run(200);
   await lose(...EU);
+  await run("us1", "ring force eu1 eu2 eu3");
+  await s.run(10_000);
+  expect(await operatorAt(s, "us1").status()).toMatchObject({ phase: "switched" });
   await followAdvice("us1");
   for (const key of KEYS)
     expect((await s.via("us1").get(key, { strict: true })).values).toEqual([key]);

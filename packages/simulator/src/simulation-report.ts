@@ -21,7 +21,9 @@ export interface SimulationOptions {
   readonly ringChanges?: boolean;
   /** Two or three distant regions, with 3 to `nodes` nodes in each. Faults also cut them off, add and remove them. */
   readonly regions?: boolean;
-  /** Like `regions`. In the end, a zone or a region is lost, and an operator recovers. `faults` of the report counts it. */
+  /**
+   * Like `regions`. In the end, a zone or a region is lost, and an operator recovers. `faults` of the report counts it.
+   */
   readonly disasters?: boolean;
   /** Clients delete at least as often as they put, and collection never rests. */
   readonly deletes?: boolean;

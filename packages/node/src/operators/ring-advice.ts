@@ -21,12 +21,12 @@ export interface RingAdviceParts {
 }
 
 /** What the operator can do about lost owners and lost disks, and what that may cost. Undefined if all is well. */
-export function ringAdvice(
+export async function ringAdvice(
   { cluster, buckets, defaultN, peers, ringRegister }: RingAdviceParts,
   reports: RingReports,
   nodes: readonly NodeStatus[],
   maySee: (bucket: string) => boolean,
-): RingAdvice | undefined {
+): Promise<RingAdvice | undefined> {
   const { ring, givenUp, rivals } = cluster;
   const lost = oldAndNewOwners(ring.record)
     .filter((id) => !reports.has(id))
@@ -56,7 +56,7 @@ export function ringAdvice(
     reports,
     lost,
     givenUp,
-    canDecide: rivals.length === 0 && ringRegister.hasMajority([...reports.keys()]),
+    canDecide: rivals.length === 0 && (await ringRegister.hasMajority([...reports.keys()])),
     recoveries: isStuck ? "stuck" : whileNotStuck,
     mayLoseWrites: atRisk.length > 0,
     largestN: Math.max(defaultN, ...replicationFactorsOf(buckets.list())),

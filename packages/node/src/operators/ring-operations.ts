@@ -183,7 +183,7 @@ export class RingOperations {
     if (isFailure(status)) return status;
     return create(GetRingChangeResponseSchema, {
       state: await this.#state(reports),
-      advice: ringAdvice(this.#parts, reports, status.nodes, maySee),
+      advice: await ringAdvice(this.#parts, reports, status.nodes, maySee),
     });
   }
 

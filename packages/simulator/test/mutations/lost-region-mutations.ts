@@ -54,4 +54,11 @@ export const LOST_REGION_MUTATIONS: readonly Mutation[] = [
     "homed === undefined",
     "true",
   ),
+  shownBy(
+    "owners that were given up get no vote",
+    "a lost owner gets its vote back",
+    "node/ring/register/cluster-ring-register.js",
+    "!givenUp.has(id)",
+    "true",
+  ),
 ];

@@ -239,7 +239,8 @@ it("a leaving region stays if the other one is lost", async () => {
   await lose(...EU);
   await run("us1", "ring force eu1 eu2 eu3");
   await s.run(10_000);
-  expect(await operatorAt(s, "us1").status()).toMatchObject({ phase: "switched" });
+  const { phase, blockers } = await operatorAt(s, "us1").status();
+  expect([phase, blockers.map(({ node }) => node)]).toEqual(["switched", EU]);
   await followAdvice("us1");
   for (const key of KEYS)
     expect((await s.via("us1").get(key, { strict: true })).values).toEqual([key]);
@@ -264,4 +265,16 @@ it("a joining region goes on with its copies if the only old one is lost", async
   expect(await run("us1", "ring abort")).toMatch(/^all old owners were given up/);
   await followAdvice("us1");
   expect(keysAt("us3")).toEqual(KEYS);
+});
+
+it("owners that were given up get no vote back because gossip still calls them alive", async () => {
+  s = await Scenario.begin({ ...TWO, regions: { eu: 3, us: 6 } });
+  await write("eu1");
+  const lost = [...US, ...NEW_US, "eu3"];
+  s.crash(...lost);
+  expect(await run("eu1", `ring force ${lost.join(" ")}`)).toBeUndefined();
+  await s.run(10_000);
+  const { register, acceptor } = s.machine("eu1").storageNode!;
+  expect([...register!.value.acceptors.keys()]).toEqual(["eu1", "eu2"]);
+  expect(acceptor.acceptedVersion).toBeLessThanOrEqual(register!.value.version);
 });

@@ -3,7 +3,7 @@ import { oldAndNewOwners, type RingRecord } from "@coterie/hash-ring";
 import type { NewestRecord, ReplaceOutcome, RingRegister } from "@coterie/rebalance";
 import type { Membership } from "../../cluster/membership.ts";
 import type { Peers } from "../../cluster/peers.ts";
-import type { RingRegisterValue } from "../../storage/ring-register-state.ts";
+import { givenUpOwners, type RingRegisterValue } from "../../storage/ring-register-state.ts";
 import { type ForceRingRegisterParts, forceRingRegister } from "./force-ring-register.ts";
 
 export interface ClusterRingRegisterParts extends ForceRingRegisterParts {
@@ -121,12 +121,15 @@ export class ClusterRingRegister implements RingRegister {
   }
 
   /** Whether these nodes have enough of the acceptors for a step. A new or restored disk has another acceptor. */
-  hasMajority(nodes: readonly NodeId[]): boolean {
+  async hasMajority(nodes: readonly NodeId[]): Promise<boolean> {
     const { installedRing, processes } = this.#parts;
+    const { membership, value } = installedRing.state!;
     const present = new Set(nodes.map((id) => processes.acceptorOf(id)));
-    return installedRing.state!.membership.sets.every(
-      (set) => 2 * set.filter((each) => present.has(each)).length > set.length,
-    );
+    if (membership.sets.some((set) => 2 * set.filter((id) => present.has(id)).length <= set.length))
+      return false;
+    if (oldAndNewOwners(value.record).every((id) => nodes.includes(id))) return true;
+    // A step that the loss has interrupted may need other acceptors. Only a read shows that.
+    return (await this.newestRecord()).type === "ok";
   }
 
   force(gone: readonly NodeId[]): Promise<ReplaceOutcome> {
@@ -155,10 +158,13 @@ export class ClusterRingRegister implements RingRegister {
   #acceptorsOf({ owners, next }: RingRecord, known: RingRegisterValue): Map<NodeId, string> {
     const { processes, membership, self, installedRing, peers } = this.#parts;
     const acceptors = new Map<NodeId, string>();
+    const givenUp = givenUpOwners(known);
     for (const { id } of [...owners, ...next]) {
       const before = known.acceptors.get(id);
       const isAlive = membership.stateOf(id) === "alive" && !installedRing.rivals.has(id);
-      const isPresent = id === self || (before === undefined ? isAlive : peers.isUp(id));
+      // Gossip can call a lost owner alive for many seconds. A vote for it would undo `ring force`.
+      const mayGetVote = isAlive && (!givenUp.has(id) || peers.isUp(id));
+      const isPresent = id === self || (before === undefined ? mayGetVote : peers.isUp(id));
       const acceptor = (isPresent ? processes.acceptorOf(id) : undefined) ?? before;
       if (acceptor !== undefined) acceptors.set(id, acceptor);
     }

@@ -489,6 +489,9 @@ importers:
       '@coterie/simulator':
         specifier: workspace:*
         version: link:../../packages/simulator
+      '@coterie/swim':
+        specifier: workspace:*
+        version: link:../../packages/swim
       '@preact/signals':
         specifier: 'catalog:'
         version: 2.11.4(preact@11.3.0)

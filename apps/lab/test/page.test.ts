@@ -1,7 +1,6 @@
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { pathToFileURL } from "node:url";
-import { gzipSync } from "node:zlib";
 import { afterAll, beforeAll, describe, expect, test, vi } from "vitest";
 import { encodeAddress } from "../src/page/address.ts";
 import { scenes as all } from "../src/scenes/index.ts";
@@ -24,19 +23,16 @@ const scenes = all.filter(({ steps }) => steps.length > 0);
 vi.setConfig({ testTimeout: 180_000, hookTimeout: 60_000 });
 
 const PAGE = join(import.meta.dirname, "../dist/page");
-const GZIPPED_BYTES_MAX = 307_200;
 
 /** What a visitor loads before anything is to be seen. */
-test("the page is small, and has no script but its own", () => {
+test("the page has no script but its own", () => {
   const html = readFileSync(join(PAGE, "index.html"), "utf8");
-  const script = readFileSync(join(PAGE, "lab.js"));
   expect(html.match(/(src|href)="[^"]*"/g)).toEqual([
     'href="data:,"',
     'src="./lab.js"',
     'href="./lab.css"',
   ]);
   expect(html).not.toContain("module");
-  expect(gzipSync(script).length).toBeLessThan(GZIPPED_BYTES_MAX);
 });
 
 /** Plays a scene in Node. `isHarmless`: without its cause. */

@@ -92,13 +92,12 @@ test("a line has the definition of its bucket if that is not the default", () =>
 const nested = (levels: number, inner = ""): string =>
   "[".repeat(levels) + inner + "]".repeat(levels);
 
-/** Parses three lines in which somebody must go through this many levels. A record is a level itself. */
+/** Parses two lines in which somebody must go through this many levels. A record is a level itself. */
 function parseNested(levels: number, inner = "") {
   const field = nested(levels - 1, inner);
   return [
     parseLine(`{"id":7,"v":${field}}`, "b", BY_ID),
     parseLine(`{"id":"7","v":${field}}`, "b", { ...BY_ID, valueField: "v" }),
-    parseLine(`{"key":"7","values":[[${field}]],"context":""}`, "b", undefined),
   ];
 }
 
@@ -108,6 +107,17 @@ test.each([1_001, 100_000])(
     for (const parsed of parseNested(levels))
       expect(parsed).toBe("it is nested more than 1000 levels deep");
     expect(parseLine(`{"id":"a","v":${nested(levels)}}`, "b", BY_ID)).toMatchObject({ key: "a" });
+  },
+);
+
+test.each([1_001, 100_000])(
+  "an older export with a value of %i levels is imported whole",
+  (levels) => {
+    const text = nested(levels, '{"a\\"":[1,null,"x"],"b":{}},[]');
+    const record = parseLine(`{"key":"7","values":[${text}],"context":""}`, "b", undefined);
+    expect(
+      typeof record === "string" ? record : Buffer.from(record.values[0]!.bytes).toString(),
+    ).toBe(text);
   },
 );
 

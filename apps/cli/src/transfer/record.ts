@@ -123,6 +123,38 @@ function parseExported(line: Partial<ExportedLine>, bucket: string): ImportRecor
   };
 }
 
+/** `JSON.stringify` for what `JSON.parse` has returned. Exports of earlier releases have values of any depth. */
+function stringifyAnyDepth(value: unknown): string {
+  try {
+    return JSON.stringify(value);
+  } catch {
+    return stringifyInLoop(value);
+  }
+}
+
+/** Slower, but needs no call stack. */
+function stringifyInLoop(value: unknown): string {
+  const pending = (part: unknown): string | object =>
+    typeof part === "object" && part !== null ? part : JSON.stringify(part);
+  const stack = [pending(value)];
+  let text = "";
+  for (let part = stack.pop(); part !== undefined; part = stack.pop()) {
+    if (typeof part === "string") {
+      text += part;
+      continue;
+    }
+    const isList = Array.isArray(part);
+    const members = Object.entries(part).flatMap(([name, member]) => [
+      ",",
+      isList ? "" : `${JSON.stringify(name)}:`,
+      pending(member),
+    ]);
+    const [open, close] = isList ? "[]" : "{}";
+    for (const each of [open!, ...members.slice(1), close!].reverse()) stack.push(each);
+  }
+  return text;
+}
+
 function isName(name: unknown): boolean {
   return isBase64(name) ? BASE64.test(name.base64) : typeof name === "string" && name !== "";
 }
@@ -151,7 +183,7 @@ function bytesOf(
 ): { bytes: Uint8Array; encoding: EncodingName } | undefined {
   switch (encoding) {
     case "json":
-      return { bytes: encodeUtf8(checkJsonDepth(JSON.stringify(value))), encoding };
+      return { bytes: encodeUtf8(stringifyAnyDepth(value)), encoding };
     case "json-text":
       return typeof value === "string" ? { bytes: encodeUtf8(value), encoding: "json" } : undefined;
     case "utf8":

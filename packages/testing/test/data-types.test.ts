@@ -221,7 +221,9 @@ describe("refused is", () => {
     const flags = store.bucket("carts", { type: flag() });
     await carts.add("frank", "milk");
     expect(await refusal(() => flags.enable("frank"))).toContain("the key is a set, not a flag");
-    expect(await refusal(() => flags.get("frank"))).toContain("UNREADABLE: the key is no flag");
+    expect(await refusal(() => flags.get("frank"))).toMatch(
+      /^UNREADABLE: .*"frank".*the key is no flag/,
+    );
   });
 
   test("a function that waits, or changes nothing", async () => {

@@ -6,6 +6,7 @@ import { runHere } from "../../test/run-here.ts";
 async function planned(nodes: readonly { id: string; gained: number; lost: number }[]) {
   const placement = { n: 3, fullest: "n1", fullestHolds: 64, fullestCap: 64, copies: 3 };
   const { stdout } = await askScriptedNode(["ring", "leave", "n2", "--plan"], {
+    getRingChange: async () => ({}),
     beginRingChange: async () => ({
       plan: {
         placements: [placement],
@@ -83,6 +84,7 @@ test("the help names the default throttle as one can type it", async () => {
 
 test("a plan suggests --accept-loss only to those who have not given it", async () => {
   const node = {
+    getRingChange: async () => ({}),
     beginRingChange: async () => ({ plan: { placements: [{ n: 3, copies: 3, unproven: 5 }] } }),
   };
   const args = ["ring", "replace", "n1", "n4", "--plan"];

@@ -24,7 +24,7 @@ export async function amendChange(
 ): Promise<void> {
   const cluster = new ClusterAdmin(options);
   const isAboutChange = amendment.order !== Order.FORCE;
-  if (amendment.acceptLoss) await noteRisks(terminal, options);
+  if (amendment.acceptLoss || amendment.order === Order.ABORT) await noteRisks(terminal, options);
   const id = isAboutChange ? await idOfChange(cluster) : "";
   const { state } = await cluster.command((admin, call) =>
     admin.amendRingChange({ ...amendment, id }, call),

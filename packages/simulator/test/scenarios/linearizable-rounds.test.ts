@@ -142,9 +142,12 @@ describe("a write", () => {
     holds = () => false;
     await nextEpoch();
     for (const { carrier } of held) carrier.release();
-    expect(await until(written)).toEqual({ version: epoch() * VERSIONS_PER_EPOCH + 1 });
+    // The write keeps its first version if the new round hears of the coordinator's own acceptance in time.
+    const { version } = await until(written);
+    expect([epoch() - 1, epoch()].map((each) => each * VERSIONS_PER_EPOCH + 1)).toContain(version);
     expect(timesSent(`${a} accept ${b}`)).toBe(2);
     expect(await accounts.get(c, KEY)).toBe("x");
+    expect(await accounts.put(a, KEY, "y", { ifVersion: version! })).not.toHaveProperty("code");
   });
 
   it("that creates a key can be sent again in a later epoch, also if no replica has heard of it", async () => {

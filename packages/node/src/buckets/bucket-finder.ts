@@ -232,6 +232,7 @@ export class BucketFinder {
       return failure(Error_Code.UNAVAILABLE, sentence);
     }
     const known = this.#buckets.getKnown(name);
+    const generation = this.#buckets.generationOf(name);
     const tooLarge = known === undefined ? this.#whyTooLarge(definition) : undefined;
     if (tooLarge !== undefined) return failure(Error_Code.INVALID, tooLarge);
     const isNewest =
@@ -243,17 +244,16 @@ export class BucketFinder {
       return takenByLinearizable(name);
     }
     if (known !== undefined && !sameDefinition(known, definition)) return taken(definition, known);
-    const generation = known === undefined ? this.#buckets.generationOf(name) : known.generation;
     if (isFirstUse && this.#buckets.isDroppedName(name)) {
       return droppedBucket(name, this.#buckets.generationOf(name));
     }
+    // Another copy of this request may have created the bucket long ago. This one must not undo a drop since then.
+    if (this.#buckets.generationOf(name) > generation) return droppedMeanwhile(name);
     const doubt = await this.#store(inGeneration(definition, generation), known);
     if (doubt !== undefined) return failure(Error_Code.IN_DOUBT, doubt);
     if (isNewest && (await this.#isLinearizableNow(name))) return takenByLinearizable(name);
     const stands = this.#buckets.getKnown(name);
-    if (stands === undefined) {
-      return failure(Error_Code.UNAVAILABLE, `bucket "${name}" was dropped meanwhile: try again`);
-    }
+    if (stands === undefined) return droppedMeanwhile(name);
     return sameDefinition(stands, definition)
       ? { bucket: stands, existed: known !== undefined }
       : taken(definition, stands);
@@ -301,6 +301,10 @@ export class BucketFinder {
     const { known, silent } = await this.#owners.ask(name, this.#owners.minority);
     return known ?? (silent <= this.#owners.minority ? "none" : "unknown");
   }
+}
+
+function droppedMeanwhile(name: string): Failure {
+  return failure(Error_Code.UNAVAILABLE, `bucket "${name}" was dropped meanwhile: try again`);
 }
 
 function takenByLinearizable(name: string): Failure {

@@ -49,7 +49,7 @@ export function stateInWords(state: RingChangeState, secondsLeft?: number): stri
   if (id === "") {
     return blockers.length === 0
       ? "no ring change is in progress"
-      : "the ring is stable; some nodes still have to delete data that they no longer own";
+      : "the ring is stable; some nodes are still tidying up after its last step";
   }
   const name = `${kind} ${nodes.join(" ")}`;
   if (aborting) return `${name}: being cancelled`;

@@ -172,7 +172,7 @@ test.skipIf(!mayMount())(
     cat ${outside}/refusal >&2
     $COTERIE get b first --r 1 2> /dev/null
     kill $!; wait $!`;
-    const ended = await onOwnMount(data, "size=4m", script);
+    const ended = await onOwnMount(data, "size=16m", script);
     expect(ended.stdout).toBe("kept");
     expect(ended.stderr).toMatch(/^coterie: .*space.*\n$/);
     expect(ended.code).toBe(0);

@@ -1,6 +1,7 @@
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
+import { connect } from "@coterie/client";
 import { afterAll, beforeAll, expect, test } from "vitest";
 import { RealCluster } from "../support/real-cluster.ts";
 
@@ -35,6 +36,20 @@ test("each command advances the file, also after an editor has saved it", async 
   expect(texts.size).toBe(lines.length);
   writeFileSync(file, `\ufeff${[...texts].at(-1)}\r\n`, "utf16le");
   expect(await run("get sets k --r 1")).toMatchObject({ code: 0, stdout: '["b"]' });
+});
+
+test("the text hides a key of a group, and a range of another store still reads that key", async () => {
+  const name = join(folder, "grouped");
+  expect(await run("put posts ada@example.com 1 --group g", name)).toMatchObject({ code: 0 });
+  const text = readFileSync(name, "utf8");
+  expect(Buffer.from(text, "base64url").includes("example")).toBe(false);
+  await using store = await connect({ addresses: cluster.addresses });
+  const group = store.bucket("posts").group("g");
+  await group.update("ada@example.com", () => 2);
+  const bookmark = store.bookmark(text);
+  await group.range({ bookmark });
+  // Only the get of a noted key advances the bookmark.
+  expect(`${bookmark}`).not.toBe(text.trim());
 });
 
 test("an unfit file stays as it is, and nothing is stored", async () => {

@@ -1,4 +1,5 @@
 import { AsyncLocalStorage } from "node:async_hooks";
+import { createHash } from "node:crypto";
 import { ADDRESS_FORM, parseAddress } from "@coterie/core";
 import {
   CertificateFault,
@@ -68,7 +69,9 @@ export async function connect(
     KvService.method.connect,
     chosen === undefined ? {} : { credentials: chosen },
   );
-  const ports = { dialer, asyncStorage: new AsyncLocalStorage() };
+  const keystream = (secret: Uint8Array, outputLength: number): Uint8Array =>
+    createHash("shake256", { outputLength }).update(secret).digest();
+  const ports = { dialer, keystream, asyncStorage: new AsyncLocalStorage() };
   const region = options.region ?? (process.env["COTERIE_REGION"]?.trim() || undefined);
   const zone = options.zone ?? (process.env["COTERIE_ZONE"]?.trim() || undefined);
   return openStore(seeds, ports, { onWarning, ...options, region, zone });

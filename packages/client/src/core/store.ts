@@ -119,6 +119,8 @@ export interface StorePorts {
    * function of another one is refused if each waits for the other. Without it, one after an `await` waits for ever.
    */
   readonly asyncStorage?: AsyncStorage;
+  /** SHAKE256, with which bookmarks encrypt the keys written in groups. Without it, their text shows these keys. */
+  readonly keystream?: (secret: Uint8Array, length: number) => Uint8Array;
 }
 
 /** Options of a bucket with a data type. */
@@ -191,6 +193,7 @@ export class Store implements AsyncDisposable {
       timers = systemTimers,
       random = systemRandom,
       asyncStorage,
+      keystream,
     }: StorePorts,
     options: StoreOptions,
   ) {
@@ -225,7 +228,7 @@ export class Store implements AsyncDisposable {
       tracer === undefined
         ? new RequestSender(senderOptions)
         : new TracedRequestSender(senderOptions, tracer);
-    this.#kvClient = new KvClient(this.#sender, this.#view, random, timeoutMs);
+    this.#kvClient = new KvClient(this.#sender, this.#view, random, timeoutMs, keystream);
     this.#running = new RunningFunctions(asyncStorage);
     const parts = { sender: this.#sender, view: this.#view, random, timers, timeoutMs };
     this.#linearizableKvClient = new LinearizableKvClient({ ...parts, isUrgent: false });

@@ -8,7 +8,7 @@ import { CoterieError } from "../coterie-error.ts";
 export interface Entry {
   /** A hash of bucket, group and key. */
   readonly key: Token;
-  /** The key itself, if it was written in a group. A range must find it, although its caller does not name it. */
+  /** The encrypted key, if it was written in a group. A range must find it, although its caller does not name it. */
   readonly keyInGroup?: Uint8Array | undefined;
   /** A valid context token. */
   readonly context: Uint8Array;

@@ -20,7 +20,7 @@ export interface Bookmark {
   readonly dropped: number;
   /** Adds what another bookmark, or its text, has seen. */
   merge(other: Bookmark | string): void;
-  /** Text for a cookie or a message, which `Store.bookmark` takes. It shows keys written in groups, and no values. */
+  /** Text for a cookie or a message, which `Store.bookmark` takes. It shows neither keys nor values. */
   toString(): string;
   /** The same text. */
   toJSON(): string;

@@ -1,4 +1,4 @@
-import { compareTokens, type Token, xxh64 } from "@coterie/core";
+import { ByteWriter, compareTokens, type Token, xxh64 } from "@coterie/core";
 import { keyToken } from "@coterie/hash-ring";
 import {
   EMPTY_VERSIONS,
@@ -31,6 +31,8 @@ const PAUSE_MS = { first: 100, longest: 800 };
 const OLDER_NODES =
   "nodes of a release before 0.3.0 have answered, and could not show that they have what the bookmark has seen: nothing was done. Try again, or upgrade them";
 
+export type Keystream = (secret: Uint8Array, length: number) => Uint8Array;
+
 interface Call {
   readonly place: Place;
   readonly key: Token;
@@ -45,12 +47,14 @@ interface Call {
 export class BookmarkedCalls {
   readonly #sender: RequestSender;
   readonly #view: ClusterView;
+  readonly #keystream: Keystream | undefined;
   /** The repeat of a write must not win over what the bookmark has seen since its first attempt. */
   readonly #inDoubt = new Recent<Pick<Call, "sent">>();
 
-  constructor(sender: RequestSender, view: ClusterView) {
+  constructor(sender: RequestSender, view: ClusterView, keystream?: Keystream) {
     this.#sender = sender;
     this.#view = view;
+    this.#keystream = keystream;
   }
 
   /** Who performs a request with these options. */
@@ -67,11 +71,21 @@ export class BookmarkedCalls {
   /** The keys of a group that the holders of a bookmark have written or deleted. */
   writtenIn(bookmark: Bookmark, bucket: string, group: Uint8Array): Uint8Array[] {
     const writes = BookmarkEntries.of(bookmark, this.#view.topology.clusterId).writes();
-    return writes.flatMap(({ key, keyInGroup }) =>
-      keyInGroup && compareTokens(key, hashInGroup(bucket, group, keyInGroup)) === 0
-        ? [new Uint8Array(keyInGroup)]
-        : [],
-    );
+    return writes.flatMap(({ key: hash, keyInGroup }) => {
+      if (keyInGroup === undefined) return [];
+      // A store without a keystream has noted the key itself.
+      const readings = [this.#cipher(keyInGroup, hash), new Uint8Array(keyInGroup)];
+      return (
+        readings.find((key) => compareTokens(hash, hashInGroup(bucket, group, key)) === 0) ?? []
+      );
+    });
+  }
+
+  /** Encrypts or decrypts a key. The secret is the cluster's random id, of which a bookmark shows 4 bytes in 16. */
+  #cipher(bytes: Uint8Array, { high, low }: Token): Uint8Array {
+    const secret = new ByteWriter().block(this.#view.topology.clusterId).uint32(high).uint32(low);
+    const stream = this.#keystream?.(secret.finish(), bytes.length);
+    return Uint8Array.from(bytes, (byte, i) => byte ^ (stream?.[i] ?? 0));
   }
 
   /** For a value that the caller got from this client's memory, and not from a node. */
@@ -158,7 +172,8 @@ export class BookmarkedCalls {
     const epoch = epochOf(receipt, isWritten && body.case !== "touch");
     // An answer that is behind does not renew the entry, or that of a lost write would never go.
     const atMs = covers === false && sent ? sent.atMs : this.#sender.wallMs;
-    const keyInGroup = isWritten && place.key instanceof KeyInGroup ? place.key.key : undefined;
+    const keyInGroup =
+      isWritten && place.key instanceof KeyInGroup ? this.#cipher(place.key.key, key) : undefined;
     const seen = { key, keyInGroup, context, epoch, generation, isWritten, atMs };
     if (isWritten) bookmark.join(seen, this.#modeOf(call) === BucketMode.LWW);
     else if (covers === false) bookmark.join(seen);

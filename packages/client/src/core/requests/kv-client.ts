@@ -14,7 +14,7 @@ import {
   type UpdateResponse,
   WriteEffect,
 } from "@coterie/wire";
-import { BookmarkedCalls } from "../bookmarks/bookmarked-calls.ts";
+import { BookmarkedCalls, type Keystream } from "../bookmarks/bookmarked-calls.ts";
 import type {
   CallOptions,
   PutOptions,
@@ -108,10 +108,16 @@ export class KvClient {
   readonly #begunAtMs = new Recent<number>();
 
   /** `timeoutMs` is the default time limit of a call. */
-  constructor(sender: RequestSender, view: ClusterView, random: Random, timeoutMs: number) {
+  constructor(
+    sender: RequestSender,
+    view: ClusterView,
+    random: Random,
+    timeoutMs: number,
+    keystream?: Keystream,
+  ) {
     this.#sender = sender;
     this.#view = view;
-    this.bookmarks = new BookmarkedCalls(sender, view);
+    this.bookmarks = new BookmarkedCalls(sender, view, keystream);
     this.#random = random;
     this.#timeoutMs = timeoutMs;
   }

@@ -89,6 +89,7 @@ export function keyvCases(shared: () => [Store, string]): void {
     const bare = open({ store: adapter, namespace: "bare", useKeyPrefix: false });
     await Promise.all([one.set("k", 1), two.set("k", 2)]);
     await expect(one.clear()).rejects.toThrow("namespaces");
+    await expect(one.iterator!(undefined).next()).rejects.toThrow("namespaces");
     await expect(bare.set("k", 3)).rejects.toThrow("namespaces");
     expect([await one.get("k"), await two.get("k")]).toEqual([1, 2]);
   });

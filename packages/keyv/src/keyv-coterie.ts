@@ -160,9 +160,18 @@ export class KeyvCoterie {
     await this.#bucket.clear({ prefix: this.#storedKey("") });
   }
 
-  async *iterator(): AsyncGenerator<[key: string, value: string], void> {
+  /** Keyv 5 fetches this once, when it is made. So the function knows which Keyv calls it. */
+  get iterator(): () => AsyncGenerator<[key: string, value: string], void> {
+    const keyv = this.#keyvCount;
+    return () => this.#entries(keyv);
+  }
+
+  async *#entries(keyv: number): AsyncGenerator<[key: string, value: string], void> {
+    const isLastKeyv = keyv === this.#keyvCount && !this.#isKeyv6;
+    if (this.#namespaces.size > 0 && !isLastKeyv) throw new Error(SHARED);
     const prefix = this.#prefix;
-    for await (const { key, value } of this.#bucket.entries({ prefix })) {
+    const own = this.#namespaces.size > 0 ? `${this.#namespace}:` : "";
+    for await (const { key, value } of this.#bucket.entries({ prefix: prefix + own })) {
       yield [key.slice(prefix.length), value];
     }
   }

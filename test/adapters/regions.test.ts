@@ -60,6 +60,14 @@ test.each(["destroy", "regenerate", "clear"] as const)(
   },
 );
 
+test("a server finds a login that has not reached its region yet", async () => {
+  const [here, there] = [serverOf(eu), serverOf(us)];
+  await here.get();
+  await there.get();
+  await here.login();
+  expect(await there.get()).toMatchObject({ user: "ada" });
+});
+
 test("during a cut, a login works, and a logout holds in its region but reports the other one", async () => {
   const here = serverOf(eu);
   await here.get();

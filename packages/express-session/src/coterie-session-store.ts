@@ -44,6 +44,8 @@ type MarkedSession = SessionData & { cookie: { storedAs?: string } };
 /** A sloppy read could miss a logout. */
 const STRICT = { mode: "strict" } as const;
 const LOCAL = { ...STRICT, regions: "local" } as const;
+/** During a cut, a visitor with an unknown cookie waits this long at most. */
+const EVERYWHERE = { ...STRICT, regions: "each", timeoutMs: 1_500 } as const;
 type Strict = typeof STRICT & { regions?: Regions; level?: "all" | "quorum" | undefined };
 
 const DATA = "data/";
@@ -143,10 +145,14 @@ export class CoterieSessionStore extends session.Store {
 
   async #load(id: string): Promise<SessionData | null> {
     await this.#writes.get(id);
-    const [live, stored] = await Promise.all([
-      this.#bucket.get(LIVE + id, LOCAL),
-      this.#bucket.get(DATA + id, LOCAL),
-    ]);
+    const read = (options: Strict): Promise<[Read, Read]> =>
+      Promise.all([this.#bucket.get(LIVE + id, options), this.#bucket.get(DATA + id, options)]);
+    const here = await read(LOCAL);
+    // The login may be on its way from another region. Express would begin a new session, and a logout would end that.
+    const mayBeFar =
+      this.#logoutRegions === "each" &&
+      here.some(({ kind, receipt }) => kind === "absent" && receipt.regions !== undefined);
+    const [live, stored] = mayBeFar ? await read(EVERYWHERE).catch(() => here) : here;
     if (live.kind === "absent" || stored.kind === "absent") return null;
     const data: MarkedSession = JSON.parse(stored.value);
     data.cookie.storedAs = id;
@@ -176,7 +182,11 @@ export class CoterieSessionStore extends session.Store {
   #end(id: string, regions: Regions = this.#logoutRegions): Promise<void> {
     return this.#inTurn(id, async () => {
       const hasRegions = (await this.#delete(id, LOCAL)).regions !== undefined;
-      if (hasRegions && regions === "each") await this.#delete(id, { ...STRICT, regions });
+      if (!hasRegions || regions !== "each") return;
+      await this.#delete(id, { ...STRICT, regions }).catch((error: Error) => {
+        error.message = `the session has ended in this region. As for the others, ${error.message}`;
+        throw error;
+      });
     });
   }
 

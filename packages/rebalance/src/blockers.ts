@@ -1,6 +1,6 @@
 import type { NodeId } from "@coterie/core";
 import type { RingRecord, RingView } from "@coterie/hash-ring";
-import type { HintReport, NodeRingReport } from "./report.ts";
+import type { HintReport, NodeRingReport, Side } from "./report.ts";
 
 /** A node that a ring change waits for. */
 export interface ChangeBlocker {
@@ -48,6 +48,21 @@ export function nodesAcceptedAsLost(
   givenUp: Iterable<NodeId> = [],
 ): readonly NodeId[] {
   return record.change?.acceptLoss ? [...nodesToRemove(record), ...givenUp] : [];
+}
+
+const HANDOVER_REASONS = {
+  copying: "it is still saving linearizable keys that have lost replicas",
+  lastCopy: "it has the last copies of linearizable keys, and would erase them",
+};
+
+/** Nodes because of which linearizable keys would be lost if the change ended now with the owners of `side`. */
+export function handoverBlockers(
+  reports: ReadonlyMap<NodeId, NodeRingReport>,
+  side: Side,
+): readonly ChangeBlocker[] {
+  return [...reports].flatMap(([node, { handover: { [side]: state } = {} }]) =>
+    state === undefined ? [] : [{ node, reason: HANDOVER_REASONS[state] }],
+  );
 }
 
 /** Nodes that still have rows of partitions that they gave up, and owners with which they cannot compare them. */

@@ -1,7 +1,8 @@
 // For Coterie's other packages. These names may change in any release.
-export { nodesAcceptedAsLost } from "./blockers.ts";
+export { handoverBlockers, nodesAcceptedAsLost } from "./blockers.ts";
 export { changeAsOrdered } from "./change-orders.ts";
 export { nameRegion } from "./region-changes.ts";
+export type { HandoverReport, Side } from "./report.ts";
 export { oldPrimariesFor, ownZoneFirst } from "./scan-duties.ts";
 export { copyProgressOf } from "./scan-progress.ts";
 export { wayOut } from "./way-out.ts";

@@ -4,6 +4,7 @@ import { layoutsOf, regionsOf } from "@coterie/hash-ring/internal";
 import {
   BlockedPartitions,
   type ChangeBlocker,
+  handoverBlockers,
   hintBlockers,
   leftoverBlockers,
   nodesAcceptedAsLost,
@@ -55,12 +56,16 @@ export function nextStep(
       ...epochBlockers(ring, "old", reports, skipped),
       ...hintBlockers(ring, reports),
       ...switchBlockers(ring, reports),
+      ...handoverBlockers(reports, "new"),
     ];
     return advance(record, reports, blockers, () => withNewOwners(record), skipped);
   }
   // From `joining` to stable, with the old owners. This is the second half of an abort that began in `switched`.
   if (change.aborting) {
-    const blockers = epochBlockers(ring, "new", reports, skipped);
+    const blockers = [
+      ...epochBlockers(ring, "new", reports, skipped),
+      ...handoverBlockers(reports, "old"),
+    ];
     return advance(record, reports, blockers, () => withOldOwners(record), skipped);
   }
   // From `joining` to `switched`, when all copies are complete.
@@ -175,8 +180,8 @@ function lastCopyBlockers(ring: RingView, reports: RingReports): readonly Change
 }
 
 /**
- * Old primaries erase their linearizable keys when the change ends, and hand nothing over. So it does not end while a
- * majority of the new primaries is silent, if the old ones still have every write.
+ * Old primaries erase their linearizable keys when the change ends. So it does not end while a majority of the new
+ * primaries is silent, if the old ones still have every write: an abort then loses nothing.
  */
 export function switchBlockers(ring: RingView, reports: RingReports): readonly ChangeBlocker[] {
   const blockers = new BlockedPartitions();

@@ -17,7 +17,18 @@ export interface NodeRingReport {
   readonly leftovers: LeftoverReport;
   /** The hints that the node keeps. Undefined if it runs an older version, which does not report them. */
   readonly hints?: HintReport | undefined;
+  /** Undefined if the node runs a release before 0.4.0. */
+  readonly handover?: HandoverReport | undefined;
 }
+
+/** The owners before or after a change. */
+export type Side = "old" | "new";
+
+/**
+ * Why a change must not end with one side, which has too few whole primaries for some linearizable keys. `copying`:
+ * the node is bringing the keys there. `lastCopy`: it has keys for which no primary of that side answers.
+ */
+export type HandoverReport = { [side in Side]?: "copying" | "lastCopy" };
 
 /** What a node has scanned for one ring change. */
 export interface ScanReport {

@@ -15,7 +15,7 @@ export interface ScanDuty {
   readonly required: number;
   /**
    * The other primaries of the partition, in all regions. If too few `sources` are complete, each of these that is left
-   * must be read too. Present only if the change accepts loss, and the cluster has several regions.
+   * must be read too. Present only if the change accepts loss, and there are such primaries.
    */
   readonly elsewhere?: readonly NodeId[];
 }
@@ -52,7 +52,7 @@ function listDuties(ring: RingView, rules: readonly QuorumRules[]): readonly Sca
     ring.inRegion(region).record.owners.some(({ id }) => !lost.includes(id)),
   );
   const duties: ScanDuty[] = [];
-  const looksElsewhere = record.change!.acceptLoss && ring.regions.length > 1;
+  const looksElsewhere = record.change!.acceptLoss;
   const add = (found: readonly ScanDuty[], view: RingView, n: number): void =>
     void duties.push(
       ...(looksElsewhere ? found.map((duty) => withOtherPrimaries(duty, view, n)) : found),
@@ -86,7 +86,8 @@ function listDuties(ring: RingView, rules: readonly QuorumRules[]): readonly Sca
 function withOtherPrimaries(duty: ScanDuty, ring: RingView, n: number): ScanDuty {
   const { node, partition, sources } = duty;
   const all = ring.allPrimaries(partition, n);
-  return { ...duty, elsewhere: all.filter((id) => id !== node && !sources.includes(id)) };
+  const elsewhere = all.filter((id) => id !== node && !sources.includes(id));
+  return elsewhere.length === 0 ? duty : { ...duty, elsewhere };
 }
 
 /** The scans after which the primaries `after` have every write that the primaries `before` acknowledged. */

@@ -7,6 +7,7 @@ import { nodesToRemove } from "./blockers.ts";
 import { nextStep, type RingReports, switchBlockers } from "./next-step.ts";
 import { weakestRules } from "./quorum-rules.ts";
 import { leavingRegions } from "./region-changes.ts";
+import type { HandoverReport, Side } from "./report.ts";
 import { scanDuties } from "./scan-duties.ts";
 
 /** The cluster, as the node that is asked sees it. */
@@ -34,6 +35,8 @@ export interface WayOut {
 }
 
 const ACCEPT_LOSS = "--accept-loss";
+const LAST_COPIES =
+  " They take over the last copies of linearizable keys, unless you drop their buckets.";
 
 /** The next step towards a cluster without the lost owners. Undefined if the cluster needs no operator now. */
 export function wayOut(situation: Situation): WayOut | undefined {
@@ -53,6 +56,9 @@ function endChange(situation: Situation): WayOut | undefined {
   const { paused, aborting, acceptLoss } = ring.record.change!;
   if (aborting || needsLostOwner(situation)) {
     if (ring.record.owners.every(({ id }) => lost.includes(id))) return restart(lost);
+    if (hasHandover(reports, "old", "lastCopy")) return restart(lost, LAST_COPIES);
+    if (!aborting && hasHandover(reports, "old", "copying") && recoveries === "stuck")
+      return undefined;
     if (!aborting)
       return step("The change gives data to lost owners. Cancel it.", ["ring", "abort"]);
   }
@@ -72,8 +78,13 @@ function endChange(situation: Situation): WayOut | undefined {
 function needsLostOwner({ ring, reports, lost }: Situation): boolean {
   const { phase, next } = ring.record;
   if (next.every(({ id }) => lost.includes(id))) return true;
-  if (phase === "switched") return switchBlockers(ring, reports).length > 0;
+  if (phase === "switched")
+    return switchBlockers(ring, reports).length > 0 || hasHandover(reports, "new", "lastCopy");
   return scanDuties(ring, weakestRules(reports)).some(({ node }) => lost.includes(node));
+}
+
+function hasHandover(reports: RingReports, side: Side, state: HandoverReport[Side]): boolean {
+  return [...reports.values()].some(({ handover }) => handover?.[side] === state);
 }
 
 /**
@@ -134,9 +145,9 @@ function force(why: string, lost: readonly NodeId[]): WayOut {
   return step(`${why} Let those that answer decide alone.`, ["ring", "force", ...lost], "--yes");
 }
 
-function restart(lost: readonly NodeId[]): WayOut {
+function restart(lost: readonly NodeId[], otherwise = ""): WayOut {
   const text = `The ring cannot do without these ids. Start ${lost.join(", ")} on other machines, with empty directories and --join.`;
-  return step(text, []);
+  return step(text + otherwise, []);
 }
 
 function step(text: string, command: readonly string[], ...flags: string[]): WayOut {

@@ -17,7 +17,8 @@ export function adviceInWords(
   advice: RingAdvice | undefined,
 ): string[] {
   if (advice === undefined || advice.text === "") return [];
-  const { lost, text, command, flags } = advice;
+  const { givenUp, text, command, flags } = advice;
+  const lost = advice.lost.filter((id) => !givenUp.includes(id));
   const harmless = `Start ${lost.join(", ")} again, or repair the network. What follows is only for nodes that are switched off for ever.`;
   return [
     ...(lost.length > 0 ? [harmless] : []),

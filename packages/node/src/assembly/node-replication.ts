@@ -112,6 +112,7 @@ export function buildNodeReplication(
     buckets,
     copiedPartitions,
     leftoverRemover,
+    linearizableCopier,
     hints: () => handoff.report(),
   });
   const reportPoller = new RingReportPoller({ ...common, changeReporter });

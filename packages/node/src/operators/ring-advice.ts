@@ -70,6 +70,7 @@ export async function ringAdvice(
     withoutData,
     atRisk,
     text,
+    givenUp: [...givenUp],
     command: words,
     flags: [...flags],
   });

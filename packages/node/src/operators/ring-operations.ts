@@ -1,5 +1,5 @@
 import { create } from "@bufbuild/protobuf";
-import { isNodeId, type NodeId } from "@coterie/core";
+import { isNodeId, type NodeId, sleep, type Timers } from "@coterie/core";
 import { type RingRecord, RingView } from "@coterie/hash-ring";
 import { ownersIn } from "@coterie/hash-ring/internal";
 import {
@@ -18,7 +18,12 @@ import {
   throttleChange,
   weakestRules,
 } from "@coterie/rebalance";
-import { changeAsOrdered, copyProgressOf, nameRegion } from "@coterie/rebalance/internal";
+import {
+  changeAsOrdered,
+  copyProgressOf,
+  handoverBlockers,
+  nameRegion,
+} from "@coterie/rebalance/internal";
 import {
   type AmendRingChangeRequest,
   AmendRingChangeRequest_Order,
@@ -46,6 +51,7 @@ import { type RingAdviceParts, ringAdvice } from "./ring-advice.ts";
 
 export interface RingOperationsParts extends RingAdviceParts {
   readonly self: NodeId;
+  readonly timers: Timers;
   readonly readiness: Pick<NodeReadiness, "whyNotReady">;
   readonly membership: Membership;
   readonly reportPoller: Pick<RingReportPoller, "poll">;
@@ -54,6 +60,8 @@ export interface RingOperationsParts extends RingAdviceParts {
 }
 
 const CHANGE_ID = /^[0-9a-f]{16}$/;
+/** How often an abort looks whether linearizable keys are safe, and the pause in between. */
+const HANDOVER = { polls: 10, pauseMs: 300 };
 
 const ORDERS: Readonly<
   Record<
@@ -139,9 +147,8 @@ export class RingOperations {
       );
     }
     if (!isThrottle(request.throttle)) return badThrottle(request.throttle);
-    const { givenUp, ring } = cluster;
-    if (decide === abortChange && ring.record.owners.every(({ id }) => givenUp.has(id))) {
-      const why = "all old owners were given up, so an abort would leave no owner";
+    const why = decide === abortChange ? await this.#whyUnsafeToAbort() : undefined;
+    if (why !== undefined) {
       return failure(Error_Code.INVALID, `${why}: \`coterie ring status\` names the next command`);
     }
     const outcome = await ringRegister.replaceRecord((record) =>
@@ -154,6 +161,21 @@ export class RingOperations {
     );
     if (outcome.type !== "done") return this.#failureOf(outcome);
     return create(AmendRingChangeResponseSchema, { state: await this.#state() });
+  }
+
+  async #whyUnsafeToAbort(): Promise<string | undefined> {
+    const { cluster, reportPoller, timers } = this.#parts;
+    const { owners, linearizable } = cluster.ring.record;
+    if (owners.every(({ id }) => cluster.givenUp.has(id)))
+      return "all old owners were given up, so an abort would leave no owner";
+    if (linearizable === undefined) return undefined;
+    for (let polls = 1; ; polls++) {
+      const [blocker] = handoverBlockers(await reportPoller.poll(), "old");
+      if (blocker === undefined) return undefined;
+      if (polls === HANDOVER.polls)
+        return `an abort is not safe now (${blocker.node}: ${blocker.reason})`;
+      await sleep(timers, HANDOVER.pauseMs);
+    }
   }
 
   async #force(gone: readonly NodeId[]): Promise<AmendRingChangeResponse | Failure> {

@@ -3,9 +3,10 @@ import { linearizableQuorumRules, rulesOf } from "../buckets/bucket-rules.ts";
 import type { Buckets } from "../buckets/buckets.ts";
 import type { Cluster } from "../cluster/cluster.ts";
 import type { CopiedPartitions } from "./copied-partitions.ts";
+import { KeyHandover, type KeyHandoverParts } from "./key-handover.ts";
 import type { LeftoverRemover } from "./leftover-remover.ts";
 
-export interface RingChangeReporterParts {
+export interface RingChangeReporterParts extends KeyHandoverParts {
   readonly cluster: Cluster;
   readonly buckets: Buckets;
   readonly copiedPartitions: CopiedPartitions;
@@ -17,9 +18,11 @@ export interface RingChangeReporterParts {
 /** Reports how far this node is with a ring change. The driver of the change asks every node. */
 export class RingChangeReporter {
   readonly #parts: RingChangeReporterParts;
+  readonly #handover: KeyHandover;
 
   constructor(parts: RingChangeReporterParts) {
     this.#parts = parts;
+    this.#handover = new KeyHandover(parts);
   }
 
   async report(): Promise<NodeRingReport> {
@@ -37,6 +40,7 @@ export class RingChangeReporter {
       scans: await copiedPartitions.report(cluster.self),
       leftovers: leftoverRemover.report(),
       hints: await hints(),
+      handover: await this.#handover.report(),
     };
   }
 }

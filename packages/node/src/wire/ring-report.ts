@@ -18,6 +18,7 @@ export function reportToWire({
   scans,
   leftovers,
   hints,
+  handover,
 }: NodeRingReport): RingReport {
   return create(RingReportSchema, {
     epoch,
@@ -28,6 +29,7 @@ export function reportToWire({
     scanObstacles: scans === undefined ? [] : obstaclesToWire(scans.obstacles),
     leftovers: leftovers.partitions,
     leftoverObstacles: obstaclesToWire(leftovers.obstacles),
+    ...(handover && { handover: { sides: handover } }),
     ...(hints && { hints: { kept: hints.kept, lacking: Object.fromEntries(hints.lacking) } }),
   });
 }
@@ -48,6 +50,7 @@ export function reportFromWire(report: RingReport): NodeRingReport {
       partitions: leftovers,
       obstacles: obstaclesFromWire(report.leftoverObstacles),
     },
+    handover: report.handover?.sides,
     hints: hints && { kept: hints.kept, lacking: new Map(Object.entries(hints.lacking)) },
   };
 }

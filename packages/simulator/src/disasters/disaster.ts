@@ -124,7 +124,7 @@ export class Disaster {
     const { id, region } = pick(random, cluster.nodes);
     if (!cluster.ring.isOldOrNewOwner(id)) return this.#join(region!);
     const changes = [`weight ${id} 4`, `leave ${id}`, `leave --region ${this.#region}`];
-    return this.#run(`ring ${pick(random, changes)}`);
+    return this.#commands.run(`ring ${pick(random, changes)}`);
   }
 
   /** The two obvious first moves. Random attempts seldom get their order right. */
@@ -132,9 +132,9 @@ export class Disaster {
     const { world, cluster, random } = this.#parts;
     await world.run(DEAD_MS);
     if (cluster.ring.regions.length > 2 && below(random, 2) === 0)
-      return this.#run(`ring remove --region ${this.#region} --accept-loss`);
+      return this.#commands.run(`ring remove --region ${this.#region} --accept-loss`);
     const owners = this.#victims.filter(({ id }) => cluster.ring.isOldOrNewOwner(id));
-    await this.#run(`ring force ${idsOf(owners)} --yes`);
+    await this.#commands.run(`ring force ${idsOf(owners)} --yes`);
     return this.#replace(owners, " --accept-loss");
   }
 
@@ -147,16 +147,16 @@ export class Disaster {
     const flag = below(random, 4) > 0 ? " --accept-loss" : "";
     const homed = cluster.ring.record.linearizable?.find(({ home }) => home === this.#region);
     return pick<() => unknown>(random, [
-      () => this.#run(`ring force ${idsOf(owners)} --yes`),
-      () => this.#run(`ring force ${idsOf(some)} --yes`),
-      () => this.#run("ring abort"),
-      () => this.#run("ring resume --accept-loss"),
-      () => this.#run(`ring remove ${idsOf(some)}${flag}`),
-      () => this.#run(`ring remove --region ${this.#region}${flag}`),
+      () => this.#commands.run(`ring force ${idsOf(owners)} --yes`),
+      () => this.#commands.run(`ring force ${idsOf(some)} --yes`),
+      () => this.#commands.run("ring abort"),
+      () => this.#commands.run("ring resume --accept-loss"),
+      () => this.#commands.run(`ring remove ${idsOf(some)}${flag}`),
+      () => this.#commands.run(`ring remove --region ${this.#region}${flag}`),
       () => this.#replace(some, flag),
       () => this.#replace(owners, flag),
-      () => homed && this.#run(`bucket drop ${homed.name} --yes`),
-      () => this.#run(`repair${flag}`),
+      () => homed && this.#commands.run(`bucket drop ${homed.name} --yes`),
+      () => this.#commands.run(`repair${flag}`),
       () => this.#join(this.#region),
       () => this.#bringBack(some),
       () => this.#restart([pick(random, this.#survivors)], below(random, 1_000)),
@@ -166,7 +166,7 @@ export class Disaster {
   async #replace(lost: readonly SimulatedMachine[], flag: string): Promise<void> {
     await this.#renew(lost);
     const pairs = lost.flatMap((old) => [old, this.#successorOf(old)]);
-    await this.#run(`ring replace ${idsOf(pairs)}${flag}`);
+    await this.#commands.run(`ring replace ${idsOf(pairs)}${flag}`);
   }
 
   /** With their own disks, empty ones or old copies. One after the other, as the manual demands after a force. */
@@ -194,7 +194,13 @@ export class Disaster {
       if (isStable && advice === undefined) return true;
       const blockers = state?.blockers.map(({ node, reason }) => `${node}: ${reason}`);
       waitsFor = `it says "${advice?.text ?? ""}", [${advice?.withoutData ?? ""}] lack data, and the ${state?.phase} ring waits for [${blockers}]`;
-      if (advice?.command.length) await this.#run([...advice.command, ...advice.flags].join(" "));
+      if (advice?.command.length)
+        await this.#commands.run([...advice.command, ...advice.flags].join(" "));
+      // This operator has given the lost ids up, and so takes the second way that the advice names.
+      if (advice?.text.includes("unless you drop")) {
+        for (const { name } of cluster.ring.record.linearizable ?? [])
+          await this.#commands.run(`bucket drop ${name} --yes`);
+      }
       await world.run(ADVICE_MS);
     }
     const detail = `the advice of ring status does not make the cluster well: ${waitsFor}`;
@@ -213,7 +219,7 @@ export class Disaster {
     const { world, cluster, random } = this.#parts;
     for (const node of this.#victims) {
       if (node.isRunning || cluster.isRemoved(node)) continue;
-      await this.#run(`ring remove ${node.id} --accept-loss`);
+      await this.#commands.run(`ring remove ${node.id} --accept-loss`);
       await this.#followAdvice();
     }
     if (below(random, 2) === 0) return;
@@ -226,7 +232,8 @@ export class Disaster {
 
   async #join(region: string): Promise<void> {
     const spares = this.#sparesIn(region);
-    if (spares.length > 0) await this.#run(`ring join ${idsOf(spares)} --region ${region}`);
+    if (spares.length > 0)
+      await this.#commands.run(`ring join ${idsOf(spares)} --region ${region}`);
   }
 
   /** Gives these machines up, and starts new ones in their places. */
@@ -258,11 +265,6 @@ export class Disaster {
   #sparesIn(region: string): SimulatedMachine[] {
     const { cluster } = this.#parts;
     return cluster.nodesIn(region).filter(({ id }) => !cluster.ring.isOldOrNewOwner(id));
-  }
-
-  #run(line: string): Promise<unknown> {
-    if (line === "ring abort") this.witnesses.beforeAbort();
-    return this.#commands.run(line);
   }
 
   #successorOf({ clientAddress }: SimulatedMachine): SimulatedMachine {

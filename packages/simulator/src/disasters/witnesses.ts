@@ -1,7 +1,6 @@
 import { below, type NodeId, pick } from "@coterie/core";
-import type { RingView } from "@coterie/hash-ring";
 import type { Bucket } from "@coterie/quorum";
-import { type MemorySnapshot, partitionOfRow, rowKey } from "@coterie/shard-engine";
+import type { MemorySnapshot } from "@coterie/shard-engine";
 import { Error_Code } from "@coterie/wire";
 import type { Loss } from "../checkers/excuses.ts";
 import type { Violation } from "../checkers/violation.ts";
@@ -18,12 +17,6 @@ export interface WitnessParts extends LifecycleParts {
   /** The usual clients of the run, and their bucket. */
   readonly clients: readonly SimulatedClient[];
   readonly bucket: Bucket;
-}
-
-interface MomentOfLoss {
-  readonly ring: RingView;
-  readonly victims: readonly NodeId[];
-  readonly disks: readonly { readonly id: NodeId; readonly disk: MemorySnapshot }[];
 }
 
 interface Consumer {
@@ -51,14 +44,11 @@ const LAST_TRIES = 60;
 export class Witnesses {
   readonly #parts: WitnessParts;
   readonly #client: LifecycleClient;
-  #home = "all";
   readonly #consumers: readonly Consumer[];
   /** For each key of the ledger, the lowest number that a read may return. */
   readonly #owed = new Map<string, number>(KEYS.map((key) => [key, 0]));
   #work: Promise<unknown> = Promise.resolve();
-  #atLoss: MomentOfLoss | undefined;
-  /** Whether the ring change that ran at the loss was taken back. */
-  #isAborted = false;
+  #isAfterLoss = false;
 
   constructor(parts: WitnessParts) {
     this.#parts = parts;
@@ -69,8 +59,8 @@ export class Witnesses {
   async begin(): Promise<void> {
     const { world, cluster, random, clients, bucket } = this.#parts;
     const client = this.#client;
-    if (below(random, 3) === 0) this.#home = pick(random, cluster.ring.regions);
-    await createBucket(world, cluster, LEDGER, this.#home);
+    const home = below(random, 3) === 0 ? pick(random, cluster.ring.regions) : "all";
+    await createBucket(world, cluster, LEDGER, home);
     const feed = client.call({ case: "setFeed", value: { bucket: bucket.name, enabled: true } });
     // Nobody writes these keys again, which would mend a replica that lacks them.
     const puts = KEYS.map((key) => clients[0]!.put(key, { strict: true, regions: "each" }));
@@ -85,7 +75,8 @@ export class Witnesses {
       client.repeat(1_000, async () => void (await this.#read(pick(random, KEYS)))),
       // A later write to the same key would correct a consumer that has a lost value.
       client.repeat(1_000, async () => {
-        if (!this.#atLoss) await pick(random, clients).put(`once${singles++}`, { strict: true });
+        if (!this.#isAfterLoss)
+          await pick(random, clients).put(`once${singles++}`, { strict: true });
       }),
       ...KEYS.map((key) => this.#count(key)),
       ...this.#consumers.map((consumer) => this.#follow(consumer)),
@@ -107,38 +98,18 @@ export class Witnesses {
 
   /** Notes what each machine has at the moment at which these are lost. */
   onLoss(victims: readonly NodeId[]): Loss {
-    const { world, cluster, bucket } = this.#parts;
-    const disks = cluster.nodes.map(({ id, disk }) => ({ id, disk: disk.copy() }));
-    this.#atLoss = { ring: cluster.ring, victims, disks };
-    this.#excuseLostNumbers();
+    const { world, cluster } = this.#parts;
+    const left = cluster.nodes.filter(({ id }) => !victims.includes(id));
+    for (const [key, number] of this.#owed) {
+      const kept = Math.max(0, ...left.map(({ disk }) => numberOn(disk.copy(), key)));
+      this.#owed.set(key, Math.min(number, kept));
+    }
+    this.#isAfterLoss = true;
     return {
       atMs: world.time.monotonicMs(),
       holders: cluster.watch.copyHolders(),
-      isLost: (node, key) => this.#isLost(node, bucket, key),
+      isLost: (node) => victims.includes(node),
     };
-  }
-
-  /** An abort erases what the gainers of its change have, even the last copy of a write. */
-  beforeAbort(): void {
-    this.#isAborted ||=
-      this.#parts.cluster.ring.record.change?.id === this.#atLoss!.ring.record.change?.id;
-    this.#excuseLostNumbers();
-  }
-
-  #isLost(node: NodeId, { name, n }: Pick<Bucket, "name" | "n">, key: string): boolean {
-    const { ring, victims } = this.#atLoss!;
-    if (victims.includes(node)) return true;
-    const view = name === LEDGER.name ? ring.atHome(this.#home) : ring;
-    const partition = partitionOfRow(rowKey(name, bytesOf(key)), ring.record.partitions);
-    return this.#isAborted && view.gainers(partition, n).includes(node);
-  }
-
-  #excuseLostNumbers(): void {
-    for (const [key, number] of this.#owed) {
-      const left = this.#atLoss!.disks.filter(({ id }) => !this.#isLost(id, LEDGER, key));
-      const kept = Math.max(0, ...left.map(({ disk }) => numberOn(disk, key)));
-      this.#owed.set(key, Math.min(number, kept));
-    }
   }
 
   /** A removed node that has had time to hear of its removal must acknowledge nothing. */
@@ -178,10 +149,10 @@ export class Witnesses {
   /** The fence keeps a write in doubt from taking effect after a later one. */
   async #count(key: string): Promise<void> {
     const { world, random } = this.#parts;
-    for (let fence = 1; !this.#atLoss; fence++) {
+    for (let fence = 1; !this.#isAfterLoss; fence++) {
       const value = { bucket: LEDGER.name, key: bytesOf(key), value: bytesOf(`${fence}`), fence };
       const answer = await this.#client.call({ case: "put", value }, `${fence}`);
-      if (answer.case === "put" && !this.#atLoss) this.#owed.set(key, fence);
+      if (answer.case === "put" && !this.#isAfterLoss) this.#owed.set(key, fence);
       await world.sleep(pick(random, [100, 500, 2_000, 15_000]));
     }
   }
@@ -205,7 +176,7 @@ export class Witnesses {
   async #follow(consumer: Consumer): Promise<void> {
     const sleeps = below(this.#parts.random, 4) > 0;
     await this.#client.repeat(1_000, async () => {
-      if (!sleeps || !this.#atLoss) await this.#poll(consumer);
+      if (!sleeps || !this.#isAfterLoss) await this.#poll(consumer);
     });
   }
 

@@ -34,6 +34,13 @@ export const LOST_REGION_MUTATIONS: readonly Mutation[] = [
     "",
   ),
   shownBy(
+    "an abort keeps the linearizable writes",
+    "an abort erases the last linearizable keys",
+    "node/ring-changes/key-handover.js",
+    "(areTooFew || recovers)",
+    "false",
+  ),
+  shownBy(
     "a leaving region stays",
     "a change ends with only lost owners",
     "rebalance/next-step.js",

@@ -113,6 +113,7 @@ export const MUTATIONS: readonly Mutation[] = [
   mutation(
     "a silent session is never closed",
     edit("peer-session/session-server.js", "monotonicMs >= this.#pulse.silentAtMs", "false"),
+    edit("peer-session/session-server.js", "this.#alarm.by(this.#pulse.silentAtMs)", ""),
   ),
   mutation(
     "hints may take any space",

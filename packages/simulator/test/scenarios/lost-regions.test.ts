@@ -1,3 +1,4 @@
+import type { Bucket } from "@coterie/quorum";
 import { afterEach, expect, it } from "vitest";
 import { CommandLine } from "../../src/disasters/command-line.ts";
 import { Scenario, type ScenarioOptions } from "../../src/scenario/scenario.ts";
@@ -9,6 +10,10 @@ const TWO = { regions: { eu: 3, us: 3 }, partitions: 8 };
 const EU = ["eu1", "eu2", "eu3"];
 const US = ["us1", "us2", "us3"];
 const NEW_US = ["us4", "us5", "us6"];
+const JOIN = {
+  kind: "join",
+  nodes: ["n4", "n5"].map((id) => ({ id, weight: 1, zone: "" })),
+} as const;
 let s: Scenario;
 afterEach(() => s.close());
 
@@ -20,6 +25,8 @@ const keysAt = (node: string) =>
     .filter(({ hintFor }) => hintFor.length === 0)
     .map(({ key }) => key)
     .sort();
+const gains = (node: string, name: string, key: string) =>
+  s.cluster.primaries({ name, n: 3 } as Bucket, key).includes(node);
 const isRecovering = async (id: string) =>
   (await s.machine(id).stats()).recoveringPartitions.length > 0;
 
@@ -228,6 +235,72 @@ it("a region that is lost after its switch does not take the linearizable keys w
   await lose(...US);
   expect(await followAdvice("eu1")).toEqual(["ring force us1 us2 us3 --yes", "ring abort"]);
   expect(await readAll("eu1")).toEqual(KEYS);
+});
+
+/** n4 and n5 join, but n5 is lost, so the change cannot end. Returns keys that n4 has and n1 has missed. */
+async function withStuckJoin() {
+  const accounts = await Accounts.begin({ nodes: 5, owners: 3 });
+  s = accounts.scenario;
+  s.crash("n5");
+  await s.changeRing("n2", JOIN);
+  await s.run(5_000);
+  s.crash("n1");
+  const written = [];
+  for (const key of KEYS) if (!("code" in (await accounts.put("n2", key, key)))) written.push(key);
+  const keys = written.filter((key) => gains("n4", "accounts", key));
+  expect(keys).not.toEqual([]);
+  await lose("n2", "n3");
+  return { keys, readAll: () => done(Promise.all(keys.map((key) => accounts.sendGet("n1", key)))) };
+}
+
+async function startEmpty(...nodes: string[]) {
+  for (const id of nodes) {
+    s.machine(id).wipe();
+    await s.start(id);
+    await s.run(10_000);
+  }
+}
+
+it("an abort keeps the linearizable writes that only a gainer still has", async () => {
+  const { keys, readAll } = await withStuckJoin();
+  await s.start("n1");
+  await s.run(45_000);
+  expect(await run("n1", "ring force n2 n3 n5")).toBeUndefined();
+  expect(await run("n1", "ring abort")).toBeUndefined();
+  await startEmpty("n2", "n3");
+  await followAdvice("n1");
+  expect(await readAll()).toEqual(keys);
+});
+
+it("an abort is refused while no old primary can take the linearizable keys of a gainer", async () => {
+  const { keys, readAll } = await withStuckJoin();
+  expect(await run("n4", "ring abort")).toMatch(/n4: it has the last copies/);
+  await run("n4", "ring force n1 n2 n3 n5");
+  await s.run(60_000);
+  expect((await adviceAt("n4"))!.text).toContain("Start n1, n2, n3, n5");
+  await startEmpty("n1", "n2", "n3", "n5");
+  await followAdvice("n4");
+  await s.run(20_000);
+  expect(await readAll()).toEqual(keys);
+});
+
+it("within one region too, a gainer copies from another one what no old primary is left to give", async () => {
+  s = await Scenario.begin({ nodes: 5, owners: 3 });
+  await write("n1");
+  s.crash("n5");
+  await s.changeRing("n1", JOIN);
+  await s.run(10_000);
+  s.crash("n1", "n2", "n3");
+  s.machine("n1").wipe();
+  await s.start("n5", "n1");
+  await s.run(45_000);
+  await run("n4", "ring force n2 n3");
+  await run("n4", "ring resume --accept-loss");
+  await untilSwitched();
+  await s.run(10);
+  const shared = keysAt("n4").filter((key) => gains("n5", "story", key));
+  expect(shared).not.toEqual([]);
+  expect(keysAt("n5")).toEqual(expect.arrayContaining(shared));
 });
 
 it("a leaving region stays if the other one is lost", async () => {

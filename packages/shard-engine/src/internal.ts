@@ -11,6 +11,7 @@ export {
 } from "./commands/range-question.ts";
 export { NamedQuestions } from "./commands/shard-mailbox.ts";
 export type { AnswerTo, QuestionKind, QuestionOf } from "./commands/shard-questions.ts";
+export { WRITE_TRAITS } from "./commands/write-traits.ts";
 export { homeRingOf } from "./linearizable/home-of-row.ts";
 export { STATE_FORM, summaryOf } from "./linearizable/state-summary.ts";
 export { type AnyMailbox, refusedWrite, type Shard, shardOf } from "./local/shard.ts";

@@ -11,7 +11,6 @@ import type {
 } from "./commands/linearizable-commands.ts";
 import { roundCommandFromMailbox } from "./commands/mailbox-round-commands.ts";
 import type { MerkleAnswer, MerkleQuestion } from "./commands/merkle-question.ts";
-import { MUST_BE_SYNCED } from "./commands/must-be-synced.ts";
 import { isRefused, type Refused, refusedByStore } from "./commands/refusal.ts";
 import type {
   CommitResult,
@@ -27,6 +26,7 @@ import type {
   WriteCommand,
 } from "./commands/shard-commands.ts";
 import type { AnswerTo, QuestionKind, QuestionOf } from "./commands/shard-questions.ts";
+import { WRITE_TRAITS } from "./commands/write-traits.ts";
 import { HintMinter } from "./hints/hint-minter.ts";
 import { HintStore } from "./hints/hint-store.ts";
 import { ShardJournals } from "./journal/shard-journals.ts";
@@ -109,7 +109,7 @@ export class ShardEngine {
   readonly #linearizable: LinearizableStore;
   #transaction: OrderedTransaction | undefined;
   #writing = false;
-  /** Whether a write that must be synced (`MUST_BE_SYNCED`) has not been synced yet. */
+  /** Whether a write that must be synced (`WRITE_TRAITS`) has not been synced yet. */
   #mustSync = false;
   /** Why this batch can no longer commit. Undefined if it can. */
   #failure: StorageError | undefined;
@@ -308,7 +308,7 @@ export class ShardEngine {
 
   /** Passes a write to the part that carries it out. */
   #write(transaction: OrderedTransaction, command: WriteCommand): Staged {
-    this.#mustSync ||= MUST_BE_SYNCED[command.type];
+    this.#mustSync ||= WRITE_TRAITS[command.type].synced;
     switch (command.type) {
       case "mint":
         this.#sums.minted++;

@@ -5,32 +5,10 @@ import {
   type ShardWrite,
   type WriteCommand,
 } from "@coterie/shard-engine";
-import { refusedWrite } from "@coterie/shard-engine/internal";
+import { refusedWrite, WRITE_TRAITS } from "@coterie/shard-engine/internal";
 
 /** A write of one row, or of its hint. */
 export type RowCommand = Extract<WriteCommand, { row: RowKey }>;
-
-/** The writes whose confirmation a coordinator counts. */
-const COUNTS_FOR_QUORUM: Readonly<Record<WriteCommand["type"], boolean>> = {
-  mint: true,
-  merge: true,
-  keepHint: true,
-  dropHint: false,
-  dropRow: false,
-  installRing: false,
-  putMeta: false,
-  setRecoveryEpoch: false,
-  setRecovering: false,
-  dropDamaged: false,
-  sweepPartition: false,
-  closeRound: false,
-  collectRows: false,
-  adoptEra: false,
-  linearizable: true,
-  clearLinearizableKeys: false,
-  noteDroppedKeys: false,
-  maintainJournals: false,
-};
 
 /** The commit of a row. `ringMayBeOld`: its epoch was checked while the ring was not trusted (`distrustRing`). */
 export type RowCommit = CommitResult & { readonly ringMayBeOld?: true };
@@ -67,13 +45,13 @@ export class QuorumWriteGate {
   }
 
   pass(command: RowCommand): RowWrite {
-    return this.#held === undefined || !COUNTS_FOR_QUORUM[command.type]
+    return this.#held === undefined || !WRITE_TRAITS[command.type].countsForQuorum
       ? this.#passNow(command)
       : whenReleased(this.#held.then(() => this.#passNow(command)));
   }
 
   #passNow(command: RowCommand): RowWrite {
-    if (this.#whyRefused !== undefined && COUNTS_FOR_QUORUM[command.type]) {
+    if (this.#whyRefused !== undefined && WRITE_TRAITS[command.type].countsForQuorum) {
       return refusedWrite(refused("recovering", this.#whyRefused));
     }
     const write = this.#parts.write(command);

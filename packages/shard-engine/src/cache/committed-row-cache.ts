@@ -28,6 +28,7 @@ import {
   type WriteWatch,
 } from "../commands/shard-mailbox.ts";
 import type { AnswerTo, QuestionKind, QuestionOf } from "../commands/shard-questions.ts";
+import { WRITE_TRAITS } from "../commands/write-traits.ts";
 import {
   ballotOfProposal,
   decodeProposal,
@@ -84,28 +85,6 @@ function placeOf(row: RowKey): number {
 /** A linearizable key is kept with this added to its N, so that no read of an ordinary row can find it. */
 const KEY_MARK = 1 << 16;
 const NO_STATE = new Uint8Array(0);
-
-/** Whether rows may be recovering, deleted or of another era after a command. Then the cache forgets all. */
-const FORGETS: Readonly<Record<WriteCommand["type"], boolean>> = {
-  mint: false,
-  merge: false,
-  keepHint: false,
-  dropHint: false,
-  dropRow: false,
-  installRing: false,
-  putMeta: false,
-  setRecoveryEpoch: false,
-  setRecovering: true,
-  dropDamaged: true,
-  sweepPartition: true,
-  closeRound: true,
-  collectRows: true,
-  adoptEra: true,
-  linearizable: false,
-  clearLinearizableKeys: false,
-  noteDroppedKeys: false,
-  maintainJournals: false,
-};
 
 /**
  * A cache of committed rows and linearizable keys in the event loop, in front of a shard. A read that finds its row
@@ -312,7 +291,7 @@ export class CommittedRowCache extends NamedQuestions implements ShardMailbox {
       return;
     }
     if (command.type === "installRing") this.#raiseEpoch(decodeRingRecord(command.record).epoch);
-    if (FORGETS[command.type]) this.#forget();
+    if (WRITE_TRAITS[command.type].forgetsCache) this.#forget();
     // What this node does not own is not here.
     if (command.type === "clearLinearizableKeys" && command.which !== "leftover") this.#forget();
     if (command.type === "dropRow") {

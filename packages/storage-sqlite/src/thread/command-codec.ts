@@ -1,3 +1,4 @@
+import { deserialize, serialize } from "node:v8";
 import type { RowKey } from "@coterie/core";
 import type {
   BucketRules,
@@ -10,7 +11,7 @@ import type {
   WriteCommand,
 } from "@coterie/shard-engine";
 import { contentFlags, readContent, writeContent } from "@coterie/shard-engine/internal";
-import { decodeCollection, decodeEra, encodeCollection, encodeEra } from "./collection-codec.ts";
+import { decodeEra, encodeEra } from "./era-codec.ts";
 import type { FrameReader, FrameWriter } from "./frame.ts";
 import {
   decodeLinearizableCommand,
@@ -32,20 +33,15 @@ const READ = 0;
 const SCAN = 1;
 const MINT = 2;
 const MERGE = 3;
-const INSTALL_RING = 4;
-const PUT_META = 5;
-const SET_RECOVERING = 6;
-const KEEP_HINT = 7;
-const DROP_HINT = 8;
-const DROP_ROW = 9;
-const COLLECTION = 10;
-const DROP_DAMAGED = 11;
-const MAINTAIN_JOURNALS = 85;
-const SET_RECOVERY_EPOCH = 12;
-const LINEARIZABLE = 13;
-const READ_LINEARIZABLE = 14;
 /** A merge with `mayRestamp`. */
-const MERGE_OR_RESTAMP = 16;
+const MERGE_OR_RESTAMP = 4;
+const KEEP_HINT = 5;
+const DROP_HINT = 6;
+const DROP_ROW = 7;
+const LINEARIZABLE = 8;
+const READ_LINEARIZABLE = 9;
+/** Any other write. Only commands that come once for each row are worth a codec of their own. */
+const SERIALIZED = 10;
 
 /** Flags of a read or scan. */
 const CAUSALITY = 1;
@@ -110,13 +106,6 @@ export function encodeWriteCommand(frame: FrameWriter, command: WriteCommand): v
       frame.block(command.versions);
       frame.text(command.intendedFor);
       break;
-    case "sweepPartition":
-    case "closeRound":
-    case "collectRows":
-    case "adoptEra":
-      frame.uint8(COLLECTION);
-      encodeCollection(frame, command);
-      break;
     case "dropHint":
       frame.uint8(DROP_HINT);
       frame.block(command.row);
@@ -131,43 +120,13 @@ export function encodeWriteCommand(frame: FrameWriter, command: WriteCommand): v
       frame.uint8(command.regained ? 1 : 0);
       frame.uint8(command.ofDroppedBucket ? 1 : 0);
       break;
-    case "installRing":
-      frame.uint8(INSTALL_RING);
-      frame.text(command.self);
-      frame.block(command.record);
-      break;
-    case "putMeta":
-      frame.uint8(PUT_META);
-      frame.text(command.key);
-      frame.optionalBlock(command.value);
-      break;
-    case "maintainJournals":
-      frame.uint8(MAINTAIN_JOURNALS);
-      frame.uint8(command.tick ? 1 : 0);
-      break;
-    case "dropDamaged":
-      frame.uint8(DROP_DAMAGED);
-      frame.uint32(command.partition);
-      break;
-    case "setRecoveryEpoch":
-      frame.uint8(SET_RECOVERY_EPOCH);
-      frame.number(command.epoch);
-      frame.number(command.mark);
-      break;
-    case "setRecovering":
-      frame.uint8(SET_RECOVERING);
-      frame.number(command.partition === "all" ? -1 : command.partition);
-      frame.uint8(command.recovering ? 1 : 0);
-      frame.number(command.mark ?? -1);
-      break;
     case "linearizable":
-    case "clearLinearizableKeys":
-    case "noteDroppedKeys":
       frame.uint8(LINEARIZABLE);
       encodeLinearizableCommand(frame, command);
       break;
     default:
-      command satisfies never;
+      frame.uint8(SERIALIZED);
+      frame.block(serialize(command));
   }
 }
 
@@ -196,20 +155,9 @@ export function decodeCommand(frame: FrameReader): Command {
         regained: frame.uint8() === 1,
         ...(frame.uint8() === 1 && { ofDroppedBucket: true }),
       };
-    case INSTALL_RING:
-      return { type: "installRing", self: frame.text(), record: frame.block() };
-    case COLLECTION:
-      return decodeCollection(frame);
-    case MAINTAIN_JOURNALS:
-      return { type: "maintainJournals", tick: frame.uint8() === 1 };
-    case DROP_DAMAGED:
-      return { type: "dropDamaged", partition: frame.uint32() };
-    case SET_RECOVERY_EPOCH:
-      return { type: "setRecoveryEpoch", epoch: frame.number(), mark: frame.number() };
-    case PUT_META:
-      return { type: "putMeta", key: frame.text(), value: frame.optionalBlock() };
-    case SET_RECOVERING:
-      return decodeRecovering(frame);
+    case SERIALIZED:
+      // From a copy, because the command's bytes are views of it, and the frame is used again.
+      return deserialize(frame.block().slice());
     case LINEARIZABLE:
       return decodeLinearizableCommand(frame);
     case READ_LINEARIZABLE:
@@ -378,16 +326,4 @@ function decodeScanCommand(frame: FrameReader): ScanCommand {
   if ((flags & OF_LEAVES) === 0) return { ...slice, want };
   const leaves = { n: frame.uint32(), from: frame.uint32(), to: frame.uint32() };
   return { ...slice, want, leaves };
-}
-
-function decodeRecovering(frame: FrameReader): WriteCommand {
-  const partition = frame.number();
-  const recovering = frame.uint8() === 1;
-  const mark = frame.number();
-  return {
-    type: "setRecovering",
-    partition: partition < 0 ? "all" : partition,
-    recovering,
-    ...(mark < 0 ? {} : { mark }),
-  };
 }

@@ -1,7 +1,5 @@
 import type {
-  ClearLinearizableCommand,
   LinearizableRead,
-  NoteDroppedKeysCommand,
   ReadLinearizableCommand,
   Voted,
   WriteLinearizableCommand,
@@ -13,27 +11,13 @@ import type { FrameReader, FrameWriter } from "./frame.ts";
 type Ballot = WriteLinearizableCommand["ballot"];
 
 const STEPS = ["prepare", "accept", "copy", "drop", "forget"] as const;
-const CLEARS = ["damaged", "leftover"] as const;
-/** The bytes after the steps. */
-const CLEAR = STEPS.length;
-const NOTE_DROPPED = STEPS.length + 1;
 
-type Command = WriteLinearizableCommand | ClearLinearizableCommand | NoteDroppedKeysCommand;
-
-export function encodeLinearizableCommand(frame: FrameWriter, command: Command): void {
-  if (command.type === "noteDroppedKeys") {
-    frame.uint8(NOTE_DROPPED);
-    frame.uint32(command.partition);
-    frame.uint32(command.before);
-    return;
-  }
-  frame.uint8(command.type === "linearizable" ? STEPS.indexOf(command.step) : CLEAR);
+export function encodeLinearizableCommand(
+  frame: FrameWriter,
+  command: WriteLinearizableCommand,
+): void {
+  frame.uint8(STEPS.indexOf(command.step));
   frame.uint32(command.epoch);
-  if (command.type === "clearLinearizableKeys") {
-    frame.uint32(command.partition);
-    frame.uint8(CLEARS.indexOf(command.which));
-    return;
-  }
   frame.block(command.row);
   frame.uint8(command.n);
   encodeBallot(frame, command.ballot);
@@ -41,21 +25,11 @@ export function encodeLinearizableCommand(frame: FrameWriter, command: Command):
   frame.uint32(command.agreedIn ?? 0);
 }
 
-export function decodeLinearizableCommand(frame: FrameReader): Command {
-  const first = frame.uint8();
-  if (first === NOTE_DROPPED) {
-    return { type: "noteDroppedKeys", partition: frame.uint32(), before: frame.uint32() };
-  }
-  const step = STEPS[first];
-  const epoch = frame.uint32();
-  if (step === undefined) {
-    const partition = frame.uint32();
-    return { type: "clearLinearizableKeys", epoch, partition, which: CLEARS[frame.uint8()]! };
-  }
+export function decodeLinearizableCommand(frame: FrameReader): WriteLinearizableCommand {
   return {
     type: "linearizable",
-    step,
-    epoch,
+    step: STEPS[frame.uint8()]!,
+    epoch: frame.uint32(),
     row: frame.block(),
     n: frame.uint8(),
     ballot: decodeBallot(frame),

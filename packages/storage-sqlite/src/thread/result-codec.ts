@@ -10,7 +10,7 @@ import type {
   ScanResult,
   Staged,
 } from "@coterie/shard-engine";
-import { decodeEra, encodeEra } from "./collection-codec.ts";
+import { decodeEra, encodeEra } from "./era-codec.ts";
 import type { FrameReader, FrameWriter } from "./frame.ts";
 import {
   decodeLinearizableRead,

@@ -35,8 +35,6 @@ export interface WayOut {
 }
 
 const ACCEPT_LOSS = "--accept-loss";
-const LAST_COPIES =
-  " They take over the last copies of linearizable keys, unless you drop their buckets.";
 
 /** The next step towards a cluster without the lost owners. Undefined if the cluster needs no operator now. */
 export function wayOut(situation: Situation): WayOut | undefined {
@@ -56,7 +54,7 @@ function endChange(situation: Situation): WayOut | undefined {
   const { paused, aborting, acceptLoss } = ring.record.change!;
   if (aborting || needsLostOwner(situation)) {
     if (ring.record.owners.every(({ id }) => lost.includes(id))) return restart(lost);
-    if (hasHandover(reports, "old", "lastCopy")) return restart(lost, LAST_COPIES);
+    if (hasHandover(reports, "old", "lastCopy")) return restart(lost);
     if (!aborting && hasHandover(reports, "old", "copying") && recoveries === "stuck")
       return undefined;
     if (!aborting)
@@ -145,9 +143,9 @@ function force(why: string, lost: readonly NodeId[]): WayOut {
   return step(`${why} Let those that answer decide alone.`, ["ring", "force", ...lost], "--yes");
 }
 
-function restart(lost: readonly NodeId[], otherwise = ""): WayOut {
+function restart(lost: readonly NodeId[]): WayOut {
   const text = `The ring cannot do without these ids. Start ${lost.join(", ")} on other machines, with empty directories and --join.`;
-  return step(text + otherwise, []);
+  return step(text, []);
 }
 
 function step(text: string, command: readonly string[], ...flags: string[]): WayOut {

@@ -157,12 +157,16 @@ export class SimulatedCluster {
   }
 
   /** Adds a place with a new node, in the region and zone of `neighbour`. */
-  addBeside(neighbour: SimulatedMachine, configure: (node: SimulatedMachine) => void): void {
+  addBeside(
+    neighbour: SimulatedMachine,
+    configure: (node: SimulatedMachine) => void,
+    id?: NodeId,
+  ): void {
     const place = `${neighbour.region}${this.nodesIn(neighbour.region).length + 1}`;
     this.#world.geography.place(`${place}/clients`, neighbour.region);
     this.#zones.push(this.zoneOf(neighbour));
     this.#places.push(place);
-    this.#install(this.#nodes.length, place, configure);
+    this.#install(this.#nodes.length, id ?? place, configure);
   }
 
   #install(i: number, id: NodeId, configure?: (node: SimulatedMachine) => void): void {

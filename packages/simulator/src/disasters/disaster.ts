@@ -31,7 +31,7 @@ export class Disaster {
   readonly #parts: WitnessParts;
   /** The region that is hit. */
   readonly #region: string;
-  readonly #victims: readonly SimulatedMachine[];
+  #victims: readonly SimulatedMachine[];
   readonly #survivors: readonly SimulatedMachine[];
   readonly #backups: ReadonlyMap<SimulatedMachine, MemorySnapshot>;
   readonly #commands: CommandLine;
@@ -196,11 +196,7 @@ export class Disaster {
       waitsFor = `it says "${advice?.text ?? ""}", [${advice?.withoutData ?? ""}] lack data, and the ${state?.phase} ring waits for [${blockers}]`;
       if (advice?.command.length)
         await this.#commands.run([...advice.command, ...advice.flags].join(" "));
-      // This operator has given the lost ids up, and so takes the second way that the advice names.
-      if (advice?.text.includes("unless you drop")) {
-        for (const { name } of cluster.ring.record.linearizable ?? [])
-          await this.#commands.run(`bucket drop ${name} --yes`);
-      }
+      if (advice?.text.includes("cannot do without these ids")) await this.#reuse(advice.lost);
       await world.run(ADVICE_MS);
     }
     const detail = `the advice of ring status does not make the cluster well: ${waitsFor}`;
@@ -246,6 +242,18 @@ export class Disaster {
       cluster.renew(node, (successor) => this.#configure(successor));
     }
     if (present.length > 0) await world.run(MEET_MS);
+  }
+
+  /** Starts empty machines under the ids of lost ones. */
+  async #reuse(ids: readonly NodeId[]): Promise<void> {
+    const { world, cluster } = this.#parts;
+    for (const old of this.#victims.filter(({ id }) => ids.includes(id))) {
+      this.#victims = this.#victims.filter((node) => node !== old);
+      cluster.gone.delete(old);
+      old.wipe();
+      cluster.addBeside(this.#successorOf(old), (node) => this.#configure(node), old.id);
+      await world.run(MEET_MS);
+    }
   }
 
   /** Each lost owner needs a member in its region that owns nothing. The first successors may have joined instead. */

@@ -26,6 +26,8 @@ export interface FeedCursor extends FeedProgress {
   readonly bucket: string;
   /** The feed's `firstEpoch`. */
   readonly feed: number;
+  /** The owners of the region `aloneIn`. Its name alone is no proof, because another region can take it. */
+  readonly aloneAt?: readonly string[];
 }
 
 const FORMAT = 1;
@@ -34,7 +36,9 @@ const CHECKSUM_BYTES = 8;
 export function encodeFeedCursor(cursor: FeedCursor): Uint8Array {
   const writer = new ByteWriter(128).uint8(FORMAT).block(cursor.clusterId);
   writer.block(encodeUtf8(cursor.origin)).block(encodeUtf8(cursor.bucket));
-  writer.varint(cursor.feed).varint(cursor.epoch).block(encodeUtf8(cursor.aloneIn));
+  // Release 0.3.0 takes this for the name of another region, which is safe.
+  const alone = [cursor.aloneIn, ...(cursor.aloneAt ?? [])].join(" ");
+  writer.varint(cursor.feed).varint(cursor.epoch).block(encodeUtf8(alone));
   for (const [journal, position] of cursor.positions) writer.varint(journal).varint(position);
   const body = writer.finish();
   return new ByteWriter(body.length + CHECKSUM_BYTES).raw(body).raw(checksumOf(body)).finish();
@@ -57,7 +61,8 @@ export function decodeFeedCursor(bytes: Uint8Array): FeedCursor | undefined {
       positions: new Map<number, number>(),
     };
     while (reader.remaining > 0) cursor.positions.set(reader.varint(), reader.varint());
-    return cursor;
+    const [aloneIn = "", ...aloneAt] = cursor.aloneIn.split(" ");
+    return { ...cursor, aloneIn, aloneAt };
   } catch (error) {
     if (error instanceof CodecError) return undefined;
     throw error;

@@ -171,6 +171,8 @@ export class FeedReader {
       return this.#page(request, encoded, deadlineMs - clock.monotonicMs());
     const { whyExpired } = round;
     if (whyExpired !== undefined) return expired(name, whyExpired);
+    if (cursor.aloneAt?.length && cursor.aloneAt.every((id) => record.removed.includes(id)))
+      return expired(name, `region ${cursor.aloneIn} has served it during a cut, and was removed`);
     const deliver = async (): Promise<ReadFeedResponse | Failure> => {
       const region = requestRegion(cluster.ring, this.#parts.self);
       // What one region has delivered alone, another one alone could deliver in an older state.
@@ -185,10 +187,11 @@ export class FeedReader {
       )
         return tooFewAnswer(round.silent, mayReadAlone ? "" : cursor.aloneIn);
       const aloneIn = reader.hasReadAlone && entries.length > 0 ? region : cursor.aloneIn;
+      const aloneAt = record.owners.filter((owner) => owner.region === aloneIn).map(({ id }) => id);
       return {
         $typeName: "coterie.v1.ReadFeedResponse",
         entries,
-        cursor: encodeFeedCursor({ ...cursor, ...round.progress, aloneIn }),
+        cursor: encodeFeedCursor({ ...cursor, ...round.progress, aloneIn, aloneAt }),
         caughtUp: round.isCaughtUp(bucket.wMin),
       };
     };

@@ -9,6 +9,7 @@ const RISKS = {
   keys: "keys that had all their replicas there are lost, and come back only from a backup",
   writes: "recent writes and deletes that only these nodes had are lost",
   local: "`local` writes and deletes that had reached no other node are lost. `each` writes stay",
+  feed: "the feed cannot catch up without these nodes, and its cursors can expire if they are given up",
   order:
     "linearizable keys can go back to older values, deleted ones can return, and a lock can get two holders",
 };
@@ -36,7 +37,8 @@ export function bucketsAtRisk(
             RISKS.order,
           ));
     known.set(placement, risks);
-    for (const risk of risks) {
+    const hasFeed = ring.record.feeds?.some(({ name }) => name === bucket.name);
+    for (const risk of hasFeed && risks.size > 0 ? [...risks, RISKS.feed] : risks) {
       if (!names.has(risk)) names.set(risk, []);
       names.get(risk)!.push(bucket.name);
     }

@@ -46,14 +46,14 @@ export const REGION_HOME_MUTATIONS: readonly Mutation[] = [
     edit("node/feed/feed-reader.js", "cursor.aloneIn === region", "true"),
   ),
   mutationShownBy(
-    { file: FEED, title: "a cursor expires" },
+    { file: FEED, title: "disks are wiped" },
     "regions: a cursor outlives the region that served it alone",
     edit("node/feed/journal-round.js", "&& region === aloneIn", ""),
   ),
   mutationShownBy(
-    { file: FEED, title: "added again" },
+    { file: FEED, title: "takes the lost name" },
     "regions: a cursor knows its region only by the name",
-    edit("node/feed/journal-round.js", "id === node &&", ""),
+    edit("node/feed/feed-reader.js", "cursor.aloneAt?.length", "false"),
   ),
   mutationShownBy(
     { file: FEED, title: "disks are wiped" },

@@ -1,7 +1,7 @@
 import { decodeUtf8 } from "@coterie/core";
 import { isFailure } from "@coterie/node";
 import type { ChangeRequest } from "@coterie/rebalance";
-import { create } from "@coterie/wire";
+import { AmendRingChangeRequest_Order, AmendRingChangeRequestSchema, create } from "@coterie/wire";
 import { ReadFeedRequestSchema, SetFeedRequestSchema } from "@coterie/wire/internal";
 import { afterEach, beforeEach, expect, it } from "vitest";
 import { SdkProcess } from "../../src/clients/sdk-process.ts";
@@ -128,6 +128,20 @@ it("it stays expired when the region is added again, also while a node elsewhere
   expect(s.cluster.ring.regions).toEqual(["eu", "us"]);
   s.crash("eu4");
   expect(await next("us4")).toEqual(EXPIRED);
+});
+
+it("status names the feed, and the cursor expires when the other region takes the lost name", async () => {
+  await deliverAndLose();
+  const { rings } = s.machine("eu1").storageNode!.operators;
+  expect(await s.world.until(rings.progress({ advice: true }), 60_000)).toMatchObject({
+    advice: { atRisk: expect.arrayContaining([expect.stringContaining("the feed cannot")]) },
+  });
+  await change({ kind: "remove", nodes: US }, true);
+  const naming = { order: AmendRingChangeRequest_Order.NAME_REGION, region: "us" };
+  await s.world.until(rings.amend(create(AmendRingChangeRequestSchema, naming)), 60_000);
+  await s.run(5_000);
+  expect(s.cluster.ring.regions).toEqual(["us"]);
+  expect(await next("eu1")).toEqual(EXPIRED);
 });
 
 it("it expires when all nodes of the region are replaced", async () => {

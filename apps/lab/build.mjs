@@ -8,7 +8,4 @@ for (const mode of ["production", "run", "console"]) {
   const { output } = await build({ root: import.meta.dirname, mode, logLevel: "warn" });
   modules.push(...output.flatMap((file) => file.moduleIds ?? []));
 }
-describeLibraries(`${import.meta.dirname}/dist/page`, modules, {
-  "@bufbuild/protobuf":
-    "descriptor_pb.js lacks the parts that only compilers use, and unused enums are left out.",
-});
+describeLibraries(`${import.meta.dirname}/dist/page`, modules);

@@ -11,16 +11,14 @@ const EMBEDDED = "node_modules/xxhash-wasm/package.json";
 /**
  * @param {string} output The folder of the bundle.
  * @param {string[]} inputs The files that it was made of.
- * @param {Record<string, string>} changes What the build has changed in a library. The Apache License asks for this.
  */
-export function describeLibraries(output, inputs, changes = {}) {
+export function describeLibraries(output, inputs) {
   const files = [...inputs, EMBEDDED].map((file) => relative(root, resolve(root, file))).sort();
   const folders = [...new Set(files.map(libraryOf))].filter((folder) => folder !== undefined);
   const libraries = folders.map((folder) => {
     const { name, version, license } = JSON.parse(read(folder, "package.json"));
     const notices = [
       `${name} ${version} (${license})`,
-      ...(name in changes ? [`Changed by Coterie: ${changes[name]}`] : []),
       ...licenseTexts(folder, license),
       ...new Set(files.filter((file) => libraryOf(file) === folder).flatMap(copyrightComments)),
     ];

@@ -24,7 +24,6 @@ vi.setConfig({ testTimeout: 180_000, hookTimeout: 60_000 });
 
 const PAGE = join(import.meta.dirname, "../dist/page");
 
-/** What a visitor loads before anything is to be seen. */
 test("the page has no script but its own", () => {
   const html = readFileSync(join(PAGE, "index.html"), "utf8");
   expect(html.match(/(src|href)="[^"]*"/g)).toEqual([

@@ -15,6 +15,9 @@ catalogs:
     '@bufbuild/protoc-gen-es':
       specifier: 2.13.0
       version: 2.13.0
+    '@commander-js/extra-typings':
+      specifier: 14.0.0
+      version: 14.0.0
     '@grpc/grpc-js':
       specifier: 1.14.7
       version: 1.14.7
@@ -198,6 +201,9 @@ importers:
       '@bufbuild/protoc-gen-es':
         specifier: 2.13.0
         version: 2.13.0(@bufbuild/protobuf@2.17.0)(supports-color@7.2.0)
+      '@commander-js/extra-typings':
+        specifier: 14.0.0
+        version: 14.0.0(commander@14.0.3)
       '@peculiar/x509':
         specifier: 3.1.0
         version: 3.1.0(@peculiar/asn1-schema@3.1.1(asn1js@4.1.0))(asn1js@4.1.0)
@@ -395,6 +401,9 @@ importers:
       '@bufbuild/protobuf':
         specifier: 'catalog:'
         version: 2.17.0
+      '@commander-js/extra-typings':
+        specifier: 'catalog:'
+        version: 14.0.0(commander@14.0.3)
       '@coterie/bench':
         specifier: workspace:*
         version: link:../bench
@@ -1415,6 +1424,9 @@ importers:
       '@bufbuild/protobuf':
         specifier: 'catalog:'
         version: 2.17.0
+      '@commander-js/extra-typings':
+        specifier: 'catalog:'
+        version: 14.0.0(commander@14.0.3)
       '@coterie/bench':
         specifier: workspace:*
         version: link:../apps/bench
@@ -1674,6 +1686,11 @@ packages:
   '@colors/colors@1.5.0':
     resolution: {integrity: sha512-ooWCrlZP11i8GImSjTHYHLkvFDP48nS4+204nGb1RiX/WXYHmJA2III9/e2DWVabCESdW7hBAEzHRqUn9OUVvQ==}
     engines: {node: '>=0.1.90'}
+
+  '@commander-js/extra-typings@14.0.0':
+    resolution: {integrity: sha512-hIn0ncNaJRLkZrxBIp5AsW/eXEHNKYQBh0aPdoUqNgD+Io3NIykQqpKFyKcuasZhicGaEZJX/JBSIkZ4e5x8Dg==}
+    peerDependencies:
+      commander: ~14.0.0
 
   '@emnapi/core@1.11.2':
     resolution: {integrity: sha512-TC8MkTuZUtcTSiFeuC0ksCh9QIJ5+F21MvZ4Wn4ORfYaFJ/0dsiudv5tVkejgwZlwQ39jL9WWDe2lz8x0WglOA==}
@@ -4235,6 +4252,10 @@ snapshots:
 
   '@colors/colors@1.5.0':
     optional: true
+
+  '@commander-js/extra-typings@14.0.0(commander@14.0.3)':
+    dependencies:
+      commander: 14.0.3
 
   '@emnapi/core@1.11.2':
     dependencies:

@@ -20,6 +20,7 @@ catalog:
   "@bufbuild/buf": 1.75.0
   "@bufbuild/protobuf": 2.17.0
   "@bufbuild/protoc-gen-es": 2.13.0
+  "@commander-js/extra-typings": 14.0.0
   "@grpc/grpc-js": 1.14.7
   "@grpc/reflection": 1.0.4
   # From 0.300 and 3.0 on, these need Node 22.

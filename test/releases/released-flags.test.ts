@@ -1,5 +1,5 @@
 import { PassThrough } from "node:stream";
-import { Command } from "commander";
+import { Command, type CommandUnknownOpts } from "@commander-js/extra-typings";
 import { expect, test } from "vitest";
 import { commands } from "../../apps/cli/src/commands.ts";
 import { COMMITS, fixture } from "./releases.ts";
@@ -11,12 +11,12 @@ interface ReleasedCommand {
 }
 
 /** Every command by its name. Subcommands have names such as `ring join`. */
-async function present(): Promise<Map<string, Command>> {
+async function present(): Promise<Map<string, CommandUnknownOpts>> {
   const terminal = {
     ...{ stdin: new PassThrough(), stdout: new PassThrough(), stderr: new PassThrough() },
     env: {},
   };
-  const found = new Map<string, Command>();
+  const found = new Map<string, CommandUnknownOpts>();
   for (const { name, load } of commands) {
     const command = new Command(name);
     (await load()).define(command, terminal);
@@ -27,7 +27,10 @@ async function present(): Promise<Map<string, Command>> {
 }
 
 /** Whether the command accepts these arguments. */
-function takes({ registeredArguments: places }: Command, words: readonly string[]): boolean {
+function takes(
+  { registeredArguments: places }: CommandUnknownOpts,
+  words: readonly string[],
+): boolean {
   const isMany = places.at(-1)?.variadic === true;
   const required = places.filter((place) => place.required).length;
   return required <= words.length && (isMany || words.length <= places.length);

@@ -1,10 +1,12 @@
-import type { Command } from "commander";
+import type { Command } from "@commander-js/extra-typings";
 import type { Terminal } from "./output/terminal.ts";
 
 /** The module of a command. It is loaded only when the command is used, so that `--help` is quick. */
 interface CommandModule {
-  /** Adds arguments, options, examples and the action. */
+  /** Adds arguments, options and the action. The compiler infers what the action gets. */
   define(command: Command, terminal: Terminal): void;
+  /** What follows the options in `--help`, with examples. `program` is how the user has called us. */
+  help?(program: string): string;
 }
 
 export interface CommandEntry {

@@ -1,6 +1,6 @@
 import { stderr, stdin, stdout } from "node:process";
 import { fileURLToPath } from "node:url";
-import { Command } from "commander";
+import { Command } from "@commander-js/extra-typings";
 import { expect, test } from "vitest";
 import { runHere as coterie } from "../test/run-here.ts";
 import { commands } from "./commands.ts";

@@ -1,4 +1,4 @@
-import { Command, CommanderError } from "commander";
+import { Command, CommanderError, type CommandUnknownOpts } from "@commander-js/extra-typings";
 import { CliError, CommandExit, ExitCode } from "./cli-error.ts";
 import { commandOf, commands } from "./commands.ts";
 import { checkArguments } from "./input/argument-check.ts";
@@ -40,7 +40,9 @@ async function build(argv: readonly string[], terminal: Terminal): Promise<Comma
     const command = program.command(name).summary(summary).description(summary);
     configure(command, terminal);
     if (name !== wanted?.name) continue;
-    (await load()).define(command, terminal);
+    const { define, help } = await load();
+    define(command, terminal);
+    if (help) command.addHelpText("after", help(programName(terminal)));
     for (const inner of command.commands) {
       configure(inner, terminal);
       if (inner.description() === "") inner.description(inner.summary());
@@ -49,12 +51,12 @@ async function build(argv: readonly string[], terminal: Terminal): Promise<Comma
   const help = program.command("help").argument("[command...]");
   help.summary("print help for a command, such as `help bucket create`");
   configure(help, terminal);
-  help.action((words: readonly string[]) => commandAt(program, words).outputHelp());
+  help.action((words) => commandAt(program, words).outputHelp());
   return program;
 }
 
 /** Finds a command or subcommand. Commander's own `help` does not know subcommands. Throws `CliError`. */
-function commandAt(program: Command, words: readonly string[]): Command {
+function commandAt(program: CommandUnknownOpts, words: readonly string[]): CommandUnknownOpts {
   let command = program;
   for (const word of words) {
     const { commands } = command;
@@ -69,7 +71,7 @@ function commandAt(program: Command, words: readonly string[]): Command {
   return command;
 }
 
-function configure(command: Command, terminal: Terminal): void {
+function configure(command: CommandUnknownOpts, terminal: Terminal): void {
   command
     .exitOverride()
     .showSuggestionAfterError(true)

@@ -1,19 +1,13 @@
+import type { Command } from "@commander-js/extra-typings";
 import { identityInWords } from "@coterie/core";
 import { CertificateFault } from "@coterie/transport-grpc/client";
 import { checkCertificate, endMsOf, nameInWords } from "@coterie/transport-grpc/internal";
-import type { Command } from "commander";
 import { CliError } from "../cli-error.ts";
 import { notEmpty } from "../input/not-empty.ts";
 import { table } from "../output/table.ts";
-import { print, type Terminal } from "../output/terminal.ts";
+import { print, printJson, type Terminal } from "../output/terminal.ts";
 import { visible } from "../output/visible.ts";
 import { certificateId } from "./certificate-file.ts";
-
-interface Options {
-  readonly tlsKey?: string;
-  readonly tlsCa?: string;
-  readonly json?: true;
-}
 
 export function defineCheck(command: Command, terminal: Terminal): void {
   command
@@ -23,37 +17,36 @@ export function defineCheck(command: Command, terminal: Terminal): void {
     .option("--tls-key <file>", "its private key (default: the .key file beside it)", notEmpty)
     .option("--tls-ca <file>", "the root authority (default: ca.crt beside it)", notEmpty)
     .option("--json", "print one line of JSON, errors too")
-    .action((file: string, options: Options) => check(terminal, file, options));
-}
-
-async function check(terminal: Terminal, cert: string, options: Options): Promise<void> {
-  const files = { cert, key: options.tlsKey, ca: options.tlsCa };
-  const {
-    identity,
-    expires,
-    chain = [],
-  } = await checkCertificate(files).catch((error: unknown) => {
-    throw error instanceof CertificateFault ? new CliError("usage", error.message) : error;
-  });
-  const members = chain.map((each) => ({
-    subject: each.subject,
-    expires: new Date(endMsOf(each)).toISOString(),
-  }));
-  if (options.json) {
-    print(
-      terminal,
-      JSON.stringify({ id: certificateId(chain[0]!), identity, expires, chain: members }),
-    );
-    return;
-  }
-  const who = `${identityInWords(identity)}${identity.isAdmin ? " (administrator)" : ""}`;
-  print(
-    terminal,
-    `${visible(cert)} works for ${who} of cluster ${identity.cluster} until ${expires.toISOString()}`,
-  );
-  const rows = members.map((each) => [
-    visible(nameInWords(each.subject)),
-    each.expires.slice(0, 10),
-  ]);
-  print(terminal, table(terminal, ["chain", "valid until"], rows));
+    .action(async (cert, options) => {
+      const files = { cert, key: options.tlsKey, ca: options.tlsCa };
+      const {
+        identity,
+        expires,
+        chain = [],
+      } = await checkCertificate(files).catch((error: unknown) => {
+        throw error instanceof CertificateFault ? new CliError("usage", error.message) : error;
+      });
+      const members = chain.map((each) => ({
+        subject: each.subject,
+        expires: new Date(endMsOf(each)).toISOString(),
+      }));
+      if (options.json) {
+        return printJson(terminal, {
+          id: certificateId(chain[0]!),
+          identity,
+          expires,
+          chain: members,
+        });
+      }
+      const who = `${identityInWords(identity)}${identity.isAdmin ? " (administrator)" : ""}`;
+      print(
+        terminal,
+        `${visible(cert)} works for ${who} of cluster ${identity.cluster} until ${expires.toISOString()}`,
+      );
+      const rows = members.map((each) => [
+        visible(nameInWords(each.subject)),
+        each.expires.slice(0, 10),
+      ]);
+      print(terminal, table(terminal, ["chain", "valid until"], rows));
+    });
 }

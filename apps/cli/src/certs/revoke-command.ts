@@ -1,16 +1,12 @@
 import { existsSync } from "node:fs";
-import type { Command } from "commander";
+import type { Command } from "@commander-js/extra-typings";
 import { CliError } from "../cli-error.ts";
 import { ClusterAdmin } from "../cluster/cluster-admin.ts";
-import { addClusterOptions, type ClusterOptions } from "../cluster/cluster-options.ts";
+import { addClusterOptions } from "../cluster/cluster-options.ts";
 import { ownCertificateIds } from "../cluster/own-user.ts";
 import { unheardInWords } from "../output/rights-text.ts";
 import { print, type Terminal } from "../output/terminal.ts";
 import { certificateId, readChain } from "./certificate-file.ts";
-
-interface Options extends ClusterOptions {
-  readonly undo?: true;
-}
 
 export function defineRevoke(command: Command, terminal: Terminal): void {
   const defined = command
@@ -23,31 +19,27 @@ export function defineRevoke(command: Command, terminal: Terminal): void {
       "its file, user/NAME/SERIAL or node/ID/SERIAL; node/ID for all of that node",
     )
     .option("--undo", "accept the certificate again");
-  addClusterOptions(defined).action((named: string, options: Options) =>
-    revoke(terminal, named, options),
-  );
-}
-
-async function revoke(terminal: Terminal, named: string, options: Options): Promise<void> {
-  const { undo = false } = options;
-  const isId = /^(node|user)\//.test(named) && !/\.(crt|pem)$/.test(named) && !existsSync(named);
-  const id = isId ? named : certificateId(readChain(named)[0]!);
-  if (id === undefined)
-    throw new CliError("usage", `${named} is the certificate of no node or user`);
-  const cluster = new ClusterAdmin(options);
-  if (!undo && ownCertificateIds(options).includes(id)) {
-    throw new CliError(
-      "usage",
-      `this command itself connects with ${named}: give --tls-cert another certificate`,
+  addClusterOptions(defined).action(async (named, options) => {
+    const { undo = false } = options;
+    const isId = /^(node|user)\//.test(named) && !/\.(crt|pem)$/.test(named) && !existsSync(named);
+    const id = isId ? named : certificateId(readChain(named)[0]!);
+    if (id === undefined)
+      throw new CliError("usage", `${named} is the certificate of no node or user`);
+    const cluster = new ClusterAdmin(options);
+    if (!undo && ownCertificateIds(options).includes(id)) {
+      throw new CliError(
+        "usage",
+        `this command itself connects with ${named}: give --tls-cert another certificate`,
+      );
+    }
+    const { certificate, unheard } = await cluster.command((admin, call) =>
+      admin.revokeCertificate({ certificate: id, undo }, call),
     );
-  }
-  const { certificate, unheard } = await cluster.command((admin, call) =>
-    admin.revokeCertificate({ certificate: id, undo }, call),
-  );
-  const said = `${certificate} is ${undo ? "not revoked any more" : "revoked"}`;
-  print(
-    terminal,
-    options.json ? JSON.stringify({ id: certificate, revoked: !undo, unheard }) : said,
-  );
-  if (unheard.length > 0) throw new CliError("in_doubt", unheardInWords(unheard));
+    const said = `${certificate} is ${undo ? "not revoked any more" : "revoked"}`;
+    print(
+      terminal,
+      options.json ? JSON.stringify({ id: certificate, revoked: !undo, unheard }) : said,
+    );
+    if (unheard.length > 0) throw new CliError("in_doubt", unheardInWords(unheard));
+  });
 }

@@ -1,5 +1,5 @@
+import type { CommandUnknownOpts } from "@commander-js/extra-typings";
 import { formatAddress, parseAddress } from "@coterie/core";
-import type { Command } from "commander";
 
 /** Options of commands, and the settings in a file that stand for them. The first that is there counts. */
 const SETTINGS = {
@@ -13,7 +13,7 @@ const SETTINGS = {
  * Takes the cluster and the certificate of a command from its `--config` file, if the command line and the environment
  * do not name them. The file of a node's settings will do: then the command asks that node, with its certificate.
  */
-export async function applyAccessFile(command: Command): Promise<void> {
+export async function applyAccessFile(command: CommandUnknownOpts): Promise<void> {
   const path = command.getOptionValue("config") as string | undefined;
   if (path === undefined) return;
   // Loaded only if needed, because it makes the start of a command longer.

@@ -1,6 +1,6 @@
 import { readFileSync, statSync } from "node:fs";
+import { Option } from "@commander-js/extra-typings";
 import type { Bookmark, Store } from "@coterie/client";
-import { Option } from "commander";
 import { CliError } from "../cli-error.ts";
 import { encodingOf } from "../input/text-encoding.ts";
 import { writeUserFile } from "../output/user-file.ts";
@@ -9,7 +9,7 @@ import { writeUserFile } from "../output/user-file.ts";
 const BYTES_MAX = 1 << 16;
 const FILE_BYTES_MAX = 1 << 20;
 
-export function bookmarkOption(): Option {
+export function bookmarkOption(): Option<"--bookmark <file>"> {
   return new Option(
     "--bookmark <file>",
     "note in this file what was written and read; reads with it return nothing older",

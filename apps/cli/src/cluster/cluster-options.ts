@@ -1,27 +1,26 @@
+import {
+  type Command,
+  type CommandUnknownOpts,
+  InvalidArgumentError,
+  Option,
+} from "@commander-js/extra-typings";
 import type { CertificateFiles } from "@coterie/transport-grpc/client";
-import { type Command, InvalidArgumentError, Option } from "commander";
 import { CliError } from "../cli-error.ts";
+import { type OptionsOf, sharedOptions } from "../input/option-types.ts";
 import { applyAccessFile } from "./access-file.ts";
 
 /** Where a cluster is, and with which certificate a command connects to it. */
-export interface ClusterAccess {
-  readonly cluster: string;
-  readonly tlsCert?: string;
-  readonly tlsKey?: string;
-  readonly tlsCa?: string;
-}
+export type ClusterAccess = OptionsOf<typeof addAccessOptions>;
 
 /** The options of every command that uses a cluster. */
-export interface ClusterOptions extends ClusterAccess {
-  readonly json?: true;
-  readonly timeoutMs: number;
-}
+export type ClusterOptions = OptionsOf<typeof addClusterOptions>;
 
 export const DEFAULT_CLUSTER = "127.0.0.1:7400";
+const TIMEOUT_HELP = "deadline of the whole command in milliseconds";
 
 /** The options for `ClusterAccess`. */
-export function addAccessOptions(command: Command): Command {
-  return command
+export const addAccessOptions = sharedOptions((command: Command) =>
+  command
     .hook("preAction", async (_, used) => {
       await applyAccessFile(used);
       checkCertificate(used);
@@ -46,14 +45,14 @@ export function addAccessOptions(command: Command): Command {
         "COTERIE_TLS_CA",
       ),
     )
-    .option("--config <file>", "YAML file with these four settings, or with those of a node");
-}
+    .option("--config <file>", "YAML file with these four settings, or with those of a node"),
+);
 
 /**
  * Throws `CliError` if the command line names parts of a certificate without the certificate itself. The connection
  * would not be encrypted. The environment may have them for other commands.
  */
-function checkCertificate(command: Command): void {
+function checkCertificate(command: CommandUnknownOpts): void {
   if (command.getOptionValue("tlsCert")) return;
   const part = (["tlsKey", "tlsCa"] as const).find(
     (name) => command.getOptionValueSource(name) === "cli",
@@ -75,22 +74,17 @@ export function certificateOf({
   return cert === undefined || cert === "" ? undefined : { cert, key, ca };
 }
 
-export function addClusterOptions(command: Command, timeoutMs = 5_000): Command {
-  return addAccessOptions(command)
-    .addOption(
-      new Option("--timeout-ms <ms>", "deadline of the whole command in milliseconds")
-        .argParser(wholeNumber(1, 3_600_000))
-        .default(timeoutMs)
-        .env("COTERIE_TIMEOUT_MS"),
-    )
-    .option("--json", "print the result, or the error, as one line of JSON");
-}
-
-/** Says what `--timeout-ms` limits in commands where it is not the whole command. */
-export function describeTimeout(command: Command, description: string): Command {
-  command.options.find(({ long }) => long === "--timeout-ms")!.description = description;
-  return command;
-}
+export const addClusterOptions = sharedOptions(
+  (command: Command, timeoutMs: number = 5_000, timeoutHelp: string = TIMEOUT_HELP) =>
+    addAccessOptions(command)
+      .addOption(
+        new Option("--timeout-ms <ms>", timeoutHelp)
+          .argParser(wholeNumber(1, 3_600_000))
+          .default(timeoutMs)
+          .env("COTERIE_TIMEOUT_MS"),
+      )
+      .option("--json", "print the result, or the error, as one line of JSON"),
+);
 
 /** A parser for commander. */
 export function wholeNumber(min: number, max: number): (text: string) => number {

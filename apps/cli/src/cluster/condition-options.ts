@@ -1,9 +1,9 @@
-import type { RawConditions } from "@coterie/client";
-import type { Command } from "commander";
+import type { Command } from "@commander-js/extra-typings";
+import { sharedOptions } from "../input/option-types.ts";
 import { wholeNumber } from "./cluster-options.ts";
 
 /** Adds the options that only writes to linearizable buckets have. They are the fields of `RawConditions`. */
-export function addConditionOptions(command: Command, versionMin: 0 | 1): Command {
+export const addConditionOptions = sharedOptions((command: Command, versionMin: 0 | 1) => {
   const absent = versionMin === 0 ? "; 0: only if it is absent" : "";
   return command
     .option(
@@ -16,6 +16,4 @@ export function addConditionOptions(command: Command, versionMin: 0 | 1): Comman
       "in a linearizable bucket: only if no later holder of the lock has written the key (COTERIE_TOKEN)",
       wholeNumber(1, Number.MAX_SAFE_INTEGER),
     );
-}
-
-export type ConditionOptions = RawConditions;
+});

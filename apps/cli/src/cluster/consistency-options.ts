@@ -1,32 +1,28 @@
+import { type Command, Option } from "@commander-js/extra-typings";
 import type { CallOptions, RawBucket, ReadOptions } from "@coterie/client";
-import { type Command, Option } from "commander";
+import { type OptionsOf, sharedOptions } from "../input/option-types.ts";
 import { wholeNumber } from "./cluster-options.ts";
 
-export interface ConsistencyOptions {
-  readonly r?: number;
-  readonly w?: number;
-  readonly level?: (typeof LEVELS)[number];
-  readonly strict?: true;
-  readonly eachRegion?: true;
-}
+export type ConsistencyOptions = OptionsOf<typeof addReadOptions> &
+  OptionsOf<typeof addWriteOptions>;
 
 const COUNT_MAX = 255;
 
-export function addReadOptions(command: Command): Command {
-  return addLevel(
+export const addReadOptions = sharedOptions((command: Command) =>
+  addLevel(
     command.option("--r <n>", "number of replicas that must answer", wholeNumber(1, COUNT_MAX)),
-  );
-}
+  ),
+);
 
-export function addWriteOptions(command: Command): Command {
-  return addLevel(
+export const addWriteOptions = sharedOptions((command: Command) =>
+  addLevel(
     command.option(
       "--w <n>",
       "number of replicas that must have the write on disk",
       wholeNumber(1, COUNT_MAX),
     ),
-  );
-}
+  ),
+);
 
 /** The options of a call. An explicit number has priority over the level. */
 export function levelOf({
@@ -78,8 +74,8 @@ export function readForWrite(
 
 const LEVELS = ["one", "quorum", "all"] as const;
 
-function addLevel(command: Command): Command {
-  return command
+const addLevel = sharedOptions((command: Command) =>
+  command
     .addOption(
       new Option("--level <level>", "the same by name, instead of a number").choices(LEVELS),
     )
@@ -87,5 +83,5 @@ function addLevel(command: Command): Command {
     .option(
       "--each-region",
       "wait for that many replicas in every region, not only in the near one",
-    );
-}
+    ),
+);

@@ -1,12 +1,10 @@
+import { Option } from "@commander-js/extra-typings";
 import type { Key } from "@coterie/client";
-import { Option } from "commander";
 import { notEmpty } from "../input/not-empty.ts";
 
-export interface GroupOption {
-  readonly group?: string | undefined;
-}
-
-export function groupOption(description = "group of the key"): Option {
+export function groupOption(
+  description = "group of the key",
+): Option<"--group <name>", undefined, undefined, string> {
   return new Option("--group <name>", description).argParser(notEmpty);
 }
 

@@ -1,23 +1,15 @@
+import type { Command } from "@commander-js/extra-typings";
 import { type DataType, map, type TypedBucket } from "@coterie/client";
-import type { Command } from "commander";
 import { CliError } from "../cli-error.ts";
+import { type OptionsOf, sharedOptions } from "../input/option-types.ts";
 import { bookmarkOption } from "./bookmark-file.ts";
-import { addClusterOptions, type ClusterOptions } from "./cluster-options.ts";
-import { addWriteOptions, type ConsistencyOptions } from "./consistency-options.ts";
-import { type GroupOption, groupOption } from "./group-option.ts";
+import { addClusterOptions } from "./cluster-options.ts";
+import { addWriteOptions } from "./consistency-options.ts";
+import { groupOption } from "./group-option.ts";
 
 /** The options of commands that change a value with a data type. */
-export interface TypedOptions extends ClusterOptions, ConsistencyOptions, GroupOption {
-  readonly field?: string;
-  readonly ttl?: number;
-}
-
-export interface SetOptions extends TypedOptions {
-  readonly jsonValue?: true;
-}
-
-export function addTypedOptions(command: Command, kind: "set" | "counter"): Command {
-  addWriteOptions(command)
+export const addTypedOptions = sharedOptions((command: Command, kind: "set" | "counter") => {
+  const own = addWriteOptions(command)
     .argument("<bucket>")
     .argument("<key>")
     .addOption(groupOption())
@@ -26,17 +18,20 @@ export function addTypedOptions(command: Command, kind: "set" | "counter"): Comm
       "--field <name>",
       `the ${kind} is this field of a map; \`a.b\` is the field b of the field a`,
     );
-  return addClusterOptions(command);
-}
+  return addClusterOptions(own);
+});
 
-export function addSetOptions(command: Command): Command {
-  return addTypedOptions(command, "set")
+export const addSetOptions = sharedOptions((command: Command) =>
+  addTypedOptions(command, "set")
     .argument("<item...>", "texts, or JSON values with --json-value")
-    .option("--json-value", "each item is a JSON value, such as 7 or '{\"id\":7}'");
-}
+    .option("--json-value", "each item is a JSON value, such as 7 or '{\"id\":7}'"),
+);
 
 /** The items that a command names. */
-export function itemsOf(texts: readonly string[], { jsonValue }: SetOptions): unknown[] {
+export function itemsOf(
+  texts: readonly string[],
+  { jsonValue }: OptionsOf<typeof addSetOptions>,
+): unknown[] {
   if (jsonValue !== true) return [...texts];
   return texts.map((text): unknown => {
     try {
@@ -58,7 +53,7 @@ export class ValueAt<Value, Changes> {
 
   constructor(
     type: DataType<Value, Changes, TypedBucket<Value, Changes>>,
-    { field }: TypedOptions,
+    { field }: OptionsOf<typeof addTypedOptions>,
   ) {
     this.#names = field === undefined ? [] : field.split(".");
     if (this.#names.includes("")) {

@@ -1,23 +1,37 @@
+import type { Command } from "@commander-js/extra-typings";
 import { set } from "@coterie/client";
-import type { Command } from "commander";
 import { levelOf } from "../cluster/consistency-options.ts";
 import { inGroup } from "../cluster/group-option.ts";
-import { addSetOptions, itemsOf, type SetOptions, ValueAt } from "../cluster/typed-options.ts";
+import { addSetOptions, itemsOf, ValueAt } from "../cluster/typed-options.ts";
 import { withFailFastStore } from "../cluster/with-store.ts";
 import { ttl } from "../input/ttl.ts";
-import { programName, type Terminal } from "../output/terminal.ts";
+import type { Terminal } from "../output/terminal.ts";
 import { printWritten } from "../output/write-result.ts";
 
 export function define(command: Command, terminal: Terminal): void {
   addSetOptions(command)
     .option("--ttl <duration>", "time after which the items expire: 90s, 15m, 12h, 30d", ttl)
-    .action((bucket: string, key: string, items: string[], options: SetOptions) =>
-      add(terminal, { bucket, key, items }, options),
-    );
-  const program = programName(terminal);
-  command.addHelpText(
-    "after",
-    `
+    .action(async (bucket, key, items, options) => {
+      const at = new ValueAt(set<unknown>(), options);
+      const added = itemsOf(items, options);
+      const { w, ttl: ttlMs } = options;
+      const written = await withFailFastStore(options, (store, left) =>
+        inGroup(store.bucket(bucket, { type: at.type }), options.group).update(
+          key,
+          (changes) => at.changesOf(changes).add(...added),
+          {
+            ...levelOf(options),
+            ...left(),
+            w,
+            ttlMs,
+          },
+        ),
+      );
+      printWritten(terminal, options.json === true, "added", written);
+    });
+}
+
+export const help = (program: string): string => `
 A set merges by itself: nothing that is added at the same time is lost, also while nodes cannot reach one another. The
 first use creates the bucket, with mode types. \`get\` prints the set as JSON.
 
@@ -25,29 +39,4 @@ Examples:
   ${program} add baskets alice milk eggs
   ${program} add posts p1 new --field tags
   ${program} add online lobby alice --ttl 5m
-  ${program} get baskets alice`,
-  );
-}
-
-async function add(
-  terminal: Terminal,
-  { bucket, key, items }: { bucket: string; key: string; items: string[] },
-  options: SetOptions,
-): Promise<void> {
-  const at = new ValueAt(set<unknown>(), options);
-  const added = itemsOf(items, options);
-  const { w, ttl: ttlMs } = options;
-  const written = await withFailFastStore(options, (store, left) =>
-    inGroup(store.bucket(bucket, { type: at.type }), options.group).update(
-      key,
-      (changes) => at.changesOf(changes).add(...added),
-      {
-        ...levelOf(options),
-        ...left(),
-        w,
-        ttlMs,
-      },
-    ),
-  );
-  printWritten(terminal, options.json === true, "added", written);
-}
+  ${program} get baskets alice`;

@@ -1,20 +1,16 @@
 import { resolve } from "node:path";
-import type { Command } from "commander";
+import type { Command } from "@commander-js/extra-typings";
 import { CliError } from "../cli-error.ts";
 import { clusterAddresses } from "../cluster/cluster-address.ts";
 import { ClusterAdmin } from "../cluster/cluster-admin.ts";
-import {
-  addClusterOptions,
-  type ClusterOptions,
-  describeTimeout,
-  wholeNumber,
-} from "../cluster/cluster-options.ts";
+import { addClusterOptions, wholeNumber } from "../cluster/cluster-options.ts";
 import { deleteOldBackups } from "../cluster-backup/old-backups.ts";
 import { type SavedCluster, saveCluster } from "../cluster-backup/save-cluster.ts";
 import { onUserFiles } from "../data-files.ts";
+import type { OptionsOf } from "../input/option-types.ts";
 import { contentInWords, linearizableGapsInWords } from "../output/backup-text.ts";
 import { bytesToText } from "../output/table.ts";
-import { note, print, programName, type Terminal } from "../output/terminal.ts";
+import { note, print, printJson, type Terminal } from "../output/terminal.ts";
 import { secondsSince } from "../transfer/summary.ts";
 import { transferBar } from "../transfer/transfer-bar.ts";
 
@@ -23,14 +19,8 @@ const TIMEOUT_MS = 600_000;
 /** How long a part of a cluster may fail to answer before the command gives up. */
 const PATIENCE_MS = 30_000;
 
-interface Options extends ClusterOptions {
-  readonly wholeCluster?: true;
-  readonly acceptLoss?: true;
-  readonly keep?: number;
-}
-
-export function define(command: Command, terminal: Terminal): void {
-  command
+function declare(command: Command) {
+  const own = command
     .argument(
       "<directory>",
       "new directory: on this machine, or without --whole-cluster on the node's",
@@ -45,18 +35,24 @@ export function define(command: Command, terminal: Terminal): void {
       "with --whole-cluster: when it is complete, delete the backups beside it that are older than the newest n",
       wholeNumber(1, 10_000),
     );
-  describeTimeout(
-    addClusterOptions(command, TIMEOUT_MS),
+  return addClusterOptions(
+    own,
+    TIMEOUT_MS,
     "deadline of the copy of one node. With --whole-cluster, how long a step may fail before the command gives up, at most 30000",
-  ).action((directory: string, options: Options) =>
+  );
+}
+
+type Options = OptionsOf<typeof declare>;
+
+export function define(command: Command, terminal: Terminal): void {
+  declare(command).action((directory, options) =>
     options.wholeCluster
       ? backUpCluster(terminal, directory, options)
       : backUpNode(terminal, directory, options),
   );
-  const program = programName(terminal);
-  command.addHelpText(
-    "after",
-    `
+}
+
+export const help = (program: string): string => `
 With --whole-cluster the backup has every write that was acknowledged before the command began, each row once, and all
 users with their permissions. The cluster serves meanwhile. A backup that was stopped continues when you run the same command again. \`${program} restore\`
 checks it and loads it into another cluster.
@@ -67,9 +63,7 @@ node keeps running.
 Examples:
   ${program} backup --whole-cluster ./monday --cluster 10.0.0.1:7400,10.0.0.2:7400
   ${program} backup ./n1.backup
-  ${program} backup ./n2.backup --cluster 127.0.0.1:7401`,
-  );
-}
+  ${program} backup ./n2.backup --cluster 127.0.0.1:7401`;
 
 async function backUpCluster(
   terminal: Terminal,
@@ -115,8 +109,7 @@ async function backUpCluster(
     const gaps = [...unread].map(([node, reason]) => ({ node, reason }));
     const seconds = secondsSince(beganMs);
     const told = { ...result, seconds, unread: gaps, incompletePartitions, incompleteBuckets };
-    print(terminal, JSON.stringify(keep === undefined ? told : { ...told, deleted }));
-    return;
+    return printJson(terminal, keep === undefined ? told : { ...told, deleted });
   }
   print(
     terminal,
@@ -179,8 +172,7 @@ async function backUpNode(terminal: Terminal, directory: string, options: Option
   const onlyOne = `this backup has only the share of node ${node}, and is on its machine. To save all data, add --whole-cluster`;
   if (options.json) {
     if (others.length > 0) note(terminal, onlyOne);
-    print(terminal, JSON.stringify({ directory: target, bytes, shards, seconds, node }));
-    return;
+    return printJson(terminal, { directory: target, bytes, shards, seconds, node });
   }
   print(
     terminal,

@@ -1,4 +1,5 @@
 import { readFileSync, writeFileSync } from "node:fs";
+import { type Command, InvalidArgumentError, Option } from "@commander-js/extra-typings";
 import {
   type BenchPlan,
   type BenchResult,
@@ -8,38 +9,22 @@ import {
   WORKLOADS,
 } from "@coterie/bench";
 import { CoterieError } from "@coterie/client";
-import { type Command, InvalidArgumentError, Option } from "commander";
 import { benchProgress } from "../bench/bench-progress.ts";
 import { printComparison, printResult } from "../bench/bench-report.ts";
 import { CliError } from "../cli-error.ts";
 import { cliErrorOf } from "../cluster/client-error.ts";
 import { clusterAddresses } from "../cluster/cluster-address.ts";
-import {
-  addAccessOptions,
-  type ClusterAccess,
-  certificateOf,
-  wholeNumber,
-} from "../cluster/cluster-options.ts";
+import { addAccessOptions, certificateOf, wholeNumber } from "../cluster/cluster-options.ts";
 import { warnOfIdleFlags } from "../input/idle-flags.ts";
-import { print, programName, type Terminal } from "../output/terminal.ts";
-
-interface Options
-  extends ClusterAccess,
-    Omit<BenchPlan, "addresses" | "tls" | "loop" | "warmupSeconds"> {
-  readonly concurrency: number;
-  readonly rate?: number;
-  readonly warmup: number;
-  readonly out?: string;
-  readonly json?: true;
-}
+import type { OptionsOf } from "../input/option-types.ts";
+import { printJson, type Terminal } from "../output/terminal.ts";
 
 const COUNT_MAX = 50_000_000;
 
-export function define(command: Command, terminal: Terminal): void {
+function declare(command: Command) {
   const of = PLAN_DEFAULTS;
   const [zero, one] = [wholeNumber(0, 1_000_000), wholeNumber(1, 1_000_000)];
-  addAccessOptions(command)
-    .description("measure the throughput and latency of a cluster")
+  return addAccessOptions(command)
     .addOption(
       new Option("--workload <name>", "mix of operations; see below")
         .choices(WORKLOAD_NAMES)
@@ -99,23 +84,28 @@ export function define(command: Command, terminal: Terminal): void {
       false,
     )
     .option("--out <file>", "write the result as JSON to a file, for `compare`")
-    .option("--json", "print one line of JSON")
-    .action((options: Options) => {
-      const { rate, workload, distribution = WORKLOADS[workload].distribution } = options;
-      const warn = (flag: string, when: string): void =>
-        warnOfIdleFlags(terminal, command, [flag], when);
-      if (rate !== undefined) warn("--concurrency", "on the load with --rate");
-      if (distribution === "uniform") warn("--skew", "with the uniform distribution");
-      if (options.callsMax < options.concurrency)
-        warn("--calls-max", `below --concurrency, which is ${options.concurrency}`);
-      return bench(terminal, options);
-    });
+    .option("--json", "print one line of JSON");
+}
+
+type Options = OptionsOf<typeof declare>;
+
+export function define(command: Command, terminal: Terminal): void {
+  declare(command).action((options) => {
+    const { rate, workload, distribution = WORKLOADS[workload].distribution } = options;
+    const warn = (flag: string, when: string): void =>
+      warnOfIdleFlags(terminal, command, [flag], when);
+    if (rate !== undefined) warn("--concurrency", "on the load with --rate");
+    if (distribution === "uniform") warn("--skew", "with the uniform distribution");
+    if (options.callsMax < options.concurrency)
+      warn("--calls-max", `below --concurrency, which is ${options.concurrency}`);
+    return bench(terminal, options);
+  });
   command
     .command("compare")
     .description("compare two results of `bench --out` or `bench --json`")
     .argument("<before>", "file")
     .argument("<after>", "file")
-    .action((before: string, after: string) => {
+    .action((before, after) => {
       warnOfIdleFlags(
         terminal,
         command,
@@ -124,13 +114,13 @@ export function define(command: Command, terminal: Terminal): void {
       );
       printComparison(terminal, readResult(before), readResult(after));
     });
-  const program = programName(terminal);
-  const workloads = Object.entries(WORKLOADS).map(([name, { summary, distribution }]) => {
-    return `  ${name.padEnd(4)} ${summary} (${distribution})`;
-  });
-  command.addHelpText(
-    "after",
-    `
+}
+
+const workloads = Object.entries(WORKLOADS).map(([name, { summary, distribution }]) => {
+  return `  ${name.padEnd(4)} ${summary} (${distribution})`;
+});
+
+export const help = (program: string): string => `
 Workloads: a, b, c, d and f are those of YCSB, with smaller records. Add --fields 10 for YCSB's own size of 1,000 bytes.
 ${workloads.join("\n")}
 
@@ -140,9 +130,7 @@ Examples:
   ${program} bench compare before.json after.json
 
 Latency is measured from the time at which an operation should have started. The CPU time of nodes is shown if they
-run on this machine. With --mode linearizable, each update is a compare-and-set. Use a bucket of its own for each mode.`,
-  );
-}
+run on this machine. With --mode linearizable, each update is a compare-and-set. Use a bucket of its own for each mode.`;
 
 async function bench(terminal: Terminal, options: Options): Promise<void> {
   const { cluster, tlsCert, tlsKey, tlsCa, concurrency, rate, warmup, out, json, ...rest } =
@@ -172,7 +160,7 @@ async function bench(terminal: Terminal, options: Options): Promise<void> {
   try {
     const result = await runBench(plan, progress);
     progress.end();
-    if (json) print(terminal, JSON.stringify(result));
+    if (json) printJson(terminal, result);
     else printResult(terminal, result);
     // At the end, so that a result that cannot be written is at least shown.
     if (out !== undefined) writeFileSync(out, `${JSON.stringify(result)}\n`);

@@ -1,40 +1,27 @@
 import { createInterface } from "node:readline";
+import { type Command, Option } from "@commander-js/extra-typings";
 import { shortageOfOwners } from "@coterie/client/core";
 import type { Bucket } from "@coterie/wire";
-import { type Command, Option } from "commander";
 import { CliError } from "../cli-error.ts";
 import { ClusterAdmin } from "../cluster/cluster-admin.ts";
 import { addClusterOptions, type ClusterOptions, wholeNumber } from "../cluster/cluster-options.ts";
-import { type GroupOption, groupOption, inGroup } from "../cluster/group-option.ts";
+import { groupOption, inGroup } from "../cluster/group-option.ts";
 import { withExistingBucket } from "../cluster/with-store.ts";
 import { onNewNodes } from "../cluster-backup/node-pool.ts";
 import { warnIfRepeated } from "../input/idle-flags.ts";
 import { notEmpty } from "../input/not-empty.ts";
+import type { OptionsOf } from "../input/option-types.ts";
 import { ttl, ttlToText } from "../input/ttl.ts";
 import { sizeToCells, sizeToJson, sizeToText } from "../output/bucket-size-text.ts";
 import { bucketToJson, type ModeName, modes, modeToText } from "../output/bucket-text.ts";
 import { table } from "../output/table.ts";
-import { note, print, programName, type Terminal } from "../output/terminal.ts";
+import { note, print, printJson, programName, type Terminal } from "../output/terminal.ts";
 import { secondsSince } from "../transfer/summary.ts";
 import { transferBar } from "../transfer/transfer-bar.ts";
-import {
-  addTransferOptions,
-  callOptionsOf,
-  type TransferOptions,
-} from "../transfer/transfer-options.ts";
-
-interface CreateOptions extends ClusterOptions {
-  readonly n?: number;
-  readonly r?: number;
-  readonly w?: number;
-  readonly rMin?: number;
-  readonly wMin?: number;
-  readonly mode: ModeName;
-  readonly home?: string;
-  readonly ttl?: number;
-}
+import { addTransferOptions, callOptionsOf } from "../transfer/transfer-options.ts";
 
 const COUNT_MAX = 255;
+const MODE_NAMES = Object.keys(modes) as ModeName[];
 
 /** A change takes up to ten round trips to a majority of the owners, which may be far away. */
 const CHANGE_TIMEOUT_MS = 30_000;
@@ -42,26 +29,21 @@ const CHANGE_TIMEOUT_MS = 30_000;
 export function define(command: Command, terminal: Terminal): void {
   defineCreate(command, terminal);
   const list = command.command("list").description("list all buckets, with their keys and bytes");
-  addClusterOptions(list).action((options: ClusterOptions) => listAll(terminal, options));
+  addClusterOptions(list).action((options) => listAll(terminal, options));
   const show = command.command("show").description("show one bucket").argument("<name>");
-  addClusterOptions(show).action((name: string, options: ClusterOptions) =>
-    showOne(terminal, name, options),
-  );
+  addClusterOptions(show).action((name, options) => showOne(terminal, name, options));
   defineSet(command, terminal);
   defineClear(command, terminal);
   defineDrop(command, terminal);
-  const program = programName(terminal);
-  command.addHelpText(
-    "after",
-    `
+}
+
+export const help = (program: string): string => `
 Examples:
   ${program} bucket create sessions --n 3 --mode lww
   ${program} bucket list
-  ${program} bucket show sessions --json`,
-  );
-}
+  ${program} bucket show sessions --json`;
 
-function defineCreate(command: Command, terminal: Terminal): void {
+function declareCreate(command: Command) {
   const count = wholeNumber(1, COUNT_MAX);
   const create = command
     .command("create")
@@ -89,33 +71,45 @@ function defineCreate(command: Command, terminal: Terminal): void {
         "--mode <mode>",
         "siblings: keep all concurrent writes. lww: the last write wins. types: merge sets, counters, flags, registers and maps. linearizable: one write after the other, with compare-and-set",
       )
-        .choices(Object.keys(modes))
+        .choices(MODE_NAMES)
         .default("siblings"),
     )
     .option("--ttl <duration>", "default time after which values expire: 90s, 15m, 12h, 30d", ttl)
     .option(
       "--home <region>",
       'the region that has the replicas of a linearizable bucket, or "all" to spread them (default: that of the node that is asked)',
-    )
-    .action((name: string, options: CreateOptions) => createOne(terminal, name, options));
-  addClusterOptions(create, CHANGE_TIMEOUT_MS);
-  const program = programName(terminal);
-  create.addHelpText(
-    "after",
-    `
+    );
+  return addClusterOptions(create, CHANGE_TIMEOUT_MS);
+}
+
+type CreateOptions = OptionsOf<typeof declareCreate>;
+
+function defineCreate(command: Command, terminal: Terminal): void {
+  const create = declareCreate(command).addHelpText("after", createHelp(programName(terminal)));
+  create.action(async (name, options) => {
+    checkMode(options);
+    const { n = 0, r = 0, w = 0, rMin = 0, wMin = 0, mode, home, ttl: ttlMs = 0 } = options;
+    const bucket = { name, n, r, w, rMin, wMin, mode: modes[mode], ttlMs, home };
+    const cluster = new ClusterAdmin(options);
+    const created = await cluster.command((admin, call) => admin.createBucket({ bucket }, call));
+    if (!created.existed) await warn(terminal, cluster, created.bucket!);
+    if (options.json) {
+      const { existed } = created;
+      return printJson(terminal, { bucket: bucketToJson(created.bucket!), existed });
+    }
+    print(
+      terminal,
+      `${created.existed ? "was there already" : "created"}: ${line(created.bucket!)}`,
+    );
+  });
+}
+
+const createHelp = (program: string): string => `
 Examples:
   ${program} bucket create carts
   ${program} bucket create sessions --mode lww --ttl 30m
   ${program} bucket create metrics --r 1 --w 1 --mode lww
-  ${program} bucket create accounts --mode linearizable`,
-  );
-}
-
-interface SetOptions extends Omit<CreateOptions, "mode" | "ttl" | "home"> {
-  readonly mode?: ModeName;
-  /** False with `--no-ttl`. */
-  readonly ttl?: number | false;
-}
+  ${program} bucket create accounts --mode linearizable`;
 
 function defineSet(command: Command, terminal: Terminal): void {
   const count = wholeNumber(1, COUNT_MAX);
@@ -131,12 +125,10 @@ function defineSet(command: Command, terminal: Terminal): void {
       ttl,
     )
     .option("--no-ttl", "later writes stay for ever")
-    .addOption(new Option("--mode <mode>").choices(Object.keys(modes)).hideHelp())
-    .action((name: string, options: SetOptions) => setOne(terminal, name, options));
-  for (const flag of ["--n", "--r-min", "--w-min"]) {
-    set.addOption(new Option(`${flag} <n>`).argParser(count).hideHelp());
-  }
-  addClusterOptions(set, CHANGE_TIMEOUT_MS);
+    .addOption(new Option("--mode <mode>").choices(MODE_NAMES).hideHelp())
+    .addOption(new Option("--n <n>").argParser(count).hideHelp())
+    .addOption(new Option("--r-min <n>").argParser(count).hideHelp())
+    .addOption(new Option("--w-min <n>").argParser(count).hideHelp());
   // Both flags set one option, so commander sees no conflict between them.
   const ttlFlags = new Set<string>();
   for (const flag of ["ttl", "no-ttl"]) set.on(`option:${flag}`, () => ttlFlags.add(flag));
@@ -144,63 +136,55 @@ function defineSet(command: Command, terminal: Terminal): void {
     if (ttlFlags.size > 1)
       throw new CliError("usage", "--ttl cannot be used with --no-ttl: give one of them");
   });
-  const program = programName(terminal);
-  set.addHelpText(
-    "after",
-    `
+  set.addHelpText("after", setHelp(programName(terminal)));
+  addClusterOptions(set, CHANGE_TIMEOUT_MS).action(async (name, options) => {
+    const { n, r, w, rMin, wMin, mode, ttl: ttlMs } = options;
+    if ([n, r, w, rMin, wMin, mode, ttlMs].every((each) => each === undefined)) {
+      const help = `${programName(terminal)} bucket set --help`;
+      throw new CliError(
+        "usage",
+        `nothing to change: give --r, --w, --ttl or --no-ttl (see \`${help}\`)`,
+      );
+    }
+    const expiry = ttlMs === false ? { noTtl: true } : { ttlMs };
+    const request = { name, n, r, w, rMin, wMin, ...expiry, ...(mode && { mode: modes[mode] }) };
+    const cluster = new ClusterAdmin(options);
+    const changed = await onNewNodes(
+      () => cluster.command((admin, call) => admin.alterBucket(request, call)),
+      "change buckets",
+    );
+    const bucket = changed.bucket!;
+    const { unheard, unchanged } = changed;
+    await warn(terminal, cluster, bucket);
+    if (w === bucket.n && w > 1) {
+      note(
+        terminal,
+        `warning: with W=${w}, writes fail while a replica is down and no other owner can stand in`,
+      );
+    }
+    if ((r ?? w) !== undefined && bucket.r + bucket.wLowest <= bucket.n) {
+      const missed =
+        bucket.r + bucket.w <= bucket.n
+          ? `a write with W=${bucket.w}`
+          : `an earlier write with W=${bucket.wLowest}: run "coterie repair"`;
+      note(terminal, `warning: a read with R=${bucket.r} can miss ${missed}`);
+    }
+    if (!unchanged)
+      note(
+        terminal,
+        "programs with SDK 0.2.0 or older cannot open the bucket while their definition has the old values",
+      );
+    printChange(terminal, options, unchanged ? "was set already" : "changed", bucket, unheard);
+  });
+}
+
+const setHelp = (program: string): string => `
 Stored values keep their expiry. --n, --mode, --r-min and --w-min cannot change: name one, and the error has the commands
 that move the data to a new bucket.
 
 Examples:
   ${program} bucket set sessions --ttl 1h
-  ${program} bucket set metrics --r 1 --w 3`,
-  );
-}
-
-async function setOne(terminal: Terminal, name: string, options: SetOptions): Promise<void> {
-  const { n, r, w, rMin, wMin, mode, ttl: ttlMs } = options;
-  if ([n, r, w, rMin, wMin, mode, ttlMs].every((each) => each === undefined)) {
-    const help = `${programName(terminal)} bucket set --help`;
-    throw new CliError(
-      "usage",
-      `nothing to change: give --r, --w, --ttl or --no-ttl (see \`${help}\`)`,
-    );
-  }
-  const expiry = ttlMs === false ? { noTtl: true } : { ttlMs };
-  const request = { name, n, r, w, rMin, wMin, ...expiry, ...(mode && { mode: modes[mode] }) };
-  const cluster = new ClusterAdmin(options);
-  const changed = await onNewNodes(
-    () => cluster.command((admin, call) => admin.alterBucket(request, call)),
-    "change buckets",
-  );
-  const bucket = changed.bucket!;
-  const { unheard, unchanged } = changed;
-  await warn(terminal, cluster, bucket);
-  if (w === bucket.n && w > 1) {
-    note(
-      terminal,
-      `warning: with W=${w}, writes fail while a replica is down and no other owner can stand in`,
-    );
-  }
-  if ((r ?? w) !== undefined && bucket.r + bucket.wLowest <= bucket.n) {
-    const missed =
-      bucket.r + bucket.w <= bucket.n
-        ? `a write with W=${bucket.w}`
-        : `an earlier write with W=${bucket.wLowest}: run "coterie repair"`;
-    note(terminal, `warning: a read with R=${bucket.r} can miss ${missed}`);
-  }
-  if (!unchanged)
-    note(
-      terminal,
-      "programs with SDK 0.2.0 or older cannot open the bucket while their definition has the old values",
-    );
-  printChange(terminal, options, unchanged ? "was set already" : "changed", bucket, unheard);
-}
-
-interface DropOptions extends ClusterOptions {
-  readonly yes?: true;
-  readonly keepSettings?: true;
-}
+  ${program} bucket set metrics --r 1 --w 3`;
 
 function defineDrop(command: Command, terminal: Terminal): void {
   const drop = command
@@ -208,43 +192,38 @@ function defineDrop(command: Command, terminal: Terminal): void {
     .description("delete a bucket with all its keys, at once")
     .argument("<name>")
     .option("--yes", "do not ask for confirmation; a drop cannot be undone")
-    .option("--keep-settings", "put an empty bucket with the same settings in its place")
-    .action((name: string, options: DropOptions) => dropOne(terminal, name, options));
-  addClusterOptions(drop, CHANGE_TIMEOUT_MS);
-  const program = programName(terminal);
-  drop.addHelpText(
-    "after",
-    `
+    .option("--keep-settings", "put an empty bucket with the same settings in its place");
+  drop.addHelpText("after", dropHelp(programName(terminal)));
+  addClusterOptions(drop, CHANGE_TIMEOUT_MS).action(async (name, options) => {
+    const { yes, keepSettings = false } = options;
+    const effect = `this deletes bucket "${name}" with all its keys, and cannot be undone`;
+    if (!yes && !terminal.stdin.isTTY) throw new CliError("usage", `${effect}: add --yes to do it`);
+    const found = await onNewNodes(
+      () =>
+        new ClusterAdmin(options).ask((admin, call) =>
+          admin.dropBucket({ name, lookUp: true }, call),
+        ),
+      "drop buckets",
+    );
+    const bucket = found.bucket!;
+    if (!yes && (await answerTo(terminal, `${effect}. Type its name to go on: `)) !== name) {
+      throw new CliError("usage", `that is not "${name}": nothing was dropped`);
+    }
+    // The deadline begins anew, because a person may have thought for long.
+    const { unheard } = await new ClusterAdmin(options).command((admin, call) =>
+      admin.dropBucket({ name, generation: bucket.generation, keepSettings }, call),
+    );
+    printChange(terminal, options, keepSettings ? "emptied" : "dropped", bucket, unheard);
+  });
+}
+
+const dropHelp = (program: string): string => `
 It needs a majority of the owners. Nodes free the space in the background. Without --keep-settings, reads and writes of
 this name fail until the bucket is created again.
 
 Examples:
   ${program} bucket drop imports
-  ${program} bucket drop cache --keep-settings --yes`,
-  );
-}
-
-async function dropOne(terminal: Terminal, name: string, options: DropOptions): Promise<void> {
-  const { yes, keepSettings = false } = options;
-  const effect = `this deletes bucket "${name}" with all its keys, and cannot be undone`;
-  if (!yes && !terminal.stdin.isTTY) throw new CliError("usage", `${effect}: add --yes to do it`);
-  const found = await onNewNodes(
-    () =>
-      new ClusterAdmin(options).ask((admin, call) =>
-        admin.dropBucket({ name, lookUp: true }, call),
-      ),
-    "drop buckets",
-  );
-  const bucket = found.bucket!;
-  if (!yes && (await answerTo(terminal, `${effect}. Type its name to go on: `)) !== name) {
-    throw new CliError("usage", `that is not "${name}": nothing was dropped`);
-  }
-  // The deadline begins anew, because a person may have thought for long.
-  const { unheard } = await new ClusterAdmin(options).command((admin, call) =>
-    admin.dropBucket({ name, generation: bucket.generation, keepSettings }, call),
-  );
-  printChange(terminal, options, keepSettings ? "emptied" : "dropped", bucket, unheard);
-}
+  ${program} bucket drop cache --keep-settings --yes`;
 
 /** Empty if the input ends first. */
 async function answerTo({ stdin, stderr }: Terminal, question: string): Promise<string> {
@@ -273,11 +252,6 @@ function printChange(
   );
 }
 
-interface ClearOptions extends TransferOptions, GroupOption {
-  readonly yes?: true;
-  readonly prefix?: string;
-}
-
 function defineClear(command: Command, terminal: Terminal): void {
   const clear = command
     .command("clear")
@@ -285,51 +259,46 @@ function defineClear(command: Command, terminal: Terminal): void {
     .argument("<name>")
     .option("--yes", "confirm the deletion; it cannot be undone")
     .option("--prefix <text>", "only keys that begin with it", notEmpty)
-    .addOption(groupOption("only the keys of this group"))
-    .action((name: string, options: ClearOptions) => clearOne(terminal, name, options));
-  addTransferOptions(clear);
+    .addOption(groupOption("only the keys of this group"));
   warnIfRepeated(terminal, clear, ["prefix", "group"]);
-  const program = programName(terminal);
-  clear.addHelpText(
-    "after",
-    `
+  clear.addHelpText("after", clearHelp(programName(terminal)));
+  addTransferOptions(clear).action(async (name, options) => {
+    const { yes, group, prefix, concurrency, json } = options;
+    if (!yes) {
+      const which = prefix === undefined ? "every key" : `every key that begins with "${prefix}"`;
+      const where = group === undefined ? "" : ` in group "${group}"`;
+      throw new CliError(
+        "usage",
+        `this deletes ${which}${where} of bucket "${name}": add --yes to do it`,
+      );
+    }
+    const beganMs = performance.now();
+    const bar = transferBar(terminal, undefined);
+    try {
+      const deleted = await withExistingBucket(options, name, (bucket) =>
+        inGroup(bucket, group).clear({
+          ...callOptionsOf(options),
+          prefix,
+          concurrency,
+          onProgress: (done) => bar.update(0, done),
+        }),
+      );
+      bar.stop();
+      const seconds = secondsSince(beganMs);
+      const text = `${deleted} ${deleted === 1 ? "key" : "keys"} deleted in ${seconds} s`;
+      print(terminal, json ? JSON.stringify({ deleted, seconds }) : text);
+    } finally {
+      bar.stop();
+    }
+  });
+}
+
+const clearHelp = (program: string): string => `
 Each key is read and deleted by itself. What is written meanwhile may stay. After a failure the same command goes on.
 
 Examples:
   ${program} bucket clear sessions --yes
-  ${program} bucket clear users --prefix test: --yes`,
-  );
-}
-
-async function clearOne(terminal: Terminal, name: string, options: ClearOptions): Promise<void> {
-  const { yes, group, prefix, concurrency, json } = options;
-  if (!yes) {
-    const which = prefix === undefined ? "every key" : `every key that begins with "${prefix}"`;
-    const where = group === undefined ? "" : ` in group "${group}"`;
-    throw new CliError(
-      "usage",
-      `this deletes ${which}${where} of bucket "${name}": add --yes to do it`,
-    );
-  }
-  const beganMs = performance.now();
-  const bar = transferBar(terminal, undefined);
-  try {
-    const deleted = await withExistingBucket(options, name, (bucket) =>
-      inGroup(bucket, group).clear({
-        ...callOptionsOf(options),
-        prefix,
-        concurrency,
-        onProgress: (done) => bar.update(0, done),
-      }),
-    );
-    bar.stop();
-    const seconds = secondsSince(beganMs);
-    const text = `${deleted} ${deleted === 1 ? "key" : "keys"} deleted in ${seconds} s`;
-    print(terminal, json ? JSON.stringify({ deleted, seconds }) : text);
-  } finally {
-    bar.stop();
-  }
-}
+  ${program} bucket clear users --prefix test: --yes`;
 
 /** Options that a linearizable bucket does not have. */
 const NOT_LINEARIZABLE = { r: "--r", w: "--w", rMin: "--r-min", wMin: "--w-min", ttl: "--ttl" };
@@ -347,21 +316,6 @@ function checkMode(options: CreateOptions): void {
     "usage",
     `${NOT_LINEARIZABLE[given]} cannot be used with --mode linearizable: ${reason}`,
   );
-}
-
-async function createOne(terminal: Terminal, name: string, options: CreateOptions): Promise<void> {
-  checkMode(options);
-  const { n = 0, r = 0, w = 0, rMin = 0, wMin = 0, mode, home, ttl: ttlMs = 0 } = options;
-  const bucket = { name, n, r, w, rMin, wMin, mode: modes[mode], ttlMs, home };
-  const cluster = new ClusterAdmin(options);
-  const created = await cluster.command((admin, call) => admin.createBucket({ bucket }, call));
-  if (!created.existed) await warn(terminal, cluster, created.bucket!);
-  if (options.json) {
-    const { existed } = created;
-    print(terminal, JSON.stringify({ bucket: bucketToJson(created.bucket!), existed }));
-    return;
-  }
-  print(terminal, `${created.existed ? "was there already" : "created"}: ${line(created.bucket!)}`);
 }
 
 /**
@@ -388,8 +342,7 @@ async function listAll(terminal: Terminal, options: ClusterOptions): Promise<voi
       ...bucketToJson(each),
       ...sizeToJson(sizeOf.get(each.name)),
     }));
-    print(terminal, JSON.stringify({ buckets: listed }));
-    return;
+    return printJson(terminal, { buckets: listed });
   }
   if (buckets.length === 0) {
     note(terminal, "there are no buckets; the first write to a name creates one");
@@ -406,8 +359,7 @@ async function showOne(terminal: Terminal, name: string, options: ClusterOptions
     admin.showBucket({ name, withSize: true }, call),
   );
   if (options.json) {
-    print(terminal, JSON.stringify({ bucket: { ...bucketToJson(bucket!), ...sizeToJson(size) } }));
-    return;
+    return printJson(terminal, { bucket: { ...bucketToJson(bucket!), ...sizeToJson(size) } });
   }
   print(terminal, line(bucket!));
   if (size !== undefined) print(terminal, sizeToText(size));

@@ -1,10 +1,10 @@
 import { X509Certificate } from "node:crypto";
 import { readFileSync } from "node:fs";
 import { isIP } from "node:net";
+import type { Command } from "@commander-js/extra-typings";
 import { type Identity, identityInWords, isNodeId } from "@coterie/core";
 import { hostsInNames, identityInNames } from "@coterie/transport-grpc/client";
 import { endMsOf, firstToExpire } from "@coterie/transport-grpc/internal";
-import type { Command } from "commander";
 import { clusterOf, createAuthority, issue } from "../certs/authority.ts";
 import { certificateId, readChain } from "../certs/certificate-file.ts";
 import { AUTHORITY, CertificateFolder } from "../certs/certificate-folder.ts";
@@ -14,17 +14,11 @@ import { CliError } from "../cli-error.ts";
 import { wholeNumber } from "../cluster/cluster-options.ts";
 import { warnIfRepeated } from "../input/idle-flags.ts";
 import { notEmpty } from "../input/not-empty.ts";
+import type { OptionsOf } from "../input/option-types.ts";
 import { commandToPaste, quote } from "../output/command-to-paste.ts";
 import { durationToText, table } from "../output/table.ts";
-import { note, print, programName, type Terminal } from "../output/terminal.ts";
+import { note, print, printJson, programName, type Terminal } from "../output/terminal.ts";
 import { visible } from "../output/visible.ts";
-
-interface Options {
-  readonly dir: string;
-  readonly days: number;
-  readonly renew?: true;
-  readonly json?: true;
-}
 
 const DAYS_MAX = 36_500;
 const NAME_FORM = "1 to 64 characters of A-Z a-z 0-9 . _ -";
@@ -32,55 +26,15 @@ const NAME_FORM = "1 to 64 characters of A-Z a-z 0-9 . _ -";
 const OWN_HOSTS = ["localhost", "127.0.0.1", "::1"];
 
 export function define(command: Command, terminal: Terminal): void {
-  const program = programName(terminal);
-  const ca = add(
-    command,
-    "ca",
-    "create the authority of a cluster, which signs all other certificates",
-    3_650,
-  )
-    .option(
-      "--cluster-name <name>",
-      "name of the cluster in its certificates (default: coterie, or the name so far)",
-    )
-    .action((options: Options & { clusterName?: string }) => createCa(terminal, options));
-  ca.addHelpText(
-    "after",
-    `
-Keep ca.key where only administrators can read it, not on the nodes: whoever has it can read and write everything.
-With --renew, ca.crt keeps the old authority beside the new one, so that old certificates stay valid until they are renewed.`,
-  );
-  const node = add(command, "node", "create certificates for nodes", 365)
-    .argument("<id...>", "ids of the nodes (`coterie node --id`)")
-    .option(
-      "--host <host,…>",
-      "names and IP addresses of the node, for clients that check them",
-      notEmpty,
-    )
-    .action((ids: string[], options: Options & { host?: string }) =>
-      createNodes(terminal, ids, options),
-    );
-  warnIfRepeated(terminal, node, ["host"]);
-  add(command, "client", "create a certificate for a user: a person or a program", 365)
-    .argument("<name>", `name of the user, ${NAME_FORM}`)
-    .option(
-      "--admin",
-      "make the user an administrator, until `coterie user` defines its permissions",
-    )
-    .action((name: string, options: Options & { admin?: true }) =>
-      createClient(terminal, name, options),
-    );
-  command
-    .command("show")
-    .description("show the certificates of a directory and when they expire")
-    .option("--dir <dir>", "directory with the certificates", "certs")
-    .option("--json", "print one line of JSON, errors too")
-    .action((options: Options) => showAll(terminal, options));
+  defineCa(command, terminal);
+  defineNode(command, terminal);
+  defineClient(command, terminal);
+  defineShow(command, terminal);
   defineCheck(command, terminal);
   defineRevoke(command, terminal);
-  command.addHelpText(
-    "after",
-    `
+}
+
+export const help = (program: string): string => `
 Certificates encrypt all connections of a cluster, and tell nodes and users apart. Each is a file NAME.crt with its
 private key NAME.key. Nodes read renewed files by themselves.
 
@@ -89,11 +43,13 @@ Examples:
   ${program} certs node n1 n2 n3
   ${program} certs client admin --admin
   ${program} node --id n1 --tls-cert certs/n1.crt
-  ${program} status --tls-cert certs/admin.crt`,
-  );
-}
+  ${program} status --tls-cert certs/admin.crt`;
 
-function add(command: Command, name: string, description: string, days: number): Command {
+const CA_HELP = `
+Keep ca.key where only administrators can read it, not on the nodes: whoever has it can read and write everything.
+With --renew, ca.crt keeps the old authority beside the new one, so that old certificates stay valid until they are renewed.`;
+
+function add(command: Command, name: string, description: string, days: number) {
   return command
     .command(name)
     .description(description)
@@ -103,64 +59,81 @@ function add(command: Command, name: string, description: string, days: number):
     .option("--json", "print one line of JSON, errors too");
 }
 
-async function createCa(
-  terminal: Terminal,
-  options: Options & { readonly clusterName?: string },
-): Promise<void> {
-  const folder = new CertificateFolder(options.dir);
-  const { renew, days } = options;
-  refuseExisting(folder, AUTHORITY, renew);
-  const old = renew && folder.has(AUTHORITY) ? folder.authorities() : "";
-  const nameSoFar = old === "" ? undefined : clusterOf(old);
-  const clusterName = options.clusterName ?? nameSoFar ?? "coterie";
-  checkName("--cluster-name", clusterName);
-  const { certificate, key } = await createAuthority(clusterName, days);
-  folder.write(AUTHORITY, { certificate: `${certificate}\n${old}`, key });
-  report(terminal, folder, [AUTHORITY], options);
-  if (options.json) return;
-  const next = [programName(terminal), "certs", "node", "n1", ...elsewhere(options)].join(" ");
-  if (old === "") {
-    note(terminal, `now create certificates for the nodes: ${next}`);
-  } else {
-    const shared = folder.file(AUTHORITY, "crt");
-    const first = `first copy ${shared} to all machines, and wait until each node has logged "uses a new certificate"`;
-    note(terminal, `${first}. Then renew all certificates: ${next} --renew`);
-  }
+type Options = OptionsOf<typeof add>;
+
+function defineCa(command: Command, terminal: Terminal): void {
+  const ca = add(
+    command,
+    "ca",
+    "create the authority of a cluster, which signs all other certificates",
+    3_650,
+  ).option(
+    "--cluster-name <name>",
+    "name of the cluster in its certificates (default: coterie, or the name so far)",
+  );
+  ca.addHelpText("after", CA_HELP);
+  ca.action(async (options) => {
+    const folder = new CertificateFolder(options.dir);
+    const { renew, days } = options;
+    refuseExisting(folder, AUTHORITY, renew);
+    const old = renew && folder.has(AUTHORITY) ? folder.authorities() : "";
+    const nameSoFar = old === "" ? undefined : clusterOf(old);
+    const clusterName = options.clusterName ?? nameSoFar ?? "coterie";
+    checkName("--cluster-name", clusterName);
+    const { certificate, key } = await createAuthority(clusterName, days);
+    folder.write(AUTHORITY, { certificate: `${certificate}\n${old}`, key });
+    report(terminal, folder, [AUTHORITY], options);
+    if (options.json) return;
+    const next = [programName(terminal), "certs", "node", "n1", ...elsewhere(options)].join(" ");
+    if (old === "") {
+      note(terminal, `now create certificates for the nodes: ${next}`);
+    } else {
+      const shared = folder.file(AUTHORITY, "crt");
+      const first = `first copy ${shared} to all machines, and wait until each node has logged "uses a new certificate"`;
+      note(terminal, `${first}. Then renew all certificates: ${next} --renew`);
+    }
+  });
 }
 
-async function createNodes(
-  terminal: Terminal,
-  ids: readonly string[],
-  options: Options & { readonly host?: string },
-): Promise<void> {
-  const folder = new CertificateFolder(options.dir);
-  const named = (options.host ?? "").split(",").map((host) => host.trim());
-  const hosts = [...new Set([...OWN_HOSTS, ...named.filter((host) => host !== "")])];
-  const hostsOf = (id: string): readonly string[] =>
-    options.host === undefined ? (renewed(folder, id)?.hosts ?? hosts) : hosts;
-  if (named.some((host) => host !== "" && !isHost(host))) {
-    throw new CliError(
-      "usage",
-      `--host ${options.host}: give names and IP addresses without ports`,
+function defineNode(command: Command, terminal: Terminal): void {
+  const node = add(command, "node", "create certificates for nodes", 365)
+    .argument("<id...>", "ids of the nodes (`coterie node --id`)")
+    .option(
+      "--host <host,…>",
+      "names and IP addresses of the node, for clients that check them",
+      notEmpty,
     );
-  }
-  for (const id of ids) {
-    checkName("the id", id);
-    refuseExisting(folder, id, options.renew, "node");
-  }
-  for (const id of ids)
-    await create(
-      terminal,
-      folder,
-      { kind: "node", name: id, isAdmin: false },
-      hostsOf(id),
-      options,
-    );
-  report(terminal, folder, ids, options);
-  if (options.json || options.renew) return;
-  const [id] = ids;
-  const files = `${AUTHORITY}.crt, ${id}.crt and ${id}.key`;
-  note(terminal, `copy ${files} to the machine of ${id}, and start it with --tls-cert ${id}.crt`);
+  warnIfRepeated(terminal, node, ["host"]);
+  node.action(async (ids, options) => {
+    const folder = new CertificateFolder(options.dir);
+    const named = (options.host ?? "").split(",").map((host) => host.trim());
+    const hosts = [...new Set([...OWN_HOSTS, ...named.filter((host) => host !== "")])];
+    const hostsOf = (id: string): readonly string[] =>
+      options.host === undefined ? (renewed(folder, id)?.hosts ?? hosts) : hosts;
+    if (named.some((host) => host !== "" && !isHost(host))) {
+      throw new CliError(
+        "usage",
+        `--host ${options.host}: give names and IP addresses without ports`,
+      );
+    }
+    for (const id of ids) {
+      checkName("the id", id);
+      refuseExisting(folder, id, options.renew, "node");
+    }
+    for (const id of ids)
+      await create(
+        terminal,
+        folder,
+        { kind: "node", name: id, isAdmin: false },
+        hostsOf(id),
+        options,
+      );
+    report(terminal, folder, ids, options);
+    if (options.json || options.renew) return;
+    const [id] = ids;
+    const files = `${AUTHORITY}.crt, ${id}.crt and ${id}.key`;
+    note(terminal, `copy ${files} to the machine of ${id}, and start it with --tls-cert ${id}.crt`);
+  });
 }
 
 /** An IP address without a zone, or a name. A name may begin with `*.`, and does not end in a number. */
@@ -169,22 +142,31 @@ function isHost(text: string): boolean {
   return /^([\w*-]+)(\.[\w-]+)*\.?$/.test(text) && !/\.\d+$/.test(text);
 }
 
-async function createClient(
-  terminal: Terminal,
-  name: string,
-  options: Options & { readonly admin?: true },
-): Promise<void> {
-  const folder = new CertificateFolder(options.dir);
-  checkName("the name", name);
-  refuseExisting(folder, name, options.renew, "user");
-  const isAdmin = options.admin ?? renewed(folder, name)?.isAdmin ?? false;
-  await create(terminal, folder, { kind: "user", name, isAdmin }, [], options);
-  report(terminal, folder, [name], options);
-  if (options.json) return;
-  note(terminal, `use it: export COTERIE_TLS_CERT=${quote(folder.file(name, "crt"))}`);
-  if (isAdmin) return;
-  const rights = commandToPaste(terminal, ["user", "set", name], undefined, ["--write", "*"]);
-  note(terminal, `let the user read and write: ${rights}`);
+function defineClient(command: Command, terminal: Terminal): void {
+  const client = add(
+    command,
+    "client",
+    "create a certificate for a user: a person or a program",
+    365,
+  )
+    .argument("<name>", `name of the user, ${NAME_FORM}`)
+    .option(
+      "--admin",
+      "make the user an administrator, until `coterie user` defines its permissions",
+    );
+  client.action(async (name, options) => {
+    const folder = new CertificateFolder(options.dir);
+    checkName("the name", name);
+    refuseExisting(folder, name, options.renew, "user");
+    const isAdmin = options.admin ?? renewed(folder, name)?.isAdmin ?? false;
+    await create(terminal, folder, { kind: "user", name, isAdmin }, [], options);
+    report(terminal, folder, [name], options);
+    if (options.json) return;
+    note(terminal, `use it: export COTERIE_TLS_CERT=${quote(folder.file(name, "crt"))}`);
+    if (isAdmin) return;
+    const rights = commandToPaste(terminal, ["user", "set", name], undefined, ["--write", "*"]);
+    note(terminal, `let the user read and write: ${rights}`);
+  });
 }
 
 interface Renewed {
@@ -301,7 +283,7 @@ function report(
 ): void {
   const shown = names.map((name) => ({ ...describe(folder, name), key: folder.file(name, "key") }));
   if (json) {
-    print(terminal, JSON.stringify({ certificates: shown }));
+    printJson(terminal, { certificates: shown });
     return;
   }
   for (const { certificate, key, owner, expires } of shown) {
@@ -312,17 +294,21 @@ function report(
   }
 }
 
-async function showAll(terminal: Terminal, { dir, json }: Options): Promise<void> {
-  const folder = new CertificateFolder(dir);
-  const shown = folder.names().map((name) => describe(folder, name));
-  if (json) {
-    print(terminal, JSON.stringify({ certificates: shown }));
-    return;
-  }
-  const rows = shown.map(({ certificate, owner, expires }) => {
-    const leftMs = Date.parse(expires) - Date.now();
-    const left = leftMs > 0 ? `in ${durationToText(leftMs)}` : "expired";
-    return [visible(certificate), visible(owner), expires.slice(0, 10), left];
+function defineShow(command: Command, terminal: Terminal): void {
+  const show = command
+    .command("show")
+    .description("show the certificates of a directory and when they expire")
+    .option("--dir <dir>", "directory with the certificates", "certs")
+    .option("--json", "print one line of JSON, errors too");
+  show.action(async ({ dir, json }) => {
+    const folder = new CertificateFolder(dir);
+    const shown = folder.names().map((name) => describe(folder, name));
+    if (json) return printJson(terminal, { certificates: shown });
+    const rows = shown.map(({ certificate, owner, expires }) => {
+      const leftMs = Date.parse(expires) - Date.now();
+      const left = leftMs > 0 ? `in ${durationToText(leftMs)}` : "expired";
+      return [visible(certificate), visible(owner), expires.slice(0, 10), left];
+    });
+    print(terminal, table(terminal, ["certificate", "for", "valid until", ""], rows));
   });
-  print(terminal, table(terminal, ["certificate", "for", "valid until", ""], rows));
 }

@@ -1,6 +1,7 @@
 import { mkdirSync, readdirSync, rmSync } from "node:fs";
 import { resolve } from "node:path";
 import process from "node:process";
+import { type Command, InvalidArgumentError, Option } from "@commander-js/extra-typings";
 import {
   CHAOS_FAULTS,
   type ChaosFaultKind,
@@ -12,31 +13,17 @@ import {
   unmountOldDisks,
 } from "@coterie/chaos";
 import { ClusterNotWhole } from "@coterie/local-cluster";
-import { type Command, InvalidArgumentError, Option } from "commander";
 import { chaosProgress } from "../chaos/chaos-progress.ts";
 import { keepStory, printChaos, printChaosViolations } from "../chaos/chaos-report.ts";
 import { CliError } from "../cli-error.ts";
 import { wholeNumber } from "../cluster/cluster-options.ts";
 import { nodeProgram } from "../node-program.ts";
-import { note, print, programName, type Terminal } from "../output/terminal.ts";
+import { note, printJson, type Terminal } from "../output/terminal.ts";
 import { Supervisor } from "../process/supervisor.ts";
 import { checkHistoryFile, writeHistory } from "../simulate/history-file.ts";
 
-interface Options {
-  readonly minutes: number;
-  readonly nodes: number;
-  readonly seed?: number;
-  readonly faults: readonly ChaosFaultKind[];
-  readonly network: "auto" | "namespaces" | "proxies";
-  readonly linearizable?: true;
-  readonly history?: string;
-  readonly data: string;
-  readonly json?: true;
-}
-
 export function define(command: Command, terminal: Terminal): void {
   command
-    .description("run a local cluster under load, inject faults and check the results")
     .option("--minutes <m>", "duration in minutes, such as 20 or 0.5", minutes, 1)
     .option("--nodes <n>", "number of nodes, each in its own process", wholeNumber(3, 9), 5)
     .option(
@@ -65,82 +52,80 @@ export function define(command: Command, terminal: Terminal): void {
     )
     .option("--data <dir>", "data directory; it must be empty or not exist", ".coterie/chaos")
     .option("--json", "print one line of JSON")
-    .action((options: Options) => chaos(terminal, options));
-  const program = programName(terminal);
-  command.addHelpText(
-    "after",
-    `
+    .action(async (options) => {
+      checkHistoryFile(options.history, options.linearizable);
+      if (options.network !== "proxies" && !isIsolated()) {
+        if (canIsolate()) {
+          // The isolated process has already printed everything.
+          process.exit(await runIsolated());
+        }
+        if (options.network === "namespaces") {
+          throw new CliError("usage", "--network namespaces needs Linux and root: leave it out");
+        }
+      }
+      const { minutes, nodes, faults } = options;
+      const seed = options.seed ?? Math.floor(Math.random() * 1_000_000_000);
+      const directory = resolve(options.data);
+      mkdirSync(directory, { recursive: true });
+      unmountOldDisks(directory);
+      if (readdirSync(directory).length > 0) {
+        throw new CliError("usage", `${directory} is not empty: give --data another directory`);
+      }
+      const supervisor = new Supervisor();
+      const progress = chaosProgress(options.json ? undefined : terminal, minutes * 60_000);
+      try {
+        if (options.json !== true) note(terminal, `chaos over ${nodes} nodes, seed ${seed}`);
+        const report = await runChaos({
+          directory,
+          program: nodeProgram(),
+          nodes,
+          seed,
+          minutes,
+          faults,
+          linearizable: options.linearizable ?? false,
+          onProgress: progress.step,
+          cancelled: supervisor.stopAsked,
+        });
+        progress.end();
+        if (options.history !== undefined)
+          writeHistory(options.history, report.linearizable!.history);
+        const { log, violations, linearizable, ...others } = report;
+        const { calls, overlapping } = linearizable ?? {};
+        const facts = { ...others, ...(linearizable && { linearizable: { calls, overlapping } }) };
+        if (violations.length === 0) {
+          if (options.json) printJson(terminal, { ...facts, violations });
+          else printChaos(terminal, report);
+          rmSync(directory, { recursive: true, force: true });
+          return;
+        }
+        const story = keepStory(directory, report);
+        if (options.json) {
+          printJson(terminal, { ...facts, violations, story });
+        } else {
+          printChaos(terminal, report);
+          printChaosViolations(terminal, report);
+        }
+        const sentence = `the store broke a promise: ${violations[0]!.detail}; data, logs and history are in ${directory}`;
+        throw new CliError("violation", sentence, { seed, directory });
+      } catch (error) {
+        throw error instanceof ClusterNotWhole
+          ? new CliError("start_failed", error.message)
+          : error;
+      } finally {
+        progress.end();
+        supervisor.leave();
+      }
+    });
+}
+
+export const help = (program: string): string => `
 Examples:
   ${program} chaos --minutes 20
   ${program} chaos --minutes 0.5 --faults kill,partition --seed 7
   ${program} chaos --minutes 5 --linearizable
 
 The same seed gives the same faults at the same times, but the processes may react differently. If a check fails, the
-exit code is 1 and the history of the key is printed. Data, logs and the whole history are then kept.`,
-  );
-}
-
-async function chaos(terminal: Terminal, options: Options): Promise<void> {
-  checkHistoryFile(options.history, options.linearizable);
-  if (options.network !== "proxies" && !isIsolated()) {
-    if (canIsolate()) {
-      // The isolated process has already printed everything.
-      process.exit(await runIsolated());
-    }
-    if (options.network === "namespaces") {
-      throw new CliError("usage", "--network namespaces needs Linux and root: leave it out");
-    }
-  }
-  const { minutes, nodes, faults } = options;
-  const seed = options.seed ?? Math.floor(Math.random() * 1_000_000_000);
-  const directory = resolve(options.data);
-  mkdirSync(directory, { recursive: true });
-  unmountOldDisks(directory);
-  if (readdirSync(directory).length > 0) {
-    throw new CliError("usage", `${directory} is not empty: give --data another directory`);
-  }
-  const supervisor = new Supervisor();
-  const progress = chaosProgress(options.json ? undefined : terminal, minutes * 60_000);
-  try {
-    if (options.json !== true) note(terminal, `chaos over ${nodes} nodes, seed ${seed}`);
-    const report = await runChaos({
-      directory,
-      program: nodeProgram(),
-      nodes,
-      seed,
-      minutes,
-      faults,
-      linearizable: options.linearizable ?? false,
-      onProgress: progress.step,
-      cancelled: supervisor.stopAsked,
-    });
-    progress.end();
-    if (options.history !== undefined) writeHistory(options.history, report.linearizable!.history);
-    const { log, violations, linearizable, ...others } = report;
-    const { calls, overlapping } = linearizable ?? {};
-    const facts = { ...others, ...(linearizable && { linearizable: { calls, overlapping } }) };
-    if (violations.length === 0) {
-      if (options.json) print(terminal, JSON.stringify({ ...facts, violations }));
-      else printChaos(terminal, report);
-      rmSync(directory, { recursive: true, force: true });
-      return;
-    }
-    const story = keepStory(directory, report);
-    if (options.json) {
-      print(terminal, JSON.stringify({ ...facts, violations, story }));
-    } else {
-      printChaos(terminal, report);
-      printChaosViolations(terminal, report);
-    }
-    const sentence = `the store broke a promise: ${violations[0]!.detail}; data, logs and history are in ${directory}`;
-    throw new CliError("violation", sentence, { seed, directory });
-  } catch (error) {
-    throw error instanceof ClusterNotWhole ? new CliError("start_failed", error.message) : error;
-  } finally {
-    progress.end();
-    supervisor.leave();
-  }
-}
+exit code is 1 and the history of the key is printed. Data, logs and the whole history are then kept.`;
 
 function minutes(text: string): number {
   const value = Number(text);

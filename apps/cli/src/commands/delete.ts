@@ -1,106 +1,81 @@
+import type { Command } from "@commander-js/extra-typings";
 import type { RawBucket, Seen } from "@coterie/client";
-import { type Command, Option } from "commander";
 import { CliError } from "../cli-error.ts";
 import { bookmarkOption } from "../cluster/bookmark-file.ts";
-import { addClusterOptions, type ClusterOptions } from "../cluster/cluster-options.ts";
-import { addConditionOptions, type ConditionOptions } from "../cluster/condition-options.ts";
-import {
-  addWriteOptions,
-  type ConsistencyOptions,
-  levelOf,
-  readForWrite,
-} from "../cluster/consistency-options.ts";
-import { type GroupOption, groupOption, inGroup } from "../cluster/group-option.ts";
+import { addClusterOptions } from "../cluster/cluster-options.ts";
+import { addConditionOptions } from "../cluster/condition-options.ts";
+import { addWriteOptions, levelOf, readForWrite } from "../cluster/consistency-options.ts";
+import { groupOption, inGroup } from "../cluster/group-option.ts";
 import { withBucket } from "../cluster/with-store.ts";
 import { contextBytesFromText, keyInWords } from "../output/key-value-text.ts";
-import { programName, type Terminal } from "../output/terminal.ts";
+import type { Terminal } from "../output/terminal.ts";
 import { printWritten } from "../output/write-result.ts";
 
-interface Options extends GroupOption, ClusterOptions, ConsistencyOptions, ConditionOptions {
-  readonly context?: string;
-}
-
 export function define(command: Command, terminal: Terminal): void {
-  addWriteOptions(command)
+  const own = addWriteOptions(command)
     .argument("<bucket>")
     .argument("<key>")
-    .addOption(
-      new Option(
-        "--context <context>",
-        "context of an earlier read; deletes only the values that the read returned",
-      ),
+    .option(
+      "--context <context>",
+      "context of an earlier read; deletes only the values that the read returned",
     )
     .addOption(groupOption())
-    .addOption(bookmarkOption())
-    .action((bucket: string, key: string, options: Options) =>
-      erase(terminal, bucket, key, options),
-    );
-  addConditionOptions(command, 1);
-  addClusterOptions(command);
-  const program = programName(terminal);
-  command.addHelpText(
-    "after",
-    `
+    .addOption(bookmarkOption());
+  addClusterOptions(addConditionOptions(own, 1)).action(async (bucketName, key, options) => {
+    const { w, context, ifVersion, fence } = options;
+    const isGiven = context !== undefined || ifVersion !== undefined;
+    const given = isGiven ? { context: contextBytesFromText(context ?? "") } : undefined;
+    if (ifVersion === undefined && given?.context.length === 0) {
+      // A delete with it would succeed, and leave all values.
+      throw new CliError(
+        "usage",
+        "--context is empty, as for a key that never had a value: give the context of a read, or leave out the option to delete what is there now",
+      );
+    }
+    const deleted = await withBucket(options, bucketName, async (whole, left) => {
+      const bucket = inGroup(whole, options.group);
+      const level = levelOf(options);
+      const found =
+        given === undefined
+          ? await bucket.get(key, { ...readForWrite(level, bucket), ...left() })
+          : undefined;
+      const isAbsent = found?.siblings.length === 0;
+      if (isAbsent && fence === undefined) throw nothingToDelete(bucket, key, options.group);
+      // A counter may have gone on since the read, whose context cannot say how far it was.
+      const everything = bucket.hasDataTypes ? { context: new Uint8Array(0) } : undefined;
+      const seen: Seen & { readonly version?: number } = given ?? everything ?? found!;
+      const conditions = { ifVersion: ifVersion ?? seen.version, fence };
+      const written = await bucket.delete(key, seen, {
+        ...level,
+        ...left(),
+        w,
+        ...conditions,
+      });
+      // The fence counts all the same.
+      if (isAbsent)
+        throw nothingToDelete(bucket, key, options.group, `. From now on, its fence is ${fence}`);
+      return written;
+    });
+    printWritten(terminal, options.json === true, "deleted", deleted);
+  });
+}
+
+export const help = (program: string): string => `
 Without --context or --if-version the command reads the key first and deletes what it found. A value written in between
 is kept. With --level quorum or all, the read asks a majority at least. --strict is for the read, too.
 
 Examples:
   ${program} delete carts alice
-  ${program} delete carts alice --context CONTEXT --level all`,
-  );
-}
-
-async function erase(
-  terminal: Terminal,
-  bucketName: string,
-  key: string,
-  options: Options,
-): Promise<void> {
-  const { w, context, ifVersion, fence } = options;
-  const isGiven = context !== undefined || ifVersion !== undefined;
-  const given = isGiven ? { context: contextBytesFromText(context ?? "") } : undefined;
-  if (ifVersion === undefined && given?.context.length === 0) {
-    // A delete with it would succeed, and leave all values.
-    throw new CliError(
-      "usage",
-      "--context is empty, as for a key that never had a value: give the context of a read, or leave out the option to delete what is there now",
-    );
-  }
-  const deleted = await withBucket(options, bucketName, async (whole, left) => {
-    const bucket = inGroup(whole, options.group);
-    const level = levelOf(options);
-    const found =
-      given === undefined
-        ? await bucket.get(key, { ...readForWrite(level, bucket), ...left() })
-        : undefined;
-    const isAbsent = found?.siblings.length === 0;
-    if (isAbsent && fence === undefined) throw nothingToDelete(bucket, key, options);
-    // A counter may have gone on since the read, whose context cannot say how far it was.
-    const everything = bucket.hasDataTypes ? { context: new Uint8Array(0) } : undefined;
-    const seen: Seen & { readonly version?: number } = given ?? everything ?? found!;
-    const conditions = { ifVersion: ifVersion ?? seen.version, fence };
-    const written = await bucket.delete(key, seen, {
-      ...level,
-      ...left(),
-      w,
-      ...conditions,
-    });
-    // The fence counts all the same.
-    if (isAbsent)
-      throw nothingToDelete(bucket, key, options, `. From now on, its fence is ${fence}`);
-    return written;
-  });
-  printWritten(terminal, options.json === true, "deleted", deleted);
-}
+  ${program} delete carts alice --context CONTEXT --level all`;
 
 function nothingToDelete(
   { name }: RawBucket,
   key: string,
-  options: GroupOption,
+  group: string | undefined,
   more = "",
 ): CliError {
   return new CliError(
     "not_found",
-    `bucket ${name} has no ${keyInWords(key, options.group)}: nothing to delete${more}`,
+    `bucket ${name} has no ${keyInWords(key, group)}: nothing to delete${more}`,
   );
 }

@@ -1,9 +1,9 @@
 import { join } from "node:path";
 import process from "node:process";
+import { type Command, InvalidArgumentError, Option } from "@commander-js/extra-typings";
 import type { CertificateFiles } from "@coterie/client";
 import { parseAddress } from "@coterie/core";
 import { ClusterNotWhole, freePorts, LocalCluster } from "@coterie/local-cluster";
-import { type Command, InvalidArgumentError, Option } from "commander";
 import { CliError } from "../cli-error.ts";
 import { wholeNumber } from "../cluster/cluster-options.ts";
 import {
@@ -18,23 +18,10 @@ import { DevReporter } from "../dev/dev-reporter.ts";
 import { progressBar } from "../dev/progress-bar.ts";
 import { warnOfIdleFlags } from "../input/idle-flags.ts";
 import { notEmpty } from "../input/not-empty.ts";
+import type { OptionsOf } from "../input/option-types.ts";
 import { nodeProgram } from "../node-program.ts";
-import { programName, type Terminal } from "../output/terminal.ts";
+import type { Terminal } from "../output/terminal.ts";
 import { Supervisor } from "../process/supervisor.ts";
-
-interface Options {
-  readonly nodes?: number;
-  readonly regions?: readonly string[];
-  readonly delay?: number;
-  readonly basePort: number;
-  readonly statusListen?: number | "";
-  readonly data: string;
-  readonly fresh?: true;
-  readonly restart: boolean;
-  readonly tls?: true;
-  readonly demo?: true;
-  readonly json?: true;
-}
 
 const NODES_MAX = 32;
 const ROUND_TRIP_MS = 80;
@@ -43,26 +30,20 @@ const READY_MS = 60_000;
 const NEW_DIRECTORY = ["--init-wait-ms", "0"];
 const RESTART = { afterMs: 1_000, failedStartsMax: 5 };
 
-export function define(command: Command, terminal: Terminal): void {
-  command
+function declare(command: Command) {
+  return command
     .option(
       "--nodes <n>",
       "number of nodes (default: 3, or as many as --data has)",
       wholeNumber(1, NODES_MAX),
     )
-    .addOption(
-      new Option(
-        "--base-port <port>",
-        "port of the first node; the other nodes use the next ones. 0 picks free ports",
-      )
-        .argParser(wholeNumber(0, 65_535 - NODES_MAX))
-        .default(7400),
+    .option(
+      "--base-port <port>",
+      "port of the first node; the other nodes use the next ones. 0 picks free ports",
+      wholeNumber(0, 65_535 - NODES_MAX),
+      7400,
     )
-    .addOption(
-      new Option("--data <dir>", "directory for all data of the cluster")
-        .argParser(notEmpty)
-        .default(".coterie/dev"),
-    )
+    .option("--data <dir>", "directory for all data of the cluster", notEmpty, ".coterie/dev")
     .addOption(
       new Option(
         "--status-listen <host:port>",
@@ -88,12 +69,32 @@ export function define(command: Command, terminal: Terminal): void {
     .option(
       "--json",
       "print one line of JSON when the cluster is ready, and events as JSON on stderr",
-    )
-    .action((options: Options) => dev(terminal, command, options));
-  const program = programName(terminal);
-  command.addHelpText(
-    "after",
-    `
+    );
+}
+
+type Options = OptionsOf<typeof declare>;
+
+export function define(command: Command, terminal: Terminal): void {
+  declare(command).action(async (options) => {
+    const supervisor = new Supervisor();
+    try {
+      const fresh = options.fresh === true;
+      const { nodes, regions } = options;
+      const directory = openClusterDirectory(options.data, { nodes, regions, fresh });
+      try {
+        if (directory.regions === undefined)
+          warnOfIdleFlags(terminal, command, ["--delay"], "without --regions");
+        await runCluster(terminal, directory, supervisor, options);
+      } finally {
+        directory.release();
+      }
+    } finally {
+      supervisor.leave();
+    }
+  });
+}
+
+export const help = (program: string): string => `
 Ctrl-C stops all nodes. Their data stays for the next start. A node that dies is reported and started again
 after a second.
 
@@ -103,9 +104,7 @@ Examples:
   ${program} dev --regions eu,us --delay 80ms --data ./regions
   ${program} dev --tls
   ${program} dev --status-listen 127.0.0.1:9400
-  ${program} dev --fresh --no-restart      to kill nodes by hand and watch the cluster`,
-  );
-}
+  ${program} dev --fresh --no-restart      to kill nodes by hand and watch the cluster`;
 
 /** Empty: no metrics. The host is not used: the image sets `[::]`, and nodes without TLS would refuse to start. */
 function firstStatusPort(text: string): number | "" {
@@ -115,24 +114,6 @@ function firstStatusPort(text: string): number | "" {
   throw new InvalidArgumentError(
     `Use HOST:PORT, such as 127.0.0.1:9400, with a port up to ${65_535 - NODES_MAX}.`,
   );
-}
-
-async function dev(terminal: Terminal, command: Command, options: Options): Promise<void> {
-  const supervisor = new Supervisor();
-  try {
-    const fresh = options.fresh === true;
-    const { nodes, regions } = options;
-    const directory = openClusterDirectory(options.data, { nodes, regions, fresh });
-    try {
-      if (directory.regions === undefined)
-        warnOfIdleFlags(terminal, command, ["--delay"], "without --regions");
-      await runCluster(terminal, directory, supervisor, options);
-    } finally {
-      directory.release();
-    }
-  } finally {
-    supervisor.leave();
-  }
 }
 
 async function runCluster(
@@ -205,7 +186,7 @@ async function bringUp(
   directory: ClusterDirectory,
   supervisor: Supervisor,
   reporter: DevReporter,
-  { demo, tls }: { readonly demo?: true; readonly tls: CertificateFiles | undefined },
+  { demo, tls }: Pick<Options, "demo"> & { readonly tls: CertificateFiles | undefined },
 ): Promise<void> {
   const { stopAsked } = supervisor;
   // The demo reads what it has just written, so it stays in one region.

@@ -1,3 +1,4 @@
+import type { Command } from "@commander-js/extra-typings";
 import { toHex } from "@coterie/core";
 import {
   BucketMode,
@@ -5,50 +6,38 @@ import {
   type ReplicaView,
   type VersionView,
 } from "@coterie/wire";
-import type { Command } from "commander";
 import { CliError } from "../cli-error.ts";
 import { ClusterAdmin } from "../cluster/cluster-admin.ts";
-import { addClusterOptions, type ClusterOptions } from "../cluster/cluster-options.ts";
-import { type GroupOption, groupOption } from "../cluster/group-option.ts";
+import { addClusterOptions } from "../cluster/cluster-options.ts";
+import { groupOption } from "../cluster/group-option.ts";
 import { bucketToJson, encodingToText } from "../output/bucket-text.ts";
 import { keyFields } from "../output/key-value-text.ts";
 import { bytesToText } from "../output/table.ts";
-import { colors, print, programName, type Terminal } from "../output/terminal.ts";
+import { colors, print, printJson, type Terminal } from "../output/terminal.ts";
 import { visible } from "../output/visible.ts";
 
 export function define(command: Command, terminal: Terminal): void {
-  addClusterOptions(command.argument("<bucket>").argument("<key>").addOption(groupOption())).action(
-    (bucket: string, key: string, options: ClusterOptions & GroupOption) =>
-      explain(terminal, bucket, key, options),
-  );
-  const program = programName(terminal);
-  command.addHelpText(
-    "after",
-    `
-Examples:
-  ${program} explain carts alice
-  ${program} explain carts alice --json`,
-  );
+  const own = command.argument("<bucket>").argument("<key>").addOption(groupOption());
+  addClusterOptions(own).action(async (bucket, key, options) => {
+    const { group } = options;
+    const request = { bucket, ...keyFields(key, group) };
+    const response = await new ClusterAdmin(options)
+      .ask((admin, call) => admin.explainKey(request, call))
+      .catch((error: Error) => {
+        // A node of an earlier release sees only the empty field `key`.
+        if (key === "" || !error.message.endsWith("this one is empty")) throw error;
+        throw new CliError("invalid", "--group needs nodes of release 0.3.0 or later");
+      });
+    if (options.json) printJson(terminal, { group, key, ...explainToJson(response) });
+    else
+      printExplained(terminal, bucket, group === undefined ? key : `${group} / ${key}`, response);
+  });
 }
 
-async function explain(
-  terminal: Terminal,
-  bucket: string,
-  key: string,
-  options: ClusterOptions & GroupOption,
-): Promise<void> {
-  const { group } = options;
-  const request = { bucket, ...keyFields(key, group) };
-  const response = await new ClusterAdmin(options)
-    .ask((admin, call) => admin.explainKey(request, call))
-    .catch((error: Error) => {
-      // A node of an earlier release sees only the empty field `key`.
-      if (key === "" || !error.message.endsWith("this one is empty")) throw error;
-      throw new CliError("invalid", "--group needs nodes of release 0.3.0 or later");
-    });
-  if (options.json) print(terminal, JSON.stringify({ group, key, ...explainToJson(response) }));
-  else printExplained(terminal, bucket, group === undefined ? key : `${group} / ${key}`, response);
-}
+export const help = (program: string): string => `
+Examples:
+  ${program} explain carts alice
+  ${program} explain carts alice --json`;
 
 function explainToJson(response: ExplainKeyResponse) {
   return {

@@ -1,38 +1,46 @@
 import { once } from "node:events";
+import type { Command } from "@commander-js/extra-typings";
 import type { BucketInfo, RawBucket } from "@coterie/client";
-import type { Command } from "commander";
-import { CliError } from "../cli-error.ts";
 import { addReadOptions } from "../cluster/consistency-options.ts";
-import { type GroupOption, groupOption, inGroup } from "../cluster/group-option.ts";
-import { withStore } from "../cluster/with-store.ts";
-import { programName, type Terminal } from "../output/terminal.ts";
+import { groupOption, inGroup } from "../cluster/group-option.ts";
+import { withExistingBucket } from "../cluster/with-store.ts";
+import type { OptionsOf } from "../input/option-types.ts";
+import type { Terminal } from "../output/terminal.ts";
 import { writeUserFile } from "../output/user-file.ts";
 import { exportLine } from "../transfer/record.ts";
 import { printExported, secondsSince } from "../transfer/summary.ts";
 import { transferBar } from "../transfer/transfer-bar.ts";
-import {
-  addTransferOptions,
-  callOptionsOf,
-  type TransferOptions,
-} from "../transfer/transfer-options.ts";
-
-interface Options extends TransferOptions, GroupOption {}
+import { addTransferOptions, callOptionsOf } from "../transfer/transfer-options.ts";
 
 const STDOUT: readonly (string | undefined)[] = ["-", "/dev/stdout"];
 
-export function define(command: Command, terminal: Terminal): void {
-  addReadOptions(command)
+function declare(command: Command) {
+  const own = addReadOptions(command)
     .argument("<bucket>")
     .argument("[file]", "output file (default: stdout, which is also `-`)")
-    .addOption(groupOption("only the keys of this group"))
-    .action((bucket: string, file: string | undefined, options: Options) =>
-      exportBucket(terminal, bucket, STDOUT.includes(file) ? undefined : file, options),
-    );
-  addTransferOptions(command);
-  const program = programName(terminal);
-  command.addHelpText(
-    "after",
-    `
+    .addOption(groupOption("only the keys of this group"));
+  return addTransferOptions(own);
+}
+
+type Options = OptionsOf<typeof declare>;
+
+export function define(command: Command, terminal: Terminal): void {
+  declare(command).action(async (name, path, options) => {
+    const file = STDOUT.includes(path) ? undefined : path;
+    const beganMs = performance.now();
+    const records = await withExistingBucket(options, name, (bucket, info) => {
+      const source = { info, bucket: inGroup(bucket, options.group) };
+      return file === undefined
+        ? writeEntries(terminal, source, terminal.stdout, options)
+        : writeUserFile(file, (output) => writeEntries(terminal, source, output, options));
+    });
+    const summary = { records, failed: 0, seconds: secondsSince(beganMs) };
+    const to = file === undefined ? { ...terminal, stdout: terminal.stderr } : terminal;
+    printExported(to, summary, options.json === true);
+  });
+}
+
+export const help = (program: string): string => `
 Writes one line for each key: {"bucket","key","values","encodings","context"}, and "expiresAtMs" if a value expires.
 A key in a group also has "group", and its context is "groupContext".
 The first line also has "definition" if the bucket is not a default one. \`${program} import\` reads this format. The
@@ -43,31 +51,7 @@ JSON that parsing would change, such as 2.50 or 1e400, is written as a string wi
 
 Examples:
   ${program} export carts carts.ndjson
-  ${program} export carts | gzip > carts.ndjson.gz`,
-  );
-}
-
-async function exportBucket(
-  terminal: Terminal,
-  name: string,
-  file: string | undefined,
-  options: Options,
-): Promise<void> {
-  const beganMs = performance.now();
-  const records = await withStore(options, async (store) => {
-    const info = (await store.buckets()).find((bucket) => bucket.name === name);
-    if (info === undefined) {
-      throw new CliError("bucket_unknown", `there is no bucket "${name}"`);
-    }
-    const source = { info, bucket: inGroup(store.rawBucket(name), options.group) };
-    return file === undefined
-      ? writeEntries(terminal, source, terminal.stdout, options)
-      : writeUserFile(file, (output) => writeEntries(terminal, source, output, options));
-  });
-  const summary = { records, failed: 0, seconds: secondsSince(beganMs) };
-  const to = file === undefined ? { ...terminal, stdout: terminal.stderr } : terminal;
-  printExported(to, summary, options.json === true);
-}
+  ${program} export carts | gzip > carts.ndjson.gz`;
 
 interface Source {
   readonly info: BucketInfo;

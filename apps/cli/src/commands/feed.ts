@@ -1,32 +1,40 @@
 import { fstatSync, fsyncSync } from "node:fs";
+import type { Command } from "@commander-js/extra-typings";
 import { type BucketInfo, CoterieError, type RawBucket } from "@coterie/client";
-import type { Command } from "commander";
 import { CliError } from "../cli-error.ts";
 import { cliErrorOf } from "../cluster/client-error.ts";
 import { ClusterAdmin } from "../cluster/cluster-admin.ts";
-import {
-  addClusterOptions,
-  type ClusterOptions,
-  describeTimeout,
-} from "../cluster/cluster-options.ts";
+import { addClusterOptions, type ClusterOptions } from "../cluster/cluster-options.ts";
 import { withExistingBucket } from "../cluster/with-store.ts";
 import { onNewNodes } from "../cluster-backup/node-pool.ts";
 import { notEmpty } from "../input/not-empty.ts";
+import type { OptionsOf } from "../input/option-types.ts";
 import { ttl, ttlToText } from "../input/ttl.ts";
 import { note, print, programName, type Terminal } from "../output/terminal.ts";
 import { readCursorFile, writeCursorFile } from "../transfer/cursor-file.ts";
 import { exportLine } from "../transfer/record.ts";
 
-interface SetOptions extends ClusterOptions {
-  readonly keep?: number;
-}
-
-interface ReadOptions extends ClusterOptions {
-  readonly cursorFile: string;
-  readonly follow?: true;
-}
-
 const TIMEOUT_MS = 30_000;
+
+function declareRead(command: Command) {
+  const read = command
+    .command("read")
+    .description("print a line of JSON for each key that has changed since the last call")
+    .argument("<bucket>")
+    .requiredOption(
+      "--cursor-file <file>",
+      "keeps the position. If it does not exist, reading begins now",
+      notEmpty,
+    )
+    .option("--follow", "wait for further changes");
+  return addClusterOptions(
+    read,
+    TIMEOUT_MS,
+    "milliseconds without progress until it fails, or warns with --follow",
+  );
+}
+
+type ReadOptions = OptionsOf<typeof declareRead>;
 
 export function define(command: Command, terminal: Terminal): void {
   const enable = command
@@ -37,53 +45,37 @@ export function define(command: Command, terminal: Terminal): void {
       "--keep <duration>",
       "how long a reader may be away: 15m, 12h, 7d (default: as before, or 24h)",
       ttl,
-    )
-    .action((name: string, options: SetOptions) => setFeed(terminal, name, true, options));
-  addClusterOptions(enable, TIMEOUT_MS);
+    );
+  addClusterOptions(enable, TIMEOUT_MS).action((name, options) =>
+    setFeed(terminal, name, true, options, options.keep),
+  );
   const disable = command
     .command("disable")
     .description("stop recording; all cursors expire")
-    .argument("<bucket>")
-    .action((name: string, options: SetOptions) => setFeed(terminal, name, false, options));
-  addClusterOptions(disable, TIMEOUT_MS);
-  const read = command
-    .command("read")
-    .description("print a line of JSON for each key that has changed since the last call")
-    .argument("<bucket>")
-    .requiredOption(
-      "--cursor-file <file>",
-      "keeps the position. If it does not exist, reading begins now",
-      notEmpty,
-    )
-    .option("--follow", "wait for further changes")
-    .action((name: string, options: ReadOptions) =>
-      withExistingBucket(options, name, (bucket, info) =>
-        readFeed(terminal, bucket, info, options),
-      ),
-    );
-  describeTimeout(
-    addClusterOptions(read, TIMEOUT_MS),
-    "milliseconds without progress until it fails, or warns with --follow",
+    .argument("<bucket>");
+  addClusterOptions(disable, TIMEOUT_MS).action((name, options) =>
+    setFeed(terminal, name, false, options),
   );
-  const program = programName(terminal);
-  command.addHelpText(
-    "after",
-    `
+  declareRead(command).action((name, options) =>
+    withExistingBucket(options, name, (bucket, info) => readFeed(terminal, bucket, info, options)),
+  );
+}
+
+export const help = (program: string): string => `
 The lines are those of an export. A deleted key has no values. A key may come more than once.
 
 Examples:
   ${program} feed enable users --keep 7d
-  ${program} feed read users --cursor-file users.cursor --follow`,
-  );
-}
+  ${program} feed read users --cursor-file users.cursor --follow`;
 
 async function setFeed(
   terminal: Terminal,
   bucket: string,
   enabled: boolean,
-  options: SetOptions,
+  options: ClusterOptions,
+  keepMsAsked = 0,
 ): Promise<void> {
-  const request = { bucket, enabled, keepMs: options.keep ?? 0 };
+  const request = { bucket, enabled, keepMs: keepMsAsked };
   const { keepMs, changed, unheard } = await onNewNodes(
     () => new ClusterAdmin(options).command((admin, call) => admin.setFeed(request, call)),
     "keep a feed",

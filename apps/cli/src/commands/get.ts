@@ -1,16 +1,13 @@
+import type { Command } from "@commander-js/extra-typings";
 import type { RawRead } from "@coterie/client";
-import type { Command } from "commander";
 import { CliError } from "../cli-error.ts";
 import { bookmarkOption } from "../cluster/bookmark-file.ts";
-import { addClusterOptions, type ClusterOptions } from "../cluster/cluster-options.ts";
-import {
-  addReadOptions,
-  type ConsistencyOptions,
-  levelOf,
-} from "../cluster/consistency-options.ts";
+import { addClusterOptions } from "../cluster/cluster-options.ts";
+import { addReadOptions, levelOf } from "../cluster/consistency-options.ts";
 import { follow } from "../cluster/follow.ts";
-import { type GroupOption, groupOption, groupWords, inGroup } from "../cluster/group-option.ts";
+import { groupOption, groupWords, inGroup } from "../cluster/group-option.ts";
 import { withBucket } from "../cluster/with-store.ts";
+import type { OptionsOf } from "../input/option-types.ts";
 import { commandToPaste } from "../output/command-to-paste.ts";
 import {
   contextBytesToText,
@@ -19,21 +16,16 @@ import {
   valueToText,
 } from "../output/key-value-text.ts";
 import { receiptToJson, receiptToText } from "../output/receipt.ts";
-import { colors, note, print, programName, type Terminal } from "../output/terminal.ts";
+import { colors, note, print, type Terminal } from "../output/terminal.ts";
 import { visibleLines } from "../output/visible.ts";
-
-interface Options extends GroupOption, ClusterOptions, ConsistencyOptions {
-  readonly monotonic?: true;
-  readonly follow?: true;
-}
 
 interface Target {
   readonly bucket: string;
   readonly key: string;
 }
 
-export function define(command: Command, terminal: Terminal): void {
-  addReadOptions(command)
+function declare(command: Command) {
+  const own = addReadOptions(command)
     .argument("<bucket>")
     .argument("<key>")
     .option(
@@ -42,54 +34,53 @@ export function define(command: Command, terminal: Terminal): void {
     )
     .addOption(groupOption())
     .addOption(bookmarkOption())
-    .option("--follow", "print a line now and after each change, until Ctrl-C")
-    .action((bucket: string, key: string, options: Options) =>
-      get(terminal, { bucket, key }, options),
+    .option("--follow", "print a line now and after each change, until Ctrl-C");
+  return addClusterOptions(own);
+}
+
+type Options = OptionsOf<typeof declare>;
+
+export function define(command: Command, terminal: Terminal): void {
+  declare(command).action(async (name, key, options) => {
+    const target = { bucket: name, key };
+    const { r, monotonic } = options;
+    if (options.follow) {
+      const asked = { ...levelOf(options), r, monotonic };
+      return follow(
+        terminal,
+        options,
+        target.bucket,
+        (bucket, more) => inGroup(bucket, options.group).watch(target.key, { ...asked, ...more }),
+        options.json ? jsonOf : lineOf,
+      );
+    }
+    const found = await withBucket(options, target.bucket, (bucket, left) =>
+      inGroup(bucket, options.group).get(target.key, {
+        ...levelOf(options),
+        ...left(),
+        r,
+        monotonic,
+      }),
     );
-  addClusterOptions(command);
-  const program = programName(terminal);
-  command.addHelpText(
-    "after",
-    `
+    if (options.json) print(terminal, jsonOf(found));
+    else printText(terminal, target, options, found);
+    if (found.siblings.length === 0) {
+      throw new CliError(
+        "not_found",
+        `bucket ${target.bucket} has no ${keyInWords(target.key, options.group)}`,
+      );
+    }
+  });
+}
+
+export const help = (program: string): string => `
 The value goes to stdout, details about it to stderr. A file or a program gets exactly the stored bytes; a terminal
 shows control characters spelled out, as \\u001b. If concurrent writes left several values (siblings), all are listed,
 with the command that replaces them by one. Programs should use --json, which tells one value from a list.
 
 Examples:
   ${program} get carts alice
-  ${program} get carts alice --level all --json`,
-  );
-}
-
-async function get(terminal: Terminal, target: Target, options: Options): Promise<void> {
-  const { r, monotonic } = options;
-  if (options.follow) {
-    const asked = { ...levelOf(options), r, monotonic };
-    return follow(
-      terminal,
-      options,
-      target.bucket,
-      (bucket, more) => inGroup(bucket, options.group).watch(target.key, { ...asked, ...more }),
-      options.json ? jsonOf : lineOf,
-    );
-  }
-  const found = await withBucket(options, target.bucket, (bucket, left) =>
-    inGroup(bucket, options.group).get(target.key, {
-      ...levelOf(options),
-      ...left(),
-      r,
-      monotonic,
-    }),
-  );
-  if (options.json) print(terminal, jsonOf(found));
-  else printText(terminal, target, options, found);
-  if (found.siblings.length === 0) {
-    throw new CliError(
-      "not_found",
-      `bucket ${target.bucket} has no ${keyInWords(target.key, options.group)}`,
-    );
-  }
-}
+  ${program} get carts alice --level all --json`;
 
 function lineOf({ siblings }: RawRead): string {
   return siblings.length === 0 ? "(absent)" : siblings.map((each) => valueToText(each)).join("\t");

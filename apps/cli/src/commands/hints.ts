@@ -1,10 +1,10 @@
+import type { Command } from "@commander-js/extra-typings";
 import { decodeUtf8 } from "@coterie/core";
 import type { ListHintsResponse } from "@coterie/wire";
-import type { Command } from "commander";
 import { CliError } from "../cli-error.ts";
 import { clusterAddresses } from "../cluster/cluster-address.ts";
 import { ClusterAdmin } from "../cluster/cluster-admin.ts";
-import { addClusterOptions, type ClusterOptions } from "../cluster/cluster-options.ts";
+import { addClusterOptions } from "../cluster/cluster-options.ts";
 import {
   bytesToText,
   countToText,
@@ -12,7 +12,7 @@ import {
   quantityToText,
   table,
 } from "../output/table.ts";
-import { print, programName, type Terminal } from "../output/terminal.ts";
+import { print, printJson, type Terminal } from "../output/terminal.ts";
 import { visible } from "../output/visible.ts";
 
 /** Long, because the delivery of many hints takes time. */
@@ -21,31 +21,40 @@ const DRAIN_TIMEOUT_MS = 600_000;
 export function define(command: Command, terminal: Terminal): void {
   addClusterOptions(command.command("list", { isDefault: true }))
     .summary("list the hints that each node keeps")
-    .action((options: ClusterOptions) => list(terminal, options));
+    .action(async (options) => {
+      const response = await new ClusterAdmin(options).ask((admin, call) =>
+        admin.listHints({ limit: 0 }, call),
+      );
+      if (options.json) printJson(terminal, hintsToJson(response));
+      else printHints(terminal, response);
+    });
   addClusterOptions(command.command("drain"), DRAIN_TIMEOUT_MS)
     .summary("deliver the hints of the first node in --cluster now")
-    .action((options: ClusterOptions) => drain(terminal, options));
-  const program = programName(terminal);
-  command.addHelpText(
-    "after",
-    `
+    .action(async (options) => {
+      const [first] = clusterAddresses(options.cluster);
+      const { drained, waiting } = await new ClusterAdmin({ ...options, cluster: first }).command(
+        (admin, call) => admin.drainHints({}, call),
+      );
+      if (options.json) printJson(terminal, { drained, waiting });
+      else
+        print(terminal, `${countToText(drained)} hints delivered, ${countToText(waiting)} waiting`);
+      if (waiting === 0) return;
+      const cure = "start these replicas, and run this again before you remove the node";
+      throw new CliError(
+        "unavailable",
+        `${quantityToText(waiting, "hint")} cannot be delivered, because a replica does not take them: ${cure}`,
+      );
+    });
+}
+
+export const help = (program: string): string => `
 A hint is a write that a replica missed. Another node keeps it until all replicas have it.
 Nodes deliver hints automatically; \`drain\` does it now and waits for the end. Its exit code is 0 only if the node keeps
 no hints any more, so another command may follow after &&.
 
 Examples:
   ${program} hints
-  ${program} hints drain --cluster 127.0.0.1:7401`,
-  );
-}
-
-async function list(terminal: Terminal, options: ClusterOptions): Promise<void> {
-  const response = await new ClusterAdmin(options).ask((admin, call) =>
-    admin.listHints({ limit: 0 }, call),
-  );
-  if (options.json) print(terminal, JSON.stringify(hintsToJson(response)));
-  else printHints(terminal, response);
-}
+  ${program} hints drain --cluster 127.0.0.1:7401`;
 
 function hintsToJson({ hints, nodes }: ListHintsResponse) {
   return {
@@ -94,19 +103,4 @@ function keyToText(key: Uint8Array): string {
   } catch {
     return `base64:${Buffer.from(key).toString("base64")}`;
   }
-}
-
-async function drain(terminal: Terminal, options: ClusterOptions): Promise<void> {
-  const [first] = clusterAddresses(options.cluster);
-  const { drained, waiting } = await new ClusterAdmin({ ...options, cluster: first }).command(
-    (admin, call) => admin.drainHints({}, call),
-  );
-  if (options.json) print(terminal, JSON.stringify({ drained, waiting }));
-  else print(terminal, `${countToText(drained)} hints delivered, ${countToText(waiting)} waiting`);
-  if (waiting === 0) return;
-  const cure = "start these replicas, and run this again before you remove the node";
-  throw new CliError(
-    "unavailable",
-    `${quantityToText(waiting, "hint")} cannot be delivered, because a replica does not take them: ${cure}`,
-  );
 }

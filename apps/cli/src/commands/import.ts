@@ -1,52 +1,30 @@
 import { createReadStream } from "node:fs";
 import { stat } from "node:fs/promises";
+import { type Command, Option } from "@commander-js/extra-typings";
 import type { RawBucket, Store } from "@coterie/client";
-import { type Command, Option } from "commander";
 import { CliError } from "../cli-error.ts";
 import { ClusterAdmin } from "../cluster/cluster-admin.ts";
 import { addWriteOptions, levelOf, readForWrite } from "../cluster/consistency-options.ts";
-import { type GroupOption, groupOption } from "../cluster/group-option.ts";
+import { groupOption } from "../cluster/group-option.ts";
 import { withStore } from "../cluster/with-store.ts";
+import type { OptionsOf } from "../input/option-types.ts";
 import { ttl } from "../input/ttl.ts";
 import { valueToJson } from "../output/key-value-text.ts";
-import { note, print, programName, type Terminal } from "../output/terminal.ts";
+import { note, print, type Terminal } from "../output/terminal.ts";
 import { visible } from "../output/visible.ts";
 import { StopSignal } from "../process/stop-signal.ts";
-import { CELL_SYNTAXES, type CellSyntax } from "../transfer/cell-syntax.ts";
+import { CELL_SYNTAXES } from "../transfer/cell-syntax.ts";
 import { BEGINNING, Checkpoint, type Progress } from "../transfer/checkpoint.ts";
 import { type Conflicts, ContestedKeys } from "../transfer/contested-keys.ts";
 import { importLines, type LineOutcome, placeOf } from "../transfer/import-lines.ts";
 import { ImportTally } from "../transfer/import-tally.ts";
 import { makeExportedBucket } from "../transfer/make-exported-bucket.ts";
-import {
-  FORMATS,
-  type Format,
-  type Records,
-  readRecords,
-  unitOf,
-} from "../transfer/read-records.ts";
+import { FORMATS, type Records, readRecords, unitOf } from "../transfer/read-records.ts";
 import { parseLine } from "../transfer/record.ts";
 import { intoGroup, type RecordShape } from "../transfer/record-shape.ts";
 import { conflictsText, printImported, secondsSince } from "../transfer/summary.ts";
 import { type TransferBar, transferBar } from "../transfer/transfer-bar.ts";
-import {
-  addTransferOptions,
-  callOptionsOf,
-  type TransferOptions,
-} from "../transfer/transfer-options.ts";
-
-interface Options extends TransferOptions, GroupOption {
-  readonly groupField?: string;
-  readonly key?: readonly string[];
-  readonly keySeparator: string;
-  readonly value?: string;
-  readonly format?: Format;
-  readonly cells?: CellSyntax;
-  readonly encoding?: string;
-  readonly ttl?: number;
-  readonly replace?: true;
-  readonly dryRun?: true;
-}
+import { addTransferOptions, callOptionsOf } from "../transfer/transfer-options.ts";
 
 const KEY_SEPARATOR = "/";
 const SAVE_EVERY_MS = 1_000;
@@ -55,8 +33,8 @@ const SHOWN_MAX = 100;
 /** Number of records that a dry run shows. */
 const PREVIEWED_MAX = 5;
 
-export function define(command: Command, terminal: Terminal): void {
-  addWriteOptions(command)
+function declare(command: Command) {
+  const own = addWriteOptions(command)
     .argument("<bucket>", "bucket; its first use creates it with default settings")
     .argument(
       "<file>",
@@ -90,17 +68,21 @@ export function define(command: Command, terminal: Terminal): void {
     )
     .option("--encoding <name>", "encoding of a file that is not Unicode, such as windows-1252")
     .option("--replace", "replace existing values of a key instead of keeping both")
-    .option("--dry-run", "read the whole file and show the first records, but write nothing")
-    .action((bucket: string, file: string, options: Options) =>
-      options.dryRun === true
-        ? tryOut(terminal, bucket, file, options)
-        : importFile(terminal, bucket, file, options),
-    );
-  addTransferOptions(command);
-  const program = programName(terminal);
-  command.addHelpText(
-    "after",
-    `
+    .option("--dry-run", "read the whole file and show the first records, but write nothing");
+  return addTransferOptions(own);
+}
+
+type Options = OptionsOf<typeof declare>;
+
+export function define(command: Command, terminal: Terminal): void {
+  declare(command).action((bucket, file, options) =>
+    options.dryRun === true
+      ? tryOut(terminal, bucket, file, options)
+      : importFile(terminal, bucket, file, options),
+  );
+}
+
+export const help = (program: string): string => `
 Cells of a table are stored as text, so 007 stays 007. Of several records with one key, the last one wins in buckets of mode
 lww and with --replace, and ordinary buckets keep all. To import the same file again in the same way changes nothing: records
 that were deleted or replaced since are skipped and counted, and --replace brings them back. An import that was stopped
@@ -119,9 +101,7 @@ Examples:
   ${program} import cities cities.ndjson --key country --key id
   ${program} import messages chat.csv --group-field room --key time
   ${program} export carts carts.ndjson && ${program} import carts carts.ndjson
-  curl -s https://example.com/dump.gz | ${program} import events - --key _id`,
-  );
-}
+  curl -s https://example.com/dump.gz | ${program} import events - --key _id`;
 
 async function importFile(
   terminal: Terminal,

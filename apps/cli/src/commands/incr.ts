@@ -1,24 +1,40 @@
+import { type Command, InvalidArgumentError } from "@commander-js/extra-typings";
 import { counter } from "@coterie/client";
-import { type Command, InvalidArgumentError } from "commander";
 import { levelOf } from "../cluster/consistency-options.ts";
 import { inGroup } from "../cluster/group-option.ts";
-import { addTypedOptions, type TypedOptions, ValueAt } from "../cluster/typed-options.ts";
+import { addTypedOptions, ValueAt } from "../cluster/typed-options.ts";
 import { withFailFastStore } from "../cluster/with-store.ts";
 import { ttl } from "../input/ttl.ts";
-import { programName, type Terminal } from "../output/terminal.ts";
+import type { Terminal } from "../output/terminal.ts";
 import { printWritten } from "../output/write-result.ts";
 
 export function define(command: Command, terminal: Terminal): void {
   addTypedOptions(command, "counter")
     .argument("[by]", "whole number to add; write a negative one after --", wholeNumber, 1)
     .option("--ttl <duration>", "count in fixed windows of this length: 1s, 1m, 1h, 1d", ttl)
-    .action((bucket: string, key: string, by: number, options: TypedOptions) =>
-      increment(terminal, { bucket, key, by }, options),
-    );
-  const program = programName(terminal);
-  command.addHelpText(
-    "after",
-    `
+    .action(async (bucket, key, by, options) => {
+      const at = new ValueAt(counter(), options);
+      const { w, ttl: ttlMs } = options;
+      const written = await withFailFastStore(options, (store, left) =>
+        inGroup(store.bucket(bucket, { type: at.type }), options.group).updateAndGet(
+          key,
+          (changes) => at.changesOf(changes).increment(by),
+          {
+            ...levelOf(options),
+            ...left(),
+            w,
+            ttlMs,
+          },
+        ),
+      );
+      // A copy has no `value` if the node has told none, as to a user who may only write.
+      const { value } = { ...written };
+      const count = value === undefined ? undefined : at.valueIn(value);
+      printWritten(terminal, options.json === true, "counted", written, count);
+    });
+}
+
+export const help = (program: string): string => `
 All increments count, also those that are made at the same time, or while nodes cannot reach one another. The first use
 creates the bucket, with mode types. If the answer is lost (exit code 5), the increment may have counted: read the counter
 before you repeat it.
@@ -28,37 +44,10 @@ Examples:
   ${program} incr stock apples -- -12
   ${program} incr posts p1 --field likes
   ${program} incr calls alice --ttl 1m
-  ${program} get hits /home`,
-  );
-}
+  ${program} get hits /home`;
 
 function wholeNumber(text: string): number {
   const value = Number(text);
   if (text.trim() !== "" && Number.isSafeInteger(value)) return value;
   throw new InvalidArgumentError("It must be a whole number.");
-}
-
-async function increment(
-  terminal: Terminal,
-  { bucket, key, by }: { bucket: string; key: string; by: number },
-  options: TypedOptions,
-): Promise<void> {
-  const at = new ValueAt(counter(), options);
-  const { w, ttl: ttlMs } = options;
-  const written = await withFailFastStore(options, (store, left) =>
-    inGroup(store.bucket(bucket, { type: at.type }), options.group).updateAndGet(
-      key,
-      (changes) => at.changesOf(changes).increment(by),
-      {
-        ...levelOf(options),
-        ...left(),
-        w,
-        ttlMs,
-      },
-    ),
-  );
-  // A copy has no `value` if the node has told none, as to a user who may only write.
-  const { value } = { ...written };
-  const count = value === undefined ? undefined : at.valueIn(value);
-  printWritten(terminal, options.json === true, "counted", written, count);
 }

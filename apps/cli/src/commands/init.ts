@@ -1,17 +1,12 @@
+import type { Command } from "@commander-js/extra-typings";
 import { toHex } from "@coterie/core";
 import { resolveConfig } from "@coterie/storage-node/config";
-import type { Command } from "commander";
 import { CliError } from "../cli-error.ts";
 import { clusterAddresses } from "../cluster/cluster-address.ts";
 import { ClusterAdmin } from "../cluster/cluster-admin.ts";
-import { addClusterOptions, type ClusterOptions } from "../cluster/cluster-options.ts";
+import { addClusterOptions } from "../cluster/cluster-options.ts";
 import { notEmpty } from "../input/not-empty.ts";
-import { note, print, programName, type Terminal } from "../output/terminal.ts";
-
-interface Options extends ClusterOptions {
-  readonly owners?: string;
-  readonly partitions?: string;
-}
+import { note, print, printJson, type Terminal } from "../output/terminal.ts";
 
 /** Long, because nodes in distant regions connect to one another several times. */
 const TIMEOUT_MS = 45_000;
@@ -28,11 +23,49 @@ export function define(command: Command, terminal: Terminal): void {
       "number of partitions, a power of two that can never change (default: 1024)",
       notEmpty,
     )
-    .action((options: Options) => init(terminal, options));
-  const program = programName(terminal);
-  command.addHelpText(
-    "after",
-    `
+    .action(async (options) => {
+      const { owners, partitions } = options;
+      const members = clusterAddresses(options.cluster);
+      // These are the settings of `node --init`, so the same checks are used.
+      const resolved = resolveConfig({
+        flags: { init: "true", ...(owners && { owners }), ...(partitions && { partitions }) },
+        environment: {},
+      });
+      if (resolved.type === "invalid") throw new CliError("usage", resolved.problems.join("; "));
+      const { config } = resolved;
+      // An older node would ignore the field `region`, and create a cluster without regions. It refuses these ids.
+      const marked = config.owners.map((each) =>
+        each.region ? { ...each, id: `${each.id}@${each.region}` } : each,
+      );
+      const request = { members, owners: marked, partitions: config.partitions };
+      // Always asks the first node only. Two nodes that were asked at the same time would not know of each other.
+      const [first] = members;
+      const cluster = new ClusterAdmin({ ...options, cluster: first! });
+      await cluster.untilAnswered(() => {
+        if (!options.json) note(terminal, `waiting for ${first}, which does not answer yet`);
+      });
+      const founded = await cluster
+        .ask((admin, call) => admin.foundCluster(request, call))
+        .catch((error: unknown) => {
+          const isOlder =
+            error instanceof CliError &&
+            marked.some(({ id, region }) => region && error.message.includes(id));
+          throw isOlder
+            ? new CliError(
+                "usage",
+                `regions need release 0.3.0 on all nodes, and ${first} has an older one`,
+              )
+            : error;
+        });
+      const clusterId = toHex(founded.clusterId);
+      const { existed } = founded;
+      if (options.json) return printJson(terminal, { clusterId, owners: founded.owners, existed });
+      const what = existed ? "already belongs to a cluster" : "has created a cluster";
+      print(terminal, `${first} ${what}: ${clusterId}, owned by ${founded.owners.join(", ")}`);
+    });
+}
+
+export const help = (program: string): string => `
 Start all nodes, each with --join and the addresses of the others. They wait. Run this command once, with the addresses of
 all. It waits for nodes that are still starting, and until the owners have joined, up to --timeout-ms. To run it again does no
 harm: an existing cluster is not changed.
@@ -42,50 +75,4 @@ Each node needs a terminal of its own:
   ${program} node --id n1 --listen 127.0.0.1:7400 --data ./n1 --join 127.0.0.1:7401,127.0.0.1:7402
   ${program} node --id n2 --listen 127.0.0.1:7401 --data ./n2 --join 127.0.0.1:7400,127.0.0.1:7402
   ${program} node --id n3 --listen 127.0.0.1:7402 --data ./n3 --join 127.0.0.1:7400,127.0.0.1:7401
-  ${program} init --cluster 127.0.0.1:7400,127.0.0.1:7401,127.0.0.1:7402`,
-  );
-}
-
-async function init(terminal: Terminal, options: Options): Promise<void> {
-  const { owners, partitions } = options;
-  const members = clusterAddresses(options.cluster);
-  // These are the settings of `node --init`, so the same checks are used.
-  const resolved = resolveConfig({
-    flags: { init: "true", ...(owners && { owners }), ...(partitions && { partitions }) },
-    environment: {},
-  });
-  if (resolved.type === "invalid") throw new CliError("usage", resolved.problems.join("; "));
-  const { config } = resolved;
-  // An older node would ignore the field `region`, and create a cluster without regions. It refuses these ids.
-  const marked = config.owners.map((each) =>
-    each.region ? { ...each, id: `${each.id}@${each.region}` } : each,
-  );
-  const request = { members, owners: marked, partitions: config.partitions };
-  // Always asks the first node only. Two nodes that were asked at the same time would not know of each other.
-  const [first] = members;
-  const cluster = new ClusterAdmin({ ...options, cluster: first! });
-  await cluster.untilAnswered(() => {
-    if (!options.json) note(terminal, `waiting for ${first}, which does not answer yet`);
-  });
-  const founded = await cluster
-    .ask((admin, call) => admin.foundCluster(request, call))
-    .catch((error: unknown) => {
-      const isOlder =
-        error instanceof CliError &&
-        marked.some(({ id, region }) => region && error.message.includes(id));
-      throw isOlder
-        ? new CliError(
-            "usage",
-            `regions need release 0.3.0 on all nodes, and ${first} has an older one`,
-          )
-        : error;
-    });
-  const clusterId = toHex(founded.clusterId);
-  const { existed } = founded;
-  if (options.json) {
-    print(terminal, JSON.stringify({ clusterId, owners: founded.owners, existed }));
-    return;
-  }
-  const what = existed ? "already belongs to a cluster" : "has created a cluster";
-  print(terminal, `${first} ${what}: ${clusterId}, owned by ${founded.owners.join(", ")}`);
-}
+  ${program} init --cluster 127.0.0.1:7400,127.0.0.1:7401,127.0.0.1:7402`;

@@ -1,44 +1,58 @@
 import { once } from "node:events";
+import type { Command } from "@commander-js/extra-typings";
 import type { LiveKey } from "@coterie/client";
-import type { Command } from "commander";
 import { CliError } from "../cli-error.ts";
 import { wholeNumber } from "../cluster/cluster-options.ts";
 import { addReadOptions, readOptionWords } from "../cluster/consistency-options.ts";
-import { type GroupOption, groupOption, groupWords, inGroup } from "../cluster/group-option.ts";
+import { groupOption, groupWords, inGroup } from "../cluster/group-option.ts";
 import { withExistingBucket } from "../cluster/with-store.ts";
 import { commandToPaste } from "../output/command-to-paste.ts";
-import { note, print, programName, type Terminal } from "../output/terminal.ts";
+import { note, print, type Terminal } from "../output/terminal.ts";
 import { visible } from "../output/visible.ts";
 import { keyToJson } from "../transfer/record.ts";
-import {
-  addTransferOptions,
-  callOptionsOf,
-  type TransferOptions,
-} from "../transfer/transfer-options.ts";
-
-interface Options extends TransferOptions, GroupOption {
-  readonly prefix?: string;
-  readonly limit?: number;
-  readonly after?: string;
-  readonly afterGroup?: string;
-}
+import { addTransferOptions, callOptionsOf } from "../transfer/transfer-options.ts";
 
 const LIMIT_MAX = 1_000_000_000;
 
 export function define(command: Command, terminal: Terminal): void {
-  addReadOptions(command)
+  const own = addReadOptions(command)
     .argument("<bucket>")
     .option("--prefix <text>", "keys that begin with it")
     .option("--limit <n>", "maximum number of keys (default: all)", wholeNumber(1, LIMIT_MAX))
     .option("--after <key>", "go on after this key, the last of the page before")
     .option("--after-group <name>", "group of that key, in the listing of a whole bucket")
-    .addOption(groupOption("only the keys of this group, in their order").conflicts("afterGroup"))
-    .action((bucket: string, options: Options) => list(terminal, bucket, options));
-  addTransferOptions(command);
-  const program = programName(terminal);
-  command.addHelpText(
-    "after",
-    `
+    .addOption(groupOption("only the keys of this group, in their order").conflicts("afterGroup"));
+  addTransferOptions(own).action(async (name, options) => {
+    const { group, prefix, limit, after, afterGroup, r, concurrency } = options;
+    if (afterGroup !== undefined && after === undefined) {
+      throw new CliError("usage", "--after-group is the group of the key in --after: give both");
+    }
+    const last = await withExistingBucket(options, name, async (bucket) => {
+      const range = { ...callOptionsOf(options), prefix, limit, after, afterGroup, r, concurrency };
+      let last: LiveKey | undefined;
+      let listed = 0;
+      for await (const key of inGroup(bucket, group).keys(range)) {
+        if (!show(terminal, key, options.json === true)) await once(terminal.stdout, "drain");
+        last = key;
+        listed++;
+      }
+      return listed === limit ? last : undefined;
+    });
+    if (last === undefined || options.json) return;
+    if (partsOf(last).some((part) => typeof keyToJson(part) !== "string")) return;
+    const page = prefix === undefined ? [] : ["--prefix", prefix];
+    const strength = readOptionWords(options);
+    const rest = ["--limit", String(limit), "--after", last.key];
+    if (last.group !== undefined) rest.push("--after-group", last.group);
+    const flags = [...groupWords(group), ...page, ...strength, ...rest];
+    note(
+      terminal,
+      `There may be more:\n  ${commandToPaste(terminal, ["keys", name], options, flags)}`,
+    );
+  });
+}
+
+export const help = (program: string): string => `
 One live key a line. The order is that of the keys' hashes, and stays the same. With --json each line is {"key"}, where a
 key that is not UTF-8 is {"base64"}. Keys are spread over all nodes by hash, so that every partition is looked through,
 also for a prefix, and each key that fits is read: it costs about as much as reading those values.
@@ -48,38 +62,7 @@ Without --group, a key that is in a group follows the name of that group and a t
 Examples:
   ${program} keys carts
   ${program} keys users --prefix user: --limit 100
-  ${program} keys users --prefix user: --limit 100 --after user:4711`,
-  );
-}
-
-async function list(terminal: Terminal, name: string, options: Options): Promise<void> {
-  const { group, prefix, limit, after, afterGroup, r, concurrency } = options;
-  if (afterGroup !== undefined && after === undefined) {
-    throw new CliError("usage", "--after-group is the group of the key in --after: give both");
-  }
-  const last = await withExistingBucket(options, name, async (bucket) => {
-    const range = { ...callOptionsOf(options), prefix, limit, after, afterGroup, r, concurrency };
-    let last: LiveKey | undefined;
-    let listed = 0;
-    for await (const key of inGroup(bucket, group).keys(range)) {
-      if (!show(terminal, key, options.json === true)) await once(terminal.stdout, "drain");
-      last = key;
-      listed++;
-    }
-    return listed === limit ? last : undefined;
-  });
-  if (last === undefined || options.json) return;
-  if (partsOf(last).some((part) => typeof keyToJson(part) !== "string")) return;
-  const page = prefix === undefined ? [] : ["--prefix", prefix];
-  const strength = readOptionWords(options);
-  const rest = ["--limit", String(limit), "--after", last.key];
-  if (last.group !== undefined) rest.push("--after-group", last.group);
-  const flags = [...groupWords(group), ...page, ...strength, ...rest];
-  note(
-    terminal,
-    `There may be more:\n  ${commandToPaste(terminal, ["keys", name], options, flags)}`,
-  );
-}
+  ${program} keys users --prefix user: --limit 100 --after user:4711`;
 
 /**
  * Programs get the bytes of the key. People get text without characters that control the terminal. False if the caller

@@ -1,16 +1,11 @@
 import { readFileSync } from "node:fs";
-import type { Command } from "commander";
+import type { Command } from "@commander-js/extra-typings";
 import { CliError } from "../cli-error.ts";
 import { wholeNumber } from "../cluster/cluster-options.ts";
 import { onUserFiles } from "../data-files.ts";
-import { programName, type Terminal } from "../output/terminal.ts";
+import type { Terminal } from "../output/terminal.ts";
 import { servePages } from "../pages/page-server.ts";
 import { isRun } from "../simulate/run-file.ts";
-
-interface Options {
-  readonly port: number;
-  readonly open: boolean;
-}
 
 const PORT = 7480;
 
@@ -19,11 +14,29 @@ export function define(command: Command, terminal: Terminal): void {
     .argument("[what]", "a file that “simulate” has written, or the address of somebody else's lab")
     .option("--port <port>", "port on 127.0.0.1. 0 picks a free one", wholeNumber(0, 65_535), PORT)
     .option("--no-open", "do not open the browser")
-    .action((what: string | undefined, options: Options) => lab(terminal, what, options));
-  const program = programName(terminal);
-  command.addHelpText(
-    "after",
-    `
+    .action(async (what, options) => {
+      const hash = what === undefined ? -1 : what.indexOf("#");
+      if (what === undefined || hash >= 0) {
+        const files = ["index.html", "lab.css", "lab.js"];
+        const place = { ...options, hash: hash < 0 ? "" : what!.slice(hash) };
+        return servePages(terminal, place, { index: "index.html", files });
+      }
+      const text = await onUserFiles("the run cannot be read", async () =>
+        readFileSync(what, "utf8"),
+      );
+      if (!isRun(text)) {
+        throw new CliError(
+          "usage",
+          `${what} is no run that “simulate” of this release has written`,
+        );
+      }
+      const files = ["run.html", "run.css", "run.js"];
+      const answers = { "run.json": async () => JSON.parse(text) };
+      return servePages(terminal, options, { index: "run.html", files, answers });
+    });
+}
+
+export const help = (program: string): string => `
 The page has a cluster of its own: the code of the node, in virtual time, inside the browser. It needs no running
 node and no network, and changes no data. Ctrl-C stops the server.
 
@@ -33,22 +46,4 @@ shows the run moment by moment.
 Examples:
   ${program} lab
   ${program} lab .coterie/runs/seed-7.json
-  ${program} lab --no-open --port 8080`,
-  );
-}
-
-async function lab(terminal: Terminal, what: string | undefined, options: Options): Promise<void> {
-  const hash = what === undefined ? -1 : what.indexOf("#");
-  if (what === undefined || hash >= 0) {
-    const files = ["index.html", "lab.css", "lab.js"];
-    const place = { ...options, hash: hash < 0 ? "" : what!.slice(hash) };
-    return servePages(terminal, place, { index: "index.html", files });
-  }
-  const text = await onUserFiles("the run cannot be read", async () => readFileSync(what, "utf8"));
-  if (!isRun(text)) {
-    throw new CliError("usage", `${what} is no run that “simulate” of this release has written`);
-  }
-  const files = ["run.html", "run.css", "run.js"];
-  const answers = { "run.json": async () => JSON.parse(text) };
-  return servePages(terminal, options, { index: "run.html", files, answers });
-}
+  ${program} lab --no-open --port 8080`;

@@ -2,30 +2,19 @@ import { once } from "node:events";
 import { hostname } from "node:os";
 import { basename } from "node:path";
 import process from "node:process";
+import type { Command } from "@commander-js/extra-typings";
 import type { LockHolder } from "@coterie/client";
-import type { Command } from "commander";
 import { CliError, CommandExit } from "../cli-error.ts";
-import {
-  addClusterOptions,
-  type ClusterOptions,
-  describeTimeout,
-  wholeNumber,
-} from "../cluster/cluster-options.ts";
+import { addClusterOptions, wholeNumber } from "../cluster/cluster-options.ts";
 import { withStore } from "../cluster/with-store.ts";
 import { warnOfIdleFlags } from "../input/idle-flags.ts";
+import type { OptionsOf } from "../input/option-types.ts";
 import { ttl } from "../input/ttl.ts";
-import { note, programName, type Terminal } from "../output/terminal.ts";
+import { note, type Terminal } from "../output/terminal.ts";
 import { visible } from "../output/visible.ts";
 import { GuardedJob } from "../process/guarded-job.ts";
 
-interface Options extends ClusterOptions {
-  readonly ttl: number;
-  /** False: `--no-wait`. */
-  readonly wait: number | boolean;
-  readonly about?: string;
-  readonly conflictExitCode?: number;
-}
-
+const START_TIMEOUT_MS = 5_000;
 const TTL_MS = 10_000;
 /**
  * When the lock can no longer be relied on, a tenth of `--ttl` is left until others may have it. The command gets most
@@ -33,8 +22,8 @@ const TTL_MS = 10_000;
  */
 const GRACE_SHARE = 0.07;
 
-export function define(command: Command, terminal: Terminal): void {
-  command
+function declare(command: Command) {
+  const own = command
     .argument("<name>", "name of the lock")
     .argument("<command...>", "what to run while this machine has the lock; write it after `--`")
     .option(
@@ -54,24 +43,72 @@ export function define(command: Command, terminal: Terminal): void {
       "exit code if somebody else has the lock (default: 4)",
       wholeNumber(0, 255),
     )
-    .option("--about <text>", "what others see of the holder (default: host, process, program)")
-    .action((name: string, words: readonly string[], options: Options) => {
-      if ((options.wait ?? true) === true) {
-        warnOfIdleFlags(
-          terminal,
-          command,
-          ["--conflict-exit-code"],
-          "without --wait or --no-wait: the command waits until it has the lock",
-        );
-      }
-      return lock(terminal, name, words, options);
+    .option("--about <text>", "what others see of the holder (default: host, process, program)");
+  return addClusterOptions(
+    own,
+    START_TIMEOUT_MS,
+    "time in which the cluster must answer at the start, in milliseconds",
+  );
+}
+
+type Options = OptionsOf<typeof declare>;
+
+export function define(command: Command, terminal: Terminal): void {
+  declare(command).action(async (name, words, options) => {
+    if (options.wait === undefined) {
+      warnOfIdleFlags(
+        terminal,
+        command,
+        ["--conflict-exit-code"],
+        "without --wait or --no-wait: the command waits until it has the lock",
+      );
+    }
+    const { wait, timeoutMs } = options;
+    const job = new GuardedJob({
+      isAtTerminal: terminal.stdin.isTTY === true,
+      graceMs: options.ttl * GRACE_SHARE,
+      onStop: (why) => tellLost(terminal, why, options),
+      onLeftOver: (pids, isWaitedFor) => tellLeftOver(terminal, pids, isWaitedFor, options),
     });
-  addClusterOptions(command);
-  describeTimeout(command, "time in which the cluster must answer at the start, in milliseconds");
-  const program = programName(terminal);
-  command.addHelpText(
-    "after",
-    `
+    const { interrupted } = job;
+    const onRenew = (validMs: number): void => job.extend(validMs);
+    const about = options.about ?? `${hostname()}, process ${process.pid} (${basename(words[0]!)})`;
+    const waitMs = wait === false ? 0 : wait;
+    const onWait = (holder: LockHolder): void => tellWait(terminal, name, holder, options);
+    try {
+      await withStore(
+        options,
+        async (store) => {
+          const claim = { ttlMs: options.ttl, about, waitMs, onWait, onRenew, signal: interrupted };
+          const held = await store.lock(name, claim).catch((error) => {
+            if (interrupted.aborted) throw new CommandExit(interrupted.reason);
+            // Only the write that takes the lock is in doubt. It is certain that the command has not run.
+            if (error.inDoubt) {
+              const text = `the cluster did not confirm lock "${visible(name)}" in time, and the command did not run: try again`;
+              throw new CliError("unavailable", text);
+            }
+            const { conflictExitCode: exitCode } = options;
+            if (exitCode === undefined || error.code !== "LOCKED") throw error;
+            throw new CliError("locked", error.message, { exitCode });
+          });
+          held.signal.addEventListener("abort", () => job.stop(held.signal.reason.message));
+          try {
+            throw new CommandExit(await job.run(words, { COTERIE_TOKEN: String(held.token) }));
+          } finally {
+            // The cluster may be away for as long as the lock lasts. Then a signal ends the wait, and the lock ends by
+            // itself.
+            await Promise.race([held.release(), once(interrupted, "abort")]);
+          }
+        },
+        { connectTimeoutMs: timeoutMs, timeoutMs },
+      );
+    } finally {
+      job.close();
+    }
+  });
+}
+
+export const help = (program: string): string => `
 Runs a command on one machine at a time. The exit code is that of the command. Exit code 4: the command did not run,
 because somebody else has the lock or the cluster does not answer. --conflict-exit-code tells the two apart.
 
@@ -85,59 +122,7 @@ late. Only a fence stops its writes: the command finds it in COTERIE_TOKEN.
 Examples:
   ${program} lock nightly-report --ttl 10s -- ./make-report.sh
   ${program} lock nightly-report --no-wait -- ./make-report.sh      from cron on every machine
-  ${program} lock backup -- sh -c '${program} put reports last "$(date)" --fence $COTERIE_TOKEN'`,
-  );
-}
-
-async function lock(
-  terminal: Terminal,
-  name: string,
-  words: readonly string[],
-  options: Options,
-): Promise<void> {
-  const { wait, timeoutMs } = options;
-  const job = new GuardedJob({
-    isAtTerminal: terminal.stdin.isTTY === true,
-    graceMs: options.ttl * GRACE_SHARE,
-    onStop: (why) => tellLost(terminal, why, options),
-    onLeftOver: (pids, isWaitedFor) => tellLeftOver(terminal, pids, isWaitedFor, options),
-  });
-  const { interrupted } = job;
-  const onRenew = (validMs: number): void => job.extend(validMs);
-  const about = options.about ?? `${hostname()}, process ${process.pid} (${basename(words[0]!)})`;
-  const waitMs = wait === false ? 0 : wait === true ? undefined : wait;
-  const onWait = (holder: LockHolder): void => tellWait(terminal, name, holder, options);
-  try {
-    await withStore(
-      options,
-      async (store) => {
-        const claim = { ttlMs: options.ttl, about, waitMs, onWait, onRenew, signal: interrupted };
-        const held = await store.lock(name, claim).catch((error) => {
-          if (interrupted.aborted) throw new CommandExit(interrupted.reason);
-          // Only the write that takes the lock is in doubt. It is certain that the command has not run.
-          if (error.inDoubt) {
-            const text = `the cluster did not confirm lock "${visible(name)}" in time, and the command did not run: try again`;
-            throw new CliError("unavailable", text);
-          }
-          const { conflictExitCode: exitCode } = options;
-          if (exitCode === undefined || error.code !== "LOCKED") throw error;
-          throw new CliError("locked", error.message, { exitCode });
-        });
-        held.signal.addEventListener("abort", () => job.stop(held.signal.reason.message));
-        try {
-          throw new CommandExit(await job.run(words, { COTERIE_TOKEN: String(held.token) }));
-        } finally {
-          // The cluster may be away for as long as the lock lasts. Then a signal ends the wait, and the lock ends by
-          // itself.
-          await Promise.race([held.release(), once(interrupted, "abort")]);
-        }
-      },
-      { connectTimeoutMs: timeoutMs, timeoutMs },
-    );
-  } finally {
-    job.close();
-  }
-}
+  ${program} lock backup -- sh -c '${program} put reports last "$(date)" --fence $COTERIE_TOKEN'`;
 
 function tellWait(
   terminal: Terminal,

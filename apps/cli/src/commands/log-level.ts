@@ -1,70 +1,56 @@
+import { Argument, type Command } from "@commander-js/extra-typings";
 import type { NodeLogLevel } from "@coterie/wire";
-import { Argument, type Command } from "commander";
 import { CliError } from "../cli-error.ts";
 import { refusedBy } from "../cluster/ask-cluster.ts";
 import { ClusterAdmin } from "../cluster/cluster-admin.ts";
-import { addClusterOptions, type ClusterOptions } from "../cluster/cluster-options.ts";
+import { addClusterOptions } from "../cluster/cluster-options.ts";
 import { notEmpty } from "../input/not-empty.ts";
 import { ttl } from "../input/ttl.ts";
 import { durationToText, table } from "../output/table.ts";
-import { print, programName, type Terminal } from "../output/terminal.ts";
-
-interface LogLevelOptions extends ClusterOptions {
-  readonly node?: string;
-  readonly for?: number;
-}
+import { print, printJson, type Terminal } from "../output/terminal.ts";
 
 export function define(command: Command, terminal: Terminal): void {
-  addClusterOptions(
-    command
-      .addArgument(
-        new Argument("[level]", "the new level. Without it, the command only shows the levels")
-          .choices(["debug", "info", "warn", "error", "silent"])
-          .argOptional(),
-      )
-      .option("--node <id,…>", "only these nodes (default: all)", notEmpty)
-      .option("--for <duration>", "return to the previous level after this time, such as 10m", ttl),
-  ).action((level: string | undefined, options: LogLevelOptions) =>
-    logLevel(terminal, level ?? "", options),
-  );
-  const program = programName(terminal);
-  command.addHelpText(
-    "after",
-    `
+  const own = command
+    .addArgument(
+      new Argument("[level]", "the new level. Without it, the command only shows the levels")
+        .choices(["debug", "info", "warn", "error", "silent"])
+        .argOptional(),
+    )
+    .option("--node <id,…>", "only these nodes (default: all)", notEmpty)
+    .option("--for <duration>", "return to the previous level after this time, such as 10m", ttl);
+  addClusterOptions(own).action(async (level, options) => {
+    if (level === undefined && options.for !== undefined) {
+      throw new CliError("usage", "--for needs a level, such as `log-level debug --for 10m`");
+    }
+    const request = {
+      level: level ?? "",
+      nodes: options.node?.split(",").map((id) => id.trim()) ?? [],
+      forMs: options.for ?? 0,
+    };
+    const { nodes } = await new ClusterAdmin(options).command((admin, call) =>
+      admin.setLogLevel(request, call),
+    );
+    const [first] = nodes;
+    if (first?.error !== undefined && nodes.every(({ error }) => error !== undefined)) {
+      throw refusedBy(first.error);
+    }
+    if (options.json) printJson(terminal, { nodes: nodes.map(toJson) });
+    else print(terminal, table(terminal, ["node", "log level", ""], nodes.map(row)));
+    const silent = nodes.filter(({ error }) => error !== undefined).map(({ nodeId }) => nodeId);
+    if (level === undefined || silent.length === 0) return;
+    throw new CliError(
+      "in_doubt",
+      `${silent.join(", ")} may have the earlier level: run this again`,
+    );
+  });
+}
+
+export const help = (program: string): string => `
 A node logs the events of its level and above. After a restart it has the level of its setting log-level again.
 
 Examples:
   ${program} log-level
-  ${program} log-level debug --node n2 --for 10m`,
-  );
-}
-
-async function logLevel(
-  terminal: Terminal,
-  level: string,
-  options: LogLevelOptions,
-): Promise<void> {
-  if (level === "" && options.for !== undefined) {
-    throw new CliError("usage", "--for needs a level, such as `log-level debug --for 10m`");
-  }
-  const request = {
-    level,
-    nodes: options.node?.split(",").map((id) => id.trim()) ?? [],
-    forMs: options.for ?? 0,
-  };
-  const { nodes } = await new ClusterAdmin(options).command((admin, call) =>
-    admin.setLogLevel(request, call),
-  );
-  const [first] = nodes;
-  if (first?.error !== undefined && nodes.every(({ error }) => error !== undefined)) {
-    throw refusedBy(first.error);
-  }
-  if (options.json) print(terminal, JSON.stringify({ nodes: nodes.map(toJson) }));
-  else print(terminal, table(terminal, ["node", "log level", ""], nodes.map(row)));
-  const silent = nodes.filter(({ error }) => error !== undefined).map(({ nodeId }) => nodeId);
-  if (level === "" || silent.length === 0) return;
-  throw new CliError("in_doubt", `${silent.join(", ")} may have the earlier level: run this again`);
-}
+  ${program} log-level debug --node n2 --for 10m`;
 
 function toJson({ nodeId: id, error, level, forMs }: NodeLogLevel) {
   if (error !== undefined) return { id, error: error.message };

@@ -1,17 +1,22 @@
+import type { Command } from "@commander-js/extra-typings";
 import type { GetStatusResponse, NodeStatus } from "@coterie/wire";
-import type { Command } from "commander";
 import { ClusterAdmin } from "../cluster/cluster-admin.ts";
-import { addClusterOptions, type ClusterOptions } from "../cluster/cluster-options.ts";
+import { addClusterOptions } from "../cluster/cluster-options.ts";
 import { silenceOf } from "../output/node-silence.ts";
 import { durationToText, table } from "../output/table.ts";
-import { colors, print, programName, type Terminal } from "../output/terminal.ts";
+import { colors, print, printJson, type Terminal } from "../output/terminal.ts";
 
 export function define(command: Command, terminal: Terminal): void {
-  addClusterOptions(command).action((options: ClusterOptions) => members(terminal, options));
-  const program = programName(terminal);
-  command.addHelpText(
-    "after",
-    `
+  addClusterOptions(command).action(async (options) => {
+    const response = await new ClusterAdmin(options).ask((admin, call) =>
+      admin.getStatus({}, call),
+    );
+    if (options.json) printJson(terminal, membersToJson(response));
+    else print(terminal, membersToText(terminal, response));
+  });
+}
+
+export const help = (program: string): string => `
 Shows the members as one node sees them:
   incarnation  how often the member had to refute that it is dead (SWIM)
   phi          suspicion that it has failed: 1 is wrong in 1 case of 10, 3 in 1 of 1,000
@@ -22,15 +27,7 @@ A member that reports a failing disk, a wrong clock or slowness is shown as degr
 
 Examples:
   ${program} members
-  ${program} members --cluster 127.0.0.1:7401 --json`,
-  );
-}
-
-async function members(terminal: Terminal, options: ClusterOptions): Promise<void> {
-  const response = await new ClusterAdmin(options).ask((admin, call) => admin.getStatus({}, call));
-  if (options.json) print(terminal, JSON.stringify(membersToJson(response)));
-  else print(terminal, membersToText(terminal, response));
-}
+  ${program} members --cluster 127.0.0.1:7401 --json`;
 
 function membersToJson({ nodes, answeredBy }: GetStatusResponse) {
   return {

@@ -1,4 +1,5 @@
 import { isatty } from "node:tty";
+import { type Command, Option } from "@commander-js/extra-typings";
 import { logEvents, openLog, StartFailure, startStorageNode } from "@coterie/storage-node";
 import {
   isOpenToAll,
@@ -7,17 +8,10 @@ import {
   type Setting,
   settings,
 } from "@coterie/storage-node/config";
-import { type Command, Option } from "commander";
 import { CliError } from "../cli-error.ts";
-import { print, programName, type Terminal } from "../output/terminal.ts";
+import { print, printJson, type Terminal } from "../output/terminal.ts";
 import { ignoreHangup } from "../process/hangup.ts";
 import { Supervisor } from "../process/supervisor.ts";
-
-interface Options {
-  readonly config?: string;
-  readonly printConfig?: true;
-  readonly json?: true;
-}
 
 export function define(command: Command, terminal: Terminal): void {
   for (const setting of settings) command.addOption(optionOf(setting));
@@ -25,11 +19,29 @@ export function define(command: Command, terminal: Terminal): void {
     .addOption(new Option("--config <file>", "YAML file of these settings").env("COTERIE_CONFIG"))
     .option("--print-config", "print every setting and its source, then exit")
     .option("--json", "print one line of JSON when the node is ready, or the error")
-    .action((options: Options) => node(terminal, command, options));
-  const program = programName(terminal);
-  command.addHelpText(
-    "after",
-    `
+    .action(async (options) => {
+      // Most nodes start without a file, and need no parser for one.
+      const file =
+        options.config === undefined
+          ? {}
+          : { file: (await import("../input/config-file.ts")).readConfigFile(options.config) };
+      const resolved = resolveConfig({
+        flags: flagsOf(command),
+        environment: terminal.env,
+        ...file,
+      });
+      if (resolved.type === "invalid") throw new CliError("usage", resolved.problems.join("; "));
+      const isJson = options.json === true;
+      if (options.printConfig) {
+        const { printConfig } = await import("../output/print-config.ts");
+        printConfig(terminal, resolved, isJson);
+      } else {
+        await serve(terminal, resolved.config, isJson);
+      }
+    });
+}
+
+export const help = (program: string): string => `
 A flag overrides the environment variable, which overrides the file, which overrides the default.
 On SIGTERM or Ctrl-C the node finishes running requests and exits with code 0. After exit codes 2 (wrong settings) and 6 (the
 cluster refuses this node) do not restart it: it needs an operator. The log goes to stderr.
@@ -47,9 +59,7 @@ A cluster of three nodes on this machine. Each command needs a terminal of its o
 A fourth node, which has its settings in a file:
   ${program} node --id n4 --listen 127.0.0.1:7403 --data ./n4 --join 127.0.0.1:7400 --print-config > n4.yaml
   ${program} node --config n4.yaml
-  ${program} ring join n4`,
-  );
-}
+  ${program} ring join n4`;
 
 function optionOf({ name, kind, description, defaultText, variable }: Setting): Option {
   const given = defaultText === undefined ? "" : ` (default: ${defaultText})`;
@@ -58,27 +68,6 @@ function optionOf({ name, kind, description, defaultText, variable }: Setting): 
 }
 
 const placeholders = { text: "value", number: "n", addresses: "addr,…", owners: "owner,…" };
-
-async function node(terminal: Terminal, command: Command, options: Options): Promise<void> {
-  // Most nodes start without a file, and need no parser for one.
-  const file =
-    options.config === undefined
-      ? {}
-      : { file: (await import("../input/config-file.ts")).readConfigFile(options.config) };
-  const resolved = resolveConfig({
-    flags: flagsOf(command),
-    environment: terminal.env,
-    ...file,
-  });
-  if (resolved.type === "invalid") throw new CliError("usage", resolved.problems.join("; "));
-  const isJson = options.json === true;
-  if (options.printConfig) {
-    const { printConfig } = await import("../output/print-config.ts");
-    printConfig(terminal, resolved, isJson);
-  } else {
-    await serve(terminal, resolved.config, isJson);
-  }
-}
 
 /** The settings of the command line as text. `resolveConfig` combines them with the others. */
 function flagsOf(command: Command): Record<string, string> {
@@ -132,7 +121,7 @@ async function runNode(
     const facts = { id, pid: process.pid, address, dataDir: dataDirectory, statusAddress };
     supervisor.tell({ type: "serving", ...facts });
     log.info(facts, "serving");
-    if (json) print(terminal, JSON.stringify({ node: facts }));
+    if (json) printJson(terminal, { node: facts });
     else print(terminal, `node ${id} serves at ${address}, data in ${dataDirectory}`);
   }
   await ended;

@@ -1,46 +1,37 @@
 import { resolve } from "node:path";
+import type { Command } from "@commander-js/extra-typings";
 import { type QuarantineReport, quarantine } from "@coterie/storage-node";
-import type { Command } from "commander";
 import { onDataFiles } from "../data-files.ts";
 import { notEmpty } from "../input/not-empty.ts";
-import { note, print, programName, type Terminal } from "../output/terminal.ts";
+import { note, print, printJson, programName, type Terminal } from "../output/terminal.ts";
 
 export function define(command: Command, terminal: Terminal): void {
   command
     .argument("<directory>", "data directory of a stopped node", notEmpty)
     .option("--json", "print one line of JSON, errors too")
-    .action((directory: string, options: { json?: true }) =>
-      putAside(terminal, resolve(directory), options.json === true),
-    );
-  const program = programName(terminal);
-  command.addHelpText(
-    "after",
-    `
+    .action(async (path, { json }) => {
+      const directory = resolve(path);
+      const report = await onDataFiles(() => quarantine(directory));
+      if (json) return printJson(terminal, report);
+      const { movedTo, damagedLogs } = report;
+      if (movedTo !== undefined) tell(terminal, report, movedTo);
+      else if (damagedLogs.length === 0) print(terminal, `no file in ${directory} is damaged`);
+      for (const log of damagedLogs) print(terminal, `${log} has lost writes`);
+      if (damagedLogs.length === 0) return;
+      note(
+        terminal,
+        `The node fetches these writes from other replicas when it runs. Delete the log when all nodes answer "${programName(terminal)} status", and none is recovering.`,
+      );
+    });
+}
+
+export const help = (program: string): string => `
 Checks every file. Damaged files are moved to a folder beside them, not deleted, and replaced by empty ones. The node
 then accepts writes again. For the lost data it does not count for reads until other replicas have restored it. A log
 that has lost writes stays where it is, and is named.
 
 Examples:
-  ${program} quarantine .coterie/dev/n2`,
-  );
-}
-
-async function putAside(terminal: Terminal, directory: string, json: boolean): Promise<void> {
-  const report = await onDataFiles(() => quarantine(directory));
-  if (json) {
-    print(terminal, JSON.stringify(report));
-    return;
-  }
-  const { movedTo, damagedLogs } = report;
-  if (movedTo !== undefined) tell(terminal, report, movedTo);
-  else if (damagedLogs.length === 0) print(terminal, `no file in ${directory} is damaged`);
-  for (const log of damagedLogs) print(terminal, `${log} has lost writes`);
-  if (damagedLogs.length === 0) return;
-  note(
-    terminal,
-    `The node fetches these writes from other replicas when it runs. Delete the log when all nodes answer "${programName(terminal)} status", and none is recovering.`,
-  );
-}
+  ${program} quarantine .coterie/dev/n2`;
 
 function tell(terminal: Terminal, { shards }: QuarantineReport, movedTo: string): void {
   print(terminal, `${shards.length} file(s) moved to ${movedTo}`);

@@ -1,36 +1,22 @@
 import { once } from "node:events";
+import type { Command } from "@commander-js/extra-typings";
 import type { RawEntry } from "@coterie/client";
-import type { Command } from "commander";
 import { CliError } from "../cli-error.ts";
-import { addClusterOptions, type ClusterOptions, wholeNumber } from "../cluster/cluster-options.ts";
-import {
-  addReadOptions,
-  type ConsistencyOptions,
-  levelOf,
-  readOptionWords,
-} from "../cluster/consistency-options.ts";
+import { addClusterOptions, wholeNumber } from "../cluster/cluster-options.ts";
+import { addReadOptions, levelOf, readOptionWords } from "../cluster/consistency-options.ts";
 import { follow } from "../cluster/follow.ts";
 import { withExistingBucket } from "../cluster/with-store.ts";
+import type { OptionsOf } from "../input/option-types.ts";
 import { commandToPaste } from "../output/command-to-paste.ts";
 import { contextBytesToText, valueToJson, valueToText } from "../output/key-value-text.ts";
-import { note, programName, type Terminal } from "../output/terminal.ts";
+import { note, type Terminal } from "../output/terminal.ts";
 import { visible } from "../output/visible.ts";
-
-interface Options extends ClusterOptions, ConsistencyOptions {
-  readonly from?: string;
-  readonly to?: string;
-  readonly prefix?: string;
-  readonly after?: string;
-  readonly reverse?: true;
-  readonly follow?: true;
-  readonly limit?: number;
-}
 
 const FOLLOWED_MAX = 1_000;
 const LIMIT_MAX = 1_000_000_000;
 
-export function define(command: Command, terminal: Terminal): void {
-  command
+function declare(command: Command) {
+  const own = command
     .argument("<bucket>")
     .argument("<group>")
     .option("--from <key>", "this key and higher ones")
@@ -42,23 +28,25 @@ export function define(command: Command, terminal: Terminal): void {
     .option(
       "--follow",
       "print one page (default: 100 keys) now and after each change, until Ctrl-C",
-    )
-    .action((bucket: string, group: string, options: Options) =>
-      (options.follow ? followPage : range)(terminal, bucket, group, options),
     );
-  addClusterOptions(addReadOptions(command));
-  const program = programName(terminal);
-  command.addHelpText(
-    "after",
-    `
+  return addClusterOptions(addReadOptions(own));
+}
+
+type Options = OptionsOf<typeof declare>;
+
+export function define(command: Command, terminal: Terminal): void {
+  declare(command).action((bucket, group, options) =>
+    (options.follow ? followPage : range)(terminal, bucket, group, options),
+  );
+}
+
+export const help = (program: string): string => `
 Keys come in the order of their bytes. Each line has a key, a tab and the value, with control characters spelled out.
 A key with siblings has a line for each. Programs should use --json: each line is then {"key","values","context"}.
 
 Examples:
   ${program} range messages room-1 --reverse --limit 50
-  ${program} range orders alice --from 2026-01 --to 2026-04 --json`,
-  );
-}
+  ${program} range orders alice --from 2026-01 --to 2026-04 --json`;
 
 async function range(
   terminal: Terminal,

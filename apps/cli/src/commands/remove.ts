@@ -1,61 +1,49 @@
 import { isDeepStrictEqual } from "node:util";
+import type { Command } from "@commander-js/extra-typings";
 import { set } from "@coterie/client";
-import type { Command } from "commander";
 import { CliError } from "../cli-error.ts";
 import { levelOf, readForWrite } from "../cluster/consistency-options.ts";
 import { inGroup } from "../cluster/group-option.ts";
-import { addSetOptions, itemsOf, type SetOptions, ValueAt } from "../cluster/typed-options.ts";
+import { addSetOptions, itemsOf, ValueAt } from "../cluster/typed-options.ts";
 import { withFailFastStore } from "../cluster/with-store.ts";
-import { programName, type Terminal } from "../output/terminal.ts";
+import type { Terminal } from "../output/terminal.ts";
 import { visible } from "../output/visible.ts";
 import { printWritten } from "../output/write-result.ts";
 
 export function define(command: Command, terminal: Terminal): void {
-  addSetOptions(command).action(
-    (bucket: string, key: string, items: string[], options: SetOptions) =>
-      remove(terminal, { bucket, key, items }, options),
-  );
-  const program = programName(terminal);
-  command.addHelpText(
-    "after",
-    `
+  addSetOptions(command).action(async (name, key, items, options) => {
+    const at = new ValueAt(set<unknown>(), options);
+    const asked = itemsOf(items, options);
+    const { w } = options;
+    const written = await withFailFastStore(options, async (store, left) => {
+      if (!(await store.buckets()).some((bucket) => bucket.name === name)) {
+        throw new CliError("bucket_unknown", `there is no bucket "${name}"`);
+      }
+      const bucket = inGroup(store.bucket(name, { type: at.type }), options.group);
+      const level = levelOf(options);
+      const seen = await bucket.get(key, {
+        ...readForWrite(level, store.rawBucket(name)),
+        ...left(),
+      });
+      const there = at.valueIn(seen.value);
+      const missing = items.filter(
+        (_, i) => !there.some((item) => isDeepStrictEqual(item, asked[i])),
+      );
+      if (missing.length > 0) {
+        const list = missing.map((item) => `"${visible(item)}"`).join(", ");
+        throw new CliError("not_found", `the set has no ${list}: nothing was removed`);
+      }
+      const change = { ...level, ...left(), w, seen };
+      return bucket.update(key, (changes) => at.changesOf(changes).remove(...asked), change);
+    });
+    printWritten(terminal, options.json === true, "removed", written);
+  });
+}
+
+export const help = (program: string): string => `
 The command reads the key first, and removes what it found. An item that is added in between stays. With --level
 quorum or all, the read asks a majority at least. --strict is for the read, too.
 
 Examples:
   ${program} remove baskets alice eggs
-  ${program} remove posts p1 old --field tags`,
-  );
-}
-
-async function remove(
-  terminal: Terminal,
-  { bucket: name, key, items }: { bucket: string; key: string; items: string[] },
-  options: SetOptions,
-): Promise<void> {
-  const at = new ValueAt(set<unknown>(), options);
-  const asked = itemsOf(items, options);
-  const { w } = options;
-  const written = await withFailFastStore(options, async (store, left) => {
-    if (!(await store.buckets()).some((bucket) => bucket.name === name)) {
-      throw new CliError("bucket_unknown", `there is no bucket "${name}"`);
-    }
-    const bucket = inGroup(store.bucket(name, { type: at.type }), options.group);
-    const level = levelOf(options);
-    const seen = await bucket.get(key, {
-      ...readForWrite(level, store.rawBucket(name)),
-      ...left(),
-    });
-    const there = at.valueIn(seen.value);
-    const missing = items.filter(
-      (_, i) => !there.some((item) => isDeepStrictEqual(item, asked[i])),
-    );
-    if (missing.length > 0) {
-      const list = missing.map((item) => `"${visible(item)}"`).join(", ");
-      throw new CliError("not_found", `the set has no ${list}: nothing was removed`);
-    }
-    const change = { ...level, ...left(), w, seen };
-    return bucket.update(key, (changes) => at.changesOf(changes).remove(...asked), change);
-  });
-  printWritten(terminal, options.json === true, "removed", written);
-}
+  ${program} remove posts p1 old --field tags`;

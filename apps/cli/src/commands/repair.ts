@@ -1,50 +1,75 @@
 import { setTimeout as sleep } from "node:timers/promises";
+import type { Command } from "@commander-js/extra-typings";
 import { BucketMode, create, Error_Code, ErrorSchema, type RepairState } from "@coterie/wire";
-import type { Command } from "commander";
 import { CliError } from "../cli-error.ts";
 import { refusedBy } from "../cluster/ask-cluster.ts";
 import { askPatiently, PATIENCE_MS } from "../cluster/ask-patiently.ts";
 import { ClusterAdmin } from "../cluster/cluster-admin.ts";
-import { addClusterOptions, type ClusterOptions, wholeNumber } from "../cluster/cluster-options.ts";
+import { addClusterOptions, wholeNumber } from "../cluster/cluster-options.ts";
 import { warnIfRepeated } from "../input/idle-flags.ts";
 import { notEmpty } from "../input/not-empty.ts";
 import { countToText, table } from "../output/table.ts";
-import { note, print, programName, type Terminal } from "../output/terminal.ts";
+import { note, print, printJson, type Terminal } from "../output/terminal.ts";
 import { terminalBar } from "../output/terminal-bar.ts";
 import { noteRisks } from "../ring/advice.ts";
-
-interface RepairOptions extends ClusterOptions {
-  readonly bucket?: string;
-  readonly partition?: number;
-  readonly node?: string;
-  readonly acceptLoss?: boolean;
-}
 
 /** Long, because much damage takes time. */
 const TIMEOUT_MS = 3_600_000;
 const POLL_MS = 250;
 
 export function define(command: Command, terminal: Terminal): void {
-  addClusterOptions(
-    command
-      .option("--bucket <name>", "repair only data of this bucket", notEmpty)
-      .option("--partition <number>", "repair only this partition", wholeNumber(0, 65_535))
-      .option(
-        "--node <id>",
-        "compare only this node with all others (default: every node)",
-        notEmpty,
-      )
-      .option(
-        "--accept-loss",
-        "let recovering replicas copy from each other, although writes may be lost",
-      ),
-    TIMEOUT_MS,
-  ).action((options: RepairOptions) => repair(terminal, options));
+  const own = command
+    .option("--bucket <name>", "repair only data of this bucket", notEmpty)
+    .option("--partition <number>", "repair only this partition", wholeNumber(0, 65_535))
+    .option("--node <id>", "compare only this node with all others (default: every node)", notEmpty)
+    .option(
+      "--accept-loss",
+      "let recovering replicas copy from each other, although writes may be lost",
+    );
+  addClusterOptions(own, TIMEOUT_MS).action(async (options) => {
+    const cluster = new ClusterAdmin(options);
+    const beganMs = performance.now();
+    const patiently = <T>(ask: () => Promise<T>): Promise<T> =>
+      askPatiently(ask, Math.min(PATIENCE_MS, beganMs + options.timeoutMs - performance.now()));
+    const getRepair = async (): Promise<readonly RepairState[]> =>
+      (await patiently(() => cluster.ask((admin, call) => admin.getRepair({}, call)))).nodes;
+    const { bucket = "", partition, node: nodeId = "", acceptLoss = false } = options;
+    const request = {
+      bucket,
+      nodeId,
+      acceptLoss,
+      ...(partition === undefined ? {} : { partition }),
+    };
+    if (acceptLoss) await noteRisks(terminal, options);
+    const begun = (await cluster.command((admin, call) => admin.repair(request, call))).nodes;
+    const refused = begun.find(({ error }) => error !== undefined);
+    if (refused?.error !== undefined && begun.every(({ error }) => error !== undefined)) {
+      throw refusedBy(refused.error);
+    }
+    const ended = await follow(terminal, begun, getRepair);
+    const nodes = withRestarts(ended, await patiently(() => restartedSince(beganMs, cluster)));
+    const older = begun.filter(({ error, withLinearizable }) => !error && !withLinearizable);
+    if (older.length > 0 && (await patiently(() => hasLinearizableBuckets(cluster)))) {
+      const ids = older.map((node) => node.nodeId).join(", ");
+      note(
+        terminal,
+        `warning: the older release on ${ids} does not repair linearizable keys: upgrade, and run this again`,
+      );
+    }
+    if (options.json) printJson(terminal, toJson(nodes));
+    else printNodes(terminal, nodes);
+    const failed = nodes.find(({ error, failed: count }) => error !== undefined || count > 0);
+    if (failed === undefined) return;
+    const reason = failed.error?.message ?? failed.lastFailure;
+    throw new CliError(
+      "unavailable",
+      `not everything could be repaired: ${failed.nodeId}: ${reason}`,
+    );
+  });
   warnIfRepeated(terminal, command, ["bucket", "partition", "node"]);
-  const program = programName(terminal);
-  command.addHelpText(
-    "after",
-    `
+}
+
+export const help = (program: string): string => `
 Nodes compare and repair their replicas all the time (\`coterie node --repair-interval-s\`). This command does it now and
 waits for the end. It covers all buckets, also linearizable ones, in all regions.
 
@@ -56,45 +81,7 @@ Examples:
   ${program} repair
   ${program} repair --node n2
   ${program} repair --bucket carts --json
-  ${program} repair --accept-loss`,
-  );
-}
-
-async function repair(terminal: Terminal, options: RepairOptions): Promise<void> {
-  const cluster = new ClusterAdmin(options);
-  const beganMs = performance.now();
-  const patiently = <T>(ask: () => Promise<T>): Promise<T> =>
-    askPatiently(ask, Math.min(PATIENCE_MS, beganMs + options.timeoutMs - performance.now()));
-  const getRepair = async (): Promise<readonly RepairState[]> =>
-    (await patiently(() => cluster.ask((admin, call) => admin.getRepair({}, call)))).nodes;
-  const { bucket = "", partition, node: nodeId = "", acceptLoss = false } = options;
-  const request = { bucket, nodeId, acceptLoss, ...(partition === undefined ? {} : { partition }) };
-  if (acceptLoss) await noteRisks(terminal, options);
-  const begun = (await cluster.command((admin, call) => admin.repair(request, call))).nodes;
-  const refused = begun.find(({ error }) => error !== undefined);
-  if (refused?.error !== undefined && begun.every(({ error }) => error !== undefined)) {
-    throw refusedBy(refused.error);
-  }
-  const ended = await follow(terminal, begun, getRepair);
-  const nodes = withRestarts(ended, await patiently(() => restartedSince(beganMs, cluster)));
-  const older = begun.filter(({ error, withLinearizable }) => !error && !withLinearizable);
-  if (older.length > 0 && (await patiently(() => hasLinearizableBuckets(cluster)))) {
-    const ids = older.map((node) => node.nodeId).join(", ");
-    note(
-      terminal,
-      `warning: the older release on ${ids} does not repair linearizable keys: upgrade, and run this again`,
-    );
-  }
-  if (options.json) print(terminal, JSON.stringify(toJson(nodes)));
-  else printNodes(terminal, nodes);
-  const failed = nodes.find(({ error, failed: count }) => error !== undefined || count > 0);
-  if (failed === undefined) return;
-  const reason = failed.error?.message ?? failed.lastFailure;
-  throw new CliError(
-    "unavailable",
-    `not everything could be repaired: ${failed.nodeId}: ${reason}`,
-  );
-}
+  ${program} repair --accept-loss`;
 
 async function hasLinearizableBuckets(cluster: ClusterAdmin): Promise<boolean> {
   const { buckets } = await cluster.ask((admin, call) => admin.listBuckets({}, call));

@@ -1,15 +1,9 @@
 import { resolve } from "node:path";
+import type { Command } from "@commander-js/extra-typings";
 import { isNodeId } from "@coterie/core";
 import { restore, restoreAsNew } from "@coterie/storage-node";
-import type { Command } from "commander";
 import { CliError } from "../cli-error.ts";
-import {
-  addClusterOptions,
-  type ClusterOptions,
-  certificateOf,
-  describeTimeout,
-  wholeNumber,
-} from "../cluster/cluster-options.ts";
+import { addClusterOptions, certificateOf, wholeNumber } from "../cluster/cluster-options.ts";
 import {
   type BackupFacts,
   checkBackup,
@@ -22,29 +16,20 @@ import { onDataFiles } from "../data-files.ts";
 import { progressBar } from "../dev/progress-bar.ts";
 import { warnOfIdleFlags } from "../input/idle-flags.ts";
 import { notEmpty } from "../input/not-empty.ts";
+import type { OptionsOf } from "../input/option-types.ts";
 import { contentInWords, linearizableGapsInWords } from "../output/backup-text.ts";
 import { commandToPaste } from "../output/command-to-paste.ts";
 import { RIGHTS_NEED_TLS, unheardInWords } from "../output/rights-text.ts";
 import { bytesToText, quantityToText } from "../output/table.ts";
-import { note, print, programName, type Terminal } from "../output/terminal.ts";
+import { note, print, printJson, type Terminal } from "../output/terminal.ts";
 import { secondsSince } from "../transfer/summary.ts";
 import { transferBar } from "../transfer/transfer-bar.ts";
 
 /** How long a part may fail before a restore of a whole cluster gives up. */
 const PATIENCE_MS = 60_000;
 
-interface Options extends ClusterOptions {
-  readonly newCluster?: true;
-  readonly id?: string;
-  readonly check?: true;
-  readonly merge?: true;
-  readonly aboveToken?: number;
-  readonly undelete?: boolean;
-  readonly bucket?: readonly string[];
-}
-
-export function define(command: Command, terminal: Terminal): void {
-  command
+function declare(command: Command) {
+  const own = command
     .argument("<backup>", "directory that `coterie backup` has created")
     .argument(
       "[directory]",
@@ -66,10 +51,17 @@ export function define(command: Command, terminal: Terminal): void {
     )
     .option("--new-cluster", "create a different node in a new cluster, for tests and staging")
     .option("--id <id>", "with --new-cluster: id of the new node (default: a random one)");
-  describeTimeout(
-    addClusterOptions(command, PATIENCE_MS),
+  return addClusterOptions(
+    own,
+    PATIENCE_MS,
     "how long a step of a whole cluster's restore may fail before the command gives up",
-  ).action((backup: string, directory: string | undefined, options: Options) => {
+  );
+}
+
+type Options = OptionsOf<typeof declare>;
+
+export function define(command: Command, terminal: Terminal): void {
+  declare(command).action((backup, directory, options) => {
     if (options.check) {
       const flags = ["--merge", "--undelete", "--no-undelete", "--above-token"];
       warnOfIdleFlags(terminal, command, flags, "with --check, which restores nothing");
@@ -83,10 +75,9 @@ export function define(command: Command, terminal: Terminal): void {
     }
     return restoreAny(terminal, resolve(backup), directory, options);
   });
-  const program = programName(terminal);
-  command.addHelpText(
-    "after",
-    `
+}
+
+export const help = (program: string): string => `
 The backup of a whole cluster is restored into the running cluster that --cluster names. That one may have any number of
 nodes, and must be empty. First all checksums are compared, so a damaged backup changes nothing. At the end, all users
 get the permissions that they had. A user whom the cluster knows already keeps its own. A restore that was stopped continues
@@ -111,9 +102,7 @@ Examples:
   ${program} restore ./monday --undelete --bucket carts
   ${program} restore ./n1.backup ./n1.restored
   ${program} node --data ./n1.restored --join 127.0.0.1:7401
-  ${program} restore ./n1.backup ./staging --new-cluster`,
-  );
-}
+  ${program} restore ./n1.backup ./staging --new-cluster`;
 
 /** Options that the backup of one node does not have. */
 const WHOLE_ONLY = ["check", "merge", "undelete", "bucket", "aboveToken"] as const;
@@ -217,7 +206,7 @@ async function restoreWhole(terminal: Terminal, directory: string, options: Opti
       ...(deleted && { deleted }),
       ...(skipped.length > 0 && { skipped }),
     };
-    print(terminal, JSON.stringify({ ...result, ...more }));
+    printJson(terminal, { ...result, ...more });
   } else if (options.check) {
     const content = `${contentInWords(facts)} (${bytesToText(bytes)})`;
     print(
@@ -317,10 +306,7 @@ async function restoreAnew(
     );
   }
   const newId = await onDataFiles(() => restoreAsNew(backup, directory, id));
-  if (json) {
-    print(terminal, JSON.stringify({ directory, id: newId }));
-    return;
-  }
+  if (json) return printJson(terminal, { directory, id: newId });
   print(terminal, `restored into ${directory} as node ${newId} of a new cluster`);
   const start = commandToPaste(terminal, ["node"], undefined, ["--data", directory]);
   note(terminal, `start it: ${start}`);
@@ -339,10 +325,7 @@ async function restoreFrom(
     );
   }
   await onDataFiles(() => restore(backup, directory));
-  if (json) {
-    print(terminal, JSON.stringify({ directory }));
-    return;
-  }
+  if (json) return printJson(terminal, { directory });
   print(terminal, `restored into ${directory}`);
   const flags = ["--data", directory, "--join", "HOST:PORT"];
   const start = commandToPaste(terminal, ["node"], undefined, flags);

@@ -1,5 +1,5 @@
-import type { Command } from "commander";
-import { programName, type Terminal } from "../output/terminal.ts";
+import type { Command } from "@commander-js/extra-typings";
+import type { Terminal } from "../output/terminal.ts";
 import { defineChanges } from "../ring/change-commands.ts";
 import { defineShares } from "../ring/shares.ts";
 
@@ -9,10 +9,9 @@ export function define(command: Command, terminal: Terminal): void {
     terminal,
   );
   defineChanges(command, terminal);
-  const program = programName(terminal);
-  command.addHelpText(
-    "after",
-    `
+}
+
+export const help = (program: string): string => `
 Only one change can run at a time. Reads and writes continue meanwhile. The command shows the progress; if you stop
 it, the change continues. docs/add-and-remove-nodes.md says what to do when a change waits.
 
@@ -24,6 +23,4 @@ Examples:
   ${program} ring join us1:a us2:b us3:c --region us
   ${program} ring leave n2
   ${program} ring replace n3 n6
-  ${program} ring status`,
-  );
-}
+  ${program} ring status`;

@@ -1,3 +1,4 @@
+import { type Command, InvalidArgumentError } from "@commander-js/extra-typings";
 import {
   Campaign,
   FAULT_KINDS,
@@ -10,7 +11,6 @@ import {
   simulateSeeds,
 } from "@coterie/simulator";
 import { whyNoRegions } from "@coterie/simulator/internal";
-import { type Command, InvalidArgumentError } from "commander";
 import { CliError } from "../cli-error.ts";
 import { wholeNumber } from "../cluster/cluster-options.ts";
 import { countToText } from "../output/table.ts";

@@ -1,3 +1,4 @@
+import type { Command } from "@commander-js/extra-typings";
 import { toHex } from "@coterie/core";
 import type {
   GetRingChangeResponse,
@@ -5,7 +6,6 @@ import type {
   NodeStatus,
   RingChangeState,
 } from "@coterie/wire";
-import type { Command } from "commander";
 import { CliError } from "../cli-error.ts";
 import { ClusterAdmin } from "../cluster/cluster-admin.ts";
 import { addClusterOptions, type ClusterOptions } from "../cluster/cluster-options.ts";
@@ -24,18 +24,30 @@ import {
   quantityToText,
   table,
 } from "../output/table.ts";
-import { colors, print, programName, type Terminal } from "../output/terminal.ts";
+import { colors, print, printJson, type Terminal } from "../output/terminal.ts";
 import { upgradeAdvice } from "../output/upgrade-text.ts";
 import { adviceInWords } from "../ring/advice.ts";
 import { emptyVolumeFor, isPod } from "../ring/pods.ts";
 import { stateInWords } from "../ring/state-text.ts";
 
 export function define(command: Command, terminal: Terminal): void {
-  addClusterOptions(command).action((options: ClusterOptions) => status(terminal, options));
-  const program = programName(terminal);
-  command.addHelpText(
-    "after",
-    `
+  addClusterOptions(command).action(async (options) => {
+    const asked = new ClusterAdmin(options).ask((admin, call) => admin.getStatus({}, call));
+    const [response, ring] = await Promise.all([
+      asked,
+      options.json ? undefined : ringState(options),
+    ]);
+    const { nodes } = response;
+    const listed = nodes.some(({ region }) => region)
+      ? await new ClusterAdmin(options).ask((admin, call) => admin.listBuckets({}, call))
+      : undefined;
+    const regions = regionStatus(nodes, listed?.buckets);
+    if (options.json) printJson(terminal, statusToJson(response, regions));
+    else printStatus(terminal, options, response, regions, ring);
+  });
+}
+
+export const help = (program: string): string => `
 "Compared" is the time since all data of a node was last known to equal that of the other replicas in its region.
 Linearizable keys count with all their replicas, wherever these are.
 
@@ -43,24 +55,7 @@ Before you stop a node, all others should be alive, and none should be recoverin
 
 Examples:
   ${program} status
-  ${program} status --json | jq '.nodes[] | select(.state != "alive")'`,
-  );
-}
-
-async function status(terminal: Terminal, options: ClusterOptions): Promise<void> {
-  const asked = new ClusterAdmin(options).ask((admin, call) => admin.getStatus({}, call));
-  const [response, ring] = await Promise.all([
-    asked,
-    options.json ? undefined : ringState(options),
-  ]);
-  const { nodes } = response;
-  const listed = nodes.some(({ region }) => region)
-    ? await new ClusterAdmin(options).ask((admin, call) => admin.listBuckets({}, call))
-    : undefined;
-  const regions = regionStatus(nodes, listed?.buckets);
-  if (options.json) print(terminal, JSON.stringify(statusToJson(response, regions)));
-  else printStatus(terminal, options, response, regions, ring);
-}
+  ${program} status --json | jq '.nodes[] | select(.state != "alive")'`;
 
 /** Undefined if no node says how far the ring is. The status of the nodes is worth printing even then. */
 async function ringState(options: ClusterOptions): Promise<GetRingChangeResponse | undefined> {

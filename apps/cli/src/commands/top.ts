@@ -1,52 +1,39 @@
-import type { Command } from "commander";
+import type { Command } from "@commander-js/extra-typings";
 import { ClusterAdmin } from "../cluster/cluster-admin.ts";
-import { addClusterOptions, type ClusterOptions, wholeNumber } from "../cluster/cluster-options.ts";
+import { addClusterOptions, wholeNumber } from "../cluster/cluster-options.ts";
 import { type Ranked, type Ranking, readTop } from "../cluster/read-top.ts";
 import { countToText, quantityToText, table } from "../output/table.ts";
-import { note, print, programName, type Terminal } from "../output/terminal.ts";
+import { note, print, printJson, type Terminal } from "../output/terminal.ts";
 import { visible } from "../output/visible.ts";
-
-interface TopOptions extends ClusterOptions {
-  readonly limit: number;
-}
 
 const HEAD = ["requests", "share", "", "partition", "bucket", ""];
 
 export function define(command: Command, terminal: Terminal): void {
-  addClusterOptions(
-    command.option(
-      "--limit <n>",
-      "show at most this many keys, groups and partitions each",
-      wholeNumber(1, 100),
-      5,
-    ),
-  ).action((options: TopOptions) => top(terminal, options));
-  const program = programName(terminal);
-  command.addHelpText(
-    "after",
-    `
+  const own = command.option(
+    "--limit <n>",
+    "show at most this many keys, groups and partitions each",
+    wholeNumber(1, 100),
+    5,
+  );
+  addClusterOptions(own).action(async (options) => {
+    const found = await new ClusterAdmin(options).ask((admin, call) =>
+      readTop(admin, call, options.limit),
+    );
+    if (options.json) return printJson(terminal, found);
+    print(terminal, `${section(terminal, "read", found.reads, found.seconds)}\n`);
+    print(terminal, section(terminal, "write", found.writes, found.seconds));
+    for (const { id, reason } of found.uncounted)
+      note(terminal, `Requests that were sent to ${id} are missing: ${visible(reason)}`);
+  });
+}
+
+export const help = (program: string): string => `
 Lists what got at least 1 % of the reads or writes of the last 10 to 20 seconds, over all nodes. "hot" marks what got
 over three times the mean of the others. You see only the keys of buckets that you may read.
 
 Examples:
   ${program} top
-  ${program} top --limit 20 --json`,
-  );
-}
-
-async function top(terminal: Terminal, options: TopOptions): Promise<void> {
-  const found = await new ClusterAdmin(options).ask((admin, call) =>
-    readTop(admin, call, options.limit),
-  );
-  if (options.json) {
-    print(terminal, JSON.stringify(found));
-    return;
-  }
-  print(terminal, `${section(terminal, "read", found.reads, found.seconds)}\n`);
-  print(terminal, section(terminal, "write", found.writes, found.seconds));
-  for (const { id, reason } of found.uncounted)
-    note(terminal, `Requests that were sent to ${id} are missing: ${visible(reason)}`);
-}
+  ${program} top --limit 20 --json`;
 
 function section(terminal: Terminal, kind: string, ranking: Ranking, seconds: number): string {
   const { requests, keys, groups, partitions, hidden, undercountMax } = ranking;

@@ -1,24 +1,16 @@
-import type { Command } from "commander";
+import type { Command } from "@commander-js/extra-typings";
 import { CliError } from "../cli-error.ts";
 import { bookmarkOption } from "../cluster/bookmark-file.ts";
-import { addClusterOptions, type ClusterOptions } from "../cluster/cluster-options.ts";
-import {
-  addWriteOptions,
-  type ConsistencyOptions,
-  levelOf,
-} from "../cluster/consistency-options.ts";
-import { type GroupOption, groupOption, inGroup } from "../cluster/group-option.ts";
+import { addClusterOptions } from "../cluster/cluster-options.ts";
+import { addWriteOptions, levelOf } from "../cluster/consistency-options.ts";
+import { groupOption, inGroup } from "../cluster/group-option.ts";
 import { withBucket } from "../cluster/with-store.ts";
 import { ttl } from "../input/ttl.ts";
 import { keyInWords } from "../output/key-value-text.ts";
-import { print, programName, type Terminal } from "../output/terminal.ts";
-
-interface Options extends GroupOption, ClusterOptions, ConsistencyOptions {
-  readonly ttl?: number;
-}
+import { print, printJson, type Terminal } from "../output/terminal.ts";
 
 export function define(command: Command, terminal: Terminal): void {
-  addWriteOptions(command)
+  const own = addWriteOptions(command)
     .argument("<bucket>", "bucket with mode lww")
     .argument("<key>")
     .option(
@@ -27,40 +19,28 @@ export function define(command: Command, terminal: Terminal): void {
       ttl,
     )
     .addOption(groupOption())
-    .addOption(bookmarkOption())
-    .action((bucket: string, key: string, options: Options) =>
-      touch(terminal, bucket, key, options),
+    .addOption(bookmarkOption());
+  addClusterOptions(own).action(async (name, key, options) => {
+    const found = await withBucket(options, name, (bucket, left) =>
+      inGroup(bucket, options.group).touch(key, {
+        ...levelOf(options),
+        ...left(),
+        w: options.w,
+        ttlMs: options.ttl,
+      }),
     );
-  addClusterOptions(command);
-  command.addHelpText(
-    "after",
-    `
+    if (options.json) printJson(terminal, { found });
+    if (!found)
+      throw new CliError(
+        "not_found",
+        `bucket ${name} has no ${keyInWords(key, options.group)}: nothing to touch`,
+      );
+    if (!options.json) print(terminal, "touched");
+  });
+}
+
+export const help = (program: string): string => `
 Unlike a put, a touch never undoes a delete or another put. A value that expires later already, or never, stays so.
 
 Examples:
-  ${programName(terminal)} touch sessions 7f3a --ttl 30m`,
-  );
-}
-
-async function touch(
-  terminal: Terminal,
-  name: string,
-  key: string,
-  options: Options,
-): Promise<void> {
-  const found = await withBucket(options, name, (bucket, left) =>
-    inGroup(bucket, options.group).touch(key, {
-      ...levelOf(options),
-      ...left(),
-      w: options.w,
-      ttlMs: options.ttl,
-    }),
-  );
-  if (options.json) print(terminal, JSON.stringify({ found }));
-  if (!found)
-    throw new CliError(
-      "not_found",
-      `bucket ${name} has no ${keyInWords(key, options.group)}: nothing to touch`,
-    );
-  if (!options.json) print(terminal, "touched");
-}
+  ${program} touch sessions 7f3a --ttl 30m`;

@@ -1,11 +1,11 @@
+import type { Command } from "@commander-js/extra-typings";
 import type { GetStatusResponse, NodeStatus } from "@coterie/wire";
-import type { Command } from "commander";
 import { CliError } from "../cli-error.ts";
 import { ClusterAdmin } from "../cluster/cluster-admin.ts";
 import { addClusterOptions, type ClusterOptions } from "../cluster/cluster-options.ts";
 import { commandToPaste } from "../output/command-to-paste.ts";
 import { table } from "../output/table.ts";
-import { colors, print, programName, type Terminal } from "../output/terminal.ts";
+import { colors, print, printJson, type Terminal } from "../output/terminal.ts";
 import { blockerInWords } from "../ring/state-text.ts";
 
 /** Long, because every node is asked, and then a majority of the owners must agree. */
@@ -16,17 +16,16 @@ export function define(command: Command, terminal: Terminal): void {
     command
       .command("status", { isDefault: true })
       .summary("show the release of each node, and what an upgrade waits for"),
-  ).action((options: ClusterOptions) => showStatus(terminal, options));
+  ).action((options) => showStatus(terminal, options));
   addClusterOptions(
     command
       .command("finalize")
       .summary("end an upgrade, once every node runs the new release; there is no way back"),
     FINALIZE_TIMEOUT_MS,
-  ).action((options: ClusterOptions) => finalize(terminal, options));
-  const program = programName(terminal);
-  command.addHelpText(
-    "after",
-    `
+  ).action((options) => finalize(terminal, options));
+}
+
+export const help = (program: string): string => `
 To upgrade a cluster, install the new release on one node after the other, while clients read and write. Until you
 finalize the upgrade, the nodes write only what the old release can read, so each of them can go back to it. After
 that they write new formats, and nodes of older releases are refused.
@@ -34,16 +33,11 @@ that they write new formats, and nodes of older releases are refused.
 Examples:
   ${program} upgrade
   ${program} upgrade status --json | jq '.blockers'
-  ${program} upgrade finalize`,
-  );
-}
+  ${program} upgrade finalize`;
 
 async function showStatus(terminal: Terminal, options: ClusterOptions): Promise<void> {
   const response = await new ClusterAdmin(options).ask((admin, call) => admin.getStatus({}, call));
-  if (options.json) {
-    print(terminal, JSON.stringify(toJson(response)));
-    return;
-  }
+  if (options.json) return printJson(terminal, toJson(response));
   const { nodes, upgradeBlockers: blockers, answeredBy } = response;
   const { dim } = colors(terminal);
   const rows = nodes.map((node) => [node.id, node.version || "not known", node.state]);
@@ -117,10 +111,7 @@ async function finalize(terminal: Terminal, options: ClusterOptions): Promise<vo
       { blockers: blockers.map(({ node, reason }) => ({ node, reason })) },
     );
   }
-  if (options.json) {
-    print(terminal, JSON.stringify({ featureLevel, existed }));
-    return;
-  }
+  if (options.json) return printJson(terminal, { featureLevel, existed });
   const what = existed ? "No upgrade is in progress" : "The upgrade is finalized";
   print(terminal, `${what}. The nodes need release ${oldestRelease} or newer.`);
 }

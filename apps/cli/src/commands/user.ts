@@ -1,5 +1,5 @@
+import { type Command, InvalidArgumentError } from "@commander-js/extra-typings";
 import type { User } from "@coterie/wire";
-import { type Command, InvalidArgumentError } from "commander";
 import { CliError } from "../cli-error.ts";
 import { ClusterAdmin } from "../cluster/cluster-admin.ts";
 import {
@@ -9,19 +9,13 @@ import {
 } from "../cluster/cluster-options.ts";
 import { ownUser } from "../cluster/own-user.ts";
 import { warnIfRepeated } from "../input/idle-flags.ts";
+import type { OptionsOf } from "../input/option-types.ts";
 import { RIGHTS_NEED_TLS, unheardInWords } from "../output/rights-text.ts";
 import { table } from "../output/table.ts";
-import { note, print, programName, type Terminal } from "../output/terminal.ts";
+import { note, print, printJson, programName, type Terminal } from "../output/terminal.ts";
 import { visible } from "../output/visible.ts";
 
-interface SetOptions extends ClusterOptions {
-  readonly read?: string[];
-  readonly write?: string[];
-  readonly admin?: string[];
-}
-
-export function define(command: Command, terminal: Terminal): void {
-  const program = programName(terminal);
+function declareSet(command: Command) {
   const set = command
     .command("set")
     .description("give a user exactly these permissions; earlier ones are replaced")
@@ -32,46 +26,46 @@ export function define(command: Command, terminal: Terminal): void {
       "--admin <bucket,…>",
       "buckets that the user may also repair; '*': the whole cluster",
       bucketList,
-    )
-    .action((name: string, options: SetOptions) => {
-      if ((options.read ?? options.write ?? options.admin) === undefined) {
-        const cure = "give --read, --write or --admin, or use `user revoke`";
-        throw new CliError("usage", `no right is named: ${cure}`);
-      }
-      return setOne(terminal, name, options);
-    });
-  addClusterOptions(set);
-  warnIfRepeated(terminal, set, ["read", "write", "admin"]);
-  set.addHelpText(
-    "after",
-    `
-A bucket is a name, the beginning of a name followed by *, or '*' for all. Quote the *, because shells replace it.
+    );
+  return addClusterOptions(set);
+}
 
-Examples:
-  ${program} user set shop --read 'carts,session-*' --write carts
-  ${program} user set ann --admin '*'`,
-  );
+type SetOptions = OptionsOf<typeof declareSet>;
+
+export function define(command: Command, terminal: Terminal): void {
+  const set = declareSet(command).action((name, options) => {
+    if ((options.read ?? options.write ?? options.admin) === undefined) {
+      const cure = "give --read, --write or --admin, or use `user revoke`";
+      throw new CliError("usage", `no right is named: ${cure}`);
+    }
+    return setOne(terminal, name, options);
+  });
+  warnIfRepeated(terminal, set, ["read", "write", "admin"]);
+  set.addHelpText("after", setHelp(programName(terminal)));
   const revoke = command
     .command("revoke")
     .description("take all permissions from a user, also those that its certificate gives")
     .argument("<name>");
-  addClusterOptions(revoke).action((name: string, options: ClusterOptions) =>
-    setOne(terminal, name, options),
-  );
+  addClusterOptions(revoke).action((name, options) => setOne(terminal, name, options));
   const list = command.command("list").description("list all users and their permissions");
-  addClusterOptions(list).action((options: ClusterOptions) => listAll(terminal, options));
-  command.addHelpText(
-    "after",
-    `
+  addClusterOptions(list).action((options) => listAll(terminal, options));
+}
+
+export const help = (program: string): string => `
 Rights count in a cluster with TLS, where each user has a certificate (\`${program} certs client\`). There a user that the
 cluster does not know may do nothing. Without TLS everybody may do everything.
 
 Examples:
   ${program} user set till --read 'carts,price-*' --write carts
   ${program} user list
-  ${program} user revoke till`,
-  );
-}
+  ${program} user revoke till`;
+
+const setHelp = (program: string): string => `
+A bucket is a name, the beginning of a name followed by *, or '*' for all. Quote the *, because shells replace it.
+
+Examples:
+  ${program} user set shop --read 'carts,session-*' --write carts
+  ${program} user set ann --admin '*'`;
 
 /** Throws `CliError` if a node still goes by the earlier rights. Whoever has taken some away must know that. */
 async function setOne(terminal: Terminal, name: string, options: SetOptions): Promise<void> {
@@ -81,7 +75,7 @@ async function setOne(terminal: Terminal, name: string, options: SetOptions): Pr
     client.setUser({ user: asked }, call),
   );
   if (options.json) {
-    print(terminal, JSON.stringify({ user: toJson(user!), unheard }));
+    printJson(terminal, { user: toJson(user!), unheard });
   } else {
     print(terminal, `user ${name} ${rightsInWords(user!)}`);
     if (ownUser(options) === name && !user!.admin.includes("*")) {
@@ -98,14 +92,10 @@ async function listAll(terminal: Terminal, options: ClusterOptions): Promise<voi
     client.listUsers({}, call),
   );
   if (options.json) {
-    print(
-      terminal,
-      JSON.stringify({
-        users: users.map(toJson),
-        ...(revokedCertificates.length > 0 && { revokedCertificates }),
-      }),
-    );
-    return;
+    return printJson(terminal, {
+      users: users.map(toJson),
+      ...(revokedCertificates.length > 0 && { revokedCertificates }),
+    });
   }
   for (const id of revokedCertificates) note(terminal, `revoked certificate: ${id}`);
   if (users.length === 0) {

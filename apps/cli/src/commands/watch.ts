@@ -1,17 +1,13 @@
 import { setTimeout as sleep } from "node:timers/promises";
 import { stripVTControlCharacters } from "node:util";
-import { type Command, InvalidArgumentError } from "commander";
+import { type Command, InvalidArgumentError } from "@commander-js/extra-typings";
 import { CliError } from "../cli-error.ts";
 import { ClusterAdmin } from "../cluster/cluster-admin.ts";
-import { addClusterOptions, type ClusterOptions, wholeNumber } from "../cluster/cluster-options.ts";
+import { addClusterOptions, wholeNumber } from "../cluster/cluster-options.ts";
+import type { OptionsOf } from "../input/option-types.ts";
 import { bytesToText, countToText } from "../output/table.ts";
-import { print, programName, type Terminal } from "../output/terminal.ts";
+import { print, type Terminal } from "../output/terminal.ts";
 import { membersToText } from "./members.ts";
-
-interface WatchOptions extends ClusterOptions {
-  readonly every: number;
-  readonly count?: number;
-}
 
 /** The facts about a member whose change is worth a line. */
 interface Glimpse {
@@ -23,23 +19,25 @@ interface Glimpse {
 
 const CLEAR_BELOW = "\u001b[0J";
 
-export function define(command: Command, terminal: Terminal): void {
-  addClusterOptions(command)
+function declare(command: Command) {
+  return addClusterOptions(command)
     .option("--every <seconds>", "seconds between two updates", pause, 1)
-    .option("--count <looks>", "stop after this number of updates", wholeNumber(1, 1_000_000_000))
-    .action((options: WatchOptions) => watch(terminal, options));
-  const program = programName(terminal);
-  command.addHelpText(
-    "after",
-    `
+    .option("--count <looks>", "stop after this number of updates", wholeNumber(1, 1_000_000_000));
+}
+
+type Options = OptionsOf<typeof declare>;
+
+export function define(command: Command, terminal: Terminal): void {
+  declare(command).action((options) => watch(terminal, options));
+}
+
+export const help = (program: string): string => `
 Shows members, phi, circuits and hints. A terminal is redrawn in place; other output gets one line for each change.
 Ctrl-C stops it. With --count, the last update decides the exit code.
 
 Examples:
   ${program} watch
-  ${program} watch --every 5 --cluster 127.0.0.1:7400,127.0.0.1:7401`,
-  );
-}
+  ${program} watch --every 5 --cluster 127.0.0.1:7400,127.0.0.1:7401`;
 
 /** The limit in seconds, because timers cannot wait longer than 2^31 - 1 milliseconds. Fractions are allowed. */
 const PAUSE_MAX_S = 2_147_483;
@@ -50,7 +48,7 @@ function pause(text: string): number {
   throw new InvalidArgumentError(`It is not a number of seconds up to ${PAUSE_MAX_S}.`);
 }
 
-async function watch(terminal: Terminal, options: WatchOptions): Promise<void> {
+async function watch(terminal: Terminal, options: Options): Promise<void> {
   const inPlace = terminal.stdout.isTTY === true && !options.json;
   let linesBefore = 0;
   let before = "";
@@ -75,7 +73,7 @@ async function watch(terminal: Terminal, options: WatchOptions): Promise<void> {
  */
 async function view(
   terminal: Terminal,
-  options: WatchOptions,
+  options: Options,
 ): Promise<{ text: string; line: string; failure?: CliError }> {
   try {
     const cluster = new ClusterAdmin(options);

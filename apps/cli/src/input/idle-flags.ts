@@ -1,10 +1,10 @@
-import type { Command } from "commander";
+import type { CommandUnknownOpts } from "@commander-js/extra-typings";
 import { note, type Terminal } from "../output/terminal.ts";
 
 /** Warns of each of these flags that is on the command line. `when` follows "has no effect". */
 export function warnOfIdleFlags(
   terminal: Terminal,
-  command: Command,
+  command: CommandUnknownOpts,
   flags: readonly string[],
   when: string,
 ): void {
@@ -21,7 +21,7 @@ export function warnOfIdleFlags(
 /** Warns if one of these options is repeated. Users expect that to add a value, but it replaces the first. */
 export function warnIfRepeated(
   terminal: Terminal,
-  command: Command,
+  command: CommandUnknownOpts,
   names: readonly string[],
 ): void {
   for (const name of names) {
@@ -34,7 +34,7 @@ export function warnIfRepeated(
   }
 }
 
-function warn(terminal: Terminal, command: Command, message: string): void {
+function warn(terminal: Terminal, command: CommandUnknownOpts, message: string): void {
   const isJson = command.getOptionValue("json") === true;
   note(terminal, isJson ? JSON.stringify({ event: "warning", message }) : `warning: ${message}`);
 }

@@ -22,6 +22,11 @@ export function print({ stdout }: Terminal, text: string): void {
   stdout.write(`${printable(text)}\n`);
 }
 
+/** Prints a result to stdout as one line of JSON. */
+export function printJson(terminal: Terminal, result: object): void {
+  print(terminal, JSON.stringify(result));
+}
+
 /** Prints to stderr everything that is no result, so that stdout can be piped. */
 export function note({ stderr }: Terminal, text: string): void {
   stderr.write(`${printable(text)}\n`);

@@ -1,7 +1,7 @@
 import { AmendRingChangeRequest_Order as Order } from "@coterie/wire";
 import { ClusterAdmin } from "../cluster/cluster-admin.ts";
 import type { ClusterOptions } from "../cluster/cluster-options.ts";
-import { print, type Terminal } from "../output/terminal.ts";
+import { printJson, type Terminal } from "../output/terminal.ts";
 import { noteRisks } from "./advice.ts";
 import { printState, stateToJson } from "./state-text.ts";
 
@@ -29,7 +29,7 @@ export async function amendChange(
   const { state } = await cluster.command((admin, call) =>
     admin.amendRingChange({ ...amendment, id }, call),
   );
-  if (options.json) print(terminal, JSON.stringify(stateToJson(state!)));
+  if (options.json) printJson(terminal, stateToJson(state!));
   else printState(terminal, state!);
 }
 

@@ -1,15 +1,16 @@
 import { randomBytes } from "node:crypto";
 import { setTimeout as sleep } from "node:timers/promises";
+import { type Command, Option } from "@commander-js/extra-typings";
 import {
   type BeginRingChangeResponse,
   AmendRingChangeRequest_Order as Order,
   type RingChangeState,
 } from "@coterie/wire";
-import { type Command, Option } from "commander";
 import { CliError } from "../cli-error.ts";
 import { ClusterAdmin } from "../cluster/cluster-admin.ts";
 import { addClusterOptions, type ClusterOptions, wholeNumber } from "../cluster/cluster-options.ts";
-import { print, type Terminal } from "../output/terminal.ts";
+import type { OptionsOf } from "../input/option-types.ts";
+import { print, printJson, type Terminal } from "../output/terminal.ts";
 import { adviceInWords, adviceToJson, askAdvice, noteRisks } from "./advice.ts";
 import { type Amendment, amendChange } from "./amend-change.ts";
 import type { AskedChange } from "./asked-change.ts";
@@ -21,19 +22,6 @@ import { nodesOrRegion, type RegionOptions, requireFinalized } from "./regions.t
 import { printState, stateToJson } from "./state-text.ts";
 import { throttle } from "./throttle.ts";
 import { TimeLeft } from "./time-left.ts";
-
-interface ChangeOptions extends RegionOptions {
-  readonly plan?: boolean;
-  readonly acceptLoss?: boolean;
-  readonly throttle: number;
-  readonly wait: boolean;
-  readonly yes?: true;
-}
-
-interface JoinOptions extends ChangeOptions {
-  readonly zone: string;
-  readonly weight: number;
-}
 
 /** An order that begins a ring change. */
 type Change =
@@ -52,24 +40,30 @@ const LOOK_AGAIN_MS = 2_000;
 const WHOLE_REGION = "all owners of this region, in place of their ids";
 const FOR_EVER = "confirm that no pod of Kubernetes will ever have this id again";
 
+function declareChange(command: Command, name: string, summary: string) {
+  return addClusterOptions(command.command(name).summary(summary), STEP_TIMEOUT_MS)
+    .option("--plan", "only show which data would move, and how much")
+    .option(
+      "--accept-loss",
+      "continue although too few old replicas are left, and writes may be lost",
+    )
+    .addOption(
+      new Option(
+        "--throttle <bytes>",
+        "bytes per second that each node may copy, such as 20MB. auto: copying gives way to clients",
+      )
+        .argParser(throttle)
+        .default(0, "auto"),
+    )
+    .option("--no-wait", "return as soon as the change has started");
+}
+
+/** Only some changes have `--region` and `--yes`. */
+type ChangeOptions = OptionsOf<typeof declareChange> & RegionOptions & { readonly yes?: true };
+
 /** Defines the subcommands of `ring` that change the ring or show the progress of a change. */
 export function defineChanges(command: Command, terminal: Terminal): void {
-  const define = (name: string, summary: string): Command =>
-    addClusterOptions(command.command(name).summary(summary), STEP_TIMEOUT_MS)
-      .option("--plan", "only show which data would move, and how much")
-      .option(
-        "--accept-loss",
-        "continue although too few old replicas are left, and writes may be lost",
-      )
-      .addOption(
-        new Option(
-          "--throttle <bytes>",
-          "bytes per second that each node may copy, such as 20MB. auto: copying gives way to clients",
-        )
-          .argParser(throttle)
-          .default(0, "auto"),
-      )
-      .option("--no-wait", "return as soon as the change has started");
+  const define = (name: string, summary: string) => declareChange(command, name, summary);
   const act = (change: Change, options: ChangeOptions) => changeRing(terminal, options, change);
   const takeOut = async (kind: "leave" | "remove", named: string[], options: ChangeOptions) => {
     const nodes = await nodesOrRegion(named, options);
@@ -93,13 +87,13 @@ export function defineChanges(command: Command, terminal: Terminal): void {
       wholeNumber(1, 100),
       1,
     )
-    .action(async (nodes: string[], options: JoinOptions) =>
-      act(await joinOf(nodes, options), options),
+    .action(async (nodes, options) =>
+      act(await joinOf(nodes, options.zone, options.weight, options), options),
     );
   define("leave", "move all data away from nodes, so that they can be stopped")
     .argument("[node...]")
     .option("--region <region>", WHOLE_REGION)
-    .action((nodes: string[], options: ChangeOptions) => takeOut("leave", nodes, options));
+    .action((nodes, options) => takeOut("leave", nodes, options));
   define("replace", "let a new member replace a node that will never come back")
     .argument("<old>")
     .argument("<new>")
@@ -108,25 +102,26 @@ export function defineChanges(command: Command, terminal: Terminal): void {
       "further pairs of OLD and NEW. Nodes that were lost together need one command",
     )
     .option("--yes", FOR_EVER)
-    .action((old: string, by: string, more: string[], options: ChangeOptions) =>
-      act(replacementOf([old, by, ...more]), options),
-    );
+    .action((old, by, more, options) => act(replacementOf([old, by, ...more]), options));
   define("remove", "remove nodes that will never come back; their ids can never be used again")
     .argument("[dead...]")
     .option("--region <region>", WHOLE_REGION)
     .option("--yes", FOR_EVER)
-    .action((nodes: string[], options: ChangeOptions) => takeOut("remove", nodes, options));
+    .action((nodes, options) => takeOut("remove", nodes, options));
   define("weight", "change the share of the data that a node stores")
     .argument("<node>")
     .argument("<weight>", "share relative to other nodes, 1 to 100", wholeNumber(1, 100))
-    .action((node: string, weight: number, options: ChangeOptions) =>
-      act({ case: "weigh", value: { node, weight } }, options),
-    );
+    .action((node, weight, options) => act({ case: "weigh", value: { node, weight } }, options));
   defineOrders(command, terminal);
 }
 
-async function joinOf(named: readonly string[], options: JoinOptions): Promise<Change> {
-  const { zone, weight, region } = options;
+async function joinOf(
+  named: readonly string[],
+  zone: string,
+  weight: number,
+  options: RegionOptions,
+): Promise<Change> {
+  const { region } = options;
   const parts = named.map((each) => each.split(":"));
   // An address, and the ID:WEIGHT:ZONE of `init`, must not pass for ID:ZONE.
   const wrong = named.find((each) => /:.*:|:$|:\d{4,5}$|@/.test(each));
@@ -157,59 +152,47 @@ function replacementOf(nodes: readonly string[]): Change {
 }
 
 function defineOrders(command: Command, terminal: Terminal): void {
-  const define = (name: string, summary: string): Command =>
+  const define = (name: string, summary: string) =>
     addClusterOptions(command.command(name).summary(summary), STEP_TIMEOUT_MS);
   const act = (options: ClusterOptions, order: Order, detail: Omit<Amendment, "order"> = {}) =>
     amendChange(terminal, options, { order, ...detail });
-  define("pause", "pause the current change").action((options: ClusterOptions) =>
-    act(options, Order.PAUSE),
-  );
+  define("pause", "pause the current change").action((options) => act(options, Order.PAUSE));
   define("resume", "continue a change that is paused or waits for lost nodes")
     .option(
       "--accept-loss",
       "continue although too few old replicas are left, and writes may be lost",
     )
-    .action((options: ChangeOptions) =>
-      act(options, Order.RESUME, { acceptLoss: options.acceptLoss ?? false }),
-    );
+    .action((options) => act(options, Order.RESUME, { acceptLoss: options.acceptLoss ?? false }));
   define("throttle", "change the copying speed of the current change")
     .argument(
       "<bytes>",
       "bytes per second that each node may copy, such as 20MB; or auto",
       throttle,
     )
-    .action((bytes: number, options: ClusterOptions) =>
-      act(options, Order.THROTTLE, { throttle: bytes }),
-    );
-  define("abort", "cancel the current change and undo it").action((options: ClusterOptions) =>
+    .action((bytes, options) => act(options, Order.THROTTLE, { throttle: bytes }));
+  define("abort", "cancel the current change and undo it").action((options) =>
     act(options, Order.ABORT),
   );
   define("name-region", "name the region of the present owners, so that another region can join")
     .argument("<region>")
-    .action(async (region: string, options: ClusterOptions) => {
+    .action(async (region, options) => {
       await requireFinalized(options, "a region");
       await act(options, Order.NAME_REGION, { region });
     });
   defineForce(command, terminal);
   define("status", "show the progress of the current change, and what it waits for")
     .option("--follow", "follow the change until it is complete")
-    .action((options: ClusterOptions & { readonly follow?: true }) =>
+    .action((options) =>
       options.follow ? followChange(terminal, options) : showState(terminal, options),
     );
 }
 
 async function changeRing(
   terminal: Terminal,
-  {
-    plan: planOnly = false,
-    acceptLoss = false,
-    throttle: bytesPerSecond,
-    wait,
-    yes,
-    ...options
-  }: ChangeOptions,
+  options: ChangeOptions,
   change: Change,
 ): Promise<void> {
+  const { plan: planOnly = false, acceptLoss = false, wait, yes } = options;
   const id = randomBytes(8).toString("hex");
   const cluster = new ClusterAdmin(options);
   if (!planOnly && !yes) await refusePods(cluster, change);
@@ -218,12 +201,12 @@ async function changeRing(
     ? undefined
     : await cluster.ask((admin, call) => admin.getRingChange({ newest: true }, call));
   const seenEpoch = seen?.state?.epoch ?? 0;
-  const request = { change, acceptLoss, throttle: bytesPerSecond, plan: planOnly, id, seenEpoch };
+  const request = { change, acceptLoss, throttle: options.throttle, plan: planOnly, id, seenEpoch };
   const begin: Parameters<typeof cluster.command<BeginRingChangeResponse>>[0] = (admin, call) =>
     admin.beginRingChange(request, call);
   const { plan, state } = await (planOnly ? cluster.ask(begin) : cluster.command(begin));
   if (options.json) {
-    print(terminal, JSON.stringify({ plan: planToJson(plan!), ...(state && stateToJson(state)) }));
+    printJson(terminal, { plan: planToJson(plan!), ...(state && stateToJson(state)) });
   } else {
     printPlan(terminal, plan!, acceptLoss);
     if (state !== undefined && !wait) printState(terminal, state);
@@ -281,7 +264,7 @@ async function showState(terminal: Terminal, options: ClusterOptions): Promise<v
   const advice = await askAdvice(options);
   if (options.json) {
     const json = { ...stateToJson(state, secondsLeft), advice: advice && adviceToJson(advice) };
-    return print(terminal, JSON.stringify(json));
+    return printJson(terminal, json);
   }
   printState(terminal, state, secondsLeft);
   for (const line of adviceInWords(terminal, options, advice)) print(terminal, line);

@@ -5,7 +5,7 @@ import { askPatiently } from "../cluster/ask-patiently.ts";
 import { ClusterAdmin } from "../cluster/cluster-admin.ts";
 import type { ClusterOptions } from "../cluster/cluster-options.ts";
 import { commandToPaste } from "../output/command-to-paste.ts";
-import { note, print, type Terminal } from "../output/terminal.ts";
+import { note, print, printJson, type Terminal } from "../output/terminal.ts";
 import { terminalBar } from "../output/terminal-bar.ts";
 import { adviceInWords, askAdvice } from "./advice.ts";
 import { type AskedChange, shortfall } from "./asked-change.ts";
@@ -80,7 +80,7 @@ export async function followChange(
   } finally {
     bar.stop();
   }
-  if (options.json) print(terminal, JSON.stringify(stateToJson(state)));
+  if (options.json) printJson(terminal, stateToJson(state));
   else if (state.paused) print(terminal, stateInWords(state));
   else if (missed === undefined) print(terminal, `done: ring epoch ${state.epoch}`);
   const command = (word: string, ...flags: string[]): string =>

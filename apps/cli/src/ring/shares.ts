@@ -1,25 +1,25 @@
+import type { Command } from "@commander-js/extra-typings";
 import type { GetRingResponse } from "@coterie/wire";
-import type { Command } from "commander";
 import { ClusterAdmin } from "../cluster/cluster-admin.ts";
-import { addClusterOptions, type ClusterOptions, wholeNumber } from "../cluster/cluster-options.ts";
+import { addClusterOptions, wholeNumber } from "../cluster/cluster-options.ts";
 import { countToText, table } from "../output/table.ts";
-import { colors, print, type Terminal } from "../output/terminal.ts";
-
-interface Options extends ClusterOptions {
-  readonly n: number;
-}
+import { colors, print, printJson, type Terminal } from "../output/terminal.ts";
 
 export function defineShares(command: Command, terminal: Terminal): void {
-  addClusterOptions(
-    command.option("--n <n>", "show the placement for buckets with this N", wholeNumber(1, 255), 3),
-  ).action((options: Options) => ring(terminal, options));
-}
-
-async function ring(terminal: Terminal, options: Options): Promise<void> {
-  const { n } = options;
-  const response = await new ClusterAdmin(options).ask((admin, call) => admin.getRing({ n }, call));
-  if (options.json) print(terminal, JSON.stringify(ringToJson(response)));
-  else printRing(terminal, response);
+  const own = command.option(
+    "--n <n>",
+    "show the placement for buckets with this N",
+    wholeNumber(1, 255),
+    3,
+  );
+  addClusterOptions(own).action(async (options) => {
+    const { n } = options;
+    const response = await new ClusterAdmin(options).ask((admin, call) =>
+      admin.getRing({ n }, call),
+    );
+    if (options.json) printJson(terminal, ringToJson(response));
+    else printRing(terminal, response);
+  });
 }
 
 function ringToJson({ epoch, partitions, n, owners }: GetRingResponse) {

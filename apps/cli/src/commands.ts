@@ -19,37 +19,47 @@ export interface CommandEntry {
   readonly endsWithReader?: true;
 }
 
-/** All commands, in the order of `--help`. */
-export const commands: readonly CommandEntry[] = [
+const everyday: readonly CommandEntry[] = [
   {
     name: "dev",
     summary: "run a local cluster, with one process for each node",
     load: () => import("./commands/dev.ts"),
     serves: true,
   },
-  {
-    name: "node",
-    summary: "run one storage node in the foreground",
-    load: () => import("./commands/node.ts"),
-    serves: true,
-  },
-  {
-    name: "init",
-    summary: "create a new cluster from running nodes (once)",
-    load: () => import("./commands/init.ts"),
-  },
-  {
-    name: "certs",
-    summary: "create certificates for nodes and users, for TLS",
-    load: () => import("./commands/certs.ts"),
-  },
-  {
-    name: "user",
-    summary: "say which buckets a user may read and write",
-    load: () => import("./commands/user.ts"),
-  },
   { name: "put", summary: "write a value", load: () => import("./commands/put.ts") },
   { name: "get", summary: "read a key", load: () => import("./commands/get.ts") },
+  { name: "delete", summary: "delete a key", load: () => import("./commands/delete.ts") },
+  {
+    name: "keys",
+    summary: "list a bucket's keys",
+    load: () => import("./commands/keys.ts"),
+    endsWithReader: true,
+  },
+  {
+    name: "watch",
+    summary: "show members and hints live",
+    load: () => import("./commands/watch.ts"),
+    endsWithReader: true,
+  },
+  {
+    name: "bucket",
+    summary: "create, list, show, change, clear and drop buckets",
+    load: () => import("./commands/bucket.ts"),
+  },
+  {
+    name: "status",
+    summary: "show the nodes and their state",
+    load: () => import("./commands/status.ts"),
+  },
+];
+
+const data: readonly CommandEntry[] = [
+  {
+    name: "range",
+    summary: "read the keys of a group in order",
+    load: () => import("./commands/range.ts"),
+    endsWithReader: true,
+  },
   {
     name: "add",
     summary: "add items to a set, which merges by itself",
@@ -66,24 +76,17 @@ export const commands: readonly CommandEntry[] = [
     load: () => import("./commands/incr.ts"),
   },
   { name: "touch", summary: "let a value expire later", load: () => import("./commands/touch.ts") },
-  { name: "delete", summary: "delete a key", load: () => import("./commands/delete.ts") },
-  {
-    name: "range",
-    summary: "read the keys of a group in order",
-    load: () => import("./commands/range.ts"),
-    endsWithReader: true,
-  },
-  {
-    name: "keys",
-    summary: "list a bucket's keys",
-    load: () => import("./commands/keys.ts"),
-    endsWithReader: true,
-  },
   {
     name: "feed",
     summary: "record and read the changes of a bucket",
     load: () => import("./commands/feed.ts"),
     endsWithReader: true,
+  },
+  {
+    name: "lock",
+    summary: "run a command on one machine at a time",
+    load: () => import("./commands/lock.ts"),
+    serves: true,
   },
   {
     name: "import",
@@ -96,26 +99,53 @@ export const commands: readonly CommandEntry[] = [
     load: () => import("./commands/export.ts"),
     endsWithReader: true,
   },
+];
+
+const setup: readonly CommandEntry[] = [
   {
-    name: "bucket",
-    summary: "create, list, show, change, clear and drop buckets",
-    load: () => import("./commands/bucket.ts"),
-  },
-  {
-    name: "lock",
-    summary: "run a command on one machine at a time",
-    load: () => import("./commands/lock.ts"),
+    name: "node",
+    summary: "run one storage node in the foreground",
+    load: () => import("./commands/node.ts"),
     serves: true,
   },
   {
-    name: "status",
-    summary: "show the nodes and their state",
-    load: () => import("./commands/status.ts"),
+    name: "init",
+    summary: "create a new cluster from running nodes (once)",
+    load: () => import("./commands/init.ts"),
   },
   {
     name: "ring",
     summary: "show how data is shared among nodes, and add or remove nodes",
     load: () => import("./commands/ring.ts"),
+  },
+  {
+    name: "upgrade",
+    summary: "show the release of each node, and finalize an upgrade",
+    load: () => import("./commands/upgrade.ts"),
+  },
+  {
+    name: "certs",
+    summary: "create certificates for nodes and users, for TLS",
+    load: () => import("./commands/certs.ts"),
+  },
+  {
+    name: "user",
+    summary: "say which buckets a user may read and write",
+    load: () => import("./commands/user.ts"),
+  },
+];
+
+const inspection: readonly CommandEntry[] = [
+  {
+    name: "console",
+    summary: "show a running cluster in the browser",
+    load: () => import("./commands/console.ts"),
+    serves: true,
+  },
+  {
+    name: "top",
+    summary: "show the most read and most written keys and partitions",
+    load: () => import("./commands/top.ts"),
   },
   {
     name: "explain",
@@ -128,37 +158,18 @@ export const commands: readonly CommandEntry[] = [
     load: () => import("./commands/members.ts"),
   },
   {
-    name: "watch",
-    summary: "show members and hints live",
-    load: () => import("./commands/watch.ts"),
-    endsWithReader: true,
-  },
-  {
-    name: "console",
-    summary: "show a running cluster in the browser",
-    load: () => import("./commands/console.ts"),
-    serves: true,
-  },
-  {
     name: "hints",
     summary: "show writes that are kept for replicas that missed them",
     load: () => import("./commands/hints.ts"),
-  },
-  {
-    name: "top",
-    summary: "show the most read and most written keys and partitions",
-    load: () => import("./commands/top.ts"),
   },
   {
     name: "log-level",
     summary: "show or change what the nodes log, while they run",
     load: () => import("./commands/log-level.ts"),
   },
-  {
-    name: "repair",
-    summary: "compare replicas now and repair differences",
-    load: () => import("./commands/repair.ts"),
-  },
+];
+
+const recovery: readonly CommandEntry[] = [
   {
     name: "backup",
     summary: "save a whole cluster, or the database of one node, while it runs",
@@ -168,6 +179,11 @@ export const commands: readonly CommandEntry[] = [
     name: "restore",
     summary: "restore a backup of a whole cluster or of one node",
     load: () => import("./commands/restore.ts"),
+  },
+  {
+    name: "repair",
+    summary: "compare replicas now and repair differences",
+    load: () => import("./commands/repair.ts"),
   },
   {
     name: "reclaim",
@@ -184,10 +200,14 @@ export const commands: readonly CommandEntry[] = [
     summary: "rewrite the files of a stopped node, to erase deleted data and free its space",
     load: () => import("./commands/compact.ts"),
   },
+];
+
+const learning: readonly CommandEntry[] = [
   {
-    name: "upgrade",
-    summary: "show the release of each node, and finalize an upgrade",
-    load: () => import("./commands/upgrade.ts"),
+    name: "lab",
+    summary: "open a page with a simulated cluster, to see and try how the store works",
+    load: () => import("./commands/lab.ts"),
+    serves: true,
   },
   {
     name: "bench",
@@ -200,17 +220,21 @@ export const commands: readonly CommandEntry[] = [
     load: () => import("./commands/simulate.ts"),
   },
   {
-    name: "lab",
-    summary: "open a page with a simulated cluster, to see and try how the store works",
-    load: () => import("./commands/lab.ts"),
-    serves: true,
-  },
-  {
     name: "chaos",
     summary: "run a local cluster under load, inject faults and check the results",
     load: () => import("./commands/chaos.ts"),
   },
 ];
+
+/** All commands, in the order of `--help`, each with its heading there. */
+export const commands: readonly (CommandEntry & { readonly heading: string })[] = Object.entries({
+  "Everyday commands:": everyday,
+  "More ways to read and write:": data,
+  "Set up and change a cluster:": setup,
+  "Inspect a cluster:": inspection,
+  "Back up and repair:": recovery,
+  "Learn and test:": learning,
+}).flatMap(([heading, group]) => group.map((entry) => ({ ...entry, heading })));
 
 /** The command that a command line names. */
 export function commandOf(argv: readonly string[]): CommandEntry | undefined {

@@ -15,6 +15,16 @@ test("--help names every command, --version the version", async () => {
   expect((await coterie(["--version"])).stdout).toMatch(/^\d+\.\d+\.\d+\n$/);
 });
 
+test("--help shows the commands in groups, the everyday ones first", async () => {
+  const sections = (await coterie(["--help"])).stdout.split("\n\n");
+  const placeOf = (name: string): number =>
+    sections.findIndex((each) => each.includes(`\n  ${name} `));
+  const first = Math.min(...commands.map(({ name }) => placeOf(name)));
+  expect(sections[first]).toMatch(/^Everyday commands:/);
+  for (const name of ["dev", "put", "get", "status", "help"]) expect(placeOf(name)).toBe(first);
+  expect(sections[placeOf("quarantine")]).toMatch(/^Back up and repair:/);
+});
+
 test("a wrong option leads to the help of its command", async () => {
   expect((await coterie(["dev", "--port", "1"])).stderr).toContain("coterie dev --help`");
   expect((await coterie(["--port", "1"])).stderr).toContain("coterie --help`");

@@ -36,8 +36,8 @@ async function build(argv: readonly string[], terminal: Terminal): Promise<Comma
     .addHelpText("after", overview(terminal));
   configure(program, terminal);
   const wanted = commandOf(argv);
-  for (const { name, summary, load } of commands) {
-    const command = program.command(name).summary(summary).description(summary);
+  for (const { name, summary, heading, load } of commands) {
+    const command = program.command(name).summary(summary).description(summary).helpGroup(heading);
     configure(command, terminal);
     if (name !== wanted?.name) continue;
     const { define, help } = await load();
@@ -48,7 +48,7 @@ async function build(argv: readonly string[], terminal: Terminal): Promise<Comma
       if (inner.description() === "") inner.description(inner.summary());
     }
   }
-  const help = program.command("help").argument("[command...]");
+  const help = program.command("help").argument("[command...]").helpGroup(commands[0]!.heading);
   help.summary("print help for a command, such as `help bucket create`");
   configure(help, terminal);
   help.action((words) => commandAt(program, words).outputHelp());

@@ -143,6 +143,22 @@ test("`members` shows the state and the latency of each node, and `watch` prints
   expect(watched.stdout).toMatch(/^n1 alive.*n2 alive.*n3 alive.* hints kept, .*\n$/);
 });
 
+test("watch with a bucket and a key prints the value, and then its change", async () => {
+  const key = ["visits", "home", "--group", "shop"];
+  await json("incr", ...key);
+  expect(await json("watch", ...key, "--count", "1")).toMatchObject({ values: [1] });
+  let hasEnded = false;
+  const watching = cluster.run(["watch", ...key, "--count", "2"]).finally(() => {
+    hasEnded = true;
+  });
+  // The test cannot see when the first read is done, so it goes on counting.
+  for (let i = 0; i < 500 && !hasEnded; i++) await json("incr", ...key);
+  const { code, stdout } = await watching;
+  expect({ code, stdout }).toEqual({ code: 0, stdout: expect.stringMatching(/^\d+\n\d+\n$/) });
+  const [first, second] = stdout.split("\n").map(Number);
+  expect(second).toBeGreaterThan(first!);
+});
+
 test("explain tells a key's place and what each replica holds", async () => {
   await json("put", "carts", "frank", "milk", "--level", "all");
   const explained = await json("explain", "carts", "frank");

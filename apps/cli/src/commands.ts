@@ -37,7 +37,7 @@ const everyday: readonly CommandEntry[] = [
   },
   {
     name: "watch",
-    summary: "show members and hints live",
+    summary: "show a key live, or the members and hints",
     load: () => import("./commands/watch.ts"),
     endsWithReader: true,
   },

@@ -7,18 +7,18 @@ import { withStore } from "./with-store.ts";
 /** How often to say that the cluster still fails. */
 const REMINDER_MS = 30_000;
 
-/** Prints each state of a watch, until nobody reads on. Only a failure of the first read ends the command. */
+/** Prints each state of a watch, up to `count` or until nobody reads on. It fails only if the first read does. */
 export function follow<State>(
   terminal: Terminal,
-  options: ClusterOptions,
+  options: ClusterOptions & { readonly count?: number },
   name: string,
   watch: (bucket: RawBucket, options: WatchOptions) => AsyncIterable<State>,
   textOf: (state: State) => string,
 ): Promise<void> {
-  let hasRead = false;
+  let states = 0;
   let notedMs = Number.NEGATIVE_INFINITY;
   const onRetry = (error: Error): void => {
-    if (!hasRead) throw error;
+    if (states === 0) throw error;
     if (performance.now() - notedMs < REMINDER_MS) return;
     notedMs = performance.now();
     note(terminal, `Trying again: ${visible(error.message)}`);
@@ -30,11 +30,11 @@ export function follow<State>(
       if (!options.json && !(await store.buckets()).some((bucket) => bucket.name === name))
         note(terminal, `There is no bucket "${visible(name)}" at present.`);
       for await (const state of watch(store.rawBucket(name), { onRetry })) {
-        hasRead = true;
+        states++;
         const error = await new Promise((written) =>
           terminal.stdout.write(`${textOf(state)}\n`, written),
         );
-        if (error) return;
+        if (error || states === options.count) return;
       }
     },
     { timeoutMs, connectTimeoutMs: timeoutMs },

@@ -19,11 +19,6 @@ import { receiptToJson, receiptToText } from "../output/receipt.ts";
 import { colors, note, print, type Terminal } from "../output/terminal.ts";
 import { visibleLines } from "../output/visible.ts";
 
-interface Target {
-  readonly bucket: string;
-  readonly key: string;
-}
-
 function declare(command: Command) {
   const own = addReadOptions(command)
     .argument("<bucket>")
@@ -42,20 +37,10 @@ type Options = OptionsOf<typeof declare>;
 
 export function define(command: Command, terminal: Terminal): void {
   declare(command).action(async (name, key, options) => {
-    const target = { bucket: name, key };
+    if (options.follow) return followKey(terminal, name, key, options);
     const { r, monotonic } = options;
-    if (options.follow) {
-      const asked = { ...levelOf(options), r, monotonic };
-      return follow(
-        terminal,
-        options,
-        target.bucket,
-        (bucket, more) => inGroup(bucket, options.group).watch(target.key, { ...asked, ...more }),
-        options.json ? jsonOf : lineOf,
-      );
-    }
-    const found = await withBucket(options, target.bucket, (bucket, left) =>
-      inGroup(bucket, options.group).get(target.key, {
+    const found = await withBucket(options, name, (bucket, left) =>
+      inGroup(bucket, options.group).get(key, {
         ...levelOf(options),
         ...left(),
         r,
@@ -63,12 +48,9 @@ export function define(command: Command, terminal: Terminal): void {
       }),
     );
     if (options.json) print(terminal, jsonOf(found));
-    else printText(terminal, target, options, found);
+    else printText(terminal, name, key, options, found);
     if (found.siblings.length === 0) {
-      throw new CliError(
-        "not_found",
-        `bucket ${target.bucket} has no ${keyInWords(target.key, options.group)}`,
-      );
+      throw new CliError("not_found", `bucket ${name} has no ${keyInWords(key, options.group)}`);
     }
   });
 }
@@ -82,6 +64,23 @@ Examples:
   ${program} get carts alice
   ${program} get carts alice --level all --json`;
 
+/** Prints a line for each state of a key. `watch BUCKET KEY` does the same. */
+export function followKey(
+  terminal: Terminal,
+  name: string,
+  key: string,
+  options: Options,
+): Promise<void> {
+  const asked = { ...levelOf(options), r: options.r, monotonic: options.monotonic };
+  return follow(
+    terminal,
+    options,
+    name,
+    (bucket, more) => inGroup(bucket, options.group).watch(key, { ...asked, ...more }),
+    options.json ? jsonOf : lineOf,
+  );
+}
+
 function lineOf({ siblings }: RawRead): string {
   return siblings.length === 0 ? "(absent)" : siblings.map((each) => valueToText(each)).join("\t");
 }
@@ -94,7 +93,8 @@ function jsonOf({ siblings, context, version, receipt }: RawRead): string {
 
 function printText(
   terminal: Terminal,
-  target: Target,
+  name: string,
+  key: string,
   options: Options,
   { siblings, context, version, receipt }: RawRead,
 ): void {
@@ -109,7 +109,7 @@ function printText(
     note(terminal, dim(`${timesOf(only)}, read from ${receiptToText(receipt, "r")}`));
   } else if (siblings.length > 1) {
     printSiblings(terminal, siblings);
-    const words = ["put", target.bucket, target.key, "VALUE"];
+    const words = ["put", name, key, "VALUE"];
     const basis = [...groupWords(options.group), "--context", contextBytesToText(context)];
     note(
       terminal,

@@ -20,3 +20,16 @@ test("watch goes on after an update that failed", async () => {
   expect(code).toBe(0);
   expect(stdout).toMatch(/it is starting\nn1 alive /);
 });
+
+test("watch with only a bucket is refused, and names what follows many keys", async () => {
+  const { code, stderr } = await askScriptedNode(["watch", "carts"], {});
+  expect(code).toBe(2);
+  expect(stderr).toMatch(/name a key.*range --follow.*feed read --follow/);
+});
+
+test("watch warns of an option for keys when it shows the members", async () => {
+  const { stderr } = await askScriptedNode([...twice, "--group", "g"], {
+    getStatus: async () => ({}),
+  });
+  expect(stderr).toContain("--group has no effect without a bucket and a key");
+});

@@ -4,9 +4,13 @@ import { type Command, InvalidArgumentError } from "@commander-js/extra-typings"
 import { CliError } from "../cli-error.ts";
 import { ClusterAdmin } from "../cluster/cluster-admin.ts";
 import { addClusterOptions, wholeNumber } from "../cluster/cluster-options.ts";
+import { addReadOptions } from "../cluster/consistency-options.ts";
+import { groupOption } from "../cluster/group-option.ts";
+import { warnOfIdleFlags } from "../input/idle-flags.ts";
 import type { OptionsOf } from "../input/option-types.ts";
 import { bytesToText, countToText } from "../output/table.ts";
 import { print, type Terminal } from "../output/terminal.ts";
+import { followKey } from "./get.ts";
 import { membersToText } from "./members.ts";
 
 /** The facts about a member whose change is worth a line. */
@@ -20,22 +24,41 @@ interface Glimpse {
 const CLEAR_BELOW = "\u001b[0J";
 
 function declare(command: Command) {
-  return addClusterOptions(command)
-    .option("--every <seconds>", "seconds between two updates", pause, 1)
+  const own = addReadOptions(command)
+    .argument("[bucket]")
+    .argument("[key]")
+    .addOption(groupOption())
+    .option("--every <seconds>", "seconds between two updates of the members", pause, 1)
     .option("--count <looks>", "stop after this number of updates", wholeNumber(1, 1_000_000_000));
+  return addClusterOptions(own);
 }
 
 type Options = OptionsOf<typeof declare>;
 
 export function define(command: Command, terminal: Terminal): void {
-  declare(command).action((options) => watch(terminal, options));
+  declare(command).action((bucket, key, options) => {
+    if (bucket === undefined) {
+      const flags = ["--group", "--r", "--level", "--strict", "--each-region"];
+      warnOfIdleFlags(terminal, command, flags, "without a bucket and a key");
+      return watchMembers(terminal, options);
+    }
+    if (key === undefined) {
+      const others = "`range --follow` watches a group, and `feed read --follow` a whole bucket";
+      throw new CliError("usage", `name a key as well: \`watch BUCKET KEY\`. ${others}`);
+    }
+    warnOfIdleFlags(terminal, command, ["--every"], "with a key: changes are shown at once");
+    return followKey(terminal, bucket, key, options);
+  });
 }
 
 export const help = (program: string): string => `
-Shows members, phi, circuits and hints. A terminal is redrawn in place; other output gets one line for each change.
-Ctrl-C stops it. With --count, the last update decides the exit code.
+With a bucket and a key, it prints the value now and after each change, as \`get --follow\` does. Ctrl-C stops it.
+
+Without them, it shows members, phi, circuits and hints. A terminal is redrawn in place; other output gets one line for
+each change. With --count, the last update decides the exit code.
 
 Examples:
+  ${program} watch carts alice
   ${program} watch
   ${program} watch --every 5 --cluster 127.0.0.1:7400,127.0.0.1:7401`;
 
@@ -48,7 +71,7 @@ function pause(text: string): number {
   throw new InvalidArgumentError(`It is not a number of seconds up to ${PAUSE_MAX_S}.`);
 }
 
-async function watch(terminal: Terminal, options: Options): Promise<void> {
+async function watchMembers(terminal: Terminal, options: Options): Promise<void> {
   const inPlace = terminal.stdout.isTTY === true && !options.json;
   let linesBefore = 0;
   let before = "";

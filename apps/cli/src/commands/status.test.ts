@@ -158,3 +158,11 @@ test("status says how far a silent region is behind, and what the loss of either
   expect(shown).toContain("Region us is cut off or down.");
   expect(shown).not.toContain("ring replace");
 });
+
+test("status does not know how far a silent region is behind while no hints are counted", async () => {
+  const nodes = [
+    { id: "eu1", owner: true, region: "eu", ...lives, regionLags: [{ region: "us" }] },
+    { id: "us1", region: "us", ...dead },
+  ];
+  expect(await status(nodes, { phase: "stable" })).toMatch(/us +0 of 1 +unknown/);
+});

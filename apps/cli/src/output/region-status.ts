@@ -97,10 +97,12 @@ export function regionRow({
       `${age === undefined ? "any" : `up to ${age}`} of the writes to ${majorityOf.join(", ")}`,
     );
   if (onlyCopyOf.length > 0) costs.push(`all its keys of ${onlyCopyOf.join(", ")}`);
+  // A silent region may be behind although no hints are known: they are counted late, and may be lost.
+  const isUnknown = behind === undefined || (answering === 0 && behind.hints === 0);
   return [
     name,
     `${answering} of ${owners}`,
-    behind === undefined ? "unknown" : backlogInWords(behind),
+    isUnknown ? "unknown" : backlogInWords(behind),
     costs.join("; "),
     age === undefined ? "unknown" : `${age} ago`,
   ];

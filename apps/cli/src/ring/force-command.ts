@@ -11,7 +11,7 @@ import { nodesOrRegion } from "./regions.ts";
 /** Long, because the node first asks the old register, and some owners may be slow. */
 const TIMEOUT_MS = 60_000;
 
-const WARNING = `this is the last resort. The owners that answer will decide about the ring alone, and decisions that the others have made without them become void. If an owner that you name as gone, or leave out, still runs somewhere, acknowledged writes can be lost, a linearizable key can get two values, and a lock two holders. Make sure that it is switched off for ever, then add --yes`;
+const WARNING = `this is the last resort. The owners that answer will decide about the ring alone, and decisions that the others have made without them become void. All cursors of feeds expire, so their readers must load their buckets again. If an owner that you name as gone, or leave out, still runs somewhere, acknowledged writes can be lost, a linearizable key can get two values, and a lock two holders. Make sure that it is switched off for ever, then add --yes`;
 
 /**
  * Defines `ring force`, for a cluster in which a majority of the owners will never answer again or every directory was

@@ -5,7 +5,7 @@ import { ClusterAdmin } from "../cluster/cluster-admin.ts";
 import { addClusterOptions } from "../cluster/cluster-options.ts";
 import { ownCertificateIds } from "../cluster/own-user.ts";
 import { unheardInWords } from "../output/rights-text.ts";
-import { print, type Terminal } from "../output/terminal.ts";
+import { print, printJson, type Terminal } from "../output/terminal.ts";
 import { certificateId, readChain } from "./certificate-file.ts";
 
 export function defineRevoke(command: Command, terminal: Terminal): void {
@@ -32,14 +32,13 @@ export function defineRevoke(command: Command, terminal: Terminal): void {
         `this command itself connects with ${named}: give --tls-cert another certificate`,
       );
     }
-    const { certificate, unheard } = await cluster.command((admin, call) =>
-      admin.revokeCertificate({ certificate: id, undo }, call),
-    );
+    const { certificate, unheard } = await cluster.command("revokeCertificate", {
+      certificate: id,
+      undo,
+    });
     const said = `${certificate} is ${undo ? "not revoked any more" : "revoked"}`;
-    print(
-      terminal,
-      options.json ? JSON.stringify({ id: certificate, revoked: !undo, unheard }) : said,
-    );
+    if (options.json) printJson(terminal, { id: certificate, revoked: !undo, unheard });
+    else print(terminal, said);
     if (unheard.length > 0) throw new CliError("in_doubt", unheardInWords(unheard));
   });
 }

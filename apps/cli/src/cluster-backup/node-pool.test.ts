@@ -10,7 +10,6 @@ const ADDRESSES = ["127.0.0.1:1", "127.0.0.1:2"];
 /** Lets the nodes answer with these errors, one after the other. Nothing is sent. */
 async function errorAfter(how: "ask" | "write", ...codes: Error_Code[]): Promise<unknown> {
   const cluster = new ClusterAdmin({ cluster: ADDRESSES.join(","), timeoutMs: 1_000 });
-  const pool = new NodePool(cluster, ADDRESSES, -1);
   const answer = async (): Promise<UnaryResult<never>> => {
     return {
       type: "failed",
@@ -18,7 +17,10 @@ async function errorAfter(how: "ask" | "write", ...codes: Error_Code[]): Promise
       status: 14,
     };
   };
-  return pool[how](answer)
+  const open = cluster.open.bind(cluster);
+  cluster.open = (address) => ({ ...open(address), restoreRows: answer });
+  const pool = new NodePool(cluster, ADDRESSES, -1);
+  return pool[how]("restoreRows", {})
     .catch((error: unknown) => error)
     .finally(() => pool.close());
 }

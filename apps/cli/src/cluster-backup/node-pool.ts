@@ -1,10 +1,17 @@
 import { setTimeout as pause } from "node:timers/promises";
 import { FailedAttempts, judgeFailure } from "@coterie/client/core";
-import type { UnaryCallOptions, UnaryResult } from "@coterie/transport-grpc/client";
 import { Error_Code } from "@coterie/wire";
 import { CliError } from "../cli-error.ts";
 import { cliErrorOf } from "../cluster/client-error.ts";
-import type { Admin, ClusterAdmin } from "../cluster/cluster-admin.ts";
+import {
+  type Admin,
+  type Call,
+  type ClusterAdmin,
+  callOf,
+  type Method,
+  type RequestOf,
+  type ResponseOf,
+} from "../cluster/cluster-admin.ts";
 
 /** How long one node may take for one answer. */
 const ANSWER_MS = 30_000;
@@ -14,8 +21,6 @@ const DOUBT_MS = 10_000;
 
 /** Besides refusals, these errors do not pass by waiting. A node that lacks a call answers with one of them. */
 const LASTING: ReadonlySet<Error_Code> = new Set([Error_Code.UNSPECIFIED, Error_Code.INTERNAL]);
-
-type AdminCall<T> = (admin: Admin, options: UnaryCallOptions) => Promise<UnaryResult<T>>;
 
 /**
  * Open connections to the nodes of a cluster, for commands that ask thousands of times. Each question may go to any
@@ -34,16 +39,16 @@ export class NodePool {
   }
 
   /** Asks another node each time, and then the others until one answers. Throws `CliError`. */
-  ask<T>(call: AdminCall<T>): Promise<T> {
-    return this.#untilAnswered(call, false);
+  ask<M extends Method>(method: M, request: RequestOf<M>): Promise<ResponseOf<M>> {
+    return this.#untilAnswered(callOf(method, request), false);
   }
 
   /** The same for a call that changes something. If no node confirms it, the error says whether it is in doubt. */
-  write<T>(call: AdminCall<T>): Promise<T> {
-    return this.#untilAnswered(call, true);
+  write<M extends Method>(method: M, request: RequestOf<M>): Promise<ResponseOf<M>> {
+    return this.#untilAnswered(callOf(method, request), true);
   }
 
-  async #untilAnswered<T>(call: AdminCall<T>, writes: boolean): Promise<T> {
+  async #untilAnswered<T>(call: Call<T>, writes: boolean): Promise<T> {
     const untilMs = performance.now() + this.#patienceMs;
     const attempts = new FailedAttempts();
     for (;;) {
@@ -63,8 +68,9 @@ export class NodePool {
     }
   }
 
-  /** Sends a call once to every node, whatever they answer. */
-  async tellAll<T>(call: AdminCall<T>, timeoutMs: number): Promise<void> {
+  /** Sends an empty request once to every node, whatever they answer. */
+  async tellAll(method: Method, timeoutMs: number): Promise<void> {
+    const call = callOf(method, {});
     await Promise.all([...this.#clients.values()].map((admin) => call(admin, { timeoutMs })));
   }
 

@@ -17,7 +17,7 @@ export async function createBuckets(
   saved: readonly Bucket[],
   onNote: OnNote,
 ): Promise<ReadonlyMap<string, Bucket>> {
-  const { buckets } = await pool.ask((admin, call) => admin.listBuckets({}, call));
+  const { buckets } = await pool.ask("listBuckets", {});
   const known = new Map(buckets.map((bucket) => [bucket.name, bucket]));
   for (const { name, mode } of saved) {
     const there = known.get(name);
@@ -31,9 +31,7 @@ export async function createBuckets(
     const there = known.get(bucket.name);
     if (there === undefined) {
       const home = homeHere(status, bucket);
-      const made = await pool.write((admin, call) =>
-        admin.createBucket({ bucket: { ...bucket, home } }, call),
-      );
+      const made = await pool.write("createBucket", { bucket: { ...bucket, home } });
       const got = made.bucket?.home;
       if (got !== undefined && got !== bucket.home)
         onNote(
@@ -104,10 +102,7 @@ async function enableFeed(
 ): Promise<string | undefined> {
   const request = { bucket, keepMs, enabled: true };
   try {
-    await onNewNodes(
-      () => pool.write((admin, call) => admin.setFeed(request, call)),
-      "keep a feed",
-    );
+    await onNewNodes(() => pool.write("setFeed", request), "keep a feed");
     return undefined;
   } catch (error) {
     if (!(error instanceof CliError)) throw error;

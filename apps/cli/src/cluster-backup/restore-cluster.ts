@@ -86,13 +86,13 @@ async function restoreInto(options: RestoreOptions, store: Store | undefined): P
     onProgress,
   } = options;
   const cluster = new ClusterAdmin({ ...access, timeoutMs: patienceMs });
-  const status = await cluster.ask((admin, call) => admin.getStatus({}, call));
+  const status = await cluster.ask("getStatus", {});
   const progress = new RestoreProgress(directory, toHex(status.clusterId), facts.id, options);
   const stopped = await progress.load();
   if (stopped === undefined && !merge) checkEmpty(status);
   const owners = status.nodes.filter(({ owner }) => owner).map(({ address }) => address);
   const buckets = options.buckets && new Set(options.buckets);
-  const listed = await cluster.ask((admin, call) => admin.listBuckets({}, call));
+  const listed = await cluster.ask("listBuckets", {});
   const skipped = bucketsToSkip(listed, toHex(status.clusterId), options);
   const isWanted = (name: string): boolean => buckets?.has(name) ?? !skipped.has(name);
   // A drop since the stopped restore has also dropped rows of its finished files.
@@ -106,9 +106,7 @@ async function restoreInto(options: RestoreOptions, store: Store | undefined): P
   let metOldNode = false;
   const pool = new NodePool(cluster, [...clusterAddresses(access.cluster), ...owners], patienceMs);
   const send = async (rows: BackupRow[]): Promise<void> => {
-    const { epoch } = await onNewNodes(() =>
-      pool.write((admin, call) => admin.restoreRows({ rows, minEpoch }, call)),
-    );
+    const { epoch } = await onNewNodes(() => pool.write("restoreRows", { rows, minEpoch }));
     if (epoch >= minEpoch || metOldNode) return;
     metOldNode = true;
     onNote(
@@ -123,7 +121,7 @@ async function restoreInto(options: RestoreOptions, store: Store | undefined): P
       onNote(`continuing: ${done.files.length} of ${facts.files.length} files are done`);
     const saved = facts.buckets.filter(({ name }) => isWanted(name));
     const existing = await createBuckets(pool, status, saved, onNote);
-    const created = await pool.ask((admin, call) => admin.listBuckets({}, call));
+    const created = await pool.ask("listBuckets", {});
     const generations = created.buckets.map(({ name, generation }) => [name, generation] as const);
     const members = status.nodes.map(({ id }) => id);
     // The cluster of the backup knows its revocations, and may have taken some back since.

@@ -55,9 +55,7 @@ export async function restoreRevocations(
       continue;
     }
     try {
-      const told = await pool.write((admin, call) =>
-        admin.revokeCertificate({ certificate }, call),
-      );
+      const told = await pool.write("revokeCertificate", { certificate });
       unheard.push(...told.unheard);
     } catch (error) {
       const isOld =
@@ -78,7 +76,7 @@ export async function restoreUsers(
   // A node that went back to release 0.2.0 lists revoked certificates among its users.
   const users = saved.filter(({ name }) => !name.includes("/"));
   if (users.length === 0) return { restored: [], kept: [], unheard: [] };
-  const known = await pool.ask((admin, call) => admin.listUsers({}, call));
+  const known = await pool.ask("listUsers", {});
   const kept = usersToKeep(users, known.users, ownUser(access));
   const restored = users.filter(({ name }) => !kept.includes(name));
   const present = new Set(known.users.map(({ name }) => name));
@@ -86,7 +84,7 @@ export async function restoreUsers(
   for (const user of restored) {
     // If the cluster knows the user, it has these very rights.
     if (present.has(user.name)) continue;
-    const told = await pool.write((admin, call) => admin.setUser({ user }, call));
+    const told = await pool.write("setUser", { user });
     for (const node of told.unheard) unheard.add(node);
   }
   return { restored: restored.map(({ name }) => name), kept, unheard: [...unheard] };

@@ -62,12 +62,8 @@ const RECORD_MS = 3_000;
 export async function saveCluster(options: SaveOptions): Promise<SavedCluster> {
   const { access, patienceMs } = options;
   const cluster = new ClusterAdmin({ ...access, timeoutMs: patienceMs });
-  const plan = await onNewNodes(() =>
-    cluster.ask((admin, call) => admin.planClusterBackup({}, call)),
-  );
-  const { users, revokedCertificates, removedNodes } = await cluster.ask((admin, call) =>
-    admin.listUsers({}, call),
-  );
+  const plan = await onNewNodes(() => cluster.ask("planClusterBackup", {}));
+  const { users, revokedCertificates, removedNodes } = await cluster.ask("listUsers", {});
   const addresses = [
     ...clusterAddresses(access.cluster),
     ...plan.nodes.map(({ address }) => address),
@@ -90,7 +86,7 @@ export async function saveCluster(options: SaveOptions): Promise<SavedCluster> {
     const revoked = [...revokedCertificates, ...removedNodes.map((id) => `node/${id}`)];
     const saved = await new ClusterSaver(options, pool, plan, { ...facts, users, revoked }).run();
     if (saved.facts.endedAt !== undefined && saved.facts.incompletePartitions.length === 0) {
-      await pool.tellAll((admin, call) => admin.recordClusterBackup({}, call), RECORD_MS);
+      await pool.tellAll("recordClusterBackup", RECORD_MS);
     }
     return saved;
   } finally {
@@ -205,7 +201,7 @@ class ClusterSaver {
     request: MessageInitShape<typeof ReadClusterBackupRequestSchema>,
   ): Promise<ReadClusterBackupResponse> {
     for (let tries = 0; ; tries++) {
-      const page = await this.#pool.ask((admin, call) => admin.readClusterBackup(request, call));
+      const page = await this.#pool.ask("readClusterBackup", request);
       const isNews = page.gaps.some(({ node }) => !this.#unread.has(node));
       if (!isNews || tries === RETRIES) {
         for (const { node, reason } of page.gaps) this.#unread.set(node, reason);
@@ -231,7 +227,7 @@ class ClusterSaver {
   }
 
   async #finish(): Promise<void> {
-    const now = await this.#pool.ask((admin, call) => admin.listBuckets({}, call));
+    const now = await this.#pool.ask("listBuckets", {});
     const droppedBuckets = droppedSince(this.#facts, now);
     await this.#save({
       endedAt: new Date().toISOString(),

@@ -1,5 +1,6 @@
 import { performance } from "node:perf_hooks";
 import { setTimeout as sleep } from "node:timers/promises";
+import type { MessageShape } from "@bufbuild/protobuf";
 import {
   adminClient,
   CertificateFault,
@@ -16,7 +17,16 @@ import { clusterAddresses } from "./cluster-address.ts";
 import { type ClusterAccess, type ClusterOptions, certificateOf } from "./cluster-options.ts";
 
 export type Admin = UnaryClient<typeof AdminService>;
-type Call<T> = (client: Admin, options: UnaryCallOptions) => Promise<UnaryResult<T>>;
+export type Call<T> = (client: Admin, options: UnaryCallOptions) => Promise<UnaryResult<T>>;
+export type Method = Exclude<keyof Admin, "close">;
+export type RequestOf<M extends Method> = Parameters<Admin[M]>[0];
+export type ResponseOf<M extends Method> = MessageShape<(typeof AdminService.method)[M]["output"]>;
+
+/** The compiler checks callers, but cannot see here that the method and the request belong together. */
+export function callOf<M extends Method>(method: M, request: RequestOf<M>): Call<ResponseOf<M>> {
+  type Send = (request: unknown, options: UnaryCallOptions) => Promise<never>;
+  return (client, options) => (client[method] as Send)(request, options);
+}
 
 /** The address behind a name may change. So one attempt does not take all the time. */
 const ATTEMPT_MS = 3_000;
@@ -37,13 +47,13 @@ export class ClusterAdmin {
   }
 
   /** Asks one node something about the cluster. */
-  ask<T>(call: Call<T>): Promise<T> {
-    return this.#send("read", call);
+  ask<M extends Method>(method: M, request: RequestOf<M>): Promise<ResponseOf<M>> {
+    return this.send("read", callOf(method, request));
   }
 
   /** Sends an order or a definition that may be repeated. If there is no answer, it is in doubt. */
-  command<T>(call: Call<T>): Promise<T> {
-    return this.#send("write", call);
+  command<M extends Method>(method: M, request: RequestOf<M>): Promise<ResponseOf<M>> {
+    return this.send("write", callOf(method, request));
   }
 
   /**
@@ -70,7 +80,8 @@ export class ClusterAdmin {
     return adminClient(address, credentials && { credentials });
   }
 
-  #send<T>(kind: "read" | "write", call: Call<T>): Promise<T> {
+  /** For a call that changes the result of each node before it is judged. */
+  send<T>(kind: "read" | "write", call: Call<T>): Promise<T> {
     const monotonicMs = (): number => performance.now();
     this.#endMs ??= monotonicMs() + this.#timeoutMs;
     return askCluster<T>({

@@ -59,17 +59,19 @@ export function readOptionWords({
  * reads yet.
  */
 export function readForWrite(
-  { level, mode, regions }: Pick<CallOptions, "level" | "mode" | "regions">,
+  { level, mode, regions, timeoutMs, bookmark }: CallOptions & Pick<ReadOptions, "bookmark">,
   { isLinearizable, readNumbers }: Pick<RawBucket, "isLinearizable" | "readNumbers">,
-): Pick<ReadOptions, "r" | "mode" | "regions"> {
-  // Such reads always need a majority, and take no options.
-  if (isLinearizable) return {};
+): ReadOptions {
+  const kept = { timeoutMs, ...(bookmark && { bookmark }) };
+  // Such reads always need a majority, and take no level.
+  if (isLinearizable) return kept;
   // The write creates the bucket, with defaults that are enough for any write.
-  if (readNumbers === undefined) return { mode, regions };
+  if (readNumbers === undefined) return { ...kept, mode, regions };
   const { n, r, rMin, w } = readNumbers;
   const majority = level === "quorum" || level === "all" ? Math.floor(n / 2) + 1 : 1;
   const meetingWrites = level === "all" ? n - w + 1 : 1;
-  return { r: Math.max(r, majority, meetingWrites, mode === "strict" ? rMin : 1), mode, regions };
+  const needed = Math.max(r, majority, meetingWrites, mode === "strict" ? rMin : 1);
+  return { ...kept, r: needed, mode, regions };
 }
 
 const LEVELS = ["one", "quorum", "all"] as const;

@@ -12,6 +12,8 @@ import { withBookmarkFile } from "./bookmark-file.ts";
 import { cliErrorOf } from "./client-error.ts";
 import { clusterAddresses } from "./cluster-address.ts";
 import { type ClusterAccess, type ClusterOptions, certificateOf } from "./cluster-options.ts";
+import { type ConsistencyOptions, levelOf } from "./consistency-options.ts";
+import { inGroup } from "./group-option.ts";
 
 const SILENCE_MS = 4_000;
 
@@ -46,30 +48,35 @@ export function withExistingBucket<T>(
   });
 }
 
-/** Returns what is left of a command's deadline, and its bookmark, for its next call. */
-type Left = () => { readonly timeoutMs: number; readonly bookmark?: Bookmark };
+/** Returns the options of a command's next call: its level, its bookmark, and what is left of its deadline. */
+type Asked = () => ReturnType<typeof levelOf> & {
+  readonly timeoutMs: number;
+  readonly bookmark?: Bookmark;
+};
 
-/** Opens a bucket for a command that a person waits for. */
+/** Opens a bucket, or its `--group`, for a command that a person waits for. */
 export function withBucket<T>(
-  options: ClusterOptions,
+  options: ClusterOptions & ConsistencyOptions & { readonly group?: string },
   name: string,
-  use: (bucket: RawBucket, left: Left) => Promise<T>,
+  use: (bucket: RawBucket, asked: Asked) => Promise<T>,
 ): Promise<T> {
-  return withFailFastStore(options, (store, left) => use(store.rawBucket(name), left));
+  return withFailFastStore(options, (store, asked) =>
+    use(inGroup(store.rawBucket(name), options.group), asked),
+  );
 }
 
 /** Connects for a command that a person waits for. It asks only the nodes of `--cluster`, each once. */
 export function withFailFastStore<T>(
-  options: ClusterOptions & { readonly bookmark?: string },
-  use: (store: Store, left: Left) => Promise<T>,
+  options: ClusterOptions & ConsistencyOptions & { readonly bookmark?: string },
+  use: (store: Store, asked: Asked) => Promise<T>,
 ): Promise<T> {
   const endMs = performance.now() + options.timeoutMs;
-  const left = () => ({ timeoutMs: Math.max(1, endMs - performance.now()) });
+  const asked = () => ({ ...levelOf(options), timeoutMs: Math.max(1, endMs - performance.now()) });
   const { bookmark: file } = options;
   const run = (store: Store): Promise<T> =>
     file === undefined
-      ? use(store, left)
-      : withBookmarkFile(store, file, (bookmark) => use(store, () => ({ bookmark, ...left() })));
+      ? use(store, asked)
+      : withBookmarkFile(store, file, (bookmark) => use(store, () => ({ bookmark, ...asked() })));
   return withStore(options, run, {
     discover: false,
     failFast: true,

@@ -1,6 +1,5 @@
 import type { Command } from "@commander-js/extra-typings";
 import { set } from "@coterie/client";
-import { levelOf } from "../cluster/consistency-options.ts";
 import { inGroup } from "../cluster/group-option.ts";
 import { addSetOptions, itemsOf, ValueAt } from "../cluster/typed-options.ts";
 import { withFailFastStore } from "../cluster/with-store.ts";
@@ -15,16 +14,11 @@ export function define(command: Command, terminal: Terminal): void {
       const at = new ValueAt(set<unknown>(), options);
       const added = itemsOf(items, options);
       const { w, ttl: ttlMs } = options;
-      const written = await withFailFastStore(options, (store, left) =>
+      const written = await withFailFastStore(options, (store, asked) =>
         inGroup(store.bucket(bucket, { type: at.type }), options.group).update(
           key,
           (changes) => at.changesOf(changes).add(...added),
-          {
-            ...levelOf(options),
-            ...left(),
-            w,
-            ttlMs,
-          },
+          { ...asked(), w, ttlMs },
         ),
       );
       printWritten(terminal, options.json === true, "added", written);

@@ -166,9 +166,9 @@ async function backUpNode(terminal: Terminal, directory: string, options: Option
     shards,
     seconds,
     nodeId: node = first,
-  } = await new ClusterAdmin({ ...options, cluster: first }).command((admin, call) =>
-    admin.backUp({ directory: target }, call),
-  );
+  } = await new ClusterAdmin({ ...options, cluster: first }).command("backUp", {
+    directory: target,
+  });
   const onlyOne = `this backup has only the share of node ${node}, and is on its machine. To save all data, add --whole-cluster`;
   if (options.json) {
     if (others.length > 0) note(terminal, onlyOne);

@@ -91,16 +91,10 @@ function defineCreate(command: Command, terminal: Terminal): void {
     const { n = 0, r = 0, w = 0, rMin = 0, wMin = 0, mode, home, ttl: ttlMs = 0 } = options;
     const bucket = { name, n, r, w, rMin, wMin, mode: modes[mode], ttlMs, home };
     const cluster = new ClusterAdmin(options);
-    const created = await cluster.command((admin, call) => admin.createBucket({ bucket }, call));
-    if (!created.existed) await warn(terminal, cluster, created.bucket!);
-    if (options.json) {
-      const { existed } = created;
-      return printJson(terminal, { bucket: bucketToJson(created.bucket!), existed });
-    }
-    print(
-      terminal,
-      `${created.existed ? "was there already" : "created"}: ${line(created.bucket!)}`,
-    );
+    const { bucket: made, existed } = await cluster.command("createBucket", { bucket });
+    if (!existed) await warn(terminal, cluster, made!);
+    if (options.json) return printJson(terminal, { bucket: bucketToJson(made!), existed });
+    print(terminal, `${existed ? "was there already" : "created"}: ${line(made!)}`);
   });
 }
 
@@ -150,7 +144,7 @@ function defineSet(command: Command, terminal: Terminal): void {
     const request = { name, n, r, w, rMin, wMin, ...expiry, ...(mode && { mode: modes[mode] }) };
     const cluster = new ClusterAdmin(options);
     const changed = await onNewNodes(
-      () => cluster.command((admin, call) => admin.alterBucket(request, call)),
+      () => cluster.command("alterBucket", request),
       "change buckets",
     );
     const bucket = changed.bucket!;
@@ -199,10 +193,7 @@ function defineDrop(command: Command, terminal: Terminal): void {
     const effect = `this deletes bucket "${name}" with all its keys, and cannot be undone`;
     if (!yes && !terminal.stdin.isTTY) throw new CliError("usage", `${effect}: add --yes to do it`);
     const found = await onNewNodes(
-      () =>
-        new ClusterAdmin(options).ask((admin, call) =>
-          admin.dropBucket({ name, lookUp: true }, call),
-        ),
+      () => new ClusterAdmin(options).ask("dropBucket", { name, lookUp: true }),
       "drop buckets",
     );
     const bucket = found.bucket!;
@@ -210,9 +201,11 @@ function defineDrop(command: Command, terminal: Terminal): void {
       throw new CliError("usage", `that is not "${name}": nothing was dropped`);
     }
     // The deadline begins anew, because a person may have thought for long.
-    const { unheard } = await new ClusterAdmin(options).command((admin, call) =>
-      admin.dropBucket({ name, generation: bucket.generation, keepSettings }, call),
-    );
+    const { unheard } = await new ClusterAdmin(options).command("dropBucket", {
+      name,
+      generation: bucket.generation,
+      keepSettings,
+    });
     printChange(terminal, options, keepSettings ? "emptied" : "dropped", bucket, unheard);
   });
 }
@@ -241,10 +234,8 @@ function printChange(
   bucket: Bucket,
   unheard: readonly string[],
 ): void {
-  print(
-    terminal,
-    json ? JSON.stringify({ bucket: bucketToJson(bucket), unheard }) : `${done}: ${line(bucket)}`,
-  );
+  if (json) printJson(terminal, { bucket: bucketToJson(bucket), unheard });
+  else print(terminal, `${done}: ${line(bucket)}`);
   if (unheard.length === 0) return;
   note(
     terminal,
@@ -324,7 +315,7 @@ function checkMode(options: CreateOptions): void {
  */
 async function warn(terminal: Terminal, cluster: ClusterAdmin, bucket: Bucket): Promise<void> {
   try {
-    const { owners } = await cluster.ask((admin, call) => admin.getRing({}, call));
+    const { owners } = await cluster.ask("getRing", {});
     const shortage = shortageOfOwners(bucket, owners.length);
     if (shortage !== undefined) note(terminal, `warning: ${shortage}`);
   } catch (error) {
@@ -333,9 +324,9 @@ async function warn(terminal: Terminal, cluster: ClusterAdmin, bucket: Bucket): 
 }
 
 async function listAll(terminal: Terminal, options: ClusterOptions): Promise<void> {
-  const { buckets, sizes } = await new ClusterAdmin(options).ask((admin, call) =>
-    admin.listBuckets({ withSizes: true }, call),
-  );
+  const { buckets, sizes } = await new ClusterAdmin(options).ask("listBuckets", {
+    withSizes: true,
+  });
   const sizeOf = new Map(sizes.map((size) => [size.name, size]));
   if (options.json) {
     const listed = buckets.map((each) => ({
@@ -355,9 +346,10 @@ async function listAll(terminal: Terminal, options: ClusterOptions): Promise<voi
 }
 
 async function showOne(terminal: Terminal, name: string, options: ClusterOptions): Promise<void> {
-  const { bucket, size } = await new ClusterAdmin(options).ask((admin, call) =>
-    admin.showBucket({ name, withSize: true }, call),
-  );
+  const { bucket, size } = await new ClusterAdmin(options).ask("showBucket", {
+    name,
+    withSize: true,
+  });
   if (options.json) {
     return printJson(terminal, { bucket: { ...bucketToJson(bucket!), ...sizeToJson(size) } });
   }

@@ -4,8 +4,8 @@ import { CliError } from "../cli-error.ts";
 import { bookmarkOption } from "../cluster/bookmark-file.ts";
 import { addClusterOptions } from "../cluster/cluster-options.ts";
 import { addConditionOptions } from "../cluster/condition-options.ts";
-import { addWriteOptions, levelOf, readForWrite } from "../cluster/consistency-options.ts";
-import { groupOption, inGroup } from "../cluster/group-option.ts";
+import { addWriteOptions, readForWrite } from "../cluster/consistency-options.ts";
+import { groupOption } from "../cluster/group-option.ts";
 import { withBucket } from "../cluster/with-store.ts";
 import { contextBytesFromText, keyInWords } from "../output/key-value-text.ts";
 import type { Terminal } from "../output/terminal.ts";
@@ -32,25 +32,16 @@ export function define(command: Command, terminal: Terminal): void {
         "--context is empty, as for a key that never had a value: give the context of a read, or leave out the option to delete what is there now",
       );
     }
-    const deleted = await withBucket(options, bucketName, async (whole, left) => {
-      const bucket = inGroup(whole, options.group);
-      const level = levelOf(options);
+    const deleted = await withBucket(options, bucketName, async (bucket, asked) => {
       const found =
-        given === undefined
-          ? await bucket.get(key, { ...readForWrite(level, bucket), ...left() })
-          : undefined;
+        given === undefined ? await bucket.get(key, readForWrite(asked(), bucket)) : undefined;
       const isAbsent = found?.siblings.length === 0;
       if (isAbsent && fence === undefined) throw nothingToDelete(bucket, key, options.group);
       // A counter may have gone on since the read, whose context cannot say how far it was.
       const everything = bucket.hasDataTypes ? { context: new Uint8Array(0) } : undefined;
       const seen: Seen & { readonly version?: number } = given ?? everything ?? found!;
       const conditions = { ifVersion: ifVersion ?? seen.version, fence };
-      const written = await bucket.delete(key, seen, {
-        ...level,
-        ...left(),
-        w,
-        ...conditions,
-      });
+      const written = await bucket.delete(key, seen, { ...asked(), w, ...conditions });
       // The fence counts all the same.
       if (isAbsent)
         throw nothingToDelete(bucket, key, options.group, `. From now on, its fence is ${fence}`);

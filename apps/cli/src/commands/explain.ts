@@ -22,7 +22,7 @@ export function define(command: Command, terminal: Terminal): void {
     const { group } = options;
     const request = { bucket, ...keyFields(key, group) };
     const response = await new ClusterAdmin(options)
-      .ask((admin, call) => admin.explainKey(request, call))
+      .ask("explainKey", request)
       .catch((error: Error) => {
         // A node of an earlier release sees only the empty field `key`.
         if (key === "" || !error.message.endsWith("this one is empty")) throw error;

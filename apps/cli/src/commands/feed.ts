@@ -10,7 +10,7 @@ import { onNewNodes } from "../cluster-backup/node-pool.ts";
 import { notEmpty } from "../input/not-empty.ts";
 import type { OptionsOf } from "../input/option-types.ts";
 import { ttl, ttlToText } from "../input/ttl.ts";
-import { note, print, programName, type Terminal } from "../output/terminal.ts";
+import { note, print, printJson, programName, type Terminal } from "../output/terminal.ts";
 import { readCursorFile, writeCursorFile } from "../transfer/cursor-file.ts";
 import { exportLine } from "../transfer/record.ts";
 
@@ -77,16 +77,12 @@ async function setFeed(
 ): Promise<void> {
   const request = { bucket, enabled, keepMs: keepMsAsked };
   const { keepMs, changed, unheard } = await onNewNodes(
-    () => new ClusterAdmin(options).command((admin, call) => admin.setFeed(request, call)),
+    () => new ClusterAdmin(options).command("setFeed", request),
     "keep a feed",
   );
   const state = enabled ? `a feed that keeps changes for ${ttlToText(keepMs)}` : "no feed";
-  print(
-    terminal,
-    options.json
-      ? JSON.stringify({ bucket, enabled, keepMs, changed, unheard })
-      : `${bucket} has ${state}${changed ? " now" : ", as before"}`,
-  );
+  if (options.json) printJson(terminal, { bucket, enabled, keepMs, changed, unheard });
+  else print(terminal, `${bucket} has ${state}${changed ? " now" : ", as before"}`);
   if (unheard.length === 0) return;
   note(
     terminal,

@@ -39,13 +39,8 @@ export function define(command: Command, terminal: Terminal): void {
   declare(command).action(async (name, key, options) => {
     if (options.follow) return followKey(terminal, name, key, options);
     const { r, monotonic } = options;
-    const found = await withBucket(options, name, (bucket, left) =>
-      inGroup(bucket, options.group).get(key, {
-        ...levelOf(options),
-        ...left(),
-        r,
-        monotonic,
-      }),
+    const found = await withBucket(options, name, (bucket, asked) =>
+      bucket.get(key, { ...asked(), r, monotonic }),
     );
     if (options.json) print(terminal, jsonOf(found));
     else printText(terminal, name, key, options, found);

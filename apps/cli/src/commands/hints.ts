@@ -22,9 +22,7 @@ export function define(command: Command, terminal: Terminal): void {
   addClusterOptions(command.command("list", { isDefault: true }))
     .summary("list the hints that each node keeps")
     .action(async (options) => {
-      const response = await new ClusterAdmin(options).ask((admin, call) =>
-        admin.listHints({ limit: 0 }, call),
-      );
+      const response = await new ClusterAdmin(options).ask("listHints", { limit: 0 });
       if (options.json) printJson(terminal, hintsToJson(response));
       else printHints(terminal, response);
     });
@@ -33,7 +31,8 @@ export function define(command: Command, terminal: Terminal): void {
     .action(async (options) => {
       const [first] = clusterAddresses(options.cluster);
       const { drained, waiting } = await new ClusterAdmin({ ...options, cluster: first }).command(
-        (admin, call) => admin.drainHints({}, call),
+        "drainHints",
+        {},
       );
       if (options.json) printJson(terminal, { drained, waiting });
       else

@@ -4,7 +4,7 @@ import { type Command, Option } from "@commander-js/extra-typings";
 import type { RawBucket, Store } from "@coterie/client";
 import { CliError } from "../cli-error.ts";
 import { ClusterAdmin } from "../cluster/cluster-admin.ts";
-import { addWriteOptions, levelOf, readForWrite } from "../cluster/consistency-options.ts";
+import { addWriteOptions, readForWrite } from "../cluster/consistency-options.ts";
 import { groupOption } from "../cluster/group-option.ts";
 import { withStore } from "../cluster/with-store.ts";
 import type { OptionsOf } from "../input/option-types.ts";
@@ -120,9 +120,7 @@ async function importFile(
       );
     }
     const { clusterId } = store;
-    const { buckets } = await new ClusterAdmin(options).ask((admin, call) =>
-      admin.listBuckets({}, call),
-    );
+    const { buckets } = await new ClusterAdmin(options).ask("listBuckets", {});
     const job = {
       clusterId,
       bucket: bucketName,
@@ -208,10 +206,8 @@ class FileImport {
     // Without a cluster that answers, each of these reads would last as long as it may.
     if (!this.tally.isUndisturbed) return undefined;
     const { options } = this.#parts;
-    return this.#contested.conflicts(this.#bucket, options.concurrency, {
-      ...readForWrite(levelOf(options), this.#bucket),
-      timeoutMs: options.timeoutMs,
-    });
+    const read = readForWrite(callOptionsOf(options), this.#bucket);
+    return this.#contested.conflicts(this.#bucket, options.concurrency, read);
   }
 
   async #outcomes(lines: Records["lines"]): Promise<AsyncIterable<LineOutcome>> {

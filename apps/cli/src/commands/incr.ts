@@ -1,6 +1,5 @@
 import { type Command, InvalidArgumentError } from "@commander-js/extra-typings";
 import { counter } from "@coterie/client";
-import { levelOf } from "../cluster/consistency-options.ts";
 import { inGroup } from "../cluster/group-option.ts";
 import { addTypedOptions, ValueAt } from "../cluster/typed-options.ts";
 import { withFailFastStore } from "../cluster/with-store.ts";
@@ -15,16 +14,11 @@ export function define(command: Command, terminal: Terminal): void {
     .action(async (bucket, key, by, options) => {
       const at = new ValueAt(counter(), options);
       const { w, ttl: ttlMs } = options;
-      const written = await withFailFastStore(options, (store, left) =>
+      const written = await withFailFastStore(options, (store, asked) =>
         inGroup(store.bucket(bucket, { type: at.type }), options.group).updateAndGet(
           key,
           (changes) => at.changesOf(changes).increment(by),
-          {
-            ...levelOf(options),
-            ...left(),
-            w,
-            ttlMs,
-          },
+          { ...asked(), w, ttlMs },
         ),
       );
       // A copy has no `value` if the node has told none, as to a user who may only write.

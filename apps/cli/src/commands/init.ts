@@ -44,19 +44,17 @@ export function define(command: Command, terminal: Terminal): void {
       await cluster.untilAnswered(() => {
         if (!options.json) note(terminal, `waiting for ${first}, which does not answer yet`);
       });
-      const founded = await cluster
-        .ask((admin, call) => admin.foundCluster(request, call))
-        .catch((error: unknown) => {
-          const isOlder =
-            error instanceof CliError &&
-            marked.some(({ id, region }) => region && error.message.includes(id));
-          throw isOlder
-            ? new CliError(
-                "usage",
-                `regions need release 0.3.0 on all nodes, and ${first} has an older one`,
-              )
-            : error;
-        });
+      const founded = await cluster.ask("foundCluster", request).catch((error: unknown) => {
+        const isOlder =
+          error instanceof CliError &&
+          marked.some(({ id, region }) => region && error.message.includes(id));
+        throw isOlder
+          ? new CliError(
+              "usage",
+              `regions need release 0.3.0 on all nodes, and ${first} has an older one`,
+            )
+          : error;
+      });
       const clusterId = toHex(founded.clusterId);
       const { existed } = founded;
       if (options.json) return printJson(terminal, { clusterId, owners: founded.owners, existed });

@@ -27,9 +27,7 @@ export function define(command: Command, terminal: Terminal): void {
       nodes: options.node?.split(",").map((id) => id.trim()) ?? [],
       forMs: options.for ?? 0,
     };
-    const { nodes } = await new ClusterAdmin(options).command((admin, call) =>
-      admin.setLogLevel(request, call),
-    );
+    const { nodes } = await new ClusterAdmin(options).command("setLogLevel", request);
     const [first] = nodes;
     if (first?.error !== undefined && nodes.every(({ error }) => error !== undefined)) {
       throw refusedBy(first.error);

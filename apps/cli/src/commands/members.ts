@@ -8,9 +8,7 @@ import { colors, print, printJson, type Terminal } from "../output/terminal.ts";
 
 export function define(command: Command, terminal: Terminal): void {
   addClusterOptions(command).action(async (options) => {
-    const response = await new ClusterAdmin(options).ask((admin, call) =>
-      admin.getStatus({}, call),
-    );
+    const response = await new ClusterAdmin(options).ask("getStatus", {});
     if (options.json) printJson(terminal, membersToJson(response));
     else print(terminal, membersToText(terminal, response));
   });

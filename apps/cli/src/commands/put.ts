@@ -3,8 +3,8 @@ import { encodeUtf8 } from "@coterie/core";
 import { bookmarkOption } from "../cluster/bookmark-file.ts";
 import { addClusterOptions } from "../cluster/cluster-options.ts";
 import { addConditionOptions } from "../cluster/condition-options.ts";
-import { addWriteOptions, levelOf } from "../cluster/consistency-options.ts";
-import { groupOption, inGroup } from "../cluster/group-option.ts";
+import { addWriteOptions } from "../cluster/consistency-options.ts";
+import { groupOption } from "../cluster/group-option.ts";
 import { withBucket } from "../cluster/with-store.ts";
 import { readStdin } from "../input/read-stdin.ts";
 import { ttl } from "../input/ttl.ts";
@@ -31,15 +31,8 @@ export function define(command: Command, terminal: Terminal): void {
     const bytes = text === "-" ? await readStdin(terminal) : encodeUtf8(text);
     const value = encodeValue(bytes, options.jsonValue === true);
     const expiresAtMs = ttl === undefined ? undefined : Date.now() + ttl;
-    const written = await withBucket(options, name, (bucket, left) =>
-      inGroup(bucket, options.group).put(key, value, basis, {
-        ...levelOf(options),
-        ...left(),
-        w,
-        expiresAtMs,
-        ifVersion,
-        fence,
-      }),
+    const written = await withBucket(options, name, (bucket, asked) =>
+      bucket.put(key, value, basis, { ...asked(), w, expiresAtMs, ifVersion, fence }),
     );
     printWritten(terminal, options.json === true, "written", written);
   });

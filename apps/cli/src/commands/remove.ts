@@ -2,7 +2,7 @@ import { isDeepStrictEqual } from "node:util";
 import type { Command } from "@commander-js/extra-typings";
 import { set } from "@coterie/client";
 import { CliError } from "../cli-error.ts";
-import { levelOf, readForWrite } from "../cluster/consistency-options.ts";
+import { readForWrite } from "../cluster/consistency-options.ts";
 import { inGroup } from "../cluster/group-option.ts";
 import { addSetOptions, itemsOf, ValueAt } from "../cluster/typed-options.ts";
 import { withFailFastStore } from "../cluster/with-store.ts";
@@ -13,28 +13,24 @@ import { printWritten } from "../output/write-result.ts";
 export function define(command: Command, terminal: Terminal): void {
   addSetOptions(command).action(async (name, key, items, options) => {
     const at = new ValueAt(set<unknown>(), options);
-    const asked = itemsOf(items, options);
+    const removed = itemsOf(items, options);
     const { w } = options;
-    const written = await withFailFastStore(options, async (store, left) => {
+    const written = await withFailFastStore(options, async (store, asked) => {
       if (!(await store.buckets()).some((bucket) => bucket.name === name)) {
         throw new CliError("bucket_unknown", `there is no bucket "${name}"`);
       }
       const bucket = inGroup(store.bucket(name, { type: at.type }), options.group);
-      const level = levelOf(options);
-      const seen = await bucket.get(key, {
-        ...readForWrite(level, store.rawBucket(name)),
-        ...left(),
-      });
+      const seen = await bucket.get(key, readForWrite(asked(), store.rawBucket(name)));
       const there = at.valueIn(seen.value);
       const missing = items.filter(
-        (_, i) => !there.some((item) => isDeepStrictEqual(item, asked[i])),
+        (_, i) => !there.some((item) => isDeepStrictEqual(item, removed[i])),
       );
       if (missing.length > 0) {
         const list = missing.map((item) => `"${visible(item)}"`).join(", ");
         throw new CliError("not_found", `the set has no ${list}: nothing was removed`);
       }
-      const change = { ...level, ...left(), w, seen };
-      return bucket.update(key, (changes) => at.changesOf(changes).remove(...asked), change);
+      const change = { ...asked(), w, seen };
+      return bucket.update(key, (changes) => at.changesOf(changes).remove(...removed), change);
     });
     printWritten(terminal, options.json === true, "removed", written);
   });

@@ -32,7 +32,7 @@ export function define(command: Command, terminal: Terminal): void {
     const patiently = <T>(ask: () => Promise<T>): Promise<T> =>
       askPatiently(ask, Math.min(PATIENCE_MS, beganMs + options.timeoutMs - performance.now()));
     const getRepair = async (): Promise<readonly RepairState[]> =>
-      (await patiently(() => cluster.ask((admin, call) => admin.getRepair({}, call)))).nodes;
+      (await patiently(() => cluster.ask("getRepair", {}))).nodes;
     const { bucket = "", partition, node: nodeId = "", acceptLoss = false } = options;
     const request = {
       bucket,
@@ -41,7 +41,7 @@ export function define(command: Command, terminal: Terminal): void {
       ...(partition === undefined ? {} : { partition }),
     };
     if (acceptLoss) await noteRisks(terminal, options);
-    const begun = (await cluster.command((admin, call) => admin.repair(request, call))).nodes;
+    const begun = (await cluster.command("repair", request)).nodes;
     const refused = begun.find(({ error }) => error !== undefined);
     if (refused?.error !== undefined && begun.every(({ error }) => error !== undefined)) {
       throw refusedBy(refused.error);
@@ -84,7 +84,7 @@ Examples:
   ${program} repair --accept-loss`;
 
 async function hasLinearizableBuckets(cluster: ClusterAdmin): Promise<boolean> {
-  const { buckets } = await cluster.ask((admin, call) => admin.listBuckets({}, call));
+  const { buckets } = await cluster.ask("listBuckets", {});
   return buckets.some(({ mode }) => mode === BucketMode.LINEARIZABLE);
 }
 
@@ -116,7 +116,7 @@ async function follow(
 /** The nodes that have started after this moment. Their repair ended with their process. */
 async function restartedSince(sinceMs: number, cluster: ClusterAdmin): Promise<Set<string>> {
   const askedMs = performance.now();
-  const { nodes } = await cluster.ask((admin, call) => admin.getStatus({}, call));
+  const { nodes } = await cluster.ask("getStatus", {});
   const young = nodes.filter(({ uptimeMs }) => uptimeMs > 0 && uptimeMs < askedMs - sinceMs);
   return new Set(young.map(({ id }) => id));
 }

@@ -32,14 +32,14 @@ import { stateInWords } from "../ring/state-text.ts";
 
 export function define(command: Command, terminal: Terminal): void {
   addClusterOptions(command).action(async (options) => {
-    const asked = new ClusterAdmin(options).ask((admin, call) => admin.getStatus({}, call));
+    const asked = new ClusterAdmin(options).ask("getStatus", {});
     const [response, ring] = await Promise.all([
       asked,
       options.json ? undefined : ringState(options),
     ]);
     const { nodes } = response;
     const listed = nodes.some(({ region }) => region)
-      ? await new ClusterAdmin(options).ask((admin, call) => admin.listBuckets({}, call))
+      ? await new ClusterAdmin(options).ask("listBuckets", {})
       : undefined;
     const regions = regionStatus(nodes, listed?.buckets);
     if (options.json) printJson(terminal, statusToJson(response, regions));
@@ -61,7 +61,7 @@ Examples:
 async function ringState(options: ClusterOptions): Promise<GetRingChangeResponse | undefined> {
   try {
     const cluster = new ClusterAdmin(options);
-    return await cluster.ask((admin, call) => admin.getRingChange({ advice: true }, call));
+    return await cluster.ask("getRingChange", { advice: true });
   } catch (error) {
     if (error instanceof CliError) return undefined;
     throw error;

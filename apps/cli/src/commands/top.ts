@@ -16,7 +16,7 @@ export function define(command: Command, terminal: Terminal): void {
     5,
   );
   addClusterOptions(own).action(async (options) => {
-    const found = await new ClusterAdmin(options).ask((admin, call) =>
+    const found = await new ClusterAdmin(options).send("read", (admin, call) =>
       readTop(admin, call, options.limit),
     );
     if (options.json) return printJson(terminal, found);

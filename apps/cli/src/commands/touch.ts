@@ -2,8 +2,8 @@ import type { Command } from "@commander-js/extra-typings";
 import { CliError } from "../cli-error.ts";
 import { bookmarkOption } from "../cluster/bookmark-file.ts";
 import { addClusterOptions } from "../cluster/cluster-options.ts";
-import { addWriteOptions, levelOf } from "../cluster/consistency-options.ts";
-import { groupOption, inGroup } from "../cluster/group-option.ts";
+import { addWriteOptions } from "../cluster/consistency-options.ts";
+import { groupOption } from "../cluster/group-option.ts";
 import { withBucket } from "../cluster/with-store.ts";
 import { ttl } from "../input/ttl.ts";
 import { keyInWords } from "../output/key-value-text.ts";
@@ -21,13 +21,8 @@ export function define(command: Command, terminal: Terminal): void {
     .addOption(groupOption())
     .addOption(bookmarkOption());
   addClusterOptions(own).action(async (name, key, options) => {
-    const found = await withBucket(options, name, (bucket, left) =>
-      inGroup(bucket, options.group).touch(key, {
-        ...levelOf(options),
-        ...left(),
-        w: options.w,
-        ttlMs: options.ttl,
-      }),
+    const found = await withBucket(options, name, (bucket, asked) =>
+      bucket.touch(key, { ...asked(), w: options.w, ttlMs: options.ttl }),
     );
     if (options.json) printJson(terminal, { found });
     if (!found)

@@ -36,7 +36,7 @@ Examples:
   ${program} upgrade finalize`;
 
 async function showStatus(terminal: Terminal, options: ClusterOptions): Promise<void> {
-  const response = await new ClusterAdmin(options).ask((admin, call) => admin.getStatus({}, call));
+  const response = await new ClusterAdmin(options).ask("getStatus", {});
   if (options.json) return printJson(terminal, toJson(response));
   const { nodes, upgradeBlockers: blockers, answeredBy } = response;
   const { dim } = colors(terminal);
@@ -98,11 +98,12 @@ function knowsNoUpgrades({ answeredBy, nodes }: GetStatusResponse): string {
 
 async function finalize(terminal: Terminal, options: ClusterOptions): Promise<void> {
   const cluster = new ClusterAdmin(options);
-  const status = await cluster.ask((admin, call) => admin.getStatus({}, call));
+  const status = await cluster.ask("getStatus", {});
   // Release 0.1.0 does not know the order.
   if (status.featureLevel === 0) throw new CliError("unavailable", knowsNoUpgrades(status));
-  const { existed, blockers, featureLevel, oldestRelease } = await cluster.command((admin, call) =>
-    admin.finalizeUpgrade({}, call),
+  const { existed, blockers, featureLevel, oldestRelease } = await cluster.command(
+    "finalizeUpgrade",
+    {},
   );
   if (blockers.length > 0) {
     throw new CliError(

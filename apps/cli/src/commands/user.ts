@@ -71,9 +71,7 @@ Examples:
 async function setOne(terminal: Terminal, name: string, options: SetOptions): Promise<void> {
   const { read = [], write = [], admin = [] } = options;
   const asked = { name, read, write, admin };
-  const { user, unheard } = await new ClusterAdmin(options).command((client, call) =>
-    client.setUser({ user: asked }, call),
-  );
+  const { user, unheard } = await new ClusterAdmin(options).command("setUser", { user: asked });
   if (options.json) {
     printJson(terminal, { user: toJson(user!), unheard });
   } else {
@@ -88,9 +86,7 @@ async function setOne(terminal: Terminal, name: string, options: SetOptions): Pr
 }
 
 async function listAll(terminal: Terminal, options: ClusterOptions): Promise<void> {
-  const { users, revokedCertificates } = await new ClusterAdmin(options).ask((client, call) =>
-    client.listUsers({}, call),
-  );
+  const { users, revokedCertificates } = await new ClusterAdmin(options).ask("listUsers", {});
   if (options.json) {
     return printJson(terminal, {
       users: users.map(toJson),

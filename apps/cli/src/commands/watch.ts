@@ -100,7 +100,7 @@ async function view(
 ): Promise<{ text: string; line: string; failure?: CliError }> {
   try {
     const cluster = new ClusterAdmin(options);
-    const status = await cluster.ask((admin, call) => admin.getStatus({}, call));
+    const status = await cluster.ask("getStatus", {});
     const hints = status.nodes.reduce((sum, node) => sum + node.hints, 0);
     const bytes = status.nodes.reduce((sum, node) => sum + node.hintBytes, 0);
     const states = status.nodes.map(({ id, state, circuit, degraded }) => ({

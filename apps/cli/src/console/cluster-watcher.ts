@@ -76,7 +76,7 @@ export class ClusterWatcher {
     }
     if (seen.size === 0) {
       // The same request as of every other command, which says why there is no answer.
-      await new ClusterAdmin(this.#options).ask((admin, call) => admin.getStatus({}, call));
+      await new ClusterAdmin(this.#options).ask("getStatus", {});
     }
     const views = [...seen.values()];
     if (views.length === 0) throw new CliError("unavailable", "no node has answered in time");

@@ -85,7 +85,7 @@ export class DataBrowser {
   async explain({ bucket, group, key }: KeyPlace): Promise<KeyLook> {
     const request = group === undefined ? { bucket, key } : { bucket, groupedKey: { group, key } };
     const cluster = new ClusterAdmin(this.#options());
-    const explained = await cluster.ask((admin, call) => admin.explainKey(request, call));
+    const explained = await cluster.ask("explainKey", request);
     return {
       bucket,
       key: nameOf(key).text,
@@ -119,7 +119,7 @@ export class DataBrowser {
     use: (bucket: RawBucket) => Promise<T>,
   ): Promise<T> {
     // To the SDK, a bucket that the user may not see looks absent. This call names the missing permission.
-    await new ClusterAdmin(this.#options()).ask((admin, call) => admin.showBucket({ name }, call));
+    await new ClusterAdmin(this.#options()).ask("showBucket", { name });
     return withExistingBucket(this.#options(), name, (bucket) =>
       use(group === undefined ? bucket : bucket.group(group)),
     );

@@ -7,7 +7,7 @@ import { note, type Terminal } from "../output/terminal.ts";
 /** Undefined if no owner and no disk is lost, or if the node has a release that gives no advice. */
 export async function askAdvice(options: ClusterOptions): Promise<RingAdvice | undefined> {
   const cluster = new ClusterAdmin(options);
-  return (await cluster.ask((admin, call) => admin.getRingChange({ advice: true }, call))).advice;
+  return (await cluster.ask("getRingChange", { advice: true })).advice;
 }
 
 /** The lines that lead to the next command. The harmless way comes first, and the cost before the command. */

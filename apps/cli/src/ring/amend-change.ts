@@ -26,15 +26,13 @@ export async function amendChange(
   const isAboutChange = amendment.order !== Order.FORCE;
   if (amendment.acceptLoss || amendment.order === Order.ABORT) await noteRisks(terminal, options);
   const id = isAboutChange ? await idOfChange(cluster) : "";
-  const { state } = await cluster.command((admin, call) =>
-    admin.amendRingChange({ ...amendment, id }, call),
-  );
+  const { state } = await cluster.command("amendRingChange", { ...amendment, id });
   if (options.json) printJson(terminal, stateToJson(state!));
   else printState(terminal, state!);
 }
 
 /** Empty if no change is in progress. Then the node says so. */
 async function idOfChange(cluster: ClusterAdmin): Promise<string> {
-  const { state } = await cluster.ask((admin, call) => admin.getRingChange({ newest: true }, call));
+  const { state } = await cluster.ask("getRingChange", { newest: true });
   return state?.id ?? "";
 }

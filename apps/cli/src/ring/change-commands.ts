@@ -1,11 +1,7 @@
 import { randomBytes } from "node:crypto";
 import { setTimeout as sleep } from "node:timers/promises";
 import { type Command, Option } from "@commander-js/extra-typings";
-import {
-  type BeginRingChangeResponse,
-  AmendRingChangeRequest_Order as Order,
-  type RingChangeState,
-} from "@coterie/wire";
+import { AmendRingChangeRequest_Order as Order, type RingChangeState } from "@coterie/wire";
 import { CliError } from "../cli-error.ts";
 import { ClusterAdmin } from "../cluster/cluster-admin.ts";
 import { addClusterOptions, type ClusterOptions, wholeNumber } from "../cluster/cluster-options.ts";
@@ -38,15 +34,13 @@ type Change =
 const STEP_TIMEOUT_MS = 30_000;
 const LOOK_AGAIN_MS = 2_000;
 const WHOLE_REGION = "all owners of this region, in place of their ids";
+const ACCEPT_LOSS = "continue although too few old replicas are left, and writes may be lost";
 const FOR_EVER = "confirm that no pod of Kubernetes will ever have this id again";
 
 function declareChange(command: Command, name: string, summary: string) {
   return addClusterOptions(command.command(name).summary(summary), STEP_TIMEOUT_MS)
     .option("--plan", "only show which data would move, and how much")
-    .option(
-      "--accept-loss",
-      "continue although too few old replicas are left, and writes may be lost",
-    )
+    .option("--accept-loss", ACCEPT_LOSS)
     .addOption(
       new Option(
         "--throttle <bytes>",
@@ -158,10 +152,7 @@ function defineOrders(command: Command, terminal: Terminal): void {
     amendChange(terminal, options, { order, ...detail });
   define("pause", "pause the current change").action((options) => act(options, Order.PAUSE));
   define("resume", "continue a change that is paused or waits for lost nodes")
-    .option(
-      "--accept-loss",
-      "continue although too few old replicas are left, and writes may be lost",
-    )
+    .option("--accept-loss", ACCEPT_LOSS)
     .action((options) => act(options, Order.RESUME, { acceptLoss: options.acceptLoss ?? false }));
   define("throttle", "change the copying speed of the current change")
     .argument(
@@ -197,14 +188,12 @@ async function changeRing(
   const cluster = new ClusterAdmin(options);
   if (!planOnly && !yes) await refusePods(cluster, change);
   if (acceptLoss || planOnly) await noteRisks(terminal, options);
-  const seen = planOnly
-    ? undefined
-    : await cluster.ask((admin, call) => admin.getRingChange({ newest: true }, call));
+  const seen = planOnly ? undefined : await cluster.ask("getRingChange", { newest: true });
   const seenEpoch = seen?.state?.epoch ?? 0;
   const request = { change, acceptLoss, throttle: options.throttle, plan: planOnly, id, seenEpoch };
-  const begin: Parameters<typeof cluster.command<BeginRingChangeResponse>>[0] = (admin, call) =>
-    admin.beginRingChange(request, call);
-  const { plan, state } = await (planOnly ? cluster.ask(begin) : cluster.command(begin));
+  const { plan, state } = await (planOnly
+    ? cluster.ask("beginRingChange", request)
+    : cluster.command("beginRingChange", request));
   if (options.json) {
     printJson(terminal, { plan: planToJson(plan!), ...(state && stateToJson(state)) });
   } else {
@@ -222,7 +211,7 @@ async function refusePods(cluster: ClusterAdmin, change: Change): Promise<void> 
   else if (change.case === "replace") gone = [change.value.old];
   else if (change.case === "replaceAll") gone = change.value.pairs.map(({ old }) => old);
   if (gone.length === 0) return;
-  const { nodes } = await cluster.ask((admin, call) => admin.getStatus({}, call));
+  const { nodes } = await cluster.ask("getStatus", {});
   const pod = nodes.find((node) => gone.includes(node.id) && isPod(node));
   if (pod === undefined) return;
   const { id } = pod;
@@ -249,9 +238,7 @@ function askedOf(change: Change): AskedChange {
 async function showState(terminal: Terminal, options: ClusterOptions): Promise<void> {
   const timeLeft = new TimeLeft();
   const look = async (): Promise<RingChangeState> => {
-    const { state } = await new ClusterAdmin(options).ask((admin, call) =>
-      admin.getRingChange({}, call),
-    );
+    const { state } = await new ClusterAdmin(options).ask("getRingChange", {});
     timeLeft.see(state!, performance.now());
     return state!;
   };

@@ -54,9 +54,7 @@ export async function followChange(
         bar.show(state, timeLeft.secondsLeft(state));
         if (state.paused) break;
         if (state.id === "" && state.blockers.length === 0) {
-          const ring = await askPatiently(() =>
-            new ClusterAdmin(options).ask((admin, call) => admin.getRing({}, call)),
-          );
+          const ring = await askPatiently(() => new ClusterAdmin(options).ask("getRing", {}));
           missed = asked && shortfall(asked, ring.owners);
           if (ring.epoch >= epoch) break;
         }
@@ -107,8 +105,7 @@ export async function followChange(
  * has answered yet, the address may be wrong.
  */
 async function ask(options: ClusterOptions, isFollowing: boolean): Promise<RingChangeState> {
-  const getChange = () =>
-    new ClusterAdmin(options).ask((admin, call) => admin.getRingChange({}, call));
+  const getChange = () => new ClusterAdmin(options).ask("getRingChange", {});
   const { state } = await (isFollowing ? askPatiently(getChange) : getChange());
   if (state === undefined)
     throw new CliError("internal", "the answer of the node has no ring state");

@@ -17,7 +17,7 @@ export async function nodesOrRegion(nodes: string[], options: RegionOptions): Pr
       `--region means all owners of ${region}: name either nodes or a region`,
     );
   }
-  const { owners } = await new ClusterAdmin(options).ask((admin, call) => admin.getRing({}, call));
+  const { owners } = await new ClusterAdmin(options).ask("getRing", {});
   const ids = owners.filter((owner) => owner.region === region).map(({ id }) => id);
   if (ids.length > 0) return ids;
   const known = [...new Set(owners.flatMap((owner) => owner.region ?? []))].sort().join(", ");
@@ -29,9 +29,7 @@ export async function nodesOrRegion(nodes: string[], options: RegionOptions): Pr
 
 /** Throws `CliError` while the cluster may have nodes of an older release. They would ignore `what`. */
 export async function requireFinalized(options: ClusterOptions, what: string): Promise<void> {
-  const { featureLevel } = await new ClusterAdmin(options).ask((admin, call) =>
-    admin.getStatus({}, call),
-  );
+  const { featureLevel } = await new ClusterAdmin(options).ask("getStatus", {});
   if (featureLevel >= 3) return;
   throw new CliError(
     "usage",

@@ -14,9 +14,7 @@ export function defineShares(command: Command, terminal: Terminal): void {
   );
   addClusterOptions(own).action(async (options) => {
     const { n } = options;
-    const response = await new ClusterAdmin(options).ask((admin, call) =>
-      admin.getRing({ n }, call),
-    );
+    const response = await new ClusterAdmin(options).ask("getRing", { n });
     if (options.json) printJson(terminal, ringToJson(response));
     else printRing(terminal, response);
   });

@@ -270,9 +270,8 @@ async function write(
   const isLastWins = (mode ?? exported?.mode) === "lww";
   // The next write is surely the later one if its node learns the time of this one, whatever the clocks say.
   let basis: Seen = (isLastWins && before) || { context };
-  const { timeoutMs } = options;
   const read = (): Promise<RawRead> =>
-    queue.run(() => bucket.get(key, { ...readForWrite(options, bucket), timeoutMs }));
+    queue.run(() => bucket.get(key, readForWrite(options, bucket)));
   if (replace) {
     const there = await read();
     const { siblings } = there;

@@ -29,7 +29,7 @@ export async function makeExportedBucket(
     }
     if (mode === "siblings" && ttlMs === undefined) return;
     const bucket = { name, mode: modes[mode], ttlMs: ttlMs ?? 0 };
-    await new ClusterAdmin(options).command((admin, call) => admin.createBucket({ bucket }, call));
+    await new ClusterAdmin(options).command("createBucket", { bucket });
     // From now on, this client knows the mode.
     await store.buckets();
   } else if (there.mode !== mode || there.ttlMs !== ttlMs) {

@@ -1,19 +1,9 @@
 import { existsSync, statfsSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { defineConfig } from "vitest/config";
-import { BaseSequencer, type TestSpecification } from "vitest/node";
 import { filesOfTier } from "../tools/test-tiers.ts";
+import { common } from "../vitest.config.ts";
 import { PATIENCE_MS } from "./support/eventually.ts";
-
-/** Runs the longest file first. Otherwise it would run alone at the end. */
-class LongestFirst extends BaseSequencer {
-  override async sort(files: TestSpecification[]): Promise<TestSpecification[]> {
-    const sorted = await super.sort(files);
-    const isLongest = ({ moduleId }: TestSpecification): boolean =>
-      moduleId.endsWith("/releases/mixed-builds.test.ts");
-    return [...sorted.filter(isLongest), ...sorted.filter((file) => !isLongest(file))];
-  }
-}
 
 /**
  * A file system in memory, if there is one with enough room. On a disk that other tests and builds keep busy, one fsync
@@ -29,12 +19,12 @@ function parentOfData(): string {
 export default defineConfig({
   test: {
     ...filesOfTier("full"),
+    ...common,
     // Clusters of real processes often wait for one another and for their timers, so two files at a time keep two cores
     // busy. With more, nodes get so little CPU that their calls to one another time out.
     maxWorkers: 2,
     // Loading the command line takes a second of CPU, and once for each worker is enough.
     isolate: false,
-    sequence: { sequencer: LongestFirst },
     // Limits tests that never end. It must be long enough for a busy machine.
     testTimeout: 600_000,
     hookTimeout: 600_000,

@@ -12,6 +12,7 @@ const SLOW = [
   "test/{damage,damaged-log,kill,object-shapes,space}.test.ts",
   // Each runs compilers over many files.
   "checks/{planted,deprecated-names}.test.ts",
+  "packing/pack.test.ts",
 ];
 
 /** In test/, only these are in the quick tier. */

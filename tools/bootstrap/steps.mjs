@@ -6,8 +6,8 @@ import { Failure, root, run, say } from "./processes.mjs";
 import { checkCompiler } from "./requirements.mjs";
 import { linkSqlite, mayUsePrebuilt } from "./sqlite.mjs";
 
-/** At least two, because one task can compute while another waits for a disk or a timer. */
-const concurrency = Math.max(2, Math.min(8, availableParallelism()));
+/** One more than there are cores, because tasks also wait for disks, sockets and timers. */
+const concurrency = Math.min(8, availableParallelism() + 1);
 export const turboFlags = [`--concurrency=${concurrency}`, "--ui=stream", "--no-update-notifier"];
 
 const stampPath = join(root, "node_modules/.coterie-installed");

@@ -12,7 +12,7 @@ const FLAGS = ["--min-semi-space-size=32", "--max-semi-space-size=64"];
 const EARLY = "--interrupt-budget=20000";
 const HAS_EARLY = Number.parseInt(versions.v8, 10) < 12;
 
-export const ENGINE_FLAGS: readonly string[] = HAS_EARLY ? [...FLAGS, EARLY] : FLAGS;
+const ENGINE_FLAGS: readonly string[] = HAS_EARLY ? [...FLAGS, EARLY] : FLAGS;
 
 /** Sets the flags for all threads that this process starts from now on. */
 export function setEngineFlags(): void {

@@ -8,7 +8,5 @@ export function initialize(data) {
 }
 
 export async function load(url, context, next) {
-  const loaded = await next(url, context);
-  if (!edits.some(({ module }) => url.endsWith(module))) return loaded;
-  return { ...loaded, source: plant(edits, url, String(loaded.source)) };
+  return plant(edits, url, await next(url, context));
 }

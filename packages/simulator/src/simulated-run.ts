@@ -27,7 +27,6 @@ import { underWay } from "./cluster/under-way.ts";
 import { Disaster } from "./disasters/disaster.ts";
 import { type DrawnFaults, drawFaults, ringFaultsOf } from "./faults/drawn-faults.ts";
 import type { FaultKind } from "./faults/fault.ts";
-import type { FaultPlan } from "./faults/fault-plan.ts";
 import { IdentityFaults } from "./faults/identity-faults.ts";
 import { Nemesis } from "./faults/nemesis.ts";
 import { drawLayout, whyNoRegions } from "./faults/region-plan.ts";
@@ -104,7 +103,7 @@ const ORDER_SHARE = 2;
  * and a few clients would take minutes for all calls. Ring changes take minutes anyway, so runs with them do not need
  * this.
  */
-function busyClients({ kinds, meanGapMs }: FaultPlan): number {
+function busyClients({ kinds, meanGapMs }: DrawnFaults["general"]): number {
   return kinds.length === 0 ? 0 : Math.round(BUSY_CLIENTS_MS / meanGapMs);
 }
 

@@ -1,17 +1,19 @@
-import { SeededRandom } from "@coterie/core";
-import { type FaultKind, HARM_KINDS } from "./fault.ts";
-import { FaultPlan } from "./fault-plan.ts";
-import { FaultSchedule } from "./fault-schedule.ts";
-import { ForcePlan } from "./force-plan.ts";
-import { IDENTITY_FAULT_KINDS } from "./identity-fault.ts";
-import { IdentityPlan } from "./identity-plan.ts";
-import { MACHINE_FAULT_KINDS } from "./machine-fault.ts";
-import { MachineFaultPlan } from "./machine-fault-plan.ts";
-import { RefusalPlan } from "./refusal-plan.ts";
-import { RegionPlan } from "./region-plan.ts";
+import { below, SeededRandom, shuffle } from "@coterie/core";
+import {
+  drawForce,
+  drawHarm,
+  drawIdentityFault,
+  drawMachineFault,
+  drawRefusal,
+  drawRingFault,
+  drawUpgradeStep,
+} from "./draw-fault.ts";
+import { type FaultKind, HARM_KINDS, type HarmKind } from "./fault.ts";
+import { FaultSchedule, type Mix, plan, planMix } from "./fault-schedule.ts";
+import { IDENTITY_FAULT_KINDS, type IdentityFaultKind } from "./identity-fault.ts";
+import { MACHINE_FAULT_KINDS, type MachineFaultKind } from "./machine-fault.ts";
+import { planCuts } from "./region-plan.ts";
 import { PEACEFUL_RING_FAULTS, RING_FAULT_KINDS, type RingFaultKind } from "./ring-fault.ts";
-import { RingPlan } from "./ring-plan.ts";
-import { UpgradePlan } from "./upgrade-plan.ts";
 
 /** Offsets for separate random streams. They are greater than any seed that can be given. */
 const FORCE_SEEDS = 2 ** 52;
@@ -28,15 +30,27 @@ const RING_SHARE = 3;
 const FORCE_SHARE = 5;
 /** If `ringForce` is one of so few kinds of ring faults, every seed has it. */
 const FOCUSED_KINDS_MAX = 2;
+/** One in this many seeds has refusals. With more, clients would do less harm: a refused one does not try again. */
+const REFUSAL_SHARE = 5;
+/** Changes are begun more often than they are stopped or cost a node. */
+const RING_WEIGHTS = {
+  ringMove: 8,
+  ringRivals: 3,
+  ringWeight: 3,
+  ringPause: 2,
+  ringAbort: 2,
+  ringReplace: 4,
+  ringRemove: 3,
+};
 
 /** What may go wrong in one run. */
 export interface DrawnFaults {
   readonly schedule: FaultSchedule;
   /** Faults of the network, of disks and of processes. */
-  readonly general: FaultPlan;
+  readonly general: Mix<HarmKind>;
   /** Faults of clocks and single commits. */
-  readonly machines: MachineFaultPlan;
-  readonly ring: RingPlan;
+  readonly machines: Mix<MachineFaultKind>;
+  readonly ring: Mix<RingFaultKind>;
 }
 
 export interface FaultDraw {
@@ -59,43 +73,63 @@ export interface FaultDraw {
  */
 export function drawFaults(draw: FaultDraw): DrawnFaults {
   const { seed, faults, ringFaults, places, clients } = draw;
-  const general = new FaultPlan({
-    random: draw.random.fork(),
-    nodes: places,
-    clients,
-    hasLongLinks: draw.regions.length > 0,
-    allowed: HARM_KINDS.filter((kind) => faults.includes(kind)),
-  });
-  const machines = new MachineFaultPlan({
-    random: new SeededRandom(seed + MACHINE_SEEDS),
-    nodes: places,
-    allowed: MACHINE_FAULT_KINDS.filter((kind) => faults.includes(kind)),
-  });
-  const ring = new RingPlan({ random: draw.ringRandom.fork(), nodes: places, allowed: ringFaults });
-  const identityKinds = IDENTITY_FAULT_KINDS.filter(
-    (kind) => faults.includes(kind) && (faults.length <= 2 || seed % IDENTITY_SHARE === 2),
-  );
+  const general = generalMix(draw);
+  const machines = machineMix(draw);
+  const ring = ringMix(draw);
   const plans = [
-    general,
-    machines,
-    ring,
-    new IdentityPlan(new SeededRandom(seed + IDENTITY_SEEDS), places, identityKinds),
-    new RegionPlan(new SeededRandom(seed + CUT_SEEDS), draw.regions, faults),
+    planMix(general, (random, kind) => drawHarm(random, kind, places, clients)),
+    planMix(machines, (random, kind) => drawMachineFault(random, kind, places)),
+    planMix(ring, (random, kind) => drawRingFault(random, kind, places)),
+    planMix(identityMix(draw), (random, kind) => drawIdentityFault(random, kind, places)),
+    planCuts(new SeededRandom(seed + CUT_SEEDS), draw.regions, faults),
   ];
   const isFocused = ringFaults.length <= FOCUSED_KINDS_MAX;
-  const replaces = isFocused && ringFaults.includes("ringReplace");
-  const force =
-    ringFaults.includes("ringForce") && (isFocused || seed % FORCE_SHARE === 4)
-      ? [new ForcePlan(new SeededRandom(seed + FORCE_SEEDS), places, { isFocused, replaces })]
-      : [];
-  const refusals = RefusalPlan.isDue(seed, faults)
-    ? [new RefusalPlan(new SeededRandom(seed + REFUSAL_SEEDS), places)]
-    : [];
-  const upgrades = draw.upgrades
-    ? [new UpgradePlan(new SeededRandom(seed + UPGRADE_SEEDS), places)]
-    : [];
-  const schedule = new FaultSchedule([...plans, ...force, ...refusals, ...upgrades]);
-  return { schedule, general, machines, ring };
+  if (ringFaults.includes("ringForce") && (isFocused || seed % FORCE_SHARE === 4)) {
+    const random = new SeededRandom(seed + FORCE_SEEDS);
+    const replaces = isFocused && ringFaults.includes("ringReplace");
+    // Usually seconds apart, so that all owners are up during most of a run.
+    plans.push(plan(random, isFocused ? 250 : 4_000, () => drawForce(random, places, replaces)));
+  }
+  if (faults.includes("refusal") && (faults.length === 1 || seed % REFUSAL_SHARE === 3)) {
+    const random = new SeededRandom(seed + REFUSAL_SEEDS);
+    plans.push(plan(random, 500, () => drawRefusal(random, places)));
+  }
+  if (draw.upgrades) {
+    const random = new SeededRandom(seed + UPGRADE_SEEDS);
+    plans.push(plan(random, 50 * 2 ** below(random, 4), () => drawUpgradeStep(random, places)));
+  }
+  return { schedule: new FaultSchedule(plans), general, machines, ring };
+}
+
+function generalMix(draw: FaultDraw): Mix<HarmKind> {
+  const random = draw.random.fork();
+  const allowed = HARM_KINDS.filter((kind) => draw.faults.includes(kind));
+  const some = shuffle(random, allowed);
+  const kinds = some.length === 0 ? [] : some.slice(0, 1 + below(random, some.length));
+  // Over long links each protocol takes longer, and none would end between faults at the usual pace.
+  return { random, kinds, meanGapMs: (draw.regions.length > 0 ? 100 : 25) * 2 ** below(random, 7) };
+}
+
+function machineMix({ seed, faults }: FaultDraw): Mix<MachineFaultKind> {
+  const random = new SeededRandom(seed + MACHINE_SEEDS);
+  const allowed = MACHINE_FAULT_KINDS.filter((kind) => faults.includes(kind));
+  const kinds = shuffle(random, allowed).slice(0, below(random, allowed.length + 1));
+  return { random, kinds, meanGapMs: 200 * 2 ** below(random, 5) };
+}
+
+function ringMix({ ringRandom, ringFaults }: FaultDraw): Mix<keyof typeof RING_WEIGHTS> {
+  const random = ringRandom.fork();
+  const kinds = ringFaults
+    .filter((kind) => kind !== "ringForce")
+    .flatMap((kind) => Array<typeof kind>(RING_WEIGHTS[kind]).fill(kind));
+  return { random, kinds, meanGapMs: 150 * 2 ** below(random, 5) };
+}
+
+function identityMix({ seed, faults }: FaultDraw): Mix<IdentityFaultKind> {
+  const isDue = faults.length <= 2 || seed % IDENTITY_SHARE === 2;
+  const kinds = IDENTITY_FAULT_KINDS.filter((kind) => isDue && faults.includes(kind));
+  // Long gaps, because a copy asks for seconds whether it may serve, and a node that lost its disk has to recover.
+  return { random: new SeededRandom(seed + IDENTITY_SEEDS), kinds, meanGapMs: 2_000 };
 }
 
 /** What operators may do to the ring in this run. */

@@ -1,7 +1,7 @@
 import { below, pick, type SeededRandom, shuffle } from "@coterie/core";
 import type { Layout } from "../cluster/layout.ts";
 import type { FaultKind } from "./fault.ts";
-import type { FaultMoment, Plan } from "./fault-schedule.ts";
+import type { Plan } from "./fault-schedule.ts";
 import { OWNERS_MIN } from "./ring-order.ts";
 
 /** The first region has the founder, and never leaves. It sorts first, so nodes that own nothing use it. */
@@ -42,30 +42,22 @@ export function drawLayout(random: SeededRandom, nodesMax: number, hasSpares: bo
 }
 
 /** Plans cuts between regions, one after the other. They count as `partition` or `oneWay`, and need that kind. */
-export class RegionPlan implements Plan {
-  readonly #random: SeededRandom;
-  readonly #regions: readonly string[];
-  readonly #kinds: readonly FaultKind[];
-  readonly #gapMsMax: number;
-  #healedMs = 0;
-
-  constructor(random: SeededRandom, regions: readonly string[], faults: readonly FaultKind[]) {
-    this.#random = random;
-    this.#regions = regions;
-    this.#kinds = faults.filter((kind) => kind === "partition" || kind === "oneWay");
-    this.#gapMsMax = 2_000 * 2 ** below(random, 5);
-  }
-
-  next(): FaultMoment | undefined {
-    if (this.#regions.length === 0 || this.#kinds.length === 0) return undefined;
-    const random = this.#random;
-    const [from, ...others] = shuffle(random, [...this.#regions]);
+export function* planCuts(
+  random: SeededRandom,
+  regions: readonly string[],
+  faults: readonly FaultKind[],
+): Plan {
+  const kinds = faults.filter((kind) => kind === "partition" || kind === "oneWay");
+  if (regions.length === 0 || kinds.length === 0) return;
+  const gapMsMax = 2_000 * 2 ** below(random, 5);
+  for (let healedMs = 0; ; ) {
+    const [from, ...others] = shuffle(random, [...regions]);
     // Of three regions, one may still reach both others.
     const to = others.slice(below(random, others.length));
-    const isOneWay = pick(random, this.#kinds) === "oneWay";
+    const isOneWay = pick(random, kinds) === "oneWay";
     const forMs = pick(random, CUTS_MS);
-    const atMs = this.#healedMs + 1 + below(random, this.#gapMsMax);
-    this.#healedMs = atMs + forMs;
-    return { atMs, fault: { kind: "regionCut", from: from!, to, isOneWay, forMs } };
+    const atMs = healedMs + 1 + below(random, gapMsMax);
+    healedMs = atMs + forMs;
+    yield { atMs, fault: { kind: "regionCut", from: from!, to, isOneWay, forMs } };
   }
 }

@@ -4,3 +4,4 @@ export { LinearizableLoad } from "./clients/linearizable-load.ts";
 export { RecordedClient } from "./clients/recorded-client.ts";
 export { SdkProcess } from "./clients/sdk-process.ts";
 export { whyNoRegions } from "./faults/region-plan.ts";
+export { SWITCHES } from "./simulation-report.ts";

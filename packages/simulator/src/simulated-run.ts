@@ -5,21 +5,13 @@ import { drawAmbush, faultsBeside, playAmbush } from "./ambushes/draw-ambush.ts"
 import { excuse } from "./checkers/excuses.ts";
 import { judge } from "./checkers/judge.ts";
 import type { Violation } from "./checkers/violation.ts";
-import { BookmarkUsers } from "./clients/bookmark-users.ts";
 import { createBucket } from "./clients/create-bucket.ts";
-import { FeedLoad } from "./clients/feed/feed-load.ts";
-import { LastWrites } from "./clients/last-writes.ts";
-import { Lifecycle } from "./clients/lifecycle/lifecycle.ts";
-import { LinearizableLoad } from "./clients/linearizable-load.ts";
-import { RangeClients } from "./clients/range-clients.ts";
-import { SdkClients } from "./clients/sdk-clients.ts";
-import { SdkProcess, type SdkProcessOptions } from "./clients/sdk-process.ts";
+import { Harness } from "./clients/harness.ts";
 import { SimulatedClient, type SimulatedClientOptions } from "./clients/simulated-client.ts";
-import { TypedKeys } from "./clients/typed-keys.ts";
-import { Watchers } from "./clients/watchers.ts";
-import { runWorkload } from "./clients/workload.ts";
+import { runWorkload } from "./clients/usual-calls.ts";
+import type { Load, LoadReport, RunFacts, Workload } from "./clients/workload.ts";
+import { WORKLOADS, type WorkloadOptions } from "./clients/workloads.ts";
 import { writeEverywhere } from "./clients/write-everywhere.ts";
-import { WriteOrder } from "./clients/write-order.ts";
 import { mistakeOf } from "./cluster/mistake.ts";
 import { type ProtocolState, stateOfEvent, stateOfReceipt } from "./cluster/protocol-state.ts";
 import { SimulatedCluster } from "./cluster/simulated-cluster.ts";
@@ -82,21 +74,9 @@ const CLOCK_FAULTS: readonly FaultKind[] = ["clockJump", "clockDrift", "clockLea
 
 /** Offsets for separate random streams. They are greater than any seed that can be given. */
 const RING_SEEDS = 2 ** 50;
-const WATCH_SEEDS = 101 * 2 ** 46;
-const BOOKMARK_SEEDS = 103 * 2 ** 46;
 const AMBUSH_SEEDS = 2 ** 51;
-const LAST_SEEDS = 7 * 2 ** 50;
-const ORDER_SEEDS = 9 * 2 ** 50;
-const LINEARIZABLE_SEEDS = 11 * 2 ** 49;
-const FEED_SEEDS = 53 * 2 ** 46;
-const SDK_SEEDS = 15 * 2 ** 49;
-const LIFECYCLE_SEEDS = 19 * 2 ** 48;
-const RANGE_SEEDS = 53 * 2 ** 47;
 const REGION_SEEDS = 59 * 2 ** 46;
 const DISASTER_SEEDS = 61 * 2 ** 46;
-const TYPED_SEEDS = 13 * 2 ** 49;
-/** Of the seeds with correct clocks, one in this many has the order of its `lww` writes checked. */
-const ORDER_SHARE = 2;
 
 /**
  * The number of clients that a run needs. The faster faults follow one another, the more calls wait for their timeouts,
@@ -129,18 +109,7 @@ export class SimulatedRun {
   #nemesis!: Nemesis;
   #scene: AmbushScene | undefined;
   #disaster: Disaster | undefined;
-  #feed: FeedLoad | undefined;
-  #lastWrites: LastWrites | undefined;
-  #bookmarks: BookmarkUsers | undefined;
-  #watchers: Watchers | undefined;
-  #writeOrder: WriteOrder | undefined;
-  #linearizable: LinearizableLoad | undefined;
-  readonly #linearizableProcesses: SdkProcess[] = [];
-  #ranges: RangeClients | undefined;
-  #sdkClients: SdkClients | undefined;
-  #lifecycle: Lifecycle | undefined;
-  #isHealed = false;
-  #typedKeys: TypedKeys | undefined;
+  readonly #loads: { workload: Workload; harness: Harness; load: Load }[] = [];
 
   constructor(world: World, options: SimulationOptions) {
     const { seed, nodes, upgrades = false } = options;
@@ -201,9 +170,9 @@ export class SimulatedRun {
 
   readonly #isPromised = (operation: string): boolean =>
     this.history.write(operation)?.outcome === "ok" ||
-    this.#feed?.promised.has(operation) === true ||
-    this.#ranges?.promised.has(operation) === true ||
-    this.#lifecycle?.isPromised(operation) === true;
+    this.#loads.some(
+      ({ harness, load }) => harness.promised.has(operation) || load.isPromised?.(operation),
+    );
 
   /** Founds the cluster, and draws its clients and the faults to come. */
   async prepare(): Promise<void> {
@@ -245,44 +214,7 @@ export class SimulatedRun {
     if (this.#ringFaults.length > 0) {
       world.log.add("operator", `acts every ${ring.meanGapMs} ms`);
     }
-    await this.#beginOtherWrites(drawn);
-    if (this.#options.linearizable) await this.#prepareLinearizable();
-  }
-
-  async #prepareLinearizable(): Promise<void> {
-    const world = this.#world;
-    const random = new SeededRandom(this.#options.seed + LINEARIZABLE_SEEDS);
-    const processes = this.#linearizableProcesses;
-    const onReply: SdkProcessOptions["onReply"] = (node, body) => {
-      const isOfKey = body.case === "get" || body.case === "put" || body.case === "delete";
-      if (!isOfKey || body.value.version !== undefined) return;
-      const fault = `${node} answered a ${body.case} as for an ordinary bucket`;
-      this.#linearizable?.history.blame("accounts", fault);
-    };
-    const { regions } = world.geography;
-    for (const [i, name] of ["app1", "app2", "app3"].entries()) {
-      const region = regions[i] ?? regions[0];
-      processes.push(
-        await SdkProcess.start({ name, region, world, cluster: this.cluster, random, onReply }),
-      );
-    }
-    const home =
-      regions.length > 0 ? pick(random, [...this.cluster.ring.regions, "all"]) : undefined;
-    await createBucket(
-      world,
-      this.cluster,
-      { ...BUCKET, name: "accounts", mode: "linearizable" },
-      home,
-    );
-    this.#linearizable = new LinearizableLoad({
-      stores: processes.map(({ store }) => store),
-      log: world.log,
-      random,
-      monotonicMs: () => world.time.monotonicMs(),
-      timers: world.time,
-      timeoutMs: TIMEOUT_MS,
-    });
-    if (this.#options.sdk) void processes[0]!.disturbUntil(() => this.#isHealed);
+    await this.#beginWorkloads(drawn);
   }
 
   #addClient(): void {
@@ -311,57 +243,24 @@ export class SimulatedRun {
     };
   }
 
-  /** Lets further clients write to `lww` buckets, where clocks decide, and to keys with data types. */
-  async #beginOtherWrites({ general, machines }: DrawnFaults): Promise<void> {
-    const { seed } = this.#options;
-    const shared = { world: this.#world, cluster: this.cluster };
-    if (machines.kinds.includes("clockLeap")) {
-      const random = new SeededRandom(seed + LAST_SEEDS);
-      this.#lastWrites = await LastWrites.begin({ ...shared, random });
-    }
-    const kinds: readonly FaultKind[] = [...general.kinds, ...machines.kinds];
-    const hasCorrectClocks = !kinds.some((kind) => CLOCK_FAULTS.includes(kind));
-    const keepsDeletes = collectionOf(this.#options).graceMs === GRACE_MS_MAX;
-    const known = { ...shared, areClocksRight: hasCorrectClocks, keepsDeletes };
-    if (this.#options.sdk || this.#options.expiry) {
-      const random = new SeededRandom(seed + SDK_SEEDS);
-      const others = { bucket: this.#bucket, history: this.history };
-      this.#sdkClients = await SdkClients.begin({
-        ...known,
-        ...others,
-        random,
-        expiry: this.#options.expiry === true,
-      });
-    }
-    if (this.#options.ranges) {
-      const random = new SeededRandom(seed + RANGE_SEEDS);
-      this.#ranges = await RangeClients.begin({ ...shared, random });
-    }
-    if (this.#options.feed) {
-      this.#feed = await FeedLoad.begin({ ...shared, random: new SeededRandom(seed + FEED_SEEDS) });
-    }
-    if (this.#options.bookmarks) {
-      const random = new SeededRandom(seed + BOOKMARK_SEEDS);
-      this.#bookmarks = await BookmarkUsers.begin({ ...known, random });
-    }
-    if (this.#options.watches) {
-      this.#watchers = await Watchers.begin({
-        ...known,
-        random: new SeededRandom(seed + WATCH_SEEDS),
-      });
-    }
-    if (this.#options.types) {
-      const random = new SeededRandom(seed + TYPED_SEEDS);
-      this.#typedKeys = await TypedKeys.begin({ ...known, random });
-    }
-    if (this.#options.lifecycle) {
-      const random = new SeededRandom(seed + LIFECYCLE_SEEDS);
-      const { linearizable = false, sdk = false } = this.#options;
-      this.#lifecycle = await Lifecycle.begin({ ...known, random, linearizable, sdk });
-    }
-    if (hasCorrectClocks && seed % ORDER_SHARE === 0) {
-      const random = new SeededRandom(seed + ORDER_SEEDS);
-      this.#writeOrder = await WriteOrder.begin({ ...shared, random });
+  async #beginWorkloads({ general, machines }: DrawnFaults): Promise<void> {
+    const options = this.#options;
+    const facts: RunFacts = {
+      options,
+      bucket: this.#bucket,
+      history: this.history,
+      areClocksRight: ![...general.kinds, ...machines.kinds].some((kind) =>
+        CLOCK_FAULTS.includes(kind),
+      ),
+      clocksLeap: machines.kinds.includes("clockLeap"),
+      keepsDeletes: collectionOf(options).graceMs === GRACE_MS_MAX,
+    };
+    for (const [name, workload] of Object.entries(WORKLOADS)) {
+      if (!options[name as keyof WorkloadOptions] && !workload.isDue?.(facts, options.seed))
+        continue;
+      const random = new SeededRandom(options.seed + workload.stream);
+      const harness = new Harness(name, { world: this.#world, cluster: this.cluster, random });
+      this.#loads.push({ workload, harness, load: await workload.begin(harness, facts) });
     }
   }
 
@@ -390,31 +289,23 @@ export class SimulatedRun {
     const thinkMs = this.#ambush?.thinkMs;
     const clients = this.#clients;
     const work = runWorkload({ world, clients, operations, deletes, keysMax, thinkMs });
-    const linearizableWork = this.#linearizable?.work(this.#options.operations);
+    const others = this.#loads.flatMap(({ load }) => load.work?.(this.#options.operations) ?? []);
     await world.until(work, operations * 10_000 + 60_000);
-    if (linearizableWork !== undefined) {
-      await world.until(linearizableWork, this.#options.operations * 10_000 + 60_000);
-    }
+    for (const other of others)
+      await world.until(other, this.#options.operations * 10_000 + 60_000);
   }
 
   /** Ends all faults. */
   async heal(): Promise<void> {
-    this.#isHealed = true;
     this.#scene?.stop();
-    this.#lastWrites?.stop();
-    this.#writeOrder?.stop();
-    this.#typedKeys?.stop();
+    for (const { workload, harness } of this.#loads)
+      harness.isOver = workload.endsWithFaults === true;
     this.#nemesis.healAll();
     if (this.#options.regions) await this.#nemesis.waitForRegions();
     if (this.#options.upgrades) await this.#upgraders.stop();
     await this.#operators.stop();
     await this.#identities.ended();
-    if (this.#ranges) await this.#ranges.stop();
-    if (this.#feed) await this.#feed.stop();
-    if (this.#bookmarks) await this.#bookmarks.stop();
-    if (this.#watchers) await this.#watchers.stop();
-    await this.#sdkClients?.stop();
-    if (this.#lifecycle) await this.#lifecycle.stop();
+    for (const { harness } of this.#loads) await harness.stop();
   }
 
   /** Waits until the replicas agree, and runs every checker. */
@@ -424,22 +315,12 @@ export class SimulatedRun {
     const cluster = this.cluster;
     const history = this.history;
     const settled = await this.#settle();
-    // Without a finalized upgrade there is no linearizable bucket.
-    const isAbsent = this.#options.upgrades && this.#linearizable?.history.calls.length === 0;
-    if (this.#linearizable && !isAbsent) await world.until(this.#linearizable.readAll(), 3_600_000);
-    for (const { store } of this.#linearizableProcesses) store.close();
-    const linearizableViolations = this.#linearizable?.history.judge() ?? [];
-    const rangeViolations = this.#ranges ? await this.#ranges.judge() : [];
-    const feedViolations = this.#feed ? await this.#feed.judge() : [];
-    const sdkViolations = (await this.#sdkClients?.judge()) ?? [];
-    const lifecycleViolations = this.#lifecycle ? await this.#lifecycle.judge() : [];
-    const lwwAndTypeViolations = [
-      ...((await this.#lastWrites?.judge()) ?? []),
-      ...((await this.#writeOrder?.judge()) ?? []),
-      ...((await this.#typedKeys?.judge()) ?? []),
-    ];
-    const bookmarkViolations = this.#bookmarks ? await this.#bookmarks.judge() : [];
-    const watchViolations = this.#watchers ? await this.#watchers.judge() : [];
+    const early = this.#loads.filter(({ workload }) => !workload.isJudgedLate);
+    const late = this.#loads.filter(({ workload }) => workload.isJudgedLate);
+    for (const { harness, load } of [...early, ...late]) {
+      await load.judge();
+      harness.close();
+    }
     const unwritable = await writeEverywhere(world, cluster, this.#clientOptions);
     for (const each of this.#clients) each.close();
     const checksLeftovers = seed % PARTING_SHARE === 1;
@@ -454,14 +335,7 @@ export class SimulatedRun {
         unhandled,
         checksLeftovers ? underWay(cluster.nodes) : [],
       ),
-      ...lwwAndTypeViolations,
-      ...watchViolations,
-      ...bookmarkViolations,
-      ...linearizableViolations,
-      ...rangeViolations,
-      ...feedViolations,
-      ...sdkViolations,
-      ...lifecycleViolations,
+      ...this.#loads.flatMap(({ harness }) => harness.violations),
       ...unwritable,
     ];
   }
@@ -528,23 +402,9 @@ export class SimulatedRun {
     return {
       seed: this.#options.seed,
       violations,
-      calls: {
-        ...history.tally(),
-        ...this.#feed?.tally,
-        ...this.#watchers?.tally,
-        ...this.#bookmarks?.tally,
-        ...this.#ranges?.tally,
-        ...this.#lifecycle?.tally,
-      },
+      calls: Object.assign({}, history.tally(), ...this.#loads.map(({ harness }) => harness.tally)),
       overlapping: history.overlapping(),
-      ...(this.#linearizable && {
-        linearizable: {
-          calls: this.#linearizable.tally,
-          overlapping: this.#linearizable.history.overlapping,
-          history: this.#linearizable.history.calls,
-        },
-      }),
-      ...(this.#typedKeys && { types: this.#typedKeys.tally }),
+      ...this.#loads.reduce<LoadReport>((all, { load }) => Object.assign(all, load.report?.()), {}),
       faults: {
         ...Object.fromEntries(this.#nemesis.counts),
         ...(this.#disaster && { [this.#disaster.kind]: 1 }),

@@ -1,10 +1,11 @@
 import type { Violation } from "./checkers/violation.ts";
+import type { LoadReport } from "./clients/workload.ts";
+import { WORKLOADS, type WorkloadOptions } from "./clients/workloads.ts";
 import type { ProtocolState } from "./cluster/protocol-state.ts";
 import type { FaultKind, PlannedFault } from "./faults/fault.ts";
-import type { KeyedOperation } from "./linearizability/register.ts";
 import type { LoggedEvent } from "./world/event-log.ts";
 
-export interface SimulationOptions {
+export interface SimulationOptions extends WorkloadOptions {
   readonly seed: number;
   /** Number of nodes. N is 3. */
   readonly nodes: number;
@@ -29,44 +30,33 @@ export interface SimulationOptions {
   readonly deletes?: boolean;
   /** The seed also draws an ambush: faults that wait for steps of the protocols (see `Ambush`). */
   readonly ambushes?: boolean;
-  /** Further clients use a linearizable bucket, and every answer is checked. They make most of the calls. */
-  readonly linearizable?: boolean;
   /** The nodes begin with the release of feature level 1. Operators upgrade them, go back, and finalize the upgrade. */
   readonly upgrades?: boolean;
-  /** Further clients change sets, which merge by themselves. */
-  readonly types?: boolean;
-  /** Further clients use all kinds of buckets, a lock and an election through the SDK, over unreliable connections. */
-  readonly sdk?: boolean;
-  /** A further process watches keys of every kind and a page, while another one writes them. */
-  readonly watches?: boolean;
-  /** Further users carry bookmarks from process to process. */
-  readonly bookmarks?: boolean;
-  /** Further clients put and delete the keys of groups, and read them in pages. */
-  readonly ranges?: boolean;
-  /** Further clients write to a bucket with a feed, and consumers follow it. */
-  readonly feed?: boolean;
   /** Like `sdk`, and the processes also share counters, and data types that expire. */
   readonly expiry?: boolean;
-  /** Further clients touch sessions, and use a bucket that an operator drops, creates again and changes. */
-  readonly lifecycle?: boolean;
 }
 
+/** The options that are switched on by a flag of the same name, with their help texts. */
+export const SWITCHES = [
+  ["regions", "use two or three distant regions, with 3 to --nodes nodes in each"],
+  ["disasters", "like --regions; in the end lose a zone or a region, and recover"],
+  ["deletes", "delete as often as put, and remove deleted keys all the time"],
+  ["ambushes", "also inject faults at chosen steps of one protocol"],
+  ["upgrades", "also upgrade the nodes of each run from an earlier release"],
+  ...Object.entries(WORKLOADS).flatMap(([name, { help }]) =>
+    help ? [[name as keyof WorkloadOptions, help] as const] : [],
+  ),
+  ["expiry", "like --sdk, also with shared counters and data types that expire"],
+] as const;
+
 /** The result of one run. */
-export interface SimulationReport {
+export interface SimulationReport extends LoadReport {
   readonly seed: number;
   readonly violations: readonly Violation[];
   /** Number of calls by kind and outcome. */
   readonly calls: Readonly<Record<string, number>>;
   /** Successful calls during which another client wrote the same key. */
   readonly overlapping: number;
-  /** `calls` and `overlapping` of the clients of the linearizable bucket, if there are any, and all their calls. */
-  readonly linearizable?: {
-    readonly calls: Readonly<Record<string, number>>;
-    readonly overlapping: number;
-    readonly history: readonly KeyedOperation[];
-  };
-  /** Number of changes of data types by kind and outcome, if clients made any. */
-  readonly types?: Readonly<Record<string, number>>;
   /** Number of faults that were done, by kind. */
   readonly faults: Readonly<Record<string, number>>;
   /** The faults that were done, one by one. */

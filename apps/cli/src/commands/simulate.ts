@@ -10,7 +10,7 @@ import {
   simulate,
   simulateSeeds,
 } from "@coterie/simulator";
-import { whyNoRegions } from "@coterie/simulator/internal";
+import { SWITCHES, whyNoRegions } from "@coterie/simulator/internal";
 import { CliError } from "../cli-error.ts";
 import { wholeNumber } from "../cluster/cluster-options.ts";
 import { countToText } from "../output/table.ts";
@@ -22,38 +22,13 @@ import { simulationBar } from "../simulate/simulation-bar.ts";
 import { printSummary, type Speed } from "../simulate/simulation-summary.ts";
 import { labCommand, printViolation, replayCommand } from "../simulate/violation-report.ts";
 
-interface Options {
-  readonly seed?: number;
-  readonly seeds: number;
-  readonly nodes: number;
-  readonly ops: number;
-  readonly jobs: number;
-  readonly faults: readonly FaultKind[];
-  readonly keep?: readonly number[];
-  readonly ringChanges?: boolean;
-  readonly deletes?: true;
-  readonly ambushes?: true;
-  readonly upgrades?: true;
-  readonly linearizable?: true;
-  readonly history?: string;
-  readonly types?: true;
-  readonly ranges?: true;
-  readonly feed?: true;
-  readonly watches?: true;
-  readonly bookmarks?: true;
-  readonly sdk?: true;
-  readonly expiry?: true;
-  readonly lifecycle?: true;
-  readonly regions?: true;
-  readonly disasters?: true;
-  readonly minimise: boolean;
-  readonly json?: true;
-}
+type Switches = { [name in (typeof SWITCHES)[number][0]]?: true };
+type Options = ReturnType<ReturnType<typeof declareFlags>["opts"]> & Switches;
 
 const SEED_MAX = 2 ** 48;
 
-export function define(command: Command, terminal: Terminal): void {
-  command
+function declareFlags(command: Command) {
+  return command
     .description("run simulated clusters in virtual time, inject faults and check the results")
     .option("--seed <s>", "first seed (default: a random one)", wholeNumber(0, SEED_MAX))
     .option("--seeds <count>", "number of seeds; each is one run", wholeNumber(1, 1_000_000), 1)
@@ -78,36 +53,17 @@ export function define(command: Command, terminal: Terminal): void {
     )
     .option("--ring-changes", "change the ring in every run (default: in every third run)")
     .option("--no-ring-changes", "never change the ring")
-    .option("--regions", "use two or three distant regions, with 3 to --nodes nodes in each")
-    .option("--disasters", "like --regions; in the end lose a zone or a region, and recover")
-    .option("--deletes", "delete as often as put, and remove deleted keys all the time")
-    .option("--ambushes", "also inject faults at chosen steps of one protocol")
-    .option("--upgrades", "also upgrade the nodes of each run from an earlier release")
-    .option("--linearizable", "also use a linearizable bucket, and check each of its answers")
     .option(
       "--history <file>",
       "write the calls on the linearizable bucket to this file, for another checker",
     )
-    .option("--bookmarks", "more clients carry bookmarks from process to process, with R=W=1")
-    .option("--watches", "more clients watch keys and a page while they change")
-    .option("--ranges", "more clients change the keys of groups, and read them in pages")
-    .option("--feed", "more clients write to a bucket with a feed, and consumers follow it")
-    .option("--expiry", "like --sdk, also with shared counters and data types that expire")
-    .option(
-      "--lifecycle",
-      "more clients touch sessions, and an operator drops, creates and changes a bucket that is in use",
-    )
-    .option(
-      "--sdk",
-      "more clients use all kinds of buckets, locks and elections through the SDK, over unreliable connections",
-    )
-    .option(
-      "--types",
-      "also let clients change sets, counters, registers and maps, which merge by themselves",
-    )
     .option("--no-minimise", "do not search for a smaller run that also fails")
-    .option("--json", "print one line of JSON")
-    .action((options: Options) => runSimulations(terminal, options));
+    .option("--json", "print one line of JSON");
+}
+
+export function define(command: Command, terminal: Terminal): void {
+  declareFlags(command).action((options) => runSimulations(terminal, options));
+  for (const [name, help] of SWITCHES) command.option(`--${name}`, help);
   const program = programName(terminal);
   command.addHelpText(
     "after",
@@ -123,8 +79,7 @@ repeats the run, and the one that shows it in the lab, moment by moment.`,
 }
 
 async function runSimulations(terminal: Terminal, options: Options): Promise<void> {
-  const { nodes, ops, faults, keep, ringChanges, deletes, ambushes, upgrades } = options;
-  const { linearizable, types, sdk, expiry, lifecycle, history } = options;
+  const { nodes, ops, faults, keep, ringChanges, linearizable, history } = options;
   checkHistoryFile(history, linearizable);
   if (history !== undefined && options.seeds > 1) {
     throw new CliError("usage", "--history takes one run: leave out --seeds");
@@ -137,26 +92,15 @@ async function runSimulations(terminal: Terminal, options: Options): Promise<voi
   const began = process.cpuUsage();
   let failed: SimulationReport | undefined;
   let failedOptions: SimulationOptions | undefined;
+  const switches: Switches = {};
+  for (const [name] of SWITCHES) if (options[name]) switches[name] = true;
   const run = {
     nodes,
     operations: ops,
     faults,
     ...(keep && { keep }),
     ...(ringChanges !== undefined && { ringChanges }),
-    ...(deletes && { deletes }),
-    ...(ambushes && { ambushes }),
-    ...(upgrades && { upgrades }),
-    ...(linearizable && { linearizable }),
-    ...(types && { types }),
-    ...(options.bookmarks && { bookmarks: true }),
-    ...(options.watches && { watches: true }),
-    ...(options.ranges && { ranges: true }),
-    ...(options.feed && { feed: true }),
-    ...(options.regions && { regions: true }),
-    ...(options.disasters && { disasters: true }),
-    ...(sdk && { sdk }),
-    ...(expiry && { expiry }),
-    ...(lifecycle && { lifecycle }),
+    ...switches,
   };
   const { seeds: count, jobs } = options;
   const interrupt = new Interrupt();

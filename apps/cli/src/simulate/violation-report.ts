@@ -6,6 +6,7 @@ import {
   shorten,
   timelineOf,
 } from "@coterie/simulator";
+import { SWITCHES } from "@coterie/simulator/internal";
 import { colors, print, programName, type Terminal } from "../output/terminal.ts";
 
 /** Number of violations that are printed. The others are only counted. */
@@ -31,25 +32,12 @@ export function labCommand(terminal: Terminal, file: string): string {
 
 /** The command that repeats a run. */
 export function replayCommand(terminal: Terminal, options: SimulationOptions): string {
-  const { seed, nodes, operations, faults, keep, ringChanges, deletes, ambushes } = options;
-  const registers = options.linearizable ? " --linearizable" : "";
-  const upgrading = options.upgrades ? " --upgrades" : "";
-  const expiry = options.expiry ? " --expiry" : "";
-  const lifecycle = options.lifecycle ? " --lifecycle" : "";
-  const sdk = options.sdk ? " --sdk" : "";
-  const bookmarks = options.bookmarks ? " --bookmarks" : "";
-  const watches = options.watches ? " --watches" : "";
-  const ranges = options.ranges ? " --ranges" : "";
-  const feed = options.feed ? " --feed" : "";
-  const regions = options.regions ? " --regions" : "";
-  const disasters = options.disasters ? " --disasters" : "";
-  const typed = options.types ? " --types" : "";
+  const { seed, nodes, operations, faults, keep, ringChanges } = options;
   const kinds = faults.length === FAULT_KINDS.length ? "all" : faults.join(",") || "none";
   const kept = keep === undefined ? "" : ` --keep ${keep.join(",") || "none"}`;
   const rings = ringChanges === undefined ? "" : ` --${ringChanges ? "" : "no-"}ring-changes`;
-  const deleting = deletes ? " --deletes" : "";
-  const aimed = ambushes ? " --ambushes" : "";
-  return `${programName(terminal)} simulate --seed ${seed} --nodes ${nodes} --ops ${operations} --faults ${kinds}${kept}${regions}${disasters}${rings}${deleting}${aimed}${upgrading}${registers}${feed}${typed}${ranges}${watches}${bookmarks}${sdk}${lifecycle}${expiry}`;
+  const switches = SWITCHES.map(([name]) => (options[name] ? ` --${name}` : "")).join("");
+  return `${programName(terminal)} simulate --seed ${seed} --nodes ${nodes} --ops ${operations} --faults ${kinds}${kept}${rings}${switches}`;
 }
 
 /**

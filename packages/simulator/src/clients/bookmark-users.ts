@@ -6,23 +6,13 @@ import {
   set,
   type Written,
 } from "@coterie/client/core";
-import { below, encodeUtf8, pick, type SeededRandom } from "@coterie/core";
+import { below, encodeUtf8, pick } from "@coterie/core";
 import { readContextToken } from "@coterie/versions";
 import { BookmarkedKey, Known } from "../checkers/bookmarks.ts";
-import type { Violation } from "../checkers/violation.ts";
-import type { SimulatedCluster } from "../cluster/simulated-cluster.ts";
-import type { World } from "../world/world.ts";
 import { textOf } from "./client-answer.ts";
-import { createBucket } from "./create-bucket.ts";
-import { SdkProcess } from "./sdk-process.ts";
+import type { Harness } from "./harness.ts";
 import { orError } from "./single-writes.ts";
-
-interface BookmarkUsersOptions {
-  readonly world: World;
-  readonly cluster: SimulatedCluster;
-  readonly random: SeededRandom;
-  readonly areClocksRight: boolean;
-}
+import type { Load, OptionalWorkload, RunFacts } from "./workload.ts";
 
 const MODES = ["siblings", "lww", "types"] as const;
 
@@ -52,57 +42,49 @@ interface Visit {
 }
 
 /** With an rMin or wMin of 1, a ring change would wait for a dead node. Only strict calls need that many. */
-const NUMBERS = { n: 3, r: 1, w: 1, rMin: 2, wMin: 2 };
+const NUMBERS = { r: 1, w: 1, rMin: 2, wMin: 2 };
 const VISITS_OF_KEY = 40;
-const PATIENCE_MS = 3_600_000;
 const COLLECTION_MS = 4_000;
 
 /** Users carry bookmarks as text between processes in all regions, and hand them on. Their buckets have R=W=1. */
-export class BookmarkUsers {
-  readonly #options: BookmarkUsersOptions;
+export const bookmarks: OptionalWorkload = {
+  help: "more clients carry bookmarks from process to process, with R=W=1",
+  stream: 103 * 2 ** 46,
+  isJudgedLate: true,
+  async begin(harness, facts) {
+    const { regions } = harness.world.geography;
+    for (const mode of MODES) await harness.createBucket(`marked-${mode}`, mode, NUMBERS);
+    const stores: Store[] = [];
+    for (const [i, name] of ["web1", "web2", "web3"].entries())
+      stores.push((await harness.startProcess(name, { region: regions[i] ?? regions[0] })).store);
+    return new BookmarkUsers(harness, facts, stores);
+  },
+};
+
+class BookmarkUsers implements Load {
+  readonly #harness: Harness;
+  readonly #facts: RunFacts;
   readonly #stores: readonly Store[];
   readonly #users = ["ada", "bob", "cyd"].map(
     (name): User => ({ name, cookie: "", known: new Map() }),
   );
   readonly #subjects = new Map<string, Subject>();
-  readonly #violations: Violation[] = [];
-  readonly #work: Promise<unknown>;
   #lastNumber = 0;
-  #isOver = false;
-  readonly tally = { "bookmark ok": 0, "bookmark failed": 0 };
 
-  private constructor(options: BookmarkUsersOptions, stores: readonly Store[]) {
-    this.#options = options;
+  constructor(harness: Harness, facts: RunFacts, stores: readonly Store[]) {
+    this.#harness = harness;
+    this.#facts = facts;
     this.#stores = stores;
-    this.#work = Promise.all(this.#users.map((user) => this.#browse(user)));
+    Object.assign(harness.tally, { "bookmark ok": 0, "bookmark failed": 0 });
+    for (const user of this.#users) harness.run(this.#browse(user));
   }
 
-  static async begin(options: BookmarkUsersOptions): Promise<BookmarkUsers> {
-    const { world, cluster } = options;
-    for (const mode of MODES)
-      await createBucket(world, cluster, { name: `marked-${mode}`, mode, ...NUMBERS });
-    const stores: Store[] = [];
-    for (const [i, name] of ["web1", "web2", "web3"].entries()) {
-      const region = world.geography.regions[i] ?? world.geography.regions[0];
-      stores.push((await SdkProcess.start({ name, region, ...options })).store);
-    }
-    return new BookmarkUsers(options, stores);
-  }
-
-  async stop(): Promise<void> {
-    this.#isOver = true;
-    await this.#options.world.until(this.#work, PATIENCE_MS);
-  }
-
-  /** Call this when the nodes agree. */
-  async judge(): Promise<Violation[]> {
-    await this.#options.world.until(orError(this.#readCollected()), PATIENCE_MS);
-    for (const store of this.#stores) store.close();
-    return this.#violations;
+  async judge(): Promise<void> {
+    await this.#harness.until(orError(this.#readCollected()));
   }
 
   async #readCollected(): Promise<void> {
-    const { world, cluster } = this.#options;
+    const { world, cluster } = this.#harness;
     const store = this.#stores[0]!;
     const bucket = store.bucket<number>("marked-siblings");
     const options = { bookmark: store.bookmark(), mode: "strict" } as const;
@@ -116,9 +98,9 @@ export class BookmarkUsers {
   }
 
   async #browse(user: User): Promise<void> {
-    const { world, random } = this.#options;
+    const { world, random } = this.#harness;
     let subject = this.#subject();
-    for (let visits = 0; !this.#isOver; visits++) {
+    for (let visits = 0; !this.#harness.isOver; visits++) {
       // Pauses grow, so that a run of minutes stays cheap. Without one, a read races the copies of a write.
       if (below(random, 3) === 0) {
         await world.sleep(below(random, 100 + 20 * visits));
@@ -139,8 +121,8 @@ export class BookmarkUsers {
   }
 
   #subject(): Subject {
-    const mode = pick(this.#options.random, MODES);
-    const { losses } = this.#options.cluster.watch;
+    const mode = pick(this.#harness.random, MODES);
+    const { losses } = this.#harness.cluster.watch;
     const last = this.#subjects.get(mode);
     if (last?.losses === losses && last.visits < VISITS_OF_KEY) return last;
     const name = `marked${++this.#lastNumber}`;
@@ -151,7 +133,7 @@ export class BookmarkUsers {
 
   async #visit(visit: Visit): Promise<void> {
     const { subject, known } = visit;
-    const choice = below(this.#options.random, 8);
+    const choice = below(this.#harness.random, 8);
     subject.visits++;
     if (choice < 4) return void (await this.#read(visit));
     const replaces = choice >= 6;
@@ -171,7 +153,7 @@ export class BookmarkUsers {
     if (value === undefined) return;
     known.present.add(value);
     // A write that has lost to a stamp from the future is minted again.
-    const mayReturn = subject.mode === "lww" && !this.#options.areClocksRight;
+    const mayReturn = subject.mode === "lww" && !this.#facts.areClocksRight;
     if (!mayReturn && !wasRepeated(written)) subject.writes.final.add(value);
   }
 
@@ -180,7 +162,7 @@ export class BookmarkUsers {
     const { mode, name, writes } = subject;
     const final = new Set(writes.final);
     const read = await orError(store.rawBucket(`marked-${mode}`).get(name, { bookmark }));
-    this.tally[read instanceof CoterieError ? "bookmark failed" : "bookmark ok"]++;
+    this.#harness.count("bookmark", read instanceof CoterieError ? "failed" : "ok");
     if (read instanceof CoterieError) throw read;
     const values = read.siblings.flatMap(({ bytes }): number[] => JSON.parse(textOf(bytes)));
     this.#log(visit, `read [${values}] at ${read.receipt.acknowledged}`);
@@ -188,17 +170,17 @@ export class BookmarkUsers {
       mode === "lww" ? values.length > 0 || subject.wasDeleted : writes.mayBeGone.has(value);
     const fault = known.read(values, mayBeGone, final);
     const isPromised =
-      bookmark.dropped === 0 && subject.losses === this.#options.cluster.watch.losses;
+      bookmark.dropped === 0 && subject.losses === this.#harness.cluster.watch.losses;
     if (fault && isPromised) this.#blame(name, `a read of ${visit.user.name} (${mode}) ${fault}`);
     return read;
   }
 
   #log({ user, subject }: Visit, text: string): void {
-    this.#options.world.log.add(user.name, text, subject.name);
+    this.#harness.world.log.add(user.name, text, subject.name);
   }
 
   #blame(key: string, detail: string): void {
-    this.#violations.push({ checker: "bookmarks", key, detail });
+    this.#harness.blame("bookmarks", key, detail);
   }
 }
 

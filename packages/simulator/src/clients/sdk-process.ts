@@ -41,9 +41,12 @@ export class SdkProcess {
     world.endpoints.add(name);
     world.geography.place(name, region);
     const network: ClientDialer = this.process.dialer(world.network.dialer(name));
+    // The successor of a node has another address, and takes over the one for clients.
+    const clientAddressOf = (to: string): string =>
+      cluster.nodes.find(({ address }) => address === to)?.clientAddress ?? `${to}/clients`;
     const dialer: ClientDialer = {
       dial: (to, events) =>
-        network.dial(`${to}/clients`, {
+        network.dial(clientAddressOf(to), {
           closed: (reason) => events.closed(reason),
           frame: (frame) => {
             for (const { body } of frame.responses) options.onReply?.(to, body);

@@ -1,4 +1,4 @@
-import { ByteReader, below, pick, type SeededRandom } from "@coterie/core";
+import { ByteReader, below, pick } from "@coterie/core";
 import { jsonOf } from "@coterie/data-types";
 import type { Bucket } from "@coterie/quorum";
 import type { MintCommand } from "@coterie/shard-engine";
@@ -13,12 +13,10 @@ import {
   type Increment,
   type TypedChange,
 } from "../checkers/data-types.ts";
-import type { Violation } from "../checkers/violation.ts";
-import type { SimulatedCluster } from "../cluster/simulated-cluster.ts";
-import type { World } from "../world/world.ts";
-import { createBucket } from "./create-bucket.ts";
+import type { Harness } from "./harness.ts";
 import { TypedClient } from "./typed-client.ts";
 import { TypedMap } from "./typed-map.ts";
+import type { Load, LoadReport, OptionalWorkload, RunFacts } from "./workload.ts";
 
 const BUCKET: Bucket = { name: "typed", n: 3, r: 2, w: 2, rMin: 2, wMin: 2, mode: "types" };
 const KEYS = ["s0", "s1"];
@@ -36,30 +34,26 @@ const THINK_MS = [100, 300, 900];
 const TIMEOUT_MS = 1_000;
 /** Up to this long after a request, its copy to a second node arrives. */
 const COPY_DELAY_MS = 3_000;
-const CALL_MS = 60_000;
 /** A client forgets what it has seen before one in this many changes. */
 const FORGETS_IN = 40;
 /** Number of rounds of waiting, each half a second longer than the last. */
 const ROUNDS_MAX = 16;
-const TRIES_MAX = 20;
-const UNREADABLE = "it cannot be read, though all has healed";
-
-export interface TypedKeysOptions {
-  readonly world: World;
-  readonly cluster: SimulatedCluster;
-  readonly random: SeededRandom;
-  /** Whether the clocks of the nodes agree. If not, nobody can tell which value of a register is the last one. */
-  readonly areClocksRight: boolean;
-  /**
-   * Whether no delete is forgotten. Then requests can be on their way for long, and sets that only one client has
-   * changed must be exact.
-   */
-  readonly keepsDeletes: boolean;
-}
 
 /** Clients that change a few sets, a register, a counter and two maps, beside the other clients. */
-export class TypedKeys {
-  readonly #options: TypedKeysOptions;
+export const types: OptionalWorkload = {
+  help: "also let clients change sets, counters, registers and maps, which merge by themselves",
+  stream: 13 * 2 ** 49,
+  endsWithFaults: true,
+  isJudgedLate: true,
+  async begin(harness, facts) {
+    await harness.createBucket(BUCKET.name, BUCKET.mode);
+    return new TypedKeys(harness, facts);
+  },
+};
+
+class TypedKeys implements Load {
+  readonly #harness: Harness;
+  readonly #facts: RunFacts;
   readonly #clients: readonly TypedClient[];
   readonly #changes = new Map<string, TypedChange[]>(
     [...KEYS, ...OWN_KEYS, REGISTER].map((key) => [key, []]),
@@ -67,12 +61,11 @@ export class TypedKeys {
   readonly #dots = new Map<string, Map<string, { actor: string; counter: number }>>();
   readonly #increments: Increment[] = [];
   readonly #maps: readonly TypedMap[];
-  readonly #working: Promise<unknown>;
-  #isOver = false;
 
-  private constructor(options: TypedKeysOptions) {
-    const { world, cluster } = options;
-    this.#options = options;
+  constructor(harness: Harness, facts: RunFacts) {
+    const { world, cluster, random } = harness;
+    this.#harness = harness;
+    this.#facts = facts;
     cluster.watch.onVersions = (key, versions, command) => {
       this.#noteDots(key, versions);
       if (KEYS.includes(key)) this.#noteJoin(key, versions, command);
@@ -87,46 +80,40 @@ export class TypedKeys {
           nodes: cluster.nodes.map(({ clientAddress }) => clientAddress),
           timeoutMs: TIMEOUT_MS,
           nodesMs: () => cluster.nodes[0]!.clock.nowMs(),
-          copyDelayMs: options.keepsDeletes ? COPY_DELAY_MS : 0,
+          copyDelayMs: facts.keepsDeletes ? COPY_DELAY_MS : 0,
           onChange: (key, change) => this.#changes.get(key)!.push(change),
         }),
     );
     this.#maps = [false, true].map(
-      (isPlain, i) => new TypedMap({ key: `m${i}`, world, random: options.random, isPlain }),
+      (isPlain, i) => new TypedMap({ key: `m${i}`, world, random, isPlain }),
     );
-    const thinkMs = pick(options.random, THINK_MS);
-    const workOf = (client: TypedClient, i: number): Promise<void> =>
-      this.#work(client, thinkMs, i);
-    this.#working = Promise.all(this.#clients.map(workOf));
+    const thinkMs = pick(random, THINK_MS);
+    for (const [i, client] of this.#clients.entries()) {
+      harness.own(client);
+      harness.loop(() => this.#change(client, thinkMs, i));
+    }
   }
 
-  static async begin(options: TypedKeysOptions): Promise<TypedKeys> {
-    await createBucket(options.world, options.cluster, BUCKET);
-    return new TypedKeys(options);
-  }
-
-  async #work(client: TypedClient, thinkMs: number, index: number): Promise<void> {
-    const { world, random } = this.#options;
+  async #change(client: TypedClient, thinkMs: number, index: number): Promise<void> {
+    const { world, random } = this.#harness;
     // Each client has an element that it changes more often than the others.
     const favourite = ELEMENTS[index % ELEMENTS.length]!;
-    while (!this.#isOver) {
-      await world.sleep(below(random, thinkMs));
-      const key = pick(random, KEYS);
-      const one = below(random, 2) === 0 ? favourite : pick(random, ELEMENTS);
-      const other = pick(random, ELEMENTS);
-      const dice = below(random, 10);
-      if (below(random, FORGETS_IN) === 0) client.vanish();
-      if (below(random, 4) === 0) await this.#changeOwn(client, index);
-      else if (below(random, 6) === 0) await pick(random, this.#maps).change(client);
-      else if (below(random, 8) === 0) await client.set(REGISTER);
-      else if (below(random, 20) === 0) await client.clear(key);
-      else if (below(random, 5) === 0) await this.#increment(client);
-      else if (dice < 1) await client.get(key);
-      else if (dice < 3 && one !== other) await client.change(key, [other, one], []);
-      else if (dice < 5) await client.change(key, [one], []);
-      else if (dice < 8) await client.change(key, [], [one]);
-      else if (one !== other) await client.change(key, [one], [other]);
-    }
+    await world.sleep(below(random, thinkMs));
+    const key = pick(random, KEYS);
+    const one = below(random, 2) === 0 ? favourite : pick(random, ELEMENTS);
+    const other = pick(random, ELEMENTS);
+    const dice = below(random, 10);
+    if (below(random, FORGETS_IN) === 0) client.vanish();
+    if (below(random, 4) === 0) await this.#changeOwn(client, index);
+    else if (below(random, 6) === 0) await pick(random, this.#maps).change(client);
+    else if (below(random, 8) === 0) await client.set(REGISTER);
+    else if (below(random, 20) === 0) await client.clear(key);
+    else if (below(random, 5) === 0) await this.#increment(client);
+    else if (dice < 1) await client.get(key);
+    else if (dice < 3 && one !== other) await client.change(key, [other, one], []);
+    else if (dice < 5) await client.change(key, [one], []);
+    else if (dice < 8) await client.change(key, [], [one]);
+    else if (one !== other) await client.change(key, [one], [other]);
   }
 
   /**
@@ -135,7 +122,7 @@ export class TypedKeys {
    * programs in other languages do.
    */
   async #changeOwn(client: TypedClient, index: number): Promise<void> {
-    const { random } = this.#options;
+    const { random } = this.#harness;
     const key = ownKeyOf(index);
     const options = { strict: true, limitedShare: 0, isPlain: index % 2 === 1 };
     for (let changes = 1 + below(random, 6); changes > 0; changes--) {
@@ -157,8 +144,7 @@ export class TypedKeys {
     increment.outcome = await client.increment(COUNTER, increment.by);
   }
 
-  /** Number of changes by kind and outcome. */
-  get tally(): Readonly<Record<string, number>> {
+  report(): LoadReport {
     const tally: Record<string, number> = {};
     const count = (kind: string, { outcome }: { readonly outcome: string }): void => {
       const name = `${kind} ${outcome}`;
@@ -172,17 +158,12 @@ export class TypedKeys {
     for (const each of this.#increments) count("increment", each);
     for (const each of this.#maps.flatMap(({ changes }) => changes))
       count(`map ${each.type}`, each);
-    return tally;
+    return { types: tally };
   }
 
-  stop(): void {
-    this.#isOver = true;
-  }
-
-  /** Call this when everything has healed. */
-  async judge(): Promise<Violation[]> {
-    const { world, cluster, areClocksRight, keepsDeletes } = this.#options;
-    await world.until(this.#working, CALL_MS);
+  async judge(): Promise<void> {
+    const { world, cluster } = this.#harness;
+    const { areClocksRight, keepsDeletes } = this.#facts;
     const all = [...KEYS, ...OWN_KEYS, REGISTER, COUNTER, ...this.#maps.map(({ key }) => key)];
     let final = await cluster.finalState(BUCKET, all);
     for (let round = 1; round <= ROUNDS_MAX && checkConvergence(final).length > 0; round++) {
@@ -190,45 +171,40 @@ export class TypedKeys {
       final = await cluster.finalState(BUCKET, all);
     }
     const violations = checkConvergence(final);
+    this.#harness.violations.push(...violations);
+    const dotsOf = (id: string) => [...(this.#dots.get(id)?.values() ?? [])];
+    const isCrowded = (key: string): boolean => cluster.watch.crowdedKeys.has(key);
     for (const key of violations.length > 0 ? [] : KEYS) {
-      const shown = await world.until(this.#read(key), TRIES_MAX * CALL_MS);
-      const dotsOf = (id: string) => [...(this.#dots.get(id)?.values() ?? [])];
-      const isCrowded = cluster.watch.crowdedKeys.has(key);
-      const [replica] = final.get(key)!;
-      const changes = this.#changes.get(key)!;
-      const details =
-        shown === undefined
-          ? [UNREADABLE]
-          : faultsOfSet(changes, replica!, shown, dotsOf, isCrowded);
-      for (const detail of details) violations.push({ checker: "sets", key, detail });
+      await this.#check("sets", key, (shown) =>
+        faultsOfSet(this.#changes.get(key)!, final.get(key)![0]!, shown, dotsOf, isCrowded(key)),
+      );
     }
+    // If no delete is forgotten, a set that only one client has changed must be exact.
     for (const key of keepsDeletes ? OWN_KEYS : []) {
-      const shown = await world.until(this.#read(key), TRIES_MAX * CALL_MS);
-      const detail =
-        shown === undefined
-          ? UNREADABLE
-          : !cluster.watch.crowdedKeys.has(key) && faultOfOwnSet(this.#changes.get(key)!, shown);
-      if (detail) violations.push({ checker: "sets", key, detail });
+      await this.#check("sets", key, (shown) =>
+        isCrowded(key) ? [] : [faultOfOwnSet(this.#changes.get(key)!, shown)],
+      );
     }
-    const shown = await world.until(this.#read(REGISTER), TRIES_MAX * CALL_MS);
-    const detail =
-      shown === undefined
-        ? UNREADABLE
-        : areClocksRight && faultOfRegister(this.#changes.get(REGISTER)!, shown);
-    if (detail) violations.push({ checker: "registers", key: REGISTER, detail });
-    const counted = await world.until(this.#read(COUNTER), TRIES_MAX * CALL_MS);
-    const wrong =
-      counted === undefined
-        ? UNREADABLE
-        : faultOfCounter(this.#increments, Number(counted[0] ?? 0));
-    if (wrong) violations.push({ checker: "counters", key: COUNTER, detail: wrong });
-    for (const map of this.#maps) {
-      const read = await world.until(this.#read(map.key), TRIES_MAX * CALL_MS);
-      const details = read === undefined ? [UNREADABLE] : map.faultsOf(read[0]);
-      for (const detail of details) violations.push({ checker: "maps", key: map.key, detail });
-    }
-    for (const client of this.#clients) client.close();
-    return violations;
+    // If clocks differ, nobody can tell which value of a register is the last one.
+    await this.#check("registers", REGISTER, (shown) =>
+      areClocksRight ? [faultOfRegister(this.#changes.get(REGISTER)!, shown)] : [],
+    );
+    await this.#check("counters", COUNTER, ([sum = 0]) => [
+      faultOfCounter(this.#increments, Number(sum)),
+    ]);
+    for (const map of this.#maps)
+      await this.#check("maps", map.key, ([json]) => map.faultsOf(json));
+  }
+
+  async #check(
+    checker: string,
+    key: string,
+    faultsOf: (shown: readonly string[]) => readonly (string | undefined)[],
+  ): Promise<void> {
+    const harness = this.#harness;
+    const read = () => this.#clients[0]!.get(key);
+    const shown = await harness.until(harness.insist(key, "it cannot be read", read));
+    for (const fault of shown ? faultsOf(shown) : []) harness.blame(checker, key, fault);
   }
 
   #noteDots(key: string, versions: Uint8Array): void {
@@ -254,7 +230,7 @@ export class TypedKeys {
     if (joined.length === 0 || changes.some(({ id }) => id === operationId)) return;
     const [element] = JSON.parse(jsonOf({ ...EMPTY_VERSIONS, siblings: joined })!) as string[];
     const seen = { context: IntervalClock.decode(new ByteReader(context)), follows };
-    const beganMs = this.#options.world.time.monotonicMs();
+    const beganMs = this.#harness.world.time.monotonicMs();
     changes.push({
       id: operationId,
       client: "nodes",
@@ -265,14 +241,5 @@ export class TypedKeys {
       endMs: Number.POSITIVE_INFINITY,
       outcome: "inDoubt",
     });
-  }
-
-  async #read(key: string): Promise<readonly string[] | undefined> {
-    for (let tries = 0; tries < TRIES_MAX; tries++) {
-      const shown = await this.#clients[0]!.get(key);
-      if (shown !== undefined) return shown;
-      await this.#options.world.sleep(500);
-    }
-    return undefined;
   }
 }

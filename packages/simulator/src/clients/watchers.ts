@@ -1,19 +1,10 @@
 import { CoterieError, type RawRead, type Store, set } from "@coterie/client/core";
-import { below, type SeededRandom } from "@coterie/core";
-import type { Violation } from "../checkers/violation.ts";
-import type { SimulatedCluster } from "../cluster/simulated-cluster.ts";
-import type { World } from "../world/world.ts";
+import { below } from "@coterie/core";
 import { textOf } from "./client-answer.ts";
-import { createBucket } from "./create-bucket.ts";
+import type { Harness } from "./harness.ts";
 import { SdkProcess } from "./sdk-process.ts";
 import { orError } from "./single-writes.ts";
-
-interface WatchersOptions {
-  readonly world: World;
-  readonly cluster: SimulatedCluster;
-  readonly random: SeededRandom;
-  readonly areClocksRight: boolean;
-}
+import type { Load, OptionalWorkload, RunFacts } from "./workload.ts";
 
 type State = RawRead | { readonly entries: readonly RawRead[] };
 
@@ -27,9 +18,7 @@ interface Subject {
   seen?: string;
 }
 
-const NUMBERS = { n: 3, r: 2, w: 2, rMin: 2, wMin: 2 };
 const MODES = ["siblings", "lww", "types", "linearizable"] as const;
-const PATIENCE_MS = 3_600_000;
 /** One wait for a missed write, and one in which an older state is held back. */
 const CATCH_UP_MS = 65_000;
 /** Without faults. It is far less than a wait, so only a wake-up can achieve it. */
@@ -39,63 +28,43 @@ const STEP_MS = 100;
 const EACH_NODE_MS = 1_000;
 
 /** One process watches a key of each kind and a page, over unreliable connections. Another one writes them. */
-export class Watchers {
-  readonly #options: WatchersOptions;
-  readonly #stores: Store[];
+export const watches: OptionalWorkload = {
+  help: "more clients watch keys and a page while they change",
+  stream: 101 * 2 ** 46,
+  isJudgedLate: true,
+  async begin(harness, facts) {
+    const { regions } = harness.world.geography;
+    for (const mode of MODES) await harness.createBucket(`watched-${mode}`, mode);
+    const writer = await harness.startProcess("writer", { region: regions[0] });
+    const watcher = await harness.startProcess("watcher", { region: regions.at(-1) });
+    return new Watchers(harness, facts, writer, watcher);
+  },
+};
+
+class Watchers implements Load {
+  readonly #harness: Harness;
+  readonly #facts: RunFacts;
   readonly #watcher: Store;
   readonly #subjects: Set<Subject>;
-  readonly #violations: Violation[] = [];
-  readonly #work: Promise<unknown>;
   #storesOfOneNode: Promise<Store[]> | undefined;
   #writes = 0;
-  #isOver = false;
-  readonly tally = { "watch ok": 0 };
 
-  private constructor(options: WatchersOptions, writer: SdkProcess, watcher: SdkProcess) {
+  constructor(harness: Harness, facts: RunFacts, writer: SdkProcess, watcher: SdkProcess) {
     const subjects = subjectsOf(writer.store, watcher.store);
-    this.#options = options;
-    this.#stores = [writer.store, watcher.store];
+    this.#harness = harness;
+    this.#facts = facts;
     this.#watcher = watcher.store;
     this.#subjects = new Set(subjects);
     for (const subject of subjects) void this.#follow(subject);
-    this.#work = Promise.all([
-      watcher.disturbUntil(() => this.#isOver),
-      ...subjects.map((each) => this.#keepWriting(each)),
-    ]);
+    harness.disturb(watcher);
+    for (const subject of subjects) harness.loop(() => this.#write(subject));
   }
 
-  static async begin(options: WatchersOptions): Promise<Watchers> {
-    for (const mode of MODES)
-      await createBucket(options.world, options.cluster, {
-        name: `watched-${mode}`,
-        mode,
-        ...NUMBERS,
-      });
-    const { regions } = options.world.geography;
-    const writer = await SdkProcess.start({ name: "writer", region: regions[0], ...options });
-    return new Watchers(
-      options,
-      writer,
-      await SdkProcess.start({ name: "watcher", region: regions.at(-1), ...options }),
-    );
-  }
-
-  async stop(): Promise<void> {
-    this.#isOver = true;
-    await this.#options.world.until(this.#work, PATIENCE_MS);
-  }
-
-  /** Call this when the nodes agree. */
-  async judge(): Promise<Violation[]> {
-    const { world } = this.#options;
-    await world.until(
-      Promise.all([...this.#subjects].map((each) => this.#check(each))),
-      PATIENCE_MS,
-    );
-    for (const store of this.#stores) store.close();
-    await world.run(STEP_MS);
+  async judge(): Promise<void> {
+    await this.#harness.until(Promise.all([...this.#subjects].map((each) => this.#check(each))));
+    this.#harness.close();
+    await this.#harness.world.run(STEP_MS);
     for (const subject of this.#subjects) this.#blame(subject, "its watch outlives the store");
-    return this.#violations;
   }
 
   async #follow(subject: Subject): Promise<void> {
@@ -107,10 +76,10 @@ export class Watchers {
           this.#blame(subject, `version ${version} comes after ${highest}`);
         highest = version ?? highest;
         subject.seen = inWords(state);
-        this.tally["watch ok"]++;
-        this.#options.world.log.add("watcher", `sees ${subject.seen}`, subject.name);
+        this.#harness.count("watch", "ok");
+        this.#harness.world.log.add("watcher", `sees ${subject.seen}`, subject.name);
       }
-      if (!this.#isOver) this.#blame(subject, "its watch has ended");
+      if (!this.#harness.isOver) this.#blame(subject, "its watch has ended");
     } catch (error) {
       // Without a finalized upgrade there are no groups.
       if (!String(error).includes("upgrade finalize"))
@@ -119,22 +88,20 @@ export class Watchers {
     this.#subjects.delete(subject);
   }
 
-  async #keepWriting({ write, remove }: Subject): Promise<void> {
-    const { world, random } = this.#options;
-    while (!this.#isOver) {
-      const options = below(random, 4) === 0 ? { ttlMs: 1 + below(random, TTL_MS) } : {};
-      await orError(below(random, 4) === 0 ? remove() : write(++this.#writes, options));
-      // Pauses grow, so that a run of minutes stays cheap.
-      await world.sleep(below(random, 400 + 10 * this.#writes));
-    }
+  async #write({ write, remove }: Subject): Promise<void> {
+    const { world, random } = this.#harness;
+    const options = below(random, 4) === 0 ? { ttlMs: 1 + below(random, TTL_MS) } : {};
+    await orError(below(random, 4) === 0 ? remove() : write(++this.#writes, options));
+    // Pauses grow, so that a run of minutes stays cheap.
+    await world.sleep(below(random, 400 + 10 * this.#writes));
   }
 
   async #check(subject: Subject): Promise<void> {
-    const { world, areClocksRight } = this.#options;
+    const { world } = this.#harness;
     await this.#expectLatest(subject, CATCH_UP_MS, "the faults");
     await orError(subject.write(++this.#writes, {}));
     await this.#expectLatest(subject, PROMPT_MS, "a write");
-    if (areClocksRight) {
+    if (this.#facts.areClocksRight) {
       await orError(subject.write(++this.#writes, { ttlMs: TTL_MS }));
       await world.sleep(TTL_MS + 5 * STEP_MS);
       await this.#expectLatest(subject, PROMPT_MS, "an expiry");
@@ -146,10 +113,10 @@ export class Watchers {
   async #expectLatest(subject: Subject, withinMs: number, after: string): Promise<void> {
     let latest = "";
     for (let waitedMs = STEP_MS; waitedMs <= withinMs; waitedMs += STEP_MS) {
-      await this.#options.world.sleep(STEP_MS);
+      await this.#harness.world.sleep(STEP_MS);
       latest = await readInWords(subject, this.#watcher);
       if (latest === subject.seen) return;
-      const asksEach = !this.#options.areClocksRight && waitedMs % EACH_NODE_MS === 0;
+      const asksEach = !this.#facts.areClocksRight && waitedMs % EACH_NODE_MS === 0;
       if (asksEach && (await this.#isLatestAtSomeNode(subject))) return;
     }
     this.#blame(
@@ -160,13 +127,13 @@ export class Watchers {
 
   /** A read's coordinator decides what has expired. So equal replicas give different results if clocks differ. */
   async #isLatestAtSomeNode(subject: Subject): Promise<boolean> {
-    const { world, cluster, random } = this.#options;
+    const { world, cluster, random } = this.#harness;
     this.#storesOfOneNode ??= Promise.all(
       cluster.ring.record.owners.map(async ({ id }) => {
         const { address, region } = cluster.node(id);
         const where = { name: `reader-${id}`, address, region, storeOptions: { discover: false } };
         const { store } = new SdkProcess({ world, cluster, random, ...where });
-        this.#stores.push(store);
+        this.#harness.own(store);
         await orError(store.ready(PROMPT_MS));
         return store;
       }),
@@ -176,7 +143,7 @@ export class Watchers {
   }
 
   #blame({ name }: Subject, detail: string): void {
-    this.#violations.push({ checker: "watches", key: name, detail });
+    this.#harness.blame("watches", name, detail);
   }
 }
 

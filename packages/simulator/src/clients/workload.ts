@@ -1,64 +1,58 @@
-import { below, fraction, pick, type SeededRandom } from "@coterie/core";
-import type { World } from "../world/world.ts";
-import type { SimulatedClient } from "./simulated-client.ts";
+import type { Bucket } from "@coterie/quorum";
+import type { History } from "../history/history.ts";
+import type { KeyedOperation } from "../linearizability/register.ts";
+import type { Harness } from "./harness.ts";
 
-export interface WorkloadOptions {
-  readonly world: World;
-  readonly clients: readonly SimulatedClient[];
-  /** Number of calls of all clients together. */
-  readonly operations: number;
-  /** Clients delete at least as often as they put. */
-  readonly deletes?: boolean;
-  readonly keysMax: number;
-  /** The longest pause of a client between two calls. Default: random and short. */
-  readonly thinkMs?: number | undefined;
+/** What a workload may know about its run. */
+export interface RunFacts {
+  /** The options of the run that shape other workloads than their own. */
+  readonly options: { readonly [name in "sdk" | "expiry" | "linearizable" | "upgrades"]?: boolean };
+  /** The bucket of the usual clients, and their history. */
+  readonly bucket: Bucket;
+  readonly history: History;
+  readonly areClocksRight: boolean;
+  readonly clocksLeap: boolean;
+  /** Whether no delete is forgotten. Then requests can be on their way for long. */
+  readonly keepsDeletes: boolean;
 }
 
-/**
- * Many clients use few keys, so that they meet. They read, write what is based on a read, write blindly, delete, and
- * sometimes write with the context of another key. The number of keys, the share of strict calls and the pace are drawn
- * for each run.
- */
-export async function runWorkload({
-  world,
-  clients,
-  operations,
-  deletes = false,
-  keysMax,
-  ...pace
-}: WorkloadOptions): Promise<void> {
-  const random = world.random.fork();
-  let left = operations;
-  const keys = Array.from({ length: 1 + below(random, keysMax) }, (_, i) => `k${i}`);
-  const hasRegions = world.geography.regions.length > 0;
-  // Over long links a ring change takes seconds, and the calls must outlast it.
-  const drawnMs = hasRegions
-    ? clients.length * pick(random, [10, 50, 100, 100])
-    : 5 * 2 ** below(random, 5);
-  const thinkMs = pace.thinkMs ?? drawnMs;
-  const blindShare = fraction(random) / 2;
-  const strictShare = fraction(random);
-  const monotonicShare = fraction(random) / 2;
-  const eachShare = hasRegions ? fraction(random) * 0.6 : 0;
-  const work = async (client: SimulatedClient, own: SeededRandom): Promise<void> => {
-    while (left-- > 0) {
-      await world.sleep(below(own, thinkMs));
-      // Squared, so that some keys are used more than others.
-      const key = keys[Math.floor(fraction(own) ** 2 * keys.length)]!;
-      const strict = fraction(own) < strictShare;
-      const isEach = eachShare > 0 && fraction(own) < eachShare;
-      const quorum = { strict, ...(isEach && { regions: "each" as const }) };
-      const drawn = fraction(own);
-      if (drawn < 0.4) {
-        await client.get(key, { ...quorum, monotonic: fraction(own) < monotonicShare });
-      } else if (drawn < 0.41) {
-        await client.put(key, { ...quorum, contextOf: pick(own, keys) });
-      } else if (drawn < (deletes ? 0.65 : 0.88)) {
-        await client.put(key, { ...quorum, blind: fraction(own) < blindShare });
-      } else {
-        await client.delete(key, quorum);
-      }
-    }
+/** Clients that work beside the usual ones, and check what they see. */
+export interface Workload {
+  /** The help text of its flag. Without one, it has no flag and no option. */
+  readonly help?: string;
+  /** Added to the seed for its own random stream. It is unique, and greater than any seed that can be given. */
+  readonly stream: number;
+  /** Whether it runs although its option is not set. */
+  isDue?(facts: RunFacts, seed: number): boolean;
+  /** It stops with the faults, so that no later write hides their harm. Others go on until operators are done. */
+  readonly endsWithFaults?: true;
+  /** It is judged after the others, when clocks that have leapt are corrected. */
+  readonly isJudgedLate?: true;
+  /** Creates its buckets and starts its loops. */
+  begin(harness: Harness, facts: RunFacts): Promise<Load>;
+}
+
+export type OptionalWorkload = Workload & { readonly help: string };
+
+/** A workload that has begun. */
+export interface Load {
+  /** Makes so many calls. Faults go on until they are done. */
+  work?(operations: number): Promise<unknown>;
+  /** For promises that can end, unlike those in `Harness.promised`. */
+  isPromised?(operation: string): boolean;
+  /** The last checks, when all has healed and the nodes agree. */
+  judge(): Promise<unknown>;
+  /** Its own fields of the `SimulationReport`. */
+  report?(): LoadReport;
+}
+
+export interface LoadReport {
+  /** `calls` and `overlapping` of the clients of the linearizable bucket, if there are any, and all their calls. */
+  readonly linearizable?: {
+    readonly calls: Readonly<Record<string, number>>;
+    readonly overlapping: number;
+    readonly history: readonly KeyedOperation[];
   };
-  await Promise.all(clients.map((client) => work(client, random.fork())));
+  /** Number of changes of data types by kind and outcome, if clients made any. */
+  readonly types?: Readonly<Record<string, number>>;
 }

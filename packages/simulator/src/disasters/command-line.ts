@@ -10,7 +10,7 @@ import {
   RepairRequestSchema,
 } from "@coterie/wire";
 import { DropBucketRequestSchema } from "@coterie/wire/internal";
-import type { LifecycleParts } from "../clients/lifecycle/lifecycle-client.ts";
+import type { HarnessParts } from "../clients/harness.ts";
 import type { SimulatedMachine } from "../cluster/simulated-machine.ts";
 import type { RingOrder } from "../faults/ring-order.ts";
 
@@ -22,11 +22,11 @@ const POLL_MS = 500;
 
 /** Carries out the commands of `coterie` that a recovery needs, as an operator types them. Time passes meanwhile. */
 export class CommandLine {
-  readonly #parts: LifecycleParts;
+  readonly #parts: HarnessParts;
   readonly #nodes: readonly SimulatedMachine[];
 
   /** Each command goes to any of `nodes`. They must run. */
-  constructor(parts: LifecycleParts, nodes: readonly SimulatedMachine[]) {
+  constructor(parts: HarnessParts, nodes: readonly SimulatedMachine[]) {
     this.#parts = parts;
     this.#nodes = nodes;
   }

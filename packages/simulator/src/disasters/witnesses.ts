@@ -1,19 +1,21 @@
+import { CoterieError } from "@coterie/client/core";
 import { below, type NodeId, pick } from "@coterie/core";
 import type { Bucket } from "@coterie/quorum";
 import type { MemorySnapshot } from "@coterie/shard-engine";
-import { Error_Code } from "@coterie/wire";
 import type { Loss } from "../checkers/excuses.ts";
 import type { Violation } from "../checkers/violation.ts";
 import { bytesOf, textOf } from "../clients/client-answer.ts";
 import { createBucket } from "../clients/create-bucket.ts";
-import { LifecycleClient, type LifecycleParts } from "../clients/lifecycle/lifecycle-client.ts";
+import { Harness, type HarnessParts, QUORUMS } from "../clients/harness.ts";
+import { LifecycleClient } from "../clients/lifecycle/lifecycle-client.ts";
+import { SdkProcess } from "../clients/sdk-process.ts";
 import type { SimulatedClient } from "../clients/simulated-client.ts";
-import { runWorkload } from "../clients/workload.ts";
+import { runWorkload } from "../clients/usual-calls.ts";
 import type { FinalState } from "../cluster/final-state.ts";
 import type { SimulatedMachine } from "../cluster/simulated-machine.ts";
 import { storedKeys } from "../scenario/stored-key.ts";
 
-export interface WitnessParts extends LifecycleParts {
+export interface WitnessParts extends HarnessParts {
   /** The usual clients of the run, and their bucket. */
   readonly clients: readonly SimulatedClient[];
   readonly bucket: Bucket;
@@ -23,36 +25,30 @@ interface Consumer {
   readonly region: string;
   /** The values of each key, as the feed has delivered them last. */
   readonly copy: Map<string, string>;
-  cursor?: Uint8Array;
+  cursor?: string;
 }
 
 /** A linearizable bucket. Each key has one writer, who counts up. */
-const LEDGER = {
-  name: "ledger",
-  n: 3,
-  r: 2,
-  w: 2,
-  rMin: 2,
-  wMin: 2,
-  mode: "linearizable",
-} as const;
+const LEDGER = { name: "ledger", mode: "linearizable", ...QUORUMS } as const;
 const KEYS = ["w0", "w1", "w2", "w3", "w4", "w5"];
 const PATIENCE_MS = 600_000;
-const LAST_TRIES = 60;
+const LAST_TRIES = { tries: 60 };
+const READY_MS = 1_500;
 
 /** The clients that work through a disaster: the usual ones, users of linearizable keys, and consumers of a feed. */
 export class Witnesses {
   readonly #parts: WitnessParts;
+  readonly #harness: Harness;
   readonly #client: LifecycleClient;
   readonly #consumers: readonly Consumer[];
   /** For each key of the ledger, the lowest number that a read may return. */
   readonly #owed = new Map<string, number>(KEYS.map((key) => [key, 0]));
-  #work: Promise<unknown> = Promise.resolve();
   #isAfterLoss = false;
 
   constructor(parts: WitnessParts) {
     this.#parts = parts;
-    this.#client = new LifecycleClient(parts, "witness");
+    this.#harness = new Harness("witness", parts);
+    this.#client = new LifecycleClient(this.#harness, "witness");
     this.#consumers = parts.world.geography.regions.map((region) => ({ region, copy: new Map() }));
   }
 
@@ -67,20 +63,16 @@ export class Witnesses {
     await world.until(Promise.all([feed, ...puts]), PATIENCE_MS);
     await world.until(Promise.all(this.#consumers.map((each) => this.#poll(each))), PATIENCE_MS);
     let singles = 0;
-    this.#work = Promise.all([
-      client.repeat(1_000, () => runWorkload({ world, clients, operations: 12, keysMax: 16 })),
-      client.repeat(400, async () => {
-        await pick(random, clients).get(pick(random, KEYS), { strict: true });
-      }),
-      client.repeat(1_000, async () => void (await this.#read(pick(random, KEYS)))),
-      // A later write to the same key would correct a consumer that has a lost value.
-      client.repeat(1_000, async () => {
-        if (!this.#isAfterLoss)
-          await pick(random, clients).put(`once${singles++}`, { strict: true });
-      }),
-      ...KEYS.map((key) => this.#count(key)),
-      ...this.#consumers.map((consumer) => this.#follow(consumer)),
-    ]);
+    const harness = this.#harness;
+    harness.repeat(1_000, () => runWorkload({ world, clients, operations: 12, keysMax: 16 }));
+    harness.repeat(400, () => pick(random, clients).get(pick(random, KEYS), { strict: true }));
+    harness.repeat(1_000, () => this.#read(pick(random, KEYS)));
+    // A later write to the same key would correct a consumer that has a lost value.
+    harness.repeat(1_000, async () => {
+      if (!this.#isAfterLoss) await pick(random, clients).put(`once${singles++}`, { strict: true });
+    });
+    for (const key of KEYS) harness.run(this.#count(key));
+    for (const consumer of this.#consumers) this.#follow(consumer);
   }
 
   /** If `repair` gives an all-clear, every replica must have what was acknowledged before. */
@@ -92,7 +84,7 @@ export class Witnesses {
         ({ disk }) => numberOn(disk.copy(), key) >= number,
       );
       if (length < LEDGER.n)
-        this.#client.blame("repair", key, `after a repair, ${length} disks have write ${number}`);
+        this.#harness.blame("repair", key, `after a repair, ${length} disks have write ${number}`);
     }
   }
 
@@ -122,12 +114,11 @@ export class Witnesses {
     const value = { bucket: bucket.name, key: bytesOf("removed") };
     const put = this.#client.call({ case: "put", value }, "", [{ id, clientAddress }]);
     if ((await world.until(put, PATIENCE_MS)).case === "put")
-      this.#client.blame("identities", undefined, `${id} was removed, and acknowledges a write`);
+      this.#harness.blame("identities", undefined, `${id} was removed, and acknowledges a write`);
   }
 
   async stop(): Promise<void> {
-    this.#client.isOver = true;
-    await this.#parts.world.until(this.#work, PATIENCE_MS);
+    await this.#harness.stop();
   }
 
   /** Call this when the nodes agree. */
@@ -139,11 +130,11 @@ export class Witnesses {
         const stored = listOf(replica!.live);
         const values = consumer.copy.get(key) ?? stored;
         const detail = `the store has [${stored}], and a consumer in ${consumer.region} has [${values}]`;
-        if (values !== stored) this.#client.blame("feed", key, detail);
+        if (values !== stored) this.#harness.blame("feed", key, detail);
       }
     }
-    this.#client.close();
-    return this.#client.violations;
+    this.#harness.close();
+    return this.#harness.violations;
   }
 
   /** The fence keeps a write in doubt from taking effect after a later one. */
@@ -168,46 +159,44 @@ export class Witnesses {
     if (answer.case !== "get" || isDropped()) return false;
     const number = Number(answer.value.siblings.map(({ value }) => textOf(value))[0] ?? 0);
     if (number < Math.min(owed, this.#owed.get(key)!))
-      this.#client.blame("linearizable", key, `it went back from write ${owed} to ${number}`);
+      this.#harness.blame("linearizable", key, `it went back from write ${owed} to ${number}`);
     return true;
   }
 
   /** Most consumers sleep from the loss to the end, and so never see that a region was away. */
-  async #follow(consumer: Consumer): Promise<void> {
+  #follow(consumer: Consumer): void {
     const sleeps = below(this.#parts.random, 4) > 0;
-    await this.#client.repeat(1_000, async () => {
+    this.#harness.repeat(1_000, async () => {
       if (!sleeps || !this.#isAfterLoss) await this.#poll(consumer);
     });
   }
 
   /** Returns whether the consumer has caught up. If its cursor has expired, it begins anew. */
   async #poll(consumer: Consumer): Promise<boolean> {
-    const { cluster, bucket } = this.#parts;
     const { region, cursor, copy } = consumer;
-    const value = { bucket: bucket.name, ...(cursor ? { cursor } : { fromNow: true }) };
-    const answer = await this.#client.call(
-      { case: "readFeed", value },
-      "",
-      cluster.nodesIn(region),
-    );
-    if (answer.case === "error" && answer.value.code === Error_Code.CURSOR_EXPIRED) {
+    // Each call has a new process, like a job that is started again with its saved cursor.
+    const { store } = new SdkProcess({ ...this.#parts, name: `consumer-${region}`, region });
+    const bucket = store.rawBucket(this.#parts.bucket.name);
+    const read = async (): Promise<boolean> => {
+      await store.ready(READY_MS);
+      consumer.cursor = cursor ?? (await bucket.feedCursor());
+      const page = (await bucket.feed({ cursor: consumer.cursor }).next()).value!;
+      consumer.cursor = page.cursor;
+      for (const { key, read } of page.entries)
+        copy.set(key, listOf(read.siblings.map(({ bytes }) => textOf(bytes))));
+      return page.caughtUp;
+    };
+    const result = await this.#harness.call(`feed in ${region}`, read());
+    store.close();
+    if (result instanceof CoterieError && result.code === "CURSOR_EXPIRED") {
       delete consumer.cursor;
       copy.clear();
     }
-    if (answer.case !== "readFeed") return false;
-    consumer.cursor = answer.value.cursor;
-    for (const { entry } of answer.value.entries)
-      copy.set(textOf(entry!.key), listOf(entry!.siblings.map(({ value }) => textOf(value))));
-    return answer.value.caughtUp;
+    return result === true;
   }
 
   async #until(fault: string, succeeds: () => Promise<boolean>): Promise<void> {
-    const { world } = this.#parts;
-    for (let tries = 0; tries < LAST_TRIES; tries++) {
-      if (await world.until(succeeds(), PATIENCE_MS)) return;
-      await world.run(500);
-    }
-    this.#client.blame("recovery", undefined, `${fault}, though all has healed`);
+    await this.#harness.until(this.#harness.insist(undefined, fault, succeeds, LAST_TRIES));
   }
 }
 

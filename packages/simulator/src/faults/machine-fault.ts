@@ -1,6 +1,6 @@
 import type { NodeId } from "@coterie/core";
 
-/** What goes wrong in one machine. `MachineFaultPlan` draws these faults from its own random stream. */
+/** What goes wrong in one machine. These faults have their own random stream. */
 export const MACHINE_FAULT_KINDS = ["syncError", "clockLeap"] as const;
 
 export type MachineFaultKind = (typeof MACHINE_FAULT_KINDS)[number];

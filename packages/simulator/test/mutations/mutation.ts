@@ -1,4 +1,4 @@
-import type { FaultKind } from "../../src/faults/fault.ts";
+import type { SimulationOptions } from "../../src/simulation-report.ts";
 
 /** One change to a built module, as text that occurs there exactly once. */
 interface Edit {
@@ -8,28 +8,8 @@ interface Edit {
   readonly replace: string;
 }
 
-/** How the runs that look for a bug differ from the usual ones (see `SimulationOptions`). */
-export interface Setting {
-  readonly nodes?: number;
-  readonly operations?: number;
-  readonly deletes?: boolean;
-  readonly ringChanges?: boolean;
-  readonly ambushes?: boolean;
-  readonly upgrades?: boolean;
-  readonly linearizable?: boolean;
-  readonly types?: boolean;
-  readonly ranges?: boolean;
-  readonly feed?: boolean;
-  readonly sdk?: boolean;
-  readonly watches?: boolean;
-  readonly bookmarks?: boolean;
-  readonly expiry?: boolean;
-  readonly regions?: boolean;
-  readonly disasters?: boolean;
-  readonly lifecycle?: boolean;
-  /** Only these kinds of faults. Default: all. */
-  readonly faults?: readonly FaultKind[];
-}
+/** How the runs that look for a bug differ from the usual ones, which have all kinds of faults. */
+export type Setting = Partial<Omit<SimulationOptions, "seed" | "keep">>;
 
 /** A test in `test/scenarios`. */
 export interface ScenarioName {

@@ -1,17 +1,13 @@
 import { below, pick } from "@coterie/core";
 import { type Bucket, BucketMode, Error_Code } from "@coterie/wire";
-import {
-  type CallBody,
-  DAY_MS,
-  type LifecycleClient,
-  type LifecycleParts,
-} from "./lifecycle-client.ts";
+import type { Harness } from "../harness.ts";
+import { type CallBody, DAY_MS, type LifecycleClient } from "./lifecycle-client.ts";
 
 export const TENANT = "tenant";
 
 /** Drops one bucket again and again, creates it anew and changes its settings. Checks that each order holds. */
 export class BucketOperator {
-  readonly #parts: LifecycleParts;
+  readonly #harness: Harness;
   readonly #client: LifecycleClient;
   readonly #modes: readonly BucketMode[];
   /** An order is sent until it is confirmed. */
@@ -25,8 +21,8 @@ export class BucketOperator {
   /** The answer to the last change of settings. */
   #changed: Bucket | undefined;
 
-  constructor(parts: LifecycleParts, client: LifecycleClient, modes: readonly BucketMode[]) {
-    this.#parts = parts;
+  constructor(harness: Harness, client: LifecycleClient, modes: readonly BucketMode[]) {
+    this.#harness = harness;
     this.#client = client;
     this.#modes = modes;
     this.known = this.views[0]!;
@@ -34,7 +30,7 @@ export class BucketOperator {
 
   /** The bucket as each node lists it. Undefined for a node that is down or has none. */
   get views(): readonly (Bucket | undefined)[] {
-    return this.#parts.cluster.nodes.map(({ storageNode }) =>
+    return this.#harness.cluster.nodes.map(({ storageNode }) =>
       storageNode?.operators.listBuckets().buckets.find(({ name }) => name === TENANT),
     );
   }
@@ -67,7 +63,7 @@ export class BucketOperator {
   }
 
   async #drawOrder(): Promise<CallBody | undefined> {
-    const { random } = this.#parts;
+    const { random } = this.#harness;
     const name = TENANT;
     const found = await this.#client.call({ case: "dropBucket", value: { name, lookUp: true } });
     const ttlMs = DAY_MS * (1 + below(random, 9));
@@ -101,7 +97,7 @@ export class BucketOperator {
 
   /** Compares what a majority knows of the bucket with the orders so far. */
   check(bucket: Bucket | undefined): void {
-    const blame = (detail: string): void => this.#client.blame("drops", undefined, detail);
+    const blame = (detail: string): void => this.#harness.blame("drops", undefined, detail);
     const { generation } = this.known;
     if (bucket?.generation !== generation && generation >= this.#orderedBelow)
       blame(`generation ${generation} is gone, though nobody has dropped it`);
@@ -112,7 +108,7 @@ export class BucketOperator {
       blame(`generation ${bucket.generation} has default settings, so a request has created it`);
     const changed = this.#changed;
     if (changed?.generation === bucket.generation && bucket.revision < changed.revision)
-      this.#client.blame(
+      this.#harness.blame(
         "settings",
         undefined,
         `revision ${changed.revision} was confirmed, and ${bucket.revision} is back`,

@@ -6,9 +6,10 @@ import { decodeContextToken } from "@coterie/versions";
 import { type Bucket, BucketMode, type GetResponse, type Receipt } from "@coterie/wire";
 import { overlap } from "../../checkers/regions.ts";
 import { bytesOf, textOf } from "../client-answer.ts";
+import type { Harness } from "../harness.ts";
 import { orError } from "../single-writes.ts";
 import { type BucketOperator, TENANT } from "./bucket-operator.ts";
-import { DAY_MS, type LifecycleClient, type LifecycleParts } from "./lifecycle-client.ts";
+import { DAY_MS, type LifecycleClient } from "./lifecycle-client.ts";
 
 /** Nodes get this long to delete the rows of dropped buckets. */
 const REMOVAL_SECONDS = 60;
@@ -28,7 +29,7 @@ interface Acknowledged {
  * number of the generation.
  */
 export class TenantKeys {
-  readonly #parts: LifecycleParts;
+  readonly #harness: Harness;
   readonly #client: LifecycleClient;
   readonly #operator: BucketOperator;
   /** For each generation, its puts by the number of their key. Undefined: not acknowledged. */
@@ -38,8 +39,8 @@ export class TenantKeys {
   /** For each call of the SDK, the last generation that there may have been when it ended. */
   readonly #sdkGenerations: number[] = [];
 
-  constructor(parts: LifecycleParts, client: LifecycleClient, operator: BucketOperator) {
-    this.#parts = parts;
+  constructor(harness: Harness, client: LifecycleClient, operator: BucketOperator) {
+    this.#harness = harness;
     this.#client = client;
     this.#operator = operator;
   }
@@ -56,7 +57,7 @@ export class TenantKeys {
     const puts = this.#puts.get(generation) ?? [];
     this.#puts.set(generation, puts);
     const number = puts.push(undefined) - 1;
-    const operationId = randomBytes(this.#parts.random, 16);
+    const operationId = randomBytes(this.#harness.random, 16);
     const value = {
       bucket: TENANT,
       key: bytesOf(keyOf(number)),
@@ -75,7 +76,7 @@ export class TenantKeys {
       context.length > 0 &&
       decodeContextToken(context, keyToken(TENANT, value.key)).type === "invalid"
     )
-      this.#client.blame(
+      this.#harness.blame(
         "drops",
         keyOf(number),
         `it has another token in generation ${generation}`,
@@ -83,13 +84,17 @@ export class TenantKeys {
     const isSettled = JSON.stringify(before) === JSON.stringify(this.#operator.agreed);
     const ttlMs =
       isSentOnce && isSettled && !answer.value.attemptedAgain ? before?.ttlMs : undefined;
-    puts[number] = { receipt: answer.value.receipt!, atMs: this.#parts.world.time.nowMs(), ttlMs };
+    puts[number] = {
+      receipt: answer.value.receipt!,
+      atMs: this.#harness.world.time.nowMs(),
+      ttlMs,
+    };
     this.#promised.set(toHex(operationId), generation);
   }
 
   /** Like a program of an earlier release, which knows no generations. It must not create a dropped bucket. */
   async putInAnyGeneration(): Promise<void> {
-    const key = bytesOf(`any${below(this.#parts.random, 16)}`);
+    const key = bytesOf(`any${below(this.#harness.random, 16)}`);
     await this.#client.call({ case: "put", value: { bucket: TENANT, key } });
   }
 
@@ -100,7 +105,8 @@ export class TenantKeys {
     await orError(store.rawBucket(TENANT).put(`call${ended.length}`, value, "unseen"));
     ended.push(this.#operator.generationMax);
     const { generation } = this.#operator.known;
-    const number = ended.findLastIndex((each) => each < generation) - below(this.#parts.random, 4);
+    const number =
+      ended.findLastIndex((each) => each < generation) - below(this.#harness.random, 4);
     if (number < 0) return;
     const key = `call${number}`;
     const read = await this.#client.call({
@@ -108,7 +114,7 @@ export class TenantKeys {
       value: { bucket: TENANT, key: bytesOf(key), generation },
     });
     if (read.case === "get" && read.value.siblings.length > 0)
-      this.#client.blame(
+      this.#harness.blame(
         "drops",
         key,
         `generation ${generation} has it, though its put had ended before`,
@@ -122,7 +128,7 @@ export class TenantKeys {
     } = this.#operator;
     const puts = this.#puts.get(generation) ?? [];
     // Some keys were written only in earlier generations.
-    const number = below(this.#parts.random, puts.length + 3);
+    const number = below(this.#harness.random, puts.length + 3);
     const [key, put] = [keyOf(number), puts[number]];
     const value = { bucket: TENANT, key: bytesOf(key), generation };
     const answer = await this.#client.call({ case: "get", value }, `in generation ${generation}`);
@@ -136,9 +142,9 @@ export class TenantKeys {
     const isOrdinary = answer.value.version === undefined;
     const counts = `a read of ${read.primaries} primaries says that it intersects, after a put to ${written.primaries}`;
     if (isOrdinary && read.primaries + written.primaries <= n)
-      this.#client.blame("settings", key, counts);
+      this.#harness.blame("settings", key, counts);
     else if (this.#misses(answer.value, put))
-      this.#client.blame("stale reads", key, `${counts}, and misses it`);
+      this.#harness.blame("stale reads", key, `${counts}, and misses it`);
   }
 
   #checkValues(
@@ -149,13 +155,13 @@ export class TenantKeys {
   ): void {
     for (const { value, expiresAtMs } of siblings) {
       if (textOf(value) !== String(generation))
-        this.#client.blame(
+        this.#harness.blame(
           "drops",
           key,
           `generation ${generation} has a value of generation ${textOf(value)}`,
         );
       else if (put?.ttlMs && !this.#isOffsetOfAClock(expiresAtMs - put.atMs - put.ttlMs))
-        this.#client.blame(
+        this.#harness.blame(
           "settings",
           key,
           `it lives ${Math.round(expiresAtMs - put.atMs)} ms, and was put under a ttl of ${put.ttlMs} ms`,
@@ -179,17 +185,17 @@ export class TenantKeys {
 
   /** Call this when the nodes agree. The last generation must be whole, and the others must leave the disks. */
   async judge(): Promise<void> {
-    const { world } = this.#parts;
+    const { world } = this.#harness;
     const [bucket] = this.#operator.views;
     this.#operator.check(bucket);
     if (bucket !== undefined) await this.#readAll(bucket);
     for (let seconds = 0; seconds < REMOVAL_SECONDS && this.#remains(bucket).length > 0; seconds++)
       await world.sleep(1_000);
-    for (const [key, detail] of this.#remains(bucket)) this.#client.blame("drops", key, detail);
+    for (const [key, detail] of this.#remains(bucket)) this.#harness.blame("drops", key, detail);
   }
 
   async #readAll({ generation, mode, n }: Bucket): Promise<void> {
-    const { owners } = this.#parts.cluster.ring.record;
+    const { owners } = this.#harness.cluster.ring.record;
     const r = mode === BucketMode.LINEARIZABLE ? 0 : Math.min(n, owners.length);
     for (const [number, put] of (this.#puts.get(generation) ?? []).entries()) {
       const key = keyOf(number);
@@ -197,7 +203,7 @@ export class TenantKeys {
       if (read === undefined) return;
       this.#checkValues(key, read, generation, put);
       if (this.#misses(read, put))
-        this.#client.blame(
+        this.#harness.blame(
           "lost writes",
           key,
           `its put in generation ${generation} was acknowledged, and is gone`,
@@ -207,7 +213,7 @@ export class TenantKeys {
 
   /** For each disk, one row, hint or linearizable key of a dropped generation. */
   #remains(present: Bucket | undefined): [key: string, detail: string][] {
-    return this.#parts.cluster.nodes.flatMap(({ id, disk }) => {
+    return this.#harness.cluster.nodes.flatMap(({ id, disk }) => {
       const copy = disk.copy();
       const left = [...rowsOnDisk(copy), ...linearizableKeysOnDisk(copy)].find(
         ({ bucket, generation = 0 }) => bucket === TENANT && generation !== present?.generation,

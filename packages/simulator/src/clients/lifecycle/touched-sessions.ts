@@ -2,7 +2,8 @@ import { below, pick, randomBytes, toHex } from "@coterie/core";
 import type { Bucket } from "@coterie/quorum";
 import { Level, type Sibling } from "@coterie/wire";
 import { bytesOf, textOf } from "../client-answer.ts";
-import { DAY_MS, type LifecycleClient, type LifecycleParts } from "./lifecycle-client.ts";
+import type { Harness } from "../harness.ts";
+import { DAY_MS, type LifecycleClient } from "./lifecycle-client.ts";
 
 export const SESSIONS: Bucket = {
   name: "sessions",
@@ -33,20 +34,18 @@ interface Session {
 
 /** Keys that are put once, are touched at any replica, and are deleted or replaced by a client that knows no touch. */
 export class TouchedSessions {
-  readonly #parts: LifecycleParts;
+  readonly #harness: Harness;
   readonly #client: LifecycleClient;
   readonly #sessions: Session[] = [];
   #count = 0;
-  /** The acknowledged operations. */
-  readonly promised = new Set<string>();
 
-  constructor(parts: LifecycleParts, client: LifecycleClient) {
-    this.#parts = parts;
+  constructor(harness: Harness, client: LifecycleClient) {
+    this.#harness = harness;
     this.#client = client;
   }
 
   async beginAndEnd(): Promise<void> {
-    const { world, random } = this.#parts;
+    const { world, random } = this.#harness;
     const key = `session${++this.#count}`;
     const livesUntilMs = this.#inMs(DAY_MS);
     const begunAtMs = below(random, 2) === 0 ? 0 : this.#inMs(-OLD_MS);
@@ -68,7 +67,7 @@ export class TouchedSessions {
   }
 
   async touch(): Promise<void> {
-    const { random } = this.#parts;
+    const { random } = this.#harness;
     if (this.#sessions.length === 0) return;
     const session = pick(random, this.#sessions.slice(-RECENT));
     const value = {
@@ -87,12 +86,12 @@ export class TouchedSessions {
   async judge(areClocksRight: boolean): Promise<void> {
     for (const session of this.#sessions) {
       const read = await this.#client.readInTheEnd(SESSIONS.name, session.key, SESSIONS.r);
-      const hasTwins = this.#parts.cluster.watch.timesMinted.get(session.operation)! > 1;
+      const hasTwins = this.#harness.cluster.watch.timesMinted.get(session.operation)! > 1;
       // With a wrong clock, another attempt of the first put may have any stamp.
       if (read === undefined || (hasTwins && !areClocksRight)) continue;
       if (read.siblings.length === 0 && this.#client.mayHaveReached(session.livesUntilMs)) continue;
       const fault = faultOf(session, read.siblings[0], areClocksRight && !hasTwins);
-      if (fault !== undefined) this.#client.blame("touches", session.key, fault);
+      if (fault !== undefined) this.#harness.blame("touches", session.key, fault);
     }
   }
 
@@ -101,17 +100,17 @@ export class TouchedSessions {
     key: string,
     fields: object,
   ): Promise<Pick<Session, "operation" | "context"> | undefined> {
-    const operationId = randomBytes(this.#parts.random, 16);
+    const operationId = randomBytes(this.#harness.random, 16);
     const operation = toHex(operationId);
     const value = { bucket: SESSIONS.name, key: bytesOf(key), operationId, ...fields };
     const answer = await this.#client.call({ case: kind, value }, operation);
     if (answer.case !== "put" && answer.case !== "delete") return undefined;
-    this.promised.add(operation);
+    this.#harness.promised.add(operation);
     return { operation, context: answer.value.context };
   }
 
   #inMs(ms: number): number {
-    return Math.floor(this.#parts.world.time.nowMs()) + ms;
+    return Math.floor(this.#harness.world.time.nowMs()) + ms;
   }
 }
 

@@ -1,0 +1,31 @@
+import { bookmarks } from "./bookmark-users.ts";
+import { feed } from "./feed/feed-load.ts";
+import { lastWrites, writeOrder } from "./last-writes.ts";
+import { lifecycle } from "./lifecycle/lifecycle.ts";
+import { linearizable } from "./linearizable-clients.ts";
+import { ranges } from "./range-clients.ts";
+import { sdk } from "./sdk-clients.ts";
+import { types } from "./typed-keys.ts";
+import { watches } from "./watchers.ts";
+import type { OptionalWorkload } from "./workload.ts";
+
+/** All workloads, in the order in which they begin. Options, flags and the replay command follow from this table. */
+export const WORKLOADS = {
+  lastWrites,
+  sdk,
+  ranges,
+  feed,
+  bookmarks,
+  watches,
+  types,
+  lifecycle,
+  writeOrder,
+  linearizable,
+} as const;
+
+type Workloads = typeof WORKLOADS;
+
+/** Each of these options adds the clients of one workload. `coterie simulate --help` describes them. */
+export type WorkloadOptions = {
+  [Name in keyof Workloads as Workloads[Name] extends OptionalWorkload ? Name : never]?: boolean;
+};

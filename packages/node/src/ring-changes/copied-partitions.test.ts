@@ -1,10 +1,11 @@
 import { expect, test } from "vitest";
+import type { RecoveringPartition } from "../storage/node-store.ts";
 import { CopiedPartitions } from "./copied-partitions.ts";
 
 /** The part of a node's store that keeps facts. Set `fails` to let the next writes fail. */
 function disk() {
   const entries = new Map<string, Uint8Array>();
-  const state = { fails: false };
+  const state = { fails: false, recovering: [] as RecoveringPartition[] };
   const store = {
     meta: async (prefix: string) =>
       [...entries]
@@ -15,7 +16,7 @@ function disk() {
       if (value === undefined) entries.delete(key);
       else entries.set(key, value);
     },
-    recoveringPartitions: async () => [],
+    recoveringPartitions: async () => state.recovering,
   };
   return { entries, state, store };
 }
@@ -74,4 +75,14 @@ test("copies for one change do not count for the next, even if the disk fails be
   await copies.begin("next");
   expect(await copies.report("n4")).toMatchObject({ change: "next", whole: new Map() });
   expect(data.entries.size).toBe(0);
+});
+
+test("a copied partition is not reported while it recovers, also after a restart", async () => {
+  const data = disk();
+  await (await begun(data)).addMany(new Map([7, 8].map((partition) => [partition, ["n1"]])));
+  const restarted = await begun(data);
+  data.state.recovering = [{ partition: 7 } as RecoveringPartition];
+  expect((await restarted.report("n4"))!.whole.get("n1")).toEqual(new Set([8]));
+  data.state.recovering = [];
+  expect((await restarted.report("n4"))!.whole.get("n1")).toEqual(new Set([7, 8]));
 });

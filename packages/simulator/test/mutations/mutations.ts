@@ -9,6 +9,7 @@ import { LINEARIZABLE_MUTATIONS } from "./linearizable-mutations.ts";
 import { LOST_REGION_MUTATIONS } from "./lost-region-mutations.ts";
 import { edit, type Mutation, mutation, mutationIn, mutationShownBy } from "./mutation.ts";
 import { RANGE_MUTATIONS } from "./range-mutations.ts";
+import { RARE_ORDER_MUTATIONS } from "./rare-order-mutations.ts";
 import { REGION_CHANGE_MUTATIONS } from "./region-change-mutations.ts";
 import { REGION_CLIENT_MUTATIONS } from "./region-client-mutations.ts";
 import { REGION_HOME_MUTATIONS } from "./region-home-mutations.ts";
@@ -459,6 +460,7 @@ export const MUTATIONS: readonly Mutation[] = [
   ...REGION_SEED_MUTATIONS,
   ...REGION_QUORUM_MUTATIONS,
   ...RANGE_MUTATIONS,
+  ...RARE_ORDER_MUTATIONS,
   ...REGION_REPAIR_MUTATIONS,
   ...REGION_CLIENT_MUTATIONS,
   ...REMOVED_NODE_MUTATIONS,

@@ -1,0 +1,44 @@
+import { edit, type Mutation, mutationShownBy } from "./mutation.ts";
+
+const file = "rare-orders.test.ts";
+const ADMISSION = "node/start/admission-service.js";
+const RECOVERY = "node/repair/replica-recovery.js";
+
+/** Bugs that one seed in thousands shows. */
+export const RARE_ORDER_MUTATIONS: readonly Mutation[] = [
+  mutationShownBy(
+    { file, title: "damaged during its handover" },
+    "rare: a leftover is sent with the values of the next key",
+    edit("node/ring-changes/leftover-remover.js", "!bytesEqual(first.row, row)", "false"),
+  ),
+  mutationShownBy(
+    { file, title: "no other replica has" },
+    "rare: a damaged row that nobody replaces stays for ever",
+    edit(RECOVERY, "sinceMs >= ", "sinceMs >= Infinity + "),
+  ),
+  mutationShownBy(
+    { file, title: "a node without partitions" },
+    "rare: a node without partitions forwards a write without its era",
+    edit("node/requests/routing/request-router.js", "{ ...target, era }", "target"),
+  ),
+  mutationShownBy(
+    { file, title: "joined after the founding" },
+    "rare: a later owner without data is let in as a first owner",
+    edit(ADMISSION, "if (!isFirstOwner)", "if (record.epoch > 1) return true; if (!isFirstOwner)"),
+  ),
+  mutationShownBy(
+    { file, title: "not stamped again" },
+    "rare: a late attempt is stamped above the write that replaced it",
+    edit("node/replicas/outdone.js", "winner.follows?.includes(written.operationId)", "false"),
+  ),
+  mutationShownBy(
+    { file, title: "cannot record its end" },
+    "rare: a full disk at the end of a recovery ends the process",
+    edit(RECOVERY, "return error.message;", "throw error;"),
+  ),
+  mutationShownBy(
+    { file, title: "let one another finish" },
+    "rare: rival proposers pause briefly over long links",
+    edit("node/ring/register/ring-register-client.js", "isFar() ?", "false ?"),
+  ),
+];

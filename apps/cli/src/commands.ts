@@ -6,7 +6,7 @@ interface CommandModule {
   /** Adds arguments, options and the action. The compiler infers what the action gets. */
   define(command: Command, terminal: Terminal): void;
   /** What follows the options in `--help`, with examples. `program` is how the user has called us. */
-  help?(program: string): string;
+  help(program: string): string;
 }
 
 export interface CommandEntry {

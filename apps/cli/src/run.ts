@@ -42,7 +42,7 @@ async function build(argv: readonly string[], terminal: Terminal): Promise<Comma
     if (name !== wanted?.name) continue;
     const { define, help } = await load();
     define(command, terminal);
-    if (help) command.addHelpText("after", help(programName(terminal)));
+    command.addHelpText("after", help(programName(terminal)));
     for (const inner of command.commands) {
       configure(inner, terminal);
       if (inner.description() === "") inner.description(inner.summary());

@@ -13,8 +13,9 @@ import {
 import { SWITCHES, whyNoRegions } from "@coterie/simulator/internal";
 import { CliError } from "../cli-error.ts";
 import { wholeNumber } from "../cluster/cluster-options.ts";
+import type { OptionsOf } from "../input/option-types.ts";
 import { countToText } from "../output/table.ts";
-import { note, print, programName, type Terminal } from "../output/terminal.ts";
+import { note, printJson, type Terminal } from "../output/terminal.ts";
 import { checkHistoryFile, writeHistory } from "../simulate/history-file.ts";
 import { Interrupt } from "../simulate/interrupt.ts";
 import { writeRun } from "../simulate/run-file.ts";
@@ -23,11 +24,11 @@ import { printSummary, type Speed } from "../simulate/simulation-summary.ts";
 import { labCommand, printViolation, replayCommand } from "../simulate/violation-report.ts";
 
 type Switches = { [name in (typeof SWITCHES)[number][0]]?: true };
-type Options = ReturnType<ReturnType<typeof declareFlags>["opts"]> & Switches;
+type Options = OptionsOf<typeof declare> & Switches;
 
 const SEED_MAX = 2 ** 48;
 
-function declareFlags(command: Command) {
+function declare(command: Command) {
   return command
     .description("run simulated clusters in virtual time, inject faults and check the results")
     .option("--seed <s>", "first seed (default: a random one)", wholeNumber(0, SEED_MAX))
@@ -62,21 +63,18 @@ function declareFlags(command: Command) {
 }
 
 export function define(command: Command, terminal: Terminal): void {
-  declareFlags(command).action((options) => runSimulations(terminal, options));
-  for (const [name, help] of SWITCHES) command.option(`--${name}`, help);
-  const program = programName(terminal);
-  command.addHelpText(
-    "after",
-    `
+  declare(command).action((options) => runSimulations(terminal, options));
+  for (const [name, text] of SWITCHES) command.option(`--${name}`, text);
+}
+
+export const help = (program: string): string => `
 Examples:
   ${program} simulate --seeds 1000 --jobs 4
   ${program} simulate --seed 7 --faults crash,partition --ops 5000
   ${program} simulate --seed 7 --linearizable --history calls.jsonl
 
 The same seed always gives the same run. If a check fails, the exit code is 1. The output then has the command that
-repeats the run, and the one that shows it in the lab, moment by moment.`,
-  );
-}
+repeats the run, and the one that shows it in the lab, moment by moment.`;
 
 async function runSimulations(terminal: Terminal, options: Options): Promise<void> {
   const { nodes, ops, faults, keep, ringChanges, linearizable, history } = options;
@@ -137,7 +135,7 @@ async function runSimulations(terminal: Terminal, options: Options): Promise<voi
   const missed = campaign.missed(run);
   const summary = { firstSeed: first, campaign, speed, missed };
   if (failed === undefined) {
-    if (options.json) print(terminal, JSON.stringify(toJson(first, campaign, speed)));
+    if (options.json) printJson(terminal, toJson(first, campaign, speed));
     else printSummary(terminal, { ...summary, violations: 0 });
     return;
   }
@@ -148,7 +146,7 @@ async function runSimulations(terminal: Terminal, options: Options): Promise<voi
     const { violations } = failed;
     const file = await writeRun(terminal, failedOptions!);
     const found = { ...toJson(first, campaign, speed), violations, replay, file };
-    print(terminal, JSON.stringify(found));
+    printJson(terminal, found);
     throw new CliError("violation", sentence, { seed: failed.seed, replay });
   }
   printSummary(terminal, { ...summary, violations: failed.violations.length });

@@ -18,8 +18,8 @@ export const RARE_ORDER_MUTATIONS: readonly Mutation[] = [
   ),
   mutationShownBy(
     { file, title: "a node without partitions" },
-    "rare: a node without partitions forwards a write without its era",
-    edit("node/requests/routing/request-router.js", "{ ...target, era }", "target"),
+    "rare: a forwarded write gets the era of its arrival",
+    edit("node/requests/target-resolver.js", "forwarded?.receivedInEra ??", ""),
   ),
   mutationShownBy(
     { file, title: "joined after the founding" },
@@ -33,7 +33,7 @@ export const RARE_ORDER_MUTATIONS: readonly Mutation[] = [
   ),
   mutationShownBy(
     { file, title: "cannot record its end" },
-    "rare: a full disk at the end of a recovery ends the process",
+    "rare: a full disk at the end of a recovery is not handled",
     edit(RECOVERY, "return error.message;", "throw error;"),
   ),
   mutationShownBy(

@@ -120,27 +120,38 @@ it("a late attempt of a put is not stamped again above the put that replaced it"
 });
 
 it("a recovery that cannot record its end on a full disk ends when the disk has room", async () => {
-  const scenario = await Scenario.begin({ nodes: 3 });
+  const blockers: string[] = [];
+  const scenario = await Scenario.begin({
+    nodes: 3,
+    onEvent: (_, event) => event.type === "recoveryRound" && blockers.push(...event.blockers),
+  });
   const machine = scenario.machine("n2");
   await scenario.via("n1").put("cart", "milk", { w: 3 });
   scenario.crash("n2");
   machine.wipe();
+  // Answers are slow, so the row arrives from one source well before the other one is read.
+  for (const node of ["n1", "n3"]) scenario.world.network.delay(node, "n2", () => 50);
   machine.comparisonIntervalMs = 3_600_000;
   await scenario.start("n2");
   for (let i = 0; i < 30_000 && machine.disk.rowKeys().length === 0; i++) await scenario.run(1);
   machine.disk.isFull = true;
   await scenario.run(3_000);
+  expect(blockers.join()).toMatch(/full|space/);
   machine.disk.isFull = false;
   await expectReplicasAgree(scenario, "cart", ["milk"]);
 });
 
 it("proposers of the ring register let one another finish over long links", async () => {
   const scenario = await Scenario.begin({ regions: { eu: 3, us: 3 }, roundTripMs: 150 });
-  const orders = scenario.cluster.nodes.slice(2, 5).map(({ id, storageNode }) => {
-    const bucket = { name: id, n: 3, mode: BucketMode.LINEARIZABLE, home: "eu" };
-    return storageNode!.operators.createBucket(create(CreateBucketRequestSchema, { bucket }));
-  });
-  const answers = await scenario.world.until(Promise.all(orders), 120_000);
-  expect(answers.filter(isFailure)).toEqual([]);
+  for (let round = 0; round < 8; round++) {
+    const orders = ["eu2", "eu3", "us2"].map((id) => {
+      const bucket = { name: `${id}-${round}`, n: 3, mode: BucketMode.LINEARIZABLE, home: "eu" };
+      return scenario
+        .machine(id)
+        .storageNode!.operators.createBucket(create(CreateBucketRequestSchema, { bucket }));
+    });
+    const answers = await scenario.world.until(Promise.all(orders), 120_000);
+    expect(answers.filter(isFailure)).toEqual([]);
+  }
   scenario.close();
 });

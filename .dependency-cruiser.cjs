@@ -55,9 +55,11 @@ function withoutLayer(source, listed, within = "") {
 }
 
 /** Within a package: each folder imports folders of lower layers only. The uppermost may import all. */
-const directionsWithin = Object.entries(folders).flatMap(([name, lowestFirst]) => {
-  const stray = withoutLayer(join(__dirname, "packages", name, "src"), lowestFirst.flat());
-  if (stray.length > 0) {
+const directionsWithin = Object.entries(folders).flatMap(([name, listed]) => {
+  const stray = withoutLayer(join(__dirname, "packages", name, "src"), listed.flat());
+  // "*" stands for the folders that are not named, so that a new feature needs no entry.
+  const lowestFirst = listed.map((layer) => layer.flatMap((own) => (own === "*" ? stray : own)));
+  if (stray.length > 0 && !listed.flat().includes("*")) {
     throw new Error(`no layer for ${stray.join(", ")} in ${name}: see tools/layers.json`);
   }
   return lowestFirst.slice(0, -1).flatMap((siblings, layer) => {

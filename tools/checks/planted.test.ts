@@ -137,8 +137,8 @@ describe("the cruiser of imports", () => {
   });
 
   test("asks where a folder without a layer stands", () => {
-    plant("packages/node/src/stray/one.ts", "export const one = 1;");
-    expect(cruise().output).toContain("no layer for stray in node");
+    plant("packages/shard-engine/src/stray/one.ts", "export const one = 1;");
+    expect(cruise().output).toContain("no layer for stray in shard-engine");
   });
 
   test("fails when it did not read every source file", () => {

@@ -1,42 +1,22 @@
 import { ALL_REGIONS } from "@coterie/hash-ring/internal";
 import { boundariesOf } from "../cluster/boundaries.ts";
-import { type RemovalNotice, removalNoticeIn } from "../cluster/removed-node.ts";
-import type { NodeLinearizableKeys } from "./node-linearizable-keys.ts";
-import type { NodeNetwork } from "./node-network.ts";
-import type { NodeReplication } from "./node-replication.ts";
-import type { NodeServices } from "./node-services.ts";
+import type { RemovalNotice } from "../cluster/removed-node.ts";
+import { removalNoticeIn } from "../cluster/removed-node.ts";
+import type { Core } from "../core/core.ts";
+import type { PeerService } from "../peer-calls/peer-service.ts";
+import type { Features } from "./features.ts";
 
 /**
- * Sets the callbacks through which earlier parts of the node tell later ones something. They cannot be passed to
- * the constructors, because the later parts need the earlier ones first.
+ * Sets the callbacks through which the core tells the features something. They cannot be passed to the constructors,
+ * because the features need the core first.
  */
 export function connectCallbacks(
-  {
-    peers,
-    installedRing,
-    ringGossip,
-    membership,
-    cluster,
-    processes,
-    greeting,
-    ringRegisterClient,
-    users,
-  }: NodeNetwork,
-  {
-    buckets,
-    bucketReminders,
-    droppedRowRemover,
-    journalMaintenance,
-    replicas,
-    handoff,
-    eraSync,
-    leftoverRemover,
-    unrecordedStart,
-  }: NodeReplication,
-  { linearizableBuckets, linearizableUpkeep, abandonedReservations }: NodeLinearizableKeys,
-  { clients, regionComparison }: NodeServices,
+  core: Core,
+  { list, linearizable: { linearizableBuckets } }: Features,
+  peerService: PeerService,
   onRemoved: (notice: RemovalNotice) => void,
 ): void {
+  const { peers, installedRing, ringGossip, cluster, processes, greeting } = core;
   peers.hooks = {
     hello: () => cluster.hello(),
     check: (id, theirs, identity) => greeting.check(theirs, identity, id),
@@ -45,12 +25,10 @@ export function connectCallbacks(
       if (notice !== undefined) onRemoved(notice);
     },
     onUp: (id) => {
-      processes.heard(id);
-      void buckets.exchangeWith(id);
-      void users.exchangeWith(id);
-      if (cluster.hasRing) void ringGossip.agreeWith(id);
-      handoff.passNow();
+      for (const feature of list) feature.onPeerUp?.(id);
     },
+    callSelf: (id, body, timeoutMs) =>
+      id === core.self ? peerService.answerSelf(body, timeoutMs) : undefined,
     boundaryTo: boundariesOf(cluster),
     isSpread: (bucket) => linearizableBuckets.get(bucket)?.home === ALL_REGIONS,
     onArrival: (id) => processes.heard(id),
@@ -61,25 +39,10 @@ export function connectCallbacks(
       void ringGossip.spread();
       return onRemoved("certain");
     }
-    ringRegisterClient.learn(state);
-    eraSync.onRing(state.value.record);
-    leftoverRemover.onRing(state.value.record);
-    buckets.hideLinearizableNames();
-    droppedRowRemover.start();
-    journalMaintenance.start();
-    regionComparison.start();
-    unrecordedStart.onRing();
-    linearizableUpkeep.onRing();
-    abandonedReservations.onRing();
-    clients.watches.checkPlaces();
-    membership.forget(state.value.record.removed);
-    // Hints may now belong to other primaries, and a node that leaves must deliver the hints that it keeps.
-    handoff.passNow();
+    core.ringRegisterClient.learn(state);
+    for (const feature of list) feature.onRing?.(state.value.record);
   };
-  buckets.onChanged = () => {
-    bucketReminders.start();
-    clients.watches.checkPlaces();
-    droppedRowRemover.start();
+  core.buckets.onChanged = () => {
+    for (const feature of list) feature.onBucketsChanged?.();
   };
-  replicas.onMissed = (node, row, versions, era) => handoff.keepHint(node, row, versions, era);
 }

@@ -32,7 +32,7 @@ import { mostInOneRegion } from "../cluster/request-region.ts";
 import { yieldMs } from "../overload/yield-ms.ts";
 import type { InstalledRing } from "../ring/installed/installed-ring.ts";
 import type { RingGossip } from "../ring/installed/ring-gossip.ts";
-import type { RingReportPoller } from "../ring-changes/ring-report-poller.ts";
+import type { RingReportPoller } from "../ring/register/ring-report-poller.ts";
 import type { NodeStore } from "../storage/node-store.ts";
 import { bucketToWire } from "../wire/bucket.ts";
 import { type Failure, failure } from "../wire/failure.ts";

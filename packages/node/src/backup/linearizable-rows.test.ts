@@ -68,7 +68,6 @@ class Partition {
           return { type: "reply", reply: create(PeerReplySchema, { body }), latencyMs: 1 };
         },
       },
-      linearizableKeyService: { scan: async (asked) => this.#scan("a", asked) },
       linearizableBuckets: { get: () => bucket, list: () => [create(BucketSchema, bucket)] },
       linearizableCoordinator: {
         read: async () => ({ type: "ok", state, receipt: RECEIPT }),

@@ -1,13 +1,5 @@
 import { type Ballot, compareBallots } from "@coterie/caspaxos";
-import {
-  type Clock,
-  compareBytes,
-  type NodeId,
-  type Random,
-  type RowKey,
-  randomBytes,
-  toHex,
-} from "@coterie/core";
+import { compareBytes, type NodeId, type RowKey, randomBytes, toHex } from "@coterie/core";
 import { type Layout, layoutName, layoutsOf } from "@coterie/hash-ring/internal";
 import {
   type LinearizableContent,
@@ -24,17 +16,16 @@ import { create, ScanLinearizableKeysSchema } from "@coterie/wire";
 import type { Obstacle } from "../background/obstacle.ts";
 import { rowInGeneration } from "../buckets/bucket-of-row.ts";
 import type { Cluster } from "../cluster/cluster.ts";
+import type { Core } from "../core/core.ts";
 import type { LinearizableBuckets } from "../linearizable/linearizable-buckets.ts";
-import type { LinearizableKeyService } from "../linearizable/linearizable-key-service.ts";
-import { type AskInEpochParts, askInEpoch, unlessRefused } from "../ring/installed/ask-in-epoch.ts";
+import { scanReplicas } from "../linearizable/list-at-home.ts";
+import type { AskInEpochParts } from "../ring/installed/ask-in-epoch.ts";
 import type { MergedRow } from "./merged-rows.ts";
 
-export interface LinearizableRowsParts extends AskInEpochParts {
-  readonly self: NodeId;
-  readonly clock: Clock;
-  readonly random: Random;
+export interface LinearizableRowsParts
+  extends AskInEpochParts,
+    Pick<Core, "self" | "clock" | "random"> {
   readonly cluster: Pick<Cluster, "ring">;
-  readonly linearizableKeyService: Pick<LinearizableKeyService, "scan">;
   readonly linearizableBuckets: Pick<LinearizableBuckets, "get" | "list">;
   readonly linearizableCoordinator: Pick<LinearizableCoordinator, "read" | "change">;
 }
@@ -201,7 +192,7 @@ export class LinearizableRows {
    */
   async #list(reading: Reading, from: Uint8Array): Promise<ListedKeys | string> {
     const { partition, end, unread, lost } = reading;
-    const { self, cluster, linearizableKeyService } = this.#parts;
+    const { cluster } = this.#parts;
     const { ring } = cluster;
     // All replicas are asked in one epoch, because only together they have each key.
     const { epoch } = ring.record;
@@ -214,8 +205,7 @@ export class LinearizableRows {
       // Nobody waits for a node that is known not to answer, unless it is needed.
       const primaries = all!.filter((id) => !unread.has(id));
       if (!isLost) primaries.push(...all!.filter((id) => unread.has(id)));
-      let missing = isLost ? primaries.length : LINEARIZABLE_RULES.sourcesNeeded(primaries, n);
-      let obstacle = "";
+      const required = isLost ? primaries.length : LINEARIZABLE_RULES.sourcesNeeded(primaries, n);
       const scan = create(ScanLinearizableKeysSchema, {
         epoch,
         partition,
@@ -224,18 +214,14 @@ export class LinearizableRows {
         from,
         ballots: !isLost,
       });
-      for (const primary of primaries) {
-        if (missing === 0) break;
-        const asked =
-          primary === self
-            ? unlessRefused(await linearizableKeyService.scan(scan))
-            : await askInEpoch(this.#parts, primary, "scanLinearizableKeys", scan, CALL_TIMEOUT_MS);
-        if (asked.type !== "answer") {
-          obstacle = `${primary}: ${asked.reason}`;
-          continue;
-        }
-        const page = asked.value;
-        missing--;
+      const { pages, obstacle } = await scanReplicas(
+        this.#parts,
+        scan,
+        primaries,
+        required,
+        CALL_TIMEOUT_MS,
+      );
+      for (const page of pages) {
         for (const { row, ballot, state } of page.keys) {
           const id = toHex(row);
           const other = found.get(id)?.survivor;
@@ -246,7 +232,7 @@ export class LinearizableRows {
         }
         if (page.next.length > 0 && isBefore(page.next, stop)) stop = page.next.slice();
       }
-      if (missing > 0 && (isLost || !this.#isLost(reading, layout)))
+      if (obstacle !== undefined && (isLost || !this.#isLost(reading, layout)))
         return `too few replicas can list linearizable keys (${obstacle})`;
     }
     const keys = [...found.values()].filter(({ row }) => isBefore(row, stop));

@@ -1,11 +1,4 @@
-import {
-  bytesEqual,
-  compareBytes,
-  type NodeId,
-  type RowKey,
-  sleep,
-  type Timers,
-} from "@coterie/core";
+import { bytesEqual, compareBytes, type NodeId, type RowKey, sleep } from "@coterie/core";
 import { oldAndNewOwners, type RingView } from "@coterie/hash-ring";
 import {
   causalityOf,
@@ -23,12 +16,11 @@ import type { Buckets } from "../buckets/buckets.ts";
 import type { Cluster } from "../cluster/cluster.ts";
 import type { Peers } from "../cluster/peers.ts";
 import { requestRegion } from "../cluster/request-region.ts";
+import type { Core } from "../core/core.ts";
 import type { EmptyPartitions } from "../replicas/empty-partitions.ts";
 import type { NoPage, Page, PageRequest, ReplicaPages } from "./replica-pages.ts";
 
-export interface MergedRowsParts {
-  readonly self: NodeId;
-  readonly timers: Timers;
+export interface MergedRowsParts extends Pick<Core, "self" | "timers"> {
   readonly cluster: Pick<Cluster, "ring">;
   readonly buckets: Pick<Buckets, "get" | "isDropped" | "list" | "exchangeWith">;
   readonly peers: Pick<Peers, "up">;

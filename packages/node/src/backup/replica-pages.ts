@@ -1,23 +1,16 @@
 import { create } from "@bufbuild/protobuf";
-import { bytesEqual, type Clock, type NodeId, type RowKey } from "@coterie/core";
-import type { Replicas } from "@coterie/quorum";
+import { bytesEqual, type NodeId, type RowKey } from "@coterie/core";
 import type { Era } from "@coterie/versions";
 import { type RowClock, ScanRowsSchema } from "@coterie/wire";
 import { bucketOfRow } from "../buckets/bucket-of-row.ts";
-import type { Buckets } from "../buckets/buckets.ts";
-import type { Cluster } from "../cluster/cluster.ts";
-import type { PartitionService } from "../replicas/partition-service.ts";
-import { type AskInEpochParts, askInEpoch, unlessRefused } from "../ring/installed/ask-in-epoch.ts";
+import type { Core } from "../core/core.ts";
+import { askInEpoch } from "../ring/installed/ask-in-epoch.ts";
 import { eraFromWire } from "../wire/era.ts";
 
-export interface ReplicaPagesParts extends AskInEpochParts {
-  readonly self: NodeId;
-  readonly clock: Clock;
-  readonly cluster: Cluster;
-  readonly buckets: Buckets;
-  readonly partitionService: PartitionService;
-  readonly replicas: Pick<Replicas, "read">;
-}
+export type ReplicaPagesParts = Pick<
+  Core,
+  "peers" | "ringGossip" | "clock" | "cluster" | "buckets" | "replicas"
+>;
 
 /** What to read at a node. */
 export interface PageRequest {
@@ -66,12 +59,8 @@ export class ReplicaPages {
   }
 
   async read(node: NodeId, request: PageRequest): Promise<Page | NoPage> {
-    const { self, partitionService } = this.#parts;
     const value = create(ScanRowsSchema, { ...request });
-    const asked =
-      node === self
-        ? unlessRefused(await partitionService.scan(value))
-        : await askInEpoch(this.#parts, node, "scan", value, PAGE_TIMEOUT_MS);
+    const asked = await askInEpoch(this.#parts, node, "scan", value, PAGE_TIMEOUT_MS);
     if (asked.type !== "answer") return { ...asked, type: "none" };
     const page = asked.value;
     if (request.hints === true && !page.hints) {

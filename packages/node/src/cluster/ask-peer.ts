@@ -10,7 +10,7 @@ export type Asked<Value> =
   | { readonly type: "error"; readonly reason: string; readonly value: Failure }
   | { readonly type: "notSent" | "lost"; readonly reason: string };
 
-/** Calls a member, and unpacks its reply. Never rejects. */
+/** Calls a member, which may be this node, and unpacks its reply. Never rejects. */
 export async function askPeer<Kind extends PeerCallKind>(
   peers: Pick<Peers, "call">,
   node: NodeId,

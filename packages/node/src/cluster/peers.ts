@@ -59,6 +59,12 @@ export interface PeerHooks {
   ) => string | undefined;
   /** Receives the hello of every node that this one has dialled. */
   readonly onAnswer?: (theirs: NodeHello, address: string, identity: Identity | undefined) => void;
+  /** Answers the call if `id` is this node. */
+  readonly callSelf?: (
+    id: NodeId,
+    body: PeerCall["body"],
+    timeoutMs: number,
+  ) => Promise<CallResult<PeerReply>> | undefined;
   readonly onUp: (id: NodeId) => void;
   readonly onArrival: (id: NodeId) => void;
   readonly boundaryTo?: (id: NodeId) => Boundary | undefined;
@@ -243,7 +249,7 @@ export class Peers {
 
   /**
    * Calls a member. `timeoutMs` is the time for its work, and the round trip is added. Never rejects. The result is
-   * `notSent` if the node is no member.
+   * `notSent` if the node is no member. The member may be this node.
    */
   call(
     id: NodeId,
@@ -251,13 +257,15 @@ export class Peers {
     timeoutMs: number,
     options?: PeerCallOptions,
   ): Promise<CallResult<PeerReply>> {
+    const own = this.hooks.callSelf?.(id, body, timeoutMs);
+    if (own !== undefined) return own;
     const tripMs = options?.isDeadline ? 0 : this.roundTripMs(id);
     return this.callFor(id, body, timeoutMs + tripMs, asItIs, options);
   }
 
   /**
    * Like `call`, but passes the result through `read`. This saves a promise for each copy and each read of a request.
-   * Its timeout is always a deadline.
+   * Its timeout is always a deadline, and it calls only other nodes.
    */
   callFor<T>(
     id: NodeId,

@@ -1,34 +1,16 @@
-import {
-  type Clock,
-  inLanes,
-  type NodeId,
-  type Random,
-  type RowKey,
-  randomBytes,
-  sleep,
-  type Timers,
-  toHex,
-} from "@coterie/core";
+import { inLanes, type NodeId, type RowKey, randomBytes, sleep, toHex } from "@coterie/core";
 import { type CollectableRow, partitionOfRow } from "@coterie/shard-engine";
 import { causalityOf, changedAtMs, decodeVersions, live } from "@coterie/versions";
 import { type CollectionCall, type CollectionResult, Refusal } from "@coterie/wire";
 import { PassLoop } from "../background/pass-loop.ts";
 import { replicationFactorsOf } from "../buckets/bucket-rules.ts";
-import type { Buckets } from "../buckets/buckets.ts";
 import { askPeer } from "../cluster/ask-peer.ts";
-import type { ClockCheck } from "../cluster/clock-check.ts";
-import type { Cluster } from "../cluster/cluster.ts";
-import type { NodeReadiness } from "../cluster/node-readiness.ts";
-import type { Peers } from "../cluster/peers.ts";
-import type { NodeEvent } from "../node-event.ts";
-import type { RingGossip } from "../ring/installed/ring-gossip.ts";
-import type { NodeStore } from "../storage/node-store.ts";
+import type { Core } from "../core/core.ts";
 import {
   type ChangedScope,
   CollectableRowFinder,
   type RoundScope,
 } from "./collectable-row-finder.ts";
-import type { CollectionParticipant } from "./collection-participant.ts";
 import {
   type CollectionFacts,
   CollectionStatus,
@@ -54,22 +36,24 @@ export interface CollectionOptions {
   readonly intervalMs?: number;
 }
 
-export interface CollectionLeaderParts extends CollectionOptions {
-  readonly self: NodeId;
-  readonly clock: Clock;
-  readonly clockCheck: Pick<ClockCheck, "whyUntrusted">;
-  readonly timers: Timers;
-  readonly random: Random;
-  readonly store: NodeStore;
-  readonly cluster: Cluster;
-  readonly readiness: Pick<NodeReadiness, "whyNotReady">;
-  readonly ringGossip: Pick<RingGossip, "agreeWith">;
-  readonly buckets: Buckets;
-  readonly peers: Peers;
+export interface CollectionLeaderParts
+  extends CollectionOptions,
+    Pick<
+      Core,
+      | "self"
+      | "clock"
+      | "clockCheck"
+      | "timers"
+      | "random"
+      | "store"
+      | "cluster"
+      | "readiness"
+      | "ringGossip"
+      | "buckets"
+      | "peers"
+      | "onEvent"
+    > {
   readonly eraSync: Pick<EraSync, "catchUp">;
-  /** Answers the steps for this node itself. */
-  readonly collectionParticipant: Pick<CollectionParticipant, "answer">;
-  readonly onEvent: (event: NodeEvent) => void;
 }
 
 /** The default of `CollectionOptions.graceMs`. */
@@ -232,8 +216,7 @@ export class CollectionLeader {
 
   /** Sends one step to a node, which may be this one. A string says why there is no answer. */
   async #ask(to: NodeId, call: CollectionCall): Promise<CollectionResult | string> {
-    const { self, peers, ringGossip, collectionParticipant } = this.#parts;
-    if (to === self) return collectionParticipant.answer(call);
+    const { peers, ringGossip } = this.#parts;
     const timeoutMs = call.step.case === "sweep" ? SWEEP_TIMEOUT_MS : STEP_TIMEOUT_MS;
     const asked = await askPeer(peers, to, "collection", call, timeoutMs);
     if (asked.type !== "answer") return `it did not answer: ${asked.reason}`;

@@ -1,5 +1,5 @@
 import { create } from "@bufbuild/protobuf";
-import type { NodeId, Timers } from "@coterie/core";
+import type { NodeId } from "@coterie/core";
 import type { RingRecord } from "@coterie/hash-ring";
 import { CollectionCallSchema, type CollectionResult, type PartitionEra } from "@coterie/wire";
 import { PassLoop } from "../background/pass-loop.ts";
@@ -8,7 +8,8 @@ import type { Buckets } from "../buckets/buckets.ts";
 import { askPeer } from "../cluster/ask-peer.ts";
 import type { Cluster } from "../cluster/cluster.ts";
 import type { Peers } from "../cluster/peers.ts";
-import { faultEvent, type NodeEvent } from "../node-event.ts";
+import type { Core } from "../core/core.ts";
+import { faultEvent } from "../node-event.ts";
 import type { NodeFacts } from "../storage/node-facts.ts";
 import type { NodeStore } from "../storage/node-store.ts";
 import { StoreFailure } from "../storage/store-failure.ts";
@@ -18,15 +19,12 @@ const ASK_TIMEOUT_MS = 3_000;
 /** Used while too few owners have answered. */
 const ASK_AGAIN_MS = 250;
 
-export interface EraSyncParts {
-  readonly self: NodeId;
-  readonly timers: Timers;
+export interface EraSyncParts extends Pick<Core, "self" | "timers" | "onEvent"> {
   readonly store: Pick<NodeStore, "stats" | "eraOf" | "adoptEra">;
   readonly facts: Pick<NodeFacts, "hasEverKnownEras" | "markErasKnown" | "unmarkErasKnown">;
   readonly cluster: Pick<Cluster, "ring" | "hasRing">;
   readonly buckets: Pick<Buckets, "list">;
   readonly peers: Pick<Peers, "call">;
-  readonly onEvent: (event: NodeEvent) => void;
 }
 
 /**

@@ -1,7 +1,6 @@
-import type { NodeId, Timers } from "@coterie/core";
+import type { NodeId } from "@coterie/core";
 import { oldAndNewOwners, type RingRecord } from "@coterie/hash-ring";
 import { regionsOf } from "@coterie/hash-ring/internal";
-import type { Replicas } from "@coterie/quorum";
 import type { Feed } from "@coterie/shard-engine/internal";
 import { create } from "@coterie/wire";
 import {
@@ -10,19 +9,15 @@ import {
   ReadJournalResultSchema,
   ReadJournalSchema,
 } from "@coterie/wire/internal";
-import { type AskInEpochParts, askInEpoch, unlessRefused } from "../ring/installed/ask-in-epoch.ts";
+import { withinTime } from "../background/within-time.ts";
+import type { Core } from "../core/core.ts";
+import { askInEpoch } from "../ring/installed/ask-in-epoch.ts";
 import type { NodeStore } from "../storage/node-store.ts";
 import { refusalToWire } from "../wire/refusal.ts";
 import type { FeedProgress } from "./feed-cursor.ts";
 import { JournalRound } from "./journal-round.ts";
-import { withinTime } from "./within-time.ts";
 
-export interface AskJournalsParts extends AskInEpochParts {
-  readonly self: NodeId;
-  readonly timers: Timers;
-  readonly store: Pick<NodeStore, "readJournals">;
-  readonly replicas: Pick<Replicas, "isDown">;
-}
+export type AskJournalsParts = Pick<Core, "peers" | "ringGossip" | "timers" | "replicas">;
 
 const ANSWER_BYTES = 1 << 20;
 /** Journals grow unevenly, so each owner is asked for more than its share of a page. */
@@ -48,7 +43,7 @@ export async function askJournals(
   keys: number,
   timeoutMs: number,
 ): Promise<JournalRound> {
-  const { self, timers, store, replicas } = parts;
+  const { timers, replicas } = parts;
   const owners = oldAndNewOwners(record);
   const request = create(ReadJournalSchema, {
     epoch: record.epoch,
@@ -61,7 +56,6 @@ export async function askJournals(
     ),
   });
   const ask = async (node: NodeId) => {
-    if (node === self) return unlessRefused(await readJournals(store, request));
     if (replicas.isDown(node)) return undefined;
     const asked = await askInEpoch(parts, node, "journal", request, timeoutMs);
     return "otherRing" in asked ? askInEpoch(parts, node, "journal", request, timeoutMs) : asked;

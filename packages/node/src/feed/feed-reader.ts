@@ -1,6 +1,6 @@
 import { bytesEqual } from "@coterie/core";
 import { oldAndNewOwners, type RingRecord, RingView } from "@coterie/hash-ring";
-import type { Bucket, Replicas } from "@coterie/quorum";
+import type { Bucket } from "@coterie/quorum";
 import type { Feed } from "@coterie/shard-engine/internal";
 import { create, Error_Code } from "@coterie/wire";
 import {
@@ -8,35 +8,35 @@ import {
   type ReadFeedResponse,
   ReadFeedResponseSchema,
 } from "@coterie/wire/internal";
-import type { BucketFinder } from "../buckets/bucket-finder.ts";
-import type { Buckets } from "../buckets/buckets.ts";
+import { withinTime } from "../background/within-time.ts";
 import { feedOfBucket } from "../buckets/feed-of-bucket.ts";
-import type { ClockCheck } from "../cluster/clock-check.ts";
-import type { Cluster } from "../cluster/cluster.ts";
 import { whyNotFinalized } from "../cluster/feature-levels.ts";
-import type { NodeReadiness } from "../cluster/node-readiness.ts";
 import { mostInOneRegion, requestRegion } from "../cluster/request-region.ts";
+import type { Core } from "../core/core.ts";
 import type { LongPoll } from "../overload/long-polls.ts";
-import type { OverloadGate } from "../overload/overload-gate.ts";
 import type { ClientLimits } from "../requests/client-service.ts";
-import type { InstalledRing } from "../ring/installed/installed-ring.ts";
 import { whyInvalidBucketName } from "../wire/bucket.ts";
 import { type Failure, failure, isFailure } from "../wire/failure.ts";
 import { type AskJournalsParts, askJournals } from "./ask-journals.ts";
 import { decodeFeedCursor, encodeFeedCursor, type FeedCursor } from "./feed-cursor.ts";
 import { fillPage, PAGE_BYTES } from "./fill-page.ts";
 import { StateReader, type StateReaderParts } from "./state-reader.ts";
-import { withinTime } from "./within-time.ts";
 
-export interface FeedReaderParts extends AskJournalsParts, StateReaderParts {
-  readonly replicas: Replicas;
-  readonly cluster: Pick<Cluster, "ring" | "clusterId">;
-  readonly installedRing: Pick<InstalledRing, "state" | "untilInstalled">;
-  readonly readiness: Pick<NodeReadiness, "whyNotReady">;
-  readonly buckets: Pick<Buckets, "get" | "isDropped">;
-  readonly bucketFinder: Pick<BucketFinder, "refresh" | "refreshRing">;
-  readonly clockCheck: Pick<ClockCheck, "earliestMs">;
-  readonly gate: Pick<OverloadGate, "pass" | "forEachRegion">;
+export interface FeedReaderParts
+  extends AskJournalsParts,
+    StateReaderParts,
+    Pick<
+      Core,
+      | "self"
+      | "replicas"
+      | "cluster"
+      | "installedRing"
+      | "readiness"
+      | "buckets"
+      | "bucketFinder"
+      | "clockCheck"
+      | "gate"
+    > {
   readonly limits: ClientLimits;
 }
 

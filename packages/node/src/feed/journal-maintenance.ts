@@ -1,20 +1,12 @@
-import type { Clock, Timers } from "@coterie/core";
-import type { RingRegister } from "@coterie/rebalance";
 import { type Feed, JOURNAL_TICK_MS } from "@coterie/shard-engine/internal";
 import { PassLoop } from "../background/pass-loop.ts";
-import type { Buckets } from "../buckets/buckets.ts";
-import type { Cluster } from "../cluster/cluster.ts";
-import type { NodeStore } from "../storage/node-store.ts";
+import type { Core } from "../core/core.ts";
 import { withoutFeeds } from "./set-feed.ts";
 
-export interface JournalMaintenanceParts {
-  readonly clock: Pick<Clock, "monotonicMs">;
-  readonly timers: Timers;
-  readonly cluster: Pick<Cluster, "hasRing" | "ring">;
-  readonly store: Pick<NodeStore, "maintainJournals" | "stats" | "lastStats">;
-  readonly buckets: Pick<Buckets, "isDropped">;
-  readonly ringRegister: Pick<RingRegister, "replaceRecord">;
-}
+export type JournalMaintenanceParts = Pick<
+  Core,
+  "clock" | "timers" | "cluster" | "store" | "buckets" | "ringRegister"
+>;
 
 /** Between two steps of a long piece of work, the shards belong to clients. */
 const STEP_PAUSE_MS = 5;

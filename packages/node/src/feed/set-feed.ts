@@ -1,6 +1,6 @@
 import type { NodeId } from "@coterie/core";
 import { oldAndNewOwners, type RingRecord } from "@coterie/hash-ring";
-import type { ChangeVerdict, RingRegister } from "@coterie/rebalance";
+import type { ChangeVerdict } from "@coterie/rebalance";
 import type { Feed } from "@coterie/shard-engine/internal";
 import { type Bucket, BucketMode, create, Error_Code } from "@coterie/wire";
 import {
@@ -9,17 +9,10 @@ import {
   SetFeedResponseSchema,
 } from "@coterie/wire/internal";
 import { feedOfBucket } from "../buckets/feed-of-bucket.ts";
-import type { Cluster } from "../cluster/cluster.ts";
-import type { Peers } from "../cluster/peers.ts";
-import type { RingGossip } from "../ring/installed/ring-gossip.ts";
+import type { Core } from "../core/core.ts";
 import { type Failure, failure } from "../wire/failure.ts";
 
-export interface SetFeedParts {
-  readonly cluster: Pick<Cluster, "hasRing" | "ring" | "self">;
-  readonly ringRegister: Pick<RingRegister, "replaceRecord">;
-  readonly ringGossip: Pick<RingGossip, "agreeWith">;
-  readonly peers: Pick<Peers, "isUp">;
-}
+export type SetFeedParts = Pick<Core, "cluster" | "ringRegister" | "ringGossip" | "peers">;
 
 const DAY_MS = 86_400_000;
 const KEEP_MS = { min: 1_000, default: DAY_MS, max: 366 * DAY_MS };

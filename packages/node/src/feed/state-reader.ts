@@ -1,5 +1,5 @@
-import { bytesEqual, type Clock, type NodeId, type RowKey, type Timers } from "@coterie/core";
-import type { Bucket, Coordinator, Placement, ReplicaRead, Replicas } from "@coterie/quorum";
+import { bytesEqual, type NodeId, type RowKey } from "@coterie/core";
+import type { Bucket, Placement, ReplicaRead } from "@coterie/quorum";
 import {
   causalityOf,
   decodeCausality,
@@ -7,14 +7,10 @@ import {
   encodeVersions,
   subsumes,
 } from "@coterie/versions";
-import { withinTime } from "./within-time.ts";
+import { withinTime } from "../background/within-time.ts";
+import type { Core } from "../core/core.ts";
 
-export interface StateReaderParts {
-  readonly clock: Pick<Clock, "monotonicMs">;
-  readonly timers: Timers;
-  readonly replicas: Replicas;
-  readonly coordinator: Pick<Coordinator, "get">;
-}
+export type StateReaderParts = Pick<Core, "clock" | "timers" | "replicas" | "coordinator">;
 
 /** The result of a strict, monotonic read. */
 export interface KeyState {

@@ -1,12 +1,4 @@
-import {
-  type Clock,
-  type NodeId,
-  type NodeIdList,
-  nodeIdsIn,
-  type RowKey,
-  sleep,
-  type Timers,
-} from "@coterie/core";
+import { type NodeId, type NodeIdList, nodeIdsIn, type RowKey, sleep } from "@coterie/core";
 import {
   type Delivery,
   type DrainReport,
@@ -14,7 +6,7 @@ import {
   HintDrainer,
   type HintSlice,
 } from "@coterie/hinted-handoff";
-import type { Bucket, MergeOptions, Replicas, ReplicaWrite } from "@coterie/quorum";
+import type { Bucket, MergeOptions, ReplicaWrite } from "@coterie/quorum";
 import type { HintReport } from "@coterie/rebalance";
 import { NOT_PRIMARY, partitionOfRow, type Staged } from "@coterie/shard-engine";
 import {
@@ -26,27 +18,23 @@ import {
   subsumes,
 } from "@coterie/versions";
 import { bucketOfRow, isDroppedRow } from "../buckets/bucket-of-row.ts";
-import type { Buckets } from "../buckets/buckets.ts";
-import type { Cluster } from "../cluster/cluster.ts";
-import type { Peers } from "../cluster/peers.ts";
 import { areFarApart } from "../cluster/request-region.ts";
-import type { NodeEvent } from "../node-event.ts";
-import type { NodeStore } from "../storage/node-store.ts";
+import type { Core } from "../core/core.ts";
 import { guardDecoding } from "../wire/guard-decoding.ts";
 
-export interface HandoffParts {
-  readonly self: NodeId;
-  readonly clock: Clock;
-  readonly timers: Timers;
-  readonly store: NodeStore;
-  readonly cluster: Cluster;
-  readonly buckets: Buckets;
-  readonly peers: Peers;
-  readonly replicas: Pick<Replicas, "read" | "merge">;
-  /** The longest time that a step of this node took lately. */
-  readonly slownessMs: () => number;
-  readonly onEvent: (event: NodeEvent) => void;
-}
+export type HandoffParts = Pick<
+  Core,
+  | "self"
+  | "clock"
+  | "timers"
+  | "store"
+  | "cluster"
+  | "buckets"
+  | "peers"
+  | "replicas"
+  | "slownessMs"
+  | "onEvent"
+>;
 
 /** How long one delivery may take. */
 const DELIVERY_TIMEOUT_MS = 2_000;

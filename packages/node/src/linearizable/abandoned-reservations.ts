@@ -1,13 +1,8 @@
-import type { Timer, Timers } from "@coterie/core";
-import type { RingRegister } from "@coterie/rebalance";
-import type { Cluster } from "../cluster/cluster.ts";
+import type { Timer } from "@coterie/core";
+import type { Core } from "../core/core.ts";
 import { withoutReservation } from "./linearizable-buckets.ts";
 
-export interface AbandonedReservationsParts {
-  readonly timers: Pick<Timers, "after">;
-  readonly cluster: Pick<Cluster, "hasRing" | "ring">;
-  readonly ringRegister: Pick<RingRegister, "replaceRecord">;
-}
+export type AbandonedReservationsParts = Pick<Core, "timers" | "cluster" | "ringRegister">;
 
 /** Whoever reserves a name creates the bucket within some seconds, or not at all. */
 const ABANDONED_MS = 30_000;

@@ -1,4 +1,4 @@
-import type { Clock, NodeId, Timers } from "@coterie/core";
+import type { NodeId } from "@coterie/core";
 import type {
   AcceptedRead,
   LinearizableKey,
@@ -7,7 +7,6 @@ import type {
   NoAnswer,
   ReplicaCallOptions,
 } from "@coterie/quorum";
-import type { RingRegister } from "@coterie/rebalance";
 import {
   type LinearizableRead,
   type PaxosReply,
@@ -17,25 +16,17 @@ import {
 import { homeRingOf } from "@coterie/shard-engine/internal";
 import type { LinearizableCall, LinearizableResult } from "@coterie/wire";
 import { askPeer } from "../cluster/ask-peer.ts";
-import type { Cluster } from "../cluster/cluster.ts";
-import type { Peers } from "../cluster/peers.ts";
-import type { RingGossip } from "../ring/installed/ring-gossip.ts";
+import type { Core } from "../core/core.ts";
 import { refusalFromWire } from "../wire/refusal.ts";
 import type { LinearizableKeyService } from "./linearizable-key-service.ts";
 import { acceptedFromWire, callToWire, replyFromWire } from "./linearizable-messages.ts";
 
-export interface ClusterLinearizableReplicasParts {
-  readonly self: NodeId;
-  readonly clock: Clock;
-  readonly timers: Pick<Timers, "after">;
-  readonly cluster: Pick<Cluster, "ring">;
-  readonly ringGossip: Pick<RingGossip, "agreeWith">;
-  readonly peers: Pick<
-    Peers,
-    "isUp" | "roundTripMs" | "call" | "rank" | "expectedLatencyMs" | "refuses"
-  >;
+export interface ClusterLinearizableReplicasParts
+  extends Pick<
+    Core,
+    "self" | "clock" | "timers" | "cluster" | "ringGossip" | "peers" | "ringRegister"
+  > {
   readonly linearizableKeyService: LinearizableKeyService;
-  readonly ringRegister: Pick<RingRegister, "replaceRecord">;
 }
 
 /** The replicas of linearizable keys, as a coordinator on this node reaches them. */

@@ -1,11 +1,8 @@
-import type { Clock } from "@coterie/core";
 import { type LinearizableCoordinator, summaryOfLinearizableState } from "@coterie/quorum";
 import type { ScannedLinearizableKey } from "@coterie/shard-engine";
-import type { ClockCheck } from "../cluster/clock-check.ts";
+import type { Core } from "../core/core.ts";
 
-export interface ExpiredKeysParts {
-  readonly clock: Pick<Clock, "monotonicMs">;
-  readonly clockCheck: Pick<ClockCheck, "clusterMs">;
+export interface ExpiredKeysParts extends Pick<Core, "clock" | "clockCheck"> {
   readonly linearizableCoordinator: Pick<LinearizableCoordinator, "read">;
 }
 

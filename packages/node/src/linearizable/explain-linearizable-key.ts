@@ -1,4 +1,4 @@
-import type { Clock, NodeId } from "@coterie/core";
+import type { NodeId } from "@coterie/core";
 import {
   detailOf,
   type LinearizableKey,
@@ -16,13 +16,11 @@ import {
   type Bucket as WireBucket,
 } from "@coterie/wire";
 import { rowOf } from "../buckets/bucket-of-row.ts";
-import type { Cluster } from "../cluster/cluster.ts";
+import type { Core } from "../core/core.ts";
 import { failure } from "../wire/failure.ts";
 import { encodingToWire } from "../wire/request-checks.ts";
 
-export interface ExplainLinearizableKeyParts {
-  readonly clock: Clock;
-  readonly cluster: Pick<Cluster, "ring">;
+export interface ExplainLinearizableKeyParts extends Pick<Core, "clock" | "cluster"> {
   readonly linearizableReplicas: Pick<LinearizableReplicas, "readAccepted">;
 }
 

@@ -1,4 +1,3 @@
-import type { Clock } from "@coterie/core";
 import { type LinearizableBucket, type RingRecord, RingView } from "@coterie/hash-ring";
 import { ALL_REGIONS, ownersIn } from "@coterie/hash-ring/internal";
 import type { ReplaceOutcome, RingRegister } from "@coterie/rebalance";
@@ -10,26 +9,16 @@ import {
   type Bucket as WireBucket,
 } from "@coterie/wire";
 import { inGeneration, REPLICAS_DEFAULT, REPLICAS_MAX } from "../buckets/bucket-definition.ts";
-import type { BucketFinder } from "../buckets/bucket-finder.ts";
-import type { Buckets } from "../buckets/buckets.ts";
-import type { Cluster } from "../cluster/cluster.ts";
 import { featureLevelOf } from "../cluster/feature-levels.ts";
-import type { Peers } from "../cluster/peers.ts";
 import { requestRegion } from "../cluster/request-region.ts";
-import type { RingGossip } from "../ring/installed/ring-gossip.ts";
-import type { ClusterRingRegister } from "../ring/register/cluster-ring-register.ts";
+import type { Core } from "../core/core.ts";
 import { whyInvalidBucketName } from "../wire/bucket.ts";
 import { type Failure, failure, isFailure } from "../wire/failure.ts";
 
-export interface LinearizableBucketsParts {
-  readonly clock: Pick<Clock, "monotonicMs">;
-  readonly cluster: Pick<Cluster, "hasRing" | "ring" | "self">;
-  readonly buckets: Pick<Buckets, "generationOf">;
-  readonly bucketFinder: Pick<BucketFinder, "lookUp">;
-  readonly ringRegister: Pick<ClusterRingRegister, "replaceRecord">;
-  readonly ringGossip: Pick<RingGossip, "agreeWith">;
-  readonly peers: Pick<Peers, "isUp">;
-}
+export type LinearizableBucketsParts = Pick<
+  Core,
+  "clock" | "cluster" | "buckets" | "bucketFinder" | "ringRegister" | "ringGossip" | "peers"
+>;
 
 /** Later, the name may have been freed and used by others: see `AbandonedReservations`. */
 const CREATE_TIMEOUT_MS = 20_000;

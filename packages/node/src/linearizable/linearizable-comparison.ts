@@ -1,6 +1,6 @@
 import type { Compared, Comparison } from "@coterie/anti-entropy";
 import { type Ballot, compareBallots } from "@coterie/caspaxos";
-import { type Clock, inLanes, type NodeId } from "@coterie/core";
+import { inLanes, type NodeId } from "@coterie/core";
 import { type Layout, layoutName, layoutsOf } from "@coterie/hash-ring/internal";
 import {
   detailOf,
@@ -12,19 +12,13 @@ import {
 import type { ScannedLinearizableKey } from "@coterie/shard-engine";
 import { create, ScanLinearizableKeysSchema } from "@coterie/wire";
 import type { Obstacle } from "../background/obstacle.ts";
-import type { Cluster } from "../cluster/cluster.ts";
-import type { Peers } from "../cluster/peers.ts";
-import { type AskInEpochParts, pagesAt } from "../ring/installed/ask-in-epoch.ts";
-import type { NodeStore } from "../storage/node-store.ts";
+import type { Core } from "../core/core.ts";
+import { pagesAt } from "../ring/installed/ask-in-epoch.ts";
 import { ballotFromWire } from "./linearizable-messages.ts";
 import { digestOf, keyOf, scanWholePartition } from "./partition-keys.ts";
 
-export interface LinearizableComparisonParts extends AskInEpochParts {
-  readonly self: NodeId;
-  readonly clock: Clock;
-  readonly cluster: Pick<Cluster, "hasRing" | "ring">;
-  readonly peers: Pick<Peers, "call" | "isUp">;
-  readonly store: NodeStore;
+export interface LinearizableComparisonParts
+  extends Pick<Core, "peers" | "ringGossip" | "self" | "clock" | "cluster" | "store"> {
   readonly linearizableReplicas: Pick<LinearizableReplicas, "readAccepted" | "vote">;
   readonly linearizableCoordinator: Pick<LinearizableCoordinator, "chooseAgain">;
 }

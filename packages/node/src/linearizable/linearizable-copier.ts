@@ -1,4 +1,4 @@
-import type { Clock, NodeId, RowKey } from "@coterie/core";
+import type { NodeId, RowKey } from "@coterie/core";
 import type { LinearizableBucket, RingView } from "@coterie/hash-ring";
 import { type Layout, layoutsOf } from "@coterie/hash-ring/internal";
 import { LINEARIZABLE_RULES, type ScannedLinearizableKey } from "@coterie/shard-engine";
@@ -6,20 +6,17 @@ import { homeRingOf } from "@coterie/shard-engine/internal";
 import { type AcceptedKey, create, ScanLinearizableKeysSchema } from "@coterie/wire";
 import type { Obstacle } from "../background/obstacle.ts";
 import { bucketNameOf } from "../buckets/bucket-of-row.ts";
-import type { Cluster } from "../cluster/cluster.ts";
 import { recoverySources } from "../cluster/recovery-sources.ts";
-import { type AskInEpochParts, pagesAt } from "../ring/installed/ask-in-epoch.ts";
-import type { NodeStore } from "../storage/node-store.ts";
+import type { Core } from "../core/core.ts";
+import { pagesAt } from "../ring/installed/ask-in-epoch.ts";
 import { StoreFailure } from "../storage/store-failure.ts";
 import { ballotFromWire } from "./linearizable-messages.ts";
 import { scanWholePartition } from "./partition-keys.ts";
 
-export interface LinearizableCopierParts extends AskInEpochParts {
-  readonly self: NodeId;
-  readonly clock: Clock;
-  readonly cluster: Pick<Cluster, "ring" | "givenUp">;
-  readonly store: NodeStore;
-}
+export type LinearizableCopierParts = Pick<
+  Core,
+  "peers" | "ringGossip" | "self" | "clock" | "cluster" | "store"
+>;
 
 interface CopyOptions {
   readonly acceptsLoss?: boolean;

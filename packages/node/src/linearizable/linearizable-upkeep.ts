@@ -1,4 +1,3 @@
-import type { Clock, NodeId, Timers } from "@coterie/core";
 import type { RingView } from "@coterie/hash-ring";
 import { type Layout, layoutName, layoutsOf } from "@coterie/hash-ring/internal";
 import {
@@ -14,22 +13,15 @@ import {
 import { homeRingOf } from "@coterie/shard-engine/internal";
 import { create, LinearizableCallSchema, LinearizableStep } from "@coterie/wire";
 import { PassLoop } from "../background/pass-loop.ts";
-import type { Cluster } from "../cluster/cluster.ts";
-import type { Peers } from "../cluster/peers.ts";
-import type { NodeStore } from "../storage/node-store.ts";
+import type { Core } from "../core/core.ts";
 import type { ExpiredKeyRemover } from "./expired-key-remover.ts";
 import type { LinearizableComparison } from "./linearizable-comparison.ts";
 import type { LinearizableKeyService } from "./linearizable-key-service.ts";
 import { ballotToWire } from "./linearizable-messages.ts";
 import { keyOf, scanWholePartition } from "./partition-keys.ts";
 
-export interface LinearizableUpkeepParts {
-  readonly self: NodeId;
-  readonly clock: Clock;
-  readonly timers: Timers;
-  readonly cluster: Pick<Cluster, "hasRing" | "ring">;
-  readonly peers: Pick<Peers, "call" | "isUp">;
-  readonly store: NodeStore;
+export interface LinearizableUpkeepParts
+  extends Pick<Core, "self" | "clock" | "timers" | "cluster" | "peers" | "store"> {
   readonly linearizableKeyService: LinearizableKeyService;
   readonly linearizableReplicas: Pick<LinearizableReplicas, "requestEpoch">;
   readonly linearizableComparison: Pick<LinearizableComparison, "compareKeys" | "onRing">;

@@ -2,17 +2,14 @@ import { compareBytes, type NodeId, type RowKey, toHex } from "@coterie/core";
 import type { RingView } from "@coterie/hash-ring";
 import type { Layout } from "@coterie/hash-ring/internal";
 import { LINEARIZABLE_RULES } from "@coterie/shard-engine";
+import type { ScanLinearizableKeys } from "@coterie/wire";
 import { create, type ScanLinearizableKeysResult, ScanLinearizableKeysSchema } from "@coterie/wire";
 import type { Obstacle } from "../background/obstacle.ts";
-import type { Peers } from "../cluster/peers.ts";
-import { type AskInEpochParts, askInEpoch, unlessRefused } from "../ring/installed/ask-in-epoch.ts";
-import type { LinearizableKeyService } from "./linearizable-key-service.ts";
+import type { Core } from "../core/core.ts";
+import type { AskInEpochParts } from "../ring/installed/ask-in-epoch.ts";
+import { askInEpoch } from "../ring/installed/ask-in-epoch.ts";
 
-export interface ListAtHomeParts extends AskInEpochParts {
-  readonly self: NodeId;
-  readonly peers: Pick<Peers, "call" | "rank">;
-  readonly linearizableKeyService: Pick<LinearizableKeyService, "scan">;
-}
+export type ListAtHomeParts = Pick<Core, "peers" | "ringGossip">;
 
 interface HomePage {
   readonly rows: readonly { readonly row: RowKey }[];
@@ -32,7 +29,7 @@ export async function listAtHome(
   partition: number,
   from: Uint8Array = new Uint8Array(),
 ): Promise<HomePage | Obstacle> {
-  const { self, peers, linearizableKeyService } = parts;
+  const { peers } = parts;
   const { epoch } = ring.record;
   const scan = create(ScanLinearizableKeysSchema, {
     epoch,
@@ -42,23 +39,10 @@ export async function listAtHome(
     from,
     ballots: true,
   });
-  const unasked = [...peers.rank(ring.atHome(home).readGroups(partition, n)[0]!)];
-  const required = LINEARIZABLE_RULES.sourcesNeeded(unasked, n);
-  const pages: ScanLinearizableKeysResult[] = [];
-  const obstacles: Obstacle[] = [];
-  const ask = async (node: NodeId): Promise<void> => {
-    const asked =
-      node === self
-        ? unlessRefused(await linearizableKeyService.scan(scan))
-        : await askInEpoch(parts, node, "scanLinearizableKeys", scan, CALL_TIMEOUT_MS);
-    if (asked.type === "answer") pages.push(asked.value);
-    else obstacles.push(`${node}: ${asked.reason}`);
-  };
-  while (pages.length < required) {
-    if (pages.length + unasked.length < required)
-      return `too few replicas of the home "${home}" answer (${obstacles.join("; ")})`;
-    await Promise.all(unasked.splice(0, required - pages.length).map(ask));
-  }
+  const primaries = peers.rank(ring.atHome(home).readGroups(partition, n)[0]!);
+  const required = LINEARIZABLE_RULES.sourcesNeeded(primaries, n);
+  const { pages, obstacle } = await scanReplicas(parts, scan, primaries, required, CALL_TIMEOUT_MS);
+  if (obstacle !== undefined) return `too few replicas of the home "${home}" answer (${obstacle})`;
   // Behind the end of the shortest page, keys may be missing.
   const [next] = pages
     .map((page) => page.next)
@@ -69,4 +53,25 @@ export async function listAtHome(
     .filter(({ row }) => !next || compareBytes(row, next) < 0);
   const rows = [...new Map(keys.map((key) => [toHex(key.row), key])).values()];
   return { rows: rows.sort((a, b) => compareBytes(a.row, b.row)), next };
+}
+
+/** Asks replicas for the same page, in their order, until `required` have answered. `obstacle` is set if fewer have. */
+export async function scanReplicas(
+  parts: AskInEpochParts,
+  scan: ScanLinearizableKeys,
+  replicas: readonly NodeId[],
+  required: number,
+  timeoutMs: number,
+): Promise<{ pages: ScanLinearizableKeysResult[]; obstacle?: Obstacle }> {
+  const unasked = [...replicas];
+  const pages: ScanLinearizableKeysResult[] = [];
+  const obstacles: Obstacle[] = [];
+  const ask = async (node: NodeId): Promise<void> => {
+    const asked = await askInEpoch(parts, node, "scanLinearizableKeys", scan, timeoutMs);
+    if (asked.type === "answer") pages.push(asked.value);
+    else obstacles.push(`${node}: ${asked.reason}`);
+  };
+  while (pages.length < required && unasked.length > 0)
+    await Promise.all(unasked.splice(0, required - pages.length).map(ask));
+  return pages.length < required ? { pages, obstacle: obstacles.join("; ") } : { pages };
 }

@@ -1,5 +1,5 @@
 import { create } from "@bufbuild/protobuf";
-import { bytesEqual, type Clock, type Timers, toHex } from "@coterie/core";
+import { bytesEqual, toHex } from "@coterie/core";
 import { SessionServer } from "@coterie/peer-session";
 import {
   type ClientCall,
@@ -16,14 +16,13 @@ import {
 } from "@coterie/wire";
 import { isLongPoll } from "@coterie/wire/internal";
 import type { Cluster } from "../cluster/cluster.ts";
+import type { Core } from "../core/core.ts";
 import { failure, isFailure } from "../wire/failure.ts";
 import { type ServingNode, serveOperation } from "./operations.ts";
 
-export interface ClientSessionsParts extends ServingNode {
-  readonly clock: Clock;
-  readonly timers: Timers;
-  readonly cluster: Cluster;
-  readonly startId: Uint8Array;
+export interface ClientSessionsParts
+  extends ServingNode,
+    Pick<Core, "clock" | "timers" | "cluster" | "startId"> {
   readonly onFault: (error: unknown, doing: string) => void;
 }
 

@@ -24,23 +24,17 @@ import {
   inGeneration,
   sameDefinition,
 } from "../buckets/bucket-definition.ts";
-import type { BucketFinder } from "../buckets/bucket-finder.ts";
-import type { Buckets } from "../buckets/buckets.ts";
 import { describeBucket } from "../buckets/feed-of-bucket.ts";
 import { whyNotFinalized } from "../cluster/feature-levels.ts";
-import type { NodeReadiness } from "../cluster/node-readiness.ts";
+import type { Core } from "../core/core.ts";
 import { type SetFeedParts, setFeed, unchangedFeed } from "../feed/set-feed.ts";
 import type { LinearizableBuckets } from "../linearizable/linearizable-buckets.ts";
 import { bucketToWire, droppedBucket, whyInvalidBucketName } from "../wire/bucket.ts";
 import { type Failure, failure, isFailure } from "../wire/failure.ts";
 
-export interface BucketOperationsParts extends SetFeedParts {
-  readonly readiness: Pick<NodeReadiness, "whyNotReady">;
-  readonly buckets: Pick<
-    Buckets,
-    "entries" | "getKnown" | "generationOf" | "isDroppedName" | "storeDrop" | "publish"
-  >;
-  readonly bucketFinder: Pick<BucketFinder, "refresh" | "refreshRing">;
+export interface BucketOperationsParts
+  extends SetFeedParts,
+    Pick<Core, "readiness" | "buckets" | "bucketFinder"> {
   readonly linearizableBuckets: Pick<LinearizableBuckets, "drop" | "get" | "list">;
   /** The other members that may serve clients. */
   readonly living: () => readonly NodeId[];

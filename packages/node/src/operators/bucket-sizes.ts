@@ -1,5 +1,5 @@
 import { create } from "@bufbuild/protobuf";
-import { type NodeId, sleep, type Timers } from "@coterie/core";
+import type { NodeId } from "@coterie/core";
 import { type Bucket, BucketMode, Error_Code } from "@coterie/wire";
 import {
   type BucketSize,
@@ -9,18 +9,11 @@ import {
   CountBucketsSchema,
 } from "@coterie/wire/internal";
 import { askPeer } from "../cluster/ask-peer.ts";
-import type { Cluster } from "../cluster/cluster.ts";
-import type { Peers } from "../cluster/peers.ts";
+import type { Core } from "../core/core.ts";
 import type { NodeStore } from "../storage/node-store.ts";
-import { type Failure, failure, isFailure } from "../wire/failure.ts";
+import { type Failure, failure } from "../wire/failure.ts";
 
-export interface BucketSizesParts {
-  readonly self: NodeId;
-  readonly cluster: Cluster;
-  readonly peers: Peers;
-  readonly store: NodeStore;
-  readonly timers: Timers;
-}
+export type BucketSizesParts = Pick<Core, "cluster" | "peers">;
 
 const ASK_TIMEOUT_MS = 1_000;
 
@@ -88,20 +81,11 @@ export async function bucketSizes(
 
 /** Undefined if the node is down or slow, or if its release does not count. */
 async function ask(
-  { self, peers, store, timers }: BucketSizesParts,
+  { peers }: BucketSizesParts,
   id: NodeId,
 ): Promise<CountBucketsResult | undefined> {
-  if (id === self) {
-    const own = await Promise.race([countBuckets(store), sleep(timers, ASK_TIMEOUT_MS)]);
-    return own && !isFailure(own) ? own : undefined;
-  }
-  const asked = await askPeer(
-    peers,
-    id,
-    "countBuckets",
-    create(CountBucketsSchema),
-    ASK_TIMEOUT_MS,
-  );
+  const call = create(CountBucketsSchema);
+  const asked = await askPeer(peers, id, "countBuckets", call, ASK_TIMEOUT_MS);
   return asked.type === "answer" ? asked.value : undefined;
 }
 

@@ -15,20 +15,11 @@ import {
 import { rowOf } from "../buckets/bucket-of-row.ts";
 import { describeBucket } from "../buckets/feed-of-bucket.ts";
 import { askPeer } from "../cluster/ask-peer.ts";
-import type { Cluster } from "../cluster/cluster.ts";
-import type { Peers } from "../cluster/peers.ts";
-import type { CollectionLeader } from "../collection/collection-leader.ts";
-import type { NodeStore } from "../storage/node-store.ts";
+import type { Core } from "../core/core.ts";
 import { failure } from "../wire/failure.ts";
 import { encodingToWire } from "../wire/request-checks.ts";
 
-export interface ExplainKeyParts {
-  readonly self: NodeId;
-  readonly cluster: Cluster;
-  readonly peers: Peers;
-  readonly store: NodeStore;
-  readonly collectionLeader: CollectionLeader;
-}
+export type ExplainKeyParts = Pick<Core, "cluster" | "peers">;
 
 /** How long each replica may take to answer. */
 const ASK_TIMEOUT_MS = 1_000;
@@ -52,23 +43,11 @@ export async function explainKey(
     bucket: describeBucket(parts.cluster, bucket),
     preferenceList: [...ring.ownersRing(bucket.n).preferenceList(partition)],
     primaryCount: ring.ownersRing(bucket.n).primaries(partition).length,
-    replicas: await Promise.all(primaries.map((id) => viewOf(parts, id, row, bucket))),
+    replicas: await Promise.all(primaries.map((id) => viewOf(parts, id, row))),
   });
 }
 
-async function viewOf(
-  { self, store, cluster, peers, collectionLeader }: ExplainKeyParts,
-  id: NodeId,
-  row: RowKey,
-  bucket: Bucket,
-): Promise<ReplicaView> {
-  if (id === self) {
-    const { epoch } = cluster.ring.record;
-    const result = await store.read({ epoch, row, bucket, want: "versions" });
-    if (result.type === "refused") return unseen(id, result.detail);
-    const keptBecause = collectionLeader.explain(row, bucket.n, result.versions) ?? "";
-    return { ...replicaView(id, result.versions, result.recovering), keptBecause };
-  }
+async function viewOf({ peers }: ExplainKeyParts, id: NodeId, row: RowKey): Promise<ReplicaView> {
   const request = create(ExplainRowSchema, { row });
   const asked = await askPeer(peers, id, "explain", request, ASK_TIMEOUT_MS);
   if (asked.type !== "answer") return unseen(id, asked.reason);

@@ -1,18 +1,29 @@
+import { assert } from "@coterie/core";
 import { VirtualTime } from "@coterie/core/testing";
+import type { LogLevelCall } from "@coterie/wire";
+import { create, PeerReplySchema } from "@coterie/wire";
 import { expect, test } from "vitest";
+import { isFailure } from "../wire/failure.ts";
 import { LogLevels, type LogLevelsParts } from "./log-levels.ts";
 
 function scene(level = "info") {
   const time = new VirtualTime();
   const log = { level };
-  const levels = new LogLevels({
+  const levels: LogLevels = new LogLevels({
     self: "n1",
     clock: time,
     timers: time,
     log,
     cluster: { hasRing: false } as LogLevelsParts["cluster"],
     membership: { others: [] },
-    peers: { call: async () => ({ type: "notSent", reason: "there are no peers" }) },
+    peers: {
+      call: async (_, asked) => {
+        const value = levels.answer(asked.value as LogLevelCall);
+        assert(!isFailure(value), "the node has a log");
+        const reply = create(PeerReplySchema, { body: { case: "logLevel", value } });
+        return { type: "reply", reply, latencyMs: 0 };
+      },
+    },
   });
   const set = (changed: string, forMs = 0, nodes: string[] = []) =>
     levels.set({ $typeName: "coterie.v1.SetLogLevelRequest", level: changed, forMs, nodes });

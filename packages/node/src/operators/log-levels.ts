@@ -1,5 +1,5 @@
 import { create } from "@bufbuild/protobuf";
-import type { Clock, NodeId, Timer, Timers } from "@coterie/core";
+import type { NodeId, Timer } from "@coterie/core";
 import {
   Error_Code,
   type LogLevelCall,
@@ -14,16 +14,14 @@ import { askPeer } from "../cluster/ask-peer.ts";
 import type { Cluster } from "../cluster/cluster.ts";
 import type { Membership } from "../cluster/membership.ts";
 import type { Peers } from "../cluster/peers.ts";
+import type { Core } from "../core/core.ts";
 import type { LogLevelPort } from "../node-ports.ts";
 import { type Failure, failure } from "../wire/failure.ts";
 
-export interface LogLevelsParts {
-  readonly self: NodeId;
+export interface LogLevelsParts extends Pick<Core, "self" | "clock" | "timers"> {
   readonly cluster: Pick<Cluster, "hasRing" | "ring">;
   readonly membership: Pick<Membership, "others">;
   readonly peers: Pick<Peers, "call">;
-  readonly clock: Clock;
-  readonly timers: Timers;
   readonly log: LogLevelPort | undefined;
 }
 
@@ -89,16 +87,11 @@ export class LogLevels {
   }
 
   async #tell(id: NodeId, call: LogLevelCall): Promise<NodeLogLevel> {
-    const { self, peers } = this.#parts;
-    const refused = (error: Failure): NodeLogLevel =>
-      create(NodeLogLevelSchema, { nodeId: id, error });
-    if (id === self) {
-      const answer = this.answer(call);
-      return answer.$typeName === "coterie.v1.Error" ? refused(answer) : answer;
-    }
-    const asked = await askPeer(peers, id, "logLevel", call, ASK_TIMEOUT_MS);
+    const asked = await askPeer(this.#parts.peers, id, "logLevel", call, ASK_TIMEOUT_MS);
     if (asked.type === "answer") return asked.value;
-    return refused(failure(Error_Code.UNAVAILABLE, asked.reason));
+    const error =
+      asked.type === "error" ? asked.value : failure(Error_Code.UNAVAILABLE, asked.reason);
+    return create(NodeLogLevelSchema, { nodeId: id, error });
   }
 
   /** All owners and members. Before there is a cluster, this node alone. */

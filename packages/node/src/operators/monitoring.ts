@@ -1,20 +1,15 @@
-import type { Clock, NodeId } from "@coterie/core";
 import type { RingRecord } from "@coterie/hash-ring";
 import { copyProgress } from "@coterie/rebalance";
 import type { ShardStats } from "@coterie/shard-engine";
 import type { MemberState } from "@coterie/swim";
 import type { RegionLag } from "@coterie/wire/internal";
 import { lastBackupMs } from "../backup/cluster-backup.ts";
-import type { Cluster } from "../cluster/cluster.ts";
-import type { Membership } from "../cluster/membership.ts";
-import type { NodeReadiness } from "../cluster/node-readiness.ts";
-import type { Peers } from "../cluster/peers.ts";
 import type { CollectionLeader } from "../collection/collection-leader.ts";
 import type { TombstoneWait } from "../collection/collection-status.ts";
+import type { Core } from "../core/core.ts";
 import type { Handoff } from "../hints/handoff.ts";
 import type { ReplicaComparison } from "../repair/replica-comparison.ts";
 import type { RingChangeReporter } from "../ring-changes/ring-change-reporter.ts";
-import type { NodeStore } from "../storage/node-store.ts";
 
 /** What is wrong with a degraded node. A disk that is only slow counts as `slow`. */
 export type Trouble = "disk" | "clock" | "slow";
@@ -83,18 +78,20 @@ export interface StorageCondition {
     | undefined;
 }
 
-export interface MonitoringParts {
-  readonly self: NodeId;
-  readonly clock: Clock;
-  readonly store: NodeStore;
-  readonly cluster: Cluster;
-  readonly readiness: Pick<NodeReadiness, "whyNotReady">;
-  readonly membership: Membership;
-  readonly peers: Peers;
+export interface MonitoringParts
+  extends Pick<
+    Core,
+    | "self"
+    | "clock"
+    | "store"
+    | "cluster"
+    | "readiness"
+    | "membership"
+    | "peers"
+    | "comparisonIntervalMs"
+  > {
   readonly handoff: Handoff;
   readonly replicaComparison: ReplicaComparison;
-  /** In this time, every partition is compared with all its replicas. */
-  readonly comparisonIntervalMs: number;
   readonly collectionLeader: CollectionLeader;
   readonly changeReporter: RingChangeReporter;
   readonly troubles: () => NodeCondition["troubles"];

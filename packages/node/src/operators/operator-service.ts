@@ -53,20 +53,14 @@ import {
   RevokeCertificateResponseSchema,
 } from "@coterie/wire/internal";
 import { isRevocation } from "../access/revocations.ts";
-import type { Users } from "../access/users.ts";
 import type { ClusterBackup } from "../backup/cluster-backup.ts";
 import { REPLICAS_MAX } from "../buckets/bucket-definition.ts";
-import type { BucketFinder } from "../buckets/bucket-finder.ts";
 import type { Buckets } from "../buckets/buckets.ts";
 import { describeBucket } from "../buckets/feed-of-bucket.ts";
 import { askPeer } from "../cluster/ask-peer.ts";
-import type { Cluster } from "../cluster/cluster.ts";
 import { whyNotFinalized } from "../cluster/feature-levels.ts";
-import type { KnownProcesses } from "../cluster/known-processes.ts";
-import type { Membership } from "../cluster/membership.ts";
-import type { NodeReadiness } from "../cluster/node-readiness.ts";
-import type { Peers } from "../cluster/peers.ts";
 import type { CollectionLeader } from "../collection/collection-leader.ts";
+import type { Core } from "../core/core.ts";
 import type { Handoff } from "../hints/handoff.ts";
 import {
   type ExplainLinearizableKeyParts,
@@ -74,11 +68,7 @@ import {
 } from "../linearizable/explain-linearizable-key.ts";
 import type { LinearizableBuckets } from "../linearizable/linearizable-buckets.ts";
 import type { NodePorts } from "../node-ports.ts";
-import type { RingGossip } from "../ring/installed/ring-gossip.ts";
-import type { ClusterRingRegister } from "../ring/register/cluster-ring-register.ts";
-import type { RingReportPoller } from "../ring-changes/ring-report-poller.ts";
 import type { NodeStart } from "../start/node-start.ts";
-import type { NodeStore } from "../storage/node-store.ts";
 import { bucketToWire, droppedBucket } from "../wire/bucket.ts";
 import { type Failure, failure } from "../wire/failure.ts";
 import { whyInvalidKey, whyNoGroups } from "../wire/request-checks.ts";
@@ -96,24 +86,28 @@ import { UpgradeOperations } from "./upgrade-operations.ts";
 export interface OperatorServiceParts
   extends ExplainLinearizableKeyParts,
     BucketSizesParts,
-    TopParts {
-  readonly self: NodeId;
-  readonly cluster: Cluster;
-  readonly processes: Pick<KnownProcesses, "protocolWith">;
-  readonly readiness: Pick<NodeReadiness, "whyNotReady">;
-  readonly buckets: Buckets;
-  readonly bucketFinder: Pick<BucketFinder, "define" | "refresh" | "refreshRing">;
+    TopParts,
+    Pick<
+      Core,
+      | "timers"
+      | "self"
+      | "cluster"
+      | "processes"
+      | "readiness"
+      | "buckets"
+      | "bucketFinder"
+      | "users"
+      | "peers"
+      | "membership"
+      | "store"
+      | "ringGossip"
+      | "ringRegister"
+      | "reportPoller"
+    > {
   readonly linearizableBuckets: Pick<LinearizableBuckets, "define" | "drop" | "get" | "list">;
   readonly defaultN: number;
-  readonly users: Users;
-  readonly peers: Peers;
-  readonly membership: Membership;
-  readonly store: NodeStore;
   readonly reporter: NodeReporter;
   readonly handoff: Handoff;
-  readonly ringGossip: Pick<RingGossip, "agreeWith">;
-  readonly ringRegister: ClusterRingRegister;
-  readonly reportPoller: RingReportPoller;
   readonly collectionLeader: CollectionLeader;
   readonly backUp: NodePorts["backUp"];
   readonly clusterBackup: ClusterBackup;
@@ -442,13 +436,6 @@ export class OperatorService {
   }
 
   async #hintCountOf(nodeId: NodeId): Promise<HintCount> {
-    const { self, store } = this.#parts;
-    if (nodeId === self) {
-      const shards = await store.stats();
-      const hints = shards.reduce((sum, shard) => sum + shard.hints, 0);
-      const bytes = shards.reduce((sum, shard) => sum + shard.hintBytes, 0);
-      return create(HintCountSchema, { nodeId, hints, bytes });
-    }
     const facts = await this.#ask(nodeId, ASK_TIMEOUT_MS);
     const silence = typeof facts === "string" ? facts : "its disk does not answer";
     if (typeof facts === "string" || facts.report.diskSilent) {

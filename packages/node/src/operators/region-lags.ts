@@ -1,14 +1,11 @@
 import { create } from "@bufbuild/protobuf";
-import { type Clock, type NodeId, nodeIdsIn } from "@coterie/core";
+import { nodeIdsIn } from "@coterie/core";
 import { type RegionLag, RegionLagSchema } from "@coterie/wire/internal";
-import type { Cluster } from "../cluster/cluster.ts";
+import type { Core } from "../core/core.ts";
 import type { Handoff } from "../hints/handoff.ts";
 import type { RegionComparison } from "../repair/region-comparison.ts";
 
-export interface RegionLagsParts {
-  readonly self: NodeId;
-  readonly clock: Pick<Clock, "nowMs">;
-  readonly cluster: Cluster;
+export interface RegionLagsParts extends Pick<Core, "self" | "clock" | "cluster"> {
   readonly handoff: Pick<Handoff, "waiting">;
   readonly regionComparison: Pick<RegionComparison, "ageMs">;
 }

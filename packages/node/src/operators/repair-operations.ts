@@ -14,21 +14,14 @@ import {
   RepairStateSchema,
   type RepairRequest as WireRepairRequest,
 } from "@coterie/wire";
-import type { Buckets } from "../buckets/buckets.ts";
 import { askPeer } from "../cluster/ask-peer.ts";
-import type { Cluster } from "../cluster/cluster.ts";
-import type { NodeReadiness } from "../cluster/node-readiness.ts";
-import type { Peers } from "../cluster/peers.ts";
+import type { Core } from "../core/core.ts";
 import type { ReplicaComparison } from "../repair/replica-comparison.ts";
 import type { ReplicaRecovery } from "../repair/replica-recovery.ts";
 import { type Failure, failure } from "../wire/failure.ts";
 
-export interface RepairOperationsParts {
-  readonly self: NodeId;
-  readonly cluster: Cluster;
-  readonly readiness: Pick<NodeReadiness, "whyNotReady">;
-  readonly buckets: Buckets;
-  readonly peers: Peers;
+export interface RepairOperationsParts
+  extends Pick<Core, "self" | "cluster" | "readiness" | "buckets" | "peers"> {
   readonly replicaComparison: Pick<ReplicaComparison, "begin" | "asked">;
   readonly recovery: Pick<ReplicaRecovery, "acceptLoss">;
 }
@@ -102,9 +95,7 @@ export class RepairOperations {
   }
 
   async #tell(id: NodeId, call: RepairCall): Promise<RepairState> {
-    const { self, peers } = this.#parts;
-    if (id === self) return this.answer(call);
-    const asked = await askPeer(peers, id, "repair", call, ASK_TIMEOUT_MS);
+    const asked = await askPeer(this.#parts.peers, id, "repair", call, ASK_TIMEOUT_MS);
     if (asked.type === "answer") return asked.value;
     const error = failure(Error_Code.UNAVAILABLE, asked.reason);
     return create(RepairStateSchema, { nodeId: id, error });

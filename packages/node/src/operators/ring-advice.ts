@@ -5,19 +5,13 @@ import type { RingReports } from "@coterie/rebalance";
 import { wayOut } from "@coterie/rebalance/internal";
 import { type NodeStatus, type RingAdvice, RingAdviceSchema } from "@coterie/wire/internal";
 import { replicationFactorsOf } from "../buckets/bucket-rules.ts";
-import type { Buckets } from "../buckets/buckets.ts";
-import type { Cluster } from "../cluster/cluster.ts";
-import type { Peers } from "../cluster/peers.ts";
-import type { ClusterRingRegister } from "../ring/register/cluster-ring-register.ts";
+import type { Core } from "../core/core.ts";
 import { bucketsAtRisk } from "./buckets-at-risk.ts";
 
-export interface RingAdviceParts {
-  readonly cluster: Cluster;
-  readonly buckets: Buckets;
+export interface RingAdviceParts
+  extends Pick<Core, "cluster" | "buckets" | "peers" | "ringRegister"> {
   /** N of new buckets that name none. */
   readonly defaultN: number;
-  readonly peers: Pick<Peers, "isUp">;
-  readonly ringRegister: ClusterRingRegister;
 }
 
 /** What the operator can do about lost owners and lost disks, and what that may cost. Undefined if all is well. */

@@ -1,5 +1,5 @@
 import { create } from "@bufbuild/protobuf";
-import { isNodeId, type NodeId, sleep, type Timers } from "@coterie/core";
+import { isNodeId, type NodeId, sleep } from "@coterie/core";
 import { type RingRecord, RingView } from "@coterie/hash-ring";
 import { ownersIn } from "@coterie/hash-ring/internal";
 import {
@@ -43,18 +43,13 @@ import {
 } from "@coterie/wire";
 import { type RegionChange, RegionChangeSchema } from "@coterie/wire/internal";
 import { linearizableQuorumRules, replicationFactorsOf, rulesOf } from "../buckets/bucket-rules.ts";
-import type { Membership } from "../cluster/membership.ts";
-import type { NodeReadiness } from "../cluster/node-readiness.ts";
-import type { RingReportPoller } from "../ring-changes/ring-report-poller.ts";
+import type { Core } from "../core/core.ts";
 import { type Failure, failure, isFailure } from "../wire/failure.ts";
 import { type RingAdviceParts, ringAdvice } from "./ring-advice.ts";
 
-export interface RingOperationsParts extends RingAdviceParts {
-  readonly self: NodeId;
-  readonly timers: Timers;
-  readonly readiness: Pick<NodeReadiness, "whyNotReady">;
-  readonly membership: Membership;
-  readonly reportPoller: Pick<RingReportPoller, "poll">;
+export interface RingOperationsParts
+  extends RingAdviceParts,
+    Pick<Core, "self" | "timers" | "readiness" | "membership" | "reportPoller"> {
   /** Used to estimate how much each node holds. */
   readonly status: () => Promise<GetStatusResponse | Failure>;
 }

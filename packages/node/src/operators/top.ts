@@ -14,13 +14,10 @@ import {
   type Traffic,
 } from "@coterie/wire/internal";
 import { askPeer } from "../cluster/ask-peer.ts";
-import type { Peers } from "../cluster/peers.ts";
+import type { Core } from "../core/core.ts";
 import type { TrafficCounter } from "../observation/traffic-counter.ts";
-import { isFailure } from "../wire/failure.ts";
 
-export interface TopParts {
-  readonly self: NodeId;
-  readonly peers: Peers;
+export interface TopParts extends Pick<Core, "peers"> {
   readonly traffic: TrafficCounter;
 }
 
@@ -58,14 +55,10 @@ export async function top(
 
 /** The counts of a node, or why there are none. */
 async function ask(
-  { self, peers, traffic }: TopParts,
+  { peers }: TopParts,
   id: NodeId,
   period: number,
 ): Promise<ReadTrafficResult | string> {
-  if (id === self) {
-    const own = traffic.report(period);
-    return isFailure(own) ? own.message : own;
-  }
   const call = create(ReadTrafficSchema, { period });
   const asked = await askPeer(peers, id, "traffic", call, ASK_TIMEOUT_MS);
   if (asked.type === "answer") return asked.value;

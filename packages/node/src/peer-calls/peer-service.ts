@@ -1,114 +1,31 @@
-import { create } from "@bufbuild/protobuf";
-import type { Rejection } from "@coterie/peer-session";
+import type { CallResult, Rejection } from "@coterie/peer-session";
 import {
   Error_Code,
   type LinearizableCall,
   type LinearizableResult,
   type MergeRow,
-  NodeReportSchema,
   type PeerCall,
   type PeerReply,
-  RegisterReplySchema,
-  SwimReceivedSchema,
 } from "@coterie/wire";
-import type { Users } from "../access/users.ts";
-import type { Buckets } from "../buckets/buckets.ts";
-import type { Membership } from "../cluster/membership.ts";
-import type { CollectionParticipant } from "../collection/collection-participant.ts";
-import { readJournals } from "../feed/ask-journals.ts";
+import { withinTime } from "../background/within-time.ts";
+import type { Core } from "../core/core.ts";
+import type { Answerers, DirectKind } from "../core/feature.ts";
 import type { LinearizableKeyService } from "../linearizable/linearizable-key-service.ts";
-import type { SpanName, Spans } from "../observation/spans.ts";
-import type { TrafficCounter } from "../observation/traffic-counter.ts";
+import { faultEvent } from "../node-event.ts";
+import type { SpanName } from "../observation/spans.ts";
 import { isForwarded } from "../operations/operations.ts";
-import { countBuckets } from "../operators/bucket-sizes.ts";
-import type { LogLevels } from "../operators/log-levels.ts";
-import type { NodeReporter } from "../operators/node-reporter.ts";
-import type { RepairOperations } from "../operators/repair-operations.ts";
-import type { PartitionService } from "../replicas/partition-service.ts";
-import type { RowService } from "../replicas/row-service.ts";
-import type { ClientService } from "../requests/client-service.ts";
-import type { InstalledRing } from "../ring/installed/installed-ring.ts";
-import type { RingGossip } from "../ring/installed/ring-gossip.ts";
-import type { RingChangeReporter } from "../ring-changes/ring-change-reporter.ts";
-import type { AdmissionService } from "../start/admission-service.ts";
-import type { NodeStore } from "../storage/node-store.ts";
-import type { RingRegisterAcceptor } from "../storage/ring-register-acceptor.ts";
+import type { RequestsFeature } from "../requests/wire-requests.ts";
+import { StoreFailure } from "../storage/store-failure.ts";
 import { eraFromWire } from "../wire/era.ts";
 import { type Failure, failure, isFailure } from "../wire/failure.ts";
-import type {
-  PeerAnswers,
-  PeerCallKind,
-  PeerRequests,
-  RequestKind,
-  RequestOf,
-} from "../wire/request-kinds.ts";
-import { reportToWire } from "../wire/ring-report.ts";
+import type { RequestKind, RequestOf } from "../wire/request-kinds.ts";
 
-export interface PeerServiceParts {
-  readonly buckets: Pick<Buckets, "exchange">;
-  readonly rowService: RowService;
+export interface PeerServiceParts
+  extends Pick<Core, "config" | "timers" | "installedRing" | "onEvent">,
+    Pick<RequestsFeature, "clients" | "rowService" | "spans"> {
   readonly linearizableKeyService: LinearizableKeyService;
-  readonly users: Pick<Users, "exchange">;
-  readonly clients: ClientService;
-  readonly collectionParticipant: Pick<CollectionParticipant, "answer">;
-  readonly installedRing: Pick<InstalledRing, "ring">;
-  readonly ringGossip: Pick<RingGossip, "exchange">;
-  readonly acceptor: RingRegisterAcceptor;
-  readonly changeReporter: RingChangeReporter;
-  readonly store: NodeStore;
-  readonly reporter: NodeReporter;
-  readonly partitionService: PartitionService;
-  readonly repairs: Pick<RepairOperations, "answer">;
-  readonly logLevels: Pick<LogLevels, "answer">;
-  readonly traffic: TrafficCounter;
-  readonly membership: Membership;
-  readonly admissionService: Pick<AdmissionService, "answer">;
-  readonly spans: Spans | undefined;
+  readonly answerers: Answerers;
 }
-
-type Answerer<Request, Answer> = (
-  parts: PeerServiceParts,
-  request: Request,
-  from: string,
-) => Answer | Failure | Promise<Answer | Failure>;
-
-/** The calls that go with every put and get. `PeerService` answers them itself, without a promise if it can. */
-type FrequentKind = "merge" | "read" | "linearizableKey";
-
-/** Who answers each call. Forwarded requests of clients are in the table of operations. */
-const ANSWERERS: {
-  readonly [Kind in Exclude<PeerCallKind, FrequentKind | RequestKind | "awaitChange">]: Answerer<
-    PeerRequests[Kind],
-    PeerAnswers[Kind]
-  >;
-} = {
-  swim: ({ membership }, { message }, from) => {
-    membership.receive(from, message);
-    return create(SwimReceivedSchema);
-  },
-  join: ({ admissionService }, request) => admissionService.answer(request),
-  buckets: ({ buckets }, theirs) => buckets.exchange(theirs),
-  users: ({ users }, theirs) => users.exchange(theirs),
-  ring: ({ ringGossip }, theirs) => ringGossip.exchange(theirs),
-  ringReport: async ({ changeReporter }) => reportToWire(await changeReporter.report()),
-  register: async ({ acceptor }, request) => {
-    const reply = await acceptor.answer(request);
-    return create(RegisterReplySchema, reply && { reply });
-  },
-  readRange: ({ rowService }, question) => rowService.readRange(question),
-  scan: ({ partitionService }, request) => partitionService.scan(request),
-  roots: ({ partitionService }, request) => partitionService.compareRoots(request),
-  leaves: ({ partitionService }, request) => partitionService.exchangeLeaves(request),
-  scanLinearizableKeys: (parts, request) => parts.linearizableKeyService.scan(request),
-  collection: ({ collectionParticipant }, request) => collectionParticipant.answer(request),
-  repair: ({ repairs }, request) => repairs.answer(request),
-  logLevel: ({ logLevels }, request) => logLevels.answer(request),
-  journal: ({ store }, request) => readJournals(store, request),
-  countBuckets: ({ store }) => countBuckets(store),
-  traffic: ({ traffic }, { period }) => traffic.report(period),
-  explain: ({ rowService }, { row }) => rowService.explain(row),
-  report: async ({ reporter }) => create(NodeReportSchema, await reporter.report()),
-};
 
 /** Calls that are about the ring and its partitions. Others may send them before this node has a ring. */
 const NEED_A_RING: readonly PeerCall["body"]["case"][] = [
@@ -156,6 +73,25 @@ export class PeerService {
     }
   }
 
+  /** Answers a call of this node to itself as a session would: within the timeout, and without rejecting. */
+  async answerSelf(body: PeerCall["body"], timeoutMs: number): Promise<CallResult<PeerReply>> {
+    const { config, timers, onEvent } = this.#parts;
+    const call: PeerCall = { $typeName: "coterie.v1.PeerCall", id: 0, timeoutMs, body };
+    const answer = async (): Promise<PeerReply> => {
+      try {
+        return await this.answer(call, config.address, this);
+      } catch (error) {
+        // `DiskWatch` reports a disk that fails.
+        if (!(error instanceof StoreFailure))
+          onEvent(faultEvent(`answering a call (${body.case})`, error));
+        return replyOf(call.id, "error", failure(Error_Code.INTERNAL, String(error)));
+      }
+    };
+    const [reply] = await withinTime(timers, timeoutMs, [answer()]);
+    if (reply === undefined) return { type: "lost", reason: `no answer within ${timeoutMs} ms` };
+    return { type: "reply", reply, latencyMs: 0 };
+  }
+
   #merge(merge: MergeRow, { id, timeoutMs }: PeerCall): Promise<PeerReply> {
     const { rowService } = this.#parts;
     return merge.relay === undefined
@@ -172,7 +108,7 @@ export class PeerService {
   }
 
   async #answerOther(
-    { case: kind, value }: Exclude<PeerCall["body"], { case: FrequentKind | "awaitChange" }>,
+    { case: kind, value }: Exclude<PeerCall["body"], { case: DirectKind }>,
     { era, asFallback = false, traceparent }: PeerCall,
     from: string,
   ): Promise<object> {
@@ -182,7 +118,7 @@ export class PeerService {
       return failure(Error_Code.INVALID, detail);
     }
     if (installedRing.ring === undefined && NEED_A_RING.includes(kind)) return withoutRing();
-    if (!isForwarded(kind)) return ANSWERERS[kind](this.#parts, value as never, from);
+    if (!isForwarded(kind)) return this.#parts.answerers[kind](value as never, from);
     const forwarded = { receivedInEra: era && eraFromWire(era), asFallback, traceparent };
     return clients.coordinateForwarded(kind, value as RequestOf<RequestKind>, forwarded);
   }

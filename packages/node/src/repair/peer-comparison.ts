@@ -24,7 +24,7 @@ import {
   MerkleTree,
   type TreeId,
 } from "@coterie/merkle-tree";
-import type { Bucket, Replicas } from "@coterie/quorum";
+import type { Bucket } from "@coterie/quorum";
 import type { ScannedRow } from "@coterie/shard-engine";
 import { causalityOf, type Era } from "@coterie/versions";
 import {
@@ -34,22 +34,23 @@ import {
   ScanRowsSchema,
 } from "@coterie/wire";
 import { bucketOfRow, isDroppedRow } from "../buckets/bucket-of-row.ts";
-import type { Buckets } from "../buckets/buckets.ts";
-import type { Cluster } from "../cluster/cluster.ts";
-import { type AskInEpochParts, askInEpoch } from "../ring/installed/ask-in-epoch.ts";
-import type { NodeStore } from "../storage/node-store.ts";
+import type { Core } from "../core/core.ts";
+import { askInEpoch } from "../ring/installed/ask-in-epoch.ts";
 import { eraFromWire } from "../wire/era.ts";
 import { bytesOfTokens, tokensOf } from "../wire/tokens.ts";
 
-export interface PeerComparisonParts extends AskInEpochParts {
-  readonly self: NodeId;
-  readonly clock: Clock;
-  readonly timers: Timers;
-  readonly store: NodeStore;
-  readonly cluster: Cluster;
-  readonly buckets: Buckets;
-  readonly replicas: Pick<Replicas, "read" | "merge">;
-}
+export type PeerComparisonParts = Pick<
+  Core,
+  | "peers"
+  | "ringGossip"
+  | "self"
+  | "clock"
+  | "timers"
+  | "store"
+  | "cluster"
+  | "buckets"
+  | "replicas"
+>;
 
 type SlicePorts = ReturnType<Required<ComparePorts>["slices"]>;
 

@@ -1,4 +1,4 @@
-import { type Clock, type NodeId, sleep, type Timers } from "@coterie/core";
+import { sleep, type Timers } from "@coterie/core";
 import { oldAndNewOwners } from "@coterie/hash-ring";
 import {
   type NewestRecord,
@@ -9,12 +9,11 @@ import {
 import { PassLoop } from "../background/pass-loop.ts";
 import type { Cluster } from "../cluster/cluster.ts";
 import type { Peers } from "../cluster/peers.ts";
+import type { Core } from "../core/core.ts";
 import type { InstalledRing } from "../ring/installed/installed-ring.ts";
 import type { NodeStore, RecoveringPartition } from "../storage/node-store.ts";
 
-export interface RecoveryEpochsParts {
-  readonly self: NodeId;
-  readonly clock: Clock;
+export interface RecoveryEpochsParts extends Pick<Core, "self" | "clock"> {
   readonly timers: Pick<Timers, "after">;
   readonly store: Pick<
     NodeStore,

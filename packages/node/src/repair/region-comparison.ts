@@ -6,30 +6,23 @@ import {
   compareReplicas,
   INTERVAL_MS,
 } from "@coterie/anti-entropy";
-import { type Clock, inLanes, type NodeId, type Timers } from "@coterie/core";
+import { inLanes, type NodeId } from "@coterie/core";
 import type { TreeId } from "@coterie/merkle-tree";
 import { PassLoop } from "../background/pass-loop.ts";
 import { replicationFactorsOf } from "../buckets/bucket-rules.ts";
-import type { Buckets } from "../buckets/buckets.ts";
-import type { Cluster } from "../cluster/cluster.ts";
-import type { NodeReadiness } from "../cluster/node-readiness.ts";
-import type { Peers } from "../cluster/peers.ts";
+import type { Core } from "../core/core.ts";
 import type { LinearizableComparison } from "../linearizable/linearizable-comparison.ts";
-import type { NodeEvent } from "../node-event.ts";
 
-export interface RegionComparisonParts extends Pick<AntiEntropyOptions, "intervalMs" | "settleMs"> {
-  readonly self: NodeId;
-  readonly clock: Clock;
-  readonly timers: Timers;
-  readonly cluster: Cluster;
-  readonly readiness: Pick<NodeReadiness, "whyNotReady">;
-  readonly buckets: Pick<Buckets, "list">;
-  readonly peers: Pick<Peers, "isUp">;
+export interface RegionComparisonParts
+  extends Pick<AntiEntropyOptions, "intervalMs" | "settleMs">,
+    Pick<
+      Core,
+      "self" | "clock" | "timers" | "cluster" | "readiness" | "buckets" | "peers" | "onEvent"
+    > {
   readonly peerComparison: ComparePorts;
   readonly linearizableComparison: Pick<LinearizableComparison, "list" | "compare">;
   /** Whether this node is slow. Then comparisons wait. */
   readonly isSlow: () => boolean;
-  readonly onEvent: (event: NodeEvent) => void;
 }
 
 /** How often a node looks whether a region is due. */

@@ -7,29 +7,23 @@ import {
   type Comparison,
   type RepairRequest,
 } from "@coterie/anti-entropy";
-import { inLanes, type NodeId, sleep, type Timers } from "@coterie/core";
+import { inLanes, type NodeId, sleep } from "@coterie/core";
 import { Error_Code, type RepairState, RepairStateSchema } from "@coterie/wire";
 import { replicationFactorsOf } from "../buckets/bucket-rules.ts";
-import type { Buckets } from "../buckets/buckets.ts";
-import type { Cluster } from "../cluster/cluster.ts";
+import type { Core } from "../core/core.ts";
 import type {
   KeyComparison,
   LinearizableComparison,
 } from "../linearizable/linearizable-comparison.ts";
-import type { NodeEvent } from "../node-event.ts";
 import { failure } from "../wire/failure.ts";
 
-export interface ReplicaComparisonParts {
-  readonly self: NodeId;
-  readonly timers: Timers;
-  readonly cluster: Cluster;
-  readonly buckets: Buckets;
+export interface ReplicaComparisonParts
+  extends Pick<Core, "self" | "timers" | "cluster" | "buckets" | "onEvent"> {
   readonly peerComparison: ComparePorts;
   readonly linearizableComparison: LinearizableComparison;
   readonly options: AntiEntropyOptions;
   /** Whether this node is slow. Then comparisons wait. */
   readonly isSlow: () => boolean;
-  readonly onEvent: (event: NodeEvent) => void;
 }
 
 /** What operators are told about the comparisons of this node. They call it repair. */

@@ -1,28 +1,31 @@
 import { type ComparePorts, Recovery, type SourceDemand } from "@coterie/anti-entropy";
-import type { Timers } from "@coterie/core";
 import { layoutsOf } from "@coterie/hash-ring/internal";
 import { countToOverlapEveryQuorum, type QuorumRules } from "@coterie/rebalance";
 import { rulesOf } from "../buckets/bucket-rules.ts";
-import type { Buckets } from "../buckets/buckets.ts";
-import type { Cluster } from "../cluster/cluster.ts";
-import type { Peers } from "../cluster/peers.ts";
 import { recoverySources } from "../cluster/recovery-sources.ts";
+import type { Core } from "../core/core.ts";
 import type { LinearizableCopier } from "../linearizable/linearizable-copier.ts";
-import type { NodeEvent } from "../node-event.ts";
-import type { EmptyPartitions } from "../replicas/empty-partitions.ts";
-import type { NodeStore, RecoveringPartition } from "../storage/node-store.ts";
+import type { RecoveringPartition } from "../storage/node-store.ts";
 import { StoreFailure } from "../storage/store-failure.ts";
-import { RecoveryEpochs, type RecoveryEpochsParts } from "./recovery-epochs.ts";
+import { RecoveryEpochs } from "./recovery-epochs.ts";
 import type { UnrecordedStart } from "./unrecorded-start.ts";
 
-export interface ReplicaRecoveryParts extends RecoveryEpochsParts {
-  readonly timers: Timers;
-  readonly store: NodeStore;
-  readonly cluster: Pick<Cluster, "ring" | "givenUp">;
-  readonly peers: Pick<Peers, "isUp" | "up">;
-  readonly buckets: Buckets;
+export interface ReplicaRecoveryParts
+  extends Pick<
+    Core,
+    | "self"
+    | "clock"
+    | "installedRing"
+    | "ringRegister"
+    | "timers"
+    | "store"
+    | "cluster"
+    | "peers"
+    | "buckets"
+    | "emptyPartitions"
+    | "onEvent"
+  > {
   readonly peerComparison: ComparePorts;
-  readonly emptyPartitions: Pick<EmptyPartitions, "at">;
   readonly linearizableCopier: Pick<LinearizableCopier, "recover">;
   readonly unrecordedStart: Pick<UnrecordedStart, "check">;
   /**
@@ -30,7 +33,6 @@ export interface ReplicaRecoveryParts extends RecoveryEpochsParts {
    * recovery.
    */
   readonly damagedMs: number;
-  readonly onEvent: (event: NodeEvent) => void;
 }
 
 /** How many buckets one event names. */

@@ -1,15 +1,9 @@
-import type { NodeId } from "@coterie/core";
-import type { InstalledRing } from "../ring/installed/installed-ring.ts";
-import type { NodeStore } from "../storage/node-store.ts";
+import type { Core } from "../core/core.ts";
 
 const WHY =
   "this node first started while the founder of its cluster was away: it takes writes when it reaches a majority of the owners that had started before";
 
-export interface UnrecordedStartParts {
-  readonly self: NodeId;
-  readonly store: Pick<NodeStore, "recoveringPartitions" | "writeGate">;
-  readonly installedRing: Pick<InstalledRing, "state">;
-}
+export type UnrecordedStartParts = Pick<Core, "self" | "store" | "installedRing">;
 
 /**
  * A first owner may start while the founder cannot be asked. If it then lost its disk before anybody has a record of

@@ -1,4 +1,4 @@
-import { type Random, randomBytes, type Timers } from "@coterie/core";
+import { randomBytes } from "@coterie/core";
 import {
   BucketMode,
   type DeleteRequest,
@@ -17,8 +17,8 @@ import {
   weighChanges,
 } from "@coterie/wire";
 import { partsLeftOut } from "../buckets/bucket-definition.ts";
-import type { Buckets } from "../buckets/buckets.ts";
 import { whyNotFinalized } from "../cluster/feature-levels.ts";
+import type { Core } from "../core/core.ts";
 import type { LinearizableBuckets } from "../linearizable/linearizable-buckets.ts";
 import type { LinearizableRequests } from "../linearizable/linearizable-requests.ts";
 import type { ListAtHomeParts } from "../linearizable/list-at-home.ts";
@@ -37,7 +37,6 @@ import { AnswerSizes } from "../overload/answer-sizes.ts";
 import { keySlotOf } from "../overload/key-slot.ts";
 import { LongPolls } from "../overload/long-polls.ts";
 import type { OverloadGate } from "../overload/overload-gate.ts";
-import type { NodeStore } from "../storage/node-store.ts";
 import { bucketToWire } from "../wire/bucket.ts";
 import { type Failure, failure } from "../wire/failure.ts";
 import { whyInvalidRequest, whyNotForOrdinaryKey } from "../wire/request-checks.ts";
@@ -69,17 +68,13 @@ import { Watches, type WatchesParts } from "./watches/watches.ts";
 
 export interface ClientServiceParts
   extends TargetResolverParts,
-    Omit<ListAtHomeParts, "peers">,
-    Pick<WatchesParts, "clockCheck" | "peers"> {
-  readonly random: Random;
-  readonly timers: Timers;
+    ListAtHomeParts,
+    WatchesParts,
+    Pick<Core, "self" | "random" | "timers" | "store" | "buckets" | "gate"> {
   readonly linearizableBuckets: LinearizableBuckets;
   readonly linearizableRequests: LinearizableRequests;
-  readonly store: NodeStore;
-  readonly buckets: Buckets;
   readonly router: RequestRouter;
   readonly dataTypeRequests: DataTypeRequests;
-  readonly gate: OverloadGate;
   readonly traffic: TrafficCounter;
   readonly limits: ClientLimits;
   /** How long a deleted key is remembered at least. */

@@ -1,5 +1,5 @@
 import { create } from "@bufbuild/protobuf";
-import { bytesEqual, type Clock, compareBytes, type RowKey } from "@coterie/core";
+import { bytesEqual, compareBytes, type RowKey } from "@coterie/core";
 import { parseRowKey, type Refused } from "@coterie/shard-engine";
 import {
   Error_Code,
@@ -8,12 +8,9 @@ import {
   ListKeysResponseSchema,
 } from "@coterie/wire";
 import type { BucketIdentity } from "../buckets/bucket-of-row.ts";
-import type { Buckets } from "../buckets/buckets.ts";
-import type { Cluster } from "../cluster/cluster.ts";
-import type { NodeReadiness } from "../cluster/node-readiness.ts";
+import type { Core } from "../core/core.ts";
 import type { LinearizableBuckets } from "../linearizable/linearizable-buckets.ts";
 import { type ListAtHomeParts, listAtHome } from "../linearizable/list-at-home.ts";
-import type { NodeStore } from "../storage/node-store.ts";
 import { droppedBucket } from "../wire/bucket.ts";
 import { type Failure, failure } from "../wire/failure.ts";
 
@@ -26,13 +23,10 @@ const FURTHER_MS = 50;
 const FURTHER_AWAY_MS = 500;
 const FURTHER_MAX = 256;
 
-export interface ListKeysParts extends ListAtHomeParts {
-  readonly cluster: Pick<Cluster, "ring">;
-  readonly readiness: Pick<NodeReadiness, "whyNotReady">;
-  readonly store: Pick<NodeStore, "scan" | "scanLinearizableKeys">;
+export interface ListKeysParts
+  extends ListAtHomeParts,
+    Pick<Core, "self" | "cluster" | "readiness" | "store" | "buckets" | "clock"> {
   readonly linearizableBuckets: Pick<LinearizableBuckets, "get">;
-  readonly buckets: Pick<Buckets, "generationOf" | "isDroppedName">;
-  readonly clock: Clock;
 }
 
 /**

@@ -1,4 +1,4 @@
-import type { Clock, RowKey } from "@coterie/core";
+import type { RowKey } from "@coterie/core";
 import type { LinearizableBucket } from "@coterie/hash-ring";
 import type { Bucket, LinearizableKey } from "@coterie/quorum";
 import type { Era } from "@coterie/versions";
@@ -12,15 +12,11 @@ import {
   type UpdateRequest,
 } from "@coterie/wire";
 import { partsLeftOut } from "../buckets/bucket-definition.ts";
-import type { BucketFinder } from "../buckets/bucket-finder.ts";
 import { type BucketIdentity, rowOf } from "../buckets/bucket-of-row.ts";
-import type { Buckets } from "../buckets/buckets.ts";
-import type { Cluster } from "../cluster/cluster.ts";
 import { whyNotFinalized } from "../cluster/feature-levels.ts";
-import type { NodeReadiness } from "../cluster/node-readiness.ts";
+import type { Core } from "../core/core.ts";
 import type { LinearizableBuckets } from "../linearizable/linearizable-buckets.ts";
 import type { Span } from "../observation/spans.ts";
-import type { NodeStore } from "../storage/node-store.ts";
 import { bucketToWire, droppedBucket } from "../wire/bucket.ts";
 import { type Failure, failure, isFailure } from "../wire/failure.ts";
 import {
@@ -40,13 +36,8 @@ import {
 import { absentAnswer } from "./absent-answer.ts";
 import { partitionUnder, type RequestTarget } from "./routing/routed-request.ts";
 
-export interface TargetResolverParts {
-  readonly clock: Clock;
-  readonly cluster: Cluster;
-  readonly readiness: Pick<NodeReadiness, "whyNotReady">;
-  readonly store: Pick<NodeStore, "eraOf">;
-  readonly buckets: Pick<Buckets, "get" | "getForClients" | "generationOf" | "isDroppedName">;
-  readonly bucketFinder: BucketFinder;
+export interface TargetResolverParts
+  extends Pick<Core, "clock" | "cluster" | "readiness" | "store" | "buckets" | "bucketFinder"> {
   readonly linearizableBuckets: Pick<LinearizableBuckets, "get">;
   /** Whether this node knows which collection rounds were closed. */
   readonly knowsEras: () => boolean;

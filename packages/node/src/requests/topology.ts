@@ -1,23 +1,16 @@
-import type { Clock } from "@coterie/core";
 import {
   create,
   Error_Code,
   type GetTopologyResponse,
   GetTopologyResponseSchema,
 } from "@coterie/wire";
-import type { Buckets } from "../buckets/buckets.ts";
 import { describeBucket } from "../buckets/feed-of-bucket.ts";
-import type { Cluster } from "../cluster/cluster.ts";
-import type { NodeReadiness } from "../cluster/node-readiness.ts";
 import { requestRegion, servingRegions } from "../cluster/request-region.ts";
+import type { Core } from "../core/core.ts";
 import type { LinearizableBuckets } from "../linearizable/linearizable-buckets.ts";
 import { type Failure, failure } from "../wire/failure.ts";
 
-export interface TopologyParts {
-  readonly clock: Pick<Clock, "nowMs">;
-  readonly cluster: Cluster;
-  readonly readiness: Pick<NodeReadiness, "whyNotReady">;
-  readonly buckets: Pick<Buckets, "listForClients">;
+export interface TopologyParts extends Pick<Core, "clock" | "cluster" | "readiness" | "buckets"> {
   readonly linearizableBuckets: Pick<LinearizableBuckets, "list">;
   readonly collectGraceMs: number;
 }

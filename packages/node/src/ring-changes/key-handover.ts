@@ -3,17 +3,12 @@ import type { RingView } from "@coterie/hash-ring";
 import { type Layout, layoutsOf } from "@coterie/hash-ring/internal";
 import type { HandoverReport, Side } from "@coterie/rebalance/internal";
 import { LINEARIZABLE_RULES } from "@coterie/shard-engine";
-import type { Cluster } from "../cluster/cluster.ts";
-import type { Peers } from "../cluster/peers.ts";
+import type { Core } from "../core/core.ts";
 import type { LinearizableCopier } from "../linearizable/linearizable-copier.ts";
 import { scanWholePartition } from "../linearizable/partition-keys.ts";
-import type { NodeStore } from "../storage/node-store.ts";
 import { StoreFailure } from "../storage/store-failure.ts";
 
-export interface KeyHandoverParts {
-  readonly cluster: Pick<Cluster, "self" | "ring" | "givenUp">;
-  readonly peers: Pick<Peers, "isUp">;
-  readonly store: NodeStore;
+export interface KeyHandoverParts extends Pick<Core, "cluster" | "peers" | "store"> {
   readonly linearizableCopier: Pick<LinearizableCopier, "copy">;
 }
 

@@ -1,36 +1,20 @@
-import {
-  bytesEqual,
-  type Clock,
-  inLanes,
-  type NodeId,
-  type RowKey,
-  sleep,
-  type Timers,
-  toHex,
-} from "@coterie/core";
+import { bytesEqual, inLanes, type NodeId, type RowKey, sleep, toHex } from "@coterie/core";
 import type { RingRecord, RingView } from "@coterie/hash-ring";
 import { ALL_REGIONS } from "@coterie/hash-ring/internal";
-import type { Bucket, Replicas } from "@coterie/quorum";
+import type { Bucket } from "@coterie/quorum";
 import type { LeftoverReport } from "@coterie/rebalance";
 import { decodeCausality, subsumes } from "@coterie/versions";
 import type { Obstacle } from "../background/obstacle.ts";
 import { PassLoop } from "../background/pass-loop.ts";
 import { bucketOfRow } from "../buckets/bucket-of-row.ts";
 import { replicationFactorsOf } from "../buckets/bucket-rules.ts";
-import type { Buckets } from "../buckets/buckets.ts";
+import type { Core } from "../core/core.ts";
 import { StoreFailure } from "../storage/store-failure.ts";
 import { guardDecoding } from "../wire/guard-decoding.ts";
 import { type ReadPartitionParts, readPartition } from "./read-partition.ts";
 
-export interface LeftoverRemoverParts extends ReadPartitionParts {
-  readonly self: NodeId;
-  readonly clock: Clock;
-  readonly timers: Timers;
-  readonly buckets: Buckets;
-  readonly replicas: Pick<Replicas, "merge">;
-  /** Whether no client uses this node at present. */
-  readonly isQuiet: () => boolean;
-}
+export type LeftoverRemoverParts = ReadPartitionParts &
+  Pick<Core, "self" | "clock" | "timers" | "buckets" | "replicas" | "isQuiet">;
 
 /** Partitions that are handled in parallel if no client uses this node. Otherwise it is one at a time. */
 const LANES_IF_QUIET = 64;

@@ -1,6 +1,6 @@
 import { findEmptyPartitions } from "@coterie/anti-entropy";
-import { type Clock, inLanes, type NodeId, type RowKey, sleep, type Timers } from "@coterie/core";
-import type { Bucket, Replicas } from "@coterie/quorum";
+import { inLanes, type NodeId, type RowKey, sleep } from "@coterie/core";
+import type { Bucket } from "@coterie/quorum";
 import { type ScanDuty, scanDuties, weakestRules } from "@coterie/rebalance";
 import { decodeCausality, decodeCausalityOf, subsumes } from "@coterie/versions";
 import type { RowClock } from "@coterie/wire";
@@ -8,12 +8,9 @@ import type { Obstacle } from "../background/obstacle.ts";
 import { PassLoop } from "../background/pass-loop.ts";
 import { bucketOfRow, isDroppedRow } from "../buckets/bucket-of-row.ts";
 import { linearizableQuorumRules, rulesOf } from "../buckets/bucket-rules.ts";
-import type { Buckets } from "../buckets/buckets.ts";
-import type { Peers } from "../cluster/peers.ts";
+import type { Core } from "../core/core.ts";
 import type { LinearizableCopier } from "../linearizable/linearizable-copier.ts";
-import type { NodeEvent } from "../node-event.ts";
 import { yieldMs } from "../overload/yield-ms.ts";
-import type { EmptyPartitions } from "../replicas/empty-partitions.ts";
 import type { CopiedPartitions } from "./copied-partitions.ts";
 import { CopyThrottle } from "./copy-throttle.ts";
 import {
@@ -23,21 +20,23 @@ import {
   readPartition,
 } from "./read-partition.ts";
 
-export interface PartitionCopierParts extends ReadPartitionParts {
-  readonly self: NodeId;
-  readonly clock: Clock;
-  readonly timers: Timers;
-  readonly buckets: Buckets;
-  readonly peers: Peers;
-  readonly replicas: Pick<Replicas, "read" | "merge">;
+export interface PartitionCopierParts
+  extends ReadPartitionParts,
+    Pick<
+      Core,
+      | "self"
+      | "clock"
+      | "timers"
+      | "buckets"
+      | "peers"
+      | "replicas"
+      | "emptyPartitions"
+      | "slownessMs"
+      | "isQuiet"
+      | "onEvent"
+    > {
   readonly copiedPartitions: CopiedPartitions;
-  readonly emptyPartitions: Pick<EmptyPartitions, "at">;
   readonly linearizableCopier: Pick<LinearizableCopier, "copy">;
-  /** The longest recent stall of this node's event loop or disk, in milliseconds. */
-  readonly slownessMs: () => number;
-  /** Whether no client uses this node at present. */
-  readonly isQuiet: () => boolean;
-  readonly onEvent: (event: NodeEvent) => void;
 }
 
 /** Time between two passes over the partitions to copy. */

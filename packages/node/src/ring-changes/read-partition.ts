@@ -3,16 +3,12 @@ import { compareBytes, type NodeId, type RowKey } from "@coterie/core";
 import type { Era } from "@coterie/versions";
 import { type RowClock, ScanRowsSchema } from "@coterie/wire";
 import type { Obstacle } from "../background/obstacle.ts";
-import type { Cluster } from "../cluster/cluster.ts";
-import { type AskInEpochParts, pagesAt } from "../ring/installed/ask-in-epoch.ts";
-import type { NodeStore } from "../storage/node-store.ts";
+import type { Core } from "../core/core.ts";
+import { pagesAt } from "../ring/installed/ask-in-epoch.ts";
 import { eraFromWire } from "../wire/era.ts";
 import { guardDecoding } from "../wire/guard-decoding.ts";
 
-export interface ReadPartitionParts extends AskInEpochParts {
-  readonly cluster: Cluster;
-  readonly store: NodeStore;
-}
+export type ReadPartitionParts = Pick<Core, "peers" | "ringGossip" | "cluster" | "store">;
 
 /** How a partition is read. */
 export interface ReadPartitionOptions {

@@ -1,27 +1,22 @@
-import type { Clock, NodeId, Timers } from "@coterie/core";
 import { oldAndNewOwners, type RingRecord, RingView } from "@coterie/hash-ring";
 import { nextStep } from "@coterie/rebalance";
 import { PassLoop } from "../background/pass-loop.ts";
-import type { Membership } from "../cluster/membership.ts";
-import { faultEvent, type NodeEvent } from "../node-event.ts";
-import type { InstalledRing } from "../ring/installed/installed-ring.ts";
-import type { ClusterRingRegister } from "../ring/register/cluster-ring-register.ts";
-import type { RingRegisterClient } from "../ring/register/ring-register-client.ts";
-import type { RingRegisterAcceptor } from "../storage/ring-register-acceptor.ts";
-import type { RingReportPoller } from "./ring-report-poller.ts";
+import type { Core } from "../core/core.ts";
+import { faultEvent } from "../node-event.ts";
 
-export interface RingChangeDriverParts {
-  readonly self: NodeId;
-  readonly clock: Clock;
-  readonly timers: Timers;
-  readonly installedRing: Pick<InstalledRing, "state" | "givenUp">;
-  readonly ringRegister: Pick<ClusterRingRegister, "replaceRecord" | "renewAcceptors">;
-  readonly reportPoller: Pick<RingReportPoller, "poll">;
-  readonly ringRegisterClient: Pick<RingRegisterClient, "read" | "travelMs">;
-  readonly acceptor: Pick<RingRegisterAcceptor, "acceptedVersion">;
-  readonly membership: Pick<Membership, "stateOf">;
-  readonly onEvent: (event: NodeEvent) => void;
-}
+export type RingChangeDriverParts = Pick<
+  Core,
+  | "self"
+  | "clock"
+  | "timers"
+  | "installedRing"
+  | "ringRegister"
+  | "reportPoller"
+  | "ringRegisterClient"
+  | "acceptor"
+  | "membership"
+  | "onEvent"
+>;
 
 const PASS_PAUSE_MS = 500;
 /** Owners that are alive are ranked by id, from 0. Each waits its rank times this long before it tries a step. */

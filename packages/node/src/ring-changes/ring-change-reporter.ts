@@ -1,14 +1,13 @@
 import type { HintReport, NodeRingReport } from "@coterie/rebalance";
 import { linearizableQuorumRules, rulesOf } from "../buckets/bucket-rules.ts";
-import type { Buckets } from "../buckets/buckets.ts";
-import type { Cluster } from "../cluster/cluster.ts";
+import type { Core } from "../core/core.ts";
 import type { CopiedPartitions } from "./copied-partitions.ts";
 import { KeyHandover, type KeyHandoverParts } from "./key-handover.ts";
 import type { LeftoverRemover } from "./leftover-remover.ts";
 
-export interface RingChangeReporterParts extends KeyHandoverParts {
-  readonly cluster: Cluster;
-  readonly buckets: Buckets;
+export interface RingChangeReporterParts
+  extends KeyHandoverParts,
+    Pick<Core, "cluster" | "buckets"> {
   readonly copiedPartitions: CopiedPartitions;
   readonly leftoverRemover: LeftoverRemover;
   /** The hints that this node keeps. */

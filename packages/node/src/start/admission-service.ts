@@ -1,14 +1,8 @@
 import { create } from "@bufbuild/protobuf";
-import { bytesEqual, type Clock, type NodeId } from "@coterie/core";
+import { bytesEqual, type NodeId } from "@coterie/core";
 import { Error_Code, type JoinRequest, type JoinResponse, JoinResponseSchema } from "@coterie/wire";
-import type { Users } from "../access/users.ts";
-import type { Buckets } from "../buckets/buckets.ts";
 import { askPeer } from "../cluster/ask-peer.ts";
-import type { Cluster } from "../cluster/cluster.ts";
-import type { NodeReadiness } from "../cluster/node-readiness.ts";
-import type { Peers } from "../cluster/peers.ts";
-import type { InstalledRing } from "../ring/installed/installed-ring.ts";
-import type { RingRegisterClient } from "../ring/register/ring-register-client.ts";
+import type { Core } from "../core/core.ts";
 import { encodeRingRegisterState } from "../storage/ring-register-state.ts";
 import { bucketToWire } from "../wire/bucket.ts";
 import { type Failure, failure } from "../wire/failure.ts";
@@ -19,16 +13,19 @@ const FOUNDER_TIMEOUT_MS = 2_000;
 /** How long a member that has just started may need to find a distant founder, and to connect to it. */
 const MEETING_MS = 10_000;
 
-export interface AdmissionServiceParts {
-  readonly cluster: Cluster;
-  readonly readiness: Pick<NodeReadiness, "whyNotReady">;
-  readonly installedRing: InstalledRing;
-  readonly buckets: Buckets;
-  readonly users: Pick<Users, "list">;
-  readonly peers: Peers;
+export interface AdmissionServiceParts
+  extends Pick<
+    Core,
+    | "cluster"
+    | "readiness"
+    | "installedRing"
+    | "buckets"
+    | "users"
+    | "peers"
+    | "clock"
+    | "ringRegisterClient"
+  > {
   readonly grants: FoundingGrants;
-  readonly clock: Clock;
-  readonly ringRegisterClient: Pick<RingRegisterClient, "read" | "travelMs">;
 }
 
 /** A member's side of a join. Tells a newcomer about the cluster, and whether it may start without data. */

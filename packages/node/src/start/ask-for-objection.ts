@@ -1,6 +1,6 @@
-import { bytesEqual, type Clock, type NodeId, sleep, type Timers } from "@coterie/core";
-import type { Cluster } from "../cluster/cluster.ts";
-import { FAR_HANDSHAKE_MS, type Peers } from "../cluster/peers.ts";
+import { bytesEqual, type NodeId, sleep } from "@coterie/core";
+import { FAR_HANDSHAKE_MS } from "../cluster/peers.ts";
+import type { Core } from "../core/core.ts";
 
 /** How long the original of a copy has to come back. Enough for a restart, not for a repair of the machine. */
 const RETURN_WAIT_MS = 5_000;
@@ -11,12 +11,8 @@ const RETURN_WAIT_MS = 5_000;
 const WAIT_MS = 60_000;
 const ASK_MS = 500;
 
-export interface AskForObjectionParts {
-  readonly self: NodeId;
-  readonly cluster: Cluster;
-  readonly peers: Peers;
-  readonly clock: Clock;
-  readonly timers: Timers;
+export interface AskForObjectionParts
+  extends Pick<Core, "self" | "cluster" | "peers" | "clock" | "timers"> {
   readonly onWaiting: (reason: string) => void;
   readonly isStopped: () => boolean;
 }

@@ -1,5 +1,5 @@
 import { create } from "@bufbuild/protobuf";
-import { bytesEqual, sleep, type Timers } from "@coterie/core";
+import { bytesEqual, sleep } from "@coterie/core";
 import {
   JoinRequestSchema,
   type JoinResponse,
@@ -8,7 +8,7 @@ import {
 } from "@coterie/wire";
 import type { Cluster } from "../cluster/cluster.ts";
 import type { Link, Peers } from "../cluster/peers.ts";
-import type { NodeEvent } from "../node-event.ts";
+import type { Core } from "../core/core.ts";
 import type { NodeBirth } from "../storage/node-birth.ts";
 import { StartRefused } from "../storage/node-facts.ts";
 import { decodeRingRegisterState } from "../storage/ring-register-state.ts";
@@ -22,15 +22,13 @@ const PAUSE_MS = 300;
  */
 const REFUSALS_MAX = 20;
 
-export interface AskToJoinParts {
+export interface AskToJoinParts extends Pick<Core, "timers" | "onEvent"> {
   readonly birth: Pick<NodeBirth, "nodeId" | "directoryId">;
   readonly address: string;
   readonly cluster: Pick<Cluster, "clusterId" | "ring" | "memberAt">;
   readonly peers: Pick<Peers, "helloAt" | "up"> & {
     openLink(address: string, onRefused: (reason: string) => void): Pick<Link, "call" | "close">;
   };
-  readonly timers: Timers;
-  readonly onEvent: (event: NodeEvent) => void;
   readonly isStopped: () => boolean;
 }
 

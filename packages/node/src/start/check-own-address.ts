@@ -1,16 +1,11 @@
-import type { NodeId } from "@coterie/core";
-import type { Peers } from "../cluster/peers.ts";
-import type { Lives } from "../storage/lives.ts";
+import type { Core } from "../core/core.ts";
 import { JoinRefused } from "./ask-to-join.ts";
 
 const ASK_MS = 1_000;
 
-export interface OwnAddressParts {
-  readonly self: NodeId;
+export interface OwnAddressParts extends Pick<Core, "self" | "peers" | "lives"> {
   /** The address that this node advertises. The process does not listen yet. */
   readonly address: string;
-  readonly peers: Pick<Peers, "helloAt">;
-  readonly lives: Pick<Lives, "giveUp">;
 }
 
 /**

@@ -1,35 +1,16 @@
 // The start of a node: how it founds a cluster, joins one, or comes back to its own.
 
 import { founders } from "@coterie/caspaxos";
-import {
-  assert,
-  type Clock,
-  type NodeId,
-  type Random,
-  randomBytes,
-  sleep,
-  type Timers,
-  toHex,
-} from "@coterie/core";
+import { assert, type NodeId, randomBytes, sleep, toHex } from "@coterie/core";
 import { type Owner, oldAndNewOwners, type RingRecord } from "@coterie/hash-ring";
 import { STEPS_UNHEARD } from "@coterie/rebalance";
 import type { JoinResponse, NodeHello } from "@coterie/wire";
-import type { Users } from "../access/users.ts";
 import { definitionsFromWire } from "../buckets/bucket-definition.ts";
-import type { Buckets } from "../buckets/buckets.ts";
-import type { Cluster } from "../cluster/cluster.ts";
 import { featureLevelKnownBy, releaseOf } from "../cluster/feature-levels.ts";
-import type { Greeting } from "../cluster/greeting.ts";
-import type { NodeReadiness } from "../cluster/node-readiness.ts";
-import { FAR_HANDSHAKE_MS, type Peers } from "../cluster/peers.ts";
-import type { NodeEvent } from "../node-event.ts";
-import type { InstalledRing } from "../ring/installed/installed-ring.ts";
-import type { RingGossip } from "../ring/installed/ring-gossip.ts";
-import type { Lives } from "../storage/lives.ts";
-import type { JoinedCluster, NodeBirth } from "../storage/node-birth.ts";
-import { type NodeFacts, StartRefused } from "../storage/node-facts.ts";
-import type { NodeStore } from "../storage/node-store.ts";
-import type { RingRegisterAcceptor } from "../storage/ring-register-acceptor.ts";
+import { FAR_HANDSHAKE_MS } from "../cluster/peers.ts";
+import type { Core } from "../core/core.ts";
+import type { JoinedCluster } from "../storage/node-birth.ts";
+import { StartRefused } from "../storage/node-facts.ts";
 import { decodeRingRegisterState } from "../storage/ring-register-state.ts";
 import { askForObjection } from "./ask-for-objection.ts";
 import { askToJoin, introduce, JoinRefused } from "./ask-to-join.ts";
@@ -53,30 +34,32 @@ export interface Founding {
   readonly listenMs?: number;
 }
 
-export interface NodeStartParts {
-  readonly birth: NodeBirth;
+export interface NodeStartParts
+  extends Pick<
+    Core,
+    | "birth"
+    | "facts"
+    | "lives"
+    | "remembered"
+    | "store"
+    | "buckets"
+    | "users"
+    | "installedRing"
+    | "ringGossip"
+    | "acceptor"
+    | "cluster"
+    | "readiness"
+    | "greeting"
+    | "peers"
+    | "clock"
+    | "timers"
+    | "random"
+    | "onEvent"
+  > {
   readonly address: string;
-  readonly facts: NodeFacts;
-  readonly lives: Lives;
-  /** Last known addresses of the other members. */
-  readonly remembered: ReadonlyMap<NodeId, string>;
-  readonly store: NodeStore;
-  readonly buckets: Buckets;
   /** N of new buckets that name none. */
   readonly defaultN: number;
-  readonly users: Pick<Users, "learn">;
   readonly grants: FoundingGrants;
-  readonly installedRing: InstalledRing;
-  readonly ringGossip: Pick<RingGossip, "agreeWith" | "spread">;
-  readonly acceptor: RingRegisterAcceptor;
-  readonly cluster: Cluster;
-  readonly readiness: Pick<NodeReadiness, "whyNotReady" | "setNotReady" | "becomeReady">;
-  readonly greeting: Greeting;
-  readonly peers: Peers;
-  readonly clock: Clock;
-  readonly timers: Timers;
-  readonly random: Random;
-  readonly onEvent: (event: NodeEvent) => void;
   readonly isStopped: () => boolean;
   /** Called when the node belongs to its cluster. `members` are addresses of others. */
   readonly serve: (cluster: JoinedCluster, members: readonly string[], isFounding: boolean) => void;

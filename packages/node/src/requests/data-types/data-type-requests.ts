@@ -1,5 +1,5 @@
 import { create } from "@bufbuild/protobuf";
-import { assert, type Clock, type Random, randomBytes, toHex } from "@coterie/core";
+import { assert, randomBytes, toHex } from "@coterie/core";
 import { changeIdOf } from "@coterie/data-types";
 import { followInContextToken, readContextToken } from "@coterie/versions";
 import {
@@ -14,6 +14,7 @@ import {
   type UpdateResponse,
 } from "@coterie/wire";
 import type { ClockCheck } from "../../cluster/clock-check.ts";
+import type { Core } from "../../core/core.ts";
 import { type Failure, failure, isFailure } from "../../wire/failure.ts";
 import type { AnswerOf, RequestKind } from "../../wire/request-kinds.ts";
 import type { RequestRouter } from "../routing/request-router.ts";
@@ -28,9 +29,7 @@ import { isRemoval, mustLookUp, withoutGuard } from "./data-type-changes.ts";
 import type { RecentIncrements } from "./recent-increments.ts";
 import type { RemovalFinder } from "./removal-finder.ts";
 
-export interface DataTypeRequestsParts {
-  readonly clock: Clock;
-  readonly random: Random;
+export interface DataTypeRequestsParts extends Pick<Core, "clock" | "random"> {
   readonly removalFinder: Pick<RemovalFinder, "find">;
   readonly clockCheck: Pick<ClockCheck, "latestMs" | "likeliestMs">;
   readonly increments: Pick<RecentIncrements, "count">;

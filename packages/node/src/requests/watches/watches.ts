@@ -1,4 +1,4 @@
-import { type Clock, type NodeId, type RowKey, sleep, type Timers } from "@coterie/core";
+import { type NodeId, type RowKey, sleep } from "@coterie/core";
 import { Error_Code, Level } from "@coterie/wire";
 import type {
   AwaitChange,
@@ -9,15 +9,11 @@ import type {
 } from "@coterie/wire/internal";
 import { Regions } from "@coterie/wire/internal";
 import { rowOf } from "../../buckets/bucket-of-row.ts";
-import type { Buckets } from "../../buckets/buckets.ts";
 import { askPeer } from "../../cluster/ask-peer.ts";
-import type { ClockCheck } from "../../cluster/clock-check.ts";
-import type { Cluster } from "../../cluster/cluster.ts";
-import type { Peers } from "../../cluster/peers.ts";
 import { requestRegion } from "../../cluster/request-region.ts";
+import type { Core } from "../../core/core.ts";
 import type { LinearizableBuckets } from "../../linearizable/linearizable-buckets.ts";
 import type { LongPoll } from "../../overload/long-polls.ts";
-import type { NodeStore } from "../../storage/node-store.ts";
 import { type Failure, failure, isFailure } from "../../wire/failure.ts";
 import { whyInvalidRequest } from "../../wire/request-checks.ts";
 import { keyOf } from "../../wire/request-key.ts";
@@ -35,14 +31,11 @@ import {
 type WatchedRead = GetRequest | GetRangeRequest;
 type Reader = (request: WatchedRead) => Promise<WatchedResult | Failure>;
 
-export interface WatchesParts {
-  readonly clock: Clock;
-  readonly timers: Timers;
-  readonly clockCheck: ClockCheck;
-  readonly cluster: Cluster;
-  readonly peers: Peers;
-  readonly store: NodeStore;
-  readonly buckets: Buckets;
+export interface WatchesParts
+  extends Pick<
+    Core,
+    "clock" | "timers" | "clockCheck" | "cluster" | "peers" | "store" | "buckets"
+  > {
   readonly linearizableBuckets: LinearizableBuckets;
 }
 

@@ -34,13 +34,7 @@ export async function askInEpoch<
   if (asked.type === "error") return { type: "unavailable", reason: asked.reason };
   if (asked.type !== "answer") return { type: "unavailable", reason: "it does not answer" };
   if (asked.value.refusal === Refusal.EPOCH) await ringGossip.agreeWith(node);
-  return unlessRefused(asked.value);
-}
-
-/** Gives an answer of this node's own replica the form of `askInEpoch`. */
-export function unlessRefused<Value extends { refusal: Refusal; detail: string }>(
-  value: Value,
-): AskedInEpoch<Value> {
+  const { value } = asked;
   const { refusal, detail: reason } = value;
   if (refusal === Refusal.UNSPECIFIED) return { type: "answer", value };
   return { type: "unavailable", reason, ...(refusal === Refusal.EPOCH && { otherRing: true }) };

@@ -14,6 +14,10 @@ export interface NodeHealth {
   readonly disk: DiskWatch;
   /** Admits as many requests of clients as this node can answer in time. */
   readonly gate: OverloadGate;
+  /** Whether clients leave this node alone, so that background work need not yield to them. */
+  readonly isQuiet: () => boolean;
+  /** How slow the event loop or the disk is at present. Background work pauses by it. */
+  readonly slownessMs: () => number;
   /** What is wrong, each as a sentence. */
   readonly troubles: () => Readonly<Record<"disk" | "clock" | "slow", string | undefined>>;
 }
@@ -38,11 +42,13 @@ export function buildNodeHealth(
     onChange: (reason) => onEvent({ type: "disk", reason }),
     onReadFault: (detail) => onEvent({ type: "fault", doing: "reading from the disk", detail }),
   });
-  const gate = new OverloadGate(clock, () => slowness.slownessMs, limits.requestsMax);
+  const slownessMs = (): number => slowness.slownessMs;
+  const gate = new OverloadGate(clock, slownessMs, limits.requestsMax);
+  const isQuiet = (): boolean => gate.isQuiet;
   const troubles = () => ({
     disk: disk.trouble,
     clock: clockCheck.trouble,
     slow: slowness.trouble,
   });
-  return { readiness: new NodeReadiness(), slowness, disk, gate, troubles };
+  return { readiness: new NodeReadiness(), slowness, disk, gate, isQuiet, slownessMs, troubles };
 }

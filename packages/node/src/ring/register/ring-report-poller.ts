@@ -3,19 +3,17 @@ import type { NodeId } from "@coterie/core";
 import { oldAndNewOwners } from "@coterie/hash-ring";
 import type { NodeRingReport, RingReports } from "@coterie/rebalance";
 import { RingReportRequestSchema } from "@coterie/wire";
-import { askPeer } from "../cluster/ask-peer.ts";
-import type { Cluster } from "../cluster/cluster.ts";
-import type { Membership } from "../cluster/membership.ts";
-import type { Peers } from "../cluster/peers.ts";
-import { reportFromWire } from "../wire/ring-report.ts";
-import type { RingChangeReporter } from "./ring-change-reporter.ts";
+import { askPeer } from "../../cluster/ask-peer.ts";
+import type { Cluster } from "../../cluster/cluster.ts";
+import type { Membership } from "../../cluster/membership.ts";
+import type { Peers } from "../../cluster/peers.ts";
+import { reportFromWire } from "../../wire/ring-report.ts";
 
 export interface RingReportPollerParts {
   readonly self: NodeId;
   readonly cluster: Pick<Cluster, "ring">;
   readonly membership: Pick<Membership, "others">;
   readonly peers: Pick<Peers, "call">;
-  readonly changeReporter: Pick<RingChangeReporter, "report">;
 }
 
 const REPORT_TIMEOUT_MS = 1_000;
@@ -33,22 +31,16 @@ export class RingReportPoller {
    * or hints. Nodes that do not answer are absent from the result.
    */
   async poll(): Promise<RingReports> {
-    const { self, changeReporter, cluster, membership } = this.#parts;
+    const { self, peers, cluster, membership } = this.#parts;
     const ids = new Set(oldAndNewOwners(cluster.ring.record));
     for (const { id, state } of membership.others) if (state !== "dead") ids.add(id);
-    ids.delete(self);
-    const reports = new Map<NodeId, NodeRingReport>([[self, await changeReporter.report()]]);
-    const asked = [...ids].sort().map(async (id) => {
-      const report = await this.#ask(id);
-      if (report !== undefined) reports.set(id, report);
+    const reports = new Map<NodeId, NodeRingReport>();
+    const request = create(RingReportRequestSchema);
+    const asked = [...ids.add(self)].sort().map(async (id) => {
+      const report = await askPeer(peers, id, "ringReport", request, REPORT_TIMEOUT_MS);
+      if (report.type === "answer") reports.set(id, reportFromWire(report.value));
     });
     await Promise.all(asked);
     return reports;
-  }
-
-  async #ask(id: NodeId): Promise<NodeRingReport | undefined> {
-    const request = create(RingReportRequestSchema);
-    const asked = await askPeer(this.#parts.peers, id, "ringReport", request, REPORT_TIMEOUT_MS);
-    return asked.type === "answer" ? reportFromWire(asked.value) : undefined;
   }
 }

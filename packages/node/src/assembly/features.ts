@@ -1,0 +1,67 @@
+import { wireCollection } from "../collection/wire-collection.ts";
+import type { Core } from "../core/core.ts";
+import type { Answerers, Feature } from "../core/feature.ts";
+import { answerersOf } from "../core/feature.ts";
+import { wireBuckets, wireMembers, wireRing, wireStorage } from "../core/wire-core.ts";
+import type { FeedFeature } from "../feed/wire-feed.ts";
+import { wireFeed } from "../feed/wire-feed.ts";
+import { wireHints } from "../hints/wire-hints.ts";
+import type { LinearizableFeature } from "../linearizable/wire-linearizable.ts";
+import { wireLinearizable } from "../linearizable/wire-linearizable.ts";
+import type { OperatorsFeature } from "../operators/wire-operators.ts";
+import { wireOperators } from "../operators/wire-operators.ts";
+import { wireRepair } from "../repair/wire-repair.ts";
+import type { RequestsFeature } from "../requests/wire-requests.ts";
+import { wireRequests } from "../requests/wire-requests.ts";
+import { wireRingChanges } from "../ring-changes/wire-ring-changes.ts";
+import type { StartFeature, StartHooks } from "../start/wire-start.ts";
+import { wireStart } from "../start/wire-start.ts";
+
+/** The features of a node, and those of them that the node itself uses. */
+export interface Features {
+  readonly list: readonly Feature[];
+  readonly answerers: Answerers;
+  readonly start: StartFeature;
+  readonly linearizable: LinearizableFeature;
+  readonly requests: RequestsFeature;
+  readonly feed: FeedFeature;
+  readonly operators: OperatorsFeature;
+}
+
+export function wireFeatures(core: Core, hooks: StartHooks): Features {
+  const start = wireStart(core, hooks);
+  const hints = wireHints(core);
+  const linearizable = wireLinearizable(core);
+  const ringChanges = wireRingChanges(core, hints, linearizable);
+  const repair = wireRepair(core, linearizable);
+  const collection = wireCollection(core, hints, ringChanges);
+  const requests = wireRequests(core, hints, collection, linearizable);
+  const feed = wireFeed(core);
+  const operators = wireOperators(core, {
+    ...start,
+    ...hints,
+    ...linearizable,
+    ...ringChanges,
+    ...repair,
+    ...collection,
+    ...requests,
+  });
+  // Features are loaded, started, notified and stopped in this order.
+  const list = [
+    start,
+    wireRing(core),
+    ringChanges,
+    // The features above have started before the first member is dialled.
+    wireMembers(core),
+    wireStorage(core),
+    hints,
+    repair,
+    linearizable,
+    wireBuckets(core),
+    feed,
+    collection,
+    requests,
+    operators,
+  ] as const;
+  return { list, answerers: answerersOf(list), start, linearizable, requests, feed, operators };
+}

@@ -1,0 +1,61 @@
+import { INTERVAL_MS as COMPARISON_INTERVAL_MS } from "@coterie/anti-entropy";
+import type { NodeId } from "@coterie/core";
+import { Coordinator } from "@coterie/quorum";
+import { BucketFinder } from "../buckets/bucket-finder.ts";
+import { Buckets } from "../buckets/buckets.ts";
+import type { NodePorts } from "../node-ports.ts";
+import { ClusterReplicas } from "../replicas/cluster-replicas.ts";
+import { EmptyPartitions } from "../replicas/empty-partitions.ts";
+import { ClusterRingRegister } from "../ring/register/cluster-ring-register.ts";
+import { RingReportPoller } from "../ring/register/ring-report-poller.ts";
+import type { LocalState } from "../storage/local-state.ts";
+import type { StorageNodeConfig } from "../storage-node-config.ts";
+import { buildNodeHealth, type NodeHealth } from "./node-health.ts";
+import type { NodeNetwork } from "./node-network.ts";
+import { buildNodeNetwork } from "./node-network.ts";
+
+/**
+ * What every feature of a node is built on: its storage, its cluster, the ring, the buckets and the replicas of rows.
+ * A class takes a `Pick` of the core, so that its needs stay visible.
+ */
+export interface Core
+  extends Pick<NodePorts, "clock" | "timers" | "random" | "onEvent">,
+    LocalState,
+    NodeNetwork,
+    NodeHealth {
+  readonly self: NodeId;
+  readonly config: StorageNodeConfig;
+  readonly ports: NodePorts;
+  readonly buckets: Buckets;
+  readonly bucketFinder: BucketFinder;
+  readonly replicas: ClusterReplicas;
+  readonly coordinator: Coordinator;
+  readonly emptyPartitions: EmptyPartitions;
+  readonly reportPoller: RingReportPoller;
+  readonly ringRegister: ClusterRingRegister;
+  /** How often replicas are compared. */
+  readonly comparisonIntervalMs: number;
+}
+
+export function buildCore(config: StorageNodeConfig, ports: NodePorts, local: LocalState): Core {
+  const { clock, timers, random, onEvent } = ports;
+  const network = buildNodeNetwork(config, ports, local);
+  const base = { self: local.birth.nodeId, clock, timers, random, onEvent, ...local, ...network };
+  const buckets = new Buckets(base);
+  const replicas = new ClusterReplicas({ ...base, buckets });
+  const reportPoller = new RingReportPoller(base);
+  return {
+    ...base,
+    ...buildNodeHealth(config, ports, local, network),
+    config,
+    ports,
+    buckets,
+    bucketFinder: new BucketFinder({ ...base, buckets, replicasDefault: config.replicasDefault }),
+    replicas,
+    coordinator: new Coordinator({ clock, timers, random, replicas }),
+    emptyPartitions: new EmptyPartitions(base),
+    reportPoller,
+    ringRegister: new ClusterRingRegister({ ...base, reports: () => reportPoller.poll() }),
+    comparisonIntervalMs: config.antiEntropy?.intervalMs ?? COMPARISON_INTERVAL_MS,
+  };
+}

@@ -1,0 +1,75 @@
+import type { Clock } from "@coterie/core";
+import { toHex } from "@coterie/core";
+import { LinearizableCoordinator } from "@coterie/quorum";
+import type { Core } from "../core/core.ts";
+import type { Answering } from "../core/feature.ts";
+import { AbandonedReservations } from "./abandoned-reservations.ts";
+import { ClusterLinearizableReplicas } from "./cluster-linearizable-replicas.ts";
+import { ExpiredKeyRemover } from "./expired-key-remover.ts";
+import { LinearizableBuckets } from "./linearizable-buckets.ts";
+import { LinearizableComparison } from "./linearizable-comparison.ts";
+import { LinearizableCopier } from "./linearizable-copier.ts";
+import { LinearizableKeyService } from "./linearizable-key-service.ts";
+import { LinearizableRequests } from "./linearizable-requests.ts";
+import { LinearizableUpkeep } from "./linearizable-upkeep.ts";
+
+export interface LinearizableFeature extends Answering<"scanLinearizableKeys"> {
+  readonly linearizableBuckets: LinearizableBuckets;
+  readonly linearizableKeyService: LinearizableKeyService;
+  readonly linearizableReplicas: ClusterLinearizableReplicas;
+  readonly linearizableCoordinator: LinearizableCoordinator;
+  readonly linearizableRequests: LinearizableRequests;
+  readonly linearizableComparison: LinearizableComparison;
+  readonly linearizableCopier: LinearizableCopier;
+}
+
+/** Bytes of a start id in each ballot. */
+const PROPOSER_BYTES = 8;
+
+/** The linearizable keys of a node: their buckets, this node as a replica, and the requests that it leads. */
+export function wireLinearizable(core: Core): LinearizableFeature {
+  const { clock, timers, random, store, clockCheck, startId } = core;
+  const linearizableBuckets = new LinearizableBuckets(core);
+  const linearizableKeyService = new LinearizableKeyService(store, linearizableBuckets);
+  const linearizableReplicas = new ClusterLinearizableReplicas({ ...core, linearizableKeyService });
+  const clusterClock: Clock = {
+    nowMs: () => clockCheck.clusterMs,
+    monotonicMs: () => clock.monotonicMs(),
+  };
+  const linearizableCoordinator = new LinearizableCoordinator(
+    { clock: clusterClock, timers, random, replicas: linearizableReplicas },
+    { proposerId: toHex(startId.subarray(0, PROPOSER_BYTES)) },
+  );
+  const linearizableRequests = new LinearizableRequests({ ...core, linearizableCoordinator });
+  const linearizableComparison = new LinearizableComparison({
+    ...core,
+    linearizableReplicas,
+    linearizableCoordinator,
+  });
+  const linearizableUpkeep = new LinearizableUpkeep({
+    ...core,
+    linearizableKeyService,
+    linearizableReplicas,
+    linearizableComparison,
+    expiredKeys: new ExpiredKeyRemover({ ...core, linearizableCoordinator }),
+    intervalMs: core.comparisonIntervalMs,
+  });
+  const linearizableCopier = new LinearizableCopier(core);
+  const abandonedReservations = new AbandonedReservations(core);
+  return {
+    linearizableBuckets,
+    linearizableKeyService,
+    linearizableReplicas,
+    linearizableCoordinator,
+    linearizableRequests,
+    linearizableComparison,
+    linearizableCopier,
+    work: [linearizableUpkeep, abandonedReservations],
+    onRing: () => {
+      linearizableUpkeep.onRing();
+      abandonedReservations.onRing();
+    },
+    close: () => linearizableCoordinator.stop(),
+    answers: { scanLinearizableKeys: (request) => linearizableKeyService.scan(request) },
+  };
+}

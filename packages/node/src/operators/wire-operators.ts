@@ -1,0 +1,77 @@
+import { create, NodeReportSchema } from "@coterie/wire";
+import { ClusterBackup } from "../backup/cluster-backup.ts";
+import type { CollectionFeature } from "../collection/wire-collection.ts";
+import type { Core } from "../core/core.ts";
+import type { Answering, Feature } from "../core/feature.ts";
+import type { HintsFeature } from "../hints/wire-hints.ts";
+import type { LinearizableFeature } from "../linearizable/wire-linearizable.ts";
+import type { RepairFeature } from "../repair/wire-repair.ts";
+import type { RequestsFeature } from "../requests/wire-requests.ts";
+import type { RingChangesFeature } from "../ring-changes/wire-ring-changes.ts";
+import type { StartFeature } from "../start/wire-start.ts";
+import { countBuckets } from "./bucket-sizes.ts";
+import { LogLevels } from "./log-levels.ts";
+import { Monitoring } from "./monitoring.ts";
+import { NodeReporter } from "./node-reporter.ts";
+import { OperatorService } from "./operator-service.ts";
+import { regionLags } from "./region-lags.ts";
+import { RepairOperations } from "./repair-operations.ts";
+
+export interface OperatorsFeature
+  extends Answering<"repair" | "logLevel" | "countBuckets" | "report"> {
+  readonly operators: OperatorService;
+  readonly monitoring: Monitoring;
+}
+
+type Observed = Omit<
+  StartFeature &
+    HintsFeature &
+    LinearizableFeature &
+    RingChangesFeature &
+    RepairFeature &
+    CollectionFeature &
+    RequestsFeature,
+  keyof Feature
+>;
+
+/** What operators see of the other features, and what they can ask of them. */
+export function wireOperators(core: Core, observed: Observed): OperatorsFeature {
+  const { ports, troubles } = core;
+  const { clients } = observed;
+  const parts = { ...core, ...observed, regionLags: () => regionLags({ ...core, ...observed }) };
+  const reporter = new NodeReporter({
+    ...parts,
+    troubles: () => Object.values(troubles()),
+    featureLevel: core.cluster.featureLevel,
+  });
+  const logLevels = new LogLevels({ ...core, log: ports.log });
+  const repairs = new RepairOperations(parts);
+  const clusterBackup = new ClusterBackup({
+    ...parts,
+    slownessMs: () => (core.isQuiet() ? 0 : core.slownessMs()),
+  });
+  const operators = new OperatorService({
+    ...parts,
+    defaultN: core.bucketFinder.defaultN,
+    backUp: ports.backUp,
+    reporter,
+    clusterBackup,
+    repairs,
+    logLevels,
+  });
+  const monitoring = new Monitoring({
+    ...parts,
+    requests: () => clients.requests,
+    waiters: () => clients.longPolls.size,
+  });
+  return {
+    operators,
+    monitoring,
+    answers: {
+      repair: (request) => repairs.answer(request),
+      logLevel: (request) => logLevels.answer(request),
+      countBuckets: () => countBuckets(core.store),
+      report: async () => create(NodeReportSchema, await reporter.report()),
+    },
+  };
+}

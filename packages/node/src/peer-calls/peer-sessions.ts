@@ -1,0 +1,42 @@
+import { SessionServer } from "@coterie/peer-session";
+import type { NodeHello, PeerCall, PeerReply } from "@coterie/wire";
+import { weighPeerCall, weighPeerReply } from "@coterie/wire";
+import { FAR_IN_FLIGHT_MAX } from "../cluster/peers.ts";
+import type { Core } from "../core/core.ts";
+import { faultEvent } from "../node-event.ts";
+import type { ClientService } from "../requests/client-service.ts";
+import type { PeerService } from "./peer-service.ts";
+import { rejectedCall } from "./peer-service.ts";
+
+export type PeerSessions = SessionServer<NodeHello, PeerCall, PeerReply>;
+
+/** Serves the sessions that other nodes open to this one. */
+export function peerSessions(
+  { clock, timers, greeting, helloCheck, lives, peers, processes, onEvent }: Core,
+  peerService: PeerService,
+  clients: ClientService,
+): PeerSessions {
+  return new SessionServer({
+    clock,
+    timers,
+    greet: (theirs, _, identity) => greeting.greet(theirs, identity),
+    handle: (call, { peer, session }) => {
+      const refused = helloCheck.confirm(peer);
+      if (refused !== undefined) {
+        session.close(refused);
+        return rejectedCall(call, { type: "draining", detail: refused });
+      }
+      const { case: kind, value } = call.body;
+      if (kind === "swim") lives.hear(peer.nodeId, peer.startId, value.beat);
+      return peerService.answer(call, peer.address, session);
+    },
+    reject: rejectedCall,
+    limits: { inFlightMax: 2 * FAR_IN_FLIGHT_MAX },
+    isLongPoll: peers.isLongPoll,
+    onClose: (session) => clients.longPolls.endAllOf(session),
+    weighCall: weighPeerCall,
+    weighReply: weighPeerReply,
+    onArrival: ({ peer }) => processes.heard(peer.nodeId, peer.startId),
+    onFault: (error, call) => onEvent(faultEvent(`answering a call (${call.body.case})`, error)),
+  });
+}

@@ -1,0 +1,93 @@
+import type { NodeIdList } from "@coterie/core";
+import { GRACE_MS } from "../collection/collection-leader.ts";
+import type { CollectionFeature } from "../collection/wire-collection.ts";
+import type { Core } from "../core/core.ts";
+import type { Answering } from "../core/feature.ts";
+import type { HintsFeature } from "../hints/wire-hints.ts";
+import type { LinearizableFeature } from "../linearizable/wire-linearizable.ts";
+import { SlowRequests } from "../observation/slow-requests.ts";
+import type { Spans } from "../observation/spans.ts";
+import { TrafficCounter } from "../observation/traffic-counter.ts";
+import { BatchingCoordinator } from "../overload/batching-coordinator.ts";
+import { RowService } from "../replicas/row-service.ts";
+import { ClientService } from "./client-service.ts";
+import { CoordinatorAdapter } from "./coordinator-adapter.ts";
+import { DataTypeRequests } from "./data-types/data-type-requests.ts";
+import { RecentIncrements } from "./data-types/recent-increments.ts";
+import { RemovalFinder } from "./data-types/removal-finder.ts";
+import { Tallies } from "./data-types/tallies.ts";
+import { RequestRouter } from "./routing/request-router.ts";
+
+export interface RequestsFeature extends Answering<"readRange" | "explain" | "traffic"> {
+  readonly clients: ClientService;
+  readonly rowService: RowService;
+  readonly traffic: TrafficCounter;
+  readonly spans: Spans | undefined;
+}
+
+/** Serves the requests of clients, as their coordinator and as a replica. */
+export function wireRequests(
+  core: Core,
+  { handoff }: HintsFeature,
+  { eraSync, collectionLeader }: CollectionFeature,
+  { linearizableBuckets, linearizableRequests }: LinearizableFeature,
+): RequestsFeature {
+  const { config, ports, clock, timers, random, startId } = core;
+  const { cluster, clockCheck, replicas, coordinator, gate, troubles } = core;
+  const spans =
+    config.slowRequestMs === undefined
+      ? ports.spans
+      : new SlowRequests({
+          ...core,
+          thresholdMs: config.slowRequestMs,
+          troubles: () => Object.values(troubles()),
+          running: () => gate.requests,
+          traces: ports.spans,
+        });
+  const batching = new BatchingCoordinator(coordinator, clock, timers);
+  const coordinatorAdapter = new CoordinatorAdapter(batching, clockCheck, replicas, coordinator);
+  const asFallback = {
+    whyNotFallback: () => eraSync.whyNotFallback,
+    onHintKept: (intendedFor: NodeIdList) => handoff.onHintKept(intendedFor),
+  };
+  const router = new RequestRouter({ ...core, ...asFallback, coordinatorAdapter });
+  const increments = new RecentIncrements(clock, startId, new Tallies(clock, timers, random));
+  const removalFinder = new RemovalFinder(coordinatorAdapter);
+  const dataTypeRequests = new DataTypeRequests({ ...core, removalFinder, increments, router });
+  const traffic = new TrafficCounter(clock, () => cluster.ring.record.partitions);
+  const clients = new ClientService({
+    ...core,
+    linearizableBuckets,
+    linearizableRequests,
+    router,
+    dataTypeRequests,
+    traffic,
+    limits: config.limits,
+    collectGraceMs: config.collection?.graceMs ?? GRACE_MS,
+    knowsEras: () => eraSync.whyNotFallback === undefined,
+    readsMayCreateBuckets: (config.tls ?? "off") === "off",
+    onRequest: ports.onRequest,
+    spans,
+    showKeys: config.showKeys === true,
+  });
+  const rowService = new RowService({
+    ...core,
+    ...asFallback,
+    whyKept: (row, n, versions) => collectionLeader.explain(row, n, versions),
+  });
+  return {
+    clients,
+    rowService,
+    traffic,
+    spans,
+    work: [clients.longPolls],
+    onRing: () => clients.watches.checkPlaces(),
+    onBucketsChanged: () => clients.watches.checkPlaces(),
+    close: () => coordinator.stop(),
+    answers: {
+      readRange: (question) => rowService.readRange(question),
+      explain: ({ row }) => rowService.explain(row),
+      traffic: ({ period }) => traffic.report(period),
+    },
+  };
+}

@@ -1,0 +1,26 @@
+import type { Core } from "../core/core.ts";
+import type { Answering } from "../core/feature.ts";
+import { AdmissionService } from "./admission-service.ts";
+import { FoundingGrants } from "./founding-grants.ts";
+import type { NodeStartParts } from "./node-start.ts";
+import { NodeStart } from "./node-start.ts";
+
+export interface StartFeature extends Answering<"join"> {
+  readonly nodeStart: NodeStart;
+}
+
+export type StartHooks = Pick<NodeStartParts, "isStopped" | "serve">;
+
+/** The start of this node, and of others that join. */
+export function wireStart(core: Core, hooks: StartHooks): StartFeature {
+  const grants = new FoundingGrants(core.store);
+  const admissionService = new AdmissionService({ ...core, grants });
+  const { address } = core.config;
+  const { defaultN } = core.bucketFinder;
+  const nodeStart = new NodeStart({ ...core, ...hooks, address, defaultN, grants });
+  return {
+    nodeStart,
+    work: [{ start: ({ founder }) => admissionService.start(founder) }],
+    answers: { join: (request) => admissionService.answer(request) },
+  };
+}

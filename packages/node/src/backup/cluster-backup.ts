@@ -2,7 +2,7 @@ import { create, type MessageInitShape } from "@bufbuild/protobuf";
 import { ByteReader, ByteWriter, bytesEqual, CodecError, compareBytes, sleep } from "@coterie/core";
 import { oldAndNewOwners } from "@coterie/hash-ring";
 import type { Bucket, LinearizableKey } from "@coterie/quorum";
-import { type RingRegister, stepToEpoch } from "@coterie/rebalance";
+import { stepToEpoch } from "@coterie/rebalance";
 import { parseRowKey, partitionOfRow } from "@coterie/shard-engine";
 import { IntervalClock } from "@coterie/vector-clock";
 import { decodeCausalityOf, decodeVersions, partOfVersions } from "@coterie/versions";
@@ -24,15 +24,10 @@ import {
   RecordClusterBackupResponseSchema,
 } from "@coterie/wire/internal";
 import { rowInGeneration } from "../buckets/bucket-of-row.ts";
-import type { Buckets } from "../buckets/buckets.ts";
-import type { ClockCheck } from "../cluster/clock-check.ts";
 import { whyNotFinalized } from "../cluster/feature-levels.ts";
-import type { NodeReadiness } from "../cluster/node-readiness.ts";
 import { mostInOneRegion } from "../cluster/request-region.ts";
+import type { CoreWith } from "../core/core.ts";
 import { yieldMs } from "../overload/yield-ms.ts";
-import type { InstalledRing } from "../ring/installed/installed-ring.ts";
-import type { RingGossip } from "../ring/installed/ring-gossip.ts";
-import type { RingReportPoller } from "../ring/register/ring-report-poller.ts";
 import type { NodeStore } from "../storage/node-store.ts";
 import { bucketToWire } from "../wire/bucket.ts";
 import { type Failure, failure } from "../wire/failure.ts";
@@ -50,18 +45,16 @@ import { RestoredRows, type RestoredRowsParts } from "./restored-rows.ts";
 export type ClusterBackupParts = ReplicaPagesParts &
   Omit<MergedRowsParts, "pages"> &
   LinearizableRowsParts &
-  RestoredRowsParts & {
-    readonly store: Pick<NodeStore, "putMeta">;
-    readonly readiness: Pick<NodeReadiness, "whyNotReady">;
-    readonly buckets: Pick<Buckets, "getForClients" | "listForClients">;
-    readonly ringRegister: Pick<RingRegister, "replaceRecord">;
-    readonly installedRing: Pick<InstalledRing, "untilInstalled">;
-    readonly ringGossip: Pick<RingGossip, "spread">;
-    readonly reportPoller: Pick<RingReportPoller, "poll">;
-    readonly clockCheck: Pick<ClockCheck, "trouble">;
-    /** How slow this node is at present. See `SlownessMonitor`. */
-    readonly slownessMs: () => number;
-  };
+  RestoredRowsParts &
+  CoreWith<
+    | "store"
+    | "readiness"
+    | "ringRegister"
+    | "installedRing"
+    | "reportPoller"
+    | "clockCheck"
+    | "slownessMs"
+  >;
 
 /** A page with the linearizable keys among its rows. */
 interface CompletedPage extends MergedPage {

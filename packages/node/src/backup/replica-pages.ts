@@ -3,13 +3,12 @@ import { bytesEqual, type NodeId, type RowKey } from "@coterie/core";
 import type { Era } from "@coterie/versions";
 import { type RowClock, ScanRowsSchema } from "@coterie/wire";
 import { bucketOfRow } from "../buckets/bucket-of-row.ts";
-import type { Core } from "../core/core.ts";
+import type { CoreWith } from "../core/core.ts";
 import { askInEpoch } from "../ring/installed/ask-in-epoch.ts";
 import { eraFromWire } from "../wire/era.ts";
 
-export type ReplicaPagesParts = Pick<
-  Core,
-  "peers" | "ringGossip" | "clock" | "cluster" | "buckets" | "replicas"
+export type ReplicaPagesParts = CoreWith<
+  "peers" | "ringGossip" | "cluster" | "buckets" | "replicas"
 >;
 
 /** What to read at a node. */

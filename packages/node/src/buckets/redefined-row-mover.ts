@@ -33,7 +33,7 @@ const MERGE_TIMEOUT_MS = 3_000;
  */
 export class RedefinedRowMover {
   readonly #parts: RedefinedRowMoverParts;
-  readonly #loop: PassLoop;
+  readonly loop: PassLoop;
   readonly #since = new Map<string, { readonly n: number | undefined; readonly atMs: number }>();
   /** Buckets of which a pass has included every row, but began too early to be the last one. */
   readonly #done = new Set<string>();
@@ -41,15 +41,7 @@ export class RedefinedRowMover {
   constructor(parts: RedefinedRowMoverParts) {
     this.#parts = parts;
     const { timers } = parts;
-    this.#loop = new PassLoop({ timers, pauseMs: () => PASS_PAUSE_MS, pass: () => this.#pass() });
-  }
-
-  start(): void {
-    this.#loop.start();
-  }
-
-  stop(): void {
-    this.#loop.stop();
+    this.loop = new PassLoop({ timers, pauseMs: () => PASS_PAUSE_MS, pass: () => this.#pass() });
   }
 
   async #pass(): Promise<void> {
@@ -68,7 +60,7 @@ export class RedefinedRowMover {
     if (due.length === 0) return;
     const { partitions } = cluster.ring.record;
     for (let partition = 0; partition < partitions; partition++) {
-      if (this.#loop.isStopped || !(await this.#moveRows(partition, new Set(due)))) return;
+      if (this.loop.isStopped || !(await this.#moveRows(partition, new Set(due)))) return;
     }
     onMoved();
     for (const name of due) {

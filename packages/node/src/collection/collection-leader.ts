@@ -5,7 +5,7 @@ import { type CollectionCall, type CollectionResult, Refusal } from "@coterie/wi
 import { PassLoop } from "../background/pass-loop.ts";
 import { replicationFactorsOf } from "../buckets/bucket-rules.ts";
 import { askPeer } from "../cluster/ask-peer.ts";
-import type { Core } from "../core/core.ts";
+import type { CoreWith } from "../core/core.ts";
 import {
   type ChangedScope,
   CollectableRowFinder,
@@ -38,20 +38,8 @@ export interface CollectionOptions {
 
 export interface CollectionLeaderParts
   extends CollectionOptions,
-    Pick<
-      Core,
-      | "self"
-      | "clock"
-      | "clockCheck"
-      | "timers"
-      | "random"
-      | "store"
-      | "cluster"
-      | "readiness"
-      | "ringGossip"
-      | "buckets"
-      | "peers"
-      | "onEvent"
+    CoreWith<
+      "clockCheck" | "store" | "cluster" | "readiness" | "ringGossip" | "buckets" | "peers"
     > {
   readonly eraSync: Pick<EraSync, "catchUp">;
 }
@@ -82,7 +70,7 @@ const REGION_LANES = 8;
  */
 export class CollectionLeader {
   readonly #parts: CollectionLeaderParts;
-  readonly #loop: PassLoop;
+  readonly loop: PassLoop;
   readonly #rowFinder: CollectableRowFinder;
   readonly #status = new CollectionStatus();
   /** For each partition, the highest round number that a node has reported when it refused a sweep. */
@@ -96,15 +84,7 @@ export class CollectionLeader {
     this.#parts = parts;
     this.#rowFinder = new CollectableRowFinder(parts, parts.graceMs ?? GRACE_MS);
     const { timers, intervalMs = INTERVAL_MS } = parts;
-    this.#loop = new PassLoop({ timers, pauseMs: () => intervalMs, pass: () => this.#pass() });
-  }
-
-  start(): void {
-    this.#loop.start();
-  }
-
-  stop(): void {
-    this.#loop.stop();
+    this.loop = new PassLoop({ timers, pauseMs: () => intervalMs, pass: () => this.#pass() });
   }
 
   /** Learns which rounds were closed, and then leads a round for each of its partitions that has rows due. */
@@ -125,7 +105,7 @@ export class CollectionLeader {
     const lanes = (): number => (cluster.ring.regions.length > 1 ? REGION_LANES : 1);
     await inLanes([...byPartition.values()], lanes, async (scopes) => {
       for (const scope of scopes) {
-        if (this.#loop.isStopped) return;
+        if (this.loop.isStopped) return;
         if (cluster.ring.firstPrimary(scope.partition, scope.n) !== self) continue;
         await this.#collect(scope, livingActors, count);
         await sleep(timers, PAUSE_MS);
@@ -150,7 +130,7 @@ export class CollectionLeader {
         ? (obstacle ?? (await this.#leadRound(scope, found.due)))
         : { deleted: 0 };
       this.#status.countTombstones(count, scope, found, result, rest !== scope);
-      if (found?.next === undefined || this.#loop.isStopped) return;
+      if (found?.next === undefined || this.loop.isStopped) return;
       if (typeof result === "string" && result !== "unequal") obstacle = result;
       rest = { ...scope, root: undefined, from: found.next };
     }
@@ -178,7 +158,7 @@ export class CollectionLeader {
         const before = this.#highestKnownSweep.get(partition) ?? 0;
         this.#highestKnownSweep.set(partition, Math.max(before, swept));
       },
-      isStopped: () => this.#loop.isStopped,
+      isStopped: () => this.loop.isStopped,
     });
     // The node has stopped before the round was over. So these rows still wait for a round.
     if (outcome.type === "pending") return "queued";

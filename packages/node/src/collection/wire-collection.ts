@@ -30,7 +30,7 @@ export function wireCollection(
     collectionLeader,
     work: [
       { start: ({ isFounding }) => eraSync.start(isFounding), stop: () => eraSync.stop() },
-      collectionLeader,
+      collectionLeader.loop,
     ],
     onRing: (record) => eraSync.onRing(record),
     answers: { collection: (request) => collectionParticipant.answer(request) },

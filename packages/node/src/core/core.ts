@@ -37,6 +37,12 @@ export interface Core
   readonly comparisonIntervalMs: number;
 }
 
+/** These members of the core, and those that nearly every class needs. */
+export type CoreWith<Member extends keyof Core> = Pick<
+  Core,
+  Member | "self" | "clock" | "timers" | "random" | "onEvent"
+>;
+
 export function buildCore(config: StorageNodeConfig, ports: NodePorts, local: LocalState): Core {
   const { clock, timers, random, onEvent } = ports;
   const network = buildNodeNetwork(config, ports, local);

@@ -18,8 +18,8 @@ export interface Arrival {
 
 /** A part that works in the background while the node serves. */
 interface Background {
-  start?(arrival: Arrival): void;
-  stop?(): void;
+  readonly start?: (arrival: Arrival) => void;
+  readonly stop?: () => void;
 }
 
 /** The calls that `PeerService` answers itself: those of every put and get, and those that belong to a session. */

@@ -60,7 +60,7 @@ export function wireStorage(core: Core): Answering<"scan" | "roots" | "leaves"> 
   const { store, cluster, isQuiet } = core;
   const partitions = new PartitionService(store, () => cluster.ring.record.epoch, isQuiet);
   return {
-    work: [core.slowness, core.disk],
+    work: [core.slowness, core.disk.loop],
     answers: {
       scan: (request) => partitions.scan(request),
       roots: (request) => partitions.compareRoots(request),

@@ -12,7 +12,7 @@ import { withinTime } from "../background/within-time.ts";
 import { feedOfBucket } from "../buckets/feed-of-bucket.ts";
 import { whyNotFinalized } from "../cluster/feature-levels.ts";
 import { mostInOneRegion, requestRegion } from "../cluster/request-region.ts";
-import type { Core } from "../core/core.ts";
+import type { CoreWith } from "../core/core.ts";
 import type { LongPoll } from "../overload/long-polls.ts";
 import type { ClientLimits } from "../requests/client-service.ts";
 import { whyInvalidBucketName } from "../wire/bucket.ts";
@@ -25,9 +25,7 @@ import { StateReader, type StateReaderParts } from "./state-reader.ts";
 export interface FeedReaderParts
   extends AskJournalsParts,
     StateReaderParts,
-    Pick<
-      Core,
-      | "self"
+    CoreWith<
       | "replicas"
       | "cluster"
       | "installedRing"

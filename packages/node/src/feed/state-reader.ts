@@ -8,9 +8,9 @@ import {
   subsumes,
 } from "@coterie/versions";
 import { withinTime } from "../background/within-time.ts";
-import type { Core } from "../core/core.ts";
+import type { CoreWith } from "../core/core.ts";
 
-export type StateReaderParts = Pick<Core, "clock" | "timers" | "replicas" | "coordinator">;
+export type StateReaderParts = CoreWith<"replicas" | "coordinator">;
 
 /** The result of a strict, monotonic read. */
 export interface KeyState {

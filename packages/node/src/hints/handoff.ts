@@ -19,21 +19,11 @@ import {
 } from "@coterie/versions";
 import { bucketOfRow, isDroppedRow } from "../buckets/bucket-of-row.ts";
 import { areFarApart } from "../cluster/request-region.ts";
-import type { Core } from "../core/core.ts";
+import type { CoreWith } from "../core/core.ts";
 import { guardDecoding } from "../wire/guard-decoding.ts";
 
-export type HandoffParts = Pick<
-  Core,
-  | "self"
-  | "clock"
-  | "timers"
-  | "store"
-  | "cluster"
-  | "buckets"
-  | "peers"
-  | "replicas"
-  | "slownessMs"
-  | "onEvent"
+export type HandoffParts = CoreWith<
+  "store" | "cluster" | "buckets" | "peers" | "replicas" | "slownessMs"
 >;
 
 /** How long one delivery may take. */

@@ -1,8 +1,8 @@
 import type { Timer } from "@coterie/core";
-import type { Core } from "../core/core.ts";
+import type { CoreWith } from "../core/core.ts";
 import { withoutReservation } from "./linearizable-buckets.ts";
 
-export type AbandonedReservationsParts = Pick<Core, "timers" | "cluster" | "ringRegister">;
+export type AbandonedReservationsParts = CoreWith<"cluster" | "ringRegister">;
 
 /** Whoever reserves a name creates the bucket within some seconds, or not at all. */
 const ABANDONED_MS = 30_000;

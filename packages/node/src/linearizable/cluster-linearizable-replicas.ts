@@ -16,16 +16,13 @@ import {
 import { homeRingOf } from "@coterie/shard-engine/internal";
 import type { LinearizableCall, LinearizableResult } from "@coterie/wire";
 import { askPeer } from "../cluster/ask-peer.ts";
-import type { Core } from "../core/core.ts";
+import type { CoreWith } from "../core/core.ts";
 import { refusalFromWire } from "../wire/refusal.ts";
 import type { LinearizableKeyService } from "./linearizable-key-service.ts";
 import { acceptedFromWire, callToWire, replyFromWire } from "./linearizable-messages.ts";
 
 export interface ClusterLinearizableReplicasParts
-  extends Pick<
-    Core,
-    "self" | "clock" | "timers" | "cluster" | "ringGossip" | "peers" | "ringRegister"
-  > {
+  extends CoreWith<"cluster" | "ringGossip" | "peers" | "ringRegister"> {
   readonly linearizableKeyService: LinearizableKeyService;
 }
 

@@ -1,8 +1,8 @@
 import { type LinearizableCoordinator, summaryOfLinearizableState } from "@coterie/quorum";
 import type { ScannedLinearizableKey } from "@coterie/shard-engine";
-import type { Core } from "../core/core.ts";
+import type { CoreWith } from "../core/core.ts";
 
-export interface ExpiredKeysParts extends Pick<Core, "clock" | "clockCheck"> {
+export interface ExpiredKeysParts extends CoreWith<"clockCheck"> {
   readonly linearizableCoordinator: Pick<LinearizableCoordinator, "read">;
 }
 

@@ -11,13 +11,12 @@ import {
 import { inGeneration, REPLICAS_DEFAULT, REPLICAS_MAX } from "../buckets/bucket-definition.ts";
 import { featureLevelOf } from "../cluster/feature-levels.ts";
 import { requestRegion } from "../cluster/request-region.ts";
-import type { Core } from "../core/core.ts";
+import type { CoreWith } from "../core/core.ts";
 import { whyInvalidBucketName } from "../wire/bucket.ts";
 import { type Failure, failure, isFailure } from "../wire/failure.ts";
 
-export type LinearizableBucketsParts = Pick<
-  Core,
-  "clock" | "cluster" | "buckets" | "bucketFinder" | "ringRegister" | "ringGossip" | "peers"
+export type LinearizableBucketsParts = CoreWith<
+  "cluster" | "buckets" | "bucketFinder" | "ringRegister" | "ringGossip" | "peers"
 >;
 
 /** Later, the name may have been freed and used by others: see `AbandonedReservations`. */

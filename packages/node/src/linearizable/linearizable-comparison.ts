@@ -12,13 +12,13 @@ import {
 import type { ScannedLinearizableKey } from "@coterie/shard-engine";
 import { create, ScanLinearizableKeysSchema } from "@coterie/wire";
 import type { Obstacle } from "../background/obstacle.ts";
-import type { Core } from "../core/core.ts";
+import type { CoreWith } from "../core/core.ts";
 import { pagesAt } from "../ring/installed/ask-in-epoch.ts";
 import { ballotFromWire } from "./linearizable-messages.ts";
 import { digestOf, keyOf, scanWholePartition } from "./partition-keys.ts";
 
 export interface LinearizableComparisonParts
-  extends Pick<Core, "peers" | "ringGossip" | "self" | "clock" | "cluster" | "store"> {
+  extends CoreWith<"peers" | "ringGossip" | "cluster" | "store"> {
   readonly linearizableReplicas: Pick<LinearizableReplicas, "readAccepted" | "vote">;
   readonly linearizableCoordinator: Pick<LinearizableCoordinator, "chooseAgain">;
 }

@@ -7,16 +7,13 @@ import { type AcceptedKey, create, ScanLinearizableKeysSchema } from "@coterie/w
 import type { Obstacle } from "../background/obstacle.ts";
 import { bucketNameOf } from "../buckets/bucket-of-row.ts";
 import { recoverySources } from "../cluster/recovery-sources.ts";
-import type { Core } from "../core/core.ts";
+import type { CoreWith } from "../core/core.ts";
 import { pagesAt } from "../ring/installed/ask-in-epoch.ts";
 import { StoreFailure } from "../storage/store-failure.ts";
 import { ballotFromWire } from "./linearizable-messages.ts";
 import { scanWholePartition } from "./partition-keys.ts";
 
-export type LinearizableCopierParts = Pick<
-  Core,
-  "peers" | "ringGossip" | "self" | "clock" | "cluster" | "store"
->;
+export type LinearizableCopierParts = CoreWith<"peers" | "ringGossip" | "cluster" | "store">;
 
 interface CopyOptions {
   readonly acceptsLoss?: boolean;

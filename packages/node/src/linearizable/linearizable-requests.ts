@@ -26,6 +26,7 @@ import { contentOf, siblingOf } from "../wire/content.ts";
 import { type Failure, failure, isFailure } from "../wire/failure.ts";
 import { whyNotForLinearizableKey } from "../wire/request-checks.ts";
 import type { AnswerOf, RequestKind, RequestOf } from "../wire/request-kinds.ts";
+import { isDelete, isPut, isUpdate, isWrite } from "../wire/request-kinds.ts";
 import { receiptToWire, type WriteResponse } from "../wire/write-response.ts";
 
 export interface LinearizableRequestsParts extends ForwardingParts {
@@ -139,7 +140,7 @@ export class LinearizableRequests {
     });
     if (answer !== undefined) return answer;
     const refusal = refusals.at(-1);
-    const wasTried = "retry" in request && request.retry;
+    const wasTried = isWrite(request) && request.retry;
     // An earlier attempt may have been carried out, whatever became of this one. A full node only asks for patience.
     const isPassing = refusal !== undefined && MEANINGS[refusal.code] === "passing";
     if (isInDoubt || (wasTried && !isPassing)) return inDoubt(request, refusal);
@@ -226,7 +227,7 @@ export class LinearizableRequests {
 
   /** Gives a write the id and the epoch that all its attempts have, if the client has not. */
   #fillInIdAndEpoch(request: RequestOf<RequestKind>): void {
-    if (!("context" in request) || "changes" in request) return;
+    if (!isPut(request) && !isDelete(request)) return;
     const { cluster, random } = this.#parts;
     if (!request.retry) request.sinceEpoch ??= cluster.ring.record.epoch;
     if (request.operationId.length === 0) request.operationId = randomBytes(random, 16);
@@ -245,9 +246,9 @@ function refusalOfOlderRing(answer: object, node: NodeId): Failure | undefined {
 
 /** Says what is wrong with a request for a linearizable key, after `whyInvalidRequest` has found nothing. */
 function whyInvalid(request: RequestOf<RequestKind>): string | undefined {
-  if ("changes" in request) return noDataTypes(request);
+  if (isUpdate(request)) return noDataTypes(request);
   const ordinary = whyNotForLinearizableKey(request);
-  if (ordinary !== undefined || !("context" in request)) return ordinary;
+  if (ordinary !== undefined || !(isPut(request) || isDelete(request))) return ordinary;
   for (const [name, value] of [
     ["if_version", request.ifVersion],
     ["fence", request.fence],
@@ -327,7 +328,7 @@ function inDoubt(request: RequestOf<RequestKind>, last: Failure | undefined): Fa
     last?.code === Error_Code.IN_DOUBT
       ? last.message
       : "an attempt at the write was not answered, and may have been carried out: retry with the same operation id";
-  const operationId = "operationId" in request ? request.operationId : NOTHING;
+  const operationId = isWrite(request) ? request.operationId : NOTHING;
   return failure(Error_Code.IN_DOUBT, detail, { operationId });
 }
 

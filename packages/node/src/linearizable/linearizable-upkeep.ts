@@ -13,15 +13,14 @@ import {
 import { homeRingOf } from "@coterie/shard-engine/internal";
 import { create, LinearizableCallSchema, LinearizableStep } from "@coterie/wire";
 import { PassLoop } from "../background/pass-loop.ts";
-import type { Core } from "../core/core.ts";
+import type { CoreWith } from "../core/core.ts";
 import type { ExpiredKeyRemover } from "./expired-key-remover.ts";
 import type { LinearizableComparison } from "./linearizable-comparison.ts";
 import type { LinearizableKeyService } from "./linearizable-key-service.ts";
 import { ballotToWire } from "./linearizable-messages.ts";
 import { keyOf, scanWholePartition } from "./partition-keys.ts";
 
-export interface LinearizableUpkeepParts
-  extends Pick<Core, "self" | "clock" | "timers" | "cluster" | "peers" | "store"> {
+export interface LinearizableUpkeepParts extends CoreWith<"cluster" | "peers" | "store"> {
   readonly linearizableKeyService: LinearizableKeyService;
   readonly linearizableReplicas: Pick<LinearizableReplicas, "requestEpoch">;
   readonly linearizableComparison: Pick<LinearizableComparison, "compareKeys" | "onRing">;

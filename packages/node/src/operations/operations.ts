@@ -8,6 +8,7 @@ import type { LongPoll, PollOrigin } from "../overload/long-polls.ts";
 import type { ClientService } from "../requests/client-service.ts";
 import { type Failure, isFailure } from "../wire/failure.ts";
 import type { AnswerOf, Bodies, RequestKind, RequestOf } from "../wire/request-kinds.ts";
+import { isWrite } from "../wire/request-kinds.ts";
 
 export interface ServingNode {
   readonly access: Access;
@@ -213,7 +214,7 @@ function ofKey<Kind extends RequestKind>(
     audited: false,
     forwarded: true,
     serve: ({ clients }, request, { leftMs, traceparent, poll }) => {
-      if (poll !== undefined && "r" in request)
+      if (poll !== undefined && !isWrite(request))
         return clients.watches.serve(request, poll, leftMs) as Promise<AnswerOf<Kind> | Failure>;
       if (leftMs !== undefined) request.timeoutMs = Math.min(request.timeoutMs || leftMs, leftMs);
       return clients.serve(kind, request, traceparent);

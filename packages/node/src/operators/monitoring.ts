@@ -6,7 +6,7 @@ import type { RegionLag } from "@coterie/wire/internal";
 import { lastBackupMs } from "../backup/cluster-backup.ts";
 import type { CollectionLeader } from "../collection/collection-leader.ts";
 import type { TombstoneWait } from "../collection/collection-status.ts";
-import type { Core } from "../core/core.ts";
+import type { CoreWith } from "../core/core.ts";
 import type { Handoff } from "../hints/handoff.ts";
 import type { ReplicaComparison } from "../repair/replica-comparison.ts";
 import type { RingChangeReporter } from "../ring-changes/ring-change-reporter.ts";
@@ -79,16 +79,8 @@ export interface StorageCondition {
 }
 
 export interface MonitoringParts
-  extends Pick<
-    Core,
-    | "self"
-    | "clock"
-    | "store"
-    | "cluster"
-    | "readiness"
-    | "membership"
-    | "peers"
-    | "comparisonIntervalMs"
+  extends CoreWith<
+    "store" | "cluster" | "readiness" | "membership" | "peers" | "comparisonIntervalMs"
   > {
   readonly handoff: Handoff;
   readonly replicaComparison: ReplicaComparison;

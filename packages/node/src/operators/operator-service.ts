@@ -60,7 +60,7 @@ import { describeBucket } from "../buckets/feed-of-bucket.ts";
 import { askPeer } from "../cluster/ask-peer.ts";
 import { whyNotFinalized } from "../cluster/feature-levels.ts";
 import type { CollectionLeader } from "../collection/collection-leader.ts";
-import type { Core } from "../core/core.ts";
+import type { CoreWith } from "../core/core.ts";
 import type { Handoff } from "../hints/handoff.ts";
 import {
   type ExplainLinearizableKeyParts,
@@ -87,10 +87,7 @@ export interface OperatorServiceParts
   extends ExplainLinearizableKeyParts,
     BucketSizesParts,
     TopParts,
-    Pick<
-      Core,
-      | "timers"
-      | "self"
+    CoreWith<
       | "cluster"
       | "processes"
       | "readiness"

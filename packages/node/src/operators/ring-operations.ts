@@ -43,13 +43,13 @@ import {
 } from "@coterie/wire";
 import { type RegionChange, RegionChangeSchema } from "@coterie/wire/internal";
 import { linearizableQuorumRules, replicationFactorsOf, rulesOf } from "../buckets/bucket-rules.ts";
-import type { Core } from "../core/core.ts";
+import type { CoreWith } from "../core/core.ts";
 import { type Failure, failure, isFailure } from "../wire/failure.ts";
 import { type RingAdviceParts, ringAdvice } from "./ring-advice.ts";
 
 export interface RingOperationsParts
   extends RingAdviceParts,
-    Pick<Core, "self" | "timers" | "readiness" | "membership" | "reportPoller"> {
+    CoreWith<"readiness" | "membership" | "reportPoller"> {
   /** Used to estimate how much each node holds. */
   readonly status: () => Promise<GetStatusResponse | Failure>;
 }

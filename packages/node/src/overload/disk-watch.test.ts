@@ -34,7 +34,7 @@ function watched({ freeBytes = 1 << 30 } = {}) {
     onChange: (reason) => changes.push(reason),
     onReadFault: (reason) => readFaults.push(reason),
   });
-  watch.start();
+  watch.loop.start();
   return { time, disk, watch, changes, readFaults };
 }
 

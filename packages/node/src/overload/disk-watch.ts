@@ -28,7 +28,7 @@ const FREE_BYTES_MIN = 1 << 20;
  */
 export class DiskWatch {
   readonly #parts: DiskWatchParts;
-  readonly #loop: PassLoop;
+  readonly loop: PassLoop;
   #failedBatches = 0;
   #reason: string | undefined;
   #readFault: string | undefined;
@@ -36,15 +36,7 @@ export class DiskWatch {
   constructor(parts: DiskWatchParts) {
     this.#parts = parts;
     const { timers } = parts;
-    this.#loop = new PassLoop({ timers, pauseMs: () => LOOK_PAUSE_MS, pass: () => this.#look() });
-  }
-
-  start(): void {
-    this.#loop.start();
-  }
-
-  stop(): void {
-    this.#loop.stop();
+    this.loop = new PassLoop({ timers, pauseMs: () => LOOK_PAUSE_MS, pass: () => this.#look() });
   }
 
   /** Why writes fail at present, as a sentence. Undefined if they do not. */
@@ -90,7 +82,7 @@ export class DiskWatch {
   }
 
   #tell(reason: string | undefined): void {
-    if (this.#loop.isStopped) return;
+    if (this.loop.isStopped) return;
     const was = this.#reason;
     this.#reason = reason;
     if ((was === undefined) !== (reason === undefined)) this.#parts.onChange(reason);

@@ -8,7 +8,7 @@ import {
   type PeerReply,
 } from "@coterie/wire";
 import { withinTime } from "../background/within-time.ts";
-import type { Core } from "../core/core.ts";
+import type { CoreWith } from "../core/core.ts";
 import type { Answerers, DirectKind } from "../core/feature.ts";
 import type { LinearizableKeyService } from "../linearizable/linearizable-key-service.ts";
 import { faultEvent } from "../node-event.ts";
@@ -21,7 +21,7 @@ import { type Failure, failure, isFailure } from "../wire/failure.ts";
 import type { RequestKind, RequestOf } from "../wire/request-kinds.ts";
 
 export interface PeerServiceParts
-  extends Pick<Core, "config" | "timers" | "installedRing" | "onEvent">,
+  extends CoreWith<"config" | "installedRing">,
     Pick<RequestsFeature, "clients" | "rowService" | "spans"> {
   readonly linearizableKeyService: LinearizableKeyService;
   readonly answerers: Answerers;

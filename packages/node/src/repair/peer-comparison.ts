@@ -34,22 +34,13 @@ import {
   ScanRowsSchema,
 } from "@coterie/wire";
 import { bucketOfRow, isDroppedRow } from "../buckets/bucket-of-row.ts";
-import type { Core } from "../core/core.ts";
+import type { CoreWith } from "../core/core.ts";
 import { askInEpoch } from "../ring/installed/ask-in-epoch.ts";
 import { eraFromWire } from "../wire/era.ts";
 import { bytesOfTokens, tokensOf } from "../wire/tokens.ts";
 
-export type PeerComparisonParts = Pick<
-  Core,
-  | "peers"
-  | "ringGossip"
-  | "self"
-  | "clock"
-  | "timers"
-  | "store"
-  | "cluster"
-  | "buckets"
-  | "replicas"
+export type PeerComparisonParts = CoreWith<
+  "peers" | "ringGossip" | "store" | "cluster" | "buckets" | "replicas"
 >;
 
 type SlicePorts = ReturnType<Required<ComparePorts>["slices"]>;

@@ -10,15 +10,12 @@ import { inLanes, type NodeId } from "@coterie/core";
 import type { TreeId } from "@coterie/merkle-tree";
 import { PassLoop } from "../background/pass-loop.ts";
 import { replicationFactorsOf } from "../buckets/bucket-rules.ts";
-import type { Core } from "../core/core.ts";
+import type { CoreWith } from "../core/core.ts";
 import type { LinearizableComparison } from "../linearizable/linearizable-comparison.ts";
 
 export interface RegionComparisonParts
   extends Pick<AntiEntropyOptions, "intervalMs" | "settleMs">,
-    Pick<
-      Core,
-      "self" | "clock" | "timers" | "cluster" | "readiness" | "buckets" | "peers" | "onEvent"
-    > {
+    CoreWith<"cluster" | "readiness" | "buckets" | "peers"> {
   readonly peerComparison: ComparePorts;
   readonly linearizableComparison: Pick<LinearizableComparison, "list" | "compare">;
   /** Whether this node is slow. Then comparisons wait. */

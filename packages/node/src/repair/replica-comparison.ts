@@ -10,15 +10,14 @@ import {
 import { inLanes, type NodeId, sleep } from "@coterie/core";
 import { Error_Code, type RepairState, RepairStateSchema } from "@coterie/wire";
 import { replicationFactorsOf } from "../buckets/bucket-rules.ts";
-import type { Core } from "../core/core.ts";
+import type { CoreWith } from "../core/core.ts";
 import type {
   KeyComparison,
   LinearizableComparison,
 } from "../linearizable/linearizable-comparison.ts";
 import { failure } from "../wire/failure.ts";
 
-export interface ReplicaComparisonParts
-  extends Pick<Core, "self" | "timers" | "cluster" | "buckets" | "onEvent"> {
+export interface ReplicaComparisonParts extends CoreWith<"cluster" | "buckets"> {
   readonly peerComparison: ComparePorts;
   readonly linearizableComparison: LinearizableComparison;
   readonly options: AntiEntropyOptions;

@@ -3,7 +3,7 @@ import { layoutsOf } from "@coterie/hash-ring/internal";
 import { countToOverlapEveryQuorum, type QuorumRules } from "@coterie/rebalance";
 import { rulesOf } from "../buckets/bucket-rules.ts";
 import { recoverySources } from "../cluster/recovery-sources.ts";
-import type { Core } from "../core/core.ts";
+import type { CoreWith } from "../core/core.ts";
 import type { LinearizableCopier } from "../linearizable/linearizable-copier.ts";
 import type { RecoveringPartition } from "../storage/node-store.ts";
 import { StoreFailure } from "../storage/store-failure.ts";
@@ -11,19 +11,8 @@ import { RecoveryEpochs } from "./recovery-epochs.ts";
 import type { UnrecordedStart } from "./unrecorded-start.ts";
 
 export interface ReplicaRecoveryParts
-  extends Pick<
-    Core,
-    | "self"
-    | "clock"
-    | "installedRing"
-    | "ringRegister"
-    | "timers"
-    | "store"
-    | "cluster"
-    | "peers"
-    | "buckets"
-    | "emptyPartitions"
-    | "onEvent"
+  extends CoreWith<
+    "installedRing" | "ringRegister" | "store" | "cluster" | "peers" | "buckets" | "emptyPartitions"
   > {
   readonly peerComparison: ComparePorts;
   readonly linearizableCopier: Pick<LinearizableCopier, "recover">;

@@ -1,9 +1,9 @@
-import type { Core } from "../core/core.ts";
+import type { CoreWith } from "../core/core.ts";
 
 const WHY =
   "this node first started while the founder of its cluster was away: it takes writes when it reaches a majority of the owners that had started before";
 
-export type UnrecordedStartParts = Pick<Core, "self" | "store" | "installedRing">;
+export type UnrecordedStartParts = CoreWith<"store" | "installedRing">;
 
 /**
  * A first owner may start while the founder cannot be asked. If it then lost its disk before anybody has a record of

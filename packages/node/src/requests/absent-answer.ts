@@ -22,7 +22,7 @@ import type { AbsentBucket } from "../buckets/bucket-finder.ts";
 import { Placements } from "../replicas/placements.ts";
 import { type Failure, failure } from "../wire/failure.ts";
 import { consistencyOf } from "../wire/request-checks.ts";
-import { isRange, isSloppy } from "../wire/request-kinds.ts";
+import { isRange, isSloppy, isWrite } from "../wire/request-kinds.ts";
 import { receiptToWire } from "../wire/write-response.ts";
 import { lookUpRemovals } from "./data-types/data-type-changes.ts";
 import { contextOfAbsent } from "./data-types/typed-answer.ts";
@@ -38,7 +38,7 @@ export function absentAnswer(
   { toldBy, wouldBe }: AbsentBucket,
   { self, ring }: { readonly self: NodeId; readonly ring: RingView },
 ): GetResponse | GetRangeResponse | UpdateResponse | Failure {
-  const { r, level } = "r" in request ? request : { r: 0, level: Level.UNSPECIFIED };
+  const { r, level } = isWrite(request) ? { r: 0, level: Level.UNSPECIFIED } : request;
   const consistency = consistencyOf(r, { level, strict: request.strict, regions: request.regions });
   const wanted = requiredCount("r", consistency, wouldBe);
   if (wanted.type === "invalid") return failure(Error_Code.INVALID, wanted.detail);

@@ -18,7 +18,7 @@ import {
 } from "@coterie/wire";
 import { partsLeftOut } from "../buckets/bucket-definition.ts";
 import { whyNotFinalized } from "../cluster/feature-levels.ts";
-import type { Core } from "../core/core.ts";
+import type { CoreWith } from "../core/core.ts";
 import type { LinearizableBuckets } from "../linearizable/linearizable-buckets.ts";
 import type { LinearizableRequests } from "../linearizable/linearizable-requests.ts";
 import type { ListAtHomeParts } from "../linearizable/list-at-home.ts";
@@ -45,7 +45,9 @@ import {
   type AnswerOf,
   type AnyWrite,
   isForEachRegion,
+  isPut,
   isTouch,
+  isUpdate,
   isWrite,
   type RequestKind,
   type RequestOf,
@@ -70,7 +72,7 @@ export interface ClientServiceParts
   extends TargetResolverParts,
     ListAtHomeParts,
     WatchesParts,
-    Pick<Core, "self" | "random" | "timers" | "store" | "buckets" | "gate"> {
+    CoreWith<"store" | "buckets" | "gate"> {
   readonly linearizableBuckets: LinearizableBuckets;
   readonly linearizableRequests: LinearizableRequests;
   readonly router: RequestRouter;
@@ -212,7 +214,7 @@ export class ClientService {
     forwarded: ForwardingFacts | undefined,
     span: Span | undefined,
   ): Promise<AnswerOf<Kind> | Failure> {
-    const mustCheckChanges = forwarded === undefined && "changes" in request;
+    const mustCheckChanges = forwarded === undefined && isUpdate(request);
     const why =
       whyInvalidRequest(request) ??
       (mustCheckChanges ? this.#whyInvalidUpdate(request) : undefined);
@@ -282,7 +284,7 @@ export class ClientService {
   /** Says that a value is too large. Undefined if it is not. */
   #whyTooLarge(request: RequestOf<RequestKind>): string | undefined {
     const { valueBytesMax } = this.#parts.limits;
-    if (!("value" in request) || request.value.length <= valueBytesMax) return undefined;
+    if (!isPut(request) || request.value.length <= valueBytesMax) return undefined;
     const size = `${request.value.length} bytes; this node takes values up to ${valueBytesMax}`;
     return `the value has ${size}. Split it, or raise value-bytes-max`;
   }
@@ -316,8 +318,8 @@ export class ClientService {
 
   /** The number of bytes that the request carries, or that a get is expected to return. */
   #contentBytes(request: RequestOf<RequestKind>, keySlot: number): number {
-    if ("value" in request) return request.value.length;
-    if ("changes" in request) return weighChanges(request.changes);
+    if (isPut(request)) return request.value.length;
+    if (isUpdate(request)) return weighChanges(request.changes);
     return isWrite(request) ? 0 : this.#answerSizes.expected(keySlot);
   }
 

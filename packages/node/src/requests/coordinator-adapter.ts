@@ -47,6 +47,7 @@ import { type Failure, failure, isFailure } from "../wire/failure.ts";
 import { PAGE_ENTRIES, rangeOf } from "../wire/range.ts";
 import { consistencyOf } from "../wire/request-checks.ts";
 import type { AnswerOf, AnyWrite, RequestKind } from "../wire/request-kinds.ts";
+import { isPut, isTouch, isUpdate } from "../wire/request-kinds.ts";
 import { receiptToWire, type WriteResponse, writeResponseOf } from "../wire/write-response.ts";
 import { behind, wantedBy, withWitnesses } from "./at-least.ts";
 import { isRemoval, shardChangesOf } from "./data-types/data-type-changes.ts";
@@ -143,7 +144,7 @@ export class CoordinatorAdapter {
   ): Promise<WriteResponse<Name> | Failure> {
     const consistency = consistencyOf(request.w, request);
     const keyToken = contextOwnerOf(row);
-    const seen = seenBy("context" in request ? request.context : NO_BYTES, keyToken);
+    const seen = seenBy(isTouch(request) ? NO_BYTES : request.context, keyToken);
     if ("whyInvalid" in seen) return Promise.resolve(invalidRequest(seen.whyInvalid));
     // The spreads must not come first, or V8 makes a new shape for every write (docs/decisions/0024).
     const write: WriteRequest = {
@@ -161,14 +162,14 @@ export class CoordinatorAdapter {
     };
     return this.#coordinator.write(write, this.#tracedReplicas(span)).then((outcome) => {
       let answer = writeAnswer($typeName, request, keyToken, outcome);
-      if (outcome.type === "ok" && "atLeast" in request && request.atLeast && !isFailure(answer)) {
+      if (outcome.type === "ok" && !isPut(request) && request.atLeast && !isFailure(answer)) {
         // A touch has no basis. Its client has seen the whole row.
         if (content.isTouch)
           return { ...answer, context: contextOf(decodeVersions(outcome.versions!), [], keyToken) };
         if (content.isUpdate)
           answer = { ...answer, context: withWitnesses(answer.context, outcome.versions!) };
       }
-      if (outcome.type !== "ok" || !("wantValue" in request && request.wantValue)) return answer;
+      if (outcome.type !== "ok" || !(isUpdate(request) && request.wantValue)) return answer;
       return { value: valueAfter(request, outcome, this.#clockCheck.earliestMs), ...answer };
     });
   }

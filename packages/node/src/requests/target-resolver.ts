@@ -14,7 +14,7 @@ import {
 import { partsLeftOut } from "../buckets/bucket-definition.ts";
 import { type BucketIdentity, rowOf } from "../buckets/bucket-of-row.ts";
 import { whyNotFinalized } from "../cluster/feature-levels.ts";
-import type { Core } from "../core/core.ts";
+import type { CoreWith } from "../core/core.ts";
 import type { LinearizableBuckets } from "../linearizable/linearizable-buckets.ts";
 import type { Span } from "../observation/spans.ts";
 import { bucketToWire, droppedBucket } from "../wire/bucket.ts";
@@ -30,6 +30,7 @@ import {
   isRead,
   isSloppy,
   isTouch,
+  isUpdate,
   type RequestKind,
   type RequestOf,
 } from "../wire/request-kinds.ts";
@@ -37,7 +38,7 @@ import { absentAnswer } from "./absent-answer.ts";
 import { partitionUnder, type RequestTarget } from "./routing/routed-request.ts";
 
 export interface TargetResolverParts
-  extends Pick<Core, "clock" | "cluster" | "readiness" | "store" | "buckets" | "bucketFinder"> {
+  extends CoreWith<"cluster" | "readiness" | "store" | "buckets" | "bucketFinder"> {
   readonly linearizableBuckets: Pick<LinearizableBuckets, "get">;
   /** Whether this node knows which collection rounds were closed. */
   readonly knowsEras: () => boolean;
@@ -219,7 +220,7 @@ export class TargetResolver {
   ): Promise<Destination> {
     const { buckets, bucketFinder } = this.#parts;
     const { bucket: name } = request;
-    const isTyped = "changes" in request;
+    const isTyped = isUpdate(request);
     if (isTyped) {
       const asked = create(BucketSchema, { name, mode: BucketMode.TYPES });
       const defined = await bucketFinder.define(asked, partsLeftOut(asked), true);

@@ -8,13 +8,13 @@ import type { Obstacle } from "../background/obstacle.ts";
 import { PassLoop } from "../background/pass-loop.ts";
 import { bucketOfRow } from "../buckets/bucket-of-row.ts";
 import { replicationFactorsOf } from "../buckets/bucket-rules.ts";
-import type { Core } from "../core/core.ts";
+import type { CoreWith } from "../core/core.ts";
 import { StoreFailure } from "../storage/store-failure.ts";
 import { guardDecoding } from "../wire/guard-decoding.ts";
 import { type ReadPartitionParts, readPartition } from "./read-partition.ts";
 
 export type LeftoverRemoverParts = ReadPartitionParts &
-  Pick<Core, "self" | "clock" | "timers" | "buckets" | "replicas" | "isQuiet">;
+  CoreWith<"buckets" | "replicas" | "isQuiet">;
 
 /** Partitions that are handled in parallel if no client uses this node. Otherwise it is one at a time. */
 const LANES_IF_QUIET = 64;
@@ -52,7 +52,7 @@ interface Batch {
  */
 export class LeftoverRemover {
   readonly #parts: LeftoverRemoverParts;
-  readonly #loop: PassLoop;
+  readonly loop: PassLoop;
   /** The epoch in which the last pass found nothing left. */
   #cleanEpoch = 0;
   /** The placement under which the last pass found nothing left. Epochs with the same placement need no pass. */
@@ -70,19 +70,11 @@ export class LeftoverRemover {
   constructor(parts: LeftoverRemoverParts) {
     this.#parts = parts;
     const { timers } = parts;
-    this.#loop = new PassLoop({
+    this.loop = new PassLoop({
       timers,
       pauseMs: () => this.#pauseMs,
       pass: () => this.#pass(),
     });
-  }
-
-  start(): void {
-    this.#loop.start();
-  }
-
-  stop(): void {
-    this.#loop.stop();
   }
 
   /** Makes the next pass check all partitions again, because rows may have become leftovers under the same ring. */
@@ -135,8 +127,7 @@ export class LeftoverRemover {
     const obstacles = new Map<NodeId, Obstacle>();
     let remaining = 0;
     const lanes = (): number => (this.#parts.isQuiet() ? LANES_IF_QUIET : 1);
-    const isInterrupted = (): boolean =>
-      this.#loop.isStopped || cluster.ring.record.epoch !== epoch;
+    const isInterrupted = (): boolean => this.loop.isStopped || cluster.ring.record.epoch !== epoch;
     if (ring.record.linearizable?.some(({ home }) => home === ALL_REGIONS))
       await this.#clearSpreadKeys(ring.record);
     const foreign = this.#foreignPartitions(ring);
@@ -160,7 +151,7 @@ export class LeftoverRemover {
   /** A node can lose the linearizable keys of the home "all", and stay a primary of their partition. */
   async #clearSpreadKeys({ epoch, partitions, phase }: RingRecord): Promise<void> {
     if (phase !== "stable") return;
-    for (let partition = 0; partition < partitions && !this.#loop.isStopped; partition++) {
+    for (let partition = 0; partition < partitions && !this.loop.isStopped; partition++) {
       await this.#parts.store.clearLinearizableKeys({ epoch, partition, which: "leftover" });
     }
   }
@@ -200,7 +191,7 @@ export class LeftoverRemover {
       const batch: Batch = await this.#listLeftovers(ring, partition, from);
       if (!(await this.#handOverBatch(ring, partition, batch, obstacles))) isDone = false;
       from = batch.to;
-    } while (from !== undefined && !this.#loop.isStopped);
+    } while (from !== undefined && !this.loop.isStopped);
     return isDone && from === undefined;
   }
 

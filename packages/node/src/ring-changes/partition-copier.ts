@@ -8,7 +8,7 @@ import type { Obstacle } from "../background/obstacle.ts";
 import { PassLoop } from "../background/pass-loop.ts";
 import { bucketOfRow, isDroppedRow } from "../buckets/bucket-of-row.ts";
 import { linearizableQuorumRules, rulesOf } from "../buckets/bucket-rules.ts";
-import type { Core } from "../core/core.ts";
+import type { CoreWith } from "../core/core.ts";
 import type { LinearizableCopier } from "../linearizable/linearizable-copier.ts";
 import { yieldMs } from "../overload/yield-ms.ts";
 import type { CopiedPartitions } from "./copied-partitions.ts";
@@ -22,19 +22,7 @@ import {
 
 export interface PartitionCopierParts
   extends ReadPartitionParts,
-    Pick<
-      Core,
-      | "self"
-      | "clock"
-      | "timers"
-      | "buckets"
-      | "peers"
-      | "replicas"
-      | "emptyPartitions"
-      | "slownessMs"
-      | "isQuiet"
-      | "onEvent"
-    > {
+    CoreWith<"buckets" | "peers" | "replicas" | "emptyPartitions" | "slownessMs" | "isQuiet"> {
   readonly copiedPartitions: CopiedPartitions;
   readonly linearizableCopier: Pick<LinearizableCopier, "copy">;
 }
@@ -67,7 +55,7 @@ const CHECK_INTERVAL_MS = 250;
  */
 export class PartitionCopier {
   readonly #parts: PartitionCopierParts;
-  readonly #loop: PassLoop;
+  readonly loop: PassLoop;
   readonly #copyThrottle: CopyThrottle;
   /** Sources that reported no client traffic with their last page. */
   readonly #quietSources = new Set<NodeId>();
@@ -79,21 +67,13 @@ export class PartitionCopier {
     this.#parts = parts;
     this.#copyThrottle = new CopyThrottle(parts.clock.monotonicMs());
     const { timers, onEvent } = parts;
-    this.#loop = new PassLoop({
+    this.loop = new PassLoop({
       timers,
       pauseMs: () => this.#pauseMs,
       pass: () => this.#pass(),
       onStoreFailure: ({ message: detail }) =>
         onEvent({ type: "fault", doing: "copying partitions", detail }),
     });
-  }
-
-  start(): void {
-    this.#loop.start();
-  }
-
-  stop(): void {
-    this.#loop.stop();
   }
 
   /** Copies all partitions that this node still needs for the current change. Empty ones are handled first, at once. */
@@ -141,7 +121,7 @@ export class PartitionCopier {
     const { phase, change } = this.#parts.cluster.ring.record;
     const isRunning =
       change !== undefined && change.id === changeId && !change.paused && !change.aborting;
-    return isRunning && phase === "joining" && !this.#loop.isStopped;
+    return isRunning && phase === "joining" && !this.loop.isStopped;
   }
 
   /** The scans that this node still has to make, for the buckets that it has just exchanged with the others. */
@@ -183,7 +163,7 @@ export class PartitionCopier {
     for (const source of [...sources, ...elsewhere]) {
       if (
         copied.whole.filter((id) => sources.includes(id)).length >= stillNeeded ||
-        this.#loop.isStopped
+        this.loop.isStopped
       )
         break;
       if (isWhole(source) || copiedPartitions.obstacles.has(source)) continue;

@@ -1,21 +1,16 @@
 import { oldAndNewOwners, type RingRecord, RingView } from "@coterie/hash-ring";
 import { nextStep } from "@coterie/rebalance";
 import { PassLoop } from "../background/pass-loop.ts";
-import type { Core } from "../core/core.ts";
+import type { CoreWith } from "../core/core.ts";
 import { faultEvent } from "../node-event.ts";
 
-export type RingChangeDriverParts = Pick<
-  Core,
-  | "self"
-  | "clock"
-  | "timers"
+export type RingChangeDriverParts = CoreWith<
   | "installedRing"
   | "ringRegister"
   | "reportPoller"
   | "ringRegisterClient"
   | "acceptor"
   | "membership"
-  | "onEvent"
 >;
 
 const PASS_PAUSE_MS = 500;
@@ -33,7 +28,7 @@ const REGISTER_TIMEOUT_MS = 5_000;
  */
 export class RingChangeDriver {
   readonly #parts: RingChangeDriverParts;
-  readonly #loop: PassLoop;
+  readonly loop: PassLoop;
   /** The newest version of the ring register that this node has seen. */
   #registerVersion = 0;
   #acceptedVersion = 0;
@@ -45,19 +40,11 @@ export class RingChangeDriver {
     const { timers, onEvent } = parts;
     // Errors are logged, not thrown. Otherwise an unreadable ring record would crash every owner in turn.
     const report = (error: unknown): void => onEvent(faultEvent("changing the ring", error));
-    this.#loop = new PassLoop({
+    this.loop = new PassLoop({
       timers,
       pauseMs: () => PASS_PAUSE_MS,
       pass: () => this.#pass().catch(report),
     });
-  }
-
-  start(): void {
-    this.#loop.start();
-  }
-
-  stop(): void {
-    this.#loop.stop();
   }
 
   /**
@@ -109,7 +96,7 @@ export class RingChangeDriver {
     this.#waitingSinceMs = clock.monotonicMs();
     const reports = await reportPoller.poll();
     const step = nextStep(new RingView(record), reports, installedRing.givenUp);
-    if (step.type !== "advance" || this.#loop.isStopped) return;
+    if (step.type !== "advance" || this.loop.isStopped) return;
     await ringRegister.replaceRecord((current) =>
       current.epoch === record.epoch
         ? { type: "accepted", record: step.record }

@@ -2,7 +2,7 @@ import { create } from "@bufbuild/protobuf";
 import { bytesEqual, type NodeId } from "@coterie/core";
 import { Error_Code, type JoinRequest, type JoinResponse, JoinResponseSchema } from "@coterie/wire";
 import { askPeer } from "../cluster/ask-peer.ts";
-import type { Core } from "../core/core.ts";
+import type { CoreWith } from "../core/core.ts";
 import { encodeRingRegisterState } from "../storage/ring-register-state.ts";
 import { bucketToWire } from "../wire/bucket.ts";
 import { type Failure, failure } from "../wire/failure.ts";
@@ -14,16 +14,8 @@ const FOUNDER_TIMEOUT_MS = 2_000;
 const MEETING_MS = 10_000;
 
 export interface AdmissionServiceParts
-  extends Pick<
-    Core,
-    | "cluster"
-    | "readiness"
-    | "installedRing"
-    | "buckets"
-    | "users"
-    | "peers"
-    | "clock"
-    | "ringRegisterClient"
+  extends CoreWith<
+    "cluster" | "readiness" | "installedRing" | "buckets" | "users" | "peers" | "ringRegisterClient"
   > {
   readonly grants: FoundingGrants;
 }

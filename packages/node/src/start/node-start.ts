@@ -8,7 +8,7 @@ import type { JoinResponse, NodeHello } from "@coterie/wire";
 import { definitionsFromWire } from "../buckets/bucket-definition.ts";
 import { featureLevelKnownBy, releaseOf } from "../cluster/feature-levels.ts";
 import { FAR_HANDSHAKE_MS } from "../cluster/peers.ts";
-import type { Core } from "../core/core.ts";
+import type { CoreWith } from "../core/core.ts";
 import type { JoinedCluster } from "../storage/node-birth.ts";
 import { StartRefused } from "../storage/node-facts.ts";
 import { decodeRingRegisterState } from "../storage/ring-register-state.ts";
@@ -35,8 +35,7 @@ export interface Founding {
 }
 
 export interface NodeStartParts
-  extends Pick<
-    Core,
+  extends CoreWith<
     | "birth"
     | "facts"
     | "lives"
@@ -51,10 +50,6 @@ export interface NodeStartParts
     | "readiness"
     | "greeting"
     | "peers"
-    | "clock"
-    | "timers"
-    | "random"
-    | "onEvent"
   > {
   readonly address: string;
   /** N of new buckets that name none. */

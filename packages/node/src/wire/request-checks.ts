@@ -4,7 +4,6 @@ import {
   type GetRangeRequest,
   type GetRequest,
   type PutRequest,
-  type TouchRequest,
   Encoding as WireEncoding,
   Level as WireLevel,
 } from "@coterie/wire";
@@ -14,8 +13,12 @@ import { whyInvalidRange } from "./range.ts";
 import { type KeyFields, keyOf } from "./request-key.ts";
 import {
   type AnyWrite,
+  isGet,
+  isPut,
   isRange,
   isTouch,
+  isUpdate,
+  isWrite,
   type RequestKind,
   type RequestOf,
 } from "./request-kinds.ts";
@@ -34,13 +37,13 @@ export function whyInvalidRequest(request: RequestOf<RequestKind>): string | und
     whyInvalidLevel(request.level) ??
     whyInvalidRegions(request.regions);
   if (isRange(request)) return why ?? whyInvalidRange(request, KEY_BYTES_MAX);
-  if ("wait" in request && request.wait && request.atLeast)
+  if (isGet(request) && request.wait && request.atLeast)
     return "a read takes either wait or at_least: read with at_least first, and then wait";
-  if (why !== undefined || !("operationId" in request)) return why;
+  if (why !== undefined || !isWrite(request)) return why;
   return (
     whyInvalidOperationId(request.operationId) ??
-    ("value" in request ? whyInvalidEncoding(request) : undefined) ??
-    ("expiresAtMs" in request ? whyInvalidExpiry(request.expiresAtMs) : undefined)
+    (isPut(request) ? whyInvalidEncoding(request) : undefined) ??
+    (isPut(request) || isTouch(request) ? whyInvalidExpiry(request.expiresAtMs) : undefined)
   );
 }
 
@@ -98,17 +101,12 @@ function whyInvalidOperationId({ length }: Uint8Array): string | undefined {
 }
 
 /** Says which option of a request only ordinary buckets have. Undefined if there is none. */
-export function whyNotForLinearizableKey(
-  request:
-    | Pick<GetRequest, "r" | "level">
-    | Pick<PutRequest, "w" | "level" | "context">
-    | TouchRequest,
-): string | undefined {
-  const count = "r" in request ? request.r : request.w;
+export function whyNotForLinearizableKey(request: RequestOf<RequestKind>): string | undefined {
+  const count = isWrite(request) ? request.w : request.r;
   if (count > 0 || request.level !== WireLevel.UNSPECIFIED) {
     return "a linearizable bucket takes no r, w or level: every request needs a majority";
   }
-  if ("context" in request && request.context.length > 0) {
+  if (isWrite(request) && !isTouch(request) && request.context.length > 0) {
     return "a linearizable bucket takes no context: name the version that was read in if_version";
   }
   return undefined;
@@ -117,7 +115,7 @@ export function whyNotForLinearizableKey(
 /** Says which option of a write only linearizable buckets have. Undefined if there is none. */
 export function whyNotForOrdinaryKey(request: AnyWrite): string | undefined {
   // A field that the client has left out is no property of the request.
-  if ("changes" in request || isTouch(request)) return undefined;
+  if (isUpdate(request) || isTouch(request)) return undefined;
   if (request.ifVersion === undefined && request.fence === undefined) return undefined;
   return `bucket "${request.bucket}" is not linearizable, so a write cannot ask for a version or have a fence`;
 }

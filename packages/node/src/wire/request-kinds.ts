@@ -2,10 +2,12 @@
 
 import type {
   ClientCall,
+  DeleteRequest,
   GetRangeRequest,
   GetRequest,
   PeerCall,
   PeerReply,
+  PutRequest,
   TouchRequest,
   UpdateRequest,
 } from "@coterie/wire";
@@ -28,7 +30,7 @@ export type AnswerOf<Kind extends RequestKind> = PeerAnswers[Kind];
 
 /** Whether fallbacks count for the request's quorum. */
 export function isSloppy(request: RequestOf<RequestKind>): boolean {
-  return !request.strict && !("monotonic" in request && request.monotonic);
+  return !request.strict && !(isGet(request) && request.monotonic);
 }
 
 /** Whether the message is a request that needs its quorum in every region. */
@@ -37,11 +39,23 @@ export function isForEachRegion(message: object): boolean {
 }
 
 export function isGet(request: RequestOf<RequestKind>): request is GetRequest {
-  return "monotonic" in request;
+  return request.$typeName === "coterie.v1.GetRequest";
 }
 
 export function isRange(request: RequestOf<RequestKind>): request is GetRangeRequest {
   return request.$typeName === "coterie.v1.GetRangeRequest";
+}
+
+export function isPut(request: RequestOf<RequestKind>): request is PutRequest {
+  return request.$typeName === "coterie.v1.PutRequest";
+}
+
+export function isDelete(request: RequestOf<RequestKind>): request is DeleteRequest {
+  return request.$typeName === "coterie.v1.DeleteRequest";
+}
+
+export function isUpdate(request: RequestOf<RequestKind>): request is UpdateRequest {
+  return request.$typeName === "coterie.v1.UpdateRequest";
 }
 
 export function isTouch(request: RequestOf<RequestKind>): request is TouchRequest {
@@ -49,12 +63,12 @@ export function isTouch(request: RequestOf<RequestKind>): request is TouchReques
 }
 
 export function isWrite(request: RequestOf<RequestKind>): request is AnyWrite {
-  return "operationId" in request;
+  return !isGet(request) && !isRange(request);
 }
 
 /** Unlike `isWrite`, this takes an update that only looks something up for a read. */
 export function isRead(
   request: RequestOf<RequestKind>,
 ): request is GetRequest | GetRangeRequest | UpdateRequest {
-  return !isWrite(request) || ("lookUp" in request && request.lookUp);
+  return !isWrite(request) || (isUpdate(request) && request.lookUp);
 }

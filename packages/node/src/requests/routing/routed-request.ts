@@ -7,6 +7,7 @@ import { Error_Code } from "@coterie/wire";
 import type { Span } from "../../observation/spans.ts";
 import { type Failure, failure, isFailure } from "../../wire/failure.ts";
 import type { RequestKind, RequestOf } from "../../wire/request-kinds.ts";
+import { isWrite } from "../../wire/request-kinds.ts";
 
 /** The bucket, row and deadline of a request, and when it came. `whyInvalidRequest` has accepted it. */
 export interface RequestTarget {
@@ -68,7 +69,7 @@ export function inDoubt({ request, target }: RoutedRequest): Failure {
     "an attempt at the write was not answered, and a replica may have it: retry with the same operation id",
     {
       required: target.bucket.w,
-      ...("operationId" in request ? { operationId: request.operationId } : {}),
+      ...(isWrite(request) ? { operationId: request.operationId } : {}),
     },
   );
 }

@@ -11,7 +11,7 @@ import { Regions } from "@coterie/wire/internal";
 import { rowOf } from "../../buckets/bucket-of-row.ts";
 import { askPeer } from "../../cluster/ask-peer.ts";
 import { requestRegion } from "../../cluster/request-region.ts";
-import type { Core } from "../../core/core.ts";
+import type { CoreWith } from "../../core/core.ts";
 import type { LinearizableBuckets } from "../../linearizable/linearizable-buckets.ts";
 import type { LongPoll } from "../../overload/long-polls.ts";
 import { type Failure, failure, isFailure } from "../../wire/failure.ts";
@@ -32,10 +32,7 @@ type WatchedRead = GetRequest | GetRangeRequest;
 type Reader = (request: WatchedRead) => Promise<WatchedResult | Failure>;
 
 export interface WatchesParts
-  extends Pick<
-    Core,
-    "clock" | "timers" | "clockCheck" | "cluster" | "peers" | "store" | "buckets"
-  > {
+  extends CoreWith<"clockCheck" | "cluster" | "peers" | "store" | "buckets"> {
   readonly linearizableBuckets: LinearizableBuckets;
 }
 

@@ -1,7 +1,6 @@
 import { ALL_REGIONS } from "@coterie/hash-ring/internal";
 import { boundariesOf } from "../cluster/boundaries.ts";
-import type { RemovalNotice } from "../cluster/removed-node.ts";
-import { removalNoticeIn } from "../cluster/removed-node.ts";
+import { type RemovalNotice, removalNoticeIn } from "../cluster/removed-node.ts";
 import type { Core } from "../core/core.ts";
 import type { PeerService } from "../peer-calls/peer-service.ts";
 import type { Features } from "./features.ts";

@@ -1,21 +1,15 @@
 import { wireCollection } from "../collection/wire-collection.ts";
 import type { Core } from "../core/core.ts";
-import type { Answerers, Feature } from "../core/feature.ts";
-import { answerersOf } from "../core/feature.ts";
+import { type Answerers, answerersOf, type Feature } from "../core/feature.ts";
 import { wireBuckets, wireMembers, wireRing, wireStorage } from "../core/wire-core.ts";
-import type { FeedFeature } from "../feed/wire-feed.ts";
-import { wireFeed } from "../feed/wire-feed.ts";
+import { type FeedFeature, wireFeed } from "../feed/wire-feed.ts";
 import { wireHints } from "../hints/wire-hints.ts";
-import type { LinearizableFeature } from "../linearizable/wire-linearizable.ts";
-import { wireLinearizable } from "../linearizable/wire-linearizable.ts";
-import type { OperatorsFeature } from "../operators/wire-operators.ts";
-import { wireOperators } from "../operators/wire-operators.ts";
+import { type LinearizableFeature, wireLinearizable } from "../linearizable/wire-linearizable.ts";
+import { type OperatorsFeature, wireOperators } from "../operators/wire-operators.ts";
 import { wireRepair } from "../repair/wire-repair.ts";
-import type { RequestsFeature } from "../requests/wire-requests.ts";
-import { wireRequests } from "../requests/wire-requests.ts";
+import { type RequestsFeature, wireRequests } from "../requests/wire-requests.ts";
 import { wireRingChanges } from "../ring-changes/wire-ring-changes.ts";
-import type { StartFeature, StartHooks } from "../start/wire-start.ts";
-import { wireStart } from "../start/wire-start.ts";
+import { type StartFeature, type StartHooks, wireStart } from "../start/wire-start.ts";
 
 /** The features of a node, and those of them that the node itself uses. */
 export interface Features {

@@ -11,8 +11,7 @@ import { RingReportPoller } from "../ring/register/ring-report-poller.ts";
 import type { LocalState } from "../storage/local-state.ts";
 import type { StorageNodeConfig } from "../storage-node-config.ts";
 import { buildNodeHealth, type NodeHealth } from "./node-health.ts";
-import type { NodeNetwork } from "./node-network.ts";
-import { buildNodeNetwork } from "./node-network.ts";
+import { buildNodeNetwork, type NodeNetwork } from "./node-network.ts";
 
 /**
  * What every feature of a node is built on: its storage, its cluster, the ring, the buckets and the replicas of rows.

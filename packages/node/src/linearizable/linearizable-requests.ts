@@ -1,13 +1,14 @@
 import { type NodeId, type Random, randomBytes, toHex } from "@coterie/core";
 import { ALL_REGIONS } from "@coterie/hash-ring/internal";
-import type {
-  ChangeOutcome,
-  LinearizableCoordinator,
-  LinearizableKey,
-  LinearizableState,
-  ReadOutcome,
+import {
+  type ChangeOutcome,
+  type LinearizableCoordinator,
+  type LinearizableKey,
+  type LinearizableState,
+  lastVersion,
+  type ReadOutcome,
+  visibleVersion,
 } from "@coterie/quorum";
-import { lastVersion, visibleVersion } from "@coterie/quorum";
 import { partitionOfRow } from "@coterie/shard-engine";
 import { homeRingOf } from "@coterie/shard-engine/internal";
 import {
@@ -25,8 +26,15 @@ import { askCoordinators, type ForwardingParts } from "../forwarding/ask-coordin
 import { contentOf, siblingOf } from "../wire/content.ts";
 import { type Failure, failure, isFailure } from "../wire/failure.ts";
 import { whyNotForLinearizableKey } from "../wire/request-checks.ts";
-import type { AnswerOf, RequestKind, RequestOf } from "../wire/request-kinds.ts";
-import { isDelete, isPut, isUpdate, isWrite } from "../wire/request-kinds.ts";
+import {
+  type AnswerOf,
+  isDelete,
+  isPut,
+  isUpdate,
+  isWrite,
+  type RequestKind,
+  type RequestOf,
+} from "../wire/request-kinds.ts";
 import { receiptToWire, type WriteResponse } from "../wire/write-response.ts";
 
 export interface LinearizableRequestsParts extends ForwardingParts {

@@ -2,12 +2,15 @@ import { compareBytes, type NodeId, type RowKey, toHex } from "@coterie/core";
 import type { RingView } from "@coterie/hash-ring";
 import type { Layout } from "@coterie/hash-ring/internal";
 import { LINEARIZABLE_RULES } from "@coterie/shard-engine";
-import type { ScanLinearizableKeys } from "@coterie/wire";
-import { create, type ScanLinearizableKeysResult, ScanLinearizableKeysSchema } from "@coterie/wire";
+import {
+  create,
+  type ScanLinearizableKeys,
+  type ScanLinearizableKeysResult,
+  ScanLinearizableKeysSchema,
+} from "@coterie/wire";
 import type { Obstacle } from "../background/obstacle.ts";
 import type { Core } from "../core/core.ts";
-import type { AskInEpochParts } from "../ring/installed/ask-in-epoch.ts";
-import { askInEpoch } from "../ring/installed/ask-in-epoch.ts";
+import { type AskInEpochParts, askInEpoch } from "../ring/installed/ask-in-epoch.ts";
 
 export type ListAtHomeParts = Pick<Core, "peers" | "ringGossip">;
 

@@ -1,5 +1,4 @@
-import type { Clock } from "@coterie/core";
-import { toHex } from "@coterie/core";
+import { type Clock, toHex } from "@coterie/core";
 import { LinearizableCoordinator } from "@coterie/quorum";
 import type { Core } from "../core/core.ts";
 import type { Answering } from "../core/feature.ts";

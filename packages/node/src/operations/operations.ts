@@ -7,8 +7,13 @@ import type { OperatorService } from "../operators/operator-service.ts";
 import type { LongPoll, PollOrigin } from "../overload/long-polls.ts";
 import type { ClientService } from "../requests/client-service.ts";
 import { type Failure, isFailure } from "../wire/failure.ts";
-import type { AnswerOf, Bodies, RequestKind, RequestOf } from "../wire/request-kinds.ts";
-import { isWrite } from "../wire/request-kinds.ts";
+import {
+  type AnswerOf,
+  type Bodies,
+  isWrite,
+  type RequestKind,
+  type RequestOf,
+} from "../wire/request-kinds.ts";
 
 export interface ServingNode {
   readonly access: Access;

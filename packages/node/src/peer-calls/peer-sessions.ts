@@ -1,12 +1,16 @@
 import { SessionServer } from "@coterie/peer-session";
-import type { NodeHello, PeerCall, PeerReply } from "@coterie/wire";
-import { weighPeerCall, weighPeerReply } from "@coterie/wire";
+import {
+  type NodeHello,
+  type PeerCall,
+  type PeerReply,
+  weighPeerCall,
+  weighPeerReply,
+} from "@coterie/wire";
 import { FAR_IN_FLIGHT_MAX } from "../cluster/peers.ts";
 import type { Core } from "../core/core.ts";
 import { faultEvent } from "../node-event.ts";
 import type { ClientService } from "../requests/client-service.ts";
-import type { PeerService } from "./peer-service.ts";
-import { rejectedCall } from "./peer-service.ts";
+import { type PeerService, rejectedCall } from "./peer-service.ts";
 
 export type PeerSessions = SessionServer<NodeHello, PeerCall, PeerReply>;
 

@@ -46,8 +46,14 @@ import { contentOf } from "../wire/content.ts";
 import { type Failure, failure, isFailure } from "../wire/failure.ts";
 import { PAGE_ENTRIES, rangeOf } from "../wire/range.ts";
 import { consistencyOf } from "../wire/request-checks.ts";
-import type { AnswerOf, AnyWrite, RequestKind } from "../wire/request-kinds.ts";
-import { isPut, isTouch, isUpdate } from "../wire/request-kinds.ts";
+import {
+  type AnswerOf,
+  type AnyWrite,
+  isPut,
+  isTouch,
+  isUpdate,
+  type RequestKind,
+} from "../wire/request-kinds.ts";
 import { receiptToWire, type WriteResponse, writeResponseOf } from "../wire/write-response.ts";
 import { behind, wantedBy, withWitnesses } from "./at-least.ts";
 import { isRemoval, shardChangesOf } from "./data-types/data-type-changes.ts";

@@ -2,8 +2,7 @@ import type { Core } from "../core/core.ts";
 import type { Answering } from "../core/feature.ts";
 import { AdmissionService } from "./admission-service.ts";
 import { FoundingGrants } from "./founding-grants.ts";
-import type { NodeStartParts } from "./node-start.ts";
-import { NodeStart } from "./node-start.ts";
+import { NodeStart, type NodeStartParts } from "./node-start.ts";
 
 export interface StartFeature extends Answering<"join"> {
   readonly nodeStart: NodeStart;

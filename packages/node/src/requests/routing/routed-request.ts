@@ -6,8 +6,7 @@ import type { Era } from "@coterie/versions";
 import { Error_Code } from "@coterie/wire";
 import type { Span } from "../../observation/spans.ts";
 import { type Failure, failure, isFailure } from "../../wire/failure.ts";
-import type { RequestKind, RequestOf } from "../../wire/request-kinds.ts";
-import { isWrite } from "../../wire/request-kinds.ts";
+import { isWrite, type RequestKind, type RequestOf } from "../../wire/request-kinds.ts";
 
 /** The bucket, row and deadline of a request, and when it came. `whyInvalidRequest` has accepted it. */
 export interface RequestTarget {

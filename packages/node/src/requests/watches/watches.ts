@@ -1,13 +1,13 @@
 import { type NodeId, type RowKey, sleep } from "@coterie/core";
 import { Error_Code, Level } from "@coterie/wire";
-import type {
-  AwaitChange,
-  AwaitChangeResult,
-  GetRangeRequest,
-  GetRequest,
-  Wait,
+import {
+  type AwaitChange,
+  type AwaitChangeResult,
+  type GetRangeRequest,
+  type GetRequest,
+  Regions,
+  type Wait,
 } from "@coterie/wire/internal";
-import { Regions } from "@coterie/wire/internal";
 import { rowOf } from "../../buckets/bucket-of-row.ts";
 import { askPeer } from "../../cluster/ask-peer.ts";
 import { requestRegion } from "../../cluster/request-region.ts";

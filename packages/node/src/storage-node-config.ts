@@ -1,8 +1,6 @@
 import type { AntiEntropyOptions } from "@coterie/anti-entropy";
 import type { NodeId } from "@coterie/core";
 import type { TlsMode } from "./access/access.ts";
-import type { CollectionOptions } from "./collection/collection-leader.ts";
-import type { ClientLimits } from "./requests/client-service.ts";
 
 export interface StorageNodeConfig {
   /** Only needed at the first start of a data directory, which draws an id if there is none. */
@@ -29,4 +27,30 @@ export interface StorageNodeConfig {
    * one it stands for a node of an earlier release, in simulations of upgrades.
    */
   readonly featureLevel?: number;
+}
+
+/** Limits of clients' requests, as configured by the operator. */
+export interface ClientLimits {
+  /** Deadline of a request that does not name one. */
+  readonly requestTimeoutMs: number;
+  /** Longer deadlines are shortened to this. */
+  readonly requestTimeoutMsMax: number;
+  readonly valueBytesMax: number;
+  /** Requests that may run at the same time; more are refused. Default 8,192. */
+  readonly requestsMax?: number;
+}
+
+/** When tombstones are removed. Every number has a default. */
+export interface CollectionOptions {
+  /**
+   * How long a tombstone must stand unchanged before it is collected. Default 1 hour. 0 is safe among nodes. But if the
+   * network delays a client's first attempt for longer than this, and the key was written, deleted and collected
+   * meanwhile, that attempt counts as a new write.
+   */
+  readonly graceMs?: number;
+  /**
+   * Time between two passes over the partitions that this node leads. Default 10 minutes. A shorter time frees space
+   * sooner, but reads more.
+   */
+  readonly intervalMs?: number;
 }

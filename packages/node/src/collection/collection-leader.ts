@@ -6,6 +6,7 @@ import { PassLoop } from "../background/pass-loop.ts";
 import { replicationFactorsOf } from "../buckets/bucket-rules.ts";
 import { askPeer } from "../cluster/ask-peer.ts";
 import type { CoreWith } from "../core/core.ts";
+import type { CollectionOptions } from "../storage-node-config.ts";
 import {
   type ChangedScope,
   CollectableRowFinder,
@@ -20,21 +21,6 @@ import {
 } from "./collection-status.ts";
 import type { EraSync } from "./era-sync.ts";
 import { runRound } from "./run-round.ts";
-
-/** When tombstones are removed. Every number has a default. */
-export interface CollectionOptions {
-  /**
-   * How long a tombstone must stand unchanged before it is collected. Default 1 hour. 0 is safe among nodes. But if the
-   * network delays a client's first attempt for longer than this, and the key was written, deleted and collected
-   * meanwhile, that attempt counts as a new write.
-   */
-  readonly graceMs?: number;
-  /**
-   * Time between two passes over the partitions that this node leads. Default 10 minutes. A shorter time frees space
-   * sooner, but reads more.
-   */
-  readonly intervalMs?: number;
-}
 
 export interface CollectionLeaderParts
   extends CollectionOptions,

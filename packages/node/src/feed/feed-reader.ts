@@ -14,7 +14,7 @@ import { whyNotFinalized } from "../cluster/feature-levels.ts";
 import { mostInOneRegion, requestRegion } from "../cluster/request-region.ts";
 import type { CoreWith } from "../core/core.ts";
 import type { LongPoll } from "../overload/long-polls.ts";
-import type { ClientLimits } from "../requests/client-service.ts";
+import type { ClientLimits } from "../storage-node-config.ts";
 import { whyInvalidBucketName } from "../wire/bucket.ts";
 import { type Failure, failure, isFailure } from "../wire/failure.ts";
 import { type AskJournalsParts, askJournals } from "./ask-journals.ts";

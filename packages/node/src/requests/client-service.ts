@@ -37,6 +37,7 @@ import { AnswerSizes } from "../overload/answer-sizes.ts";
 import { keySlotOf } from "../overload/key-slot.ts";
 import { LongPolls } from "../overload/long-polls.ts";
 import type { OverloadGate } from "../overload/overload-gate.ts";
+import type { ClientLimits } from "../storage-node-config.ts";
 import { bucketToWire } from "../wire/bucket.ts";
 import { type Failure, failure } from "../wire/failure.ts";
 import { whyInvalidRequest, whyNotForOrdinaryKey } from "../wire/request-checks.ts";
@@ -87,17 +88,6 @@ export interface ClientServiceParts
   readonly spans: Spans | undefined;
   /** Whether `spans` learns the keys of requests. */
   readonly showKeys: boolean;
-}
-
-/** Limits of clients' requests, as configured by the operator. */
-export interface ClientLimits {
-  /** Deadline of a request that does not name one. */
-  readonly requestTimeoutMs: number;
-  /** Longer deadlines are shortened to this. */
-  readonly requestTimeoutMsMax: number;
-  readonly valueBytesMax: number;
-  /** Requests that may run at the same time; more are refused. Default 8,192. */
-  readonly requestsMax?: number;
 }
 
 /**

@@ -40,5 +40,6 @@ export const REGION_SEED_MUTATIONS: readonly Mutation[] = [
     DISASTERS,
     "disasters: a cursor takes a new region for the lost one of the same name",
     edit("node/feed/journal-round.js", "id === node &&", ""),
+    edit("node/feed/feed-reader.js", "cursor.aloneAt?.length", "false"),
   ),
 ];

@@ -108,7 +108,7 @@ export async function bookmark(run: Run, get: Work): Lines {
 export async function plain(run: Run, works: readonly Work[]): Lines {
   const stores = [await run.stores.present(), await run.stores.before()];
   const lines: Line[] = [];
-  for (const work of works) {
+  for (const work of [...works, PAGE]) {
     await run.fill(stores, work);
     await run.warmUp(stores, work);
     const turns = await run.alternate(stores, (store) => run.turn(store, work));

@@ -21,7 +21,7 @@ import { Interrupt } from "../simulate/interrupt.ts";
 import { writeRun } from "../simulate/run-file.ts";
 import { simulationBar } from "../simulate/simulation-bar.ts";
 import { printSummary, type Speed } from "../simulate/simulation-summary.ts";
-import { labCommand, printViolation, replayCommand } from "../simulate/violation-report.ts";
+import { flagOf, labCommand, printViolation, replayCommand } from "../simulate/violation-report.ts";
 
 type Switches = { [name in (typeof SWITCHES)[number][0]]?: true };
 type Options = OptionsOf<typeof declare> & Switches;
@@ -64,7 +64,7 @@ function declare(command: Command) {
 
 export function define(command: Command, terminal: Terminal): void {
   declare(command).action((options) => runSimulations(terminal, options));
-  for (const [name, text] of SWITCHES) command.option(`--${name}`, text);
+  for (const [name, text] of SWITCHES) command.option(flagOf(name), text);
 }
 
 export const help = (program: string): string => `

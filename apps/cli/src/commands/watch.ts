@@ -53,6 +53,7 @@ export function define(command: Command, terminal: Terminal): void {
 
 export const help = (program: string): string => `
 With a bucket and a key, it prints the value now and after each change, as \`get --follow\` does. Ctrl-C stops it.
+--timeout-ms limits each read, not the watch.
 
 Without them, it shows members, phi, circuits and hints. A terminal is redrawn in place; other output gets one line for
 each change. With --count, the last update decides the exit code.

@@ -36,8 +36,12 @@ export function replayCommand(terminal: Terminal, options: SimulationOptions): s
   const kinds = faults.length === FAULT_KINDS.length ? "all" : faults.join(",") || "none";
   const kept = keep === undefined ? "" : ` --keep ${keep.join(",") || "none"}`;
   const rings = ringChanges === undefined ? "" : ` --${ringChanges ? "" : "no-"}ring-changes`;
-  const switches = SWITCHES.map(([name]) => (options[name] ? ` --${name}` : "")).join("");
+  const switches = SWITCHES.map(([name]) => (options[name] ? ` ${flagOf(name)}` : "")).join("");
   return `${programName(terminal)} simulate --seed ${seed} --nodes ${nodes} --ops ${operations} --faults ${kinds}${kept}${rings}${switches}`;
+}
+
+export function flagOf(option: string): string {
+  return `--${option.replace(/[A-Z]/g, "-$&").toLowerCase()}`;
 }
 
 /**

@@ -83,8 +83,11 @@ describe("a key in a group", () => {
     await begin();
     const group = lww().group("g");
     await done(group.put("a", 1));
+    const { context } = (await getAt("n1", inG("a"))) as { context: Uint8Array };
     await done(store.dropBucket("b", { keepSettings: true }));
     expect(await done(all(lww().keys()))).toEqual([]);
+    // The SDK forgets its contexts at a drop, but other clients may not.
+    expect(await putAt("n1", { ...inG("a"), context })).not.toHaveProperty("code");
     expect(await outcome(group.put("a", 2))).toMatchObject({ kind: "written" });
     expect(await done(group.get("a"))).toMatchObject({ value: 2 });
   });

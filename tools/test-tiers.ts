@@ -4,7 +4,7 @@ import { configDefaults } from "vitest/config";
 /** In packages, apps and tools, only these are left to the full tier. */
 const SLOW = [
   "**/explorer.test.ts",
-  // Every seed that ever failed, and runs of many seeds.
+  // Runs of many seeds.
   "test/{seeds,simulate-seeds}.test.ts",
   // In a browser.
   "test/{page,other-pages}.test.ts",

@@ -5,6 +5,13 @@ import { noPrimary } from "../src/ambushes/no-primary-ambush.ts";
 import { FAULT_KINDS } from "../src/faults/fault.ts";
 import { Scenario } from "../src/scenario/scenario.ts";
 import { simulate } from "../src/simulation.ts";
+import { expectNoViolation, FEATURES, FIRST } from "./fresh-seeds.ts";
+
+it.each(FEATURES.map((_, i) => FIRST + i))(
+  "each set of features keeps what is promised, fresh seed %i",
+  expectNoViolation,
+  600_000,
+);
 
 describe("clusters under all faults at once keep what they promise", () => {
   it.each(Array.from({ length: 6 }, (_, i) => i + 1))("seed %i", async (seed) => {

@@ -68,7 +68,9 @@ describe("a link over gRPC", () => {
     const row = new Uint8Array(1024 * 1024).fill(7);
     const results = await Promise.all(Array.from({ length: 24 }, () => a.call(merge(row), 30_000)));
     for (const result of results) {
-      expect(result.type === "reply" && echoed(result.reply)?.byteLength).toBe(row.byteLength);
+      expect(result.type === "reply" ? echoed(result.reply)?.byteLength : result.reason).toBe(
+        row.byteLength,
+      );
     }
     expect(Math.max(...b.frames)).toBe(1);
   });

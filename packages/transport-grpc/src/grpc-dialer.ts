@@ -47,7 +47,7 @@ export class GrpcDialer<I extends DescMessage, O extends DescMessage>
   }
 
   #open(address: string, events: ChannelEvents<MessageShape<O>>): Channel<Plain<MessageShape<I>>> {
-    const tether = new TetheredCredentials(this.#credentials);
+    const tether = new TetheredCredentials(this.#credentials, { readsAhead: true });
     const client = new Client(address, tether, sessionOptions);
     const stream: ClientDuplexStream<Buffer, MessageShape<O>> = client.makeBidiStreamRequest(
       this.#path,

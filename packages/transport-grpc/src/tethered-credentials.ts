@@ -1,5 +1,6 @@
 import type { Socket } from "node:net";
 import { ChannelCredentials } from "@grpc/grpc-js";
+import { readAhead } from "./read-ahead.ts";
 
 type CreateConnector = ChannelCredentials["_createSecureConnector"];
 
@@ -12,14 +13,16 @@ type CreateConnector = ChannelCredentials["_createSecureConnector"];
 export class TetheredCredentials extends ChannelCredentials {
   readonly #inner: ChannelCredentials;
   readonly #sockets = new Set<Socket>();
+  readonly #readsAhead: boolean;
   #isCut = false;
 
-  constructor(inner: ChannelCredentials) {
+  constructor(inner: ChannelCredentials, { readsAhead = false }: { readsAhead?: boolean } = {}) {
     super();
     // grpc-js would notice only while it connects, where nobody can catch the error.
     if (typeof inner._createSecureConnector !== "function")
       throw new TypeError("these are no channel credentials of @grpc/grpc-js 1.13 or newer");
     this.#inner = inner;
+    this.#readsAhead = readsAhead;
   }
 
   override _isSecure(): boolean {
@@ -43,12 +46,18 @@ export class TetheredCredentials extends ChannelCredentials {
   ): ReturnType<CreateConnector> {
     const inner = this.#inner._createSecureConnector(...args);
     return {
-      connect: (socket) => {
+      connect: async (socket) => {
         if (this.#isCut)
           return Promise.reject(new Error("the client was closed while it connected"));
         this.#sockets.add(socket);
         socket.once("close", () => this.#sockets.delete(socket));
-        return inner.connect(socket);
+        if (!this.#readsAhead) return inner.connect(socket);
+        const given = readAhead(socket);
+        const made = await inner.connect(given);
+        // With optional TLS, the credentials may have connected again without it.
+        return made.secure || made.socket === given
+          ? made
+          : { ...made, socket: readAhead(made.socket) };
       },
       waitForReady: () => inner.waitForReady(),
       getCallCredentials: () => inner.getCallCredentials(),

@@ -76,6 +76,12 @@ function endChange(situation: Situation): WayOut | undefined {
 function needsLostOwner({ ring, reports, lost }: Situation): boolean {
   const { phase, next } = ring.record;
   if (next.every(({ id }) => lost.includes(id))) return true;
+  // A node cannot leave with hints, and a small cluster has no other node that could keep them.
+  const keepsHintsForLost = ring.record.owners.some(
+    ({ id }) =>
+      !ring.mayKeepHints(id) && lost.some((each) => reports.get(id)?.hints?.lacking.has(each)),
+  );
+  if (keepsHintsForLost) return true;
   if (phase === "switched")
     return switchBlockers(ring, reports).length > 0 || hasHandover(reports, "new", "lastCopy");
   return scanDuties(ring, weakestRules(reports)).some(({ node }) => lost.includes(node));

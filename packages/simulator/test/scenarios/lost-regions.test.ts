@@ -303,6 +303,20 @@ it("within one region too, a gainer copies from another one what no old primary 
   expect(keysAt("n5")).toEqual(expect.arrayContaining(shared));
 });
 
+it("the advice cancels a leave whose node keeps hints for a lost region", async () => {
+  s = await Scenario.begin({ ...TWO, regions: { eu: 4, us: 3, ap: 3 } });
+  await write("eu1");
+  await lose(...US);
+  await write("eu4");
+  expect(await run("eu1", "ring leave eu4")).toBeUndefined();
+  await untilSwitched();
+  await s.run(10_000);
+  expect(await followAdvice("eu1")).toEqual([
+    "ring abort",
+    "ring remove us1 us2 us3 --accept-loss",
+  ]);
+});
+
 it("a leaving region stays if the other one is lost", async () => {
   s = await Scenario.begin(TWO);
   await write("eu1");

@@ -42,3 +42,23 @@ it("counts failed writes, replaces one that is in doubt, and goes on after a key
     firstErrorByKind: { IN_DOUBT: "too slow", INVALID: "too large" },
   });
 });
+
+it("ends with the reason of a refusal, although later attempts are in doubt", async () => {
+  const loading = loadRecords({
+    target: {
+      readsBeforeWrites: 0,
+      conflicts: 0,
+      read: async () => 0,
+      insert: () => Promise.reject(new CoterieError("UNAVAILABLE", "too few copies")),
+      update: () => Promise.reject(new CoterieError("CLOSED", "no answer", { inDoubt: true })),
+      close: () => {},
+    },
+    values: new Values(1),
+    share: { records: 1, process: 0, processes: 1 },
+    concurrency: 1,
+    isNew: true,
+    failures: noFailures(),
+    onProgress: () => {},
+  });
+  await expect(loading).rejects.toThrow("too few copies");
+});

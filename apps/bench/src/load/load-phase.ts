@@ -120,14 +120,17 @@ async function persistently(
   patienceMs: number,
 ): Promise<void> {
   const endMs = performance.now() + patienceMs;
+  // The last request of a call has little time left, and can end in doubt for that alone. A refusal says more.
+  let refusal: CoterieError | undefined;
   for (let attempt = 1; ; attempt++) {
     try {
       await call(attempt);
       return;
     } catch (error) {
       if (!(error instanceof CoterieError)) throw error;
+      if (!error.inDoubt) refusal = error;
       const mayPass = error.retryable && performance.now() < endMs;
-      if (!mayPass && attempt >= ATTEMPTS_MIN) throw error;
+      if (!mayPass && attempt >= ATTEMPTS_MIN) throw refusal ?? error;
       await sleep(error.retryAfterMs ?? PAUSE_MS);
     }
   }

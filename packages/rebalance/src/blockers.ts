@@ -115,6 +115,17 @@ export function hintBlockers(
   return blockers;
 }
 
+/** Nodes that still owe hints to a primary that answers. Where loss is accepted, a hint may be the last copy. */
+export function lastHintBlockers(
+  reports: ReadonlyMap<NodeId, NodeRingReport>,
+): readonly ChangeBlocker[] {
+  return [...reports].flatMap(([node, { hints }]) => {
+    const owed = [...(hints?.lacking.keys() ?? [])].filter((id) => reports.has(id));
+    const reason = `it is still delivering hints to ${owed.sort().join(", ")}, which may be last copies`;
+    return owed.length === 0 ? [] : [{ node, reason }];
+  });
+}
+
 const SILENT =
   "it does not answer, and may keep hints that no other node has (see `coterie ring resume --accept-loss`)";
 

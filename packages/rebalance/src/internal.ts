@@ -1,5 +1,5 @@
 // For Coterie's other packages. These names may change in any release.
-export { handoverBlockers, nodesAcceptedAsLost } from "./blockers.ts";
+export { handoverBlockers, lastHintBlockers, nodesAcceptedAsLost } from "./blockers.ts";
 export { changeAsOrdered } from "./change-orders.ts";
 export { nameRegion } from "./region-changes.ts";
 export type { HandoverReport, Side } from "./report.ts";

@@ -6,6 +6,7 @@ import {
   type ChangeBlocker,
   handoverBlockers,
   hintBlockers,
+  lastHintBlockers,
   leftoverBlockers,
   nodesAcceptedAsLost,
   nodesToRemove,
@@ -166,8 +167,8 @@ function copyBlockers(
 }
 
 /**
- * If a change accepts loss, leftovers of an earlier change may be the last copies of some rows. So it waits until their
- * keepers have sent them to all primaries that answer.
+ * If a change accepts loss, hints and leftovers of an earlier change may be the last copies of some rows. So it waits
+ * until their keepers have sent them to all primaries that answer.
  */
 function lastCopyBlockers(ring: RingView, reports: RingReports): readonly ChangeBlocker[] {
   if (!ring.record.change!.acceptLoss) return [];
@@ -176,7 +177,7 @@ function lastCopyBlockers(ring: RingView, reports: RingReports): readonly Change
     const hasTried = epoch >= ring.record.epoch && unreached.length > 0;
     return !hasTried || unreached.some((id) => reports.has(id));
   });
-  return leftoverBlockers(new Map(sending));
+  return [...leftoverBlockers(new Map(sending)), ...lastHintBlockers(reports)];
 }
 
 /**

@@ -53,6 +53,8 @@ export class Handoff {
   readonly #relayed = new WeakMap<Hint, Map<string | undefined, Promise<ReplicaWrite>>>();
   #logsFullAtMs = 0;
   #isStarted = false;
+  /** The pass that offers all hints to the gainers of a change that accepts loss. */
+  #offer = { epoch: 0, isOver: true };
 
   constructor(parts: HandoffParts) {
     const { self, clock, timers, store, peers, onEvent } = parts;
@@ -120,9 +122,27 @@ export class Handoff {
 
   /** The number of hints, and the primaries that lack them. */
   async report(): Promise<HintReport> {
-    const shards = await this.#parts.store.stats();
+    const { store, cluster } = this.#parts;
+    const shards = await store.stats();
     const kept = shards.reduce((sum, { hints }) => sum + hints, 0);
-    return { kept, lacking: kept === 0 ? new Map() : this.#drainer.lacking };
+    if (kept === 0) return { kept, lacking: new Map() };
+    const { epoch, phase, change, next } = cluster.ring.record;
+    if (phase === "joining" && change?.acceptLoss && !this.#hasOffered(epoch)) {
+      return { kept, lacking: new Map(next.map(({ id }) => [id, kept])) };
+    }
+    return { kept, lacking: this.#drainer.lacking };
+  }
+
+  /** Whether a whole pass has ended under this epoch. Until then, any new owner may lack any hint. */
+  #hasOffered(epoch: number): boolean {
+    if (this.#offer.epoch !== epoch) {
+      const offer = { epoch, isOver: false };
+      this.#offer = offer;
+      void this.drain().then(() => {
+        offer.isOver = true;
+      });
+    }
+    return this.#offer.isOver;
   }
 
   /**
@@ -204,7 +224,9 @@ export class Handoff {
     const { self, cluster } = this.#parts;
     const { ring } = cluster;
     const bucket = this.#bucketOf(row);
-    if (ring.mayKeepHints(self) || bucket === undefined) return undefined;
+    if (bucket === undefined) return undefined;
+    // Where loss is accepted, a hint does not wait for the primary that it names: the gainers may have no other source.
+    if (ring.mayKeepHints(self)) return ring.record.change?.acceptLoss ? [] : undefined;
     const primaries = this.#primaries(row);
     const keepers = ring.hintKeepers(partitionOfRow(row, ring.record.partitions), bucket.n);
     return keepers.filter((id) => !primaries.includes(id));

@@ -1,6 +1,7 @@
 import { type ComparePorts, Recovery, type SourceDemand } from "@coterie/anti-entropy";
 import { layoutsOf } from "@coterie/hash-ring/internal";
 import { countToOverlapEveryQuorum, type QuorumRules } from "@coterie/rebalance";
+import { lastHintBlockers } from "@coterie/rebalance/internal";
 import { rulesOf } from "../buckets/bucket-rules.ts";
 import { recoverySources } from "../cluster/recovery-sources.ts";
 import type { CoreWith } from "../core/core.ts";
@@ -12,7 +13,14 @@ import type { UnrecordedStart } from "./unrecorded-start.ts";
 
 export interface ReplicaRecoveryParts
   extends CoreWith<
-    "installedRing" | "ringRegister" | "store" | "cluster" | "peers" | "buckets" | "emptyPartitions"
+    | "installedRing"
+    | "ringRegister"
+    | "store"
+    | "cluster"
+    | "peers"
+    | "buckets"
+    | "emptyPartitions"
+    | "reportPoller"
   > {
   readonly peerComparison: ComparePorts;
   readonly linearizableCopier: Pick<LinearizableCopier, "recover">;
@@ -44,6 +52,8 @@ export class ReplicaRecovery {
   #suspects: ReadonlyMap<number, number> = new Map();
   /** Partitions for which an operator accepts the loss. */
   readonly #accepted = new Set<number>();
+  /** Why those must still wait for hints, as the last poll found. */
+  #hintObstacle: string | undefined;
   /** Each N with which this pass ended recoveries although writes may be lost: see `#demands`. */
   readonly #inPart = new Set<number>();
 
@@ -97,9 +107,15 @@ export class ReplicaRecovery {
    * forgets it.
    */
   async acceptLoss(partition: number | undefined): Promise<void> {
+    await this.#pollHints();
     for (const { partition: each } of await this.#parts.store.recoveringPartitions()) {
       if (partition === undefined || partition === each) this.#accepted.add(each);
     }
+  }
+
+  async #pollHints(): Promise<void> {
+    const [keeper] = lastHintBlockers(await this.#parts.reportPoller.poll());
+    this.#hintObstacle = keeper && `${keeper.node}: ${keeper.reason}`;
   }
 
   /**
@@ -138,6 +154,7 @@ export class ReplicaRecovery {
     const { store, clock } = this.#parts;
     const partitions = await this.#prepared();
     if (partitions.length === 0) this.#blockers = [];
+    if (this.#hintObstacle !== undefined) await this.#pollHints();
     this.#marks = new Map(partitions.map(({ partition, mark }) => [partition, mark]));
     const monotonicMs = clock.monotonicMs();
     const suspects = await store.suspectPartitions();
@@ -175,6 +192,7 @@ export class ReplicaRecovery {
         await this.#parts.store.dropDamaged(partition);
         return `damaged rows of partition ${partition} were dropped: it has to recover anew`;
       }
+      if (this.#accepted.has(partition) && this.#hintObstacle) return this.#hintObstacle;
       const missing = await this.#linearizableObstacle(partition);
       if (missing !== undefined) return missing;
       await this.#parts.store.endRecovery(partition, this.#marks.get(partition) ?? 0);

@@ -139,6 +139,39 @@ it.each(["wiped", "restored"])(
   },
 );
 
+/** Leaves the only copy of "a" as a hint. Returns the lost primaries, and the other nodes. */
+async function loseAllButHint() {
+  s = await Scenario.begin({ nodes: 7, partitions: 8 });
+  const [lost, left] = [s.nodesOf("a").slice(0, 3), s.nodesOf("a").slice(3)];
+  await lose(lost[2]!);
+  expect((await s.via(lost[0]!).put("a", "last")).outcome).toBe("ok");
+  await s.run(2_000);
+  await lose(lost[0]!, lost[1]!);
+  return { lost, left };
+}
+
+it("a write that survives as a hint reaches the gainers before they are read", async () => {
+  const { lost, left } = await loseAllButHint();
+  await run(left[0]!, `ring remove ${lost.join(" ")} --accept-loss`);
+  await untilSwitched();
+  expect(left.filter((node) => keysAt(node).includes("a"))).toHaveLength(3);
+});
+
+it("wiped replicas that accept loss wait for a write that survives as a hint", async () => {
+  const { lost, left } = await loseAllButHint();
+  const keeper = left.find((id) => s.stored(id).length > 0)!;
+  s.splitNetwork([keeper], [lost[2]!]);
+  for (const id of lost) s.machine(id).wipe();
+  await s.start(...lost);
+  await s.run(20_000);
+  await run(lost[0]!, "repair --accept-loss");
+  await s.run(20_000);
+  expect((await s.via(lost[0]!).get("a", { strict: true })).outcome).not.toBe("ok");
+  s.heal();
+  await s.run(30_000);
+  for (const id of lost) expect([keysAt(id), await isRecovering(id)]).toEqual([["a"], false]);
+});
+
 it("a lost disk with the only copy in its region waits for the other region", async () => {
   const bucket = { n: 1, r: 1, w: 1, rMin: 1, wMin: 1 };
   s = await Scenario.begin({ ...TWO, bucket });

@@ -43,9 +43,10 @@ export const PARTS: Readonly<Record<string, Readonly<Record<string, Row>>>> = {
   peers: {
     put: beside("put, 100 B", PUT, { etcd: 2, Redis: undefined }, ["cpuUs", "mebibytes"]),
     get: beside("get, 100 B", GET, { etcd: 3, Redis: undefined }, ["cpuUs"]),
+    "put-alone": beside("put, 100 B, one in flight", { ...PUT, clients: 1 }, { etcd: 1.2 }),
     tail,
     plot,
-    cas: beside("compare-and-set, 100 B", CAS, { etcd: 1.5 }),
+    cas: beside("compare-and-set, 100 B", CAS, { etcd: 2 }),
     "put-1k": beside("put, 1 KiB", KIB, { etcd: 2 }),
     "put-100k": beside("put, 100 KiB", LARGE, { etcd: 1.5 }),
     "put-1m": beside("put, 1 MiB, `lww`", HUGE, { etcd: 1.5 }, ["mebibytes"]),

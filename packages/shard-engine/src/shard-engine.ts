@@ -200,6 +200,11 @@ export class ShardEngine {
     return this.#meta.epoch;
   }
 
+  /** The number of partitions. 0 if there is no ring. */
+  get partitions(): number {
+    return this.#meta.partitions;
+  }
+
   /** Reads a committed row. The writes of the same batch are not seen. */
   read(command: ReadCommand): ReadResult {
     return this.#readCommitted((transaction) => {

@@ -5,6 +5,7 @@ import {
   markAllRecovering,
   type OrderedStore,
   type OrderedTransaction,
+  type Space,
   StorageError,
   type StoreStats,
 } from "@coterie/shard-engine";
@@ -24,6 +25,7 @@ import { LoggedLayout } from "./layout/logged-layout.ts";
 import { REST_PAUSE_MS } from "./layout/mover.ts";
 import { SPACES, Tree } from "./layout/tree.ts";
 import { openDatabase } from "./open-database.ts";
+import { Prefetcher } from "./prefetch/prefetcher.ts";
 import { commitErrorOf, damageOf, storageErrorOf } from "./sqlite-error.ts";
 import { SqliteTransaction, type TransactionHost } from "./sqlite-transaction.ts";
 
@@ -33,6 +35,12 @@ import { SqliteTransaction, type TransactionHost } from "./sqlite-transaction.ts
  * although they were acknowledged.
  */
 export type Durability = "full" | "normal";
+
+/** How many rows a read will probably need. `to: undefined` says that it goes on after its first range. */
+interface ColdSpan {
+  readonly rows: number;
+  readonly to?: undefined;
+}
 
 export interface SqliteStoreOptions {
   /** Default `full`. */
@@ -106,7 +114,18 @@ export class SqliteStore implements OrderedStore {
       space === "meta" || space === "journal"
         ? this.#direct
         : (this.#readCommitLog() ?? this.#direct),
+    beforeRange: (space, span) => {
+      if (this.#coldSpan === undefined || space === "meta") return;
+      const table = space === "journal" ? JOURNAL_TABLE : SPACES[space].table;
+      throw this.#prefetcher!.span({ table, ...span, ...this.#coldSpan }, this.#coldSpan.rows);
+    },
+    noteRead: (ms, rows, bytes) => this.#prefetcher?.noteRead(ms, rows, bytes),
   };
+  #prefetcher: Prefetcher | undefined;
+  /** Set during `unlessCold`, until its first transaction ends. */
+  #coldSpan: ColdSpan | undefined;
+  /** Set while the pages of the mover's next slice are fetched. Resolves when the slice has moved. */
+  #moving: Promise<void> | undefined;
   #reserve: DiskReserve | undefined;
   #hasTransaction = false;
   /**
@@ -193,6 +212,51 @@ export class SqliteStore implements OrderedStore {
       this.#logged?.mover.drain(performance.now() + CLOSE_DRAIN_MS);
     }
     this.#database.close();
+    this.#prefetcher?.close();
+  }
+
+  /** For a caller that returns to its event loop between transactions, and minds `roomInLog`. */
+  allowPrefetching(): void {
+    this.#prefetcher = new Prefetcher(this.#database);
+    this.#prefetcher.findRoots();
+  }
+
+  /** Whether reads wait for the disk, so that prefetching pays. */
+  get isSlow(): boolean {
+    return this.#prefetcher?.isOn === true;
+  }
+
+  /** Brings the pages of a row into the system's cache. Undefined if the row is in memory. */
+  prefetch(space: Space, key: Uint8Array): Promise<unknown> | undefined {
+    const recent = this.#logged?.recent(space, key);
+    if (recent === undefined) return this.#prefetcher?.row(SPACES[space].table, key);
+    return typeof recent === "number" ? this.#prefetcher?.largeValue(recent) : undefined;
+  }
+
+  /** Brings the pages for the next call of this method into the system's cache, if the disk is slow. */
+  prefetchFor(method: "scrub" | "maintain" | "catchUp"): Promise<unknown> | undefined {
+    return this.isSlow ? this.#logged?.prefetchFor(method, this.#prefetcher!) : undefined;
+  }
+
+  /**
+   * Calls `read`. While the disk is slow, its first read of a range ends it. The result then is a promise for the
+   * pages there, after which the caller reads again. So `read` must change nothing before.
+   */
+  unlessCold<T>(read: () => T, span: ColdSpan): T | Promise<void> {
+    this.#coldSpan = this.isSlow ? span : undefined;
+    try {
+      return read();
+    } catch (thrown) {
+      if (thrown instanceof Promise) return thrown;
+      throw thrown;
+    } finally {
+      this.#coldSpan = undefined;
+    }
+  }
+
+  /** Set while writes should wait, because they have got far ahead of the mover. */
+  get roomInLog(): Promise<void> | undefined {
+    return this.#logged?.mover.isFarBehind ? this.#moving : undefined;
   }
 
   /** Sets room aside for a full disk. `blockBytes` is the unit in which the file system counts its space. */
@@ -218,6 +282,7 @@ export class SqliteStore implements OrderedStore {
       this.#hasCommitLog = true;
       this.#direct.journal = new Tree(this.#database, JOURNAL_TABLE);
       this.#tune();
+      this.#prefetcher?.findRoots();
       this.#readCommitLog();
     } catch (error) {
       throw storageErrorOf(error, this.file);
@@ -236,7 +301,15 @@ export class SqliteStore implements OrderedStore {
   /** Moves as many rows out of the commit log as the last commits require. `begin` does this, if nobody else has. */
   catchUp(): void {
     this.#assertFree();
-    if (this.whyFull === undefined) this.#logged?.mover.catchUp();
+    if (this.whyFull !== undefined || !this.isBehind) return;
+    if (this.#moving !== undefined) return;
+    this.#moving = this.prefetchFor("catchUp")?.then(() => {
+      this.#moving = undefined;
+      if (!this.#database.open || this.whyFull !== undefined) return;
+      this.#logged!.mover.catchUp(1);
+      this.catchUp();
+    });
+    if (this.#moving === undefined) this.#logged!.mover.catchUp();
   }
 
   /** Does one short step of background work, between transactions. Returns the milliseconds until the next one. */
@@ -387,12 +460,14 @@ export class SqliteStore implements OrderedStore {
   }
 
   #rollBack(): void {
+    this.#coldSpan = undefined;
     this.#logged?.afterTransaction(false);
     this.#rollbackStatement.run();
     this.#hasTransaction = false;
   }
 
   #fail(error: unknown): never {
+    this.#coldSpan = undefined;
     this.#hasTransaction = false;
     this.#logged?.afterTransaction(false);
     this.#sums.failedCommits++;

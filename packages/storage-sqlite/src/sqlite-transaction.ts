@@ -2,6 +2,7 @@ import { assert } from "@coterie/core";
 import type { Entry, OrderedTransaction } from "@coterie/shard-engine";
 import type { AnySpace } from "@coterie/shard-engine/internal";
 import type { Layout } from "./layout/direct-layout.ts";
+import type { Span } from "./prefetch/prefetcher.ts";
 
 /** What a transaction needs of its store. */
 export interface TransactionHost {
@@ -11,6 +12,9 @@ export interface TransactionHost {
   /** Rolls the transaction back and throws the `StorageError`. */
   fail(error: unknown): never;
   layoutOf(space: AnySpace): Layout;
+  /** May throw, to put the read off. The transaction stays open then. */
+  beforeRange(space: AnySpace, span: Omit<Span, "table">): void;
+  noteRead(ms: number, rows: number, bytes: number): void;
 }
 
 export class SqliteTransaction implements OrderedTransaction<AnySpace> {
@@ -25,7 +29,10 @@ export class SqliteTransaction implements OrderedTransaction<AnySpace> {
   get(space: AnySpace, key: Uint8Array): Uint8Array | undefined {
     this.#check();
     try {
-      return this.#host.layoutOf(space).get(space, key);
+      const startedMs = performance.now();
+      const value = this.#host.layoutOf(space).get(space, key);
+      this.#host.noteRead(performance.now() - startedMs, 1, value?.length ?? 0);
+      return value;
     } catch (error) {
       return this.#fail(error);
     }
@@ -56,10 +63,17 @@ export class SqliteTransaction implements OrderedTransaction<AnySpace> {
     from: Uint8Array,
     to: Uint8Array | undefined,
     limit: number,
+    isDescending = false,
   ): readonly Entry[] {
     this.#check();
+    this.#host.beforeRange(space, { from, to, isDescending });
     try {
-      return this.#host.layoutOf(space).range(space, from, to, limit);
+      const startedMs = performance.now();
+      const layout = this.#host.layoutOf(space);
+      const entries = layout[isDescending ? "rangeDescending" : "range"](space, from, to, limit);
+      const bytes = entries.reduce((sum, { value }) => sum + value.length, 0);
+      this.#host.noteRead(performance.now() - startedMs, entries.length, bytes);
+      return entries;
     } catch (error) {
       return this.#fail(error);
     }
@@ -71,12 +85,7 @@ export class SqliteTransaction implements OrderedTransaction<AnySpace> {
     to: Uint8Array | undefined,
     limit: number,
   ): readonly Entry[] {
-    this.#check();
-    try {
-      return this.#host.layoutOf(space).rangeDescending(space, from, to, limit);
-    } catch (error) {
-      return this.#fail(error);
-    }
+    return this.range(space, from, to, limit, true);
   }
 
   commit(): void {

@@ -141,9 +141,11 @@ for await (const line of createInterface(process.stdin)) {
   const bucket = buckets.get(load.bucket) ?? [callsOf(load), new Values(load.valueBytes)];
   buckets.set(load.bucket, bucket);
   await changes.prepare(load);
+  const beside = load.beside && run({ ...load, ...load.beside }, requestOf(load, ...bucket));
   const outcome =
     load.operation === "feed" ? changes.catchUp(load) : run(load, requestOf(load, ...bucket));
-  console.log(JSON.stringify(await outcome));
+  const { errors = 0, firstError } = (await beside) ?? {};
+  console.log(JSON.stringify({ ...(await outcome), ...(errors > 0 && { errors, firstError }) }));
 }
 changes.endWatches();
 store.close();

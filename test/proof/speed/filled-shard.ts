@@ -19,7 +19,7 @@ import { GROUP, orderedKey } from "./load.ts";
 /** The bucket of the rows. Its mode is `lww`, so a put needs no read that would bring its row into the caches. */
 export const FILLED = { bucket: "filled", mode: "lww", valueBytes: 100 } as const;
 
-const SHARD_FILE = "shard-0-of-1.sqlite";
+export const SHARD_FILE = "shard-0-of-1.sqlite";
 /** A store asks for a pause of this length when it has no background work left. */
 const REST_PAUSE_MS = 1_000;
 const PAGE_BYTES = 8_192;
@@ -27,22 +27,29 @@ const BATCH_ROWS = 2_000;
 const PROGRESS_ROWS = 1_000_000;
 const META_ENTRIES_MAX = 100_000;
 
+export interface Filling {
+  readonly keys: number;
+  readonly isGroup?: boolean;
+  readonly valueBytes?: number;
+}
+
 type Engine = typeof import("@coterie/shard-engine");
 
 /** The file in `directory` with this many keys. It is written if it is missing. `release` is a built copy. */
 export async function filledShard(
   release: string,
   directory: string,
-  keys: number,
-  isGroup = false,
+  filling: Filling,
 ): Promise<string> {
-  const file = join(directory, `${keys}-keys${isGroup ? "-in-a-group" : ""}.sqlite`);
+  const { keys, isGroup, valueBytes } = filling;
+  const kind = (isGroup ? "-in-a-group" : "") + (valueBytes ? `-of-${valueBytes}` : "");
+  const file = join(directory, `${keys}-keys${kind}.sqlite`);
   if (existsSync(file)) return file;
   const unfinished = `${file}.unfinished`;
   mkdirSync(directory, { recursive: true });
   for (const ending of ["", "-wal"]) rmSync(unfinished + ending, { force: true });
   const engine: Engine = await import(join(release, "packages/shard-engine/dist/index.js"));
-  fill(engine, await openStore(release, unfinished), keys, isGroup);
+  fill(engine, await openStore(release, unfinished), filling);
   renameSync(unfinished, file);
   return file;
 }
@@ -108,8 +115,7 @@ async function openStore(
 function fill(
   { ShardEngine, encodeRingRecord, rowKey, tokenOf }: Engine,
   store: OrderedStore,
-  keys: number,
-  isGroup: boolean,
+  { keys, isGroup, valueBytes = FILLED.valueBytes }: Filling,
 ): void {
   const shard = ShardEngine.open(store, {
     shard: 0,
@@ -157,7 +163,7 @@ function fill(
     tombstone: false,
     encoding: "bytes",
     expiresAtMs: undefined,
-    value: randomBytes(FILLED.valueBytes),
+    value: randomBytes(valueBytes),
   });
   if (first.type !== "minted") throw new Error(`filling failed: ${JSON.stringify(first)}`);
   const versions = Uint8Array.from(first.versions);

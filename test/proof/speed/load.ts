@@ -27,6 +27,8 @@ export interface Load {
   readonly clients: number;
   /** An open loop with this rate, instead of `clients`. */
   readonly perSecond?: number;
+  /** A second open loop beside it, whose latencies do not count. */
+  readonly beside?: { readonly keys: number; readonly perSecond: number };
   /** A get asks one replica. It may return an old value. */
   readonly asksOne?: boolean;
   /** The keys of a page. With it, all keys are in `GROUP`, and are named by `orderedKey`. Only for `lww`. */

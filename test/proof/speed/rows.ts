@@ -1,6 +1,7 @@
 // What the proof `speed` measures. A row is one measurement, and gives one or more lines of the table.
 import { thousands } from "../report/text-table.ts";
 import { bookmark, feed, page, pages, plain, watch } from "./changes-rows.ts";
+import { cold, evicted, warmBesideCold } from "./cold-rows.ts";
 import { FILLED } from "./filled-shard.ts";
 import type { Curve } from "./plot.ts";
 import { figures, type Run, type Turns, type Work } from "./run.ts";
@@ -52,6 +53,12 @@ export const PARTS: Readonly<Record<string, Readonly<Record<string, Row>>>> = {
     "put-1m": beside("put, 1 MiB, `lww`", HUGE, { etcd: 1.5 }, ["mebibytes"]),
   },
   keys: { "keys-put": manyKeys("put"), "keys-get": manyKeys("get") },
+  cold: {
+    "cold-get": (run) => cold(run, "get"),
+    warm: warmBesideCold,
+    evicted,
+    "cold-put": (run) => cold(run, "put"),
+  },
   disk: { bytes, start },
   nodes: { nodes },
   changes: {

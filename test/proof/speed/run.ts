@@ -14,7 +14,7 @@ export interface Pace {
 export type Work = Omit<Load, "seconds">;
 export type Turns = readonly (Turn | undefined)[];
 
-/** These puts fill the commit log of a large store. Only then do further puts pay for moving rows into the tree. */
+/** These puts of 100 bytes fill the commit log of a large store. Only then do further puts pay for moving rows into the tree. */
 const LOG_PUTS = 130_000;
 const FILL_SECONDS_MAX = 120;
 /** Warm-up, in lengths of a turn. New nodes need the most, because V8 is still compiling. */
@@ -62,7 +62,7 @@ export class Run {
       warm.set(store, kinds.add(kind));
       const hasLongLog =
         store.name === "this build" && work.operation === "put" && work.keys > LOG_PUTS;
-      let missing = hasLongLog ? LOG_PUTS : 1;
+      let missing = hasLongLog ? (LOG_PUTS * 200) / (100 + work.valueBytes) : 1;
       for (let seconds = length * this.pace.seconds; missing > 0; seconds = this.pace.seconds) {
         const turn = await takeTurn(store, { ...work, seconds }).catch(this.fail);
         missing -= turn?.operations ?? missing;

@@ -8,7 +8,7 @@ import { listenersOf } from "@coterie/bench/internal";
 import { freePorts } from "@coterie/local-cluster";
 import { eventually } from "../../support/eventually.ts";
 import { RealCluster, temporaryDirectory } from "../../support/real-cluster.ts";
-import { copyRows, filledShard, finishConversion } from "./filled-shard.ts";
+import { copyRows, type Filling, filledShard, finishConversion } from "./filled-shard.ts";
 import { type LoadProgram, startLoad } from "./load.ts";
 import type { Store } from "./turns.ts";
 
@@ -53,17 +53,35 @@ export class Stores {
   /** A cluster of this build, and one of the release. With `keys`, each node has a filled file. */
   async builds(nodes = 3, keys = 0): Promise<[Coterie, Coterie]> {
     const of = (name: string, build: string): Promise<Coterie> =>
-      this.#once(`${name} ${nodes} ${keys}`, () => this.#startCoterie(name, build, nodes, keys));
+      this.#once(`${name} ${nodes} ${keys}`, () =>
+        this.#startCoterie(name, build, nodes, { keys }),
+      );
     return [await of("this build", ROOT), await of("the release", this.#release)];
   }
 
   /** Three nodes of this build, with a group of this many keys. */
   present(keys = 0): Promise<Coterie> {
-    return this.#once(`group ${keys}`, () => this.#startCoterie("this build", ROOT, 3, keys, true));
+    return this.#once(`group ${keys}`, () =>
+      this.#startCoterie("this build", ROOT, 3, { keys, isGroup: true }),
+    );
+  }
+
+  /** Three filled nodes with a small cache of rows. */
+  cold(filling: Filling, disk: "slow" | "real", isRelease = false): Promise<Coterie> {
+    const [name, build] = isRelease ? ["the release", this.#release] : ["this build", ROOT];
+    return this.#once(`${name} ${disk}`, () => {
+      const via = disk === "slow" ? ["env", `LD_PRELOAD=${buildSlowDisk(this.#directory())}`] : [];
+      return this.#startCoterie(name, build, 3, filling, {
+        options: ["--cache-bytes", "8000000"],
+        via,
+      });
+    });
   }
 
   before(): Promise<Coterie> {
-    return this.#once("before", () => this.#startCoterie("the earlier build", this.#before, 3, 0));
+    return this.#once("before", () =>
+      this.#startCoterie("the earlier build", this.#before, 3, { keys: 0 }),
+    );
   }
 
   /** Those of the peers that are installed. */
@@ -93,16 +111,18 @@ export class Stores {
     name: string,
     build: string,
     nodes: number,
-    keys: number,
-    isGroup = false,
+    filling: Filling,
+    { options = [], via = [] }: { options?: string[]; via?: string[] } = {},
   ): Promise<Coterie> {
+    const { keys, isGroup } = filling;
     const writer = isGroup ? ROOT : this.#release;
-    const filled = keys > 0 && (await filledShard(writer, this.#filled, keys, isGroup));
+    const filled = keys > 0 && (await filledShard(writer, this.#filled, filling));
     console.error(`  ${name}: ${nodes} nodes start with ${keys} keys`);
     const programOf = (root: string) => (): string => join(root, "apps/cli/bin/coterie");
-    const cluster = await RealCluster.start(
-      nodes,
-      ["--shards", "1"],
+    const addresses = (await freePorts(nodes)).map((port) => `127.0.0.1:${port}`);
+    const cluster = await RealCluster.startAt(
+      addresses.map((listen) => ({ listen, advertise: listen, via })),
+      ["--shards", "1", ...options],
       nodes,
       programOf(filled ? writer : build),
     );
@@ -194,6 +214,12 @@ async function finalize(cluster: RealCluster): Promise<void> {
   for (const { dataDirectory } of cluster.nodes) await finishConversion(ROOT, dataDirectory);
   await cluster.restart(...ids);
   await cluster.settled({ recovered: true });
+}
+
+function buildSlowDisk(directory: string): string {
+  const [source, library] = [join(import.meta.dirname, "slow-disk.c"), join(directory, "slow.so")];
+  execFileSync("cc", ["-O2", "-shared", "-fPIC", source, "-o", library]);
+  return library;
 }
 
 function buildPeerLoad(program: string): void {

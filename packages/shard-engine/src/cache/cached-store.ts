@@ -70,6 +70,10 @@ export class CachedStore implements Required<OrderedStore> {
     return this.#store.hasJournal === true;
   }
 
+  has(row: RowKey): boolean {
+    return this.#rows.find(row) !== undefined;
+  }
+
   /** Reads a row in the open transaction, from the cache if possible. */
   recall(transaction: OrderedTransaction, key: Uint8Array): Uint8Array | undefined {
     const at = this.#rows.find(key);

@@ -79,6 +79,8 @@ export class Scrub {
       if (step.ended && !this.#leaves.isConfirmedBy(walk)) walk.lookAhead(transaction);
       return step;
     } catch (error) {
+      // A store may put a read off until it has the pages. That is no fault.
+      if (!(error instanceof Error)) throw error;
       const isDamaged = error instanceof StorageError && error.kind === "corrupt";
       this.#leaves.setAside(walk, this.#clock.nowMs() + UNREADABLE_MS, isDamaged);
       if (walk.partition === this.#next) this.#advance();

@@ -95,9 +95,13 @@ export class BucketCounter implements RowObserver {
 
   /** Counts up to `rowsMax` further committed rows of each space. */
   step(transaction: OrderedTransaction, rowsMax: number): void {
-    // If the disk fails, counting rests until the next question.
-    this.#isCounting = false;
-    for (const space of this.#spaces) countOn(transaction, space, rowsMax);
+    try {
+      for (const space of this.#spaces) countOn(transaction, space, rowsMax);
+    } catch (thrown) {
+      // If the disk fails, counting rests until the next question. A read that is only put off comes again.
+      if (thrown instanceof Error) this.#isCounting = false;
+      throw thrown;
+    }
     this.#isCounting = !this.#isComplete;
   }
 

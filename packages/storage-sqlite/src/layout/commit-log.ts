@@ -39,6 +39,8 @@ export class CommitLog {
   #currentEnd = 0;
   #committedEnd = 0;
   #checkFrom = 0;
+  /** Where the last `trim` has ended. */
+  #trimmedTo = 0;
 
   constructor(database: Database.Database) {
     this.#file = database.name;
@@ -63,6 +65,13 @@ export class CommitLog {
     this.#checkFrom = hasEnded ? 0 : position;
   }
 
+  /** The blocks that `checkSome` or `trim` will probably read next. */
+  nextBlocks(which: "checked" | "trimmed"): { first: number; count: number } {
+    const position = Math.max(this.#trimmedTo, which === "checked" ? this.#checkFrom : 0);
+    const count = Math.ceil((CHECK_BYTES + RECORD_BYTES_MAX) / BLOCK_BYTES);
+    return { first: Math.floor(position / BLOCK_BYTES), count };
+  }
+
   /** Returns the id of the record. */
   append(record: Uint8Array): number {
     const position = this.#currentEnd;
@@ -77,6 +86,7 @@ export class CommitLog {
   trim(id: number): void {
     const isEmpty = id === this.#currentEnd;
     this.#setStart.run(id, id);
+    this.#trimmedTo = id;
     this.#blocks.deleteBefore(isEmpty ? Number.POSITIVE_INFINITY : id);
     if (isEmpty) this.append(END_MARK);
   }

@@ -1,13 +1,14 @@
 import { compareBytes } from "@coterie/core";
 import type { Entry, Space } from "@coterie/shard-engine";
 import type Database from "better-sqlite3";
+import type { Prefetcher } from "../prefetch/prefetcher.ts";
 import { CommitLog } from "./commit-log.ts";
 import type { Layout } from "./direct-layout.ts";
 import { LargeValues, SMALL_BYTES_MAX } from "./large-values.ts";
-import { copyOf } from "./log-entry.ts";
+import { copyOf, entryBytes } from "./log-entry.ts";
 import { Mover } from "./mover.ts";
 import { Overlay } from "./overlay.ts";
-import { SPACES, type StoredEntry, type Tree } from "./tree.ts";
+import { SPACES, type Stored, type StoredEntry, type Tree } from "./tree.ts";
 
 /**
  * The layout of format 2. Keys are hashed, so a put straight into a tree writes a whole page for one small row. Here,
@@ -109,6 +110,23 @@ export class LoggedLayout implements Layout {
       if (order >= 0) n++;
     }
     return entries;
+  }
+
+  /** What the overlay has for the key. */
+  recent(space: Space, key: Uint8Array): Stored | undefined {
+    return this.#overlay.get(SPACES[space].id, key);
+  }
+
+  prefetchFor(method: "scrub" | "maintain" | "catchUp", prefetcher: Prefetcher): Promise<unknown> {
+    const blocks = this.#log.nextBlocks(method === "scrub" ? "checked" : "trimmed");
+    const ofLog = prefetcher.span({ table: "commit_log", from: blocks.first }, blocks.count);
+    if (method === "scrub") return ofLog;
+    const { space, entries } = this.mover.peek(method === "maintain");
+    const { table } = Object.values(SPACES).find(({ id }) => id === space)!;
+    const ofRows = entries.map(({ key, value }) =>
+      prefetcher.row(table, copyOf(key), entryBytes(key, value)),
+    );
+    return Promise.all([ofLog, ...ofRows]);
   }
 
   /** Checks a part of the log. Damage is repaired from memory, and throws only if that fails. */

@@ -17,6 +17,8 @@ const LOG_BYTES_MAX = 44 << 20;
 const REFUSE_BYTES = 64 << 20;
 /** While the log is too long, this many bytes are moved for each that is appended. */
 const PACE = 3;
+/** On a slow disk, the mover may owe this much before writes wait for it. */
+const DUE_BYTES_MAX = 4 << 20;
 /** The limits of one slice. Requests wait while it runs. */
 const SLICE_ROWS = 256;
 const SLICE_BYTES = 128 << 10;
@@ -80,6 +82,22 @@ export class Mover {
     return this.#dueBytes > 0;
   }
 
+  get isFarBehind(): boolean {
+    return this.#dueBytes > DUE_BYTES_MAX;
+  }
+
+  /** The rows that the next `step`, or else the next slice of `catchUp`, would move. */
+  peek(isStep: boolean): { space: number; entries: StoredEntry[] } {
+    const [space, from] = [this.#space, this.#from];
+    const slice = this.#nextSlice(isStep && !this.#isIdle ? EARLY_SLICE_ROWS : SLICE_ROWS);
+    [this.#space, this.#from] = [space, from];
+    return slice;
+  }
+
+  get #isIdle(): boolean {
+    return performance.now() - this.#appendedMs >= REST_PAUSE_MS;
+  }
+
   /** Writers pay for the moving as they go. So the log stays bounded, and no request waits for all of it. */
   noteAppended(bytes: number): void {
     if (bytes === 0) return;
@@ -96,8 +114,8 @@ export class Mover {
   }
 
   /** Moves what the last commits have made due. */
-  catchUp(): void {
-    while (this.isBehind) {
+  catchUp(slicesMax: number = Number.POSITIVE_INFINITY): void {
+    for (let slices = 0; slices < slicesMax && this.isBehind; slices++) {
       this.#dueBytes -= this.#moveSlice() || SLICE_BYTES;
       if (this.#fault !== undefined) this.#dueBytes = -SLICE_BYTES;
       else if (!this.#isLogTooLong) this.#dueBytes = Math.min(this.#dueBytes, 0);
@@ -108,7 +126,7 @@ export class Mover {
   step(): number {
     const startedMs = performance.now();
     const hasConverted = this.#isConverting && this.#convertSome();
-    const isIdle = performance.now() - this.#appendedMs >= REST_PAUSE_MS;
+    const isIdle = this.#isIdle;
     if (this.#overlay.logBytes > 0) this.#moveSlice(isIdle ? SLICE_ROWS : EARLY_SLICE_ROWS);
     const isDraining = isIdle && this.#overlay.logBytes > 0 && this.#fault === undefined;
     if (!hasConverted && !isDraining) return REST_PAUSE_MS;

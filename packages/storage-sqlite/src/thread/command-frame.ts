@@ -8,6 +8,7 @@ import type {
 } from "@coterie/shard-engine";
 import { type FrameReader, FrameWriter } from "./frame.ts";
 import { LazyPromise } from "./lazy-promise.ts";
+import { END } from "./protocol.ts";
 
 /** A read or scan that waits for its result. */
 export interface PendingRead {
@@ -57,40 +58,30 @@ export class PendingWrite implements ShardWrite {
   }
 }
 
-/** Commands that go to the shard's thread together, and those who wait for them. */
+/** Commands that go to the shard's thread together. */
 export class CommandFrame {
-  readonly reads: PendingRead[] = [];
-  readonly writes: PendingWrite[] = [];
-  /** Number of reads that have their result already. */
-  answered = 0;
+  /** The number of its commands that have no result yet. */
+  open = 0;
   readonly #writer: FrameWriter;
 
   constructor(capacityBytes: number) {
     this.#writer = new FrameWriter(new ArrayBuffer(capacityBytes));
-    this.#writer.uint32(0);
-  }
-
-  get commands(): number {
-    return this.reads.length + this.writes.length;
   }
 
   get bytes(): number {
     return this.#writer.length;
   }
 
-  read(pending: PendingRead): FrameWriter {
-    this.reads.push(pending);
-    return this.#writer;
-  }
-
-  write(pending: PendingWrite): FrameWriter {
-    this.writes.push(pending);
+  /** Returns the writer for the command with this id. */
+  add(id: number): FrameWriter {
+    this.open++;
+    this.#writer.uint32(id);
     return this.#writer;
   }
 
   /** Returns the bytes, ready to be transferred. */
   finish(): ArrayBuffer {
-    this.#writer.patchUint32(0, this.commands);
+    this.#writer.uint32(END);
     return this.#writer.buffer;
   }
 }

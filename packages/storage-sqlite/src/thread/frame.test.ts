@@ -2,21 +2,19 @@ import fc from "fast-check";
 import { expect, test } from "vitest";
 import { FrameReader, FrameWriter, freeFrames } from "./frame.ts";
 
-test("small and large blocks are read as they were written, with a patch anywhere among them", () => {
+test("small and large blocks are read as they were written", () => {
   const lengths = fc.array(fc.constantFrom(0, 7, 32_767, 32_768, 200_000), { maxLength: 6 });
   fc.assert(
-    fc.property(lengths, fc.nat(6), (sizes, patched) => {
+    fc.property(lengths, (sizes) => {
       const blocks = sizes.map((size, i) => Buffer.alloc(size, `block ${i}`));
       const writer = new FrameWriter(new ArrayBuffer(16));
       for (const [i, block] of blocks.entries()) {
-        const at = writer.length;
         writer.uint32(i);
         writer.block(block);
-        if (i === patched) writer.patchUint32(at, 99);
       }
       const reader = new FrameReader(writer.buffer);
       for (const [i, block] of blocks.entries()) {
-        expect(reader.uint32()).toBe(i === patched ? 99 : i);
+        expect(reader.uint32()).toBe(i);
         expect(block.equals(reader.block())).toBe(true);
       }
     }),

@@ -87,18 +87,6 @@ export class FrameWriter {
     for (const id of ids) this.ascii(id);
   }
 
-  /** Overwrites a `uint8` that was written before. */
-  patchUint8(at: number, value: number): void {
-    this.#insertLarge();
-    this.#bytes[at] = value;
-  }
-
-  /** Overwrites a `uint32` that was written before. */
-  patchUint32(at: number, value: number): void {
-    this.#insertLarge();
-    this.#view.setUint32(at, value);
-  }
-
   /** The buffer, ready to be transferred. Bytes after `length` mean nothing. */
   get buffer(): ArrayBuffer {
     this.#insertLarge();

@@ -23,7 +23,7 @@ export type Opened =
   | { readonly type: "failed"; readonly kind: StorageErrorKind; readonly message: string };
 
 /**
- * What the event loop sends: a frame of commands (their number, then each command), or questions, which need no codec.
+ * What the event loop sends: a frame of commands (each after its id, and then `END`), or questions, which need no codec.
  */
 export type ToThread = ArrayBuffer | Question | Question[];
 
@@ -43,18 +43,17 @@ export interface Question {
 /**
  * What the thread sends: a frame, or the answer to a question. The first byte of a frame says what it contains:
  * - COMMITTED: the outcome of the last batch with writes.
- * - RESULTS: the number of command frames that are answered, then the results of all their reads and scans, then those
- *   of their writes.
- * - READS: a number, then the results of this many further reads and scans. The frame with their RESULTS leaves them
- *   out.
+ * - RESULTS: results, each after the id of its command, then `END`, then the number of command frames that the thread
+ *   has taken since it last said so.
  *
- * COMMITTED comes before the others.
+ * COMMITTED comes first.
  */
 export type FromThread = ArrayBuffer | Answer | Answer[];
 
 export const COMMITTED = 1;
 export const RESULTS = 2;
-export const READS = 4;
+/** No command has this id. */
+export const END = 0;
 
 export interface Answer {
   readonly id: number;

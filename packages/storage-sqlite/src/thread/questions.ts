@@ -1,8 +1,5 @@
 import type { Answer, Question } from "./protocol.ts";
 
-/** Limits the size of the message with their answers. */
-const GATHERED_MAX = 16;
-
 /** Questions to a shard's thread that wait for their answers. */
 export class Questions {
   readonly #send: (question: Question | Question[]) => void;
@@ -27,9 +24,7 @@ export class Questions {
   /** Range reads are frequent, so those of one turn share a message, and so do their answers. */
   #gather(question: Question): void {
     if (this.#gathered.push(question) > 1) return;
-    setImmediate(() => {
-      while (this.#gathered.length > 0) this.#send(this.#gathered.splice(0, GATHERED_MAX));
-    });
+    setImmediate(() => this.#send(this.#gathered.splice(0)));
   }
 
   answer({ id, result }: Answer): void {

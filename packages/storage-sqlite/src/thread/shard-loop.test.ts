@@ -8,7 +8,7 @@ import { expect, test } from "vitest";
 import { temporaryDirectory } from "../../test/temporary-directory.ts";
 import { SqliteStore } from "../sqlite-store.ts";
 import { encodeWriteCommand } from "./command-codec.ts";
-import { CommandFrame, PendingWrite } from "./command-frame.ts";
+import { CommandFrame } from "./command-frame.ts";
 import { FrameReader } from "./frame.ts";
 import { COMMITTED, type FromThread, type Question, RESULTS } from "./protocol.ts";
 import { ShardLoop } from "./shard-loop.ts";
@@ -17,7 +17,7 @@ import { ShardLoop } from "./shard-loop.ts";
 function frameOf(bytes: number): ArrayBuffer {
   const frame = new CommandFrame(1024);
   const command = { type: "putMeta", key: "k", value: new Uint8Array(bytes) } as const;
-  encodeWriteCommand(frame.write(new PendingWrite(command, undefined)), command);
+  encodeWriteCommand(frame.add(1), command);
   return frame.finish();
 }
 

@@ -1,5 +1,5 @@
 import { type MessagePort, receiveMessageOnPort } from "node:worker_threads";
-import { assert } from "@coterie/core";
+import type { RowKey } from "@coterie/core";
 import {
   type CommitResult,
   refused,
@@ -12,14 +12,8 @@ import type { SqliteStore } from "../sqlite-store.ts";
 import { collectBuffersAfter } from "./buffer-collector.ts";
 import { decodeCommand } from "./command-codec.ts";
 import { FrameReader, FrameWriter, freeFrames, USUAL_FRAME_BYTES_MAX } from "./frame.ts";
-import {
-  type Answer,
-  COMMITTED,
-  type Question,
-  READS,
-  RESULTS,
-  type ToThread,
-} from "./protocol.ts";
+import { type Job, kindOf, orderOf, rowsOf, spanRowsOf } from "./jobs.ts";
+import { type Answer, COMMITTED, END, RESULTS, type ToThread } from "./protocol.ts";
 import {
   encodeCommitted,
   encodeReadLinearizableResult,
@@ -27,6 +21,7 @@ import {
   encodeScanResult,
   encodeStaged,
 } from "./result-codec.ts";
+import { WaitingRoom } from "./waiting-room.ts";
 
 /** A batch takes no further frame after this many bytes. That limits how long its first command waits. */
 const BATCH_BYTES_MAX = 4 << 20;
@@ -35,6 +30,8 @@ const COMMITTED_BYTES = 256;
 /** When the results of reads reach this size, they are sent without waiting for the rest of the batch. */
 const PART_BYTES_MAX = 1 << 20;
 const REUSABLE_BUFFERS_MAX = 2;
+/** Limits the size of a message with answers. */
+const ANSWERS_MAX = 16;
 /**
  * After this many batches, the thread returns to its own event loop. Node then delivers up to 1,000 waiting messages
  * before it runs timers.
@@ -49,15 +46,6 @@ const SCRUB_ROWS = 256;
 /** Pages that one step of a backup copies, in some milliseconds. Batches run between the steps. */
 const BACKUP_STEP_PAGES = 256;
 
-/** A reply frame that is being written. */
-interface OpenReply {
-  readonly reply: FrameWriter;
-  /** The first byte of the frame: flags that say what it contains. */
-  readonly contents: number;
-  /** The offset at which the reply says how many frames of commands it answers. */
-  readonly countAt: number;
-}
-
 /**
  * The loop that runs in a shard's thread. It does *group commit*: all commands that arrive during one commit form the
  * next batch, and share one transaction. For each batch, it
@@ -67,6 +55,8 @@ interface OpenReply {
  *
  * Each message wakes the event loop. So if the next batch is already waiting, the outcome of step 3 is sent together
  * with the results of that batch.
+ *
+ * While the disk is slow, a command joins a batch only when the `Prefetcher` has brought its pages.
  */
 export class ShardLoop {
   readonly #port: MessagePort;
@@ -76,74 +66,159 @@ export class ShardLoop {
   #reusableBuffers: ArrayBuffer[] = [];
   /** The outcome of the last batch with writes, if it has not been sent yet. */
   #unsentCommit: CommitResult | undefined;
-  #closed = false;
+  readonly #isCached: (row: RowKey) => boolean;
+  readonly #jobs = new WaitingRoom<Job>(
+    (job) => orderOf(job, this.#engine.partitions),
+    () => this.#runSoon(),
+  );
+  /** The frames of commands that have arrived since the last batch. */
+  #frames: ArrayBuffer[] = [];
+  #arrivedBytes = 0;
+  #runsSoon = false;
+  #state: "open" | "closing" | "closed" = "open";
 
-  constructor(port: MessagePort, store: SqliteStore, engine: ShardEngine) {
+  /** `isCached`: whether the engine can read the row without the store. */
+  constructor(
+    port: MessagePort,
+    store: SqliteStore,
+    engine: ShardEngine,
+    isCached: (row: RowKey) => boolean = () => false,
+  ) {
     this.#port = port;
     this.#store = store;
     this.#engine = engine;
+    this.#isCached = isCached;
   }
 
   run(): void {
-    this.#port.on("message", (message: ToThread) => this.#runBatches(message));
-    this.#scrub();
-    this.#maintain();
-    this.#shrink();
+    this.#port.on("message", (message: ToThread) => {
+      this.#admit(message);
+      // Node would deliver message after message before the pages that it has read meanwhile.
+      if (this.#store.isSlow) this.#runSoon();
+      else this.#runBatches();
+    });
+    const scrub = (): number => this.#engine.scrub(SCRUB_ROWS);
+    this.#repeat(async () => {
+      const found = this.#store.unlessCold(scrub, { rows: SCRUB_ROWS, to: undefined });
+      if (!(found instanceof Promise)) return found;
+      this.#engine.commit();
+      return this.#after(Promise.all([found, this.#store.prefetchFor("scrub")]), scrub);
+    });
+    this.#repeat(() =>
+      this.#after(this.#store.prefetchFor("maintain"), () => this.#store.maintain()),
+    );
+    this.#repeat(async () => this.#store.shrink(performance.now()));
   }
 
-  #runBatches(first: ToThread): void {
-    let message: ToThread | undefined = first;
-    for (let batches = 1; message !== undefined; batches++) {
-      this.#runBatch(message);
-      message = batches < BATCHES_PER_TURN ? this.#nextMessage() : undefined;
-    }
+  #runSoon(): void {
+    if (this.#runsSoon) return;
+    this.#runsSoon = true;
+    setImmediate(() => {
+      this.#runsSoon = false;
+      if (this.#state !== "closed") this.#runBatches();
+    });
+  }
+
+  #runBatches(): void {
+    let batches = 0;
+    do this.#runBatch();
+    while (++batches < BATCHES_PER_TURN && !this.#store.isSlow && this.#admitNext());
     this.#sendCommitted();
   }
 
-  #nextMessage(): ToThread | undefined {
-    return receiveMessageOnPort(this.#port)?.message as ToThread | undefined;
+  #admitNext(): boolean {
+    const received = receiveMessageOnPort(this.#port);
+    if (received !== undefined) this.#admit(received.message as ToThread);
+    return received !== undefined;
   }
 
-  #runBatch(first: ToThread): void {
-    const frames: ArrayBuffer[] = [];
-    const questions: (Question | Question[])[] = [];
-    let bytes = 0;
-    for (let message: ToThread | undefined = first; message !== undefined; ) {
-      if (message instanceof ArrayBuffer) frames.push(message);
-      else questions.push(message);
-      bytes += message instanceof ArrayBuffer ? message.byteLength : 0;
-      if (bytes > BATCH_BYTES_MAX) break;
-      message = this.#nextMessage();
+  #admit(message: ToThread): void {
+    if (this.#state !== "open") return;
+    if (message instanceof ArrayBuffer) {
+      this.#frames.push(message);
+      this.#arrivedBytes += message.byteLength;
+      const reader = new FrameReader(message);
+      for (let id = reader.uint32(); id !== END; id = reader.uint32()) {
+        this.#add({ id, task: decodeCommand(reader), wasPutOff: false });
+      }
+      return;
     }
+    for (const { id, ask } of [message].flat()) {
+      this.#add({ id, task: ask, wasPutOff: false });
+      if (ask.type === "close") this.#state = "closing";
+    }
+  }
+
+  #add(job: Job): void {
+    this.#jobs.add(job, this.#store.isSlow ? this.#prefetch(job) : undefined);
+  }
+
+  #prefetch(job: Job): Promise<unknown> | undefined {
+    const room = kindOf(job) === "write" ? this.#store.roomInLog : undefined;
+    if (room !== undefined) return room.then(() => this.#prefetch(job));
+    const { space, rows } = rowsOf(job);
+    const cold = rows.filter((row) => space !== "rows" || !this.#isCached(row));
+    const pages = cold.flatMap((row) => this.#store.prefetch(space, row) ?? []);
+    return pages.length > 1 ? Promise.all(pages) : pages[0];
+  }
+
+  /** Undefined if the job has to wait for the span that it reads. That happens once at most. */
+  #unlessCold<T>(job: Job, read: () => T): T | undefined {
+    if (job.wasPutOff || this.#state !== "open") return read();
+    const found = this.#store.unlessCold(read, { rows: spanRowsOf(job) });
+    if (!(found instanceof Promise)) return found;
+    job.wasPutOff = true;
+    this.#jobs.add(job, found);
+    return undefined;
+  }
+
+  #runBatch(): void {
+    while (this.#arrivedBytes <= BATCH_BYTES_MAX && this.#admitNext());
+    const [frames, bytes] = [this.#frames, this.#arrivedBytes];
+    this.#frames = [];
+    this.#arrivedBytes = 0;
+    const batch = { read: [] as Job[], write: [] as Job[], question: [] as Job[] };
+    for (const job of this.#jobs.takeReady()) batch[kindOf(job)].push(job);
     if (bytes > PIGGYBACK_BYTES_MAX) this.#sendCommitted();
-    if (frames.length > 0) this.#applyAndCommit(frames);
-    if (questions.length > 0 || this.#store.isBehind) this.#sendCommitted();
-    if (this.#store.isBehind) this.#store.catchUp();
-    for (const asked of questions) {
-      if (Array.isArray(asked)) this.#answerTogether(asked);
-      else this.#answer(asked);
+    if (frames.length + batch.read.length + batch.write.length > 0) {
+      this.#applyAndCommit(batch.read, batch.write, frames.length);
+      // Waiting commands are views of their frames.
+      if (this.#jobs.isEmpty) this.#recycle(frames);
     }
+    if (batch.question.length > 0 || this.#store.isBehind) this.#sendCommitted();
+    if (this.#store.isBehind) this.#store.catchUp();
+    this.#answer(batch.question);
     collectBuffersAfter(bytes);
   }
 
   /** Carries out one batch: the reads, then the writes, then one commit for all of them. */
-  #applyAndCommit(frames: ArrayBuffer[]): void {
-    const { reply, writes } = this.#answerReads(frames);
-    for (const [i, staged] of this.#stage(writes).entries()) {
-      const command = writes[i]!;
-      const sent = command.type === "merge" ? command.versions : undefined;
-      encodeStaged(reply, staged, sent);
+  #applyAndCommit(reads: readonly Job[], writes: readonly Job[], frames: number): void {
+    let reply = this.#beginResults();
+    for (const job of reads) {
+      this.#read(job, reply);
+      if (reply.length < PART_BYTES_MAX) continue;
+      this.#postResults(reply, 0);
+      reply = this.#beginResults();
+    }
+    const commands = writes.map(({ task }) => task as WriteCommand);
+    for (const [i, staged] of this.#stage(commands).entries()) {
+      const command = commands[i]!;
+      reply.uint32(writes[i]!.id);
+      encodeStaged(reply, staged, command.type === "merge" ? command.versions : undefined);
     }
     // Send the results before the commit, so that the copies reach other replicas while this shard commits.
-    this.#post(reply);
-    this.#reusableBuffers = frames
-      .filter(({ byteLength }) => byteLength <= USUAL_FRAME_BYTES_MAX)
-      .slice(-REUSABLE_BUFFERS_MAX);
+    this.#postResults(reply, frames);
     // This waits for the disk. Commands that arrive meanwhile form the next batch.
     const result = this.#engine.commit();
     // Frees the reserve at once, so that the next command finds room.
     if (result.type === "failed" && result.kind === "full") this.#store.maintain();
     if (writes.length > 0) this.#unsentCommit = result;
+  }
+
+  #recycle(frames: readonly ArrayBuffer[]): void {
+    this.#reusableBuffers = frames
+      .filter(({ byteLength }) => byteLength <= USUAL_FRAME_BYTES_MAX)
+      .slice(-REUSABLE_BUFFERS_MAX);
     const large = frames.filter(({ byteLength }) => byteLength > USUAL_FRAME_BYTES_MAX);
     if (large.length > 0) freeFrames(large);
   }
@@ -171,79 +246,54 @@ export class ShardLoop {
     this.#unsentCommit = undefined;
   }
 
-  /**
-   * Answers the reads and scans of a batch. Large results are sent in parts, so that one answer does not keep all
-   * values in memory. Returns the writes of the batch, and the unsent reply to which the caller adds their results.
-   */
-  #answerReads(frames: readonly ArrayBuffer[]): { reply: FrameWriter; writes: WriteCommand[] } {
-    const writes: WriteCommand[] = [];
-    let part = this.#beginResults(frames.length);
-    let reads = 0;
-    for (const frame of frames) {
-      const reader = new FrameReader(frame);
-      for (let left = reader.uint32(); left > 0; left--) {
-        const command = decodeCommand(reader);
-        const { reply } = part;
-        if (command.type === "read") encodeReadResult(reply, this.#engine.read(command.read));
-        else if (command.type === "scan") encodeScanResult(reply, this.#engine.scan(command.scan));
-        else if (command.type === "readLinearizableKey") {
-          encodeReadLinearizableResult(reply, this.#engine.readLinearizableKey(command.read));
-        } else {
-          writes.push(command);
-          continue;
-        }
-        reads++;
-        if (reply.length < PART_BYTES_MAX) continue;
-        // The reply is full, and goes out now. Its first byte says READS instead of RESULTS (see `FromThread`).
-        reply.patchUint8(0, (part.contents & ~RESULTS) | READS);
-        reply.patchUint32(part.countAt, reads);
-        this.#post(reply);
-        part = this.#beginResults(frames.length);
-        reads = 0;
-      }
+  #read(job: Job, reply: FrameWriter): void {
+    const { id, task } = job;
+    if (task.type === "scan") {
+      const result = this.#unlessCold(job, () => this.#engine.scan(task.scan));
+      if (result === undefined) return;
+      reply.uint32(id);
+      encodeScanResult(reply, result);
+    } else if (task.type === "read") {
+      reply.uint32(id);
+      encodeReadResult(reply, this.#engine.read(task.read));
+    } else if (task.type === "readLinearizableKey") {
+      reply.uint32(id);
+      encodeReadLinearizableResult(reply, this.#engine.readLinearizableKey(task.read));
     }
-    return { reply: part.reply, writes };
   }
 
-  #beginResults(frames: number): OpenReply {
+  #beginResults(): FrameWriter {
     const reply = new FrameWriter(this.#reusableBuffers.pop() ?? new ArrayBuffer(REPLY_BYTES));
-    const contents = this.#unsentCommit === undefined ? RESULTS : COMMITTED + RESULTS;
-    if (this.#unsentCommit === undefined) reply.uint8(contents);
-    else this.#writeCommitted(reply, contents, this.#unsentCommit);
-    const countAt = reply.length;
+    if (this.#unsentCommit === undefined) reply.uint8(RESULTS);
+    else this.#writeCommitted(reply, COMMITTED + RESULTS, this.#unsentCommit);
+    return reply;
+  }
+
+  #postResults(reply: FrameWriter, frames: number): void {
+    reply.uint32(END);
     reply.uint32(frames);
-    return { reply, contents, countAt };
+    this.#post(reply);
   }
 
-  #answerTogether(questions: readonly Question[]): void {
-    if (this.#closed) return;
-    const answers = questions.map(({ id, ask }): Answer => {
-      assert(ask.type === "ask", "only questions about data are gathered");
-      return { id, result: { type: "answer", answer: this.#engine.ask(ask.kind, ask.question) } };
-    });
-    this.#port.postMessage(answers);
-    this.#engine.commit();
-  }
-
-  #answer({ id, ask }: Question): void {
-    switch (ask.type) {
-      case "ask":
-        this.#sendAnswer(id, { type: "answer", answer: this.#engine.ask(ask.kind, ask.question) });
-        // Ends the transaction in which the answer was read.
-        this.#engine.commit();
-        break;
-      case "stats":
-        this.#sendAnswer(id, { type: "stats", stats: this.#engine.stats() });
-        break;
-      case "backUp":
-        void this.#backUp(id, ask.file);
-        break;
-      case "close":
-        this.#closed = true;
-        this.#sendAnswer(id, { type: "stats", stats: this.#engine.stats() });
-        this.#engine.close();
-        this.#port.close();
+  #answer(questions: readonly Job[]): void {
+    if (questions.length === 0) return;
+    const answers: Answer[] = [];
+    for (const job of questions) {
+      const { id, task } = job;
+      if (task.type === "ask") {
+        const answer = this.#unlessCold(job, () => this.#engine.ask(task.kind, task.question));
+        if (answer !== undefined) answers.push({ id, result: { type: "answer", answer } });
+      } else if (task.type === "backUp") void this.#backUp(id, task.file);
+      else answers.push({ id, result: { type: "stats", stats: this.#engine.stats() } });
+      if (answers.length >= ANSWERS_MAX) this.#port.postMessage(answers.splice(0));
     }
+    if (answers.length > 0) this.#port.postMessage(answers);
+    // Ends the transaction in which the answers were read.
+    this.#engine.commit();
+    if (questions.at(-1)!.task.type !== "close") return;
+    this.#state = "closed";
+    this.#engine.close();
+    this.#port.close();
   }
 
   async #backUp(id: number, file: string): Promise<void> {
@@ -257,19 +307,16 @@ export class ShardLoop {
     }
   }
 
-  #scrub(): void {
-    if (this.#closed) return;
+  /** Runs the steps of some background work. Each resolves to the pause before the next one. */
+  #repeat(step: () => Promise<number>): void {
+    if (this.#state === "closed") return;
     // The timer must not keep a closed thread alive.
-    setTimeout(() => this.#scrub(), this.#engine.scrub(SCRUB_ROWS)).unref();
+    void step().then((pauseMs) => setTimeout(() => this.#repeat(step), pauseMs).unref());
   }
 
-  #maintain(): void {
-    if (!this.#closed) setTimeout(() => this.#maintain(), this.#store.maintain()).unref();
-  }
-
-  #shrink(): void {
-    if (this.#closed) return;
-    setTimeout(() => this.#shrink(), this.#store.shrink(performance.now())).unref();
+  async #after(pages: Promise<unknown> | undefined, step: () => number): Promise<number> {
+    await pages;
+    return this.#state === "closed" ? 0 : step();
   }
 
   #post(frame: FrameWriter): void {

@@ -30,10 +30,12 @@ const ROWS_BYTES = 32 << 20;
 
 try {
   const store = SqliteStore.open(file, storeOptions);
-  const engine = openEngine(new CachedStore(store, ROWS_BYTES));
+  store.allowPrefetching();
+  const cached = new CachedStore(store, ROWS_BYTES);
+  const engine = openEngine(cached);
   if (reserve !== undefined) store.keepReserve(reserve.blockBytes);
   port.postMessage({ type: "opened" } satisfies Opened);
-  new ShardLoop(port, store, engine).run();
+  new ShardLoop(port, store, engine, (row) => cached.has(row)).run();
 } catch (error) {
   if (!(error instanceof StorageError)) throw error;
   const { kind, message } = error;

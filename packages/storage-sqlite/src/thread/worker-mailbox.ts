@@ -30,15 +30,15 @@ import {
   encodeScanCommand,
   encodeWriteCommand,
 } from "./command-codec.ts";
-import { CommandFrame, PendingWrite } from "./command-frame.ts";
+import { CommandFrame, type PendingRead, PendingWrite } from "./command-frame.ts";
 import { FrameReader, type FrameWriter, USUAL_FRAME_BYTES_MAX } from "./frame.ts";
 import type { MailboxLimits } from "./mailbox-limits.ts";
 import {
   type Answer,
   COMMITTED,
+  END,
   type FromThread,
   type Question,
-  READS,
   RESULTS,
   type ThreadData,
 } from "./protocol.ts";
@@ -60,6 +60,7 @@ import { startThread } from "./start-thread.ts";
  */
 const UNANSWERED_MAX = 2;
 const FRAME_BYTES_MIN = 1024;
+const ID_MAX = 2 ** 30 - 1;
 
 /** A shard in its own thread. The event loop never waits for its disk. */
 export class WorkerMailbox extends NamedQuestions implements WatchableMailbox {
@@ -73,11 +74,13 @@ export class WorkerMailbox extends NamedQuestions implements WatchableMailbox {
   #frame: CommandFrame | undefined;
   #flushing = false;
   #frameBytes = FRAME_BYTES_MIN;
-  /** Frames that were sent and not answered yet, oldest first. */
-  #unanswered: CommandFrame[] = [];
+  /** The number of frames that were sent, and that the thread has not taken yet. */
+  #unanswered = 0;
+  /** The commands without a result, by their ids. */
+  readonly #open = new Map<number, { pending: PendingRead | PendingWrite; frame: CommandFrame }>();
+  #lastId = 0;
   /** The writes of the batch that waits for the disk. */
   #committing: PendingWrite[] = [];
-  #commands = 0;
   #bytes = 0;
   readonly #questions: Questions;
   #stats!: ShardStats;
@@ -146,7 +149,7 @@ export class WorkerMailbox extends NamedQuestions implements WatchableMailbox {
     const refused = this.#unavailable();
     if (refused !== undefined) return refusedWrite(refused);
     const write = new PendingWrite(command, watch);
-    encodeWriteCommand(this.#gather().write(write), command);
+    encodeWriteCommand(this.#gather(write), command);
     return write;
   }
 
@@ -196,36 +199,37 @@ export class WorkerMailbox extends NamedQuestions implements WatchableMailbox {
     const refused = this.#unavailable();
     if (refused !== undefined) return Promise.resolve(refused);
     return new Promise((resolve) => {
-      encode(this.#gather().read({ answer: (frame) => resolve(decode(frame)), refuse: resolve }));
+      encode(this.#gather({ answer: (frame) => resolve(decode(frame)), refuse: resolve }));
     });
   }
 
   /**
    * Returns the frame for the next command. It is sent at the end of this turn, or later if too many are unanswered.
    */
-  #gather(): CommandFrame {
-    this.#commands++;
+  #gather(pending: PendingRead | PendingWrite): FrameWriter {
     this.#frame ??= new CommandFrame(this.#frameBytes);
     if (!this.#flushing) {
       this.#flushing = true;
       setImmediate(() => {
         this.#flushing = false;
         const waitsForDisk = this.#committing.length > 0;
-        if (waitsForDisk || this.#unanswered.length < UNANSWERED_MAX) this.#flush();
+        if (waitsForDisk || this.#unanswered < UNANSWERED_MAX) this.#flush();
       });
     }
-    return this.#frame;
+    this.#lastId = (this.#lastId % ID_MAX) + 1;
+    this.#open.set(this.#lastId, { pending, frame: this.#frame });
+    return this.#frame.add(this.#lastId);
   }
 
   #flush(): void {
     const frame = this.#frame;
     if (frame === undefined || this.#state === "gone") return;
     this.#frame = undefined;
+    const bytes = frame.finish();
     if (frame.bytes <= USUAL_FRAME_BYTES_MAX)
       this.#frameBytes = Math.max(FRAME_BYTES_MIN, frame.bytes);
     this.#bytes += frame.bytes;
-    this.#unanswered.push(frame);
-    const bytes = frame.finish();
+    this.#unanswered++;
     this.#worker.postMessage(bytes, [bytes]);
     collectBuffersAfter(frame.bytes);
   }
@@ -245,42 +249,26 @@ export class WorkerMailbox extends NamedQuestions implements WatchableMailbox {
     const frame = new FrameReader(message);
     const contents = frame.uint8();
     if ((contents & COMMITTED) !== 0) this.#receiveCommitted(decodeCommitted(frame));
-    if ((contents & READS) !== 0) this.#receiveReads(frame);
     if ((contents & RESULTS) !== 0) this.#receiveResults(frame);
   }
 
-  #receiveReads(reader: FrameReader): void {
-    let left = reader.uint32();
-    for (const frame of this.#unanswered) {
-      for (; left > 0 && frame.answered < frame.reads.length; left--) {
-        frame.reads[frame.answered++]!.answer(reader);
-      }
-    }
-  }
-
   #receiveResults(reader: FrameReader): void {
-    const answered = this.#unanswered.splice(0, reader.uint32());
-    for (const frame of answered) {
-      while (frame.answered < frame.reads.length) frame.reads[frame.answered++]!.answer(reader);
-      this.#commands -= frame.reads.length;
-      this.#bytes -= frame.bytes;
+    for (let id = reader.uint32(); id !== END; id = reader.uint32()) {
+      const { pending, frame } = this.#open.get(id)!;
+      this.#open.delete(id);
+      if (--frame.open === 0) this.#bytes -= frame.bytes;
+      if (pending instanceof PendingWrite) {
+        const staged = decodeStaged(reader, pending.sent);
+        pending.stagedAs(staged);
+        if (staged.type !== "refused") this.#committing.push(pending);
+        else pending.committedAs({ type: "failed", kind: "refused", detail: staged.detail });
+      } else pending.answer(reader);
     }
-    for (const frame of answered) {
-      for (const write of frame.writes) {
-        const staged = decodeStaged(reader, write.sent);
-        write.stagedAs(staged);
-        if (staged.type !== "refused") this.#committing.push(write);
-        else {
-          this.#commands--;
-          write.committedAs({ type: "failed", kind: "refused", detail: staged.detail });
-        }
-      }
-    }
+    this.#unanswered -= reader.uint32();
     this.#flush();
   }
 
   #receiveCommitted(result: CommitResult): void {
-    this.#commands -= this.#committing.length;
     for (const write of this.#committing) write.committedAs(result);
     this.#committing = [];
   }
@@ -289,8 +277,9 @@ export class WorkerMailbox extends NamedQuestions implements WatchableMailbox {
     if (this.#state === "closing") return this.#refusal("closed", "the shard is closing");
     if (this.#state === "gone") return this.#refusal("closed", GONE);
     const bytes = this.#bytes + (this.#frame?.bytes ?? 0);
-    if (this.#commands < this.#commandsMax && bytes < this.#bytesMax) return undefined;
-    const waiting = `${this.#commands} commands of ${bytes} bytes wait for the shard already`;
+    const commands = this.#open.size + this.#committing.length;
+    if (commands < this.#commandsMax && bytes < this.#bytesMax) return undefined;
+    const waiting = `${commands} commands of ${bytes} bytes wait for the shard already`;
     return this.#refusal("overloaded", waiting);
   }
 
@@ -305,13 +294,11 @@ export class WorkerMailbox extends NamedQuestions implements WatchableMailbox {
     this.#state = "gone";
     const refused = this.#refusal("closed", GONE);
     const unknown: CommitResult = { type: "failed", kind: "closed", detail: GONE };
-    const frames = this.#unanswered.concat(this.#frame ?? []);
-    for (const read of frames.flatMap(({ reads, answered }) => reads.slice(answered))) {
-      read.refuse(refused);
-    }
-    for (const write of frames.flatMap(({ writes }) => writes)) {
-      write.stagedAs(refused);
-      write.committedAs(unknown);
+    for (const { pending } of this.#open.values()) {
+      if (pending instanceof PendingWrite) {
+        pending.stagedAs(refused);
+        pending.committedAs(unknown);
+      } else pending.refuse(refused);
     }
     for (const write of this.#committing) write.committedAs(unknown);
     this.#questions.abandon();

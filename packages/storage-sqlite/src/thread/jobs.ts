@@ -1,0 +1,73 @@
+import type { RowKey } from "@coterie/core";
+import { partitionOfRow, type Space } from "@coterie/shard-engine";
+import type { Command } from "./command-codec.ts";
+import type { Question } from "./protocol.ts";
+import type { Order } from "./waiting-room.ts";
+
+/** A command or question in the shard's thread. */
+export interface Job {
+  readonly id: number;
+  readonly task: Command | Question["ask"];
+  /** It has waited for the pages of a span already. */
+  wasPutOff: boolean;
+}
+
+/** The fields by which commands and questions name what they read. */
+interface Subject {
+  readonly row?: RowKey;
+  readonly rows?: readonly { readonly row: RowKey }[];
+  readonly partition?: number;
+  readonly limit?: number;
+  readonly standIn?: boolean | undefined;
+  readonly asFallback?: boolean;
+}
+
+/** The rows that are fetched for a question without a limit. */
+const USUAL_SPAN_ROWS = 512;
+
+export function kindOf({ task }: Job): "read" | "write" | "question" {
+  switch (task.type) {
+    case "read":
+    case "scan":
+    case "readLinearizableKey":
+      return "read";
+    case "ask":
+    case "stats":
+    case "backUp":
+    case "close":
+      return "question";
+    default:
+      return "write";
+  }
+}
+
+/** `partitions` is 0 before the shard has a ring. */
+export function orderOf(job: Job, partitions: number): Order {
+  const kind = kindOf(job);
+  const isWrite = kind === "write";
+  if (kind === "read") return { follows: "nothing", isWrite };
+  if (job.task.type === "close") return { follows: "everything", isWrite };
+  const { row, partition = "writes" } = subjectOf(job);
+  return { follows: row && partitions > 0 ? partitionOfRow(row, partitions) : partition, isWrite };
+}
+
+/** The single rows that a job reads. A write reads its row first. */
+export function rowsOf(job: Job): { space: Space; rows: readonly RowKey[] } {
+  const { type } = job.task;
+  const { row, rows, standIn, asFallback } = subjectOf(job);
+  let space: Space = "rows";
+  if (type === "linearizable" || type === "readLinearizableKey") space = "linearizableKeys";
+  if (type === "keepHint" || type === "dropHint" || standIn || asFallback) space = "hints";
+  if (Array.isArray(rows)) return { space, rows: rows.map((each) => each.row) };
+  return { space, rows: row === undefined || type === "ask" ? [] : [row] };
+}
+
+export function spanRowsOf(job: Job): number {
+  return subjectOf(job).limit ?? USUAL_SPAN_ROWS;
+}
+
+function subjectOf({ task }: Job): Subject {
+  if (task.type === "read" || task.type === "readLinearizableKey") return task.read;
+  if (task.type === "scan") return task.scan;
+  return (task.type === "ask" ? (task.question ?? {}) : task) as Subject;
+}

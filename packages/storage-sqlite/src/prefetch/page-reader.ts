@@ -1,46 +1,48 @@
-import { closeSync, openSync, read } from "node:fs";
+import { closeSync, openSync, read, readSync } from "node:fs";
 import { TreePage } from "./tree-page.ts";
 
-/** Each of the two generations of pages. Together they are fewer than SQLite caches, so it usually has these too. */
-const GENERATION_PAGES = 512;
+/** Fewer pages than SQLite caches, so it usually has these too. This also limits the reads that are under way. */
+const SLOTS = 1_024;
 /** A page is read again after this time, because a checkpoint may have changed it. */
 const PAGE_LIFE_MS = 2_000;
-/** Limits the memory of the reads that are under way. */
-const READS_MAX = 2_048;
+/** The time of a read in the pool includes the wait for this thread. So now and then, the thread reads a page itself. */
+const SAMPLE_PAUSE_MS = 250;
 
-interface KeptPage {
-  page: TreePage | Promise<TreePage>;
-  readonly untilMs: number;
+interface Slot {
+  readonly page: TreePage;
+  number: number;
+  untilMs: number;
+  wasUsedAgain: boolean;
+  reading: Promise<TreePage> | undefined;
 }
 
-/** Reads pages of a file in Node's thread pool, and keeps those that were used last. */
+/**
+ * Reads pages of a file in Node's thread pool, and keeps some by the clock algorithm. Their memory is reused, so a
+ * caller that holds a page for long finds another one in it.
+ */
 export class PageReader {
   readonly #file: string;
   readonly #pageBytes: number;
+  readonly #onSample: (ms: number) => void;
+  readonly #slots: Slot[] = [];
+  readonly #byNumber = new Map<number, Slot>();
+  #hand = 0;
   #descriptor: number | "closed" | undefined;
-  #young = new Map<number, KeptPage>();
-  #old = new Map<number, KeptPage>();
-  #reads = 0;
+  #sampleAtMs = 0;
 
-  constructor(file: string, pageBytes: number) {
+  constructor(file: string, pageBytes: number, onSample: (ms: number) => void) {
     this.#file = file;
     this.#pageBytes = pageBytes;
+    this.#onSample = onSample;
   }
 
-  /** Pages count from 1. Rejects if the page cannot be read. */
+  /** Pages count from 1. One that cannot be read has only zeros. Throws if no read can begin. */
   get(number: number, monotonicMs: number): TreePage | Promise<TreePage> {
-    let kept = this.#young.get(number) ?? this.#old.get(number);
-    if (kept === undefined || kept.untilMs < monotonicMs) {
-      const fresh: KeptPage = {
-        page: this.#read(number).then((page) => (fresh.page = page)),
-        untilMs: monotonicMs + PAGE_LIFE_MS,
-      };
-      kept = fresh;
-    }
-    if (this.#young.set(number, kept).size >= GENERATION_PAGES) {
-      [this.#old, this.#young] = [this.#young, new Map()];
-    }
-    return kept.page;
+    const kept = this.#byNumber.get(number);
+    if (kept !== undefined) kept.wasUsedAgain = true;
+    const slot = kept ?? this.#takeSlot(number);
+    if (slot.reading === undefined && slot.untilMs <= monotonicMs) this.#read(slot);
+    return slot.reading ?? slot.page;
   }
 
   /** Call this only after SQLite has closed the file, because closing a descriptor releases every lock on the file. */
@@ -49,18 +51,43 @@ export class PageReader {
     this.#descriptor = "closed";
   }
 
-  #read(number: number): Promise<TreePage> {
-    return new Promise((resolve, reject) => {
-      if (this.#descriptor === "closed" || this.#reads >= READS_MAX) throw new Error("not read");
-      this.#descriptor ??= openSync(this.#file, "r");
-      const size = this.#pageBytes;
-      const bytes = Buffer.allocUnsafeSlow(size);
-      read(this.#descriptor, bytes, 0, size, (number - 1) * size, (error, length) => {
-        this.#reads--;
-        if (length === size) resolve(new TreePage(bytes));
-        else reject(error ?? new Error("past the end of the file"));
+  #takeSlot(number: number): Slot {
+    for (let step = 0; step < 2 * SLOTS; step++) {
+      const at = this.#hand++ % SLOTS;
+      const old = this.#slots[at];
+      if (old?.wasUsedAgain || old?.reading !== undefined) {
+        old.wasUsedAgain = false;
+        continue;
+      }
+      if (old !== undefined) this.#byNumber.delete(old.number);
+      const page = old?.page ?? new TreePage(Buffer.alloc(this.#pageBytes));
+      const slot = { page, number, untilMs: 0, wasUsedAgain: false, reading: undefined };
+      this.#slots[at] = slot;
+      this.#byNumber.set(number, slot);
+      return slot;
+    }
+    throw new Error("too many reads are under way");
+  }
+
+  #read(slot: Slot): void {
+    if (this.#descriptor === "closed" || !(slot.number >= 1)) throw new Error("no such page");
+    this.#descriptor ??= openSync(this.#file, "r");
+    const descriptor = this.#descriptor;
+    const { bytes } = slot.page;
+    const position = (slot.number - 1) * bytes.length;
+    const startedMs = performance.now();
+    if (startedMs >= this.#sampleAtMs) {
+      this.#sampleAtMs = startedMs + SAMPLE_PAUSE_MS;
+      readSync(descriptor, bytes, 0, bytes.length, position);
+      this.#onSample(performance.now() - startedMs);
+    }
+    slot.untilMs = startedMs + PAGE_LIFE_MS;
+    slot.reading = new Promise((resolve) => {
+      read(descriptor, bytes, 0, bytes.length, position, (_error, length) => {
+        if (length !== bytes.length) bytes.fill(0);
+        slot.reading = undefined;
+        resolve(slot.page);
       });
-      this.#reads++;
     });
   }
 }

@@ -67,7 +67,7 @@ test.each([
   [10, 300_000, 42],
 ])("fetches what SQLite needs for a get among %i rows of %i bytes", async (rows, bytes, most) => {
   const database = filled(rows, bytes);
-  for (const i of [0, 1, 2, 3, 4, 5, 6, 7, rows - 1, rows]) {
+  for (const i of [...Array(30).keys(), rows]) {
     const fetch = (prefetcher: Prefetcher) => prefetcher.row("rows", keyOf(i));
     const pages = await expectEnough(database, fetch, `${VALUES} WHERE key = ?`, keyOf(i));
     expect(pages).toBeLessThanOrEqual(most);
@@ -117,7 +117,7 @@ test("begins after several slow reads of a large file, and ends by itself", () =
   for (let i = 0; i < 1_000; i++) large.noteRead(i % 20 === 0 ? 5 : 0.01, 1, 100);
   for (let i = 0; i < 10; i++) large.noteRead(1, 1, 1 << 20);
   expect(large.isOn).toBe(false);
-  for (let i = 0; i < 4; i++) for (const each of [small, large]) each.noteRead(0.5, 1, 100);
+  for (let i = 0; i < 20; i++) for (const each of [small, large]) each.noteRead(0.5, 1, 100);
   expect([small.isOn, large.isOn]).toEqual([false, true]);
   now.mockReturnValue(60_000);
   expect(large.isOn).toBe(false);

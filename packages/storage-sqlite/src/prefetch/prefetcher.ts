@@ -3,12 +3,12 @@ import type Database from "better-sqlite3";
 import { PageReader } from "./page-reader.ts";
 import { type TreeKey, TreePage } from "./tree-page.ts";
 
-/** A read that takes longer has waited for the disk. From the system's cache, a row takes about 0.01 ms. */
-const SLOW = { ms: 0.15, msPerRow: 0.01, msPerByte: 2e-6 };
-/** A slow read adds this to a score, and a quick one takes 1 away. So a thread that was merely preempted stays below. */
-const SCORE = { ofSlowRead: 8, toStart: 32 };
-/** Prefetching hides how slow the disk is. So it ends after this time, and begins again after a few slow reads. */
-const ON_MS = 10_000;
+/** About the CPU time that prefetching costs. It pays if reads take longer on average. A cached row takes 0.02 ms. */
+const SLOW = { ms: 0.2, msPerRow: 0.01, msPerByte: 2e-6 };
+/** Prefetching begins when reads have lost this much time. Each counts little, since its thread may have been preempted. */
+const LOST_MS = { toBegin: 5, ofOneRead: 1 };
+/** It ends when no sampled page was slow for this long. */
+const ON_MS = 3_000;
 /** A smaller file soon is in SQLite's own cache. */
 const FILE_BYTES_MIN = 16 << 20;
 /** SQLite's own limit. It ends a walk through outdated or damaged pages. */
@@ -44,13 +44,15 @@ export class Prefetcher {
   readonly #database: Database.Database;
   readonly #pages: PageReader;
   #roots = new Map<string, number>();
-  #score = 0;
+  #lostMs = 0;
   #untilMs = 0;
 
   constructor(database: Database.Database) {
     this.#database = database;
     const pageBytes = database.pragma("page_size", { simple: true }) as number;
-    this.#pages = new PageReader(database.name, pageBytes);
+    this.#pages = new PageReader(database.name, pageBytes, (ms) => {
+      if (ms > SLOW.ms && this.isOn) this.#untilMs = performance.now() + ON_MS;
+    });
   }
 
   /** Whether reads are slow. Otherwise prefetching would only cost CPU. */
@@ -61,10 +63,10 @@ export class Prefetcher {
 
   /** Call this after SQLite has read rows. */
   noteRead(ms: number, rows: number, bytes: number): void {
-    const isSlow = ms > SLOW.ms + rows * SLOW.msPerRow + bytes * SLOW.msPerByte;
-    this.#score = Math.max(0, this.#score + (isSlow ? SCORE.ofSlowRead : -1));
-    if (this.#score < SCORE.toStart) return;
-    this.#score = 0;
+    const lostMs = ms - (SLOW.ms + rows * SLOW.msPerRow + bytes * SLOW.msPerByte);
+    this.#lostMs = Math.max(0, this.#lostMs + Math.min(lostMs, LOST_MS.ofOneRead));
+    if (this.#lostMs < LOST_MS.toBegin) return;
+    this.#lostMs = 0;
     const fileBytes = statSync(this.#database.name, { throwIfNoEntry: false })?.size ?? 0;
     if (fileBytes >= FILE_BYTES_MIN) this.#untilMs = performance.now() + ON_MS;
   }
@@ -79,11 +81,12 @@ export class Prefetcher {
   async row(table: string, key: Uint8Array, newBytes = 0): Promise<void> {
     try {
       const path = await this.#path(table, key);
-      const { page, cell } = path.at(-1)!;
-      if (page.isRowOf(cell, key)) {
-        const id = page.largeId(cell);
+      // A table WITHOUT ROWID has rows in its inner pages too.
+      const row = path.findLast(({ page, cell }) => page.isRowOf(cell, key));
+      if (row !== undefined) {
+        const id = row.page.largeId(row.cell);
         if (id !== undefined) await this.largeValue(id);
-      } else if (newBytes > page.freeBytes && path.length > 1) {
+      } else if (newBytes > path.at(-1)!.page.freeBytes && path.length > 1) {
         // SQLite spreads the rows of a full page over it and two neighbours.
         const parent = path.at(-2)!;
         const first = Math.max(0, Math.min(parent.cell - 1, parent.page.cells - 2));
@@ -124,7 +127,7 @@ export class Prefetcher {
       return isDescending ? steps.reverse() : steps;
     };
     try {
-      const path = await this.#path(table, isDescending ? (to ?? from) : from, true);
+      const path = await this.#path(table, isDescending ? (to ?? from) : from);
       let steps = within(path[0]!.page);
       for (let level = 1; level < path.length; level++) {
         // The pages on the path show how many rows there are below each page of this level.
@@ -148,8 +151,8 @@ export class Prefetcher {
     this.#pages.close();
   }
 
-  /** The pages from the root to the row, or to the leaf where it would be. */
-  async #path(table: string, key: TreeKey, toLeaf = false): Promise<Step[]> {
+  /** The pages from the root to a leaf. SQLite goes that far even if an inner page has the row. */
+  async #path(table: string, key: TreeKey): Promise<Step[]> {
     const monotonicMs = performance.now();
     const path: Step[] = [];
     for (let number = this.#roots.get(table)!; path.length < DEPTH_MAX; ) {
@@ -157,7 +160,7 @@ export class Prefetcher {
       const page = found instanceof TreePage ? found : await found;
       const cell = page.find(key);
       path.push({ page, cell });
-      if (page.isLeaf || (!toLeaf && page.isRowOf(cell, key))) return path;
+      if (page.isLeaf) return path;
       number = page.child(cell);
     }
     throw new Error("no tree is this deep");

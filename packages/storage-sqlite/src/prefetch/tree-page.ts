@@ -44,10 +44,8 @@ export class TreePage {
     return low;
   }
 
-  /** Whether the cell is the row of this key. A table WITHOUT ROWID has rows in its inner pages too. */
   isRowOf(cell: number, key: TreeKey): boolean {
-    const hasRows = this.isLeaf || typeof key !== "number";
-    return hasRows && cell < this.cells && this.#compare(cell, key) === 0;
+    return cell < this.cells && this.#compare(cell, key) === 0;
   }
 
   /** The number of the page with the keys before this cell, or after the last one. */

@@ -216,3 +216,42 @@ test("nobody is told an old list of buckets when no node answers", async () => {
     code: "UNAVAILABLE",
   });
 });
+
+test.each([
+  { message: "retry", answerMs: 100, timeoutMs: 240, sent: 2 },
+  { message: "hedge", answerMs: 260, timeoutMs: 290, sent: 1 },
+])(
+  "a write that is refused is not left in doubt by a $message at the last moment",
+  async ({ answerMs, timeoutMs, sent }) => {
+    const refusal = refuse(Error_Code.UNAVAILABLE);
+    script(() => new Promise((resolve) => cluster.time.after(answerMs, () => resolve(refusal))));
+    const notes = cluster.store.bucket<string>("notes");
+    const put = notes.put("k", "v", { context: new Uint8Array() }, { timeoutMs });
+    const { result } = await cluster.outcome(put);
+    expect(result).toMatchObject({ code: "UNAVAILABLE", inDoubt: false });
+    expect(cluster.asked).toHaveLength(sent);
+  },
+);
+
+test("a write that is in doubt already is repeated until the last moment", async () => {
+  const doubt = refuse(Error_Code.IN_DOUBT);
+  script((call, nth) =>
+    nth > 1 ? obey(call) : new Promise((resolve) => cluster.time.after(180, () => resolve(doubt))),
+  );
+  const notes = cluster.store.bucket<string>("notes");
+  const put = notes.put("k", "v", { context: new Uint8Array() }, { timeoutMs: 200 });
+  expect((await cluster.outcome(put)).result).toMatchObject({ kind: "written" });
+});
+
+test("an update that other writers always outrun is not left in doubt at the last moment", async () => {
+  const registers = new ModelRegisters();
+  const mismatch = refuse(Error_Code.VERSION_MISMATCH);
+  script((call) =>
+    call.body.case === "put"
+      ? new Promise((resolve) => cluster.time.after(90, () => resolve(mismatch)))
+      : registers.answer(call),
+  );
+  const accounts = cluster.store.bucket<number>("accounts", { mode: "linearizable" });
+  const { result } = await cluster.outcome(accounts.update("alice", () => 1, { timeoutMs: 450 }));
+  expect(result).toMatchObject({ inDoubt: false, cause: { code: "VERSION_MISMATCH" } });
+});

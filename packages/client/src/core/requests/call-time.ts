@@ -11,6 +11,11 @@ export interface CallLimits {
 /** A call whose time is over still gets this much, so that it fails with a reason. */
 export const TIME_MS_MIN = 1;
 
+/** The least time with which a write is tried again. An answer that came too late would turn a refusal into doubt. */
+export function writeMsMin(timeoutMs: number, distance: "near" | "far" = "near"): number {
+  return Math.max(TIME_MS_MIN, Math.min(distance === "near" ? 100 : 500, timeoutMs / 4));
+}
+
 /**
  * For a caller's call that sends several requests. Returns a function that gives the options of the next request, with
  * the time that is left.

@@ -14,7 +14,7 @@ import { Recent } from "../recent.ts";
 import type { Receipt } from "../result.ts";
 import { type Key, keyBytes, showKey } from "../values/key.ts";
 import type { RawRead, RawValue } from "../values/raw-value.ts";
-import { TIME_MS_MIN, timeLeft } from "./call-time.ts";
+import { timeLeft, writeMsMin } from "./call-time.ts";
 import type { ClusterView } from "./cluster-view.ts";
 import {
   type Content,
@@ -234,6 +234,7 @@ export class LinearizableKvClient {
   ): Promise<R> {
     const { random, timers } = this.#parts;
     const timeLeft = this.timeLeft(options);
+    const neededMs = writeMsMin(timeLeft().timeoutMs);
     for (let pauseMs = OUTRUN_MS.first; ; pauseMs = Math.min(2 * pauseMs, OUTRUN_MS.max)) {
       const write = await decide(timeLeft);
       try {
@@ -242,7 +243,7 @@ export class LinearizableKvClient {
         const isOutrun = error instanceof CoterieError && error.code === "VERSION_MISMATCH";
         if (!isOutrun || !mayRepeat(error)) throw error;
         await sleep(timers, pauseMs * fraction(random));
-        if (timeLeft().timeoutMs <= TIME_MS_MIN) throw outrun(key, error);
+        if (timeLeft().timeoutMs <= neededMs) throw outrun(key, error);
       }
     }
   }

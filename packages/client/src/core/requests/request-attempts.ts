@@ -10,6 +10,7 @@ import type { CallResult } from "@coterie/peer-session";
 import type { ClientCall, ClientReply } from "@coterie/wire";
 import type { ProcessTime } from "@coterie/wire/internal";
 import type { CoterieError } from "../coterie-error.ts";
+import { TIME_MS_MIN, writeMsMin } from "./call-time.ts";
 import type { BucketGeneration, ClusterView } from "./cluster-view.ts";
 import { FailedAttempts, unreachable } from "./failed-attempts.ts";
 import type { LatencyWindow } from "./latency-window.ts";
@@ -140,7 +141,8 @@ export class RequestAttempts {
     const { clock, retries, latency, hedges, view } = this.#shared;
     const monotonicMs = clock.monotonicMs();
     const leftMs = this.#deadlineMs - monotonicMs;
-    this.#targets = leftMs < 1 ? [] : this.#rank();
+    const hasTime = this.#hasTimeAt(monotonicMs);
+    this.#targets = hasTime ? this.#rank() : [];
     const [first] = this.#targets;
     if (first?.whyForbidden !== undefined && this.#shared.view.isShutOut) {
       // Only a new refusal ends the call, because the certificate may have been renewed since the last one.
@@ -148,7 +150,7 @@ export class RequestAttempts {
     } else if (first !== undefined && this.#needsConnection && first.state !== "up") {
       this.#awaitConnection(first, leftMs);
       return;
-    } else if (leftMs >= 1 && view.locality.linksFor(this.#isBound)?.length === 0 && !first) {
+    } else if (hasTime && view.locality.linksFor(this.#isBound)?.length === 0 && !first) {
       const address = `region ${view.topology.region}`;
       this.#awaitConnection(
         { address, whyEnded: "no node there has answered at a known address" },
@@ -177,6 +179,14 @@ export class RequestAttempts {
     );
   }
 
+  /** Whether a message may still be sent. A write that is in doubt already has nothing to lose. */
+  #hasTimeAt(monotonicMs: number): boolean {
+    const { writes, timeoutMs } = this.#request;
+    const risksDoubt = writes && !this.#failed?.inDoubt;
+    const neededMs = risksDoubt ? writeMsMin(timeoutMs, this.#shared.distance) : TIME_MS_MIN;
+    return this.#deadlineMs - monotonicMs >= neededMs;
+  }
+
   get #isBound(): boolean {
     return this.#request.route.reach === "bound";
   }
@@ -199,7 +209,7 @@ export class RequestAttempts {
     leftMs: number,
   ): void {
     this.#wait(Math.min(this.isLongPoll ? BACKOFF_MS_MAX : NODE_WAIT_MS, leftMs), () => {
-      if (this.#deadlineMs - this.#shared.clock.monotonicMs() >= 1) {
+      if (this.#hasTimeAt(this.#shared.clock.monotonicMs())) {
         this.#attempt();
         return;
       }
@@ -423,7 +433,7 @@ export class RequestAttempts {
     const up = this.#rank().filter(({ state }) => state === "up");
     const askedMs = up.map((link) => link.pauseLeftMs(monotonicMs));
     const heldMs = up.length === 0 ? 0 : Math.min(...askedMs) * (1 + fraction(this.#shared.random));
-    return monotonicMs + heldMs < this.#deadlineMs ? heldMs : 0;
+    return this.#hasTimeAt(monotonicMs + heldMs) ? heldMs : 0;
   }
 
   /** Asks the next node if the answer is late. When there is no budget for hedges, it does so later, as a retry. */
@@ -446,7 +456,7 @@ export class RequestAttempts {
     const hedge = (): Promise<void> | undefined => {
       const monotonicMs = this.#shared.clock.monotonicMs();
       const isWaiting = !this.#isOver && this.#attempts === attempt && this.#pending > 0;
-      if (!isWaiting || this.#failed?.isRefused || this.#deadlineMs - monotonicMs < 1) return;
+      if (!isWaiting || this.#failed?.isRefused || !this.#hasTimeAt(monotonicMs)) return;
       return this.#launch(link, true, monotonicMs);
     };
     const { token } = this.#request.route;

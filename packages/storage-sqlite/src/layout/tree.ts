@@ -2,6 +2,7 @@ import { compareBytes } from "@coterie/core";
 import type { Space } from "@coterie/shard-engine";
 import type Database from "better-sqlite3";
 import { damageOf } from "../sqlite-error.ts";
+import { type Column, RangeQuery, type Row } from "./range-query.ts";
 
 /** The table of each space, and the number that stands for the space in other tables. */
 export const SPACES: Readonly<Record<Space, { readonly table: string; readonly id: number }>> = {
@@ -22,13 +23,6 @@ export interface StoredEntry {
 /** Stands for a value that the disk has lost. No checksum fits it. */
 export const DAMAGED: Uint8Array = new Uint8Array(0);
 
-/**
- * What a column contains. SQLite stores its type with each value. If a bit of the type has flipped on the disk, the
- * bytes come back as a text or a number.
- */
-type Column = Stored | string | null;
-type Row = [key: Column, value: Column];
-
 const OUT_OF_ORDER = "its keys are out of order";
 
 /** The table of one space: a B-tree in the order of the keys. */
@@ -38,10 +32,10 @@ export class Tree {
   readonly #put: Database.Statement<[Uint8Array, Stored]>;
   readonly #putOverBytes: Database.Statement<[Uint8Array, Stored]>;
   readonly #delete: Database.Statement<[Uint8Array]>;
-  readonly #range: Database.Statement<[Uint8Array, Uint8Array, number], Row>;
-  readonly #rangeToEnd: Database.Statement<[Uint8Array, number], Row>;
-  readonly #down: Database.Statement<[Uint8Array, Uint8Array, number], Row>;
-  readonly #downFromEnd: Database.Statement<[Uint8Array, number], Row>;
+  readonly #range: RangeQuery<[Uint8Array, Uint8Array, number]>;
+  readonly #rangeToEnd: RangeQuery<[Uint8Array, number]>;
+  readonly #down: RangeQuery<[Uint8Array, Uint8Array, number]>;
+  readonly #downFromEnd: RangeQuery<[Uint8Array, number]>;
   readonly #lengths: Database.Statement<[Uint8Array, number], Row>;
   /** The key that comes this many keys after the first one of a range. It does not read the values. */
   readonly #keyAfter: Database.Statement<[Uint8Array, number], Column>;
@@ -54,15 +48,14 @@ export class Tree {
     const last = "ORDER BY key DESC LIMIT +?";
     this.#file = database.name;
     this.#get = select("value", "key = ?");
-    this.#range = select("key, value", `key >= ? AND key < ? ${first}`);
-    this.#rangeToEnd = select("key, value", `key >= ? ${first}`);
-    this.#down = select("key, value", `key >= ? AND key < ? ${last}`);
-    this.#downFromEnd = select("key, value", `key >= ? ${last}`);
+    this.#range = new RangeQuery(database, `FROM ${table} WHERE key >= ? AND key < ? ${first}`);
+    this.#rangeToEnd = new RangeQuery(database, `FROM ${table} WHERE key >= ? ${first}`);
+    this.#down = new RangeQuery(database, `FROM ${table} WHERE key >= ? AND key < ? ${last}`);
+    this.#downFromEnd = new RangeQuery(database, `FROM ${table} WHERE key >= ? ${last}`);
     this.#lengths = select("key, length(value)", `key >= ? ${first}`);
     this.#keyAfter = select("key", "key >= ? ORDER BY key LIMIT 1 OFFSET ?");
     for (const statement of [this.#get, this.#keyAfter]) statement.pluck();
-    for (const statement of [this.#range, this.#rangeToEnd, this.#lengths]) statement.raw();
-    for (const statement of [this.#down, this.#downFromEnd]) statement.raw();
+    this.#lengths.raw();
     // This searches the tree once, while an upsert looks for the key first. It saves up to a ninth for a small row.
     this.#put = database.prepare(`INSERT OR REPLACE INTO ${table} VALUES (?, ?)`);
     this.#putOverBytes = database.prepare(

@@ -1,4 +1,4 @@
-import type { NodeId, Timer, Timers } from "@coterie/core";
+import { inLanes, type NodeId, type Timer, type Timers } from "@coterie/core";
 import { MerkleExchange } from "@coterie/merkle-tree";
 import type { ComparePorts } from "./compare-ports.ts";
 import { type AskEmpty, findEmptyPartitions, type PartitionToRead } from "./empty-partitions.ts";
@@ -63,10 +63,12 @@ export interface RecoveryPass {
 
 /** Empty partitions whose recoveries end together, in one commit. */
 const EMPTY_AT_ONCE = 64;
+/** Partitions that are filled in parallel, so that sources read while this replica writes. */
+const LANES = 8;
 
 /**
- * Fills the recovering partitions, pass after pass until there are none. It reads one partition from one source at a
- * time, so that clients have priority. Partitions that are empty at the sources are not read.
+ * Fills the recovering partitions, pass after pass until there are none. The ports pace the copying, so that
+ * clients have priority. Partitions that are empty at the sources are not read.
  */
 export class Recovery {
   readonly #ports: RecoveryPorts;
@@ -109,10 +111,13 @@ export class Recovery {
     for (let at = 0; at < together.length && !this.#stopped; at += EMPTY_AT_ONCE) {
       await Promise.all(together.slice(at, at + EMPTY_AT_ONCE).map(recover));
     }
-    for (const partition of recovering) {
-      if (this.#stopped) return;
-      if (!empty.has(partition)) await recover(partition);
-    }
+    await inLanes(
+      recovering,
+      () => LANES,
+      async (partition) => {
+        if (!this.#stopped && !empty.has(partition)) await recover(partition);
+      },
+    );
     if (this.#stopped) return;
     if (pass.recovered + pass.blocked > 0) this.#onRound(pass);
     this.start();

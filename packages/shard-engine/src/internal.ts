@@ -9,6 +9,7 @@ export {
   type RangeQuestion,
   type RangeRows,
 } from "./commands/range-question.ts";
+export type { PageCommand } from "./commands/shard-commands.ts";
 export { NamedQuestions } from "./commands/shard-mailbox.ts";
 export type { AnswerTo, QuestionKind, QuestionOf } from "./commands/shard-questions.ts";
 export { WRITE_TRAITS } from "./commands/write-traits.ts";

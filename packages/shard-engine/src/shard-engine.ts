@@ -17,6 +17,7 @@ import type {
   HintScan,
   HintScanResult,
   MetaResult,
+  PageCommand,
   ReadCommand,
   ReadResult,
   ScanCommand,
@@ -322,6 +323,8 @@ export class ShardEngine {
       case "merge":
         this.#sums.merged++;
         return this.#writer.merge(transaction, command);
+      case "page":
+        return this.#writePage(transaction, command);
       case "keepHint":
         return this.#hints.keep(transaction, command, this.#eraGuard);
       case "dropHint":
@@ -356,8 +359,16 @@ export class ShardEngine {
       case "noteDroppedKeys":
         return this.#linearizable.noteDropped(transaction, command);
       case "adoptEra":
-        return this.#eraGuard.adopt(transaction, command) ?? { type: "accepted" };
+        return this.#eraGuard.adopt(transaction, command);
     }
+  }
+
+  #writePage(transaction: OrderedTransaction, { writes }: PageCommand): Staged {
+    const results = this.#changer.inKeyOrder(() =>
+      writes.map((write) => this.#write(transaction, write)),
+    );
+    const recovering = results.some((result) => result.type === "merged" && result.recovering);
+    return results.find(isRefused) ?? { type: "merged", versions: new Uint8Array(), recovering };
   }
 
   /** Ends the batch. Either all its writes are durable, or none of them took place. */
@@ -512,6 +523,7 @@ export class ShardEngine {
     this.#writer.afterTransaction(committed, inDoubt);
     this.#meta.afterTransaction(committed);
     this.#eraStore.afterTransaction(committed);
+    this.#eraGuard.afterTransaction();
     this.#damagedRows.afterTransaction(committed);
     this.#hints.afterTransaction(committed);
     this.#hintMinter.afterTransaction(committed);

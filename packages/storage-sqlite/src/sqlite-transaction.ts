@@ -38,10 +38,10 @@ export class SqliteTransaction implements OrderedTransaction<AnySpace> {
     }
   }
 
-  put(space: AnySpace, key: Uint8Array, value: Uint8Array): void {
+  put(space: AnySpace, key: Uint8Array, value: Uint8Array, isBulk?: boolean): void {
     this.#check();
     try {
-      this.#host.layoutOf(space).put(space, key, value);
+      this.#host.layoutOf(space).put(space, key, value, isBulk);
     } catch (error) {
       this.#fail(error);
     }

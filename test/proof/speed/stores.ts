@@ -78,6 +78,12 @@ export class Stores {
     });
   }
 
+  /** Three owners of this build, and the member n4. Each name has a cluster of its own. */
+  withSpare(name: string, partitions: number): Promise<Coterie> {
+    const settings = { owners: 3, options: ["--partitions", String(partitions)] };
+    return this.#once(name, () => this.#startCoterie("this build", ROOT, 4, { keys: 0 }, settings));
+  }
+
   before(): Promise<Coterie> {
     return this.#once("before", () =>
       this.#startCoterie("the earlier build", this.#before, 3, { keys: 0 }),
@@ -112,7 +118,11 @@ export class Stores {
     build: string,
     nodes: number,
     filling: Filling,
-    { options = [], via = [] }: { options?: string[]; via?: string[] } = {},
+    {
+      options = [],
+      via = [],
+      owners = nodes,
+    }: { owners?: number; options?: string[]; via?: string[] } = {},
   ): Promise<Coterie> {
     const { keys, isGroup } = filling;
     const writer = isGroup ? ROOT : this.#release;
@@ -123,7 +133,7 @@ export class Stores {
     const cluster = await RealCluster.startAt(
       addresses.map((listen) => ({ listen, advertise: listen, via })),
       ["--shards", "1", ...options],
-      nodes,
+      owners,
       programOf(filled ? writer : build),
     );
     const ids = cluster.nodes.map(({ id }) => id);

@@ -6,6 +6,7 @@ import { Buckets } from "../buckets/buckets.ts";
 import type { NodePorts } from "../node-ports.ts";
 import { ClusterReplicas } from "../replicas/cluster-replicas.ts";
 import { EmptyPartitions } from "../replicas/empty-partitions.ts";
+import { RowCopier } from "../replicas/row-copier.ts";
 import { ClusterRingRegister } from "../ring/register/cluster-ring-register.ts";
 import { RingReportPoller } from "../ring/register/ring-report-poller.ts";
 import type { LocalState } from "../storage/local-state.ts";
@@ -30,6 +31,7 @@ export interface Core
   readonly replicas: ClusterReplicas;
   readonly coordinator: Coordinator;
   readonly emptyPartitions: EmptyPartitions;
+  readonly rowCopier: RowCopier;
   readonly reportPoller: RingReportPoller;
   readonly ringRegister: ClusterRingRegister;
   /** How often replicas are compared. */
@@ -49,9 +51,10 @@ export function buildCore(config: StorageNodeConfig, ports: NodePorts, local: Lo
   const buckets = new Buckets(base);
   const replicas = new ClusterReplicas({ ...base, buckets });
   const reportPoller = new RingReportPoller(base);
+  const health = buildNodeHealth(config, ports, local, network);
   return {
     ...base,
-    ...buildNodeHealth(config, ports, local, network),
+    ...health,
     config,
     ports,
     buckets,
@@ -59,6 +62,7 @@ export function buildCore(config: StorageNodeConfig, ports: NodePorts, local: Lo
     replicas,
     coordinator: new Coordinator({ clock, timers, random, replicas }),
     emptyPartitions: new EmptyPartitions(base),
+    rowCopier: new RowCopier({ ...base, ...health, buckets, replicas }),
     reportPoller,
     ringRegister: new ClusterRingRegister({ ...base, reports: () => reportPoller.poll() }),
     comparisonIntervalMs: config.antiEntropy?.intervalMs ?? COMPARISON_INTERVAL_MS,

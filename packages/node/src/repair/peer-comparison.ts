@@ -10,7 +10,6 @@ import {
   bytesEqual,
   type Clock,
   CodecError,
-  inLanes,
   type NodeId,
   type RowKey,
   type Timers,
@@ -25,31 +24,21 @@ import {
   type TreeId,
 } from "@coterie/merkle-tree";
 import type { Bucket } from "@coterie/quorum";
-import type { ScannedRow } from "@coterie/shard-engine";
 import { causalityOf, type Era } from "@coterie/versions";
-import {
-  CompareRootsSchema,
-  ExchangeLeavesSchema,
-  type ScanRowsResult,
-  ScanRowsSchema,
-} from "@coterie/wire";
+import { CompareRootsSchema, ExchangeLeavesSchema } from "@coterie/wire";
 import { bucketOfRow, isDroppedRow } from "../buckets/bucket-of-row.ts";
 import type { CoreWith } from "../core/core.ts";
 import { askInEpoch } from "../ring/installed/ask-in-epoch.ts";
-import { eraFromWire } from "../wire/era.ts";
 import { bytesOfTokens, tokensOf } from "../wire/tokens.ts";
 
 export type PeerComparisonParts = CoreWith<
-  "peers" | "ringGossip" | "store" | "cluster" | "buckets" | "replicas"
+  "peers" | "ringGossip" | "store" | "cluster" | "buckets" | "replicas" | "rowCopier"
 >;
 
 type SlicePorts = ReturnType<Required<ComparePorts>["slices"]>;
 
-/** How long another node may take for one step, one page or one row. */
+/** How long another node may take for one step or one row. */
 const ASK_TIMEOUT_MS = 3_000;
-/** Rows of a page that are merged in parallel. */
-const MERGES = 64;
-const PAGE_ROWS = 256;
 
 /** Implements the ports of the comparison with the links to other nodes and this node's shards. */
 export class PeerComparison implements ComparePorts {
@@ -175,60 +164,24 @@ export class PeerComparison implements ComparePorts {
     return result.pushed ? { ...result, failure: undefined } : failed(`${peer} did not take a row`);
   };
 
-  pullLeaves = async (
-    peer: NodeId,
-    { partition, n }: TreeId,
-    from: number,
-    to: number,
-  ): Promise<MovedRows> => {
-    const { self } = this.#parts;
-    let rows = 0;
-    let next: Uint8Array | undefined = new Uint8Array();
-    while (next !== undefined) {
-      const reply = await this.#page(peer, { partition, n }, { from, to }, next);
-      if (reply.type === "unavailable") return { rows, failure: reply.reason };
-      const page = reply.value;
-      const isWhole = ({ versions }: ScannedRow): boolean => versions.length > 0;
-      let merged = await this.#mergeAll(self, page.rows.filter(isWhole), eraFromWire(page.era));
-      // Rows that are too large for the page came without their versions. They are read one by one.
-      for (const { row } of page.rows.filter((each) => !isWhole(each))) {
-        if ((await this.repairRow(peer, row, "pull")).failure === undefined) merged++;
-      }
-      rows += merged;
-      if (merged < page.rows.length) {
-        return { rows, failure: "not every row could be merged here" };
-      }
-      if (page.recovering) return { rows, failure: `rows may be missing at ${peer}` };
-      next = page.next.length === 0 ? undefined : page.next;
-    }
-    return { rows, failure: undefined };
-  };
+  pullLeaves = (peer: NodeId, tree: TreeId, from: number, to: number): Promise<MovedRows> =>
+    this.#copyLeaves(peer, this.#parts.self, tree, { from, to });
 
-  pushLeaves = async (
-    peer: NodeId,
+  pushLeaves = (peer: NodeId, tree: TreeId, from: number, to: number): Promise<MovedRows> =>
+    this.#copyLeaves(this.#parts.self, peer, tree, { from, to });
+
+  async #copyLeaves(
+    source: NodeId,
+    target: NodeId,
     { partition, n }: TreeId,
-    from: number,
-    to: number,
-  ): Promise<MovedRows> => {
-    let rows = 0;
-    let next: Uint8Array | undefined;
-    do {
-      const page = await this.#parts.store.scan({
-        epoch: this.#epoch,
-        partition,
-        from: next,
-        limit: PAGE_ROWS,
-        want: "versions",
-        leaves: { n, from, to },
-      });
-      if (page.type === "refused") return { rows, failure: page.detail };
-      const merged = await this.#mergeAll(peer, page.rows, page.era);
-      rows += merged;
-      if (merged < page.rows.length) return { rows, failure: `${peer} did not take every row` };
-      next = page.next;
-    } while (next !== undefined);
-    return { rows, failure: undefined };
-  };
+    span: { from: number; to: number },
+  ): Promise<MovedRows> {
+    const { self, rowCopier } = this.#parts;
+    const options = { withValues: true, leaves: { n, ...span } };
+    const { rows, obstacle, recovering } = await rowCopier.copy(source, target, partition, options);
+    const doubt = recovering && source !== self ? `rows may be missing at ${source}` : undefined;
+    return { rows, failure: obstacle ?? doubt };
+  }
 
   get #epoch(): number {
     return this.#parts.cluster.ring.record.epoch;
@@ -236,33 +189,6 @@ export class PeerComparison implements ComparePorts {
 
   get #options(): { epoch: number; deadlineMs: number } {
     return { epoch: this.#epoch, deadlineMs: this.clock.monotonicMs() + ASK_TIMEOUT_MS };
-  }
-
-  #page(
-    peer: NodeId,
-    { partition, n }: TreeId,
-    leaves: { from: number; to: number },
-    from: Uint8Array,
-  ): Promise<{ type: "answer"; value: ScanRowsResult } | Unavailable> {
-    const range = { n, ...leaves };
-    const fields = { epoch: this.#epoch, partition, from, leaves: range, versions: true };
-    return askInEpoch(this.#parts, peer, "scan", create(ScanRowsSchema, fields), ASK_TIMEOUT_MS);
-  }
-
-  /** Returns how many of the rows are durable at `to`, or need not be because their bucket was dropped. */
-  async #mergeAll(to: NodeId, rows: readonly ScannedRow[], era: Era | undefined): Promise<number> {
-    let merged = 0;
-    await inLanes(
-      rows,
-      () => MERGES,
-      async ({ row, versions }) => {
-        const bucket = this.#bucketOf(row);
-        const isMerged =
-          bucket !== undefined && (await this.#merge(to, row, versions, bucket, era));
-        if (isMerged || isDroppedRow(this.#parts.buckets, row)) merged++;
-      },
-    );
-    return merged;
   }
 
   async #merge(

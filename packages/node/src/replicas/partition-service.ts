@@ -19,11 +19,10 @@ import { eraField } from "../wire/era.ts";
 import { ROOM_BYTES } from "../wire/message-room.ts";
 import { refusalToWire } from "../wire/refusal.ts";
 import { bytesOfTokens, tokensOf } from "../wire/tokens.ts";
+import { PAGE_ROWS } from "./read-partition.ts";
 
 /** Size of a row in a page, without its key and versions. */
 const ROW_BYTES = 64;
-/** Rows that are read at a time. All writes of the shard wait meanwhile. */
-const SCAN_ROWS = 256;
 
 /**
  * Answers nodes that compare their Merkle leaves with this one, or copy its rows: for repair, recovery, ring changes
@@ -172,5 +171,5 @@ function fitting(rows: readonly ScannedRow[]): MessageInitShape<typeof RowClockS
 }
 
 function limitOf(asked: number): number {
-  return asked === 0 ? SCAN_ROWS : Math.min(asked, SCAN_ROWS);
+  return asked === 0 ? PAGE_ROWS : Math.min(asked, PAGE_ROWS);
 }

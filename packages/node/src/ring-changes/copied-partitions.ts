@@ -1,4 +1,11 @@
-import { ByteReader, ByteWriter, decodeUtf8, encodeUtf8, type NodeId } from "@coterie/core";
+import {
+  ByteReader,
+  ByteWriter,
+  decodeUtf8,
+  encodeUtf8,
+  type NodeId,
+  type RowKey,
+} from "@coterie/core";
 import type { ScanReport } from "@coterie/rebalance";
 import type { Obstacle } from "../background/obstacle.ts";
 import type { NodeStore } from "../storage/node-store.ts";
@@ -7,6 +14,8 @@ type MetaStore = Pick<NodeStore, "meta" | "putMeta" | "recoveringPartitions">;
 
 /** Keys under `once/` are dropped from a restored copy, because the copy lacks what was copied later. */
 const PREFIX = "once/copied/";
+/** Followed by change, partition and source. The value is the first row that is not copied yet. */
+const POSITION_PREFIX = "once/copying/";
 /**
  * The entry of a partition has its number as its key. Entries of many partitions have numbers from here on, which are
  * no partitions. Releases that do not know such entries copy these partitions again.
@@ -20,7 +29,7 @@ interface Copied {
 
 /**
  * The partitions that this node has copied for the running ring change, and from whom. This is durable, so a crash
- * costs at most the partitions that were being copied.
+ * costs at most a few pages of the partitions that were being copied.
  */
 export class CopiedPartitions {
   readonly #store: MetaStore;
@@ -30,6 +39,8 @@ export class CopiedPartitions {
   readonly #copied = new Map<number, Copied>();
   /** The numbers of the entries on disk. */
   readonly #entries = new Set<number>();
+  /** By their keys on disk. */
+  readonly #positions = new Map<string, RowKey>();
   /** Sources that the present pass could not read. */
   readonly obstacles = new Map<NodeId, Obstacle>();
   /** Sources that were recovering, and are not recorded because their linearizable keys cannot be copied yet. */
@@ -41,6 +52,8 @@ export class CopiedPartitions {
 
   /** Reads what was copied before this start. */
   async load(): Promise<void> {
+    for (const { key, value } of await this.#store.meta(POSITION_PREFIX))
+      this.#positions.set(key, value);
     for (const { key, value } of await this.#store.meta(PREFIX)) {
       const entry = Number(key.slice(PREFIX.length));
       const reader = new ByteReader(value);
@@ -54,6 +67,11 @@ export class CopiedPartitions {
 
   /** Begins another change, and forgets the copies for the one before. Undefined if no change is running. */
   async begin(change: string | undefined): Promise<void> {
+    const outdated = [...this.#positions.keys()].filter(
+      (key) => !key.startsWith(`${POSITION_PREFIX}${change}/`),
+    );
+    await Promise.all(outdated.map((key) => this.#store.putMeta(key, undefined)));
+    for (const key of outdated) this.#positions.delete(key);
     if (this.#change === (change ?? "")) return;
     // All at once, so that they share a commit. If it fails, the next attempt deletes what is left.
     const deleted = [...this.#entries].map(async (entry) => {
@@ -76,6 +94,22 @@ export class CopiedPartitions {
   /** Whether any source of the partition was read to its end. */
   hasAny(partition: number): boolean {
     return this.#copied.has(partition);
+  }
+
+  /** Where the copy from this source goes on. Undefined: at the start. */
+  positionIn(source: NodeId, partition: number): RowKey | undefined {
+    return this.#positions.get(this.#positionKey(source, partition));
+  }
+
+  async savePosition(source: NodeId, partition: number, next: RowKey): Promise<void> {
+    const key = this.#positionKey(source, partition);
+    // A copy, because a view would keep its whole page in memory.
+    this.#positions.set(key, new Uint8Array(next));
+    await this.#store.putMeta(key, next);
+  }
+
+  #positionKey(source: NodeId, partition: number): string {
+    return `${POSITION_PREFIX}${this.#change}/${partition}/${source}`;
   }
 
   /** Adds sources that were read to their end. */

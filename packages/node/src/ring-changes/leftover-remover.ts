@@ -1,47 +1,24 @@
-import { bytesEqual, inLanes, type NodeId, type RowKey, sleep, toHex } from "@coterie/core";
+import { inLanes, type NodeId, toHex } from "@coterie/core";
 import type { RingRecord, RingView } from "@coterie/hash-ring";
 import { ALL_REGIONS } from "@coterie/hash-ring/internal";
-import type { Bucket } from "@coterie/quorum";
 import type { LeftoverReport } from "@coterie/rebalance";
-import { decodeCausality, subsumes } from "@coterie/versions";
 import type { Obstacle } from "../background/obstacle.ts";
 import { PassLoop } from "../background/pass-loop.ts";
 import { bucketOfRow } from "../buckets/bucket-of-row.ts";
 import { replicationFactorsOf } from "../buckets/bucket-rules.ts";
 import type { CoreWith } from "../core/core.ts";
-import { StoreFailure } from "../storage/store-failure.ts";
-import { guardDecoding } from "../wire/guard-decoding.ts";
-import { type ReadPartitionParts, readPartition } from "./read-partition.ts";
+import { type ReadPartitionParts, readPartition } from "../replicas/read-partition.ts";
+import type { BucketRow } from "../replicas/row-copier.ts";
 
 export type LeftoverRemoverParts = ReadPartitionParts &
-  CoreWith<"buckets" | "replicas" | "isQuiet">;
+  CoreWith<"buckets" | "rowCopier" | "isQuiet">;
 
 /** Partitions that are handled in parallel if no client uses this node. Otherwise it is one at a time. */
-const LANES_IF_QUIET = 64;
+const LANES_IF_QUIET = 16;
 /** Time between two passes, while something is left or the ring is new. */
 const PASS_PAUSE_MS = 1_000;
 /** After a pass that deleted nothing, the next one waits twice as long, but not longer than this. */
 const PASS_PAUSE_MS_MAX = 8_000;
-/** Pause between two partitions that had leftovers. */
-const PAUSE_MS = 2;
-const PAGE_ROWS = 256;
-/** Leftovers that are handed over and deleted together. Their clocks are in memory meanwhile. */
-const BATCH_ROWS = 4_096;
-const MERGE_TIMEOUT_MS = 3_000;
-
-/** A leftover row, without its values. */
-interface Leftover {
-  readonly row: RowKey;
-  readonly causality: Uint8Array;
-  readonly bucket: Bucket;
-}
-
-/** The leftovers between two row keys. Undefined stands for the start or the end of the partition. */
-interface Batch {
-  readonly rows: readonly Leftover[];
-  readonly from: RowKey | undefined;
-  readonly to: RowKey | undefined;
-}
 
 /**
  * Deletes *leftovers*: rows of partitions that this node has given up in a ring change. Before it deletes them, it
@@ -184,44 +161,45 @@ export class LeftoverRemover {
     );
     const hasNoReachablePrimary = (n: number): boolean =>
       this.#receivers(ring, partition, n).every((primary) => obstacles.has(primary));
+    const isBlocked = (): boolean =>
+      leftoverNs.length > 0 && leftoverNs.every(hasNoReachablePrimary);
+    if (isBlocked()) return false;
+    const { self, buckets, clock, rowCopier } = this.#parts;
     let isDone = true;
-    let from: RowKey | undefined;
-    do {
-      if (leftoverNs.length > 0 && leftoverNs.every(hasNoReachablePrimary)) return false;
-      const batch: Batch = await this.#listLeftovers(ring, partition, from);
-      if (!(await this.#handOverBatch(ring, partition, batch, obstacles))) isDone = false;
-      from = batch.to;
-    } while (from !== undefined && !this.loop.isStopped);
-    return isDone && from === undefined;
+    const { obstacle } = await readPartition(this.#parts, self, partition, {}, async (page) => {
+      if (this.loop.isStopped || page.epoch !== epoch || isBlocked()) return "it was interrupted";
+      const beganMs = clock.monotonicMs();
+      const rows = page.rows.flatMap((entry) => {
+        const bucket = bucketOfRow(buckets, entry.row);
+        return bucket && this.#isLeftover(ring, partition, bucket.n) ? { bucket, ...entry } : [];
+      });
+      if (!(await this.#handOverPage(ring, partition, rows, obstacles))) isDone = false;
+      return rowCopier.rest(self, beganMs, rows.length);
+    });
+    return isDone && obstacle === undefined;
   }
 
-  async #handOverBatch(
+  async #handOverPage(
     ring: RingView,
     partition: number,
-    batch: Batch,
+    rows: readonly BucketRow[],
     obstacles: Map<NodeId, Obstacle>,
   ): Promise<boolean> {
     const { epoch } = ring.record;
-    const { rows } = batch;
-    if (rows.length === 0) return true;
-    const primaries = new Set(
-      rows.flatMap(({ bucket }) => this.#receivers(ring, partition, bucket.n)),
-    );
+    const ns = [...new Set(rows.map(({ bucket }) => bucket.n))];
+    const primaries = new Set(ns.flatMap((n) => this.#receivers(ring, partition, n)));
     let allPrimariesHaveThem = true;
     for (const primary of primaries) {
       const rowsForPrimary = rows.filter(({ bucket }) =>
         ring.isPrimary(primary, partition, bucket.n),
       );
-      const sendMissing = () =>
-        this.#sendMissing(primary, partition, { ...batch, rows: rowsForPrimary });
       const obstacle =
-        obstacles.get(primary) ?? (await guardDecoding(sendMissing, (reason) => reason));
+        obstacles.get(primary) ?? (await this.#sendMissing(primary, partition, rowsForPrimary));
       if (obstacle === undefined) continue;
       obstacles.set(primary, obstacle);
       allPrimariesHaveThem = false;
     }
     if (allPrimariesHaveThem) await this.#deleteRows(rows, epoch);
-    await sleep(this.#parts.timers, PAUSE_MS);
     return allPrimariesHaveThem;
   }
 
@@ -236,85 +214,26 @@ export class LeftoverRemover {
   async #sendMissing(
     primary: NodeId,
     partition: number,
-    { rows, from, to }: Batch,
+    rows: readonly BucketRow[],
   ): Promise<Obstacle | undefined> {
-    const missing = new Map(rows.map((leftover) => [toHex(leftover.row), leftover]));
-    const read = await readPartition(
-      this.#parts,
-      primary,
-      partition,
-      { as: "loser", from, to },
-      async ({ rows: page }) => {
-        for (const { row, causality } of page) {
-          const id = toHex(row);
-          const ours = missing.get(id)?.causality;
-          if (ours !== undefined && includes(causality, ours)) missing.delete(id);
-        }
-        return undefined;
-      },
-    );
-    if (read.obstacle !== undefined) return read.obstacle;
-    for (const leftover of missing.values()) {
-      if (!(await this.#sendRow(primary, partition, leftover)))
-        return "it lacks a row that could not be sent to it";
-    }
-    return undefined;
-  }
-
-  async #sendRow(primary: NodeId, partition: number, { row, bucket }: Leftover): Promise<boolean> {
-    const { store, replicas, cluster, clock } = this.#parts;
-    const { epoch } = cluster.ring.record;
-    const scan = { epoch, partition, from: row, limit: 1, want: "versions" as const };
-    const found = await store.scan(scan);
-    // If the row is gone meanwhile, or damaged, the scan returns the next key.
-    const [first] = found.type === "rows" ? found.rows : [];
-    if (found.type === "refused" || first === undefined || !bytesEqual(first.row, row))
-      return false;
-    const merged = await replicas.merge(primary, row, first.versions, bucket, {
-      epoch,
-      deadlineMs: clock.monotonicMs() + MERGE_TIMEOUT_MS,
-      repair: true,
-      era: found.era,
+    const { self, rowCopier } = this.#parts;
+    const missing = await rowCopier.missingAt(primary, partition, rows);
+    if (typeof missing === "string") return missing;
+    if (missing.length === 0) return undefined;
+    const keys = new Set(missing.map(({ row }) => toHex(row)));
+    const sent = await rowCopier.copy(self, primary, partition, {
+      withValues: true,
+      from: missing[0]!.row,
+      to: missing.at(-1)!.row,
+      wants: (row) => keys.has(toHex(row)),
     });
-    return merged.type === "durable";
+    return sent.rows === keys.size ? undefined : "it lacks a row that could not be sent to it";
   }
 
-  /** Lists the next leftovers of the partition with their causality. */
-  async #listLeftovers(
-    ring: RingView,
-    partition: number,
-    first: RowKey | undefined,
-  ): Promise<Batch> {
-    const { epoch } = ring.record;
-    const { store, buckets } = this.#parts;
-    const rows: Leftover[] = [];
-    let from = first;
-    do {
-      const scan = { epoch, partition, from, limit: PAGE_ROWS, want: "causality" as const };
-      const page = await store.scan(scan);
-      if (page.type === "refused") throw new StoreFailure(page.detail);
-      // The scan has left out the values, so `versions` is only the causality of each row.
-      for (const { row, versions: causality } of page.rows) {
-        const bucket = bucketOfRow(buckets, row);
-        if (bucket !== undefined && this.#isLeftover(ring, partition, bucket.n))
-          rows.push({ row, causality, bucket });
-      }
-      from = page.next;
-    } while (from !== undefined && rows.length < BATCH_ROWS);
-    return { rows, from: first, to: from };
-  }
-
-  async #deleteRows(rows: readonly Leftover[], epoch: number): Promise<void> {
-    const { store } = this.#parts;
-    for (let at = 0; at < rows.length; at += PAGE_ROWS) {
-      const dropped = rows.slice(at, at + PAGE_ROWS).map(async ({ row, bucket: { n } }) => {
-        const write = store.write({ type: "dropRow", epoch, row, n });
-        const [staged, committed] = await Promise.all([write.staged, write.committed]);
-        if (staged.type === "refused") throw new StoreFailure(staged.detail);
-        if (committed.type === "failed") throw new StoreFailure(committed.detail);
-      });
-      await Promise.all(dropped);
-    }
+  #deleteRows(rows: readonly BucketRow[], epoch: number): Promise<void> {
+    return this.#parts.store.writePage(
+      rows.map(({ row, bucket: { n } }) => ({ type: "dropRow", epoch, row, n })),
+    );
   }
 
   #isLeftover(ring: RingView, partition: number, n: number): boolean {
@@ -332,9 +251,4 @@ export class LeftoverRemover {
     }
     return partitions;
   }
-}
-
-/** Whether a replica with the causality `theirs` needs nothing of one with `ours`. */
-function includes(theirs: Uint8Array, ours: Uint8Array): boolean {
-  return bytesEqual(theirs, ours) || subsumes(decodeCausality(theirs), decodeCausality(ours));
 }

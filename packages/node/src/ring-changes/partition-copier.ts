@@ -1,28 +1,18 @@
 import { findEmptyPartitions } from "@coterie/anti-entropy";
-import { inLanes, type NodeId, type RowKey, sleep } from "@coterie/core";
+import { inLanes, type NodeId, sleep } from "@coterie/core";
 import type { Bucket } from "@coterie/quorum";
 import { type ScanDuty, scanDuties, weakestRules } from "@coterie/rebalance";
-import { decodeCausality, decodeCausalityOf, subsumes } from "@coterie/versions";
-import type { RowClock } from "@coterie/wire";
 import type { Obstacle } from "../background/obstacle.ts";
 import { PassLoop } from "../background/pass-loop.ts";
-import { bucketOfRow, isDroppedRow } from "../buckets/bucket-of-row.ts";
 import { linearizableQuorumRules, rulesOf } from "../buckets/bucket-rules.ts";
 import type { CoreWith } from "../core/core.ts";
 import type { LinearizableCopier } from "../linearizable/linearizable-copier.ts";
-import { yieldMs } from "../overload/yield-ms.ts";
+import type { ReadPartitionResult } from "../replicas/read-partition.ts";
+import type { Pace } from "../replicas/row-copier.ts";
 import type { CopiedPartitions } from "./copied-partitions.ts";
-import { CopyThrottle } from "./copy-throttle.ts";
-import {
-  type PartitionPage,
-  type ReadPartitionParts,
-  type ReadPartitionResult,
-  readPartition,
-} from "./read-partition.ts";
 
 export interface PartitionCopierParts
-  extends ReadPartitionParts,
-    CoreWith<"buckets" | "peers" | "replicas" | "emptyPartitions" | "slownessMs" | "isQuiet"> {
+  extends CoreWith<"cluster" | "buckets" | "peers" | "emptyPartitions" | "rowCopier"> {
   readonly copiedPartitions: CopiedPartitions;
   readonly linearizableCopier: Pick<LinearizableCopier, "copy">;
 }
@@ -36,14 +26,11 @@ const BUCKETS_INTERVAL_MS = 5_000;
 /** Partitions that are copied in parallel. A higher number copies faster, and slows clients down more. */
 const LANES = 4;
 /** Partitions that are copied in parallel while no client is active. Small ones mostly wait for a commit. */
-const LANES_IF_QUIET = 64;
+const LANES_IF_QUIET = 16;
 /** The pause after each source of a partition. A longer one makes copying slower, and disturbs clients less. */
 const SOURCE_PAUSE_MS = 2;
-/** Rows of a partition that are stored in parallel. */
-const PARALLEL_MERGES = 16;
-const ROW_TIMEOUT_MS = 3_000;
-/** The longest pause before checking again whether the copy should go on. */
-const CHECK_INTERVAL_MS = 250;
+/** A copy saves its position after this many pages. Each time costs a commit. */
+const PAGES_PER_POSITION = 8;
 
 /**
  * Copies the partitions that this node gains in a ring change, from their old primaries (the *sources*). It works in
@@ -56,16 +43,12 @@ const CHECK_INTERVAL_MS = 250;
 export class PartitionCopier {
   readonly #parts: PartitionCopierParts;
   readonly loop: PassLoop;
-  readonly #copyThrottle: CopyThrottle;
-  /** Sources that reported no client traffic with their last page. */
-  readonly #quietSources = new Set<NodeId>();
   #pauseMs = PASS_PAUSE_MS;
   /** The epoch in which this node last asked the others for their buckets, and when. */
   #lastBucketExchange = { epoch: 0, atMs: 0 };
 
   constructor(parts: PartitionCopierParts) {
     this.#parts = parts;
-    this.#copyThrottle = new CopyThrottle(parts.clock.monotonicMs());
     const { timers, onEvent } = parts;
     this.loop = new PassLoop({
       timers,
@@ -87,9 +70,7 @@ export class PartitionCopier {
     copiedPartitions.recovering.clear();
     if (!this.#mayCopy(change?.id)) return;
     await this.#askForBuckets();
-    const lanes = (): number => {
-      return this.#quietSources.size > 0 && this.#parts.isQuiet() ? LANES_IF_QUIET : LANES;
-    };
+    const lanes = (): number => (this.#parts.rowCopier.isQuiet ? LANES_IF_QUIET : LANES);
     await this.#recordEmptyPartitions(change!.id);
     const duties = this.#openDuties();
     await inLanes(duties, lanes, async (duty) => {
@@ -222,152 +203,55 @@ export class PartitionCopier {
     partition: number,
     acceptsLoss: boolean,
   ): Promise<Obstacle | undefined> {
-    const { cluster, clock, linearizableCopier } = this.#parts;
-    const changeId = cluster.ring.record.change?.id;
+    const { rowCopier, clock, linearizableCopier } = this.#parts;
+    const pace = this.#pace();
     let beganMs = clock.monotonicMs();
     return linearizableCopier.copy(source, partition, {
       acceptsLoss,
       onPage: async (keys) => {
         const pageBytes = keys.reduce((sum, { row, state }) => sum + row.length + state.length, 0);
-        this.#spend(pageBytes);
-        await this.#yieldToClients(source, clock.monotonicMs() - beganMs);
+        rowCopier.spend(pageBytes, pace);
+        const obstacle = await rowCopier.rest(source, beganMs, keys.length, pace);
         beganMs = clock.monotonicMs();
-        return this.#mayCopy(changeId) ? undefined : "the copying was interrupted";
+        return obstacle;
       },
     });
   }
 
-  /** Reads one partition from one source, page by page, and stores the rows that this node lacks. */
+  /** Copies the rows of one source that this node lacks. It begins where an interrupted copy has ended. */
   #copyRows(source: NodeId, partition: number, withValues: boolean): Promise<ReadPartitionResult> {
-    const changeId = this.#parts.cluster.ring.record.change?.id;
-    const reading = { as: "gainer", withValues } as const;
-    return readPartition(this.#parts, source, partition, reading, async (page) => {
-      if (page.quiet) this.#quietSources.add(source);
-      else this.#quietSources.delete(source);
-      const rows = page.rows.filter(({ row }) => !isDroppedRow(this.#parts.buckets, row));
-      if (rows.some(({ row }) => this.#bucketOf(row) === undefined)) {
-        return "it has rows of a bucket that is not known here yet, or with damaged keys";
-      }
-      const wanted = rows.filter(({ row }) => this.#isWanted(row, source, partition));
-      const missing = await this.#storePage(source, { ...page, rows: wanted });
-      if (!this.#mayCopy(changeId)) return "the copying was interrupted";
-      return missing === 0 ? undefined : `${missing} of its rows could not be fetched`;
+    const { self, rowCopier, copiedPartitions } = this.#parts;
+    let pages = 0;
+    return rowCopier.copy(source, self, partition, {
+      as: "gainer",
+      withValues,
+      from: copiedPartitions.positionIn(source, partition),
+      pace: this.#pace(),
+      wants: (_, bucket) => this.#isWanted(bucket, source, partition),
+      onStored: async ({ next, recovering }) => {
+        // What a recovering source has sent must be read again when it is complete.
+        if (recovering || next.length === 0 || ++pages % PAGES_PER_POSITION !== 0) return;
+        await copiedPartitions.savePosition(source, partition, next);
+      },
     });
+  }
+
+  #pace(): Pace {
+    const { cluster } = this.#parts;
+    const changeId = cluster.ring.record.change?.id;
+    return {
+      throttle: () => cluster.ring.record.change?.throttle,
+      mayGoOn: () => this.#mayCopy(changeId),
+    };
   }
 
   /**
    * Whether to copy the row: this node and the source are both old or new primaries of it. That depends on the
    * N of the row's bucket, so it can differ between the rows of one partition.
    */
-  #isWanted(row: RowKey, source: NodeId, partition: number): boolean {
+  #isWanted({ n }: Bucket, source: NodeId, partition: number): boolean {
     const { self } = this.#parts;
-    const { n } = this.#bucketOf(row)!;
     const { ring } = this.#parts.cluster;
     return ring.isPrimary(self, partition, n) && ring.isPrimary(source, partition, n);
   }
-
-  /** Stores the rows of a page, and fetches those that came without values. Returns how many of them are missing. */
-  async #storePage(source: NodeId, page: PartitionPage): Promise<number> {
-    const { clock, cluster } = this.#parts;
-    const changeId = cluster.ring.record.change?.id;
-    let missing = 0;
-    await inLanes(
-      page.rows,
-      () => PARALLEL_MERGES,
-      async (entry) => {
-        // If copying was paused, count the skipped row as missing. Otherwise the page would count as complete when the
-        // change is resumed before this method returns.
-        if (!this.#mayCopy(changeId)) {
-          missing++;
-          return;
-        }
-        const beganMs = clock.monotonicMs();
-        const isStored =
-          entry.versions.length > 0
-            ? await this.#storeRow(entry, page)
-            : await this.#fetchRow(source, entry);
-        if (!isStored) missing++;
-        await this.#yieldToClients(source, clock.monotonicMs() - beganMs);
-      },
-    );
-    return missing;
-  }
-
-  /**
-   * Pauses after a copy: as long as the operator's throttle demands, or else long enough to leave time for clients. It
-   * sleeps in short steps, because the throttle may change and the ring change may be paused or aborted.
-   */
-  async #yieldToClients(source: NodeId, tookMs: number): Promise<void> {
-    const { clock, timers, cluster, peers, slownessMs } = this.#parts;
-    const changeId = cluster.ring.record.change?.id;
-    const slowMs = Math.max(slownessMs(), peers.averageLatencyMs(source));
-    const isQuiet = this.#quietSources.has(source) && this.#parts.isQuiet();
-    const yieldUntilMs = clock.monotonicMs() + (isQuiet ? 0 : yieldMs(tookMs, slowMs));
-    while (this.#mayCopy(changeId)) {
-      const monotonicMs = clock.monotonicMs();
-      const throttle = cluster.ring.record.change?.throttle;
-      const leftMs =
-        throttle === undefined
-          ? yieldUntilMs - monotonicMs
-          : this.#copyThrottle.debtMs(throttle, monotonicMs);
-      if (leftMs <= 0) return;
-      await new Promise<void>((resolve) =>
-        timers.after(Math.min(leftMs, CHECK_INTERVAL_MS), resolve),
-      );
-    }
-  }
-
-  /** Stores a row that came with its page. Returns whether it is durable. */
-  async #storeRow({ row, versions }: RowClock, { epoch, era }: PartitionPage): Promise<boolean> {
-    const { self, replicas, clock } = this.#parts;
-    this.#spend(row.length + versions.length);
-    const options = { epoch, deadlineMs: clock.monotonicMs() + ROW_TIMEOUT_MS, repair: true, era };
-    const bucket = this.#bucketOf(row);
-    if (bucket === undefined) return false;
-    return (await replicas.merge(self, row, versions, bucket, options)).type === "durable";
-  }
-
-  /** Fetches a row that the page has only described, unless this node has it already. Returns whether it is durable. */
-  async #fetchRow(source: NodeId, { row, causality }: RowClock): Promise<boolean> {
-    const { self, replicas, cluster, clock } = this.#parts;
-    const bucket = this.#bucketOf(row);
-    if (bucket === undefined) return false;
-    const { epoch } = cluster.ring.record;
-    const options = { epoch, deadlineMs: clock.monotonicMs() + ROW_TIMEOUT_MS };
-    const ours = await replicas.read(self, row, "causality", bucket, options);
-    if (ours.type !== "row") return false;
-    if (ours.versions !== undefined && !ours.recovering) {
-      if (subsumes(decodeCausality(ours.versions), decodeCausality(causality))) return true;
-    }
-    const theirs = await replicas.read(source, row, "versions", bucket, options);
-    if (theirs.type !== "row" || hasLostListedRow(theirs, causality)) return false;
-    if (theirs.versions === undefined) return true;
-    this.#spend(row.length + causality.length + theirs.versions.length);
-    const repair = { ...options, repair: true, era: theirs.era };
-    return (await replicas.merge(self, row, theirs.versions, bucket, repair)).type === "durable";
-  }
-
-  #spend(bytes: number): void {
-    const { cluster, clock } = this.#parts;
-    this.#copyThrottle.spend(bytes, cluster.ring.record.change?.throttle, clock.monotonicMs());
-  }
-
-  #bucketOf(row: RowKey): Bucket | undefined {
-    return bucketOfRow(this.#parts.buckets, row);
-  }
-}
-
-/**
- * Whether a source no longer has a row as its page has `listed` it, because it has lost data since. The page has said
- * that the source is complete, so without this check it would count as read although a write is missing.
- */
-export function hasLostListedRow(
-  {
-    versions,
-    recovering,
-  }: { readonly versions: Uint8Array | undefined; readonly recovering: boolean },
-  listed: Uint8Array,
-): boolean {
-  if (!recovering) return false;
-  return versions === undefined || !subsumes(decodeCausalityOf(versions), decodeCausality(listed));
 }

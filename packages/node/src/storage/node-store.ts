@@ -29,6 +29,7 @@ import {
 import {
   type AnswerTo,
   type AnyMailbox,
+  type PageCommand,
   type QuestionKind,
   type QuestionOf,
   type RangeQuestion,
@@ -91,6 +92,16 @@ export class NodeStore {
     return write;
   }
 
+  /** Writes rows of one partition in one commit. No quorum counts them. Throws `StoreFailure`. */
+  async writePage(writes: PageCommand["writes"]): Promise<void> {
+    if (writes.length === 0) return;
+    const shard = this.#indexOf(writes[0]!.row);
+    const write = this.#shards[shard]!.write({ type: "page", writes });
+    for (const { row } of writes) this.commits.note(row, shard, write);
+    this.#onCommit?.(write.committed);
+    await durable(write);
+  }
+
   /** Reads a committed row. Synchronous if the shard has it in memory. */
   read(command: ReadCommand): ReadResult | Promise<ReadResult> {
     return this.#shardOf(command.row).read(command);
@@ -138,8 +149,11 @@ export class NodeStore {
   }
 
   /** Takes over the era of rows that this node copies, or of another owner. See `EraGuard.adopt`. */
-  adoptEra(era: Omit<AdoptEraCommand, "type">): Promise<Staged> {
-    return this.#changeEra({ type: "adoptEra", ...era });
+  async adoptEra(era: Omit<AdoptEraCommand, "type">): Promise<Staged> {
+    for (;;) {
+      const staged = await this.#changeEra({ type: "adoptEra", ...era });
+      if (staged.type !== "collected") return staged;
+    }
   }
 
   /** Called when this node has heard that a collection round was closed, and that it may have missed it. */

@@ -117,8 +117,8 @@ class CachedTransaction implements OrderedTransaction {
     return this.#cache.recall(this.#transaction, key);
   }
 
-  put(space: Space, key: Uint8Array, value: Uint8Array): void {
-    this.#transaction.put(space, key, value);
+  put(space: Space, key: Uint8Array, value: Uint8Array, isBulk?: boolean): void {
+    this.#transaction.put(space, key, value, isBulk);
     if (space === "rows") this.#cache.remember(key, value);
   }
 

@@ -64,7 +64,7 @@ const FOLLOWS_ERA_CHECK: Readonly<Record<RefusalReason, boolean>> = {
   siblingLimit: true,
   valueLimit: true,
   [WRONG_ERA]: false,
-  recovering: false,
+  recovering: true,
   hints: false,
   closed: false,
 };
@@ -280,6 +280,12 @@ export class CommittedRowCache extends NamedQuestions implements ShardMailbox {
       this.#forget();
       return;
     }
+    if (command.type === "page") {
+      // No client has asked for these rows, so they are not kept.
+      for (const { row } of command.writes) this.#drop(row);
+      if (staged.type !== "merged" || staged.recovering) this.#forget();
+      return;
+    }
     if (staged.type === "refused") {
       if (command.type === "mint" || command.type === "merge") {
         this.#learnRound(command.row, roundShownBy(command, staged));
@@ -294,10 +300,7 @@ export class CommittedRowCache extends NamedQuestions implements ShardMailbox {
     if (WRITE_TRAITS[command.type].forgetsCache) this.#forget();
     // What this node does not own is not here.
     if (command.type === "clearLinearizableKeys" && command.which !== "leftover") this.#forget();
-    if (command.type === "dropRow") {
-      this.#rows.drop(command.row);
-      this.#causality.drop(command.row);
-    }
+    if (command.type === "dropRow") this.#drop(command.row);
     if (command.type !== "mint" && command.type !== "merge") return;
     if (command.type === "mint" && command.asFallback === true) return;
     if (staged.type !== "minted" && staged.type !== "merged") return;
@@ -313,6 +316,11 @@ export class CommittedRowCache extends NamedQuestions implements ShardMailbox {
         this.#causality.keep({ row, value: causalityOf(versions), n: bucket.n, era });
       } else if (this.#causality.bytes > 0) this.#causality.drop(row);
     }
+  }
+
+  #drop(row: RowKey): void {
+    this.#rows.drop(row);
+    this.#causality.drop(row);
   }
 
   /** The shard can have discarded the partition only once for each round. */

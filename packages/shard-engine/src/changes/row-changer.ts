@@ -42,6 +42,7 @@ export class RowChanger {
   readonly #leaves: MerkleLeaves;
   readonly #damagedRows: DamagedRows;
   readonly #observers: readonly RowObserver[];
+  #isInKeyOrder = false;
 
   constructor(
     meta: ShardMeta,
@@ -55,11 +56,21 @@ export class RowChanger {
     this.#observers = observers;
   }
 
+  /** Runs work that changes neighbouring rows. The store can write those more cheaply. */
+  inKeyOrder<T>(work: () => T): T {
+    this.#isInKeyOrder = true;
+    try {
+      return work();
+    } finally {
+      this.#isInKeyOrder = false;
+    }
+  }
+
   change(transaction: OrderedTransaction, change: RowChange): void {
     const { space, partition, row, before, after } = change;
     const value = after && encodeRow(row, after.n, after.ownDot, after.versions);
     if (value === undefined) transaction.delete(space, row);
-    else transaction.put(space, row, value);
+    else transaction.put(space, row, value, this.#isInKeyOrder && before.state === "absent");
     if (space === "rows") {
       const bytes = value?.length ?? 0;
       if (partition !== undefined)

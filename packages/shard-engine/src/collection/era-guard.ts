@@ -8,6 +8,7 @@ import {
 import type { RowChanger } from "../changes/row-changer.ts";
 import type { AdoptEraCommand } from "../commands/collection-commands.ts";
 import { isRefused, type Refused, refused, WRONG_ERA } from "../commands/refusal.ts";
+import type { Staged } from "../commands/shard-commands.ts";
 import type { HintStore } from "../hints/hint-store.ts";
 import type { EraStore } from "../meta/era-store.ts";
 import type { ShardMeta } from "../meta/shard-meta.ts";
@@ -16,6 +17,13 @@ import { getRow } from "../row-format/held-row.ts";
 import { partitionRange } from "../row-format/row-key.ts";
 import { entriesOf } from "../store/entries-of.ts";
 import type { OrderedTransaction } from "../store/ordered-store.ts";
+
+/** One transaction discards about this much, because all requests of the shard wait for it. */
+const DISCARD_BYTES_MAX = 4 << 20;
+/** Deleting a row takes about as long as this many bytes of its value. */
+const ROW_COST_BYTES = 4_096;
+/** The answer to `adopt` while rows are left to discard. The caller repeats the command. */
+const UNFINISHED: Staged = { type: "collected", deleted: 0, folded: 0, kept: 0 };
 
 /**
  * Keeps deleted keys from coming back. It runs in every transaction that writes versions, and has two rules ("GC
@@ -29,6 +37,7 @@ export class EraGuard {
   readonly #meta: ShardMeta;
   readonly #changer: RowChanger;
   readonly #hints: HintStore;
+  #discardedBytes = 0;
 
   constructor(eraStore: EraStore, meta: ShardMeta, changer: RowChanger, hints: HintStore) {
     this.#eraStore = eraStore;
@@ -40,6 +49,7 @@ export class EraGuard {
   /**
    * Applies both rules to a write of a row. `theirs` is the era that came with the write. It may name a closed round
    * that this node has missed. Then all rows and hints of the partition are discarded, and the write goes on.
+   * It is refused if they are too many for one transaction.
    */
   checkAndAdopt(
     transaction: OrderedTransaction,
@@ -48,8 +58,15 @@ export class EraGuard {
   ): Refused | undefined {
     const ours = this.#eraStore.current(partition);
     if (predatesClosedRound(theirs, ours)) return refusedAsTooOld(partition, theirs, ours);
-    this.#adoptClosedRound(transaction, partition, theirs.collected);
-    return undefined;
+    if (this.#adoptClosedRound(transaction, partition, theirs.collected)) return undefined;
+    return refused(
+      "recovering",
+      `this node is discarding its outdated copy of partition ${partition}`,
+    );
+  }
+
+  afterTransaction(): void {
+    this.#discardedBytes = 0;
   }
 
   /**
@@ -79,11 +96,12 @@ export class EraGuard {
   adopt(
     transaction: OrderedTransaction,
     { partition, swept, collected, gainedIn }: AdoptEraCommand,
-  ): Refused | undefined {
+  ): Staged {
     if (gainedIn !== undefined)
       return this.#adoptAsGainer(transaction, partition, { swept, collected }, gainedIn);
-    this.#adoptClosedRound(transaction, partition, collected);
-    return undefined;
+    return this.#adoptClosedRound(transaction, partition, collected)
+      ? { type: "accepted" }
+      : UNFINISHED;
   }
 
   /**
@@ -95,37 +113,37 @@ export class EraGuard {
     partition: number,
     source: Era,
     epoch: number,
-  ): Refused | undefined {
+  ): Staged {
     const shardRing = ringOfEpoch(this.#meta, epoch);
     if (isRefused(shardRing)) return shardRing;
     const { phase } = shardRing.ring.record;
     if (phase !== "joining") return refused("epoch", `nobody gains anything: it is ${phase}`);
-    this.#adoptClosedRound(transaction, partition, source.collected);
+    if (!this.#adoptClosedRound(transaction, partition, source.collected)) return UNFINISHED;
     const ours = this.#eraStore.current(partition);
     if (source.swept > ours.swept) {
       this.#eraStore.stage(transaction, partition, { ...ours, swept: source.swept });
     }
-    return undefined;
+    return { type: "accepted" };
   }
 
   /**
    * Notes the number of the last closed round. If this node has missed the sweep of that round, it discards its copy of
-   * the partition, and recovers it.
+   * the partition, and recovers it. False if rows are left to discard.
    */
   #adoptClosedRound(
     transaction: OrderedTransaction,
     partition: number,
     lastClosed: RoundNumber,
-  ): void {
+  ): boolean {
     const ours = this.#eraStore.current(partition);
-    if (lastClosed <= ours.collected) return;
+    if (lastClosed <= ours.collected) return true;
     if (hasMissedRound(ours, lastClosed)) {
-      this.#discardAndRecover(transaction, partition, lastClosed);
-      return;
+      return this.#discardAndRecover(transaction, partition, lastClosed);
     }
     const roundId = this.#eraStore.currentRoundId(partition);
     const era = { swept: ours.swept, collected: lastClosed };
     this.#eraStore.stage(transaction, partition, era, roundId);
+    return true;
   }
 
   /** Deletes all rows and hints of the partition, because some may have been collected, and marks it as recovering. */
@@ -133,7 +151,7 @@ export class EraGuard {
     transaction: OrderedTransaction,
     partition: number,
     lastClosed: RoundNumber,
-  ): void {
+  ): boolean {
     const { ring, self } = this.#meta.shardRing!;
     const { partitions, phase, owners } = ring.record;
     const isNew = phase === "joining" && owners.every(({ id }) => id !== self);
@@ -141,18 +159,24 @@ export class EraGuard {
     if (!isNew || holdsAnything(transaction, partition, partitions)) {
       this.#meta.stageRecovering(transaction, partition, true);
     }
-    this.#discard(transaction, partition);
+    // The era changes only with the last row. Until then, other nodes refuse what is left here, also after a crash.
+    if (!this.#discard(transaction, partition)) return false;
     this.#eraStore.stage(transaction, partition, { swept: lastClosed, collected: lastClosed });
+    return true;
   }
 
-  #discard(transaction: OrderedTransaction, partition: number): void {
+  #discard(transaction: OrderedTransaction, partition: number): boolean {
     const space = "rows";
     const { from, to } = partitionRange(partition, this.#meta.partitions);
     for (const { key: row } of entriesOf(transaction, space, from, to)) {
+      if (this.#discardedBytes >= DISCARD_BYTES_MAX) return false;
       const before = getRow(transaction, row);
+      // A row with a damaged key may be found by no delete. It must not use up every step.
+      if (before.state !== "absent") this.#discardedBytes += ROW_COST_BYTES + before.valueBytes;
       this.#changer.change(transaction, { space, partition, row, before, cause: "outdated" });
     }
     this.#hints.discard(transaction, from, to);
+    return true;
   }
 }
 

@@ -161,7 +161,17 @@ export interface DropRowCommand {
   readonly regained?: boolean;
 }
 
+/**
+ * Merges or drops neighbouring rows of one partition, with one answer and one commit. If a row is refused, that is the
+ * answer, and the other rows may be written all the same. Otherwise it is `Merged`, without versions.
+ */
+export interface PageCommand {
+  readonly type: "page";
+  readonly writes: readonly (MergeCommand | DropRowCommand)[];
+}
+
 export type WriteCommand =
+  | PageCommand
   | MintCommand
   | MergeCommand
   | KeepHintCommand

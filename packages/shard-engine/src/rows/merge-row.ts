@@ -52,7 +52,7 @@ export function mergeRow(
       actorCopied: false,
     };
   }
-  const outline = outlineToReplace(command);
+  const outline = outlineToReplace(command, stored === undefined);
   if (outline !== undefined && replaces(outline, stored)) {
     observe(hybridClock, outline.highestStamp);
     const actorCopied = isOurActorCopied(outline.context, minter);
@@ -88,11 +88,14 @@ export function mergeRow(
 
 /**
  * Returns what `replaces` needs to know of the set that was sent. Undefined if the row is never replaced without a
- * merge: in `lww` the stamps decide, and other sets of several siblings are rare.
+ * merge: in `lww` the stamps decide unless the row is absent, and other sets of several siblings are rare.
  */
-function outlineToReplace({ bucket, versions }: MergeCommand): Outline | undefined {
+function outlineToReplace(
+  { bucket, versions }: MergeCommand,
+  isAbsent: boolean,
+): Outline | undefined {
   if (bucket.mode === "types") return unlessInvalid(() => outlineOf(versions));
-  const lone = bucket.mode === "siblings" ? loneClockOf(versions) : undefined;
+  const lone = bucket.mode === "siblings" || isAbsent ? loneClockOf(versions) : undefined;
   return lone && { context: lone.context, dots: [lone.dot], highestStamp: lone.stamp };
 }
 

@@ -19,8 +19,11 @@ export interface Entry {
  */
 export interface OrderedTransaction<S extends AnySpace = Space> {
   get(space: S, key: Uint8Array): Uint8Array | undefined;
-  /** The store copies both arrays, so the caller may use them again. */
-  put(space: S, key: Uint8Array, value: Uint8Array): void;
+  /**
+   * The store copies both arrays, so the caller may use them again. `isBulk` promises that the key is absent, and says
+   * that its neighbours are written, too. A store may ignore it.
+   */
+  put(space: S, key: Uint8Array, value: Uint8Array, isBulk?: boolean): void;
   /** Deleting a key that does not exist is no error. */
   delete(space: S, key: Uint8Array): void;
   /**

@@ -130,6 +130,10 @@ export class ShardWatch {
         const write = mailbox.write(command);
         // Linearizable keys have no operations that replicas merge. Their clients judge them.
         if (command.type === "linearizable") return write;
+        if (command.type === "page") {
+          for (const each of command.writes) this.#watchWrite(node, each, write, mailbox);
+          return write;
+        }
         if ("row" in command) return this.#watchWrite(node, command, write, mailbox);
         void this.#watchSteps(node, command, write, mailbox);
         return write;

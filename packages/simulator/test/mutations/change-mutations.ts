@@ -33,7 +33,7 @@ export const CHANGE_MUTATIONS: readonly Mutation[] = [
     { file: COLLECTION, title: "a node that missed a collection round and a ring change" },
     "a collection round closes at the primaries only, and nobody tells the other owners",
     edit("collection/collection-round.js", CLOSE, CLOSE.replace("owners", "primaries")),
-    edit("node/ring-changes/read-partition.js", ...PAGE_WITHOUT_ERA),
+    edit("node/replicas/read-partition.js", ...PAGE_WITHOUT_ERA),
     edit("node/collection/era-sync.js", "await this.#adoptIfNewer(era);", "await undefined;"),
   ),
   mutationShownBy(
@@ -51,7 +51,7 @@ export const CHANGE_MUTATIONS: readonly Mutation[] = [
       title: "a node that missed a collection round and gains the partition again",
     },
     "a new primary does not learn which collection rounds were closed before",
-    edit("node/ring-changes/read-partition.js", ...PAGE_WITHOUT_ERA),
+    edit("node/replicas/read-partition.js", ...PAGE_WITHOUT_ERA),
     edit("node/collection/era-sync.js", "await this.#adoptIfNewer(era);", "await undefined;"),
   ),
   mutationIn(
@@ -81,7 +81,7 @@ export const CHANGE_MUTATIONS: readonly Mutation[] = [
   mutationShownBy(
     { file: COLLECTION, title: "a disk from before a collection round" },
     "a node that missed a collection keeps its old rows",
-    edit("shard-engine/collection/era-guard.js", "this.#discard(transaction, partition);", ""),
+    edit("shard-engine/collection/era-guard.js", "!this.#discard(transaction, partition)", "false"),
   ),
   mutationIn(
     { ...RING_IN_AMBUSH, deletes: true },

@@ -48,11 +48,7 @@ export const LIFECYCLE_MUTATIONS: readonly Mutation[] = [
   mutationShownBy(
     { file: DROPS, title: "does not hold up a new owner" },
     "drop: a ring change waits for the rows of a dropped bucket",
-    edit(
-      "node/ring-changes/partition-copier.js",
-      "isDroppedRow(this.#parts.buckets, row)",
-      "false",
-    ),
+    edit("node/replicas/row-copier.js", "isDroppedRow(buckets, row)", "false"),
   ),
   mutationShownBy(
     { file: DROPS, title: "lets a repair succeed" },
@@ -62,7 +58,7 @@ export const LIFECYCLE_MUTATIONS: readonly Mutation[] = [
       "if (isDroppedRow(this.#parts.buckets, row))",
       "if (false)",
     ),
-    edit("node/repair/peer-comparison.js", "|| isDroppedRow(this.#parts.buckets, row)", ""),
+    edit("node/replicas/row-copier.js", "isDroppedRow(buckets, row)", "false"),
   ),
   mutationIn(
     LIFE,

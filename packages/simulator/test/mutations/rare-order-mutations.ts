@@ -7,9 +7,27 @@ const RECOVERY = "node/repair/replica-recovery.js";
 /** Bugs that one seed in thousands shows. */
 export const RARE_ORDER_MUTATIONS: readonly Mutation[] = [
   mutationShownBy(
-    { file, title: "damaged during its handover" },
-    "rare: a leftover is sent with the values of the next key",
-    edit("node/ring-changes/leftover-remover.js", "!bytesEqual(first.row, row)", "false"),
+    { file: "bulk-copies.test.ts", title: "a page that was read before" },
+    "bulk: a page is stored under the present era",
+    edit(
+      "node/replicas/row-copier.js",
+      "whole, page, pace",
+      "whole, { ...page, era: this.#parts.store.eraOf(partition) }, pace",
+    ),
+  ),
+  mutationShownBy(
+    { file: "bulk-copies.test.ts", title: "goes on where it was" },
+    "bulk: a copy begins anew after a restart",
+    edit("node/ring-changes/copied-partitions.js", "this.#positions.set(key, value)", ""),
+  ),
+  mutationShownBy(
+    { file: "bulk-copies.test.ts", title: "in steps" },
+    "bulk: the era changes before all rows are discarded",
+    edit(
+      "shard-engine/collection/era-guard.js",
+      "!this.#discard(transaction, partition)",
+      "!this.#discard(transaction, partition) && false",
+    ),
   ),
   mutationShownBy(
     { file, title: "no other replica has" },

@@ -2,8 +2,9 @@
 import { encodeUtf8 } from "@coterie/core";
 import { isFailure } from "@coterie/node";
 import { partitionOfRow, rowKey } from "@coterie/shard-engine";
+import { LocalMailbox } from "@coterie/shard-engine/local";
 import { BucketMode, CreateBucketRequestSchema, create } from "@coterie/wire";
-import { expect, it } from "vitest";
+import { expect, it, vi } from "vitest";
 import { Scenario } from "../../src/scenario/scenario.ts";
 import { expectReplicasAgree } from "./agreement.ts";
 
@@ -34,9 +35,12 @@ it("a leftover that is damaged during its handover is not sent with the values o
   scenario.heal();
   for (const node of others) scenario.world.network.delay(node, leaver, () => 100);
   await scenario.start(leaver);
-  const arrived = () => others.flatMap((node) => scenario.stored(node));
-  for (let i = 0; i < 3_000 && arrived().length === 0; i++) await scenario.run(10);
-  expect(arrived().map(({ key }) => key)).toEqual([keys[0]]);
+  // The leaver has listed its leftovers, and waits for the first primary to say which of them it lacks.
+  const scans = vi.spyOn(LocalMailbox.prototype, "scan");
+  const isAsked = () => scans.mock.calls.some(([{ from }]) => from !== undefined);
+  for (let i = 0; i < 3_000 && !isAsked(); i++) await scenario.run(10);
+  expect(isAsked()).toBe(true);
+  scans.mockRestore();
 
   scenario.machine(leaver).rot([1]);
   await scenario.run(10_000);

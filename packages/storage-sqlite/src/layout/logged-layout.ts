@@ -20,7 +20,7 @@ import { SPACES, type Stored, type StoredEntry, type Tree } from "./tree.ts";
  *             CommitLog (read at a start, and by the scrub)
  *
  * All tables are in one file, and each step is one transaction of SQLite. So these invariants hold after any crash:
- * 1. The value of a key is its newest entry in the commit log. If it has none, the value is in the tree.
+ * 1. The value of a key is its newest entry in the commit log. If that is a delete or missing, the tree decides.
  * 2. A deleted key is in neither the tree nor the overlay's index. So a range never has to skip deleted keys.
  * 3. The overlay or a tree has the id of each large value.
  */
@@ -47,9 +47,14 @@ export class LoggedLayout implements Layout {
     return stored === undefined ? undefined : this.#large.resolve(id, key, stored);
   }
 
-  put(space: Space, key: Uint8Array, value: Uint8Array): void {
+  put(space: Space, key: Uint8Array, value: Uint8Array, isBulk?: boolean): void {
     const { id } = SPACES[space];
     this.mover.checkRoom();
+    if (isBulk && value.length <= SMALL_BYTES_MAX) {
+      // Neighbours share their pages already. The key is absent, so no entry of the log hides this value at a replay.
+      this.#trees[id]!.put(key, value);
+      return;
+    }
     if (value.length <= SMALL_BYTES_MAX) {
       // If the tree has the id of a large value, the mover frees it.
       this.#large.free(id, key, this.#overlay.write(id, key, value));

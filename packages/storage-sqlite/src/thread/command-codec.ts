@@ -10,7 +10,12 @@ import type {
   ScanCommand,
   WriteCommand,
 } from "@coterie/shard-engine";
-import { contentFlags, readContent, writeContent } from "@coterie/shard-engine/internal";
+import {
+  contentFlags,
+  type PageCommand,
+  readContent,
+  writeContent,
+} from "@coterie/shard-engine/internal";
 import { decodeEra, encodeEra } from "./era-codec.ts";
 import type { FrameReader, FrameWriter } from "./frame.ts";
 import {
@@ -42,6 +47,7 @@ const LINEARIZABLE = 8;
 const READ_LINEARIZABLE = 9;
 /** Any other write. Only commands that come once for each row are worth a codec of their own. */
 const SERIALIZED = 10;
+const PAGE = 11;
 
 /** Flags of a read or scan. */
 const CAUSALITY = 1;
@@ -99,6 +105,11 @@ export function encodeWriteCommand(frame: FrameWriter, command: WriteCommand): v
       encodeEra(frame, command.era);
       frame.block(command.versions);
       break;
+    case "page":
+      frame.uint8(PAGE);
+      frame.uint32(command.writes.length);
+      for (const write of command.writes) encodeWriteCommand(frame, write);
+      break;
     case "keepHint":
       frame.uint8(KEEP_HINT);
       encodeRowFields(frame, command);
@@ -142,6 +153,10 @@ export function decodeCommand(frame: FrameReader): Command {
       return decodeMerge(frame);
     case MERGE_OR_RESTAMP:
       return { ...decodeMerge(frame), mayRestamp: true };
+    case PAGE: {
+      const writes = Array.from({ length: frame.uint32() }, () => decodeCommand(frame));
+      return { type: "page", writes: writes as PageCommand["writes"] };
+    }
     case KEEP_HINT:
       return decodeKeepHint(frame);
     case DROP_HINT:

@@ -68,6 +68,7 @@ export function spanRowsOf(job: Job): number {
 
 function subjectOf({ task }: Job): Subject {
   if (task.type === "read" || task.type === "readLinearizableKey") return task.read;
+  if (task.type === "page") return { row: task.writes[0]!.row, rows: task.writes };
   if (task.type === "scan") return task.scan;
   return (task.type === "ask" ? (task.question ?? {}) : task) as Subject;
 }

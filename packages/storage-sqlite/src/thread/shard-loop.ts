@@ -329,6 +329,7 @@ export class ShardLoop {
 }
 
 function addsData(command: WriteCommand): boolean {
+  if (command.type === "page") return command.writes.some(addsData);
   if (command.type === "linearizable") return command.step !== "drop" && command.step !== "forget";
   return command.type === "mint" || command.type === "merge" || command.type === "keepHint";
 }

@@ -1,7 +1,7 @@
 import { IntervalClock } from "@coterie/vector-clock";
 import { causalityOf, encodeVersions } from "@coterie/versions";
 import { expect, test } from "vitest";
-import { hasLostListedRow } from "./partition-copier.ts";
+import { hasLostListedRow } from "./row-copier.ts";
 
 /** A row that has seen the first `writes` writes of one actor. */
 function rowAfter(writes: number): Uint8Array {

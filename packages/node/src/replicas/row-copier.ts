@@ -1,0 +1,272 @@
+import { bytesEqual, compareBytes, inLanes, type NodeId, type RowKey, sleep } from "@coterie/core";
+import type { Bucket } from "@coterie/quorum";
+import type { MergeCommand } from "@coterie/shard-engine";
+import { decodeCausality, decodeCausalityOf, subsumes } from "@coterie/versions";
+import type { Obstacle } from "../background/obstacle.ts";
+import { bucketOfRow, isDroppedRow } from "../buckets/bucket-of-row.ts";
+import type { CoreWith } from "../core/core.ts";
+import { yieldMs } from "../overload/yield-ms.ts";
+import { StoreFailure } from "../storage/store-failure.ts";
+import { CopyThrottle } from "./copy-throttle.ts";
+import { mayRestamp } from "./outdone.ts";
+import {
+  COPY_TIMEOUT_MS,
+  PAGE_ROWS,
+  type PageRow,
+  type PartitionPage,
+  type ReadPartitionOptions,
+  type ReadPartitionParts,
+  type ReadPartitionResult,
+  readPartition,
+} from "./read-partition.ts";
+
+type RowCopierParts = ReadPartitionParts &
+  CoreWith<"buckets" | "replicas" | "clockCheck" | "slownessMs" | "isQuiet">;
+
+/** What an operator may change while a copy runs. */
+export interface Pace {
+  /** Bytes per second. Without it, the copy leaves time for clients. */
+  throttle(): number | undefined;
+  mayGoOn(): boolean;
+}
+
+interface CopyOptions extends ReadPartitionOptions {
+  readonly pace?: Pace;
+  readonly wants?: (row: RowKey, bucket: Bucket) => boolean;
+  /** Called when this page and all before it are durable. */
+  readonly onStored?: (page: PartitionPage) => Promise<void>;
+}
+
+export type BucketRow = PageRow & { readonly bucket: Bucket };
+
+const UNATTENDED: Pace = { throttle: () => undefined, mayGoOn: () => true };
+const INTERRUPTED = "the copying was interrupted";
+/** Rows of a page that are sent to another node in parallel, and rows that are fetched one by one in parallel. */
+const LANES = { sent: 64, fetched: 16 };
+/** While clients are active, a full page is followed by a rest this many times as long as its work, up to a limit. */
+const REST_FACTOR = 3;
+const REST_MS_MAX = 250;
+/** The longest pause before checking again whether the copy should go on. */
+const CHECK_INTERVAL_MS = 250;
+
+/**
+ * Moves the rows of a partition between this node and another one, page by page: for ring changes, recovery, repair and
+ * leftovers. All copies of a node share its throttle.
+ *
+ * A row always travels with the era in which its source has read it. Under a later era, a row that was read before a
+ * collection round would bring a deleted key back.
+ */
+export class RowCopier {
+  readonly #parts: RowCopierParts;
+  readonly #throttle: CopyThrottle;
+  /** Sources that reported no client traffic with their last page. */
+  readonly #quietSources = new Set<NodeId>();
+  #restUntilMs = 0;
+
+  constructor(parts: RowCopierParts) {
+    this.#parts = parts;
+    this.#throttle = new CopyThrottle(parts.clock.monotonicMs());
+  }
+
+  /** Whether no client uses this node, and a source has said the same of itself. */
+  get isQuiet(): boolean {
+    return this.#quietSources.size > 0 && this.#parts.isQuiet();
+  }
+
+  /** Copies rows until a page fails. `rows` counts the wanted rows of the pages that are durable at `target`. */
+  async copy(
+    source: NodeId,
+    target: NodeId,
+    partition: number,
+    options: CopyOptions,
+  ): Promise<ReadPartitionResult & { readonly rows: number }> {
+    const { self, buckets, clock } = this.#parts;
+    const { pace = UNATTENDED, wants = () => true, onStored } = options;
+    let rows = 0;
+    const read = await readPartition(this.#parts, source, partition, options, async (page) => {
+      if (!pace.mayGoOn()) return INTERRUPTED;
+      const beganMs = clock.monotonicMs();
+      if (page.quiet && source !== self) this.#quietSources.add(source);
+      else this.#quietSources.delete(source);
+      const wanted: BucketRow[] = [];
+      let unknown: Obstacle | undefined;
+      for (const { row, versions, causality } of page.rows) {
+        const bucket = bucketOfRow(buckets, row);
+        if (bucket !== undefined) {
+          if (wants(row, bucket)) wanted.push({ row, versions, causality, bucket });
+        } else if (!isDroppedRow(buckets, row)) {
+          unknown = "it has rows of a bucket that is not known here yet, or with damaged keys";
+        }
+      }
+      const whole = wanted.filter(({ versions }) => versions.length > 0);
+      const listed = wanted.filter(({ versions }) => versions.length === 0);
+      const obstacle =
+        (await this.#store(target, whole, page, pace)) ??
+        (await this.#fetch(source, partition, listed, pace)) ??
+        unknown;
+      if (obstacle !== undefined) return obstacle;
+      rows += wanted.length;
+      await onStored?.(page);
+      // A page of large rows is full with fewer of them.
+      return this.rest(source, beganMs, page.next.length > 0 ? PAGE_ROWS : page.rows.length, pace);
+    });
+    return { ...read, rows };
+  }
+
+  /** Those of the rows of which `node` lacks a version. They must be in key order, and have their causality. */
+  async missingAt(
+    node: NodeId,
+    partition: number,
+    rows: readonly BucketRow[],
+  ): Promise<BucketRow[] | Obstacle> {
+    if (rows.length === 0) return [];
+    const missing = new Set(rows);
+    const span = { from: rows[0]!.row, to: rows.at(-1)!.row };
+    let at = 0;
+    const { obstacle } = await readPartition(this.#parts, node, partition, span, async (page) => {
+      for (const { row, causality } of page.rows) {
+        while (at < rows.length - 1 && compareBytes(rows[at]!.row, row) < 0) at++;
+        const asked = rows[at]!;
+        if (bytesEqual(asked.row, row) && includes(causality, asked.causality))
+          missing.delete(asked);
+      }
+      return undefined;
+    });
+    return obstacle ?? [...missing];
+  }
+
+  /** Counts bytes for the operator's throttle. */
+  spend(bytes: number, pace: Pace): void {
+    if (pace === UNATTENDED) return;
+    this.#throttle.spend(bytes, pace.throttle(), this.#parts.clock.monotonicMs());
+  }
+
+  /**
+   * Pauses after work on some rows: as long as the operator's throttle demands, or else long enough to leave time for
+   * clients. It sleeps in short steps, because the pace may change.
+   */
+  async rest(
+    source: NodeId,
+    beganMs: number,
+    rows: number,
+    pace: Pace = UNATTENDED,
+  ): Promise<Obstacle | undefined> {
+    const { clock, timers } = this.#parts;
+    const untilMs = pace.throttle() === undefined ? this.#planRest(source, beganMs, rows) : 0;
+    while (pace.mayGoOn()) {
+      const monotonicMs = clock.monotonicMs();
+      const throttle = pace.throttle();
+      const leftMs =
+        throttle === undefined
+          ? untilMs - monotonicMs
+          : this.#throttle.debtMs(throttle, monotonicMs);
+      if (leftMs <= 0) return undefined;
+      await sleep(timers, Math.min(Math.ceil(leftMs), CHECK_INTERVAL_MS));
+    }
+    return INTERRUPTED;
+  }
+
+  /** Returns when the rest ends. The rests of parallel copies add up, so more copies take no more from clients. */
+  #planRest(source: NodeId, beganMs: number, rows: number): number {
+    const { self, clock, peers, slownessMs, isQuiet } = this.#parts;
+    if (isQuiet() && (source === self || this.#quietSources.has(source))) return 0;
+    const monotonicMs = clock.monotonicMs();
+    const tookMs = monotonicMs - beganMs;
+    const restMs = Math.min(REST_FACTOR * tookMs, REST_MS_MAX) * (rows / PAGE_ROWS);
+    this.#restUntilMs = Math.max(this.#restUntilMs, monotonicMs) + restMs;
+    const slowMs = Math.max(slownessMs(), source === self ? 0 : peers.averageLatencyMs(source));
+    return this.#restUntilMs + yieldMs(tookMs, slowMs);
+  }
+
+  /** Makes rows durable. The own shard gets them as one command. */
+  async #store(
+    target: NodeId,
+    rows: readonly BucketRow[],
+    { epoch, era }: Pick<MergeCommand, "epoch" | "era">,
+    pace: Pace,
+  ): Promise<Obstacle | undefined> {
+    const { self, store, replicas, clock, clockCheck } = this.#parts;
+    const bytes = rows.reduce((sum, { row, versions }) => sum + row.length + versions.length, 0);
+    this.spend(bytes, pace);
+    if (target !== self) {
+      return untilObstacle(rows, LANES.sent, async ({ row, versions, bucket }) => {
+        const deadlineMs = clock.monotonicMs() + COPY_TIMEOUT_MS;
+        const options = { epoch, era, deadlineMs, repair: true };
+        const { type } = await replicas.merge(target, row, versions, bucket, options);
+        return type === "durable" ? undefined : `${target} did not take every row`;
+      });
+    }
+    const merges = rows.map(({ row, versions, bucket }): MergeCommand => {
+      const restamps = mayRestamp(bucket, true, clockCheck);
+      return { type: "merge", epoch, era, row, bucket, versions, mayRestamp: restamps };
+    });
+    try {
+      await store.writePage(merges);
+      return undefined;
+    } catch (error) {
+      if (!(error instanceof StoreFailure)) throw error;
+      return `its rows could not be stored here (${error.message})`;
+    }
+  }
+
+  /** Fetches the rows that a page has only listed, unless this node has them already. */
+  async #fetch(
+    source: NodeId,
+    partition: number,
+    listed: readonly BucketRow[],
+    pace: Pace,
+  ): Promise<Obstacle | undefined> {
+    const { self, replicas, cluster, clock } = this.#parts;
+    const missing = await this.missingAt(self, partition, listed);
+    if (typeof missing === "string") return missing;
+    return untilObstacle(missing, LANES.fetched, async ({ row, causality, bucket }) => {
+      const failed = "some of its rows could not be fetched";
+      const beganMs = clock.monotonicMs();
+      const options = { epoch: cluster.ring.record.epoch, deadlineMs: beganMs + COPY_TIMEOUT_MS };
+      const theirs = await replicas.read(source, row, "versions", bucket, options);
+      if (theirs.type !== "row" || hasLostListedRow(theirs, causality)) return failed;
+      if (theirs.versions === undefined) return undefined;
+      this.spend(row.length + causality.length + theirs.versions.length, pace);
+      const repair = { ...options, repair: true, era: theirs.era };
+      const { type } = await replicas.merge(self, row, theirs.versions, bucket, repair);
+      return type === "durable" ? this.rest(source, beganMs, 1, pace) : failed;
+    });
+  }
+}
+
+async function untilObstacle<T>(
+  items: readonly T[],
+  lanes: number,
+  work: (item: T) => Promise<Obstacle | undefined>,
+): Promise<Obstacle | undefined> {
+  let first: Obstacle | undefined;
+  await inLanes(
+    items,
+    () => lanes,
+    async (item) => {
+      const obstacle = first ?? (await work(item));
+      first ??= obstacle;
+    },
+  );
+  return first;
+}
+
+/** Whether a replica with the causality `theirs` needs nothing of one with `ours`. */
+function includes(theirs: Uint8Array, ours: Uint8Array): boolean {
+  return bytesEqual(theirs, ours) || subsumes(decodeCausality(theirs), decodeCausality(ours));
+}
+
+/**
+ * Whether a source no longer has a row as its page has `listed` it, because it has lost data since. The page has said
+ * that the source is complete, so without this check it would count as read although a write is missing.
+ */
+export function hasLostListedRow(
+  {
+    versions,
+    recovering,
+  }: { readonly versions: Uint8Array | undefined; readonly recovering: boolean },
+  listed: Uint8Array,
+): boolean {
+  if (!recovering) return false;
+  return versions === undefined || !subsumes(decodeCausalityOf(versions), decodeCausality(listed));
+}

@@ -1,0 +1,55 @@
+// Steps that move partitions between real nodes. Each resolves to the seconds that it took.
+import { rmSync } from "node:fs";
+import { setTimeout as sleep } from "node:timers/promises";
+import { eventually } from "./eventually.ts";
+import type { RealCluster } from "./real-cluster.ts";
+
+const MOVE_MS_MAX = 1_800_000;
+const POLL_MS = 200;
+
+interface NodeStatus {
+  readonly id: string;
+  readonly rows: number;
+  readonly recoveringPartitions: number;
+}
+
+export async function secondsOf(work: () => Promise<unknown>): Promise<number> {
+  const beganMs = performance.now();
+  await work();
+  return (performance.now() - beganMs) / 1_000;
+}
+
+export async function succeed(cluster: RealCluster, ...args: string[]): Promise<void> {
+  const { code, stderr } = await cluster.run(args);
+  if (code !== 0) throw new Error(`${args.join(" ")} ended with ${code}: ${stderr}`);
+}
+
+export function join(cluster: RealCluster, id: string): Promise<number> {
+  return secondsOf(() => succeed(cluster, "ring", "join", id, "--timeout-ms", String(MOVE_MS_MAX)));
+}
+
+export async function wipeAndRecover(cluster: RealCluster, id: string): Promise<number> {
+  const rows = await rowsAt(cluster, id);
+  await cluster.kill(id);
+  rmSync(cluster.node(id).dataDirectory, { recursive: true });
+  return secondsOf(async () => {
+    await cluster.restart(id);
+    await eventually(async () => {
+      await sleep(POLL_MS);
+      const now = await statusOf(cluster, id);
+      if (now.recoveringPartitions > 0 || now.rows < rows)
+        throw new Error(`${id} is recovering, and has ${now.rows} of ${rows} rows`);
+    }, MOVE_MS_MAX);
+  });
+}
+
+export async function rowsAt(cluster: RealCluster, id: string): Promise<number> {
+  return (await eventually(() => statusOf(cluster, id))).rows;
+}
+
+async function statusOf(cluster: RealCluster, id: string): Promise<NodeStatus> {
+  const nodes: NodeStatus[] = JSON.parse((await cluster.run(["status", "--json"])).stdout).nodes;
+  const node = nodes.find((each) => each.id === id);
+  if (typeof node?.rows !== "number") throw new Error(`${id} does not answer`);
+  return node;
+}

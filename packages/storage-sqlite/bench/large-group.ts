@@ -1,5 +1,5 @@
 // How long one large group keeps its shard from other requests. A shard on a real file gets the commands that a node
-// sends it in a move, a repair and a collection. `tsx bench/large-group.ts [KEYS]`
+// sends it in a move, a repair, a collection and a discard. `tsx bench/large-group.ts [KEYS]`
 import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
@@ -94,11 +94,10 @@ shard = openShard();
 installRing(2, 3);
 
 while (key < KEYS) {
-  step("move: store a page", () => {
-    for (const end = Math.min(KEYS, key + PAGE_ROWS); key < end; key++) {
-      stage({ type: "merge", epoch: 2, row: rowOf(key), bucket: put.bucket, versions });
-    }
+  const writes = Array.from({ length: Math.min(KEYS - key, PAGE_ROWS) }, () => {
+    return { type: "merge", epoch: 2, row: rowOf(key++), bucket: put.bucket, versions } as const;
   });
+  step("move: store a page", () => stage({ type: "page", writes }));
 }
 inPages(SAMPLE_KEYS, (from) => {
   const page = step("move: read a page", () =>
@@ -137,6 +136,10 @@ inPages(SAMPLE_KEYS, (from) => {
   return [rows.length, next];
 });
 assert(shard.stats().rows <= KEYS - SAMPLE_KEYS, "rows are left");
+
+const missedRound = { type: "adoptEra", partition, swept: 5, collected: 5 } as const;
+while (step("discard", () => shard.stage(missedRound)).type === "collected");
+assert(shard.stats().rows === 0, "rows were not discarded");
 shard.close();
 
 console.log("| step | count | median ms | p99 ms | longest ms |\n|---|--:|--:|--:|--:|");

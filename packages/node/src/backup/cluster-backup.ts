@@ -54,6 +54,7 @@ export type ClusterBackupParts = ReplicaPagesParts &
     | "reportPoller"
     | "clockCheck"
     | "slownessMs"
+    | "rowCopier"
   >;
 
 /** A page with the linearizable keys among its rows. */
@@ -262,7 +263,7 @@ export class ClusterBackup {
     { rows, minEpoch }: RestoreRowsRequest,
     withinMs: number,
   ): Promise<RestoreRowsResponse | Failure> {
-    const { readiness, clock } = this.#parts;
+    const { self, readiness, clock, rowCopier } = this.#parts;
     if (readiness.whyNotReady !== undefined)
       return failure(Error_Code.NOT_READY, readiness.whyNotReady);
     const checked: { row: BackupRow; bucket: Bucket | LinearizableKey }[] = [];
@@ -276,6 +277,7 @@ export class ClusterBackup {
       ? this.#reachEpochEverywhere(minEpoch)
       : this.#reachEpoch(minEpoch));
     if (refusal !== undefined) return refusal;
+    const beganMs = clock.monotonicMs();
     const obstacles = await Promise.all(
       checked.map(({ row, bucket }) =>
         "row" in bucket
@@ -293,6 +295,7 @@ export class ClusterBackup {
             ),
       ),
     );
+    await rowCopier.rest(self, beganMs, rows.length);
     const obstacle = obstacles.find((each) => each !== undefined);
     const { epoch } = this.#parts.cluster.ring.record;
     if (obstacle === undefined) return create(RestoreRowsResponseSchema, { epoch });

@@ -172,7 +172,7 @@ export class RowCopier {
     if (isQuiet() && (source === self || this.#quietSources.has(source))) return 0;
     const monotonicMs = clock.monotonicMs();
     const tookMs = monotonicMs - beganMs;
-    const restMs = Math.min(REST_FACTOR * tookMs, REST_MS_MAX) * (rows / PAGE_ROWS);
+    const restMs = Math.min(REST_FACTOR * tookMs, REST_MS_MAX) * Math.min(1, rows / PAGE_ROWS);
     this.#restUntilMs = Math.max(this.#restUntilMs, monotonicMs) + restMs;
     const slowMs = Math.max(slownessMs(), source === self ? 0 : peers.averageLatencyMs(source));
     return this.#restUntilMs + yieldMs(tookMs, slowMs);

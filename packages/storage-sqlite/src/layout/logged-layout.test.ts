@@ -9,6 +9,7 @@ import { destroyLeaf, flipBits } from "../../test/damage-files.ts";
 import { temporaryDirectory } from "../../test/temporary-directory.ts";
 import { SqliteStore } from "../sqlite-store.ts";
 import { BLOCK_BYTES } from "./log-blocks.ts";
+import { SPACES as TABLES } from "./tree.ts";
 
 const directory = temporaryDirectory();
 let files = 0;
@@ -62,6 +63,20 @@ orderedStoreContract({ describe, test, expect }, "SqliteStore with a commit log"
     return open(store.file);
   };
   return { store, reopen };
+});
+
+test("a bulk row bypasses the log, and a replay of the key's earlier entries does not hide it", () => {
+  const store = upgraded();
+  put(store, ["key"], "old");
+  const transaction = store.begin();
+  transaction.delete("rows", bytes("key"));
+  transaction.put("rows", bytes("key"), bytes("copied"), true);
+  transaction.commit();
+  const file = abandon(store);
+  expect(sql(file, `SELECT count(*) FROM ${TABLES.rows.table}`)).toBe(1);
+  const reopened = open(file);
+  expect(get(reopened, "key")).toBe("copied");
+  reopened.close();
 });
 
 describe("a store and a plain map", () => {

@@ -33,7 +33,7 @@ async function filled(run: Run, name: string, keys: number): Promise<[Coterie, W
 
 /** The join counts until the old owners have deleted their leftovers, and the recovery from the start of the process. */
 export async function moves(run: Run): Lines {
-  const [{ cluster, load }, , written] = await filled(run, "moves", 200_000);
+  const [{ cluster, load }, , written] = await filled(run, "moves", 160_000);
   load.close();
   await sleep(QUIET_MS);
   const lines: Line[] = [];

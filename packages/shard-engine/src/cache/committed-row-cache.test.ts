@@ -48,6 +48,21 @@ describe("a cache of committed rows", () => {
     expect(result.type === "row" && values(result.versions)).toEqual(["x"]);
   });
 
+  test("shows a row that a page has written, although another row of it was refused", async () => {
+    const { staged: minted } = await open().write(mintOf("x"));
+    if (minted.type !== "minted") throw new Error("the put was refused");
+    const { write, read } = open();
+    await read();
+    const merge = { type: "merge", epoch: 1, bucket: { n: 3, mode: "siblings" } } as const;
+    const writes = [
+      { ...merge, row: ROWS[0]!, versions: Uint8Array.of(255) },
+      { ...merge, row: ROW, versions: minted.versions },
+    ];
+    expect((await write({ type: "page", writes })).staged).toMatchObject({ reason: "invalid" });
+    const result = await read();
+    expect(result.type === "row" && values(result.versions)).toEqual(["x"]);
+  });
+
   test("keeps a large row only after a read, and then follows its writes", async () => {
     const { write, read, hit } = open(4 << 20);
     await read({ row: ROWS[0]! });

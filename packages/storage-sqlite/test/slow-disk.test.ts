@@ -34,7 +34,7 @@ async function slowShard() {
     random: systemRandom,
   });
   new ShardLoop(port2, store, engine, (row) => cached.has(row)).run();
-  port1.on("close", () => port1.emit("exit"));
+  port1.on("close", () => port1.dispatchEvent(new Event("exit")));
   const shard: WorkerMailbox = Reflect.construct(WorkerMailbox, [port1, {}, expect.unreachable]);
   await installRing([shard]);
   for (const key of [COLD, NEIGHBOUR, WARM]) await put(shard, key, "old");

@@ -32,7 +32,6 @@ import {
 } from "./command-codec.ts";
 import { CommandFrame, type PendingRead, PendingWrite } from "./command-frame.ts";
 import { FrameReader, type FrameWriter, USUAL_FRAME_BYTES_MAX } from "./frame.ts";
-import { heapBallast } from "./heap-ballast.ts";
 import type { MailboxLimits } from "./mailbox-limits.ts";
 import {
   type Answer,
@@ -233,7 +232,6 @@ export class WorkerMailbox extends NamedQuestions implements WatchableMailbox {
     this.#unanswered++;
     this.#worker.postMessage(bytes, [bytes]);
     collectBuffersAfter(frame.bytes);
-    heapBallast?.noteFrame(frame.bytes, frame.open);
   }
 
   /** The question follows everything that was handed over before. */

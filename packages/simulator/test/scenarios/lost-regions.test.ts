@@ -200,7 +200,8 @@ it("four lost disks of five do not recover from each other while the fifth is aw
   await s.run(10_000);
   expect(await isRecovering("n2")).toBe(true);
   await s.start("n1");
-  await s.run(10_000);
+  // The first pass may still find another replica recovering, and the next one comes ten seconds later.
+  await s.run(20_000);
   expect([await isRecovering("n2"), keysAt("n2")]).toEqual([false, KEYS]);
 });
 

@@ -31,7 +31,9 @@ async function filled(run: Run, name: string, keys: number): Promise<[Coterie, W
   return [store, work, fill.perSecond];
 }
 
-/** The join counts until the old owners have deleted their leftovers, and the recovery from the start of the process. */
+/**
+ * The join counts until the old owners have deleted their leftovers, and the recovery from the start of the process.
+ */
 export async function moves(run: Run): Lines {
   const [{ cluster, load }, , written] = await filled(run, "moves", 160_000);
   load.close();

@@ -14,7 +14,10 @@ export interface Pace {
 export type Work = Omit<Load, "seconds">;
 export type Turns = readonly (Turn | undefined)[];
 
-/** These puts of 100 bytes fill the commit log of a large store. Only then do further puts pay for moving rows into the tree. */
+/**
+ * These puts of 100 bytes fill the commit log of a large store. Only then do further puts pay for moving rows into the
+ * tree.
+ */
 const LOG_PUTS = 130_000;
 const FILL_SECONDS_MAX = 120;
 /** Warm-up, in lengths of a turn. New nodes need the most, because V8 is still compiling. */

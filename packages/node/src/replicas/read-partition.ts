@@ -4,12 +4,21 @@ import type { ScanCommand } from "@coterie/shard-engine";
 import { type Era, FIRST_ERA } from "@coterie/versions";
 import { type RowClock, ScanRowsSchema } from "@coterie/wire";
 import type { Obstacle } from "../background/obstacle.ts";
-import type { Core } from "../core/core.ts";
+import type { Cluster } from "../cluster/cluster.ts";
+import type { Peers } from "../cluster/peers.ts";
 import { askInEpoch } from "../ring/installed/ask-in-epoch.ts";
+import type { RingGossip } from "../ring/installed/ring-gossip.ts";
+import type { NodeStore } from "../storage/node-store.ts";
 import { eraFromWire } from "../wire/era.ts";
 import { guardDecoding } from "../wire/guard-decoding.ts";
 
-export type ReadPartitionParts = Pick<Core, "peers" | "ringGossip" | "cluster" | "store" | "self">;
+export interface ReadPartitionParts {
+  readonly self: NodeId;
+  readonly peers: Peers;
+  readonly ringGossip: RingGossip;
+  readonly cluster: Cluster;
+  readonly store: NodeStore;
+}
 
 /** Rows that a shard reads or writes in one step. All its other requests wait meanwhile. */
 export const PAGE_ROWS = 256;

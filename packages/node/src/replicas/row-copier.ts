@@ -1,12 +1,23 @@
-import { bytesEqual, compareBytes, inLanes, type NodeId, type RowKey, sleep } from "@coterie/core";
+import {
+  bytesEqual,
+  type Clock,
+  compareBytes,
+  inLanes,
+  type NodeId,
+  type RowKey,
+  sleep,
+  type Timers,
+} from "@coterie/core";
 import type { Bucket } from "@coterie/quorum";
 import type { MergeCommand } from "@coterie/shard-engine";
 import { decodeCausality, decodeCausalityOf, subsumes } from "@coterie/versions";
 import type { Obstacle } from "../background/obstacle.ts";
 import { bucketOfRow, isDroppedRow } from "../buckets/bucket-of-row.ts";
-import type { CoreWith } from "../core/core.ts";
+import type { Buckets } from "../buckets/buckets.ts";
+import type { ClockCheck } from "../cluster/clock-check.ts";
 import { yieldMs } from "../overload/yield-ms.ts";
 import { StoreFailure } from "../storage/store-failure.ts";
+import type { ClusterReplicas } from "./cluster-replicas.ts";
 import { CopyThrottle } from "./copy-throttle.ts";
 import { mayRestamp } from "./outdone.ts";
 import {
@@ -20,8 +31,15 @@ import {
   readPartition,
 } from "./read-partition.ts";
 
-type RowCopierParts = ReadPartitionParts &
-  CoreWith<"buckets" | "replicas" | "clockCheck" | "slownessMs" | "isQuiet">;
+interface RowCopierParts extends ReadPartitionParts {
+  readonly clock: Clock;
+  readonly timers: Timers;
+  readonly buckets: Buckets;
+  readonly replicas: ClusterReplicas;
+  readonly clockCheck: ClockCheck;
+  readonly slownessMs: () => number;
+  readonly isQuiet: () => boolean;
+}
 
 /** What an operator may change while a copy runs. */
 export interface Pace {

@@ -33,7 +33,8 @@ export interface ShardWrite {
 /**
  * The access to a shard, which may run in another thread. Commands are carried out in batches and in order, but the
  * reads of a batch come before its writes and see only committed rows. Promises settle in the order of the shard's
- * replies. While a command waits for the disk, reads and the writes to other partitions may pass it. Promises never reject: a failure is a result.
+ * replies. While a command waits for the disk, reads and the writes to other partitions may pass it. Promises never
+ * reject: a failure is a result.
  */
 export interface ShardMailbox {
   /** Returns the result without a promise if it is known at once. */

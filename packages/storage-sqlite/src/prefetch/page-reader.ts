@@ -5,7 +5,9 @@ import { TreePage } from "./tree-page.ts";
 const SLOTS = 1_024;
 /** A page is read again after this time, because a checkpoint may have changed it. */
 const PAGE_LIFE_MS = 2_000;
-/** The time of a read in the pool includes the wait for this thread. So now and then, the thread reads a page itself. */
+/**
+ * The time of a read in the pool includes the wait for this thread. So now and then, the thread reads a page itself.
+ */
 const SAMPLE_PAUSE_MS = 250;
 
 interface Slot {

@@ -5,7 +5,9 @@ import { type TreeKey, TreePage } from "./tree-page.ts";
 
 /** About the CPU time that prefetching costs. It pays if reads take longer on average. A cached row takes 0.02 ms. */
 const SLOW = { ms: 0.2, msPerRow: 0.01, msPerByte: 2e-6 };
-/** Prefetching begins when reads have lost this much time. Each counts little, since its thread may have been preempted. */
+/**
+ * Prefetching begins when reads have lost this much time. Each counts little, since its thread may have been preempted.
+ */
 const LOST_MS = { toBegin: 5, ofOneRead: 1 };
 /** It ends when no sampled page was slow for this long. */
 const ON_MS = 3_000;

@@ -23,7 +23,8 @@ export type Opened =
   | { readonly type: "failed"; readonly kind: StorageErrorKind; readonly message: string };
 
 /**
- * What the event loop sends: a frame of commands (each after its id, and then `END`), or questions, which need no codec.
+ * What the event loop sends: a frame of commands (each after its id, and then `END`), or questions, which need no
+ * codec.
  */
 export type ToThread = ArrayBuffer | Question | Question[];
 

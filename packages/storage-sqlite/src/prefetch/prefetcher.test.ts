@@ -114,10 +114,10 @@ test("ends without an error whatever the pages contain", async () => {
 test("begins after several slow reads of a large file, and ends by itself", () => {
   const now = vi.spyOn(performance, "now").mockReturnValue(1);
   const [small, large] = [prefetcherOf(filled(1, 1)), prefetcherOf(filled(17, 1 << 20))];
-  for (let i = 0; i < 1_000; i++) large.noteRead(i % 20 === 0 ? 5 : 0.01, 1, 100);
+  for (let i = 0; i < 1_000; i++) large.noteRead(i % 3 === 0 ? 5 : 0.01, 1, 100);
   for (let i = 0; i < 10; i++) large.noteRead(1, 1, 1 << 20);
   expect(large.isOn).toBe(false);
-  for (let i = 0; i < 20; i++) for (const each of [small, large]) each.noteRead(0.5, 1, 100);
+  for (let i = 0; i < 100; i++) for (const each of [small, large]) each.noteRead(0.5, 1, 100);
   expect([small.isOn, large.isOn]).toEqual([false, true]);
   now.mockReturnValue(60_000);
   expect(large.isOn).toBe(false);

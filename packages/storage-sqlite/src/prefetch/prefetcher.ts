@@ -3,13 +3,13 @@ import type Database from "better-sqlite3";
 import { PageReader } from "./page-reader.ts";
 import { type TreeKey, TreePage } from "./tree-page.ts";
 
-/** About the CPU time that prefetching costs. It pays if reads take longer on average. A cached row takes 0.02 ms. */
-const SLOW = { ms: 0.2, msPerRow: 0.01, msPerByte: 2e-6 };
+/** Prefetching a row costs about 0.2 ms of CPU, so it pays only if reads take clearly longer. */
+const SLOW = { ms: 0.35, msPerRow: 0.01, msPerByte: 2e-6 };
 /**
  * Prefetching begins when reads have lost this much time. Each counts little, since its thread may have been preempted.
  */
-const LOST_MS = { toBegin: 5, ofOneRead: 1 };
-/** It ends when no sampled page was slow for this long. */
+const LOST_MS = { toBegin: 8, ofOneRead: 0.35 };
+/** It ends when no two sampled pages in a row were slow for this long. */
 const ON_MS = 3_000;
 /** A smaller file soon is in SQLite's own cache. */
 const FILE_BYTES_MIN = 16 << 20;
@@ -48,12 +48,14 @@ export class Prefetcher {
   #roots = new Map<string, number>();
   #lostMs = 0;
   #untilMs = 0;
+  #slowSamples = 0;
 
   constructor(database: Database.Database) {
     this.#database = database;
     const pageBytes = database.pragma("page_size", { simple: true }) as number;
     this.#pages = new PageReader(database.name, pageBytes, (ms) => {
-      if (ms > SLOW.ms && this.isOn) this.#untilMs = performance.now() + ON_MS;
+      this.#slowSamples = ms > SLOW.ms ? this.#slowSamples + 1 : 0;
+      if (this.#slowSamples >= 2 && this.isOn) this.#untilMs = performance.now() + ON_MS;
     });
   }
 

@@ -36,3 +36,17 @@ test("a fourth node joins under strict load and leaves again: no call fails, and
     await cluster.stop();
   }
 });
+
+test("a change that needs a dead bystander warns of it, and names the way out", async () => {
+  const cluster = await RealCluster.start(5, ["--partitions", "16"]);
+  try {
+    await cluster.kill("n5");
+    for (const flag of ["--plan", "--no-wait"]) {
+      const { code, stderr } = await cluster.run(["ring", "leave", "n4", flag]);
+      expect(code, stderr).toBe(0);
+      expect(stderr).toMatch(/will wait for.*n5: it does not answer, and is to copy.*ring abort/s);
+    }
+  } finally {
+    await cluster.stop();
+  }
+});

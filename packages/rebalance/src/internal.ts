@@ -1,6 +1,7 @@
 // For Coterie's other packages. These names may change in any release.
 export { handoverBlockers, lastHintBlockers, nodesAcceptedAsLost } from "./blockers.ts";
 export { changeAsOrdered } from "./change-orders.ts";
+export { foreseenBlockers } from "./next-step.ts";
 export { nameRegion } from "./region-changes.ts";
 export type { HandoverReport, Side } from "./report.ts";
 export { oldPrimariesFor, ownZoneFirst } from "./scan-duties.ts";

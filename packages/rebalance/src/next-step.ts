@@ -1,5 +1,5 @@
 import type { NodeId } from "@coterie/core";
-import type { RingRecord, RingView } from "@coterie/hash-ring";
+import { type RingRecord, RingView } from "@coterie/hash-ring";
 import { layoutsOf, regionsOf } from "@coterie/hash-ring/internal";
 import {
   BlockedPartitions,
@@ -74,6 +74,23 @@ export function nextStep(
   const blockers = copying.length > 0 ? copying : lastCopyBlockers(ring, reports);
   const switched = (): RingRecord => ({ ...record, epoch: record.epoch + 1, phase: "switched" });
   return advance(record, reports, blockers, switched, skipped);
+}
+
+/**
+ * The silent nodes that a change would wait for in either phase, if it began with this record. Those that it removes
+ * are left out, because the plan counts their copies as `unproven`.
+ */
+export function foreseenBlockers(
+  first: RingRecord,
+  reports: RingReports,
+  givenUp: ReadonlySet<NodeId>,
+): readonly ChangeBlocker[] {
+  if (first.phase === "stable") return [];
+  const informed = new Map([...reports].map(([id, each]) => [id, { ...each, epoch: first.epoch }]));
+  return [first, { ...first, phase: "switched" } as const]
+    .map((record) => nextStep(new RingView(record), informed, givenUp))
+    .flatMap((step) => (step.type === "wait" ? step.blockers : []))
+    .filter(({ node }) => !reports.has(node) && !nodesToRemove(first).includes(node));
 }
 
 /** Goes on to the next record, unless the phase has blockers or too few owners have reported their buckets. */

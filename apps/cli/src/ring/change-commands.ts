@@ -12,7 +12,7 @@ import { type Amendment, amendChange } from "./amend-change.ts";
 import type { AskedChange } from "./asked-change.ts";
 import { followChange } from "./follow-change.ts";
 import { defineForce } from "./force-command.ts";
-import { planToJson, printPlan } from "./plan-text.ts";
+import { noteAwaited, planToJson, printPlan } from "./plan-text.ts";
 import { emptyVolumeFor, isPod } from "./pods.ts";
 import { nodesOrRegion, type RegionOptions, requireFinalized } from "./regions.ts";
 import { printState, stateToJson } from "./state-text.ts";
@@ -190,10 +190,11 @@ async function changeRing(
   if (acceptLoss || planOnly) await noteRisks(terminal, options);
   const seen = planOnly ? undefined : await cluster.ask("getRingChange", { newest: true });
   const seenEpoch = seen?.state?.epoch ?? 0;
-  const request = { change, acceptLoss, throttle: options.throttle, plan: planOnly, id, seenEpoch };
-  const { plan, state } = await (planOnly
-    ? cluster.ask("beginRingChange", request)
-    : cluster.command("beginRingChange", request));
+  const request = { change, acceptLoss, throttle: options.throttle, id, seenEpoch };
+  const planned = cluster.ask("beginRingChange", { ...request, plan: true });
+  // A plan is made from one node's ring, which may be old. So its refusal does not keep the order from being given.
+  noteAwaited(terminal, (await planned.catch(() => undefined))?.plan);
+  const { plan, state } = await (planOnly ? planned : cluster.command("beginRingChange", request));
   if (options.json) {
     printJson(terminal, { plan: planToJson(plan!), ...(state && stateToJson(state)) });
   } else {

@@ -2,8 +2,9 @@ import type { RingPlan } from "@coterie/wire";
 import { bytesToText, countToText, table } from "../output/table.ts";
 import { colors, note, print, type Terminal } from "../output/terminal.ts";
 import { regionInWords } from "./regions.ts";
+import { blockerInWords } from "./state-text.ts";
 
-export function planToJson({ placements, nodes, bytes, regions }: RingPlan) {
+export function planToJson({ placements, nodes, bytes, regions, waitsFor }: RingPlan) {
   return {
     placements: placements.map(
       ({ n, moved, minimum, fullest, fullestHolds, fullestCap, copies, unproven }) => ({
@@ -26,7 +27,21 @@ export function planToJson({ placements, nodes, bytes, regions }: RingPlan) {
     ...(regions.length > 0 && {
       regions: regions.map(({ name, owners, nextOwners }) => ({ name, owners, nextOwners })),
     }),
+    ...(waitsFor.length > 0 && {
+      waitsFor: waitsFor.map(({ node, reason }) => ({ node, reason })),
+    }),
   };
+}
+
+/** Warns of the silent nodes that the change needs. It may still begin, because they may only be restarting. */
+export function noteAwaited(terminal: Terminal, plan: RingPlan | undefined): void {
+  if (!plan?.waitsFor.length) return;
+  note(terminal, "warning: this change will wait for nodes that do not answer:");
+  for (const blocker of plan.waitsFor) note(terminal, `  ${blockerInWords(blocker)}`);
+  note(
+    terminal,
+    "Start them, and it goes on. If they are lost, replace or remove them first: `coterie ring abort` cancels a change that has begun, and `coterie ring status` names the next command.",
+  );
 }
 
 /** Prints which data moves where, and then what an operator should know about it. */

@@ -21,6 +21,7 @@ import {
 import {
   changeAsOrdered,
   copyProgressOf,
+  foreseenBlockers,
   handoverBlockers,
   nameRegion,
 } from "@coterie/rebalance/internal";
@@ -37,6 +38,7 @@ import {
   GetRingChangeResponseSchema,
   type GetStatusResponse,
   type NodeStatus,
+  RingBlockerSchema,
   type RingChangeState,
   RingChangeStateSchema,
   RingPlanSchema,
@@ -89,7 +91,7 @@ export class RingOperations {
    * same id succeeds, and begins nothing.
    */
   async begin(request: BeginRingChangeRequest): Promise<BeginRingChangeResponse | Failure> {
-    const { cluster, ringRegister } = this.#parts;
+    const { cluster, ringRegister, reportPoller } = this.#parts;
     const change = this.#checkedChange(request);
     if (!("kind" in change)) return change;
     const attempt = new BeginAttempt(request, (record) =>
@@ -98,7 +100,13 @@ export class RingOperations {
     if (request.plan) {
       const verdict = attempt.decide(cluster.ring.record);
       if (verdict.type === "refused") return failure(Error_Code.INVALID, verdict.reason);
-      return create(BeginRingChangeResponseSchema, { plan: await this.#planOf(verdict.record) });
+      const [plan, reports] = await Promise.all([
+        this.#planOf(verdict.record),
+        reportPoller.poll(),
+      ]);
+      const awaited = foreseenBlockers(verdict.record, reports, cluster.givenUp);
+      plan.waitsFor = awaited.map((blocker) => create(RingBlockerSchema, blocker));
+      return create(BeginRingChangeResponseSchema, { plan });
     }
     const outcome = await ringRegister.replaceRecord((record) => attempt.decide(record));
     // A repeated request is refused because its change is running already. For the operator, that is a success.

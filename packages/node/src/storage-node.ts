@@ -86,12 +86,18 @@ export class StorageNode {
       },
     });
     const { answerers, requests, linearizable } = features;
-    const peerService = new PeerService({ ...core, ...requests, ...linearizable, answerers });
+    const { feeds, journalWaits } = features.feed;
+    const peerService = new PeerService({
+      ...core,
+      ...requests,
+      ...linearizable,
+      journalWaits,
+      answerers,
+    });
     connectCallbacks(core, features, peerService, (notice) => {
       this.#removal ??= this.#endAsRemoved(notice, onEvent);
     });
     const { clients } = requests;
-    const { feeds } = features.feed;
     const { operators, monitoring } = features.operators;
     const onFault = (error: unknown, doing: string): void => onEvent(faultEvent(doing, error));
     this.access = core.access;

@@ -17,6 +17,6 @@ export { homeRingOf } from "./linearizable/home-of-row.ts";
 export { STATE_FORM, summaryOf } from "./linearizable/state-summary.ts";
 export { type AnyMailbox, refusedWrite, type Shard, shardOf } from "./local/shard.ts";
 export { rangeAfter, rangeWithPrefix, rowInGroup } from "./ranges/read-range.ts";
-export { contextOwnerOf, rowHashOf } from "./row-format/row-key.ts";
+export { bucketIdOf, bucketIdsOf, contextOwnerOf, rowHashOf } from "./row-format/row-key.ts";
 export { LATE_MS } from "./rows/mint-stamp.ts";
 export type { AnySpace } from "./store/ordered-store.ts";

@@ -135,7 +135,7 @@ function incomplete(
   const where = `in ${partitionsToText(partitions, of)} of ${bucketsToText(buckets)}`;
   return new CliError(
     "unavailable",
-    `the backup is not complete: acknowledged writes may be only on ${nodes}, ${where}. Start these nodes and run the same command again, which reads what is missing. Or add --accept-loss to do without these writes`,
+    `the backup is not complete: acknowledged writes may be only on ${nodes}, ${where}. Start these nodes and run the same command again, which reads what is missing. Or add --accept-loss to do without these writes. In a bucket that \`coterie ring status\` does not name as at risk, they can only be sloppy writes, or those with a w below its w-min`,
     { partitions, buckets },
   );
 }

@@ -64,5 +64,5 @@ export async function askJournals(
   const pages = answers.map((answer) =>
     answer?.type === "answer" ? answer.value.pages : undefined,
   );
-  return new JournalRound(record, from, new Map(owners.map((node, i) => [node, pages[i]])));
+  return new JournalRound(record, feed, from, new Map(owners.map((node, i) => [node, pages[i]])));
 }

@@ -11,7 +11,7 @@ import {
 import { withinTime } from "../background/within-time.ts";
 import { feedOfBucket } from "../buckets/feed-of-bucket.ts";
 import { whyNotFinalized } from "../cluster/feature-levels.ts";
-import { mostInOneRegion, requestRegion } from "../cluster/request-region.ts";
+import { requestRegion } from "../cluster/request-region.ts";
 import type { CoreWith } from "../core/core.ts";
 import type { LongPoll } from "../overload/long-polls.ts";
 import type { ClientLimits } from "../storage-node-config.ts";
@@ -20,6 +20,8 @@ import { type Failure, failure, isFailure } from "../wire/failure.ts";
 import { type AskJournalsParts, askJournals } from "./ask-journals.ts";
 import { decodeFeedCursor, encodeFeedCursor, type FeedCursor } from "./feed-cursor.ts";
 import { fillPage, PAGE_BYTES } from "./fill-page.ts";
+import type { JournalRound } from "./journal-round.ts";
+import type { JournalWaits } from "./journal-waits.ts";
 import { StateReader, type StateReaderParts } from "./state-reader.ts";
 
 export interface FeedReaderParts
@@ -36,7 +38,11 @@ export interface FeedReaderParts
       | "gate"
     > {
   readonly limits: ClientLimits;
+  readonly journalWaits: JournalWaits;
 }
+
+/** An answer, and the round that it was made of. */
+type Page = ReadFeedResponse & { readonly round: JournalRound };
 
 interface Target {
   readonly record: RingRecord;
@@ -48,10 +54,11 @@ const ENTRIES_MAX = 1_000;
 const WAIT_MS_MAX = 50_000;
 /** A page with a key that cannot be read must still reach the caller in time, with the other keys. */
 const READING_SHARE = 0.8;
-const POLL_MS = 100;
+/** The least time between two rounds of one call, so that a stream of writes comes in pages. */
+const PAUSE_MS = 100;
 /** An owner that takes longer is left out of this page. */
 const JOURNAL_TIMEOUT_MS = 2_000;
-/** Each waiting call asks all owners ten times a second. */
+/** One write wakes all waiting calls of its feed, and each of them asks all owners. */
 const CALLS_MAX = 256;
 
 /** Answers `ReadFeed`, at any node. docs/internals/feed.md explains the rules. */
@@ -76,7 +83,7 @@ export class FeedReader {
       return failure(Error_Code.NOT_READY, readiness.whyNotReady);
     if (this.#calls >= CALLS_MAX) {
       const sentence = `this node serves ${CALLS_MAX} consumers of feeds already: ask another one`;
-      return failure(Error_Code.OVERLOADED, sentence, { retryAfterMs: POLL_MS });
+      return failure(Error_Code.OVERLOADED, sentence, { retryAfterMs: PAUSE_MS });
     }
     const workMs = Math.min(
       request.timeoutMs || limits.requestTimeoutMs,
@@ -118,11 +125,12 @@ export class FeedReader {
       feed: feed.firstEpoch,
     };
     const from = { epoch: record.epoch, positions: new Map(), aloneIn: "" };
-    const { silent, progress } = await askJournals(this.#parts, record, feed, from, 0, workMs / 2);
+    const round = await askJournals(this.#parts, record, feed, from, 0, workMs / 2);
+    const { silent, progress } = round;
     if (silent.length > 0 && (await this.#isOutdated(record, deadlineMs)))
       return this.#firstCursor(name, deadlineMs - clock.monotonicMs());
-    // So many owners could acknowledge writes under a ring that does not have the feed yet.
-    if (mostInOneRegion(new RingView(record), silent) >= bucket.wMin) return tooFewAnswer(silent);
+    // These owners could acknowledge writes under a ring that does not have the feed yet.
+    if (round.mayHideWrite(silent, bucket.wMin)) return tooFewAnswer(silent);
     return create(ReadFeedResponseSchema, {
       cursor: encodeFeedCursor({ ...identity, ...progress }),
       caughtUp: true,
@@ -135,15 +143,21 @@ export class FeedReader {
     workMs: number,
     poll: LongPoll | undefined,
   ): Promise<ReadFeedResponse | Failure> {
-    const { clock } = this.#parts;
+    const { clock, journalWaits } = this.#parts;
     const untilMs = clock.monotonicMs() + waitMs;
-    for (let { cursor } = request; ; ) {
-      const page = await this.#page(request, cursor, workMs);
-      const leftMs = untilMs - clock.monotonicMs();
-      if (isFailure(page) || page.entries.length > 0 || leftMs <= 0) return page;
-      await poll?.sleep(Math.min(POLL_MS, leftMs));
-      if (poll === undefined || poll.isOver) return page;
-      cursor = page.cursor;
+    // Timers can fire up to 1 ms early.
+    const isOver = (): boolean => poll?.isOver || clock.monotonicMs() + 1 >= untilMs;
+    for (let before: ReadFeedResponse | undefined; ; ) {
+      const read = await this.#page(request, (before ?? request).cursor, workMs);
+      if (isFailure(read)) return read;
+      const { round, ...page } = read;
+      const hasNews = page.entries.length > 0 || (page.caughtUp && before?.caughtUp === false);
+      if (hasNews || poll === undefined) return page;
+      await poll.sleep(Math.min(PAUSE_MS, untilMs - clock.monotonicMs()));
+      if (!isOver())
+        await journalWaits.sleep(round, poll, Math.ceil(untilMs - clock.monotonicMs()));
+      if (isOver()) return page;
+      before = page;
     }
   }
 
@@ -151,7 +165,7 @@ export class FeedReader {
     request: ReadFeedRequest,
     encoded: Uint8Array,
     workMs: number,
-  ): Promise<ReadFeedResponse | Failure> {
+  ): Promise<Page | Failure> {
     const { bucket: name, limit = ENTRIES_MAX, keysOnly } = request;
     const { clock, clockCheck, cluster, gate } = this.#parts;
     const deadlineMs = clock.monotonicMs() + READING_SHARE * workMs;
@@ -171,7 +185,7 @@ export class FeedReader {
     if (whyExpired !== undefined) return expired(name, whyExpired);
     if (cursor.aloneAt?.length && cursor.aloneAt.every((id) => record.removed.includes(id)))
       return expired(name, `region ${cursor.aloneIn} has served it during a cut, and was removed`);
-    const deliver = async (): Promise<ReadFeedResponse | Failure> => {
+    const deliver = async (): Promise<Page | Failure> => {
       const region = requestRegion(cluster.ring, this.#parts.self);
       // What one region has delivered alone, another one alone could deliver in an older state.
       const mayReadAlone = cursor.aloneIn === "" || cursor.aloneIn === region;
@@ -191,6 +205,7 @@ export class FeedReader {
         entries,
         cursor: encodeFeedCursor({ ...cursor, ...round.progress, aloneIn, aloneAt }),
         caughtUp: round.isCaughtUp(bucket.wMin),
+        round,
       };
     };
     // A consumer that only waits is no load, and must not hold back the work that a quiet node does.
@@ -205,7 +220,7 @@ export class FeedReader {
   /** Whether owners may have refused only because a new ring has come, and there is time to ask them again. */
   async #isOutdated(record: RingRecord, deadlineMs: number): Promise<boolean> {
     const { clock, timers, cluster, installedRing } = this.#parts;
-    await withinTime(timers, POLL_MS, [installedRing.untilInstalled()]);
+    await withinTime(timers, PAUSE_MS, [installedRing.untilInstalled()]);
     return cluster.ring.record.epoch > record.epoch && clock.monotonicMs() < deadlineMs;
   }
 

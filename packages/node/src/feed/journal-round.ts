@@ -1,6 +1,8 @@
 import { ByteReader, type NodeId, type RowKey } from "@coterie/core";
-import { type RingRecord, RingView } from "@coterie/hash-ring";
-import type { JournalPage } from "@coterie/wire/internal";
+import { oldAndNewOwners, type RingRecord, RingView } from "@coterie/hash-ring";
+import type { Feed } from "@coterie/shard-engine/internal";
+import { create } from "@coterie/wire";
+import { type AwaitJournal, AwaitJournalSchema, type JournalPage } from "@coterie/wire/internal";
 import { mostInOneRegion } from "../cluster/request-region.ts";
 import type { FeedProgress } from "./feed-cursor.ts";
 
@@ -26,6 +28,7 @@ export interface JournalEntry {
 
 /** What the owners have answered under one ring, and what follows from it for a cursor. Pure. */
 export class JournalRound {
+  readonly feed: Feed;
   readonly silent: NodeId[] = [];
   /**
    * Each journal's entries are in its own order. Journals are interleaved by time, so the N entries of a write mostly
@@ -39,10 +42,12 @@ export class JournalRound {
   /** `answers` has every owner, with undefined if it is silent. */
   constructor(
     record: RingRecord,
+    feed: Feed,
     from: FeedProgress,
     answers: ReadonlyMap<NodeId, readonly JournalPage[] | undefined>,
   ) {
     this.#record = record;
+    this.feed = feed;
     this.#from = from;
     for (const [node, pages] of answers) {
       if (pages === undefined) this.silent.push(node);
@@ -78,16 +83,48 @@ export class JournalRound {
     return { epoch: this.#coveredEpoch(), positions, aloneIn: this.#from.aloneIn };
   }
 
-  /** A strict write is in `wMin` journals of one region. So it has been delivered, unless that many cannot tell. */
+  /** Whether another round can bring the cursor further, even if no journal changes. */
+  get hasWorkLeft(): boolean {
+    return !this.#sources.every(isRead) || this.#coveredEpoch() > this.#from.epoch;
+  }
+
+  /** A strict write is in the journals of `wMin` primaries. So it has been delivered, unless that many cannot tell. */
   isCaughtUp(wMin: number): boolean {
     const recovering = this.#sources.filter(({ page }) => page.recovering).map(({ node }) => node);
-    const unheard = mostInOneRegion(new RingView(this.#record), [
-      ...this.silent,
-      ...new Set(recovering),
-    ]);
     return (
-      unheard < wMin && this.#sources.every(isRead) && this.#coveredEpoch() === this.#record.epoch
+      this.#sources.every(isRead) &&
+      this.#coveredEpoch() === this.#record.epoch &&
+      !this.mayHideWrite([...this.silent, ...new Set(recovering)], wMin)
     );
+  }
+
+  /** Whether a strict write may be on these nodes only. They must include enough primaries of one partition. */
+  mayHideWrite(nodes: readonly NodeId[], wMin: number): boolean {
+    const ring = new RingView(this.#record);
+    if (mostInOneRegion(ring, nodes) < wMin) return false;
+    // N − wMin + 1 primaries can have handed the partition over, under a ring that the others have not heard of.
+    const enough = Math.min(wMin, this.feed.n - wMin + 1);
+    const among = new Set(nodes);
+    for (let partition = 0; partition < this.#record.partitions; partition++) {
+      for (const group of ring.writeGroups(partition, this.feed.n))
+        if (group.filter((node) => among.has(node)).length >= enough) return true;
+    }
+    return false;
+  }
+
+  /** What to wait for at each owner. One with entries that could not be delivered is left out. */
+  *waits(): Iterable<[NodeId, AwaitJournal]> {
+    for (const owner of oldAndNewOwners(this.#record)) {
+      const sources = this.#sources.filter(({ node }) => node === owner);
+      const known = create(AwaitJournalSchema, {
+        epoch: this.#record.epoch,
+        feed: this.feed.firstEpoch,
+        journals: sources.map(({ page }) => page.journal),
+        positions: sources.map(({ position }) => position),
+        recovering: sources.some(({ page }) => page.recovering),
+      });
+      if (sources.every(isRead)) yield [owner, known];
+    }
   }
 
   /** The epoch up to which every partition has a witness whose journal is read to its end. */

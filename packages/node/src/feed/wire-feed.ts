@@ -3,17 +3,21 @@ import type { Answering } from "../core/feature.ts";
 import { readJournals } from "./ask-journals.ts";
 import { FeedReader } from "./feed-reader.ts";
 import { journalMaintenance } from "./journal-maintenance.ts";
+import { JournalWaits } from "./journal-waits.ts";
 
 export interface FeedFeature extends Answering<"journal"> {
   readonly feeds: FeedReader;
+  readonly journalWaits: JournalWaits;
 }
 
 /** Keeps the journals of changes, and reads them for clients. */
 export function wireFeed(core: Core): FeedFeature {
-  const feeds = new FeedReader({ ...core, limits: core.config.limits });
+  const journalWaits = new JournalWaits(core);
+  const feeds = new FeedReader({ ...core, journalWaits, limits: core.config.limits });
   const maintenance = journalMaintenance(core);
   return {
     feeds,
+    journalWaits,
     work: [maintenance],
     onRing: () => maintenance.start(),
     answers: { journal: (request) => readJournals(core.store, request) },

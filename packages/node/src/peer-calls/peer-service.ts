@@ -10,6 +10,7 @@ import {
 import { withinTime } from "../background/within-time.ts";
 import type { CoreWith } from "../core/core.ts";
 import type { Answerers, DirectKind } from "../core/feature.ts";
+import type { JournalWaits } from "../feed/journal-waits.ts";
 import type { LinearizableKeyService } from "../linearizable/linearizable-key-service.ts";
 import { faultEvent } from "../node-event.ts";
 import type { SpanName } from "../observation/spans.ts";
@@ -24,6 +25,7 @@ export interface PeerServiceParts
   extends CoreWith<"config" | "installedRing">,
     Pick<RequestsFeature, "clients" | "rowService" | "spans"> {
   readonly linearizableKeyService: LinearizableKeyService;
+  readonly journalWaits: JournalWaits;
   readonly answerers: Answerers;
 }
 
@@ -64,8 +66,13 @@ export class PeerService {
         return this.#answerForKey(body.value, id);
       case "awaitChange": {
         const { longPolls, watches } = this.#parts.clients;
+        const { journal } = body.value;
         return longPolls
-          .hold({ caller: session }, (poll) => watches.awaitChange(body.value, poll))
+          .hold({ caller: session }, (poll) =>
+            journal
+              ? this.#parts.journalWaits.answer(journal, poll)
+              : watches.awaitChange(body.value, poll),
+          )
           .then((answer) => replyOf(id, body.case, answer));
       }
       default:

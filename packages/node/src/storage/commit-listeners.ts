@@ -1,10 +1,13 @@
 import type { RowKey, Token } from "@coterie/core";
 import { type ShardWrite, tokenOf } from "@coterie/shard-engine";
-import { contextOwnerOf } from "@coterie/shard-engine/internal";
+import { bucketIdOf, bucketIdsOf, contextOwnerOf, type Feed } from "@coterie/shard-engine/internal";
 
-/** Tells watches of this node's commits. Rows are known by a hash, so a listener may be called without cause. */
+/** The hash of a key or group, or the id of a bucket. */
+type Slot = number | string;
+
+/** Tells watches and feeds of this node's commits. A listener may be called without cause. */
 export class CommitListeners {
-  readonly #byHash = new Map<number, Set<() => void>>();
+  readonly #bySlot = new Map<Slot, Set<() => void>>();
   readonly #lastWrites: (ShardWrite | undefined)[] = [];
   readonly #shardOf: (row: RowKey) => number;
 
@@ -15,21 +18,25 @@ export class CommitListeners {
   /** To be called for each write that goes to a shard. */
   note(row: RowKey, shard: number, write: ShardWrite): void {
     this.#lastWrites[shard] = write;
-    if (this.#byHash.size === 0) return;
+    if (this.#bySlot.size === 0) return;
     const ofKey = slotOf(contextOwnerOf(row));
     const ofGroup = slotOf(tokenOf(row));
     this.#tellAfter(write, ofKey);
     if (ofGroup !== ofKey) this.#tellAfter(write, ofGroup);
+    this.#tellAfter(write, bucketIdOf(row));
   }
 
   /** Calls `listener` when a later write of the row or its group commits. Returns a function that ends this. */
   listen(row: RowKey, to: "key" | "group", listener: () => void): () => void {
-    const slot = slotOf(to === "key" ? contextOwnerOf(row) : tokenOf(row));
-    const listeners = this.#byHash.get(slot) ?? new Set();
-    this.#byHash.set(slot, listeners.add(listener));
+    return this.#add(slotOf(to === "key" ? contextOwnerOf(row) : tokenOf(row)), listener);
+  }
+
+  /** The same for all rows of a bucket. It also calls `listener` when each shard has finished its present writes. */
+  listenToBucket({ name, generation }: Feed, listener: () => void): () => void {
+    for (const write of this.#lastWrites) void write?.committed.then(listener);
+    const stops = bucketIdsOf(name, generation).map((id) => this.#add(id, listener));
     return () => {
-      listeners.delete(listener);
-      if (listeners.size === 0) this.#byHash.delete(slot);
+      for (const stop of stops) stop();
     };
   }
 
@@ -38,10 +45,19 @@ export class CommitListeners {
     return this.#lastWrites[this.#shardOf(row)]?.committed ?? Promise.resolve();
   }
 
-  #tellAfter(write: ShardWrite, slot: number): void {
-    if (!this.#byHash.has(slot)) return;
+  #add(slot: Slot, listener: () => void): () => void {
+    const listeners = this.#bySlot.get(slot) ?? new Set();
+    this.#bySlot.set(slot, listeners.add(listener));
+    return () => {
+      listeners.delete(listener);
+      if (listeners.size === 0) this.#bySlot.delete(slot);
+    };
+  }
+
+  #tellAfter(write: ShardWrite, slot: Slot): void {
+    if (!this.#bySlot.has(slot)) return;
     void write.committed.then(() => {
-      for (const listener of this.#byHash.get(slot) ?? []) listener();
+      for (const listener of this.#bySlot.get(slot) ?? []) listener();
     });
   }
 }

@@ -6,7 +6,7 @@ import {
   type JournalQuestion,
   type JournalRun,
 } from "../commands/journal-commands.ts";
-import { bucketIdOf, isRowKey, rowKey } from "../row-format/row-key.ts";
+import { bucketIdOf, bucketIdsOf, isRowKey } from "../row-format/row-key.ts";
 import { entriesOf, successor } from "../store/entries-of.ts";
 import {
   type Block,
@@ -32,7 +32,6 @@ const DAMAGED = "a part of it is damaged";
 /** The keys of one bucket that have changed in one shard, in the order of the changes. */
 export class Journal {
   readonly id: number;
-  /** The `bucketIdOf` its rows, without and with a group. */
   readonly bucketIds: readonly string[];
   readonly #clock: Pick<Clock, "nowMs">;
   #committed: Head;
@@ -46,12 +45,9 @@ export class Journal {
   #ageMs = 0;
 
   constructor(id: number, { name, generation }: Feed, head: Head, clock: Pick<Clock, "nowMs">) {
-    const any = Uint8Array.of(0);
     this.id = id;
     this.#clock = clock;
-    this.bucketIds = [undefined, any].map((group) =>
-      bucketIdOf(rowKey(name, any, generation, group)),
-    );
+    this.bucketIds = bucketIdsOf(name, generation);
     this.#committed = head;
     this.#ticks = head.ticks;
   }

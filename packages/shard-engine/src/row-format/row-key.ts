@@ -88,6 +88,12 @@ export function bucketIdOf(row: RowKey): string {
 
 let lastId = "";
 
+/** The `bucketIdOf` a bucket's rows, without and with a group. */
+export function bucketIdsOf(name: string, generation: number): string[] {
+  const any = Uint8Array.of(0);
+  return [undefined, any].map((group) => bucketIdOf(rowKey(name, any, generation, group)));
+}
+
 /** Where the client's key begins. In a damaged row key, that may be beyond the end. */
 function keyOffset(row: RowKey, lengthAt: number): number {
   const length = row[lengthAt] ?? 0;

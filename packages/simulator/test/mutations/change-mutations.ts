@@ -148,4 +148,9 @@ export const CHANGE_MUTATIONS: readonly Mutation[] = [
       'if (state.value.record.phase === "stable") await this.keepRingRegister(state);',
     ),
   ),
+  mutationShownBy(
+    { file: "zone-down.test.ts", title: "must hand over its hints" },
+    "a plan foresees only the waits of the first phase",
+    edit("rebalance/next-step.js", '{ ...first, phase: "switched" }', "first"),
+  ),
 ];

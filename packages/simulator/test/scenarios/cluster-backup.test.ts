@@ -7,45 +7,15 @@ import {
   BackupRowSchema,
   GetRequestSchema,
   PutRequestSchema,
-  ReadClusterBackupRequestSchema,
   RestoreRowsRequestSchema,
 } from "@coterie/wire";
 import { AlterBucketRequestSchema, DropBucketRequestSchema } from "@coterie/wire/internal";
 import { expect, it } from "vitest";
 import { Scenario } from "../../src/scenario/scenario.ts";
+import { type Backup, backUp } from "./back-up.ts";
 
 const NOTHING: Uint8Array = new Uint8Array();
 const HOUR_MS = 3_600_000;
-
-interface Backup {
-  readonly rows: readonly BackupRow[];
-  /** Nodes that could not be read, by the reason. */
-  readonly gaps: Record<NodeId, string>;
-  readonly incomplete: readonly number[];
-}
-
-/** Reads these partitions, or all, through one node, as `coterie backup` does. */
-async function backUp(
-  scenario: Scenario,
-  through: NodeId,
-  { first = 0, end = scenario.cluster.ring.record.partitions } = {},
-): Promise<Backup> {
-  const { clusterBackup } = scenario.machine(through).storageNode!.operators;
-  const rows: BackupRow[] = [];
-  const gaps: Record<NodeId, string> = {};
-  const incomplete = new Set<number>();
-  let next = { partition: first, from: NOTHING, have: NOTHING };
-  while (next.partition < end) {
-    const read = clusterBackup.read(create(ReadClusterBackupRequestSchema, { ...next, end }));
-    const page = await scenario.world.until(read, 60_000);
-    if (page.$typeName === "coterie.v1.Error") throw new Error(page.message);
-    rows.push(...page.rows);
-    for (const { node, reason } of page.gaps) gaps[node] = reason;
-    for (const each of page.incomplete) incomplete.add(each);
-    next = { partition: page.nextPartition, from: page.next, have: page.nextHave };
-  }
-  return { rows, gaps, incomplete: [...incomplete] };
-}
 
 function partitionOf(key: string): number {
   return partitionOfRow(rowKey("story", encodeUtf8(key)), 16);

@@ -76,7 +76,10 @@ interface FeedParts {
 }
 
 const PAGE_ENTRIES_MAX = 1_000;
-const WAIT_MS = 10_000;
+/** Each request asks all owners once, so a longer wait makes an idle consumer cheaper. */
+const WAIT_MS = 30_000;
+/** A consumer that cannot catch up waits for this share of the time that it has stood still. */
+const STALLED_SHARE = 0.25;
 /** After a request that has brought the consumer no further. */
 const PAUSE_MS = 250;
 
@@ -125,9 +128,13 @@ export class Feed {
     const { bucket, ready, sender } = this.#parts;
     const delivered = new Recent<string | undefined>();
     let caughtUp = false;
+    let stalledMs = 0;
     for (;;) {
       // A consumer that is behind hears at once that it has caught up. As a long poll, a full page is not hedged.
-      const asked = { cursor: cursorFromText(cursor), limit, waitMs: caughtUp ? WAIT_MS : 1 };
+      const waitMs = caughtUp
+        ? WAIT_MS
+        : Math.min(WAIT_MS, 1 + Math.floor(STALLED_SHARE * stalledMs));
+      const asked = { cursor: cursorFromText(cursor), limit, waitMs };
       const before = cursor;
       let changes: Change[] = [];
       try {
@@ -144,10 +151,12 @@ export class Feed {
         changes = answer.entries.filter(({ entry }) => !entry!.tooLarge).map(changeOf);
         cursor = cursorToText(answer.cursor);
         caughtUp = answer.caughtUp;
+        stalledMs = caughtUp || cursor !== before ? 0 : stalledMs + asked.waitMs + PAUSE_MS;
       } catch (error) {
         if (!(error instanceof CoterieError && error.retryable)) throw error;
         onRetry?.(error);
         caughtUp = false;
+        stalledMs = 0;
       }
       yield { entries: await newEntries(bucket, changes, delivered, decode), cursor, caughtUp };
       if (!caughtUp && cursor === before) await sender.pause(PAUSE_MS, limits.signal);

@@ -1,7 +1,7 @@
 // The proof `regions`: two regions of three real nodes, behind proxies that delay and cut the links between them.
-// tsx test/proof/regions.ts [--only latency|cut] [--cut-seconds 600]
+// tsx test/proof/regions.ts [--only latency|cut|compression] [--cut-seconds 600]
 import assert from "node:assert/strict";
-import { randomBytes } from "node:crypto";
+import { randomBytes, randomInt, randomUUID } from "node:crypto";
 import { setTimeout as sleep } from "node:timers/promises";
 import { parseArgs } from "node:util";
 import { connect } from "@coterie/client";
@@ -24,7 +24,11 @@ const { values: flags } = parseArgs({
 });
 const cutSeconds = Number(flags["cut-seconds"]);
 assert(cutSeconds > 0 && cutSeconds <= 3_600, "--cut-seconds takes a number above 0, up to 3600");
-assert([undefined, "latency", "cut"].includes(flags.only), "--only takes latency or cut");
+assert(
+  [undefined, "latency", "cut", "compression"].includes(flags.only),
+  "--only takes latency, cut or compression",
+);
+const runs = (part: string): boolean => (flags.only ?? part) === part;
 
 let started: RealCluster | undefined;
 const targets = (await freePorts(6)).map((port, i) => {
@@ -57,11 +61,12 @@ const eu = buckets[0]!;
 const small = randomBytes(100);
 try {
   for (const bucket of buckets) await bucket.put("first", small, { regions: "each" });
-  if (flags.only !== "cut") {
+  if (runs("latency")) {
     await latencies();
     await bytes();
   }
-  if (flags.only !== "latency") await cut();
+  if (runs("cut")) await cut();
+  if (runs("compression")) await compression();
 } finally {
   await Promise.all(stores.map((store) => store.close()));
   await cluster.stop();
@@ -126,6 +131,53 @@ async function bytes(): Promise<void> {
       `values of ${size} B: all traffic of the long links is ${ratio.toFixed(2)} times the bytes written`,
     );
   }
+}
+
+/** An order of about 1 KiB. Its ids and numbers are random, so only names and punctuation repeat. */
+function order(): Buffer {
+  const items = Array.from({ length: 10 }, () => ({
+    product: randomBytes(6).toString("hex"),
+    quantity: randomInt(1, 10),
+    priceCents: randomInt(100_000),
+    currency: "EUR",
+    isGift: randomInt(2) === 0,
+  }));
+  return Buffer.from(
+    JSON.stringify({ id: randomUUID(), customer: randomUUID(), placedAt: new Date(), items }),
+  );
+}
+
+async function compression(): Promise<void> {
+  network.setRoundTrip(ROUND_TRIP_MS);
+  const bytesOfPut = async (lanes: number): Promise<number> => {
+    const before = network.bytes;
+    await times(1_000, lanes, () => eu.put(randomUUID(), order()));
+    await sleep(1_000);
+    return Math.round((network.bytes - before) / 1_000);
+  };
+  const plain = new Map<number, number>();
+  for (const lanes of [1, 16]) plain.set(lanes, await bytesOfPut(lanes));
+  cluster.options = ["--compress-between-regions"];
+  await cluster.end(...ids);
+  await cluster.restart(...ids);
+  await cluster.settled({ recovered: true });
+  const rows: string[][] = [];
+  for (const [lanes, without] of plain) {
+    const bytes = await bytesOfPut(lanes);
+    rows.push([
+      `${lanes} in flight`,
+      `${without}`,
+      `${bytes}`,
+      (bytes / without).toFixed(2),
+      "0.5",
+    ]);
+  }
+  console.log(
+    textTable(
+      ["bytes on the long links for a put of JSON", "plain", "compressed", "ratio", "goal"],
+      rows,
+    ),
+  );
 }
 
 async function cut(): Promise<void> {

@@ -111,10 +111,10 @@ async function start(
       clock: systemClock,
       timers: systemTimers,
       random: systemRandom,
-      dialer: new GrpcDialer(
-        ReplicaService.method.exchange,
-        certificates && { credentials: certificates.credentials },
-      ),
+      dialer: new GrpcDialer(ReplicaService.method.exchange, {
+        ...(certificates && { credentials: certificates.credentials }),
+        compresses: config["compress-between-regions"] === true,
+      }),
       shards: data.shards,
       backUp: data.backUp,
       freeBytes: async () => (await diskSpaceOf(config.data)).freeBytes,

@@ -4,7 +4,15 @@ import { Backoff } from "./backoff.ts";
 import { type CallResult, CallTable } from "./call-table.ts";
 import { Circuit, type CircuitLimits, type CircuitState } from "./circuit.ts";
 import { LINK_LIMITS, type LinkLimits, TIMEOUT_MS_MAX } from "./limits.ts";
-import type { AnyCall, AnyReply, Channel, Dialer, RequestFrame, ResponseFrame } from "./ports.ts";
+import type {
+  AnyCall,
+  AnyReply,
+  Channel,
+  ChannelEvents,
+  Dialer,
+  RequestFrame,
+  ResponseFrame,
+} from "./ports.ts";
 import { Pulse } from "./pulse.ts";
 
 /**
@@ -39,9 +47,21 @@ export interface PeerLinkOptions<Hello, Call, Reply, Theirs = Hello> {
   readonly keyOf?: (call: Call) => Uint8Array | undefined;
   /** Whether a call waits for an event at the peer. It counts neither as in flight nor for the circuit. */
   readonly isLongPoll?: (call: Call) => boolean;
+  /**
+   * The time between heartbeats while the session is idle. Both ends must get the same from each other's hello. With 0,
+   * and by default, the session is never idle.
+   */
+  readonly idleHeartbeatMs?: (theirs: Theirs) => number;
+  /** Whether a call leaves an idle session idle, unless its reply is late. Every other call wakes the session. */
+  readonly isUpkeep?: (call: Call) => boolean;
+  /** See `Dialer.dial`. */
+  readonly isCostly?: () => boolean;
   /** Called when the state or its reason has changed. `reason` is a sentence. */
   readonly onState?: (state: LinkState, reason: string) => void;
-  /** Called for each frame that arrives, heartbeats included, with the monotonic time. Failure detectors need it. */
+  /**
+   * Called for each frame that arrives, heartbeats included, with the monotonic time. `silentMs` is still the silence
+   * that the frame ends. Failure detectors need it.
+   */
   readonly onArrival?: (monotonicMs: number) => void;
   /** Called when a reply arrives after its call was given up as `lost`. */
   readonly onLate?: (call: Call, reply: Reply) => void;
@@ -55,7 +75,10 @@ export interface PeerLinkOptions<Hello, Call, Reply, Theirs = Hello> {
    * wait until their deadline.
    */
   readonly failFast?: boolean;
-  /** If true, waiting calls end as `notSent` when an open session breaks, so that the caller can ask another peer. */
+  /**
+   * If true, waiting calls end as `notSent` when an open session breaks, so that the caller can ask another peer. For
+   * the same reason, calls wait after an idle time until the peer has shown that it is still there.
+   */
   readonly failOver?: boolean;
   /** Asked after `check` has refused a session. If true, the calls that wait for one end as not sent. */
   readonly isRefusalFinal?: () => boolean;
@@ -69,6 +92,8 @@ export interface PeerLinkOptions<Hello, Call, Reply, Theirs = Hello> {
 
 /** The highest number of full frames that are given to the transport before the first of them is written. */
 const FRAMES_A_TURN = 4;
+/** A session stays awake for this long after a call. */
+const AWAKE_MS = 5_000;
 
 /**
  * The side of a session that connects. It connects to one address, and again with backoff when an attempt fails or gets
@@ -97,6 +122,9 @@ export class PeerLink<Hello, Call extends AnyCall, Reply extends AnyReply, Their
   #unwritten = 0;
   #flushing = false;
   #pulse: Pulse;
+  #awakeUntilMs = Number.NEGATIVE_INFINITY;
+  /** The session was idle, and no frame has arrived since. */
+  #isWaking = false;
   /** While `connecting`: when the attempt times out. While `down`: when the next one begins. */
   #attemptMs = 0;
   #connectTimeoutMs = 0;
@@ -122,7 +150,7 @@ export class PeerLink<Hello, Call extends AnyCall, Reply extends AnyReply, Their
     });
     this.#backoff = new Backoff(options.random, limits.backoffMs, limits.backoffMaxMs);
     this.#alarm = new Alarm(options.clock, options.timers, this.#onAlarm);
-    this.#pulse = new Pulse(0, limits.heartbeatMs, limits.silenceMs);
+    this.#pulse = new Pulse(0, limits);
   }
 
   get address(): string {
@@ -148,6 +176,11 @@ export class PeerLink<Hello, Call extends AnyCall, Reply extends AnyReply, Their
     return this.#calls.queued;
   }
 
+  /** For how long the link has expected a frame in vain. An idle session expects only replies. */
+  get silentMs(): number {
+    return this.#pulse.silentMs(this.#options.clock.monotonicMs());
+  }
+
   /** The state of the circuit. `closed` if the link has none. */
   get circuit(): CircuitState {
     return this.#circuit?.state ?? "closed";
@@ -167,6 +200,15 @@ export class PeerLink<Hello, Call extends AnyCall, Reply extends AnyReply, Their
     if (this.#state === "idle" || this.#state === "down") this.#dial();
   }
 
+  /** Keeps the session awake as a call does. So if the peer is gone, the link is down after `silenceMs`. */
+  wake(monotonicMs: number): void {
+    this.#awakeUntilMs = Math.max(this.#awakeUntilMs, monotonicMs + AWAKE_MS);
+    if (!this.#pulse.isIdle) return;
+    this.#pulse.wake(monotonicMs);
+    this.#isWaking = true;
+    this.#arm();
+  }
+
   /**
    * Sends one call and returns its result. Never rejects. The call may wait for the connection until its deadline. The
    * link sends a copy, so the same object may be given to several links. Its body must not change before the result is
@@ -184,14 +226,19 @@ export class PeerLink<Hello, Call extends AnyCall, Reply extends AnyReply, Their
     const { failFast = false } = this.#options;
     if (this.#state === "idle" || (failFast && this.#state === "down")) this.#dial();
     const monotonicMs = this.#options.clock.monotonicMs();
+    const isLongPoll = this.#options.isLongPoll?.(call);
     // A long poll cannot be the trial call of a circuit.
-    const isRefused = this.#options.isLongPoll?.(call)
+    const isRefused = isLongPoll
       ? this.refusesCalls
       : !urgent && this.#circuit?.tryCall(monotonicMs) === false;
     if (isRefused) {
       return Promise.resolve({ type: "notSent", reason: this.#whyRefused() });
     }
     const leftMs = Math.min(timeoutMs, TIMEOUT_MS_MAX);
+    if (!this.#options.isUpkeep?.(call)) {
+      this.wake(monotonicMs);
+      if (isLongPoll) this.#awakeUntilMs = Math.max(this.#awakeUntilMs, monotonicMs + leftMs);
+    }
     const result = this.#calls.add(call, leftMs, monotonicMs, urgent);
     this.#alarm.by(this.#calls.dueMs);
     this.#flushAtEndOfTurn();
@@ -222,19 +269,20 @@ export class PeerLink<Hello, Call extends AnyCall, Reply extends AnyReply, Their
   }
 
   #dial(): void {
-    const { clock, dialer, hello, handshakeMs } = this.#options;
+    const { clock, dialer, hello, handshakeMs, isCostly } = this.#options;
     const session = ++this.#session;
     this.#unwritten = 1;
     this.#connectTimeoutMs = this.#limits.connectTimeoutMs + (handshakeMs?.() ?? 0);
     this.#attemptMs = clock.monotonicMs() + this.#connectTimeoutMs;
-    const channel = dialer.dial(this.#address, {
+    const events: ChannelEvents<ResponseFrame<Theirs, Reply>> = {
       frame: (frame) => {
         if (session === this.#session) this.#receive(frame);
       },
       closed: (reason) => {
         if (session === this.#session) this.#fail(reason);
       },
-    });
+    };
+    const channel = dialer.dial(this.#address, events, isCostly);
     this.#channel = channel;
     this.#written = () => {
       if (session !== this.#session || --this.#unwritten > 0) return;
@@ -265,16 +313,18 @@ export class PeerLink<Hello, Call extends AnyCall, Reply extends AnyReply, Their
         if (this.#options.isRefusalFinal?.()) this.#calls.refuseAll(refused);
         return;
       }
-      this.#pulse = new Pulse(monotonicMs, this.#limits.heartbeatMs, this.#limits.silenceMs);
+      const idleMs = this.#options.idleHeartbeatMs?.(frame.hello!);
+      this.#pulse = new Pulse(monotonicMs, this.#limits, idleMs);
       this.#upMs = monotonicMs;
       this.#circuit?.connected();
       this.#fault = undefined;
       this.#enter("up", `connected to ${this.#address}`);
-    } else {
-      this.#pulse.heard(monotonicMs);
     }
     this.#options.onArrival?.(monotonicMs);
+    this.#pulse.heard(monotonicMs);
+    this.#isWaking = false;
     for (const reply of frame.responses) this.#calls.settle(reply, monotonicMs);
+    this.#pulse.awaitReply(this.inFlight > 0, monotonicMs);
     this.#flushAtEndOfTurn();
     this.#arm();
   }
@@ -294,10 +344,11 @@ export class PeerLink<Hello, Call extends AnyCall, Reply extends AnyReply, Their
   #flush(): void {
     if (this.#unwritten > 0 || this.#state !== "up" || this.#calls.queued === 0) return;
     const monotonicMs = this.#options.clock.monotonicMs();
-    if (this.#pulse.mayBeGivenUp(monotonicMs)) {
+    const awaitsPeer = this.#isWaking && this.#options.failOver;
+    if (awaitsPeer || this.#pulse.mayBeGivenUp(monotonicMs)) {
       // Calls on a session that the peer has closed would be in doubt. They wait, and a heartbeat goes first.
       if (monotonicMs >= this.#pulse.beatDueMs) this.#send([], monotonicMs);
-      this.#alarm.by(this.#pulse.trustedAtMs);
+      if (!awaitsPeer) this.#alarm.by(this.#pulse.trustedAtMs);
       return;
     }
     // A busy process has long turns. With only one frame in each turn, the link would send too little.
@@ -317,10 +368,13 @@ export class PeerLink<Hello, Call extends AnyCall, Reply extends AnyReply, Their
    * fails.
    */
   #send(requests: Call[], monotonicMs: number): void {
+    const frame = this.#pulse.isIdle ? { requests, idle: true } : { requests };
     this.#unwritten++;
     try {
-      this.#channel?.send({ requests }, this.#written);
+      this.#channel?.send(frame, this.#written);
       this.#pulse.sent(monotonicMs);
+      this.#pulse.awaitReply(this.inFlight > 0, monotonicMs);
+      this.#alarm.by(this.#pulse.wakeAtMs);
     } catch (error) {
       this.#unwritten--;
       const [only, second] = requests;
@@ -347,6 +401,7 @@ export class PeerLink<Hello, Call extends AnyCall, Reply extends AnyReply, Their
     }
     this.#calls.expire(monotonicMs);
     this.#circuit?.tick(monotonicMs);
+    if (monotonicMs >= this.#pulse.wakeAtMs) this.wake(monotonicMs);
     if (this.#state === "down" && monotonicMs >= this.#attemptMs) {
       this.#dial();
     } else if (this.#state === "connecting" && monotonicMs >= this.#attemptMs) {
@@ -358,6 +413,8 @@ export class PeerLink<Hello, Call extends AnyCall, Reply extends AnyReply, Their
       this.#unwritten === 0 &&
       monotonicMs >= this.#pulse.beatDueMs
     ) {
+      const isBusy = this.#isWaking || this.inFlight + this.queued > 0;
+      if (!isBusy && monotonicMs >= this.#awakeUntilMs) this.#pulse.rest(monotonicMs);
       this.#send([], monotonicMs);
     }
     this.#flushAtEndOfTurn();
@@ -370,7 +427,7 @@ export class PeerLink<Hello, Call extends AnyCall, Reply extends AnyReply, Their
     this.#alarm.by(this.#calls.dueMs);
     if (this.#circuit !== undefined) this.#alarm.by(this.#circuit.dueMs);
     if (this.#state === "up") {
-      this.#alarm.by(this.#pulse.silentAtMs);
+      this.#alarm.by(Math.min(this.#pulse.silentAtMs, this.#pulse.wakeAtMs));
       // While another frame is being written, a heartbeat is useless. `#written` sets the timer again.
       if (this.#unwritten === 0) this.#alarm.by(this.#pulse.beatDueMs);
     } else if (this.#state !== "idle") {
@@ -397,6 +454,8 @@ export class PeerLink<Hello, Call extends AnyCall, Reply extends AnyReply, Their
 
   #drop(reason: string): void {
     this.#session++;
+    // Without a session, all silence counts.
+    this.#pulse.wake(this.#options.clock.monotonicMs());
     this.#channel?.close(reason);
     this.#channel = undefined;
     this.#calls.lose(reason);

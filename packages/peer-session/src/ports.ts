@@ -6,6 +6,8 @@ import type { Identity } from "@coterie/core";
 export interface RequestFrame<Hello, Call> {
   hello?: Hello | undefined;
   requests: Call[];
+  /** The session is idle until a frame comes without this. Only if the hellos have agreed on a pace for that. */
+  idle?: boolean | undefined;
 }
 
 /**
@@ -68,9 +70,9 @@ export interface ChannelEvents<In> {
 export interface Dialer<Out, In> {
   /**
    * Opens a new channel that shares nothing with earlier ones, because an earlier connection may be dead or stuck.
-   * Never throws. Errors arrive as `closed`.
+   * Never throws. Errors arrive as `closed`. While `isCostly` returns true, the transport may compress frames.
    */
-  dial(address: string, events: ChannelEvents<In>): Channel<Out>;
+  dial(address: string, events: ChannelEvents<In>, isCostly?: () => boolean): Channel<Out>;
 }
 
 /** Gets each incoming session of a transport. `SessionServer` is one. */

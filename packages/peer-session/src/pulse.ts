@@ -1,4 +1,6 @@
-import { SERVER_LIMITS } from "./limits.ts";
+import { SERVER_LIMITS, type ServerLimits } from "./limits.ts";
+
+type PulseLimits = Pick<ServerLimits, "heartbeatMs" | "silenceMs">;
 
 /** An end that has sent nothing for this long may be given up before its next frame arrives. */
 const GIVEN_UP_MS = SERVER_LIMITS.silenceMs - SERVER_LIMITS.heartbeatMs;
@@ -8,29 +10,78 @@ const CLOSE_NOTICE_MS = 250;
 /**
  * Notes when one end last sent and last received a frame. Says when a heartbeat is due, and when the other end counts
  * as silent.
+ *
+ * A session is *awake* or *idle*. The end that connects decides, and says it in each frame. While the session is idle,
+ * both ends send heartbeats at the slow pace that their hellos have agreed on. Without such a pace it is always awake.
  */
 export class Pulse {
   readonly #heartbeatMs: number;
   readonly #silenceMs: number;
-  #sentMs: number;
+  /** The time between two heartbeats of an idle session. 0: the other end knows no idle sessions. */
+  readonly #idleMs: number;
+  #isIdle = false;
+  #awaitsReply = false;
+  #beatDueMs = 0;
+  /** From when on the other end may give this one up, unless a frame is sent before. */
+  #givenUpAtMs = Number.POSITIVE_INFINITY;
+  /** When the last frame arrived, or when this end began to expect one. */
   #heardMs: number;
   #trustedAtMs = Number.NEGATIVE_INFINITY;
 
-  constructor(monotonicMs: number, heartbeatMs: number, silenceMs: number) {
+  constructor(monotonicMs: number, { heartbeatMs, silenceMs }: PulseLimits, idleMs = 0) {
     this.#heartbeatMs = heartbeatMs;
     this.#silenceMs = silenceMs;
-    this.#sentMs = monotonicMs;
+    this.#idleMs = idleMs > heartbeatMs ? idleMs : 0;
     this.#heardMs = monotonicMs;
+    this.sent(monotonicMs);
+  }
+
+  get isIdle(): boolean {
+    return this.#isIdle;
+  }
+
+  /** Makes the session idle, unless a heartbeat of the other end is missing. That silence must be followed up. */
+  rest(monotonicMs: number): void {
+    if (this.#isIdle || this.#idleMs === 0) return;
+    if (this.silentMs(monotonicMs) > 2 * this.#heartbeatMs) return;
+    this.#isIdle = true;
+    this.#beatDueMs += this.#idleMs - this.#heartbeatMs;
+  }
+
+  /** Ends the idle time. A heartbeat is then due at once, because the other end must learn of it, or waits for one. */
+  wake(monotonicMs: number): void {
+    if (!this.#isIdle) return;
+    if (!this.#awaitsReply) this.#heardMs = monotonicMs;
+    this.#isIdle = false;
+    this.#beatDueMs = monotonicMs;
+  }
+
+  /** While a reply is awaited, silence counts in an idle session too. */
+  awaitReply(isAwaited: boolean, monotonicMs: number): void {
+    if (isAwaited && !this.#expectsFrames) this.#heardMs = monotonicMs;
+    this.#awaitsReply = isAwaited;
+  }
+
+  /** When to wake the session because a reply is late. Heartbeats then tell a slow peer from one that is gone. */
+  get wakeAtMs(): number {
+    const isAwaited = this.#isIdle && this.#awaitsReply;
+    return isAwaited ? this.#heardMs + this.#silenceMs / 8 : Number.POSITIVE_INFINITY;
+  }
+
+  get #expectsFrames(): boolean {
+    return !this.#isIdle || this.#awaitsReply;
   }
 
   sent(monotonicMs: number): void {
-    if (this.#wasSilent(monotonicMs)) this.#trustedAtMs = monotonicMs + CLOSE_NOTICE_MS;
-    this.#sentMs = monotonicMs;
+    if (monotonicMs >= this.#givenUpAtMs) this.#trustedAtMs = monotonicMs + CLOSE_NOTICE_MS;
+    const idleMs = this.#isIdle ? this.#idleMs : 0;
+    this.#beatDueMs = monotonicMs + Math.max(idleMs, this.#heartbeatMs);
+    this.#givenUpAtMs = monotonicMs + idleMs + Math.max(GIVEN_UP_MS, 2 * this.#heartbeatMs);
   }
 
   /** Whether this end was silent for so long that the other one may have closed the session, unnoticed so far. */
   mayBeGivenUp(monotonicMs: number): boolean {
-    return monotonicMs < this.#trustedAtMs || this.#wasSilent(monotonicMs);
+    return monotonicMs < this.#trustedAtMs || monotonicMs >= this.#givenUpAtMs;
   }
 
   /** When `mayBeGivenUp` ends, after a frame has ended the silence. */
@@ -38,8 +89,9 @@ export class Pulse {
     return this.#trustedAtMs;
   }
 
-  #wasSilent(monotonicMs: number): boolean {
-    return monotonicMs - this.#sentMs >= Math.max(GIVEN_UP_MS, 2 * this.#heartbeatMs);
+  /** For how long this end has expected a frame in vain. */
+  silentMs(monotonicMs: number): number {
+    return this.#expectsFrames ? monotonicMs - this.#heardMs : 0;
   }
 
   heard(monotonicMs: number): void {
@@ -48,12 +100,12 @@ export class Pulse {
 
   /** When an empty frame is due, unless another frame is sent before. */
   get beatDueMs(): number {
-    return this.#sentMs + this.#heartbeatMs;
+    return this.#beatDueMs;
   }
 
   /** When the other end counts as gone, unless a frame arrives before. */
   get silentAtMs(): number {
-    return this.#heardMs + this.#silenceMs;
+    return this.#heardMs + this.#silenceMs + (this.#expectsFrames ? 0 : this.#idleMs);
   }
 
   /**
@@ -61,7 +113,7 @@ export class Pulse {
    * may have arrived unread, so it gets at least two more heartbeats of time.
    */
   forgive(monotonicMs: number): void {
-    const heardMs = monotonicMs - this.#silenceMs + 2 * this.#heartbeatMs;
-    this.#heardMs = Math.max(this.#heardMs, Math.min(monotonicMs, heardMs));
+    const missingMs = Math.max(0, monotonicMs + 2 * this.#heartbeatMs - this.silentAtMs);
+    this.#heardMs = Math.min(monotonicMs, this.#heardMs + missingMs);
   }
 }

@@ -70,6 +70,8 @@ export interface SessionServerOptions<Hello, Call, Reply, Theirs = Hello> {
   readonly weighReply?: (reply: Reply) => number;
   /** Whether a call waits for an event. Until its reply, `inFlightMax` ignores it: the handler must limit these. */
   readonly isLongPoll?: (call: Call) => boolean;
+  /** See `PeerLinkOptions.idleHeartbeatMs`. */
+  readonly idleHeartbeatMs?: (theirs: Theirs) => number;
   readonly onOpen?: (session: Session<Theirs>) => void;
   readonly onClose?: (session: Session<Theirs>, reason: string) => void;
   /** Called for each frame of an accepted session, the hello included, with the monotonic time. */
@@ -168,7 +170,7 @@ class ServerSession<Hello, Call extends AnyCall, Reply extends AnyReply, Theirs>
   readonly #channel: Channel<ResponseFrame<Hello, Reply>>;
   readonly #onEnd: (session: ServerSession<Hello, Call, Reply, Theirs>) => void;
   readonly #alarm: Alarm;
-  readonly #pulse: Pulse;
+  #pulse: Pulse;
   readonly #answers = new Fifo<Answer<Call, Reply>>();
   readonly #largeAnswers = new Fifo<Answer<Call, Reply>>();
   #helloByMs: number;
@@ -178,6 +180,7 @@ class ServerSession<Hello, Call extends AnyCall, Reply extends AnyReply, Theirs>
   #unwritten = 0;
   #flushing = false;
   #paused = false;
+  #isToldIdle = false;
   #closed = false;
   /** Set when the session ends as soon as nothing is in flight. */
   #endReason: string | undefined;
@@ -201,7 +204,7 @@ class ServerSession<Hello, Call extends AnyCall, Reply extends AnyReply, Theirs>
     this.#channel = channel;
     this.#onEnd = onEnd;
     this.#alarm = new Alarm(options.clock, options.timers, this.#onAlarm);
-    this.#pulse = new Pulse(monotonicMs, limits.heartbeatMs, limits.silenceMs);
+    this.#pulse = new Pulse(monotonicMs, limits);
     this.#helloByMs = monotonicMs + limits.helloTimeoutMs;
     this.#arm();
   }
@@ -234,8 +237,12 @@ class ServerSession<Hello, Call extends AnyCall, Reply extends AnyReply, Theirs>
         this.close("its first frame carries no hello");
         return;
       }
+      const idleMs = this.#options.idleHeartbeatMs?.(frame.hello);
+      this.#pulse = new Pulse(monotonicMs, this.#limits, idleMs);
       if (!this.#greet(frame.hello)) return;
     }
+    this.#isToldIdle = frame.idle === true;
+    this.#setPace();
     this.#options.onArrival?.(this, monotonicMs);
     for (const call of frame.requests) {
       if (this.#closed) return;
@@ -421,12 +428,24 @@ class ServerSession<Hello, Call extends AnyCall, Reply extends AnyReply, Theirs>
       if (inFlight < inFlightMax && this.#heldBytes < heldBytesMax) return;
       this.#paused = true;
       this.#channel.pause();
+      this.#setPace();
     } else if (inFlight * 2 <= inFlightMax && this.#heldBytes * 2 <= heldBytesMax) {
       this.#paused = false;
       this.#pulse.heard(this.#options.clock.monotonicMs());
       this.#channel.resume();
+      this.#setPace();
       this.#arm();
     }
+  }
+
+  /** A paused session stays awake, because it would not read the frame that wakes it. */
+  #setPace(): void {
+    const isIdle = this.#isToldIdle && !this.#paused;
+    if (isIdle === this.#pulse.isIdle) return;
+    const monotonicMs = this.#options.clock.monotonicMs();
+    if (isIdle) this.#pulse.rest(monotonicMs);
+    else this.#pulse.wake(monotonicMs);
+    this.#arm();
   }
 
   #closeWhenDone(): void {

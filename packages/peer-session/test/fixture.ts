@@ -3,7 +3,7 @@ import { VirtualTime } from "@coterie/core/testing";
 import type { CallResult } from "../src/call-table.ts";
 import type { CircuitLimits } from "../src/circuit.ts";
 import type { LinkLimits, ServerLimits } from "../src/limits.ts";
-import { PeerLink } from "../src/peer-link.ts";
+import { PeerLink, type PeerLinkOptions } from "../src/peer-link.ts";
 import { SessionServer, type SessionServerOptions } from "../src/session-server.ts";
 import { copyMessage } from "../src/testing/copy-message.ts";
 import { MemoryNetwork } from "../src/testing/memory-network.ts";
@@ -48,6 +48,7 @@ export class Fixture {
   constructor(
     options: {
       seed?: number;
+      link?: Partial<PeerLinkOptions<Hello, Call, Reply>>;
       limits?: Partial<LinkLimits>;
       circuit?: Partial<CircuitLimits>;
       timers?: (time: VirtualTime) => Timers;
@@ -89,6 +90,7 @@ export class Fixture {
       ...(options.limits ? { limits: options.limits } : {}),
       ...(options.circuit ? { circuit: options.circuit } : {}),
       onCircuit: (state) => this.circuit.push(state),
+      ...options.link,
     });
   }
 

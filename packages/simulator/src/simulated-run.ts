@@ -1,5 +1,6 @@
 import { below, pick, SeededRandom } from "@coterie/core";
 import type { Bucket } from "@coterie/quorum";
+import { IDLE_HEARTBEAT_MS } from "@coterie/wire/internal";
 import { AmbushScene } from "./ambushes/ambush-scene.ts";
 import { drawAmbush, faultsBeside, playAmbush } from "./ambushes/draw-ambush.ts";
 import { excuse } from "./checkers/excuses.ts";
@@ -324,7 +325,13 @@ export class SimulatedRun {
     const unwritable = await writeEverywhere(world, cluster, this.#clientOptions);
     for (const each of this.#clients) each.close();
     const checksLeftovers = seed % PARTING_SHARE === 1;
-    if (checksLeftovers) await world.run(PARTING_MS);
+    if (checksLeftovers) {
+      await world.run(PARTING_MS);
+      // A session that was idle when its other end vanished lasts until its next heartbeat is missing.
+      const left = underWay(cluster.nodes);
+      if (left.length > 0 && left.every((sentence) => sentence.includes("session of")))
+        await world.run(IDLE_HEARTBEAT_MS);
+    }
     for (const { kind, receipts } of [...history.writes, ...history.reads]) {
       for (const receipt of receipts) this.#reach(stateOfReceipt(kind, receipt));
     }

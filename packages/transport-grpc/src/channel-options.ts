@@ -29,7 +29,7 @@ export const clientOptions: ChannelOptions = {
   // Clients reach their cluster directly, also if the environment names a proxy.
   "grpc.enable_http_proxy": 0,
   "grpc.service_config_disable_resolution": 1,
-  // A connection that no longer answers is closed after 30 s. Sessions notice it sooner, by their heartbeats.
+  // A connection that no longer answers is closed after 30 s.
   "grpc.keepalive_time_ms": 20_000,
   "grpc.keepalive_timeout_ms": 10_000,
 };
@@ -37,6 +37,8 @@ export const clientOptions: ChannelOptions = {
 /** Options of a client that carries one session. */
 export const sessionOptions: ChannelOptions = {
   ...clientOptions,
+  // A session has its own heartbeats.
+  "grpc.keepalive_time_ms": -1,
   // grpc-js shares connections between clients of one address. So a new dial could get a stuck connection back.
   "grpc.use_local_subchannel_pool": 1,
   // What fits into the buffer for retries counts as written at once, even without retries. For a peer that does not
@@ -48,7 +50,8 @@ export const sessionOptions: ChannelOptions = {
 
 export const serverOptions: ChannelOptions = {
   ...common,
-  "grpc.keepalive_time_ms": 30_000,
+  // Finds dead connections that carry no session. Idle sessions pay for these pings too, so they are rare.
+  "grpc.keepalive_time_ms": 120_000,
   "grpc.keepalive_timeout_ms": 10_000,
   // This also ends connections that never send anything.
   "grpc.max_connection_idle_ms": 300_000,

@@ -5,6 +5,7 @@ import {
   Client,
   type ClientDuplexStream,
   credentials as Credentials,
+  compressionAlgorithms,
   type StatusObject,
 } from "@grpc/grpc-js";
 import { sessionOptions } from "./channel-options.ts";
@@ -16,7 +17,11 @@ import { TetheredCredentials } from "./tethered-credentials.ts";
 export interface GrpcDialerOptions {
   /** Default: without encryption. */
   readonly credentials?: ChannelCredentials;
+  /** Compresses what is sent on costly links (see `Dialer.dial`). grpc-js cannot compress replies. Default: false. */
+  readonly compresses?: boolean;
 }
+
+const GZIP = { "grpc.default_compression_algorithm": compressionAlgorithms.gzip };
 
 /**
  * Dials sessions over one bidirectional method, such as `ReplicaService.method.exchange`. Each dial has its own client
@@ -30,35 +35,46 @@ export class GrpcDialer<I extends DescMessage, O extends DescMessage>
   readonly #serialize: (frame: Plain<MessageShape<I>>) => Buffer;
   readonly #deserialize: (bytes: Buffer) => MessageShape<O>;
   readonly #credentials: ChannelCredentials;
+  readonly #compresses: boolean;
 
   constructor(method: DescMethodBiDiStreaming<I, O>, options: GrpcDialerOptions = {}) {
     this.#path = `/${method.parent.typeName}/${method.name}`;
     this.#serialize = frameSerializer(method.input);
     this.#deserialize = deserializer(method.output);
     this.#credentials = options.credentials ?? Credentials.createInsecure();
+    this.#compresses = options.compresses ?? false;
   }
 
-  dial(address: string, events: ChannelEvents<MessageShape<O>>): Channel<Plain<MessageShape<I>>> {
+  dial(
+    address: string,
+    events: ChannelEvents<MessageShape<O>>,
+    isCostly?: () => boolean,
+  ): Channel<Plain<MessageShape<I>>> {
     try {
-      return this.#open(address, events);
+      return this.#open(address, events, this.#compresses ? isCostly : undefined);
     } catch (error) {
       return failed(`cannot dial "${address}": ${(error as Error).message}`, events);
     }
   }
 
-  #open(address: string, events: ChannelEvents<MessageShape<O>>): Channel<Plain<MessageShape<I>>> {
+  #open(
+    address: string,
+    events: ChannelEvents<MessageShape<O>>,
+    isCostly?: () => boolean,
+  ): Channel<Plain<MessageShape<I>>> {
     const tether = new TetheredCredentials(this.#credentials, { readsAhead: true });
-    const client = new Client(address, tether, sessionOptions);
+    const client = new Client(address, tether, { ...sessionOptions, ...(isCostly && GZIP) });
     const stream: ClientDuplexStream<Buffer, MessageShape<O>> = client.makeBidiStreamRequest(
       this.#path,
       asItIs,
       this.#deserialize,
     );
-    const channel = new StreamChannel<Plain<MessageShape<I>>>(stream, this.#serialize, () => {
+    const end = (): void => {
       stream.cancel();
       client.close();
       tether.cut();
-    });
+    };
+    const channel = new StreamChannel(stream, this.#serialize, end, isCostly);
     stream.on("data", (frame: MessageShape<O>) => {
       if (channel.isOpen) events.frame(frame);
     });

@@ -6,9 +6,14 @@ import { asDetails } from "./error-status.ts";
 import { type AuthContext, identityOf } from "./tls/certificate-identity.ts";
 import type { OpenConnections } from "./tls/open-connections.ts";
 
+/** A smaller frame gains too little from compression. */
+const COMPRESSED_BYTES_MIN = 256;
+/** gRPC's flag for a message that is not compressed. grpc-js takes flags in place of an encoding. */
+const NO_COMPRESS = "2";
+
 /** What both ends of a grpc-js stream have. */
 interface FrameStream {
-  write(frame: Buffer, written: () => void): unknown;
+  write(frame: Buffer, flags: string, written: () => void): unknown;
   pause(): unknown;
   resume(): unknown;
   _read(size: number): void;
@@ -23,16 +28,24 @@ export class StreamChannel<Out> implements Channel<Out> {
   readonly #stream: FrameStream;
   readonly #encode: (frame: Out) => Buffer;
   readonly #end: (reason: string) => void;
+  /** Asked for each frame, because a session is often older than the ring that names its regions. */
+  readonly #compresses: (() => boolean) | undefined;
   #isOpen = true;
   #isPaused = false;
   /** What the stream asked for while it was paused. */
   #owesRead: number | undefined;
 
   /** Frames are encoded here. If grpc-js did it, a frame that cannot be encoded would end the stream. */
-  constructor(stream: FrameStream, encode: (frame: Out) => Buffer, end: (reason: string) => void) {
+  constructor(
+    stream: FrameStream,
+    encode: (frame: Out) => Buffer,
+    end: (reason: string) => void,
+    compresses?: () => boolean,
+  ) {
     this.#stream = stream;
     this.#encode = encode;
     this.#end = end;
+    this.#compresses = compresses;
     // Node reads ahead into a paused object stream until that has 16 frames, which may be large. So a paused channel
     // does not pass on the request to read.
     const read = stream._read.bind(stream);
@@ -53,7 +66,9 @@ export class StreamChannel<Out> implements Channel<Out> {
 
   send(frame: Out, written: () => void): void {
     if (!this.#isOpen) return;
-    this.#stream.write(this.#encode(frame), () => {
+    const bytes = this.#encode(frame);
+    const compresses = bytes.length >= COMPRESSED_BYTES_MIN && this.#compresses?.();
+    this.#stream.write(compresses ? joined(bytes) : bytes, compresses ? "0" : NO_COMPRESS, () => {
       if (this.#isOpen) written();
     });
   }
@@ -76,6 +91,13 @@ export class StreamChannel<Out> implements Channel<Out> {
     this.#isOpen = false;
     this.#end(reason);
   }
+}
+
+/** An encoded frame is in pieces, and zlib needs it whole. */
+function joined(frame: Buffer): Buffer {
+  const whole = Buffer.allocUnsafe(frame.length);
+  frame.copy(whole, 0);
+  return whole;
 }
 
 /** Passes a stream that a client has opened to the listener. */

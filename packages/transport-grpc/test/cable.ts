@@ -30,6 +30,11 @@ export class Cable {
     return this.#pairs.size;
   }
 
+  /** What clients have sent on the open connections. */
+  get sentBytes(): number {
+    return [...this.#pairs].reduce((sum, { near }) => sum + near.bytesRead, 0);
+  }
+
   /** Present connections carry nothing more in either direction, and nobody is told. */
   hang(): void {
     for (const { near, far } of this.#pairs) {

@@ -50,3 +50,11 @@ function rangeOf({ protocolVersion: lowest, highestProtocol }: ProtocolsInHello)
 function inWords({ lowest, highest }: ProtocolRange): string {
   return lowest === highest ? `${lowest}` : `${lowest} to ${highest}`;
 }
+
+/** The pace of idle sessions that this build offers. Many proxies close a connection that is silent for a minute. */
+export const IDLE_HEARTBEAT_MS = 55_000;
+
+/** The pace of an idle session with the sender of this hello. 0 for releases up to 0.3.0, which have none. */
+export function commonIdlePace(theirs: { readonly idleHeartbeatMs?: number | undefined }): number {
+  return Math.min(theirs.idleHeartbeatMs ?? 0, IDLE_HEARTBEAT_MS);
+}

@@ -140,6 +140,12 @@ export const nodeSettingsSchema = z.object({
     .describe(
       "default number of copies of each key in new buckets. A bucket keeps its number for ever. Use 1 only to try out a single node: a lost disk then loses data",
     ),
+  "compress-between-regions": z
+    .boolean()
+    .optional()
+    .describe(
+      "compress the writes that this node sends to other regions, with gzip. Saves traffic if values are text or JSON, and costs CPU at both ends (default: off)",
+    ),
   "tls-cert": z
     .string()
     .min(1, "is empty")

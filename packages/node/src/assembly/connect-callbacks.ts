@@ -15,7 +15,7 @@ export function connectCallbacks(
   peerService: PeerService,
   onRemoved: (notice: RemovalNotice) => void,
 ): void {
-  const { peers, installedRing, ringGossip, cluster, processes, greeting } = core;
+  const { peers, installedRing, ringGossip, cluster, greeting } = core;
   peers.hooks = {
     hello: () => cluster.hello(),
     check: (id, theirs, identity) => greeting.check(theirs, identity, id),
@@ -30,7 +30,6 @@ export function connectCallbacks(
       id === core.self ? peerService.answerSelf(body, timeoutMs) : undefined,
     boundaryTo: boundariesOf(cluster),
     isSpread: (bucket) => linearizableBuckets.get(bucket)?.home === ALL_REGIONS,
-    onArrival: (id) => processes.heard(id),
   };
   installedRing.onState = (state) => {
     if (state.value.record.removed.includes(cluster.self)) {

@@ -8,6 +8,7 @@ import {
   NodeHelloSchema,
   protocolsInHello,
 } from "@coterie/wire";
+import { IDLE_HEARTBEAT_MS } from "@coterie/wire/internal";
 import type { Lives } from "../storage/lives.ts";
 import type { JoinedCluster, NodeBirth } from "../storage/node-birth.ts";
 import { VERSION } from "../version.ts";
@@ -104,6 +105,7 @@ export class Cluster {
     return create(NodeHelloSchema, {
       featureLevel: this.#parts.featureLevel,
       ...protocolsInHello(),
+      idleHeartbeatMs: IDLE_HEARTBEAT_MS,
       version: VERSION,
       clusterId: this.clusterId,
       partitions: this.partitions,

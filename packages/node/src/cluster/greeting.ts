@@ -43,7 +43,7 @@ export class Greeting {
     }
     const fault = refused?.message ?? impostor ?? helloCheck.whyRefused(theirs, meant);
     if (fault === undefined) {
-      helloCheck.remember(theirs, meant);
+      helloCheck.remember(theirs);
       lives.outbid(knownLife);
       lives.follow(endedLives);
     } else onEvent({ type: "peerRefused", id, reason: fault });

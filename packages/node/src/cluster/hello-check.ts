@@ -1,4 +1,4 @@
-import { bytesEqual, type Clock, type NodeId } from "@coterie/core";
+import { bytesEqual, type NodeId } from "@coterie/core";
 import { commonProtocol, type NodeHello, whyNoCommonProtocol } from "@coterie/wire";
 import type { Lives } from "../storage/lives.ts";
 import type { Cluster } from "./cluster.ts";
@@ -14,8 +14,7 @@ export interface HelloCheckParts {
   readonly cluster: Cluster;
   readonly processes: KnownProcesses;
   readonly lives: Lives;
-  readonly peers: Pick<Peers, "isUp">;
-  readonly clock: Clock;
+  readonly peers: Pick<Peers, "hearsFrom">;
 }
 
 /** Checks by its hello whether another node belongs to this cluster, and is the only process with its id. */
@@ -63,9 +62,8 @@ export class HelloCheck {
    * late, and come from a disk that was lost since. So if the sender has not heard of the process that this node knows,
    * it must first show that it runs: see `confirm`.
    */
-  remember(theirs: NodeHello, meant?: NodeId): void {
+  remember(theirs: NodeHello): void {
     const { processes, lives } = this.#parts;
-    if (meant !== undefined) processes.answered(meant, theirs.startId);
     // A node that only asks whether it would be admitted is not remembered.
     if (theirs.asks) return;
     const mayBeLate = processes.of(theirs.nodeId) !== undefined && lives.isUnrelated(theirs);
@@ -119,15 +117,14 @@ export class HelloCheck {
 
   /** Two processes run under one id. The one that was here first stays, and an older copy is refused. */
   #whySameIdTwice(theirs: NodeHello, who: string): string | undefined {
-    const { processes, lives, peers, clock } = this.#parts;
+    const { processes, lives, peers } = this.#parts;
     const known = processes.of(theirs.nodeId);
     // Two processes cannot listen at one address. So the other process has restarted there.
     const isOther =
       known !== undefined &&
       known.address !== theirs.address &&
       !bytesEqual(known.startId, theirs.startId);
-    const isRecent = isOther && clock.monotonicMs() - known.heardMs < CLASH_MEMORY_MS;
-    if (isRecent && peers.isUp(theirs.nodeId)) {
+    if (isOther && peers.hearsFrom(theirs.nodeId, known.startId, CLASH_MEMORY_MS)) {
       if (theirs.clusterId.length === 0) return idTaken(who, known.address);
       return `${who} is not the process that runs under this id already, at ${known.address}: was its data directory copied? ${CURE_OF_COPIES}`;
     }

@@ -1,4 +1,4 @@
-import { bytesEqual, type Clock, type NodeId } from "@coterie/core";
+import type { NodeId } from "@coterie/core";
 import type { NodeHello } from "@coterie/wire";
 
 /** A process that speaks under a node id. */
@@ -8,23 +8,18 @@ export interface KnownProcess {
   readonly acceptor: string;
   /** The version of the protocol that both sides use. */
   readonly protocol: number;
-  /** When a frame last came from it, by the monotonic clock. */
-  heardMs: number;
 }
 
 export interface KnownProcessesParts {
   readonly self: NodeId;
   /** The id of this directory's acceptor of the ring register. */
   readonly acceptor: string;
-  readonly clock: Clock;
 }
 
 /** The process that speaks under the id of each other node. Tells two processes of one id apart. */
 export class KnownProcesses {
   readonly #parts: KnownProcessesParts;
   readonly #byId = new Map<NodeId, KnownProcess>();
-  /** The start id of the process that answers where a node is dialled. */
-  readonly #answering = new Map<NodeId, Uint8Array>();
 
   constructor(parts: KnownProcessesParts) {
     this.#parts = parts;
@@ -53,22 +48,6 @@ export class KnownProcesses {
 
   /** From now on, this process speaks for its node. */
   remember({ nodeId, startId, address, acceptor }: NodeHello, protocol: number): void {
-    const heardMs = this.#parts.clock.monotonicMs();
-    this.#byId.set(nodeId, { startId, address, acceptor, protocol, heardMs });
-  }
-
-  /** Notes which process has answered where a node was dialled. */
-  answered(id: NodeId, startId: Uint8Array): void {
-    this.#answering.set(id, startId);
-  }
-
-  /**
-   * Notes that a frame came from a process of the node. By default, it is the process that answers where the node is
-   * dialled.
-   */
-  heard(id: NodeId, startId = this.#answering.get(id)): void {
-    const process = this.#byId.get(id);
-    if (process === undefined || startId === undefined) return;
-    if (bytesEqual(startId, process.startId)) process.heardMs = this.#parts.clock.monotonicMs();
+    this.#byId.set(nodeId, { startId, address, acceptor, protocol });
   }
 }

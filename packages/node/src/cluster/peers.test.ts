@@ -50,7 +50,6 @@ test("a node that refuses quickly is not asked before one that works", async () 
     hello: () => create(NodeHelloSchema),
     check: () => undefined,
     onUp: () => {},
-    onArrival: () => {},
   };
   const ids = Object.keys(answers);
   for (const id of ids) peers.connectTo(id, id);
@@ -59,5 +58,30 @@ test("a node that refuses quickly is not asked before one that works", async () 
     await time.run(10);
   }
   expect(peers.rank(ids)).toEqual(["works", "refuses"]);
+  peers.close();
+});
+
+test("idle times neither raise phi nor make it slow to rise", async () => {
+  const time = new VirtualTime();
+  const network = new MemoryNetwork({ time });
+  const hello = create(NodeHelloSchema, { idleHeartbeatMs: 20_000 });
+  const ports = { clock: time, timers: time, random: new SeededRandom(1) };
+  const server = new SessionServer<NodeHello, PeerCall, PeerReply>({
+    ...ports,
+    greet: () => ({ hello }),
+    idleHeartbeatMs: () => 20_000,
+    handle: ({ id }) => create(PeerReplySchema, { id }),
+    reject: ({ id }) => create(PeerReplySchema, { id }),
+  });
+  network.listen("b", server);
+  const peers = new Peers({ ...ports, dialer: network.dialer("a"), onEvent: () => {} });
+  peers.hooks = { hello: () => hello, check: () => undefined, onUp: () => {} };
+  peers.connectTo("b", "b");
+  await time.run(610_000);
+  expect(peers.phi("b")).toBeLessThan(0.1);
+  network.hang("a", "b");
+  void peers.call("b", { case: "read", value: create(ReadRowSchema) }, 5_000);
+  await time.run(1_500);
+  expect(peers.phi("b")).toBeGreaterThan(3);
   peers.close();
 });

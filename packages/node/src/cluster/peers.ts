@@ -1,4 +1,11 @@
-import type { Clock, Identity, NodeId, Random, Timers } from "@coterie/core";
+import {
+  bytesEqual,
+  type Clock,
+  type Identity,
+  type NodeId,
+  type Random,
+  type Timers,
+} from "@coterie/core";
 import {
   type CallResult,
   type CircuitState,
@@ -18,7 +25,7 @@ import {
   weighPeerCall,
   weighPeerReply,
 } from "@coterie/wire";
-import { keyOfCall } from "@coterie/wire/internal";
+import { commonIdlePace, keyOfCall } from "@coterie/wire/internal";
 import type { NodeEvent } from "../node-event.ts";
 import { isForEachRegion } from "../wire/request-kinds.ts";
 import type { Boundary } from "./boundaries.ts";
@@ -30,7 +37,7 @@ type LinkOptions = PeerLinkOptions<NodeHello, PeerCall, PeerReply>;
 interface Peer {
   readonly link: Link;
   readonly latency: Latency;
-  /** Fed by every frame of the peer, heartbeats and replies alike. */
+  /** Fed by every frame of the peer, heartbeats and replies alike. Its time is that of `watchedMs`. */
   readonly rhythm: PhiAccrual;
   /** The cost of asking this peer in milliseconds, when it was last computed. */
   cost: number;
@@ -38,6 +45,8 @@ interface Peer {
   readonly tried: Promise<void>;
   /** See `Peers.roundTripMs`. */
   roundTripMs: number;
+  /** Of the process that has answered the last hello. */
+  startId?: Uint8Array;
 }
 
 export interface PeersParts {
@@ -66,7 +75,6 @@ export interface PeerHooks {
     timeoutMs: number,
   ) => Promise<CallResult<PeerReply>> | undefined;
   readonly onUp: (id: NodeId) => void;
-  readonly onArrival: (id: NodeId) => void;
   readonly boundaryTo?: (id: NodeId) => Boundary | undefined;
   /** Whether a bucket has its majorities over all regions. */
   readonly isSpread?: (bucket: string) => boolean;
@@ -103,6 +111,20 @@ const OTHER_ZONE_FACTOR = 3;
  */
 const WEIGHED_MS = 1;
 const RANKED_MAX = 32;
+
+/** The calls that reads and writes of clients wait for. They keep a link awake. */
+const REQUESTS: ReadonlySet<PeerCall["body"]["case"]> = new Set([
+  "merge",
+  "read",
+  "readRange",
+  "linearizableKey",
+  "put",
+  "get",
+  "getRange",
+  "delete",
+  "update",
+  "touch",
+] as const);
 
 /** What a call to a member can have. */
 export interface PeerCallOptions {
@@ -146,7 +168,7 @@ export class Peers {
       return;
     }
     const { onEvent } = this.#parts;
-    const { onUp, onArrival } = this.hooks;
+    const { onUp } = this.hooks;
     const rhythm = new PhiAccrual({
       heartbeatIntervalMs: LINK_LIMITS.heartbeatMs,
       acceptablePauseMs: LINK_LIMITS.heartbeatMs,
@@ -156,7 +178,7 @@ export class Peers {
     const tried = new Promise<void>((resolve) => {
       onTried = resolve;
     });
-    const link = this.#open(address, id, {
+    const link: Link = this.#open(address, id, {
       circuit: {},
       onCircuit: (state, reason) => {
         const isOpen = state !== "closed";
@@ -168,10 +190,7 @@ export class Peers {
         if (state === "up") onUp(id);
         if (state !== "connecting") onTried();
       },
-      onArrival: (monotonicMs) => {
-        rhythm.heartbeat(monotonicMs);
-        onArrival(id);
-      },
+      onArrival: () => rhythm.heartbeat(watchedMs(rhythm, link)),
     });
     const latency = new Latency(ASSUMED_LATENCY_MS);
     this.#peers.set(id, {
@@ -328,9 +347,27 @@ export class Peers {
 
   /** How surprising the peer's silence is (see `PhiAccrual`). 0 if there is no link. */
   phi(id: NodeId): number {
-    return this.#peers.get(id)?.rhythm.phi(this.#parts.clock.monotonicMs()) ?? 0;
+    const peer = this.#peers.get(id);
+    return peer?.rhythm.phi(watchedMs(peer.rhythm, peer.link)) ?? 0;
   }
 
+  /** Makes idle links find out whether their peers are still there. */
+  wakeAll(): void {
+    for (const { link } of this.#peers.values()) link.wake(this.#parts.clock.monotonicMs());
+  }
+
+  /**
+   * Whether the link has a session with this process, and no frame of it has been missing for `silentMs`. The question
+   * wakes an idle link. So if the process is gone, the answer is false `silentMs` later.
+   */
+  hearsFrom(id: NodeId, startId: Uint8Array, silentMs: number): boolean {
+    const peer = this.#peers.get(id);
+    if (peer?.startId === undefined || !bytesEqual(peer.startId, startId)) return false;
+    peer.link.wake(this.#parts.clock.monotonicMs());
+    return this.isUp(id) && peer.link.silentMs < silentMs;
+  }
+
+  /** Whether there is a session. An idle one outlives a silent peer until a call or SWIM's suspicion wakes it. */
   isUp(id: NodeId): boolean {
     return this.#peers.get(id)?.link.state === "up";
   }
@@ -380,7 +417,7 @@ export class Peers {
     this.#weighedMs = monotonicMs;
     for (const [id, peer] of this.#peers) {
       const { state, refusesCalls, inFlight, queued } = peer.link;
-      const isSound = state === "up" && !refusesCalls && !isDoubtful(peer.rhythm, monotonicMs);
+      const isSound = state === "up" && !refusesCalls && !isDoubtful(peer);
       const doubtMs = isSound ? 0 : DOUBT_MS;
       const factor = this.hooks.boundaryTo?.(id) === undefined ? 1 : OTHER_ZONE_FACTOR;
       peer.cost = doubtMs + factor * peer.latency.averageMs * (1 + (inFlight + queued) / 64);
@@ -417,6 +454,7 @@ export class Peers {
   ): Link {
     const { clock, timers, random, dialer } = this.#parts;
     const { hello, check, onAnswer, boundaryTo } = this.hooks;
+    const isFar = (): boolean => id !== undefined && boundaryTo?.(id) === "region";
     return new PeerLink({
       address,
       dialer,
@@ -426,6 +464,8 @@ export class Peers {
       hello,
       check: (theirs, identity) => {
         onAnswer?.(theirs, (id && this.addressOf(id)) ?? address, identity);
+        const peer = id === undefined ? undefined : this.#peers.get(id);
+        if (peer !== undefined) peer.startId = theirs.startId;
         const fault = check(id, theirs, identity);
         if (fault !== undefined) onRefused(fault);
         return fault;
@@ -434,10 +474,10 @@ export class Peers {
       keyOf: keyOfCall,
       isLongPoll: this.isLongPoll,
       handshakeMs: () => (id === undefined ? FAR_HANDSHAKE_MS : this.#handshakeMs(id)),
-      inFlightMax: () =>
-        id !== undefined && boundaryTo?.(id) === "region"
-          ? FAR_IN_FLIGHT_MAX
-          : LINK_LIMITS.inFlightMax,
+      inFlightMax: () => (isFar() ? FAR_IN_FLIGHT_MAX : LINK_LIMITS.inFlightMax),
+      isCostly: isFar,
+      idleHeartbeatMs: commonIdlePace,
+      isUpkeep: ({ body }) => !REQUESTS.has(body.case),
       ...on,
     });
   }
@@ -456,11 +496,14 @@ function isBefore(a: NodeId, costA: number, b: NodeId, costB: number): boolean {
 /**
  * A peer that was heard within one heartbeat is not doubtful. This needs no logarithm, and is nearly always the case.
  */
-function isDoubtful(rhythm: PhiAccrual, monotonicMs: number): boolean {
-  const { lastArrivalMs } = rhythm;
-  if (lastArrivalMs !== undefined && monotonicMs - lastArrivalMs < LINK_LIMITS.heartbeatMs)
-    return false;
-  return rhythm.phi(monotonicMs) >= PHI_DOUBTFUL;
+function isDoubtful({ rhythm, link }: Peer): boolean {
+  if (link.silentMs < LINK_LIMITS.heartbeatMs) return false;
+  return rhythm.phi(watchedMs(rhythm, link)) >= PHI_DOUBTFUL;
+}
+
+/** A clock that runs only while the link expects frames. So idle times neither raise phi nor teach it a slow rhythm. */
+function watchedMs(rhythm: PhiAccrual, link: Link): number {
+  return (rhythm.lastArrivalMs ?? 0) + link.silentMs;
 }
 
 /**

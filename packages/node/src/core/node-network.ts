@@ -59,16 +59,8 @@ export function buildNodeNetwork(
     membership,
     featureLevel,
   });
-  const processes = new KnownProcesses({ self, acceptor: acceptor.id, clock });
-  const helloCheck = new HelloCheck({
-    address,
-    startId,
-    cluster,
-    processes,
-    lives,
-    peers,
-    clock,
-  });
+  const processes = new KnownProcesses({ self, acceptor: acceptor.id });
+  const helloCheck = new HelloCheck({ address, startId, cluster, processes, lives, peers });
   const needsIdentity = tls === "required";
   const greeting = new Greeting({ cluster, helloCheck, lives, peers, needsIdentity, onEvent });
   const users = new Users({ self, store, peers, installedRing, onEvent });

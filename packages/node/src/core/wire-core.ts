@@ -26,7 +26,7 @@ export function wireRing(core: Core): Answering<"ring" | "register"> {
 
 /** Dials the other members, and exchanges with each what all must know. */
 export function wireMembers(core: Core): Answering<"swim" | "users"> {
-  const { cluster, peers, membership, processes, buckets, users, ringGossip } = core;
+  const { cluster, peers, membership, buckets, users, ringGossip } = core;
   const dial = ({ members }: Arrival): void => {
     for (const [id, address] of core.remembered) {
       // All owners are dialled, also silent ones. An owner that comes back with an empty disk learns from this that its
@@ -40,7 +40,6 @@ export function wireMembers(core: Core): Answering<"swim" | "users"> {
     work: [core.lives, { start: dial, stop: () => membership.stop() }],
     onRing: ({ removed }) => membership.forget(removed),
     onPeerUp: (id) => {
-      processes.heard(id);
       void buckets.exchangeWith(id);
       void users.exchangeWith(id);
       if (cluster.hasRing) void ringGossip.agreeWith(id);

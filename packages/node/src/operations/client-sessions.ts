@@ -14,7 +14,7 @@ import {
   weighClientReply,
   whyNoCommonProtocol,
 } from "@coterie/wire";
-import { isLongPoll } from "@coterie/wire/internal";
+import { commonIdlePace, IDLE_HEARTBEAT_MS, isLongPoll } from "@coterie/wire/internal";
 import type { Cluster } from "../cluster/cluster.ts";
 import type { Core } from "../core/core.ts";
 import { failure, isFailure } from "../wire/failure.ts";
@@ -37,10 +37,11 @@ export function clientSessions(parts: ClientSessionsParts): ClientSessions {
     body: { case: isFailure(value) ? "error" : kind, value } as ClientReply["body"],
     epoch: cluster.hasRing ? cluster.ring.record.epoch : 0,
   });
-  return new SessionServer({
+  return new SessionServer<ServerHello, ClientCall, ClientReply, ClientHello>({
     clock,
     timers,
     greet: (theirs) => greet(parts, theirs),
+    idleHeartbeatMs: commonIdlePace,
     handle: ({ id, body: { case: kind, value }, timeoutMs, traceparent, waitId }, { session }) => {
       if (kind === undefined) {
         const detail = "this node does not know the call: the client is of a newer version";
@@ -80,6 +81,7 @@ function greet(
 ): { hello: ServerHello; refused?: string } {
   const hello = {
     ...protocolsInHello(),
+    idleHeartbeatMs: IDLE_HEARTBEAT_MS,
     clusterId: cluster.clusterId,
     nodeId: cluster.self,
     process: { startId, monotonicMs: clock.monotonicMs() },

@@ -6,6 +6,7 @@ import {
   weighPeerCall,
   weighPeerReply,
 } from "@coterie/wire";
+import { commonIdlePace } from "@coterie/wire/internal";
 import { FAR_IN_FLIGHT_MAX } from "../cluster/peers.ts";
 import type { Core } from "../core/core.ts";
 import { faultEvent } from "../node-event.ts";
@@ -16,14 +17,15 @@ export type PeerSessions = SessionServer<NodeHello, PeerCall, PeerReply>;
 
 /** Serves the sessions that other nodes open to this one. */
 export function peerSessions(
-  { clock, timers, greeting, helloCheck, lives, peers, processes, onEvent }: Core,
+  { clock, timers, greeting, helloCheck, lives, peers, onEvent }: Core,
   peerService: PeerService,
   clients: ClientService,
 ): PeerSessions {
-  return new SessionServer({
+  return new SessionServer<NodeHello, PeerCall, PeerReply>({
     clock,
     timers,
     greet: (theirs, _, identity) => greeting.greet(theirs, identity),
+    idleHeartbeatMs: commonIdlePace,
     handle: (call, { peer, session }) => {
       const refused = helloCheck.confirm(peer);
       if (refused !== undefined) {
@@ -40,7 +42,6 @@ export function peerSessions(
     onClose: (session) => clients.longPolls.endAllOf(session),
     weighCall: weighPeerCall,
     weighReply: weighPeerReply,
-    onArrival: ({ peer }) => processes.heard(peer.nodeId, peer.startId),
     onFault: (error, call) => onEvent(faultEvent(`answering a call (${call.body.case})`, error)),
   });
 }

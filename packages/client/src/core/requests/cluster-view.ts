@@ -176,6 +176,9 @@ export class ClusterView {
     if (ranked.length <= 1) return ranked;
     const primaries = primariesOf();
     const monotonicMs = this.#options.clock.monotonicMs();
+    // The nodes that a call would try next are watched from now on, so that their timeouts do not add up. These are the
+    // primaries. A failover to another region needs to know of all nodes.
+    const wakesAll = primaries.length > 0 && this.topology.regions.length > 1;
     // Sorts by insertion, because the lists are short and each call needs one.
     const costs = new Array<number>(ranked.length);
     let healthyPrimaries = 0;
@@ -183,6 +186,7 @@ export class ClusterView {
       const link = ranked[i]!;
       const cost = this.#tierOf(link, primaries, monotonicMs) * TIER_MS + link.costMs(monotonicMs);
       if (cost < TIER_MS) healthyPrimaries++;
+      if (cost < TIER_MS || wakesAll) link.wake(monotonicMs);
       let at = i;
       for (; at > 0 && costs[at - 1]! > cost; at--) {
         ranked[at] = ranked[at - 1]!;
@@ -412,6 +416,9 @@ export class ClusterView {
           if (state === "up" || state === "down") this.#updateLocality();
           if (state === "up") awaySinceMs = undefined;
           if (state !== "down") return;
+          // The same fault may have cut off nodes whose links are idle.
+          if (awaySinceMs === undefined)
+            for (const other of this.#links.values()) other.wake(clock.monotonicMs());
           awaySinceMs ??= clock.monotonicMs();
           const awayMs = clock.monotonicMs() - awaySinceMs;
           if (this.#topology !== undefined) {

@@ -22,7 +22,7 @@ import {
   whyNoCommonProtocol,
 } from "@coterie/wire";
 import type { ProcessTime } from "@coterie/wire/internal";
-import { keyOfCall } from "@coterie/wire/internal";
+import { commonIdlePace, IDLE_HEARTBEAT_MS, keyOfCall } from "@coterie/wire/internal";
 import { HedgeSlots } from "./hedge-slots.ts";
 import { PeakEwma } from "./peak-ewma.ts";
 
@@ -84,7 +84,12 @@ export class NodeLink {
       ...options,
       hello: () => {
         this.#greetedMs = this.#clock.monotonicMs();
-        return create(ClientHelloSchema, { clusterId: clusterId(), ...protocolsInHello(), name });
+        return create(ClientHelloSchema, {
+          clusterId: clusterId(),
+          ...protocolsInHello(),
+          idleHeartbeatMs: IDLE_HEARTBEAT_MS,
+          name,
+        });
       },
       check: (theirs, identity) => {
         this.#nodeId = theirs.nodeId;
@@ -112,6 +117,8 @@ export class NodeLink {
       // In the own region the first attempt is short, so that calls soon go elsewhere. Later, patience costs nothing.
       handshakeMs: () => (options.isFar || this.#whyEnded !== undefined ? FAR_HANDSHAKE_MS : 0),
       failOver: true,
+      idleHeartbeatMs: commonIdlePace,
+      isUpkeep: ({ body }) => body.case === "topology",
       isRefusalFinal: () => this.whyForbidden !== undefined,
       weigh: weighClientCall,
       keyOf: keyOfCall,
@@ -206,6 +213,10 @@ export class NodeLink {
 
   connect(): void {
     this.#link.connect();
+  }
+
+  wake(monotonicMs: number): void {
+    this.#link.wake(monotonicMs);
   }
 
   /** Sends a call. Its promise resolves to what `read` returns for the result. `isFar`: see `Reach`. */

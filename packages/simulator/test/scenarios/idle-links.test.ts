@@ -1,0 +1,111 @@
+import { create } from "@bufbuild/protobuf";
+import { counter, type Store } from "@coterie/client/core";
+import { PeerLink } from "@coterie/peer-session";
+import {
+  type ClientCall,
+  type ClientHello,
+  ClientHelloSchema,
+  type ClientReply,
+  type ServerHello,
+} from "@coterie/wire";
+import { afterEach, expect, it } from "vitest";
+import { SdkProcess } from "../../src/clients/sdk-process.ts";
+import { Scenario, type ScenarioOptions } from "../../src/scenario/scenario.ts";
+
+let scenario: Scenario;
+let heartbeats: number;
+afterEach(() => scenario.close());
+
+async function begin(options: ScenarioOptions): Promise<void> {
+  scenario = await Scenario.begin({
+    ...options,
+    onMessage: ({ kind }) => {
+      if (kind === "heartbeat") heartbeats++;
+    },
+  });
+}
+
+const until = <T>(call: Promise<T>): Promise<T> => scenario.world.until(call, 60_000);
+
+/** An SDK with the shipped limits, whose only call was ten seconds ago. */
+async function idleStore(region?: string): Promise<Store> {
+  const { world, cluster } = scenario;
+  const storeOptions = { timeoutMs: 5_000, limits: {} };
+  const where = { name: "app", world, cluster, random: world.random, region };
+  const { store } = await SdkProcess.start({ ...where, storeOptions });
+  await until(store.bucket("story").put("k", 1, "unseen"));
+  await scenario.run(10_000);
+  return store;
+}
+
+function hideFromApp(nodes: readonly string[]): void {
+  for (const id of nodes) scenario.world.network.hold(scenario.machine(id).clientAddress, "app");
+}
+
+it("idle nodes and an idle SDK send no heartbeat for half a minute", async () => {
+  await begin({ nodes: 6 });
+  await idleStore();
+  heartbeats = 0;
+  await scenario.run(30_000);
+  expect(heartbeats).toBe(0);
+});
+
+it("a client whose hello names no pace gets two heartbeats a second", async () => {
+  await begin({ nodes: 3 });
+  const { time, network, random } = scenario.world;
+  let arrivals = 0;
+  new PeerLink<ClientHello, ClientCall, ClientReply, ServerHello>({
+    address: scenario.machine("n1").clientAddress,
+    dialer: network.dialer("released"),
+    clock: time,
+    timers: time,
+    random,
+    hello: () => create(ClientHelloSchema, { protocolVersion: 1 }),
+    check: () => undefined,
+    onArrival: () => arrivals++,
+  }).connect();
+  await scenario.run(10_250);
+  expect(arrivals).toBe(21);
+});
+
+it("all idle links across a silent cut are down within eight seconds", async () => {
+  const down = new Set<string>();
+  await begin({
+    nodes: 15,
+    onEvent: (node, event) => {
+      if (event.type === "circuit" && event.isOpen) down.add(`${node} ${event.id}`);
+    },
+  });
+  await scenario.run(8_000);
+  down.clear();
+  const ids = scenario.cluster.nodes.map(({ id }) => id);
+  scenario.splitNetwork(ids.slice(0, 5), ids.slice(5));
+  await scenario.run(8_000);
+  expect(down.size).toBe(2 * 5 * 10);
+});
+
+it("a copy is refused beside an original whose links are idle", async () => {
+  await begin({ nodes: 5 });
+  await scenario.run(10_000);
+  const original = scenario.machine("n2");
+  const copy = scenario.cluster.copyOf(original, original.disk.copy());
+  await expect(until(copy.start())).rejects.toThrow("was its data directory copied");
+});
+
+it("an increment is not in doubt if its primaries fell silent while the SDK was idle", async () => {
+  await begin({ nodes: 5, otherKeys: new Map([["hits", "types"]]) });
+  const counters = (await idleStore()).bucket("types", { type: counter() });
+  await until(counters.increment("hits"));
+  await scenario.run(10_000);
+  hideFromApp(scenario.nodesOf("hits").slice(0, 3));
+  await until(counters.increment("hits"));
+  expect(await until(counters.get("hits"))).toMatchObject({ value: 2 });
+});
+
+it("the first call of an idle SDK fails over to another region in time", async () => {
+  await begin({ regions: { eu: 7, us: 3 } });
+  const store = await idleStore("eu");
+  hideFromApp(scenario.nodesOf("k", "eu"));
+  const { receipt } = await until(store.bucket("story").get("k", { timeoutMs: 3_500 }));
+  expect(receipt.regions).toEqual(["us"]);
+});

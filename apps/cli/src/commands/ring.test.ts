@@ -40,8 +40,8 @@ test("a pod of Kubernetes is not refused for ever by mistake, because it comes b
         ],
       }),
       getRingChange: async () => ({ state: {} }),
-      beginRingChange: async ({ change }) => {
-        asked.push(change.value);
+      beginRingChange: async ({ change, plan }) => {
+        if (!plan) asked.push(change.value);
         return { plan: {}, state: {} };
       },
     });
@@ -62,8 +62,8 @@ test("nodes that were lost together are replaced by one order, and each needs a 
     askScriptedNode(["ring", "replace", ...nodes, "--no-wait"], {
       getStatus: async () => ({ nodes: [] }),
       getRingChange: async () => ({ state: { epoch: 7 } }),
-      beginRingChange: async ({ change, seenEpoch }) => {
-        asked.push([change.case, seenEpoch]);
+      beginRingChange: async ({ change, seenEpoch, plan }) => {
+        if (!plan) asked.push([change.case, seenEpoch]);
         return { plan: {}, state: {} };
       },
     });

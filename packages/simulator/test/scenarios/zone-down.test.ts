@@ -67,7 +67,9 @@ describe("while one of three zones is down", () => {
 
   it("a feed is enabled, gives a first cursor, catches up, and outlasts the zone's return", async () => {
     await done(prices().enableFeed());
-    const cursor = await done(prices().feedCursor());
+    const first = done(prices().feedCursor());
+    expect(await orError(first)).toBeTypeOf("string");
+    const cursor = await first;
     await putAll();
     expect(await done(changedSince(cursor))).toEqual(KEYS);
     await scenario.start(...ZONE);

@@ -2,7 +2,7 @@
 // primaries and a fallback. A client deletes the key. Late copies, hints, reads, repairs and a restored disk may bring
 // the old value back, and must not.
 import { Model } from "./model.ts";
-import { DELETE_ONLY, type Events, type Rule, START, type State } from "./state.ts";
+import { DELETE_ONLY, type Events, type Rule, type Shortcut, type State } from "./state.ts";
 
 /**
  * What may happen besides the delete. With all events at once, there would be too many states. Each group has events
@@ -24,12 +24,13 @@ export interface Verdict {
   readonly violation: string | undefined;
 }
 
-/** Explores all groups of events. `without` is a rule that is taken away. */
-export function explore(without?: Rule): Verdict {
+/** Explores each group of events. `without` is a rule that is taken away, and `shortcut` one that is added. */
+export function explore(without?: Rule, shortcut?: Shortcut, groups = GROUPS): Verdict {
   const found = { states: 0, collected: 0 };
-  for (const events of GROUPS) {
-    const first = { ...START, mayHappen: { ...DELETE_ONLY, ...events } };
-    const violation = search(new Model(without), first, found);
+  const model = new Model(without, shortcut);
+  for (const events of groups) {
+    const first = { ...model.start, mayHappen: { ...DELETE_ONLY, ...events } };
+    const violation = search(model, first, found);
     if (violation !== undefined) return { ...found, violation };
   }
   return { ...found, violation: undefined };

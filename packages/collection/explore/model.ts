@@ -14,6 +14,7 @@ import {
   type Replica,
   type Row,
   type Rule,
+  type Shortcut,
   START,
   type State,
   subsumes,
@@ -29,9 +30,19 @@ const ROUND = 1;
 /** The steps that any node or client may take next, and what must never happen. */
 export class Model {
   readonly #without: Rule | undefined;
+  readonly #shortcut: Shortcut | undefined;
+  /** Whether `b` has acknowledged the write to the other key, too. */
+  readonly #hasSecondDisk: boolean;
 
-  constructor(without: Rule | undefined) {
+  constructor(without: Rule | undefined, shortcut?: Shortcut) {
     this.#without = without;
+    this.#shortcut = shortcut;
+    this.#hasSecondDisk =
+      shortcut === "each write is on a second disk, and the primaries are equal before the vote";
+  }
+
+  get start(): State {
+    return { ...START, b: { ...START.b, hasOther: this.#hasSecondDisk } };
   }
 
   /** Says what is wrong with a state. Undefined if nothing is. */
@@ -116,8 +127,12 @@ export class Model {
 
   /** The fallback sends its hint to both primaries, under its own era. It drops the hint when both have it. */
   #deliverHint(state: State): State[] {
-    const { hint, era } = state.c;
+    const { hint } = state.c;
     if (hint === null) return [];
+    const adoptsEra =
+      this.#shortcut === "the fallback delivers its hints when it returns" &&
+      hasMissedRound(state.c.era, Math.max(state.a.era.collected, state.b.era.collected));
+    const era = adoptsEra ? { swept: ROUND, collected: ROUND } : state.c.era;
     const hasHint = (node: Primary): boolean =>
       state[node].hasOther && subsumes(state[node].row, hint.row);
     // If a primary has collected since, the hint comes from an old copy of the disk.
@@ -218,6 +233,7 @@ export class Model {
   /** Node `a` begins the round when it has the tombstone. Then any message that waits may be answered. */
   #collect(state: State): State[] {
     if (state.answers === null) {
+      if (this.#hasSecondDisk && state.a.hasOther !== state.b.hasOther) return [];
       return isDeleted(state.a.row) ? [{ ...state, answers: [] }] : [];
     }
     const { round, messages } = this.#round(state);

@@ -20,6 +20,15 @@ export const RULES = [
 export type Rule = (typeof RULES)[number];
 
 /**
+ * Rules by which a round could go on without a fallback that is down. None is safe ("Why a round waits for every owner"
+ * in docs/internals/deletes.md).
+ */
+export type Shortcut =
+  | "the fallback discards its hints when it returns"
+  | "the fallback delivers its hints when it returns"
+  | "each write is on a second disk, and the primaries are equal before the vote";
+
+/**
  * The version set of the one key, as two sets of dots: all that were seen, and those whose versions are still there. A
  * set is a number with a bit for each dot.
  */

@@ -18,3 +18,28 @@ describe("a collection round, in every order of a write, a delete, a hint, a lat
     },
   );
 });
+
+describe("a round that goes on without a fallback", { timeout: 60_000 }, () => {
+  const SWEEP = "every owner is swept";
+  const LOST = "the write to the other key is lost";
+
+  test("loses a write if the fallback discards its hints", () => {
+    const shortcut = "the fallback discards its hints when it returns";
+    expect(explore(SWEEP, shortcut, [{}]).violation).toBe(LOST);
+  });
+
+  test("brings the deleted value back if the fallback delivers its hints", () => {
+    const shortcut = "the fallback delivers its hints when it returns";
+    expect(explore(SWEEP, shortcut, [{}]).violation).toMatch(/the old value is back/);
+    expect(explore(undefined, shortcut, [{}]).violation).toBe(undefined);
+  });
+
+  test("loses a write that was on two disks when one disk is lost", () => {
+    const shortcut = "each write is on a second disk, and the primaries are equal before the vote";
+    const withoutLoss = explore(SWEEP, shortcut, [{}]);
+    expect(withoutLoss.violation).toBe(undefined);
+    expect(withoutLoss.collected).toBeGreaterThan(0);
+    expect(explore(SWEEP, shortcut, [{ restore: 1 }]).violation).toBe(LOST);
+    expect(explore(undefined, shortcut, [{ restore: 1 }]).violation).toBe(undefined);
+  });
+});

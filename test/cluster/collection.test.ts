@@ -106,3 +106,14 @@ test("a put with a time to live is gone after it, and its row is collected", asy
   await write("put", "carts", "zoe", "bread", "--ttl", "300ms");
   await collected("zoe");
 });
+
+test("an expired value leaves only a small row while a node is down", async () => {
+  await cluster.kill("n3");
+  await write("put", "carts", "yves", "bread ".repeat(10_000), "--ttl", "300ms");
+  await eventually(async () => {
+    const { replicas } = await explain("yves");
+    expect(replicas.filter(({ rowBytes = 0 }) => rowBytes > 0 && rowBytes < 100)).toHaveLength(2);
+  });
+  await cluster.restart("n3");
+  await collected("yves");
+});

@@ -352,6 +352,8 @@ export class ShardEngine {
       case "closeRound":
       case "collectRows":
         return this.#collector.takeStep(transaction, roundCommandFromMailbox(command));
+      case "removeExpiredValues":
+        return this.#collector.removeExpiredValues(transaction, command);
       case "linearizable":
         return this.#linearizable.stage(transaction, command);
       case "clearLinearizableKeys":

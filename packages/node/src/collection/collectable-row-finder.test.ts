@@ -43,7 +43,10 @@ function partition() {
       },
       store,
       cluster: { ring: new RingView(stableRing({ epoch: 1, partitions: 16, owners: [] })) },
-      buckets: { get: (name) => (known.has(name) ? defaultBucket(name, 3) : undefined) },
+      buckets: {
+        list: () => [],
+        get: (name) => (known.has(name) ? defaultBucket(name, 3) : undefined),
+      },
     },
     1_000,
   );

@@ -6,8 +6,9 @@ import {
   xxh64,
 } from "@coterie/core";
 import type { TreeId } from "@coterie/merkle-tree";
-import { type CollectableRow, isDeletable } from "@coterie/shard-engine";
+import { type Candidate, type CollectableRow, isDeletable } from "@coterie/shard-engine";
 import { bucketOfRow } from "../buckets/bucket-of-row.ts";
+import { replicationFactorsOf } from "../buckets/bucket-rules.ts";
 import type { Buckets } from "../buckets/buckets.ts";
 import type { ClockCheck } from "../cluster/clock-check.ts";
 import type { Cluster } from "../cluster/cluster.ts";
@@ -19,7 +20,7 @@ export interface CollectableRowFinderParts {
   readonly clockCheck: Pick<ClockCheck, "whyUntrusted">;
   readonly store: Pick<NodeStore, "roots" | "ask">;
   readonly cluster: Pick<Cluster, "ring">;
-  readonly buckets: Pick<Buckets, "get">;
+  readonly buckets: Pick<Buckets, "get" | "list">;
 }
 
 /** Rows that are read at a time. All writes of the shard wait meanwhile. */
@@ -47,7 +48,7 @@ export interface ChangedScope extends RoundScope {
 
 /** What could be collected in one scope. */
 export interface DueRows {
-  readonly due: readonly CollectableRow[];
+  readonly due: readonly Candidate[];
   /** Number of deleted rows, due or not. */
   readonly tombstones: number;
   /** Number of deleted rows whose grace period has not ended. */
@@ -55,9 +56,6 @@ export interface DueRows {
   /** The first due row for which the round has no room. The counts end before it. */
   readonly next?: Uint8Array;
 }
-
-/** A row that could be collected, and when it changed last. */
-type DatedRow = CollectableRow & { readonly changedAtMs: number };
 
 /** The state of a scope in which the last pass found nothing. While it stays the same, the scope is skipped. */
 interface IdleScope {
@@ -83,6 +81,17 @@ export class CollectableRowFinder {
     this.#parts = parts;
     this.#graceMs = graceMs;
     this.#futureTombstones = new FirstSeenTimes(graceMs, FUTURE_TOMBSTONES_MAX);
+  }
+
+  /** Each pair of a partition and an N that some bucket has. */
+  allScopes(): RoundScope[] {
+    const { cluster, buckets } = this.#parts;
+    const replicationFactors = replicationFactorsOf(buckets.list());
+    const scopes: RoundScope[] = [];
+    for (let partition = 0; partition < cluster.ring.record.partitions; partition++) {
+      for (const n of replicationFactors) scopes.push({ partition, n });
+    }
+    return scopes;
   }
 
   /**
@@ -118,7 +127,7 @@ export class CollectableRowFinder {
     const { store, cluster, buckets } = this.#parts;
     const { epoch } = cluster.ring.record;
     const key = scopeKey({ partition, n });
-    const due: CollectableRow[] = [];
+    const due: Candidate[] = [];
     const found = { candidates: 0, tombstones: 0, inGrace: 0 };
     let nextExpiresAtMs = Number.POSITIVE_INFINITY;
     let from = first;
@@ -161,7 +170,7 @@ export class CollectableRowFinder {
   }
 
   /** The rest of a row's grace period, in milliseconds. It does not shrink while this node's clock is not trusted. */
-  graceLeftMs(candidate: DatedRow): number {
+  graceLeftMs(candidate: Candidate): number {
     const { clock, clockCheck } = this.#parts;
     if (this.#graceMs === 0) return 0;
     if (clockCheck.whyUntrusted !== undefined) return this.#graceMs;

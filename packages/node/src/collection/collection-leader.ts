@@ -3,7 +3,6 @@ import { type CollectableRow, partitionOfRow } from "@coterie/shard-engine";
 import { causalityOf, changedAtMs, decodeVersions, live } from "@coterie/versions";
 import { type CollectionCall, type CollectionResult, Refusal } from "@coterie/wire";
 import { PassLoop } from "../background/pass-loop.ts";
-import { replicationFactorsOf } from "../buckets/bucket-rules.ts";
 import { askPeer } from "../cluster/ask-peer.ts";
 import type { CoreWith } from "../core/core.ts";
 import type { CollectionOptions } from "../storage-node-config.ts";
@@ -32,9 +31,9 @@ export interface CollectionLeaderParts
 
 /** The default of `CollectionOptions.graceMs`. */
 export const GRACE_MS = 3_600_000;
-const INTERVAL_MS = 600_000;
+export const INTERVAL_MS = 600_000;
 /** How long a node may take for a step. A sweep takes longer, because hints may have to be delivered first. */
-const STEP_TIMEOUT_MS = 3_000;
+export const STEP_TIMEOUT_MS = 3_000;
 const SWEEP_TIMEOUT_MS = 10_000;
 /** How long the list of living actors may be reused to find out that nothing is due. */
 const LIVING_ACTORS_REUSE_MS = 1_000;
@@ -169,15 +168,10 @@ export class CollectionLeader {
 
   /** The pairs of a partition and an N for which this node is the first primary. */
   #ownScopes(): RoundScope[] {
-    const { cluster, buckets, self } = this.#parts;
-    const { ring } = cluster;
-    const replicationFactors = replicationFactorsOf(buckets.list());
-    const scopes: RoundScope[] = [];
-    for (let partition = 0; partition < ring.record.partitions; partition++) {
-      for (const n of replicationFactors)
-        if (ring.firstPrimary(partition, n) === self) scopes.push({ partition, n });
-    }
-    return scopes;
+    const { cluster, self } = this.#parts;
+    return this.#rowFinder
+      .allScopes()
+      .filter(({ partition, n }) => cluster.ring.firstPrimary(partition, n) === self);
   }
 
   /** Sends one step to a node, which may be this one. A string says why there is no answer. */

@@ -2,7 +2,12 @@ import { expect, test } from "vitest";
 import { CollectionStatus, TombstoneCount } from "./collection-status.ts";
 
 const scope = { partition: 7, n: 3 };
-const tombstone = { row: Uint8Array.of(1), causality: new Uint8Array(), folded: undefined };
+const tombstone = {
+  row: Uint8Array.of(1),
+  causality: new Uint8Array(),
+  folded: undefined,
+  changedAtMs: 0,
+};
 
 test("an operator is told how much of the grace period is left", () => {
   expect(new CollectionStatus().whyKept(scope, 1_200)).toBe(

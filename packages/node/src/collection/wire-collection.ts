@@ -5,6 +5,7 @@ import type { RingChangesFeature } from "../ring-changes/wire-ring-changes.ts";
 import { CollectionLeader } from "./collection-leader.ts";
 import { CollectionParticipant } from "./collection-participant.ts";
 import { EraSync } from "./era-sync.ts";
+import { ExpiredValueRemover } from "./expired-value-remover.ts";
 
 export interface CollectionFeature extends Answering<"collection"> {
   readonly eraSync: EraSync;
@@ -31,6 +32,7 @@ export function wireCollection(
     work: [
       { start: ({ isFounding }) => eraSync.start(isFounding), stop: () => eraSync.stop() },
       collectionLeader.loop,
+      new ExpiredValueRemover({ ...core.config.collection, ...core, collectionLeader }).loop,
     ],
     onRing: (record) => eraSync.onRing(record),
     answers: { collection: (request) => collectionParticipant.answer(request) },

@@ -4,6 +4,7 @@ import type { TreeId } from "@coterie/merkle-tree";
 import {
   type AdoptEraCommand,
   type ClearLinearizableCommand,
+  type CollectableRow,
   type CommitResult,
   type LinearizableRead,
   type LinearizableScan,
@@ -146,6 +147,16 @@ export class NodeStore {
   /** Takes a step of a collection round in one partition: sweep, close or delete. */
   takeCollectionStep(command: RoundCommand): Promise<Staged> {
     return this.#changeEra(roundCommandToMailbox(command));
+  }
+
+  /** Turns expired rows into tombstones. If the disk fails, they stay as they are. */
+  async removeExpiredValues(partition: number, rows: readonly CollectableRow[]): Promise<void> {
+    const write = this.#shardWith(partition).write({
+      type: "removeExpiredValues",
+      partition,
+      rows,
+    });
+    if ((await write.staged).type !== "refused") await write.committed;
   }
 
   /** Takes over the era of rows that this node copies, or of another owner. See `EraGuard.adopt`. */

@@ -10,7 +10,7 @@ import type { OrderedTransaction } from "../store/ordered-store.ts";
 export type Cause =
   | "write" // a new version, or an accepted proposal
   | "merge" // a copy from another replica
-  | "bookkeeping" // the values stay: a clock gets shorter, or a promise is made or dropped
+  | "bookkeeping" // live values stay: a clock gets shorter, an expired value goes, or a promise is made or dropped
   | "collected" // a deleted or expired key is forgotten for good
   | "dropped" // its bucket was dropped
   | "moved" // the ring has given the row to other nodes

@@ -69,7 +69,7 @@ function candidateOf(
 ): Candidate | undefined {
   const found = { row, causality: causalityOf(versions), changedAtMs: changedAtMs(set, nowMs) };
   if (!set.siblings.some((version) => isLive(version, nowMs))) {
-    return { ...found, folded: undefined };
+    return { ...found, folded: undefined, hasValue: set.siblings.some((each) => !each.tombstone) };
   }
   if (livingActors === undefined) return undefined;
   const folded = foldClock(decodeCausality(found.causality), (actor) => livingActors.has(actor));

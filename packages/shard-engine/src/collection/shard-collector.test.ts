@@ -264,3 +264,27 @@ function contextOf(engine: ShardEngine): Uint8Array {
 function runsOf(engine: ShardEngine): number {
   return decodeCausality(causalityOf(readRow(engine).versions!)).context.intervals().length;
 }
+
+describe("a shard that removes expired values", () => {
+  const bucket = { n: 3, mode: "lww" } as const;
+  const removal = { type: "removeExpiredValues", partition: PARTITION } as const;
+
+  test("keeps the value of a row that has changed since the vote", () => {
+    const { engine, time } = start();
+    put(engine, "milk", { bucket, expiresAtMs: time.nowMs() });
+    const rows = candidates(engine);
+    put(engine, "eggs", { bucket, expiresAtMs: time.nowMs() });
+    write(engine, { ...removal, rows });
+    expect(candidates(engine)).toMatchObject([{ hasValue: true }]);
+  });
+
+  test("tells a touch that has read the value before that the key is gone", () => {
+    const { engine, time } = start();
+    const { versions: value } = put(engine, "milk", { bucket, expiresAtMs: time.nowMs() });
+    const rows = candidates(engine);
+    write(engine, { ...removal, rows });
+    const touch = { bucket, value, isTouch: true, expiresAtMs: time.nowMs() + 1_000 } as const;
+    expect(put(engine, "", touch)).toMatchObject({ superseded: true });
+    expect(candidates(engine)).toEqual([{ ...rows[0], hasValue: false }]);
+  });
+});

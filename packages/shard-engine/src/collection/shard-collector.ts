@@ -10,6 +10,7 @@ import {
   isFoldOf,
   isLive,
 } from "@coterie/versions";
+import { withoutExpiredValues } from "@coterie/versions/internal";
 import type { RowChanger } from "../changes/row-changer.ts";
 import {
   type CollectableRow,
@@ -18,6 +19,7 @@ import {
   type CollectionQuestion,
   type DeleteCommand,
   isDeletable,
+  type RemoveExpiredValuesCommand,
   type RoundCommand,
   type SweepCommand,
 } from "../commands/collection-commands.ts";
@@ -79,6 +81,25 @@ export class ShardCollector {
         // a leader of release 0.1.0 sends no close of its own.
         return this.#close(transaction, command) ?? this.#delete(transaction, command);
     }
+  }
+
+  /** The rows keep their causality, and so their Merkle hashes. That is why this needs no round and no stable ring. */
+  removeExpiredValues(
+    transaction: OrderedTransaction,
+    { partition, rows }: RemoveExpiredValuesCommand,
+  ): Accepted {
+    const { changer, clock } = this.#parts;
+    for (const { row, causality: atVote } of rows) {
+      const before = getRow(transaction, row);
+      const { stored } = before;
+      if (stored === undefined || !bytesEqual(causalityOf(stored.versions), atVote)) continue;
+      const tombstones = withoutExpiredValues(decodeVersions(stored.versions), clock.nowMs());
+      if (tombstones === undefined) continue;
+      const after = { n: stored.n, ownDot: stored.ownDot, versions: encodeVersions(tombstones) };
+      const cause = "bookkeeping";
+      changer.change(transaction, { space: "rows", partition, row, before, after, cause });
+    }
+    return ACCEPTED;
   }
 
   /** The vote: says of each row whether this shard has it exactly as the leader has it. */

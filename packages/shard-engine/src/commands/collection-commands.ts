@@ -59,6 +59,8 @@ export function isDeletable(row: CollectableRow): row is DeletableRow {
 export type Candidate = CollectableRow & {
   /** When the row changed last, in milliseconds since the Unix epoch. */
   readonly changedAtMs: number;
+  /** Of a row without live versions: whether it still has an expired value. */
+  readonly hasValue?: boolean;
 };
 
 /** Closes a round at an owner that has answered its sweep. The owner refuses older versions from now on. */
@@ -69,6 +71,13 @@ interface CloseCommand extends RoundIdentity {
 /** The last step of a round, at a primary: deletes or folds the rows that have not changed since the vote. */
 export interface DeleteCommand extends RoundIdentity {
   readonly type: "delete";
+  readonly rows: readonly CollectableRow[];
+}
+
+/** Outside of any round: turns expired rows into tombstones, unless they have changed since the vote. */
+export interface RemoveExpiredValuesCommand {
+  readonly type: "removeExpiredValues";
+  readonly partition: number;
   readonly rows: readonly CollectableRow[];
 }
 

@@ -3,7 +3,11 @@ import type { HlcStamp } from "@coterie/hybrid-clock";
 import type { Dot } from "@coterie/vector-clock";
 import type { Era, Mode, ValueEncoding, WriteContent } from "@coterie/versions";
 import type { StorageErrorKind } from "../store/ordered-store.ts";
-import type { AdoptEraCommand, Collected } from "./collection-commands.ts";
+import type {
+  AdoptEraCommand,
+  Collected,
+  RemoveExpiredValuesCommand,
+} from "./collection-commands.ts";
 import type { MaintainJournalsCommand } from "./journal-commands.ts";
 import type {
   ClearLinearizableCommand,
@@ -181,6 +185,7 @@ export type WriteCommand =
   | PutMetaCommand
   | RecoveryCommand
   | MailboxRoundCommand
+  | RemoveExpiredValuesCommand
   | AdoptEraCommand
   | MaintainJournalsCommand
   | WriteLinearizableCommand

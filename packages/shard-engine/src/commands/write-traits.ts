@@ -28,6 +28,7 @@ export const WRITE_TRAITS: Readonly<Record<WriteCommand["type"], WriteTraits>> =
   sweepPartition: { synced: true, forgetsCache: true, countsForQuorum: false },
   closeRound: { synced: true, forgetsCache: true, countsForQuorum: false },
   collectRows: { synced: true, forgetsCache: true, countsForQuorum: false },
+  removeExpiredValues: { synced: false, forgetsCache: true, countsForQuorum: false },
   adoptEra: { synced: true, forgetsCache: true, countsForQuorum: false },
   linearizable: { synced: true, forgetsCache: false, countsForQuorum: true },
   clearLinearizableKeys: { synced: true, forgetsCache: false, countsForQuorum: false },

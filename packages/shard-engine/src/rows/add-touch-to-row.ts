@@ -29,7 +29,11 @@ export function addTouchToRow(
     return refused("drift", `${why}: only a put can extend it`);
   }
   const isReplaced = compareDots(dotOfWrite(winner), dotOfWrite(read.siblings[0]!)) !== 0;
-  if (winner === ours.siblings[0] && (isReplaced || heldUntilMs >= expiresAtMs)) {
+  // A tombstone that has not replaced the value is that value itself, which has expired and was removed since the read.
+  if (
+    winner === ours.siblings[0] &&
+    (winner.tombstone || isReplaced || heldUntilMs >= expiresAtMs)
+  ) {
     const { versions } = stored!;
     const deleted = winner.tombstone ? { superseded: true as const } : undefined;
     return { type: "unchanged", versions, stamp, dot: winner.dot, ...NOTHING_SEEN, ...deleted };

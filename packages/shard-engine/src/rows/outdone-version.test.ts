@@ -1,6 +1,7 @@
 import type { HybridClock } from "@coterie/hybrid-clock";
 import { type Dot, IntervalClock } from "@coterie/vector-clock";
-import { encodeVersions } from "@coterie/versions";
+import { decodeVersions, encodeVersions } from "@coterie/versions";
+import { withoutExpiredValues } from "@coterie/versions/internal";
 import { expect, test } from "vitest";
 import { outdoneVersion } from "./outdone-version.ts";
 
@@ -31,4 +32,10 @@ test("a touched write whose dot was folded away is not lifted over the put that 
   const touched = row({ dot: TOUCH, touchOf: WRITE }, 1, [FIRST_TOUCH]);
   const put = row({ dot: PUT }, 2 * NOW_MS, [FIRST_TOUCH]);
   expect(outdoneVersion(touched, put, CLOCK)).toBeUndefined();
+});
+
+test("a put whose expired value was removed does not count as a delete", () => {
+  const touched = row({ dot: TOUCH, touchOf: WRITE }, 1, [WRITE]);
+  const put = withoutExpiredValues(decodeVersions(row({ dot: PUT }, 2 * NOW_MS, [])), 9 * NOW_MS);
+  expect(outdoneVersion(touched, encodeVersions(put!), CLOCK)?.dot).toEqual(TOUCH);
 });

@@ -29,8 +29,10 @@ export function outdoneVersion(
   const [winning, losing] = winner === a.siblings[0] ? [a, b] : [b, a];
   const [outdone] = losing.siblings;
   if (winner === undefined || outdone === undefined) return undefined;
+  // A tombstone with an expiry was a put (`withoutExpiredValues`).
+  const isDelete = winner.tombstone && winner.expiresAtMs === undefined;
   // The dot of a touched write may have been folded away. Then nothing tells whether the delete has seen it.
-  if (winner.tombstone && outdone.touchOf !== undefined) return undefined;
+  if (isDelete && outdone.touchOf !== undefined) return undefined;
   // A dot is folded away only when all primaries have had its write. So that write did not come after the winner.
   const isFolded = !losing.context.contains(dotOfWrite(outdone));
   const isKnown =

@@ -4,13 +4,63 @@ const SDK: Setting = { expiry: true, faults: [] };
 const NODE = "node/requests/data-types";
 const RECENT = `${NODE}/recent-increments.js`;
 const TIMES = `${NODE}/change-expiry.js`;
+const REMOVER = "node/collection/expired-value-remover.js";
 const APPLY = "data-types/apply-changes.js";
 
 const expiry = (title: string) => ({ file: "expiring-entries.test.ts", title });
+const values = (title: string) => ({ file: "expired-values.test.ts", title });
 const repeats = (title: string) => ({ file: "repeated-increments.test.ts", title });
 
-/** Bugs in the expiry of data types, and in the values and repeats of increments. */
+/** Bugs in the expiry of values and data types, and in the values and repeats of increments. */
 export const EXPIRY_MUTATIONS: readonly Mutation[] = [
+  mutationShownBy(
+    values("a primary alone"),
+    "expired values: one primary decides alone",
+    edit(REMOVER, "2 * votes.length <= primaries.length", "false"),
+  ),
+  mutationShownBy(
+    values("only a tombstone waits"),
+    "expired values: all primaries must vote",
+    edit(REMOVER, "2 * votes.length <= primaries.length", "votes.length < primaries.length"),
+  ),
+  mutationShownBy(
+    values("one primary by whose clock"),
+    "expired values: a vote against them is ignored",
+    edit(REMOVER, "votes.every(", "votes.some("),
+  ),
+  mutationShownBy(
+    values("two primaries that are cut off"),
+    "expired values: the clocks of absent nodes do not count",
+    edit(REMOVER, "changedAtMs <= clusterMs", "true"),
+  ),
+  mutationShownBy(
+    values("an expired register"),
+    "expired values: those of data types are removed too",
+    edit(REMOVER, '!== "types"', '!== ""'),
+  ),
+  mutationShownBy(
+    values("an owner with a full disk"),
+    "expired values: they wait for an owner that refuses",
+    edit(REMOVER, "blocked + ring_change === 0", "true"),
+  ),
+  mutationShownBy(
+    values("an older value does not come back"),
+    "expired values: the whole row goes",
+    edit(
+      "shard-engine/collection/shard-collector.js",
+      "{ n: stored.n, ownDot: stored.ownDot, versions: encodeVersions(tombstones) }",
+      "undefined",
+    ),
+  ),
+  mutationShownBy(
+    values("a touch that only the absent"),
+    "expired values: the tombstone wins over a touch",
+    edit(
+      "versions/expired-values.js",
+      "tombstone: true,",
+      "tombstone: true, expiresAtMs: 2 ** 50,",
+    ),
+  ),
   mutationIn(
     SDK,
     "entries: readers see what has expired",

@@ -64,6 +64,21 @@ function hasSecret(file: string): boolean {
 }
 
 describe("an open file", () => {
+  test.each([1_000, 10_000])("reuses the space of %i-byte rows that become tombstones", (bytes) => {
+    const file = join(root, `tombstones-${bytes}.sqlite`);
+    const write = (name: string, length: number): number => {
+      const store = SqliteStore.open(file);
+      const transaction = store.begin();
+      for (let i = 0; i < 2_000_000 / bytes; i++)
+        transaction.put("rows", rowOf(name + i), Buffer.alloc(length));
+      transaction.commit();
+      store.close();
+      return statSync(file).size;
+    };
+    const sizes = [..."abcdef"].flatMap((name) => [write(name, bytes), write(name, 70)]);
+    expect(sizes.at(-1)).toBeLessThan(2 * sizes[0]!);
+  });
+
   test("gives back the space of deleted rows, and that of its WAL", () => {
     const store = filled("shrinks");
     change(store, "delete", "secret", SECRETS);

@@ -4,6 +4,7 @@ import { CHANGE_MUTATIONS } from "./change-mutations.ts";
 import { EXPIRY_MUTATIONS } from "./expiry-mutations.ts";
 import { FEED_MUTATIONS } from "./feed-mutations.ts";
 import { GROUP_MUTATIONS } from "./group-mutations.ts";
+import { IDLE_LINK_MUTATIONS } from "./idle-link-mutations.ts";
 import { LIFECYCLE_MUTATIONS } from "./lifecycle-mutations.ts";
 import { LINEARIZABLE_MUTATIONS } from "./linearizable-mutations.ts";
 import { LOST_REGION_MUTATIONS } from "./lost-region-mutations.ts";
@@ -464,6 +465,7 @@ export const MUTATIONS: readonly Mutation[] = [
   ...REGION_REPAIR_MUTATIONS,
   ...REGION_CLIENT_MUTATIONS,
   ...REMOVED_NODE_MUTATIONS,
+  ...IDLE_LINK_MUTATIONS,
   ...SDK_MUTATIONS,
   ...GROUP_MUTATIONS,
   ...FEED_MUTATIONS,

@@ -1,0 +1,27 @@
+import { edit, type Mutation, mutationShownBy } from "./mutation.ts";
+
+const LINK = "peer-session/peer-link.js";
+const file = "idle-links.test.ts";
+
+export const IDLE_LINK_MUTATIONS: readonly Mutation[] = [
+  mutationShownBy(
+    { file, title: "send no heartbeat" },
+    "idle links: probes keep them awake",
+    edit("node/cluster/peers.js", "!REQUESTS.has(body.case)", "false"),
+  ),
+  mutationShownBy(
+    { file, title: "across a silent cut" },
+    "idle links: a suspicion does not wake them",
+    edit("node/cluster/membership.js", "peers.wakeAll();", ""),
+  ),
+  mutationShownBy(
+    { file, title: "an increment is not in doubt" },
+    "idle links: the SDK sends a write before it hears from the node",
+    edit(LINK, "this.#isWaking && this.#options.failOver", "false"),
+  ),
+  mutationShownBy(
+    { file, title: "fails over to another region in time" },
+    "idle links: a call wakes only a part of the region",
+    edit("client/core/requests/cluster-view.js", "|| wakesAll", ""),
+  ),
+];

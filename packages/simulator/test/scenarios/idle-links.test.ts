@@ -30,7 +30,7 @@ const until = <T>(call: Promise<T>): Promise<T> => scenario.world.until(call, 60
 /** An SDK with the shipped limits, whose only call was ten seconds ago. */
 async function idleStore(region?: string): Promise<Store> {
   const { world, cluster } = scenario;
-  const storeOptions = { timeoutMs: 5_000, limits: {} };
+  const storeOptions = { timeoutMs: 5_000, limits: {}, failover: true };
   const where = { name: "app", world, cluster, random: world.random, region };
   const { store } = await SdkProcess.start({ ...where, storeOptions });
   await until(store.bucket("story").put("k", 1, "unseen"));
@@ -39,7 +39,11 @@ async function idleStore(region?: string): Promise<Store> {
 }
 
 function hideFromApp(nodes: readonly string[]): void {
-  for (const id of nodes) scenario.world.network.hold(scenario.machine(id).clientAddress, "app");
+  for (const id of nodes) {
+    const { clientAddress } = scenario.machine(id);
+    scenario.world.network.hold(clientAddress, "app");
+    scenario.world.network.hold("app", clientAddress);
+  }
 }
 
 it("idle nodes and an idle SDK send no heartbeat for half a minute", async () => {
@@ -98,14 +102,17 @@ it("an increment is not in doubt if its primaries fell silent while the SDK was 
   await until(counters.increment("hits"));
   await scenario.run(10_000);
   hideFromApp(scenario.nodesOf("hits").slice(0, 3));
-  await until(counters.increment("hits"));
+  expect(await until(counters.increment("hits")).catch(String)).toHaveProperty("receipt");
   expect(await until(counters.get("hits"))).toMatchObject({ value: 2 });
 });
 
 it("the first call of an idle SDK fails over to another region in time", async () => {
   await begin({ regions: { eu: 7, us: 3 } });
-  const store = await idleStore("eu");
+  // An increment has no hedges, which would wake the other links.
+  const counters = (await idleStore("eu")).bucket("types", { type: counter() });
+  await until(counters.increment("hits"));
+  await scenario.run(10_000);
   hideFromApp(scenario.nodesOf("k", "eu"));
-  const { receipt } = await until(store.bucket("story").get("k", { timeoutMs: 3_500 }));
-  expect(receipt.regions).toEqual(["us"]);
+  const outcome = await until(counters.increment("hits", 1, { timeoutMs: 3_500 })).catch(String);
+  expect(outcome).toMatchObject({ receipt: { regions: ["us"] } });
 });

@@ -15,7 +15,7 @@ import { WORKLOADS, type WorkloadOptions } from "./clients/workloads.ts";
 import { writeEverywhere } from "./clients/write-everywhere.ts";
 import { mistakeOf } from "./cluster/mistake.ts";
 import { type ProtocolState, stateOfEvent, stateOfReceipt } from "./cluster/protocol-state.ts";
-import { SimulatedCluster } from "./cluster/simulated-cluster.ts";
+import { SimulatedCluster, type SimulatedClusterOptions } from "./cluster/simulated-cluster.ts";
 import { underWay } from "./cluster/under-way.ts";
 import { Disaster } from "./disasters/disaster.ts";
 import { type DrawnFaults, drawFaults, ringFaultsOf } from "./faults/drawn-faults.ts";
@@ -88,10 +88,14 @@ function busyClients({ kinds, meanGapMs }: DrawnFaults["general"]): number {
   return kinds.length === 0 ? 0 : Math.round(BUSY_CLIENTS_MS / meanGapMs);
 }
 
+/** Takes the place of the small cluster that a seed draws. Such a run calls `playWhile` instead of `play`. */
+type LargeCluster = Pick<SimulatedClusterOptions, "owners" | "zones" | "partitions">;
+
 /** One run of a seed. Call its methods one after the other. */
 export class SimulatedRun {
   readonly #world: World;
   readonly #options: SimulationOptions;
+  readonly #isLarge: boolean;
   readonly #ambush: ReturnType<typeof drawAmbush> | undefined;
   readonly #bucket: Bucket;
   readonly #timeoutMs: number;
@@ -112,13 +116,14 @@ export class SimulatedRun {
   #disaster: Disaster | undefined;
   readonly #loads: { workload: Workload; harness: Harness; load: Load }[] = [];
 
-  constructor(world: World, options: SimulationOptions) {
+  constructor(world: World, options: SimulationOptions, large?: LargeCluster) {
     const { seed, nodes, upgrades = false } = options;
     const unfit = options.regions && whyNoRegions(options);
     if (unfit) throw new RangeError(unfit);
     const ambush = options.ambushes ? drawAmbush(new SeededRandom(seed), options) : undefined;
     this.#world = world;
     this.#options = options;
+    this.#isLarge = large !== undefined;
     this.#ambush = ambush;
     this.#bucket = { ...BUCKET, ...ambush?.bucket };
     this.#timeoutMs = ambush?.timeoutMs ?? TIMEOUT_MS;
@@ -136,6 +141,7 @@ export class SimulatedRun {
       nodes,
       owners: this.#ringFaults.length === 0 ? nodes : owners,
       partitions: ambush === undefined ? PARTITIONS : PARTITIONS_IN_AMBUSH,
+      ...large,
       bucket: this.#bucket,
       requestTimeoutMs: this.#timeoutMs,
       collection: {
@@ -255,6 +261,7 @@ export class SimulatedRun {
       ),
       clocksLeap: machines.kinds.includes("clockLeap"),
       keepsDeletes: collectionOf(options).graceMs === GRACE_MS_MAX,
+      isLong: this.#isLarge,
     };
     for (const [name, workload] of Object.entries(WORKLOADS)) {
       if (!options[name as keyof WorkloadOptions] && !workload.isDue?.(facts, options.seed))
@@ -294,6 +301,23 @@ export class SimulatedRun {
     await world.until(work, operations * 10_000 + 60_000);
     for (const other of others)
       await world.until(other, this.#options.operations * 10_000 + 60_000);
+  }
+
+  /** Like `play`, but `events` lets the time pass, and the clients work in rounds until it ends. */
+  async playWhile(
+    events: (isPromised: (operation: string) => boolean) => Promise<void>,
+  ): Promise<void> {
+    const { operations, nodes, deletes = false } = this.#options;
+    const world = this.#world;
+    const clients = this.#clients;
+    // About 20 calls a second, on enough keys to reach most nodes.
+    const calls = { operations, deletes, keysMax: 2 * nodes, thinkMs: 100 * clients.length };
+    const rounds = new Harness("rounds", { world, cluster: this.cluster, random: world.random });
+    rounds.loop(() => runWorkload({ world, clients, ...calls }));
+    for (const { load } of this.#loads) rounds.repeat(4_000, async () => load.work?.(operations));
+    this.#nemesis.start();
+    await events(this.#isPromised);
+    await rounds.stop();
   }
 
   /** Ends all faults. */

@@ -55,7 +55,10 @@ export const sdk: OptionalWorkload = {
     const limits = { timeoutMs: 3_000, turnsMax: TURNS_MAX };
     const counters = expiry && new CounterLoad({ ...parts, ...limits, stores, timers: world.time });
     if (counters) harness.run(harness.ended.then(() => counters.stop()));
-    for (const turn of turns) harness.run(takeTurns(harness, turn));
+    for (const turn of turns) {
+      if (facts.isLong) harness.repeat(5 * THINK_MS, turn);
+      else harness.run(takeTurns(harness, turn));
+    }
     for (const process of [first, second]) harness.disturb(process);
     return {
       async judge() {

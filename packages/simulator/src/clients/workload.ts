@@ -14,6 +14,8 @@ export interface RunFacts {
   readonly clocksLeap: boolean;
   /** Whether no delete is forgotten. Then requests can be on their way for long. */
   readonly keepsDeletes: boolean;
+  /** Whether the events that matter are spread over minutes. Then clients must not stop early. */
+  readonly isLong: boolean;
 }
 
 /** Clients that work beside the usual ones, and check what they see. */

@@ -239,8 +239,10 @@ export class SimulatedCluster {
   /** Opens the network between all nodes again. */
   healNetwork(): void {
     this.#world.log.add("network", "heals");
-    for (const a of this.nodes) {
-      for (const b of this.nodes) if (a !== b) this.#world.network.release(a.address, b.address);
+    const { network } = this.#world;
+    for (const { address: from } of this.nodes) {
+      for (const { address: to } of this.nodes)
+        if (network.isHeld(from, to)) network.release(from, to);
     }
   }
 

@@ -16,6 +16,7 @@ export interface WorldOptions {
   readonly onFrame?: (frame: CarriedFrame) => void;
   /** Called when all that could happen at a moment has happened, before the next timer fires. */
   readonly onRest?: () => void;
+  readonly eventsMax?: number;
 }
 
 /**
@@ -33,6 +34,7 @@ export class World {
   /** Addresses of all ends of connections, of nodes and clients. */
   readonly endpoints = new Set<string>();
   readonly #onRest: (() => void) | undefined;
+  readonly #eventsMax: number;
   #events = 0;
 
   constructor(seed: number, options: WorldOptions = {}) {
@@ -40,6 +42,7 @@ export class World {
     this.random = new SeededRandom(seed);
     this.log = new EventLog(this.time);
     this.#onRest = options.onRest;
+    this.#eventsMax = options.eventsMax ?? EVENTS_MAX;
     this.geography = new Geography(this.log, () => this.network.deliverDue());
     const { longLink } = this.geography;
     this.network = new MemoryNetwork({ time: this.time, longLink, ...options });
@@ -110,7 +113,7 @@ export class World {
   }
 
   #step(): void {
-    if (++this.#events > EVENTS_MAX) throw new Error(`a livelock (seed ${this.seed})`);
+    if (++this.#events > this.#eventsMax) throw new Error(`a livelock (seed ${this.seed})`);
     this.#onRest?.();
     this.time.step();
   }

@@ -1,5 +1,9 @@
-/** "n1", "n1 and n2", "n1, n2 and n3". */
+import { nodesInWords } from "@coterie/core/internal";
+
+/** "n1", "n1 and n2", "n1, n2 and n3". Of a long list, most are only counted. */
 export function list(words: readonly string[]): string {
+  const short = nodesInWords(words);
+  if (short !== words.join(", ")) return short;
   return words.length < 2
     ? (words[0] ?? "nobody")
     : `${words.slice(0, -1).join(", ")} and ${words.at(-1)}`;

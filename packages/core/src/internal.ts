@@ -1,5 +1,6 @@
 // For the other packages of Coterie. These names may change in any release.
 export { checkJsonDepth, VALUE_DEPTH_MAX } from "./json-depth.ts";
 export { isNodeName, NODE_NAME_FORM } from "./node-id.ts";
+export { groupByReason, nodesInWords } from "./nodes-in-words.ts";
 export { shareInstances } from "./share-instances.ts";
 export { TransientMap } from "./transient-map.ts";

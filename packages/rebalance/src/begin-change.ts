@@ -1,4 +1,5 @@
 import type { NodeId } from "@coterie/core";
+import { nodesInWords } from "@coterie/core/internal";
 import { type Owner, type RecordedChange, type RingRecord, RingView } from "@coterie/hash-ring";
 import { whyNoClusterRing } from "@coterie/hash-ring/internal";
 import { type ChangeVerdict, changeInWords, refused } from "./change-orders.ts";
@@ -246,7 +247,7 @@ function whyNoMajority(
 ): string | undefined {
   const dead = next.filter(({ id }) => members.get(id) === false).map(({ id }) => id);
   if (2 * dead.length < next.length) return undefined;
-  return `after this change, too few of the ${next.length} owners would answer to change the ring again: start ${dead.join(" and ")} first, or replace or remove what is gone`;
+  return `after this change, too few of the ${next.length} owners would answer to change the ring again: start ${nodesInWords(dead, " and ")} first, or replace or remove what is gone`;
 }
 
 function byId(owners: readonly Owner[]): readonly Owner[] {

@@ -1,4 +1,5 @@
 import type { NodeId } from "@coterie/core";
+import { nodesInWords } from "@coterie/core/internal";
 import type { RingRecord, RingView } from "@coterie/hash-ring";
 import type { HintReport, NodeRingReport, Side } from "./report.ts";
 
@@ -121,7 +122,7 @@ export function lastHintBlockers(
 ): readonly ChangeBlocker[] {
   return [...reports].flatMap(([node, { hints }]) => {
     const owed = [...(hints?.lacking.keys() ?? [])].filter((id) => reports.has(id));
-    const reason = `it is still delivering hints to ${owed.sort().join(", ")}, which may be last copies`;
+    const reason = `it is still delivering hints to ${nodesInWords(owed.sort())}, which may be last copies`;
     return owed.length === 0 ? [] : [{ node, reason }];
   });
 }
@@ -145,5 +146,5 @@ function nodesBarredFromHints(
 function inWords({ kept, lacking }: HintReport): string {
   const hints = `${kept} hint${kept === 1 ? "" : "s"}`;
   const names = [...lacking].sort().map(([node, missed]) => `${node} (${missed})`);
-  return names.length === 0 ? hints : `${hints}, for ${names.join(" and ")}`;
+  return names.length === 0 ? hints : `${hints}, for ${nodesInWords(names, " and ")}`;
 }

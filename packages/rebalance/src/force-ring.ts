@@ -1,4 +1,5 @@
 import type { NodeId } from "@coterie/core";
+import { nodesInWords } from "@coterie/core/internal";
 import { oldAndNewOwners, type RingRecord } from "@coterie/hash-ring";
 import { type ChangeVerdict, refused } from "./change-orders.ts";
 
@@ -31,7 +32,7 @@ export function forceRing(
   const silent = left.filter((id) => !answering.has(id));
   if (silent.length > 0) {
     return refused(
-      `nothing is forced while a node does not answer (${silent.join(", ")}): start it, or name it if it is gone for good`,
+      `nothing is forced while a node does not answer (${nodesInWords(silent)}): start it, or name it if it is gone for good`,
     );
   }
   return { type: "accepted", record: { ...record, epoch: record.epoch + STEPS_UNHEARD } };

@@ -3,6 +3,7 @@ import { join } from "node:path";
 import type { Store } from "@coterie/client";
 import { mapConcurrently } from "@coterie/client/core";
 import { toHex } from "@coterie/core";
+import { nodesInWords } from "@coterie/core/internal";
 import { parseRowKey } from "@coterie/shard-engine";
 import {
   type BackupRow,
@@ -222,7 +223,7 @@ function checkEmpty({ nodes }: GetStatusResponse): void {
   if (silent.length === 0) return;
   throw new CliError(
     "unavailable",
-    `${silent.join(", ")} cannot say whether the cluster is empty: start it first, or try again`,
+    `${nodesInWords(silent)} cannot say whether the cluster is empty: start it first, or try again`,
   );
 }
 

@@ -26,6 +26,8 @@ const SHARE_MS_MIN = 50;
 const FAR_MS = 3_000;
 /** It gets that time only if this much is left for the others. */
 const SPARE_MS = 1_000;
+/** However many addresses are left, the time is cut into no more shares. No node could answer within a tiny one. */
+const SHARES_MAX = 4;
 
 /**
  * Asks one node after the other until one carries out the request or the deadline has passed. Each node gets an equal
@@ -40,7 +42,8 @@ export async function askCluster<T>(ask: Ask<T>): Promise<T> {
     const leftMs = endMs - monotonicMs();
     if (tried > 0 && leftMs < SHARE_MS_MIN) break;
     const leastMs = leftMs > FAR_MS + SPARE_MS ? FAR_MS : 1;
-    const result = await call(address, Math.max(leastMs, leftMs / (addresses.length - tried)));
+    const shares = Math.min(SHARES_MAX, addresses.length - tried);
+    const result = await call(address, Math.max(leastMs, leftMs / shares));
     if (result.type === "ok") return result.response;
     attempts.add(judgeFailure(result.error, ask.kind === "write"));
     if (attempts.isRefused && !attempts.inDoubt) throw refusedBy(result.error);

@@ -31,6 +31,8 @@ export function callOf<M extends Method>(method: M, request: RequestOf<M>): Call
 /** The address behind a name may change. So one attempt does not take all the time. */
 const ATTEMPT_MS = 3_000;
 const PAUSE_MS = 250;
+/** Among more addresses, so many may be silent that a command cannot wait for each. */
+const IN_TURN_MAX = 9;
 
 /** The nodes of `--cluster`, for operators' commands. Commands for data use the SDK (see `withBucket`). */
 export class ClusterAdmin {
@@ -39,6 +41,7 @@ export class ClusterAdmin {
   readonly #timeoutMs: number;
   /** Deadline of the whole command, counted from its first request. */
   #endMs: number | undefined;
+  #ordered: Promise<readonly string[]> | undefined;
 
   constructor({ timeoutMs, ...access }: ClusterOptions) {
     this.#addresses = clusterAddresses(access.cluster);
@@ -81,16 +84,39 @@ export class ClusterAdmin {
   }
 
   /** For a call that changes the result of each node before it is judged. */
-  send<T>(kind: "read" | "write", call: Call<T>): Promise<T> {
+  async send<T>(kind: "read" | "write", call: Call<T>): Promise<T> {
     const monotonicMs = (): number => performance.now();
     this.#endMs ??= monotonicMs() + this.#timeoutMs;
+    this.#ordered ??= this.#answeringFirst();
+    const addresses = await this.#ordered;
     return askCluster<T>({
-      addresses: this.#addresses,
+      addresses,
       endMs: this.#endMs,
       kind,
       monotonicMs,
       call: (address, timeoutMs) => this.#call(address, (admin) => call(admin, { timeoutMs })),
     });
+  }
+
+  /** Puts a node that answers at the head of a long list. If the first is not quick, all others are tried at once. */
+  async #answeringFirst(): Promise<readonly string[]> {
+    const addresses = this.#addresses;
+    if (addresses.length <= IN_TURN_MAX) return addresses;
+    const clients: Admin[] = [];
+    const probe = async (address: string): Promise<string> => {
+      const client = this.open(address);
+      clients.push(client);
+      const result = await client.listBuckets({}, { timeoutMs: this.#timeoutMs / 5 });
+      return result.type === "failed" && result.isSilent ? Promise.reject(result) : address;
+    };
+    const head = probe(addresses[0]!);
+    const first =
+      (await Promise.race([head, sleep(PAUSE_MS, undefined, { ref: false })]).catch(
+        () => undefined,
+      )) ??
+      (await Promise.any([head, ...addresses.slice(1).map(probe)]).catch(() => addresses[0]!));
+    for (const client of clients) client.close();
+    return [...new Set([first, ...addresses])];
   }
 
   async #call<T>(address: string, call: (client: Admin) => Promise<T>): Promise<T> {

@@ -1,5 +1,6 @@
 import { resolve } from "node:path";
 import type { Command } from "@commander-js/extra-typings";
+import { groupByReason } from "@coterie/core/internal";
 import { CliError } from "../cli-error.ts";
 import { clusterAddresses } from "../cluster/cluster-address.ts";
 import { ClusterAdmin } from "../cluster/cluster-admin.ts";
@@ -92,7 +93,8 @@ async function backUpCluster(
     bar?.stop();
   }
   const { facts, unread, missing } = saved;
-  const nodes = [...unread].map(([node, reason]) => `${node} (${reason})`).join(", ");
+  const reasons = groupByReason([...unread].map(([node, reason]) => ({ node, reason })));
+  const nodes = reasons.map(({ node, reason }) => `${node} (${reason})`).join(", ");
   if (missing.partitions.length > 0) throw incomplete(nodes, missing, facts.partitions);
   const rows = facts.files.reduce((sum, file) => sum + file.rows, 0);
   const bytes = facts.files.reduce((sum, file) => sum + file.bytes, 0);

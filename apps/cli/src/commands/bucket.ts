@@ -1,6 +1,7 @@
 import { createInterface } from "node:readline";
 import { type Command, Option } from "@commander-js/extra-typings";
 import { shortageOfOwners } from "@coterie/client/core";
+import { nodesInWords } from "@coterie/core/internal";
 import type { Bucket } from "@coterie/wire";
 import { CliError } from "../cli-error.ts";
 import { ClusterAdmin } from "../cluster/cluster-admin.ts";
@@ -239,7 +240,7 @@ function printChange(
   if (unheard.length === 0) return;
   note(
     terminal,
-    `warning: ${unheard.join(", ")} did not confirm. Such a node serves the bucket as it was until it reaches another one`,
+    `warning: ${nodesInWords(unheard)} did not confirm. Such a node serves the bucket as it was until it reaches another one`,
   );
 }
 

@@ -1,5 +1,6 @@
 import type { Command } from "@commander-js/extra-typings";
 import { toHex } from "@coterie/core";
+import { nodesInWords } from "@coterie/core/internal";
 import {
   BucketMode,
   type ExplainKeyResponse,
@@ -97,7 +98,7 @@ function printExplained(
     `${bold("partition")}    ${response.partition}  ${dim(`epoch ${response.epoch}`)}`,
   );
   print(terminal, `${bold("primaries")}    ${primaries.join(", ")}`);
-  print(terminal, `${bold("fallbacks")}    ${fallbacks.join(", ") || "none"}`);
+  print(terminal, `${bold("fallbacks")}    ${nodesInWords(fallbacks) || "none"}`);
   const isLinearizable = response.bucket?.mode === BucketMode.LINEARIZABLE;
   for (const replica of response.replicas) printReplica(terminal, replica, isLinearizable);
 }

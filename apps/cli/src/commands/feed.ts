@@ -1,6 +1,7 @@
 import { fstatSync, fsyncSync } from "node:fs";
 import type { Command } from "@commander-js/extra-typings";
 import { type BucketInfo, CoterieError, type RawBucket } from "@coterie/client";
+import { nodesInWords } from "@coterie/core/internal";
 import { CliError } from "../cli-error.ts";
 import { cliErrorOf } from "../cluster/client-error.ts";
 import { ClusterAdmin } from "../cluster/cluster-admin.ts";
@@ -86,7 +87,7 @@ async function setFeed(
   if (unheard.length === 0) return;
   note(
     terminal,
-    `warning: ${unheard.join(", ")} did not confirm, and will hear of it from other nodes`,
+    `warning: ${nodesInWords(unheard)} did not confirm, and will hear of it from other nodes`,
   );
 }
 

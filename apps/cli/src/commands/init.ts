@@ -1,5 +1,6 @@
 import type { Command } from "@commander-js/extra-typings";
 import { toHex } from "@coterie/core";
+import { nodesInWords } from "@coterie/core/internal";
 import { resolveConfig } from "@coterie/storage-node/config";
 import { CliError } from "../cli-error.ts";
 import { clusterAddresses } from "../cluster/cluster-address.ts";
@@ -7,6 +8,7 @@ import { ClusterAdmin } from "../cluster/cluster-admin.ts";
 import { addClusterOptions } from "../cluster/cluster-options.ts";
 import { notEmpty } from "../input/not-empty.ts";
 import { note, print, printJson, type Terminal } from "../output/terminal.ts";
+import { partitionsFor, whyTooFewPartitions } from "../ring/partition-count.ts";
 
 /** Long, because nodes in distant regions connect to one another several times. */
 const TIMEOUT_MS = 45_000;
@@ -20,7 +22,7 @@ export function define(command: Command, terminal: Terminal): void {
     )
     .option(
       "--partitions <n>",
-      "number of partitions, a power of two that can never change (default: 1024)",
+      "number of partitions, a power of two that can never change (default: 1024, and more for over 30 owners)",
       notEmpty,
     )
     .action(async (options) => {
@@ -37,7 +39,9 @@ export function define(command: Command, terminal: Terminal): void {
       const marked = config.owners.map((each) =>
         each.region ? { ...each, id: `${each.id}@${each.region}` } : each,
       );
-      const request = { members, owners: marked, partitions: config.partitions };
+      const founders = marked.length > 0 ? marked : members.map(() => ({}));
+      const count = partitions === undefined ? partitionsFor(founders) : config.partitions;
+      const request = { members, owners: marked, partitions: count };
       // Always asks the first node only. Two nodes that were asked at the same time would not know of each other.
       const [first] = members;
       const cluster = new ClusterAdmin({ ...options, cluster: first! });
@@ -57,9 +61,13 @@ export function define(command: Command, terminal: Terminal): void {
       });
       const clusterId = toHex(founded.clusterId);
       const { existed } = founded;
+      const few = existed ? undefined : whyTooFewPartitions(count, founders);
+      const cure =
+        "Before you store data, you can stop all nodes, empty their data directories, and begin again";
+      if (few !== undefined) note(terminal, `warning: ${few}. ${cure}.`);
       if (options.json) return printJson(terminal, { clusterId, owners: founded.owners, existed });
       const what = existed ? "already belongs to a cluster" : "has created a cluster";
-      print(terminal, `${first} ${what}: ${clusterId}, owned by ${founded.owners.join(", ")}`);
+      print(terminal, `${first} ${what}: ${clusterId}, owned by ${nodesInWords(founded.owners)}`);
     });
 }
 
@@ -67,6 +75,8 @@ export const help = (program: string): string => `
 Start all nodes, each with --join and the addresses of the others. They wait. Run this command once, with the addresses of
 all. It waits for nodes that are still starting, and until the owners have joined, up to --timeout-ms. To run it again does no
 harm: an existing cluster is not changed.
+
+If the cluster will grow, choose --partitions for its later size: 1024 suit 30 owners in a region, and 4096 suit 120.
 
 Examples:
 Each node needs a terminal of its own:

@@ -1,4 +1,5 @@
 import { Argument, type Command } from "@commander-js/extra-typings";
+import { nodesInWords } from "@coterie/core/internal";
 import type { NodeLogLevel } from "@coterie/wire";
 import { CliError } from "../cli-error.ts";
 import { refusedBy } from "../cluster/ask-cluster.ts";
@@ -38,7 +39,7 @@ export function define(command: Command, terminal: Terminal): void {
     if (level === undefined || silent.length === 0) return;
     throw new CliError(
       "in_doubt",
-      `${silent.join(", ")} may have the earlier level: run this again`,
+      `${nodesInWords(silent)} may have the earlier level: run this again`,
     );
   });
 }

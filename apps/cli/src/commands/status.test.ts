@@ -166,3 +166,37 @@ test("status does not know how far a silent region is behind while no hints are 
   ];
   expect(await status(nodes, { phase: "stable" })).toMatch(/us +0 of 1 +unknown/);
 });
+
+const hundred = Array.from({ length: 100 }, (_, i) => ({
+  id: `n${i + 1}`,
+  owner: true,
+  zone: "abc"[i % 3]!,
+  ...(i % 3 === 2 ? dead : { ...lives, rows: 10, lastRound: "collected 1 rows" }),
+  degraded: i === 97 ? "its disk is slow" : "",
+}));
+const large = {
+  getStatus: async () => ({ nodes: hundred, partitions: 1_024 }),
+  getRing: async () => ({ owners: hundred }),
+};
+
+test("among a hundred nodes, status leads with a lost zone and one slow disk", async () => {
+  const lines = (await askScriptedNode(["status"], large)).stdout.trim().split("\n");
+  expect(lines).toEqual([
+    "34 of 100 nodes need attention: n3, n6, n9, n12, n15 and 29 more",
+    "No owner answers in zone c.",
+    "  n3, n6, n9, n12, n15 and 28 more: dead",
+    "  n98: degraded: its disk is slow",
+    expect.stringMatching(/^67 of 100 nodes answer: 670 rows/),
+    "Start n3, n6, n9, n12, n15 and 28 more again.",
+    expect.stringMatching(/^1,024 partitions are few for 100 owners.*--partitions 4096/),
+    expect.stringMatching(/^last removal/),
+    expect.stringMatching(/--all lists every node$/),
+  ]);
+});
+
+test("--all and --json name each of a hundred nodes", async () => {
+  const all = await askScriptedNode(["status", "--all"], large);
+  expect(all.stdout.match(/^n\d+ +(alive|dead)/gm)).toHaveLength(100);
+  const json = await askScriptedNode(["status", "--json"], large);
+  expect(JSON.parse(json.stdout).nodes).toHaveLength(100);
+});

@@ -1,7 +1,9 @@
 import type { Command } from "@commander-js/extra-typings";
 import { toHex } from "@coterie/core";
+import { nodesInWords } from "@coterie/core/internal";
 import type {
   GetRingChangeResponse,
+  GetRingResponse,
   GetStatusResponse,
   NodeStatus,
   RingChangeState,
@@ -10,44 +12,50 @@ import { CliError } from "../cli-error.ts";
 import { ClusterAdmin } from "../cluster/cluster-admin.ts";
 import { addClusterOptions, type ClusterOptions } from "../cluster/cluster-options.ts";
 import { commandToPaste } from "../output/command-to-paste.ts";
-import { GONE, hasAnswered, silenceOf } from "../output/node-silence.ts";
+import { GONE, hasAnswered } from "../output/node-silence.ts";
+import { byId, headline, nodeSummary, nodeTable } from "../output/node-status.ts";
 import {
   REGION_COLUMNS,
   type RegionStatus,
   regionRow,
   regionStatus,
 } from "../output/region-status.ts";
-import {
-  bytesToText,
-  countToText,
-  durationToText,
-  quantityToText,
-  table,
-} from "../output/table.ts";
+import { table } from "../output/table.ts";
 import { colors, print, printJson, type Terminal } from "../output/terminal.ts";
 import { upgradeAdvice } from "../output/upgrade-text.ts";
 import { adviceInWords } from "../ring/advice.ts";
+import { whyTooFewPartitions } from "../ring/partition-count.ts";
 import { emptyVolumeFor, isPod } from "../ring/pods.ts";
 import { stateInWords } from "../ring/state-text.ts";
 
+/** More nodes get a summary in place of a row for each. */
+const LISTED_MAX = 12;
+
 export function define(command: Command, terminal: Terminal): void {
-  addClusterOptions(command).action(async (options) => {
-    const asked = new ClusterAdmin(options).ask("getStatus", {});
-    const [response, ring] = await Promise.all([
-      asked,
-      options.json ? undefined : ringState(options),
+  const own = command.option("--all", `list every node, also if there are more than ${LISTED_MAX}`);
+  addClusterOptions(own).action(async (options) => {
+    const cluster = new ClusterAdmin(options);
+    const [response, ring, placed] = await Promise.all([
+      cluster.ask("getStatus", {}),
+      options.json ? undefined : ifAnswered(cluster.ask("getRingChange", { advice: true })),
+      options.json ? undefined : ifAnswered(cluster.ask("getRing", {})),
     ]);
     const { nodes } = response;
     const listed = nodes.some(({ region }) => region)
       ? await new ClusterAdmin(options).ask("listBuckets", {})
       : undefined;
     const regions = regionStatus(nodes, listed?.buckets);
-    if (options.json) printJson(terminal, statusToJson(response, regions));
-    else printStatus(terminal, options, response, regions, ring);
+    if (options.json) return printJson(terminal, statusToJson(response, regions));
+    nodes.sort(byId);
+    for (const line of [headline(terminal, nodes), ...silentZones(nodes, placed?.owners)])
+      if (line !== undefined) print(terminal, line);
+    printStatus(terminal, options, response, regions, ring);
   });
 }
 
 export const help = (program: string): string => `
+What is wrong comes first. With more than ${LISTED_MAX} nodes, those with the same trouble share a line, and healthy ones are counted.
+
 "Compared" is the time since all data of a node was last known to equal that of the other replicas in its region.
 Linearizable keys count with all their replicas, wherever these are.
 
@@ -57,11 +65,10 @@ Examples:
   ${program} status
   ${program} status --json | jq '.nodes[] | select(.state != "alive")'`;
 
-/** Undefined if no node says how far the ring is. The status of the nodes is worth printing even then. */
-async function ringState(options: ClusterOptions): Promise<GetRingChangeResponse | undefined> {
+/** The status of the nodes is worth printing even if no node says how the ring is. */
+async function ifAnswered<T>(asked: Promise<T>): Promise<T | undefined> {
   try {
-    const cluster = new ClusterAdmin(options);
-    return await cluster.ask("getRingChange", { advice: true });
+    return await asked;
   } catch (error) {
     if (error instanceof CliError) return undefined;
     throw error;
@@ -117,46 +124,51 @@ function statusToJson(response: GetStatusResponse, regions: readonly RegionStatu
   };
 }
 
+/** Names the zones whose owners are all silent, which a list of ids does not show. */
+function silentZones(
+  nodes: readonly NodeStatus[],
+  owners: GetRingResponse["owners"] = [],
+): string[] {
+  const answering = new Set(nodes.filter(({ uptimeMs }) => uptimeMs > 0).map(({ id }) => id));
+  const zonesOf = (some: typeof owners): Set<string> =>
+    new Set(some.map(({ zone, region }) => (zone && region ? `${zone} in ${region}` : zone)));
+  const heard = zonesOf(owners.filter(({ id }) => answering.has(id)));
+  const silent = [...zonesOf(owners)].filter((zone) => zone !== "" && !heard.has(zone));
+  return silent.length === 0 ? [] : [`No owner answers in zone ${nodesInWords(silent)}.`];
+}
+
 function printStatus(
   terminal: Terminal,
-  options: ClusterOptions,
+  options: ClusterOptions & { readonly all?: boolean },
   response: GetStatusResponse,
   regions: readonly RegionStatus[],
   ring: GetRingChangeResponse | undefined,
 ): void {
   const { dim } = colors(terminal);
   const { clusterId, epoch, partitions, answeredBy, nodes } = response;
-  const head = [
-    "node",
-    "state",
-    "address",
-    "rows",
-    "on disk",
-    "up for",
-    "round trip",
-    "compared",
-    "",
-  ];
-  print(
-    terminal,
-    table(
-      terminal,
-      head,
-      nodes.map((node) => row(terminal, node)),
-    ),
-  );
+  const isListed = options.all || nodes.length <= LISTED_MAX;
+  print(terminal, isListed ? nodeTable(terminal, nodes) : nodeSummary(nodes));
   if (regions.length > 0)
     print(terminal, `\n${table(terminal, REGION_COLUMNS, regions.map(regionRow))}`);
   for (const line of advice(terminal, options, nodes, ring)) print(terminal, line);
   const upgrade = upgradeAdvice(response, (...words) => commandToPaste(terminal, words, options));
   if (upgrade !== undefined) print(terminal, upgrade);
-  for (const { id, lastRound, lastRoundMs } of nodes) {
+  const owners = nodes.filter(({ owner }) => owner);
+  const few = whyTooFewPartitions(partitions, owners);
+  if (few !== undefined) print(terminal, dim(few));
+  const leaders = isListed
+    ? nodes
+    : nodes.toSorted((a, b) => a.lastRoundMs - b.lastRoundMs).slice(-1);
+  for (const { id, lastRound, lastRoundMs } of leaders) {
     if (lastRound === "") continue;
     const ended = new Date(lastRoundMs).toISOString();
     print(terminal, dim(`last removal of deleted keys led by ${id}, ${ended}: ${lastRound}`));
   }
   const where = `cluster ${toHex(clusterId)}, ${partitions} partitions, ring epoch ${epoch}`;
-  print(terminal, dim(`${where}; answered by ${answeredBy}`));
+  print(
+    terminal,
+    dim(`${where}; answered by ${answeredBy}${isListed ? "" : "; --all lists every node"}`),
+  );
 }
 
 /**
@@ -185,68 +197,22 @@ function advice(
     const ids = idle.map(({ id }) => id);
     const where = nodes.some(({ region }) => region) ? ["--region", "REGION"] : [];
     const join = commandToPaste(terminal, ["ring", "join", ...ids], options, where);
-    lines.push(`To store data on ${ids.join(", ")}, too: ${join}`);
+    lines.push(`To store data on ${nodesInWords(ids)}, too: ${join}`);
   }
   const wayOut = awaited.some(isPod) ? [] : adviceInWords(terminal, options, ring?.advice);
-  const restart = (node: NodeStatus): string =>
-    isPod(node)
-      ? `Kubernetes starts ${node.id} again. If its volume is lost: ${emptyVolumeFor(node.id)}`
-      : `Start ${node.id} again.`;
-  return [...lines, ...(wayOut.length > 0 ? wayOut : awaited.map(restart))];
+  if (wayOut.length > 0 || awaited.length === 0) return [...lines, ...wayOut];
+  const ids = nodesInWords(awaited.map(({ id }) => id));
+  const pod = awaited.find(isPod);
+  if (pod === undefined) return [...lines, `Start ${ids} again.`];
+  const volume = awaited.length === 1 ? "its volume" : `a volume, such as that of ${pod.id},`;
+  return [
+    ...lines,
+    `Kubernetes starts ${ids} again. If ${volume} is lost: ${emptyVolumeFor(pod.id)}`,
+  ];
 }
 
 /** The nodes that the change treats as lost for ever. */
 function givenUp({ kind, nodes }: RingChangeState): readonly string[] {
   if (kind === "remove") return nodes;
   return kind === "replace" ? nodes.filter((_, i) => i % 2 === 0) : [];
-}
-
-/** With less free space, the alert `CoterieDiskNearlyFull` fires as well. */
-const FREE_SHARE_MIN = 0.15;
-/** Other levels cost disk space, or hide what happens, and are easily forgotten. */
-const USUAL_LOG_LEVELS = ["", "info", "warn"];
-
-function row(terminal: Terminal, node: NodeStatus): string[] {
-  const { green, yellow, red, dim } = colors(terminal);
-  const paint = { alive: green, suspect: yellow, dead: red }[node.state] ?? dim;
-  // If a node does not answer, the others know its version and nothing else.
-  const hasReport = node.uptimeMs > 0;
-  const silence = silenceOf(node);
-  return [
-    node.id,
-    paint(node.state),
-    node.address,
-    hasReport ? countToText(node.rows) : "",
-    hasReport ? bytesToText(node.diskBytes) : "",
-    hasReport ? durationToText(node.uptimeMs) : "",
-    node.roundTripMs > 0 ? `${node.roundTripMs.toFixed(1)} ms` : "",
-    hasReport && node.owner ? `${durationToText(node.unrepairedMs)} ago` : "",
-    [
-      ...(node.region ? [`in ${node.region}`] : []),
-      ...(silence === undefined ? [] : [yellow(silence)]),
-      ...(node.owner ? [] : ["stores no data"]),
-      ...(node.owner || node.hints === 0
-        ? []
-        : [`still has ${quantityToText(node.hints, "hint")} to deliver: do not stop it`]),
-      ...(node.linearizableKeys > 0
-        ? [quantityToText(node.linearizableKeys, "linearizable key")]
-        : []),
-      ...(node.recoveringPartitions > 0 ? [recoveryInWords(node)] : []),
-      ...(node.suspectRows > 0 ? [quantityToText(node.suspectRows, "damaged row")] : []),
-      ...(node.tombstones > 0
-        ? [quantityToText(node.tombstones, "marker of a deleted key", "markers of deleted keys")]
-        : []),
-      ...(node.repairFailure === "" ? [] : [`not compared with ${node.repairFailure}`]),
-      ...(node.diskFreeBytes < FREE_SHARE_MIN * node.diskSizeBytes
-        ? [yellow(`only ${bytesToText(node.diskFreeBytes)} of its disk are free`)]
-        : []),
-      ...(USUAL_LOG_LEVELS.includes(node.logLevel) ? [] : [`log level ${node.logLevel}`]),
-      ...(node.degraded === "" ? [] : [yellow(`degraded: ${node.degraded}`)]),
-    ].join(", "),
-  ];
-}
-
-function recoveryInWords({ recoveringPartitions, recoveryWaitsFor }: NodeStatus): string {
-  const why = recoveryWaitsFor === "" ? "" : ` (${recoveryWaitsFor})`;
-  return `${recoveringPartitions} recovering${why}`;
 }

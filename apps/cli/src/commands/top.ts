@@ -1,4 +1,5 @@
 import type { Command } from "@commander-js/extra-typings";
+import { groupByReason } from "@coterie/core/internal";
 import { ClusterAdmin } from "../cluster/cluster-admin.ts";
 import { addClusterOptions, wholeNumber } from "../cluster/cluster-options.ts";
 import { type Ranked, type Ranking, readTop } from "../cluster/read-top.ts";
@@ -22,8 +23,9 @@ export function define(command: Command, terminal: Terminal): void {
     if (options.json) return printJson(terminal, found);
     print(terminal, `${section(terminal, "read", found.reads, found.seconds)}\n`);
     print(terminal, section(terminal, "write", found.writes, found.seconds));
-    for (const { id, reason } of found.uncounted)
-      note(terminal, `Requests that were sent to ${id} are missing: ${visible(reason)}`);
+    const uncounted = found.uncounted.map(({ id, reason }) => ({ node: id, reason }));
+    for (const { node, reason } of groupByReason(uncounted))
+      note(terminal, `Requests that were sent to ${node} are missing: ${visible(reason)}`);
   });
 }
 

@@ -1,4 +1,5 @@
 import type { Command } from "@commander-js/extra-typings";
+import { groupByReason } from "@coterie/core/internal";
 import type { GetStatusResponse, NodeStatus } from "@coterie/wire";
 import { CliError } from "../cli-error.ts";
 import { ClusterAdmin } from "../cluster/cluster-admin.ts";
@@ -6,7 +7,7 @@ import { addClusterOptions, type ClusterOptions } from "../cluster/cluster-optio
 import { commandToPaste } from "../output/command-to-paste.ts";
 import { table } from "../output/table.ts";
 import { colors, print, printJson, type Terminal } from "../output/terminal.ts";
-import { blockerInWords } from "../ring/state-text.ts";
+import { blockersInWords } from "../ring/state-text.ts";
 
 /** Long, because every node is asked, and then a majority of the owners must agree. */
 const FINALIZE_TIMEOUT_MS = 30_000;
@@ -43,7 +44,7 @@ async function showStatus(terminal: Terminal, options: ClusterOptions): Promise<
   const rows = nodes.map((node) => [node.id, node.version || "not known", node.state]);
   print(terminal, table(terminal, ["node", "release", "state"], rows));
   if (blockers.length > 0) {
-    const waiting = blockers.map(({ node, reason }) => [node, reason]);
+    const waiting = groupByReason(blockers).map(({ node, reason }) => [node, reason]);
     print(terminal, table(terminal, ["waits for", "because"], waiting));
   }
   print(
@@ -108,7 +109,7 @@ async function finalize(terminal: Terminal, options: ClusterOptions): Promise<vo
   if (blockers.length > 0) {
     throw new CliError(
       "unavailable",
-      `the upgrade cannot be finalized yet, and nothing was changed. ${blockers.map(blockerInWords).join("; ")}`,
+      `the upgrade cannot be finalized yet, and nothing was changed. ${blockersInWords(blockers).join("; ")}`,
       { blockers: blockers.map(({ node, reason }) => ({ node, reason })) },
     );
   }

@@ -25,6 +25,7 @@ import { type Admin, ClusterAdmin } from "../cluster/cluster-admin.ts";
 import type { ClusterOptions } from "../cluster/cluster-options.ts";
 import { type Ranked, type Ranking, readTop, type Top } from "../cluster/read-top.ts";
 import { modeToText } from "../output/bucket-text.ts";
+import { byId } from "../output/node-status.ts";
 import { REGION_COLUMNS, regionRow, regionStatus } from "../output/region-status.ts";
 import { nameOf } from "./stored-text.ts";
 
@@ -57,6 +58,8 @@ export class ClusterWatcher {
   /** False when a node has refused it: the user is no administrator. */
   #mayListHints = true;
   #advertised: readonly string[] = [];
+  /** When each address was last found silent. */
+  readonly #silentAtMs = new Map<string, number>();
   #clusterId = "";
   /** These two stay as they were if a call fails. */
   #placed: GetRingResponse | undefined;
@@ -70,20 +73,19 @@ export class ClusterWatcher {
 
   /** `reports` has what each node says of itself. Throws `CliError` if no node answers. */
   async look(): Promise<{ look: ClusterLook; reports: NodeStatus[] }> {
-    const seen = new Map<string, View>();
-    for (const view of await Promise.all(this.#addresses().map((each) => this.#view(each)))) {
-      if (view !== undefined) seen.set(view.status.answeredBy, view);
-    }
+    let seen = await this.#views();
     if (seen.size === 0) {
       // The same request as of every other command, which says why there is no answer.
-      await new ClusterAdmin(this.#options).ask("getStatus", {});
+      this.#learnAddresses(await new ClusterAdmin(this.#options).ask("getStatus", {}));
+      seen = await this.#views();
     }
     const views = [...seen.values()];
     if (views.length === 0) throw new CliError("unavailable", "no node has answered in time");
     // A node that was cut off knows an older ring.
     const newest = views.reduce((a, b) => (b.status.epoch > a.status.epoch ? b : a));
     const { status, admin } = newest;
-    this.#advertised = status.nodes.map(({ address }) => address).filter((each) => each !== "");
+    status.nodes.sort(byId);
+    this.#learnAddresses(status);
     const call = { timeoutMs: VIEW_MS };
     const isSameCluster = this.#clusterId === toHex(status.clusterId);
     this.#clusterId = toHex(status.clusterId);
@@ -127,14 +129,30 @@ export class ClusterWatcher {
     for (const client of this.#clients.values()) client.close();
   }
 
-  /** One address for each node, even if the user has named it differently from the node itself. */
+  #learnAddresses({ nodes }: GetStatusResponse): void {
+    this.#advertised = nodes.map(({ address }) => address).filter((each) => each !== "");
+    for (const { address, uptimeMs } of nodes)
+      if (uptimeMs === 0 && !this.#nodeAt.has(address))
+        this.#silentAtMs.set(address, performance.now());
+  }
+
+  /**
+   * One address for each node, even if the user has named it differently from the node itself. Silent ones come last,
+   * so that a lost zone does not take all places.
+   */
   #addresses(): readonly string[] {
     const chosen = new Map<string, string>();
     for (const address of [...this.#given, ...this.#advertised]) {
       const node = this.#nodeAt.get(address) ?? address;
       if (!chosen.has(node)) chosen.set(node, address);
     }
-    return [...chosen.values()].slice(0, VIEWS_MAX);
+    const rank = (address: string): number => this.#silentAtMs.get(address) ?? 0;
+    return [...chosen.values()].sort((a, b) => rank(a) - rank(b)).slice(0, VIEWS_MAX);
+  }
+
+  async #views(): Promise<Map<string, View>> {
+    const views = await Promise.all(this.#addresses().map((each) => this.#view(each)));
+    return new Map(views.flatMap((view) => (view ? [[view.status.answeredBy, view]] : [])));
   }
 
   async #view(address: string): Promise<View | undefined> {
@@ -144,6 +162,7 @@ export class ClusterWatcher {
     const answer = await admin.getStatus({}, call);
     if (answer.type === "failed") {
       this.#nodeAt.delete(address);
+      this.#silentAtMs.set(address, performance.now());
       return undefined;
     }
     const status = answer.response;

@@ -1,6 +1,8 @@
+import { nodesInWords } from "@coterie/core/internal";
+
 /** What follows if some nodes have not heard of new rights yet. */
 export function unheardInWords(nodes: readonly string[]): string {
-  return `${nodes.join(", ")} did not answer, and will hear of it when back. Until then the earlier rights count there`;
+  return `${nodesInWords(nodes)} did not answer, and will hear of it when back. Until then the earlier rights count there`;
 }
 
 /** For those who give rights over a connection without TLS. */

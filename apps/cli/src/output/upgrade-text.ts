@@ -1,3 +1,4 @@
+import { nodesInWords } from "@coterie/core/internal";
 import type { GetStatusResponse } from "@coterie/wire";
 
 /** The releases that nodes run, with the nodes of each: `0.1.0 on n3, 0.2.0 on n1 n2`. */
@@ -8,7 +9,7 @@ function releasesInWords({ nodes }: GetStatusResponse): string {
     releases.set(version, [...(releases.get(version) ?? []), id]);
   }
   const byRelease = [...releases].sort(([a], [b]) => a.localeCompare(b, "en", { numeric: true }));
-  return byRelease.map(([release, ids]) => `${release} on ${ids.join(" ")}`).join(", ");
+  return byRelease.map(([release, ids]) => `${release} on ${nodesInWords(ids, " ")}`).join(", ");
 }
 
 /** What an operator can do about an upgrade that is not finalized. Undefined if there is none. */

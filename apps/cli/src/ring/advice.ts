@@ -1,3 +1,4 @@
+import { nodesInWords } from "@coterie/core/internal";
 import type { RingAdvice } from "@coterie/wire/internal";
 import { ClusterAdmin } from "../cluster/cluster-admin.ts";
 import type { ClusterOptions } from "../cluster/cluster-options.ts";
@@ -19,7 +20,7 @@ export function adviceInWords(
   if (advice === undefined || advice.text === "") return [];
   const { givenUp, text, command, flags } = advice;
   const lost = advice.lost.filter((id) => !givenUp.includes(id));
-  const harmless = `Start ${lost.join(", ")} again, or repair the network. What follows is only for nodes that are switched off for ever.`;
+  const harmless = `Start ${nodesInWords(lost)} again, or repair the network. What follows is only for nodes that are switched off for ever.`;
   return [
     ...(lost.length > 0 ? [harmless] : []),
     ...risksInWords(advice),
@@ -36,7 +37,7 @@ export async function noteRisks(terminal: Terminal, options: ClusterOptions): Pr
 
 function risksInWords({ withoutData, atRisk }: RingAdvice): string[] {
   if (atRisk.length === 0) return [];
-  const head = `Without the data of ${withoutData.join(", ")}, these buckets are at risk:`;
+  const head = `Without the data of ${nodesInWords(withoutData)}, these buckets are at risk:`;
   return [head, ...atRisk.map((risk) => `  ${risk}`)];
 }
 

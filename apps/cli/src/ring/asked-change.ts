@@ -1,3 +1,4 @@
+import { nodesInWords } from "@coterie/core/internal";
 import type { OwnerShare } from "@coterie/wire";
 
 /** What a ring change is to make of the owners. */
@@ -31,5 +32,5 @@ export function shortfall(
 }
 
 function inWords(ids: readonly string[], one: string, several: string): string {
-  return `${ids.join(", ")} ${ids.length === 1 ? one : several}`;
+  return `${nodesInWords(ids)} ${ids.length === 1 ? one : several}`;
 }

@@ -6,12 +6,13 @@ import { CliError } from "../cli-error.ts";
 import { ClusterAdmin } from "../cluster/cluster-admin.ts";
 import { addClusterOptions, type ClusterOptions, wholeNumber } from "../cluster/cluster-options.ts";
 import type { OptionsOf } from "../input/option-types.ts";
-import { print, printJson, type Terminal } from "../output/terminal.ts";
+import { note, print, printJson, type Terminal } from "../output/terminal.ts";
 import { adviceInWords, adviceToJson, askAdvice, noteRisks } from "./advice.ts";
 import { type Amendment, amendChange } from "./amend-change.ts";
 import type { AskedChange } from "./asked-change.ts";
 import { followChange } from "./follow-change.ts";
 import { defineForce } from "./force-command.ts";
+import { whyTooFewPartitions } from "./partition-count.ts";
 import { noteAwaited, planToJson, printPlan } from "./plan-text.ts";
 import { emptyVolumeFor, isPod } from "./pods.ts";
 import { nodesOrRegion, type RegionOptions, requireFinalized } from "./regions.ts";
@@ -192,8 +193,10 @@ async function changeRing(
   const seenEpoch = seen?.state?.epoch ?? 0;
   const request = { change, acceptLoss, throttle: options.throttle, id, seenEpoch };
   const planned = cluster.ask("beginRingChange", { ...request, plan: true });
+  const noted = change.case === "join" && noteFewPartitions(terminal, cluster, change.value);
   // A plan is made from one node's ring, which may be old. So its refusal does not keep the order from being given.
   noteAwaited(terminal, (await planned.catch(() => undefined))?.plan);
+  await noted;
   const { plan, state } = await (planOnly ? planned : cluster.command("beginRingChange", request));
   if (options.json) {
     printJson(terminal, { plan: planToJson(plan!), ...(state && stateToJson(state)) });
@@ -203,6 +206,19 @@ async function changeRing(
   }
   if (planOnly || !wait) return;
   await followChange(terminal, options, { asked: askedOf(change), epoch: state?.epoch ?? 0 });
+}
+
+async function noteFewPartitions(
+  terminal: Terminal,
+  cluster: ClusterAdmin,
+  { nodes, region }: Extract<Change, { case: "join" }>["value"],
+): Promise<void> {
+  const ring = await cluster.ask("getRing", {}).catch(() => undefined);
+  const joining = nodes.map(() => ({ region }));
+  const few = ring && whyTooFewPartitions(ring.partitions, [...ring.owners, ...joining]);
+  const cure =
+    "The join is safe. To grow much further, use larger machines, or restore a backup into a new cluster";
+  if (few !== undefined) note(terminal, `warning: ${few}. ${cure}.`);
 }
 
 /** Throws `CliError` if the change would refuse a node for ever that Kubernetes starts again. */

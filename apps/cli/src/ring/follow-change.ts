@@ -9,7 +9,7 @@ import { note, print, printJson, type Terminal } from "../output/terminal.ts";
 import { terminalBar } from "../output/terminal-bar.ts";
 import { adviceInWords, askAdvice } from "./advice.ts";
 import { type AskedChange, shortfall } from "./asked-change.ts";
-import { blockerInWords, stateInWords, stateToJson } from "./state-text.ts";
+import { blockersInWords, stateInWords, stateToJson } from "./state-text.ts";
 import { TimeLeft } from "./time-left.ts";
 
 const POLL_MS = 500;
@@ -61,7 +61,7 @@ export async function followChange(
       }
       const blockers = isOld
         ? "the node that answers, which does not know the newest ring yet"
-        : state.blockers.map(blockerInWords).join("\n");
+        : blockersInWords(state.blockers).join("\n");
       blocked = blockers === told ? blocked + 1 : 0;
       told = blockers;
       if (blocked === BLOCKED_POLLS && blockers !== "") {

@@ -2,7 +2,7 @@ import type { RingPlan } from "@coterie/wire";
 import { bytesToText, countToText, table } from "../output/table.ts";
 import { colors, note, print, type Terminal } from "../output/terminal.ts";
 import { regionInWords } from "./regions.ts";
-import { blockerInWords } from "./state-text.ts";
+import { blockersInWords } from "./state-text.ts";
 
 export function planToJson({ placements, nodes, bytes, regions, waitsFor }: RingPlan) {
   return {
@@ -37,7 +37,7 @@ export function planToJson({ placements, nodes, bytes, regions, waitsFor }: Ring
 export function noteAwaited(terminal: Terminal, plan: RingPlan | undefined): void {
   if (!plan?.waitsFor.length) return;
   note(terminal, "warning: this change will wait for nodes that do not answer:");
-  for (const blocker of plan.waitsFor) note(terminal, `  ${blockerInWords(blocker)}`);
+  for (const line of blockersInWords(plan.waitsFor)) note(terminal, `  ${line}`);
   note(
     terminal,
     "Start them, and it goes on. If they are lost, replace or remove them first: `coterie ring abort` cancels a change that has begun, and `coterie ring status` names the next command.",

@@ -1,3 +1,4 @@
+import { groupByReason, nodesInWords } from "@coterie/core/internal";
 import type { RingBlocker, RingChangeState } from "@coterie/wire";
 import { countToText, table } from "../output/table.ts";
 import { colors, note, print, type Terminal } from "../output/terminal.ts";
@@ -36,7 +37,7 @@ export function printState(terminal: Terminal, state: RingChangeState, secondsLe
     const copied = `: copied ${countToText(region.copied)} of ${countToText(region.toCopy)} replicas`;
     print(terminal, regionInWords(region) + (region.toCopy > 0 ? copied : ""));
   }
-  const rows = state.blockers.map(({ node, reason }) => [node, reason]);
+  const rows = groupByReason(state.blockers).map(({ node, reason }) => [node, reason]);
   if (rows.length > 0) print(terminal, table(terminal, ["waits for", "because"], rows));
   const throttle = state.phase === "joining" ? `; ${throttleInWords(state.throttle)}` : "";
   if (state.rivals.length > 0) note(terminal, rivalsInWords(state.rivals));
@@ -51,7 +52,7 @@ export function stateInWords(state: RingChangeState, secondsLeft?: number): stri
       ? "no ring change is in progress"
       : "the ring is stable; some nodes are still tidying up after its last step";
   }
-  const name = `${kind} ${nodes.join(" ")}`;
+  const name = `${kind} ${nodesInWords(nodes, " ")}`;
   if (aborting) return `${name}: being cancelled`;
   const done = `copied ${countToText(copied)} of ${countToText(toCopy)} replicas`;
   if (paused) return `${name}: paused, ${done}`;
@@ -60,11 +61,11 @@ export function stateInWords(state: RingChangeState, secondsLeft?: number): stri
     : `${name}: copied; waiting until the old owners know of it, and leaving nodes have delivered their hints`;
 }
 
-/** Returns one line for a blocker. */
-export function blockerInWords({ node, reason }: RingBlocker): string {
-  return `${node}: ${reason}`;
+/** Returns a line for each blocker, or for each kind of them if they are many. */
+export function blockersInWords(blockers: readonly RingBlocker[]): string[] {
+  return groupByReason(blockers).map(({ node, reason }) => `${node}: ${reason}`);
 }
 
 function rivalsInWords(rivals: readonly string[]): string {
-  return `${rivals.join(", ")}: these nodes use another ring of the same generation, because ring force was run on both sides of a network partition. Choose the side that shall remain, and run \`coterie ring force --yes\` at one of its nodes: the ring changes of the other side are void then, and what it holds goes to the owners. Until then the ring is not changed.`;
+  return `${nodesInWords(rivals)}: these nodes use another ring of the same generation, because ring force was run on both sides of a network partition. Choose the side that shall remain, and run \`coterie ring force --yes\` at one of its nodes: the ring changes of the other side are void then, and what it holds goes to the owners. Until then the ring is not changed.`;
 }

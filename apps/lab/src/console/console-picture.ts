@@ -1,11 +1,9 @@
 import type { ClusterPicture, Line, NodePicture, WirePicture } from "../stage/cluster-picture.ts";
 import type { ClusterLook, KeyLook, NodeLook } from "./cluster-look.ts";
-import { count } from "./news.ts";
+import { CROWD, count, illFirst } from "./news.ts";
 
 /** With more nodes, only the wires of the chosen one are drawn, and those that carry nothing. */
 const WIRES_OF_ALL = 10;
-/** With more nodes, there is no room to say how much each of them holds. */
-const ROWS_OF_ALL = 12;
 const VERSIONS_MAX = 3;
 
 /** The cluster, or, if somebody has asked for a key, where it is and what each replica has of it. */
@@ -14,19 +12,32 @@ export function consolePicture(
   key: KeyLook | undefined,
   chosen: string | undefined,
 ): ClusterPicture {
-  const isCrowded = look.nodes.length > ROWS_OF_ALL;
-  const nodes = look.nodes.map((node) => {
-    const picture = nodePicture(node, key);
-    return isCrowded && key === undefined ? { ...picture, lines: [] } : picture;
-  });
+  const shown = nodesToDraw(look, key, chosen);
+  const nodes = shown.map((node) => nodePicture(node, key));
   return {
     nodes,
     people: [],
     messages: [],
     // Wires with a label are drawn last, so that no other one crosses it.
-    wires: wiresOf(look, chosen).sort((a, b) => Number(a.label !== "") - Number(b.label !== "")),
-    lines: Math.max(isCrowded ? 1 : 2, ...nodes.map(({ lines }) => lines.length)),
+    wires: wiresOf({ ...look, nodes: shown }, chosen).sort(
+      (a, b) => Number(a.label !== "") - Number(b.label !== ""),
+    ),
+    lines: Math.max(2, ...nodes.map(({ lines }) => lines.length)),
   };
+}
+
+/** A crowd has no room. Then these are the replicas of the key, or the chosen or ill node and those that see it. */
+function nodesToDraw(
+  look: ClusterLook,
+  key: KeyLook | undefined,
+  chosen: string | undefined,
+): readonly NodeLook[] {
+  if (look.nodes.length <= CROWD) return look.nodes;
+  const ids = key?.primaries ?? [
+    chosen ?? illFirst(look)[0]!.id,
+    ...look.links.map(({ from }) => from),
+  ];
+  return look.nodes.filter(({ id }) => ids.includes(id));
 }
 
 function nodePicture(node: NodeLook, key: KeyLook | undefined): NodePicture {

@@ -1,7 +1,7 @@
 import { signal } from "@preact/signals";
 import { ask } from "./ask.ts";
 import type { ClusterLook, Sample } from "./cluster-look.ts";
-import { changesBetween, type News } from "./news.ts";
+import { changesBetween, grouped, type News } from "./news.ts";
 
 const PAUSE_MS = 1_000;
 const NEWS_MAX = 50;
@@ -44,7 +44,7 @@ class Console {
       await this.#addSamples();
       const look = await ask<ClusterLook>("cluster.json");
       const before = this.look.value;
-      const changes = before === undefined ? [] : changesBetween(before, look);
+      const changes = before === undefined ? [] : grouped(changesBetween(before, look));
       if (changes.length > 0) {
         const at = new Date();
         const news = changes.map((change) => ({ ...change, at, number: this.#number++ }));

@@ -1,9 +1,13 @@
+import { groupByReason } from "@coterie/core/internal";
 import { useEffect } from "preact/hooks";
 import { list } from "../words.ts";
 import type { ClusterLook } from "./cluster-look.ts";
 import { cluster } from "./console.ts";
-import { count, type News, nameOfChange, problemsOf } from "./news.ts";
+import { count, grouped, type News, nameOfChange, problemsOf } from "./news.ts";
 import { Card } from "./parts.tsx";
+
+/** The headline counts more nodes than these. */
+const NAMED_MAX = 4;
 
 /** What needs attention. It stands above every tab. */
 export function Health({ look, failure }: { look: ClusterLook; failure: string }) {
@@ -19,7 +23,7 @@ export function Health({ look, failure }: { look: ClusterLook; failure: string }
       {isOld && <p role="status">The picture shows what was seen last. {failure}</p>}
       {problems.length > 0 && (
         <ul class="news" aria-live="polite">
-          {problems.map((problem) => (
+          {grouped(problems).map((problem) => (
             <Told key={`${problem.node} ${problem.text}`} news={problem} />
           ))}
         </ul>
@@ -48,6 +52,8 @@ export function Changes() {
 function headline(nodes: number, problems: readonly News[]): string {
   const ill = [...new Set(problems.map(({ node }) => node ?? "The ring"))];
   if (ill.length === 0) return nodes === 1 ? "The node is well" : `All ${nodes} nodes are well`;
+  if (ill.length > NAMED_MAX && !ill.includes("The ring"))
+    return `${ill.length} of ${nodes} nodes need attention`;
   return `${list(ill)} ${ill.length === 1 ? "needs" : "need"} attention`;
 }
 
@@ -80,8 +86,8 @@ function Progress({ look: { ring, repair } }: { look: ClusterLook }) {
       )}
       {blockers.length > 0 && (
         <ul class="news">
-          {blockers.map(({ node, reason }) => (
-            <li key={node}>
+          {groupByReason(blockers).map(({ node, reason }) => (
+            <li key={`${node} ${reason}`}>
               waits for <b>{node}</b>: {reason}
             </li>
           ))}

@@ -1,6 +1,6 @@
 import { expect, test } from "vitest";
 import type { ClusterLook, NodeLook } from "./cluster-look.ts";
-import { changesBetween, problemsOf } from "./news.ts";
+import { changesBetween, grouped, illFirst, problemsOf } from "./news.ts";
 
 const node = (id: string, facts: Partial<NodeLook> = {}): NodeLook => ({
   id,
@@ -89,5 +89,21 @@ test("a newcomer and its ring change are news, from the beginning to the end", (
   expect(told(changesBetween(during, look([node("n1"), node("n2")])))).toEqual([
     "n2 is to keep data from now on",
     "The ring change has ended: n2 joins",
+  ]);
+});
+
+test("among a hundred nodes, the dead share a line, and the ill come first", () => {
+  const nodes = Array.from({ length: 99 }, (_, i) =>
+    node(`n${i + 1}`, i % 3 === 2 ? { state: "dead" } : {}),
+  );
+  const crowd = look([...nodes, node("n100", { suspectRows: 2 })]);
+  expect(told(grouped(problemsOf(crowd)))).toEqual([
+    "Each of n3, n6, n9, n12, n15 and 28 more does not answer.",
+    "n100 has 2 damaged rows.",
+  ]);
+  expect(illFirst(crowd).slice(32, 35)).toMatchObject([
+    { id: "n99" },
+    { id: "n100" },
+    { id: "n1" },
   ]);
 });

@@ -1,3 +1,4 @@
+import { groupByReason } from "@coterie/core/internal";
 import { list } from "../words.ts";
 import type { ClusterLook, NodeLook } from "./cluster-look.ts";
 
@@ -10,6 +11,25 @@ export interface News {
 
 export function count(value: number, one: string, more = `${one}s`): string {
   return `${value.toLocaleString("en")} ${value === 1 ? one : more}`;
+}
+
+/** With more nodes, the page shows sums and what is wrong, in place of every node. */
+export const CROWD = 12;
+
+/** Many nodes with the same news share a line. */
+export function grouped(news: readonly News[]): News[] {
+  return groupByReason(news.map(({ node = "", text }) => ({ node, reason: text }))).map(
+    ({ node, reason }) => ({
+      node: node.includes(", ") ? `Each of ${node}` : node || undefined,
+      text: reason,
+    }),
+  );
+}
+
+/** In a crowd, the nodes that need attention come first. */
+export function illFirst(look: ClusterLook): NodeLook[] {
+  const ill = new Set(look.nodes.length > CROWD ? problemsOf(look).map(({ node }) => node) : []);
+  return look.nodes.toSorted((a, b) => Number(ill.has(b.id)) - Number(ill.has(a.id)));
 }
 
 const STATES: Readonly<Record<string, string>> = {
@@ -92,7 +112,8 @@ export function problemsOf(look: ClusterLook): News[] {
   const waiting = (id: string): string => {
     const keepers = look.nodes.filter(({ hintsFor }) => hintsFor.includes(id));
     const verb = keepers.length === 1 ? "keeps" : "keep";
-    return keepers.length === 0
+    // In a crowd, only some of the keepers were asked.
+    return keepers.length === 0 || look.nodes.length > CROWD
       ? ""
       : ` ${list(keepers.map((each) => each.id))} ${verb} what it misses.`;
   };

@@ -1,5 +1,6 @@
 import type { ClusterLook, NodeLook } from "./cluster-look.ts";
 import { duration, size } from "./figures.ts";
+import { CROWD, illFirst } from "./news.ts";
 import { Plots } from "./overview/plots.tsx";
 import { Card, Link, Table, World } from "./parts.tsx";
 import { place } from "./place.ts";
@@ -10,7 +11,10 @@ export function Nodes({ look }: { look: ClusterLook }) {
   return (
     <>
       <div class="columns two">
-        <Card title="Connections" aside="choose a node for its details and plots">
+        <Card
+          title="Connections"
+          aside={`${look.nodes.length > CROWD ? "some of the nodes; " : ""}choose a node for its details and plots`}
+        >
           <World look={look} chosen={node?.id} />
         </Card>
         <div class="columns">
@@ -28,7 +32,7 @@ export function Nodes({ look }: { look: ClusterLook }) {
 function Members({ look }: { look: ClusterLook }) {
   return (
     <Table words={["node", "state", "share", "phi", "latency", "compared", "up for"]}>
-      {look.nodes.map(({ id, state, share, isAnswering, unrepairedMs, uptimeMs }) => {
+      {illFirst(look).map(({ id, state, share, isAnswering, unrepairedMs, uptimeMs }) => {
         const links = look.links.filter(({ to }) => to === id);
         const phi = Math.max(0, ...links.map((link) => link.phi));
         const latencyMs = Math.max(0, ...links.map((link) => link.latencyMs));

@@ -1,5 +1,6 @@
 import { create, equals, fromBinary, toBinary } from "@bufbuild/protobuf";
 import { ByteWriter, bytesEqual, isNodeId, type NodeId, xxh64 } from "@coterie/core";
+import { nodesInWords } from "@coterie/core/internal";
 import { Error_Code, type User, UserSchema, type UserSync, UserSyncSchema } from "@coterie/wire";
 import { askPeer } from "../cluster/ask-peer.ts";
 import type { Peers } from "../cluster/peers.ts";
@@ -118,7 +119,7 @@ export class Users {
     if (outdated.length > 0) {
       return failure(
         Error_Code.INVALID,
-        `an older release cannot revoke certificates: upgrade ${outdated.join(", ")} first`,
+        `an older release cannot revoke certificates: upgrade ${nodesInWords(outdated)} first`,
       );
     }
     if (undo && !this.#users.has(name)) {

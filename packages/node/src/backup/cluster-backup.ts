@@ -1,5 +1,6 @@
 import { create, type MessageInitShape } from "@bufbuild/protobuf";
 import { ByteReader, ByteWriter, bytesEqual, CodecError, compareBytes, sleep } from "@coterie/core";
+import { nodesInWords } from "@coterie/core/internal";
 import { oldAndNewOwners } from "@coterie/hash-ring";
 import type { Bucket, LinearizableKey } from "@coterie/quorum";
 import { stepToEpoch } from "@coterie/rebalance";
@@ -322,7 +323,7 @@ export class ClusterBackup {
       (id) => (reports.get(id)?.epoch ?? -1) < epoch,
     );
     if (missing.length === 0) return undefined;
-    const detail = `every owner must confirm that the tokens of locks rise: start or remove ${missing.join(", ")}, and try again`;
+    const detail = `every owner must confirm that the tokens of locks rise: start or remove ${nodesInWords(missing)}, and try again`;
     return failure(Error_Code.UNAVAILABLE, detail);
   }
 

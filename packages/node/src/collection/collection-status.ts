@@ -1,4 +1,5 @@
 import type { RoundOutcome } from "@coterie/collection";
+import { groupByReason } from "@coterie/core/internal";
 import { isDeletable } from "@coterie/shard-engine";
 import { type DueRows, type RoundScope, scopeKey } from "./collectable-row-finder.ts";
 
@@ -143,7 +144,9 @@ function sentenceOf(outcome: EndedRound): string {
     case "unequal":
       return "its primaries do not have the same rows yet: repair comes first";
     case "blocked": {
-      const names = outcome.by.map(({ node, reason }) => `${node}: ${reason}`).join("; ");
+      const names = groupByReason(outcome.by)
+        .map(({ node, reason }) => `${node}: ${reason}`)
+        .join("; ");
       return `blocked at the ${outcome.at}: ${names}`;
     }
   }

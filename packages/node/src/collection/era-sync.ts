@@ -1,5 +1,6 @@
 import { create } from "@bufbuild/protobuf";
 import type { NodeId } from "@coterie/core";
+import { nodesInWords } from "@coterie/core/internal";
 import type { RingRecord } from "@coterie/hash-ring";
 import { CollectionCallSchema, type CollectionResult, type PartitionEra } from "@coterie/wire";
 import { PassLoop } from "../background/pass-loop.ts";
@@ -88,7 +89,7 @@ export class EraSync {
     const silent = cluster.ring.record.owners
       .map(({ id }) => id)
       .filter((id) => id !== self && !this.#ownersHeardFrom.has(id));
-    const waitsFor = `${Math.max(1, this.#answersMissing)} of ${silent.join(", ")}`;
+    const waitsFor = `${Math.max(1, this.#answersMissing)} of ${nodesInWords(silent)}`;
     return `it has not heard yet what was collected while it was away: it waits for ${waitsFor}`;
   }
 

@@ -1,4 +1,5 @@
 import { bytesEqual } from "@coterie/core";
+import { nodesInWords } from "@coterie/core/internal";
 import { oldAndNewOwners, type RingRecord, RingView } from "@coterie/hash-ring";
 import type { Bucket } from "@coterie/quorum";
 import type { Feed } from "@coterie/shard-engine/internal";
@@ -317,7 +318,7 @@ function isMostlySilent(
 function tooFewAnswer(silent: readonly string[], aloneIn = ""): Failure {
   const advice =
     aloneIn === "" ? "" : `, or ask region ${aloneIn}, which has served this cursor during a cut`;
-  const sentence = `the feed needs the journals of more owners, and has no answer from ${silent.join(", ")}: try again${advice}`;
+  const sentence = `the feed needs the journals of more owners, and has no answer from ${nodesInWords(silent)}: try again${advice}`;
   return failure(Error_Code.UNAVAILABLE, sentence);
 }
 

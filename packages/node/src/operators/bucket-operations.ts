@@ -1,4 +1,5 @@
 import type { NodeId } from "@coterie/core";
+import { nodesInWords } from "@coterie/core/internal";
 import { oldAndNewOwners } from "@coterie/hash-ring";
 import {
   BucketMode,
@@ -164,7 +165,7 @@ export class BucketOperations {
     const nodes = new Set([...oldAndNewOwners(record), ...living()]);
     const unheard = [...nodes].filter((id) => !heard.has(id)).sort();
     if (isStored) return { unheard };
-    const sentence = `bucket "${entry.name}" may have been ${done}, but ${unheard.join(", ")} did not confirm it: repeat the command`;
+    const sentence = `bucket "${entry.name}" may have been ${done}, but ${nodesInWords(unheard)} did not confirm it: repeat the command`;
     return this.#withTroubles(failure(Error_Code.IN_DOUBT, sentence));
   }
 

@@ -1,5 +1,6 @@
 import { create } from "@bufbuild/protobuf";
 import type { NodeId } from "@coterie/core";
+import { groupByReason } from "@coterie/core/internal";
 import { type Bucket, BucketMode, Error_Code } from "@coterie/wire";
 import {
   type BucketSize,
@@ -47,7 +48,11 @@ export async function bucketSizes(
   const answers = await Promise.all(
     owners.map(async ({ id }) => ({ id, result: await ask(parts, id) })),
   );
-  const doubts = answers.flatMap(({ id, result }) => whyDoubtful(id, result) ?? []);
+  const doubtful = answers.flatMap(({ id, result }) => {
+    const reason = whyDoubtful(result);
+    return reason === undefined ? [] : { node: id, reason };
+  });
+  const doubts = groupByReason(doubtful).map(({ node, reason }) => `${node} ${reason}`);
   if (phase !== "stable") doubts.push("the ring is changing");
   const answered = answers.flatMap(({ id, result }) => (result ? [{ id, result }] : []));
   const whole = answered.filter(({ result }) => !result.recovering);
@@ -89,8 +94,8 @@ async function ask(
   return asked.type === "answer" ? asked.value : undefined;
 }
 
-function whyDoubtful(id: NodeId, result: CountBucketsResult | undefined): string | undefined {
-  if (result === undefined) return `${id} gave no counts`;
-  if (result.recovering) return `${id} is recovering`;
-  return result.estimated ? `${id} is still counting` : undefined;
+function whyDoubtful(result: CountBucketsResult | undefined): string | undefined {
+  if (result === undefined) return "gave no counts";
+  if (result.recovering) return "is recovering";
+  return result.estimated ? "is still counting" : undefined;
 }

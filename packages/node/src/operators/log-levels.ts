@@ -1,5 +1,6 @@
 import { create } from "@bufbuild/protobuf";
 import type { NodeId, Timer } from "@coterie/core";
+import { nodesInWords } from "@coterie/core/internal";
 import {
   Error_Code,
   type LogLevelCall,
@@ -50,7 +51,7 @@ export class LogLevels {
     const known = this.#nodeIds();
     const stranger = nodes.find((id) => !known.includes(id));
     if (stranger !== undefined) {
-      const sentence = `there is no node "${stranger}"; the nodes are ${known.join(", ")}`;
+      const sentence = `there is no node "${stranger}"; the nodes are ${nodesInWords(known)}`;
       return failure(Error_Code.INVALID, sentence);
     }
     const call = create(LogLevelCallSchema, { level, forMs });

@@ -1,6 +1,7 @@
 import { create } from "@bufbuild/protobuf";
 import type { RepairRequest } from "@coterie/anti-entropy";
 import type { NodeId } from "@coterie/core";
+import { nodesInWords } from "@coterie/core/internal";
 import { oldAndNewOwners } from "@coterie/hash-ring";
 import {
   Error_Code,
@@ -50,7 +51,7 @@ export class RepairOperations {
     if (nodeId !== "" && !owners.includes(nodeId)) {
       return failure(
         Error_Code.INVALID,
-        `${nodeId} stores no data; the nodes that do are ${owners.join(", ")}`,
+        `${nodeId} stores no data; the nodes that do are ${nodesInWords(owners)}`,
       );
     }
     if (acceptLoss && bucket !== "") {

@@ -1,5 +1,6 @@
 import { create } from "@bufbuild/protobuf";
 import type { NodeId } from "@coterie/core";
+import { nodesInWords } from "@coterie/core/internal";
 import { oldAndNewOwners } from "@coterie/hash-ring";
 import type { RingReports } from "@coterie/rebalance";
 import { wayOut } from "@coterie/rebalance/internal";
@@ -41,7 +42,7 @@ export async function ringAdvice(
     nodes.some((node) => node.id === id && ["alive", "suspect"].includes(node.state));
   const unsure = lost.filter(mayBeAlive);
   if (unsure.length > 0) {
-    const text = `${unsure.join(", ")} may still be alive. Ask again in some seconds.`;
+    const text = `${nodesInWords(unsure)} may still be alive. Ask again in some seconds.`;
     return create(RingAdviceSchema, { lost, withoutData, atRisk, text });
   }
   const whileNotStuck = recovering.length > 0 ? "running" : "none";

@@ -1,5 +1,6 @@
 import { create } from "@bufbuild/protobuf";
 import { isNodeId, type NodeId, sleep } from "@coterie/core";
+import { nodesInWords } from "@coterie/core/internal";
 import { type RingRecord, RingView } from "@coterie/hash-ring";
 import { ownersIn } from "@coterie/hash-ring/internal";
 import {
@@ -373,7 +374,7 @@ class BeginAttempt {
 export function forcedTwice(rivals: readonly NodeId[]): Failure {
   return failure(
     Error_Code.INVALID,
-    `the ring was forced on both sides of a network partition, so this node has another ring than ${rivals.join(", ")}. Choose the side to keep, and run \`coterie ring force --yes\` at one of its nodes`,
+    `the ring was forced on both sides of a network partition, so this node has another ring than ${nodesInWords(rivals)}. Choose the side to keep, and run \`coterie ring force --yes\` at one of its nodes`,
   );
 }
 

@@ -1,4 +1,5 @@
 import { sleep, type Timers } from "@coterie/core";
+import { nodesInWords } from "@coterie/core/internal";
 import { oldAndNewOwners } from "@coterie/hash-ring";
 import {
   type NewestRecord,
@@ -194,7 +195,7 @@ export class RecoveryEpochs {
     const needs = "a new epoch of the ring needs a majority of the owners";
     this.#failure =
       silent.length > 0
-        ? `${needs}, and ${silent.join(", ")} cannot be reached`
+        ? `${needs}, and ${nodesInWords(silent)} cannot be reached`
         : `${needs}: ${outcome.reason}`;
   }
 }

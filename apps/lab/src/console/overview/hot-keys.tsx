@@ -1,3 +1,4 @@
+import { groupByReason } from "@coterie/core/internal";
 import type { RankedLook, RankingLook, TopLook } from "../cluster-look.ts";
 import { figure, percent } from "../figures.ts";
 import { count } from "../news.ts";
@@ -57,11 +58,13 @@ function Ranking({ title, top, ranking }: { title: string; top: TopLook; ranking
           read.
         </p>
       )}
-      {top.uncounted.map(({ id, reason }) => (
-        <p class="hint" key={id}>
-          Requests to {id} are missing: {reason}
-        </p>
-      ))}
+      {groupByReason(top.uncounted.map(({ id, reason }) => ({ node: id, reason }))).map(
+        ({ node, reason }) => (
+          <p class="hint" key={node}>
+            Requests to {node} are missing: {reason}
+          </p>
+        ),
+      )}
     </Card>
   );
 }

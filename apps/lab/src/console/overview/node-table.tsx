@@ -1,6 +1,7 @@
 import type { ClusterLook } from "../cluster-look.ts";
 import { cluster } from "../console.ts";
 import { duration, figure, percent, size } from "../figures.ts";
+import { illFirst } from "../news.ts";
 import { Card, colourOf, Dot, Link, Table } from "../parts.tsx";
 
 export function NodeTable({ look }: { look: ClusterLook }) {
@@ -11,7 +12,7 @@ export function NodeTable({ look }: { look: ClusterLook }) {
         words={["node", "state"]}
         figures={["share", "requests/s", "rows", "files", "free", "up for"]}
       >
-        {look.nodes.map(
+        {illFirst(look).map(
           ({ id, state, share, isAnswering, rows, diskBytes, diskFreeBytes, uptimeMs }) => {
             const traffic = sampled?.find((each) => each.id === id)?.traffic;
             return (

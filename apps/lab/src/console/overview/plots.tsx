@@ -3,6 +3,7 @@ import { list } from "../../words.ts";
 import type { ClusterLook, Sample } from "../cluster-look.ts";
 import { cluster } from "../console.ts";
 import { clockTime, figure, latency, size } from "../figures.ts";
+import { CROWD } from "../news.ts";
 import { colourOf } from "../parts.tsx";
 import { isIncomplete, type Line, Plot } from "./plot.tsx";
 
@@ -26,6 +27,19 @@ const percentiles = (kind: "readMs" | "writeMs"): Line[] =>
     at: ({ traffic }) => traffic?.[kind]?.[label],
   }));
 
+/** In place of a line for each node of a crowd. */
+const spread = (name: "hints" | "diskBytes"): Line[] =>
+  [
+    { label: "median node", colour: "--p50", rank: 0.5 },
+    { label: "highest", colour: "--p99", rank: 1 },
+  ].map(({ rank, ...line }) => ({
+    ...line,
+    at: ({ nodes }) => {
+      const values = nodes.flatMap((node) => node[name] ?? []).sort((a, b) => a - b);
+      return values[Math.floor(rank * (values.length - 1))];
+    },
+  }));
+
 /** The last minutes of the cluster, or of one `node`. */
 export function Plots({ look, node }: { look: ClusterLook; node?: string }) {
   const [minutes, setMinutes] = useState(15);
@@ -41,11 +55,13 @@ export function Plots({ look, node }: { look: ClusterLook; node?: string }) {
     [all, spanMs, node],
   );
   const ofNodes = (name: "hints" | "diskBytes"): Line[] =>
-    (node === undefined ? look.nodes.map(({ id }) => id) : [node]).map((id) => ({
-      label: id,
-      colour: colourOf(look, id),
-      at: ({ nodes }) => nodes.find((each) => each.id === id)?.[name],
-    }));
+    node === undefined && look.nodes.length > CROWD
+      ? spread(name)
+      : (node === undefined ? look.nodes.map(({ id }) => id) : [node]).map((id) => ({
+          label: id,
+          colour: colourOf(look, id),
+          at: ({ nodes }) => nodes.find((each) => each.id === id)?.[name],
+        }));
   const time = { samples, spanMs };
   return (
     <section aria-label="Plots">

@@ -1,4 +1,5 @@
 import type { NodeId } from "@coterie/core";
+import { nodesInWords } from "@coterie/core/internal";
 import { oldAndNewOwners, type RingRecord } from "@coterie/hash-ring";
 import type { NewestRecord, ReplaceOutcome, RingRegister } from "@coterie/rebalance";
 import type { Membership } from "../../cluster/membership.ts";
@@ -111,11 +112,11 @@ export class ClusterRingRegister implements RingRegister {
     const voteless = oldAndNewOwners(record).filter(
       (id) => !acceptors.has(id) && !silent.includes(id),
     );
-    if (voteless.length > 0) reason += `. ${voteless.join(", ")} joined too late to get a vote`;
+    if (voteless.length > 0) reason += `. ${nodesInWords(voteless)} joined too late to get a vote`;
     if (silent.length > 0) {
-      reason += `. Start ${silent.join(", ")}, or repair the network. For owners that are lost for ever, see \`coterie ring force ${silent.join(" ")}\``;
+      reason += `. Start ${nodesInWords(silent)}, or repair the network. For owners that are lost for ever, see \`coterie ring force ${silent.join(" ")}\``;
     } else if (renewed.length > 0) {
-      reason += `. The data of ${renewed.join(", ")} was lost or restored, see \`coterie ring force\``;
+      reason += `. The data of ${nodesInWords(renewed)} was lost or restored, see \`coterie ring force\``;
     }
     return { type: "failed", reason };
   }
@@ -194,5 +195,5 @@ function whyNeverStarted(nodes: readonly NodeId[]): string {
   const [one, ...more] = nodes;
   return more.length === 0
     ? `${one} was never started: start it, or remove it from the ring`
-    : `${nodes.join(", ")} were never started: start them, or remove them from the ring`;
+    : `${nodesInWords(nodes)} were never started: start them, or remove them from the ring`;
 }

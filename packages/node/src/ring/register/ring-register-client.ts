@@ -14,6 +14,7 @@ import {
   type Timer,
   type Timers,
 } from "@coterie/core";
+import { nodesInWords } from "@coterie/core/internal";
 import { hasSeveralRegions } from "@coterie/hash-ring/internal";
 import type { RingRegisterRequest } from "../../storage/ring-register-acceptor.ts";
 import {
@@ -182,7 +183,7 @@ export class RingRegisterClient {
     if (first === undefined) return detail;
     const nodeOf = new Map([...this.#newest!.value.acceptors].map(([node, id]) => [id, node]));
     const nodes = first.acceptors.map((id) => nodeOf.get(id) ?? "a new owner").sort();
-    return `${first.received} of ${nodes.join(", ")} voted, and a majority is ${first.required}`;
+    return `${first.received} of ${nodesInWords(nodes)} voted, and a majority is ${first.required}`;
   }
 
   /** A forced ring has a new register, which begins empty. */

@@ -224,6 +224,22 @@ test("with two nodes down, the backup says which partitions may lack writes, and
   const refused = await save();
   expect(refused).toMatchObject({ code: 4, stdout: "" });
   expect(refused.stderr).toMatch(/may be only on n4 \(.*n5 \(.*in 64 of 64 partitions \(0-63\)/);
+  expect(await save()).toMatchObject({ code: 4 });
+  const single = await RealCluster.start(1);
+  try {
+    const restore = ["restore", tuesday, "--bucket", "accounts"];
+    await single.run("bucket create accounts --mode linearizable --n 1".split(" "));
+    expect(await single.run(restore)).toMatchObject({
+      code: 4,
+      stderr: expect.stringMatching(/not complete.*--accept-loss.*only n4, n5 had/),
+    });
+    expect(await single.run([...restore, "--accept-loss"])).toMatchObject({ code: 0 });
+    await using restored = await single.connect();
+    const copies = restored.bucket<number>("accounts", { mode: "linearizable" });
+    for (const name of names) expect(await copies.get(name)).toMatchObject({ value: 1 });
+  } finally {
+    await single.stop();
+  }
   const accepted = await save("--accept-loss");
   expect(accepted).toMatchObject({ code: 0, stderr: expect.stringMatching(/as you accepted/) });
   expect((await readFacts(tuesday)).incompleteBuckets).toContain("accounts");
@@ -234,6 +250,7 @@ test("with two nodes down, the backup says which partitions may lack writes, and
   await cluster.settled({ recovered: true });
   const completed = await cluster.run(later);
   expect(completed).toMatchObject({ code: 0, stderr: expect.stringMatching(/^continuing/) });
+  expect((await cluster.run(["restore", wednesday, "--check"])).stdout).toMatch(/^sound: /);
   const rows = async (from: string): Promise<number> =>
     (await readFacts(from)).files.reduce((sum, file) => sum + file.rows, 0);
   // Some accounts have two of their three replicas on the nodes that were down. The third one had them.

@@ -18,6 +18,8 @@ export interface BackupFacts {
   readonly begunAt: string;
   /** Undefined while the backup is not complete. */
   readonly endedAt?: string;
+  /** True if the backup is not complete only because nodes could not be read. It has all rows of the other nodes. */
+  readonly awaitsNodes?: true | undefined;
   readonly partitions: number;
   /** The highest epoch of the ring in which rows were read. Release 0.2.0 does not tell it. */
   readonly epoch?: number;
@@ -38,7 +40,7 @@ export interface BackupFacts {
   readonly revoked?: readonly string[];
   /** In the order of the partitions. While the backup is not complete, only the finished ones. */
   readonly files: readonly RowFile[];
-  /** Partitions in which acknowledged writes may be missing, because an operator has accepted that. */
+  /** Partitions in which acknowledged writes may be missing. With `endedAt`, an operator has accepted that. */
   readonly incompletePartitions: readonly number[];
   /** The buckets of these writes. */
   readonly incompleteBuckets: readonly string[];
@@ -53,6 +55,10 @@ const REMAINS = ["lock", "lock.pid", `${FACTS}.new`];
 
 export function linearizableBucketsOf({ buckets }: BackupFacts): readonly string[] {
   return buckets.filter(({ mode }) => mode === BucketMode.LINEARIZABLE).map(({ name }) => name);
+}
+
+export function unreadNodesOf({ files }: BackupFacts): readonly string[] {
+  return [...new Set(files.flatMap(({ unread = [] }) => unread))].sort();
 }
 
 /** Whether `coterie backup --whole-cluster` has written this directory. */
@@ -121,7 +127,7 @@ export async function writeFacts(directory: string, facts: BackupFacts): Promise
   const users = facts.users?.map((user) => toJson(UserSchema, user));
   const format = facts.groupedBuckets === undefined ? 1 : FORMAT;
   const text = `${JSON.stringify({ format, ...facts, buckets, users }, undefined, 2)}\n`;
-  if (facts.endedAt !== undefined) {
+  if (facts.endedAt !== undefined || facts.awaitsNodes) {
     const own = { name: FACTS, sha256: createHash("sha256").update(text).digest("hex") };
     const lines = [own, ...facts.files].map(({ name, sha256 }) => `${sha256}  ${name}\n`);
     await replace(join(directory, SUMS), lines.join(""));
@@ -161,10 +167,13 @@ export async function readFacts(directory: string): Promise<BackupFacts> {
 export async function checkBackup(
   directory: string,
   progress: { readonly begin: (files: number) => void; readonly step: () => void },
+  acceptLoss = false,
 ): Promise<BackupFacts> {
   const facts = await readFacts(directory);
-  if (facts.endedAt === undefined) {
-    const advice = "run the same `coterie backup` again to complete it";
+  if (facts.endedAt === undefined && !(facts.awaitsNodes && acceptLoss)) {
+    let advice = "run the same `coterie backup` again to complete it";
+    if (facts.awaitsNodes)
+      advice += `, or add --accept-loss to do without the writes that only ${unreadNodesOf(facts).join(", ")} had`;
     throw new CliError("storage", `the backup in ${directory} is not complete: ${advice}`);
   }
   const sums = await readFile(join(directory, SUMS), "utf8").catch(() => "");

@@ -3,7 +3,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterEach, beforeEach, expect, test } from "vitest";
 import { lockBackup, openBackup, writeFacts } from "./backup-directory.ts";
-import { deleteOldBackups } from "./old-backups.ts";
+import { deleteEarlierAttempts, deleteOldBackups } from "./old-backups.ts";
 
 const CLUSTER = "ab".repeat(16);
 let home: string;
@@ -47,4 +47,22 @@ test("what is no backup of this cluster stays, and so does a backup that another
   lock.release();
   expect(await clean(1)).toEqual([join(home, "day-2")]);
   expect(readdirSync(home)).toEqual(["day-1", "day-9", "letters"]);
+});
+
+test("a backup that waits for nodes replaces only earlier ones that wait for these nodes too", async () => {
+  const attempt = async (day: number, unread: string[], end = {}) => {
+    const directory = join(home, `day-${day}`);
+    const { facts } = await openBackup(directory, { clusterId: CLUSTER, partitions: 2 });
+    const files = [{ name: "rows-00", bytes: 0, rows: 0, sha256: "", unread }];
+    const saved = { ...facts, begunAt: `2026-01-0${day}`, files, awaitsNodes: true as const };
+    await writeFacts(directory, { ...saved, ...end });
+    return saved;
+  };
+  await backup(1);
+  await attempt(2, ["n1", "n2"], { endedAt: "2026-01-02" });
+  await attempt(3, ["n1", "n2", "n3"]);
+  await attempt(4, ["n2", "n3"]);
+  await attempt(5, ["n1", "n2"]);
+  await deleteEarlierAttempts(join(home, "day-6"), await attempt(6, ["n1", "n2"]));
+  expect(readdirSync(home)).toEqual(["day-1", "day-2", "day-4", "day-6"]);
 });

@@ -1,7 +1,18 @@
 import { readdir, rm } from "node:fs/promises";
 import { dirname, join, resolve } from "node:path";
 import { CliError } from "../cli-error.ts";
-import { type BackupFacts, isClusterBackup, lockBackup, readFacts } from "./backup-directory.ts";
+import {
+  type BackupFacts,
+  isClusterBackup,
+  lockBackup,
+  readFacts,
+  unreadNodesOf,
+} from "./backup-directory.ts";
+
+interface Found {
+  readonly path: string;
+  readonly facts: BackupFacts;
+}
 
 /**
  * Deletes the backups of the same cluster beside this one that are older than the newest `keep` complete ones. So the
@@ -12,20 +23,38 @@ export async function deleteOldBackups(
   clusterId: string,
   keep: number,
 ): Promise<readonly string[]> {
+  const found = await backupsBeside(directory, clusterId);
+  // Somebody has accepted that the others lack writes.
+  const whole = found.filter(({ facts }) => facts.incompletePartitions.length === 0);
+  const ends = whole.flatMap(({ facts }) => facts.endedAt ?? []).sort();
+  const oldestKept = ends.at(-keep);
+  if (oldestKept === undefined) return [];
+  return deleteIdle(found.filter(({ facts }) => (facts.endedAt ?? facts.begunAt) < oldestKept));
+}
+
+/** Deletes earlier backups that wait for the same nodes as this one, or for more. They would fill the disk in time. */
+export async function deleteEarlierAttempts(directory: string, own: BackupFacts): Promise<void> {
+  const isReplaced = ({ facts }: Found): boolean =>
+    facts.awaitsNodes === true &&
+    facts.endedAt === undefined &&
+    facts.begunAt < own.begunAt &&
+    unreadNodesOf(own).every((id) => unreadNodesOf(facts).includes(id));
+  await deleteIdle((await backupsBeside(directory, own.clusterId)).filter(isReplaced));
+}
+
+async function backupsBeside(directory: string, clusterId: string): Promise<Found[]> {
   const parent = dirname(resolve(directory));
-  const found: { path: string; facts: BackupFacts }[] = [];
+  const found: Found[] = [];
   for (const entry of await readdir(parent, { withFileTypes: true })) {
     const path = join(parent, entry.name);
     if (!entry.isDirectory() || !(await isBackup(path))) continue;
     const facts = await readFacts(path).catch(ignoreUnreadable);
     if (facts?.clusterId === clusterId) found.push({ path, facts });
   }
-  // Somebody has accepted that the others lack writes.
-  const whole = found.filter(({ facts }) => facts.incompletePartitions.length === 0);
-  const ends = whole.flatMap(({ facts }) => facts.endedAt ?? []).sort();
-  const oldestKept = ends.at(-keep);
-  if (oldestKept === undefined) return [];
-  const old = found.filter(({ facts }) => (facts.endedAt ?? facts.begunAt) < oldestKept);
+  return found;
+}
+
+async function deleteIdle(old: readonly Found[]): Promise<readonly string[]> {
   const deleted: string[] = [];
   for (const { path } of old) {
     if (!(await isIdle(path))) continue;

@@ -1,6 +1,6 @@
 import { createHash, type Hash } from "node:crypto";
 import { createReadStream, fsync } from "node:fs";
-import { type FileHandle, open } from "node:fs/promises";
+import { type FileHandle, open, rm } from "node:fs/promises";
 import { promisify } from "node:util";
 import { sizeDelimitedDecodeStream, sizeDelimitedEncode } from "@bufbuild/protobuf/wire";
 import { bytesEqual } from "@coterie/core";
@@ -13,6 +13,8 @@ export interface RowFile {
   readonly bytes: number;
   readonly rows: number;
   readonly sha256: string;
+  /** Only if the file may lack acknowledged writes: the nodes that could not be read. */
+  readonly unread?: readonly string[];
 }
 
 /**
@@ -65,9 +67,10 @@ export class RowFileWriter {
     return { name, bytes: this.#bytes, rows: this.#rows, sha256 };
   }
 
-  /** Closes a file that was given up. The next attempt writes it anew. */
+  /** Deletes the file unless it was finished. */
   async close(): Promise<void> {
     await this.#file.close();
+    await rm(`${this.#path}.partial`, { force: true });
   }
 
   async #flush(): Promise<void> {

@@ -1,3 +1,4 @@
+import { randomUUID } from "node:crypto";
 import { join } from "node:path";
 import { setTimeout as pause } from "node:timers/promises";
 import type { MessageInitShape } from "@bufbuild/protobuf";
@@ -147,23 +148,25 @@ class ClusterSaver {
       this.#saveFile(number, number * each, (number + 1) * each),
     );
     for await (const incomplete of saved) missing.push(...incomplete);
-    if (missing.length === 0) await this.#finish();
+    await this.#finish(missing.length === 0);
     const buckets = [...this.#incompleteBuckets].sort();
     return { facts: this.#facts, unread: this.#unread, missing: { partitions: missing, buckets } };
   }
 
   /**
    * Writes the rows of partitions `from` … `end` - 1. Returns the partitions that keep the file from being complete.
+   * Such a file is kept, because it is better than none. A later attempt replaces it if it can read another node.
    */
   async #saveFile(number: number, from: number, end: number): Promise<Iterable<number>> {
     const { directory, acceptLoss } = this.#options;
     const name = `rows-${String(number).padStart(2, "0")}`;
     const known = this.#files.get(name);
-    if (known !== undefined) {
+    if (known !== undefined && known.unread === undefined) {
       this.#progress(end - from, known.rows);
       return [];
     }
     const incomplete = new Set<number>();
+    let isVain = false;
     const writer = await RowFileWriter.create(join(directory, name));
     try {
       let next = { partition: from, from: NOTHING, have: NOTHING };
@@ -173,10 +176,11 @@ class ClusterSaver {
         this.#hasFences &&= page.epoch > 0;
         for (const partition of page.incomplete) incomplete.add(partition);
         for (const name of page.incompleteBuckets) this.#incompleteBuckets.add(name);
-        const isVain = incomplete.size > 0 && !acceptLoss;
+        isVain ||=
+          incomplete.size > 0 && known?.unread?.every((id) => this.#unread.has(id)) === true;
         const { partition } = next;
         if (isVain && page.next.length > 0) {
-          // The file is given up. Of the other partitions it only counts whether they can be read.
+          // The earlier file stays. Of the other partitions it only counts whether they can be read.
           next = { partition: page.nextPartition + 1, from: NOTHING, have: NOTHING };
         } else {
           next = { partition: page.nextPartition, from: page.next, have: page.nextHave };
@@ -186,15 +190,22 @@ class ClusterSaver {
         this.#noteGroups(page.rows);
         this.#progress(next.partition - partition, page.rows.length);
       }
-      if (incomplete.size > 0 && !acceptLoss) return incomplete;
-      this.#files.set(name, await writer.finish(name));
+      if (!isVain) {
+        // A crash must not leave the checksum of the earlier file beside the new one. With another id, a restore
+        // that was stopped does not take the new file for done.
+        if (this.#files.delete(name))
+          await this.#save({ awaitsNodes: undefined, id: randomUUID() });
+        const file = await writer.finish(name);
+        const unread = [...this.#unread.keys()];
+        this.#files.set(name, incomplete.size > 0 ? { ...file, unread } : file);
+        for (let partition = from; partition < end; partition++) this.#incomplete.delete(partition);
+        for (const partition of incomplete) this.#incomplete.add(partition);
+        await this.#save({});
+      }
     } finally {
       await writer.close();
     }
-    for (const partition of incomplete) this.#incomplete.add(partition);
-    this.#saved = this.#saved.then(() => this.#save({}));
-    await this.#saved;
-    return [];
+    return acceptLoss ? [] : incomplete;
   }
 
   async #read(
@@ -226,11 +237,12 @@ class ClusterSaver {
     }
   }
 
-  async #finish(): Promise<void> {
+  async #finish(isComplete: boolean): Promise<void> {
     const now = await this.#pool.ask("listBuckets", {});
     const droppedBuckets = droppedSince(this.#facts, now);
     await this.#save({
-      endedAt: new Date().toISOString(),
+      ...(isComplete && { endedAt: new Date().toISOString() }),
+      awaitsNodes: isComplete ? undefined : true,
       feeds: now.buckets.flatMap(({ name, feedKeepMs }) =>
         feedKeepMs ? { bucket: name, keepMs: feedKeepMs } : [],
       ),
@@ -257,6 +269,7 @@ class ClusterSaver {
       incompletePartitions: [...this.#incomplete].sort((a, b) => a - b),
       incompleteBuckets: this.#incomplete.size > 0 ? [...this.#incompleteBuckets].sort() : [],
     };
-    await writeFacts(this.#options.directory, this.#facts);
+    this.#saved = this.#saved.then(() => writeFacts(this.#options.directory, this.#facts));
+    await this.#saved;
   }
 }

@@ -5,7 +5,7 @@ import { CliError } from "../cli-error.ts";
 import { clusterAddresses } from "../cluster/cluster-address.ts";
 import { ClusterAdmin } from "../cluster/cluster-admin.ts";
 import { addClusterOptions, wholeNumber } from "../cluster/cluster-options.ts";
-import { deleteOldBackups } from "../cluster-backup/old-backups.ts";
+import { deleteEarlierAttempts, deleteOldBackups } from "../cluster-backup/old-backups.ts";
 import { type SavedCluster, saveCluster } from "../cluster-backup/save-cluster.ts";
 import { onUserFiles } from "../data-files.ts";
 import type { OptionsOf } from "../input/option-types.ts";
@@ -56,7 +56,8 @@ export function define(command: Command, terminal: Terminal): void {
 export const help = (program: string): string => `
 With --whole-cluster the backup has every write that was acknowledged before the command began, each row once, and all
 users with their permissions. The cluster serves meanwhile. A backup that was stopped continues when you run the same command again. \`${program} restore\`
-checks it and loads it into another cluster.
+checks it and loads it into another cluster. If too many nodes are down, it saves all that the others have, and ends with
+exit code 4. With --keep, such a backup replaces earlier ones that lack the same nodes.
 
 Without --whole-cluster the first node in --cluster copies its own database, which is only its share of the data. The
 node keeps running.
@@ -95,11 +96,15 @@ async function backUpCluster(
   const { facts, unread, missing } = saved;
   const reasons = groupByReason([...unread].map(([node, reason]) => ({ node, reason })));
   const nodes = reasons.map(({ node, reason }) => `${node} (${reason})`).join(", ");
-  if (missing.partitions.length > 0) throw incomplete(nodes, missing, facts.partitions);
+  const { keep } = options;
+  if (missing.partitions.length > 0) {
+    if (keep !== undefined)
+      await onUserFiles("cannot delete old backups", () => deleteEarlierAttempts(directory, facts));
+    throw incomplete(nodes, missing, facts.partitions);
+  }
   const rows = facts.files.reduce((sum, file) => sum + file.rows, 0);
   const bytes = facts.files.reduce((sum, file) => sum + file.bytes, 0);
   const { incompletePartitions, incompleteBuckets } = facts;
-  const { keep } = options;
   const deleted =
     keep === undefined
       ? []
@@ -137,7 +142,7 @@ function incomplete(
   const where = `in ${partitionsToText(partitions, of)} of ${bucketsToText(buckets)}`;
   return new CliError(
     "unavailable",
-    `the backup is not complete: acknowledged writes may be only on ${nodes}, ${where}. Start these nodes and run the same command again, which reads what is missing. Or add --accept-loss to do without these writes. In a bucket that \`coterie ring status\` does not name as at risk, they can only be sloppy writes, or those with a w below its w-min`,
+    `the backup is not complete: acknowledged writes may be only on ${nodes}, ${where}. All that the other nodes have is saved, and \`coterie restore --accept-loss\` can load it. Start the missing nodes and run the same command again, which reads what is missing. Or add --accept-loss to do without these writes. In a bucket that \`coterie ring status\` does not name as at risk, they can only be sloppy writes, or those with a w below its w-min`,
     { partitions, buckets },
   );
 }

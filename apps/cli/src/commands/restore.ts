@@ -36,6 +36,7 @@ function declare(command: Command) {
       "for the backup of one node: its new data directory; it must not exist",
     )
     .option("--check", "only read the backup of a whole cluster and compare all checksums")
+    .option("--accept-loss", "use a backup that is not complete because nodes were down")
     .option("--merge", "restore a whole cluster into one that has data already")
     .option("--undelete", "like --merge, and write keys again that were deleted since the backup")
     .option("--no-undelete", "with --merge: leave them deleted, and end with exit code 0")
@@ -105,7 +106,7 @@ Examples:
   ${program} restore ./n1.backup ./staging --new-cluster`;
 
 /** Options that the backup of one node does not have. */
-const WHOLE_ONLY = ["check", "merge", "undelete", "bucket", "aboveToken"] as const;
+const WHOLE_ONLY = ["check", "merge", "undelete", "bucket", "aboveToken", "acceptLoss"] as const;
 /** Options that only the backup of one node has. */
 const NODE_ONLY = [
   ["newCluster", "--new-cluster"],
@@ -129,7 +130,7 @@ async function restoreAny(
   if (flag !== undefined) {
     throw new CliError(
       "usage",
-      `--${flag === "aboveToken" ? "above-token" : flag} needs the backup of a whole cluster, and ${backup} is none`,
+      `--${flag.replace(/[A-Z]/, "-$&").toLowerCase()} needs the backup of a whole cluster, and ${backup} is none`,
     );
   }
   if (directory === undefined) {
@@ -164,7 +165,7 @@ function refuseForWhole(backup: string, options: Options): void {
 
 async function restoreWhole(terminal: Terminal, directory: string, options: Options) {
   const beganMs = performance.now();
-  const facts = await checked(terminal, directory);
+  const facts = await checked(terminal, directory, options);
   const { bucket: buckets } = options;
   const unknown = buckets?.find((name) => !facts.buckets.some((bucket) => bucket.name === name));
   if (unknown !== undefined) {
@@ -230,7 +231,7 @@ async function restoreWhole(terminal: Terminal, directory: string, options: Opti
     const count = `${incompletePartitions.length} of ${facts.partitions} partitions`;
     note(
       terminal,
-      `writes may be missing in ${count} of ${incompleteBuckets.join(", ")}: the backup was made with --accept-loss`,
+      `writes may be missing in ${count} of ${incompleteBuckets.join(", ")}: the backup could not read all nodes`,
     );
   }
   for (const gap of linearizableGapsInWords(facts)) note(terminal, gap);
@@ -281,13 +282,15 @@ function noteUsers(
 }
 
 /** Compares the checksums of all files. */
-async function checked(terminal: Terminal, directory: string): Promise<BackupFacts> {
+async function checked(
+  terminal: Terminal,
+  directory: string,
+  { acceptLoss }: Options,
+): Promise<BackupFacts> {
   const bar = progressBar(terminal);
   try {
-    return await checkBackup(directory, {
-      begin: (files) => bar.begin("files checked", files),
-      step: bar.step,
-    });
+    const begin = (files: number): void => bar.begin("files checked", files);
+    return await checkBackup(directory, { begin, step: bar.step }, acceptLoss);
   } finally {
     bar.end();
   }

@@ -1,8 +1,10 @@
+import { subscribe, unsubscribe } from "node:diagnostics_channel";
 import { rmSync } from "node:fs";
 import { join } from "node:path";
+import { setTimeout as sleep } from "node:timers/promises";
 import { connect, type Store } from "@coterie/client";
 import { FEATURE_LEVEL } from "@coterie/shard-engine";
-import { beforeAll, describe, expect, test } from "vitest";
+import { beforeAll, describe, expect, test, vi } from "vitest";
 import { CoterieProcess, program } from "../support/coterie-process.ts";
 import { eventually } from "../support/eventually.ts";
 import { RealCluster } from "../support/real-cluster.ts";
@@ -215,4 +217,71 @@ test("the released SDKs and the command line write, read and list in each of two
       });
     }
   }
+});
+
+test("release 0.3.0 keeps its idle sessions, wakes waiting consumers, and reads compressed writes", async ({
+  skip,
+  onTestFinished,
+}) => {
+  if (withoutRelease !== undefined) skip(withoutRelease);
+  const released = await releasedBuild("92ca22a");
+  const programOf = (id: string) => (id === "n2" ? released.program : program);
+  const cluster = await RealCluster.start(2, ["--replicas-default", "1"], 1, programOf);
+  onTestFinished(() => cluster.stop());
+  for (const line of ["ring name-region eu", "ring join n2 --region us"])
+    expect(await cluster.run(line.split(" "))).toMatchObject({ code: 0 });
+  cluster.options = [...cluster.options, "--compress-between-regions"];
+  await cluster.end("n1");
+  await cluster.restart("n1");
+  await cluster.settled({ recovered: true });
+  // Each SDK speaks with the node of the other build.
+  const options = { timeoutMs: 15_000, discover: false };
+  const onSocket = vi.fn();
+  subscribe("net.client.socket", onSocket);
+  onTestFinished(() => void unsubscribe("net.client.socket", onSocket));
+  await using earlier = await released.client.connect(cluster.node("n1").address, options);
+  await using present = await connect(cluster.node("n2").address, options);
+  // Without quick heartbeats, the release would end a session in this time, and the SDK would connect again.
+  await sleep(6_000);
+  expect(onSocket).toHaveBeenCalledTimes(2);
+  const notesOf = (store: Store) => store.bucket<string>("notes", { merge: "lww" });
+  await eventually(() => notesOf(present).enableFeed());
+  const cursor = await eventually(() => notesOf(present).feedCursor());
+  const firstChange = async (store: Store): Promise<unknown> => {
+    for await (const { entries } of notesOf(store).feed({ cursor }))
+      if (entries.length > 0) return entries[0];
+  };
+  const changes = Promise.all([firstChange(earlier), firstChange(present)]);
+  await sleep(500); // until the consumers wait
+  const value = "milk ".repeat(20_000);
+  const { receipt } = await notesOf(earlier).put("k", value, { mode: "strict", regions: "each" });
+  expect(receipt.regions).toEqual(["eu", "us"]);
+  expect(await notesOf(present).get("k")).toMatchObject({ value });
+  expect(await changes).toMatchObject([{ read: { value } }, { read: { value } }]);
+});
+
+test("expired values wait for a node that is down until no primary runs release 0.3.0", async ({
+  skip,
+  onTestFinished,
+}) => {
+  if (withoutRelease !== undefined) skip(withoutRelease);
+  const released = await releasedBuild("92ca22a");
+  const programOf = (id: string) => (id === "n2" ? released.program : program);
+  const cluster = await RealCluster.start(3, OPTIONS, 3, programOf);
+  onTestFinished(() => cluster.stop());
+  await cluster.kill("n3");
+  await cluster.run(["put", "carts", "k", "milk ".repeat(1_000), "--ttl", "300ms"]);
+  const valuesLeft = async (): Promise<number> => {
+    const { replicas } = JSON.parse(
+      (await cluster.run(["explain", "carts", "k", "--json"])).stdout,
+    );
+    return replicas.filter(({ rowBytes = 0 }) => rowBytes > 5_000).length;
+  };
+  // The expiry, the grace period and two passes.
+  await sleep(3_000);
+  await eventually(async () => expect(await valuesLeft()).toBe(2));
+  cluster.programOf = () => program;
+  await cluster.end("n2");
+  await cluster.restart("n2");
+  await eventually(async () => expect(await valuesLeft()).toBe(0));
 });

@@ -76,6 +76,13 @@ export class ClockCheck {
     return this.#clock.nowMs() - (aheadMs > 0 || aheadMs < -NOTABLE_MS ? aheadMs : 0);
   }
 
+  /** The earliest of `clusterMs` and the clocks of these nodes. An absent node's runs on from its last reading. */
+  slowestMs(nodes: readonly NodeId[]): number {
+    const { clusterMs } = this;
+    const offsetsMs = nodes.flatMap((id) => this.#heard.get(id)?.offsetMs ?? []);
+    return Math.min(clusterMs, this.#clock.monotonicMs() + Math.min(...offsetsMs));
+  }
+
   /**
    * The earlier of two times: that on this node's clock, and that on most clocks if they disagree with it. Either may
    * be right, because all clocks may have jumped since the others were heard. A value has expired if it has by this

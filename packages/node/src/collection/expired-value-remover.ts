@@ -21,7 +21,9 @@ import {
 
 export interface ExpiredValueRemoverParts
   extends CollectionOptions,
-    CoreWith<"clockCheck" | "store" | "cluster" | "readiness" | "buckets" | "peers"> {
+    CoreWith<
+      "clockCheck" | "store" | "cluster" | "readiness" | "buckets" | "peers" | "membership"
+    > {
   readonly collectionLeader: Pick<CollectionLeader, "waiting">;
 }
 
@@ -65,15 +67,18 @@ export class ExpiredValueRemover {
   }
 
   async #removeIn(scope: ChangedScope): Promise<void> {
-    const { buckets, clockCheck, store } = this.#parts;
+    const { buckets, clockCheck, cluster, membership, store } = this.#parts;
+    const primaries = cluster.ring.ownersRing(scope.n).primaries(scope.partition);
+    // Release 0.3 would extend such a tombstone in place of the value that a touch has read. Older ones have no touch.
+    if (primaries.some((id) => membership.versionOf(id).startsWith("0.3."))) return;
     for (let rest = scope; !this.loop.isStopped; ) {
       const found = await this.#rowFinder.findDue(rest, undefined);
       if (found === undefined) return;
-      // This time also counts the clocks of nodes that were heard before they went away.
-      const { clusterMs } = clockCheck;
+      // An absent primary cannot vote, but its clock can still object.
+      const slowestMs = clockCheck.slowestMs(primaries);
       const expired = found.due.filter(
         ({ row, hasValue, changedAtMs }) =>
-          hasValue && changedAtMs <= clusterMs && bucketOfRow(buckets, row)?.mode !== "types",
+          hasValue && changedAtMs <= slowestMs && bucketOfRow(buckets, row)?.mode !== "types",
       );
       for (let at = 0; at < expired.length; at += BATCH_ROWS) {
         const rows = await this.#vote(scope, expired.slice(at, at + BATCH_ROWS));

@@ -31,7 +31,7 @@ export const EXPIRY_MUTATIONS: readonly Mutation[] = [
   mutationShownBy(
     values("two primaries that are cut off"),
     "expired values: the clocks of absent nodes do not count",
-    edit(REMOVER, "changedAtMs <= clusterMs", "true"),
+    edit(REMOVER, "slowestMs(primaries)", "clusterMs"),
   ),
   mutationShownBy(
     values("an expired register"),

@@ -131,6 +131,20 @@ it("a touch that only the absent node has still extends the value", async () => 
   expect(await get(a)).toEqual(["ada"]);
 });
 
+it("a touch that only a hint has still extends the value", async () => {
+  const [a, b, lost, fallback, other] = await begin();
+  await put(a, 20_000);
+  scenario.splitNetwork([a, b, other], [lost, fallback]);
+  await scenario.run(15_000);
+  expect(await ok(touch(lost, Level.QUORUM))).toMatchObject({ found: true });
+  scenario.crash(lost);
+  await scenario.run(15_000);
+  expect(onDisks(a, b)).toEqual(["tombstone", "tombstone"]);
+  scenario.heal();
+  await scenario.run(30_000);
+  expect(await get(a)).toEqual(["ada"]);
+});
+
 it("a primary alone keeps an expired value", async () => {
   const [a, b, c] = await begin();
   await put(a, 1_000);
@@ -149,7 +163,7 @@ it("one primary by whose clock the value lives keeps it at all", async () => {
 });
 
 it("two primaries that are cut off with fast clocks keep a live value", async () => {
-  const [a, b, ...others] = await begin({ collection: NO_GRACE });
+  const [a, b, ...others] = await begin({ nodes: 3, collection: NO_GRACE });
   await put(a, HOUR_MS);
   await scenario.run(10_000);
   scenario.splitNetwork([a, b], others);

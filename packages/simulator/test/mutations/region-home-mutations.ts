@@ -51,6 +51,12 @@ export const REGION_HOME_MUTATIONS: readonly Mutation[] = [
     edit("node/feed/journal-round.js", "&& region === aloneIn", ""),
   ),
   mutationShownBy(
+    { file: FEED, title: "when the region is added again" },
+    "regions: a cursor takes a new region for the lost one of the same name",
+    edit("node/feed/journal-round.js", "id === node &&", ""),
+    edit("node/feed/feed-reader.js", "cursor.aloneAt?.length", "false"),
+  ),
+  mutationShownBy(
     { file: FEED, title: "takes the lost name" },
     "regions: a cursor knows its region only by the name",
     edit("node/feed/feed-reader.js", "cursor.aloneAt?.length", "false"),

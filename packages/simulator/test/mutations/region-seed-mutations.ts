@@ -36,10 +36,4 @@ export const REGION_SEED_MUTATIONS: readonly Mutation[] = [
     "disasters: a change waits for lost nodes that it does not remove",
     edit("rebalance/blockers.js", ", ...givenUp]", "]"),
   ),
-  mutationIn(
-    DISASTERS,
-    "disasters: a cursor takes a new region for the lost one of the same name",
-    edit("node/feed/journal-round.js", "id === node &&", ""),
-    edit("node/feed/feed-reader.js", "cursor.aloneAt?.length", "false"),
-  ),
 ];

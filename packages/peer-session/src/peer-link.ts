@@ -54,6 +54,8 @@ export interface PeerLinkOptions<Hello, Call, Reply, Theirs = Hello> {
   readonly idleHeartbeatMs?: (theirs: Theirs) => number;
   /** Whether a call leaves an idle session idle, unless its reply is late. Every other call wakes the session. */
   readonly isUpkeep?: (call: Call) => boolean;
+  /** Asked when a pause between attempts to connect ends and no call waits. If true, another pause follows. */
+  readonly skipsAttempt?: () => boolean;
   /** See `Dialer.dial`. */
   readonly isCostly?: () => boolean;
   /** Called when the state or its reason has changed. `reason` is a sentence. */
@@ -403,7 +405,9 @@ export class PeerLink<Hello, Call extends AnyCall, Reply extends AnyReply, Their
     this.#circuit?.tick(monotonicMs);
     if (monotonicMs >= this.#pulse.wakeAtMs) this.wake(monotonicMs);
     if (this.#state === "down" && monotonicMs >= this.#attemptMs) {
-      this.#dial();
+      const skips = this.queued === 0 && this.#options.skipsAttempt?.();
+      if (skips) this.#attemptMs = monotonicMs + this.#backoff.nextMs();
+      else this.#dial();
     } else if (this.#state === "connecting" && monotonicMs >= this.#attemptMs) {
       this.#fail(`no answer from ${this.#address} within ${this.#connectTimeoutMs} ms`);
     } else if (this.#state === "up" && monotonicMs >= this.#pulse.silentAtMs) {

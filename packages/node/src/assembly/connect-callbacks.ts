@@ -15,7 +15,7 @@ export function connectCallbacks(
   peerService: PeerService,
   onRemoved: (notice: RemovalNotice) => void,
 ): void {
-  const { peers, installedRing, ringGossip, cluster, greeting } = core;
+  const { peers, installedRing, ringGossip, cluster, greeting, membership } = core;
   peers.hooks = {
     hello: () => cluster.hello(),
     check: (id, theirs, identity) => greeting.check(theirs, identity, id),
@@ -23,7 +23,9 @@ export function connectCallbacks(
       const notice = removalNoticeIn(theirs, address, identity, cluster);
       if (notice !== undefined) onRemoved(notice);
     },
+    isDialledByOthers: (id) => membership.isDialledByOthers(id),
     onUp: (id) => {
+      membership.noteSession();
       for (const feature of list) feature.onPeerUp?.(id);
     },
     callSelf: (id, body, timeoutMs) =>

@@ -42,6 +42,10 @@ export interface MembershipParts {
 const SEND_TIMEOUT_MS = 500;
 /** If a tick of SWIM comes later than this, SWIM doubts this node's own health. */
 const LATE_MS = 250;
+/** At least this many members dial each one that is gone. */
+const TEAM_SIZE = 3;
+/** For this long after a new session, every link dials. It is longer than an attempt and the pause after it. */
+const DIAL_ALL_MS = 5_000;
 
 /**
  * Runs SWIM over the links between nodes, so that a probe tests the path that data takes. Incarnations are durable
@@ -57,6 +61,7 @@ export class Membership {
   #lateAtMs = Number.NEGATIVE_INFINITY;
   /** Nodes that were removed from the cluster for good. */
   #removed: readonly NodeId[] = [];
+  #dialsAllUntilMs = Number.NEGATIVE_INFINITY;
   #stopped = false;
 
   /** `incarnation`: the one that `NodeFacts` kept from the last start. 0 at the first. */
@@ -100,10 +105,27 @@ export class Membership {
   }
 
   #forgetIfGone(id: NodeId): void {
-    const state = this.stateOf(id);
-    if (!this.#removed.includes(id) || (state !== "dead" && state !== "left")) return;
+    if (!this.#removed.includes(id) || !isGone(this.stateOf(id))) return;
     this.#parts.peers.drop(id);
     this.#carryOut(this.#swim.forget(id, this.#monotonicMs));
+  }
+
+  /**
+   * If many members are gone, the living ones form teams, and each team dials a few of them. So the work of a node does
+   * not grow with the cluster, and an owner that has lost its disk is still called as often as its start expects.
+   */
+  isDialledByOthers(id: NodeId): boolean {
+    if (!isGone(this.stateOf(id)) || this.#monotonicMs < this.#dialsAllUntilMs) return false;
+    const { members } = this.#swim;
+    const gone = members.filter(({ state }) => isGone(state)).map((each) => each.id);
+    const living = members.filter(({ state }) => !isGone(state)).map((each) => each.id);
+    const teams = Math.floor(Math.min(gone.length, living.length) / TEAM_SIZE);
+    return teams > 1 && gone.indexOf(id) % teams !== living.indexOf(this.#parts.self) % teams;
+  }
+
+  /** Notes a new session from or to another node. That node is back, or a cut has healed, so others may be back too. */
+  noteSession(): void {
+    this.#dialsAllUntilMs = this.#monotonicMs + DIAL_ALL_MS;
   }
 
   /** All other members, by id. */
@@ -237,4 +259,8 @@ export class Membership {
       detail: String(error),
     });
   }
+}
+
+function isGone(state: MemberState | undefined): boolean {
+  return state === "dead" || state === "left";
 }

@@ -75,6 +75,7 @@ export interface PeerHooks {
     timeoutMs: number,
   ) => Promise<CallResult<PeerReply>> | undefined;
   readonly onUp: (id: NodeId) => void;
+  readonly isDialledByOthers?: (id: NodeId) => boolean;
   readonly boundaryTo?: (id: NodeId) => Boundary | undefined;
   /** Whether a bucket has its majorities over all regions. */
   readonly isSpread?: (bucket: string) => boolean;
@@ -476,6 +477,7 @@ export class Peers {
       handshakeMs: () => (id === undefined ? FAR_HANDSHAKE_MS : this.#handshakeMs(id)),
       inFlightMax: () => (isFar() ? FAR_IN_FLIGHT_MAX : LINK_LIMITS.inFlightMax),
       isCostly: isFar,
+      skipsAttempt: () => id !== undefined && this.hooks.isDialledByOthers?.(id) === true,
       idleHeartbeatMs: commonIdlePace,
       isUpkeep: ({ body }) => !REQUESTS.has(body.case),
       ...on,

@@ -17,7 +17,7 @@ export type PeerSessions = SessionServer<NodeHello, PeerCall, PeerReply>;
 
 /** Serves the sessions that other nodes open to this one. */
 export function peerSessions(
-  { clock, timers, greeting, helloCheck, lives, peers, onEvent }: Core,
+  { clock, timers, greeting, helloCheck, lives, membership, peers, onEvent }: Core,
   peerService: PeerService,
   clients: ClientService,
 ): PeerSessions {
@@ -39,6 +39,7 @@ export function peerSessions(
     reject: rejectedCall,
     limits: { inFlightMax: 2 * FAR_IN_FLIGHT_MAX },
     isLongPoll: peers.isLongPoll,
+    onOpen: () => membership.noteSession(),
     onClose: (session) => clients.longPolls.endAllOf(session),
     weighCall: weighPeerCall,
     weighReply: weighPeerReply,

@@ -24,4 +24,14 @@ export const IDLE_LINK_MUTATIONS: readonly Mutation[] = [
     "idle links: a call wakes only a part of the region",
     edit("client/core/requests/cluster-view.js", "|| wakesAll", ""),
   ),
+  mutationShownBy(
+    { file, title: "each is dialled by a few" },
+    "idle links: everybody dials each dead node",
+    edit("node/cluster/membership.js", "teams > 1", "false"),
+  ),
+  mutationShownBy(
+    { file, title: "after a cut has healed" },
+    "idle links: a new session does not make the others dial",
+    edit("node/cluster/membership.js", "+ DIAL_ALL_MS", ""),
+  ),
 ];

@@ -8,7 +8,7 @@ import {
   type ClientReply,
   type ServerHello,
 } from "@coterie/wire";
-import { afterEach, expect, it } from "vitest";
+import { afterEach, describe, expect, it } from "vitest";
 import { SdkProcess } from "../../src/clients/sdk-process.ts";
 import { Scenario, type ScenarioOptions } from "../../src/scenario/scenario.ts";
 
@@ -115,4 +115,48 @@ it("the first call of an idle SDK fails over to another region in time", async (
   hideFromApp(scenario.nodesOf("k", "eu"));
   const outcome = await until(counters.increment("hits", 1, { timeoutMs: 3_500 })).catch(String);
   expect(outcome).toMatchObject({ receipt: { regions: ["us"] } });
+});
+
+describe("with nine of nineteen nodes gone", () => {
+  const ids = Array.from({ length: 19 }, (_, i) => `n${i + 1}`);
+  const [living, gone] = [ids.slice(0, 10), ids.slice(10)];
+  const down = new Set<string>();
+
+  async function after(fault: () => void): Promise<void> {
+    down.clear();
+    await begin({
+      nodes: ids.length,
+      onEvent: (node, event) => {
+        if (event.type === "circuit") down[event.isOpen ? "add" : "delete"](`${node} ${event.id}`);
+      },
+    });
+    fault();
+    await scenario.run(40_000);
+  }
+
+  it("each is dialled by a few, and one that returns is reached by all within a second", async () => {
+    await after(() => scenario.crash(...gone));
+    let dials = 0;
+    scenario.world.network.listen(scenario.machine("n18").address, {
+      accept: (channel) => {
+        dials++;
+        return { frame: () => channel.close("nobody is here"), closed: () => {} };
+      },
+    });
+    await scenario.run(9_000);
+    // One node dials twelve times in nine seconds.
+    expect(dials).toBeGreaterThan(2.5 * 12);
+    expect(dials).toBeLessThan(5 * 12);
+    await scenario.start("n19");
+    await scenario.run(1_000);
+    expect(living.filter((id) => down.has(`${id} n19`))).toEqual([]);
+  });
+
+  it("all links are up two seconds after a cut has healed", async () => {
+    await after(() => scenario.splitNetwork(living, gone));
+    expect(down.size).toBe(2 * 9 * 10);
+    scenario.heal();
+    await scenario.run(2_000);
+    expect([...down]).toEqual([]);
+  });
 });

@@ -53,6 +53,7 @@ async function cpuOfNode(nodes: number, clients: number): Promise<number> {
   }
 }
 
+// Both real clusters rest at the same time, so that other work on the machine affects them alike.
 const rows = [
   {
     name: "messages",
@@ -60,7 +61,8 @@ const rows = [
     few: 10,
     many: flags.quick ? 20 : 100,
     goal: 1.5,
-    measure: messagesOfNode,
+    measure: async (few: number, many: number) =>
+      [await messagesOfNode(few), await messagesOfNode(many)] as const,
   },
   {
     name: "nodes",
@@ -68,7 +70,7 @@ const rows = [
     few: 3,
     many: flags.quick ? 6 : 24,
     goal: 1.5,
-    measure: (nodes: number) => cpuOfNode(nodes, 0),
+    measure: (few: number, many: number) => Promise.all([cpuOfNode(few, 0), cpuOfNode(many, 0)]),
   },
   {
     name: "clients",
@@ -76,7 +78,7 @@ const rows = [
     few: 0,
     many: flags.quick ? 200 : 1_000,
     goal: 2,
-    measure: (clients: number) => cpuOfNode(3, clients),
+    measure: (few: number, many: number) => Promise.all([cpuOfNode(3, few), cpuOfNode(3, many)]),
   },
 ].filter(({ name }) => (flags.only ?? name) === name);
 assert(rows.length > 0, "--only takes messages, nodes or clients");
@@ -84,8 +86,7 @@ assert(rows.length > 0, "--only takes messages, nodes or clients");
 const lines: string[][] = [];
 for (const { title, few, many, goal, measure } of rows) {
   console.error(title);
-  const ofFew = await measure(few);
-  const ofMany = await measure(many);
+  const [ofFew, ofMany] = await measure(few, many);
   const figures = [ofFew, ofMany, ofMany / ofFew, goal].map((figure) => figure.toFixed(2));
   lines.push([`${title}: ${few} and ${many}`, ...figures]);
 }

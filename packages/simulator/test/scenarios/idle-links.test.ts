@@ -8,7 +8,7 @@ import {
   type ClientReply,
   type ServerHello,
 } from "@coterie/wire";
-import { afterEach, describe, expect, it } from "vitest";
+import { afterEach, beforeEach, describe, expect, it } from "vitest";
 import { SdkProcess } from "../../src/clients/sdk-process.ts";
 import { Scenario, type ScenarioOptions } from "../../src/scenario/scenario.ts";
 
@@ -122,7 +122,7 @@ describe("with nine of nineteen nodes gone", () => {
   const [living, gone] = [ids.slice(0, 10), ids.slice(10)];
   const down = new Set<string>();
 
-  async function after(fault: () => void): Promise<void> {
+  beforeEach(async () => {
     down.clear();
     await begin({
       nodes: ids.length,
@@ -130,12 +130,11 @@ describe("with nine of nineteen nodes gone", () => {
         if (event.type === "circuit") down[event.isOpen ? "add" : "delete"](`${node} ${event.id}`);
       },
     });
-    fault();
-    await scenario.run(40_000);
-  }
+  });
 
   it("each is dialled by a few, and one that returns is reached by all within a second", async () => {
-    await after(() => scenario.crash(...gone));
+    scenario.crash(...gone);
+    await scenario.run(40_000);
     let dials = 0;
     scenario.world.network.listen(scenario.machine("n18").address, {
       accept: (channel) => {
@@ -153,10 +152,15 @@ describe("with nine of nineteen nodes gone", () => {
   });
 
   it("all links are up two seconds after a cut has healed", async () => {
-    await after(() => scenario.splitNetwork(living, gone));
-    expect(down.size).toBe(2 * 9 * 10);
-    scenario.heal();
-    await scenario.run(2_000);
-    expect([...down]).toEqual([]);
+    // Three times, because SWIM's own attempt to reconnect may come just in time.
+    for (let cuts = 0; cuts < 3; cuts++) {
+      scenario.splitNetwork(living, gone);
+      await scenario.run(40_000);
+      expect(down.size).toBe(2 * 9 * 10);
+      scenario.heal();
+      await scenario.run(2_000);
+      expect([...down]).toEqual([]);
+      await scenario.run(10_000);
+    }
   });
 });

@@ -12,13 +12,13 @@ const USUAL_LOG_LEVELS = ["", "info", "warn"];
 const COLUMNS = ["node", "state", "address", "rows", "on disk", "up for", "round trip", "compared"];
 
 /** Sorts n2 before n10. */
-export function byId(a: NodeStatus, b: NodeStatus): number {
+export function byId(a: { id: string }, b: { id: string }): number {
   return a.id.localeCompare(b.id, "en", { numeric: true });
 }
 
 /** Undefined if all nodes are well. */
 export function headline(terminal: Terminal, nodes: readonly NodeStatus[]): string | undefined {
-  const ill = nodes.filter((node) => isMissed(node) || problemsOf(node).length > 0);
+  const ill = nodes.filter(needsAttention);
   if (ill.length === 0) return undefined;
   const who = `${ill.length} of ${quantityToText(nodes.length, "node")}`;
   const ids = nodesInWords(ill.map(({ id }) => id));
@@ -48,14 +48,16 @@ export function nodeSummary(nodes: readonly NodeStatus[]): string {
     `compared at most ${durationToText(comparedMs)} ago`,
   ];
   return [
+    ...(nodes.some(needsAttention) ? [] : ["No node needs attention."]),
     ...groupByReason(entries).map(({ node, reason }) => `  ${node}: ${reason}`),
     `${answering.length} of ${nodes.length} nodes answer: ${sums.join(", ")}`,
   ].join("\n");
 }
 
 /** A node that stores nothing may stay away after it was stopped. */
-function isMissed({ state, owner }: NodeStatus): boolean {
-  return state !== "alive" && (owner || state !== "left");
+function needsAttention(node: NodeStatus): boolean {
+  const isMissed = node.state !== "alive" && (node.owner || node.state !== "left");
+  return isMissed || problemsOf(node).length > 0;
 }
 
 /** What is wrong with a node, besides its state. */

@@ -3,6 +3,7 @@ import type { RingAdvice } from "@coterie/wire/internal";
 import { ClusterAdmin } from "../cluster/cluster-admin.ts";
 import type { ClusterOptions } from "../cluster/cluster-options.ts";
 import { commandToPaste } from "../output/command-to-paste.ts";
+import { byId } from "../output/node-status.ts";
 import { note, type Terminal } from "../output/terminal.ts";
 
 /** Undefined if no owner and no disk is lost, or if the node has a release that gives no advice. */
@@ -19,7 +20,9 @@ export function adviceInWords(
 ): string[] {
   if (advice === undefined || advice.text === "") return [];
   const { givenUp, text, command, flags } = advice;
-  const lost = advice.lost.filter((id) => !givenUp.includes(id));
+  const lost = advice.lost
+    .filter((id) => !givenUp.includes(id))
+    .sort((a, b) => byId({ id: a }, { id: b }));
   const harmless = `Start ${nodesInWords(lost)} again, or repair the network. What follows is only for nodes that are switched off for ever.`;
   return [
     ...(lost.length > 0 ? [harmless] : []),

@@ -6,6 +6,7 @@ const SLOW = [
   "**/explorer.test.ts",
   // Runs of many seeds.
   "test/{seeds,simulate-seeds}.test.ts",
+  "test/many-nodes/*.test.ts",
   // In a browser.
   "test/{page,other-pages}.test.ts",
   // Real files that are damaged, and processes that are killed or profiled.

@@ -187,8 +187,9 @@ export class Membership {
         if (state === "alive") {
           peers.connectTo(id, address);
           void facts.keepMember(id, address).catch((error) => this.#fault(error));
-        } else {
+        } else if (state !== "left") {
           // An idle link does not notice that its peer is gone. The same fault may have cut off other peers too.
+          // A node that leaves closes its links by itself.
           peers.wakeAll();
         }
         onEvent({ type: "member", id, address, change: effect.change.type });

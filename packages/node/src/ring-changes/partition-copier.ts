@@ -23,6 +23,8 @@ const PASS_PAUSE_MS = 500;
 const PASS_PAUSE_MS_MAX = 4_000;
 /** How often the copier asks for buckets that it has missed. That is rare, because new buckets are announced. */
 const BUCKETS_INTERVAL_MS = 5_000;
+/** Every node asks every other. So the interval grows with the cluster, and the work of a node does not. */
+const BUCKETS_INTERVAL_MS_PER_PEER = 500;
 /** Partitions that are copied in parallel. A higher number copies faster, and slows clients down more. */
 const LANES = 4;
 /** Partitions that are copied in parallel while no client is active. Small ones mostly wait for a commit. */
@@ -89,9 +91,13 @@ export class PartitionCopier {
     const { cluster, buckets, peers, clock } = this.#parts;
     const { epoch } = cluster.ring.record;
     const monotonicMs = clock.monotonicMs();
+    const intervalMs = Math.max(
+      BUCKETS_INTERVAL_MS,
+      BUCKETS_INTERVAL_MS_PER_PEER * peers.up().length,
+    );
     if (
       this.#lastBucketExchange.epoch === epoch &&
-      monotonicMs - this.#lastBucketExchange.atMs < BUCKETS_INTERVAL_MS
+      monotonicMs - this.#lastBucketExchange.atMs < intervalMs
     )
       return;
     await Promise.all(peers.up().map((id) => buckets.exchangeWith(id)));

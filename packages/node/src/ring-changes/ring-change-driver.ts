@@ -32,7 +32,7 @@ export class RingChangeDriver {
   /** The newest version of the ring register that this node has seen. */
   #registerVersion = 0;
   #acceptedVersion = 0;
-  /** When this node first saw that version, or last tried a step. On the monotonic clock. */
+  /** When this node first saw that version, or last had its turn. On the monotonic clock. */
   #waitingSinceMs = 0;
 
   constructor(parts: RingChangeDriverParts) {
@@ -74,6 +74,8 @@ export class RingChangeDriver {
       if (!mayBeUnderWay) await ringRegisterClient.read(REGISTER_TIMEOUT_MS);
       return;
     }
+    // Restart the wait, also if there is nothing to do. Otherwise it would soon be the turn of all owners at once.
+    this.#waitingSinceMs = clock.monotonicMs();
     // First, owners that are new or have a new disk become acceptors, because the next step needs their votes.
     if ((await ringRegister.renewAcceptors(state.value)) === "mayHaveChanged") return;
     if (record.change !== undefined && !record.change.paused) await this.#drive(record);
@@ -91,9 +93,7 @@ export class RingChangeDriver {
 
   /** Asks all nodes for their reports, and writes the next phase if they allow it. */
   async #drive(record: RingRecord): Promise<void> {
-    const { clock, ringRegister, reportPoller, installedRing } = this.#parts;
-    // Restart the wait. Otherwise all owners would poll in every pass during a long copy.
-    this.#waitingSinceMs = clock.monotonicMs();
+    const { ringRegister, reportPoller, installedRing } = this.#parts;
     const reports = await reportPoller.poll();
     const step = nextStep(new RingView(record), reports, installedRing.givenUp);
     if (step.type !== "advance" || this.loop.isStopped) return;

@@ -95,11 +95,12 @@ async function copyByPages(from: string, to: string): Promise<void> {
   }
 }
 
-/** Ends the conversion that a stopped node has begun after an upgrade. With the node's pauses, it takes minutes. */
+/** Gives a stopped node's file the layout with a commit log. The node itself would do that during the turns. */
 export async function finishConversion(build: string, dataDirectory: string): Promise<void> {
   const store = await openStore(build, join(dataDirectory, SHARD_FILE));
-  // The first transaction reads the commit log.
-  store.begin().rollback();
+  store.upgradeLayout();
+  // A store does no background work before it has read its commit log.
+  store.drainLog();
   while (store.maintain() < REST_PAUSE_MS);
   store.close();
 }
@@ -107,7 +108,7 @@ export async function finishConversion(build: string, dataDirectory: string): Pr
 async function openStore(
   build: string,
   file: string,
-): Promise<OrderedStore & { maintain(): number }> {
+): Promise<OrderedStore & { upgradeLayout(): void; drainLog(): void; maintain(): number }> {
   const { SqliteStore } = await import(join(build, "packages/storage-sqlite/dist/index.js"));
   return SqliteStore.open(file, { durability: "normal" });
 }

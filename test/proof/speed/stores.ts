@@ -2,7 +2,6 @@ import { execFileSync, spawn, spawnSync } from "node:child_process";
 import { once } from "node:events";
 import { mkdirSync } from "node:fs";
 import { join } from "node:path";
-import { setTimeout as sleep } from "node:timers/promises";
 import { runSkeleton } from "@coterie/bench";
 import { listenersOf } from "@coterie/bench/internal";
 import { freePorts } from "@coterie/local-cluster";
@@ -23,8 +22,6 @@ export interface Coterie extends Store {
 const PROGRAMS = { etcd: "etcd", Redis: "redis-server" } as const;
 /** Where Debian puts the sources of Go libraries. */
 const GO_PATH = "/usr/share/gocode";
-/** Time for all nodes to hear that the upgrade is finalized. */
-const FINALIZE_MS = 1_500;
 
 /** Such as `etcd 3.4.23`. Undefined if the store is not installed. */
 export function versionOf(name: keyof typeof PROGRAMS): string | undefined {
@@ -144,11 +141,11 @@ export class Stores {
       await Promise.all(
         cluster.nodes.map(({ dataDirectory }) => copyRows(writer, filled, dataDirectory)),
       );
+      for (const { dataDirectory } of cluster.nodes) await finishConversion(build, dataDirectory);
       cluster.programOf = programOf(build);
       await cluster.restart(...ids);
       await cluster.settled({ recovered: true });
     }
-    if (filled && build !== writer) await finalize(cluster);
     const pids = (): number[] => ids.map((id) => cluster.process(id).pid!);
     return { name, cluster, pids, load: this.#sdkLoad(build, cluster.addresses) };
   }
@@ -210,20 +207,6 @@ export class Stores {
     this.#closers.push(remove);
     return path;
   }
-}
-
-async function finalize(cluster: RealCluster): Promise<void> {
-  await eventually(async () => {
-    const { code, stderr } = await cluster.run(["upgrade", "finalize"]);
-    if (code !== 0) throw new Error(stderr);
-  });
-  await sleep(FINALIZE_MS);
-  const ids = cluster.nodes.map(({ id }) => id);
-  await cluster.end(...ids);
-  console.error("  converting the files");
-  for (const { dataDirectory } of cluster.nodes) await finishConversion(ROOT, dataDirectory);
-  await cluster.restart(...ids);
-  await cluster.settled({ recovered: true });
 }
 
 function buildSlowDisk(directory: string): string {

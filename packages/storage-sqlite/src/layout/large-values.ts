@@ -5,7 +5,7 @@ import { DAMAGED, SPACES, type Stored, type Tree } from "./tree.ts";
 export const SMALL_BYTES_MAX = 1_900;
 
 /** One step of the conversion looks at this many keys, and ends when it has moved this many bytes. */
-const STEP_KEYS = 1_024;
+const STEP_KEYS = 512;
 const STEP_BYTES = 1 << 20;
 
 /** `unconverted`: from this key on, a tree may still contain large values, which were written in format 1. */
@@ -69,6 +69,12 @@ export class LargeValues {
   /** Does nothing if `stored` names no large value. */
   free(space: number, key: Uint8Array, stored: Stored | undefined): void {
     if (typeof stored === "number") this.#delete.run(stored, space, key);
+  }
+
+  /** The keys that `convertSome` will look at next. */
+  get unconverted(): { space: number; key: Uint8Array; keys: number } | undefined {
+    const next = this.#unconverted.get();
+    return next && { ...next, keys: STEP_KEYS + 1 };
   }
 
   /** Takes the next large values of format 1 out of their tree. False if nothing was left to do. */

@@ -127,11 +127,17 @@ export class LoggedLayout implements Layout {
     const ofLog = prefetcher.span({ table: "commit_log", from: blocks.first }, blocks.count);
     if (method === "scrub") return ofLog;
     const { space, entries } = this.mover.peek(method === "maintain");
-    const { table } = Object.values(SPACES).find(({ id }) => id === space)!;
     const ofRows = entries.map(({ key, value }) =>
-      prefetcher.row(table, copyOf(key), entryBytes(key, value)),
+      prefetcher.row(tableOf(space), copyOf(key), entryBytes(key, value)),
     );
-    return Promise.all([ofLog, ...ofRows]);
+    const ofOldRows = method === "maintain" && this.#prefetchUnconverted(prefetcher).catch(() => {});
+    return Promise.all([ofLog, ofOldRows, ...ofRows]);
+  }
+
+  /** If this fails, the conversion meets the same fault. */
+  async #prefetchUnconverted(prefetcher: Prefetcher): Promise<void> {
+    const next = this.#large.unconverted;
+    if (next) await prefetcher.span({ table: tableOf(next.space), from: next.key }, next.keys);
   }
 
   /** Checks a part of the log. Damage is repaired from memory, and throws only if that fails. */
@@ -152,4 +158,8 @@ export class LoggedLayout implements Layout {
   afterTransaction(committed: boolean): void {
     this.#overlay.afterTransaction(committed);
   }
+}
+
+function tableOf(space: number): string {
+  return Object.values(SPACES).find(({ id }) => id === space)!.table;
 }

@@ -5,10 +5,8 @@ import { TreePage } from "./tree-page.ts";
 const SLOTS = 1_024;
 /** A page is read again after this time, because a checkpoint may have changed it. */
 const PAGE_LIFE_MS = 2_000;
-/**
- * The time of a read in the pool includes the wait for this thread. So now and then, the thread reads a page itself.
- */
-const SAMPLE_PAUSE_MS = 250;
+/** The system caches inner pages however slow the disk is. So after such a sample, another one soon follows. */
+const RESAMPLE_PAUSE_MS = 5;
 
 interface Slot {
   readonly page: TreePage;
@@ -25,14 +23,18 @@ interface Slot {
 export class PageReader {
   readonly #file: string;
   readonly #pageBytes: number;
-  readonly #onSample: (ms: number) => void;
+  readonly #onSample: (ms: number) => number;
   readonly #slots: Slot[] = [];
   readonly #byNumber = new Map<number, Slot>();
   #hand = 0;
   #descriptor: number | "closed" | undefined;
   #sampleAtMs = 0;
 
-  constructor(file: string, pageBytes: number, onSample: (ms: number) => void) {
+  /**
+   * The time of a read in the pool includes the wait for this thread. So now and then, the thread reads a page itself.
+   * `onSample` gets that time, and returns the pause before the next such read.
+   */
+  constructor(file: string, pageBytes: number, onSample: (ms: number) => number) {
     this.#file = file;
     this.#pageBytes = pageBytes;
     this.#onSample = onSample;
@@ -79,9 +81,10 @@ export class PageReader {
     const position = (slot.number - 1) * bytes.length;
     const startedMs = performance.now();
     if (startedMs >= this.#sampleAtMs) {
-      this.#sampleAtMs = startedMs + SAMPLE_PAUSE_MS;
+      this.#sampleAtMs = startedMs + RESAMPLE_PAUSE_MS;
       readSync(descriptor, bytes, 0, bytes.length, position);
-      this.#onSample(performance.now() - startedMs);
+      const nowMs = performance.now();
+      if (!slot.page.isInner) this.#sampleAtMs = nowMs + this.#onSample(nowMs - startedMs);
     }
     slot.untilMs = startedMs + PAGE_LIFE_MS;
     slot.reading = new Promise((resolve) => {

@@ -4,13 +4,16 @@ import { PageReader } from "./page-reader.ts";
 import { type TreeKey, TreePage } from "./tree-page.ts";
 
 /** Prefetching a row costs about 0.2 ms of CPU, so it pays only if reads take clearly longer. */
-const SLOW = { ms: 0.35, msPerRow: 0.01, msPerByte: 2e-6 };
+const SLOW = { ms: 0.4, msPerRow: 0.01, msPerByte: 2e-6 };
 /**
  * Prefetching begins when reads have lost this much time. Each counts little, since its thread may have been preempted.
  */
 const LOST_MS = { toBegin: 8, ofOneRead: 0.35 };
-/** It ends when no two sampled pages in a row were slow for this long. */
-const ON_MS = 3_000;
+/**
+ * From then on SQLite's reads are quick, so single pages are timed instead. Prefetching goes on while the slow ones are
+ * in the lead. The longer the lead is, the fewer are timed.
+ */
+const LEAD = { atFirst: 3, max: 10, pauseMsForEach: 25 };
 /** A smaller file soon is in SQLite's own cache. */
 const FILE_BYTES_MIN = 16 << 20;
 /** SQLite's own limit. It ends a walk through outdated or damaged pages. */
@@ -47,22 +50,20 @@ export class Prefetcher {
   readonly #pages: PageReader;
   #roots = new Map<string, number>();
   #lostMs = 0;
-  #untilMs = 0;
-  #slowSamples = 0;
+  #lead = 0;
 
   constructor(database: Database.Database) {
     this.#database = database;
     const pageBytes = database.pragma("page_size", { simple: true }) as number;
     this.#pages = new PageReader(database.name, pageBytes, (ms) => {
-      this.#slowSamples = ms > SLOW.ms ? this.#slowSamples + 1 : 0;
-      if (this.#slowSamples >= 2 && this.isOn) this.#untilMs = performance.now() + ON_MS;
+      if (this.isOn) this.#lead = Math.min(this.#lead + (ms > SLOW.ms ? 1 : -1), LEAD.max);
+      return (1 + this.#lead) * LEAD.pauseMsForEach;
     });
   }
 
   /** Whether reads are slow. Otherwise prefetching would only cost CPU. */
   get isOn(): boolean {
-    if (this.#untilMs > 0 && performance.now() > this.#untilMs) this.#untilMs = 0;
-    return this.#untilMs > 0;
+    return this.#lead > 0;
   }
 
   /** Call this after SQLite has read rows. */
@@ -72,7 +73,7 @@ export class Prefetcher {
     if (this.#lostMs < LOST_MS.toBegin) return;
     this.#lostMs = 0;
     const fileBytes = statSync(this.#database.name, { throwIfNoEntry: false })?.size ?? 0;
-    if (fileBytes >= FILE_BYTES_MIN) this.#untilMs = performance.now() + ON_MS;
+    if (fileBytes >= FILE_BYTES_MIN) this.#lead ||= LEAD.atFirst;
   }
 
   /** Call this when tables were created. */

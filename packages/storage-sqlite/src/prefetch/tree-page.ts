@@ -4,6 +4,7 @@ export type TreeKey = Uint8Array | number;
 /** Flags in the first byte of a page. */
 const HAS_ROWIDS = 1;
 const LEAF = 8;
+const INNER_TYPES = [2, 5];
 /** Types of columns. better-sqlite3 passes every number as a float. */
 const FLOAT_TYPE = 7;
 const FIRST_BLOB_TYPE = 12;
@@ -22,6 +23,11 @@ export class TreePage {
 
   get isLeaf(): boolean {
     return (this.bytes[0]! & LEAF) !== 0;
+  }
+
+  /** The pages of a chain are neither inner pages nor leaves. */
+  get isInner(): boolean {
+    return INNER_TYPES.includes(this.bytes[0]!);
   }
 
   get cells(): number {

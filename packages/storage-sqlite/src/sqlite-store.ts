@@ -215,25 +215,25 @@ export class SqliteStore implements OrderedStore {
     this.#prefetcher?.close();
   }
 
-  /** For a caller that returns to its event loop between transactions, and minds `roomInLog`. */
+  /** @internal For a caller that returns to its event loop between transactions, and minds `roomInLog`. */
   allowPrefetching(): void {
     this.#prefetcher = new Prefetcher(this.#database);
     this.#prefetcher.findRoots();
   }
 
-  /** Whether reads wait for the disk, so that prefetching pays. */
+  /** @internal Whether reads wait for the disk, so that prefetching pays. */
   get isSlow(): boolean {
     return this.#prefetcher?.isOn === true;
   }
 
-  /** Brings the pages of a row into the system's cache. Undefined if the row is in memory. */
+  /** @internal Brings the pages of a row into the system's cache. Undefined if the row is in memory. */
   prefetch(space: Space, key: Uint8Array): Promise<unknown> | undefined {
     const recent = this.#logged?.recent(space, key);
     if (recent === undefined) return this.#prefetcher?.row(SPACES[space].table, key);
     return typeof recent === "number" ? this.#prefetcher?.largeValue(recent) : undefined;
   }
 
-  /** Brings the pages for the next call of this method into the system's cache, if the disk is slow. */
+  /** @internal Brings the pages for the next call of this method into the system's cache, if the disk is slow. */
   prefetchFor(method: "scrub" | "maintain" | "catchUp"): Promise<unknown> | undefined {
     return this.isSlow ? this.#logged?.prefetchFor(method, this.#prefetcher!) : undefined;
   }
@@ -241,6 +241,7 @@ export class SqliteStore implements OrderedStore {
   /**
    * Calls `read`. While the disk is slow, its first read of a range ends it. The result then is a promise for the
    * pages there, after which the caller reads again. So `read` must change nothing before.
+   * @internal
    */
   unlessCold<T>(read: () => T, span: ColdSpan): T | Promise<void> {
     this.#coldSpan = this.isSlow ? span : undefined;
@@ -254,7 +255,7 @@ export class SqliteStore implements OrderedStore {
     }
   }
 
-  /** Set while writes should wait, because they have got far ahead of the mover. */
+  /** @internal Set while writes should wait, because they have got far ahead of the mover. */
   get roomInLog(): Promise<void> | undefined {
     return this.#logged?.mover.isFarBehind ? this.#moving : undefined;
   }

@@ -7,6 +7,7 @@ import { listenersOf } from "@coterie/bench/internal";
 import { freePorts } from "@coterie/local-cluster";
 import { eventually } from "../../support/eventually.ts";
 import { RealCluster, temporaryDirectory } from "../../support/real-cluster.ts";
+import { slowDisk } from "../../support/slow-disk.ts";
 import { copyRows, type Filling, filledShard, finishConversion } from "./filled-shard.ts";
 import { type LoadProgram, startLoad } from "./load.ts";
 import type { Store } from "./turns.ts";
@@ -67,7 +68,7 @@ export class Stores {
   cold(filling: Filling, disk: "slow" | "real", isRelease = false): Promise<Coterie> {
     const [name, build] = isRelease ? ["the release", this.#release] : ["this build", ROOT];
     return this.#once(`${name} ${disk}`, () => {
-      const via = disk === "slow" ? ["env", `LD_PRELOAD=${buildSlowDisk(this.#directory())}`] : [];
+      const via = disk === "slow" ? slowDisk(this.#directory()) : [];
       return this.#startCoterie(name, build, 3, filling, {
         options: ["--cache-bytes", "8000000"],
         via,
@@ -207,12 +208,6 @@ export class Stores {
     this.#closers.push(remove);
     return path;
   }
-}
-
-function buildSlowDisk(directory: string): string {
-  const [source, library] = [join(import.meta.dirname, "slow-disk.c"), join(directory, "slow.so")];
-  execFileSync("cc", ["-O2", "-shared", "-fPIC", source, "-o", library]);
-  return library;
 }
 
 function buildPeerLoad(program: string): void {

@@ -130,7 +130,8 @@ export class LoggedLayout implements Layout {
     const ofRows = entries.map(({ key, value }) =>
       prefetcher.row(tableOf(space), copyOf(key), entryBytes(key, value)),
     );
-    const ofOldRows = method === "maintain" && this.#prefetchUnconverted(prefetcher).catch(() => {});
+    const ofOldRows =
+      method === "maintain" && this.#prefetchUnconverted(prefetcher).catch(() => {});
     return Promise.all([ofLog, ofOldRows, ...ofRows]);
   }
 

@@ -111,16 +111,28 @@ test("ends without an error whatever the pages contain", async () => {
   }
 });
 
-test("begins after several slow reads of a large file, and ends by itself", () => {
-  const now = vi.spyOn(performance, "now").mockReturnValue(1);
+test("begins after several slow reads of a large file", () => {
   const [small, large] = [prefetcherOf(filled(1, 1)), prefetcherOf(filled(17, 1 << 20))];
   for (let i = 0; i < 1_000; i++) large.noteRead(i % 3 === 0 ? 5 : 0.01, 1, 100);
   for (let i = 0; i < 10; i++) large.noteRead(1, 1, 1 << 20);
   expect(large.isOn).toBe(false);
   for (let i = 0; i < 100; i++) for (const each of [small, large]) each.noteRead(0.5, 1, 100);
   expect([small.isOn, large.isOn]).toEqual([false, true]);
-  now.mockReturnValue(60_000);
-  expect(large.isOn).toBe(false);
+});
+
+test("goes on while pages are slow, also after a rest, and ends when they are quick", async () => {
+  const prefetcher = prefetcherOf(filled(17, 1 << 20));
+  let [nowMs, readMs] = [0, 0.6];
+  vi.spyOn(performance, "now").mockImplementation(() => (nowMs += readMs));
+  const isOnAfter = async (reads: number) => {
+    for (let i = 0; i < reads; i++, nowMs += 60_000) await prefetcher.row("rows", keyOf(-1));
+    return prefetcher.isOn;
+  };
+  expect(await isOnAfter(5)).toBe(false);
+  for (let i = 0; i < 30; i++) prefetcher.noteRead(1, 1, 100);
+  expect(await isOnAfter(50)).toBe(true);
+  readMs = 0.1;
+  expect([await isOnAfter(5), await isOnAfter(5)]).toEqual([true, false]);
 });
 
 test("a second process stays locked out", async () => {

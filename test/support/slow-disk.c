@@ -1,4 +1,4 @@
-// A model of a network disk behind a small system cache, for LD_PRELOAD. Reading a page that is not among about 4,096
+// A model of a network disk behind a small system cache, for LD_PRELOAD. Reading a page that is not among 2^SLOT_BITS
 // recent ones takes 0.5 ms longer, and each sync 1 ms. Any number of reads may wait at once. The write-ahead log, whose
 // pages are seldom aligned, counts as cached.
 #define _GNU_SOURCE
@@ -8,7 +8,7 @@
 #include <sys/syscall.h>
 #include <unistd.h>
 
-enum { BLOCK_BYTES = 4096, SLOT_BITS = 12, READ_US = 500, SYNC_US = 1000 };
+enum { BLOCK_BYTES = 4096, READ_US = 500, SYNC_US = 1000 };
 
 static _Atomic uint64_t slots[1 << SLOT_BITS];
 

@@ -209,6 +209,7 @@ function storageNodeConfig(
     replicasDefault: config["replicas-default"],
     ...(slowRequestMs === undefined ? {} : { slowRequestMs }),
     showKeys: config["show-keys"],
+    throttleBytes: config["throttle-bytes"],
     antiEntropy: { intervalMs: 1000 * config["repair-interval-s"] },
     limits: {
       requestTimeoutMs: config["request-timeout-ms"],

@@ -20,6 +20,8 @@ export interface StorageNodeConfig {
   readonly showKeys?: boolean;
   /** When deleted rows are removed for good. */
   readonly collection?: CollectionOptions;
+  /** Bytes per second for all copies of this node, unless a ring change has a throttle. Default 0: no limit. */
+  readonly throttleBytes?: number;
   /** How often replicas are compared. */
   readonly antiEntropy?: Pick<AntiEntropyOptions, "intervalMs" | "settleMs">;
   /**

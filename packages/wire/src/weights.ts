@@ -5,7 +5,7 @@ import type {
   GetRangeResponse,
   PutRequest,
 } from "./gen/coterie/v1/kv_pb.ts";
-import type { PeerCall, PeerReply } from "./gen/coterie/v1/replica_pb.ts";
+import type { PeerCall, PeerReply, RowClock } from "./gen/coterie/v1/replica_pb.ts";
 
 // Approximate sizes of messages in bytes: the large fields, and a constant for the rest. Both ends of a session limit
 // their memory and their frames by these. A large message without its weight could fill a slow connection for so long
@@ -20,6 +20,8 @@ export function weighPeerCall({ body }: PeerCall): number {
       return LITTLE + body.value.row.length + body.value.versions.length;
     case "read":
       return LITTLE + body.value.row.length;
+    case "mergePage":
+      return weighRows(body.value.rows);
     case "roots":
       return SMALL + 2 * body.value.roots.length;
     case "leaves":
@@ -76,11 +78,7 @@ export function weighPeerReply({ body }: PeerReply): number {
         SMALL,
       );
     case "scan":
-      return body.value.rows.reduce(
-        (sum, { row, causality, versions }) =>
-          sum + LITTLE + row.length + causality.length + versions.length,
-        SMALL,
-      );
+      return weighRows(body.value.rows);
     default:
       return SMALL;
   }
@@ -141,6 +139,14 @@ export function weighChanges(changes: readonly Change[]): number {
     (sum, { act, removed }) =>
       sum + LITTLE + removed.length + (act.value instanceof Uint8Array ? act.value.length : 0),
     0,
+  );
+}
+
+function weighRows(rows: readonly RowClock[]): number {
+  return rows.reduce(
+    (sum, { row, causality, versions }) =>
+      sum + LITTLE + row.length + causality.length + versions.length,
+    SMALL,
   );
 }
 

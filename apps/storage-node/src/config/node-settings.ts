@@ -120,6 +120,11 @@ export const nodeSettingsSchema = z.object({
     .describe(
       "time in seconds in which every partition is compared with all its replicas. A shorter time finds differences sooner and costs more",
     ),
+  "throttle-bytes": whole(0, 2 ** 40)
+    .default(0)
+    .describe(
+      "bytes per second that this node may copy for ring changes, recovery, repair and restores together. 0 sets no limit. The --throttle of a ring change takes its place while that change runs",
+    ),
   "cache-bytes": whole(0, 2 ** 40)
     .default(64 << 20)
     .describe(

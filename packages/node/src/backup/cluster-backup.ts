@@ -29,6 +29,7 @@ import { whyNotFinalized } from "../cluster/feature-levels.ts";
 import { mostInOneRegion } from "../cluster/request-region.ts";
 import type { CoreWith } from "../core/core.ts";
 import { yieldMs } from "../overload/yield-ms.ts";
+import { bytesOfRows, type CopiedRow } from "../replicas/cluster-replicas.ts";
 import type { NodeStore } from "../storage/node-store.ts";
 import { bucketToWire } from "../wire/bucket.ts";
 import { type Failure, failure } from "../wire/failure.ts";
@@ -267,36 +268,40 @@ export class ClusterBackup {
     const { self, readiness, clock, rowCopier } = this.#parts;
     if (readiness.whyNotReady !== undefined)
       return failure(Error_Code.NOT_READY, readiness.whyNotReady);
-    const checked: { row: BackupRow; bucket: Bucket | LinearizableKey }[] = [];
+    const ordinary: CopiedRow[] = [];
+    const keys: (BackupRow & { key: LinearizableKey })[] = [];
     for (const row of rows) {
       const bucket = await this.#check(row);
       if ("$typeName" in bucket) return bucket;
-      checked.push({ row, bucket });
+      if ("row" in bucket) keys.push({ ...row, key: bucket });
+      else
+        ordinary.push({
+          row: rowInGeneration(row.row, bucket.generation),
+          versions: row.versions,
+          bucket,
+        });
     }
     const deadlineMs = clock.monotonicMs() + withinMs;
     const refusal = await (rows.length === 0 && minEpoch > 0
       ? this.#reachEpochEverywhere(minEpoch)
       : this.#reachEpoch(minEpoch));
     if (refusal !== undefined) return refusal;
+    // Pauses get half of the time. A caller that gave up would send the rows again, and they would count twice.
+    const mayWait = (): boolean => clock.monotonicMs() < deadlineMs - withinMs / 2;
+    if (rows.length > 0 && (await rowCopier.waitForThrottle(mayWait)) !== undefined) {
+      const detail =
+        "this node's throttle leaves no room for more rows now: try again, or raise it";
+      return failure(Error_Code.UNAVAILABLE, detail);
+    }
+    rowCopier.spend(bytesOfRows(rows));
     const beganMs = clock.monotonicMs();
-    const obstacles = await Promise.all(
-      checked.map(({ row, bucket }) =>
-        "row" in bucket
-          ? this.#linearizable.restore(
-              bucket,
-              row.versions,
-              minEpoch > 0 ? row.fence : 0,
-              deadlineMs,
-            )
-          : this.#restored.store(
-              rowInGeneration(row.row, bucket.generation),
-              row.versions,
-              bucket,
-              deadlineMs,
-            ),
+    const obstacles = await Promise.all([
+      this.#restored.store(ordinary, deadlineMs),
+      ...keys.map(({ key, versions, fence }) =>
+        this.#linearizable.restore(key, versions, minEpoch > 0 ? fence : 0, deadlineMs),
       ),
-    );
-    await rowCopier.rest(self, beganMs, rows.length);
+    ]);
+    await rowCopier.rest(self, beganMs, rows.length, mayWait);
     const obstacle = obstacles.find((each) => each !== undefined);
     const { epoch } = this.#parts.cluster.ring.record;
     if (obstacle === undefined) return create(RestoreRowsResponseSchema, { epoch });

@@ -27,7 +27,7 @@ async function restore(
     store: { eraOf: () => ({ swept: 0, collected: 0 }) },
     replicas: {
       placement: () => ({ epoch: 1, writeGroups, readGroups: writeGroups, fallbacks: [] }),
-      merge: async (node, _row, versions, _bucket, { era }) => answer(node, era, versions),
+      mergePage: async (node, page, { era }) => answer(node, era, page[0]!.versions),
       read: async () => ({
         type: "row",
         versions: undefined,
@@ -41,7 +41,10 @@ async function restore(
     },
   });
   const bucket = { ...defaultBucket("carts"), mode: "lww" as const };
-  const obstacle = await rows.store(ROW, TOUCHED, bucket, Number.POSITIVE_INFINITY);
+  const obstacle = await rows.store(
+    [{ row: ROW, versions: TOUCHED, bucket }],
+    Number.POSITIVE_INFINITY,
+  );
   return { obstacle, hinted };
 }
 

@@ -1,4 +1,4 @@
-import type { Clock, NodeId, RowKey } from "@coterie/core";
+import type { Clock, NodeId } from "@coterie/core";
 import { allowsWriteTimes, type RingRecord } from "@coterie/hash-ring";
 import {
   type Bucket,
@@ -13,7 +13,8 @@ import { decodeVersions, type Era, encodeVersions } from "@coterie/versions";
 import type { Obstacle } from "../background/obstacle.ts";
 import type { Cluster } from "../cluster/cluster.ts";
 import { whyNotFinalized } from "../cluster/feature-levels.ts";
-import type { ClusterReplicas } from "../replicas/cluster-replicas.ts";
+import type { ClusterReplicas, CopiedRow } from "../replicas/cluster-replicas.ts";
+import { PAGE_ROWS } from "../replicas/read-partition.ts";
 import type { NodeStore } from "../storage/node-store.ts";
 
 export interface RestoredRowsParts {
@@ -22,13 +23,13 @@ export interface RestoredRowsParts {
   readonly store: Pick<NodeStore, "eraOf">;
   readonly replicas: Pick<
     ClusterReplicas,
-    "placement" | "merge" | "read" | "onMissed" | "agreeOnEpoch"
+    "placement" | "mergePage" | "read" | "onMissed" | "agreeOnEpoch"
   >;
 }
 
 /** How long one attempt may take. A node that does not answer is no longer waited for after two seconds. */
 const ATTEMPT_TIMEOUT_MS = 5_000;
-/** How often a row is sent again because the ring or an era was another one. */
+/** How often a page is sent again because the ring or an era was another one. */
 const TRIES = 5;
 
 /**
@@ -44,18 +45,30 @@ export class RestoredRows {
   }
 
   /**
-   * Stores a version set on as many primaries as an acknowledged write of the bucket, and keeps hints for the others.
+   * Stores each row on as many primaries as an acknowledged write of its bucket, and keeps hints for the others.
    * That holds in each region, so that restored data can be read everywhere at once.
    */
-  async store(
-    row: RowKey,
-    saved: Uint8Array,
-    bucket: Bucket,
-    untilMs: number,
-  ): Promise<Obstacle | undefined> {
+  async store(rows: readonly CopiedRow[], untilMs: number): Promise<Obstacle | undefined> {
+    const { record } = this.#parts.cluster.ring;
+    // The rows of a page share their primaries and their quorum.
+    const open = new Map<string, CopiedRow[]>();
+    const pages: CopiedRow[][] = [];
+    for (const { row, versions: saved, bucket } of rows) {
+      const place = `${partitionOfRow(row, record.partitions)} ${bucket.name}`;
+      const page = open.get(place) ?? [];
+      if (page.length === 0) pages.push(page);
+      const versions = bucket.mode === "lww" ? readableUnder(record, saved) : saved;
+      page.push({ row, versions, bucket });
+      open.set(place, page.length < PAGE_ROWS ? page : []);
+    }
+    const obstacles = await Promise.all(pages.map((page) => this.#storePage(page, untilMs)));
+    return obstacles.find((each) => each !== undefined);
+  }
+
+  async #storePage(page: readonly CopiedRow[], untilMs: number): Promise<Obstacle | undefined> {
     const { clock, cluster, replicas, store } = this.#parts;
+    const { row, bucket } = page[0]!;
     const partition = partitionOfRow(row, cluster.ring.record.partitions);
-    const versions = bucket.mode === "lww" ? readableUnder(cluster.ring.record, saved) : saved;
     let era: Era | undefined;
     let obstacle = "";
     for (let tries = 0; tries < TRIES && clock.monotonicMs() < untilMs; tries++) {
@@ -63,20 +76,22 @@ export class RestoredRows {
       const placement = replicas.placement(row, bucket, true);
       const { epoch, writeGroups } = placement;
       era ??= store.eraOf(partition);
-      const options = { epoch, deadlineMs, repair: true, era };
+      const timeoutMs = deadlineMs - clock.monotonicMs();
       const nodes = [...new Set(writeGroups.flat())];
       const replies = new Map<NodeId, ReplicaWrite>();
       await Promise.all(
         nodes.map(async (node) => {
           replies.set(
             node,
-            forStrictQuorum(await replicas.merge(node, row, versions, bucket, options)),
+            forStrictQuorum(await replicas.mergePage(node, page, { epoch, era }, timeoutMs)),
           );
         }),
       );
       const missed = nodes.filter((node) => replies.get(node)!.type !== "durable");
       if (isEnough(placement, bucket, missed)) {
-        for (const node of missed) replicas.onMissed(node, row, versions, era);
+        for (const node of missed) {
+          for (const each of page) replicas.onMissed(node, each.row, each.versions, era);
+        }
         return undefined;
       }
       for (const node of missed) {

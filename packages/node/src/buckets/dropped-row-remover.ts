@@ -1,4 +1,4 @@
-import { ByteReader, ByteWriter, type Clock, type RowKey, sleep, type Timers } from "@coterie/core";
+import { ByteReader, ByteWriter, type Clock, sleep, type Timers } from "@coterie/core";
 import { PassLoop } from "../background/pass-loop.ts";
 import type { Cluster } from "../cluster/cluster.ts";
 import type { NodeEvent } from "../node-event.ts";
@@ -132,16 +132,12 @@ export class DroppedRowRemover {
         });
         if (page.type === "refused") throw new StoreFailure(page.detail);
         const dropped = page.rows.filter(({ row }) => isDroppedRow(buckets, row));
-        await Promise.all(dropped.map(({ row }) => this.#delete(row, epoch)));
+        await store.dropRows(
+          dropped.map(({ row }) => ({ type: "dropRow", epoch, row, n: 0, ofDroppedBucket: true })),
+        );
         from = page.next;
       });
     } while (from !== undefined && !this.#loop.isStopped);
-  }
-
-  async #delete(row: RowKey, epoch: number): Promise<void> {
-    const command = { type: "dropRow", epoch, row, n: 0, ofDroppedBucket: true } as const;
-    const committed = await this.#parts.store.write(command).committed;
-    if (committed.type === "failed") throw new StoreFailure(committed.detail);
   }
 
   async #throttled(work: () => Promise<void>): Promise<void> {

@@ -62,7 +62,7 @@ export function buildCore(config: StorageNodeConfig, ports: NodePorts, local: Lo
     replicas,
     coordinator: new Coordinator({ clock, timers, random, replicas }),
     emptyPartitions: new EmptyPartitions(base),
-    rowCopier: new RowCopier({ ...base, ...health, buckets, replicas }),
+    rowCopier: new RowCopier({ ...base, ...health, config, buckets, replicas }),
     reportPoller,
     ringRegister: new ClusterRingRegister({ ...base, reports: () => reportPoller.poll() }),
     comparisonIntervalMs: config.antiEntropy?.intervalMs ?? COMPARISON_INTERVAL_MS,

@@ -13,12 +13,15 @@ import { StoreFailure } from "../storage/store-failure.ts";
 import { ballotFromWire } from "./linearizable-messages.ts";
 import { scanWholePartition } from "./partition-keys.ts";
 
-export type LinearizableCopierParts = CoreWith<"peers" | "ringGossip" | "cluster" | "store">;
+export type LinearizableCopierParts = CoreWith<
+  "peers" | "ringGossip" | "cluster" | "store" | "rowCopier"
+>;
 
 interface CopyOptions {
   readonly acceptsLoss?: boolean;
-  /** Gets each page of the source when it is stored. The copy waits for the result, and ends with an obstacle. */
-  readonly onPage?: (keys: readonly AcceptedKey[]) => Promise<Obstacle | undefined> | undefined;
+  readonly mayGoOn?: () => boolean;
+  /** Gets each page of the source when it is stored. */
+  readonly onPage?: (keys: readonly AcceptedKey[]) => void;
 }
 
 /** A key that this replica had before it recovers. */
@@ -47,9 +50,9 @@ export class LinearizableCopier {
   async copy(
     source: NodeId,
     partition: number,
-    { acceptsLoss = false, onPage }: CopyOptions = {},
+    { acceptsLoss = false, mayGoOn, onPage }: CopyOptions = {},
   ): Promise<Obstacle | undefined> {
-    const { cluster, store } = this.#parts;
+    const { cluster, store, clock, rowCopier } = this.#parts;
     const { ring } = cluster;
     const { epoch, linearizable } = ring.record;
     if (linearizable === undefined) return undefined;
@@ -60,11 +63,15 @@ export class LinearizableCopier {
     for await (const page of pages) {
       if (page.type !== "answer") return page.reason;
       const { keys, droppedBefore } = page.value;
+      const beganMs = clock.monotonicMs();
       const taken = await Promise.all(
         keys.map((each) => this.#take(each, ring, partition, linearizable)),
       );
       if (taken.includes(false)) return "some of its linearizable keys could not be stored";
-      const obstacle = keys.length > 0 ? await onPage?.(keys) : undefined;
+      onPage?.(keys);
+      rowCopier.spend(keys.reduce((sum, { row, state }) => sum + row.length + state.length, 0));
+      const obstacle =
+        keys.length > 0 ? await rowCopier.rest(source, beganMs, keys.length, mayGoOn) : undefined;
       if (obstacle !== undefined) return obstacle;
       dropped = Math.max(dropped, droppedBefore);
     }

@@ -34,6 +34,7 @@ const NEED_A_RING: readonly PeerCall["body"]["case"][] = [
   "ringReport",
   "readRange",
   "scan",
+  "mergePage",
   "roots",
   "leaves",
   "repair",

@@ -199,7 +199,10 @@ export class PeerComparison implements ComparePorts {
     era: Era | undefined,
   ): Promise<boolean> {
     const options = { ...this.#options, repair: true, era };
-    const merged = await this.#parts.replicas.merge(to, row, versions, bucket, options);
+    const { replicas, rowCopier } = this.#parts;
+    const merged = await replicas.merge(to, row, versions, bucket, options);
+    rowCopier.spend(row.length + versions.length);
+    await rowCopier.waitForThrottle();
     return merged.type === "durable";
   }
 

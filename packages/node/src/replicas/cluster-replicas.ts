@@ -1,5 +1,6 @@
 import {
   type Clock,
+  inLanes,
   type NodeId,
   nodeIdsIn,
   type Random,
@@ -28,12 +29,14 @@ import type { RangeQuestion, RangeRows } from "@coterie/shard-engine/internal";
 import { IntervalClock } from "@coterie/vector-clock";
 import { causalityOf, decodeCausality, partOfVersions } from "@coterie/versions";
 import {
+  create,
   type MergeRow,
   type PeerCall,
   type PeerReply,
   type ReadRow,
   Refusal as WireRefusal,
 } from "@coterie/wire";
+import { MergePageSchema } from "@coterie/wire/internal";
 import { type BucketIdentity, bucketNameOf } from "../buckets/bucket-of-row.ts";
 import type { Buckets } from "../buckets/buckets.ts";
 import type { ClockCheck } from "../cluster/clock-check.ts";
@@ -43,12 +46,13 @@ import type { Peers } from "../cluster/peers.ts";
 import type { RingGossip } from "../ring/installed/ring-gossip.ts";
 import type { NodeStore } from "../storage/node-store.ts";
 import type { RowCommit } from "../storage/quorum-write-gate.ts";
-import { eraFromWire, eraToWire } from "../wire/era.ts";
+import { eraField, eraFromWire, eraToWire } from "../wire/era.ts";
 import { ROOM_BYTES } from "../wire/message-room.ts";
 import { NO_EPOCH, refusalFromWire } from "../wire/refusal.ts";
 import { isOutdone, mayRestamp } from "./outdone.ts";
 import { Placements } from "./placements.ts";
 import { type PartialRead, readInParts } from "./read-in-parts.ts";
+import { COPY_TIMEOUT_MS } from "./read-partition.ts";
 
 export interface ClusterReplicasParts {
   readonly self: NodeId;
@@ -63,6 +67,16 @@ export interface ClusterReplicasParts {
   readonly peers: Peers;
   readonly membership: Membership;
 }
+
+/** A row that is copied from another replica or from a backup. */
+export interface CopiedRow {
+  readonly row: RowKey;
+  readonly versions: Uint8Array;
+  readonly bucket: Bucket;
+}
+
+/** Rows that are sent in parallel to a node that cannot take them as a page. */
+const SINGLE_ROW_LANES = 64;
 
 /**
  * Implements the coordinator's port to the replicas. It reaches this node's shards through their mailboxes, and other
@@ -176,6 +190,55 @@ export class ClusterReplicas implements Replicas {
     return versions.length > ROOM_BYTES
       ? this.#mergeInParts(to, row, versions, bucket, options)
       : this.#mergeAtPeer(to, row, versions, options);
+  }
+
+  /**
+   * Merges rows of one partition at one replica, in one command and one commit. `era` is the one in which they were
+   * read. After a failure, some of the rows may be written.
+   */
+  async mergePage(
+    to: NodeId,
+    rows: readonly CopiedRow[],
+    { epoch, era }: Pick<MergeOptions, "epoch" | "era">,
+    timeoutMs = COPY_TIMEOUT_MS,
+  ): Promise<ReplicaWrite> {
+    if (rows.length === 0) return DURABLE;
+    if (to === this.self) {
+      if (rows.some(({ bucket }) => this.#isDropped(bucket))) return DROPPED;
+      const writes = rows.map(({ row, versions, bucket }): MergeCommand => {
+        const restamps = mayRestamp(bucket, true, this.#clockCheck);
+        return { type: "merge", epoch, era, row, bucket, versions, mayRestamp: restamps };
+      });
+      const write = this.#store.write({ type: "page", writes });
+      const staged = await write.staged;
+      return staged.type === "refused" ? staged : durabilityOf(await write.committed);
+    }
+    // The other half of the message is more than enough for the framing of the rows.
+    if (bytesOfRows(rows) <= ROOM_BYTES / 2) {
+      const value = create(MergePageSchema, { epoch, rows: [...rows], ...eraField(era) });
+      const result = await this.#peers.call(to, { case: "mergePage", value }, timeoutMs);
+      if (result.type !== "reply" || result.reply.body.case !== "error")
+        return mergeResultOf(result);
+    }
+    // Single merges also work for huge rows, for a release without pages, and for a peer that must learn a bucket.
+    let worst: ReplicaWrite = DURABLE;
+    await inLanes(
+      rows,
+      () => SINGLE_ROW_LANES,
+      async ({ row, versions, bucket }) => {
+        if (worst.type !== "durable") return;
+        const deadlineMs = this.#clock.monotonicMs() + timeoutMs;
+        const reply = await this.merge(to, row, versions, bucket, {
+          epoch,
+          era,
+          deadlineMs,
+          repair: true,
+        });
+        if (worst.type === "durable" && (reply.type !== "durable" || reply.ringMayBeOld))
+          worst = reply;
+      },
+    );
+    return worst;
   }
 
   /** Spreads a version set over the replicas in the region of `to`. */
@@ -387,6 +450,10 @@ export class ClusterReplicas implements Replicas {
   }
 }
 
+export function bytesOfRows(rows: readonly Pick<CopiedRow, "row" | "versions">[]): number {
+  return rows.reduce((sum, { row, versions }) => sum + row.length + versions.length, 0);
+}
+
 /** Whether the last write wins, by its stamp: in `lww` buckets, and for the data type that holds one value. */
 function isDecidedByStamp({ bucket: { mode }, isUpdate, value }: LocalMint): boolean {
   return mode === "lww" || (isUpdate === true && setsRegister(value));
@@ -426,7 +493,7 @@ const OUTDONE = { type: "durable", outdone: true } as const;
 function mergeResultOf(result: CallResult<PeerReply>): ReplicaWrite {
   if (result.type !== "reply") return result;
   const { body } = result.reply;
-  if (body.case !== "merge") return unexpected(body);
+  if (body.case !== "merge" && body.case !== "mergePage") return unexpected(body);
   const { outdone, ringMayBeOld, confirmed, outdoneAt, detail } = body.value;
   if (confirmed !== undefined) {
     const whyTooFew = detail || undefined;

@@ -8,18 +8,14 @@ import {
   sleep,
   type Timers,
 } from "@coterie/core";
-import type { Bucket } from "@coterie/quorum";
-import type { MergeCommand } from "@coterie/shard-engine";
+import { type Bucket, detailOf } from "@coterie/quorum";
 import { decodeCausality, decodeCausalityOf, subsumes } from "@coterie/versions";
 import type { Obstacle } from "../background/obstacle.ts";
 import { bucketOfRow, isDroppedRow } from "../buckets/bucket-of-row.ts";
 import type { Buckets } from "../buckets/buckets.ts";
-import type { ClockCheck } from "../cluster/clock-check.ts";
 import { yieldMs } from "../overload/yield-ms.ts";
-import { StoreFailure } from "../storage/store-failure.ts";
-import type { ClusterReplicas } from "./cluster-replicas.ts";
+import { bytesOfRows, type ClusterReplicas } from "./cluster-replicas.ts";
 import { CopyThrottle } from "./copy-throttle.ts";
-import { mayRestamp } from "./outdone.ts";
 import {
   COPY_TIMEOUT_MS,
   PAGE_ROWS,
@@ -36,20 +32,13 @@ interface RowCopierParts extends ReadPartitionParts {
   readonly timers: Timers;
   readonly buckets: Buckets;
   readonly replicas: ClusterReplicas;
-  readonly clockCheck: ClockCheck;
+  readonly config: { readonly throttleBytes?: number };
   readonly slownessMs: () => number;
   readonly isQuiet: () => boolean;
 }
 
-/** What an operator may change while a copy runs. */
-export interface Pace {
-  /** Bytes per second. Without it, the copy leaves time for clients. */
-  throttle(): number | undefined;
-  mayGoOn(): boolean;
-}
-
 interface CopyOptions extends ReadPartitionOptions {
-  readonly pace?: Pace;
+  readonly mayGoOn?: () => boolean;
   readonly wants?: (row: RowKey, bucket: Bucket) => boolean;
   /** Called when this page and all before it are durable. */
   readonly onStored?: (page: PartitionPage) => Promise<void>;
@@ -57,10 +46,10 @@ interface CopyOptions extends ReadPartitionOptions {
 
 export type BucketRow = PageRow & { readonly bucket: Bucket };
 
-const UNATTENDED: Pace = { throttle: () => undefined, mayGoOn: () => true };
+const ALWAYS = (): boolean => true;
 const INTERRUPTED = "the copying was interrupted";
-/** Rows of a page that are sent to another node in parallel, and rows that are fetched one by one in parallel. */
-const LANES = { sent: 64, fetched: 16 };
+/** Rows that are fetched one by one in parallel. */
+const FETCH_LANES = 16;
 /** While clients are active, a full page is followed by a rest this many times as long as its work, up to a limit. */
 const REST_FACTOR = 3;
 const REST_MS_MAX = 250;
@@ -69,7 +58,7 @@ const CHECK_INTERVAL_MS = 250;
 
 /**
  * Moves the rows of a partition between this node and another one, page by page: for ring changes, recovery, repair and
- * leftovers. All copies of a node share its throttle.
+ * leftovers. All copies of a node share its throttle and its rests, also restores and those of linearizable keys.
  *
  * A row always travels with the era in which its source has read it. Under a later era, a row that was read before a
  * collection round would bring a deleted key back.
@@ -98,11 +87,11 @@ export class RowCopier {
     partition: number,
     options: CopyOptions,
   ): Promise<ReadPartitionResult & { readonly rows: number }> {
-    const { self, buckets, clock } = this.#parts;
-    const { pace = UNATTENDED, wants = () => true, onStored } = options;
+    const { self, buckets, clock, replicas } = this.#parts;
+    const { mayGoOn = ALWAYS, wants = ALWAYS, onStored } = options;
     let rows = 0;
     const read = await readPartition(this.#parts, source, partition, options, async (page) => {
-      if (!pace.mayGoOn()) return INTERRUPTED;
+      if (!mayGoOn()) return INTERRUPTED;
       const beganMs = clock.monotonicMs();
       if (page.quiet && source !== self) this.#quietSources.add(source);
       else this.#quietSources.delete(source);
@@ -118,15 +107,21 @@ export class RowCopier {
       }
       const whole = wanted.filter(({ versions }) => versions.length > 0);
       const listed = wanted.filter(({ versions }) => versions.length === 0);
-      const obstacle =
-        (await this.#store(target, whole, page, pace)) ??
-        (await this.#fetch(source, partition, listed, pace)) ??
-        unknown;
+      if (source !== target) this.spend(bytesOfRows(whole));
+      const stored = await replicas.mergePage(target, whole, page);
+      if (stored.type !== "durable")
+        return `${target} did not take every row (${detailOf(stored)})`;
+      const obstacle = (await this.#fetch(source, partition, listed, mayGoOn)) ?? unknown;
       if (obstacle !== undefined) return obstacle;
       rows += wanted.length;
       await onStored?.(page);
       // A page of large rows is full with fewer of them.
-      return this.rest(source, beganMs, page.next.length > 0 ? PAGE_ROWS : page.rows.length, pace);
+      return this.rest(
+        source,
+        beganMs,
+        page.next.length > 0 ? PAGE_ROWS : page.rows.length,
+        mayGoOn,
+      );
     });
     return { ...read, rows };
   }
@@ -153,31 +148,39 @@ export class RowCopier {
     return obstacle ?? [...missing];
   }
 
-  /** Counts bytes for the operator's throttle. */
-  spend(bytes: number, pace: Pace): void {
-    if (pace === UNATTENDED) return;
-    this.#throttle.spend(bytes, pace.throttle(), this.#parts.clock.monotonicMs());
+  /** The limit in bytes per second: that of the running ring change, or else this node's own. */
+  get #bytesPerSecond(): number | undefined {
+    const { cluster, config } = this.#parts;
+    return cluster.ring.record.change?.throttle ?? (config.throttleBytes || undefined);
+  }
+
+  /** Counts copied bytes for the throttle. */
+  spend(bytes: number): void {
+    this.#throttle.spend(bytes, this.#bytesPerSecond, this.#parts.clock.monotonicMs());
   }
 
   /**
-   * Pauses after work on some rows: as long as the operator's throttle demands, or else long enough to leave time for
-   * clients. It sleeps in short steps, because the pace may change.
+   * Pauses after work on some rows, to keep to the throttle and to leave time for clients. An operator who gives a ring
+   * change a throttle asks for that speed, so then only the throttle counts.
    */
-  async rest(
+  rest(
     source: NodeId,
     beganMs: number,
     rows: number,
-    pace: Pace = UNATTENDED,
+    mayGoOn = ALWAYS,
   ): Promise<Obstacle | undefined> {
+    const isSpeedSet = this.#parts.cluster.ring.record.change?.throttle !== undefined;
+    return this.waitForThrottle(mayGoOn, isSpeedSet ? 0 : this.#planRest(source, beganMs, rows));
+  }
+
+  /** Waits at least until `untilMs`. It sleeps in short steps, because the throttle may change. */
+  async waitForThrottle(mayGoOn = ALWAYS, untilMs = 0): Promise<Obstacle | undefined> {
     const { clock, timers } = this.#parts;
-    const untilMs = pace.throttle() === undefined ? this.#planRest(source, beganMs, rows) : 0;
-    while (pace.mayGoOn()) {
+    while (mayGoOn()) {
       const monotonicMs = clock.monotonicMs();
-      const throttle = pace.throttle();
-      const leftMs =
-        throttle === undefined
-          ? untilMs - monotonicMs
-          : this.#throttle.debtMs(throttle, monotonicMs);
+      const limit = this.#bytesPerSecond;
+      const debtMs = limit === undefined ? 0 : this.#throttle.debtMs(limit, monotonicMs);
+      const leftMs = Math.max(untilMs - monotonicMs, debtMs);
       if (leftMs <= 0) return undefined;
       await sleep(timers, Math.min(Math.ceil(leftMs), CHECK_INTERVAL_MS));
     }
@@ -196,58 +199,27 @@ export class RowCopier {
     return this.#restUntilMs + yieldMs(tookMs, slowMs);
   }
 
-  /** Makes rows durable. The own shard gets them as one command. */
-  async #store(
-    target: NodeId,
-    rows: readonly BucketRow[],
-    { epoch, era }: Pick<MergeCommand, "epoch" | "era">,
-    pace: Pace,
-  ): Promise<Obstacle | undefined> {
-    const { self, store, replicas, clock, clockCheck } = this.#parts;
-    const bytes = rows.reduce((sum, { row, versions }) => sum + row.length + versions.length, 0);
-    this.spend(bytes, pace);
-    if (target !== self) {
-      return untilObstacle(rows, LANES.sent, async ({ row, versions, bucket }) => {
-        const deadlineMs = clock.monotonicMs() + COPY_TIMEOUT_MS;
-        const options = { epoch, era, deadlineMs, repair: true };
-        const { type } = await replicas.merge(target, row, versions, bucket, options);
-        return type === "durable" ? undefined : `${target} did not take every row`;
-      });
-    }
-    const merges = rows.map(({ row, versions, bucket }): MergeCommand => {
-      const restamps = mayRestamp(bucket, true, clockCheck);
-      return { type: "merge", epoch, era, row, bucket, versions, mayRestamp: restamps };
-    });
-    try {
-      await store.writePage(merges);
-      return undefined;
-    } catch (error) {
-      if (!(error instanceof StoreFailure)) throw error;
-      return `its rows could not be stored here (${error.message})`;
-    }
-  }
-
   /** Fetches the rows that a page has only listed, unless this node has them already. */
   async #fetch(
     source: NodeId,
     partition: number,
     listed: readonly BucketRow[],
-    pace: Pace,
+    mayGoOn: () => boolean,
   ): Promise<Obstacle | undefined> {
     const { self, replicas, cluster, clock } = this.#parts;
     const missing = await this.missingAt(self, partition, listed);
     if (typeof missing === "string") return missing;
-    return untilObstacle(missing, LANES.fetched, async ({ row, causality, bucket }) => {
+    return untilObstacle(missing, FETCH_LANES, async ({ row, causality, bucket }) => {
       const failed = "some of its rows could not be fetched";
       const beganMs = clock.monotonicMs();
       const options = { epoch: cluster.ring.record.epoch, deadlineMs: beganMs + COPY_TIMEOUT_MS };
       const theirs = await replicas.read(source, row, "versions", bucket, options);
       if (theirs.type !== "row" || hasLostListedRow(theirs, causality)) return failed;
       if (theirs.versions === undefined) return undefined;
-      this.spend(row.length + causality.length + theirs.versions.length, pace);
+      this.spend(row.length + causality.length + theirs.versions.length);
       const repair = { ...options, repair: true, era: theirs.era };
       const { type } = await replicas.merge(self, row, theirs.versions, bucket, repair);
-      return type === "durable" ? this.rest(source, beganMs, 1, pace) : failed;
+      return type === "durable" ? this.rest(source, beganMs, 1, mayGoOn) : failed;
     });
   }
 }

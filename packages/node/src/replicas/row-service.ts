@@ -7,8 +7,8 @@ import {
   type NodeIdList,
   type RowKey,
 } from "@coterie/core";
-import { type Bucket, type ReplicaRefused, type Replicas, reasonOf } from "@coterie/quorum";
-import type { ReadResult, RowRead } from "@coterie/shard-engine";
+import { type Bucket, type ReplicaRefused, reasonOf } from "@coterie/quorum";
+import { partitionOfRow, type ReadResult, type RowRead } from "@coterie/shard-engine";
 import { IntervalClock } from "@coterie/vector-clock";
 import { partOfVersions, type VersionsPart } from "@coterie/versions";
 import {
@@ -25,6 +25,7 @@ import {
   Refusal,
 } from "@coterie/wire";
 import {
+  type MergePage,
   type ReadRange,
   type ReadRangeResult,
   ReadRangeResultSchema,
@@ -38,11 +39,12 @@ import { eraFromWire, eraToWire } from "../wire/era.ts";
 import { type Failure, failure } from "../wire/failure.ts";
 import { ROOM_BYTES } from "../wire/message-room.ts";
 import { NO_EPOCH, type PeerRefusal, refusalToWire } from "../wire/refusal.ts";
+import type { ClusterReplicas, CopiedRow } from "./cluster-replicas.ts";
 import { isOutdone, mayRestamp } from "./outdone.ts";
 
 export interface RowServiceParts {
   readonly clock: Clock;
-  readonly replicas: Pick<Replicas, "self" | "merge" | "placement">;
+  readonly replicas: Pick<ClusterReplicas, "self" | "merge" | "mergePage" | "placement">;
   readonly clockCheck: Pick<ClockCheck, "whyUntrusted">;
   readonly store: Pick<NodeStore, "read" | "readRange" | "write">;
   readonly buckets: Pick<Buckets, "get">;
@@ -119,6 +121,29 @@ export class RowService {
         return reply;
       });
     });
+  }
+
+  /** Resolves when all rows are durable here. After a `Failure`, the sender tries them one by one. */
+  async mergePage(page: MergePage): Promise<MergeRowResult | Failure> {
+    const { replicas, cluster } = this.#parts;
+    const { partitions } = cluster.ring.record;
+    const rows: CopiedRow[] = [];
+    for (const { row, versions } of page.rows) {
+      const bucket = this.#bucketOf(row);
+      if ("reason" in bucket) return failure(Error_Code.BUCKET_UNKNOWN, bucket.detail);
+      rows.push({ row, versions, bucket });
+    }
+    if (new Set(rows.map(({ row }) => partitionOfRow(row, partitions))).size > 1)
+      return failure(Error_Code.INVALID, "a page has rows of several partitions");
+    const { epoch } = page;
+    const reply = await replicas.mergePage(replicas.self, rows, {
+      epoch,
+      era: eraFromWire(page.era),
+    });
+    if (reply.type === "refused")
+      return create(MergeRowResultSchema, refusalToWire({ ...reply, reason: reasonOf(reply) }));
+    if (reply.type !== "durable") return failure(Error_Code.IN_DOUBT, reply.reason);
+    return create(MergeRowResultSchema, { epoch, ringMayBeOld: reply.ringMayBeOld === true });
   }
 
   /** Spreads the versions over the replicas of this node's region (see `Relay`). */

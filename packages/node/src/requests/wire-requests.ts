@@ -18,7 +18,8 @@ import { RemovalFinder } from "./data-types/removal-finder.ts";
 import { Tallies } from "./data-types/tallies.ts";
 import { RequestRouter } from "./routing/request-router.ts";
 
-export interface RequestsFeature extends Answering<"readRange" | "explain" | "traffic"> {
+export interface RequestsFeature
+  extends Answering<"mergePage" | "readRange" | "explain" | "traffic"> {
   readonly clients: ClientService;
   readonly rowService: RowService;
   readonly traffic: TrafficCounter;
@@ -85,6 +86,7 @@ export function wireRequests(
     onBucketsChanged: () => clients.watches.checkPlaces(),
     close: () => coordinator.stop(),
     answers: {
+      mergePage: (page) => rowService.mergePage(page),
       readRange: (question) => rowService.readRange(question),
       explain: ({ row }) => rowService.explain(row),
       traffic: ({ period }) => traffic.report(period),

@@ -231,7 +231,7 @@ export class LeftoverRemover {
   }
 
   #deleteRows(rows: readonly BucketRow[], epoch: number): Promise<void> {
-    return this.#parts.store.writePage(
+    return this.#parts.store.dropRows(
       rows.map(({ row, bucket: { n } }) => ({ type: "dropRow", epoch, row, n })),
     );
   }

@@ -2,13 +2,11 @@ import { findEmptyPartitions } from "@coterie/anti-entropy";
 import { inLanes, type NodeId, sleep } from "@coterie/core";
 import type { Bucket } from "@coterie/quorum";
 import { type ScanDuty, scanDuties, weakestRules } from "@coterie/rebalance";
-import type { Obstacle } from "../background/obstacle.ts";
 import { PassLoop } from "../background/pass-loop.ts";
 import { linearizableQuorumRules, rulesOf } from "../buckets/bucket-rules.ts";
 import type { CoreWith } from "../core/core.ts";
 import type { LinearizableCopier } from "../linearizable/linearizable-copier.ts";
 import type { ReadPartitionResult } from "../replicas/read-partition.ts";
-import type { Pace } from "../replicas/row-copier.ts";
 import type { CopiedPartitions } from "./copied-partitions.ts";
 
 export interface PartitionCopierParts
@@ -185,9 +183,10 @@ export class PartitionCopier {
     partition: number,
     withValues: boolean,
   ): Promise<"whole" | "partial" | "incomplete"> {
-    const { cluster, copiedPartitions } = this.#parts;
+    const { cluster, copiedPartitions, linearizableCopier } = this.#parts;
     const { change, linearizable } = cluster.ring.record;
-    const scan = await this.#copyRows(source, partition, withValues);
+    const mayGoOn = (): boolean => this.#mayCopy(change?.id);
+    const scan = await this.#copyRows(source, partition, withValues, mayGoOn);
     const { recovering } = scan;
     // A recovering source may still have linearizable keys that the others have deleted, and a copy would bring them
     // back. So a cluster with such keys waits until the source has recovered, or the operator accepts the loss.
@@ -197,42 +196,27 @@ export class PartitionCopier {
       return "incomplete";
     }
     const obstacle =
-      scan.obstacle ?? (await this.#copyLinearizableKeys(source, partition, recovering));
+      scan.obstacle ??
+      (await linearizableCopier.copy(source, partition, { acceptsLoss: recovering, mayGoOn }));
     if (obstacle === undefined) return recovering ? "partial" : "whole";
     copiedPartitions.obstacles.set(source, obstacle);
     return "incomplete";
   }
 
-  /** Copies the linearizable keys of one source. They share the throttle with the rows. */
-  #copyLinearizableKeys(
+  /** Copies the rows of one source that this node lacks. It begins where an interrupted copy has ended. */
+  #copyRows(
     source: NodeId,
     partition: number,
-    acceptsLoss: boolean,
-  ): Promise<Obstacle | undefined> {
-    const { rowCopier, clock, linearizableCopier } = this.#parts;
-    const pace = this.#pace();
-    let beganMs = clock.monotonicMs();
-    return linearizableCopier.copy(source, partition, {
-      acceptsLoss,
-      onPage: async (keys) => {
-        const pageBytes = keys.reduce((sum, { row, state }) => sum + row.length + state.length, 0);
-        rowCopier.spend(pageBytes, pace);
-        const obstacle = await rowCopier.rest(source, beganMs, keys.length, pace);
-        beganMs = clock.monotonicMs();
-        return obstacle;
-      },
-    });
-  }
-
-  /** Copies the rows of one source that this node lacks. It begins where an interrupted copy has ended. */
-  #copyRows(source: NodeId, partition: number, withValues: boolean): Promise<ReadPartitionResult> {
+    withValues: boolean,
+    mayGoOn: () => boolean,
+  ): Promise<ReadPartitionResult> {
     const { self, rowCopier, copiedPartitions } = this.#parts;
     let pages = 0;
     return rowCopier.copy(source, self, partition, {
       as: "gainer",
       withValues,
       from: copiedPartitions.positionIn(source, partition),
-      pace: this.#pace(),
+      mayGoOn,
       wants: (_, bucket) => this.#isWanted(bucket, source, partition),
       onStored: async ({ next, recovering }) => {
         // What a recovering source has sent must be read again when it is complete.
@@ -240,15 +224,6 @@ export class PartitionCopier {
         await copiedPartitions.savePosition(source, partition, next);
       },
     });
-  }
-
-  #pace(): Pace {
-    const { cluster } = this.#parts;
-    const changeId = cluster.ring.record.change?.id;
-    return {
-      throttle: () => cluster.ring.record.change?.throttle,
-      mayGoOn: () => this.#mayCopy(changeId),
-    };
   }
 
   /**

@@ -1,4 +1,3 @@
-import { RedefinedRowMover } from "../buckets/redefined-row-mover.ts";
 import type { Core } from "../core/core.ts";
 import type { Answering } from "../core/feature.ts";
 import type { HintsFeature } from "../hints/wire-hints.ts";
@@ -7,6 +6,7 @@ import { reportToWire } from "../wire/ring-report.ts";
 import { CopiedPartitions } from "./copied-partitions.ts";
 import { LeftoverRemover } from "./leftover-remover.ts";
 import { PartitionCopier } from "./partition-copier.ts";
+import { RedefinedRowMover } from "./redefined-row-mover.ts";
 import { RingChangeDriver } from "./ring-change-driver.ts";
 import { RingChangeReporter } from "./ring-change-reporter.ts";
 

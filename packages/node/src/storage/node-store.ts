@@ -6,6 +6,7 @@ import {
   type ClearLinearizableCommand,
   type CollectableRow,
   type CommitResult,
+  type DropRowCommand,
   type LinearizableRead,
   type LinearizableScan,
   type LinearizableScanResult,
@@ -30,7 +31,6 @@ import {
 import {
   type AnswerTo,
   type AnyMailbox,
-  type PageCommand,
   type QuestionKind,
   type QuestionOf,
   type RangeQuestion,
@@ -39,7 +39,12 @@ import {
 } from "@coterie/shard-engine/internal";
 import { type Era, FIRST_ERA, type RoundNumber } from "@coterie/versions";
 import { CommitListeners } from "./commit-listeners.ts";
-import { QuorumWriteGate, type RowCommand, type RowWrite } from "./quorum-write-gate.ts";
+import {
+  firstRowOf,
+  QuorumWriteGate,
+  type RowCommand,
+  type RowWrite,
+} from "./quorum-write-gate.ts";
 import { StoreFailure } from "./store-failure.ts";
 import { StoredHints } from "./stored-hints.ts";
 
@@ -76,9 +81,10 @@ export class NodeStore {
     this.#shards = shards;
     this.writeGate = new QuorumWriteGate({
       write: (command) => {
-        const shard = this.#indexOf(command.row);
+        const shard = this.#indexOf(firstRowOf(command));
         const write = shards[shard]!.write(command);
-        this.commits.note(command.row, shard, write);
+        if (command.type !== "page") this.commits.note(command.row, shard, write);
+        else for (const { row } of command.writes) this.commits.note(row, shard, write);
         return write;
       },
       partitionOf: (row) => partitionOfRow(row, this.#partitions),
@@ -86,21 +92,16 @@ export class NodeStore {
     this.hints = new StoredHints(shards, () => this.#partitions);
   }
 
-  /** Passes a write of one row or hint to its shard. It is carried out in the shard's next batch. */
+  /** Passes a write of a row, a hint or a page to its shard. It is carried out in the shard's next batch. */
   write(command: RowCommand): RowWrite {
     const write = this.writeGate.pass(command);
     this.#onCommit?.(write.committed);
     return write;
   }
 
-  /** Writes rows of one partition in one commit. No quorum counts them. Throws `StoreFailure`. */
-  async writePage(writes: PageCommand["writes"]): Promise<void> {
-    if (writes.length === 0) return;
-    const shard = this.#indexOf(writes[0]!.row);
-    const write = this.#shards[shard]!.write({ type: "page", writes });
-    for (const { row } of writes) this.commits.note(row, shard, write);
-    this.#onCommit?.(write.committed);
-    await durable(write);
+  /** Deletes rows of one partition in one commit. Throws `StoreFailure`. */
+  async dropRows(writes: readonly DropRowCommand[]): Promise<void> {
+    if (writes.length > 0) await durable(this.write({ type: "page", writes }));
   }
 
   /** Reads a committed row. Synchronous if the shard has it in memory. */

@@ -7,8 +7,13 @@ import {
 } from "@coterie/shard-engine";
 import { refusedWrite, WRITE_TRAITS } from "@coterie/shard-engine/internal";
 
-/** A write of one row, or of its hint. */
-export type RowCommand = Extract<WriteCommand, { row: RowKey }>;
+/** A write of one row, of its hint, or of a page with at least one row. */
+export type RowCommand = Extract<WriteCommand, { row: RowKey } | { type: "page" }>;
+
+/** The row that names the partition of a write. */
+export function firstRowOf(command: RowCommand): RowKey {
+  return command.type === "page" ? command.writes[0]!.row : command.row;
+}
 
 /** The commit of a row. `ringMayBeOld`: its epoch was checked while the ring was not trusted (`distrustRing`). */
 export type RowCommit = CommitResult & { readonly ringMayBeOld?: true };
@@ -56,7 +61,7 @@ export class QuorumWriteGate {
     }
     const write = this.#parts.write(command);
     if (this.#distrustedPartitions.size === 0) return write;
-    const partition = this.#parts.partitionOf(command.row);
+    const partition = this.#parts.partitionOf(firstRowOf(command));
     return this.#distrustedPartitions.has(partition) ? underOldRing(write) : write;
   }
 

@@ -175,7 +175,11 @@ export class EraGuard {
       if (before.state !== "absent") this.#discardedBytes += ROW_COST_BYTES + before.valueBytes;
       this.#changer.change(transaction, { space, partition, row, before, cause: "outdated" });
     }
-    this.#hints.discard(transaction, from, to);
+    for (const hint of entriesOf(transaction, "hints", from, to)) {
+      if (this.#discardedBytes >= DISCARD_BYTES_MAX) return false;
+      this.#discardedBytes += ROW_COST_BYTES + hint.value.length;
+      this.#hints.discard(transaction, hint);
+    }
     return true;
   }
 }

@@ -16,7 +16,7 @@ interface WriteTraits {
 export const WRITE_TRAITS: Readonly<Record<WriteCommand["type"], WriteTraits>> = {
   mint: { synced: false, forgetsCache: false, countsForQuorum: true },
   merge: { synced: false, forgetsCache: false, countsForQuorum: true },
-  page: { synced: false, forgetsCache: false, countsForQuorum: false },
+  page: { synced: false, forgetsCache: false, countsForQuorum: true },
   keepHint: { synced: false, forgetsCache: false, countsForQuorum: true },
   dropHint: { synced: false, forgetsCache: false, countsForQuorum: false },
   dropRow: { synced: false, forgetsCache: false, countsForQuorum: false },

@@ -33,7 +33,7 @@ import { ringOfEpoch } from "../ring/ring-check.ts";
 import { decodeFoundRow, encodeRow, type StoredRow } from "../row-format/row-codec.ts";
 import { partitionOfRow } from "../row-format/row-key.ts";
 import { entriesOf, successor } from "../store/entries-of.ts";
-import type { OrderedTransaction } from "../store/ordered-store.ts";
+import type { Entry, OrderedTransaction } from "../store/ordered-store.ts";
 
 const SCAN_BYTES_MAX = 1 << 20;
 const FIRST_KEY = new Uint8Array();
@@ -183,11 +183,7 @@ export class HintStore {
       if (grown > 0 && !this.#hasRoom(grown)) return { type: "accepted" };
       transaction.put("hints", row, value);
       this.#staged.bytes += grown;
-    } else if (isAsSeen) {
-      transaction.delete("hints", row);
-      this.#staged.bytes -= row.length + before.length;
-      this.#staged.hints--;
-    }
+    } else if (isAsSeen) this.discard(transaction, { key: row, value: before });
     return { type: "accepted" };
   }
 
@@ -230,17 +226,11 @@ export class HintStore {
     return { hints, damaged, next: undefined };
   }
 
-  /** Drops the hints of a range of rows. */
-  discard(transaction: OrderedTransaction, from: Uint8Array, to: Uint8Array | undefined): void {
-    for (;;) {
-      const entries = transaction.range("hints", from, to, 64);
-      for (const { key, value } of entries) {
-        transaction.delete("hints", key);
-        this.#staged.bytes -= key.length + value.length;
-        this.#staged.hints--;
-      }
-      if (entries.length < 64) return;
-    }
+  /** Drops a stored hint, whether it was delivered or not. */
+  discard(transaction: OrderedTransaction, { key, value }: Entry): void {
+    transaction.delete("hints", key);
+    this.#staged.bytes -= key.length + value.length;
+    this.#staged.hints--;
   }
 
   /** The primaries that a hint is for, as far as it can be read. */

@@ -11,8 +11,8 @@ export const RARE_ORDER_MUTATIONS: readonly Mutation[] = [
     "bulk: a page is stored under the present era",
     edit(
       "node/replicas/row-copier.js",
-      "whole, page, pace",
-      "whole, { ...page, era: this.#parts.store.eraOf(partition) }, pace",
+      "whole, page)",
+      "whole, { ...page, era: this.#parts.store.eraOf(partition) })",
     ),
   ),
   mutationShownBy(

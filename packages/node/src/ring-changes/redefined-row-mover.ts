@@ -1,19 +1,7 @@
-import type { Clock, NodeId, Timers } from "@coterie/core";
-import type { Replicas } from "@coterie/quorum";
 import { PassLoop } from "../background/pass-loop.ts";
-import type { Cluster } from "../cluster/cluster.ts";
-import type { NodeStore } from "../storage/node-store.ts";
-import { bucketOfRow } from "./bucket-of-row.ts";
-import type { Buckets } from "./buckets.ts";
+import type { CoreWith } from "../core/core.ts";
 
-export interface RedefinedRowMoverParts {
-  readonly self: NodeId;
-  readonly clock: Clock;
-  readonly timers: Timers;
-  readonly cluster: Cluster;
-  readonly buckets: Buckets;
-  readonly store: NodeStore;
-  readonly replicas: Pick<Replicas, "merge">;
+export interface RedefinedRowMoverParts extends CoreWith<"cluster" | "buckets" | "rowCopier"> {
   /** Called when rows were moved. Some may not belong to this node any more. */
   readonly onMoved: () => void;
 }
@@ -21,8 +9,6 @@ export interface RedefinedRowMoverParts {
 const PASS_PAUSE_MS = 1_000;
 /** Requests that began under the old N have ended by then, because their deadlines are shorter. */
 const LATE_MS = 60_000;
-const PAGE_ROWS = 64;
-const MERGE_TIMEOUT_MS = 3_000;
 
 /**
  * Moves the rows of a bucket whose N has changed. If two nodes create one bucket with different N, one of the two
@@ -74,25 +60,11 @@ export class RedefinedRowMover {
 
   /** Returns false if a row could not be read or written. */
   async #moveRows(partition: number, names: ReadonlySet<string>): Promise<boolean> {
-    const { cluster, store, buckets, replicas, self, clock } = this.#parts;
-    const { ring } = cluster;
-    const { epoch } = ring.record;
-    let from: Uint8Array | undefined;
-    do {
-      const page = await store.scan({ epoch, partition, from, limit: PAGE_ROWS, want: "versions" });
-      if (page.type === "refused") return false;
-      const { era } = page;
-      const moves = page.rows.map(async ({ row, versions }) => {
-        const bucket = bucketOfRow(buckets, row);
-        if (bucket === undefined || !names.has(bucket.name)) return true;
-        if (!ring.isPrimary(self, partition, bucket.n)) return true;
-        const deadlineMs = clock.monotonicMs() + MERGE_TIMEOUT_MS;
-        const options = { epoch, deadlineMs, repair: true, era };
-        return (await replicas.merge(self, row, versions, bucket, options)).type === "durable";
-      });
-      if ((await Promise.all(moves)).includes(false)) return false;
-      from = page.next;
-    } while (from !== undefined);
-    return true;
+    const { self, cluster, rowCopier } = this.#parts;
+    const { obstacle } = await rowCopier.copy(self, self, partition, {
+      withValues: true,
+      wants: (_, { name, n }) => names.has(name) && cluster.ring.isPrimary(self, partition, n),
+    });
+    return obstacle === undefined;
   }
 }

@@ -3,10 +3,13 @@ import { rmSync } from "node:fs";
 import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
 import { connect, type Store } from "@coterie/client";
-import { FEATURE_LEVEL } from "@coterie/shard-engine";
+import { encodeUtf8 } from "@coterie/core";
+import { FEATURE_LEVEL, partitionOfRow, rowKey } from "@coterie/shard-engine";
+import { adminClient } from "@coterie/transport-grpc";
 import { beforeAll, describe, expect, test, vi } from "vitest";
 import { CoterieProcess, program } from "../support/coterie-process.ts";
 import { eventually } from "../support/eventually.ts";
+import { succeed } from "../support/moves.ts";
 import { RealCluster } from "../support/real-cluster.ts";
 import { CheckedLoad } from "./checked-load.ts";
 import { type ReleasedBuild, releasedBuild, withoutRelease } from "./released-build.ts";
@@ -85,6 +88,31 @@ describe.each(RELEASES)("with $commit", ({ commit, featureLevel }) => {
   let released: ReleasedBuild;
   beforeAll(async () => {
     if (withoutRelease === undefined) released = await releasedBuild(commit);
+  });
+
+  test.concurrent(`a node of ${commit}, which takes no pages, gets the rows of a restore`, async ({
+    skip,
+  }) => {
+    if (withoutRelease !== undefined) skip(withoutRelease);
+    const cluster = await RealCluster.start(2, OPTIONS, 2, (id) =>
+      id === "n1" ? released.program : program,
+    );
+    const admin = adminClient(cluster.node("n2").address);
+    try {
+      await succeed(cluster, "put", "carts", "alice", "milk", "--cluster", cluster.addresses);
+      const partition = partitionOfRow(rowKey("carts", encodeUtf8("alice")), 64);
+      const read = await admin.readClusterBackup({ partition, end: partition + 1 });
+      if (read.type === "failed") throw new Error(read.error.message);
+      const rows = [
+        { row: rowKey("carts", encodeUtf8("bob")), versions: read.response.rows[0]!.versions },
+      ];
+      expect(await admin.restoreRows({ rows })).not.toMatchObject({ type: "failed" });
+      const { stdout } = await cluster.run(["status", "--json", "--cluster", cluster.addresses]);
+      expect(JSON.parse(stdout).nodes).toMatchObject([{ rows: 2 }, { rows: 2 }]);
+    } finally {
+      admin.close();
+      await cluster.stop();
+    }
   });
 
   test.concurrent(`a cluster of ${commit} is replaced node by node, rolled back, replaced again and finalized: no call fails, nothing acknowledged is lost`, async ({

@@ -1,9 +1,9 @@
 import { inLanes, type NodeId, type Timer, type Timers } from "@coterie/core";
-import { MerkleExchange } from "@coterie/merkle-tree";
+import { MerkleExchange, type MerkleTree } from "@coterie/merkle-tree";
 import type { ComparePorts } from "./compare-ports.ts";
 import { type AskEmpty, findEmptyPartitions, type PartitionToRead } from "./empty-partitions.ts";
 import { repairTree } from "./repair-tree.ts";
-import { NOT_READ, runExchange } from "./run-exchange.ts";
+import { NOT_READ, runExchange, TOO_DIFFERENT } from "./run-exchange.ts";
 
 /** The sources that a recovering replica of a partition must read for one bucket before its reads count again. */
 export interface SourceDemand {
@@ -65,6 +65,8 @@ export interface RecoveryPass {
 const EMPTY_AT_ONCE = 64;
 /** Partitions that are filled in parallel, so that sources read while this replica writes. */
 const LANES = 8;
+/** If over this share of the leaves differs, copying all rows in pages costs less than finding the missing ones. */
+const BULK_SHARE = 1 / 4;
 
 /**
  * Fills the recovering partitions, pass after pass until there are none. The ports pace the copying, so that
@@ -261,8 +263,18 @@ async function readSource(
     const of = { partition, n };
     const tree = await compare.tree(of);
     if (tree === undefined) return { fetched, recovering, blocker: NOT_READ };
-    const exchange = MerkleExchange.recheck(tree, [{ level: 0, index: 0 }]);
-    const found = await runExchange(compare, source, of, exchange);
+    const { leaves } = tree.shape;
+    let found = await runExchange(compare, source, of, wholeExchange(tree), BULK_SHARE * leaves);
+    if (found === TOO_DIFFERENT) {
+      // Under load, new writes soon reach most leaves of an empty replica. If this copy fails, the exchange shows it.
+      fetched += (await compare.pullLeaves(source, of, 0, leaves)).rows;
+      found = await runExchange(
+        compare,
+        source,
+        of,
+        wholeExchange((await compare.tree(of)) ?? tree),
+      );
+    }
     if (found.type === "unavailable") return { fetched, recovering, blocker: found.reason };
     const repaired = await repairTree(compare, source, of, found, true);
     recovering ||= repaired.recovering;
@@ -270,4 +282,8 @@ async function readSource(
     blocker ??= repaired.failure;
   }
   return { fetched, recovering, blocker };
+}
+
+function wholeExchange(tree: MerkleTree): MerkleExchange {
+  return MerkleExchange.recheck(tree, [{ level: 0, index: 0 }]);
 }

@@ -28,20 +28,34 @@ export interface ExchangeFindings {
   readonly recovering: boolean;
 }
 
-/** Carries out an exchange, one request at a time. */
+/** Differences in fewer places of a tree than this are cheap to repair one by one. */
+const SCATTERED_MIN = 16;
+
+export const TOO_DIFFERENT: Unavailable = { type: "unavailable", reason: "too many leaves differ" };
+
+/**
+ * Carries out an exchange, one request at a time. It ends early with `TOO_DIFFERENT` if this node lacks rows in more
+ * than `leavesMax` scattered leaves.
+ */
 export async function runExchange(
   ports: ComparePorts,
   peer: NodeId,
   of: TreeId,
   exchange: MerkleExchange,
+  leavesMax = Number.POSITIVE_INFINITY,
 ): Promise<ExchangeFindings | Unavailable> {
   const suspects: Suspect[] = [];
   const missing: MissingLeaves[] = [];
   const differences: KeyDifference[] = [];
   const large = new Set<number>();
   let recovering = false;
+  let places = 0;
+  let leaves = 0;
   const todo: ExchangeEffect[] = exchange.start();
   for (let effect = todo.shift(); effect !== undefined; effect = todo.shift()) {
+    const width = leavesBehind(effect);
+    leaves += width;
+    if (width > 0 && ++places >= SCATTERED_MIN && leaves > leavesMax) return TOO_DIFFERENT;
     switch (effect.type) {
       case "send": {
         const answer = await ports.ask(peer, of, effect.request);
@@ -76,6 +90,12 @@ export async function runExchange(
     }
   }
   return { type: "found", suspects, missing, differences, large, recovering };
+}
+
+/** In how many leaves this node may lack rows, as far as this effect shows. */
+function leavesBehind(effect: ExchangeEffect): number {
+  if (effect.type === "scan") return 1;
+  return effect.type === "missing" && effect.where === "here" ? effect.to - effect.from : 0;
 }
 
 function noteLarge({ reply, tooLarge }: PeerAnswer, large: Set<number>): void {

@@ -11,6 +11,7 @@ import { LocalMailbox } from "@coterie/shard-engine/local";
 import { IntervalClock } from "@coterie/vector-clock";
 import { encodeVersions } from "@coterie/versions";
 import { expect, test } from "vitest";
+import { TOUCHED } from "../../test/touched-value.ts";
 import { NodeStore } from "./node-store.ts";
 
 const PARTITIONS = 16;
@@ -61,4 +62,30 @@ test("a damaged hint can be dropped, also if its key now names another shard", a
   store.hints.dropDamaged(damaged[0]!);
   await settled(Promise.resolve());
   expect(await settled(store.hints.list(undefined, 9))).toMatchObject({ hints: [], damaged: [] });
+});
+
+test("a page wakes those who wait for any of its rows, and is marked while the ring may be old", async () => {
+  const { store, settled } = await keeper();
+  const rows = Array.from({ length: 200 }, (_, key) => rowKey("carts", Uint8Array.of(key))).filter(
+    (row) => partitionOfRow(row, PARTITIONS) === 0,
+  );
+  const woken = new Set<string>();
+  store.commits.listen(rows.at(-1)!, "key", () => woken.add("watch"));
+  const feed = { name: "carts", generation: 0, n: 1, firstEpoch: 1, keepMs: 1 };
+  store.commits.listenToBucket(feed, () => woken.add("feed"));
+  await settled(Promise.resolve());
+  woken.clear();
+  store.writeGate.distrustRing([0]);
+  const merge = {
+    type: "merge",
+    epoch: 1,
+    bucket: { n: 1, mode: "lww" },
+    versions: TOUCHED,
+  } as const;
+  const { committed } = store.write({
+    type: "page",
+    writes: rows.map((row) => ({ ...merge, row })),
+  });
+  expect(await settled(committed)).toEqual({ type: "committed", ringMayBeOld: true });
+  expect([...woken].sort()).toEqual(["feed", "watch"]);
 });

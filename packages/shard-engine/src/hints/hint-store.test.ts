@@ -1,8 +1,9 @@
+import { encodeUtf8 } from "@coterie/core";
 import { encodeRingRecord } from "@coterie/hash-ring";
 import { describe, expect, test } from "vitest";
 import { put, ROW, restart, ringOf, start, values } from "../../test/fixture.ts";
 import type { KeptHint, Staged } from "../commands/shard-commands.ts";
-import { rowKey } from "../row-format/row-key.ts";
+import { partitionOfRow, rowKey } from "../row-format/row-key.ts";
 import type { ShardEngine } from "../shard-engine.ts";
 
 const BUCKET = { n: 3, mode: "siblings" } as const;
@@ -164,6 +165,27 @@ describe("hints", () => {
     engine.stage({ type: "dropHint", row, versions: new Uint8Array() });
     engine.commit();
     expect(engine.stats()).toMatchObject({ hints: 0, hintBytes: 0 });
+  });
+
+  test("the hints of an outdated partition are discarded in steps, and the era changes with the last one", () => {
+    const { engine } = start();
+    const versions = versionsOf("milk");
+    for (let i = 0, kept = 0; kept < 1_500; i++) {
+      const row = rowKey("carts", encodeUtf8(`k${i}`));
+      if (partitionOfRow(row, engine.partitions) !== 0) continue;
+      keep(engine, versions, row);
+      kept++;
+    }
+    const step = () => {
+      engine.stage({ type: "adoptEra", partition: 0, swept: 8, collected: 8 });
+      engine.commit();
+      const { hints, hintBytes, eras } = engine.stats();
+      return { hasHints: hints + hintBytes !== 0, eras };
+    };
+    expect([step(), step()]).toEqual([
+      { hasHints: true, eras: [] },
+      { hasHints: false, eras: [[0, 8, 8]] },
+    ]);
   });
 
   test("slices go through all hints", () => {

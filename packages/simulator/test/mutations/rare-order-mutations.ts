@@ -7,13 +7,32 @@ const RECOVERY = "node/repair/replica-recovery.js";
 /** Bugs that one seed in thousands shows. */
 export const RARE_ORDER_MUTATIONS: readonly Mutation[] = [
   mutationShownBy(
-    { file: "bulk-copies.test.ts", title: "a page that was read before" },
+    { file: "bulk-copies.test.ts", title: "a fetched page that was read before" },
     "bulk: a page is stored under the present era",
     edit(
       "node/replicas/row-copier.js",
       "whole, page)",
       "whole, { ...page, era: this.#parts.store.eraOf(partition) })",
     ),
+  ),
+  mutationShownBy(
+    { file: "bulk-copies.test.ts", title: "a sent page that was read before" },
+    "bulk: the receiver of a page takes its own era",
+    edit(
+      "node/replicas/row-service.js",
+      "eraFromWire(page.era)",
+      "this.#parts.store.eraOf(partitionOfRow(rows[0].row, partitions))",
+    ),
+  ),
+  mutationShownBy(
+    { file: "bulk-copies.test.ts", title: "although new writes" },
+    "bulk: a recovery beside clients fetches single rows",
+    edit("anti-entropy/recovery.js", "BULK_SHARE * leaves", "Infinity"),
+  ),
+  mutationShownBy(
+    { file: "bulk-copies.test.ts", title: "a recovery keeps to the throttle" },
+    "bulk: only ring changes have a throttle",
+    edit("node/replicas/row-copier.js", "config.throttleBytes", "0"),
   ),
   mutationShownBy(
     { file: "bulk-copies.test.ts", title: "goes on where it was" },

@@ -1,9 +1,17 @@
 import { encodeUtf8 } from "@coterie/core";
+import { StorageNode } from "@coterie/node";
 import { partitionOfRow, rowKey, ShardEngine } from "@coterie/shard-engine";
 import { LocalMailbox } from "@coterie/shard-engine/local";
+import {
+  type BackupRow,
+  create,
+  RepairRequestSchema,
+  RestoreRowsRequestSchema,
+} from "@coterie/wire";
 import { afterEach, expect, it, vi } from "vitest";
 import { Scenario } from "../../src/scenario/scenario.ts";
 import { expectReplicasAgree } from "./agreement.ts";
+import { backUp } from "./back-up.ts";
 import { operatorAt, until } from "./ring-operator.ts";
 
 const ROWS = 2_700;
@@ -23,38 +31,88 @@ async function fillPartition(scenario: Scenario, rows: number): Promise<string> 
   return keys[0]!;
 }
 
-it("a page that was read before a collection round brings no deleted key back", async () => {
-  const scenario = await Scenario.begin({ nodes: 3, collection: { graceMs: 0, intervalMs: 300 } });
-  // Only n2 gets the row, and it dies before it keeps hints. So a repair has to copy the row.
-  scenario.isolate("n2");
-  void scenario.via("n2").inBackground.put("cart", "milk", { strict: true });
-  await scenario.run(50);
-  scenario.crash("n2");
-  for (const node of ["n1", "n3"]) scenario.world.network.break("n2", node);
-  scenario.heal();
-  const held: (() => void)[] = [];
-  const { scan } = LocalMailbox.prototype;
-  vi.spyOn(LocalMailbox.prototype, "scan").mockImplementation(async function (
-    this: LocalMailbox,
-    command,
-  ) {
-    const page = await scan.call(this, command);
-    if (command.leaves !== undefined) await new Promise<void>((release) => held.push(release));
-    return page;
-  });
-  await scenario.start("n2");
-  for (let i = 0; i < 2_000 && held.length === 0; i++) await scenario.run(50);
-  vi.restoreAllMocks();
-  expect(held).not.toEqual([]);
+function repairAt(scenario: Scenario, nodeId: string): Promise<unknown> {
+  const { repairs } = scenario.machine(nodeId).storageNode!.operators;
+  return scenario.world.until(repairs.begin(create(RepairRequestSchema, { nodeId })), 10_000);
+}
 
-  await scenario.via("n2").get("cart", { r: 3 });
-  await scenario.via("n2").delete("cart", { w: 3 });
-  await scenario.run(2_000);
-  expect(scenario.stored("n1")).toEqual([]);
-  for (const release of held) release();
-  await scenario.run(1_000);
-  await expectReplicasAgree(scenario, "cart", []);
-});
+/** From now on, records how many rows each command merges at any node. */
+function recordMerges(): () => number[] {
+  const stage = vi.spyOn(ShardEngine.prototype, "stage");
+  return () =>
+    stage.mock.calls.flatMap(([command]) => {
+      const writes = command.type === "page" ? command.writes : [command];
+      return writes[0]?.type === "merge" ? writes.length : [];
+    });
+}
+
+/** Gives a throttle to the nodes that start from now on. */
+function throttleNodes(throttleBytes: number): void {
+  const { open } = StorageNode;
+  vi.spyOn(StorageNode, "open").mockImplementation((config, ports) =>
+    open({ ...config, throttleBytes }, ports),
+  );
+}
+
+async function backupOf(count: number): Promise<{ key: string; rows: BackupRow[] }> {
+  const scenario = await Scenario.begin({ nodes: 3, seed: 2 });
+  const key = await fillPartition(scenario, count);
+  const { rows } = await backUp(scenario, "n1");
+  scenario.close();
+  return { key, rows: [...rows] };
+}
+
+function restore(scenario: Scenario, rows: BackupRow[]): Promise<unknown> {
+  const { clusterBackup } = scenario.machine("n1").storageNode!.operators;
+  return scenario.world.until(
+    clusterBackup.restore(create(RestoreRowsRequestSchema, { rows }), 10_000),
+    10_000,
+  );
+}
+
+it.each([
+  ["fetched", "n1"],
+  ["sent", "n2"],
+])(
+  "a %s page that was read before a collection round brings no deleted key back",
+  async (_, repairer) => {
+    const scenario = await Scenario.begin({
+      nodes: 3,
+      collection: { graceMs: 0, intervalMs: 300 },
+    });
+    // Only n2 gets the row, and it dies before it keeps hints. So a repair has to copy the row.
+    scenario.isolate("n2");
+    void scenario.via("n2").inBackground.put("cart", "milk", { strict: true });
+    await scenario.run(50);
+    scenario.crash("n2");
+    for (const node of ["n1", "n3"]) scenario.world.network.break("n2", node);
+    scenario.heal();
+    const held: (() => void)[] = [];
+    const { scan } = LocalMailbox.prototype;
+    vi.spyOn(LocalMailbox.prototype, "scan").mockImplementation(async function (
+      this: LocalMailbox,
+      command,
+    ) {
+      const page = await scan.call(this, command);
+      if (command.leaves !== undefined) await new Promise<void>((release) => held.push(release));
+      return page;
+    });
+    await scenario.start("n2");
+    await scenario.run(1_000);
+    await repairAt(scenario, repairer);
+    for (let i = 0; i < 2_000 && held.length === 0; i++) await scenario.run(50);
+    vi.restoreAllMocks();
+    expect(held).not.toEqual([]);
+
+    await scenario.via("n2").get("cart", { r: 3 });
+    await scenario.via("n2").delete("cart", { w: 3 });
+    await scenario.run(2_000);
+    expect(scenario.stored("n1")).toEqual([]);
+    for (const release of held) release();
+    await scenario.run(1_000);
+    await expectReplicasAgree(scenario, "cart", []);
+  },
+);
 
 it("a copy goes on where it was after a restart, with one command for each page", async () => {
   const scenario = await Scenario.begin({ nodes: 4 });
@@ -67,13 +125,10 @@ it("a copy goes on where it was after a restart, with one command for each page"
   for (let i = 0; i < 2_000 && (await statsOf(scenario, gainer!)).rows < 2_100; i++)
     await scenario.run(50);
   scenario.crash(gainer!);
-  const stage = vi.spyOn(ShardEngine.prototype, "stage");
+  const merges = recordMerges();
   await scenario.start(gainer!);
   await until(scenario, operator, ({ phase }) => phase !== "joining");
-  const pages = stage.mock.calls.flatMap(([command]) =>
-    command.type === "page" && command.writes[0]?.type === "merge" ? command.writes.length : [],
-  );
-  expect(pages).toEqual([256, 256, 140]);
+  expect(merges()).toEqual([256, 256, 140]);
   expect((await statsOf(scenario, gainer!)).rows).toBe(ROWS);
   scenario.close();
 });
@@ -102,5 +157,64 @@ it("a node that missed a collection round discards a large partition in steps", 
   }
   expect([...steps]).toEqual(["all rows, old era", "some rows, old era", "no rows, new era"]);
   expect(Object.values(await scenario.replicas(key)).flat()).toEqual([]);
+  scenario.close();
+});
+
+it("a restore gives each primary one command for each page", async () => {
+  const { rows } = await backupOf(300);
+  const scenario = await Scenario.begin({ nodes: 3 });
+  const merges = recordMerges();
+  await restore(scenario, rows);
+  expect(merges().sort((a, b) => a - b)).toEqual([44, 44, 44, 256, 256, 256]);
+  expect((await statsOf(scenario, "n3")).rows).toBe(300);
+  scenario.close();
+});
+
+it("a restore that is ahead of the throttle is refused in time, and stores nothing until there is room", async () => {
+  const { rows } = await backupOf(40);
+  throttleNodes(100);
+  const scenario = await Scenario.begin({ nodes: 3 });
+  await restore(scenario, rows.slice(0, 30));
+  expect(await restore(scenario, rows.slice(30))).toMatchObject({
+    message: expect.stringContaining("throttle"),
+  });
+  expect((await statsOf(scenario, "n1")).rows).toBe(30);
+  await scenario.run(30_000);
+  await restore(scenario, rows.slice(30));
+  expect((await statsOf(scenario, "n1")).rows).toBe(40);
+  scenario.close();
+});
+
+it("a recovery keeps to the throttle of its node", async () => {
+  throttleNodes(1_000);
+  const scenario = await Scenario.begin({ nodes: 3 });
+  await fillPartition(scenario, 300);
+  scenario.crash("n3");
+  scenario.machine("n3").wipe();
+  await scenario.start("n3");
+  await scenario.run(10_000);
+  expect((await statsOf(scenario, "n3")).recoveringPartitions).toContain(0);
+  await scenario.run(30_000);
+  expect(await statsOf(scenario, "n3")).toMatchObject({ rows: 300, recoveringPartitions: [] });
+  scenario.close();
+});
+
+it("a recovery copies whole pages although new writes have reached the empty replica", async () => {
+  const { rows } = await backupOf(600);
+  const scenario = await Scenario.begin({ nodes: 3 });
+  await restore(scenario, rows);
+  scenario.crash("n3");
+  scenario.machine("n3").wipe();
+  await scenario.start("n3");
+  await scenario.run(500);
+  await restore(
+    scenario,
+    rows.filter((_, at) => at % 10 === 0),
+  );
+  expect((await statsOf(scenario, "n3")).rows).toBe(60);
+  const merges = recordMerges();
+  await scenario.run(10_000);
+  expect(merges()).toEqual([256, 256, 88]);
+  expect(await statsOf(scenario, "n3")).toMatchObject({ rows: 600, recoveringPartitions: [] });
   scenario.close();
 });

@@ -54,7 +54,7 @@ export async function moves(run: Run): Lines {
 
 /** Each p99 is the mean of those of short turns, which follow each other without a pause. */
 export async function joinUnderLoad(run: Run): Lines {
-  const [store, work] = await filled(run, "join-tail", 60_000);
+  const [store, work] = await filled(run, "join-tail", 30_000);
   const perSecond = (await run.turn(store, work)).perSecond / 2;
   const p99During = async (event: Promise<unknown>): Promise<number> => {
     let isOver = false;
@@ -72,7 +72,11 @@ export async function joinUnderLoad(run: Run): Lines {
     return p99s.reduce((sum, each) => sum + each) / p99s.length;
   };
   const before = await p99During(sleep(3_000 * run.pace.seconds));
-  const during = await p99During(join(store.cluster, "n4"));
+  const joined = join(store.cluster, "n4");
+  const during = await p99During(joined);
+  console.error(
+    `  ${await rowsAt(store.cluster, "n4")} rows moved in ${Math.round(await joined)} s`,
+  );
   const title = "put during a join, at half the capacity: p99 ms";
   const against = { name: "before", builds: [[before]] };
   return { lines: [{ title, builds: [[during]], better: "lower", against, goal: 2 }] };

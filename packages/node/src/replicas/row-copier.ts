@@ -211,15 +211,15 @@ export class RowCopier {
     if (typeof missing === "string") return missing;
     return untilObstacle(missing, FETCH_LANES, async ({ row, causality, bucket }) => {
       const failed = "some of its rows could not be fetched";
-      const beganMs = clock.monotonicMs();
-      const options = { epoch: cluster.ring.record.epoch, deadlineMs: beganMs + COPY_TIMEOUT_MS };
+      const deadlineMs = clock.monotonicMs() + COPY_TIMEOUT_MS;
+      const options = { epoch: cluster.ring.record.epoch, deadlineMs };
       const theirs = await replicas.read(source, row, "versions", bucket, options);
       if (theirs.type !== "row" || hasLostListedRow(theirs, causality)) return failed;
       if (theirs.versions === undefined) return undefined;
       this.spend(row.length + causality.length + theirs.versions.length);
       const repair = { ...options, repair: true, era: theirs.era };
       const { type } = await replicas.merge(self, row, theirs.versions, bucket, repair);
-      return type === "durable" ? this.rest(source, beganMs, 1, mayGoOn) : failed;
+      return type === "durable" ? this.waitForThrottle(mayGoOn) : failed;
     });
   }
 }

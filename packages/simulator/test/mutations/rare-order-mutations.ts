@@ -7,7 +7,7 @@ const RECOVERY = "node/repair/replica-recovery.js";
 /** Bugs that one seed in thousands shows. */
 export const RARE_ORDER_MUTATIONS: readonly Mutation[] = [
   mutationShownBy(
-    { file: "bulk-copies.test.ts", title: "a fetched page that was read before" },
+    { file: "bulk-copies.test.ts", title: "a fetched page" },
     "bulk: a page is stored under the present era",
     edit(
       "node/replicas/row-copier.js",
@@ -16,7 +16,7 @@ export const RARE_ORDER_MUTATIONS: readonly Mutation[] = [
     ),
   ),
   mutationShownBy(
-    { file: "bulk-copies.test.ts", title: "a sent page that was read before" },
+    { file: "bulk-copies.test.ts", title: "a sent page" },
     "bulk: the receiver of a page takes its own era",
     edit(
       "node/replicas/row-service.js",

@@ -71,11 +71,12 @@ function restore(scenario: Scenario, rows: BackupRow[]): Promise<unknown> {
 }
 
 it.each([
-  ["fetched", "n1"],
-  ["sent", "n2"],
+  ["a fetched page", "n1", 0],
+  // Meanwhile, the calls of nodes that fetch the row run out of time.
+  ["a sent page", "n2", 10_000],
 ])(
-  "a %s page that was read before a collection round brings no deleted key back",
-  async (_, repairer) => {
+  "%s that was read before a collection round brings no deleted key back",
+  async (_, repairer, holdMs) => {
     const scenario = await Scenario.begin({
       nodes: 3,
       collection: { graceMs: 0, intervalMs: 300 },
@@ -101,6 +102,7 @@ it.each([
     await scenario.run(1_000);
     await repairAt(scenario, repairer);
     for (let i = 0; i < 2_000 && held.length === 0; i++) await scenario.run(50);
+    await scenario.run(holdMs);
     vi.restoreAllMocks();
     expect(held).not.toEqual([]);
 

@@ -52,7 +52,8 @@ const INTERRUPTED = "the copying was interrupted";
 const FETCH_LANES = 16;
 /** While clients are active, a full page is followed by a rest this many times as long as its work, up to a limit. */
 const REST_FACTOR = 3;
-const REST_MS_MAX = 250;
+/** A page that takes over a third of this has mostly waited behind clients. For a slow node, `yieldMs` adds more. */
+const REST_MS_MAX = 60;
 /** The longest pause before checking again whether the copy should go on. */
 const CHECK_INTERVAL_MS = 250;
 

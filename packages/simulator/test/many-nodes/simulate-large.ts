@@ -64,7 +64,7 @@ export async function simulateLarge(seed: number, owners: number): Promise<Large
     await run.prepare();
     await run.playWhile(async (isPromised) => {
       const events = new LargeEvents({ world, cluster, random }, isPromised);
-      for (const name of shuffle(random, EVENTS)) {
+      for (const name of shuffle(random, [...EVENTS])) {
         await world.run(1_000 + below(random, 3_000));
         const fromMs = world.time.monotonicMs();
         const what = await events[name]();

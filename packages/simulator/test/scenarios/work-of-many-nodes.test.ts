@@ -39,7 +39,7 @@ it("after a long rest, the owners do not all try at once to give a new disk its 
   await scenario.run(5_000);
   const { register, acceptor } = machine.storageNode!;
   expect(register!.value.acceptors.get("n7")).toBe(acceptor.id);
-  expect(new Set(senders["register"]).size).toBeLessThanOrEqual(OWNERS / 2);
+  expect(new Set(senders["register"]).size).toBeLessThanOrEqual(OWNERS / 4);
 });
 
 it("during a long join, a node exchanges buckets with about two others a second", async () => {

@@ -1,4 +1,5 @@
 // For the other packages of Coterie. These names may change in any release.
+export { BucketCounts, LIGHT_RESERVE } from "./bucket-counts.ts";
 export { checkJsonDepth, VALUE_DEPTH_MAX } from "./json-depth.ts";
 export { isNodeName, NODE_NAME_FORM } from "./node-id.ts";
 export { groupByReason, nodesInWords } from "./nodes-in-words.ts";

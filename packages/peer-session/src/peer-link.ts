@@ -216,7 +216,7 @@ export class PeerLink<Hello, Call extends AnyCall, Reply extends AnyReply, Their
    * link sends a copy, so the same object may be given to several links. Its body must not change before the result is
    * there.
    *
-   * `urgent` calls overtake waiting ones and have their own limit. Only for calls that failure detection depends on.
+   * `urgent` calls overtake waiting ones and have their own limit. Only for a few calls, such as probes.
    */
   call(call: Call, timeoutMs: number, urgent = false): Promise<CallResult<Reply>> {
     if (this.#state === "closed") {

@@ -11,6 +11,7 @@ const node: NodeCondition = {
   ],
   ring: { epoch: 7, phase: "joining" },
   requests: 3,
+  heldBack: new Map([["jobs", { delayed: 9, refused: 2 }]]),
   oldestHintMs: 90_000,
   comparisonAgeMs: 1_500,
   tombstones: { grace: 5, queued: 0, ring_change: 2, unequal: 0, blocked: 0 },
@@ -57,6 +58,7 @@ test("times are in seconds, and each label has all its values", async () => {
   const lines = await samples();
   expect(lines).toEqual(
     expect.arrayContaining([
+      'coterie_bucket_overload_total{bucket="jobs",action="refused"} 2',
       'coterie_node_info{node="n1",version="1.2.3"} 1',
       'coterie_degraded{reason="slow"} 1',
       'coterie_degraded{reason="disk"} 0',

@@ -21,11 +21,12 @@ export interface Condition {
 const PHASES = ["stable", "joining", "switched"] as const;
 /** To Prometheus, an empty label is no label. */
 const NO_OTHER_REGION = { region: "", hints: 0, oldestHintMs: 0, comparedAgoMs: 0 };
+const NO_BUCKET = ["", { delayed: 0, refused: 0 }] as const;
 const STATES = ["alive", "suspect", "dead", "left", "unknown"] as const;
 
 /**
  * Makes the metrics of one scrape. What is not known has no sample, so that Prometheus shows a gap and not a wrong
- * number. Labels have a fixed set of values, and all of them are always there.
+ * number. Labels other than `bucket` have a fixed set of values, and all of them are always there.
  */
 export function conditionMetrics(condition: Condition): Registry {
   const { id, version, isReady, comparisonIntervalS, tls } = condition;
@@ -51,6 +52,14 @@ export function conditionMetrics(condition: Condition): Registry {
   }
   gauge("requests_running", "Client requests that are running", node.requests);
   gauge("waiters", "Requests that wait for a change", node.waiters ?? 0);
+  const heldBack = new Counter({
+    name: "coterie_bucket_overload_total",
+    help: "Requests of a bucket that had to wait for their turn, or were refused",
+    labelNames: ["bucket", "action"],
+    ...to,
+  });
+  for (const [bucket, counts] of [NO_BUCKET, ...(node.heldBack ?? [])])
+    for (const [action, count] of Object.entries(counts)) heldBack.inc({ bucket, action }, count);
 
   const members = gauges("members", "Other nodes, by their state as this node sees it", [
     "state",

@@ -1,5 +1,6 @@
 import { NodeReadiness } from "../cluster/node-readiness.ts";
 import type { NodePorts } from "../node-ports.ts";
+import { Bulkheads } from "../overload/bulkheads.ts";
 import { DiskWatch } from "../overload/disk-watch.ts";
 import { OverloadGate } from "../overload/overload-gate.ts";
 import { SlownessMonitor } from "../overload/slowness-monitor.ts";
@@ -14,6 +15,7 @@ export interface NodeHealth {
   readonly disk: DiskWatch;
   /** Admits as many requests of clients as this node can answer in time. */
   readonly gate: OverloadGate;
+  readonly bulkheads: Bulkheads;
   /** Whether clients leave this node alone, so that background work need not yield to them. */
   readonly isQuiet: () => boolean;
   /** How slow the event loop or the disk is at present. Background work pauses by it. */
@@ -43,12 +45,14 @@ export function buildNodeHealth(
     onReadFault: (detail) => onEvent({ type: "fault", doing: "reading from the disk", detail }),
   });
   const slownessMs = (): number => slowness.slownessMs;
-  const gate = new OverloadGate(clock, slownessMs, limits.requestsMax);
+  const bulkheads = new Bulkheads(clock, timers);
+  const gate = new OverloadGate(clock, slownessMs, limits.requestsMax, bulkheads);
   const isQuiet = (): boolean => gate.isQuiet;
   const troubles = () => ({
     disk: disk.trouble,
     clock: clockCheck.trouble,
     slow: slowness.trouble,
   });
-  return { readiness: new NodeReadiness(), slowness, disk, gate, isQuiet, slownessMs, troubles };
+  const readiness = new NodeReadiness();
+  return { readiness, slowness, disk, gate, bulkheads, isQuiet, slownessMs, troubles };
 }

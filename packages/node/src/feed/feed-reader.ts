@@ -213,7 +213,7 @@ export class FeedReader {
     if (round.entries.length === 0) return deliver();
     const goesFar = cluster.ring.regions.length > 1;
     return (goesFar ? gate.forEachRegion : gate).pass(
-      { bytes: PAGE_BYTES, timeoutMs: workMs },
+      { bucket: name, bytes: PAGE_BYTES, places: round.entries.length, timeoutMs: workMs },
       deliver,
     );
   }

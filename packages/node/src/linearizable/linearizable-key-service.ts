@@ -18,6 +18,7 @@ import {
   type ScanLinearizableKeysResult,
   ScanLinearizableKeysResultSchema,
 } from "@coterie/wire";
+import type { Bulkheads } from "../overload/bulkheads.ts";
 import type { NodeStore } from "../storage/node-store.ts";
 import { refusalToWire } from "../wire/refusal.ts";
 import type { LinearizableBuckets } from "./linearizable-buckets.ts";
@@ -31,10 +32,12 @@ const PAGE_ROWS = 256;
 export class LinearizableKeyService {
   readonly #store: NodeStore;
   readonly #buckets: Pick<LinearizableBuckets, "get">;
+  readonly #bulkheads: Bulkheads;
 
-  constructor(store: NodeStore, buckets: Pick<LinearizableBuckets, "get">) {
+  constructor(store: NodeStore, buckets: Pick<LinearizableBuckets, "get">, bulkheads: Bulkheads) {
     this.#store = store;
     this.#buckets = buckets;
+    this.#bulkheads = bulkheads;
   }
 
   /** Resolves when the vote is durable. */
@@ -187,6 +190,7 @@ export class LinearizableKeyService {
   #keyOf(row: RowKey): LinearizableKey | Refused {
     try {
       const { bucket } = parseRowKey(row);
+      this.#bulkheads.noteUse(bucket);
       const known = this.#buckets.get(bucket);
       if (known !== undefined) return { row, n: known.n };
       const detail = `no linearizable bucket ${bucket} is known here yet`;

@@ -8,6 +8,7 @@ import type { CollectionLeader } from "../collection/collection-leader.ts";
 import type { TombstoneWait } from "../collection/collection-status.ts";
 import type { CoreWith } from "../core/core.ts";
 import type { Handoff } from "../hints/handoff.ts";
+import type { HeldBack } from "../overload/overload-gate.ts";
 import type { ReplicaComparison } from "../repair/replica-comparison.ts";
 import type { RingChangeReporter } from "../ring-changes/ring-change-reporter.ts";
 
@@ -35,6 +36,8 @@ export interface NodeCondition {
   readonly requests: number;
   /** Requests that wait for a change. */
   readonly waiters?: number;
+  /** The buckets whose requests had to wait for their turn or were refused. */
+  readonly heldBack?: ReadonlyMap<string, HeldBack>;
   /** How long the oldest hint has waited. */
   readonly oldestHintMs: number;
   /** The time since the comparison that is most overdue found both replicas equal. Up to a minute too long. */
@@ -80,7 +83,7 @@ export interface StorageCondition {
 
 export interface MonitoringParts
   extends CoreWith<
-    "store" | "cluster" | "readiness" | "membership" | "peers" | "comparisonIntervalMs"
+    "store" | "cluster" | "readiness" | "membership" | "peers" | "gate" | "comparisonIntervalMs"
   > {
   readonly handoff: Handoff;
   readonly replicaComparison: ReplicaComparison;
@@ -122,6 +125,7 @@ export class Monitoring {
       ring: cluster.hasRing ? cluster.ring.record : undefined,
       requests: requests(),
       waiters: this.#parts.waiters(),
+      heldBack: this.#parts.gate.heldBack,
       oldestHintMs: handoff.oldestHintMs,
       comparisonAgeMs: this.#comparisonAgeMs(),
       tombstones: collectionLeader.waiting,

@@ -14,6 +14,12 @@ const LARGE_BYTES = 32 * 1024;
 export class AnswerSizes {
   #bytes = 0;
   readonly #largeBytes = new Uint32Array(KEY_SLOTS);
+  readonly #rows = new Uint32Array(KEY_SLOTS);
+
+  /** The rows that the next page of a group will pass over. */
+  expectedRows(keySlot: number): number {
+    return this.#rows[keySlot]!;
+  }
 
   expected(keySlot: number): number {
     return this.#largeBytes[keySlot] || Math.round(this.#bytes);
@@ -27,7 +33,10 @@ export class AnswerSizes {
       if (this.#largeBytes[keySlot] === 0) this.#bytes += (bytes - this.#bytes) / ANSWERS;
       this.#largeBytes[keySlot] = bytes < LARGE_BYTES ? 0 : bytes;
     } else if ("entries" in answer) {
-      this.#largeBytes[keySlot] = weighPage(answer as unknown as GetRangeResponse);
+      const page = answer as unknown as GetRangeResponse;
+      this.#largeBytes[keySlot] = weighPage(page);
+      // One cheap page does not hide the costly ones of its group.
+      this.#rows[keySlot] = Math.max(page.lookedAt ?? 0, this.expectedRows(keySlot) / 2);
     }
     return answer;
   }

@@ -22,7 +22,7 @@ class Fixture {
   hold(count: number, bytes = 0, key: { keySlot?: number } = {}) {
     return Array.from({ length: count }, () =>
       this.gate.pass(
-        { bytes, timeoutMs: LONG_MS, ...key },
+        { bucket: "b", bytes, timeoutMs: LONG_MS, ...key },
         () => new Promise<typeof DONE>((resolve) => this.#ends.push(() => resolve(DONE))),
       ),
     );
@@ -38,7 +38,7 @@ test("requests above the limit are refused at once, with the time after which to
   const taken = f.hold(100);
   const [refused] = await Promise.all(f.hold(1));
   expect(refused).toMatchObject({ code: Error_Code.OVERLOADED, retryAfterMs: 100 });
-  expect(f.gate.refused).toBe(1);
+  expect(f.gate.heldBack.get("b")?.refused).toBe(1);
   f.end();
   expect(new Set(await Promise.all(taken))).toEqual(new Set([DONE]));
   expect(f.gate.requests).toBe(0);
@@ -102,7 +102,7 @@ test.each([
 
 test("a request that fails frees its place, whether it fails at once or later", async () => {
   const { gate } = new Fixture();
-  const claim = { bytes: 10, timeoutMs: LONG_MS };
+  const claim = { bucket: "b", bytes: 10, timeoutMs: LONG_MS };
   const later = gate.pass(claim, () => Promise.reject(new Error("later")));
   await expect(later).rejects.toThrow("later");
   const atOnce = gate.pass(claim, () => {

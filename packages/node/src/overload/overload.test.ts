@@ -28,7 +28,7 @@ class Server {
 
   async ask(timeoutMs: number, counts: Counts): Promise<void> {
     const beganMs = this.time.monotonicMs();
-    const answer = await this.gate.pass({ bytes: 100, timeoutMs }, () => this.#work());
+    const answer = await this.gate.pass({ bucket: "b", bytes: 100, timeoutMs }, () => this.#work());
     if (isFailure(answer)) {
       counts.refused++;
       this.refusals.push(answer);

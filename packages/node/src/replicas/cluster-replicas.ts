@@ -518,9 +518,19 @@ function rangeResultOf(result: CallResult<PeerReply>): RangeRows | ReplicaFailur
   if (result.type !== "reply") return result;
   const { body } = result.reply;
   if (body.case !== "readRange") return unexpected(body);
-  const { index, versions, bound, recovering } = body.value;
+  const { index, versions, bound, lookedAt, recovering } = body.value;
   const era = eraFromWire(body.value.era);
-  return refusalFromWire(body.value) ?? { type: "range", index, versions, bound, recovering, era };
+  return (
+    refusalFromWire(body.value) ?? {
+      type: "range",
+      index,
+      versions,
+      bound,
+      lookedAt,
+      recovering,
+      era,
+    }
+  );
 }
 
 function durabilityOf(committed: RowCommit): ReplicaWrite {

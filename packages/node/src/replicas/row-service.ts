@@ -34,6 +34,7 @@ import { bucketNameOf, bucketOfRow } from "../buckets/bucket-of-row.ts";
 import type { Buckets } from "../buckets/buckets.ts";
 import type { ClockCheck } from "../cluster/clock-check.ts";
 import type { Cluster } from "../cluster/cluster.ts";
+import type { Bulkheads } from "../overload/bulkheads.ts";
 import type { NodeStore } from "../storage/node-store.ts";
 import { eraFromWire, eraToWire } from "../wire/era.ts";
 import { type Failure, failure } from "../wire/failure.ts";
@@ -48,6 +49,7 @@ export interface RowServiceParts {
   readonly clockCheck: Pick<ClockCheck, "whyUntrusted">;
   readonly store: Pick<NodeStore, "read" | "readRange" | "write">;
   readonly buckets: Pick<Buckets, "get">;
+  readonly bulkheads: Pick<Bulkheads, "noteUse">;
   readonly cluster: Pick<Cluster, "ring" | "hasRing">;
   /** Why this node may not keep hints as a fallback yet (`EraSync`). Undefined if it may. */
   readonly whyNotFallback: () => string | undefined;
@@ -209,6 +211,7 @@ export class RowService {
       index: rows.index,
       versions: rows.versions,
       bound: rows.bound,
+      lookedAt: rows.lookedAt,
       era: eraToWire(rows.era),
     };
   }
@@ -230,7 +233,9 @@ export class RowService {
 
   /** The bucket of a row from another node, or why there is none. */
   #bucketOf(row: RowKey): Bucket | ReplicaRefused {
-    return bucketOfRow(this.#parts.buckets, row) ?? unknownBucket(row);
+    const bucket = bucketOfRow(this.#parts.buckets, row);
+    if (bucket !== undefined) this.#parts.bulkheads.noteUse(bucket.name);
+    return bucket ?? unknownBucket(row);
   }
 }
 

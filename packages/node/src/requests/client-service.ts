@@ -34,9 +34,10 @@ import { beginRequest, endRequest } from "../observation/request-span.ts";
 import type { Span, Spans } from "../observation/spans.ts";
 import type { TrafficCounter } from "../observation/traffic-counter.ts";
 import { AnswerSizes } from "../overload/answer-sizes.ts";
+import { placesFor } from "../overload/bulkheads.ts";
 import { keySlotOf } from "../overload/key-slot.ts";
 import { LongPolls } from "../overload/long-polls.ts";
-import type { OverloadGate } from "../overload/overload-gate.ts";
+import type { OverloadGate, RequestCost } from "../overload/overload-gate.ts";
 import type { ClientLimits } from "../storage-node-config.ts";
 import { bucketToWire } from "../wire/bucket.ts";
 import { type Failure, failure } from "../wire/failure.ts";
@@ -56,7 +57,7 @@ import {
 import { absentAtLeast } from "./at-least.ts";
 import { whyInvalidChanges } from "./data-types/data-type-changes.ts";
 import { type DataTypeRequests, needsDataTypes } from "./data-types/data-type-requests.ts";
-import { listKeys } from "./list-keys.ts";
+import { listKeys, ROWS_MAX } from "./list-keys.ts";
 import type { RequestRouter } from "./routing/request-router.ts";
 import { routedRequest } from "./routing/routed-request.ts";
 import {
@@ -177,9 +178,19 @@ export class ClientService {
     const { key, group } = keyOf(request);
     const keySlot = keySlotOf(request.bucket, key, group);
     const bytes = key.length + (group?.length ?? 0) + this.#contentBytes(request, keySlot);
-    const answer = this.#gateFor(request).pass(
-      { bytes, timeoutMs: this.#timeoutMs(request), keySlot },
-      () => this.#checkAndResolve(kind, request, forwarded, span),
+    const cost: RequestCost = {
+      bucket: request.bucket,
+      bytes,
+      timeoutMs: this.#timeoutMs(request),
+      keySlot,
+      places: placesFor(kind === "getRange" ? this.#answerSizes.expectedRows(keySlot) : 0, bytes),
+      isForwarded: forwarded !== undefined,
+      isBatched:
+        kind === "update" || this.#parts.linearizableBuckets.get(request.bucket) !== undefined,
+    };
+    const deadlineMs = this.#parts.clock.monotonicMs() + cost.timeoutMs;
+    const answer = this.#gateFor(request).pass(cost, () =>
+      this.#checkAndResolve(kind, request, deadlineMs, forwarded, span),
     );
     return isWrite(request) ? answer : answer.then((got) => this.#answerSizes.note(keySlot, got));
   }
@@ -201,6 +212,7 @@ export class ClientService {
   #checkAndResolve<Kind extends RequestKind>(
     kind: Kind,
     request: RequestOf<Kind>,
+    deadlineMs: number,
     forwarded: ForwardingFacts | undefined,
     span: Span | undefined,
   ): Promise<AnswerOf<Kind> | Failure> {
@@ -209,7 +221,6 @@ export class ClientService {
       whyInvalidRequest(request) ??
       (mustCheckChanges ? this.#whyInvalidUpdate(request) : undefined);
     if (why !== undefined) return Promise.resolve(failure(Error_Code.INVALID, why));
-    const deadlineMs = this.#parts.clock.monotonicMs() + this.#timeoutMs(request);
     const resolved = this.#resolver.resolve(request, deadlineMs, forwarded, span);
     return resolved instanceof Promise
       ? resolved.then((destination) => this.#dispatch(kind, request, destination, forwarded, span))
@@ -352,9 +363,10 @@ export class ClientService {
 
   listKeys(request: ListKeysRequest, traceparent?: string): Promise<ListKeysResponse | Failure> {
     const timeoutMs = this.#parts.limits.requestTimeoutMs;
+    const cost = { bucket: request.bucket, bytes: 0, places: placesFor(ROWS_MAX, 0), timeoutMs };
     const span = this.#beginSpan("list_keys", "one", request, traceparent);
     return this.#observe("list_keys", "one", span, () =>
-      this.#gateFor(request).pass({ bytes: 0, timeoutMs }, () => listKeys(request, this.#parts)),
+      this.#gateFor(request).pass(cost, () => listKeys(request, this.#parts)),
     );
   }
 

@@ -282,9 +282,10 @@ export class CoordinatorAdapter {
     const page = await this.#unbatched.getRange(asked, this.#tracedReplicas(span));
     if (page.type === "invalid") return invalidRequest(page.detail);
     if (page.type === "failed") return quorumFailure(page);
-    const { entries, next = NO_BYTES } = page;
+    const { entries, lookedAt, next = NO_BYTES } = page;
     const receipt = receiptToWire(page.receipt);
-    return { $typeName: "coterie.v1.GetRangeResponse", entries, next, receipt, digest: NO_BYTES };
+    const $typeName = "coterie.v1.GetRangeResponse";
+    return { $typeName, entries, lookedAt, next, receipt, digest: NO_BYTES };
   }
 
   /** Reads the key, and writes what it has found with a later expiry. `whyNoTouch` has accepted the request. */

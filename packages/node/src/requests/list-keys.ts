@@ -16,7 +16,7 @@ import { type Failure, failure } from "../wire/failure.ts";
 
 const ROWS_DEFAULT = 256;
 /** Reading a page blocks the shard's worker, so all writes wait meanwhile. */
-const ROWS_MAX = 1024;
+export const ROWS_MAX = 1024;
 /** An answer continues with further partitions until its keys have this many bytes, or until it took this long. */
 const FURTHER_BYTES = 64 * 1024;
 const FURTHER_MS = 50;

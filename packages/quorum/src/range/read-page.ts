@@ -29,6 +29,8 @@ interface Page<Entry> {
   readonly next: Uint8Array | undefined;
   /** Of the step or get to which the fewest primaries have answered. */
   readonly receipt: Receipt;
+  /** The rows that a replica has passed over for the page, live or not. */
+  readonly lookedAt: number;
 }
 
 export type PageOutcome<Entry> = Page<Entry> | Failed | Invalid;
@@ -61,10 +63,11 @@ export async function readPage<Entry>(
   const entries: Entry[] = [];
   const receipts: Receipt[] = [];
   let bytes = 0;
+  let lookedAt = 0;
   const isFull = (): boolean => entries.length >= read.limit || bytes >= PAGE_BYTES_MAX;
   const isLate = (): boolean => ports.clock.monotonicMs() >= halfTimeMs;
   const pageUpTo = (next: Uint8Array | undefined): Page<Entry> => {
-    return { type: "ok", entries, next, receipt: receipts.reduce(weaker) };
+    return { type: "ok", entries, next, lookedAt, receipt: receipts.reduce(weaker) };
   };
 
   for (let steps = 1, range = read.range; ; steps++) {
@@ -74,6 +77,7 @@ export async function readPage<Entry>(
     );
     if (step.type !== "ok") return step;
     receipts.push(step.receipt);
+    lookedAt += Math.max(...step.answers.map((answer) => answer.lookedAt));
     const { keys, bound } = compareAnswers(step.answers, range.reverse);
     for (let at = 0; at < keys.length; at++) {
       const found = keys[at]!;

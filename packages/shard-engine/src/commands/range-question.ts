@@ -38,6 +38,8 @@ export interface RangeRows {
   readonly versions: Uint8Array;
   /** The last key that the replica has looked at. Undefined: it has reached the end of the range. */
   readonly bound: Uint8Array | undefined;
+  /** How many rows it has looked at, live or not. 0 from a node of release 0.3.0. */
+  readonly lookedAt: number;
   /** Rows may be missing. */
   readonly recovering: boolean;
   readonly era: Era | undefined;

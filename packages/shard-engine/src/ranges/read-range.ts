@@ -39,16 +39,18 @@ export function readRange(
   if (question.reverse && transaction.rangeDescending === undefined)
     return refused("storage", "the shard's store lacks rangeDescending");
   const partition = partitionOfRow(question.row, meta.partitions);
-  const { index, versions, bound, damaged } = liveRows(transaction, question);
+  const { damaged, ...found } = liveRows(transaction, question);
   if (!standIn) for (const row of damaged) rows.noteDamaged(row, partition);
   const recovering = damaged.length > 0 || (!standIn && meta.isCommittedAsRecovering(partition));
-  return { type: "range", index, versions, bound, recovering, era: eraStore.committed(partition) };
+  return { type: "range", ...found, recovering, era: eraStore.committed(partition) };
 }
 
 function liveRows(
   transaction: OrderedTransaction,
   question: RangeQuestion,
-): Pick<RangeRows, "index" | "versions" | "bound"> & { readonly damaged: readonly RowKey[] } {
+): Pick<RangeRows, "index" | "versions" | "bound" | "lookedAt"> & {
+  readonly damaged: readonly RowKey[];
+} {
   const { limit, nowMs, standIn, causalityOnly } = question;
   const keyAt = question.row.length - FIRST_KEY.length;
   const index = new ByteWriter(4_096);
@@ -75,7 +77,7 @@ function liveRows(
       sets?.block(versions.length > PAGE_BYTES_MAX ? NO_BYTES : versions);
     }
   }
-  return { index: index.finish(), versions: sets?.finish() ?? NO_BYTES, bound, damaged };
+  return { index: index.finish(), versions: sets?.finish() ?? NO_BYTES, bound, lookedAt, damaged };
 }
 
 const NO_BYTES = new Uint8Array(0);

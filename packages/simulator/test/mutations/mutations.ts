@@ -1,5 +1,6 @@
 import { ALL_CLEAR_MUTATIONS } from "./all-clear-mutations.ts";
 import { BOOKMARK_MUTATIONS } from "./bookmark-mutations.ts";
+import { BULKHEAD_MUTATIONS } from "./bulkhead-mutations.ts";
 import { CHANGE_MUTATIONS } from "./change-mutations.ts";
 import { EXPIRY_MUTATIONS } from "./expiry-mutations.ts";
 import { FEED_MUTATIONS } from "./feed-mutations.ts";
@@ -14,7 +15,6 @@ import { RARE_ORDER_MUTATIONS } from "./rare-order-mutations.ts";
 import { REGION_CHANGE_MUTATIONS } from "./region-change-mutations.ts";
 import { REGION_CLIENT_MUTATIONS } from "./region-client-mutations.ts";
 import { REGION_HOME_MUTATIONS } from "./region-home-mutations.ts";
-
 import { REGION_QUORUM_MUTATIONS } from "./region-quorum-mutations.ts";
 import { REGION_REPAIR_MUTATIONS } from "./region-repair-mutations.ts";
 import { REGION_SEED_MUTATIONS } from "./region-seed-mutations.ts";
@@ -470,6 +470,7 @@ export const MUTATIONS: readonly Mutation[] = [
   ...GROUP_MUTATIONS,
   ...FEED_MUTATIONS,
   ...WATCH_MUTATIONS,
+  ...BULKHEAD_MUTATIONS,
   ...BOOKMARK_MUTATIONS,
   ...LIFECYCLE_MUTATIONS,
   ...REGION_CHANGE_MUTATIONS,

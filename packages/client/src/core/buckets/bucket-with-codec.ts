@@ -59,7 +59,7 @@ export class BucketWithCodec<T> {
   /** A watch, which has a `sender`, counts for no limit and shows only what nodes have. */
   async read(key: FullKey, options: ReadOptions, sender?: Sender): Promise<RawRead> {
     const { bucket, kvClient, ready } = this.scope;
-    if (sender === undefined) kvClient.throwIfRefused(options);
+    if (sender === undefined) kvClient.throwIfRefused(bucket, options);
     const read = await ready(options, (left) => kvClient.get(bucket, key, left, sender));
     return sender === undefined ? this.#withOwnWrite(key, read, options) : read;
   }
@@ -120,7 +120,7 @@ export class BucketWithCodec<T> {
 
   async delete(key: FullKey, basis: Basis, options: WriteOptions): Promise<Written> {
     const { bucket, kvClient, ready } = this.scope;
-    kvClient.throwIfRefused(options);
+    kvClient.throwIfRefused(bucket, options);
     // A read that finds nothing meanwhile is right, and must not bring the value back.
     const restore = this.#ownWrites?.forget(idOfKey(key), contextOf(basis));
     try {

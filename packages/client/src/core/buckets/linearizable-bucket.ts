@@ -103,7 +103,7 @@ export class LinearizableBucket<T> extends ReadableKeys<
     sender?: Sender,
   ): Promise<RawVersionedRead> {
     const { bucket, linearizableKvClient, ready } = this.#parts;
-    if (sender === undefined) linearizableKvClient.throwIfRefused(options);
+    if (sender === undefined) linearizableKvClient.throwIfRefused(bucket, options);
     return ready(options, (left) => linearizableKvClient.get(bucket, key, left, sender));
   }
 
@@ -121,7 +121,7 @@ export class LinearizableBucket<T> extends ReadableKeys<
     const taken = this.#parts.gate.take("put", options, surplus);
     const ownKey = snapshot(key);
     return linearizableKvClient.trackOperation({ bucket, key: ownKey }, taken, async () => {
-      linearizableKvClient.throwIfRefused(taken);
+      linearizableKvClient.throwIfRefused(bucket, taken);
       const raw = await codec.encode(value, ownKey);
       return ready(taken, (left) => linearizableKvClient.write(bucket, ownKey, raw, left));
     });
@@ -137,7 +137,7 @@ export class LinearizableBucket<T> extends ReadableKeys<
     const taken = this.#parts.gate.take("delete", options, surplus);
     const ownKey = snapshot(key);
     return linearizableKvClient.trackOperation({ bucket, key: ownKey }, taken, async () => {
-      linearizableKvClient.throwIfRefused(taken);
+      linearizableKvClient.throwIfRefused(bucket, taken);
       return ready(taken, (left) => linearizableKvClient.write(bucket, ownKey, undefined, left));
     });
   }

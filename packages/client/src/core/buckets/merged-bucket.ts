@@ -104,7 +104,7 @@ export class MergedBucket<T> extends ReadableBucket<SettledRead<T>, SettledEntry
     const calls = this.#calls;
     const left = calls.timeLeft(options);
     return calls.trackOperation(key, options, () => {
-      calls.scope.kvClient.throwIfRefused(options);
+      calls.scope.kvClient.throwIfRefused(calls.scope.bucket, options);
       const mustWait = order?.isTaken(key);
       const encoded = content && calls.codec.encode(content.value, key);
       const write = async (): Promise<Written> => {
@@ -135,7 +135,7 @@ export class MergedBucket<T> extends ReadableBucket<SettledRead<T>, SettledEntry
     const ownKey = this.#calls.ownKey(key);
     const left = this.#calls.timeLeft(this.#calls.gate.take("touch", options));
     const { bucket, kvClient, ready } = this.#calls.scope;
-    kvClient.throwIfRefused(left());
+    kvClient.throwIfRefused(bucket, left());
     const touch = async () => ready(left(), (each) => kvClient.touch(bucket, ownKey, each));
     return this.#parts.order?.take(ownKey, touch, left()) ?? touch();
   }

@@ -152,7 +152,7 @@ export class RawBucket extends ReadableBucket<RawRead, RawEntry> {
         return written;
       };
       if (!order.isTaken(key)) return order.take(key, () => send(options), options);
-      kvClient.throwIfRefused(options);
+      kvClient.throwIfRefused(this.#parts.bucket, options);
       const left = kvClient.timeLeft(options);
       const write = () => send(left());
       const isBlind =

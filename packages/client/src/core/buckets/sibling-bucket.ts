@@ -71,7 +71,7 @@ export class SiblingBucket<T> extends ReadableBucket<Read<T>, Entry<T>> {
     const ownBasis = lastingBasis(basis);
     return calls.trackOperation(key, taken, async () => {
       // A put that would be refused does not pay for encoding.
-      calls.scope.kvClient.throwIfRefused(taken);
+      calls.scope.kvClient.throwIfRefused(calls.scope.bucket, taken);
       return calls.put(key, await calls.codec.encode(value, key), ownBasis, taken);
     });
   }

@@ -70,7 +70,7 @@ export class TypeUpdates {
   ): Promise<Updated> {
     const { bucket, kvClient, ready } = this.#parts;
     const left = kvClient.timeLeft(options);
-    kvClient.throwIfRefused(options);
+    kvClient.throwIfRefused(bucket, options);
     const recorded = record();
     const isCounted = recorded.some(({ act }) => act.case === "increment");
     if (isCounted && options.operationId !== undefined) {

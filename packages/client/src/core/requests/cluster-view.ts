@@ -149,6 +149,7 @@ export class ClusterView {
   routeOf(bucket: string, { key, groupedKey }: WireKey, options: ReadOptions): Route {
     const token = keyToken(bucket, key, groupedKey?.group);
     return {
+      bucket,
       primaries: () => this.topology.primaries(bucket, token),
       preferenceList: () => this.topology.preferenceList(bucket, token),
       reach: this.topology.reachOf(bucket, options),

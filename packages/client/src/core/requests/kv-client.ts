@@ -128,14 +128,10 @@ export class KvClient {
   }
 
   /** Throws if `get`, `put` and `delete` would be refused at present. They check it again themselves. */
-  throwIfRefused(options: WriteOptions): void {
+  throwIfRefused(bucket: string, options: WriteOptions): void {
     checkCallOptions(options);
-    const { timeoutMs, signal, operationId } = options;
-    const refusal = this.#sender.refusal({
-      timeoutMs: timeoutMs ?? this.#timeoutMs,
-      signal,
-      operationId,
-    });
+    const { timeoutMs = this.#timeoutMs, signal, operationId } = options;
+    const refusal = this.#sender.refusal({ timeoutMs, signal, operationId }, bucket);
     if (refusal !== undefined) throw refusal;
   }
 
@@ -479,7 +475,11 @@ export class KvClient {
       signal: options.signal,
       writes: false,
       only: node,
-      route: { ...ANY_NODE, reach: this.#view.topology.reachOf(asked.bucket, options) },
+      route: {
+        ...ANY_NODE,
+        bucket: asked.bucket,
+        reach: this.#view.topology.reachOf(asked.bucket, options),
+      },
       body: () => ({ case: "listKeys", value }),
     });
     if (body.case !== "listKeys") throw unexpectedAnswer("listKeys", body);

@@ -114,11 +114,11 @@ export class LinearizableKvClient {
   }
 
   /** Throws if a call with these options would be refused at present. The calls check it again themselves. */
-  throwIfRefused(options: LinearizablePutOptions): void {
+  throwIfRefused(bucket: string, options: LinearizablePutOptions): void {
     checkLinearizableOptions(options);
     const { sender, timeoutMs: defaultMs, isUrgent } = this.#parts;
     const { timeoutMs = defaultMs, operationId, signal } = options;
-    const refusal = sender.refusal({ timeoutMs, operationId, signal, isUrgent });
+    const refusal = sender.refusal({ timeoutMs, operationId, signal, isUrgent }, bucket);
     if (refusal !== undefined) throw refusal;
   }
 

@@ -3,6 +3,7 @@ import { type Clock, identityInWords, type NodeId, type Random, type Timers } fr
 import {
   type CallResult,
   type Dialer,
+  LINK_LIMITS,
   type LinkLimits,
   type LinkState,
   PeerLink,
@@ -64,6 +65,8 @@ export class NodeLink {
   readonly #latency = new PeakEwma();
   /** Calls under way for which the node waits for another region. */
   readonly #farCalls = new Set<ClientCall>();
+  /** How many more calls may overtake others. The link would refuse further ones. */
+  #urgentLeft: number;
   #greetedMs = 0;
   #lastWaitId = 0;
   #nodeId: NodeId | undefined;
@@ -80,6 +83,7 @@ export class NodeLink {
   constructor(options: NodeLinkOptions) {
     const { name, clusterId, onState } = options;
     this.#clock = options.clock;
+    this.#urgentLeft = options.limits.urgentMax ?? LINK_LIMITS.urgentMax;
     this.#link = new PeerLink({
       ...options,
       hello: () => {
@@ -226,12 +230,16 @@ export class NodeLink {
     read: (result: CallResult<ClientReply>, monotonicMs: number) => T,
     traceparent?: string,
     isFar = false,
+    overtakes = false,
   ): Promise<T> {
     const waiting = isFar ? undefined : this.#latency.begin(this.#clock.monotonicMs());
     const call: ClientCall = { $typeName: "coterie.v1.ClientCall", id: 0, timeoutMs: 0, body };
     if (traceparent !== undefined) call.traceparent = traceparent;
     if (isFar) this.#farCalls.add(call);
-    return this.#link.call(call, timeoutMs).then((result) => {
+    const isUrgent = overtakes && this.#urgentLeft > 0 && this.state === "up";
+    if (isUrgent) this.#urgentLeft--;
+    return this.#link.call(call, timeoutMs, isUrgent).then((result) => {
+      if (isUrgent) this.#urgentLeft++;
       const monotonicMs = this.#clock.monotonicMs();
       const isRefusal = result.type === "reply" && result.reply.body.case === "error";
       if (waiting === undefined) this.#farCalls.delete(call);

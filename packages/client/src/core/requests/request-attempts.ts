@@ -10,6 +10,7 @@ import type { CallResult } from "@coterie/peer-session";
 import type { ClientCall, ClientReply } from "@coterie/wire";
 import type { ProcessTime } from "@coterie/wire/internal";
 import type { CoterieError } from "../coterie-error.ts";
+import type { Recent } from "../recent.ts";
 import { TIME_MS_MIN, writeMsMin } from "./call-time.ts";
 import type { BucketGeneration, ClusterView } from "./cluster-view.ts";
 import { FailedAttempts, unreachable } from "./failed-attempts.ts";
@@ -33,8 +34,10 @@ export interface SharedByRequests {
   readonly latency: { readonly reads: LatencyWindow; readonly writes: LatencyWindow };
   /** The number of running calls with `isBatched`, by half of the token of their key. */
   readonly batchedCalls: Map<number, number>;
-  /** Until then, a node has asked not to get requests. */
-  pauseEndsMs: number;
+  /** Whether the calls pass others that wait in a session. */
+  readonly overtakes: boolean;
+  /** By bucket: until then, a node has asked not to get its requests. */
+  readonly pauseEndsMs: Recent<number>;
 }
 
 /** A hedged write can leave a twin (two dots of one operation), so a write waits longer for its hedge than a read. */
@@ -124,9 +127,14 @@ export class RequestAttempts {
     return count;
   }
 
+  get #pauseEndsMs(): number {
+    const { bucket = "" } = this.#request.route;
+    return this.#shared.pauseEndsMs.get(bucket) ?? Number.NEGATIVE_INFINITY;
+  }
+
   #attemptWhenAllowed(): void {
     const monotonicMs = this.#shared.clock.monotonicMs();
-    const heldMs = monotonicMs < this.#shared.pauseEndsMs ? this.#pauseMs(monotonicMs) : 0;
+    const heldMs = monotonicMs < this.#pauseEndsMs ? this.#pauseMs(monotonicMs) : 0;
     if (heldMs > 0) this.#wait(heldMs, () => this.#attempt());
     else this.#attempt();
   }
@@ -281,8 +289,9 @@ export class RequestAttempts {
       else this.#onVerdict(verdict, endMs, result.type === "notSent");
     };
     const { traceparent, route } = this.#request;
+    const { overtakes } = this.#shared;
     if (!this.isLongPoll)
-      return link.call(body, leftMs, answered, traceparent, route.reach === "far");
+      return link.call(body, leftMs, answered, traceparent, route.reach === "far", overtakes);
     this.#endPoll = link.poll(body, leftMs + this.#request.waitMs!, answered);
     return Promise.resolve();
   }
@@ -371,7 +380,8 @@ export class RequestAttempts {
         link.avoidFor(ms);
       } else if (!this.isLongPoll) {
         link.pauseFor(ms);
-        this.#shared.pauseEndsMs = Math.max(this.#shared.pauseEndsMs, monotonicMs + ms);
+        const endsMs = Math.max(this.#pauseEndsMs, monotonicMs + ms);
+        this.#shared.pauseEndsMs.keep(route.bucket ?? "", endsMs);
       }
     }
     return verdict;
@@ -426,8 +436,8 @@ export class RequestAttempts {
   }
 
   /**
-   * How long to wait because every node that can be reached has asked not to get requests. This holds for all calls,
-   * not only for those that were refused, and does not count as a retry.
+   * How long to wait because every node that can be reached has asked not to get requests. This holds for all calls
+   * of the bucket, not only for those that were refused, and does not count as a retry.
    */
   #pauseMs(monotonicMs: number): number {
     const up = this.#rank().filter(({ state }) => state === "up");

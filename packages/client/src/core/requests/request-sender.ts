@@ -1,5 +1,5 @@
 import { Capacity, type Clock, type Random, type Timers } from "@coterie/core";
-import { TransientMap } from "@coterie/core/internal";
+import { BucketCounts, LIGHT_RESERVE, TransientMap } from "@coterie/core/internal";
 import { CoterieError, type ErrorCode, stacklessError } from "../coterie-error.ts";
 import { onAbort } from "../on-abort.ts";
 import { Recent } from "../recent.ts";
@@ -61,6 +61,9 @@ export class RequestSender {
   readonly #near: SharedByRequests;
   /** With budgets and latencies of its own, so that a region that is cut off costs local calls nothing. */
   readonly #far: SharedByRequests;
+  /** The same for light buckets, so that a bucket which overloads the cluster does not use up their retries. */
+  readonly #light: SharedByRequests;
+  readonly #buckets = new BucketCounts();
   #farCalls = 0;
   readonly #active = new TransientMap<RequestAttempts, true>();
   readonly #capacity: Capacity;
@@ -81,6 +84,7 @@ export class RequestSender {
     this.#capacity = new Capacity(options.clock);
     this.#near = sharedBy(options, "near");
     this.#far = sharedBy(options, "far");
+    this.#light = { ...sharedBy(options, "near"), overtakes: true };
   }
 
   get timers(): Timers {
@@ -204,7 +208,9 @@ export class RequestSender {
     // From now on it may be carried out, also if the caller repeats it before this call has ended.
     if (!wasInDoubt) this.#failedOperations.forget(name);
     const isFar = request.route.reach === "far";
-    const shared = isFar || this.#options.view.locality.isFailingOver ? this.#far : this.#near;
+    const { bucket = "" } = request.route;
+    const near = this.#buckets.isLight(bucket) ? this.#light : this.#near;
+    const shared = isFar || this.#options.view.locality.isFailingOver ? this.#far : near;
     shared.hedges.earn();
     shared.retries.earn();
     const call = new RequestAttempts(shared, request, wasInDoubt, (outcome) => {
@@ -213,6 +219,7 @@ export class RequestSender {
       const isDone = !(outcome instanceof CoterieError);
       if (isDone || wasInDoubt) this.#failedOperations.forget(name || this.#nameToLookUp(request));
       if (!isDone) this.#remember(nameOf(request), outcome.inDoubt);
+      if (!call.isLongPoll) this.#buckets.add(bucket, -1);
       if (call.isLongPoll) this.#longPolls--;
       else if (isFar) this.#farCalls--;
       else if (!call.isInBurst)
@@ -225,6 +232,7 @@ export class RequestSender {
     });
     const stopListening = signal && onAbort(signal, () => call.end(abortedBy(signal)));
     this.#active.set(call, true);
+    if (!call.isLongPoll) this.#buckets.add(bucket, 1);
     if (call.isLongPoll) this.#longPolls++;
     else if (isFar) this.#farCalls++;
     else if (!call.isInBurst) this.#capacity.began(++this.#ordinaryCalls);
@@ -235,15 +243,16 @@ export class RequestSender {
    * Says why a call cannot begin now. To be asked before anything else is done for the call, because a refusal must
    * cost almost nothing: otherwise refusals alone could overload the client.
    */
-  refusal(call: WantedCall): CoterieError | undefined {
+  refusal(call: WantedCall, bucket: string = call.route?.bucket ?? ""): CoterieError | undefined {
     const { timeoutMs, operationId, signal, isUrgent } = call;
     const inDoubt = this.#failedOperations.get(this.#nameToLookUp(call)) === true;
     if (this.#closed) return closedError(inDoubt, operationId);
     if (signal?.aborted) return abortedBy(signal)(inDoubt, operationId);
     if (isUrgent === true || call.waitMs) return undefined;
     const calls = this.#active.size - this.#longPolls;
-    const waitMs = this.#capacity.waitMs(this.#ordinaryCalls);
-    const { callsMax } = this.#options;
+    const isLight = this.#buckets.isLight(bucket);
+    const waitMs = this.#capacity.waitMs(isLight ? this.#buckets.of(bucket) : this.#ordinaryCalls);
+    const callsMax = this.#options.callsMax * (isLight ? LIGHT_RESERVE : 1);
     // Calls that wait for a silent region leave half of the places to the others.
     const isFull =
       calls >= callsMax || (call.route?.reach === "far" && this.#farCalls >= callsMax / 2);
@@ -273,7 +282,8 @@ function sharedBy(
       writes: new LatencyWindow(FIRST_WRITE_MS + tripMs),
     },
     batchedCalls: new Map(),
-    pauseEndsMs: Number.NEGATIVE_INFINITY,
+    overtakes: false,
+    pauseEndsMs: new Recent(),
   };
 }
 

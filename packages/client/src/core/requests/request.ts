@@ -17,6 +17,8 @@ export type Reach = "bound" | "far";
 
 /** Where a request goes. `ClusterView.routeOf` makes that of a key. */
 export interface Route {
+  /** Whose load the request is. Requests without a bucket count as one bucket. */
+  readonly bucket?: string;
   /** The nodes to ask first. Called for each attempt, because keys may have moved. */
   readonly primaries: () => readonly NodeId[];
   /** All owners in their order. If no primary answers, the first of them that does coordinates the request. */

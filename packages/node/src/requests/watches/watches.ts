@@ -3,8 +3,6 @@ import { Error_Code, Level } from "@coterie/wire";
 import {
   type AwaitChange,
   type AwaitChangeResult,
-  type GetRangeRequest,
-  type GetRequest,
   Regions,
   type Wait,
 } from "@coterie/wire/internal";
@@ -19,6 +17,7 @@ import { whyInvalidRequest } from "../../wire/request-checks.ts";
 import { keyOf } from "../../wire/request-key.ts";
 import { isGet } from "../../wire/request-kinds.ts";
 import { partitionUnder } from "../routing/routed-request.ts";
+import { type Reader, type WatchedRead, WatchReads } from "./watch-reads.ts";
 import {
   asUnchanged,
   compare,
@@ -27,9 +26,6 @@ import {
   type WatchedResult,
   whyInvalidWait,
 } from "./watched-result.ts";
-
-type WatchedRead = GetRequest | GetRangeRequest;
-type Reader = (request: WatchedRead) => Promise<WatchedResult | Failure>;
 
 export interface WatchesParts
   extends CoreWith<"clockCheck" | "cluster" | "peers" | "store" | "buckets"> {
@@ -47,8 +43,6 @@ const RECHECKS_MS = [50, 250, 1_000];
 const POLL_MS = 1_000;
 /** A primary that hangs must not hold up a watch for longer. */
 const READ_OF_ALL_MS = 250;
-/** Thousands of watches may begin or wake at once. They must leave room for other requests. */
-const READS_MAX = 128;
 
 /** One read that waits. */
 interface Waiter {
@@ -78,14 +72,12 @@ interface Waiter {
  */
 export class Watches {
   readonly #parts: WatchesParts;
-  readonly #read: Reader;
+  readonly #reads: WatchReads;
   readonly #waiters = new Set<Waiter>();
-  readonly #turns: (() => void)[] = [];
-  #reads = 0;
 
   constructor(parts: WatchesParts, read: Reader) {
     this.#parts = parts;
-    this.#read = read;
+    this.#reads = new WatchReads(parts.timers, read);
   }
 
   /** `leftMs` is what the caller's deadline allows. */
@@ -215,16 +207,11 @@ export class Watches {
     return { ...result, digest, unchanged: false };
   }
 
-  async #readInTurn(waiter: Waiter, request = waiter.request): Promise<WatchedResult | Failure> {
-    if (this.#reads++ >= READS_MAX) await new Promise<void>((go) => this.#turns.push(go));
-    try {
-      if (waiter.poll.isOver) return failure(Error_Code.UNAVAILABLE, "the wait was given up");
+  #readInTurn(waiter: Waiter, request = waiter.request): Promise<WatchedResult | Failure> {
+    return this.#reads.read({ ...request, wait: undefined }, () => {
       waiter.isStale = false;
-      return await this.#read({ ...request, wait: undefined });
-    } finally {
-      this.#reads--;
-      this.#turns.shift()?.();
-    }
+      return !waiter.poll.isOver;
+    });
   }
 
   /** A node that is no primary gets no writes, so it lets a primary wait. Returns false if it may not. */

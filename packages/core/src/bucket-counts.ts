@@ -1,0 +1,30 @@
+import { TransientMap } from "./transient-map.ts";
+
+/** With fewer running requests, no bucket is in the way of another. */
+const CROWDED_FROM = 32;
+
+/** A bucket that is alone may use up a limit. So light buckets get this multiple of it. */
+export const LIGHT_RESERVE = 1.25;
+
+/** Counts running requests by bucket, so that nodes and clients can spare the buckets that cause no overload. */
+export class BucketCounts {
+  readonly #counts = new TransientMap<string, number>();
+  #total = 0;
+
+  of(bucket: string): number {
+    return this.#counts.get(bucket) ?? 0;
+  }
+
+  add(bucket: string, step: 1 | -1): void {
+    this.#total += step;
+    const count = this.of(bucket) + step;
+    if (count > 0) this.#counts.set(bucket, count);
+    else this.#counts.delete(bucket);
+  }
+
+  /** Whether many requests run, and the bucket would have less than half of an equal share with one more. */
+  isLight(bucket: string): boolean {
+    if (this.#total < CROWDED_FROM) return false;
+    return this.of(bucket) + 1 < this.#total / this.#counts.size / 2;
+  }
+}

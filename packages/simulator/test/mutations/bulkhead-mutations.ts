@@ -1,0 +1,59 @@
+import { edit, type Mutation, mutationShownBy } from "./mutation.ts";
+
+const file = "bulkheads.test.ts";
+
+export const BULKHEAD_MUTATIONS: readonly Mutation[] = [
+  mutationShownBy(
+    { file, title: "has a whole node" },
+    "bulkheads: a bucket that is alone takes turns",
+    edit("node/overload/bulkheads.js", "this.#lastUseMs < this.#sharedUntilMs", "true"),
+  ),
+  mutationShownBy(
+    { file, title: "has a whole node" },
+    "bulkheads: the work of a replica does not make a node shared",
+    edit("node/replicas/row-service.js", "this.#parts.bulkheads.noteUse(bucket.name)", ""),
+  ),
+  mutationShownBy(
+    { file, title: "forward to each other" },
+    "bulkheads: a forwarded request waits for a second turn",
+    edit("node/overload/overload-gate.js", " || isForwarded", ""),
+  ),
+  mutationShownBy(
+    { file, title: "tombstones" },
+    "bulkheads: tombstones cost nothing",
+    edit("node/overload/answer-sizes.js", "page.lookedAt ?? 0", "page.entries.length"),
+  ),
+  mutationShownBy(
+    { file, title: "has filled" },
+    "bulkheads: a full client refuses all buckets",
+    edit("client/core/requests/request-sender.js", "isLight ? LIGHT_RESERVE : 1", "1"),
+  ),
+  mutationShownBy(
+    { file, title: "has filled" },
+    "bulkheads: a quiet bucket waits in the session behind a busy one",
+    edit("client/core/requests/request-sender.js", "overtakes: true", "overtakes: false"),
+  ),
+  mutationShownBy(
+    { file, title: "pauses only" },
+    "bulkheads: a refusal pauses the other buckets of a client",
+    edit(
+      "client/core/requests/request-attempts.js",
+      "pauseEndsMs.get(bucket)",
+      'pauseEndsMs.get("story")',
+    ),
+  ),
+  mutationShownBy(
+    { file, title: "share a read" },
+    "bulkheads: watchers with different quorums share a read",
+    edit(
+      "node/requests/watches/watch-reads.js",
+      "...request, timeoutMs",
+      "...request, r: 0, timeoutMs",
+    ),
+  ),
+  mutationShownBy(
+    { file, title: "began before" },
+    "bulkheads: a watcher joins a read that has begun",
+    edit("node/requests/watches/watch-reads.js", " && previous.watchers.length > 0", ""),
+  ),
+];

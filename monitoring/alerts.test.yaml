@@ -306,7 +306,7 @@ tests:
           - exp_labels: { severity: critical, job: coterie }
             exp_annotations:
               summary: 5% of the requests fail
-              description: "The label result of coterie_request_duration_seconds says how, and `coterie status` where."
+              description: "The label result of coterie_request_duration_seconds says how, and `coterie status` where. In an overload, coterie_bucket_overload_total names the bucket."
       - { alertname: CoterieDamagedRows, eval_time: 59m, exp_alerts: [] }
       - alertname: CoterieDamagedRows
         eval_time: 61m

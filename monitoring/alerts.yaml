@@ -39,7 +39,7 @@ groups:
         labels: { severity: critical }
         annotations:
           summary: "{{ $value | humanizePercentage }} of the requests fail"
-          description: "The label result of coterie_request_duration_seconds says how, and `coterie status` where."
+          description: "The label result of coterie_request_duration_seconds says how, and `coterie status` where. In an overload, coterie_bucket_overload_total names the bucket."
 
       - alert: CoterieDegraded
         expr: coterie_degraded == 1

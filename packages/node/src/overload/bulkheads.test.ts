@@ -50,7 +50,7 @@ class Server {
 const many = <T>(length: number, call: () => T): T[] => Array.from({ length }, call);
 const served = (times: number[] = []): number => times.filter(Number.isFinite).length;
 
-test.each([200, 8_192])(
+test.each([400, 8_192])(
   "a quiet bucket is served promptly beside an overload, with a limit of %d requests",
   async (requestsMax) => {
     const server = new Server(requestsMax);
@@ -59,7 +59,9 @@ test.each([200, 8_192])(
       () => many(6, () => server.ask("busy")),
       (ms) => (ms % 10 === 0 ? [server.ask("quiet", { timeoutMs: 100 })] : []),
     );
-    expect(Math.max(...quiet!)).toBeLessThan(50);
+    expect(served(quiet)).toBe(200);
+    // At first, the busy bucket looks like a usual load.
+    expect(Math.max(...quiet!.slice(25))).toBeLessThan(50);
     expect(served(busy)).toBeGreaterThan(3_800);
     expect([...server.gate.heldBack]).toMatchObject([["busy", { refused: 12_000 - served(busy) }]]);
   },
@@ -76,7 +78,7 @@ test("two busy buckets get the same work done, whatever they offer and whatever 
 });
 
 test.each([
-  { ahead: "requests that hang", count: 64, cost: {}, withinMs: 300 },
+  { ahead: "requests that hang", count: 256, cost: {}, withinMs: 300 },
   { ahead: "one long scan", count: 1, cost: { places: 2_000 }, withinMs: 5 },
   { ahead: "the backlog of a key", count: 500, cost: { keySlot: 1, isBatched: true }, withinMs: 5 },
 ])("a bucket goes on behind $ahead", async ({ count, cost, withinMs }) => {
@@ -90,6 +92,16 @@ test("a node that answers promptly gives a bucket more places", async () => {
   const server = new Server();
   const [times] = await server.offer(300, () => many(30, () => server.ask("busy", {}, 10)));
   expect(times!.at(-1)).toBeLessThan(12);
+});
+
+test("after an overload, a usual load waits for no turn", async () => {
+  const server = new Server();
+  const [, usual] = await server.offer(
+    2_000,
+    (ms) => many(ms === 0 ? 3_000 : 1, () => server.ask("busy", {}, 40)),
+    (ms) => many(ms === 1_900 ? 200 : 0, () => server.ask("busy", {}, 40)),
+  );
+  expect(Math.max(...usual!)).toBeLessThan(42);
 });
 
 test("only the last 20 buckets that were held back are named, and no invalid name", async () => {

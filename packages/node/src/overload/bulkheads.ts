@@ -1,8 +1,11 @@
 import type { Clock, Timer, Timers } from "@coterie/core";
+import { TransientMap } from "@coterie/core/internal";
 
 /** The node counts as shared for this long after it has worked for a second bucket. */
 const SHARED_MS = 5_000;
-/** Each bucket has at least this many places. With fewer, frames and commits get too small to be efficient. */
+/** A bucket that wants up to this many places gets them all. Turns cost it throughput, so usual loads take none. */
+const BUSY_ABOVE = 256;
+/** A busy bucket has at least this many places. With fewer, frames and commits get too small to be efficient. */
 const PLACES_MIN = 64;
 /** There are more places while requests take less than this. So a fast node is not left idle. */
 const PROMPT_MS = 15;
@@ -22,7 +25,7 @@ export function placesFor(rows: number, bytes: number): number {
 
 /** A request that needs places. */
 interface Turn {
-  places: number;
+  readonly places: number;
   /** It is not begun after this time. */
   readonly untilMs: number;
   /** `leave` is to be called when the request has ended. */
@@ -33,17 +36,19 @@ interface Turn {
 interface Compartment {
   readonly bucket: string;
   waiting: Turn[];
-  /** When each running request began. */
-  readonly running: Map<Turn, number>;
+  /** When each running request began, and the places that it got. */
+  readonly running: TransientMap<Turn, { readonly beganMs: number; readonly places: number }>;
   /** The places of the running requests. */
   taken: number;
+  /** The places that running and waiting requests have asked for. */
+  wanted: number;
   timer?: Timer | undefined;
 }
 
 /**
  * Shares a node among buckets. Links and shards work in order of arrival, so a request waits for all that began before
- * it. Therefore each bucket gets the same small number of places for running requests. Its other requests wait here,
- * where they are in nobody's way.
+ * it. Therefore each busy bucket gets the same small number of places for running requests. Its other requests wait
+ * here, where they are in nobody's way.
  */
 export class Bulkheads {
   readonly #clock: Clock;
@@ -75,26 +80,31 @@ export class Bulkheads {
   enter(bucket: string, turn: Turn): boolean {
     let compartment = this.#compartments.get(bucket);
     if (compartment === undefined) {
-      compartment = { bucket, waiting: [], running: new Map(), taken: 0 };
+      compartment = { bucket, waiting: [], running: new TransientMap(), taken: 0, wanted: 0 };
       this.#compartments.set(bucket, compartment);
     }
     compartment.waiting.push(turn);
+    compartment.wanted += turn.places;
     this.#advance(compartment);
     return compartment.waiting.length > 0;
   }
 
+  #hasRoom({ taken, wanted }: Compartment): boolean {
+    return wanted <= BUSY_ABOVE || taken < this.#places || !this.isShared;
+  }
+
   #advance(compartment: Compartment): void {
     const { bucket, waiting, running } = compartment;
-    while (waiting.length > 0 && (compartment.taken < this.#places || !this.isShared)) {
+    while (waiting.length > 0 && this.#hasRoom(compartment)) {
       const turn = waiting.shift()!;
       const monotonicMs = this.#clock.monotonicMs();
       if (turn.untilMs < monotonicMs) {
-        turn.refuse();
+        refuse(compartment, turn);
         continue;
       }
-      running.set(turn, monotonicMs);
-      turn.places = Math.min(turn.places, Math.floor(REQUEST_SHARE * this.#places));
-      compartment.taken += turn.places;
+      const places = Math.min(turn.places, Math.floor(REQUEST_SHARE * this.#places));
+      running.set(turn, { beganMs: monotonicMs, places });
+      compartment.taken += places;
       turn.begin(() => this.#leave(compartment, turn));
     }
     if (waiting.length > 0) {
@@ -106,12 +116,13 @@ export class Bulkheads {
   }
 
   #leave(compartment: Compartment, turn: Turn): void {
-    const beganMs = compartment.running.get(turn);
-    if (beganMs === undefined) return;
+    const held = compartment.running.get(turn);
+    if (held === undefined) return;
     compartment.running.delete(turn);
-    compartment.taken -= turn.places;
-    const isPrompt = this.#clock.monotonicMs() - beganMs < PROMPT_MS;
-    if (!isPrompt) this.#places = Math.max(PLACES_MIN, this.#places - turn.places);
+    compartment.taken -= held.places;
+    compartment.wanted -= turn.places;
+    const isPrompt = this.#clock.monotonicMs() - held.beganMs < PROMPT_MS;
+    if (!isPrompt) this.#places = Math.max(PLACES_MIN, this.#places - held.places);
     else if (compartment.waiting.length > 0) this.#places++;
     this.#advance(compartment);
   }
@@ -121,9 +132,14 @@ export class Bulkheads {
     const { waiting, running } = compartment;
     compartment.timer = undefined;
     compartment.waiting = waiting.filter(({ untilMs }) => untilMs > monotonicMs);
-    for (const turn of waiting) if (turn.untilMs <= monotonicMs) turn.refuse();
-    for (const [turn, beganMs] of running)
-      if (monotonicMs - beganMs >= HOLD_MS) this.#leave(compartment, turn);
+    for (const turn of waiting) if (turn.untilMs <= monotonicMs) refuse(compartment, turn);
+    for (const turn of running.keys())
+      if (monotonicMs - running.get(turn)!.beganMs >= HOLD_MS) this.#leave(compartment, turn);
     this.#advance(compartment);
   }
+}
+
+function refuse(compartment: Compartment, turn: Turn): void {
+  compartment.wanted -= turn.places;
+  turn.refuse();
 }

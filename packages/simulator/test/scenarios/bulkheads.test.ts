@@ -19,7 +19,7 @@ let store: Store;
 const done = <T>(call: Promise<T>): Promise<T> => scenario.world.until(call, 120_000);
 const bucket = (name: string) => store.bucket<number>(name, { merge: "lww" });
 const nodeOf = (id: string) => scenario.machine(id).storageNode!;
-const heldBack = (id: string) => Object.fromEntries(nodeOf(id).monitoring.condition().heldBack!);
+const heldBack = (id: string) => Object.fromEntries(nodeOf(id).monitoring.node().heldBack!);
 const times = <T>(length: number, call: (i: number) => Promise<T>): Promise<T[]> =>
   Promise.all(Array.from({ length }, (_, i) => call(i)));
 const putAt = (id: string, name: string, key: number) =>
@@ -62,16 +62,15 @@ function slowDisks(): void {
 it.each(["quiet", "linearizable"])(
   "a bucket has a whole node until that is a replica for another one: %s",
   async (name) => {
-    if (name === "linearizable") await done(store.bucket(name, { linearizable: true }).put("k", 0));
+    if (name === "linearizable")
+      await done(store.bucket(name, { mode: "linearizable" }).put("k", 0));
     await scenario.run(6_000);
-    await done(times(200, (i) => putAt("n1", "story", i)));
+    await done(times(300, (i) => putAt("n1", "story", i)));
     expect(heldBack("n1")).toEqual({});
-    let key = 0;
-    while (store.locate(name, `k${key}`).primaries[0] === "n1") key++;
-    await done(putAt("n2", name, key));
+    await done(putAt("n2", name, 0));
     await scenario.run(20);
-    await done(times(200, (i) => putAt("n1", "story", i)));
-    expect(heldBack("n1")).toEqual({ story: { delayed: 136, refused: 0 } });
+    await done(times(300, (i) => putAt("n1", "story", i)));
+    expect(heldBack("n1")).toEqual({ story: { delayed: 44, refused: 0 } });
   },
 );
 
@@ -85,10 +84,10 @@ it("a client that one bucket has filled serves another one at once", async () =>
 
 it("a client pauses only the bucket that a node has refused", async () => {
   slowDisks();
-  const flood = times(1_000, (i) => putAt("n1", "story", i));
+  const flood = times(2_000, (i) => putAt("n1", "story", i));
   const refused = orError(bucket("story").get("k", { timeoutMs: 80 }));
   expect(await done(refused)).toMatchObject({ code: "OVERLOADED" });
-  expect(await msOf(bucket("quiet").get("k"))).toBeLessThan(10);
+  expect(await msOf(bucket("quiet").get("k"))).toBeLessThan(40);
   await done(flood);
 });
 
@@ -97,7 +96,7 @@ it("nodes that forward to each other do not wait for each other", async () => {
   await begin(6);
   const ids = scenario.cluster.nodes.map(({ id }) => id);
   for (const id of ids) await done(putAt(id, "quiet", 0));
-  expect(await msOf(times(1_200, (i) => putAt(ids[i % 6]!, "story", i)))).toBeLessThan(150);
+  expect(await msOf(times(2_400, (i) => putAt(ids[i % 6]!, "story", i)))).toBeLessThan(150);
 });
 
 it("a page costs as much as the tombstones that it passes over", async () => {
@@ -109,7 +108,7 @@ it("a page costs as much as the tombstones that it passes over", async () => {
   );
   expect(await done(pageAt("n2", {}))).toMatchObject({ entries: [], lookedAt: 500 });
   await done(times(20, () => pageAt("n2", {})));
-  expect(heldBack("n2")).toEqual({ story: { delayed: 16, refused: 0 } });
+  expect(heldBack("n2")).toEqual({ story: { delayed: 4, refused: 0 } });
 });
 
 it("watchers of a page share a read, unless their options differ", async () => {

@@ -78,7 +78,7 @@ test("two busy buckets get the same work done, whatever they offer and whatever 
 });
 
 test.each([
-  { ahead: "requests that hang", count: 256, cost: {}, withinMs: 300 },
+  { ahead: "requests that hang", count: 128, cost: {}, withinMs: 300 },
   { ahead: "one long scan", count: 1, cost: { places: 2_000 }, withinMs: 5 },
   { ahead: "the backlog of a key", count: 500, cost: { keySlot: 1, isBatched: true }, withinMs: 5 },
 ])("a bucket goes on behind $ahead", async ({ count, cost, withinMs }) => {
@@ -99,7 +99,7 @@ test("after an overload, a usual load waits for no turn", async () => {
   const [, usual] = await server.offer(
     2_000,
     (ms) => many(ms === 0 ? 3_000 : 1, () => server.ask("busy", {}, 40)),
-    (ms) => many(ms === 1_900 ? 200 : 0, () => server.ask("busy", {}, 40)),
+    (ms) => many(ms === 1_900 ? 80 : 0, () => server.ask("busy", {}, 40)),
   );
   expect(Math.max(...usual!)).toBeLessThan(42);
 });

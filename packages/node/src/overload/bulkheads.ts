@@ -4,7 +4,7 @@ import { TransientMap } from "@coterie/core/internal";
 /** The node counts as shared for this long after it has worked for a second bucket. */
 const SHARED_MS = 5_000;
 /** A bucket that wants up to this many places gets them all. Turns cost it throughput, so usual loads take none. */
-const BUSY_ABOVE = 256;
+const BUSY_ABOVE = 128;
 /** A busy bucket has at least this many places. With fewer, frames and commits get too small to be efficient. */
 const PLACES_MIN = 64;
 /** There are more places while requests take less than this. So a fast node is not left idle. */

@@ -70,14 +70,14 @@ it.each(["quiet", "linearizable"])(
     await done(putAt("n2", name, 0));
     await scenario.run(20);
     await done(times(300, (i) => putAt("n1", "story", i)));
-    expect(heldBack("n1")).toEqual({ story: { delayed: 44, refused: 0 } });
+    expect(heldBack("n1")).toEqual({ story: { delayed: 172, refused: 0 } });
   },
 );
 
 it("a client that one bucket has filled serves another one at once", async () => {
   slowDisks();
   const flood = times(1_600, (i) => orError(bucket("story").put(`k${i}`, i)));
-  await scenario.run(5);
+  await scenario.run(0.01);
   expect(await msOf(bucket("quiet").put("k", 1))).toBeLessThan(120);
   expect((await done(flood)).at(-1)).toMatchObject({ code: "OVERLOADED" });
 });
@@ -96,7 +96,8 @@ it("nodes that forward to each other do not wait for each other", async () => {
   await begin(6);
   const ids = scenario.cluster.nodes.map(({ id }) => id);
   for (const id of ids) await done(putAt(id, "quiet", 0));
-  expect(await msOf(times(2_400, (i) => putAt(ids[i % 6]!, "story", i)))).toBeLessThan(150);
+  const outsiderOf = (key: number): string => scenario.nodesOf(`k${key}`)[3 + (key % 3)]!;
+  expect(await msOf(times(2_400, (i) => putAt(outsiderOf(i), "story", i)))).toBeLessThan(150);
 });
 
 it("a page costs as much as the tombstones that it passes over", async () => {
@@ -108,7 +109,7 @@ it("a page costs as much as the tombstones that it passes over", async () => {
   );
   expect(await done(pageAt("n2", {}))).toMatchObject({ entries: [], lookedAt: 500 });
   await done(times(20, () => pageAt("n2", {})));
-  expect(heldBack("n2")).toEqual({ story: { delayed: 4, refused: 0 } });
+  expect(heldBack("n2")).toEqual({ story: { delayed: 12, refused: 0 } });
 });
 
 it("watchers of a page share a read, unless their options differ", async () => {

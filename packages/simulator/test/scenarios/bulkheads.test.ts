@@ -76,10 +76,14 @@ it.each(["quiet", "linearizable"])(
 
 it("a client that one bucket has filled serves another one at once", async () => {
   slowDisks();
-  const flood = times(1_600, (i) => orError(bucket("story").put(`k${i}`, i)));
-  await scenario.run(0.01);
-  expect(await msOf(bucket("quiet").put("k", 1))).toBeLessThan(120);
-  expect((await done(flood)).at(-1)).toMatchObject({ code: "OVERLOADED" });
+  const [busy, quiet] = [bucket("story"), bucket("quiet")];
+  for (const each of [busy, quiet]) await done(each.put("k", 1));
+  const flood = times(1_500, (i) => busy.put(`k${i}`, i));
+  await scenario.run(1);
+  const surplus = orError(busy.put("k", 2));
+  expect(await msOf(quiet.put("k", 2))).toBeLessThan(120);
+  expect(String(await done(surplus))).toContain("1500 calls are under way");
+  await done(flood);
 });
 
 it("a client pauses only the bucket that a node has refused", async () => {

@@ -81,7 +81,9 @@ it("a client that one bucket has filled serves another one at once", async () =>
   const flood = times(1_500, (i) => busy.put(`k${i}`, i));
   await scenario.run(1);
   const surplus = orError(busy.put("k", 2));
-  expect(await msOf(quiet.put("k", 2))).toBeLessThan(120);
+  const spared = orError(quiet.put("k", 2));
+  expect(await msOf(spared)).toBeLessThan(120);
+  expect(await spared).not.toBeInstanceOf(Error);
   expect(String(await done(surplus))).toContain("1500 calls are under way");
   await done(flood);
 });

@@ -287,29 +287,3 @@ test("release 0.3.0 keeps its idle sessions, wakes waiting consumers, and reads 
   expect(await notesOf(present).get("k")).toMatchObject({ value });
   expect(await changes).toMatchObject([{ read: { value } }, { read: { value } }]);
 });
-
-test("expired values wait for a node that is down until no primary runs release 0.3.0", async ({
-  skip,
-  onTestFinished,
-}) => {
-  if (withoutRelease !== undefined) skip(withoutRelease);
-  const released = await releasedBuild("92ca22a");
-  const programOf = (id: string) => (id === "n2" ? released.program : program);
-  const cluster = await RealCluster.start(3, OPTIONS, 3, programOf);
-  onTestFinished(() => cluster.stop());
-  await cluster.kill("n3");
-  await cluster.run(["put", "carts", "k", "milk ".repeat(1_000), "--ttl", "300ms"]);
-  const valuesLeft = async (): Promise<number> => {
-    const { replicas } = JSON.parse(
-      (await cluster.run(["explain", "carts", "k", "--json"])).stdout,
-    );
-    return replicas.filter(({ rowBytes = 0 }) => rowBytes > 5_000).length;
-  };
-  // The expiry, the grace period and two passes.
-  await sleep(3_000);
-  await eventually(async () => expect(await valuesLeft()).toBe(2));
-  cluster.programOf = () => program;
-  await cluster.end("n2");
-  await cluster.restart("n2");
-  await eventually(async () => expect(await valuesLeft()).toBe(0));
-});

@@ -4,6 +4,7 @@ import { Refusal } from "@coterie/wire";
 import { PassLoop } from "../background/pass-loop.ts";
 import { bucketOfRow } from "../buckets/bucket-of-row.ts";
 import { askPeer } from "../cluster/ask-peer.ts";
+import { featureLevelOf } from "../cluster/feature-levels.ts";
 import type { CoreWith } from "../core/core.ts";
 import type { CollectionOptions } from "../storage-node-config.ts";
 import { collectionCallOf } from "../wire/collection-call.ts";
@@ -21,9 +22,7 @@ import {
 
 export interface ExpiredValueRemoverParts
   extends CollectionOptions,
-    CoreWith<
-      "clockCheck" | "store" | "cluster" | "readiness" | "buckets" | "peers" | "membership"
-    > {
+    CoreWith<"clockCheck" | "store" | "cluster" | "readiness" | "buckets" | "peers"> {
   readonly collectionLeader: Pick<CollectionLeader, "waiting">;
 }
 
@@ -56,6 +55,8 @@ export class ExpiredValueRemover {
     const { cluster, readiness, self, collectionLeader } = this.#parts;
     if (readiness.whyNotReady !== undefined) return;
     const { ring } = cluster;
+    // Release 0.3.0 would extend such a tombstone in place of the value that a touch has read.
+    if (featureLevelOf(ring.record) < 4) return;
     const { blocked, ring_change } = collectionLeader.waiting;
     // Usually a round removes the whole row, which is less work.
     if (blocked + ring_change === 0 && ring.record.owners.every(({ id }) => this.#isUp(id))) return;
@@ -67,10 +68,8 @@ export class ExpiredValueRemover {
   }
 
   async #removeIn(scope: ChangedScope): Promise<void> {
-    const { buckets, clockCheck, cluster, membership, store } = this.#parts;
+    const { buckets, clockCheck, cluster, store } = this.#parts;
     const primaries = cluster.ring.ownersRing(scope.n).primaries(scope.partition);
-    // Release 0.3 would extend such a tombstone in place of the value that a touch has read. Older ones have no touch.
-    if (primaries.some((id) => membership.versionOf(id).startsWith("0.3."))) return;
     for (let rest = scope; !this.loop.isStopped; ) {
       const found = await this.#rowFinder.findDue(rest, undefined);
       if (found === undefined) return;

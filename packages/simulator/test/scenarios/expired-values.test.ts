@@ -63,7 +63,6 @@ it.each([
   ["a fallback", 4, {}],
   ["the first primary", 0, {}],
   ["a primary of a bucket with siblings", 2, { bucket: {} }],
-  ["a node of a cluster before its upgrade", 2, { featureLevel: 2 }],
   ["a node of two regions", 5, { regions: { eu: 3, us: 3 } }],
 ])("only a tombstone waits for %s that is down", async (_, index, options) => {
   const nodes = await begin(options);
@@ -80,6 +79,14 @@ it.each([
   expect(await get(nodes[1])).toEqual([]);
   await scenario.run(15_000);
   expect(onDisks(...nodes)).toEqual([]);
+});
+
+it("values stay while nodes may go back to an earlier release", async () => {
+  const [a, b, down] = await begin({ featureLevel: 3 });
+  await put(a, 1_000);
+  scenario.crash(down);
+  await scenario.run(20_000);
+  expect(onDisks(a, b)).toEqual(["value", "value"]);
 });
 
 it("all expired values of a partition go in one pass, also in groups, and live ones stay", async () => {

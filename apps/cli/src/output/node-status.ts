@@ -79,7 +79,7 @@ function remarksOn({ owner, hints, repairFailure, logLevel }: NodeStatus): strin
   return [
     !owner && "stores no data",
     !owner && hints > 0 && `still has ${quantityToText(hints, "hint")} to deliver: do not stop it`,
-    repairFailure !== "" && `not compared with ${repairFailure}`,
+    repairFailure !== "" && `its last comparison failed, with ${repairFailure}`,
     !USUAL_LOG_LEVELS.includes(logLevel) && `log level ${logLevel}`,
   ].filter((text) => typeof text === "string");
 }

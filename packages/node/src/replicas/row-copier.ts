@@ -48,6 +48,12 @@ export type BucketRow = PageRow & { readonly bucket: Bucket };
 
 const ALWAYS = (): boolean => true;
 const INTERRUPTED = "the copying was interrupted";
+/** Partitions that are copied in parallel. A higher number copies faster, and slows clients down more. */
+const LANES = 4;
+/** Partitions that are copied in parallel while no client is active. Small ones mostly wait for a commit. */
+const LANES_IF_QUIET = 16;
+/** Each lane fetches a page before it pays for it. So it needs this much of the throttle, in bytes per second. */
+const LANE_THROTTLE = 1 << 20;
 /** Rows that are fetched one by one in parallel. */
 const FETCH_LANES = 16;
 /** While clients are active, a full page is followed by a rest this many times as long as its work, up to a limit. */
@@ -76,9 +82,11 @@ export class RowCopier {
     this.#throttle = new CopyThrottle(parts.clock.monotonicMs());
   }
 
-  /** Whether no client uses this node, and a source has said the same of itself. */
-  get isQuiet(): boolean {
-    return this.#quietSources.size > 0 && this.#parts.isQuiet();
+  /** How many partitions a ring change copies at a time. */
+  get lanes(): number {
+    const isQuiet = this.#quietSources.size > 0 && this.#parts.isQuiet();
+    const affordable = (this.#bytesPerSecond ?? Number.POSITIVE_INFINITY) / LANE_THROTTLE;
+    return Math.min(isQuiet ? LANES_IF_QUIET : LANES, Math.ceil(affordable));
   }
 
   /** Copies rows until a page fails. `rows` counts the wanted rows of the pages that are durable at `target`. */

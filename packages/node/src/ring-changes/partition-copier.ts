@@ -23,10 +23,6 @@ const PASS_PAUSE_MS_MAX = 4_000;
 const BUCKETS_INTERVAL_MS = 5_000;
 /** Every node asks every other. So the interval grows with the cluster, and the work of a node does not. */
 const BUCKETS_INTERVAL_MS_PER_PEER = 500;
-/** Partitions that are copied in parallel. A higher number copies faster, and slows clients down more. */
-const LANES = 4;
-/** Partitions that are copied in parallel while no client is active. Small ones mostly wait for a commit. */
-const LANES_IF_QUIET = 16;
 /** The pause after each source of a partition. A longer one makes copying slower, and disturbs clients less. */
 const SOURCE_PAUSE_MS = 2;
 /** A copy saves its position after this many pages. Each time costs a commit. */
@@ -70,7 +66,7 @@ export class PartitionCopier {
     copiedPartitions.recovering.clear();
     if (!this.#mayCopy(change?.id)) return;
     await this.#askForBuckets();
-    const lanes = (): number => (this.#parts.rowCopier.isQuiet ? LANES_IF_QUIET : LANES);
+    const lanes = (): number => this.#parts.rowCopier.lanes;
     await this.#recordEmptyPartitions(change!.id);
     const duties = this.#openDuties();
     await inLanes(duties, lanes, async (duty) => {

@@ -187,6 +187,20 @@ it("a restore that is ahead of the throttle is refused in time, and stores nothi
   scenario.close();
 });
 
+it("a ring change gets only one page ahead of a low throttle", async () => {
+  const scenario = await Scenario.begin({ nodes: 4 });
+  for (let i = 0; i < 100; i++) await scenario.via("n1").put(`k${i}`, "tea", { w: 3 });
+  const merges = recordMerges();
+  await operatorAt(scenario, "n1").begin({
+    change: { case: "leave", value: { nodes: ["n4"] } },
+    throttle: 1,
+  });
+  await scenario.run(5_000);
+  // Three nodes gain partitions.
+  expect(merges()).toHaveLength(3);
+  scenario.close();
+});
+
 it("a recovery keeps to the throttle of its node", async () => {
   throttleNodes(1_000);
   const scenario = await Scenario.begin({ nodes: 3 });

@@ -193,7 +193,7 @@ async function changeRing(
   const seenEpoch = seen?.state?.epoch ?? 0;
   const request = { change, acceptLoss, throttle: options.throttle, id, seenEpoch };
   const planned = cluster.ask("beginRingChange", { ...request, plan: true });
-  const noted = change.case === "join" && noteFewPartitions(terminal, cluster, change.value);
+  const noted = change.case === "join" && warnBeforeJoin(terminal, cluster, change.value);
   // A plan is made from one node's ring, which may be old. So its refusal does not keep the order from being given.
   noteAwaited(terminal, (await planned.catch(() => undefined))?.plan);
   await noted;
@@ -208,10 +208,10 @@ async function changeRing(
   await followChange(terminal, options, { asked: askedOf(change), epoch: state?.epoch ?? 0 });
 }
 
-async function noteFewPartitions(
+async function warnBeforeJoin(
   terminal: Terminal,
   cluster: ClusterAdmin,
-  { nodes, region }: Extract<Change, { case: "join" }>["value"],
+  { nodes, region, zone, zones }: Extract<Change, { case: "join" }>["value"],
 ): Promise<void> {
   const ring = await cluster.ask("getRing", {}).catch(() => undefined);
   const joining = nodes.map(() => ({ region }));
@@ -219,6 +219,13 @@ async function noteFewPartitions(
   const cure =
     "The join is safe. To grow much further, use larger machines, or restore a backup into a new cluster";
   if (few !== undefined) note(terminal, `warning: ${few}. ${cure}.`);
+  const zoneless = nodes.find((_, i) => (zones[i] ?? zone) === "");
+  const zoned = ring?.owners.find((each) => each.zone && (region ?? each.region) === each.region);
+  if (zoneless === undefined || zoned === undefined) return;
+  note(
+    terminal,
+    `warning: the owners have zones and ${zoneless} has none, so two replicas of a key may fail together. Name its zone, as in ${zoneless}:${zoned.zone}. \`coterie ring abort\` cancels a change that has begun.`,
+  );
 }
 
 /** Throws `CliError` if the change would refuse a node for ever that Kubernetes starts again. */

@@ -38,3 +38,19 @@ test("the plan of a join warns when the cluster outgrows its partitions", async 
   expect((await join("a")).stderr).toBe("");
   expect((await join("a", "b")).stderr).toContain("1,024 partitions are few for 62 owners");
 });
+
+test.each([
+  ["n4", true],
+  ["n5:a n4", true],
+  ["n4:a", false],
+  ["n4 --zone b", false],
+  ["n4 --region us", false],
+])("`ring join %s` among owners with zones warns of a missing zone: %s", async (words, warns) => {
+  const { stderr } = await askScriptedNode(["ring", "join", ...words.split(" "), "--plan"], {
+    getStatus: async () => ({ featureLevel: 3 }),
+    getRing: async () => ({ partitions: 1_024, owners: [{ id: "n1", zone: "a", region: "eu" }] }),
+    getRingChange: async () => ({}),
+    beginRingChange: async () => ({ plan: {} }),
+  });
+  expect(stderr).toMatch(warns ? /n4 has none.*n4:a/ : /^$/);
+});

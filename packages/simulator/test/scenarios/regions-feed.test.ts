@@ -16,8 +16,13 @@ let s: Scenario;
 let cursor: Uint8Array;
 
 /** The keys of the next page, or the error. */
-async function next(via: string) {
-  const request = create(ReadFeedRequestSchema, { bucket, cursor, fromNow: cursor.length === 0 });
+async function next(via: string, timeoutMs = 0) {
+  const request = create(ReadFeedRequestSchema, {
+    bucket,
+    cursor,
+    timeoutMs,
+    fromNow: cursor.length === 0,
+  });
   const page = await s.world.until(s.machine(via).storageNode!.feeds.read(request), 60_000);
   if (isFailure(page)) return page.message;
   cursor = page.cursor;
@@ -40,6 +45,13 @@ it("a consumer catches up with a local write of the far region, while a node of 
   await s.run(10_000);
   await s.via("us1").put("far", "x", { strict: true });
   expect(await next("eu1")).toEqual({ keys: ["far"], caughtUp: true });
+});
+
+it("a consumer catches up if a page has the time of three trips to the far region", async () => {
+  s.world.geography.setRoundTrips(() => 150);
+  await s.via("us1").put("far", "x", { strict: true });
+  await s.run(1_000);
+  expect(await next("eu1", 450)).toEqual({ keys: ["far"], caughtUp: true });
 });
 
 it("a consumer goes on in one side of a cut, and gets the other side's writes afterwards", async () => {

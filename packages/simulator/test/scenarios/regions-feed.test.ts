@@ -48,10 +48,9 @@ it("a consumer catches up with a local write of the far region, while a node of 
 });
 
 it("a consumer catches up if a page has the time of three trips to the far region", async () => {
-  s.world.geography.setRoundTrips(() => 150);
   await s.via("us1").put("far", "x", { strict: true });
   await s.run(1_000);
-  expect(await next("eu1", 450)).toEqual({ keys: ["far"], caughtUp: true });
+  expect(await next("eu1", 3 * 80)).toEqual({ keys: ["far"], caughtUp: true });
 });
 
 it("a consumer goes on in one side of a cut, and gets the other side's writes afterwards", async () => {

@@ -205,7 +205,7 @@ test("the released SDKs and the command line write, read and list in each of two
 }) => {
   if (withoutRelease !== undefined) skip(withoutRelease);
   const last = await releasedBuild();
-  const programOf = (id: string) => (id === "n2" || id === "n3" ? last.program : program);
+  const programOf = (id: string) => (id === "n1" || id === "n3" ? last.program : program);
   // With N=1 and two owners in a region, a client that computes wrong primaries lists too few keys.
   const cluster = await RealCluster.start(4, ["--replicas-default", "1"], 2, programOf);
   onTestFinished(() => cluster.stop());
@@ -253,11 +253,16 @@ test("release 0.3.0 keeps its idle sessions, wakes waiting consumers, and reads 
 }) => {
   if (withoutRelease !== undefined) skip(withoutRelease);
   const released = await releasedBuild("92ca22a");
-  const programOf = (id: string) => (id === "n2" ? released.program : program);
-  const cluster = await RealCluster.start(2, ["--replicas-default", "1"], 1, programOf);
+  const cluster = await RealCluster.start(
+    2,
+    ["--replicas-default", "1"],
+    1,
+    () => released.program,
+  );
   onTestFinished(() => cluster.stop());
   for (const line of ["ring name-region eu", "ring join n2 --region us"])
     expect(await cluster.run(line.split(" "))).toMatchObject({ code: 0 });
+  cluster.programOf = () => program;
   cluster.options = [...cluster.options, "--compress-between-regions"];
   await cluster.end("n1");
   await cluster.restart("n1");

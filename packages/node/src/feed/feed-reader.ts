@@ -178,8 +178,8 @@ export class FeedReader {
     const target = this.#targetOf(cursor) ?? notKnownHere(name);
     if (isFailure(target)) return target;
     const { record, feed, bucket } = target;
-    // The journals and the keys each need one trip to the farthest region, so they get equal time.
-    const timeoutMs = Math.min(JOURNAL_TIMEOUT_MS, (READING_SHARE * workMs) / 2);
+    // The keys can need two more trips. An owner that is too far for those must count as silent, or the page is empty.
+    const timeoutMs = Math.min(JOURNAL_TIMEOUT_MS, (READING_SHARE * workMs) / 3);
     const round = await askJournals(this.#parts, record, feed, cursor, limit, timeoutMs);
     if (round.silent.length > 0 && (await this.#isOutdated(record, deadlineMs)))
       return this.#page(request, encoded, deadlineMs - clock.monotonicMs());

@@ -10,7 +10,7 @@ import {
 import { withinTime } from "../background/within-time.ts";
 import type { CoreWith } from "../core/core.ts";
 
-export type StateReaderParts = CoreWith<"peers" | "replicas" | "coordinator">;
+export type StateReaderParts = CoreWith<"replicas" | "coordinator">;
 
 /** The result of a strict, monotonic read. */
 export interface KeyState {
@@ -69,7 +69,7 @@ export class StateReader {
 
   /** Undefined for a key that cannot be read now. */
   async read(rows: readonly RowKey[]): Promise<(KeyState | undefined)[]> {
-    const { peers, replicas, timers } = this.#parts;
+    const { replicas, timers } = this.#parts;
     const surveys = rows.map((row) => this.#surveyOf(row));
     const asked = surveys.flatMap(({ row, nodes, placement: { epoch } }) => {
       const options = { epoch, deadlineMs: this.#deadlineMs };
@@ -77,9 +77,7 @@ export class StateReader {
         replicas.read(node, row, i === 0 ? "versions" : "causality", this.#bucket, options),
       );
     });
-    // Half of the time is kept for replicas that differ, unless a far region could then never answer.
-    const tripMs = Math.min(this.leftMs, 1.5 * peers.longestRoundTripMs);
-    const all = await withinTime(timers, Math.max(this.leftMs / 2, tripMs), asked);
+    const all = await withinTime(timers, this.leftMs / 2, asked);
     let at = 0;
     const states = surveys.map((survey) => {
       const replies = all.slice(at, at + survey.nodes.length);

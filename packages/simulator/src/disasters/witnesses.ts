@@ -34,6 +34,8 @@ const KEYS = ["w0", "w1", "w2", "w3", "w4", "w5"];
 const PATIENCE_MS = 600_000;
 const LAST_TRIES = { tries: 60 };
 const READY_MS = 1_500;
+/** A new process in a region that has left needs a second to find another one, and then five round trips. */
+const LAST_PAGE_MS = 2_500;
 
 /** The clients that work through a disaster: the usual ones, users of linearizable keys, and consumers of a feed. */
 export class Witnesses {
@@ -125,7 +127,7 @@ export class Witnesses {
   async judge(final: FinalState): Promise<Violation[]> {
     for (const key of KEYS) await this.#until(`${key} cannot be read`, () => this.#read(key));
     for (const consumer of this.#consumers) {
-      await this.#until("a consumer does not catch up", () => this.#poll(consumer));
+      await this.#until("a consumer does not catch up", () => this.#poll(consumer, LAST_PAGE_MS));
       for (const [key, [replica]] of final) {
         const stored = listOf(replica!.live);
         const values = consumer.copy.get(key) ?? stored;
@@ -172,7 +174,7 @@ export class Witnesses {
   }
 
   /** Returns whether the consumer has caught up. If its cursor has expired, it begins anew. */
-  async #poll(consumer: Consumer): Promise<boolean> {
+  async #poll(consumer: Consumer, timeoutMs?: number): Promise<boolean> {
     const { region, cursor, copy } = consumer;
     // Each call has a new process, like a job that is started again with its saved cursor.
     const { store } = new SdkProcess({ ...this.#parts, name: `consumer-${region}`, region });
@@ -180,7 +182,7 @@ export class Witnesses {
     const read = async (): Promise<boolean> => {
       await store.ready(READY_MS);
       consumer.cursor = cursor ?? (await bucket.feedCursor());
-      const page = (await bucket.feed({ cursor: consumer.cursor }).next()).value!;
+      const page = (await bucket.feed({ cursor: consumer.cursor, timeoutMs }).next()).value!;
       consumer.cursor = page.cursor;
       for (const { key, read } of page.entries)
         copy.set(key, listOf(read.siblings.map(({ bytes }) => textOf(bytes))));

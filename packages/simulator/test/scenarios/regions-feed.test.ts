@@ -47,11 +47,17 @@ it("a consumer catches up with a local write of the far region, while a node of 
   expect(await next("eu1")).toEqual({ keys: ["far"], caughtUp: true });
 });
 
-it("a consumer catches up if a page has the time of three trips to the far region", async () => {
-  await s.via("us1").put("far", "x", { strict: true });
-  await s.run(1_000);
-  expect(await next("eu1", 3 * 80)).toEqual({ keys: ["far"], caughtUp: true });
-});
+it.each([
+  [3.5, false],
+  [4, true],
+])(
+  "a consumer with the time for %d trips to the far region gets its keys",
+  async (trips, caughtUp) => {
+    await s.via("us1").put("far", "x", { strict: true });
+    await s.run(1_000);
+    expect(await next("eu1", trips * 80)).toEqual({ keys: ["far"], caughtUp });
+  },
+);
 
 it("a consumer goes on in one side of a cut, and gets the other side's writes afterwards", async () => {
   s.cutRegion("us");

@@ -163,8 +163,10 @@ it("a primary alone keeps an expired value", async () => {
 it("one primary by whose clock the value lives keeps it at all", async () => {
   const [a, b, c, down] = await begin();
   await put(a, 1_000);
-  scenario.machine(c).clock.offsetMs = -30_000;
   scenario.crash(down);
+  // The clock is set just before the grace period ends, so the others learn of it only by the vote.
+  await scenario.run(5_950);
+  scenario.machine(c).clock.offsetMs = -30_000;
   await scenario.run(10_000);
   expect(onDisks(a, b, c)).toEqual(["value", "value", "value"]);
 });

@@ -1052,16 +1052,16 @@ importers:
       '@coterie/hybrid-clock':
         specifier: workspace:*
         version: link:../hybrid-clock
-      '@coterie/shard-engine':
+      '@coterie/vector-clock':
         specifier: workspace:*
-        version: link:../shard-engine
+        version: link:../vector-clock
       '@coterie/versions':
         specifier: workspace:*
         version: link:../versions
     devDependencies:
-      '@coterie/vector-clock':
+      '@coterie/shard-engine':
         specifier: workspace:*
-        version: link:../vector-clock
+        version: link:../shard-engine
       '@types/node':
         specifier: 'catalog:'
         version: 20.19.43

@@ -1,7 +1,7 @@
 import { existsSync, readdirSync, readFileSync } from "node:fs";
 import { basename, dirname, join, relative } from "node:path";
 import { expect, test } from "vitest";
-import { root } from "../workspace.ts";
+import { publishablePackages, root, withNeeds } from "../workspace.ts";
 
 // turbo orders builds by package.json, and the compiler by tsconfig.json. The two must agree. Otherwise `tsc -b` fails
 // on one machine, and passes on another one that has an older build.
@@ -57,3 +57,16 @@ test("the root refers to every package and app", () => {
   const all = [...referred(join(root, "tsconfig.json"))].map((path) => relative(root, path));
   expect(all.sort()).toEqual(projects.map(({ folder }) => relative(root, folder)).sort());
 });
+
+test.each(["quorum", "anti-entropy"])(
+  "a user of %s does not install the storage engine",
+  (short) => {
+    const installed = withNeeds(publishablePackages(), `@coterie/${short}`).map(
+      (each) => each.short,
+    );
+    expect(installed).toContain("core");
+    expect(installed.filter((name) => /^(shard-engine|storage-.*|node|wire)$/.test(name))).toEqual(
+      [],
+    );
+  },
+);

@@ -1,6 +1,6 @@
 import type { Clock, NodeId, NodeIdList, Random, RowKey, Timers } from "@coterie/core";
-import type { Minted, RowRead, MintCommand as ShardMintCommand } from "@coterie/shard-engine";
 import type { Era } from "@coterie/versions";
+import type { Minted, RowRead, MintCommand as ShardMintCommand } from "@coterie/versions/internal";
 import type { Bucket } from "./bucket.ts";
 import type { ReplicaFailure } from "./replica-failure.ts";
 

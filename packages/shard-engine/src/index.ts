@@ -1,4 +1,12 @@
 export {
+  ballotAfter,
+  COUNTERS,
+  coversMajorities,
+  LINEARIZABLE_RULES,
+  majorityOf,
+  type ReplicaStanding,
+} from "@coterie/caspaxos/internal";
+export {
   decodeRingRecord,
   encodeRingRecord,
   FEATURE_LEVEL,
@@ -90,15 +98,7 @@ export {
 export { leafShape } from "./leaves/merkle-leaves.ts";
 export { STATE_HEAD_BYTES } from "./linearizable/linearizable-store.ts";
 export {
-  COUNTERS,
-  coversMajorities,
-  LINEARIZABLE_RULES,
-  majorityOf,
-  type ReplicaStanding,
-} from "./linearizable/rules.ts";
-export {
   type Abstention,
-  ballotAfter,
   EMPTY_LINEARIZABLE_ROW,
   isDroppable,
   isForgotten,

@@ -1,22 +1,26 @@
 // For the other packages of Coterie. These names may change in any release.
 
-export { contentFlags, readContent, writeContent } from "@coterie/versions/internal";
-export { type Feed, JOURNAL_TICK_MS } from "./commands/journal-commands.ts";
+export { summaryOf } from "@coterie/caspaxos/internal";
 export {
+  contentFlags,
   FIRST_KEY,
   type KeyRange,
   PAGE_BYTES_MAX,
   type RangeQuestion,
   type RangeRows,
-} from "./commands/range-question.ts";
+  rangeAfter,
+  rangeWithPrefix,
+  readContent,
+  rowInGroup,
+  writeContent,
+} from "@coterie/versions/internal";
+export { type Feed, JOURNAL_TICK_MS } from "./commands/journal-commands.ts";
 export type { PageCommand } from "./commands/shard-commands.ts";
 export { NamedQuestions } from "./commands/shard-mailbox.ts";
 export type { AnswerTo, QuestionKind, QuestionOf } from "./commands/shard-questions.ts";
 export { WRITE_TRAITS } from "./commands/write-traits.ts";
 export { homeRingOf } from "./linearizable/home-of-row.ts";
-export { STATE_FORM, summaryOf } from "./linearizable/state-summary.ts";
 export { type AnyMailbox, refusedWrite, type Shard, shardOf } from "./local/shard.ts";
-export { rangeAfter, rangeWithPrefix, rowInGroup } from "./ranges/read-range.ts";
 export { bucketIdOf, bucketIdsOf, contextOwnerOf, rowHashOf } from "./row-format/row-key.ts";
 export { LATE_MS } from "./rows/mint-stamp.ts";
 export type { AnySpace } from "./store/ordered-store.ts";

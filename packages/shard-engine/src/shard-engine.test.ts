@@ -1,3 +1,4 @@
+import { COUNTERS } from "@coterie/caspaxos/internal";
 import { SeededRandom } from "@coterie/core";
 import { describe, expect, test } from "vitest";
 import {
@@ -13,7 +14,6 @@ import {
   start,
   values,
 } from "../test/fixture.ts";
-import { COUNTERS } from "./linearizable/rules.ts";
 import { rowKey } from "./row-format/row-key.ts";
 import type { ShardEngine } from "./shard-engine.ts";
 import { MemoryStore } from "./store/memory-store.ts";

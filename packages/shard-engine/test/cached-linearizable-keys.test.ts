@@ -1,3 +1,4 @@
+import { COUNTERS } from "@coterie/caspaxos/internal";
 import { VirtualTime } from "@coterie/core/testing";
 import fc from "fast-check";
 import { expect, test } from "vitest";
@@ -7,7 +8,6 @@ import type {
   WriteLinearizableCommand,
 } from "../src/commands/linearizable-commands.ts";
 import type { WriteCommand } from "../src/commands/shard-commands.ts";
-import { COUNTERS } from "../src/linearizable/rules.ts";
 import { LocalMailbox } from "../src/local/local-mailbox.ts";
 import { rowKey } from "../src/row-format/row-key.ts";
 import { mintOf, ringOf, start } from "./fixture.ts";

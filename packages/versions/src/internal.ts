@@ -6,5 +6,33 @@ export { withoutExpiredValues } from "./expired-values.ts";
 export { hasLiveValue, hasValue } from "./has-value.ts";
 export { mergeEncoded } from "./merge-encoded.ts";
 export { mintContent } from "./mint.ts";
+export {
+  FIRST_KEY,
+  type KeyRange,
+  prefixEnd,
+  rangeAfter,
+  rangeWithPrefix,
+  rowInGroup,
+  successor,
+} from "./replica-protocol/key-range.ts";
+export type {
+  BucketRules,
+  MintCommand,
+  Minted,
+  Update,
+  UpdateResult,
+} from "./replica-protocol/mint-command.ts";
+export {
+  PAGE_BYTES_MAX,
+  type RangeQuestion,
+  type RangeRows,
+} from "./replica-protocol/range-question.ts";
+export {
+  NOT_PRIMARY,
+  type RefusalReason,
+  type Refused,
+  WRONG_ERA,
+} from "./replica-protocol/refusal.ts";
+export type { RowRead } from "./replica-protocol/row-read.ts";
 export { touch } from "./touch.ts";
 export { dotOfWrite } from "./version.ts";

@@ -1,5 +1,5 @@
 import type { NodeId } from "@coterie/core";
-import { NOT_PRIMARY } from "@coterie/shard-engine";
+import { NOT_PRIMARY } from "@coterie/versions/internal";
 import type { NoAnswer } from "./linearizable-replicas.ts";
 
 /** Why too few replicas have answered as it was hoped. */

@@ -1,6 +1,6 @@
+import { majorityOf } from "@coterie/caspaxos/internal";
 import { toHex } from "@coterie/core";
 import { TransientMap } from "@coterie/core/internal";
-import { majorityOf } from "@coterie/shard-engine";
 import { EpochAgreement } from "../epoch-agreement.ts";
 import { SharedReads } from "../read/shared-reads.ts";
 import type { Ports } from "../replicas.ts";

@@ -1,5 +1,5 @@
+import type { LinearizableProposal, PaxosReply, PaxosRequest } from "@coterie/caspaxos/internal";
 import type { NodeId, RowKey } from "@coterie/core";
-import type { LinearizableProposal, PaxosReply, PaxosRequest } from "@coterie/shard-engine";
 import type { ReplicaRefused, Unanswered } from "../replica-failure.ts";
 import type { Replicas } from "../replicas.ts";
 import type { LinearizablePlacement } from "./round.ts";

@@ -1,12 +1,12 @@
 import type { Ballot } from "@coterie/caspaxos";
-import { fraction, type NodeId, sleep } from "@coterie/core";
 import {
   COUNTERS,
   coversMajorities,
   LINEARIZABLE_RULES,
   type LinearizableProposal,
   majorityOf,
-} from "@coterie/shard-engine";
+} from "@coterie/caspaxos/internal";
+import { fraction, type NodeId, sleep } from "@coterie/core";
 import type { EpochAgreement } from "../epoch-agreement.ts";
 import type { Receipt } from "../receipt.ts";
 import type { Ports } from "../replicas.ts";

@@ -1,6 +1,5 @@
+import { LINEARIZABLE_RULES, STATE_FORM } from "@coterie/caspaxos/internal";
 import { ByteReader, ByteWriter, CodecError, fromHex, toHex } from "@coterie/core";
-import { LINEARIZABLE_RULES } from "@coterie/shard-engine";
-import { STATE_FORM } from "@coterie/shard-engine/internal";
 import type { ValueEncoding } from "@coterie/versions";
 
 /** A value as a client wrote it. */
@@ -223,7 +222,7 @@ export function readableState(bytes: Uint8Array): LinearizableState | undefined 
   }
 }
 
-export { summaryOf } from "@coterie/shard-engine/internal";
+export { summaryOf } from "@coterie/caspaxos/internal";
 
 /** Throws `CodecError` if the bytes are no state. The value is a view of them. */
 export function decodeState(bytes: Uint8Array): LinearizableState {

@@ -1,6 +1,6 @@
 import type { Ballot } from "@coterie/caspaxos";
+import { coversMajorities, type LinearizableProposal } from "@coterie/caspaxos/internal";
 import type { Clock, NodeId } from "@coterie/core";
-import { coversMajorities, type LinearizableProposal } from "@coterie/shard-engine";
 import type {
   AcceptedRead,
   LinearizableKey,

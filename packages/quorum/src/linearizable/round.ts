@@ -1,11 +1,11 @@
 import { type Ballot, compareBallots } from "@coterie/caspaxos";
-import type { NodeId } from "@coterie/core";
 import {
   ballotAfter,
   coversMajorities,
   LINEARIZABLE_RULES,
   type LinearizableProposal,
-} from "@coterie/shard-engine";
+} from "@coterie/caspaxos/internal";
+import type { NodeId } from "@coterie/core";
 import type { Placement } from "../replicas.ts";
 
 // What a coordinator decides in a round of one linearizable key. The rules have their reasons in `LINEARIZABLE_RULES`.

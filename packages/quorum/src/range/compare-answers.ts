@@ -1,5 +1,5 @@
 import { ByteReader, bytesEqual, compareBytes } from "@coterie/core";
-import type { RangeRows } from "@coterie/shard-engine/internal";
+import type { RangeRows } from "@coterie/versions/internal";
 
 /** A key that is live at one replica at least. */
 export interface FoundKey {

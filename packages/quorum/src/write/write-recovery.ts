@@ -1,6 +1,5 @@
 import { assert, CLOCK_DIFFERENCE_MS_MAX, type NodeId } from "@coterie/core";
 import { type HlcStamp, laterStamp } from "@coterie/hybrid-clock";
-import { WRONG_ERA } from "@coterie/shard-engine";
 import {
   decodeCausalityOf,
   decodeVersions,
@@ -8,6 +7,7 @@ import {
   highestStamp,
   subsumes,
 } from "@coterie/versions";
+import { WRONG_ERA } from "@coterie/versions/internal";
 import { EpochAgreement } from "../epoch-agreement.ts";
 import { isRequestFault, type WriteOutcome } from "../outcomes.ts";
 import { reasonOf } from "../replica-failure.ts";

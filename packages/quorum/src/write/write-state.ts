@@ -1,5 +1,5 @@
 import type { NodeId } from "@coterie/core";
-import { NOT_PRIMARY } from "@coterie/shard-engine";
+import { NOT_PRIMARY } from "@coterie/versions/internal";
 import { confirmedOutcome, type FailureReason, type WriteOutcome } from "../outcomes.ts";
 import { inRegions } from "../quorum-tally.ts";
 import { receiptOf } from "../receipt.ts";

@@ -1,3 +1,4 @@
+import { COUNTERS } from "@coterie/caspaxos/internal";
 import { SeededRandom, toHex } from "@coterie/core";
 import { expect, test } from "vitest";
 import {
@@ -20,7 +21,6 @@ import {
   start,
 } from "../../test/fixture.ts";
 import type { WriteLinearizableCommand } from "../commands/linearizable-commands.ts";
-import { COUNTERS } from "../linearizable/rules.ts";
 import { encodeRow, type StoredRow } from "../row-format/row-codec.ts";
 import { partitionOfRow, rowKey } from "../row-format/row-key.ts";
 import { MemoryStore } from "../store/memory-store.ts";

@@ -1,8 +1,8 @@
+import type { RangeQuestion, RangeRows } from "@coterie/versions/internal";
 import type { CollectionAnswer, CollectionQuestion } from "./collection-commands.ts";
 import type { JournalPage, JournalQuestion } from "./journal-commands.ts";
 import type { LinearizableScan, LinearizableScanResult } from "./linearizable-commands.ts";
 import type { MerkleAnswer, MerkleQuestion } from "./merkle-question.ts";
-import type { RangeQuestion, RangeRows } from "./range-question.ts";
 import type { Refused } from "./refusal.ts";
 import type { HintScan, HintScanResult, MetaResult } from "./shard-commands.ts";
 

@@ -1,4 +1,5 @@
 import { type Ballot, compareBallots, NO_BALLOT } from "@coterie/caspaxos";
+import { ballotAfter, summaryOf } from "@coterie/caspaxos/internal";
 import {
   ByteReader,
   ByteWriter,
@@ -9,8 +10,7 @@ import {
 } from "@coterie/core";
 import type { LinearizableProposal } from "../commands/linearizable-commands.ts";
 import { decodeFoundRow, encodeRow, type StoredRow } from "../row-format/row-codec.ts";
-import { summaryOf } from "./state-summary.ts";
-import { ballotAfter, type LinearizableRow } from "./votes.ts";
+import type { LinearizableRow } from "./votes.ts";
 
 // The stored value of a linearizable key is that of a row (`encodeRow`: checksum and N), with this in place of the
 // version set: flags u8 | [promised ballot] | [accepted ballot | state]. A ballot is: counter varint | proposer block.

@@ -1,3 +1,4 @@
+import { COUNTERS } from "@coterie/caspaxos/internal";
 import { encodeRingRecord, type RingRecord, RingView, stableRing } from "@coterie/hash-ring";
 import fc from "fast-check";
 import { describe, expect, test } from "vitest";
@@ -5,7 +6,6 @@ import { type Opened, restart, ringOf, start } from "../../test/fixture.ts";
 import type { WriteLinearizableCommand } from "../commands/linearizable-commands.ts";
 import { partitionOfRow, rowKey } from "../row-format/row-key.ts";
 import { decodeLinearizableRow, encodeLinearizableRow } from "./linearizable-row-codec.ts";
-import { COUNTERS } from "./rules.ts";
 
 const ROW = rowKey("accounts", Uint8Array.of(7));
 const PARTITION = partitionOfRow(ROW, 16);

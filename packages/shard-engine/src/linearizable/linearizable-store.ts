@@ -1,4 +1,5 @@
 import { compareBallots } from "@coterie/caspaxos";
+import { LINEARIZABLE_RULES, type ReplicaStanding } from "@coterie/caspaxos/internal";
 import type { NodeId, RowKey } from "@coterie/core";
 import type { RingRecord, RingView } from "@coterie/hash-ring";
 import { layoutsOf } from "@coterie/hash-ring/internal";
@@ -30,7 +31,6 @@ import type { OrderedTransaction } from "../store/ordered-store.ts";
 import { droppedBefore, noteDropped } from "./dropped-keys.ts";
 import { homeOf, homeRingOf } from "./home-of-row.ts";
 import { decodeLinearizableRow, linearizableRowOf, storedRowOf } from "./linearizable-row-codec.ts";
-import { LINEARIZABLE_RULES, type ReplicaStanding } from "./rules.ts";
 import {
   type Abstention,
   EMPTY_LINEARIZABLE_ROW,

@@ -1,10 +1,10 @@
 import { answer, type Ballot, compareBallots, NO_BALLOT } from "@coterie/caspaxos";
+import { ballotAfter, LINEARIZABLE_RULES, type ReplicaStanding } from "@coterie/caspaxos/internal";
 import type {
   LinearizableProposal,
   PaxosReply,
   PaxosRequest,
 } from "../commands/linearizable-commands.ts";
-import { LINEARIZABLE_RULES, type ReplicaStanding } from "./rules.ts";
 
 /** What a replica holds of one linearizable key. All of it is durable. */
 export interface LinearizableRow {
@@ -60,14 +60,6 @@ export function vote(
   }
   const promised = ballotAfter(reply.ballot);
   return { type: "vote", row: { ...effect.state, promised }, reply: { type: "accepted" } };
-}
-
-/**
- * The next ballot of the same proposer. Who accepts a ballot has thereby promised this one. So a coordinator whose last
- * proposal was chosen needs no promises for the next.
- */
-export function ballotAfter({ counter, proposer }: Ballot): Ballot {
-  return { counter: counter + 1, proposer };
 }
 
 /**

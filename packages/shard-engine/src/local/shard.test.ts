@@ -1,7 +1,7 @@
+import { COUNTERS } from "@coterie/caspaxos/internal";
 import { expect, test } from "vitest";
 import { ROW, start } from "../../test/fixture.ts";
 import type { MetaResult } from "../commands/shard-commands.ts";
-import { COUNTERS } from "../linearizable/rules.ts";
 import { LocalMailbox } from "./local-mailbox.ts";
 import { shardOf } from "./shard.ts";
 

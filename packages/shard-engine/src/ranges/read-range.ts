@@ -1,13 +1,16 @@
-import { ByteWriter, compareBytes, cutBytes, type RowKey } from "@coterie/core";
+import { ByteWriter, compareBytes, type RowKey } from "@coterie/core";
 import { causalityOf } from "@coterie/versions";
-import { hasLiveValue } from "@coterie/versions/internal";
 import {
   FIRST_KEY,
+  hasLiveValue,
   type KeyRange,
   PAGE_BYTES_MAX,
+  prefixEnd,
   type RangeQuestion,
   type RangeRows,
-} from "../commands/range-question.ts";
+  rangeAfter,
+  rowInGroup,
+} from "@coterie/versions/internal";
 import { isRefused, type Refused, refused } from "../commands/refusal.ts";
 import type { QuestionOf } from "../commands/shard-questions.ts";
 import { decodeHint } from "../hints/hint-store.ts";
@@ -17,7 +20,6 @@ import { partitionIfPrimary, ringOfEpoch } from "../ring/ring-check.ts";
 import { decodeRow } from "../row-format/row-codec.ts";
 import { partitionOfRow } from "../row-format/row-key.ts";
 import type { CommittedRows } from "../rows/committed-rows.ts";
-import { successor } from "../store/entries-of.ts";
 import type { Entry, OrderedTransaction } from "../store/ordered-store.ts";
 
 /** An answer ends after this many rows, live or not, because the shard's writes wait meanwhile. */
@@ -102,40 +104,4 @@ function* storedIn(transaction: OrderedTransaction, question: RangeQuestion): Ge
     const bytes = entries.reduce((sum, { value }) => sum + value.length, 1);
     fitting = Math.ceil((count * PAGE_BYTES_MAX) / bytes);
   }
-}
-
-/** The row of `key` in the group whose `FIRST_KEY` has the row `first`. */
-export function rowInGroup(first: RowKey, key: Uint8Array): RowKey {
-  const keyAt = first.length - FIRST_KEY.length;
-  const row = cutBytes(keyAt + key.length);
-  for (let i = 0; i < keyAt; i++) row[i] = first[i]!;
-  row.set(key, keyAt);
-  return row;
-}
-
-/** The part of a range that is read after `key`. */
-export function rangeAfter(range: KeyRange, key: Uint8Array): KeyRange {
-  return range.reverse ? narrowed(range, NO_BYTES, key) : narrowed(range, successor(key), NO_BYTES);
-}
-
-/** The part of a range whose keys begin with `prefix`. */
-export function rangeWithPrefix(range: KeyRange, prefix: Uint8Array): KeyRange {
-  return narrowed(range, prefix, prefixEnd(prefix));
-}
-
-function narrowed(range: KeyRange, from: Uint8Array, to: Uint8Array): KeyRange {
-  const endsSooner = range.to.length === 0 || (to.length > 0 && compareBytes(to, range.to) < 0);
-  return {
-    from: compareBytes(from, range.from) > 0 ? from : range.from,
-    to: endsSooner ? to : range.to,
-    reverse: range.reverse,
-  };
-}
-
-/** The first key above all that begin with `prefix`. Empty if there is none. */
-function prefixEnd(prefix: Uint8Array): Uint8Array {
-  const at = prefix.findLastIndex((byte) => byte < 0xff);
-  const end = new Uint8Array(prefix.subarray(0, at + 1));
-  if (at >= 0) end[at]!++;
-  return end;
 }

@@ -1,4 +1,7 @@
+import { successor } from "@coterie/versions/internal";
 import type { AnySpace, Entry, OrderedTransaction } from "./ordered-store.ts";
+
+export { successor };
 
 /** About as many bytes are read at a time. */
 const PAGE_BYTES = 1 << 20;
@@ -26,11 +29,4 @@ export function* entriesOf(
     // Large entries may stand among small ones.
     limit = Math.max(1, Math.min(fitting, 4 * limit, PAGE_ENTRIES.max));
   }
-}
-
-/** The first key after `key`. */
-export function successor(key: Uint8Array): Uint8Array {
-  const next = new Uint8Array(key.length + 1);
-  next.set(key);
-  return next;
 }

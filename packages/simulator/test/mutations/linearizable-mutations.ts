@@ -9,7 +9,7 @@ import {
 
 const LINEARIZABLE: Setting = { linearizable: true };
 
-const RULES = "shard-engine/linearizable/rules.js";
+const RULES = "caspaxos/linearizable/rules.js";
 
 function scenarioOf(rule: number): ScenarioName {
   return { file: "linearizable-rules.test.ts", title: `rule ${rule}:` };

@@ -1,5 +1,5 @@
-import { type Ballot, compareBallots } from "@coterie/caspaxos";
 import type { NodeId } from "@coterie/core";
+import { type Ballot, compareBallots } from "../ballot.ts";
 
 /** Counters of ballots in one epoch. An exact number has room for two million epochs. */
 export const COUNTERS = 2 ** 32;
@@ -35,6 +35,14 @@ export function coversMajorities(groups: Groups, nodes: NodeGroup, n: number): b
     if (missing > 0) return false;
   }
   return true;
+}
+
+/**
+ * The next ballot of the same proposer. Who accepts a ballot has thereby promised this one. So a coordinator whose last
+ * proposal was chosen needs no promises for the next.
+ */
+export function ballotAfter({ counter, proposer }: Ballot): Ballot {
+  return { counter: counter + 1, proposer };
 }
 
 /**

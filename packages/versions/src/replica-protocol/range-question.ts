@@ -1,20 +1,9 @@
 import type { RowKey } from "@coterie/core";
-import type { Era } from "@coterie/versions";
+import type { Era } from "../era.ts";
+import type { KeyRange } from "./key-range.ts";
 
 /** A page, and each answer of a replica, ends after about this many bytes. */
 export const PAGE_BYTES_MAX = 1 << 20;
-
-/** The lowest key that a group can have. Its row stands for the group wherever a request needs a row. */
-export const FIRST_KEY = Uint8Array.of(0);
-
-/** Keys of one group, and the direction in which they are read. */
-export interface KeyRange {
-  /** Inclusive. Empty: from the first key. */
-  readonly from: Uint8Array;
-  /** Exclusive. Empty: to the last key. */
-  readonly to: Uint8Array;
-  readonly reverse: boolean;
-}
 
 /** Asks a replica for the live rows at the start of a range. */
 export interface RangeQuestion extends KeyRange {

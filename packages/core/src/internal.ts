@@ -1,7 +1,17 @@
 // For the other packages of Coterie. These names may change in any release.
 export { BucketCounts, LIGHT_RESERVE } from "./bucket-counts.ts";
+export { checkOptions, OPTION, type OptionRule, type OptionRules } from "./check-options.ts";
 export { checkJsonDepth, VALUE_DEPTH_MAX } from "./json-depth.ts";
+export {
+  hasMethods,
+  isRestored,
+  type JsonLoss,
+  jsonLosses,
+  losslessJson,
+  pathToText,
+} from "./json-loss.ts";
 export { isNodeName, NODE_NAME_FORM } from "./node-id.ts";
 export { groupByReason, nodesInWords } from "./nodes-in-words.ts";
 export { shareInstances } from "./share-instances.ts";
+export { systemWarning, warnOnce } from "./system-warning.ts";
 export { TransientMap } from "./transient-map.ts";

@@ -334,16 +334,3 @@ function copyOfOption(name: string, value: unknown): unknown {
 async function* failing(error: unknown): AsyncGenerator<never, void, undefined> {
   yield Promise.reject(error);
 }
-
-/** If a program passes its data as options, there may be no end of names. */
-const WARNINGS_MAX = 100;
-
-/** Returns a function that passes each sentence on only once. */
-export function warnOnce(warn: (sentence: string) => void): (sentence: string) => void {
-  const said = new Set<string>();
-  return (sentence) => {
-    if (said.has(sentence) || said.size === WARNINGS_MAX) return;
-    said.add(sentence);
-    warn(sentence);
-  };
-}

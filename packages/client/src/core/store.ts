@@ -7,6 +7,7 @@ import {
   type Timers,
   toHex,
 } from "@coterie/core";
+import { warnOnce } from "@coterie/core/internal";
 import { LINK_LIMITS as ALL_LINK_LIMITS, type LinkLimits } from "@coterie/peer-session";
 import { BucketMode } from "@coterie/wire";
 import { type Bookmark, BookmarkEntries } from "./bookmarks/bookmark.ts";
@@ -49,7 +50,7 @@ import {
   checkStoreOptions,
   mergeOf,
 } from "./option-checks.ts";
-import { type Kind, OptionGate, warnOnce } from "./option-table.ts";
+import { type Kind, OptionGate } from "./option-table.ts";
 import { ClusterView } from "./requests/cluster-view.ts";
 import { KvClient } from "./requests/kv-client.ts";
 import { LinearizableKvClient } from "./requests/linearizable-kv-client.ts";

@@ -1,9 +1,9 @@
 import { create } from "@bufbuild/protobuf";
 import { encodeUtf8 } from "@coterie/core";
+import { jsonLosses, pathToText } from "@coterie/core/internal";
 import { type Change, ChangeSchema } from "@coterie/wire";
 import type { BucketWithCodec } from "../buckets/bucket-with-codec.ts";
 import { CoterieError } from "../coterie-error.ts";
-import { jsonLosses, pathToText } from "../values/json-loss.ts";
 import type { TypeUpdates } from "./type-updates.ts";
 
 /** Takes down one change of the value at a path. */

@@ -1,5 +1,4 @@
-import { VALUE_DEPTH_MAX } from "@coterie/core/internal";
-import { hasMethods } from "./json-loss.ts";
+import { hasMethods, VALUE_DEPTH_MAX } from "@coterie/core/internal";
 
 /**
  * Copies an argument that is used after its call has returned a promise, because the caller may change it by then.

@@ -1,7 +1,7 @@
 import { decodeUtf8, encodeUtf8, isWellFormed } from "@coterie/core";
+import { isRestored, type JsonLoss, jsonLosses, pathToText } from "@coterie/core/internal";
 import { CoterieError } from "../coterie-error.ts";
 import type { Read } from "../result.ts";
-import { isRestored, type JsonLoss, jsonLosses, pathToText } from "./json-loss.ts";
 import { type FullKey, showKey } from "./key.ts";
 import { type EncodingName, lastExpiryOf, type RawRead, type RawValue } from "./raw-value.ts";
 import { andThen } from "./shown.ts";
@@ -158,12 +158,14 @@ export class ValueCodec<T> {
     return result?.issues === undefined ? result?.value : undefined;
   }
 
-  #lossy({ path, what }: JsonLoss): CoterieError {
+  #lossy({ path, part, what }: JsonLoss): CoterieError {
+    const isBinary = ArrayBuffer.isView(part) || part instanceof ArrayBuffer;
+    const alone = isBinary ? ', or alone in a bucket with { encoding: "bytes" }' : "";
     const advice =
       this.#schema === undefined
         ? ""
         : " (the bucket's schema does not restore it from what JSON makes of it)";
-    return this.#invalid(`cannot store this value: ${pathToText(path)} ${what}${advice}`);
+    return this.#invalid(`cannot store this value: ${pathToText(path)} ${what}${alone}${advice}`);
   }
 
   #invalid(what: string): CoterieError {

@@ -1,4 +1,5 @@
-import { VALUE_DEPTH_MAX } from "@coterie/core/internal";
+// biome-ignore-all lint/style/noRestrictedGlobals: this file recognises a Date, and reads no clock.
+import { VALUE_DEPTH_MAX } from "./json-depth.ts";
 
 /**
  * A part of a value that JSON leaves out or changes. A read would then return something other than what was written.
@@ -22,6 +23,13 @@ export function jsonLosses(value: unknown, depthMax: number = VALUE_DEPTH_MAX): 
   const losses: JsonLoss[] = [];
   find(value, [], [], losses, depthMax);
   return losses;
+}
+
+/** Returns `value` as JSON text. Throws a `TypeError` that names the first part which JSON would lose. */
+export function losslessJson(name: string, value: unknown): string {
+  const [loss] = jsonLosses(value);
+  if (loss === undefined) return JSON.stringify(value);
+  throw new TypeError(`${name} must be JSON, but ${pathToText(loss.path)} ${loss.what}`);
 }
 
 /** Writes the path as a program would: `cart.items[2].when`. */
@@ -120,8 +128,9 @@ function lossOfObject(value: object): string | undefined {
   if (value instanceof Set) return "is a Set: store the list [...it]";
   if (ArrayBuffer.isView(value) || value instanceof ArrayBuffer) {
     const name = value.constructor.name;
-    return `is a${/^[AI]/.test(name) ? "n" : ""} ${name}: store it as base64 text, or alone in a bucket with { encoding: "bytes" }`;
+    return `is a${/^[AI]/.test(name) ? "n" : ""} ${name}: store it as base64 text`;
   }
+  // biome-ignore lint/plugin: it only recognises a promise.
   if (value instanceof Promise) return "is a Promise: await it first";
   if (value instanceof Number && !Number.isFinite(value.valueOf())) return lossOf(value.valueOf());
   if (value instanceof String || value instanceof Number || value instanceof Boolean) {

@@ -1,4 +1,4 @@
-import { assert, type ByteReader, type ByteWriter, type Random } from "@coterie/core";
+import { assert, type ByteReader, type ByteWriter, type Random, systemRandom } from "@coterie/core";
 
 /**
  * Names a process that mints dots. 16 lower-case hexadecimal digits, which are 64 random bits and take 8 bytes on the
@@ -13,7 +13,7 @@ export function isActorId(text: string): text is ActorId {
 }
 
 /** Draws a new actor. It must be stored durably before it mints its first dot. */
-export function drawActor(random: Random): ActorId {
+export function drawActor(random: Random = systemRandom): ActorId {
   return nameOf(random.uint32(), random.uint32());
 }
 

@@ -12,3 +12,4 @@ export {
   type SiblingSet,
 } from "./sibling-set.ts";
 export { type CausalOrder, type VectorEntry, VersionVector } from "./version-vector.ts";
+export { Versioned, type VersionedJSON, type WriteOptions } from "./versioned.ts";

@@ -6,7 +6,7 @@
 // - "#" is a number above 0 that may differ: a time, a size on disk, a count of a simulated run.
 // - "…" is any text: random ids, the wording of a message, new fields.
 import { execFile } from "node:child_process";
-import { readdirSync } from "node:fs";
+import { existsSync, readdirSync } from "node:fs";
 import { promisify } from "node:util";
 import { afterAll, beforeAll, expect, test } from "vitest";
 import { RealCluster, temporaryDirectory } from "../support/real-cluster.ts";
@@ -14,7 +14,7 @@ import { COMMITS, fixture, fixturePath } from "./releases.ts";
 import { compileAsUser } from "./user-project.ts";
 
 function programsWith(ending: string): { commit: string; name: string }[] {
-  return COMMITS.flatMap((commit) =>
+  return COMMITS.filter((commit) => existsSync(fixturePath(commit, "programs"))).flatMap((commit) =>
     readdirSync(fixturePath(commit, "programs"))
       .filter((file) => file.endsWith(ending))
       .map((file) => ({ commit, name: file.slice(0, -ending.length) })),

@@ -6,6 +6,7 @@ export const RELEASES = [
   { commit: "f98fe97", featureLevel: 1 },
   { commit: "bfb511c", featureLevel: 2 },
   { commit: "92ca22a", featureLevel: 3 },
+  { commit: "ca76d36", featureLevel: 4 },
 ] as const;
 
 export const COMMITS: readonly string[] = RELEASES.map(({ commit }) => commit);

@@ -70,6 +70,13 @@ function recordsIn(file: string): string[] {
     .sort();
 }
 
+/** How many records the export of each release has. */
+const EXPORTED_RECORDS: Readonly<Record<string, number>> = {
+  bfb511c: 301,
+  "92ca22a": 300,
+  ca76d36: 122,
+};
+
 // The first release had no backup of a whole cluster.
 test.each(COMMITS.slice(1))(
   "a backup of %s is restored into a new cluster, and its export is imported",
@@ -87,7 +94,7 @@ test.each(COMMITS.slice(1))(
     const [theirs, ours] = [join(directory, "notes.ndjson"), join(directory, "copy.ndjson")];
     await run("import", "copy", theirs);
     await run("export", "copy", ours);
-    expect(recordsIn(ours)).toHaveLength(commit === "bfb511c" ? 301 : 300);
+    expect(recordsIn(ours)).toHaveLength(EXPORTED_RECORDS[commit]!);
     expect(recordsIn(ours)).toEqual(recordsIn(theirs));
   },
 );

@@ -10,7 +10,7 @@ catalogs:
       specifier: 1.75.0
       version: 1.75.0
     '@bufbuild/protobuf':
-      specifier: 2.17.0
+      specifier: ^2.17.0
       version: 2.17.0
     '@bufbuild/protoc-gen-es':
       specifier: 2.13.0
@@ -19,28 +19,28 @@ catalogs:
       specifier: 14.0.0
       version: 14.0.0
     '@grpc/grpc-js':
-      specifier: 1.14.7
+      specifier: ~1.14.7
       version: 1.14.7
     '@grpc/reflection':
-      specifier: 1.0.4
+      specifier: ^1.0.4
       version: 1.0.4
     '@keyv/test-suite':
       specifier: 2.1.2
       version: 2.1.2
     '@opentelemetry/api':
-      specifier: 1.9.1
+      specifier: ^1.9.1
       version: 1.9.1
     '@opentelemetry/core':
-      specifier: 2.12.1
+      specifier: ^2.12.1
       version: 2.12.1
     '@opentelemetry/exporter-trace-otlp-http':
-      specifier: 0.223.2
+      specifier: ^0.223.2
       version: 0.223.2
     '@opentelemetry/resources':
-      specifier: 2.12.1
+      specifier: ^2.12.1
       version: 2.12.1
     '@opentelemetry/sdk-trace-base':
-      specifier: 2.12.1
+      specifier: ^2.12.1
       version: 2.12.1
     '@peculiar/x509':
       specifier: 3.1.0
@@ -88,7 +88,7 @@ catalogs:
       specifier: 4.10.2
       version: 4.10.2
     grpc-health-check:
-      specifier: 2.1.0
+      specifier: ^2.1.0
       version: 2.1.0
     hdr-histogram-js:
       specifier: 3.0.1
@@ -159,34 +159,34 @@ importers:
   .:
     dependencies:
       '@bufbuild/protobuf':
-        specifier: 2.17.0
+        specifier: ^2.17.0
         version: 2.17.0
       '@grpc/grpc-js':
-        specifier: 1.14.7
+        specifier: ~1.14.7
         version: 1.14.7
       '@grpc/reflection':
-        specifier: 1.0.4
+        specifier: ^1.0.4
         version: 1.0.4(@grpc/grpc-js@1.14.7)
       '@opentelemetry/api':
-        specifier: 1.9.1
+        specifier: ^1.9.1
         version: 1.9.1
       '@opentelemetry/core':
-        specifier: 2.12.1
+        specifier: ^2.12.1
         version: 2.12.1(@opentelemetry/api@1.9.1)
       '@opentelemetry/exporter-trace-otlp-http':
-        specifier: 0.223.2
+        specifier: ^0.223.2
         version: 0.223.2(@opentelemetry/api@1.9.1)
       '@opentelemetry/resources':
-        specifier: 2.12.1
+        specifier: ^2.12.1
         version: 2.12.1(@opentelemetry/api@1.9.1)
       '@opentelemetry/sdk-trace-base':
-        specifier: 2.12.1
+        specifier: ^2.12.1
         version: 2.12.1(@opentelemetry/api@1.9.1)
       better-sqlite3:
         specifier: 12.11.1
         version: 12.11.1
       grpc-health-check:
-        specifier: 2.1.0
+        specifier: ^2.1.0
         version: 2.1.0
     devDependencies:
       '@arethetypeswrong/core':

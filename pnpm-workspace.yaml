@@ -16,25 +16,28 @@ allowBuilds:
   esbuild: false
   protobufjs: false
 
+# What our packages depend on has a range, so that users get fixes without waiting for us. The lockfile pins it here.
 catalog:
   "@bufbuild/buf": 1.75.0
-  "@bufbuild/protobuf": 2.17.0
+  "@bufbuild/protobuf": ^2.17.0
   "@bufbuild/protoc-gen-es": 2.13.0
   "@commander-js/extra-typings": 14.0.0
-  "@grpc/grpc-js": 1.14.7
-  "@grpc/reflection": 1.0.4
+  # Only patches, because our credentials implement methods that grpc-js has changed in a minor version.
+  "@grpc/grpc-js": ~1.14.7
+  "@grpc/reflection": ^1.0.4
   # From 0.300 and 3.0 on, these need Node 22.
-  "@opentelemetry/api": 1.9.1
-  "@opentelemetry/core": 2.12.1
-  "@opentelemetry/exporter-trace-otlp-http": 0.223.2
-  "@opentelemetry/resources": 2.12.1
-  "@opentelemetry/sdk-trace-base": 2.12.1
+  "@opentelemetry/api": ^1.9.1
+  "@opentelemetry/core": ^2.12.1
+  "@opentelemetry/exporter-trace-otlp-http": ^0.223.2
+  "@opentelemetry/resources": ^2.12.1
+  "@opentelemetry/sdk-trace-base": ^2.12.1
   "@peculiar/x509": 3.1.0
   # Of the load generator, to measure Redis beside Coterie.
   "@types/better-sqlite3": 7.6.13
   "@types/node": ^20.19.0
   "@typescript/native": npm:typescript@7.0.2
   # npm picks the newest one that supports its Node. For a clone, see tools/bootstrap/sqlite.mjs.
+  # The versions are exact, because even a patch can bring another SQLite, and we test what it does in a crash.
   better-sqlite3: 12.11.1 || 13.2.0
   cli-progress: 3.12.0
   lossless-json: 4.3.3
@@ -48,7 +51,7 @@ catalog:
   "@types/express": ^5.0.0
   "@types/express-session": 1.19.0
   fast-check: 4.10.2
-  grpc-health-check: 2.1.0
+  grpc-health-check: ^2.1.0
   hdr-histogram-js: 3.0.1
   iso-639-3: ^3.0.1
   # From 6.0 on, it needs Node 22.

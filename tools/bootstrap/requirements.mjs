@@ -20,9 +20,6 @@ const compilerTools = [
 
 /** Throws a `Failure` that lists everything that is missing, with the commands that install it. */
 export function checkRequirements() {
-  if (process.platform === "win32") {
-    throw new Failure("Windows is supported through WSL: run the same command inside it.");
-  }
   const [major = 0, minor = 0] = process.versions.node.split(".").map(Number);
   const { major: least, minor: leastMinor } = nodeNeeded;
   if (major < least || (major === least && minor < leastMinor)) {

@@ -1,5 +1,13 @@
 import { spawnSync } from "node:child_process";
-import { cpSync, mkdirSync, mkdtempSync, rmSync, symlinkSync, writeFileSync } from "node:fs";
+import {
+  cpSync,
+  mkdirSync,
+  mkdtempSync,
+  readFileSync,
+  rmSync,
+  symlinkSync,
+  writeFileSync,
+} from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterEach, beforeEach, expect, test } from "vitest";
@@ -54,6 +62,27 @@ test("only what is missing is named", () => {
 test("a Node that can load the prebuilt SQLite goes on without a compiler", () => {
   const check = 'import("./tools/bootstrap/requirements.mjs").then((it) => it.checkRequirements())';
   expect([9, 10].map((napi) => node(napi, "-e", check).status)).toEqual([1, 0]);
+});
+
+test("on Windows, each script gives the advice to use WSL before it needs `exec`", () => {
+  const { scripts } = JSON.parse(readFileSync(join(checkout, "package.json"), "utf8"));
+  const lines = Object.values<string>(scripts).filter((line) => line.includes("bootstrap.mjs"));
+  const preload = `data:text/javascript,Object.defineProperty(process, "platform", { value: "win32" })`;
+  expect(lines).toContain(scripts.start);
+  // cmd.exe knows `&&` as well.
+  for (const first of new Set(lines.map((line) => line.split(" && ")[0]!))) {
+    const [program, ...args] = first.split(" ");
+    expect(program).toBe("node");
+    const { status, stderr } = node(10, "--import", preload, ...args);
+    expect([status, stderr]).toEqual([1, expect.stringContaining("inside WSL")]);
+  }
+});
+
+test("the shell of `npm start` becomes our program, which therefore gets the signals of npm", () => {
+  const { scripts } = JSON.parse(readFileSync(join(checkout, "package.json"), "utf8"));
+  writeFileSync(join(checkout, "tools/bootstrap.mjs"), "console.log(process.pid, process.argv[3])");
+  const { pid, stdout } = spawnSync("sh", ["-c", `${scripts.start} --fresh`], { cwd: checkout });
+  expect(`${stdout}`).toMatch(new RegExp(`${pid}.* --fresh`));
 });
 
 test("a test run that cannot begin still ends with its count", () => {

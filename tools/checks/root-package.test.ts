@@ -30,6 +30,19 @@ test("the root's versions are those of the catalog", () => {
   );
 });
 
+test("users can update every library of our packages but SQLite", () => {
+  const libraries = librariesOf(
+    ...readdirSync(join(root, "packages"))
+      .map((name) => `packages/${name}`)
+      .filter((folder) => existsSync(join(root, folder, "package.json"))),
+  );
+  const versions = Object.fromEntries([...libraries].map((name) => [name, catalog[name]!]));
+  const exact = Object.entries({ ...versions, ...manifest.dependencies }).filter(
+    ([, version]) => !/^[~^]/.test(version),
+  );
+  expect(exact.map(([name]) => name)).toEqual(["better-sqlite3"]);
+});
+
 test("the root has the libraries that its bundles need, and no other", () => {
   const needed = librariesOf("apps/cli", "packages/testing");
   // By itself, pino-pretty takes a newer version, which needs Node 22.

@@ -20,15 +20,6 @@ export interface Tarball {
   readonly path: string;
 }
 
-/**
- * The workspace pins its libraries. Users get fixes of these two without waiting for us. The range of grpc-js is
- * narrow, because our credentials implement methods that it has changed in a minor version.
- */
-const RANGES: Readonly<Record<string, string>> = {
-  "@bufbuild/protobuf": "^",
-  "@grpc/grpc-js": "~",
-};
-
 /** Packs a package for users. A self-contained one has all that it needs of our other packages inside. */
 export async function packTarball(
   of: WorkspacePackage,
@@ -47,15 +38,7 @@ export async function packTarball(
     if (form === "self-contained") await makeSelfContained(folder);
     await writeCommonJs(folder);
     const manifest = manifestAt(folder);
-    const dependencies = Object.entries(manifest.dependencies ?? {}).map(([name, version]) => [
-      name,
-      `${RANGES[name] ?? ""}${version}`,
-    ]);
-    writeManifest(folder, {
-      ...manifest,
-      ...fieldsForCommonJs(manifest),
-      dependencies: Object.fromEntries(dependencies),
-    });
+    writeManifest(folder, { ...manifest, ...fieldsForCommonJs(manifest) });
     return { of, path: packFolder(folder, destination) };
   } finally {
     rmSync(staged, { recursive: true, force: true });

@@ -37,14 +37,18 @@ function run(/** @type {string} */ file, /** @type {Buffer | undefined} */ cache
   return script;
 }
 
-/** After an override, `npm audit` reports the installed version of a library. A node still runs the program's copy. */
-function warnOfOverride(/** @type {string} */ name) {
+/**
+ * After an override, `npm audit` reports the installed version of a library. A node still runs the program's copy.
+ * `series` finds the part of the version that stays the same in the range that we allow. Every installation may get
+ * another version within that range, so this is no override.
+ */
+function warnOfOverride(/** @type {string} */ name, /** @type {RegExp} */ series) {
   try {
     const { components } = require("../program/sbom.cdx.json");
     const own = components.find((component) => component.name === name).version;
     const main = require.resolve(name);
     const { version } = require(join(main.slice(0, main.lastIndexOf(name)), name, "package.json"));
-    if (version === own) return;
+    if (series.exec(version)?.[0] === series.exec(own)?.[0]) return;
     process.emitWarning(
       `${name} ${version} is installed, but a node runs its own copy of ${own}. To change that, pack coterie with the other version (docs/install.md).`,
     );
@@ -55,7 +59,10 @@ function warnOfOverride(/** @type {string} */ name) {
 
 if (require.main !== module) module.exports = { filesOf, readCompiled, run };
 else {
-  if (process.argv[2] === "node") ["@grpc/grpc-js", "@bufbuild/protobuf"].forEach(warnOfOverride);
+  if (process.argv[2] === "node") {
+    warnOfOverride("@grpc/grpc-js", /^\d+\.\d+/);
+    warnOfOverride("@bufbuild/protobuf", /^\d+/);
+  }
   const { file, compiled } = filesOf(process.argv[2]);
   const code = readCompiled(compiled);
   if (code !== undefined) run(file, code);

@@ -76,7 +76,7 @@ test("a command works although its compiled code is damaged", () => {
   }
 });
 
-test("a node warns of an override that does not reach it", () => {
+test("a node warns of an override that does not reach it, but not of an update within the range", () => {
   const copy = mkdtempSync(join(tmpdir(), "coterie-launcher-"));
   const warnings = (): string =>
     spawnSync(join(copy, "cli/bin/coterie"), ["node", "--help"], { encoding: "utf8" }).stderr;
@@ -89,11 +89,20 @@ test("a node warns of an override that does not reach it", () => {
     const library = join(copy, "cli/node_modules/@grpc/grpc-js");
     mkdirSync(library, { recursive: true });
     writeFileSync(join(library, "index.js"), "");
+    writeFileSync(join(library, "package.json"), '{ "version": "1.14.99" }');
+    expect(warnings()).toBe("");
     writeFileSync(join(library, "package.json"), '{ "version": "1.99.0" }');
     expect(warnings()).toContain("@grpc/grpc-js 1.99.0 is installed, but a node runs its own copy");
   } finally {
     rmSync(copy, { recursive: true });
   }
+});
+
+test("a command runs under a parent that has blocked SIGHUP", ({ skip }) => {
+  const blocked = (...words: string[]) =>
+    spawnSync("env", ["--block-signal=HUP", ...words], { encoding: "utf8" });
+  if (blocked("true").status !== 0) skip("only the env of GNU can block a signal");
+  expect(blocked(launcher, "--version")).toMatchObject({ status: 0, stderr: "" });
 });
 
 test("these commands are those of the usual program", () => {

@@ -93,6 +93,29 @@ export function checkOptions<Options extends object>(
   }
 }
 
+/** Picks the options that `rules` names, to pass them on to a lower layer, which would warn of the others. */
+export function optionsFor<Options>(
+  rules: OptionRules<Options>,
+  options: NoInfer<Options>,
+): Options {
+  const names = Object.keys(rules) as (keyof Options)[];
+  const given = names.filter((name) => options[name] !== undefined);
+  return Object.fromEntries(given.map((name) => [name, options[name]])) as Options;
+}
+
+/** For an object that may have fields of its owner: warns only of those that look like one of `rules`. */
+export function warnOfLikelyNames(
+  what: string,
+  given: object,
+  rules: Readonly<Record<string, OptionRule>>,
+): void {
+  for (const name in given) {
+    const likely = Object.hasOwn(rules, name) ? undefined : likelyName(name, rules);
+    if (likely === undefined || likely in given) continue;
+    systemWarning(`${what} has no field "${name}", and ignores it. Did you mean "${likely}"?`);
+  }
+}
+
 /** The option that was probably meant: by another library's name, without its unit, or with a slip of the pen. */
 function likelyName(name: string, rules: Readonly<Record<string, OptionRule>>): string | undefined {
   const plain = (text: string): string => text.toLowerCase().replace(/[-_]|ms$/g, "");

@@ -1,6 +1,13 @@
 // For the other packages of Coterie. These names may change in any release.
 export { BucketCounts, LIGHT_RESERVE } from "./bucket-counts.ts";
-export { checkOptions, OPTION, type OptionRule, type OptionRules } from "./check-options.ts";
+export {
+  checkOptions,
+  OPTION,
+  type OptionRule,
+  type OptionRules,
+  optionsFor,
+  warnOfLikelyNames,
+} from "./check-options.ts";
 export { checkJsonDepth, VALUE_DEPTH_MAX } from "./json-depth.ts";
 export {
   hasMethods,

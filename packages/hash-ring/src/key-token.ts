@@ -1,4 +1,4 @@
-import { type Token, xxh64 } from "@coterie/core";
+import { encodeUtf8, type Token, xxh64 } from "@coterie/core";
 
 /**
  * The token of a key: XXH64 over `bucketLength u8 | bucket | key`, so that no two pairs of bucket and key hash the same
@@ -20,4 +20,12 @@ export function keyToken(bucket: string, key: Uint8Array, group?: Uint8Array): T
     hashed.set(group, nameEnd + 2);
   }
   return xxh64(hashed);
+}
+
+/** The token of a key that is in no bucket: its XXH64. Text counts as UTF-8. */
+export function plainKeyToken(key: string | Uint8Array): Token {
+  if (typeof key !== "string" && !ArrayBuffer.isView(key)) {
+    throw new TypeError(`A key must be a string or a Uint8Array, not of type ${typeof key}.`);
+  }
+  return xxh64(typeof key === "string" ? encodeUtf8(key) : key);
 }

@@ -1,5 +1,11 @@
 import type { NodeId } from "@coterie/core";
-import { isNodeName, NODE_NAME_FORM } from "@coterie/core/internal";
+import {
+  isNodeName,
+  NODE_NAME_FORM,
+  OPTION,
+  type OptionRules,
+  warnOfLikelyNames,
+} from "@coterie/core/internal";
 
 /** A node that owns a part of the hash space. */
 export interface Owner {
@@ -23,6 +29,13 @@ export interface Owner {
 
 /** An owner as a caller gives it. By default, its weight is 1 and its zone `""`. */
 export type OwnerInput = Pick<Owner, "id"> & Partial<Owner>;
+
+/** Only for warnings. `ownerOf` checks the values. */
+const FIELDS: OptionRules<Omit<Owner, "region" | "seat">> = {
+  id: { ...OPTION.any, otherNames: ["name", "address", "host", "url"] },
+  weight: { ...OPTION.any, otherNames: ["vnodes", "virtualNodes", "tokens"] },
+  zone: { ...OPTION.any, otherNames: ["rack", "az"] },
+};
 
 /** The most owners of one ring. */
 const MAX_OWNERS = 1024;
@@ -74,8 +87,22 @@ export function seatOf({ id, seat = id }: Owner): NodeId {
   return seat;
 }
 
+/** Throws a `TypeError` unless all are strings. Anything else would name no owner, and remove none. */
+export function checkIds(ids: readonly NodeId[]): void {
+  if (ids.every((id) => typeof id === "string")) return;
+  throw new TypeError("Name each owner by its id: a string, as an argument of its own.");
+}
+
+/** Drops a caller's own field `region`, which must not change its placement. Regions come from a ring record. */
+export function withoutRegion(owner: OwnerInput | string): OwnerInput | string {
+  return typeof owner === "string" || owner?.region === undefined
+    ? owner
+    : { ...owner, id: owner.id, region: "" };
+}
+
 function ownerOf(input: OwnerInput | string): Owner {
   const given: OwnerInput = typeof input === "object" && input !== null ? input : { id: input };
+  warnOfLikelyNames("An owner of a ring", given, FIELDS);
   const { id, weight = 1, zone = "", seat = id, region = "" } = given;
   const name = JSON.stringify(id);
   if (!isNodeName(id)) throw new RangeError(`${name} is not a node id. Use ${NODE_NAME_FORM}.`);

@@ -1,7 +1,18 @@
-import { encodeUtf8, type NodeId, xxh64 } from "@coterie/core";
+import type { NodeId } from "@coterie/core";
+import { checkOptions, OPTION, type OptionRules } from "@coterie/core/internal";
 import type { Assignment } from "./assignment.ts";
 import { type Bounds, boundsOf } from "./bounds.ts";
-import { type Owner, type OwnerInput, ownersById, ownersIn, regionsOf, seatOf } from "./owner.ts";
+import { plainKeyToken } from "./key-token.ts";
+import {
+  checkIds,
+  type Owner,
+  type OwnerInput,
+  ownersById,
+  ownersIn,
+  regionsOf,
+  seatOf,
+  withoutRegion,
+} from "./owner.ts";
 import { checkPartitions, partitionOf } from "./partition.ts";
 import { placeBounded } from "./place-bounded.ts";
 import { walkOrders } from "./walk.ts";
@@ -13,6 +24,12 @@ export interface RingOptions {
   /** N, how many replicas each partition has: a positive integer. May exceed the number of owners. */
   readonly replicas: number;
 }
+
+/** The constructor checks the ranges. */
+const RULES: OptionRules<RingOptions> = {
+  partitions: { ...OPTION.number, otherNames: ["q", "slots"] },
+  replicas: { ...OPTION.number, otherNames: ["n", "copies", "replicationFactor"] },
+};
 
 /**
  * Decides which owners hold which partition, for one N: strategy 3 of the Dynamo paper (§6.2) with bounded loads. A
@@ -44,11 +61,9 @@ export class Ring {
    * Throws a `RangeError` that says what is wrong if there are no owners or more than 1024, an id is malformed or given
    * twice, a weight is no integer from 1 to 100, or an option is out of range.
    */
-  static build(
-    owners: readonly (OwnerInput | string)[],
-    { partitions = 4096, replicas = 1 }: Partial<RingOptions> = {},
-  ): Ring {
-    // A caller's own field `region` must not change its placement. Regions come from a ring record: see `RingView`.
+  static build(owners: readonly (OwnerInput | string)[], options: Partial<RingOptions> = {}): Ring {
+    checkOptions("Ring.build", options, RULES);
+    const { partitions = 4096, replicas = 1 } = options;
     const plain = Array.isArray(owners) ? owners.map(withoutRegion) : owners;
     return new Ring(ownersById(plain), partitions, replicas);
   }
@@ -59,10 +74,11 @@ export class Ring {
    */
   static buildByRegion(
     owners: readonly (OwnerInput | string)[],
-    { partitions, replicas }: RingOptions,
+    options: RingOptions,
     isSpread = false,
   ): Ring {
-    return new Ring(ownersById(owners), partitions, replicas, isSpread);
+    checkOptions("Ring.buildByRegion", options, RULES);
+    return new Ring(ownersById(owners), options.partitions, options.replicas, isSpread);
   }
 
   private constructor(
@@ -105,22 +121,21 @@ export class Ring {
 
   /** The partition of `key`, by its XXH64. Text counts as UTF-8. A cluster hashes the bucket too: see `keyToken`. */
   partitionOf(key: string | Uint8Array): number {
-    if (typeof key !== "string" && !ArrayBuffer.isView(key)) {
-      throw new TypeError(`A key must be a string or a Uint8Array, not of type ${typeof key}.`);
-    }
-    return partitionOf(xxh64(typeof key === "string" ? encodeUtf8(key) : key), this.partitions);
+    return partitionOf(plainKeyToken(key), this.partitions);
   }
 
   /** A new ring that has these owners as well. */
   with(...owners: readonly (OwnerInput | string)[]): Ring {
     const hasRegions = this.owners[0]!.region !== undefined;
-    return (hasRegions ? Ring.buildByRegion : Ring.build)([...this.owners, ...owners], this);
+    const all = [...this.owners, ...(hasRegions ? owners : owners.map(withoutRegion))];
+    return new Ring(ownersById(all), this.partitions, this.replicas);
   }
 
   /** A new ring without these owners. Ids of other nodes are ignored. */
   without(...ids: readonly NodeId[]): Ring {
+    checkIds(ids);
     const others = this.owners.filter(({ id }) => !ids.includes(id));
-    return Ring.buildByRegion(others, this);
+    return new Ring(ownersById(others), this.partitions, this.replicas);
   }
 
   /**
@@ -171,12 +186,6 @@ interface Placed {
   readonly caps: readonly (readonly [NodeId, number])[];
   readonly primaries: readonly NodeId[][];
   readonly lists: readonly NodeId[][];
-}
-
-function withoutRegion(owner: OwnerInput | string): OwnerInput | string {
-  return typeof owner === "string" || owner?.region === undefined
-    ? owner
-    : { ...owner, id: owner.id, region: "" };
 }
 
 function place(owners: readonly Owner[], partitions: number, replicas: number): Placed {

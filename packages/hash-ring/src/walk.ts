@@ -16,7 +16,7 @@ const RING = 0x1_0000_0000;
  * heavy ones causes no long walk.
  */
 export function walkOrders(owners: readonly Owner[], partitions: number): Uint16Array {
-  const tokens = sortedTokens(owners);
+  const tokens = sortedTokens(owners, TOKENS_PER_WEIGHT);
   const count = owners.length;
   const orders = new Uint16Array(partitions * count);
   const order = orderPastTheSeam(tokens, count);
@@ -34,15 +34,15 @@ export function walkOrders(owners: readonly Owner[], partitions: number): Uint16
  * and needs no comparator. 32 bits of the position are enough, because partitions use no more. If two tokens have the
  * same position, the first owner comes first.
  */
-function sortedTokens(owners: readonly Owner[]): Float64Array {
-  const total = owners.reduce((sum, owner) => sum + owner.weight * TOKENS_PER_WEIGHT, 0);
+export function sortedTokens(owners: readonly Owner[], tokensPerWeight: number): Float64Array {
+  const total = owners.reduce((sum, owner) => sum + owner.weight * tokensPerWeight, 0);
   const tokens = new Float64Array(total);
   let filled = 0;
   owners.forEach((owner, index) => {
     const seat = seatOf(owner);
     const name = virtualNodeName(seat);
     const view = new DataView(name.buffer);
-    for (let i = 0; i < owner.weight * TOKENS_PER_WEIGHT; i++) {
+    for (let i = 0; i < owner.weight * tokensPerWeight; i++) {
       view.setUint32(seat.length + 1, i);
       tokens[filled++] = xxh64(name).high * owners.length + index;
     }

@@ -1,5 +1,6 @@
 import { assert, type Clock, systemClock } from "@coterie/core";
-import { PhiAccrual, type PhiAccrualOptions } from "./phi-accrual.ts";
+import { checkOptions, OPTION, type OptionRules, optionsFor } from "@coterie/core/internal";
+import { PHI_RULES, PhiAccrual, type PhiAccrualOptions } from "./phi-accrual.ts";
 
 /** The options of a `FailureDetector`. Only the interval has no default. */
 export interface FailureDetectorOptions extends PhiAccrualOptions {
@@ -8,6 +9,12 @@ export interface FailureDetectorOptions extends PhiAccrualOptions {
   /** Default: the monotonic clock of the machine. */
   readonly clock?: Pick<Clock, "monotonicMs">;
 }
+
+export const DETECTOR_RULES: OptionRules<FailureDetectorOptions> = {
+  ...PHI_RULES,
+  threshold: { ...OPTION.number, otherNames: ["phi", "phiThreshold"] },
+  clock: OPTION.withMethods("monotonicMs"),
+};
 
 /** Watches many peers, with one `PhiAccrual` for each. Any text can name a peer. It sets no timer. */
 export class FailureDetector {
@@ -18,7 +25,9 @@ export class FailureDetector {
 
   constructor(given: FailureDetectorOptions) {
     assert(given !== undefined, "the option heartbeatIntervalMs is missing");
-    const { threshold = 8, clock = systemClock, ...options } = given;
+    checkOptions("FailureDetector", given, DETECTOR_RULES);
+    const { threshold = 8, clock = systemClock } = given;
+    const options = optionsFor<PhiAccrualOptions>(PHI_RULES, given);
     assert(threshold > 0, "the threshold must be positive");
     // Refuses wrong options now, and not at the first heartbeat.
     new PhiAccrual(options);
@@ -31,6 +40,9 @@ export class FailureDetector {
   heartbeat(peer: string): void {
     let detector = this.#peers.get(peer);
     if (detector === undefined) {
+      // Each datagram's bytes would be a new peer.
+      if (peer === undefined || ArrayBuffer.isView(peer))
+        throw new TypeError("heartbeat takes the name of a peer, as a string");
       detector = new PhiAccrual(this.#options);
       this.#peers.set(peer, detector);
     }

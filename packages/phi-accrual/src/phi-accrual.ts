@@ -1,4 +1,5 @@
 import { assert } from "@coterie/core";
+import { checkOptions, OPTION, type OptionRules } from "@coterie/core/internal";
 import { ArrivalWindow } from "./arrival-window.ts";
 import { lnNormalTail } from "./normal-tail.ts";
 
@@ -33,6 +34,16 @@ export interface PhiAccrualOptions {
   readonly outageMs?: number;
 }
 
+/** The constructor checks the ranges. */
+export const PHI_RULES: OptionRules<PhiAccrualOptions> = {
+  heartbeatIntervalMs: { ...OPTION.number, otherNames: ["interval", "heartbeat", "period"] },
+  windowSize: { ...OPTION.number, otherNames: ["window", "maxSampleSize"] },
+  minDeviationMs: { ...OPTION.number, otherNames: ["minStdDeviation"] },
+  acceptablePauseMs: { ...OPTION.number, otherNames: ["acceptableHeartbeatPause"] },
+  sampleSpacingMs: OPTION.number,
+  outageMs: OPTION.number,
+};
+
 /**
  * The phi accrual failure detector (Hayashibara, Défago, Yared and Katayama 2004). It says how surprising a peer's
  * silence is. A suspicion at phi = 1 is wrong in one of ten cases, at phi = 2 in one of a hundred, and so on. Pure: the
@@ -57,6 +68,7 @@ export class PhiAccrual {
   #lastSampleMs = 0;
 
   constructor(options: PhiAccrualOptions) {
+    checkOptions("PhiAccrual", options, PHI_RULES);
     const intervalMs = options.heartbeatIntervalMs;
     assert(
       intervalMs > 0 && Number.isFinite(intervalMs),
@@ -79,6 +91,7 @@ export class PhiAccrual {
    * runs backwards counts as standing still.
    */
   heartbeat(monotonicMs: number): void {
+    if (typeof monotonicMs !== "number") refuseTime();
     if (this.#lastArrivalMs === undefined) {
       this.#window.add(this.#intervalMs * 0.75);
       this.#window.add(this.#intervalMs * 1.25);
@@ -101,6 +114,7 @@ export class PhiAccrual {
    * `Number.MAX_VALUE`, which only a silence of 10^150 deviations would reach.
    */
   phi(monotonicMs: number): number {
+    if (typeof monotonicMs !== "number") refuseTime();
     if (this.#lastArrivalMs === undefined) return 0;
     const silenceMs = Math.max(0, monotonicMs - this.#lastArrivalMs);
     const surplusMs = silenceMs - this.meanMs - this.#acceptablePauseMs;
@@ -121,4 +135,9 @@ export class PhiAccrual {
   get deviationMs(): number {
     return Math.max(Math.sqrt(this.#window.variance), this.#minDeviationMs);
   }
+}
+
+/** Without a time, no peer would ever be suspected. */
+function refuseTime(): never {
+  throw new TypeError("PhiAccrual reads no clock: pass the time, such as performance.now()");
 }

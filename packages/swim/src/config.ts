@@ -1,3 +1,5 @@
+import { OPTION, type OptionRules } from "@coterie/core/internal";
+
 /** How a member behaves. Times are in milliseconds. All members of a cluster should have the same settings. */
 export interface SwimConfig {
   /** Time between two probes that a member sends [SWIM §3.1]. Longer: fewer messages, later detection. */
@@ -94,6 +96,28 @@ export const defaultSwimConfig: SwimConfig = {
   forgottenForMs: 24 * 3_600_000,
   probeOrder: "roundRobin",
   firstProbeMs: undefined,
+};
+
+/** The types of the settings. `swimConfig` checks the ranges. */
+export const CONFIG_RULES: OptionRules<SwimConfig> = {
+  protocolPeriodMs: { ...OPTION.number, otherNames: ["interval", "period", "probeInterval"] },
+  probeTimeoutMs: { ...OPTION.number, otherNames: ["pingTimeout"] },
+  indirectProbes: OPTION.number,
+  suspicionMultiplier: OPTION.number,
+  suspicionMaxFactor: OPTION.number,
+  suspicionConfirmations: OPTION.number,
+  transmitMultiplier: OPTION.number,
+  localHealthMax: OPTION.number,
+  buddySystem: OPTION.flag,
+  forgiveOwnPauses: OPTION.flag,
+  syncIntervalMs: OPTION.number,
+  reconnectIntervalMs: OPTION.number,
+  messageBytesMax: OPTION.number,
+  incarnationJumpMax: OPTION.number,
+  incarnationReserve: OPTION.number,
+  forgottenForMs: OPTION.number,
+  probeOrder: OPTION.oneOf("roundRobin", "random"),
+  firstProbeMs: OPTION.number,
 };
 
 /** SWIM as of 2002, without Lifeguard. Use it only for comparison. */

@@ -1,5 +1,6 @@
 import type { NodeId, Random } from "@coterie/core";
-import type { SwimConfig } from "./config.ts";
+import { checkOptions, OPTION, type OptionRules } from "@coterie/core/internal";
+import { CONFIG_RULES, type SwimConfig } from "./config.ts";
 import { isAddress, isMemberId, METADATA_BYTES_MAX } from "./member-record.ts";
 
 /** The identity of this member, and options that differ from the defaults. */
@@ -17,7 +18,18 @@ export interface SwimOptions extends Partial<SwimConfig> {
 
 // Programmers and operators set these options, so each refusal is a sentence.
 
-export function demandIdentity({ id, address, incarnation, metadata }: SwimOptions): void {
+const RULES: OptionRules<SwimOptions> = {
+  id: OPTION.text,
+  address: OPTION.text,
+  incarnation: OPTION.number,
+  metadata: OPTION.any,
+  random: OPTION.withMethods("uint32"),
+  ...CONFIG_RULES,
+};
+
+export function demandIdentity(options: SwimOptions): void {
+  checkOptions("Swim", options, RULES, ["id", "address", "random"]);
+  const { id, address, incarnation, metadata } = options;
   demand(
     isMemberId(id),
     `"${id}" cannot be a member's id: use 1 to 64 characters of printable ASCII without spaces`,
@@ -36,8 +48,13 @@ export function demandAddress(address: string): void {
 }
 
 export function demandMetadata(metadata: Uint8Array): void {
+  if (!ArrayBuffer.isView(metadata) || metadata.BYTES_PER_ELEMENT !== 1) {
+    throw new TypeError(
+      "metadata must be a Uint8Array. For text and other JSON, use Member of @coterie/swim/udp",
+    );
+  }
   demand(
     metadata.length <= METADATA_BYTES_MAX,
-    `metadata is limited to ${METADATA_BYTES_MAX} bytes`,
+    `metadata is limited to ${METADATA_BYTES_MAX} bytes, and this has ${metadata.length}`,
   );
 }

@@ -47,7 +47,7 @@ describe("starting", () => {
     ],
     [{ address: "" }, '"" cannot be a member\'s address'],
     [{ incarnation: -1 }, "incarnation must be 0, 1, 2, …"],
-    [{ metadata: new Uint8Array(513) }, "metadata is limited to 512 bytes"],
+    [{ metadata: new Uint8Array(513) }, "metadata is limited to 512 bytes, and this has 513"],
     [{ protocolPeriodMs: -1 }, "protocolPeriodMs must be above 0"],
   ])("%j is refused", (options, sentence) => {
     expect(() => liveSwim("self", [], options)).toThrow(new RangeError(sentence));

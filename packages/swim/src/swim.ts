@@ -50,8 +50,9 @@ export class Swim {
 
   /** @throws RangeError for an invalid id, address, metadata or option. */
   constructor(options: SwimOptions) {
-    const { id, address, incarnation, metadata = new Uint8Array(), random } = options;
     demandIdentity(options);
+    const { id, address, incarnation, random } = options;
+    const metadata = new Uint8Array(options.metadata ?? []);
     const config = swimConfig(options);
     this.#config = config;
     this.#random = random;
@@ -181,7 +182,8 @@ export class Swim {
   /** Changes this member's metadata, and tells all others. @throws RangeError above 512 bytes. */
   updateMetadata(metadata: Uint8Array): Effect[] {
     demandMetadata(metadata);
-    this.#self.setMetadata(metadata.slice());
+    // Not `slice`, which makes only a view of a `Buffer`.
+    this.#self.setMetadata(new Uint8Array(metadata));
     this.#renew();
     return this.#takeEffects();
   }

@@ -3,6 +3,7 @@ import {
   createDecipheriv,
   hkdfSync,
   randomBytes,
+  scryptSync,
   timingSafeEqual,
 } from "node:crypto";
 import { assert, ByteWriter, toHex } from "@coterie/core";
@@ -20,6 +21,9 @@ export const SEAL_BYTES = HEADER_BYTES + TAG_BYTES;
 
 /** How many derived keys of other processes are remembered. */
 const PEERS_MAX = 4_096;
+
+/** Members with other numbers would derive other keys. 32 MiB of memory. */
+const SCRYPT = { N: 2 ** 15, r: 8, p: 1, maxmem: 2 ** 26 };
 
 interface ClusterKey {
   readonly secret: Uint8Array;
@@ -50,6 +54,17 @@ export class KeyRing {
   /** The first key seals. @throws RangeError unless each key has 32 bytes. */
   constructor(first: Uint8Array, ...others: readonly Uint8Array[]) {
     this.#keys = [first, ...others].map((secret) => this.#derive(secret));
+  }
+
+  /**
+   * Derives a key from a password with scrypt, which blocks for about 0.1 s. Whoever records a datagram can try
+   * passwords at that cost, so choose a long random one.
+   */
+  static keyOf(password: string): Uint8Array {
+    if (typeof password !== "string" || password === "")
+      throw new TypeError("a password is a string that is not empty");
+    // The salt is fixed, because members share nothing but the password.
+    return scryptSync(password.normalize("NFC"), "coterie swim password", KEY_BYTES, SCRYPT);
   }
 
   /** Adds a key that opens datagrams from now on. Nothing changes if the ring has it already. */
@@ -124,9 +139,10 @@ export class KeyRing {
   }
 
   #derive(secret: Uint8Array): ClusterKey {
-    if (secret.length !== KEY_BYTES) throw new RangeError(`a key is ${KEY_BYTES} bytes`);
+    if (secret?.length !== KEY_BYTES)
+      throw new RangeError(`a key is ${KEY_BYTES} bytes. KeyRing.keyOf makes one from a password`);
     const id = new Uint8Array(hkdfSync("sha256", secret, "", "coterie swim key id", KEY_ID_BYTES));
-    return { secret: secret.slice(), id, own: processKey(secret, this.#salt) };
+    return { secret: Buffer.from(secret), id, own: processKey(secret, this.#salt) };
   }
 
   #find(secret: Uint8Array): ClusterKey | undefined {

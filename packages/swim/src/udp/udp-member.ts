@@ -12,13 +12,15 @@ import {
   systemTimers,
   type Timer,
 } from "@coterie/core";
+import { checkOptions, OPTION, type OptionRules, optionsFor } from "@coterie/core/internal";
 import { decodeMessage, encodeMessage } from "../codec.ts";
-import { defaultSwimConfig, type SwimConfig } from "../config.ts";
+import { CONFIG_RULES, defaultSwimConfig, type SwimConfig } from "../config.ts";
 import type { Effect, MemberChange } from "../effects.ts";
 import type { MemberRecord } from "../member-record.ts";
 import type { Message } from "../messages.ts";
 import { Swim } from "../swim.ts";
 import { demand } from "../swim-options.ts";
+import { Joining, type JoinOptions } from "./joining.ts";
 import { type KeyRing, SEAL_BYTES } from "./key-ring.ts";
 
 export interface UdpMemberOptions extends Partial<Omit<SwimConfig, "messageBytesMax">> {
@@ -48,6 +50,25 @@ export interface UdpMemberOptions extends Partial<Omit<SwimConfig, "messageBytes
 
 type OpenOptions = Pick<UdpMemberOptions, "host" | "port" | "keys"> & Partial<UdpMemberOptions>;
 
+const { messageBytesMax: _, ...SETTINGS } = CONFIG_RULES;
+
+export const UDP_RULES: OptionRules<UdpMemberOptions> = {
+  host: { ...OPTION.text, otherNames: ["address", "bind"] },
+  port: OPTION.count(0, 65_535),
+  keys: { ...OPTION.withMethods("seal", "open"), expected: "a KeyRing" },
+  id: { ...OPTION.text, otherNames: ["name"] },
+  advertise: OPTION.text,
+  metadata: { ...OPTION.any, otherNames: ["meta", "tags"] },
+  onChange: OPTION.callback,
+  onError: OPTION.callback,
+  incarnation: OPTION.number,
+  persist: OPTION.callback,
+  datagramBytesMax: OPTION.number,
+  observe: OPTION.callback,
+  random: OPTION.withMethods("uint32"),
+  ...SETTINGS,
+};
+
 const PERSIST_RETRY_MS = 1_000;
 
 /** A member that uses UDP. It drives one `Swim` with one socket and one timer. */
@@ -56,29 +77,41 @@ export class UdpMember {
   readonly #swim: Swim;
   readonly #socket: Socket;
   readonly #options: UdpMemberOptions;
+  readonly #joinings = new Set<Joining>();
+  #seeds: readonly string[] = [];
   #timer: Timer | undefined;
   #isClosed = false;
   #rejected = 0;
 
   private constructor(options: UdpMemberOptions, socket: Socket, address: string) {
-    const { datagramBytesMax = 1_400, random = systemRandom, ...rest } = options;
+    const { id, incarnation, metadata = new Uint8Array() } = options;
+    const { datagramBytesMax = 1_400, random = systemRandom } = options;
     this.#options = options;
     this.#socket = socket;
     this.address = address;
     const messageBytesMax = datagramBytesMax - SEAL_BYTES;
-    this.#swim = new Swim({ ...rest, address, random, messageBytesMax });
+    this.#swim = new Swim({
+      ...optionsFor<Partial<Omit<SwimConfig, "messageBytesMax">>>(SETTINGS, options),
+      id,
+      address,
+      incarnation,
+      metadata,
+      random,
+      messageBytesMax,
+    });
     socket.on("message", (datagram, from) => this.#receive(datagram, from.address, from.port));
     socket.on("error", (error) => options.onError?.(error));
   }
 
   /**
-   * Listens, and makes the first incarnation durable. Rejects if either fails, or with a RangeError for an invalid
-   * option. Call `join` next.
+   * Listens, and makes the first incarnation durable. Rejects if either fails, or with a TypeError or RangeError
+   * for an invalid option. Call `join` next.
    *
    * By default, the id is the address. Without `persist` and `incarnation`, nothing is stored. Then the others take a
    * restarted member back only when it has heard its old record from them and outbid it.
    */
   static async open(options: OpenOptions): Promise<UdpMember> {
+    checkOptions("UdpMember.open", options, UDP_RULES, ["host"]);
     const { host, port, advertise, incarnation = 0, persist = async () => {} } = options;
     demand(
       options.keys !== undefined,
@@ -88,7 +121,7 @@ export class UdpMember {
       options.persist === undefined || options.incarnation !== undefined,
       "persist needs incarnation: the number that it stored last, or 0",
     );
-    if (advertise === undefined && (host === "0.0.0.0" || host === "::")) {
+    if (advertise === undefined && (host === "" || isWildcard(host))) {
       throw new RangeError(`nobody can reach "${host}": say what to advertise`);
     }
     const socket = createSocket(isIPv6(host) ? "udp6" : "udp4");
@@ -97,6 +130,8 @@ export class UdpMember {
       await once(socket, "listening");
       const address = advertise ?? formatAddress({ host, port: socket.address().port });
       if (!parseAddress(address)?.port) throw new RangeError(`"${address}" is not host:port`);
+      if (isWildcard(parseAddress(address)!.host))
+        throw new RangeError(`nobody can reach "${address}"`);
       const id = options.id ?? address;
       const member = new UdpMember({ ...options, id, incarnation, persist }, socket, address);
       for (const effect of member.#swim.start()) {
@@ -128,9 +163,30 @@ export class UdpMember {
     return this.#rejected;
   }
 
-  /** Joins the cluster to which any of these `host:port` addresses belongs. Tries again while none answers. */
-  join(seeds: readonly string[]): void {
-    this.#perform(this.#swim.join(seeds, systemClock.monotonicMs()));
+  /**
+   * Joins the cluster to which any of these `host:port` addresses belongs. Resolves when one has answered, or if there
+   * is none besides this member. After `timeoutMs`, by default 10 seconds, it rejects with the reason for each seed.
+   * The member then still tries again from time to time, so the promise may be ignored.
+   *
+   * @throws TypeError or RangeError at once, for a seed that is no address.
+   */
+  join(seeds: readonly string[], options: JoinOptions = {}): Promise<void> {
+    const joining = new Joining(seeds, options, {
+      self: this.#swim.self!,
+      host: this.#options.host,
+      retryMs: this.#options.probeTimeoutMs ?? defaultSwimConfig.probeTimeoutMs,
+      // The seeds of the latest call are those that stay, also while an earlier call still waits.
+      sync: (own) =>
+        this.#perform(this.#swim.join([...own, ...this.#seeds], systemClock.monotonicMs())),
+      send: (seed, message) => this.#send(seed, message),
+    });
+    this.#seeds = joining.seeds;
+    this.#joinings.add(joining);
+    const remove = (): boolean => this.#joinings.delete(joining);
+    joining.result.then(remove, remove);
+    if (this.#isClosed) joining.cancel();
+    else joining.start();
+    return joining.result;
   }
 
   /** Changes this member's metadata, and tells all others. @throws RangeError above 512 bytes. */
@@ -160,6 +216,7 @@ export class UdpMember {
     if (this.#isClosed) return;
     this.#isClosed = true;
     this.#timer?.cancel();
+    for (const joining of this.#joinings) joining.cancel();
     const closed = once(this.#socket, "close");
     this.#socket.close();
     await closed;
@@ -171,6 +228,7 @@ export class UdpMember {
     else {
       const from = formatAddress({ host, port });
       this.#perform(this.#swim.receive(from, message, systemClock.monotonicMs()));
+      for (const joining of this.#joinings) joining.receive(message);
     }
   }
 
@@ -228,6 +286,10 @@ export class UdpMember {
       }
     }
   }
+}
+
+function isWildcard(host: string): boolean {
+  return host === "0.0.0.0" || host === "::";
 }
 
 function pause(ms: number): Promise<void> {

@@ -113,6 +113,63 @@ tests:
               runbook: docs/runbook.md#a-node-is-down
               description: "`coterie status` names them, and says what to do. Each key may have a copy less."
 
+  - name: all nodes of one cluster stop answering, while another cluster loses one node
+    interval: 1m
+    input_series:
+      - { series: 'up{job="coterie", namespace="shop", instance="n1"}', values: "1x10 0x20" }
+      - { series: 'up{job="coterie", namespace="blog", instance="n2"}', values: "1x10 0x20" }
+      - { series: 'up{job="coterie", namespace="blog", instance="n3"}', values: "1x30" }
+      - { series: 'coterie_ready{job="coterie", namespace="shop", instance="n1"}', values: "1x10 stale" }
+      - { series: 'coterie_ready{job="coterie", namespace="blog", instance="n2"}', values: "1x10 stale" }
+      - { series: 'coterie_ready{job="coterie", namespace="blog", instance="n3"}', values: "1x30" }
+    alert_rule_test:
+      - { alertname: CoterieClusterDown, eval_time: 12m, exp_alerts: [] }
+      - alertname: CoterieClusterDown
+        eval_time: 14m
+        exp_alerts:
+          - exp_labels: { severity: critical, job: coterie, namespace: shop }
+            exp_annotations: &clusterDown
+              summary: No node of the cluster answers Prometheus
+              runbook: docs/runbook.md#all-nodes-are-down
+              description: "All nodes are down, or Prometheus does not find or reach them. `coterie status` tells which."
+
+  - name: all pods vanish from the discovery
+    interval: 1m
+    input_series:
+      - { series: 'up{job="shop/coterie", instance="n1"}', values: "1x10 stale" }
+      - { series: 'coterie_ready{job="shop/coterie", instance="n1"}', values: "1x10 stale" }
+    alert_rule_test:
+      - alertname: CoterieClusterDown
+        eval_time: 14m
+        exp_alerts:
+          - exp_labels: { severity: critical, job: shop/coterie }
+            exp_annotations: *clusterDown
+
+  - name: Prometheus has found no node within a day
+    interval: 1m
+    input_series: []
+    alert_rule_test:
+      - alertname: CoterieClusterDown
+        eval_time: 3m
+        exp_alerts:
+          - exp_labels: { severity: critical }
+            exp_annotations: *clusterDown
+
+  - name: in a job for all pods, a node that is down is reported, and another program is not
+    interval: 1m
+    input_series:
+      - { series: 'up{job="kubernetes-pods", instance="n1"}', values: "1x10 0x20" }
+      - { series: 'up{job="kubernetes-pods", instance="web"}', values: "1x10 0x20" }
+      - { series: 'coterie_ready{job="kubernetes-pods", instance="n1"}', values: "1x10 stale" }
+    alert_rule_test:
+      - alertname: CoterieNodeDown
+        eval_time: 17m
+        exp_alerts:
+          - exp_labels: { severity: warning, job: kubernetes-pods, instance: n1 }
+            exp_annotations:
+              summary: n1 does not answer Prometheus
+              runbook: docs/runbook.md#a-node-is-down
+
   - name: a disk that fills up and then fails
     interval: 1m
     input_series:
@@ -172,6 +229,7 @@ tests:
   - name: a disk that misses a scrape now and then silences no alert
     interval: 1m
     input_series:
+      - { series: 'coterie_ready{job="coterie", instance="n1"}', values: "1x70" }
       - series: 'coterie_suspect_rows{job="coterie", instance="n1"}'
         values: 2x39 stale 2x30
       - series: 'coterie_recovering_partitions{job="coterie", instance="n1"}'

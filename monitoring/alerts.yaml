@@ -7,8 +7,25 @@
 groups:
   - name: coterie
     rules:
+      # Every other critical rule needs a node that answers. A target that leaves the discovery has no `up` either.
+      # So this rule looks for each cluster that has answered within a day, and after that for any node at all.
+      - alert: CoterieClusterDown
+        expr: |
+          (group by (job, namespace) (last_over_time(coterie_ready[1d]) or up{job=~"(.*/)?coterie"})
+            unless group by (job, namespace) (coterie_ready))
+            or on () absent(coterie_ready)
+        for: 2m
+        labels: { severity: critical }
+        annotations:
+          summary: "No node of the cluster answers Prometheus"
+          runbook: docs/runbook.md#all-nodes-are-down
+          description: "All nodes are down, or Prometheus does not find or reach them. `coterie status` tells which."
+
+      # A job with another name may have other programs too. There, a node is a target that has answered as one.
       - alert: CoterieNodeDown
-        expr: up{job="coterie"} == 0
+        expr: |
+          up{job=~"(.*/)?coterie"} == 0
+            or (up == 0 and on (job, instance) last_over_time(coterie_ready[1d]))
         for: 5m
         labels: { severity: warning }
         annotations:

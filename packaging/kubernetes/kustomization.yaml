@@ -9,6 +9,7 @@ resources:
   - network-policy.yaml
   - init-job.yaml
   # - backup.yaml # saves the whole cluster each night
+  # - pod-monitor.yaml # lets the Prometheus Operator find the nodes
 images:
   - name: coterie
     newName: coterie # the image that you have built and pushed

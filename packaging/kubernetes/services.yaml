@@ -11,6 +11,8 @@ spec:
   selector: { app.kubernetes.io/name: coterie }
   ports:
     - { name: grpc, port: 7400, appProtocol: kubernetes.io/h2c }
+    # Prometheus can find the nodes here, also those that are not ready.
+    - { name: status, port: 9400, appProtocol: http }
 ---
 # Where clients begin: COTERIE_CLUSTER=coterie:7400. They learn the names of the nodes there.
 apiVersion: v1

@@ -15,6 +15,7 @@ spec:
   template:
     metadata:
       labels: { app.kubernetes.io/name: coterie }
+      annotations: { prometheus.io/scrape: "true", prometheus.io/port: "9400" }
     spec:
       terminationGracePeriodSeconds: 30
       automountServiceAccountToken: false

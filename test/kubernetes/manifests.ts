@@ -16,11 +16,15 @@ interface Variable {
   readonly valueFrom?: { readonly fieldRef: { readonly fieldPath: string } };
 }
 
+/** The objects in a file of packaging/kubernetes. */
+export function objectsIn(file: string) {
+  const text = readFileSync(join(root, "packaging/kubernetes", file), "utf8");
+  return parseAllDocuments(text).map((each) => each.toJS());
+}
+
 /** A container of a pod with this name. Its manifest is the one of this kind in a file of packaging/kubernetes. */
 export function containerOf(file: string, kind: string, pod: string): Container {
-  const text = readFileSync(join(root, "packaging/kubernetes", file), "utf8");
-  const objects = parseAllDocuments(text).map((each) => each.toJS());
-  const { spec } = objects.find((each) => each.kind === kind);
+  const { spec } = objectsIn(file).find((each) => each.kind === kind);
   const { template } = spec.jobTemplate?.spec ?? spec;
   const { args, env } = template.spec.containers[0];
   return { args, variables: { ...imageVariables(), ...valuesOf(env, pod) } };

@@ -3,7 +3,7 @@ import { join } from "node:path";
 import { expect, test } from "vitest";
 import { coterie } from "../support/coterie-process.ts";
 import { RealCluster } from "../support/real-cluster.ts";
-import { containerOf, imageVariables, nodeWithTls } from "./manifests.ts";
+import { containerOf, imageVariables, nodeWithTls, objectsIn } from "./manifests.ts";
 
 // A node with these settings is reached by other machines, so it could refuse them.
 test("a node accepts the settings file for systemd, which has a certificate", async () => {
@@ -35,6 +35,24 @@ test("the container that people start by hand accepts only connections with TLS"
     "tls-cert": { value: "/certs/n1.crt" },
     listen: { value: "10.0.0.1:7400" },
   });
+});
+
+test("each way in which Prometheus finds the pods leads to the port of their metrics", () => {
+  const { metadata, spec } = objectsIn("statefulset.yaml")[0].spec.template;
+  const { variables } = containerOf("statefulset.yaml", "StatefulSet", "coterie-0");
+  const port = Number(variables["COTERIE_STATUS_LISTEN"]!.split(":").at(-1));
+  expect(metadata.annotations).toMatchObject({ "prometheus.io/port": `${port}` });
+
+  const monitor = objectsIn("pod-monitor.yaml")[0].spec;
+  expect(metadata.labels).toMatchObject(monitor.selector.matchLabels);
+  const name = monitor.podMetricsEndpoints[0].port;
+  expect(spec.containers[0].ports).toContainEqual({ name, containerPort: port });
+
+  const page = readFileSync(join(import.meta.dirname, "../../docs/kubernetes.md"), "utf8");
+  const [, portName, serviceName] = /names: \[_(\w+)\._tcp\.([\w-]+)\./.exec(page)!;
+  const service = objectsIn("services.yaml").find((each) => each.metadata.name === serviceName);
+  expect(service.spec).toMatchObject({ clusterIP: "None", publishNotReadyAddresses: true });
+  expect(service.spec.ports).toContainEqual(expect.objectContaining({ name: portName, port }));
 });
 
 test("the job for backups saves the whole cluster to its volume, in a directory with its name", async () => {

@@ -1,4 +1,4 @@
-import { readFileSync } from "node:fs";
+import { appendFileSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect, test } from "vitest";
 import { coterie } from "../support/coterie-process.ts";
@@ -55,7 +55,7 @@ test("each way in which Prometheus finds the pods leads to the port of their met
   expect(service.spec.ports).toContainEqual(expect.objectContaining({ name: portName, port }));
 });
 
-test("the job for backups saves the whole cluster to its volume, in a directory with its name", async () => {
+test("the job for backups saves the whole cluster to its volume, in a directory with its name, also if it runs twice", async () => {
   const cluster = await RealCluster.start(1);
   try {
     const { args, variables } = containerOf("backup.yaml", "CronJob", "monday");
@@ -65,6 +65,15 @@ test("the job for backups saves the whole cluster to its volume, in a directory 
     const { code, stdout } = await cluster.run(here);
     expect(code).toBe(0);
     expect(stdout).toContain(` saved to ${join(volume, "monday")} in `);
+    const again = await cluster.run(here);
+    expect(again).toMatchObject({
+      code: 0,
+      stderr: expect.stringContaining("the complete backup"),
+    });
+    // Without the flag, a job that always names the same directory must not pass for a new backup.
+    expect(await cluster.run(here.filter((word) => word !== "--once"))).toMatchObject({ code: 2 });
+    appendFileSync(join(volume, "monday/rows-00"), "x");
+    expect((await cluster.run(here)).stderr).toContain("rows-00 is damaged");
   } finally {
     await cluster.stop();
   }

@@ -1,3 +1,4 @@
 // For the other packages of Coterie. These names may change in any release.
 export { compact } from "./files/compact.ts";
 export { type DiskSpace, diskSpaceOf } from "./files/disk-space.ts";
+export { refusesLocks } from "./files/file-locks.ts";

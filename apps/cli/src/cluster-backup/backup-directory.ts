@@ -1,13 +1,15 @@
 import { createHash, randomUUID } from "node:crypto";
 import { createReadStream } from "node:fs";
-import { mkdir, readdir, readFile, writeFile } from "node:fs/promises";
+import { mkdir, readdir, readFile, rm, writeFile } from "node:fs/promises";
 import { dirname, join, resolve } from "node:path";
 import { fromJson, type JsonValue, toJson } from "@bufbuild/protobuf";
 import { DirectoryLock, StorageError } from "@coterie/storage-node";
+import { refusesLocks } from "@coterie/storage-node/internal";
 import { type Bucket, BucketMode, BucketSchema, type User, UserSchema } from "@coterie/wire";
 import { CliError } from "../cli-error.ts";
 import { renameDurably, syncName } from "../output/durable-files.ts";
-import { BACKUP_FILE_MODE, type RowFile } from "./row-file.ts";
+import { DirectoryLease } from "./directory-lease.ts";
+import { BACKUP_FILE_MODE, PARTIAL, type RowFile } from "./row-file.ts";
 
 /** What a backup of a whole cluster consists of. It is the content of `backup.json`. */
 export interface BackupFacts {
@@ -50,8 +52,15 @@ export interface BackupFacts {
 const FORMAT = 2;
 const FACTS = "backup.json";
 const SUMS = "SHA256SUMS";
-/** The files of `DirectoryLock`, and the first one of a backup that was stopped at once. */
-const REMAINS = ["lock", "lock.pid", `${FACTS}.new`];
+/** The files of locks and leases. */
+const LOCKS = /^lock(\.pid|\..*\.(probe|lease))?$/;
+
+/** Keeps other backups out of a directory. */
+export interface BackupLock {
+  /** Only a lease has this method, because only a lease can be lost. It throws then. */
+  confirm?(): void;
+  release(): void;
+}
 
 export function linearizableBucketsOf({ buckets }: BackupFacts): readonly string[] {
   return buckets.filter(({ mode }) => mode === BucketMode.LINEARIZABLE).map(({ name }) => name);
@@ -67,8 +76,16 @@ export async function isClusterBackup(directory: string): Promise<boolean> {
 }
 
 /** Keeps other backups out of the directory, and creates it. Throws `CliError` if one is running there. */
-export async function lockBackup(directory: string): Promise<DirectoryLock> {
+export async function lockBackup(directory: string): Promise<BackupLock> {
   await create(directory);
+  if (refusesLocks(directory)) {
+    const lease = await DirectoryLease.take(directory);
+    if (lease !== undefined) return lease;
+    throw new CliError(
+      "usage",
+      `${directory} is in use by another backup: wait for it, or name another directory`,
+    );
+  }
   try {
     return new DirectoryLock(directory);
   } catch (error) {
@@ -77,25 +94,37 @@ export async function lockBackup(directory: string): Promise<DirectoryLock> {
   }
 }
 
-/** Begins a backup in a locked directory, or goes on with one that is not complete yet. */
+/**
+ * Begins a backup in a locked directory, or goes on with one that is not complete yet. With `once`, it also returns a
+ * complete backup of this cluster.
+ */
 export async function openBackup(
   directory: string,
   cluster: Pick<BackupFacts, "clusterId" | "partitions">,
+  once = false,
 ): Promise<{ facts: BackupFacts; continued: boolean }> {
-  const names = (await namesIn(directory)).filter((name) => !REMAINS.includes(name));
+  // A backup that was stopped at once has left only its first file.
+  const names = (await namesIn(directory)).filter(
+    (name) => !LOCKS.test(name) && name !== `${FACTS}.new`,
+  );
   if (names.includes(FACTS)) {
     const facts = await readFacts(directory);
-    if (facts.endedAt !== undefined) {
-      throw new CliError(
-        "usage",
-        `${directory} has a complete backup already: name a new directory`,
-      );
-    }
+    const isComplete = facts.endedAt !== undefined;
     if (facts.clusterId !== cluster.clusterId) {
       throw new CliError(
         "usage",
-        `${directory} has an unfinished backup of another cluster: name a new directory`,
+        `${directory} has ${isComplete ? "a" : "an unfinished"} backup of another cluster: name a new directory`,
       );
+    }
+    if (isComplete && !once) {
+      throw new CliError(
+        "usage",
+        `${directory} has a complete backup already: name a new directory. In a job that may be repeated, add --once`,
+      );
+    }
+    // An earlier command that has lost its lease cannot finish a file that is gone.
+    for (const name of names.filter((each) => each.endsWith(PARTIAL))) {
+      await rm(join(directory, name), { force: true });
     }
     return { facts, continued: true };
   }
@@ -120,7 +149,11 @@ export async function openBackup(
  * Replaces `backup.json`. If the backup is complete now, the checksums of all files come first. So a backup that is
  * stopped between the two can still be continued.
  */
-export async function writeFacts(directory: string, facts: BackupFacts): Promise<void> {
+export async function writeFacts(
+  directory: string,
+  facts: BackupFacts,
+  lock?: BackupLock,
+): Promise<void> {
   // Only the settings, because earlier releases refuse fields that they do not know.
   const past = { generation: 0, revision: 0, rLowest: 0, wLowest: 0 };
   const buckets = facts.buckets.map((bucket) => toJson(BucketSchema, { ...bucket, ...past }));
@@ -130,9 +163,9 @@ export async function writeFacts(directory: string, facts: BackupFacts): Promise
   if (facts.endedAt !== undefined || facts.awaitsNodes) {
     const own = { name: FACTS, sha256: createHash("sha256").update(text).digest("hex") };
     const lines = [own, ...facts.files].map(({ name, sha256 }) => `${sha256}  ${name}\n`);
-    await replace(join(directory, SUMS), lines.join(""));
+    await replace(join(directory, SUMS), lines.join(""), lock);
   }
-  await replace(join(directory, FACTS), text);
+  await replace(join(directory, FACTS), text, lock);
 }
 
 /** Throws `CliError` if the file is missing or damaged, or of a newer format. */
@@ -198,6 +231,30 @@ export async function checkBackup(
   return facts;
 }
 
+/**
+ * Deletes a backup, unless a command writes to it. `backup.json` goes last. So if this is stopped, the directory is
+ * still a backup, which the next call deletes.
+ */
+export async function deleteIfIdle(directory: string): Promise<boolean> {
+  let lock: BackupLock;
+  try {
+    lock = await lockBackup(directory);
+  } catch (error) {
+    if (error instanceof CliError) return false;
+    throw error;
+  }
+  try {
+    for (const name of await namesIn(directory)) {
+      if (name !== FACTS && !LOCKS.test(name)) await rm(join(directory, name), { recursive: true });
+    }
+  } finally {
+    // NFS cannot delete a directory while one of its files is open.
+    lock.release();
+  }
+  await rm(directory, { recursive: true });
+  return true;
+}
+
 function damaged(directory: string, name: string, why: string): CliError {
   const message = `${join(directory, name)} is damaged: ${why}. Use another copy of the backup`;
   return new CliError("storage", message, { file: name });
@@ -221,7 +278,9 @@ async function create(directory: string): Promise<void> {
   for (let made = path; made.length >= first.length; made = dirname(made)) syncName(made);
 }
 
-async function replace(path: string, text: string): Promise<void> {
+async function replace(path: string, text: string, lock?: BackupLock): Promise<void> {
+  lock?.confirm?.();
   await writeFile(`${path}.new`, text, { mode: BACKUP_FILE_MODE, flush: true });
+  lock?.confirm?.();
   renameDurably(`${path}.new`, path);
 }

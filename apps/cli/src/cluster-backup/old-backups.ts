@@ -1,10 +1,10 @@
-import { readdir, rm } from "node:fs/promises";
+import { readdir } from "node:fs/promises";
 import { dirname, join, resolve } from "node:path";
 import { CliError } from "../cli-error.ts";
 import {
   type BackupFacts,
+  deleteIfIdle,
   isClusterBackup,
-  lockBackup,
   readFacts,
   unreadNodesOf,
 } from "./backup-directory.ts";
@@ -57,9 +57,7 @@ async function backupsBeside(directory: string, clusterId: string): Promise<Foun
 async function deleteIdle(old: readonly Found[]): Promise<readonly string[]> {
   const deleted: string[] = [];
   for (const { path } of old) {
-    if (!(await isIdle(path))) continue;
-    await rm(path, { recursive: true });
-    deleted.push(path);
+    if (await deleteIfIdle(path)) deleted.push(path);
   }
   return deleted;
 }
@@ -72,15 +70,4 @@ function isBackup(path: string): Promise<boolean> {
 /** A damaged backup stays, because somebody should look at it. */
 function ignoreUnreadable(error: unknown): undefined {
   if (!(error instanceof CliError)) throw error;
-}
-
-/** Whether no command writes to the backup, which may be an old one that is continued. */
-async function isIdle(path: string): Promise<boolean> {
-  try {
-    (await lockBackup(path)).release();
-    return true;
-  } catch (error) {
-    if (error instanceof CliError) return false;
-    throw error;
-  }
 }

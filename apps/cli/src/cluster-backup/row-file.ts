@@ -1,4 +1,4 @@
-import { createHash, type Hash } from "node:crypto";
+import { createHash, type Hash, randomUUID } from "node:crypto";
 import { createReadStream, fsync } from "node:fs";
 import { type FileHandle, open, rm } from "node:fs/promises";
 import { promisify } from "node:util";
@@ -23,6 +23,9 @@ export interface RowFile {
  */
 export const BACKUP_FILE_MODE = 0o600;
 
+/** The name of a file ends like this while it is written. */
+export const PARTIAL = ".partial";
+
 /** Rows are written in pages of about this size. A page is also what a restore sends at once. */
 const PAGE_BYTES = 256 * 1024;
 
@@ -32,6 +35,7 @@ const PAGE_BYTES = 256 * 1024;
  */
 export class RowFileWriter {
   readonly #path: string;
+  readonly #partial: string;
   readonly #file: FileHandle;
   readonly #hash: Hash = createHash("sha256");
   #page: BackupRow[] = [];
@@ -39,13 +43,16 @@ export class RowFileWriter {
   #bytes = 0;
   #rows = 0;
 
-  private constructor(path: string, file: FileHandle) {
+  private constructor(path: string, partial: string, file: FileHandle) {
     this.#path = path;
+    this.#partial = partial;
     this.#file = file;
   }
 
   static async create(path: string): Promise<RowFileWriter> {
-    return new RowFileWriter(path, await open(`${path}.partial`, "w", BACKUP_FILE_MODE));
+    // Two commands never write to the same file, even where no lock keeps them apart.
+    const partial = `${path}.${randomUUID()}${PARTIAL}`;
+    return new RowFileWriter(path, partial, await open(partial, "w", BACKUP_FILE_MODE));
   }
 
   async write(rows: readonly BackupRow[]): Promise<void> {
@@ -62,7 +69,7 @@ export class RowFileWriter {
     // Under Yarn's Plug'n'Play, a file handle cannot sync by itself.
     await promisify(fsync)(this.#file.fd);
     await this.#file.close();
-    renameDurably(`${this.#path}.partial`, this.#path);
+    renameDurably(this.#partial, this.#path);
     const sha256 = this.#hash.digest("hex");
     return { name, bytes: this.#bytes, rows: this.#rows, sha256 };
   }
@@ -70,7 +77,7 @@ export class RowFileWriter {
   /** Deletes the file unless it was finished. */
   async close(): Promise<void> {
     await this.#file.close();
-    await rm(`${this.#path}.partial`, { force: true });
+    await rm(this.#partial, { force: true });
   }
 
   async #flush(): Promise<void> {

@@ -5,7 +5,6 @@ import type { MessageInitShape } from "@bufbuild/protobuf";
 import { mapConcurrently } from "@coterie/client/core";
 import { toHex } from "@coterie/core";
 import { parseRowKey } from "@coterie/shard-engine";
-import type { DirectoryLock } from "@coterie/storage-node";
 import type {
   BackupRow,
   Bucket,
@@ -17,7 +16,14 @@ import { CliError } from "../cli-error.ts";
 import { clusterAddresses } from "../cluster/cluster-address.ts";
 import { ClusterAdmin } from "../cluster/cluster-admin.ts";
 import type { ClusterOptions } from "../cluster/cluster-options.ts";
-import { type BackupFacts, lockBackup, openBackup, writeFacts } from "./backup-directory.ts";
+import {
+  type BackupFacts,
+  type BackupLock,
+  checkBackup,
+  lockBackup,
+  openBackup,
+  writeFacts,
+} from "./backup-directory.ts";
 import { droppedSince } from "./dropped-buckets.ts";
 import { NodePool, onNewNodes } from "./node-pool.ts";
 import { type RowFile, RowFileWriter } from "./row-file.ts";
@@ -30,7 +36,9 @@ export interface SaveOptions {
   readonly patienceMs: number;
   /** Completes the backup although acknowledged writes may be missing. */
   readonly acceptLoss: boolean;
-  /** Called when an earlier attempt is continued. */
+  /** Accepts a complete backup of this cluster in the directory, if it is not damaged. */
+  readonly once?: boolean;
+  /** Called when an earlier attempt is continued, or is complete already. */
   readonly onContinue: (facts: BackupFacts) => void;
   readonly onProgress: (partitions: number, of: number, rows: number) => void;
 }
@@ -55,6 +63,8 @@ const RETRIES = 3;
 const PAUSE_MS = 1_000;
 /** How long the nodes have to note a complete backup. One of them is enough for the alert. */
 const RECORD_MS = 3_000;
+/** The nodes note the present time. For a backup that is older than this, that would silence the alert wrongly. */
+const FRESH_MS = 3_600_000;
 
 /**
  * Saves all data of a cluster into one directory while it serves. The nodes merge the replicas of each partition
@@ -70,12 +80,20 @@ export async function saveCluster(options: SaveOptions): Promise<SavedCluster> {
     ...plan.nodes.map(({ address }) => address),
   ];
   const pool = new NodePool(cluster, addresses, patienceMs);
-  let lock: DirectoryLock | undefined;
+  let lock: BackupLock | undefined;
   try {
     lock = await lockBackup(options.directory);
     const clusterId = toHex(plan.clusterId);
     const { partitions } = plan;
-    const { facts, continued } = await openBackup(options.directory, { clusterId, partitions });
+    const { facts, continued } = await openBackup(
+      options.directory,
+      { clusterId, partitions },
+      options.once,
+    );
+    if (facts.endedAt !== undefined) {
+      options.onContinue(facts);
+      return await acceptComplete(options, pool, facts);
+    }
     const [replaced] = droppedSince(facts, { buckets: plan.buckets, dropped: [] });
     if (replaced !== undefined) {
       throw new CliError(
@@ -85,7 +103,11 @@ export async function saveCluster(options: SaveOptions): Promise<SavedCluster> {
     }
     if (continued) options.onContinue(facts);
     const revoked = [...revokedCertificates, ...removedNodes.map((id) => `node/${id}`)];
-    const saved = await new ClusterSaver(options, pool, plan, { ...facts, users, revoked }).run();
+    const saved = await new ClusterSaver(options, lock, pool, plan, {
+      ...facts,
+      users,
+      revoked,
+    }).run();
     if (saved.facts.endedAt !== undefined && saved.facts.incompletePartitions.length === 0) {
       await pool.tellAll("recordClusterBackup", RECORD_MS);
     }
@@ -96,10 +118,35 @@ export async function saveCluster(options: SaveOptions): Promise<SavedCluster> {
   }
 }
 
+/** Ends the work of a command that was stopped after it had completed the backup. */
+async function acceptComplete(
+  { directory, onProgress }: SaveOptions,
+  pool: NodePool,
+  facts: BackupFacts,
+): Promise<SavedCluster> {
+  const rows = facts.files.reduce((sum, file) => sum + file.rows, 0);
+  let [checked, files] = [0, 1];
+  await checkBackup(directory, {
+    begin: (count) => {
+      files = count;
+    },
+    step: () => {
+      const share = ++checked / files;
+      onProgress(Math.floor(share * facts.partitions), facts.partitions, Math.floor(share * rows));
+    },
+  });
+  const isFresh = Date.now() - Date.parse(facts.endedAt!) < FRESH_MS;
+  if (isFresh && facts.incompletePartitions.length === 0) {
+    await pool.tellAll("recordClusterBackup", RECORD_MS);
+  }
+  return { facts, unread: new Map(), missing: { partitions: [], buckets: [] } };
+}
+
 const NOTHING: Uint8Array = new Uint8Array(0);
 
 class ClusterSaver {
   readonly #options: SaveOptions;
+  readonly #lock: BackupLock;
   readonly #pool: NodePool;
   readonly #plan: PlanClusterBackupResponse;
   readonly #files: Map<string, RowFile>;
@@ -120,11 +167,13 @@ class ClusterSaver {
 
   constructor(
     options: SaveOptions,
+    lock: BackupLock,
     pool: NodePool,
     plan: PlanClusterBackupResponse,
     facts: BackupFacts,
   ) {
     this.#options = options;
+    this.#lock = lock;
     this.#pool = pool;
     this.#plan = plan;
     this.#facts = facts;
@@ -195,6 +244,7 @@ class ClusterSaver {
         // that was stopped does not take the new file for done.
         if (this.#files.delete(name))
           await this.#save({ awaitsNodes: undefined, id: randomUUID() });
+        this.#lock.confirm?.();
         const file = await writer.finish(name);
         const unread = [...this.#unread.keys()];
         this.#files.set(name, incomplete.size > 0 ? { ...file, unread } : file);
@@ -269,7 +319,9 @@ class ClusterSaver {
       incompletePartitions: [...this.#incomplete].sort((a, b) => a - b),
       incompleteBuckets: this.#incomplete.size > 0 ? [...this.#incompleteBuckets].sort() : [],
     };
-    this.#saved = this.#saved.then(() => writeFacts(this.#options.directory, this.#facts));
+    this.#saved = this.#saved.then(() =>
+      writeFacts(this.#options.directory, this.#facts, this.#lock),
+    );
     await this.#saved;
   }
 }

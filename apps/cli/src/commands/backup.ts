@@ -35,6 +35,10 @@ function declare(command: Command) {
       "--keep <n>",
       "with --whole-cluster: when it is complete, delete the backups beside it that are older than the newest n",
       wholeNumber(1, 10_000),
+    )
+    .option(
+      "--once",
+      "with --whole-cluster: if the directory has a complete backup of this cluster, check it and succeed. For jobs that may be repeated",
     );
   return addClusterOptions(
     own,
@@ -82,8 +86,11 @@ async function backUpCluster(
         directory: resolve(directory),
         patienceMs: Math.min(PATIENCE_MS, options.timeoutMs),
         acceptLoss: options.acceptLoss === true,
-        onContinue: ({ begunAt }) =>
-          note(terminal, `continuing the backup of ${begunAt}: later writes may be missing`),
+        once: options.once === true,
+        onContinue: ({ begunAt, endedAt }) => {
+          const doing = endedAt === undefined ? "continuing the" : "checking the complete";
+          note(terminal, `${doing} backup of ${begunAt}: later writes may be missing`);
+        },
         onProgress: (partitions, of, rows) => {
           bar ??= transferBar(terminal, of, options);
           bar.update(partitions, rows);
@@ -166,6 +173,7 @@ function partitionsToText(numbers: readonly number[], partitions: number): strin
 async function backUpNode(terminal: Terminal, directory: string, options: Options): Promise<void> {
   if (options.acceptLoss) throw new CliError("usage", "--accept-loss needs --whole-cluster");
   if (options.keep !== undefined) throw new CliError("usage", "--keep needs --whole-cluster");
+  if (options.once) throw new CliError("usage", "--once needs --whole-cluster");
   const target = resolve(directory);
   const [first, ...others] = clusterAddresses(options.cluster);
   const {

@@ -15,6 +15,7 @@ test.each([
   [["restore", whole, "--id", "x"], /--id needs the backup of one node/],
   [["restore", whole, "--no-undelete"], /--no-undelete needs --merge/],
   [["backup", "./n1", "--keep", "3"], /--keep needs --whole-cluster/],
+  [["backup", "./n1", "--once"], /--once needs --whole-cluster/],
   [["log-level", "--for", "10m"], /--for needs a level/],
   [["status", "--tls-ca", "ca.crt"], /--tls-ca needs --tls-cert/],
   [["get", "carts", "alice", "--tls-key", "me.key"], /--tls-key needs --tls-cert/],

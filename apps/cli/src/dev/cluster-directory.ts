@@ -92,7 +92,7 @@ function erase(path: string): void {
 }
 
 function isLock(name: string): boolean {
-  return name === "lock" || name === "lock.pid";
+  return name === "lock" || name.startsWith("lock.");
 }
 
 /** Undefined if the directory is empty. */

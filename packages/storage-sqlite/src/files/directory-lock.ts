@@ -12,6 +12,7 @@ import { StorageError } from "@coterie/shard-engine";
 import Database from "better-sqlite3";
 import { openDatabase } from "../open-database.ts";
 import { storageErrorOf } from "../sqlite-error.ts";
+import { noLocksIn, refusesLocks } from "./file-locks.ts";
 import { createPrivateFile, PRIVATE_DIRECTORY } from "./private-files.ts";
 
 /** An attempt fails if another process released the lock at the same moment. */
@@ -27,7 +28,7 @@ export class DirectoryLock {
   readonly #holder: Database.Database;
   readonly #files: readonly string[];
 
-  /** Creates the directory if it is missing. Throws `StorageError` if it is in use. */
+  /** Creates the directory if it is missing. Throws `StorageError` if it is in use, or cannot be locked. */
   constructor(directory: string) {
     const file = join(directory, "lock");
     const pidFile = join(directory, "lock.pid");
@@ -39,6 +40,8 @@ export class DirectoryLock {
       createPrivateFile(pidFile);
       writeFileSync(pidFile, `${process.pid}\n`);
     } catch (error) {
+      if (error instanceof Database.SqliteError && refusesLocks(directory))
+        throw noLocksIn(directory);
       if (error instanceof Database.SqliteError && error.code === "SQLITE_BUSY") {
         throw new StorageError("io", inUse(directory, pidFile), { cause: error });
       }

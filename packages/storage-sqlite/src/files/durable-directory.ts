@@ -4,6 +4,7 @@ import { basename, dirname, join } from "node:path";
 import { promisify } from "node:util";
 import { StorageError } from "@coterie/shard-engine";
 import { storageErrorOf } from "../sqlite-error.ts";
+import { noLocksIn, refusesLocks } from "./file-locks.ts";
 import { ownDirectoryLike, PRIVATE_DIRECTORY } from "./private-files.ts";
 
 /**
@@ -21,6 +22,8 @@ export async function makeDirectory(
     }
     await rm(partial, { recursive: true, force: true });
     await ensureDirectory(partial);
+    // A copy by SQLite would wait for its lock for ever.
+    if (refusesLocks(partial)) throw noLocksIn(directory);
     await fill(partial);
     await syncDirectory(partial);
     await rename(partial, directory);

@@ -29,7 +29,7 @@ describe.runIf(canPreload)("a share without locks (skipped without Linux and a c
     const source = join(import.meta.dirname, "../support/share-without-locks.c");
     execFileSync("cc", ["-shared", "-fPIC", source, "-o", env.LD_PRELOAD, "-ldl"]);
     node = new CoterieProcess([...nodeOn(join(directory.path, "n1")), "--json"], { env });
-    env.COTERIE_CLUSTER = JSON.parse(await node.firstLine()).address;
+    env.COTERIE_CLUSTER = JSON.parse(await node.firstLine()).node.address;
     await eventually(async () => expect((await run("put", "carts", "ann", "tea")).code).toBe(0));
   });
 

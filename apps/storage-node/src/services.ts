@@ -8,6 +8,7 @@ import {
   type UnaryContext,
 } from "@coterie/transport-grpc";
 import { AdminService, KvService, ReplicaService } from "@coterie/wire";
+import { NODE_METADATA } from "@coterie/wire/internal";
 
 /** Adds the node's services to a new server, which is not bound yet. */
 export function buildServer(
@@ -48,13 +49,10 @@ function unaryHandlers<S extends DescService>(
       const leftMs =
         timeoutMs === undefined ? undefined : Math.max(1, Math.floor(timeoutMs * NODE_SHARE));
       const traceparent = metadata.get("traceparent")[0]?.toString();
-      return serveOperation(node, localName, request, {
-        caller,
-        leftMs,
-        traceparent,
-        show,
-        onCancel,
-      });
+      const call = { caller, leftMs, traceparent, show, onCancel };
+      const nodeId = metadata.get(NODE_METADATA)[0]?.toString() ?? node.id;
+      if (nodeId === node.id) return serveOperation(node, localName, request, call);
+      return (await node.relay.pass(nodeId, localName, request, call, leftMs)).answer;
     };
     return [localName, handle];
   });

@@ -11,6 +11,7 @@ import type { FeedReader } from "./feed/feed-reader.ts";
 import { faultEvent } from "./node-event.ts";
 import type { NodePorts } from "./node-ports.ts";
 import { type ClientSessions, clientSessions } from "./operations/client-sessions.ts";
+import { Relay } from "./operations/relay.ts";
 import type { Monitoring } from "./operators/monitoring.ts";
 import type { OperatorService } from "./operators/operator-service.ts";
 import type { RepairOperations } from "./operators/repair-operations.ts";
@@ -51,6 +52,8 @@ export class StorageNode {
   readonly clients: ClientService;
   readonly feeds: FeedReader;
   readonly operators: OperatorService;
+  /** Calls that name another node. */
+  readonly relay: Relay;
   /** The condition of this node, in numbers. */
   readonly monitoring: Monitoring;
   /** @deprecated Use `operators.repairs`. */
@@ -87,24 +90,27 @@ export class StorageNode {
     });
     const { answerers, requests, linearizable } = features;
     const { feeds, journalWaits } = features.feed;
+    const { clients } = requests;
+    const { operators, monitoring } = features.operators;
+    const relay = new Relay({ ...core, clients, operators, feeds });
     const peerService = new PeerService({
       ...core,
       ...requests,
       ...linearizable,
       journalWaits,
       answerers,
+      relay,
     });
     connectCallbacks(core, features, peerService, (notice) => {
       this.#removal ??= this.#endAsRemoved(notice, onEvent);
     });
-    const { clients } = requests;
-    const { operators, monitoring } = features.operators;
     const onFault = (error: unknown, doing: string): void => onEvent(faultEvent(doing, error));
     this.access = core.access;
     this.clients = clients;
-    this.clientSessions = clientSessions({ ...core, clients, operators, feeds, onFault });
+    this.clientSessions = clientSessions({ ...core, clients, operators, feeds, relay, onFault });
     this.feeds = feeds;
     this.operators = operators;
+    this.relay = relay;
     this.monitoring = monitoring;
     this.repairs = operators.repairs;
     this.sessions = peerSessions(core, peerService, clients);

@@ -7,11 +7,13 @@ import {
   type MessageShape,
 } from "@bufbuild/protobuf";
 import { AdminService, type Error as Failure, KvService } from "@coterie/wire";
+import { NODE_METADATA } from "@coterie/wire/internal";
 import {
   type ChannelCredentials,
   Client,
   connectivityState as Connectivity,
   credentials as Credentials,
+  Metadata,
   type ServiceError,
   status as Status,
 } from "@grpc/grpc-js";
@@ -43,6 +45,8 @@ export interface UnaryClientOptions {
 
 export interface UnaryCallOptions {
   readonly timeoutMs?: number;
+  /** The node that is to answer. The node at the address relays the call, unless its release is before 0.5.0. */
+  readonly nodeId?: string | undefined;
 }
 
 type UnaryMethod<M> = M extends { methodKind: "unary"; input: infer I; output: infer O }
@@ -79,8 +83,8 @@ export function unaryClient<S extends DescService>(
     const definition = clientMethod(method);
     client[method.localName] = (
       request: MessageInitShape<DescMessage>,
-      { timeoutMs }: UnaryCallOptions = {},
-    ) => connection.call(definition, create(method.input, request), timeoutMs);
+      callOptions: UnaryCallOptions = {},
+    ) => connection.call(definition, create(method.input, request), callOptions);
   }
   return client as UnaryClient<S>;
 }
@@ -118,15 +122,18 @@ class Connection {
   call(
     method: ReturnType<typeof clientMethod<DescMethod>>,
     request: MessageShape<DescMessage>,
-    timeoutMs = this.#timeoutMs,
+    { timeoutMs = this.#timeoutMs, nodeId }: UnaryCallOptions,
   ): Promise<UnaryResult<MessageShape<DescMessage>>> {
     const client = this.#client;
+    const metadata = new Metadata();
+    if (nodeId !== undefined) metadata.set(NODE_METADATA, nodeId);
     return new Promise((resolve) => {
       client.makeUnaryRequest(
         method.path,
         method.requestSerialize,
         method.responseDeserialize,
         request,
+        metadata,
         { deadline: Date.now() + timeoutMs },
         (error, response) => {
           if (error === null) {

@@ -7,5 +7,6 @@ export * from "./gen/coterie/v1/kv_pb.ts";
 export * from "./gen/coterie/v1/membership_pb.ts";
 export * from "./gen/coterie/v1/replica_pb.ts";
 export { isLongPoll } from "./long-poll.ts";
+export { NODE_METADATA } from "./node-metadata.ts";
 export { commonIdlePace, IDLE_HEARTBEAT_MS } from "./protocol-version.ts";
 export { weighPage } from "./weights.ts";

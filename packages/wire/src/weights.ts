@@ -22,6 +22,8 @@ export function weighPeerCall({ body }: PeerCall): number {
       return LITTLE + body.value.row.length;
     case "mergePage":
       return weighRows(body.value.rows);
+    case "relayed":
+      return SMALL + body.value.request.length;
     case "roots":
       return SMALL + 2 * body.value.roots.length;
     case "leaves":
@@ -77,6 +79,8 @@ export function weighPeerReply({ body }: PeerReply): number {
         (sum, { row, state }) => sum + SMALL + row.length + state.length,
         SMALL,
       );
+    case "relayed":
+      return SMALL + body.value.answer.length;
     case "scan":
       return weighRows(body.value.rows);
     default:

@@ -125,6 +125,7 @@ const REQUESTS: ReadonlySet<PeerCall["body"]["case"]> = new Set([
   "delete",
   "update",
   "touch",
+  "relayed",
 ] as const);
 
 /** What a call to a member can have. */
@@ -325,7 +326,8 @@ export class Peers {
    */
   readonly isLongPoll = ({ body }: PeerCall): boolean => {
     if (body.case === "merge" || body.case === "read" || body.case === undefined) return false;
-    if (body.case === "awaitChange" || isForEachRegion(body.value)) return true;
+    if (body.case === "awaitChange" || body.case === "relayed") return true;
+    if (isForEachRegion(body.value)) return true;
     const isForwarded = body.case === "get" || body.case === "put" || body.case === "delete";
     return isForwarded && this.hooks.isSpread?.(body.value.bucket) === true;
   };

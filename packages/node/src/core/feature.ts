@@ -22,8 +22,8 @@ interface Background {
   readonly stop?: () => void;
 }
 
-/** The calls that `PeerService` answers itself: those of every put and get, and those that belong to a session. */
-export type DirectKind = "merge" | "read" | "linearizableKey" | "awaitChange";
+/** The calls that `PeerService` answers itself: those of every put and get, of a session, and of clients. */
+export type DirectKind = "merge" | "read" | "linearizableKey" | "awaitChange" | "relayed";
 
 /** Who answers each call of a node. Forwarded requests of clients are in the table of operations. */
 export type Answerers = {

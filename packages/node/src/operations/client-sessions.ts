@@ -19,10 +19,12 @@ import type { Cluster } from "../cluster/cluster.ts";
 import type { Core } from "../core/core.ts";
 import { failure, isFailure } from "../wire/failure.ts";
 import { type ServingNode, serveOperation } from "./operations.ts";
+import type { Relay } from "./relay.ts";
 
 export interface ClientSessionsParts
   extends ServingNode,
     Pick<Core, "clock" | "timers" | "cluster" | "startId"> {
+  readonly relay: Relay;
   readonly onFault: (error: unknown, doing: string) => void;
 }
 
@@ -42,7 +44,8 @@ export function clientSessions(parts: ClientSessionsParts): ClientSessions {
     timers,
     greet: (theirs) => greet(parts, theirs),
     idleHeartbeatMs: commonIdlePace,
-    handle: ({ id, body: { case: kind, value }, timeoutMs, traceparent, waitId }, { session }) => {
+    handle: ({ id, body, timeoutMs, traceparent, waitId, nodeId }, { session }) => {
+      const { case: kind, value } = body;
       if (kind === undefined) {
         const detail = "this node does not know the call: the client is of a newer version";
         return reply(id, "error", failure(Error_Code.INVALID, detail));
@@ -55,7 +58,13 @@ export function clientSessions(parts: ClientSessionsParts): ClientSessions {
       const isLimited = timeoutMs > 0 && "timeoutMs" in value && value.timeoutMs > 0;
       const leftMs = isLimited ? timeoutMs : undefined;
       const call = { caller: session, leftMs, traceparent, show, waitId };
-      const answer = serveOperation(parts, kind === "topology" ? "getTopology" : kind, value, call);
+      const name = kind === "topology" ? "getTopology" : kind;
+      if (nodeId !== undefined && nodeId !== cluster.self) {
+        return parts.relay
+          .pass(nodeId, name, value, call, timeoutMs)
+          .then(({ answer, epoch }) => ({ ...reply(id, kind, answer), epoch }));
+      }
+      const answer = serveOperation(parts, name, value, call);
       return answer instanceof Promise
         ? answer.then((answered) => reply(id, kind, answered))
         : reply(id, kind, answer);
@@ -84,6 +93,7 @@ function greet(
     idleHeartbeatMs: IDLE_HEARTBEAT_MS,
     clusterId: cluster.clusterId,
     nodeId: cluster.self,
+    relays: true,
     process: { startId, monotonicMs: clock.monotonicMs() },
     epoch: cluster.hasRing ? cluster.ring.record.epoch : 0,
   };

@@ -23,7 +23,7 @@ export interface ServingNode {
 }
 
 /** What a transport knows of a call besides its request. */
-interface Call extends PollOrigin {
+export interface Call extends PollOrigin {
   /** Set by `serveOperation` if the request may wait for a change. */
   readonly poll?: LongPoll;
   readonly caller: Caller;
@@ -59,6 +59,8 @@ type SessionOnly = Exclude<keyof Bodies<ClientCall>, keyof Methods | "topology" 
 type OperationTable = { readonly [Name in keyof Methods]: OfMethod<Methods[Name]> } & {
   readonly [Name in SessionOnly]: Operation<Bodies<ClientCall>[Name], Bodies<ClientReply>[Name]>;
 };
+
+export type OperationName = keyof OperationTable;
 
 const DEFAULT_LEFT_MS = 9_000;
 /** Long requests are cut in the audit log. */

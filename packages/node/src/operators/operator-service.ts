@@ -181,6 +181,7 @@ export class OperatorService {
       epoch,
       partitions,
       answeredBy: self,
+      relays: true,
       nodes,
       ...this.upgrades.report(nodes),
     });
@@ -340,6 +341,7 @@ export class OperatorService {
         return { bucket, key, group, intendedFor, sinceMs, bytes: versions.length };
       }),
       nodes: await Promise.all(this.#nodeIds().map((id) => this.#hintCountOf(id))),
+      nodeId: this.#parts.self,
     });
   }
 
@@ -351,7 +353,11 @@ export class OperatorService {
     // The pass cannot see hints that a damaged disk hides, or that were added behind it. The shards count all of them.
     const { hints, error } = await this.#hintCountOf(self);
     if (error !== undefined) return error;
-    return create(DrainHintsResponseSchema, { drained, waiting: Math.max(waiting, hints) });
+    return create(DrainHintsResponseSchema, {
+      drained,
+      waiting: Math.max(waiting, hints),
+      nodeId: self,
+    });
   }
 
   async backUp({ directory }: BackUpRequest): Promise<BackUpResponse | Failure> {

@@ -15,6 +15,7 @@ import type { LinearizableKeyService } from "../linearizable/linearizable-key-se
 import { faultEvent } from "../node-event.ts";
 import type { SpanName } from "../observation/spans.ts";
 import { isForwarded } from "../operations/operations.ts";
+import type { Relay } from "../operations/relay.ts";
 import type { RequestsFeature } from "../requests/wire-requests.ts";
 import { StoreFailure } from "../storage/store-failure.ts";
 import { eraFromWire } from "../wire/era.ts";
@@ -27,6 +28,7 @@ export interface PeerServiceParts
   readonly linearizableKeyService: LinearizableKeyService;
   readonly journalWaits: JournalWaits;
   readonly answerers: Answerers;
+  readonly relay: Relay;
 }
 
 /** Calls that are about the ring and its partitions. Others may send them before this node has a ring. */
@@ -76,6 +78,10 @@ export class PeerService {
           )
           .then((answer) => replyOf(id, body.case, answer));
       }
+      case "relayed":
+        return this.#parts.relay
+          .answer(body.value, traceparent)
+          .then((answer) => replyOf(id, body.case, answer));
       default:
         return this.#answerOther(body, call, from).then((answer) => replyOf(id, body.case, answer));
     }

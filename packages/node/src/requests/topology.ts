@@ -10,14 +10,15 @@ import type { Core } from "../core/core.ts";
 import type { LinearizableBuckets } from "../linearizable/linearizable-buckets.ts";
 import { type Failure, failure } from "../wire/failure.ts";
 
-export interface TopologyParts extends Pick<Core, "clock" | "cluster" | "readiness" | "buckets"> {
+export interface TopologyParts
+  extends Pick<Core, "clock" | "cluster" | "readiness" | "buckets" | "peers"> {
   readonly linearizableBuckets: Pick<LinearizableBuckets, "list">;
   readonly collectGraceMs: number;
 }
 
 /** The ring, the addresses and the buckets, for clients that send requests straight to a replica. */
 export function topologyOf(parts: TopologyParts): GetTopologyResponse | Failure {
-  const { clock, cluster, readiness, buckets, linearizableBuckets, collectGraceMs } = parts;
+  const { clock, cluster, readiness, peers, buckets, linearizableBuckets, collectGraceMs } = parts;
   if (!cluster.hasRing) return failure(Error_Code.NOT_READY, readiness.whyNotReady ?? "");
   const { epoch, partitions, phase, next, owners: old } = cluster.ring.record;
   // The owners that answer reads. During a ring change they take writes as well.
@@ -46,6 +47,9 @@ export function topologyOf(parts: TopologyParts): GetTopologyResponse | Failure 
       ...buckets.listForClients().map((each) => describeBucket(cluster, each)),
       ...linearizableBuckets.list(),
     ],
+    silent: owners
+      .map(({ id }) => id)
+      .filter((id) => id !== cluster.self && (!peers.isUp(id) || peers.refuses(id))),
     wallMs: clock.nowMs(),
     collectGraceMs,
   });

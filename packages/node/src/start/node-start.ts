@@ -304,7 +304,12 @@ export class NodeStart {
       this.#wait(why);
       return false;
     }
-    const present = wanted.flatMap(({ hello }) => hello ?? []);
+    // An operator who reaches only one node names the owners without their addresses.
+    const isOwner = ({ hello }: SeedAnswer) =>
+      founding.owners.some(({ id }) => id === hello?.nodeId);
+    const present = met
+      .filter((each) => wanted.includes(each) || isOwner(each))
+      .flatMap(({ hello }) => hello ?? []);
     await this.#foundCluster(founding, present);
     return true;
   }

@@ -75,8 +75,8 @@ export interface StoreOptions {
   readonly callsMax?: number;
   /**
    * Whether the client learns the other nodes from those at the given addresses, and first asks a key's own replicas.
-   * With `false` it asks only the given addresses, for example because they lead through a tunnel or a load balancer.
-   * Any node takes any call, but `entries` needs enough replicas that can be reached. Default `true`.
+   * While it reaches none of them, as behind a tunnel or a load balancer, it uses the given addresses. With `false` it
+   * never connects to others. Every call works either way. Default `true`.
    */
   readonly discover?: boolean;
   /**

@@ -161,6 +161,7 @@ class Runs implements Iterable<readonly number[]> {
 /** A partition whose keys are listed by several of its primaries. */
 interface Listing {
   readonly partition: number;
+  readonly primaries: readonly NodeId[];
   /** Primaries that were not asked yet, the best first. */
   waiting: NodeId[];
   readonly faults: string[];
@@ -187,7 +188,10 @@ async function keysInRun(
     // The nodes that failed may have left the ring.
     if (view.topology.epoch > topology.epoch) continue;
     const { lacking, required } = listed;
-    if (!lacking.isMoving || waitMs >= left().timeoutMs) throw tooFew(lacking, required);
+    if (!lacking.isMoving || waitMs >= left().timeoutMs) {
+      const whyNotRelayed = view.whyNotRelayed(lacking.primaries);
+      throw tooFew(lacking, required, whyNotRelayed);
+    }
     await view.refreshAfter(waitMs);
   }
 }
@@ -213,6 +217,7 @@ async function keysUnder(
   let open: readonly Listing[] = regions.flatMap((region) =>
     run.map((partition) => ({
       partition,
+      primaries: region.primariesOfPartition(bucket, partition),
       waiting: [...region.primariesOfPartition(bucket, partition)],
       faults: [],
       received: 0,
@@ -245,11 +250,16 @@ async function keysUnder(
   return [...keys.values()].sort(compareListed);
 }
 
-function tooFew({ partition, faults, received }: Listing, required: number): CoterieError {
+function tooFew(
+  { partition, faults, received }: Listing,
+  required: number,
+  whyNotRelayed: string | undefined,
+): CoterieError {
+  const more = whyNotRelayed === undefined ? "" : `. ${whyNotRelayed}`;
   const why = faults.length > 0 ? faults.join("; ") : "no other node stores them";
   return new CoterieError(
     "UNAVAILABLE",
-    `${received} of ${required} replicas listed the keys of partition ${partition} (${why}): go on when they are back, or ask with a smaller r`,
+    `${received} of ${required} replicas listed the keys of partition ${partition} (${why}): go on when they are back, or ask with a smaller r${more}`,
     { required, received },
   );
 }

@@ -37,7 +37,7 @@ export interface ClusterViewOptions extends LocalityOptions {
   /** The name of this client in the logs of the nodes. */
   readonly name: string;
   readonly limits: Partial<LinkLimits>;
-  /** Whether the client also asks members that the seeds name. */
+  /** Whether the client also connects to the members that the seeds name. */
   readonly discover: boolean;
   readonly failFast: boolean;
 }
@@ -77,11 +77,26 @@ const REFRESH_SOON_MS = 500;
 /** While the view opens: the pause before a node is asked again that could not say yet where keys are. */
 const OPEN_AGAIN_MS = 200;
 
-/** The cluster as this client sees it: the ring, and a session to each member of its region. */
+/** While the seeds serve the client, an address that it cannot reach is tried again after this time. */
+const UNREACHABLE_AGAIN_MS = 5_000;
+
+/**
+ * The cluster as this client sees it: the ring, and a session to each member of its region.
+ *
+ * A seed that no member advertises is a *gateway*: a tunnel, a load balancer, or another spelling of an address. The
+ * client uses its gateways whenever no member of its region answers at its advertised address, and closes them when one
+ * does. An address proves nothing, so only the hello says which node of which cluster a link leads to.
+ */
 export class ClusterView {
   readonly locality: Locality;
   readonly #options: ClusterViewOptions;
   readonly #links = new Map<string, NodeLink>();
+  /** The links that may get calls: see `#findUsable`. */
+  #usable: readonly NodeLink[];
+  /** The advertised addresses of all regions. */
+  #advertised: ReadonlySet<string> = new Set();
+  /** Whether a node has ever answered at an address that is no seed. */
+  #reachesMembers = false;
   /** Links that get no more calls, and still wait for answers. */
   readonly #retired = new Set<NodeLink>();
   /** While the view opens: called if the node refuses this client. */
@@ -100,7 +115,7 @@ export class ClusterView {
     this.#options = options;
     this.locality = new Locality(options);
     this.#nodesClock = new NodesClock(options.clock);
-    for (const seed of options.seeds) this.#link(seed);
+    this.#usable = [...new Set(options.seeds)].map((seed) => this.#link(seed));
   }
 
   /**
@@ -172,7 +187,7 @@ export class ClusterView {
     inRingOrder = false,
     isBound = false,
   ): NodeLink[] {
-    const ranked = [...(this.locality.linksFor(isBound) ?? this.#links.values())];
+    const ranked = [...(this.locality.linksFor(isBound) ?? this.#usable)];
     // To know the primaries, the whole ring must be computed. A command that asks one node does without.
     if (ranked.length <= 1) return ranked;
     const primaries = primariesOf();
@@ -211,7 +226,7 @@ export class ClusterView {
 
   /** Whether every node has forbidden this client to connect, for example because its certificate is revoked. */
   get isShutOut(): boolean {
-    return [...this.#links.values()].every((link) => link.whyForbidden !== undefined);
+    return this.#usable.every((link) => link.whyForbidden !== undefined);
   }
 
   /** Why a node has forbidden this client to connect. Undefined if none has, or if another one serves it. */
@@ -221,28 +236,78 @@ export class ClusterView {
     return links.find((link) => link.whyForbidden !== undefined)?.whyForbidden;
   }
 
-  /** Connects to these members unless `required` of them answer. Returns whether a first attempt is under way. */
+  /** Connects to these members unless `required` of them answer. Returns whether a first attempt is worth a wait. */
   connectToEnough(members: readonly NodeId[], required: number): boolean {
     const links = members.flatMap((id) => this.linkTo(id) ?? []);
     if (links.filter(({ state }) => state === "up").length >= required) return false;
     for (const link of links) if (link.state === "idle") link.connect();
+    if (this.#usable.some((link) => isRelay(link) && this.#isGateway(link))) return false;
     return links.some(({ state, whyEnded }) => state === "connecting" && whyEnded === undefined);
   }
 
-  /** Sorts members: those that answer come first. */
+  /** Sorts members: first those that answer this client, then those that answer other nodes. */
   rank(members: readonly NodeId[]): NodeId[] {
-    const isUp = (id: NodeId): number => (this.linkTo(id)?.state === "up" ? 0 : 1);
-    return [...members].sort((a, b) => isUp(a) - isUp(b));
+    const tierOf = (id: NodeId): number =>
+      this.linkTo(id)?.state === "up" ? 0 : this.topology.silent.has(id) ? 2 : 1;
+    return [...members].sort((a, b) => tierOf(a) - tierOf(b));
   }
 
-  /** The session to a member. Undefined if its address is not known. One to another region opens on demand. */
+  /**
+   * The session to a member. Undefined if its address is not known, or leads to another node. One to another region
+   * opens on demand.
+   */
   linkTo(id: NodeId): NodeLink | undefined {
-    const region = this.topology.regions.find(({ addresses }) => addresses.has(id));
-    const address = region?.addresses.get(id);
-    if (address !== undefined && this.#options.discover && !this.#closed)
-      return this.#link(address);
-    const link = address === undefined ? undefined : this.#links.get(address);
-    return link ?? [...this.#links.values()].find(({ nodeId }) => nodeId === id);
+    const address = this.#addressOf(id);
+    const mayOpen = address !== undefined && this.#options.discover && !this.#closed;
+    const own = mayOpen ? this.#link(address) : this.#links.get(address ?? "");
+    if (own?.state === "up" && own.nodeId === id) return own;
+    const others = this.#usable.filter(({ nodeId }) => nodeId === id);
+    return (
+      others.find(({ state }) => state === "up") ??
+      (own?.state === "up" ? undefined : own) ??
+      others[0]
+    );
+  }
+
+  /** The link for a call that only this member can answer: its own, or that of a node which relays the call. */
+  linkFor(id: NodeId): NodeLink | undefined {
+    const own = this.linkTo(id);
+    if (own?.state === "up") return own;
+    const relay = this.#usable.find(isRelay);
+    if (relay !== undefined) return relay;
+    return own && this.#usable.includes(own)
+      ? own
+      : (this.#usable.find(({ relays }) => relays) ?? own);
+  }
+
+  /** The member of the own region to which a bridge is to relay the nth attempt of a call. Undefined for other links. */
+  beyond(link: NodeLink, { primaries }: Route, nth: number): NodeId | undefined {
+    if (!this.locality.isBridge(link)) return undefined;
+    const { answering } = this.topology;
+    const preferred = primaries().filter((id) => answering.includes(id));
+    const nodes = preferred.length > 0 ? preferred : answering;
+    return nodes[nth % nodes.length];
+  }
+
+  /** Called when a relayed call has failed. The relay may know by now that its node is silent. */
+  noticeFailedRelay(): void {
+    this.#refreshIn(REFRESH_SOON_MS);
+  }
+
+  /** For the error of a call that needed these members. Undefined unless the release of the nodes may be the cause. */
+  whyNotRelayed(members: readonly NodeId[]): string | undefined {
+    const older = this.#usable.find(({ state }) => state === "up");
+    const away = members.filter((id) => this.linkTo(id)?.state !== "up");
+    if (older === undefined || away.length === 0 || this.#usable.some(isRelay)) return undefined;
+    const addresses = away.map((id) => `${id} at ${this.#addressOf(id) ?? "its address"}`);
+    const cause = this.#options.discover
+      ? "cannot reach"
+      : "has discover: false, and does not connect to";
+    return `This client ${cause} ${addresses.join(", ")}. Node ${older.nodeId} cannot relay the call, because its release is before 0.5.0`;
+  }
+
+  #addressOf(id: NodeId): string | undefined {
+    return this.topology.regions.find(({ addresses }) => addresses.has(id))?.addresses.get(id);
   }
 
   /** Called with the epoch in each reply. If it is higher than the known one, keys may have moved. */
@@ -315,12 +380,15 @@ export class ClusterView {
 
   async #refresh(): Promise<boolean> {
     // Any region can say that the own one has moved or left, so the others come last.
-    for (const link of new Set([...this.candidates(() => []), ...this.#links.values()])) {
+    const links = [...new Set([...this.candidates(() => []), ...this.#usable])];
+    // If the only connection breaks, the next one takes the place of another node.
+    if (links.length === 1 && !this.#options.failFast) links.push(links[0]!);
+    for (const link of links) {
       if ((await this.#ask(link, REFRESH_MS)) === undefined) return true;
       if (this.#closed) return false;
     }
-    // Every member may have a new address. So the client connects to its seeds again.
-    for (const seed of this.#options.seeds) this.#link(seed).connect();
+    // Every member may have a new address. So the seeds are asked without delay.
+    for (const seed of this.#options.seeds) this.#links.get(seed)?.connect();
     this.#refreshIn(REFRESH_SOON_MS);
     return false;
   }
@@ -366,7 +434,7 @@ export class ClusterView {
     }
     this.#nodesClock.learn(body.value.wallMs, askedMs, wasOpen);
     this.#adopt(this.locality.choose(new Topology(body.value), link));
-    this.#updateLocality();
+    this.#updateLinks();
     // The connection is open now, so the next answer tells the time better.
     if (body.value.wallMs > 0 && this.nodesMs === 0) this.#refreshIn(REFRESH_SOON_MS);
     return undefined;
@@ -379,22 +447,48 @@ export class ClusterView {
     this.#topology = topology;
     this.#ttls.clear();
     for (const [name, bucket] of topology.buckets) this.#learnGeneration(name, bucket);
+    this.#advertised = new Set(topology.regions.flatMap((each) => [...each.addresses.values()]));
     if (!this.#options.discover) return;
-    const addresses = new Set(topology.regions.flatMap((each) => [...each.addresses.values()]));
     for (const address of topology.addresses.values()) this.#link(address).connect();
+  }
+
+  #isGateway({ address }: NodeLink): boolean {
+    return !this.#advertised.has(address) && this.#options.seeds.includes(address);
+  }
+
+  /** Opens the gateways or closes them, and closes the links to addresses that no member has any more. */
+  #updateGateways({ addresses }: Topology): void {
+    const isDirect = [...addresses.values()].some((each) => this.#links.get(each)?.state === "up");
+    for (const seed of isDirect ? [] : this.#options.seeds) {
+      if (!this.#links.has(seed)) this.#link(seed).connect();
+    }
     for (const [address, link] of this.#links) {
-      // A seed with another spelling of its address is a second link to a member, and is no longer needed.
-      if (addresses.has(address) || addresses.size === 0) continue;
+      if (this.#advertised.has(address) || (!isDirect && this.#isGateway(link))) continue;
       this.#links.delete(address);
       this.#retired.add(link);
       link.retire(`no member of the cluster gives ${address} as its address`);
     }
   }
 
+  /**
+   * Leaves out the links that seem to lead nowhere from this machine. A call that waited for one of them would miss the
+   * moment at which a seed answers again.
+   */
+  #findUsable(): NodeLink[] {
+    const links = [...this.#links.values()];
+    const hasGateway = links.some((link) => this.#isGateway(link));
+    return links.filter((link) => {
+      if (link.state === "up" || this.#options.seeds.includes(link.address)) return true;
+      return !hasGateway && (this.#reachesMembers || link.whyEnded === undefined);
+    });
+  }
+
   /** Connects to the other regions once the own one is away. Links dial again by themselves, which is the way back. */
-  #updateLocality(): void {
+  #updateLinks(): void {
     if (this.#topology === undefined || this.#closed) return;
-    this.locality.update(this.#topology, this.#links.values());
+    if (this.#options.discover) this.#updateGateways(this.#topology);
+    this.#usable = this.#findUsable();
+    this.locality.update(this.#topology, this.#links.values(), this.#usable);
     if (!this.locality.isFailingOver || !this.#options.discover) return;
     for (const { addresses } of this.#topology.regions) {
       for (const address of addresses.values()) {
@@ -402,17 +496,25 @@ export class ClusterView {
         if (link.state === "idle") link.connect();
       }
     }
-    this.locality.update(this.#topology, this.#links.values());
+    this.#usable = this.#findUsable();
+    this.locality.update(this.#topology, this.#links.values(), this.#usable);
   }
 
   #link(address: string): NodeLink {
     let link = this.#links.get(address);
     if (link === undefined) {
       const { clock } = this.#options;
+      const isSeed = this.#options.seeds.includes(address);
       let awaySinceMs: number | undefined;
+      let failedMs = 0;
       link = new NodeLink({
         ...this.#options,
         address,
+        isSeed,
+        skipsAttempt: () =>
+          clock.monotonicMs() - failedMs < UNREACHABLE_AGAIN_MS &&
+          !this.#usable.includes(link!) &&
+          this.#usable.some(({ state }) => state === "up"),
         isFar: this.#topology?.regionOf({ address }) !== this.#topology?.region,
         clusterId: () => this.#topology?.clusterId ?? new Uint8Array(0),
         onState: (changed) => {
@@ -422,9 +524,13 @@ export class ClusterView {
           if (state === "down" && isFinal) {
             this.#onRefused.get(changed)?.({ detail: whyEnded, errorName: Error_Code[refusal!] });
           }
-          if (state === "up" || state === "down") this.#updateLocality();
+          if (state === "up" && !isSeed) this.#reachesMembers = true;
+          if (state === "up" || state === "down") this.#updateLinks();
+          // A refresh may be waiting for one silent node after the other.
+          if (state === "up" && this.#refreshing) void this.#ask(changed, REFRESH_MS);
           if (state === "up") awaySinceMs = undefined;
           if (state !== "down") return;
+          failedMs = clock.monotonicMs();
           // The same fault may have cut off nodes whose links are idle.
           if (awaySinceMs === undefined)
             for (const other of this.#links.values()) other.wake(clock.monotonicMs());
@@ -454,4 +560,8 @@ export class ClusterView {
     });
     this.#timer = { dueMs, timer };
   }
+}
+
+function isRelay({ state, relays }: NodeLink): boolean {
+  return state === "up" && relays;
 }

@@ -20,6 +20,9 @@ const ZONE_SLACK_MS = 50;
 /**
  * Which nodes are near to a client. It keeps one region as long as the cluster has it, because quorums of two regions
  * do not intersect. While no node there answers, another region stands in for it.
+ *
+ * A client may never reach its region directly, because its one address leads elsewhere. Then the nodes that it does
+ * reach are *bridges*: they relay its calls to its region.
  */
 export class Locality {
   readonly #options: LocalityOptions;
@@ -32,6 +35,9 @@ export class Locality {
   #far: readonly NodeLink[] | undefined;
   #standIn: Topology | undefined;
   #isAway = false;
+  #bridges: readonly NodeLink[] = [];
+  /** Whether a node of the own region has ever answered at its advertised address. */
+  #wasReached = false;
 
   constructor(options: LocalityOptions) {
     this.#options = options;
@@ -78,8 +84,10 @@ export class Locality {
       );
   }
 
-  /** To be called when the topology, the links or the state of one has changed. */
-  update(topology: Topology, all: Iterable<NodeLink>): void {
+  /**
+   * To be called when the topology, the links or the state of one has changed. Links that are not `usable` get no calls.
+   */
+  update(topology: Topology, all: Iterable<NodeLink>, usable: readonly NodeLink[]): void {
     this.#topology = topology;
     const links = Array.from(all, (link) => {
       return { link, region: topology.regionOf(link) ?? this.#answered.get(link) };
@@ -87,20 +95,36 @@ export class Locality {
     const linksIn = (region: string | undefined): NodeLink[] =>
       links.filter((each) => each.region === region).map(({ link }) => link);
     const others = topology.regions.filter((each) => each !== topology);
-    this.#near = others.length === 0 ? undefined : linksIn(topology.region);
+    const own = linksIn(topology.region);
+    const ownUp = own.filter(isUp);
+    this.#wasReached ||= ownUp.some(
+      (link) => topology.addresses.get(link.nodeId!) === link.address,
+    );
+    const needsBridge = !this.#wasReached && ownUp.length === 0 && topology.answering.length > 0;
+    // A bridge whose connection is lost will be one again. So calls wait for it.
+    this.#bridges =
+      others.length > 0 && needsBridge
+        ? usable.filter((link) => link.relays && !own.includes(link))
+        : [];
+    const near = [...this.#bridges, ...own.filter((link) => usable.includes(link))];
+    this.#near = others.length === 0 ? undefined : near.length > 0 ? near : own;
     // A seed that has not said yet who it is gets no calls, but may turn out to be near.
-    this.#isAway = this.#near?.concat(linksIn(undefined)).every(hasFailed) ?? false;
-    const answering = this.#isAway
-      ? others.filter(({ region }) => linksIn(region).some(({ state }) => state === "up"))
-      : [];
+    const unknown = this.#wasReached ? [] : linksIn(undefined);
+    this.#isAway =
+      others.length > 0 && !this.#bridges.some(isUp) && [...own, ...unknown].every(hasFailed);
+    const answering = this.#isAway ? others.filter(({ region }) => linksIn(region).some(isUp)) : [];
     const distanceMs = ({ region }: Topology): number =>
       Math.min(...linksIn(region).map(({ helloMs }) => helloMs));
     this.#standIn =
       answering.find(({ region }) => region === this.#standIn?.region) ??
       answering.sort((a, b) => distanceMs(a) - distanceMs(b))[0];
-    const usable = ({ region }: Topology) => linksIn(region).filter((link) => !hasFailed(link));
-    if (this.#standIn !== undefined) this.#far = usable(this.#standIn);
-    else this.#far = others.flatMap(usable).length > 0 ? [] : undefined;
+    const hopeful = ({ region }: Topology) => linksIn(region).filter((link) => !hasFailed(link));
+    if (this.#standIn !== undefined) this.#far = hopeful(this.#standIn);
+    else this.#far = others.flatMap(hopeful).length > 0 ? [] : undefined;
+  }
+
+  isBridge(link: NodeLink): boolean {
+    return this.#bridges.length > 0 && this.#bridges.includes(link);
   }
 
   /** The links that may get a call. Undefined: all. `isBound`: the call relies on earlier quorums of its region. */
@@ -132,6 +156,10 @@ export class Locality {
     const limitMs = ZONE_FACTOR * ranked[0]!.latencyMs(monotonicMs) + ZONE_SLACK_MS;
     if (ranked[at]!.latencyMs(monotonicMs) <= limitMs) ranked.unshift(...ranked.splice(at, 1));
   }
+}
+
+function isUp({ state }: NodeLink): boolean {
+  return state === "up";
 }
 
 function hasFailed({ whyEnded }: NodeLink): boolean {

@@ -44,6 +44,10 @@ export interface NodeLinkOptions {
   readonly failFast: boolean;
   /** Whether the node is known to be in another region. */
   readonly isFar?: boolean;
+  /** Whether the user has given the address. Only such an address may lead to a proxy that has its own certificate. */
+  readonly isSeed?: boolean;
+  /** See `PeerLinkOptions`. */
+  readonly skipsAttempt?: () => boolean;
   /** Empty until the id of the cluster is known. */
   readonly clusterId: () => Uint8Array;
   readonly onState: (link: NodeLink) => void;
@@ -70,6 +74,7 @@ export class NodeLink {
   #greetedMs = 0;
   #lastWaitId = 0;
   #nodeId: NodeId | undefined;
+  #relays = false;
   /** What the last hello said of the node's process, and when it came. */
   #hello: { readonly process: ProcessTime; readonly atMs: number } | undefined;
   #refusal: Error_Code | undefined;
@@ -97,6 +102,7 @@ export class NodeLink {
       },
       check: (theirs, identity) => {
         this.#nodeId = theirs.nodeId;
+        this.#relays = theirs.relays === true;
         this.#hello = theirs.process && {
           process: theirs.process,
           atMs: this.#clock.monotonicMs(),
@@ -110,6 +116,7 @@ export class NodeLink {
           return whyNoCommonProtocol(`node ${theirs.nodeId}`, theirs, "this client");
         }
         if (identity === undefined || identity.name === theirs.nodeId) return undefined;
+        if (options.isSeed && identity.kind === "node") return undefined;
         return `the node calls itself ${theirs.nodeId}, and has the certificate of ${identityInWords(identity)}`;
       },
       onState: (state, reason) => {
@@ -138,6 +145,11 @@ export class NodeLink {
   /** The id of the node that answered at this address. Undefined before the first hello. */
   get nodeId(): NodeId | undefined {
     return this.#nodeId;
+  }
+
+  /** Whether the node that answered last passes a call on to the node that the call names. */
+  get relays(): boolean {
+    return this.#relays;
   }
 
   /** The process that answered last, and its time now. Undefined if it has release 0.2.0 or an earlier one. */
@@ -223,7 +235,10 @@ export class NodeLink {
     this.#link.wake(monotonicMs);
   }
 
-  /** Sends a call. Its promise resolves to what `read` returns for the result. `isFar`: see `Reach`. */
+  /**
+   * Sends a call. Its promise resolves to what `read` returns for the result. `isFar`: see `Reach`. `nodeId`: the node
+   * that is to answer, whichever one is at this address.
+   */
   call<T>(
     body: ClientCall["body"],
     timeoutMs: number,
@@ -231,10 +246,12 @@ export class NodeLink {
     traceparent?: string,
     isFar = false,
     overtakes = false,
+    nodeId?: NodeId,
   ): Promise<T> {
     const waiting = isFar ? undefined : this.#latency.begin(this.#clock.monotonicMs());
     const call: ClientCall = { $typeName: "coterie.v1.ClientCall", id: 0, timeoutMs: 0, body };
     if (traceparent !== undefined) call.traceparent = traceparent;
+    if (nodeId !== undefined) call.nodeId = nodeId;
     if (isFar) this.#farCalls.add(call);
     const isUrgent = overtakes && this.#urgentLeft > 0 && this.state === "up";
     if (isUrgent) this.#urgentLeft--;
@@ -245,8 +262,14 @@ export class NodeLink {
       if (waiting === undefined) this.#farCalls.delete(call);
       else this.#latency.end(waiting, monotonicMs, isRefusal);
       this.#closeIfRetired();
-      return read(result, monotonicMs);
+      return read(nodeId === undefined ? result : this.#from(nodeId, result), monotonicMs);
     });
+  }
+
+  /** A node that does not relay calls answers them itself. That must not pass for the answer of another one. */
+  #from(nodeId: NodeId, result: CallResult<ClientReply>): CallResult<ClientReply> {
+    if (result.type !== "reply" || this.#relays || this.#nodeId === nodeId) return result;
+    return { type: "lost", reason: `${this.address} leads to node ${this.#nodeId}` };
   }
 
   /** Sends a long poll. Returns a function that gives it up, so that it no longer takes a place at the node. */
@@ -254,6 +277,7 @@ export class NodeLink {
     body: ClientCall["body"],
     timeoutMs: number,
     read: (result: CallResult<ClientReply>, monotonicMs: number) => void,
+    nodeId?: NodeId,
   ): () => void {
     const waitId = ++this.#lastWaitId >>> 0;
     const call: ClientCall = {
@@ -264,10 +288,12 @@ export class NodeLink {
       waitId,
     };
     let isAnswered = false;
-    void this.#link.call(call, timeoutMs).then((result) => {
-      isAnswered = result.type === "reply";
-      read(result, this.#clock.monotonicMs());
-    });
+    void this.#link
+      .call(nodeId === undefined ? call : { ...call, nodeId }, timeoutMs)
+      .then((result) => {
+        isAnswered = result.type === "reply";
+        read(result, this.#clock.monotonicMs());
+      });
     return () => {
       if (isAnswered || this.state !== "up") return;
       const value = { $typeName: "coterie.v1.EndWait", waitId } as const;

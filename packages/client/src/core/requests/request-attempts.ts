@@ -2,6 +2,7 @@ import {
   bytesEqual,
   type Clock,
   fraction,
+  type NodeId,
   type Random,
   type Timer,
   type Timers,
@@ -38,6 +39,12 @@ export interface SharedByRequests {
   readonly overtakes: boolean;
   /** By bucket: until then, a node has asked not to get its requests. */
   readonly pauseEndsMs: Recent<number>;
+}
+
+interface Receiver {
+  readonly link: NodeLink;
+  readonly nodeId: NodeId | undefined;
+  readonly process: ProcessTime | undefined;
 }
 
 /** A hedged write can leave a twin (two dots of one operation), so a write waits longer for its hedge than a read. */
@@ -91,7 +98,7 @@ export class RequestAttempts {
   #endPoll: (() => void) | undefined;
   #valueKiB = 0;
   /** With `Request.once`: who got the last attempt. */
-  #receiver: { readonly link: NodeLink; readonly process: ProcessTime | undefined } | undefined;
+  #receiver: Receiver | undefined;
   /** The bucket of a request for a key, and the generation that its messages name. */
   #bucket = "";
   #bound: BucketGeneration | undefined;
@@ -233,7 +240,7 @@ export class RequestAttempts {
     const { route, only, once } = this.#request;
     const { primaries, preferenceList } = route;
     if (only !== undefined) {
-      const link = view.linkTo(only);
+      const link = view.linkFor(only);
       return link === undefined ? [] : [link];
     }
     if (once && this.#mayBeDone) return this.#sameProcess();
@@ -261,9 +268,13 @@ export class RequestAttempts {
 
   /** The link to the process that got the last attempt. None if that process is gone, or recognises no repeats. */
   #sameProcess(): readonly NodeLink[] {
-    const { link, process } = this.#receiver!;
+    const { link: first, nodeId, process } = this.#receiver!;
+    if (process === undefined) return [];
+    // Through a load balancer, the next connection leads to another node. That one relays the call.
+    const link = this.#shared.view.linkFor(nodeId!) ?? first;
+    if (link.relays && link.nodeId !== nodeId) return [link];
     const present = link.state === "closed" ? undefined : link.process;
-    return process && present && bytesEqual(process.startId, present.startId) ? [link] : [];
+    return present && bytesEqual(process.startId, present.startId) ? [link] : [];
   }
 
   #launch(link: NodeLink, isHedge: boolean, monotonicMs: number): Promise<void> {
@@ -272,7 +283,12 @@ export class RequestAttempts {
     this.#sent++;
     if (!this.#tried.includes(link)) this.#tried.push(link);
     const leftMs = this.#deadlineMs - monotonicMs;
-    if (this.#request.once && !mayBeDone) this.#receiver = { link, process: link.process };
+    const { traceparent, route, only, once } = this.#request;
+    const { overtakes, view } = this.#shared;
+    const repeatsAt = once && mayBeDone ? this.#receiver?.nodeId : undefined;
+    const nodeId = only ?? repeatsAt ?? view.beyond(link, route, this.#sent - 1);
+    if (once && !mayBeDone)
+      this.#receiver = { link, nodeId: link.nodeId, process: nodeId ? undefined : link.process };
     const body = this.#request.body(
       Math.ceil(leftMs * NODE_SHARE),
       mayBeDone,
@@ -284,15 +300,15 @@ export class RequestAttempts {
       this.#pending--;
       if (this.#isOver && this.isLongPoll) return;
       const verdict = this.#judge(link, isHedge, monotonicMs, endMs, result);
+      if (verdict.type === "again" && nodeId && nodeId !== link.nodeId) view.noticeFailedRelay();
       if (this.#isOver) return;
       if (verdict.type === "done" && this.#mayArriveAgain(body)) this.#confirm(link, endMs);
       else this.#onVerdict(verdict, endMs, result.type === "notSent");
     };
-    const { traceparent, route } = this.#request;
-    const { overtakes } = this.#shared;
+    const isFar = route.reach === "far";
     if (!this.isLongPoll)
-      return link.call(body, leftMs, answered, traceparent, route.reach === "far", overtakes);
-    this.#endPoll = link.poll(body, leftMs + this.#request.waitMs!, answered);
+      return link.call(body, leftMs, answered, traceparent, isFar, overtakes, nodeId);
+    this.#endPoll = link.poll(body, leftMs + this.#request.waitMs!, answered, nodeId);
     return Promise.resolve();
   }
 
@@ -361,7 +377,7 @@ export class RequestAttempts {
     result: CallResult<ClientReply>,
   ): Verdict {
     const { view, latency, random } = this.#shared;
-    const { writes, route } = this.#request;
+    const { writes, route, only } = this.#request;
     if (result.type === "reply") {
       view.noticeEpoch(result.reply.epoch);
       if (!isHedge && !this.isLongPoll)
@@ -374,7 +390,8 @@ export class RequestAttempts {
       result.type === "reply" &&
       this.#bound !== undefined &&
       view.noticeDrop(this.#bucket, this.#bound.generation, result.reply);
-    if (verdict.type === "again" && verdict.avoidMs > 0 && !isOutdated && route.reach !== "far") {
+    const isAboutLink = route.reach !== "far" && (only === undefined || only === link.nodeId);
+    if (verdict.type === "again" && verdict.avoidMs > 0 && !isOutdated && isAboutLink) {
       const ms = verdict.avoidMs * (0.5 + fraction(random));
       if (verdict.code !== "OVERLOADED") {
         link.avoidFor(ms);

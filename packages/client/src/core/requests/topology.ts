@@ -23,6 +23,8 @@ export class Topology {
   /** All regions that serve, this one included. */
   readonly regions: readonly Topology[];
   readonly zones: ReadonlyMap<NodeId, string>;
+  /** The owners, of any region, to which the answering node could not relay a call. */
+  readonly silent: ReadonlySet<NodeId>;
   readonly #owners: readonly Owner[];
   readonly #ownerIds: readonly NodeId[];
   #rings = new Map<number, Ring>();
@@ -40,6 +42,7 @@ export class Topology {
     this.#ownerIds = response.owners.map(({ id }) => id);
     this.region = response.owners[0]?.region ?? "";
     this.zones = new Map(response.owners.map(({ id, zone }) => [id, zone]));
+    this.silent = new Set(response.silent);
     this.regions = regions;
     regions.push(this);
     for (const { owners, addresses } of response.otherRegions)
@@ -72,6 +75,11 @@ export class Topology {
     if (home) return home === this.region ? undefined : "far";
     if (regions === "each") return "far";
     return mode === "strict" || monotonic ? "bound" : undefined;
+  }
+
+  /** The owners to which a node can relay a call. */
+  get answering(): readonly NodeId[] {
+    return this.#ownerIds.filter((id) => !this.silent.has(id));
   }
 
   /** The number of nodes that store data. */

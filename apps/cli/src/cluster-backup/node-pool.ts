@@ -12,6 +12,12 @@ import {
   type RequestOf,
   type ResponseOf,
 } from "../cluster/cluster-admin.ts";
+import { MemberAddresses } from "../cluster/member-addresses.ts";
+
+interface Member {
+  readonly id: string;
+  readonly address: string;
+}
 
 /** How long one node may take for one answer. */
 const ANSWER_MS = 30_000;
@@ -27,6 +33,10 @@ const LASTING: ReadonlySet<Error_Code> = new Set([Error_Code.UNSPECIFIED, Error_
  * node and may be repeated.
  */
 export class NodePool {
+  readonly #cluster: ClusterAdmin;
+  readonly #given: readonly string[];
+  readonly #advertised: MemberAddresses;
+  #members: readonly Member[] = [];
   readonly #clients = new Map<string, Admin>();
   readonly #doubtedUntil = new Map<string, number>();
   readonly #patienceMs: number;
@@ -35,7 +45,18 @@ export class NodePool {
   /** A question that no node answers fails after `patienceMs`. */
   constructor(cluster: ClusterAdmin, addresses: readonly string[], patienceMs: number) {
     this.#patienceMs = patienceMs;
-    for (const address of new Set(addresses)) this.#clients.set(address, cluster.open(address));
+    this.#cluster = cluster;
+    this.#given = addresses;
+    this.#advertised = new MemberAddresses(cluster);
+  }
+
+  /** Also asks these members of the cluster, as far as their addresses lead to it. */
+  add(clusterId: Uint8Array, members: readonly Member[]): void {
+    this.#members = members;
+    this.#advertised.offer(
+      clusterId,
+      members.map(({ address }) => address),
+    );
   }
 
   /** Asks another node each time, and then the others until one answers. Throws `CliError`. */
@@ -54,7 +75,7 @@ export class NodePool {
     for (;;) {
       let reason = "";
       for (const address of this.#inOrder()) {
-        const result = await call(this.#clients.get(address)!, { timeoutMs: ANSWER_MS });
+        const result = await call(this.#clientAt(address), { timeoutMs: ANSWER_MS });
         if (result.type === "ok") return result.response;
         reason = result.error.message;
         attempts.add(judgeFailure(result.error, writes));
@@ -68,18 +89,31 @@ export class NodePool {
     }
   }
 
-  /** Sends an empty request once to every node, whatever they answer. */
+  /** Sends an empty request once to every member, whatever they answer. One that is out of reach gets it by relay. */
   async tellAll(method: Method, timeoutMs: number): Promise<void> {
     const call = callOf(method, {});
-    await Promise.all([...this.#clients.values()].map((admin) => call(admin, { timeoutMs })));
+    const addresses = this.#inOrder();
+    await Promise.all(
+      this.#members.map(({ id: nodeId, address }) => {
+        const client = this.#clientAt(addresses.includes(address) ? address : addresses[0]!);
+        return call(client, { timeoutMs, nodeId });
+      }),
+    );
   }
 
   close(): void {
+    this.#advertised.close();
     for (const client of this.#clients.values()) client.close();
   }
 
+  #clientAt(address: string): Admin {
+    const client = this.#clients.get(address) ?? this.#cluster.open(address);
+    this.#clients.set(address, client);
+    return client;
+  }
+
   #inOrder(): readonly string[] {
-    const addresses = [...this.#clients.keys()];
+    const addresses = [...new Set([...this.#given, ...this.#advertised.proved()])];
     const turn = this.#turn++ % addresses.length;
     const ordered = [...addresses.slice(turn), ...addresses.slice(0, turn)];
     const monotonicMs = performance.now();

@@ -70,8 +70,7 @@ export interface Restored {
  */
 export function restoreCluster(options: RestoreOptions): Promise<Restored> {
   if (!options.merge || options.undelete === false) return restoreInto(options, undefined);
-  // Other addresses of the cluster may be out of reach, for example through a tunnel.
-  return withStore(options.access, (store) => restoreInto(options, store), { discover: false });
+  return withStore(options.access, (store) => restoreInto(options, store));
 }
 
 /** With a store, keys that were deleted since the backup are looked for. */
@@ -91,7 +90,7 @@ async function restoreInto(options: RestoreOptions, store: Store | undefined): P
   const progress = new RestoreProgress(directory, toHex(status.clusterId), facts.id, options);
   const stopped = await progress.load();
   if (stopped === undefined && !merge) checkEmpty(status);
-  const owners = status.nodes.filter(({ owner }) => owner).map(({ address }) => address);
+  const owners = status.nodes.filter(({ owner }) => owner);
   const buckets = options.buckets && new Set(options.buckets);
   const listed = await cluster.ask("listBuckets", {});
   const skipped = bucketsToSkip(listed, toHex(status.clusterId), options);
@@ -105,7 +104,8 @@ async function restoreInto(options: RestoreOptions, store: Store | undefined): P
     ? await restoredEpoch(options, toHex(status.clusterId), Date.now())
     : 0;
   let metOldNode = false;
-  const pool = new NodePool(cluster, [...clusterAddresses(access.cluster), ...owners], patienceMs);
+  const pool = new NodePool(cluster, clusterAddresses(access.cluster), patienceMs);
+  pool.add(status.clusterId, owners);
   const send = async (rows: BackupRow[]): Promise<void> => {
     const { epoch } = await onNewNodes(() => pool.write("restoreRows", { rows, minEpoch }));
     if (epoch >= minEpoch || metOldNode) return;

@@ -75,11 +75,8 @@ export async function saveCluster(options: SaveOptions): Promise<SavedCluster> {
   const cluster = new ClusterAdmin({ ...access, timeoutMs: patienceMs });
   const plan = await onNewNodes(() => cluster.ask("planClusterBackup", {}));
   const { users, revokedCertificates, removedNodes } = await cluster.ask("listUsers", {});
-  const addresses = [
-    ...clusterAddresses(access.cluster),
-    ...plan.nodes.map(({ address }) => address),
-  ];
-  const pool = new NodePool(cluster, addresses, patienceMs);
+  const pool = new NodePool(cluster, clusterAddresses(access.cluster), patienceMs);
+  pool.add(plan.clusterId, plan.nodes);
   let lock: BackupLock | undefined;
   try {
     lock = await lockBackup(options.directory);

@@ -5,12 +5,13 @@ import {
   adminClient,
   CertificateFault,
   DialCredentials,
+  kvClient,
   OwnCertificates,
   type UnaryCallOptions,
   type UnaryClient,
   type UnaryResult,
 } from "@coterie/transport-grpc/client";
-import type { AdminService } from "@coterie/wire";
+import type { AdminService, KvService } from "@coterie/wire";
 import { CliError } from "../cli-error.ts";
 import { askCluster } from "./ask-cluster.ts";
 import { clusterAddresses } from "./cluster-address.ts";
@@ -81,6 +82,12 @@ export class ClusterAdmin {
   open(address: string): Admin {
     const credentials = this.#credentials;
     return adminClient(address, credentials && { credentials });
+  }
+
+  /** The same for the calls of clients. */
+  openForData(address: string): UnaryClient<typeof KvService> {
+    const credentials = this.#credentials;
+    return kvClient(address, credentials && { credentials });
   }
 
   /** For a call that changes the result of each node before it is judged. */

@@ -3,8 +3,8 @@ import type { Command } from "@commander-js/extra-typings";
 import { groupByReason } from "@coterie/core/internal";
 import { CliError } from "../cli-error.ts";
 import { clusterAddresses } from "../cluster/cluster-address.ts";
-import { ClusterAdmin } from "../cluster/cluster-admin.ts";
 import { addClusterOptions, wholeNumber } from "../cluster/cluster-options.ts";
+import { addNodeOption, askOneNode } from "../cluster/one-node.ts";
 import { deleteEarlierAttempts, deleteOldBackups } from "../cluster-backup/old-backups.ts";
 import { type SavedCluster, saveCluster } from "../cluster-backup/save-cluster.ts";
 import { onUserFiles } from "../data-files.ts";
@@ -41,7 +41,7 @@ function declare(command: Command) {
       "with --whole-cluster: if the directory has a complete backup of this cluster, check it and succeed. For jobs that may be repeated",
     );
   return addClusterOptions(
-    own,
+    addNodeOption(own, "without --whole-cluster: the node that copies its database"),
     TIMEOUT_MS,
     "deadline of the copy of one node. With --whole-cluster, how long a step may fail before the command gives up, at most 30000",
   );
@@ -63,19 +63,21 @@ users with their permissions. The cluster serves meanwhile. A backup that was st
 checks it and loads it into another cluster. If too many nodes are down, it saves all that the others have, and ends with
 exit code 4. With --keep, such a backup replaces earlier ones that lack the same nodes.
 
-Without --whole-cluster the first node in --cluster copies its own database, which is only its share of the data. The
-node keeps running.
+Without --whole-cluster one node copies its own database, which is only its share of the data. The node keeps running.
+It is the first one in --cluster, or that of --node.
 
 Examples:
   ${program} backup --whole-cluster ./monday --cluster 10.0.0.1:7400,10.0.0.2:7400
   ${program} backup ./n1.backup
-  ${program} backup ./n2.backup --cluster 127.0.0.1:7401`;
+  ${program} backup ./n2.backup --node n2`;
 
 async function backUpCluster(
   terminal: Terminal,
   directory: string,
   options: Options,
 ): Promise<void> {
+  if (options.node !== undefined)
+    throw new CliError("usage", "--whole-cluster saves all nodes: leave out --node");
   const beganMs = performance.now();
   let bar: ReturnType<typeof transferBar> | undefined;
   let saved: SavedCluster;
@@ -176,14 +178,8 @@ async function backUpNode(terminal: Terminal, directory: string, options: Option
   if (options.once) throw new CliError("usage", "--once needs --whole-cluster");
   const target = resolve(directory);
   const [first, ...others] = clusterAddresses(options.cluster);
-  const {
-    bytes,
-    shards,
-    seconds,
-    nodeId: node = first,
-  } = await new ClusterAdmin({ ...options, cluster: first }).command("backUp", {
-    directory: target,
-  });
+  const copied = await askOneNode(options, "write", "backUp", { directory: target });
+  const { bytes, shards, seconds, nodeId: node = first } = copied;
   const onlyOne = `this backup has only the share of node ${node}, and is on its machine. To save all data, add --whole-cluster`;
   if (options.json) {
     if (others.length > 0) note(terminal, onlyOne);

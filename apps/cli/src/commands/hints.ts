@@ -2,9 +2,9 @@ import type { Command } from "@commander-js/extra-typings";
 import { decodeUtf8 } from "@coterie/core";
 import type { ListHintsResponse } from "@coterie/wire";
 import { CliError } from "../cli-error.ts";
-import { clusterAddresses } from "../cluster/cluster-address.ts";
 import { ClusterAdmin } from "../cluster/cluster-admin.ts";
 import { addClusterOptions } from "../cluster/cluster-options.ts";
+import { addNodeOption, askOneNode } from "../cluster/one-node.ts";
 import {
   bytesToText,
   countToText,
@@ -19,24 +19,25 @@ import { visible } from "../output/visible.ts";
 const DRAIN_TIMEOUT_MS = 600_000;
 
 export function define(command: Command, terminal: Terminal): void {
-  addClusterOptions(command.command("list", { isDefault: true }))
+  const list = command.command("list", { isDefault: true });
+  addClusterOptions(addNodeOption(list, "the node whose hints are shown one by one"))
     .summary("list the hints that each node keeps")
     .action(async (options) => {
-      const response = await new ClusterAdmin(options).ask("listHints", { limit: 0 });
+      const request = { limit: 0 };
+      const response = await (options.node === undefined
+        ? new ClusterAdmin(options).ask("listHints", request)
+        : askOneNode(options, "read", "listHints", request));
       if (options.json) printJson(terminal, hintsToJson(response));
       else printHints(terminal, response);
     });
-  addClusterOptions(command.command("drain"), DRAIN_TIMEOUT_MS)
-    .summary("deliver the hints of the first node in --cluster now")
+  const drain = addNodeOption(command.command("drain"), "the node whose hints are delivered");
+  addClusterOptions(drain, DRAIN_TIMEOUT_MS)
+    .summary("deliver the hints of one node now")
     .action(async (options) => {
-      const [first] = clusterAddresses(options.cluster);
-      const { drained, waiting } = await new ClusterAdmin({ ...options, cluster: first }).command(
-        "drainHints",
-        {},
-      );
-      if (options.json) printJson(terminal, { drained, waiting });
-      else
-        print(terminal, `${countToText(drained)} hints delivered, ${countToText(waiting)} waiting`);
+      const { drained, waiting, nodeId } = await askOneNode(options, "write", "drainHints", {});
+      const counts = `${countToText(drained)} hints delivered, ${countToText(waiting)} waiting`;
+      if (options.json) printJson(terminal, { drained, waiting, node: nodeId });
+      else print(terminal, nodeId === undefined ? counts : `${counts} on node ${nodeId}`);
       if (waiting === 0) return;
       const cure = "start these replicas, and run this again before you remove the node";
       throw new CliError(
@@ -49,11 +50,11 @@ export function define(command: Command, terminal: Terminal): void {
 export const help = (program: string): string => `
 A hint is a write that a replica missed. Another node keeps it until all replicas have it.
 Nodes deliver hints automatically; \`drain\` does it now and waits for the end. Its exit code is 0 only if the node keeps
-no hints any more, so another command may follow after &&.
+no hints any more, so another command may follow after &&. Behind a load balancer, name the node with --node.
 
 Examples:
   ${program} hints
-  ${program} hints drain --cluster 127.0.0.1:7401`;
+  ${program} hints drain --node n2`;
 
 function hintsToJson({ hints, nodes }: ListHintsResponse) {
   return {

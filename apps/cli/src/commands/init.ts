@@ -41,7 +41,12 @@ export function define(command: Command, terminal: Terminal): void {
       );
       const founders = marked.length > 0 ? marked : members.map(() => ({}));
       const count = partitions === undefined ? partitionsFor(founders) : config.partitions;
-      const request = { members, owners: marked, partitions: count };
+      // One address may be that of a tunnel, which means nothing to the node. It knows the others from its --join.
+      const request = {
+        members: members.length > 1 ? members : [],
+        owners: marked,
+        partitions: count,
+      };
       // Always asks the first node only. Two nodes that were asked at the same time would not know of each other.
       const [first] = members;
       const cluster = new ClusterAdmin({ ...options, cluster: first! });
@@ -74,7 +79,8 @@ export function define(command: Command, terminal: Terminal): void {
 export const help = (program: string): string => `
 Start all nodes, each with --join and the addresses of the others. They wait. Run this command once, with the addresses of
 all. It waits for nodes that are still starting, and until the owners have joined, up to --timeout-ms. To run it again does no
-harm: an existing cluster is not changed.
+harm: an existing cluster is not changed. With only one address, such as that of a tunnel, the nodes are those in that
+node's --join.
 
 If the cluster will grow, choose --partitions for its later size: 1024 suit 30 owners in a region, and 4096 suit 120.
 

@@ -23,6 +23,7 @@ import { CliError } from "../cli-error.ts";
 import { clusterAddresses } from "../cluster/cluster-address.ts";
 import { type Admin, ClusterAdmin } from "../cluster/cluster-admin.ts";
 import type { ClusterOptions } from "../cluster/cluster-options.ts";
+import { MemberAddresses } from "../cluster/member-addresses.ts";
 import { type Ranked, type Ranking, readTop, type Top } from "../cluster/read-top.ts";
 import { modeToText } from "../output/bucket-text.ts";
 import { byId } from "../output/node-status.ts";
@@ -43,6 +44,8 @@ const SLICES_MAX = 1_024;
 /** What one node says. */
 interface View {
   readonly admin: Admin;
+  /** Set if another node relays the calls. */
+  readonly nodeId: string | undefined;
   readonly status: GetStatusResponse;
   readonly hintsFor: readonly string[];
 }
@@ -57,7 +60,7 @@ export class ClusterWatcher {
   readonly #nodeAt = new Map<string, string>();
   /** False when a node has refused it: the user is no administrator. */
   #mayListHints = true;
-  #advertised: readonly string[] = [];
+  readonly #advertised: MemberAddresses;
   /** When each address was last found silent. */
   readonly #silentAtMs = new Map<string, number>();
   #clusterId = "";
@@ -68,6 +71,7 @@ export class ClusterWatcher {
   constructor(options: ClusterOptions) {
     this.#options = options;
     this.#cluster = new ClusterAdmin(options);
+    this.#advertised = new MemberAddresses(this.#cluster);
     this.#given = clusterAddresses(options.cluster);
   }
 
@@ -83,10 +87,10 @@ export class ClusterWatcher {
     if (views.length === 0) throw new CliError("unavailable", "no node has answered in time");
     // A node that was cut off knows an older ring.
     const newest = views.reduce((a, b) => (b.status.epoch > a.status.epoch ? b : a));
-    const { status, admin } = newest;
+    const { status, admin, nodeId } = newest;
     status.nodes.sort(byId);
     this.#learnAddresses(status);
-    const call = { timeoutMs: VIEW_MS };
+    const call = { timeoutMs: VIEW_MS, nodeId };
     const isSameCluster = this.#clusterId === toHex(status.clusterId);
     this.#clusterId = toHex(status.clusterId);
     const [change, placed, repairs, listed, top] = await Promise.all([
@@ -126,11 +130,15 @@ export class ClusterWatcher {
   }
 
   close(): void {
+    this.#advertised.close();
     for (const client of this.#clients.values()) client.close();
   }
 
-  #learnAddresses({ nodes }: GetStatusResponse): void {
-    this.#advertised = nodes.map(({ address }) => address).filter((each) => each !== "");
+  #learnAddresses({ clusterId, nodes }: GetStatusResponse): void {
+    this.#advertised.offer(
+      clusterId,
+      nodes.map(({ address }) => address),
+    );
     for (const { address, uptimeMs } of nodes)
       if (uptimeMs === 0 && !this.#nodeAt.has(address))
         this.#silentAtMs.set(address, performance.now());
@@ -142,7 +150,7 @@ export class ClusterWatcher {
    */
   #addresses(): readonly string[] {
     const chosen = new Map<string, string>();
-    for (const address of [...this.#given, ...this.#advertised]) {
+    for (const address of [...this.#given, ...this.#advertised.proved()]) {
       const node = this.#nodeAt.get(address) ?? address;
       if (!chosen.has(node)) chosen.set(node, address);
     }
@@ -150,33 +158,53 @@ export class ClusterWatcher {
     return [...chosen.values()].sort((a, b) => rank(a) - rank(b)).slice(0, VIEWS_MAX);
   }
 
+  /** Nodes that run, but do not answer at any address here, are asked through one that does. */
   async #views(): Promise<Map<string, View>> {
-    const views = await Promise.all(this.#addresses().map((each) => this.#view(each)));
-    return new Map(views.flatMap((view) => (view ? [[view.status.answeredBy, view]] : [])));
+    const byNode = (views: readonly (View | undefined)[]) =>
+      views.flatMap((view) => (view ? [[view.status.answeredBy, view] as const] : []));
+    const direct = new Map(
+      byNode(await Promise.all(this.#addresses().map((each) => this.#viewAt(each)))),
+    );
+    const relay = [...direct.values()].find(({ status }) => status.relays);
+    if (relay === undefined) return direct;
+    const relayed = relay.status.nodes
+      .filter(({ id, uptimeMs }) => uptimeMs > 0 && !direct.has(id))
+      .sort(byId)
+      .slice(0, VIEWS_MAX - direct.size)
+      .map(({ id }) => this.#view(relay.admin, id));
+    return new Map([...byNode(await Promise.all(relayed)), ...direct]);
   }
 
-  async #view(address: string): Promise<View | undefined> {
+  async #viewAt(address: string): Promise<View | undefined> {
     const admin = this.#clients.get(address) ?? this.#cluster.open(address);
     this.#clients.set(address, admin);
-    const call = { timeoutMs: VIEW_MS };
-    const answer = await admin.getStatus({}, call);
-    if (answer.type === "failed") {
-      this.#nodeAt.delete(address);
-      this.#silentAtMs.set(address, performance.now());
-      return undefined;
+    const view = await this.#view(admin, undefined);
+    // An advertised address may lead to another cluster by now.
+    const isGiven = this.#given.includes(address);
+    if (view !== undefined && (isGiven || toHex(view.status.clusterId) === this.#clusterId)) {
+      this.#nodeAt.set(address, view.status.answeredBy);
+      return view;
     }
+    this.#nodeAt.delete(address);
+    this.#silentAtMs.set(address, performance.now());
+    return undefined;
+  }
+
+  async #view(admin: Admin, nodeId: string | undefined): Promise<View | undefined> {
+    const call = { timeoutMs: VIEW_MS, nodeId };
+    const answer = await admin.getStatus({}, call);
+    if (answer.type === "failed") return undefined;
     const status = answer.response;
-    this.#nodeAt.set(address, status.answeredBy);
     const own = status.nodes.find(({ id }) => id === status.answeredBy);
     const hasHints = own !== undefined && own.hints > 0;
-    if (!hasHints || !this.#mayListHints) return { admin, status, hintsFor: [] };
+    if (!hasHints || !this.#mayListHints) return { admin, nodeId, status, hintsFor: [] };
     const listed = await admin.listHints({ limit: HINTS_READ }, call);
     if (listed.type === "failed" && listed.error.code === Error_Code.FORBIDDEN) {
       this.#mayListHints = false;
     }
     const hints = listed.type === "ok" ? listed.response.hints : [];
     const hintsFor = new Set(hints.flatMap(({ intendedFor }) => nodeIdsIn(intendedFor)));
-    return { admin, status, hintsFor: [...hintsFor].sort() };
+    return { admin, nodeId, status, hintsFor: [...hintsFor].sort() };
   }
 }
 

@@ -1,0 +1,50 @@
+import type { Command } from "@commander-js/extra-typings";
+import { nodesInWords } from "@coterie/core/internal";
+import { CliError } from "../cli-error.ts";
+import { notEmpty } from "../input/not-empty.ts";
+import { sharedOptions } from "../input/option-types.ts";
+import { clusterAddresses } from "./cluster-address.ts";
+import { ClusterAdmin, callOf, type RequestOf, type ResponseOf } from "./cluster-admin.ts";
+import type { ClusterOptions } from "./cluster-options.ts";
+
+/** The calls that are about the node which answers them. */
+type OfOneNode = "backUp" | "drainHints" | "listHints";
+
+export const addNodeOption = sharedOptions((command: Command, what: string) =>
+  command.option("--node <id>", `${what} (default: the first one in --cluster)`, notEmpty),
+);
+
+/**
+ * Sends a call to the node of `--node`, through any address of the cluster. An address cannot choose the node behind a
+ * load balancer, or one that a tunnel does not lead to. Without `--node`, the call goes to the first address.
+ */
+export async function askOneNode<M extends OfOneNode>(
+  options: ClusterOptions & { readonly node?: string },
+  kind: "read" | "write",
+  method: M,
+  request: RequestOf<M>,
+): Promise<ResponseOf<M>> {
+  const { node: nodeId } = options;
+  const call = callOf(method, request);
+  if (nodeId === undefined) {
+    const [first] = clusterAddresses(options.cluster);
+    return new ClusterAdmin({ ...options, cluster: first! }).send(kind, call);
+  }
+  const cluster = new ClusterAdmin(options);
+  const { nodes, answeredBy, relays } = await cluster.ask("getStatus", {});
+  if (!nodes.some(({ id }) => id === nodeId)) {
+    const known = nodesInWords(nodes.map(({ id }) => id).sort());
+    throw new CliError("usage", `there is no node "${nodeId}"; the nodes are ${known}`);
+  }
+  const cure = `upgrade it, or put an address of ${nodeId} into --cluster`;
+  if (!relays && answeredBy !== nodeId) {
+    const why = `node ${answeredBy} cannot relay the call to ${nodeId}, because its release is before 0.5.0`;
+    throw new CliError("unavailable", `${why}: ${cure}`);
+  }
+  const response = await cluster.send(kind, (admin, asked) => call(admin, { ...asked, nodeId }));
+  // A load balancer may have chosen a node of an earlier release this time.
+  const by = (response as ResponseOf<OfOneNode>).nodeId ?? (relays ? undefined : answeredBy);
+  if (by === nodeId) return response;
+  const why = `a node of a release before 0.5.0 has carried out the call itself, in place of ${nodeId}`;
+  throw new CliError("unavailable", `${why}: ${cure}`);
+}

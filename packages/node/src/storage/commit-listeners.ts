@@ -1,48 +1,40 @@
 import type { RowKey, Token } from "@coterie/core";
 import { type ShardWrite, tokenOf } from "@coterie/shard-engine";
 import { bucketIdOf, bucketIdsOf, contextOwnerOf, type Feed } from "@coterie/shard-engine/internal";
+import type { RowCommand } from "./quorum-write-gate.ts";
 
 /** The hash of a key or group, or the id of a bucket. */
 type Slot = number | string;
 
-/** Tells watches and feeds of this node's commits. A listener may be called without cause. */
+/**
+ * Tells watches and feeds of this node's commits. A listener may be called without cause.
+ *
+ * The listeners of a write are looked up when it has committed, so they include those that came while it was under way.
+ * Nothing here depends on the order in which a shard finishes its writes.
+ */
 export class CommitListeners {
   readonly #bySlot = new Map<Slot, Set<() => void>>();
-  readonly #lastWrites: (ShardWrite | undefined)[] = [];
-  readonly #shardOf: (row: RowKey) => number;
-
-  constructor(shardOf: (row: RowKey) => number) {
-    this.#shardOf = shardOf;
-  }
 
   /** To be called for each write that goes to a shard. */
-  note(row: RowKey, shard: number, write: ShardWrite): void {
-    this.#lastWrites[shard] = write;
-    if (this.#bySlot.size === 0) return;
-    const ofKey = slotOf(contextOwnerOf(row));
-    const ofGroup = slotOf(tokenOf(row));
-    this.#tellAfter(write, ofKey);
-    if (ofGroup !== ofKey) this.#tellAfter(write, ofGroup);
-    this.#tellAfter(write, bucketIdOf(row));
+  note(command: RowCommand, write: ShardWrite): void {
+    void write.committed.then(() => {
+      if (this.#bySlot.size === 0) return;
+      if (command.type !== "page") this.#tellOf(command.row);
+      else for (const { row } of command.writes) this.#tellOf(row);
+    });
   }
 
-  /** Calls `listener` when a later write of the row or its group commits. Returns a function that ends this. */
+  /** Calls `listener` when a write of the row or its group commits. Returns a function that ends this. */
   listen(row: RowKey, to: "key" | "group", listener: () => void): () => void {
     return this.#add(slotOf(to === "key" ? contextOwnerOf(row) : tokenOf(row)), listener);
   }
 
-  /** The same for all rows of a bucket. It also calls `listener` when each shard has finished its present writes. */
+  /** The same for all rows of a bucket. */
   listenToBucket({ name, generation }: Feed, listener: () => void): () => void {
-    for (const write of this.#lastWrites) void write?.committed.then(listener);
     const stops = bucketIdsOf(name, generation).map((id) => this.#add(id, listener));
     return () => {
       for (const stop of stops) stop();
     };
-  }
-
-  /** Resolves when the row's shard has finished the writes that it has now. `listen` comes too late for those. */
-  earlierWrites(row: RowKey): Promise<unknown> {
-    return this.#lastWrites[this.#shardOf(row)]?.committed ?? Promise.resolve();
   }
 
   #add(slot: Slot, listener: () => void): () => void {
@@ -54,11 +46,17 @@ export class CommitListeners {
     };
   }
 
-  #tellAfter(write: ShardWrite, slot: Slot): void {
-    if (!this.#bySlot.has(slot)) return;
-    void write.committed.then(() => {
-      for (const listener of this.#bySlot.get(slot) ?? []) listener();
-    });
+  #tellOf(row: RowKey): void {
+    const ofKey = slotOf(contextOwnerOf(row));
+    const ofGroup = slotOf(tokenOf(row));
+    this.#tell(ofKey);
+    if (ofGroup !== ofKey) this.#tell(ofGroup);
+    this.#tell(bucketIdOf(row));
+  }
+
+  #tell(slot: Slot): void {
+    const listeners = this.#bySlot.get(slot);
+    if (listeners !== undefined) for (const listener of listeners) listener();
   }
 }
 

@@ -10,7 +10,7 @@ import {
 import { LocalMailbox } from "@coterie/shard-engine/local";
 import { IntervalClock } from "@coterie/vector-clock";
 import { encodeVersions } from "@coterie/versions";
-import { expect, test } from "vitest";
+import { expect, test, vi } from "vitest";
 import { TOUCHED } from "../../test/touched-value.ts";
 import { NodeStore } from "./node-store.ts";
 
@@ -42,7 +42,7 @@ async function keeper() {
   const bucket = { n: 1, mode: "siblings" } as const;
   const hint = { type: "keepHint", epoch: 1, bucket, versions, intendedFor: "b" } as const;
   for (const row of rows) await settled(store.write({ ...hint, row }).committed);
-  return { disks, rows, store, settled };
+  return { disks, mailboxes, rows, store, settled };
 }
 
 test("hints of one shard are read although the disk cannot return those of another", async () => {
@@ -87,5 +87,36 @@ test("a page wakes those who wait for any of its rows, and is marked while the r
     writes: rows.map((row) => ({ ...merge, row })),
   });
   expect(await settled(committed)).toEqual({ type: "committed", ringMayBeOld: true });
+  expect([...woken].sort()).toEqual(["feed", "watch"]);
+});
+
+test("a listener hears of a write that was under way when it came, although a later write has passed that one", async () => {
+  const { mailboxes, store, settled } = await keeper();
+  const rows = Array.from({ length: 200 }, (_, key) => rowKey("carts", Uint8Array.of(key)));
+  const [cold, warm] = [0, 2].map((partition) =>
+    rows.find((row) => partitionOfRow(row, PARTITIONS) === partition),
+  );
+  // The first write waits for its pages. The shard lets the writes to other partitions pass it.
+  const shard = mailboxes[0]!;
+  let fetchPages = (): void => {};
+  vi.spyOn(shard, "write").mockImplementationOnce((command) => {
+    const fetched = new Promise<void>((resolve) => {
+      fetchPages = resolve;
+    });
+    const write = fetched.then(() => shard.write(command));
+    return { staged: write.then((it) => it.staged), committed: write.then((it) => it.committed) };
+  });
+  const bucket = { n: 1, mode: "lww" } as const;
+  const [first, second] = [cold!, warm!].map((row) =>
+    store.write({ type: "merge", epoch: 1, bucket, versions: TOUCHED, row }),
+  );
+  const woken = new Set<string>();
+  store.commits.listen(cold!, "key", () => woken.add("watch"));
+  const feed = { name: "carts", generation: 0, n: 1, firstEpoch: 1, keepMs: 1 };
+  store.commits.listenToBucket(feed, () => woken.add("feed"));
+  await settled(second!.committed);
+  woken.clear();
+  fetchPages();
+  expect(await settled(first!.committed)).toEqual({ type: "committed" });
   expect([...woken].sort()).toEqual(["feed", "watch"]);
 });

@@ -68,7 +68,7 @@ export interface RecoveringPartition {
 export class NodeStore {
   readonly writeGate: QuorumWriteGate;
   readonly hints: StoredHints;
-  readonly commits = new CommitListeners((row) => this.#indexOf(row));
+  readonly commits = new CommitListeners();
   readonly #shards: readonly Shard[];
   readonly #eras = new Map<number, Era>();
   #partitions = 1;
@@ -83,8 +83,7 @@ export class NodeStore {
       write: (command) => {
         const shard = this.#indexOf(firstRowOf(command));
         const write = shards[shard]!.write(command);
-        if (command.type !== "page") this.commits.note(command.row, shard, write);
-        else for (const { row } of command.writes) this.commits.note(row, shard, write);
+        this.commits.note(command, write);
         return write;
       },
       partitionOf: (row) => partitionOfRow(row, this.#partitions),

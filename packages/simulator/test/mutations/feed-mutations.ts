@@ -100,7 +100,7 @@ export const FEED_MUTATIONS: readonly Mutation[] = [
   mutationShownBy(
     { file: "feed-waits.test.ts", title: "a write wakes" },
     "feed waits: a commit wakes no consumer",
-    edit("node/storage/commit-listeners.js", "this.#tellAfter(write, bucketIdOf(row));", ""),
+    edit("node/storage/commit-listeners.js", "this.#tell(bucketIdOf(row));", ""),
   ),
   mutationShownBy(
     { file: "feed-waits.test.ts", title: "idle consumers share" },

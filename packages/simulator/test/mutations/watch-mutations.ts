@@ -11,7 +11,7 @@ export const WATCH_MUTATIONS: readonly Mutation[] = [
   mutationIn(
     WATCHED,
     "watch: a commit does not wake the watchers of its key",
-    edit(COMMITS, "this.#tellAfter(write, ofKey);", ""),
+    edit(COMMITS, "this.#tell(ofKey);", ""),
   ),
   mutationIn(
     WATCHED,
@@ -43,7 +43,7 @@ export const WATCH_MUTATIONS: readonly Mutation[] = [
   mutationShownBy(
     { file, title: "while the wait begins" },
     "watch: a write that is being committed is missed",
-    edit(WATCHES, "store.commits.earlierWrites(row)", "Promise.resolve()"),
+    edit(COMMITS, "void write.committed", "if (this.#bySlot.size > 0) void write.committed"),
   ),
   mutationShownBy(
     { file, title: "during the read" },

@@ -101,8 +101,6 @@ export class Watches {
       wake(waiter),
     );
     try {
-      void store.commits.earlierWrites(row).then(() => wake(waiter));
-      await poll.sleep(PAUSE_MS);
       return await this.#readUntilChanged(waiter);
     } finally {
       stopListening();

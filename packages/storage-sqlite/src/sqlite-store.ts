@@ -25,6 +25,7 @@ import { LoggedLayout } from "./layout/logged-layout.ts";
 import { REST_PAUSE_MS } from "./layout/mover.ts";
 import { SPACES, Tree } from "./layout/tree.ts";
 import { openDatabase } from "./open-database.ts";
+import { readsAtOnce } from "./prefetch/page-reader.ts";
 import { Prefetcher } from "./prefetch/prefetcher.ts";
 import { commitErrorOf, damageOf, storageErrorOf } from "./sqlite-error.ts";
 import { SqliteTransaction, type TransactionHost } from "./sqlite-transaction.ts";
@@ -216,8 +217,10 @@ export class SqliteStore implements OrderedStore {
   }
 
   /** @internal For a caller that returns to its event loop between transactions, and minds `roomInLog`. */
-  allowPrefetching(): void {
-    this.#prefetcher = new Prefetcher(this.#database);
+  allowPrefetching(shards = 1): void {
+    const threads = readsAtOnce(shards);
+    if (threads === 0) return;
+    this.#prefetcher = new Prefetcher(this.#database, threads);
     this.#prefetcher.findRoots();
   }
 

@@ -1,12 +1,23 @@
 import { closeSync, openSync, read, readSync } from "node:fs";
 import { TreePage } from "./tree-page.ts";
 
-/** Fewer pages than SQLite caches, so it usually has these too. This also limits the reads that are under way. */
+/** Fewer pages than SQLite caches, so it usually has these too. This also limits the reads that wait. */
 const SLOTS = 1_024;
 /** A page is read again after this time, because a checkpoint may have changed it. */
 const PAGE_LIFE_MS = 2_000;
 /** The system caches inner pages however slow the disk is. So after such a sample, another one soon follows. */
 const RESAMPLE_PAUSE_MS = 5;
+
+/**
+ * How many reads each of so many shards may have in Node's thread pool. The pool is one queue for the whole process,
+ * which also compresses frames and looks up names. So all shards together take at most half of its threads, and the
+ * other half works on if the disk hangs. 0 if the pool is too small for that.
+ */
+export function readsAtOnce(shards: number): number {
+  // libuv reads the variable in the same way.
+  const threads = Number.parseInt(process.env["UV_THREADPOOL_SIZE"] ?? "4", 10) || 1;
+  return Math.floor(Math.min(Math.max(threads, 1), 1_024) / 2 / shards);
+}
 
 interface Slot {
   readonly page: TreePage;
@@ -26,6 +37,9 @@ export class PageReader {
   readonly #onSample: (ms: number) => number;
   readonly #slots: Slot[] = [];
   readonly #byNumber = new Map<number, Slot>();
+  /** Reads that wait for their turn in the pool, oldest first. */
+  readonly #waiting: (() => void)[] = [];
+  #freeThreads: number;
   #hand = 0;
   #descriptor: number | "closed" | undefined;
   #sampleAtMs = 0;
@@ -34,7 +48,8 @@ export class PageReader {
    * The time of a read in the pool includes the wait for this thread. So now and then, the thread reads a page itself.
    * `onSample` gets that time, and returns the pause before the next such read.
    */
-  constructor(file: string, pageBytes: number, onSample: (ms: number) => number) {
+  constructor(file: string, pageBytes: number, threads: number, onSample: (ms: number) => number) {
+    this.#freeThreads = threads;
     this.#file = file;
     this.#pageBytes = pageBytes;
     this.#onSample = onSample;
@@ -88,11 +103,26 @@ export class PageReader {
     }
     slot.untilMs = startedMs + PAGE_LIFE_MS;
     slot.reading = new Promise((resolve) => {
-      read(descriptor, bytes, 0, bytes.length, position, (_error, length) => {
+      const end = (length: number): void => {
         if (length !== bytes.length) bytes.fill(0);
         slot.reading = undefined;
         resolve(slot.page);
+      };
+      this.#waiting.push(() => {
+        // The number of a closed descriptor may belong to another file by now.
+        if (this.#descriptor === "closed") return end(0);
+        this.#freeThreads--;
+        read(descriptor, bytes, 0, bytes.length, position, (_error, length) => {
+          this.#freeThreads++;
+          end(length);
+          this.#startReads();
+        });
       });
     });
+    this.#startReads();
+  }
+
+  #startReads(): void {
+    while (this.#freeThreads > 0 && this.#waiting.length > 0) this.#waiting.shift()!();
   }
 }

@@ -30,7 +30,7 @@ function filled(rows: number, bytes: number) {
 }
 
 function prefetcherOf(database: Database.Database) {
-  const prefetcher = new Prefetcher(database);
+  const prefetcher = new Prefetcher(database, 2);
   prefetcher.findRoots();
   onTestFinished(() => prefetcher.close());
   return prefetcher;

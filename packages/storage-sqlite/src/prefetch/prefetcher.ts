@@ -52,10 +52,11 @@ export class Prefetcher {
   #lostMs = 0;
   #lead = 0;
 
-  constructor(database: Database.Database) {
+  /** `threads` is how many reads it may have in the thread pool, at least 1. */
+  constructor(database: Database.Database, threads: number) {
     this.#database = database;
     const pageBytes = database.pragma("page_size", { simple: true }) as number;
-    this.#pages = new PageReader(database.name, pageBytes, (ms) => {
+    this.#pages = new PageReader(database.name, pageBytes, threads, (ms) => {
       if (this.isOn) this.#lead = Math.min(this.#lead + (ms > SLOW.ms ? 1 : -1), LEAD.max);
       return (1 + this.#lead) * LEAD.pauseMsForEach;
     });

@@ -30,7 +30,7 @@ const ROWS_BYTES = 32 << 20;
 
 try {
   const store = SqliteStore.open(file, storeOptions);
-  store.allowPrefetching();
+  store.allowPrefetching(shards);
   const cached = new CachedStore(store, ROWS_BYTES);
   const engine = openEngine(cached);
   if (reserve !== undefined) store.keepReserve(reserve.blockBytes);

@@ -1,8 +1,17 @@
 import { spawnSync } from "node:child_process";
-import { chromium, type Page } from "playwright-core";
+import { type Browser, chromium, type Page } from "playwright-core";
 import { expect, type TestContext } from "vitest";
 import { CoterieProcess } from "./coterie-process.ts";
 import { PATIENCE_MS } from "./eventually.ts";
+
+/** Starts Chromium. Outside CI, a machine without it skips the test. */
+export function launchBrowser(skip: TestContext["skip"]): Promise<Browser> {
+  const found = spawnSync("sh", ["-c", "command -v chromium || command -v google-chrome"]);
+  const executablePath = found.stdout.toString().trim();
+  if (executablePath === "" && !process.env["CI"]) skip("there is no Chromium on the PATH");
+  const args = ["--disable-gpu", "--disable-background-networking", "--disable-component-update"];
+  return chromium.launch({ executablePath, args });
+}
 
 /** Runs a command that serves a page, and opens that in Chromium. The page must report no error. */
 export async function visit(
@@ -10,11 +19,7 @@ export async function visit(
   skip: TestContext["skip"],
   use: (page: Page) => Promise<void>,
 ): Promise<void> {
-  const found = spawnSync("sh", ["-c", "command -v chromium || command -v google-chrome"]);
-  const executablePath = found.stdout.toString().trim();
-  if (executablePath === "" && !process.env["CI"]) skip("there is no Chromium on the PATH");
-  const args = ["--disable-gpu", "--disable-background-networking", "--disable-component-update"];
-  const browser = await chromium.launch({ executablePath, args });
+  const browser = await launchBrowser(skip);
   const server = new CoterieProcess([...command, "--no-open", "--port", "0"]);
   try {
     const page = await browser.newPage({ reducedMotion: "reduce" });

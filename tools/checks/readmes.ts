@@ -4,7 +4,7 @@ import { spawnSync } from "node:child_process";
 import { mkdirSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { publishablePackages, root } from "../workspace.ts";
-import { readmeSnippet } from "./readme-snippet.ts";
+import { readmeSnippet, whyOtherOutput } from "./readme-snippet.ts";
 import { runSnippet } from "./run-snippet.ts";
 
 /** Packages that people use without the store. Their first example needs no other package of ours. */
@@ -35,8 +35,12 @@ for (const { name, short, path } of publishablePackages().values()) {
   mkdirSync(folder, { recursive: true });
   const ran = runSnippet(folder, "readme", block);
   written.push(join(folder, "readme.ts"));
-  if (ran.status === 0) {
+  const why = whyOtherOutput(path, ran.stdout);
+  if (ran.status === 0 && why === undefined) {
     console.log(`✓ ${name}`);
+  } else if (ran.status === 0) {
+    failures++;
+    console.log(`x ${name}: ${why}`);
   } else {
     failures++;
     console.log(`x ${name}: exit ${ran.status ?? ran.signal}\n${ran.stdout}${ran.stderr}`);

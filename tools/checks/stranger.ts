@@ -4,7 +4,7 @@ import { join } from "node:path";
 import { transformSync } from "esbuild";
 import { manifestIn, type Tarball } from "../packing/tarballs.ts";
 import { root } from "../workspace.ts";
-import { readmeSnippet } from "./readme-snippet.ts";
+import { readmeSnippet, whyOtherOutput } from "./readme-snippet.ts";
 import { runSnippet } from "./run-snippet.ts";
 
 const bin = (name: string): string => join(root, "node_modules/.bin", name);
@@ -69,7 +69,7 @@ export class Stranger {
       ...runCommonJs(project, entries.map((entry) => `require("${entry}");`).join("\n"), [
         WITHOUT_ESM,
       ]),
-      ...(snippet === undefined ? [] : run(project, "readme", snippet)),
+      ...(snippet === undefined ? [] : run(project, "readme", snippet, source)),
     ];
   }
 
@@ -158,9 +158,12 @@ function npmInstall(project: string, tarballs: readonly Pick<Tarball, "path">[])
   return status === 0 ? [] : [`npm install: ${stdout}${stderr}`];
 }
 
-function run(project: string, name: string, text: string): string[] {
+/** `readme` is the folder of the README that the text is from. */
+function run(project: string, name: string, text: string, readme?: string): string[] {
   const { status, signal, stdout, stderr } = runSnippet(project, name, text);
-  return status === 0 ? [] : [`${name}.ts: exit ${status ?? signal}\n${stdout}${stderr}`];
+  if (status !== 0) return [`${name}.ts: exit ${status ?? signal}\n${stdout}${stderr}`];
+  const why = readme && whyOtherOutput(readme, stdout);
+  return why ? [why] : [];
 }
 
 function runCommonJs(project: string, text: string, flags: readonly string[]): string[] {

@@ -5,17 +5,20 @@ import { execFileSync } from "node:child_process";
 import { createHash, randomBytes } from "node:crypto";
 import { createSocket } from "node:dgram";
 import { once } from "node:events";
-import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
+import { mkdirSync, mkdtempSync, readdirSync, rmSync, statSync, writeFileSync } from "node:fs";
 import { createRequire } from "node:module";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
-import { Ring } from "../../packages/hash-ring/dist/index.js";
+import { parseArgs } from "node:util";
+import { HashRing, Ring } from "../../packages/hash-ring/dist/index.js";
 import { MerkleIndex } from "../../packages/merkle-tree/dist/index.js";
 import { FailureDetector } from "../../packages/phi-accrual/dist/index.js";
 import { askQuorum } from "../../packages/quorum/dist/index.js";
 import { KeyRing, UdpMember } from "../../packages/swim/dist/udp/index.js";
 import { VersionVector } from "../../packages/vector-clock/dist/index.js";
+import { packTarball } from "../packing/tarballs.ts";
+import { publishablePackages, withNeeds } from "../workspace.ts";
 
 const OTHERS = {
   afd: "0.2.7",
@@ -31,6 +34,7 @@ const OVERRIDES = { "component-type": "1.2.1" };
 const TURNS = 5;
 const TURN_MS = 30;
 
+const { only = [] } = parseArgs({ options: { only: { type: "string", multiple: true } } }).values;
 const folder = mkdtempSync(join(tmpdir(), "coterie-others-"));
 const load = createRequire(join(folder, "package.json"));
 const keys = Array.from({ length: 100_000 }, (_, i) => `user:${i}`);
@@ -69,11 +73,52 @@ async function race(what: string, ...works: readonly ((call: number) => unknown)
   );
 }
 
+function install(project: string, dependencies: Readonly<Record<string, string>>): void {
+  mkdirSync(project, { recursive: true });
+  writeFileSync(
+    join(project, "package.json"),
+    JSON.stringify({ dependencies, overrides: OVERRIDES }),
+  );
+  const flags = ["--ignore-scripts", "--prefer-offline", "--no-audit", "--no-fund"];
+  execFileSync("npm", ["install", "--prefix", project, ...flags], { cwd: project });
+}
+
+/** The bytes of all files that npm puts into an empty project, in kB. */
+function installedSize(dependencies: Readonly<Record<string, string>>): number {
+  const project = mkdtempSync(join(folder, "size-"));
+  install(project, dependencies);
+  const files = readdirSync(join(project, "node_modules"), {
+    recursive: true,
+    withFileTypes: true,
+  }).filter((entry) => entry.isFile() && entry.name !== ".package-lock.json");
+  return (
+    files.reduce((sum, { parentPath, name }) => sum + statSync(join(parentPath, name)).size, 0) /
+    1000
+  );
+}
+
+/** Ours is installed in both forms: as one file, and with our other packages as dependencies, as from a registry. */
+async function sizes(short: string, other: keyof typeof OTHERS, ownColumns: number): Promise<void> {
+  const packages = publishablePackages();
+  const needed = withNeeds(packages, `@coterie/${short}`);
+  const theirs = installedSize({ [other]: OTHERS[other] });
+  for (const [what, form, packed] of [
+    ["installed from one file", "self-contained", needed.slice(-1)],
+    ["installed with dependencies", "for-registry", needed],
+  ] as const) {
+    const files: Record<string, string> = {};
+    for (const each of packed)
+      files[each.name] = `file:${(await packTarball(each, join(folder, form), form)).path}`;
+    row(`${what}, kB`, [...Array<number>(ownColumns).fill(installedSize(files)), theirs]);
+  }
+}
+
 async function rings(): Promise<void> {
-  const HashRing = load("hashring");
-  const builders: ((ids: string[]) => Pick<Ring, "get">)[] = [
-    (ids) => Ring.build(ids),
+  const Other = load("hashring");
+  const builders: ((ids: string[]) => Pick<HashRing, "get">)[] = [
     (ids) => new HashRing(ids),
+    (ids) => Ring.build(ids),
+    (ids) => new Other(ids),
   ];
   const built = builders.map((build) => build(servers));
   for (const count of [keys.length, 1000]) {
@@ -82,22 +127,30 @@ async function rings(): Promise<void> {
       ...built.map((ring) => (i: number) => ring.get(keys[i % count]!)),
     );
   }
-  await race("build, 10 nodes", ...builders.map((build) => () => build(servers)));
-  const placed = built.map((ring) => keys.map((key) => ring.get(key)));
-  const busiest = (owners: string[]): number =>
-    Math.max(...servers.map((id) => owners.filter((owner) => owner === id).length));
-  row(
-    "busiest node / mean",
-    placed.map((owners) => (busiest(owners) * servers.length) / keys.length),
+  await race(
+    "build and one get, 10 nodes",
+    ...builders.map((build) => () => build(servers).get("key")),
   );
-  const added = "10.0.0.11:6379";
-  const needless = builders.map((build, side) => {
-    const larger = build([...servers, added]);
-    return keys.filter((key, i) => ![added, placed[side]![i]].includes(larger.get(key))).length;
-  });
+  const hundred = Array.from({ length: 100 }, (_, i) => `10.0.0.${i + 1}:6379`);
+  const placements = (ids: string[]): (string | undefined)[][] =>
+    builders.map((build) => build(ids)).map((ring) => keys.map((key) => ring.get(key)));
+  const keysOf = (placed: readonly unknown[], id: string): number =>
+    placed.filter((each) => each === id).length;
+  for (const ids of [servers, hundred]) {
+    row(
+      `busiest of ${ids.length} nodes / mean`,
+      placements(ids).map(
+        (placed) => Math.max(...ids.map((id) => keysOf(placed, id))) / (keys.length / ids.length),
+      ),
+    );
+  }
+  const [before, after] = [placements(hundred), placements(hundred.slice(1))];
   row(
-    "keys that a join moves between old nodes, %",
-    needless.map((count) => (100 * count) / keys.length),
+    "keys that move when one of 100 nodes goes / its keys",
+    before.map(
+      (placed, side) =>
+        placed.filter((id, i) => id !== after[side]![i]).length / keysOf(placed, hundred[0]!),
+    ),
   );
 }
 
@@ -217,7 +270,7 @@ async function ourMember(seeds: string[]): Promise<Member> {
     protocolPeriodMs: PERIOD_MS,
     probeTimeoutMs: PERIOD_MS / 2,
   });
-  member.join(seeds);
+  void member.join(seeds);
   return {
     address: member.address,
     living: () => member.members.filter(({ state }) => state !== "dead").length,
@@ -280,23 +333,7 @@ async function memberships(): Promise<void> {
 
 try {
   console.error(`installing ${Object.keys(OTHERS).join(", ")}`);
-  writeFileSync(
-    join(folder, "package.json"),
-    JSON.stringify({ dependencies: OTHERS, overrides: OVERRIDES }),
-  );
-  execFileSync(
-    "npm",
-    [
-      "install",
-      "--prefix",
-      folder,
-      "--ignore-scripts",
-      "--prefer-offline",
-      "--no-audit",
-      "--no-fund",
-    ],
-    { cwd: folder },
-  );
+  install(folder, OTHERS);
   for (const [ours, other, measure] of [
     ["hash-ring", "hashring", rings],
     ["vector-clock", "vectorclock", clocks],
@@ -305,8 +342,12 @@ try {
     ["quorum", "p-some", quorums],
     ["swim", "happn-swim", memberships],
   ] as const) {
-    console.log(`\n| | @coterie/${ours} | ${other} ${OTHERS[other]} |\n|---|--:|--:|`);
+    if (only.length > 0 && !only.includes(ours)) continue;
+    const columns = ours === "hash-ring" ? ["HashRing", "Ring"] : [`@coterie/${ours}`];
+    console.log(`\n| | ${columns.join(" | ")} | ${other} ${OTHERS[other]} |`);
+    console.log(`|---|--:|${"--:|".repeat(columns.length)}`);
     await measure();
+    await sizes(ours, other, columns.length);
   }
 } finally {
   rmSync(folder, { recursive: true, force: true });

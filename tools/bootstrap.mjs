@@ -21,6 +21,7 @@ const commands = {
   build: { run: async () => 0 },
   proof: { run: (env) => run("tsx", ["tools/proofs/proof.ts", ...args], { env }) },
   pack: { run: (env) => run("tsx", ["tools/packing/pack.ts", ...args], { env }) },
+  release: { run: (env) => run("tsx", ["tools/packing/release.ts", ...args], { env }) },
   lab: { run: (env) => run("vite", ["apps/lab", ...args], { env }) },
   docs: { run: (env) => run("typedoc", ["--options", "tools/typedoc.json", ...args], { env }) },
 };

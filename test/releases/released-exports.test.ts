@@ -97,6 +97,34 @@ function publicNames(): string[] {
   });
 }
 
+/** The packages that packages/README.md lists under each heading. */
+function packagesByHeading(): Map<string, string[]> {
+  const readme = readFileSync(join(import.meta.dirname, "../../packages/README.md"), "utf8");
+  return new Map(
+    readme
+      .split(/^## /m)
+      .map((section) => [
+        section.split("\n")[0]!,
+        section.match(/(?<=^\| \[)[\w-]+(?=\])/gm) ?? [],
+      ]),
+  );
+}
+
+test("each package is listed once, and only those for use gain public names", () => {
+  const listed = packagesByHeading();
+  const packageOf = (name: string): string => name.split(/[/ ]/)[1]!;
+  const present = publicNames();
+  expect([...listed.values()].flat().sort()).toEqual([...new Set(present.map(packageOf))].sort());
+  const released: Exports = JSON.parse(fixture(COMMITS.at(-1)!, "exports.json"));
+  const gained = present.filter((each) => {
+    const [path = "", name = ""] = each.split(" ");
+    return (
+      released[path]?.[name] === undefined && !listed.get("For use")!.includes(packageOf(each))
+    );
+  });
+  expect(gained, "export it from src/internal.ts").toEqual([]);
+});
+
 test("every public name was released, or is listed in added-exports.json", () => {
   const released: Exports = JSON.parse(fixture(COMMITS.at(-1)!, "exports.json"));
   const added: Readonly<Record<string, readonly string[]>> = JSON.parse(

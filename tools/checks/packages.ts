@@ -7,6 +7,7 @@ import { join } from "node:path";
 import { checkPackage, createPackageFromTarballData } from "@arethetypeswrong/core";
 import { publint } from "publint";
 import { formatMessage } from "publint/utils";
+import { brokenLinks } from "../packing/pages.ts";
 import { SELF_CONTAINED } from "../packing/self-contained.ts";
 import {
   filesIn,
@@ -38,10 +39,16 @@ async function checkTypes({ path }: Tarball): Promise<string[]> {
 /** Files that users do not need: tests, benchmarks and the compiler's notes. */
 function strayFiles(tarball: Tarball): string[] {
   const wanted =
-    /^package\/(dist\/.*\.(c?js|d\.c?ts)(\.map)?|(dist\/node_modules\/@coterie\/[^/]+\/)?package\.json|proto\/.*\.proto|README\.md|LICENSE)$/;
+    /^package\/(dist\/.*\.(c?js|d\.c?ts)(\.map)?|(dist\/node_modules\/@coterie\/[^/]+\/)?package\.json|proto\/.*\.proto|manual\/.*|[\w-]+\.md|LICENSE)$/;
   return filesIn(tarball)
     .filter((file) => !wanted.test(file) || file.includes(".test."))
     .map((file) => `holds ${file}`);
+}
+
+function linksToNowhere({ path }: Pick<Tarball, "path">): string[] {
+  const unpacked = mkdtempSync(join(outside, "unpacked-"));
+  execFileSync("tar", ["-xzf", path], { cwd: unpacked });
+  return brokenLinks(join(unpacked, "package"));
 }
 
 function missingProtos(tarball: Pick<Tarball, "path">): string[] {
@@ -94,7 +101,10 @@ try {
   const stranger = new Stranger(outside);
   const tarballs = new Map<string, Tarball>();
   for (const [name, workspacePackage] of packages) {
-    tarballs.set(name, await packTarball(workspacePackage, join(outside, "packed"), "separate"));
+    tarballs.set(
+      name,
+      await packTarball(workspacePackage, join(outside, "packed"), "for-registry"),
+    );
   }
   const selfContained = new Map<string, Tarball>();
   for (const [name, of] of packages) {
@@ -110,14 +120,20 @@ try {
     const needed = withNeeds(packages, name).map((need) => tarballs.get(need.name) as Tarball);
     const faults = whole === undefined ? [] : strayDependencies(whole);
     for (const form of whole === undefined ? [tarball] : [tarball, whole]) {
-      faults.push(...strayFiles(form), ...(await lint(form)), ...(await checkTypes(form)));
+      faults.push(
+        ...strayFiles(form),
+        ...linksToNowhere(form),
+        ...(await lint(form)),
+        ...(await checkTypes(form)),
+      );
     }
     report(`${name} alone`, [
       ...faults,
       ...stranger.installAlone(whole === undefined ? needed : [whole], client),
     ]);
   }
-  const coterie = packCoterie(join(outside, "packed"));
+  const coterie = packCoterie(join(outside, "packed"), { isForRegistry: true });
+  report("the links of the manual in coterie", linksToNowhere({ path: coterie }));
   report("the .proto files", [client, { path: coterie }].flatMap(missingProtos));
   const xxhash = "Copyright © 2017 Michael Jungo";
   const protobuf = ["Buf Technologies", "Neither the name of Google Inc."];

@@ -10,6 +10,7 @@ export interface Entry {
 export interface Manifest {
   readonly name: string;
   readonly version: string;
+  readonly files: readonly string[];
   readonly exports: Record<string, string | Entry>;
   readonly dependencies?: Record<string, string>;
   readonly devDependencies?: Record<string, string>;

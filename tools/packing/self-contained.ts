@@ -1,4 +1,4 @@
-// Our packages are in no registry, so npm cannot fetch those that a tarball needs. A self-contained package has them
+// Without a registry, npm cannot fetch those of our packages that a tarball needs. A self-contained package has them
 // inside.
 import { existsSync, mkdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { dirname, join, relative } from "node:path";

@@ -13,6 +13,7 @@ import { basename, join } from "node:path";
 import { root, type WorkspacePackage } from "../workspace.ts";
 import { fieldsForCommonJs, writeCommonJs } from "./common-js.ts";
 import { type Manifest, manifestAt, writeManifest } from "./manifest.ts";
+import { carryPages } from "./pages.ts";
 import { makeSelfContained } from "./self-contained.ts";
 
 export interface Tarball {
@@ -20,11 +21,14 @@ export interface Tarball {
   readonly path: string;
 }
 
-/** Packs a package for users. A self-contained one has all that it needs of our other packages inside. */
+/**
+ * Packs a package for users. A self-contained one has all that it needs of our other packages inside. One for a
+ * registry is a separate one whose README says how to install it from there.
+ */
 export async function packTarball(
   of: WorkspacePackage,
   destination: string,
-  form: "separate" | "self-contained",
+  form: "separate" | "for-registry" | "self-contained",
 ): Promise<Tarball> {
   removeStaleOutputs(of.path);
   const staged = mkdtempSync(join(tmpdir(), "coterie-pack-"));
@@ -37,6 +41,7 @@ export async function packTarball(
     }
     if (form === "self-contained") await makeSelfContained(folder);
     await writeCommonJs(folder);
+    carryPages(of.path, folder, { isForRegistry: form === "for-registry" });
     const manifest = manifestAt(folder);
     writeManifest(folder, { ...manifest, ...fieldsForCommonJs(manifest) });
     return { of, path: packFolder(folder, destination) };
@@ -46,10 +51,10 @@ export async function packTarball(
 }
 
 /**
- * Packs `coterie`: the command line, the node and the SDK in one package. Its manifest leaves out what only a checkout
- * needs.
+ * Packs `coterie`: the command line, the node and the SDK in one package, with the manual and the examples. Its
+ * manifest leaves out what only a checkout needs.
  */
-export function packCoterie(destination: string): string {
+export function packCoterie(destination: string, { isForRegistry = false } = {}): string {
   execFileSync("node", ["--import", "tsx", "tools/packing/bundle.ts"], {
     cwd: root,
     stdio: ["ignore", "ignore", "inherit"],
@@ -64,14 +69,29 @@ export function packCoterie(destination: string): string {
   } = JSON.parse(readFileSync(join(root, "package.json"), "utf8"));
   const staged = mkdtempSync(join(tmpdir(), "coterie-pack-"));
   try {
-    for (const name of [...manifest.files, "README.md", "LICENSE"]) {
+    for (const name of [...manifest.files, "LICENSE"]) {
       cpSync(join(root, name), join(staged, name), { recursive: true });
     }
     writeManifest(staged, manifest);
+    carryPages(root, staged, { isForRegistry, further: manualAndExamples() });
     return packFolder(staged, destination);
   } finally {
     rmSync(staged, { recursive: true, force: true });
   }
+}
+
+function manualAndExamples(): string[] {
+  const within = (folder: string): string[] =>
+    readdirSync(folder, { withFileTypes: true }).flatMap((entry) => {
+      const path = join(folder, entry.name);
+      if (entry.isFile()) return /\.(md|png|svg|ts|py)$/.test(path) ? [path] : [];
+      return entry.isDirectory() && !/^(node_modules|\.)/.test(entry.name) ? within(path) : [];
+    });
+  return [
+    ...within(join(root, "docs")),
+    ...within(join(root, "examples")),
+    join(root, "CHANGELOG.md"),
+  ];
 }
 
 function packFolder(folder: string, destination: string): string {

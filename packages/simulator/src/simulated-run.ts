@@ -260,6 +260,7 @@ export class SimulatedRun {
         CLOCK_FAULTS.includes(kind),
       ),
       clocksLeap: machines.kinds.includes("clockLeap"),
+      clocksMayLeap: this.#faults.includes("clockLeap"),
       keepsDeletes: collectionOf(options).graceMs === GRACE_MS_MAX,
       isLong: this.#isLarge,
     };

@@ -48,6 +48,7 @@ const put = whole<MintCommand>({
   retry: fc.boolean(),
   operationId: hex(32),
   begunAtMs: optional(fc.maxSafeNat()),
+  clusterMs: optional(fc.maxSafeNat()),
   restamp: optional(fc.record({ above: stamp, isAcknowledged: fc.boolean() })),
   isUpdate: fc.constant(undefined),
   isTouch: optional(fc.constant(true)),

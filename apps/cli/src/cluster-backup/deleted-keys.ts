@@ -13,6 +13,7 @@ import {
   type VersionSet,
 } from "@coterie/versions";
 import type { BackupRow } from "@coterie/wire";
+import type { ClusterTime } from "../cluster/cluster-time.ts";
 import { inGroup } from "../cluster/group-option.ts";
 
 /** Keys of a backup that were deleted in the cluster since. */
@@ -33,6 +34,7 @@ const PAUSE_MS = 500;
 
 export interface UndeleterOptions {
   readonly store: Store;
+  readonly clusterTime: ClusterTime;
   /** False: deleted keys are only counted. */
   readonly undelete: boolean;
   /** Merges a row into the cluster. */
@@ -85,9 +87,9 @@ export class Undeleter {
   }
 
   async #look({ row, versions }: Row): Promise<void> {
-    const { store, undelete, timeoutMs } = this.#options;
+    const { store, undelete, timeoutMs, clusterTime } = this.#options;
     const set = decodeVersions(versions);
-    const [value, another] = live(set, Date.now());
+    const [value, another] = live(set, await clusterTime());
     if (value === undefined) return;
     const { bucket: name, key, keyGroup } = parseRowKey(row);
     const bucket = inGroup(store.rawBucket(name), keyGroup);

@@ -30,6 +30,15 @@ test("the newest complete backups stay, and all that is older goes, also what wa
   expect(readdirSync(home)).toEqual(["day-5", "day-7", "day-9"]);
 });
 
+test("a backup that a wrong clock has dated in the future pushes out no other", async () => {
+  for (const day of [1, 9]) await backup(day);
+  const directory = join(home, "future");
+  const { facts } = await openBackup(directory, { clusterId: CLUSTER, partitions: 2 });
+  await writeFacts(directory, { ...facts, endedAt: "2999-01-01T00:00:00.000Z" });
+  await clean(1);
+  expect(readdirSync(home)).toEqual(["day-9", "future"]);
+});
+
 test("with fewer complete backups than are to be kept, nothing is deleted", async () => {
   await backup(1, { isComplete: false });
   await backup(9);

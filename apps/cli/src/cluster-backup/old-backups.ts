@@ -17,6 +17,9 @@ interface Found {
 /**
  * Deletes the backups of the same cluster beside this one that are older than the newest `keep` complete ones. So the
  * last good backups stay even if all later ones have failed. Returns the directories that were deleted.
+ *
+ * A backup that is dated in the future shows that a clock was or is wrong. It stays, and does not count for `keep`.
+ * Otherwise it would push out backups that are really newer, such as this one.
  */
 export async function deleteOldBackups(
   directory: string,
@@ -26,8 +29,9 @@ export async function deleteOldBackups(
   const found = await backupsBeside(directory, clusterId);
   // Somebody has accepted that the others lack writes.
   const whole = found.filter(({ facts }) => facts.incompletePartitions.length === 0);
-  const ends = whole.flatMap(({ facts }) => facts.endedAt ?? []).sort();
-  const oldestKept = ends.at(-keep);
+  const now = new Date().toISOString();
+  const ends = whole.flatMap(({ facts }) => facts.endedAt ?? []).filter((end) => end <= now);
+  const oldestKept = ends.sort().at(-keep);
   if (oldestKept === undefined) return [];
   return deleteIdle(found.filter(({ facts }) => (facts.endedAt ?? facts.begunAt) < oldestKept));
 }

@@ -4,6 +4,7 @@ import { type Command, Option } from "@commander-js/extra-typings";
 import type { RawBucket, Store } from "@coterie/client";
 import { CliError } from "../cli-error.ts";
 import { ClusterAdmin } from "../cluster/cluster-admin.ts";
+import { clusterTime } from "../cluster/cluster-time.ts";
 import { addWriteOptions, readForWrite } from "../cluster/consistency-options.ts";
 import { groupOption } from "../cluster/group-option.ts";
 import { withStore } from "../cluster/with-store.ts";
@@ -220,6 +221,7 @@ class FileImport {
       shape,
       group: options.group,
       ttlMs: options.ttl,
+      clusterTime: clusterTime(new ClusterAdmin(options)),
       replace: options.replace === true,
       mode: known?.mode,
       contested: this.#contested,

@@ -30,9 +30,8 @@ export function define(command: Command, terminal: Terminal): void {
     const basis = { context: contextBytesFromText(options.context ?? "") };
     const bytes = text === "-" ? await readStdin(terminal) : encodeUtf8(text);
     const value = encodeValue(bytes, options.jsonValue === true);
-    const expiresAtMs = ttl === undefined ? undefined : Date.now() + ttl;
     const written = await withBucket(options, name, (bucket, asked) =>
-      bucket.put(key, value, basis, { ...asked(), w, expiresAtMs, ifVersion, fence }),
+      bucket.put(key, value, basis, { ...asked(), w, ttlMs: ttl, ifVersion, fence }),
     );
     printWritten(terminal, options.json === true, "written", written);
   });

@@ -31,6 +31,7 @@ async function outcomes(...lines: readonly (readonly (Effect | CoterieError)[])[
     bucket,
     shape: undefined,
     ttlMs: undefined,
+    clusterTime: async () => Date.now(),
     replace: false,
     mode: undefined,
     contested: new ContestedKeys(),

@@ -1,6 +1,7 @@
 import { createHash } from "node:crypto";
 import {
   CoterieError,
+  type PutOptions,
   type RawBucket,
   type RawRead,
   type RawSibling,
@@ -17,6 +18,7 @@ import { compactJson } from "./compact-json.ts";
 import type { ContestedKeys } from "./contested-keys.ts";
 import { KeyOrder } from "./key-order.ts";
 import type { Line } from "./read-lines.ts";
+import type { ClusterTime } from "../cluster/cluster-time.ts";
 import { parseLine } from "./record.ts";
 import { type BucketKind, type ImportRecord, intoGroup, type RecordShape } from "./record-shape.ts";
 
@@ -28,6 +30,7 @@ export interface ImportOptions {
   readonly group?: string | undefined;
   /** For records that name no expiry. It counts from the moment in which each one is written. */
   readonly ttlMs: number | undefined;
+  readonly clusterTime: ClusterTime;
   /** Reads each key first, and replaces what is there. */
   readonly replace: boolean;
   /** The mode of the bucket. Undefined: it does not exist yet. */
@@ -208,7 +211,7 @@ function failureOf({
 /** A linearizable key has one value. Without `replace`, a key that has another one is left as it is. */
 async function writeLinearizable(
   { key, values: [value, further] }: ImportRecord,
-  { bucket, replace, write: options, ttlMs }: ImportOptions,
+  { bucket, replace, write: options, ttlMs, clusterTime }: ImportOptions,
   queue: CallQueue,
 ): Promise<Fate> {
   if (value === undefined || further !== undefined) {
@@ -217,7 +220,7 @@ async function writeLinearizable(
       `a key of linearizable bucket "${bucket.name}" has one value`,
     );
   }
-  if (hasExpired(value)) return "expired";
+  if (await hasExpired(value, clusterTime)) return "expired";
   const { timeoutMs } = options;
   const there = await queue.run(() => bucket.get(key, { timeoutMs }));
   const [other] = there.siblings;
@@ -225,20 +228,20 @@ async function writeLinearizable(
     if (isAmong(there.siblings, value, { replace, ttlMs })) return "unchanged";
     if (!replace) return "skipped";
   }
-  const put = { ...options, expiresAtMs: expiryOf(value, ttlMs), ifVersion: there.version };
+  const put = { ...options, ...expiryOf(value, ttlMs), ifVersion: there.version };
   await queue.run(() => bucket.put(key, value, "unseen", put));
   return "written";
 }
 
 type ImportValue = ImportRecord["values"][number];
 
-function hasExpired({ expiresAtMs }: ImportValue): boolean {
-  return expiresAtMs !== undefined && expiresAtMs <= Date.now();
+async function hasExpired({ expiresAtMs }: ImportValue, clusterTime: ClusterTime): Promise<boolean> {
+  return expiresAtMs !== undefined && expiresAtMs <= (await clusterTime());
 }
 
-/** When a value expires that is written now. */
-function expiryOf({ expiresAtMs }: ImportValue, ttlMs: number | undefined): number | undefined {
-  return expiresAtMs ?? (ttlMs === undefined ? undefined : Date.now() + ttlMs);
+/** The options of a put that say when the value expires. */
+function expiryOf({ expiresAtMs }: ImportValue, ttlMs: number | undefined): Pick<PutOptions, "ttlMs" | "expiresAtMs"> {
+  return expiresAtMs === undefined ? { ttlMs } : { expiresAtMs };
 }
 
 /** Whether the bucket has the value already, and keeps it as long as this import asks for. */
@@ -248,10 +251,9 @@ function isAmong(
   { replace, ttlMs }: Pick<ImportOptions, "replace" | "ttlMs">,
 ): boolean {
   // An earlier import with the same time to live gave the record another expiry. Only `replace` renews it.
-  const isEarlier = value.expiresAtMs === undefined && ttlMs !== undefined && !replace;
-  const untilMs = expiryOf(value, ttlMs);
+  const hasTtl = value.expiresAtMs === undefined && ttlMs !== undefined;
   return siblings.some((other) => {
-    const hasExpiry = isEarlier ? other.expiresAtMs !== undefined : other.expiresAtMs === untilMs;
+    const hasExpiry = hasTtl ? !replace && other.expiresAtMs !== undefined : other.expiresAtMs === value.expiresAtMs;
     return hasExpiry && isSame(value, other);
   });
 }
@@ -263,7 +265,7 @@ function isAmong(
 async function write(
   { key, group, values, context, definition: exported }: ImportRecord,
   before: Seen | undefined,
-  { bucket, replace, mode, contested, write: options, ttlMs }: ImportOptions,
+  { bucket, replace, mode, contested, write: options, ttlMs, clusterTime }: ImportOptions,
   queue: CallQueue,
   operationIdOf: (index: number) => string,
 ): Promise<{ readonly fate: Fate; readonly last: Seen | undefined }> {
@@ -302,11 +304,11 @@ async function write(
   let last = before;
   // All values have the same basis, so siblings become siblings again.
   for (const [index, value] of values.entries()) {
-    if (hasExpired(value)) continue;
+    if (await hasExpired(value, clusterTime)) continue;
     // With `replace` each write is a new one, because the same line may replace different values.
     const id = operationIdOf(index);
     const operationId = replace ? undefined : id;
-    const put = { ...options, expiresAtMs: expiryOf(value, ttlMs), operationId };
+    const put = { ...options, ...expiryOf(value, ttlMs), operationId };
     const written = await queue.run(() => bucket.put(key, value, basis, put));
     last = written;
     const { effect } = written;

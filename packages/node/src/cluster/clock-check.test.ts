@@ -4,12 +4,23 @@ import { ClockCheck } from "./clock-check.ts";
 
 const HOUR_MS = 3_600_000;
 
-/** Returns the clocks of a node whose peers have clocks that differ from its own by these times. */
+/** Returns the clocks of an owner. The clocks of the other owners differ from its own by these times. */
 function heard(...offsetsMs: readonly number[]) {
+  return among(["self", ...offsetsMs.map((_, i) => `n${i}`)], offsetsMs);
+}
+
+/** `hear` lets the node hear n0, n1 and so on, one for each offset. */
+function among(ids: readonly string[], offsetsMs: readonly number[]) {
   const time = new VirtualTime();
   const epochMs = time.nowMs() - time.monotonicMs();
   const changes: (string | undefined)[] = [];
-  const clocks = new ClockCheck(time, (reason) => changes.push(reason));
+  const owners = ids.map((id) => ({ id }));
+  const clocks = new ClockCheck({
+    self: "self",
+    clock: time,
+    owners: () => owners,
+    onChange: (reason) => changes.push(reason),
+  });
   const hear = (): void => {
     const wallMs = time.monotonicMs() + epochMs;
     for (const [i, offsetMs] of offsetsMs.entries()) {
@@ -71,4 +82,49 @@ test("a node whose clock is right does not follow a wrong one ahead", () => {
   const { time, clocks, hear } = heard(HOUR_MS);
   hear();
   expect(clocks.clusterMs).toBe(time.nowMs());
+});
+
+/** Each way to give `count` clocks one of these errors. */
+function errorsOf(count: number): number[][] {
+  if (count === 0) return [[]];
+  return errorsOf(count - 1).flatMap((rest) => [0, 3_000, HOUR_MS, -HOUR_MS].map((ms) => [ms, ...rest]));
+}
+
+test("no minority of the owners' clocks makes a time pass early, whichever of them are heard", () => {
+  for (let size = 1; size <= 6; size++) {
+    for (const isOwner of [true, false]) {
+      const others = Array.from({ length: isOwner ? size - 1 : size }, (_, i) => `n${i}`);
+      for (let known = 0; known <= Math.min(4, others.length); known++) {
+        for (const [ownMs, ...offsetsMs] of errorsOf(known + 1) as [number, ...number[]][]) {
+          const errorsMs = isOwner ? [ownMs, ...offsetsMs] : offsetsMs;
+          if (2 * errorsMs.filter((ms) => ms !== 0).length >= size) continue;
+          const { time, clocks, hear } = among(isOwner ? ["self", ...others] : others, offsetsMs);
+          const rightMs = time.nowMs();
+          time.jumpWallMs(ownMs);
+          hear();
+          const story = `${size} owners, own ${ownMs}, heard ${offsetsMs}`;
+          expect(Math.max(clocks.clusterMs, clocks.earliestMs), story).toBeLessThanOrEqual(rightMs);
+          expect(clocks.startOfTtl(0, rightMs), story).toBeGreaterThanOrEqual(rightMs);
+          if (errorsMs.length === size) expect(clocks.likeliestMs, story).toBe(rightMs);
+        }
+      }
+    }
+  }
+});
+
+test("half of the owners hide what has expired, and only a majority deletes it", () => {
+  const { time, clocks, hear } = among(["self", "n0", "n1", "n2"], [0]);
+  expect([clocks.earliestMs, clocks.clusterMs]).toEqual([0, 0]);
+  hear();
+  expect([clocks.earliestMs, clocks.clusterMs]).toEqual([time.nowMs(), 0]);
+  clocks.hear("n1", time.nowMs(), time.monotonicMs());
+  expect([clocks.earliestMs, clocks.clusterMs]).toEqual([time.nowMs(), time.nowMs()]);
+});
+
+test("owners are asked for their time until they were heard, and again while they disagree", () => {
+  const { time, clocks, hear } = among(["self", "n0", "n1", "n2"], [0, HOUR_MS]);
+  hear();
+  expect(clocks.ownersToHear).toEqual(["n2"]);
+  time.advance(6_000);
+  expect(clocks.ownersToHear).toEqual(["n1", "n2"]);
 });

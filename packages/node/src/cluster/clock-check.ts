@@ -2,38 +2,65 @@ import { CLOCK_DIFFERENCE_MS_MAX, type Clock, type NodeId } from "@coterie/core"
 
 /** Older readings do not say whether this clock is wrong, because the peer's may have been put right since. */
 const FRESH_MS = 60_000;
-/**
- * Older readings do not count at all, because monotonic clocks drift apart: by less than `NOTABLE_MS` in this time, if
- * they differ by 100 ppm. Until then, a reading of a node that is away still helps to tell the time.
- */
-const KEPT_MS = 24 * 3_600_000;
 /** From this difference on, the node reports that its clock is wrong. */
 const NOTABLE_MS = 10_000;
+/** An owner whose clock differs notably is asked again after this time. */
+const DOUBTED_MS = 5_000;
+/** No attempt of a call takes longer. A client that says that it began before that does not know the time. */
+const CALL_MS_MAX = 60_000;
 
-interface Heard {
-  /** The peer's wall clock minus this node's monotonic clock. */
-  readonly offsetMs: number;
+/** A peer's wall clock minus this node's monotonic clock lies between these two, because the answer took some time. */
+interface Reading {
+  readonly lowMs: number;
+  readonly highMs: number;
   readonly atMs: number;
 }
 
+type Owners = readonly { readonly id: NodeId }[];
+
+/** The readings of the other owners, the latest clock first. */
+interface Ranking {
+  readonly owners: Owners;
+  readonly readings: readonly Reading[];
+  readonly isSelfOwner: boolean;
+  /** How many of the owners' clocks are known, this node's included. */
+  readonly known: number;
+  readonly majority: number;
+}
+
+export interface ClockCheckParts {
+  readonly self: NodeId;
+  readonly clock: Clock;
+  /** The owners of the ring in force. The list must be the same object until the ring changes. */
+  readonly owners: () => Owners;
+  /** Gets a reason when this node's clock is found wrong, and undefined when it is right again. */
+  readonly onChange: (reason: string | undefined) => void;
+}
+
 /**
- * Compares this node's wall clock with those of the other nodes. The readings are kept relative to the monotonic clock.
- * So a jump of the own wall clock shows at once, before any peer is heard again.
+ * Tells the time of the cluster, and whether this node's wall clock is wrong.
+ *
+ * Any minority of the owners' clocks may be wrong. So a time has *passed* only if a majority of the owners' clocks has
+ * reached it: one of them is right. Clocks that this node has not heard since it started have reached nothing.
+ * Whatever deletes or hides a value by time asks this class, and so does whatever turns a duration into a time.
+ *
+ * The readings are kept relative to the monotonic clock. So the clock of a node that is away runs on from its last
+ * reading, and a jump of the own wall clock shows at once.
  */
 export class ClockCheck {
+  readonly #parts: ClockCheckParts;
   readonly #clock: Clock;
-  readonly #onChange: (reason: string | undefined) => void;
-  readonly #heard = new Map<NodeId, Heard>();
-  /** The offsets of all readings lie between these two. */
+  readonly #heard = new Map<NodeId, Reading>();
+  #ranking: Ranking | undefined;
+  /** All readings lie between these two. */
   #lowestMs = Number.POSITIVE_INFINITY;
   #highestMs = Number.NEGATIVE_INFINITY;
   /** `trouble`, when a peer was last heard. */
-  #known: string | undefined;
+  #lastTrouble: string | undefined;
 
-  /** `onChange` gets a reason when the clock is found wrong, and undefined when it is right again. */
-  constructor(clock: Clock, onChange: (reason: string | undefined) => void) {
-    this.#clock = clock;
-    this.#onChange = onChange;
+  constructor(parts: ClockCheckParts) {
+    this.#parts = parts;
+    this.#clock = parts.clock;
   }
 
   /** A peer's clock showed `wallMs` at some time between `sentMs` (monotonic) and now. */
@@ -41,14 +68,26 @@ export class ClockCheck {
     // Older versions do not send their clock.
     if (wallMs === 0) return;
     const atMs = this.#clock.monotonicMs();
-    this.#heard.set(peer, { offsetMs: wallMs - (sentMs + atMs) / 2, atMs });
-    const offsets = [...this.#heard.values()].map(({ offsetMs }) => offsetMs);
-    this.#lowestMs = Math.min(...offsets);
-    this.#highestMs = Math.max(...offsets);
-    const before = this.#known;
+    this.#heard.set(peer, { lowMs: wallMs - atMs, highMs: wallMs - sentMs, atMs });
+    this.#ranking = undefined;
+    const offsetsMs = [...this.#heard.values()].map(middleOf);
+    this.#lowestMs = Math.min(...offsetsMs);
+    this.#highestMs = Math.max(...offsetsMs);
+    const before = this.#lastTrouble;
     const now = this.trouble;
-    this.#known = now;
-    if ((before === undefined) !== (now === undefined)) this.#onChange(now);
+    this.#lastTrouble = now;
+    if ((before === undefined) !== (now === undefined)) this.#parts.onChange(now);
+  }
+
+  /** The owners to ask for their time now: those that were never heard, and those that disagreed some time ago. */
+  get ownersToHear(): NodeId[] {
+    const { self, owners } = this.#parts;
+    const monotonicMs = this.#clock.monotonicMs();
+    const ownMs = this.#clock.nowMs() - monotonicMs;
+    const isInDoubt = (reading: Reading | undefined): boolean =>
+      reading === undefined ||
+      (Math.abs(ownMs - middleOf(reading)) > NOTABLE_MS && monotonicMs - reading.atMs > DOUBTED_MS);
+    return owners().flatMap(({ id }) => (id !== self && isInDoubt(this.#heard.get(id)) ? id : []));
   }
 
   /** Why stamps of this node cannot be trusted, as a sentence. Undefined if they can. */
@@ -64,74 +103,124 @@ export class ClockCheck {
   }
 
   /**
-   * The wall time by the clocks of most nodes. It decides what has expired where one node's clock would decide for all,
-   * and what it deletes is gone. Of two medians, the earlier time counts. So a single wrong clock can let a value
-   * expire late, but never early, also if only two clocks are known.
+   * The latest time that has passed. Only what has expired by this time may be deleted. 0 until a majority of the
+   * owners was heard.
    *
-   * For the same reason, a clock that is ahead is corrected by any difference. One that is behind is corrected only by
-   * more than the drift of old readings.
+   * Old readings drift, and all clocks may have been set back since. So this is later than the own clock only if fresh
+   * readings say that the own clock is behind.
    */
   get clusterMs(): number {
-    const [, aheadMs] = this.#mediansMs(KEPT_MS);
-    return this.#clock.nowMs() - (aheadMs > 0 || aheadMs < -NOTABLE_MS ? aheadMs : 0);
-  }
-
-  /** The earliest of `clusterMs` and the clocks of these nodes. An absent node's runs on from its last reading. */
-  slowestMs(nodes: readonly NodeId[]): number {
-    const { clusterMs } = this;
-    const offsetsMs = nodes.flatMap((id) => this.#heard.get(id)?.offsetMs ?? []);
-    return Math.min(clusterMs, this.#clock.monotonicMs() + Math.min(...offsetsMs));
+    const { known, majority } = this.#ranked;
+    if (known < majority) return 0;
+    const aheadMs = this.#aheadMs();
+    const ownMs = this.#clock.nowMs();
+    return Math.min(this.#reachedBy(majority, ownMs), ownMs - (aheadMs < -NOTABLE_MS ? aheadMs : 0));
   }
 
   /**
-   * The earlier of two times: that on this node's clock, and that on most clocks if they disagree with it. Either may
-   * be right, because all clocks may have jumped since the others were heard. A value has expired if it has by this
-   * time.
+   * Reads hide what has expired by this time: it has passed, also on this node's clock. Exactly half of the owners is
+   * enough here, so that values expire in one of two regions while the other is away. 0 until that many were heard.
    */
   get earliestMs(): number {
-    const aheadMs = this.#aheadMs();
-    return this.#clock.nowMs() - (aheadMs > NOTABLE_MS ? aheadMs : 0);
-  }
-
-  /** The later of the two times. A time to live counts from it, so that a wrong clock does not shorten it. */
-  get latestMs(): number {
-    const aheadMs = this.#aheadMs();
-    return this.#clock.nowMs() - (aheadMs < -NOTABLE_MS ? aheadMs : 0);
-  }
-
-  /** Of the two times, that on most clocks. For what must be neither early nor late. */
-  get likeliestMs(): number {
-    const aheadMs = this.#aheadMs();
-    return this.#clock.nowMs() - (Math.abs(aheadMs) > NOTABLE_MS ? aheadMs : 0);
+    const { known, majority, owners } = this.#ranked;
+    if (known === 0 || 2 * known < owners.length) return 0;
+    const ownMs = this.#clock.nowMs();
+    return Math.min(this.#reachedBy(Math.min(known, majority), ownMs), ownMs);
   }
 
   /**
-   * How far this clock is ahead of most clocks. Of two medians, the nearer one counts. Every request asks, so this is 0
-   * without sorting if no clock differs notably.
+   * A time that is not before the right one: neither this node's clock nor a majority of the owners' clocks is beyond
+   * it. While fewer are known, it is the latest of them.
+   */
+  get latestMs(): number {
+    const { known, majority } = this.#ranked;
+    const ownMs = this.#clock.nowMs();
+    if (known === 0) return ownMs;
+    return Math.max(this.#reachedBy(Math.max(1, known - majority + 1), ownMs), ownMs);
+  }
+
+  /** For what must be neither early nor late: this node's time, unless a majority of the owners is on one side of it. */
+  get likeliestMs(): number {
+    const { known, majority } = this.#ranked;
+    const ownMs = this.#clock.nowMs();
+    if (known < majority) return this.latestMs;
+    const notBeyondMs = this.#reachedBy(known - majority + 1, ownMs);
+    return Math.min(Math.max(ownMs, this.#reachedBy(majority, ownMs)), notBeyondMs);
+  }
+
+  /**
+   * From when on the time to live of a write counts, in whole milliseconds.
+   * - `begunAtMs` is the time of the cluster when the call began, as its client has learned it. All attempts name the
+   *   same, so they have the same expiry.
+   * - `clientMs` is the client's own clock. It counts only while this node has heard too few owners, because all of
+   *   them may be behind.
+   */
+  startOfTtl(begunAtMs: number, clientMs = 0): number {
+    const { known, majority } = this.#ranked;
+    const { latestMs } = this;
+    const isPlausible = latestMs - CALL_MS_MAX < begunAtMs && begunAtMs <= latestMs;
+    const startMs = isPlausible ? begunAtMs : latestMs;
+    return Math.floor(known < majority ? Math.max(startMs, clientMs) : startMs);
+  }
+
+  /** The earliest of `clusterMs` and the clocks of these nodes, as far as they were heard. */
+  slowestMs(nodes: readonly NodeId[]): number {
+    const offsetsMs = nodes.flatMap((id) => this.#heard.get(id)?.highMs ?? []);
+    return Math.min(this.clusterMs, this.#clock.monotonicMs() + Math.min(...offsetsMs));
+  }
+
+  /** The latest time that `count` of the owners' clocks have reached. That many must be known. */
+  #reachedBy(count: number, ownMs: number): number {
+    const { readings, isSelfOwner } = this.#ranked;
+    const monotonicMs = this.#clock.monotonicMs();
+    const timeOf = (reading: Reading | undefined, otherwiseMs: number): number =>
+      reading === undefined ? otherwiseMs : nearestTo(ownMs, reading, monotonicMs);
+    const withoutOwnMs = timeOf(readings[count - 1], Number.NEGATIVE_INFINITY);
+    if (!isSelfOwner) return withoutOwnMs;
+    const withOwnMs = Math.min(ownMs, timeOf(readings[count - 2], Number.POSITIVE_INFINITY));
+    return Math.max(withOwnMs, withoutOwnMs);
+  }
+
+  /** Every request asks, so the readings are sorted only after a change. */
+  get #ranked(): Ranking {
+    const owners = this.#parts.owners();
+    if (this.#ranking?.owners === owners) return this.#ranking;
+    const readings = owners
+      .flatMap(({ id }) => this.#heard.get(id) ?? [])
+      .sort((a, b) => middleOf(b) - middleOf(a));
+    const isSelfOwner = owners.some(({ id }) => id === this.#parts.self);
+    const known = readings.length + (isSelfOwner ? 1 : 0);
+    this.#ranking = { owners, readings, isSelfOwner, known, majority: (owners.length >> 1) + 1 };
+    return this.#ranking;
+  }
+
+  /**
+   * How far this clock is ahead of the median of all clocks that were heard lately, its own included. Of two medians,
+   * the nearer one counts. Every request asks, so this is 0 without sorting if no clock differs notably.
    */
   #aheadMs(): number {
-    const ownMs = this.#clock.nowMs() - this.#clock.monotonicMs();
-    if (Math.max(ownMs - this.#lowestMs, this.#highestMs - ownMs) <= NOTABLE_MS) return 0;
-    const [low, high] = this.#mediansMs(FRESH_MS);
-    return Math.abs(low) < Math.abs(high) ? low : high;
-  }
-
-  /**
-   * How far this clock is ahead of the median of all clocks, its own included: the lower and the upper median, which
-   * are the same for an odd number of clocks. Readings count up to the age `withinMs`.
-   */
-  #mediansMs(withinMs: number): readonly [low: number, high: number] {
     const monotonicMs = this.#clock.monotonicMs();
     const ownMs = this.#clock.nowMs() - monotonicMs;
-    const all = [0];
-    for (const [peer, { offsetMs, atMs }] of this.#heard) {
-      const ageMs = monotonicMs - atMs;
-      if (ageMs > KEPT_MS) this.#heard.delete(peer);
-      else if (ageMs <= withinMs) all.push(ownMs - offsetMs);
-    }
-    all.sort((a, b) => a - b);
-    return [all[(all.length - 1) >> 1]!, all[all.length >> 1]!];
+    if (Math.max(ownMs - this.#lowestMs, this.#highestMs - ownMs) <= NOTABLE_MS) return 0;
+    const fresh = [...this.#heard.values()].filter(({ atMs }) => monotonicMs - atMs <= FRESH_MS);
+    const all = [0, ...fresh.map((reading) => ownMs - middleOf(reading))].sort((a, b) => a - b);
+    const [low, high] = [all[(all.length - 1) >> 1]!, all[all.length >> 1]!];
+    return Math.abs(low) < Math.abs(high) ? low : high;
   }
+}
+
+function middleOf({ lowMs, highMs }: Reading): number {
+  return (lowMs + highMs) / 2;
+}
+
+/**
+ * The time on a peer's clock. If that clock may show the same as the own one, it counts as the same. Wall clocks tell
+ * only whole milliseconds, so each of the two may be off by one.
+ */
+function nearestTo(ownMs: number, reading: Reading, monotonicMs: number): number {
+  const offsetMs = ownMs - monotonicMs;
+  const mayBeSame = reading.lowMs - 2 <= offsetMs && offsetMs <= reading.highMs + 2;
+  return mayBeSame ? ownMs : monotonicMs + middleOf(reading);
 }
 
 function sentence(aheadMs: number): string {

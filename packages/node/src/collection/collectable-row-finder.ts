@@ -17,7 +17,7 @@ import { FirstSeenTimes } from "./first-seen-times.ts";
 
 export interface CollectableRowFinderParts {
   readonly clock: Clock;
-  readonly clockCheck: Pick<ClockCheck, "whyUntrusted">;
+  readonly clockCheck: Pick<ClockCheck, "whyUntrusted" | "clusterMs">;
   readonly store: Pick<NodeStore, "roots" | "ask">;
   readonly cluster: Pick<Cluster, "ring">;
   readonly buckets: Pick<Buckets, "get" | "list">;
@@ -102,9 +102,9 @@ export class CollectableRowFinder {
     scopes: readonly RoundScope[],
     livingActors: readonly string[] | undefined,
   ): Promise<readonly ChangedScope[]> {
-    const { clock, store, cluster } = this.#parts;
+    const { clockCheck, store, cluster } = this.#parts;
     const roots = await store.roots(cluster.ring.record.epoch, scopes);
-    const nowMs = clock.nowMs();
+    const nowMs = clockCheck.clusterMs;
     const actorsKey = keyOfActors(livingActors);
     return scopes.flatMap((scope, i) => {
       const root = roots[i];
@@ -124,7 +124,7 @@ export class CollectableRowFinder {
     { partition, n, root, from: first }: ChangedScope,
     livingActors: readonly string[] | undefined,
   ): Promise<DueRows | undefined> {
-    const { store, cluster, buckets } = this.#parts;
+    const { store, cluster, buckets, clockCheck } = this.#parts;
     const { epoch } = cluster.ring.record;
     const key = scopeKey({ partition, n });
     const due: Candidate[] = [];
@@ -136,6 +136,7 @@ export class CollectableRowFinder {
       const page = await store.ask(question.partition, "collection", {
         ...question,
         living: livingActors,
+        clusterMs: clockCheck.clusterMs,
       });
       if (page.type !== "candidates") return undefined;
       for (const candidate of page.rows) {
@@ -169,13 +170,16 @@ export class CollectableRowFinder {
     return { due, tombstones, inGrace };
   }
 
-  /** The rest of a row's grace period, in milliseconds. It does not shrink while this node's clock is not trusted. */
+  /**
+   * The rest of a row's grace period by the time of the cluster, in milliseconds. It does not shrink while that time
+   * is not known, or this node's clock is not trusted.
+   */
   graceLeftMs(candidate: Candidate): number {
     const { clock, clockCheck } = this.#parts;
     if (this.#graceMs === 0) return 0;
-    if (clockCheck.whyUntrusted !== undefined) return this.#graceMs;
+    const nowMs = clockCheck.clusterMs;
+    if (nowMs === 0 || clockCheck.whyUntrusted !== undefined) return this.#graceMs;
     const { changedAtMs } = candidate;
-    const nowMs = clock.nowMs();
     if (changedAtMs <= nowMs + CLOCK_DIFFERENCE_MS_MAX)
       return Math.max(0, changedAtMs + this.#graceMs - nowMs);
     // The stamp is from the future, so it does not say when the row changed. Such a row may be folded at once, because

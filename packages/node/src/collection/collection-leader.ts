@@ -200,17 +200,17 @@ export class CollectionLeader {
    * partition.
    */
   explain(row: RowKey, n: number, versions: Uint8Array | undefined): string | undefined {
-    const { cluster, self, clock } = this.#parts;
+    const { cluster, self, clockCheck } = this.#parts;
     if (versions === undefined) return undefined;
     const set = decodeVersions(versions);
-    if (live(set, clock.nowMs()).length > 0) return undefined;
+    if (live(set, clockCheck.earliestMs).length > 0) return undefined;
     const partition = partitionOfRow(row, cluster.ring.record.partitions);
     if (cluster.ring.firstPrimary(partition, n) !== self) return undefined;
     const graceLeftMs = this.#rowFinder.graceLeftMs({
       row,
       causality: causalityOf(versions),
       folded: undefined,
-      changedAtMs: changedAtMs(set, clock.nowMs()),
+      changedAtMs: changedAtMs(set, clockCheck.earliestMs),
     });
     return this.#status.whyKept({ partition, n }, graceLeftMs);
   }

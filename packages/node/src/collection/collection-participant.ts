@@ -2,6 +2,7 @@ import { create } from "@bufbuild/protobuf";
 import type { RoundCommand, SweepCommand } from "@coterie/shard-engine";
 import { hasMissedRound } from "@coterie/versions";
 import { type CollectionCall, type CollectionResult, CollectionResultSchema } from "@coterie/wire";
+import type { ClockCheck } from "../cluster/clock-check.ts";
 import type { Cluster } from "../cluster/cluster.ts";
 import type { NodeStore } from "../storage/node-store.ts";
 import { type CollectionRequest, collectionRequestOf } from "../wire/collection-call.ts";
@@ -15,6 +16,7 @@ export interface CollectionParticipantParts {
     "adoptClosedRound" | "ask" | "eraOf" | "eras" | "refreshEras" | "stats" | "takeCollectionStep"
   >;
   readonly cluster: Pick<Cluster, "hasRing" | "ring">;
+  readonly clockCheck: Pick<ClockCheck, "clusterMs">;
   readonly eraSync: Pick<EraSync, "knowledge">;
   /** Tries to deliver every hint once. */
   readonly drainHints: () => Promise<unknown>;
@@ -57,7 +59,9 @@ export class CollectionParticipant {
   /** Says for each row whether this node has the same versions as the leader. A recovering node refuses to vote. */
   async #vote(question: Extract<CollectionRequest, { type: "vote" }>): Promise<CollectionResult> {
     const { epoch, partition } = question;
-    const answer = await this.#parts.store.ask(question.partition, "collection", question);
+    const { store, clockCheck } = this.#parts;
+    const { clusterMs } = clockCheck;
+    const answer = await store.ask(partition, "collection", { ...question, clusterMs });
     if (answer.type === "refused") return this.#refused(answer, partition);
     if (answer.type !== "vote") throw new Error("a shard answered a vote with something else");
     if (answer.recovering) {

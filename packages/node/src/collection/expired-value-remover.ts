@@ -35,8 +35,8 @@ const INTERVAL_MS_MIN = 1_000;
  * While collection rounds cannot end, removes the values of expired keys from this node's rows, so that only tombstones
  * wait ("Expired values do not wait" in docs/internals/deletes.md).
  *
- * No dot is forgotten, so no hint can do harm, and each primary acts for itself. The only danger is a wrong clock. The
- * vote of the primaries guards against that.
+ * No dot is forgotten, so no hint can do harm, and each primary acts for itself. The only danger is a wrong clock. So
+ * a value must have expired by the time of the cluster, and the primaries vote.
  */
 export class ExpiredValueRemover {
   readonly #parts: ExpiredValueRemoverParts;

@@ -33,6 +33,8 @@ export interface NodeNetwork {
   readonly access: Access;
 }
 
+const NO_OWNERS = [] as const;
+
 /** Each part comes after those that it uses. */
 export function buildNodeNetwork(
   { address, featureLevel = FEATURE_LEVEL, tls = "off" }: StorageNodeConfig,
@@ -41,9 +43,14 @@ export function buildNodeNetwork(
 ): NodeNetwork {
   const { store, facts, birth, acceptor, startId, lives, remembered } = local;
   const self = birth.nodeId;
-  const clockCheck = new ClockCheck(clock, (reason) => onEvent({ type: "clock", reason }));
   const peers = new Peers({ clock, timers, random, dialer, onEvent });
   const installedRing = new InstalledRing({ self, facts, onEvent, featureLevel });
+  const clockCheck = new ClockCheck({
+    self,
+    clock,
+    owners: () => installedRing.ring?.record.owners ?? NO_OWNERS,
+    onChange: (reason) => onEvent({ type: "clock", reason }),
+  });
   const membership = new Membership(
     { self, address, facts, lives, peers, clock, timers, random, onEvent },
     local.incarnation,

@@ -152,11 +152,13 @@ const OPERATIONS: OperationTable = {
   listBuckets: {
     ...KNOWN_USERS,
     serve: async ({ access, operators }, { withSizes }, { caller }) => {
-      const buckets = access.visible(caller, operators.listBuckets().buckets);
+      const { buckets: all, passedMs } = operators.listBuckets();
+      const buckets = access.visible(caller, all);
       const dropped = access
         .visible(caller, operators.buckets.listDropped())
         .map(({ name }) => name);
-      return { buckets, dropped, sizes: withSizes ? await operators.bucketSizes(buckets) : [] };
+      const sizes = withSizes ? await operators.bucketSizes(buckets) : [];
+      return { buckets, dropped, sizes, passedMs };
     },
   },
 

@@ -88,6 +88,7 @@ export interface OperatorServiceParts
     BucketSizesParts,
     TopParts,
     CoreWith<
+      | "clockCheck"
       | "cluster"
       | "processes"
       | "readiness"
@@ -265,6 +266,7 @@ export class OperatorService {
 
   listBuckets(): ListBucketsResponse {
     return create(ListBucketsResponseSchema, {
+      passedMs: this.#parts.clockCheck.earliestMs,
       buckets: [
         ...this.#parts.buckets
           .listForClients()

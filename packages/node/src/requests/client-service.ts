@@ -11,6 +11,7 @@ import {
   type ListKeysResponse,
   type PutRequest,
   type PutResponse,
+  type TouchRequest,
   type UpdateRequest,
   type UpdateResponse,
   type Bucket as WireBucket,
@@ -244,6 +245,7 @@ export class ClientService {
       const { row } = destination.type === "ordinary" ? destination.target : destination.key;
       this.#parts.traffic.count(request, row);
     }
+    if (forwarded === undefined && (isPut(request) || isTouch(request))) this.#fixExpiry(request);
     if (isTouch(request)) {
       const bucket =
         destination.type === "ordinary" ? destination.target.bucket : { mode: destination.type };
@@ -329,10 +331,17 @@ export class ClientService {
     return Math.min(timeoutMs === 0 ? requestTimeoutMs : timeoutMs, requestTimeoutMsMax);
   }
 
+  /** Turns a time to live into an expiry, which is all that other nodes look at. */
+  #fixExpiry(request: PutRequest | TouchRequest): void {
+    const { ttlMs, begunAtMs, clientWallMs } = request;
+    if (ttlMs === undefined) return;
+    request.expiresAtMs = this.#parts.clockCheck.startOfTtl(begunAtMs, clientWallMs) + ttlMs;
+  }
+
   /** Sets the operation id and the start time if the client has not. All attempts of the write then share them. */
   #fillInIdAndTime(request: AnyWrite): void {
-    const { clock, random } = this.#parts;
-    if (request.begunAtMs === 0) request.begunAtMs = clock.nowMs();
+    const { clockCheck, random } = this.#parts;
+    if (request.begunAtMs === 0) request.begunAtMs = clockCheck.latestMs;
     if (request.operationId.length === 0) request.operationId = randomBytes(random, 16);
   }
 

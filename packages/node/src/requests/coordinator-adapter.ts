@@ -68,6 +68,7 @@ const RETRY_AFTER_MS = 100;
 
 const NO_BYTES = new Uint8Array(0);
 
+type ClusterTime = Pick<ClockCheck, "earliestMs" | "latestMs" | "clusterMs" | "startOfTtl">;
 type Content = Pick<WriteRequest, keyof WriteContent | "isUpdate" | "isTouch">;
 
 const TOMBSTONE: Content = {
@@ -84,13 +85,13 @@ const TOMBSTONE: Content = {
 export class CoordinatorAdapter {
   readonly #coordinator: Pick<Coordinator, "write" | "get">;
   /** Tells when a value expires, and whether it has. */
-  readonly #clockCheck: Pick<ClockCheck, "earliestMs" | "latestMs" | "clusterMs">;
+  readonly #clockCheck: ClusterTime;
   readonly #replicas: ClusterReplicas;
   readonly #unbatched: Pick<Coordinator, "getRange" | "widen">;
 
   constructor(
     coordinator: Pick<Coordinator, "write" | "get">,
-    clockCheck: Pick<ClockCheck, "earliestMs" | "latestMs" | "clusterMs">,
+    clockCheck: ClusterTime,
     replicas: ClusterReplicas,
     unbatched: Pick<Coordinator, "getRange" | "widen">,
   ) {
@@ -135,10 +136,14 @@ export class CoordinatorAdapter {
         ),
       );
     }
-    const bucketExpiryMs =
-      ttlMs === undefined ? undefined : Math.floor(this.#clockCheck.latestMs) + ttlMs;
+    const bucketExpiryMs = ttlMs === undefined ? undefined : this.#expiryAfter(ttlMs, request);
     const content = contentOf(request, bucketExpiryMs);
     return this.#write("coterie.v1.PutResponse", request, target, content);
+  }
+
+  /** The time to live of a bucket counts from the arrival of a write. */
+  #expiryAfter(ttlMs: number, { clientWallMs }: PutRequest | TouchRequest): number {
+    return this.#clockCheck.startOfTtl(0, clientWallMs) + ttlMs;
   }
 
   /** Makes the `WriteRequest` of any write, and answers with its outcome. */
@@ -164,6 +169,7 @@ export class CoordinatorAdapter {
       operationId: toHex(request.operationId),
       retry: request.retry,
       begunAtMs: request.begunAtMs === 0 ? undefined : request.begunAtMs,
+      clusterMs: this.#clockCheck.clusterMs,
       mayBeFallback,
     };
     return this.#coordinator.write(write, this.#tracedReplicas(span)).then((outcome) => {
@@ -315,7 +321,7 @@ export class CoordinatorAdapter {
     const content: Content = {
       tombstone: false,
       encoding: "bytes",
-      expiresAtMs: request.expiresAtMs || Math.floor(latestMs) + bucket.ttlMs!,
+      expiresAtMs: request.expiresAtMs || this.#expiryAfter(bucket.ttlMs!, request),
       value: read.versions,
       isTouch: true,
     };
@@ -347,7 +353,7 @@ export class CoordinatorAdapter {
       tombstone: false,
       encoding: "bytes",
       expiresAtMs: undefined,
-      // What the write drops is gone for good, so one clock that is ahead must not decide what has expired.
+      // What the write drops is gone for good, so clocks that are ahead must not decide what has expired.
       value: encodeChanges(changes, Math.max(0, Math.floor(this.#clockCheck.clusterMs))),
       isUpdate: true,
     };

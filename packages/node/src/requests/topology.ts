@@ -11,14 +11,15 @@ import type { LinearizableBuckets } from "../linearizable/linearizable-buckets.t
 import { type Failure, failure } from "../wire/failure.ts";
 
 export interface TopologyParts
-  extends Pick<Core, "clock" | "cluster" | "readiness" | "buckets" | "peers"> {
+  extends Pick<Core, "clockCheck" | "cluster" | "readiness" | "buckets" | "peers"> {
   readonly linearizableBuckets: Pick<LinearizableBuckets, "list">;
   readonly collectGraceMs: number;
 }
 
 /** The ring, the addresses and the buckets, for clients that send requests straight to a replica. */
 export function topologyOf(parts: TopologyParts): GetTopologyResponse | Failure {
-  const { clock, cluster, readiness, peers, buckets, linearizableBuckets, collectGraceMs } = parts;
+  const { clockCheck, cluster, readiness, peers, buckets, linearizableBuckets, collectGraceMs } =
+    parts;
   if (!cluster.hasRing) return failure(Error_Code.NOT_READY, readiness.whyNotReady ?? "");
   const { epoch, partitions, phase, next, owners: old } = cluster.ring.record;
   // The owners that answer reads. During a ring change they take writes as well.
@@ -50,7 +51,7 @@ export function topologyOf(parts: TopologyParts): GetTopologyResponse | Failure 
     silent: owners
       .map(({ id }) => id)
       .filter((id) => id !== cluster.self && (!peers.isUp(id) || peers.refuses(id))),
-    wallMs: clock.nowMs(),
+    wallMs: clockCheck.latestMs,
     collectGraceMs,
   });
 }

@@ -4,6 +4,7 @@ import {
   type GetRangeRequest,
   type GetRequest,
   type PutRequest,
+  type TouchRequest,
   Encoding as WireEncoding,
   Level as WireLevel,
 } from "@coterie/wire";
@@ -26,6 +27,8 @@ import {
 /** Largest size of a key in bytes. */
 const KEY_BYTES_MAX = 4096;
 const GROUP_BYTES_MAX = 1024;
+/** The limit of a time and of a duration, about 9,000 years. So their sum is exact. */
+const TIME_MS_MAX = 2 ** 48;
 
 /**
  * Says what is wrong with a request, whatever its bucket is like. Undefined if nothing is. This comes before the bucket
@@ -43,7 +46,8 @@ export function whyInvalidRequest(request: RequestOf<RequestKind>): string | und
   return (
     whyInvalidOperationId(request.operationId) ??
     (isPut(request) ? whyInvalidEncoding(request) : undefined) ??
-    (isPut(request) || isTouch(request) ? whyInvalidExpiry(request.expiresAtMs) : undefined)
+    (isPut(request) || isTouch(request) ? whyInvalidExpiry(request) : undefined) ??
+    ("clientWallMs" in request ? whyInvalidClientTime(request.clientWallMs) : undefined)
   );
 }
 
@@ -52,9 +56,20 @@ function whyInvalidEncoding({ encoding }: PutRequest): string | undefined {
   return `encoding ${encoding} is not known to this node: use bytes, utf8 or json`;
 }
 
-function whyInvalidExpiry(expiresAtMs: number): string | undefined {
-  if (expiresAtMs === 0 || (Number.isSafeInteger(expiresAtMs) && expiresAtMs > 0)) return undefined;
+function whyInvalidExpiry({ expiresAtMs, ttlMs }: PutRequest | TouchRequest): string | undefined {
+  if (ttlMs !== undefined && !isWholeUpTo(ttlMs, TIME_MS_MAX))
+    return `ttl_ms=${ttlMs} is not a whole number of milliseconds from 1 to ${TIME_MS_MAX}`;
+  if (expiresAtMs === 0 || isWholeUpTo(expiresAtMs, Number.MAX_SAFE_INTEGER)) return undefined;
   return "expires_at_ms is not a whole number of milliseconds since the Unix epoch";
+}
+
+function whyInvalidClientTime(wallMs = 0): string | undefined {
+  if (Math.abs(wallMs) <= TIME_MS_MAX) return undefined;
+  return "client_wall_ms is not a number of milliseconds since the Unix epoch";
+}
+
+function isWholeUpTo(value: number, max: number): boolean {
+  return Number.isInteger(value) && value > 0 && value <= max;
 }
 
 function whyInvalidLevel(level: WireLevel): string | undefined {

@@ -59,10 +59,11 @@ export class ShardCollector {
     const { meta, clock } = this.#parts;
     const shardRing = ringOfEpoch(meta, question.epoch);
     if (isRefused(shardRing)) return shardRing;
-    const { partition } = question;
-    if (question.type === "vote") return this.#vote(transaction, partition, question.rows);
+    const { partition, clusterMs = Number.POSITIVE_INFINITY } = question;
+    const nowMs = Math.min(clock.nowMs(), clusterMs);
+    if (question.type === "vote") return this.#vote(transaction, partition, question.rows, nowMs);
     const range = partitionRange(partition, meta.partitions);
-    return candidatesIn(transaction, range, question, clock.nowMs());
+    return candidatesIn(transaction, range, question, nowMs);
   }
 
   /** Applies a sweep, close or delete to the open transaction. All steps of a round need the same stable ring. */
@@ -107,9 +108,9 @@ export class ShardCollector {
     transaction: OrderedTransaction,
     partition: number,
     rows: readonly CollectableRow[],
+    nowMs: number,
   ): CollectionAnswer {
-    const { meta, eraStore, clock, actor } = this.#parts;
-    const nowMs = clock.nowMs();
+    const { meta, eraStore, actor } = this.#parts;
     return {
       type: "vote",
       holds: rows.map((collectable) => hasExactly(transaction, collectable, nowMs)),

@@ -124,6 +124,8 @@ export type CollectionQuestion =
       readonly limit: number;
       /** The actors that may still mint. Clocks can forget dots of others. Undefined if they are not known. */
       readonly living: readonly ActorId[] | undefined;
+      /** See `MintCommand.clusterMs`. */
+      readonly clusterMs?: number;
     }
   /**
    * Asks whether this node holds exactly these rows, and whether those to be deleted are also dead by its own clock.
@@ -133,6 +135,8 @@ export type CollectionQuestion =
       readonly epoch: number;
       readonly partition: number;
       readonly rows: readonly CollectableRow[];
+      /** See `MintCommand.clusterMs`. */
+      readonly clusterMs?: number;
     };
 
 export type CollectionAnswer =

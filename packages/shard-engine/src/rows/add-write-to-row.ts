@@ -131,7 +131,7 @@ function addVersion(
   const { siblings } = current?.set ?? EMPTY_VERSIONS;
   // If the row is full, the write also replaces tombstones and expired values. It is refused if that is not enough.
   if (siblingLimitRefusal(command, siblings, seen.context, limits) !== undefined) {
-    toReplace = seenWithDeadSiblings(seen, siblings, hybridClock);
+    toReplace = seenWithDeadSiblings(command, seen, siblings, hybridClock);
     const refusal = siblingLimitRefusal(command, siblings, toReplace.context, limits);
     if (refusal !== undefined) return refusal;
   }
@@ -198,7 +198,7 @@ function handleRetry(
     return addUnlessSuperseded(command, stored, { ...set, siblings: [] }, seen, tools);
   }
   const seenAfterRetry = seenByRepeat(alreadyStored, { requestContext: context, follows });
-  const isExpired = hasExpired(alreadyStored, tools.hybridClock);
+  const isExpired = hasExpired(alreadyStored, command, tools.hybridClock);
   // Readers see no change. The coordinator sends the row to the replicas again.
   const found = unchanged(stored, alreadyStored, seenAfterRetry, isExpired);
   const { repeated, twins, tombstone } = alreadyStored;
@@ -270,11 +270,12 @@ function siblingLimitRefusal(
 
 /** Adds the tombstones and expired siblings to what the client has seen, so that the write replaces them too. */
 function seenWithDeadSiblings(
+  command: MintCommand,
   seen: Seen,
   siblings: readonly Version[],
   hybridClock: HybridClock,
 ): Seen {
-  const dead = siblings.filter((each) => each.tombstone || hasExpired(each, hybridClock));
+  const dead = siblings.filter((each) => each.tombstone || hasExpired(each, command, hybridClock));
   // The retries that the client knows of are in `seen` already.
   const isKnownRetry = (): boolean => false;
   return joinSeen(seen, coveredEntries(dead, isKnownRetry));
@@ -282,8 +283,8 @@ function seenWithDeadSiblings(
 
 const SUPERSEDED: { readonly superseded: true } = { superseded: true };
 
-function hasExpired({ expiresAtMs }: Version, hybridClock: HybridClock): boolean {
-  return expiresAtMs !== undefined && hybridClock.hasReached(expiresAtMs);
+function hasExpired({ expiresAtMs }: Version, { clusterMs = Number.POSITIVE_INFINITY }: MintCommand, hybridClock: HybridClock): boolean {
+  return expiresAtMs !== undefined && expiresAtMs <= clusterMs && hybridClock.hasReached(expiresAtMs);
 }
 
 function bytesOf(siblings: readonly Version[]): number {

@@ -14,6 +14,8 @@ export interface SdkProcessOptions {
   readonly region?: string | undefined;
   /** The only address that it begins with. */
   readonly address?: string;
+  /** How far its wall clock is ahead, from its start on. */
+  readonly errorMs?: number;
   readonly storeOptions?: ConstructorParameters<typeof Store>[2];
   /** Sees each reply of a node, also those that the SDK hides from its caller. */
   readonly onReply?: (node: string, body: ClientReply["body"]) => void;
@@ -37,6 +39,7 @@ export class SdkProcess {
     const { name, world, cluster, random, region, storeOptions } = options;
     this.#options = options;
     this.clock = new MachineClock(world.time);
+    this.clock.offsetMs = options.errorMs ?? 0;
     this.process = new SimulatedProcess(world.time, this.clock);
     world.endpoints.add(name);
     world.geography.place(name, region);

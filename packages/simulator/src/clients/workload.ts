@@ -6,12 +6,14 @@ import type { Harness } from "./harness.ts";
 /** What a workload may know about its run. */
 export interface RunFacts {
   /** The options of the run that shape other workloads than their own. */
-  readonly options: { readonly [name in "sdk" | "expiry" | "linearizable" | "upgrades"]?: boolean };
+  readonly options: { readonly [name in "sdk" | "expiry" | "linearizable" | "upgrades" | "disasters"]?: boolean };
   /** The bucket of the usual clients, and their history. */
   readonly bucket: Bucket;
   readonly history: History;
   readonly areClocksRight: boolean;
   readonly clocksLeap: boolean;
+  /** Whether `clockLeap` is among the faults that the run may draw. */
+  readonly clocksMayLeap: boolean;
   /** Whether no delete is forgotten. Then requests can be on their way for long. */
   readonly keepsDeletes: boolean;
   /** Whether the events that matter are spread over minutes. Then clients must not stop early. */

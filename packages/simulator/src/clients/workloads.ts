@@ -8,6 +8,7 @@ import { sdk } from "./sdk-clients.ts";
 import { types } from "./typed-keys.ts";
 import { watches } from "./watchers.ts";
 import type { OptionalWorkload } from "./workload.ts";
+import { wrongClocks } from "./wrong-clocks.ts";
 
 /** All workloads, in the order in which they begin. Options, flags and the replay command follow from this table. */
 export const WORKLOADS = {
@@ -21,6 +22,7 @@ export const WORKLOADS = {
   lifecycle,
   writeOrder,
   linearizable,
+  wrongClocks,
 } as const;
 
 type Workloads = typeof WORKLOADS;

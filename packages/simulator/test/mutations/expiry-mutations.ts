@@ -121,7 +121,7 @@ export const EXPIRY_MUTATIONS: readonly Mutation[] = [
   mutationShownBy(
     expiry("a late copy"),
     "entries: the time to live begins anew with each attempt",
-    edit(TIMES, "isPlausible ? begunAtMs : latestMs", "latestMs"),
+    edit(TIMES, "startOfTtl(begunAtMs,", "startOfTtl(0,"),
   ),
   mutationShownBy(
     expiry("a node whose clock"),

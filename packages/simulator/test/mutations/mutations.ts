@@ -2,6 +2,7 @@ import { ALL_CLEAR_MUTATIONS } from "./all-clear-mutations.ts";
 import { BOOKMARK_MUTATIONS } from "./bookmark-mutations.ts";
 import { BULKHEAD_MUTATIONS } from "./bulkhead-mutations.ts";
 import { CHANGE_MUTATIONS } from "./change-mutations.ts";
+import { CLOCK_MUTATIONS } from "./clock-mutations.ts";
 import { EXPIRY_MUTATIONS } from "./expiry-mutations.ts";
 import { FEED_MUTATIONS } from "./feed-mutations.ts";
 import { GROUP_MUTATIONS } from "./group-mutations.ts";
@@ -458,6 +459,7 @@ export const MUTATIONS: readonly Mutation[] = [
   ...LINEARIZABLE_MUTATIONS,
   ...TYPE_MUTATIONS,
   ...EXPIRY_MUTATIONS,
+  ...CLOCK_MUTATIONS,
   ...REGION_SEED_MUTATIONS,
   ...REGION_QUORUM_MUTATIONS,
   ...RANGE_MUTATIONS,

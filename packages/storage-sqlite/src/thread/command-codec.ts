@@ -220,6 +220,7 @@ function encodeMint(frame: FrameWriter, command: MintCommand): void {
       (command.asFallback ? MINT_AS_FALLBACK : 0) +
       (begunAtMs === undefined ? 0 : BEGUN),
   );
+  frame.number(command.clusterMs ?? Number.NaN);
   if (begunAtMs !== undefined) frame.number(begunAtMs);
   if (restamp !== undefined) {
     encodeStamp(frame, restamp.above);
@@ -279,6 +280,7 @@ function decodeMint(frame: FrameReader): MintCommand {
   const era = decodeEra(frame);
   const content = readContent(frame, frame.uint8());
   const flags = frame.uint8();
+  const clusterMs = frame.number();
   return {
     type: "mint",
     epoch,
@@ -287,6 +289,7 @@ function decodeMint(frame: FrameReader): MintCommand {
     ...era,
     ...(content as Pick<MintCommand, keyof typeof content>),
     retry: (flags & RETRY) !== 0,
+    clusterMs: Number.isNaN(clusterMs) ? undefined : clusterMs,
     ...((flags & MINT_AS_FALLBACK) !== 0 && { asFallback: true }),
     ...((flags & BEGUN) !== 0 && { begunAtMs: frame.number() }),
     ...((flags & UPDATE) !== 0 && { isUpdate: true }),

@@ -48,6 +48,8 @@ export interface MintCommand extends WriteContent {
    * known.
    */
   readonly begunAtMs?: number | undefined;
+  /** The time of the cluster. What expires later still lives, whatever this shard's clock says. Default: that clock. */
+  readonly clusterMs?: number | undefined;
   /**
    * Set if another replica has said that this write has lost there (docs/decisions/0023). There are two cases:
    * - The write is still in the row here. It gets a stamp above the winner's.

@@ -25,14 +25,21 @@ const ENCODINGS = { bytes: Encoding.BYTES, utf8: Encoding.UTF8, json: Encoding.J
  */
 const VALUE_BYTES_MAX = LINK_LIMITS.callBytesMax - 64 * 1024;
 
-/** The fields of a put that are stored. */
-export type Content = Pick<PutRequest, "value" | "encoding" | "expiresAtMs">;
+type Expiry = Pick<PutRequest, "expiresAtMs" | "ttlMs" | "clientWallMs">;
+/** The fields of a put that decide what is stored. */
+export type Content = Pick<PutRequest, "value" | "encoding"> & Expiry;
+
+/** This client's wall clock, and that of the nodes, which is 0 if it is not known. */
+interface Clocks {
+  readonly wallMs: number;
+  readonly nodesMs: number;
+}
 
 /** Throws a `CoterieError` if no message can carry the value. */
 export function contentOf(
   { bytes, encoding }: RawValue,
   options: Pick<PutOptions, "ttlMs" | "expiresAtMs">,
-  clock: { readonly wallMs: number },
+  clocks: Clocks,
 ): Content {
   if (!ArrayBuffer.isView(bytes) || ENCODINGS[encoding] === undefined) {
     throw new CoterieError("INVALID", "a raw value has bytes and an encoding: json, utf8 or bytes");
@@ -43,15 +50,19 @@ export function contentOf(
       `a value of ${bytes.length} bytes is larger than a message takes (${VALUE_BYTES_MAX}): split it`,
     );
   }
-  return { value: bytes, encoding: ENCODINGS[encoding], expiresAtMs: expiryToSend(options, clock) };
+  return { value: bytes, encoding: ENCODINGS[encoding], ...expiryToSend(options, clocks) };
 }
 
-/** 0 leaves it to the bucket. */
+/**
+ * Says when a value expires. An expiry of 0 leaves that to the bucket. A duration is counted by the node. Nodes before
+ * release 0.5.0 need a time, which counts from the later of this client's clock and theirs.
+ */
 export function expiryToSend(
-  { ttlMs, expiresAtMs }: Pick<PutOptions, "ttlMs" | "expiresAtMs">,
-  clock: { readonly wallMs: number },
-): number {
-  return ttlMs === undefined ? (expiresAtMs ?? 0) : clock.wallMs + ttlMs;
+  { ttlMs, expiresAtMs = 0 }: Pick<PutOptions, "ttlMs" | "expiresAtMs">,
+  { wallMs, nodesMs }: Clocks,
+): Expiry {
+  if (ttlMs === undefined) return { expiresAtMs, clientWallMs: wallMs };
+  return { expiresAtMs: Math.floor(Math.max(wallMs, nodesMs)) + ttlMs, ttlMs, clientWallMs: wallMs };
 }
 
 /** The fields by which a request names its key. */

@@ -339,7 +339,7 @@ export class KvClient {
       $typeName: "coterie.v1.TouchRequest" as const,
       ...keyFieldsOf(bucket, key, options),
       w: options.w ?? 0,
-      expiresAtMs: expiryToSend(options, this.#sender),
+      ...expiryToSend(options, this.#sender),
       operationId: NOTHING,
       begunAtMs: this.#view.nodesMs,
     };
@@ -414,6 +414,7 @@ export class KvClient {
       w: options.w ?? 0,
       ...keyFields,
       ttlMs,
+      clientWallMs: this.wallMs,
       wantValue,
       context: seen === undefined ? NOTHING : contextOf(seen),
       begunAtMs: operation.begunAtMs,

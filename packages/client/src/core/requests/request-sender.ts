@@ -101,6 +101,11 @@ export class RequestSender {
     return Math.floor(this.#options.clock.nowMs());
   }
 
+  /** The time of the nodes, in milliseconds since the Unix epoch. 0 if it is not known. */
+  get nodesMs(): number {
+    return this.#options.view.nodesMs;
+  }
+
   get random(): Random {
     return this.#options.random;
   }

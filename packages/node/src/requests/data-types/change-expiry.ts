@@ -4,9 +4,6 @@ import type { Change, UpdateRequest } from "@coterie/wire";
 import type { ClockCheck } from "../../cluster/clock-check.ts";
 import { isRemoval } from "./data-type-changes.ts";
 
-/** No attempt of a call takes longer. A client that says that it began before that does not know the time. */
-const CALL_MS_MAX = 60_000;
-
 /**
  * Returns the changes, each with its expiry.
  *
@@ -17,13 +14,12 @@ const CALL_MS_MAX = 60_000;
  * its increments could count against a limit for hours.
  */
 export function withExpiries(
-  { changes, begunAtMs }: UpdateRequest,
+  { changes, begunAtMs, clientWallMs }: UpdateRequest,
   ttlMs: number,
-  { latestMs, likeliestMs }: Pick<ClockCheck, "latestMs" | "likeliestMs">,
+  clockCheck: Pick<ClockCheck, "startOfTtl" | "likeliestMs">,
 ): Change[] {
-  const isPlausible = latestMs - CALL_MS_MAX < begunAtMs && begunAtMs <= latestMs;
-  const entryEndMs = Math.floor(isPlausible ? begunAtMs : latestMs) + ttlMs;
-  const windowEndMs = (Math.floor(likeliestMs / ttlMs) + 1) * ttlMs;
+  const entryEndMs = clockCheck.startOfTtl(begunAtMs, clientWallMs) + ttlMs;
+  const windowEndMs = (Math.floor(clockCheck.likeliestMs / ttlMs) + 1) * ttlMs;
   return changes.map((change) => {
     // What a removal has noted of a counter expires with the tallies that it takes.
     if (isRemoval(change) || change.act.case === "count") return change;

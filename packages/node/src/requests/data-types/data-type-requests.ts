@@ -31,7 +31,7 @@ import type { RemovalFinder } from "./removal-finder.ts";
 
 export interface DataTypeRequestsParts extends Pick<Core, "clock" | "random"> {
   readonly removalFinder: Pick<RemovalFinder, "find">;
-  readonly clockCheck: Pick<ClockCheck, "latestMs" | "likeliestMs">;
+  readonly clockCheck: Pick<ClockCheck, "startOfTtl" | "likeliestMs">;
   readonly increments: Pick<RecentIncrements, "count">;
   readonly router: Pick<RequestRouter, "route">;
 }

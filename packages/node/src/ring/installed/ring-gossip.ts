@@ -23,7 +23,7 @@ import type { InstalledRing } from "./installed-ring.ts";
 export interface RingGossipParts {
   readonly self: NodeId;
   readonly installedRing: Pick<InstalledRing, "state" | "adopt" | "untilInstalled" | "noteRival">;
-  readonly clockCheck: Pick<ClockCheck, "hear">;
+  readonly clockCheck: Pick<ClockCheck, "hear" | "ownersToHear">;
   /** The part of `Users` that is needed here. */
   readonly users: {
     readonly digest: Uint8Array;
@@ -56,8 +56,10 @@ export class RingGossip {
 
   start(): void {
     this.#timer = this.#parts.timers.after(GOSSIP_INTERVAL_MS, () => {
-      const up = this.#parts.peers.up();
-      if (up.length > 0) void this.agreeWith(pick(this.#parts.random, up));
+      const { peers, random, clockCheck } = this.#parts;
+      const up = peers.up();
+      if (up.length > 0) void this.agreeWith(pick(random, up));
+      for (const id of clockCheck.ownersToHear) if (up.includes(id)) void this.agreeWith(id);
       this.start();
     });
   }

@@ -1,0 +1,55 @@
+import { edit, type Mutation, mutationIn, mutationShownBy, type Setting } from "./mutation.ts";
+
+const CLOCKS: Setting = { faults: ["clockLeap"] };
+const CHECK = "node/cluster/clock-check.js";
+
+const story = (title: string) => ({ file: "minority-of-clocks.test.ts", title });
+
+/** Bugs with which a minority of clocks ends or hides a value. */
+export const CLOCK_MUTATIONS: readonly Mutation[] = [
+  mutationIn(
+    CLOCKS,
+    "clocks: those that were heard since the start are taken for most",
+    edit(CHECK, "(owners.length >> 1) + 1", "(known >> 1) + 1"),
+  ),
+  mutationIn(
+    CLOCKS,
+    "clocks: a read hides by the own clock while too few are known",
+    edit(CHECK, "if (known === 0 || 2 * known < owners.length)", "if (known === 0)"),
+  ),
+  mutationIn(
+    CLOCKS,
+    "clocks: a time to live counts from the client's clock",
+    edit("client/core/requests/key-messages.js", "Math.max(wallMs, nodesMs)", "wallMs"),
+    edit("node/requests/client-service.js", "if (ttlMs === undefined)", "if (true)"),
+  ),
+  mutationIn(
+    CLOCKS,
+    "clocks: a time to live counts from a minority that is behind",
+    edit(CHECK, "Math.max(startMs, clientMs)", "startMs"),
+  ),
+  mutationShownBy(
+    story("nodes that own nothing"),
+    "clocks: nodes that own nothing count",
+    edit(CHECK, "const readings = owners", "const readings = [...this.#heard.keys()].map((id) => ({ id }))"),
+  ),
+  mutationShownBy(
+    story("all primaries of a key"),
+    "clocks: a collection round goes by the clocks of the primaries",
+    edit(
+      "shard-engine/collection/shard-collector.js",
+      "Math.min(clock.nowMs(), clusterMs)",
+      "clock.nowMs()",
+    ),
+  ),
+  mutationShownBy(
+    story("a full key"),
+    "clocks: a full key drops siblings by its coordinator's clock",
+    edit("shard-engine/rows/add-write-to-row.js", "expiresAtMs <= clusterMs", "true"),
+  ),
+  mutationShownBy(
+    story("all attempts"),
+    "clocks: the time to live of a put begins anew with each attempt",
+    edit("node/requests/client-service.js", "startOfTtl(begunAtMs,", "startOfTtl(0,"),
+  ),
+];

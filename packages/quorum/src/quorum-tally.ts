@@ -70,6 +70,18 @@ export class QuorumTally {
     return worst;
   }
 
+  /**
+   * How many nodes can count at most in the group that is furthest from its number. Undefined while every group can
+   * reach it. A request fails as soon as that is certain, so some of these nodes may not have answered yet.
+   */
+  get possible(): number | undefined {
+    const counts = this.#shape.groups.flatMap(({ required }, i) => {
+      const count = this.#received[i]! + this.#open[i]!;
+      return count < required ? count : [];
+    });
+    return counts.length === 0 ? undefined : Math.min(...counts);
+  }
+
   isOpen(node: NodeId): boolean {
     return !this.#closed.includes(node);
   }
@@ -143,6 +155,12 @@ export function inRegions(groups: readonly ReplicaGroup[]): string {
   const names = [...new Set(groups.flatMap(({ region }) => region?.name ?? []))];
   if (names.length === 0) return "";
   return ` in ${names.length === 1 ? "region" : "each of the regions"} ${names.join(", ")}`;
+}
+
+/** Says how many nodes can do what a request needs: "at most 2 nodes can". */
+export function atMostCan(possible: number): string {
+  if (possible === 0) return "no node can";
+  return `at most ${possible} ${possible === 1 ? "node" : "nodes"} can`;
 }
 
 /** How many nodes may answer for the group. */

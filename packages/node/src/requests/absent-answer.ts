@@ -53,7 +53,9 @@ export function absentAnswer(
     const stoodIn = others.slice(0, Math.max(0, required - primaries.length));
     const received = primaries.length + stoodIn.length;
     if (received < required) {
-      const detail = `the read needs ${required} answers${inRegions([group])} and has ${received}`;
+      const silent = group.primaries.filter((id) => !told.includes(id)).join(", ");
+      const why = silent ? `${silent}: silent or recovering` : "too few nodes store data";
+      const detail = `the read needs ${required} answers${inRegions([group])}, and got ${received}: each says that bucket "${wouldBe.name}" does not exist (${why})`;
       return failure(Error_Code.UNAVAILABLE, detail, { required, received });
     }
     for (const node of primaries) acknowledged.push({ node, role: "primary" });

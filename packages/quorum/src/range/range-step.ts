@@ -127,7 +127,7 @@ export class RangeStep implements TimedRequest {
     } else if (quorum.outcome.type === "unreachable") {
       const fewest = Math.min(...readGroups.map((group) => group.length));
       const isSmall = fewest < this.#request.required;
-      this.#fail("unreachable", isSmall ? tooFewOwners(fewest) : "too few can answer");
+      this.#fail("unreachable", ...(isSmall ? [tooFewOwners(fewest)] : []));
     } else if (counted.some(({ role }) => role === "primary")) {
       this.#conclude();
     } else if (!quorum.awaited.some((node) => readGroups.flat().includes(node))) {
@@ -241,10 +241,10 @@ export class RangeStep implements TimedRequest {
     this.#finish({ type: "ok", answers: counted.map(({ rows }) => rows), receipt });
   }
 
-  #fail(reason: Failed["reason"], cause: string): void {
-    const { required, received } = this.#attempt.quorum.progress;
-    const because = [cause, ...this.#attempt.failures].join("; ");
-    const detail = `the range read needs ${required} answers${this.#attempt.quorum.where} and has ${received} (${because})`;
+  #fail(reason: Failed["reason"], ...causes: string[]): void {
+    const { quorum, failures } = this.#attempt;
+    const { required, received } = quorum.progress;
+    const detail = `the range read ${quorum.whyTooFew([...causes, ...failures])}`;
     this.#finish({ type: "failed", reason, required, received, detail });
   }
 

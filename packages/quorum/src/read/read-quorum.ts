@@ -1,5 +1,6 @@
 import type { NodeId } from "@coterie/core";
 import {
+  atMostCan,
   inRegions,
   type QuorumOutcome,
   type QuorumShape,
@@ -52,6 +53,20 @@ export class ReadQuorum {
   /** The regions that lack answers, for error messages (`inRegions`). */
   get where(): string {
     return inRegions(this.#tally.lacking);
+  }
+
+  /** Says why the read has failed, after its subject: "needs 3 answers, and at most 2 nodes can answer (…)". */
+  whyTooFew(causes: readonly string[]): string {
+    const { required, received } = this.progress;
+    const { possible } = this.#tally;
+    const needs = `needs ${required} ${required === 1 ? "answer" : "answers"}${this.where}`;
+    if (possible !== undefined) {
+      const advice =
+        required > 1 ? ". Try again when the nodes are back, or ask for fewer answers" : "";
+      return `${needs}, and ${atMostCan(possible)} answer (${causes.join("; ")})${advice}`;
+    }
+    const silent = this.awaited.map((node) => `${node}: no answer yet`);
+    return `${needs}, and got ${received} (${[...causes, ...silent].join("; ")})`;
   }
 
   /** Nodes whose answers counted, in the order of the answers. */

@@ -239,7 +239,7 @@ describe("replacement and failure", () => {
       received: 1,
       atMs: 3,
       detail:
-        "the read needs 2 answers and has 1 (too few can answer; b: is recovering, its data may be incomplete; c: no connection)",
+        "the read needs 2 answers, and at most 1 node can answer (b: is recovering, its data may be incomplete; c: no connection). Try again when the nodes are back, or ask for fewer answers",
     });
   });
 

@@ -189,14 +189,15 @@ class ReadFlow implements TimedRequest, ReadFanOutListener {
       if (outcome.type === "reached" && !this.#fanOut.isBlank) this.#conclude();
       else if (outcome.type === "reached" && !this.#fanOut.askOneMore())
         this.#fail("unreachable", []);
-      if (outcome.type === "unreachable") this.#fail("unreachable", [this.#whyTooFew()]);
+      if (outcome.type === "unreachable") this.#fail("unreachable", this.#ownersCause());
     }
   }
 
-  #whyTooFew(): string {
+  /** The cause of a failure, if the cluster is too small for the read. */
+  #ownersCause(): string[] {
     const sizes = this.#fanOut.placement.readGroups.map((group) => group.length);
     const fewest = Math.min(...sizes);
-    return fewest < this.#required ? tooFewOwners(fewest) : "too few can answer";
+    return fewest < this.#required ? [tooFewOwners(fewest)] : [];
   }
 
   #conclude(): void {
@@ -273,15 +274,20 @@ class ReadFlow implements TimedRequest, ReadFanOutListener {
   }
 
   #fail(reason: FailureReason, causes: readonly string[]): void {
-    const { progress, where } = (this.#writeBack ?? this.#fanOut).quorum;
-    const { required, received } = progress;
-    const because = [...causes, ...this.#fanOut.failures].join("; ");
-    const what = this.#writeBack === undefined ? "answers" : "primaries to hold what it returns";
-    const isBlank = this.#fanOut.isBlank && this.#fanOut.quorum.outcome.type === "reached";
-    const detail = isBlank
-      ? `no primary of the key answered, and no fallback keeps anything of it: it may exist all the same (${because})`
-      : `the read needs ${required} ${what}${where} and has ${received} (${because})`;
+    const { required, received } = (this.#writeBack ?? this.#fanOut).quorum.progress;
+    const detail = this.#whyFailed([...causes, ...this.#fanOut.failures]);
     this.#finish({ type: "failed", reason, required, received, detail });
+  }
+
+  #whyFailed(causes: readonly string[]): string {
+    const { quorum, isBlank } = this.#fanOut;
+    if (this.#writeBack !== undefined) {
+      const { progress, where } = this.#writeBack.quorum;
+      return `the read needs ${progress.required} primaries${where} to hold what it returns (${causes.join("; ")})`;
+    }
+    return isBlank && quorum.outcome.type === "reached"
+      ? `no primary of the key answered, and no fallback keeps anything of it: it may exist all the same (${causes.join("; ")})`
+      : `the read ${quorum.whyTooFew(causes)}`;
   }
 
   #finish(outcome: GetOutcome): void {

@@ -49,6 +49,11 @@ export class WriteQuorum {
     return this.#tally.progress;
   }
 
+  /** See `QuorumTally.possible`. */
+  get possible(): number | undefined {
+    return this.#tally.possible;
+  }
+
   /** The regions that lack answers, for error messages (`inRegions`). */
   get where(): string {
     return inRegions(this.#tally.lacking);

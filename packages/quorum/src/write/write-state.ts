@@ -1,7 +1,7 @@
 import type { NodeId } from "@coterie/core";
 import { NOT_PRIMARY } from "@coterie/versions/internal";
 import { confirmedOutcome, type FailureReason, type WriteOutcome } from "../outcomes.ts";
-import { inRegions } from "../quorum-tally.ts";
+import { atMostCan, inRegions } from "../quorum-tally.ts";
 import { receiptOf } from "../receipt.ts";
 import type { LocalMint, MintStaged, Replicas } from "../replicas.ts";
 import type { Consistency } from "../required-count.ts";
@@ -103,7 +103,10 @@ export class WriteState {
       return { type: "failed", reason, required, received, detail };
     }
     const { operationId } = this.request;
-    const detail = `in doubt: the write needs ${required} durable copies${where} and ${received} confirmed (${causes}). Some replica may have it. A retry with the same operation id is safe`;
+    const { possible } = quorum;
+    const count =
+      possible === undefined ? `${received} confirmed` : `${atMostCan(possible)} confirm`;
+    const detail = `in doubt: the write needs ${required} durable copies${where}, and ${count} (${causes}). Some replica may have it. A retry with the same operation id is safe`;
     return { type: "inDoubt", required, received, operationId, detail };
   }
 

@@ -1,3 +1,11 @@
+import { encodeUtf8 } from "@coterie/core";
+import {
+  create,
+  GetRangeRequestSchema,
+  GetRequestSchema,
+  Level,
+  PutRequestSchema,
+} from "@coterie/wire";
 import { expect, it } from "vitest";
 import { Scenario } from "../../src/scenario/scenario.ts";
 import { expectReplicasAgree } from "./agreement.ts";
@@ -162,4 +170,30 @@ it("a fallback that lost its disk learns which collection rounds were closed bef
   // This is sooner than the next collection pass, which would tell it as well.
   await scenario.run(450);
   expect(await collected()).toBe(true);
+});
+
+it("a request for all three replicas says that two can answer while two run", async () => {
+  const scenario = await Scenario.begin({ nodes: 3 });
+  const { clients } = scenario.machine("n1").storageNode!;
+  const key = { bucket: "story", key: encodeUtf8("k"), level: Level.ALL };
+  const answerOf = (call: Promise<unknown>) => scenario.world.until(call, 10_000);
+  scenario.machine("n3").disk.isFull = true;
+  scenario.machine("n2").disk.commitMs = 200;
+  expect(await answerOf(clients.put(create(PutRequestSchema, key)))).toMatchObject({
+    message: expect.stringContaining(
+      "needs 3 durable copies, and at most 2 nodes can confirm (too few can take it; n3:",
+    ),
+  });
+  scenario.crash("n3");
+  await scenario.run(5_000);
+  const range = create(GetRangeRequestSchema, { ...key, group: key.key });
+  for (const read of [
+    () => clients.get(create(GetRequestSchema, key)),
+    () => clients.serve("getRange", range, undefined),
+  ]) {
+    expect(await answerOf(read())).toMatchObject({
+      message: expect.stringContaining("needs 3 answers, and at most 2 nodes can answer (n3:"),
+    });
+  }
+  scenario.close();
 });

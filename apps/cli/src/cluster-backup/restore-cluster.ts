@@ -12,11 +12,11 @@ import {
   type GetStatusResponse,
   type ListBucketsResponse,
 } from "@coterie/wire";
-import { clusterTime } from "../cluster/cluster-time.ts";
 import { CliError } from "../cli-error.ts";
 import { clusterAddresses } from "../cluster/cluster-address.ts";
 import { ClusterAdmin } from "../cluster/cluster-admin.ts";
 import type { ClusterOptions } from "../cluster/cluster-options.ts";
+import { clusterTime } from "../cluster/cluster-time.ts";
 import { withStore } from "../cluster/with-store.ts";
 import { quantityToText } from "../output/table.ts";
 import { type BackupFacts, linearizableBucketsOf } from "./backup-directory.ts";
@@ -117,7 +117,11 @@ async function restoreInto(options: RestoreOptions, store: Store | undefined): P
   };
   const merging = { merge: (row: Row) => send([create(BackupRowSchema, row)]), undelete };
   const undeleter =
-    store && new Undeleter({ ...merging, store, clusterTime: clusterTime(pool), timeoutMs: patienceMs }, done?.deleted);
+    store &&
+    new Undeleter(
+      { ...merging, store, clusterTime: clusterTime(pool), timeoutMs: patienceMs },
+      done?.deleted,
+    );
   try {
     if (done !== undefined)
       onNote(`continuing: ${done.files.length} of ${facts.files.length} files are done`);

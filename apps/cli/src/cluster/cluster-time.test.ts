@@ -16,5 +16,7 @@ test("the time is that of the cluster, which is asked once", async () => {
 });
 
 test("nothing has expired if no node answers", async () => {
-  expect(await answering(() => Promise.reject(new CliError("unavailable", "down")))()).toBeLessThan(0);
+  expect(await answering(() => Promise.reject(new CliError("unavailable", "down")))()).toBeLessThan(
+    0,
+  );
 });

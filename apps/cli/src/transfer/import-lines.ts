@@ -11,6 +11,7 @@ import {
 import { CallQueue, mapConcurrently } from "@coterie/client/core";
 import { bytesEqual } from "@coterie/core";
 import { readContextToken } from "@coterie/versions";
+import type { ClusterTime } from "../cluster/cluster-time.ts";
 import { readForWrite } from "../cluster/consistency-options.ts";
 import { inGroup } from "../cluster/group-option.ts";
 import type { Progress } from "./checkpoint.ts";
@@ -18,7 +19,6 @@ import { compactJson } from "./compact-json.ts";
 import type { ContestedKeys } from "./contested-keys.ts";
 import { KeyOrder } from "./key-order.ts";
 import type { Line } from "./read-lines.ts";
-import type { ClusterTime } from "../cluster/cluster-time.ts";
 import { parseLine } from "./record.ts";
 import { type BucketKind, type ImportRecord, intoGroup, type RecordShape } from "./record-shape.ts";
 
@@ -235,12 +235,18 @@ async function writeLinearizable(
 
 type ImportValue = ImportRecord["values"][number];
 
-async function hasExpired({ expiresAtMs }: ImportValue, clusterTime: ClusterTime): Promise<boolean> {
+async function hasExpired(
+  { expiresAtMs }: ImportValue,
+  clusterTime: ClusterTime,
+): Promise<boolean> {
   return expiresAtMs !== undefined && expiresAtMs <= (await clusterTime());
 }
 
 /** The options of a put that say when the value expires. */
-function expiryOf({ expiresAtMs }: ImportValue, ttlMs: number | undefined): Pick<PutOptions, "ttlMs" | "expiresAtMs"> {
+function expiryOf(
+  { expiresAtMs }: ImportValue,
+  ttlMs: number | undefined,
+): Pick<PutOptions, "ttlMs" | "expiresAtMs"> {
   return expiresAtMs === undefined ? { ttlMs } : { expiresAtMs };
 }
 
@@ -253,7 +259,9 @@ function isAmong(
   // An earlier import with the same time to live gave the record another expiry. Only `replace` renews it.
   const hasTtl = value.expiresAtMs === undefined && ttlMs !== undefined;
   return siblings.some((other) => {
-    const hasExpiry = hasTtl ? !replace && other.expiresAtMs !== undefined : other.expiresAtMs === value.expiresAtMs;
+    const hasExpiry = hasTtl
+      ? !replace && other.expiresAtMs !== undefined
+      : other.expiresAtMs === value.expiresAtMs;
     return hasExpiry && isSame(value, other);
   });
 }

@@ -64,7 +64,7 @@ export interface PutOptions extends WriteOptions {
   /** When the value expires, in whole milliseconds since the Unix epoch. Default, and 0: as defined for the bucket. */
   readonly expiresAtMs?: number | undefined;
   /**
-   * How long the value lives in milliseconds, by this machine's clock. It cannot be used together with
+   * How long the value lives in milliseconds, by the time of the cluster. It cannot be used together with
    * `expiresAtMs`.
    */
   readonly ttlMs?: number | undefined;

@@ -87,7 +87,9 @@ test("a node whose clock is right does not follow a wrong one ahead", () => {
 /** Each way to give `count` clocks one of these errors. */
 function errorsOf(count: number): number[][] {
   if (count === 0) return [[]];
-  return errorsOf(count - 1).flatMap((rest) => [0, 3_000, HOUR_MS, -HOUR_MS].map((ms) => [ms, ...rest]));
+  return errorsOf(count - 1).flatMap((rest) =>
+    [0, 3_000, HOUR_MS, -HOUR_MS].map((ms) => [ms, ...rest]),
+  );
 }
 
 test("no minority of the owners' clocks makes a time pass early, whichever of them are heard", () => {

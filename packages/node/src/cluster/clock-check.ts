@@ -114,7 +114,10 @@ export class ClockCheck {
     if (known < majority) return 0;
     const aheadMs = this.#aheadMs();
     const ownMs = this.#clock.nowMs();
-    return Math.min(this.#reachedBy(majority, ownMs), ownMs - (aheadMs < -NOTABLE_MS ? aheadMs : 0));
+    return Math.min(
+      this.#reachedBy(majority, ownMs),
+      ownMs - (aheadMs < -NOTABLE_MS ? aheadMs : 0),
+    );
   }
 
   /**

@@ -283,8 +283,14 @@ function seenWithDeadSiblings(
 
 const SUPERSEDED: { readonly superseded: true } = { superseded: true };
 
-function hasExpired({ expiresAtMs }: Version, { clusterMs = Number.POSITIVE_INFINITY }: MintCommand, hybridClock: HybridClock): boolean {
-  return expiresAtMs !== undefined && expiresAtMs <= clusterMs && hybridClock.hasReached(expiresAtMs);
+function hasExpired(
+  { expiresAtMs }: Version,
+  { clusterMs = Number.POSITIVE_INFINITY }: MintCommand,
+  hybridClock: HybridClock,
+): boolean {
+  return (
+    expiresAtMs !== undefined && expiresAtMs <= clusterMs && hybridClock.hasReached(expiresAtMs)
+  );
 }
 
 function bytesOf(siblings: readonly Version[]): number {

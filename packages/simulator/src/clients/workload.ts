@@ -6,7 +6,9 @@ import type { Harness } from "./harness.ts";
 /** What a workload may know about its run. */
 export interface RunFacts {
   /** The options of the run that shape other workloads than their own. */
-  readonly options: { readonly [name in "sdk" | "expiry" | "linearizable" | "upgrades" | "disasters"]?: boolean };
+  readonly options: {
+    readonly [name in "sdk" | "expiry" | "linearizable" | "upgrades" | "disasters"]?: boolean;
+  };
   /** The bucket of the usual clients, and their history. */
   readonly bucket: Bucket;
   readonly history: History;

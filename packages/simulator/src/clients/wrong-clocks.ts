@@ -50,7 +50,8 @@ const PLAIN = [
 ];
 
 const entries = (store: Store) => store.bucket("clocks-entries", { type: set<string>() });
-const accounts = (store: Store) => store.bucket<number>("clocks-accounts", { mode: "linearizable" });
+const accounts = (store: Store) =>
+  store.bucket<number>("clocks-accounts", { mode: "linearizable" });
 const FINALIZED: readonly Expiring[] = [
   {
     name: "clocks-entries",
@@ -76,7 +77,8 @@ const FINALIZED: readonly Expiring[] = [
 export const wrongClocks: Workload = {
   stream: 107 * 2 ** 46,
   // A disaster that follows would lose what has only one copy.
-  isDue: ({ clocksMayLeap, options }, seed) => clocksMayLeap && !options.disasters && seed % SHARE === 2,
+  isDue: ({ clocksMayLeap, options }, seed) =>
+    clocksMayLeap && !options.disasters && seed % SHARE === 2,
   isJudgedLate: true,
   begin: async (harness, facts) => ({ judge: () => new Drill(harness, facts).play() }),
 };
@@ -173,7 +175,8 @@ class Drill {
     const reads = this.#written.map(async ({ bucket, key }) => {
       // A sloppy write may still be on its way to the primary that answers.
       for (let tries = 0; tries < 20; tries++) {
-        if ((await harness.call(`read ${bucket.name}`, bucket.has(store, key), key)) === true) return;
+        if ((await harness.call(`read ${bucket.name}`, bucket.has(store, key), key)) === true)
+          return;
         await harness.world.sleep(1_000);
       }
       harness.blame("clocks", key, `a minority of clocks has ended its value in ${bucket.name}`);

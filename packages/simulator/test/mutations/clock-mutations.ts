@@ -29,9 +29,13 @@ export const CLOCK_MUTATIONS: readonly Mutation[] = [
     edit(CHECK, "Math.max(startMs, clientMs)", "startMs"),
   ),
   mutationShownBy(
-    story("nodes that own nothing"),
+    story("a start with fast clocks"),
     "clocks: nodes that own nothing count",
-    edit(CHECK, "const readings = owners", "const readings = [...this.#heard.keys()].map((id) => ({ id }))"),
+    edit(
+      CHECK,
+      "const readings = owners",
+      "const readings = [...this.#heard.keys()].map((id) => ({ id }))",
+    ),
   ),
   mutationShownBy(
     story("all primaries of a key"),

@@ -235,7 +235,11 @@ export const LIFECYCLE_MUTATIONS: readonly Mutation[] = [
   mutationIn(
     { ...LIFE, faults: ["clockJump", "clockLeap"] },
     "settings: puts get the first time to live, while clocks are wrong",
-    edit("node/requests/coordinator-adapter.js", "latestMs) + ttlMs", "latestMs) + 86_400_000"),
+    edit(
+      "node/requests/coordinator-adapter.js",
+      "clientWallMs) + ttlMs",
+      "clientWallMs) + 86_400_000",
+    ),
   ),
   mutationShownBy(
     { file: DROPS, title: "only to later writes" },

@@ -53,7 +53,8 @@ async function restart(nodes: readonly NodeId[], errorMs: number): Promise<void>
 
 async function app(errorMs: number) {
   const { world, cluster } = scenario;
-  return (await SdkProcess.start({ name: "app", world, cluster, random: world.random, errorMs })).store;
+  return (await SdkProcess.start({ name: "app", world, cluster, random: world.random, errorMs }))
+    .store;
 }
 
 it.each<[string, ScenarioOptions, (nodes: NodeId[]) => NodeId[]]>([
@@ -115,7 +116,15 @@ it("a full key drops no live sibling for a coordinator whose clock is fast", asy
 
 it("two primaries that start with fast clocks delete no linearizable value", async () => {
   const nodes = await begin();
-  const bucket = { name: "accounts", mode: "linearizable", n: 3, r: 2, w: 2, rMin: 2, wMin: 2 } as const;
+  const bucket = {
+    name: "accounts",
+    mode: "linearizable",
+    n: 3,
+    r: 2,
+    w: 2,
+    rMin: 2,
+    wMin: 2,
+  } as const;
   await createBucket(scenario.world, scenario.cluster, bucket);
   const primaries = scenario.cluster.primaries({ ...bucket, mode: "lww" }, "k");
   await ok(putting(primaries[0]!, { bucket: "accounts", ttlMs: DAY_MS }));

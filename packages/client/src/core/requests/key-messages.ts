@@ -62,7 +62,11 @@ export function expiryToSend(
   { wallMs, nodesMs }: Clocks,
 ): Expiry {
   if (ttlMs === undefined) return { expiresAtMs, clientWallMs: wallMs };
-  return { expiresAtMs: Math.floor(Math.max(wallMs, nodesMs)) + ttlMs, ttlMs, clientWallMs: wallMs };
+  return {
+    expiresAtMs: Math.floor(Math.max(wallMs, nodesMs)) + ttlMs,
+    ttlMs,
+    clientWallMs: wallMs,
+  };
 }
 
 /** The fields by which a request names its key. */

@@ -120,6 +120,7 @@ async function outcomesOf(
     bucket,
     shape: { keyFields: ["id"], keySeparator: "/", valueField: undefined },
     ttlMs: undefined,
+    clusterTime: async () => Date.now(),
     replace: false,
     mode: undefined,
     contested: new ContestedKeys(),
@@ -229,7 +230,7 @@ test("the time to live counts from the write, and not from the begin of the impo
       onWritten = resolve;
     });
     const put: RawBucket["put"] = async (_key, _value, _basis, options) => {
-      written.push(options?.expiresAtMs, options?.operationId);
+      written.push(options?.ttlMs, options?.operationId);
       onWritten();
       return { effect: "written" } as Written;
     };
@@ -241,13 +242,22 @@ test("the time to live counts from the write, and not from the begin of the impo
       yield '{"id":"b"}';
     })();
     expect(await importObjects(lines, put, { ttlMs: 3_600_000 })).toEqual(["written", "written"]);
-    expect(written.filter((_, index) => index % 2 === 0)).toEqual([3_600_000, 10_800_000]);
+    expect(written.filter((_, index) => index % 2 === 0)).toEqual([3_600_000, 3_600_000]);
     // Later, the same record is the same write.
     await importObjects(each(line), put, { ttlMs: 3_600_000 });
     expect(written.at(-1)).toBe(written[1]);
   } finally {
     vi.useRealTimers();
   }
+});
+
+test("a record is left out only if it has expired by the time of the cluster", async () => {
+  const put: RawBucket["put"] = async () => ({ effect: "written" }) as Written;
+  const exported = (ms: number) =>
+    `{"key":"k${ms}","values":[1],"expiresAtMs":[${ms}],"context":""}`;
+  const more = { shape: undefined, clusterTime: async () => 5_000 };
+  expect(await importObjects(each(exported(4_000)), put, more)).toEqual(["expired"]);
+  expect(await importObjects(each(exported(6_000)), put, more)).toEqual(["written"]);
 });
 
 test("with replace, a value that expires at another time than this import asks for is written again", async () => {
@@ -269,7 +279,7 @@ test("with replace, a value that expires at another time than this import asks f
       const get = async () => ({ siblings: [there], context: new Uint8Array(0), version: 1 });
       let expiry = "";
       const put: RawBucket["put"] = async (_key, _value, _basis, options) => {
-        expiry = ` until ${options?.expiresAtMs}`;
+        expiry = options?.ttlMs ? ` for ${options.ttlMs}` : ` until ${options?.expiresAtMs}`;
         return { effect: "written" } as Written;
       };
       const bucket = { name: "b", isLinearizable, get, put } as unknown as RawBucket;
@@ -282,8 +292,8 @@ test("with replace, a value that expires at another time than this import asks f
       const object = (untilMs: number | undefined, ttlMs: number | undefined) =>
         replaced('{"id":"a"}', untilMs, { ttlMs }, isLinearizable);
       expect(await object(undefined, undefined)).toBe("unchanged");
-      expect(await object(undefined, hourMs)).toBe("written until 3601000");
-      expect(await object(2_000, hourMs)).toBe("written until 3601000");
+      expect(await object(undefined, hourMs)).toBe("written for 3600000");
+      expect(await object(2_000, hourMs)).toBe("written for 3600000");
       expect(await object(2_000, undefined)).toBe("written until undefined");
       const record = (untilMs: number | undefined, ownMs: number | null) =>
         replaced(exported(ownMs), untilMs, { shape: undefined }, isLinearizable);

@@ -40,6 +40,9 @@ function partition() {
         get whyUntrusted() {
           return is.wrongClock;
         },
+        get clusterMs() {
+          return time.nowMs();
+        },
       },
       store,
       cluster: { ring: new RingView(stableRing({ epoch: 1, partitions: 16, owners: [] })) },

@@ -49,7 +49,7 @@ function lonelyNode() {
   const ringGossip = new RingGossip({
     self: "n1",
     installedRing,
-    clockCheck: new ClockCheck(time, () => {}),
+    clockCheck: new ClockCheck({ self: "a", clock: time, owners: () => [], onChange: () => {} }),
     users: { digest: new Uint8Array(), agreeWith: async () => {} },
     peers: { up: () => [], call: async () => ({ type: "notSent", reason: "nobody is there" }) },
     clock: time,

@@ -280,6 +280,9 @@ export class PeerLink<Hello, Call extends AnyCall, Reply extends AnyReply, Their
       frame: (frame) => {
         if (session === this.#session) this.#receive(frame);
       },
+      receiving: () => {
+        if (session === this.#session) this.#pulse.heard(clock.monotonicMs());
+      },
       closed: (reason) => {
         if (session === this.#session) this.#fail(reason);
       },

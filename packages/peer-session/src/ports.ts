@@ -60,6 +60,8 @@ export interface Channel<Out> {
 /** The events of a channel. Never called from inside `dial`, `accept` or `send`. */
 export interface ChannelEvents<In> {
   frame(frame: In): void;
+  /** Data is arriving. A large frame may take long on a slow link, and meanwhile the other end is not silent. */
+  receiving?(): void;
   /** The other end will send nothing more, but still reads. Without this method, such an end counts as gone. */
   ended?(): void;
   /** The session is over, for any reason. This is the last event. It does not follow this end's own `close`. */

@@ -255,6 +255,10 @@ class ServerSession<Hello, Call extends AnyCall, Reply extends AnyReply, Theirs>
     this.#regulate();
   }
 
+  receiving(): void {
+    this.#pulse.heard(this.#options.clock.monotonicMs());
+  }
+
   /** The caller has sent its last call and still reads. It gets its replies before the session closes. */
   ended(): void {
     this.finish("the other end has ended the session");

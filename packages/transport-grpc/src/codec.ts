@@ -43,7 +43,7 @@ class FramePieces {
 
   constructor(pieces: readonly Uint8Array[]) {
     this.#pieces = pieces;
-    this.length = pieces.reduce((sum, { length }) => sum + length, 0);
+    this.length = lengthOf(pieces);
     this.byteLength = this.length;
   }
 
@@ -56,19 +56,32 @@ class FramePieces {
   }
 }
 
+export function lengthOf(pieces: readonly Uint8Array[]): number {
+  return pieces.reduce((sum, { length }) => sum + length, 0);
+}
+
 /**
- * Like `serializer`, but for plain frames whose parts are already messages. It also throws if the frame is larger than
- * either end accepts. If grpc-js found that out, it would end the stream. The result is only for grpc-js.
+ * Encodes plain frames whose parts are already messages, in pieces. It throws if the frame is larger than either end
+ * accepts. If the other end found that out, it would end the stream.
  */
+export function frameEncoder<D extends DescMessage>(
+  schema: D,
+): (frame: Plain<MessageShape<D>>) => readonly Uint8Array[] {
+  return (frame) => {
+    const message = Object.assign(create(schema), frame);
+    const pieces = encodeInPieces(schema, message) ?? [toBinary(schema, message)];
+    const length = lengthOf(pieces);
+    if (length <= MESSAGE_BYTES_MAX) return pieces;
+    throw new RangeError(`it takes ${length} bytes, and a message ${MESSAGE_BYTES_MAX}`);
+  };
+}
+
+/** Like `frameEncoder`. The result is only for a server of grpc-js. */
 export function frameSerializer<D extends DescMessage>(
   schema: D,
 ): (frame: Plain<MessageShape<D>>) => Buffer {
-  return (frame) => {
-    const message = Object.assign(create(schema), frame);
-    const bytes = new FramePieces(encodeInPieces(schema, message) ?? [toBinary(schema, message)]);
-    if (bytes.length <= MESSAGE_BYTES_MAX) return bytes as unknown as Buffer;
-    throw new RangeError(`it takes ${bytes.length} bytes, and a message ${MESSAGE_BYTES_MAX}`);
-  };
+  const encode = frameEncoder(schema);
+  return (frame) => new FramePieces(encode(frame)) as unknown as Buffer;
 }
 
 /** For a stream whose frames are already encoded. */

@@ -46,7 +46,15 @@ export function encodeError(error: Failure): StatusObject {
  */
 export function decodeError(error: ServiceError): Failure {
   const [trailer] = error.metadata?.get(ERROR_TRAILER) ?? [];
-  if (trailer instanceof Buffer) {
+  return failureOf(error, trailer instanceof Buffer ? trailer : undefined);
+}
+
+/** Like `decodeError`, for a status and the content of `ERROR_TRAILER`. `isUntouched`: nothing was carried out. */
+export function failureOf(
+  error: Pick<StatusObject, "code" | "details"> & { readonly isUntouched?: boolean },
+  trailer: Buffer | undefined,
+): Failure {
+  if (trailer !== undefined) {
     try {
       return fromBinary(ErrorSchema, new Uint8Array(trailer));
     } catch {
@@ -54,7 +62,9 @@ export function decodeError(error: ServiceError): Failure {
     }
   }
   const known = UNTOUCHED.find(([text]) => text.test(error.details));
-  const code = known?.[1] ?? MEANINGS[error.code] ?? Code.IN_DOUBT;
+  const code = error.isUntouched
+    ? Code.UNAVAILABLE
+    : (known?.[1] ?? MEANINGS[error.code] ?? Code.IN_DOUBT);
   return create(ErrorSchema, { code, message: reasonOf(error) });
 }
 

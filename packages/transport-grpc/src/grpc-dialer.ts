@@ -1,18 +1,9 @@
 import type { DescMessage, DescMethodBiDiStreaming, MessageShape } from "@bufbuild/protobuf";
 import type { Channel, ChannelEvents, Dialer } from "@coterie/peer-session";
-import {
-  type ChannelCredentials,
-  Client,
-  type ClientDuplexStream,
-  credentials as Credentials,
-  compressionAlgorithms,
-  type StatusObject,
-} from "@grpc/grpc-js";
-import { sessionOptions } from "./channel-options.ts";
-import { asItIs, deserializer, frameSerializer, type Plain } from "./codec.ts";
+import type { ChannelCredentials } from "@grpc/grpc-js";
+import { deserializer, frameEncoder, lengthOf, type Plain } from "./codec.ts";
+import { Connection, type ConnectionOptions } from "./dial/connection.ts";
 import { reasonOf } from "./error-status.ts";
-import { StreamChannel } from "./stream-channel.ts";
-import { TetheredCredentials } from "./tethered-credentials.ts";
 
 export interface GrpcDialerOptions {
   /** Default: without encryption. */
@@ -21,92 +12,72 @@ export interface GrpcDialerOptions {
   readonly compresses?: boolean;
 }
 
-const GZIP = { "grpc.default_compression_algorithm": compressionAlgorithms.gzip };
+/** A smaller frame gains too little from compression. */
+const COMPRESSED_BYTES_MIN = 256;
 
 /**
- * Dials sessions over one bidirectional method, such as `ReplicaService.method.exchange`. Each dial has its own client
- * and its own connection, which are closed with the session. So a grpc-js channel that is stuck in CONNECTING after its
- * server restarted is never used again.
+ * Dials sessions over one bidirectional method, such as `ReplicaService.method.exchange`. Each dial has its own
+ * connection, which is closed with the session.
  */
 export class GrpcDialer<I extends DescMessage, O extends DescMessage>
   implements Dialer<Plain<MessageShape<I>>, MessageShape<O>>
 {
   readonly #path: string;
-  readonly #serialize: (frame: Plain<MessageShape<I>>) => Buffer;
+  readonly #encode: (frame: Plain<MessageShape<I>>) => readonly Uint8Array[];
   readonly #deserialize: (bytes: Buffer) => MessageShape<O>;
-  readonly #credentials: ChannelCredentials;
+  readonly #connecting: ConnectionOptions;
   readonly #compresses: boolean;
 
   constructor(method: DescMethodBiDiStreaming<I, O>, options: GrpcDialerOptions = {}) {
     this.#path = `/${method.parent.typeName}/${method.name}`;
-    this.#serialize = frameSerializer(method.input);
+    this.#encode = frameEncoder(method.input);
     this.#deserialize = deserializer(method.output);
-    this.#credentials = options.credentials ?? Credentials.createInsecure();
+    this.#connecting = { credentials: options.credentials };
     this.#compresses = options.compresses ?? false;
   }
 
+  /** `isCostly` is asked for each frame, because a session is often older than the ring that names its regions. */
   dial(
     address: string,
     events: ChannelEvents<MessageShape<O>>,
     isCostly?: () => boolean,
   ): Channel<Plain<MessageShape<I>>> {
-    try {
-      return this.#open(address, events, this.#compresses ? isCostly : undefined);
-    } catch (error) {
-      return failed(`cannot dial "${address}": ${(error as Error).message}`, events);
-    }
-  }
-
-  #open(
-    address: string,
-    events: ChannelEvents<MessageShape<O>>,
-    isCostly?: () => boolean,
-  ): Channel<Plain<MessageShape<I>>> {
-    const tether = new TetheredCredentials(this.#credentials, { readsAhead: true });
-    const client = new Client(address, tether, { ...sessionOptions, ...(isCostly && GZIP) });
-    const stream: ClientDuplexStream<Buffer, MessageShape<O>> = client.makeBidiStreamRequest(
-      this.#path,
-      asItIs,
-      this.#deserialize,
-    );
-    const end = (): void => {
-      stream.cancel();
-      client.close();
-      tether.cut();
+    const compresses = this.#compresses ? isCostly : undefined;
+    const connection = new Connection(address, this.#connecting);
+    const close = (): void => {
+      call.cancel();
+      connection.close();
     };
-    const channel = new StreamChannel(stream, this.#serialize, end, isCostly);
-    stream.on("data", (frame: MessageShape<O>) => {
-      if (channel.isOpen) events.frame(frame);
-    });
-    // Each end of the call emits `status`. If the status is not OK, `error` is emitted as well, and without a listener
-    // it would end the process.
-    stream.on("error", () => {});
-    stream.on("status", (status: StatusObject) => {
-      // Frames that came before the status may still be on their way through the stream.
-      setImmediate(() => {
-        if (!channel.isOpen) return;
-        channel.close("");
-        events.closed(reasonOf(status));
-      });
-    });
-    return channel;
+    const fail = (reason: string): void => {
+      close();
+      events.closed(reason);
+    };
+    const message = (bytes: Buffer): void => {
+      let frame: MessageShape<O>;
+      try {
+        frame = this.#deserialize(bytes);
+      } catch (error) {
+        fail(`a frame cannot be read: ${(error as Error).message}`);
+        return;
+      }
+      events.frame(frame);
+    };
+    const call = connection.call(
+      this.#path,
+      { message, receiving: () => events.receiving?.(), ended: (end) => fail(reasonOf(end)) },
+      compresses && (() => ({ "grpc-encoding": "gzip" })),
+    );
+    return {
+      get identity() {
+        return connection.identity;
+      },
+      send: (frame, written) => {
+        const pieces = this.#encode(frame);
+        call.send(pieces, written, compresses?.() && lengthOf(pieces) >= COMPRESSED_BYTES_MIN);
+      },
+      pause: () => call.pause(),
+      resume: () => call.resume(),
+      close,
+    };
   }
-}
-
-/**
- * Returns a channel that was never open, for an address on which grpc-js throws. It is reported as closed in a moment.
- */
-function failed<Out>(reason: string, events: ChannelEvents<never>): Channel<Out> {
-  let isOpen = true;
-  setImmediate(() => {
-    if (isOpen) events.closed(reason);
-  });
-  return {
-    send: () => {},
-    pause: () => {},
-    resume: () => {},
-    close: () => {
-      isOpen = false;
-    },
-  };
 }

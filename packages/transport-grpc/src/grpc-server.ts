@@ -1,17 +1,18 @@
-import type { Http2Server, ServerOptions } from "node:http2";
+import type { Http2Server, ServerHttp2Session } from "node:http2";
 import type { DescService } from "@bufbuild/protobuf";
 import { ADDRESS_FORM, formatAddress, parseAddress, systemTimers } from "@coterie/core";
 import { Server, ServerCredentials } from "@grpc/grpc-js";
-import { serverOptions, WINDOW_BYTES } from "./channel-options.ts";
+import { serverOptions } from "./channel-options.ts";
 import { Health, healthFile } from "./health.ts";
 import { hiddenNameFault, ipsToListen } from "./listen-address.ts";
+import { ReceiveWindow, WINDOW_BYTES } from "./receive-window.ts";
 import { addReflection } from "./reflection.ts";
 import {
   type ServiceImplementation,
   serviceDefinition,
   serviceHandlers,
 } from "./service-adapter.ts";
-import type { OpenConnections } from "./tls/open-connections.ts";
+import type { ServerConnections } from "./stream-channel.ts";
 import { SecurePort, type SecureServerOptions } from "./tls/secure-port.ts";
 
 export type BindResult =
@@ -34,12 +35,14 @@ export interface GrpcServerOptions {
 
 /** Hosts services with health checks and reflection. The health is NOT_SERVING until `setServing(true)`. */
 export class GrpcServer {
-  readonly #server = createServer();
+  readonly #server = createServer((session) => this.#watch(session));
+  /** For each connection, by the address of its other end: who wants to know that data has arrived. */
+  readonly #dataListeners = new Map<string, Set<() => void>>();
   readonly #health = new Health();
   readonly #services: DescService[] = [];
   readonly #credentials: ServerCredentials;
   readonly #secure: SecurePort | undefined;
-  readonly #connections: OpenConnections | undefined;
+  readonly #connections: ServerConnections;
   readonly #onFault: (error: unknown, method: string) => void;
   #address: string | undefined;
   #isComplete = false;
@@ -47,7 +50,13 @@ export class GrpcServer {
   constructor(options: GrpcServerOptions = {}) {
     this.#credentials = options.credentials ?? ServerCredentials.createInsecure();
     this.#onFault = options.onFault ?? (() => {});
-    this.#connections = options.tls?.connections;
+    this.#connections = {
+      secure: options.tls?.connections,
+      onData: (peer, listener) => {
+        const listeners = this.#dataListeners.get(peer)?.add(listener);
+        return () => void listeners?.delete(listener);
+      },
+    };
     this.#secure = options.tls && this.#securePort(options.tls);
     this.setServing(false);
   }
@@ -98,6 +107,27 @@ export class GrpcServer {
     this.#address = formatAddress({ host, port });
     const warning = hiddenNameFault(host, port, ips);
     return { type: "bound", address: this.#address, ...(warning && { warning }) };
+  }
+
+  /** Sets the windows of a new connection, and tells its sessions of data. grpc-js tells only of whole messages. */
+  #watch(session: ServerHttp2Session): void {
+    if (session.destroyed) return;
+    session.settings({ initialWindowSize: WINDOW_BYTES });
+    const window = new ReceiveWindow(session);
+    const { socket } = session;
+    const peer = `${socket.remoteAddress}:${socket.remotePort}`;
+    const listeners = new Set<() => void>();
+    this.#dataListeners.set(peer, listeners);
+    session.once("close", () => {
+      if (this.#dataListeners.get(peer) === listeners) this.#dataListeners.delete(peer);
+    });
+    const onChunk = ({ length }: Buffer): void => {
+      if (session.destroyed) return;
+      // A stream that was paused delivers old chunks all at once. Only the socket tells what has just arrived.
+      window.arrived(length, socket.bytesRead);
+      for (const listener of listeners) listener();
+    };
+    session.on("stream", (stream) => stream.on("data", onChunk));
   }
 
   #securePort(options: SecureServerOptions): SecurePort {
@@ -167,21 +197,17 @@ export class GrpcServer {
   }
 }
 
-/** Private members of a grpc-js server. `windows.test.ts` fails if they change. */
+/** A private member of a grpc-js server. `receive-window.test.ts` fails if it changes. */
 interface ServerInternals {
-  readonly commonServerOptions: ServerOptions;
   createHttp2Server(credentials: ServerCredentials): Http2Server;
 }
 
-/** A grpc-js server with both HTTP/2 windows raised, for the ports that it binds and for injected connections. */
-function createServer(): Server {
+/** A grpc-js server that tells of its HTTP/2 connections, on the ports that it binds and if they are injected. */
+function createServer(onSession: (session: ServerHttp2Session) => void): Server {
   const server = new Server(serverOptions);
   const internals = server as unknown as ServerInternals;
-  const { commonServerOptions: options, createHttp2Server } = internals;
-  options.settings = { ...options.settings, initialWindowSize: WINDOW_BYTES };
+  const { createHttp2Server } = internals;
   internals.createHttp2Server = (credentials) =>
-    createHttp2Server.call(server, credentials).on("session", (session) => {
-      if (!session.destroyed) session.setLocalWindowSize(WINDOW_BYTES);
-    });
+    createHttp2Server.call(server, credentials).on("session", onSession);
   return server;
 }

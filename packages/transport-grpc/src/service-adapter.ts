@@ -15,7 +15,6 @@ import {
   type handleBidiStreamingCall,
   type handleUnaryCall,
   type Metadata,
-  type MethodDefinition,
   type ServiceDefinition,
   status as Status,
   type UntypedServiceImplementation,
@@ -30,9 +29,8 @@ import {
   tolerantDeserializer,
 } from "./codec.ts";
 import { asDetails, encodeError } from "./error-status.ts";
-import { serveStream } from "./stream-channel.ts";
+import { type ServerConnections, serveStream } from "./stream-channel.ts";
 import { identityOf } from "./tls/certificate-identity.ts";
-import type { OpenConnections } from "./tls/open-connections.ts";
 
 export interface UnaryContext {
   /** What is left of the caller's gRPC deadline, in milliseconds. Undefined if the caller set none. */
@@ -90,19 +88,6 @@ type LaterMethod =
 export type ServiceImplementation<S extends DescService> = Omit<Handlers<S>, LaterMethod> &
   Partial<Handlers<S>>;
 
-/** Describes one method to grpc-js for the client side. */
-export function clientMethod<M extends DescMethod>(
-  method: M,
-): MethodDefinition<MessageShape<M["input"]>, MessageShape<M["output"]>> {
-  return {
-    ...shapeOf(method),
-    requestSerialize: serializer(method.input),
-    requestDeserialize: deserializer(method.input),
-    responseSerialize: serializer(method.output),
-    responseDeserialize: deserializer(method.output),
-  } as unknown as MethodDefinition<MessageShape<M["input"]>, MessageShape<M["output"]>>;
-}
-
 /** Describes a protobuf-es service to grpc-js for `Server.addService`. */
 export function serviceDefinition(service: DescService): ServiceDefinition {
   const definition: Record<string, object> = {};
@@ -126,7 +111,7 @@ export function serviceHandlers<S extends DescService>(
   service: S,
   implementation: Partial<ServiceImplementation<S>>,
   onFault: (error: unknown, method: string) => void,
-  connections?: OpenConnections,
+  connections?: ServerConnections,
 ): UntypedServiceImplementation {
   const handlers: UntypedServiceImplementation = {};
   for (const method of service.methods) {

@@ -11,10 +11,10 @@ import {
 import { describe, expect, test } from "vitest";
 import { kvHandlers } from "../test/node.ts";
 import { until } from "../test/until.ts";
-import { WINDOW_BYTES } from "./channel-options.ts";
 import type { Plain } from "./codec.ts";
 import { GrpcDialer } from "./grpc-dialer.ts";
 import { GrpcServer } from "./grpc-server.ts";
+import { WINDOW_BYTES } from "./receive-window.ts";
 import { kvClient } from "./unary-client.ts";
 
 type Out = Plain<ExchangeRequest>;

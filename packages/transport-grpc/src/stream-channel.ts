@@ -6,46 +6,30 @@ import { asDetails } from "./error-status.ts";
 import { type AuthContext, identityOf } from "./tls/certificate-identity.ts";
 import type { OpenConnections } from "./tls/open-connections.ts";
 
-/** A smaller frame gains too little from compression. */
-const COMPRESSED_BYTES_MIN = 256;
-/** gRPC's flag for a message that is not compressed. grpc-js takes flags in place of an encoding. */
-const NO_COMPRESS = "2";
-
-/** What both ends of a grpc-js stream have. */
+/** What a channel needs of a stream of grpc-js. */
 interface FrameStream {
-  write(frame: Buffer, flags: string, written: () => void): unknown;
+  write(frame: Buffer, written: () => void): unknown;
   pause(): unknown;
   resume(): unknown;
   _read(size: number): void;
   getAuthContext(): AuthContext | null;
 }
 
-/**
- * One end of a gRPC stream as a channel. `written` is called when HTTP/2 has taken the frame, with its flow control.
- * The two ends end a stream in different ways, so `end` is a parameter.
- */
-export class StreamChannel<Out> implements Channel<Out> {
+/** The server's end of a gRPC stream as a channel. `written` is called when HTTP/2 has taken the frame. */
+class StreamChannel<Out> implements Channel<Out> {
   readonly #stream: FrameStream;
   readonly #encode: (frame: Out) => Buffer;
   readonly #end: (reason: string) => void;
-  /** Asked for each frame, because a session is often older than the ring that names its regions. */
-  readonly #compresses: (() => boolean) | undefined;
   #isOpen = true;
   #isPaused = false;
   /** What the stream asked for while it was paused. */
   #owesRead: number | undefined;
 
   /** Frames are encoded here. If grpc-js did it, a frame that cannot be encoded would end the stream. */
-  constructor(
-    stream: FrameStream,
-    encode: (frame: Out) => Buffer,
-    end: (reason: string) => void,
-    compresses?: () => boolean,
-  ) {
+  constructor(stream: FrameStream, encode: (frame: Out) => Buffer, end: (reason: string) => void) {
     this.#stream = stream;
     this.#encode = encode;
     this.#end = end;
-    this.#compresses = compresses;
     // Node reads ahead into a paused object stream until that has 16 frames, which may be large. So a paused channel
     // does not pass on the request to read.
     const read = stream._read.bind(stream);
@@ -66,9 +50,7 @@ export class StreamChannel<Out> implements Channel<Out> {
 
   send(frame: Out, written: () => void): void {
     if (!this.#isOpen) return;
-    const bytes = this.#encode(frame);
-    const compresses = bytes.length >= COMPRESSED_BYTES_MIN && this.#compresses?.();
-    this.#stream.write(compresses ? joined(bytes) : bytes, compresses ? "0" : NO_COMPRESS, () => {
+    this.#stream.write(this.#encode(frame), () => {
       if (this.#isOpen) written();
     });
   }
@@ -93,11 +75,11 @@ export class StreamChannel<Out> implements Channel<Out> {
   }
 }
 
-/** An encoded frame is in pieces, and zlib needs it whole. */
-function joined(frame: Buffer): Buffer {
-  const whole = Buffer.allocUnsafe(frame.length);
-  frame.copy(whole, 0);
-  return whole;
+/** What a server knows of its connections, by the address of their other end. */
+export interface ServerConnections {
+  readonly secure?: OpenConnections | undefined;
+  /** Calls `listener` whenever data arrives from `peer`. Returns a function that cancels this. */
+  readonly onData: (peer: string, listener: () => void) => () => void;
 }
 
 /** Passes a stream that a client has opened to the listener. */
@@ -105,7 +87,7 @@ export function serveStream<Out, In>(
   stream: ServerDuplexStream<In | Malformed, Buffer>,
   encode: (frame: Out) => Buffer,
   listener: Listener<Out, In>,
-  connections?: OpenConnections,
+  connections?: ServerConnections,
 ): void {
   let code = Status.UNAVAILABLE;
   const channel = new StreamChannel<Out>(stream, encode, (reason) => {
@@ -130,9 +112,13 @@ export function serveStream<Out, In>(
     if (events.ended === undefined) closed(code, "the other end has ended the session");
     else events.ended();
   });
-  const forget = connections?.beforeEnd(stream.getPeer(), () => {
+  const forget = connections?.secure?.beforeEnd(stream.getPeer(), () => {
     if (channel.isOpen) events.ended?.();
   });
   if (forget !== undefined) stream.once("close", forget);
+  const stopListening = connections?.onData(stream.getPeer(), () => {
+    if (channel.isOpen) events.receiving?.();
+  });
+  if (stopListening !== undefined) stream.once("close", stopListening);
   stream.on("cancelled", () => closed(Status.CANCELLED, "the connection to the other end is gone"));
 }

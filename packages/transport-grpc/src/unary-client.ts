@@ -8,19 +8,12 @@ import {
 } from "@bufbuild/protobuf";
 import { AdminService, type Error as Failure, KvService } from "@coterie/wire";
 import { NODE_METADATA } from "@coterie/wire/internal";
-import {
-  type ChannelCredentials,
-  Client,
-  connectivityState as Connectivity,
-  credentials as Credentials,
-  Metadata,
-  type ServiceError,
-  status as Status,
-} from "@grpc/grpc-js";
-import { clientOptions } from "./channel-options.ts";
-import { decodeError, ERROR_TRAILER } from "./error-status.ts";
-import { clientMethod } from "./service-adapter.ts";
-import { TetheredCredentials } from "./tethered-credentials.ts";
+import { type ChannelCredentials, status as Status } from "@grpc/grpc-js";
+import { MESSAGE_BYTES_MAX } from "./channel-options.ts";
+import { deserializer, serializer } from "./codec.ts";
+import type { CallEnd } from "./dial/grpc-call.ts";
+import { UnaryConnections } from "./dial/unary-connections.ts";
+import { ERROR_TRAILER, failureOf } from "./error-status.ts";
 
 /** The result of a unary call, which never rejects. */
 export type UnaryResult<T> =
@@ -76,15 +69,14 @@ export function unaryClient<S extends DescService>(
   address: string,
   options: UnaryClientOptions = {},
 ): UnaryClient<S> {
-  const connection = new Connection(address, options);
-  const client: Record<string, unknown> = { close: () => connection.close() };
+  const connections = new UnaryConnections(address, options.credentials);
+  const client: Record<string, unknown> = { close: () => connections.close() };
   for (const method of service.methods) {
     if (method.methodKind !== "unary") continue;
-    const definition = clientMethod(method);
     client[method.localName] = (
       request: MessageInitShape<DescMessage>,
-      callOptions: UnaryCallOptions = {},
-    ) => connection.call(definition, create(method.input, request), callOptions);
+      { timeoutMs = options.timeoutMs ?? 5000, nodeId }: UnaryCallOptions = {},
+    ) => call(connections, method, create(method.input, request), timeoutMs, nodeId);
   }
   return client as UnaryClient<S>;
 }
@@ -104,72 +96,39 @@ export function adminClient(
   return unaryClient(AdminService, address, options);
 }
 
-/** Holds one grpc-js client. Replaces it if its channel is stuck in CONNECTING after a server restarted. */
-class Connection {
-  readonly #address: string;
-  readonly #credentials: ChannelCredentials;
-  readonly #timeoutMs: number;
-  #tether!: TetheredCredentials;
-  #client: Client;
-
-  constructor(address: string, options: UnaryClientOptions) {
-    this.#address = address;
-    this.#credentials = options.credentials ?? Credentials.createInsecure();
-    this.#timeoutMs = options.timeoutMs ?? 5000;
-    this.#client = this.#connect();
+async function call(
+  connections: UnaryConnections,
+  method: DescMethod,
+  request: MessageShape<DescMessage>,
+  timeoutMs: number,
+  nodeId: string | undefined,
+): Promise<UnaryResult<MessageShape<DescMessage>>> {
+  let bytes: Buffer;
+  try {
+    bytes = serializer(method.input)(request);
+  } catch (error) {
+    const details = `Request message serialization failure: ${(error as Error).message}`;
+    return failed({ code: Status.INTERNAL, details });
   }
-
-  call(
-    method: ReturnType<typeof clientMethod<DescMethod>>,
-    request: MessageShape<DescMessage>,
-    { timeoutMs = this.#timeoutMs, nodeId }: UnaryCallOptions,
-  ): Promise<UnaryResult<MessageShape<DescMessage>>> {
-    const client = this.#client;
-    const metadata = new Metadata();
-    if (nodeId !== undefined) metadata.set(NODE_METADATA, nodeId);
-    return new Promise((resolve) => {
-      client.makeUnaryRequest(
-        method.path,
-        method.requestSerialize,
-        method.responseDeserialize,
-        request,
-        metadata,
-        { deadline: Date.now() + timeoutMs },
-        (error, response) => {
-          if (error === null) {
-            resolve({ type: "ok", response: response! });
-            return;
-          }
-          this.#replaceIfStuck(client, error);
-          const isSilent = !error.metadata?.get(ERROR_TRAILER).length;
-          resolve({ type: "failed", error: decodeError(error), status: error.code, isSilent });
-        },
-      );
-    });
+  if (bytes.length > MESSAGE_BYTES_MAX) {
+    const details = `a request of ${bytes.length} bytes is larger than the limit of ${MESSAGE_BYTES_MAX}`;
+    return failed({ code: Status.RESOURCE_EXHAUSTED, details });
   }
-
-  close(): void {
-    const isConnecting = this.#isConnecting(this.#client);
-    this.#client.close();
-    if (isConnecting) this.#tether.cut();
+  const path = `/${method.parent.typeName}/${method.name}`;
+  const headers = nodeId === undefined ? {} : { [NODE_METADATA]: nodeId };
+  const answer = await connections.call(path, headers, bytes, timeoutMs);
+  if (!Buffer.isBuffer(answer)) return failed(answer);
+  try {
+    return { type: "ok", response: deserializer(method.output)(answer) };
+  } catch (error) {
+    const details = `the answer cannot be read: ${(error as Error).message}`;
+    return failed({ code: Status.INTERNAL, details });
   }
+}
 
-  #connect(): Client {
-    this.#tether = new TetheredCredentials(this.#credentials);
-    return new Client(this.#address, this.#tether, {
-      ...clientOptions,
-      "grpc.use_local_subchannel_pool": 1,
-    });
-  }
-
-  #replaceIfStuck(client: Client, error: ServiceError): void {
-    if (client !== this.#client || error.code !== Status.DEADLINE_EXCEEDED) return;
-    if (!this.#isConnecting(client)) return;
-    this.close();
-    this.#client = this.#connect();
-  }
-
-  #isConnecting(client: Client): boolean {
-    return client.getChannel().getConnectivityState(false) === Connectivity.CONNECTING;
-  }
+function failed(end: CallEnd): UnaryResult<never> {
+  const text = end.trailers?.[ERROR_TRAILER];
+  const trailer = typeof text === "string" ? Buffer.from(text, "base64") : undefined;
+  const error = failureOf(end, trailer);
+  return { type: "failed", error, status: end.code, isSilent: trailer === undefined };
 }

@@ -6,6 +6,9 @@ export class Cable {
   readonly #pairs = new Set<{ near: Socket; far: Socket | undefined }>();
   readonly #target: () => string | undefined;
   #deaf = false;
+  #link: { readonly delayMs: number; readonly bytesPerMs: number } | undefined;
+  /** With `stretch`: the most bytes that were under way at once, to the server and to the client. */
+  readonly mostUnderWay = { up: 0, down: 0 };
   /** Number of connections that were accepted since the start. */
   taken = 0;
 
@@ -48,6 +51,11 @@ export class Cable {
     this.#deaf = deaf;
   }
 
+  /** New connections have this delay and this speed in each direction. */
+  stretch(delayMs: number, bytesPerMs = Number.POSITIVE_INFINITY): void {
+    this.#link = { delayMs, bytesPerMs };
+  }
+
   async close(): Promise<void> {
     for (const { near, far } of this.#pairs) {
       near.destroy();
@@ -70,6 +78,34 @@ export class Cable {
     };
     for (const socket of [near, far]) socket?.on("error", end).on("close", end).setNoDelay();
     if (far === undefined) near.resume();
-    else near.pipe(far).pipe(near);
+    else if (this.#link === undefined) near.pipe(far).pipe(near);
+    else {
+      this.#deliver(near, far, "up");
+      this.#deliver(far, near, "down");
+    }
+  }
+
+  #deliver(from: Socket, to: Socket, direction: "up" | "down"): void {
+    const { delayMs, bytesPerMs } = this.#link!;
+    const held: { readonly piece: Buffer; readonly dueMs: number }[] = [];
+    let heldBytes = 0;
+    let freeMs = 0;
+    const timer = setInterval(() => {
+      while (held.length > 0 && held[0]!.dueMs <= performance.now()) {
+        const { piece } = held.shift()!;
+        heldBytes -= piece.length;
+        to.write(piece);
+      }
+    }, 2);
+    from.on("close", () => clearInterval(timer));
+    from.on("data", (chunk: Buffer) => {
+      for (let at = 0; at < chunk.length; at += 16_384) {
+        const piece = chunk.subarray(at, at + 16_384);
+        freeMs = Math.max(freeMs, performance.now()) + piece.length / bytesPerMs;
+        held.push({ piece, dueMs: freeMs + delayMs });
+      }
+      heldBytes += chunk.length;
+      this.mostUnderWay[direction] = Math.max(this.mostUnderWay[direction], heldBytes);
+    });
   }
 }

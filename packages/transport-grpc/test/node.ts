@@ -135,6 +135,7 @@ export class TestNode {
                 this.frames.push(frame.requests.length);
                 events.frame(frame);
               },
+              receiving: () => events.receiving?.(),
               ended: () => events.ended?.(),
               closed: (reason) => events.closed(reason),
             };

@@ -1,17 +1,56 @@
-import { connect as connectTcp, isIP, type Socket } from "node:net";
+import type { OutgoingHttpHeaders } from "node:http2";
+import { isIPv4, type Socket } from "node:net";
 import { connect as connectTls, type TLSSocket } from "node:tls";
 import { type Identity, identityInWords, parseAddress } from "@coterie/core";
 import { ChannelCredentials, credentials as Credentials } from "@grpc/grpc-js";
+import { openSocket } from "../dial/open-socket.ts";
 import { identityInNames } from "./certificate-identity.ts";
 import type { Certificates, OwnCertificates } from "./certificates.ts";
 import type { OpenConnections } from "./open-connections.ts";
 import { certificateFault, isCutOff, speaksNoTls } from "./tls-fault.ts";
 
 type CreateConnector = ChannelCredentials["_createSecureConnector"];
-type Connected = Awaited<ReturnType<ReturnType<CreateConnector>["connect"]>>;
+
+/** A connection on which HTTP/2 can begin. */
+export interface Secured {
+  readonly socket: Socket;
+  readonly isEncrypted: boolean;
+  /** What the credentials add to a call, such as a token. */
+  readonly headersFor?: (path: string) => Promise<OutgoingHttpHeaders>;
+}
 
 /** A second connection goes to a node that has just answered, so it needs little time. */
 const RECONNECT_MS = 2_000;
+
+/** The key of the method that our own connections use. */
+const SECURE = Symbol("secure");
+
+/**
+ * Begins TLS on a connection to `authority` (`host:port`), with our credentials or with those of any copy of grpc-js.
+ * The signal destroys what is opened here.
+ */
+export async function secureWith(
+  credentials: ChannelCredentials,
+  socket: Socket,
+  authority: string,
+  signal: AbortSignal,
+): Promise<Secured> {
+  if (credentials instanceof DialCredentials) return credentials[SECURE](socket, authority, signal);
+  if (typeof credentials._createSecureConnector !== "function")
+    throw new TypeError("these are no channel credentials of @grpc/grpc-js 1.13 or newer");
+  const connector = credentials._createSecureConnector({ scheme: "dns", path: authority }, {});
+  signal.addEventListener("abort", () => connector.destroy());
+  await connector.waitForReady();
+  const made = await connector.connect(socket).catch((error: Error | string) => {
+    throw typeof error === "string" ? new Error(error) : error;
+  });
+  const headersFor = async (path: string): Promise<OutgoingHttpHeaders> => {
+    const service_url = `https://${parseAddress(authority)?.host}${path.slice(0, path.lastIndexOf("/"))}`;
+    const ofCalls = connector.getCallCredentials();
+    return (await ofCalls.generateMetadata({ method_name: path, service_url })).toHttp2Headers();
+  };
+  return { socket: made.socket, isEncrypted: made.secure, headersFor };
+}
 
 /**
  * Connects to nodes with this process's certificates. The other end must be a node of the same cluster, whatever its
@@ -42,10 +81,10 @@ export class DialCredentials extends ChannelCredentials {
     return other === this;
   }
 
+  /** For clients of grpc-js that users make with these credentials. */
   override _createSecureConnector(
     ...[target, options, callCredentials]: Parameters<CreateConnector>
   ): ReturnType<CreateConnector> {
-    const host = parseAddress(target.path)?.host ?? "";
     const insecure = Credentials.createInsecure();
     const { waitForReady, getCallCredentials, destroy } = insecure._createSecureConnector(
       target,
@@ -56,19 +95,24 @@ export class DialCredentials extends ChannelCredentials {
       waitForReady,
       getCallCredentials,
       destroy,
-      connect: (socket) => this.#connect(socket, host),
+      connect: async (plain) => {
+        const { signal } = new AbortController();
+        const { socket, isEncrypted } = await this[SECURE](plain, target.path, signal);
+        return { socket, secure: isEncrypted };
+      },
     };
   }
 
-  async #connect(socket: Socket, host: string): Promise<Connected> {
+  async [SECURE](socket: Socket, authority: string, signal: AbortSignal): Promise<Secured> {
+    const host = parseAddress(authority)?.host ?? "";
     const { remoteAddress = "", remotePort = 0 } = socket;
     try {
       const secured = await secure(socket, host, this.#certificates.current, this.#connections);
-      return { socket: secured, secure: true };
+      return { socket: secured, isEncrypted: true };
     } catch (error) {
       if (!speaksNoTls(error as Error)) throw error;
       if (this.#isPlainAllowed) {
-        return { socket: await reconnect(remoteAddress, remotePort), secure: false };
+        return { socket: await reconnect(remoteAddress, remotePort, signal), isEncrypted: false };
       }
       throw new Error(
         isCutOff(error as Error)
@@ -92,23 +136,22 @@ function secure(
       secureContext: own.context,
       ALPNProtocols: ["h2"],
       // An IP address is not allowed there.
-      ...(isIP(host) === 0 && host !== "" ? { servername: host } : {}),
+      ...(host === "" || isIPv4(host) || host.includes(":") ? {} : { servername: host }),
       // Node would cut the connection at once, and its error says nothing of the certificate. `faultOf` decides below.
       rejectUnauthorized: false,
       checkServerIdentity: () => undefined,
     });
     const end = (): void => reject(Object.assign(new Error("closed"), { code: "ECONNRESET" }));
-    secured.once("error", reject);
+    // This listener stays for good. An error without a listener would end the process.
+    secured.on("error", reject);
     secured.once("close", end);
     secured.once("secureConnect", () => {
-      secured.off("error", reject);
       secured.off("close", end);
       const fault = faultOf(secured, own, connections);
       if (fault === undefined) {
         resolve(secured);
         return;
       }
-      secured.on("error", () => {});
       secured.destroy();
       reject(new Error(fault));
     });
@@ -135,15 +178,10 @@ function nodeFault(other: Identity | undefined, own: Identity): string | undefin
   return `node ${other.name} belongs to cluster ${other.cluster}, and the certificate of ${identityInWords(own)} is for cluster ${own.cluster}`;
 }
 
-function reconnect(host: string, port: number): Promise<Socket> {
-  return new Promise((resolve, reject) => {
-    const socket = connectTcp({ host, port, noDelay: true });
-    socket.setTimeout(RECONNECT_MS, () => socket.destroy(new Error("no answer")));
-    socket.once("error", reject);
-    socket.once("connect", () => {
-      socket.setTimeout(0);
-      socket.off("error", reject);
-      resolve(socket);
-    });
-  });
+async function reconnect(host: string, port: number, signal: AbortSignal): Promise<Socket> {
+  signal.throwIfAborted();
+  const attempt = new AbortController();
+  signal.addEventListener("abort", () => attempt.abort());
+  const timer = setTimeout(() => attempt.abort(new Error("no answer")), RECONNECT_MS);
+  return openSocket([{ host, port }], attempt.signal).finally(() => clearTimeout(timer));
 }

@@ -1,10 +1,10 @@
 import { readFileSync } from "node:fs";
 import { credentials, ServerCredentials } from "@grpc/grpc-js";
 import { afterEach, describe, expect, test } from "vitest";
-import { Cable } from "../test/cable.ts";
-import { linkTo, merge, TestNode } from "../test/node.ts";
-import { until } from "../test/until.ts";
-import { kvClient } from "./unary-client.ts";
+import { Cable } from "../../test/cable.ts";
+import { linkTo, merge, TestNode } from "../../test/node.ts";
+import { until } from "../../test/until.ts";
+import { kvClient } from "../unary-client.ts";
 
 const cleanup: (() => void | Promise<void>)[] = [];
 afterEach(async () => {
@@ -12,7 +12,7 @@ afterEach(async () => {
 });
 
 const file = (name: string): Buffer =>
-  readFileSync(new URL(`../test/tls/localhost-${name}.pem`, import.meta.url));
+  readFileSync(new URL(`../../test/tls/localhost-${name}.pem`, import.meta.url));
 const certificate = file("certificate");
 
 /** Uses a name, because TLS does not accept an IP address as a server name. */

@@ -1,0 +1,242 @@
+import { type ClientHttp2Stream, constants, type IncomingHttpHeaders } from "node:http2";
+import { gzip } from "node:zlib";
+import { status as Status } from "@grpc/grpc-js";
+import { MESSAGE_BYTES_MAX } from "../channel-options.ts";
+import type { StallGuard } from "./stall-guard.ts";
+
+/** How a call has ended. */
+export interface CallEnd {
+  readonly code: Status;
+  readonly details: string;
+  /** The server has certainly not begun the call. */
+  readonly isUntouched?: boolean;
+  readonly trailers?: IncomingHttpHeaders;
+}
+
+export interface CallEvents {
+  message(bytes: Buffer): void;
+  /** A part of a message has arrived, and the rest has not. */
+  receiving?(): void;
+  /** The last event. It does not follow `cancel`. */
+  ended(end: CallEnd): void;
+}
+
+/** What a call needs of an open connection. */
+export interface CallCarrier {
+  readonly guard: StallGuard;
+  beginStream(): ClientHttp2Stream;
+  /** Gets the size of each chunk that arrives. */
+  arrived(bytes: number): void;
+}
+
+/** Each message follows one byte that says whether it is compressed, and four for its length. */
+const PREFIX_BYTES = 5;
+
+/** The meanings of HTTP's statuses and of resets, as gRPC's specification gives them. Proxies answer with these. */
+const OF_HTTP_STATUS: Readonly<Record<number, Status>> = {
+  400: Status.INTERNAL,
+  401: Status.UNAUTHENTICATED,
+  403: Status.PERMISSION_DENIED,
+  404: Status.UNIMPLEMENTED,
+  429: Status.UNAVAILABLE,
+  502: Status.UNAVAILABLE,
+  503: Status.UNAVAILABLE,
+  504: Status.UNAVAILABLE,
+};
+const OF_RESET: Readonly<Record<number, Status>> = {
+  [constants.NGHTTP2_REFUSED_STREAM]: Status.UNAVAILABLE,
+  [constants.NGHTTP2_CANCEL]: Status.CANCELLED,
+  [constants.NGHTTP2_ENHANCE_YOUR_CALM]: Status.RESOURCE_EXHAUSTED,
+  [constants.NGHTTP2_INADEQUATE_SECURITY]: Status.PERMISSION_DENIED,
+};
+
+/** A message as it is sent: its pieces are joined behind the prefix. */
+export function prefixed(pieces: readonly Uint8Array[], isCompressed = false): Buffer {
+  const bytes = Buffer.concat([Buffer.allocUnsafe(PREFIX_BYTES), ...pieces]);
+  bytes[0] = isCompressed ? 1 : 0;
+  bytes.writeUInt32BE(bytes.length - PREFIX_BYTES, 1);
+  return bytes;
+}
+
+/** The client's side of one gRPC call: messages in both directions on an HTTP/2 stream, and a status at the end. */
+export class GrpcCall {
+  readonly #events: CallEvents;
+  #stream: ClientHttp2Stream | undefined;
+  /** What is still to be given to the stream, in order. The first one may wait for the stream or for zlib. */
+  readonly #unsent: { bytes: Buffer | undefined; readonly written: (() => void) | undefined }[] =
+    [];
+  #guard: StallGuard | undefined;
+  #isLastQueued = false;
+  #isPaused = false;
+  #isOver = false;
+  #httpStatus = 200;
+  #trailers: IncomingHttpHeaders | undefined;
+  readonly #prefix = Buffer.alloc(PREFIX_BYTES);
+  /** The message that is arriving. Undefined while its prefix is. */
+  #message: Buffer | undefined;
+  #filledBytes = 0;
+
+  constructor(opened: Promise<CallCarrier>, events: CallEvents) {
+    this.#events = events;
+    opened
+      .then((carrier) => this.#isOver || this.#attach(carrier))
+      .catch(({ message }: Error) =>
+        this.#end({ code: Status.UNAVAILABLE, details: message, isUntouched: true }),
+      );
+  }
+
+  /** Whether the server may have heard of the call. */
+  get hasBegun(): boolean {
+    return this.#stream !== undefined;
+  }
+
+  /** Sends a message. `written` is called when HTTP/2 has taken it. Compression needs the header `grpc-encoding`. */
+  send(pieces: readonly Uint8Array[], written?: () => void, compresses = false): void {
+    const unsent = { bytes: compresses ? undefined : prefixed(pieces), written };
+    this.#unsent.push(unsent);
+    if (compresses) {
+      const whole = Buffer.concat(pieces);
+      gzip(whole, (error, zipped) => {
+        unsent.bytes = error ? prefixed([whole]) : prefixed([zipped], true);
+        this.#flush();
+      });
+    }
+    this.#flush();
+  }
+
+  sendLast(pieces: readonly Uint8Array[]): void {
+    this.#isLastQueued = true;
+    this.send(pieces);
+  }
+
+  pause(): void {
+    this.#isPaused = true;
+    this.#stream?.pause();
+  }
+
+  resume(): void {
+    this.#isPaused = false;
+    this.#stream?.resume();
+  }
+
+  cancel(): void {
+    this.#isOver = true;
+    this.#stream?.resume().close(constants.NGHTTP2_CANCEL);
+  }
+
+  #attach({ guard, beginStream, arrived }: CallCarrier): void {
+    const stream = beginStream();
+    this.#guard = guard;
+    this.#stream = stream;
+    const { session } = stream;
+    let fault: NodeJS.ErrnoException | undefined;
+    stream.on("error", (error) => {
+      fault = error;
+    });
+    stream.on("response", (headers) => {
+      this.#httpStatus = Number(headers[":status"]);
+      if ("grpc-status" in headers) this.#trailers = headers;
+    });
+    stream.on("trailers", (trailers) => {
+      this.#trailers = trailers;
+    });
+    stream.on("data", (chunk: Buffer) => {
+      arrived(chunk.length);
+      if (this.#httpStatus === 200) this.#read(chunk);
+    });
+    const ended = (): void => {
+      if (this.#trailers !== undefined) this.#end(endInTrailers(this.#trailers));
+      // An error or a reset is told a moment later.
+      else setImmediate(() => this.#end(this.#endWithoutStatus(session?.destroyed, fault)));
+    };
+    stream.once("end", ended).once("close", ended);
+    if (this.#isPaused) stream.pause();
+    this.#flush();
+  }
+
+  readonly #flush = (): void => {
+    const stream = this.#stream;
+    while (stream?.writable && this.#unsent.length > 0) {
+      const { bytes, written } = this.#unsent[0]!;
+      if (bytes === undefined || !this.#guard!.admits(bytes.length, this.#flush)) return;
+      this.#unsent.shift();
+      const { length } = bytes;
+      stream.write(bytes, (error) => {
+        this.#guard!.written(length);
+        if (!error && !this.#isOver) written?.();
+      });
+      if (this.#isLastQueued && this.#unsent.length === 0) stream.end();
+    }
+  };
+
+  #read(chunk: Buffer): void {
+    let at = 0;
+    while (at < chunk.length && !this.#isOver) {
+      if (this.#isPaused) {
+        this.#stream!.unshift(chunk.subarray(at));
+        return;
+      }
+      const copied = chunk.copy(this.#message ?? this.#prefix, this.#filledBytes, at);
+      at += copied;
+      this.#filledBytes += copied;
+      if (this.#message === undefined && this.#filledBytes === PREFIX_BYTES) this.#beginMessage();
+      const message = this.#message;
+      if (this.#filledBytes === message?.length) {
+        this.#message = undefined;
+        this.#filledBytes = 0;
+        this.#events.message(message);
+      }
+    }
+    if (this.#message !== undefined && !this.#isOver) this.#events.receiving?.();
+  }
+
+  #beginMessage(): void {
+    const length = this.#prefix.readUInt32BE(1);
+    if (this.#prefix[0] !== 0) {
+      this.#end({ code: Status.INTERNAL, details: "the answer is not plain gRPC" });
+    } else if (length > MESSAGE_BYTES_MAX) {
+      const details = `an answer of ${length} bytes is larger than the limit of ${MESSAGE_BYTES_MAX}`;
+      this.#end({ code: Status.RESOURCE_EXHAUSTED, details });
+    } else {
+      this.#message = Buffer.allocUnsafe(length);
+      this.#filledBytes = 0;
+    }
+  }
+
+  #endWithoutStatus(isDropped = false, fault?: NodeJS.ErrnoException): CallEnd {
+    if (this.#httpStatus !== 200) {
+      const details = `the answer is HTTP status ${this.#httpStatus}: a proxy or another program has answered`;
+      return { code: OF_HTTP_STATUS[this.#httpStatus] ?? Status.UNKNOWN, details };
+    }
+    const { rstCode } = this.#stream!;
+    // HTTP/2 promises that a refused stream was not processed.
+    const isUntouched =
+      fault?.code === "ERR_HTTP2_STREAM_ERROR" && rstCode === constants.NGHTTP2_REFUSED_STREAM;
+    if (isDropped && !isUntouched) {
+      const cause = fault?.syscall === undefined ? "" : `: ${fault.message}`;
+      return { code: Status.UNAVAILABLE, details: `the connection was dropped${cause}` };
+    }
+    const details = `the other end has reset the call with code ${rstCode} of HTTP/2`;
+    return { code: OF_RESET[rstCode] ?? Status.INTERNAL, details, isUntouched };
+  }
+
+  #end(end: CallEnd): void {
+    if (this.#isOver) return;
+    // After the server's status, a reset would be needless, and servers limit their number.
+    if (end.trailers === undefined) this.cancel();
+    else if (this.#stream!.writable) this.#stream!.end();
+    this.#isOver = true;
+    this.#events.ended(end);
+  }
+}
+
+function endInTrailers(trailers: IncomingHttpHeaders): CallEnd {
+  const code = Number(trailers["grpc-status"]);
+  let details = String(trailers["grpc-message"] ?? "");
+  try {
+    details = decodeURIComponent(details);
+  } catch {
+    // A text that is badly encoded is better than none.
+  }
+  return { code: code in Status ? code : Status.UNKNOWN, details, trailers };
+}

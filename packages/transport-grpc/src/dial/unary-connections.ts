@@ -1,0 +1,129 @@
+import { type ChannelCredentials, status as Status } from "@grpc/grpc-js";
+import { Connection, type ConnectionOptions } from "./connection.ts";
+import type { CallEnd } from "./grpc-call.ts";
+
+/** A connection without calls is closed after this time. A firewall may forget an idle one without a word. */
+const IDLE_MS = 4_000;
+/** While calls wait, the server is pinged at this pace. After three such times without a sign of life, it is gone. */
+const PING_MS = 10_000;
+/** The longest that timers can wait, 24 days. */
+const TIMEOUT_MS_MAX = 0x7fff_ffff;
+
+/** A connection, and how it is used. */
+interface Used {
+  readonly connection: Connection;
+  calls: number;
+  /** Pings while there are calls, and closes the connection when there are none. */
+  timer?: NodeJS.Timeout;
+}
+
+/** Makes unary calls to one address. They share a connection, which is replaced when it may be dead. */
+export class UnaryConnections {
+  readonly #address: string;
+  readonly #options: ConnectionOptions;
+  /** The one that gets new calls. Earlier ones are closed with their last call. */
+  #present: Used | undefined;
+  #isClosed = false;
+
+  constructor(address: string, credentials: ChannelCredentials | undefined) {
+    this.#address = address;
+    this.#options = { credentials };
+  }
+
+  /** Resolves to the encoded response, or to the reason why there is none. */
+  call(
+    path: string,
+    headers: Readonly<Record<string, string>>,
+    request: Uint8Array,
+    timeoutMs: number,
+  ): Promise<Buffer | CallEnd> {
+    if (this.#isClosed) {
+      const details = "the client was closed";
+      return Promise.resolve({ code: Status.UNAVAILABLE, details, isUntouched: true });
+    }
+    const used = this.#take();
+    const { connection } = used;
+    const waitMs = Math.max(0, Math.min(timeoutMs, TIMEOUT_MS_MAX));
+    const deadlineMs = performance.now() + waitMs;
+    return new Promise((resolve) => {
+      let response: Buffer | undefined;
+      const message = (bytes: Buffer): void => {
+        response = bytes;
+      };
+      const ended = (end: CallEnd): void => {
+        clearTimeout(timer);
+        this.#release(used);
+        if (end.code !== Status.OK) resolve(end);
+        else resolve(response ?? { code: Status.INTERNAL, details: "the answer has no message" });
+      };
+      const call = connection.call(path, { message, ended }, () => ({
+        ...headers,
+        "grpc-timeout": timeoutHeader(deadlineMs - performance.now()),
+      }));
+      const timer = setTimeout(() => {
+        call.cancel();
+        if (this.#present === used) this.#present = undefined;
+        const details = `no answer within ${(waitMs / 1000).toFixed(3)} s`;
+        ended({ code: Status.DEADLINE_EXCEEDED, details, isUntouched: !call.hasBegun });
+      }, waitMs);
+      call.sendLast([request]);
+    });
+  }
+
+  /** Calls that were sent still get their answers. Everything else ends at once. */
+  close(): void {
+    this.#isClosed = true;
+    const used = this.#present;
+    this.#present = undefined;
+    if (used !== undefined && (used.calls === 0 || !used.connection.isOpen)) end(used);
+  }
+
+  #take(): Used {
+    if (this.#present?.connection.takesCalls === false) {
+      if (this.#present.calls === 0) end(this.#present);
+      this.#present = undefined;
+    }
+    this.#present ??= { connection: new Connection(this.#address, this.#options), calls: 0 };
+    const used = this.#present;
+    if (used.calls++ === 0) watch(used);
+    return used;
+  }
+
+  #release(used: Used): void {
+    if (--used.calls > 0) return;
+    if (used !== this.#present) {
+      end(used);
+      return;
+    }
+    clearTimeout(used.timer);
+    used.connection.unref();
+    used.timer = setTimeout(() => end(used), IDLE_MS).unref();
+  }
+}
+
+function end({ connection, timer }: Used): void {
+  clearTimeout(timer);
+  connection.close();
+}
+
+/** Closes the connection if the server stays silent. */
+function watch(used: Used): void {
+  const { connection } = used;
+  let receivedBytes = connection.receivedBytes;
+  let silences = 0;
+  clearTimeout(used.timer);
+  used.timer = setInterval(() => {
+    silences = connection.receivedBytes > receivedBytes ? 0 : silences + 1;
+    receivedBytes = connection.receivedBytes;
+    if (silences === 3) end(used);
+    if (silences !== 1) return;
+    connection.ping(() => {
+      silences = 0;
+    });
+  }, PING_MS);
+}
+
+/** gRPC allows eight digits and a unit. */
+function timeoutHeader(leftMs: number): string {
+  return leftMs < 1e8 - 1 ? `${Math.max(1, Math.ceil(leftMs))}m` : `${Math.ceil(leftMs / 1000)}S`;
+}

@@ -72,9 +72,6 @@ catalogs:
     cli-progress:
       specifier: 3.12.0
       version: 3.12.0
-    cli-table3:
-      specifier: 0.6.5
-      version: 0.6.5
     commander:
       specifier: 14.0.3
       version: 14.0.3
@@ -123,6 +120,9 @@ catalogs:
     reflect-metadata:
       specifier: 0.2.2
       version: 0.2.2
+    string-width:
+      specifier: 4.2.3
+      version: 4.2.3
     tsx:
       specifier: 4.23.15
       version: 4.23.15
@@ -225,9 +225,6 @@ importers:
       cli-progress:
         specifier: 3.12.0
         version: 3.12.0
-      cli-table3:
-        specifier: 0.6.5
-        version: 0.6.5
       commander:
         specifier: 14.0.3
         version: 14.0.3
@@ -276,6 +273,9 @@ importers:
       sherif:
         specifier: 1.13.0
         version: 1.13.0
+      string-width:
+        specifier: 4.2.3
+        version: 4.2.3
       strip-json-comments:
         specifier: 5.0.3
         version: 5.0.3
@@ -449,9 +449,6 @@ importers:
       cli-progress:
         specifier: 'catalog:'
         version: 3.12.0
-      cli-table3:
-        specifier: 'catalog:'
-        version: 0.6.5
       commander:
         specifier: 'catalog:'
         version: 14.0.3
@@ -467,6 +464,9 @@ importers:
       reflect-metadata:
         specifier: 'catalog:'
         version: 0.2.2
+      string-width:
+        specifier: 'catalog:'
+        version: 4.2.3
       yaml:
         specifier: 'catalog:'
         version: 2.9.1
@@ -1682,10 +1682,6 @@ packages:
 
   '@bufbuild/protoplugin@2.13.0':
     resolution: {integrity: sha512-32eMChKaL/A8Hh5AfMmXSdnuyznN85uoEjoyWiWeRrvtQOtpqX/v1R9PDe0g9vMIgzznK9inMT3CUaal0kjLUQ==}
-
-  '@colors/colors@1.5.0':
-    resolution: {integrity: sha512-ooWCrlZP11i8GImSjTHYHLkvFDP48nS4+204nGb1RiX/WXYHmJA2III9/e2DWVabCESdW7hBAEzHRqUn9OUVvQ==}
-    engines: {node: '>=0.1.90'}
 
   '@commander-js/extra-typings@14.0.0':
     resolution: {integrity: sha512-hIn0ncNaJRLkZrxBIp5AsW/eXEHNKYQBh0aPdoUqNgD+Io3NIykQqpKFyKcuasZhicGaEZJX/JBSIkZ4e5x8Dg==}
@@ -2978,10 +2974,6 @@ packages:
     resolution: {integrity: sha512-tRkV3HJ1ASwm19THiiLIXLO7Im7wlTuKnvkYaTkyoAPefqjNg7W7DHKUlGRxy9vxDvbyCYQkQozvptuMkGCg8A==}
     engines: {node: '>=4'}
 
-  cli-table3@0.6.5:
-    resolution: {integrity: sha512-+W/5efTR7y5HRD7gACw9yQjqMVvEMLBHmboM/kPWam+H+Hmyrgjh6YncVKK122YZkXrLudzTuAukUw9FnMf7IQ==}
-    engines: {node: 10.* || >= 12.*}
-
   cliui@8.0.1:
     resolution: {integrity: sha512-BSeNnyus75C4//NQ9gQt1/csTXyo/8Sb+afLAkzAptFuMsod9HFokGNudZpi/oQV73hnVK+sR+5PVRMd+Dr7YQ==}
     engines: {node: '>=12'}
@@ -4250,9 +4242,6 @@ snapshots:
     transitivePeerDependencies:
       - supports-color
 
-  '@colors/colors@1.5.0':
-    optional: true
-
   '@commander-js/extra-typings@14.0.0(commander@14.0.3)':
     dependencies:
       commander: 14.0.3
@@ -5253,12 +5242,6 @@ snapshots:
   cli-progress@3.12.0:
     dependencies:
       string-width: 4.2.3
-
-  cli-table3@0.6.5:
-    dependencies:
-      string-width: 4.2.3
-    optionalDependencies:
-      '@colors/colors': 1.5.0
 
   cliui@8.0.1:
     dependencies:

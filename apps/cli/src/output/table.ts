@@ -1,43 +1,41 @@
-import Table from "cli-table3";
+import stringWidth from "string-width";
 import { colors, type Terminal } from "./terminal.ts";
 
-/** A table without lines between its columns. The caller formats the numbers. */
+const GAP = 2;
+
+/**
+ * A table without lines between its columns. The caller formats the numbers. A cell may have colours and several lines.
+ * The time grows in proportion to the rows, of which there may be tens of thousands.
+ */
 export function table(
   terminal: Terminal,
   head: readonly string[],
   rows: readonly (readonly string[])[],
 ): string {
   const { bold } = colors(terminal);
-  const drawn = new Table({
-    head: head.map((title) => bold(title)),
-    chars: none,
-    style: { head: [], border: [], "padding-left": 0, "padding-right": 2 },
-  });
-  drawn.push(...rows.map((row) => [...row]));
-  return drawn
-    .toString()
-    .split("\n")
-    .map((line) => line.trimEnd())
-    .join("\n");
+  const lines = [head.map((title) => bold(title)), ...rows].flatMap(linesOf);
+  const widths: number[] = [];
+  for (const cells of lines) {
+    for (const [column, cell] of cells.entries()) {
+      widths[column] = Math.max(widths[column] ?? 0, widthOf(cell));
+    }
+  }
+  const padded = (cell: string, column: number): string =>
+    cell + " ".repeat(widths[column]! - widthOf(cell) + GAP);
+  return lines.map((cells) => cells.map(padded).join("").trimEnd()).join("\n");
 }
 
-const none = {
-  top: "",
-  "top-mid": "",
-  "top-left": "",
-  "top-right": "",
-  bottom: "",
-  "bottom-mid": "",
-  "bottom-left": "",
-  "bottom-right": "",
-  left: "",
-  "left-mid": "",
-  mid: "",
-  "mid-mid": "",
-  right: "",
-  "right-mid": "",
-  middle: "",
-};
+/** The cells of each line of a row. */
+function linesOf(row: readonly string[]): string[][] {
+  const cells = row.map((cell) => cell.split("\n"));
+  const length = Math.max(0, ...cells.map((lines) => lines.length));
+  return Array.from({ length }, (_, line) => cells.map((lines) => lines[line] ?? ""));
+}
+
+/** How many columns of a terminal the text takes. */
+function widthOf(text: string): number {
+  return /^[ -~]*$/.test(text) ? text.length : stringWidth(text);
+}
 
 /** 1536 → "1.5 KiB". */
 export function bytesToText(bytes: number): string {

@@ -58,6 +58,8 @@ export class Buckets {
   readonly #redefined = new Set<string>();
   /** Buckets that are known here but not durable yet. Their commit is running, or has failed. */
   readonly #notDurable = new Set<string>();
+  /** The commits that are running, so that nobody stores and reports a definition a second time. */
+  readonly #keeping = new Map<Definition, Promise<void>>();
   /** Buckets that this node has just created, and of which no majority may know yet. Other nodes cannot use them. */
   readonly #notSpread = new Set<string>();
   /** Buckets that clients cannot use yet: see `hideDuring`. */
@@ -231,7 +233,15 @@ export class Buckets {
     await Promise.all([...names].map((name) => this.#keep(this.#catalog.entry(name)!)));
   }
 
-  async #keep(definition: Definition): Promise<void> {
+  #keep(definition: Definition): Promise<void> {
+    const kept =
+      this.#keeping.get(definition) ??
+      this.#storeAndReport(definition).finally(() => this.#keeping.delete(definition));
+    this.#keeping.set(definition, kept);
+    return kept;
+  }
+
+  async #storeAndReport(definition: Definition): Promise<void> {
     this.#notDurable.add(definition.name);
     await this.#write(definition);
     const { name, n, generation } = definition;

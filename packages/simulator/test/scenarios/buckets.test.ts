@@ -240,3 +240,22 @@ it("a node that is cut off takes writes to a bucket that it does not know, and w
     expect(holders, key).toEqual([...scenario.cluster.primaries(CHOSEN, key)].sort());
   }
 });
+
+it("each node stores and reports a bucket once, although many are first used at the same time", async () => {
+  const reports: string[] = [];
+  const scenario = await Scenario.begin({
+    nodes: 3,
+    onEvent: (id, event) => {
+      if (event.type === "bucketKnown" && event.name.startsWith("tenant-"))
+        reports.push(`${id} ${event.name}`);
+    },
+  });
+  const { clients } = scenario.machine("n1").storageNode!;
+  const puts = Array.from({ length: 40 }, (_, tenant) =>
+    clients.put(create(PutRequestSchema, { bucket: `tenant-${tenant}`, key: encodeUtf8("k") })),
+  );
+  const answers = await scenario.world.until(Promise.all(puts), 60_000);
+  expect(answers.filter(isFailure)).toEqual([]);
+  await scenario.run(1_000);
+  expect([reports.length, new Set(reports).size]).toEqual([120, 120]);
+});

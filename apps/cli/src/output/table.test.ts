@@ -1,0 +1,23 @@
+import { expect, test } from "vitest";
+import { table } from "./table.ts";
+import type { Terminal } from "./terminal.ts";
+
+const terminal = { stdout: { isTTY: false }, env: {} } as unknown as Terminal;
+
+test("columns are aligned by what a terminal shows of colours, wide letters and several lines", () => {
+  const red = "\u001b[31mdead\u001b[39m";
+  const rows = [["李雷", red, "x"], ["Zoe\u0308", "a\nlonger", "y"], ["short"]];
+  expect(table(terminal, ["name", "state", ""], rows).split("\n")).toEqual([
+    "name   state",
+    `李雷   ${red}    x`,
+    "Zoe\u0308    a       y",
+    "       longer",
+    "short",
+  ]);
+});
+
+test("a table may have more rows than a function can have arguments", () => {
+  const rows = Array.from({ length: 150_000 }, (_, number) => [`tenant-${number}`, "lww"]);
+  const lines = table(terminal, ["bucket", "mode"], rows).split("\n");
+  expect([lines.length, lines[1]]).toEqual([150_001, "tenant-0       lww"]);
+});

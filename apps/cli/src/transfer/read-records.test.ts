@@ -176,9 +176,48 @@ test("a row that does not fit the header is a fault of its own", async () => {
   const { texts } = await read("id,name\n1\n2,Ada,x\n3,Ben\n");
   expect(texts).toEqual([
     "2: it has 1 cell, and the header names 2",
-    '3: the header has no name for its column 3, "x"',
+    '3: the header has no name for its column 3, "x": add the missing name to the header, or quote a cell that has the separator in it',
     '{"id":"3","name":"Ben"}',
   ]);
+});
+
+describe("a first column without a name", () => {
+  test.each([
+    ["pandas", ",id,name\n0,a,Ada\n1,b,Ben\n"],
+    ["pandas after a filter, with tabs", "\tid\tname\n7\ta\tAda\n3\tb\tBen\n"],
+    ["R", '"","id","name"\r\n"1","a","Ada"\r\n"2","b","Ben"\r\n'],
+    ["R with semicolons", '"";"id";"name"\n"1";"a";"Ada"\n"2";"b";"Ben"\n'],
+  ])("is left out if it has row numbers, as from %s", async (_, file) => {
+    expect(await read(file)).toMatchObject({
+      remark: expect.stringContaining("has row numbers and no name, so it is left out"),
+      texts: ['{"id":"a","name":"Ada"}', '{"id":"b","name":"Ben"}'],
+    });
+  });
+
+  test("is kept if it has the names of rows, under a name that is free", async () => {
+    expect(await read(",id,row\nfirst,a,x\n2,b,y\n")).toMatchObject({
+      remark: 'the first column has no name, so it is stored as "row_"',
+      texts: ['{"row_":"first","id":"a","row":"x"}', '{"row_":"2","id":"b","row":"y"}'],
+    });
+  });
+
+  test("keeps a name that comes after many row numbers", async () => {
+    const { texts } = await read(`,id\n${"1,a\n".repeat(20_000)}total,b\n`, {}, 4_096);
+    expect(texts.slice(-2)).toEqual(['{"id":"a"}', '{"row":"total","id":"b"}']);
+  });
+
+  test("can be the key, also below a title, and the advice names it", async () => {
+    const file = ",Cars,\n,mpg,hp\n7,21,110\n";
+    expect((await read(file, { keyFields: ["row"] })).texts).toEqual([
+      '{"row":"7","mpg":"21","hp":"110"}',
+    ]);
+    await expect(read(file)).rejects.toThrow('seems to be "row", "mpg", "hp"');
+  });
+
+  test("is a margin if it is mostly empty, and a note in it is a fault", async () => {
+    const { texts } = await read(",id\n,a\nsee b,c\n");
+    expect(texts).toEqual(['{"id":"a"}', expect.stringContaining("no name for its column 1")]);
+  });
 });
 
 const BEN = '{"id":"2","name":"Ben"}';

@@ -2,7 +2,7 @@ import { CliError } from "../cli-error.ts";
 import type { CellSyntax } from "./cell-syntax.ts";
 import { type DecodedInput, decodeInput } from "./decode-input.ts";
 import { type Line, type LineStart, readLines } from "./read-lines.ts";
-import { findTableShape, readTable } from "./read-table.ts";
+import { findTableShape, readTable, remarkOn } from "./read-table.ts";
 import { splitJson } from "./split-json.ts";
 import { unsupportedFormat } from "./unsupported-format.ts";
 
@@ -95,12 +95,7 @@ function tableOf(
     );
   }
   const shape = findTableShape(input, keyFields, format === "tsv" ? ["\t"] : undefined, cells);
-  const { headerLine } = shape;
-  const remark =
-    headerLine === 1
-      ? undefined
-      : `line ${headerLine} is the header; what stands above it is left out`;
-  return { remark, lines: behind(start, readTable(input.bytes, shape, say)) };
+  return { remark: remarkOn(shape), lines: behind(start, readTable(input.bytes, shape, say)) };
 }
 
 /** Finds the format by the first line that is not empty. */

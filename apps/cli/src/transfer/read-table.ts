@@ -23,6 +23,8 @@ export interface TableShape extends CellStyle {
   readonly syntax: CellSyntax;
   /** Neither the user nor a standard has named the syntax. */
   readonly isGuessed: boolean;
+  /** What the first column holds, if the header has no name for it. `columns` has the name that it got here. */
+  readonly rowNames?: "numbers" | "texts";
 }
 
 type Header = Pick<TableShape, "delimiter" | "columns" | "keyColumns"> & { readonly row: Row };
@@ -31,6 +33,10 @@ const DELIMITERS = [",", ";", "\t", "|"];
 
 /** The header must be among the first rows. */
 const FIRST_ROWS = 50;
+
+/** pandas and R write the number or the name of each row into a first column without a name. It gets this name. */
+const ROW = "row";
+const ROW_NUMBER = /^\d+$/;
 
 /**
  * Finds the header and the delimiter. The header is the first row that has the columns of the key, whatever is above
@@ -53,10 +59,14 @@ export function findTableShape(
     const others = asTheyStand[0]?.cells.slice(1) ?? [];
     const isGuessed = given === undefined && delimiter === "\t";
     const syntax = isGuessed ? guessCellSyntax(asTheyStand) : (given ?? "quoted");
+    const rowNames = header.columns[0] === "" ? rowNamesIn(asTheyStand.slice(1)) : undefined;
+    const isNamed =
+      rowNames !== undefined || header.keyColumns.some((name) => !header.columns.includes(name));
     return {
       ...header,
+      ...(rowNames && { rowNames }),
       headerLine: number,
-      columns: checked(header.columns, isUtf8, number),
+      columns: checked(isNamed ? withRowNamed(header.columns) : header.columns, isUtf8, number),
       isSpaced: others.length > 0 && others.every((name) => name.startsWith(" ")),
       isQuoted: syntax === "quoted",
       syntax,
@@ -64,6 +74,8 @@ export function findTableShape(
     };
   };
   let similar: Header | undefined;
+  /** The widest header in which a part of the key is the column without a name. */
+  let unnamed: Header | undefined;
   for (const delimiter of delimiters) {
     let rows = 0;
     for (const row of rowsOf({ delimiter, isSpaced: true, isQuoted: true })) {
@@ -81,10 +93,16 @@ export function findTableShape(
         similar = { row, delimiter, columns, keyColumns: names };
         if (names.every((name, i) => name === keyColumns[i])) return shapeOf(similar);
       }
-      if (widthOf(columns) > widest.length) widest = columns;
+      const named = withRowNamed(columns);
+      if (widthOf(named) > widthOf(widest)) {
+        widest = named;
+        const hasKey = keyColumns.every((name) => named.includes(name));
+        unnamed = hasKey ? { row, delimiter, columns, keyColumns } : undefined;
+      }
     }
   }
-  if (similar !== undefined) return shapeOf(similar);
+  const found = similar ?? unnamed;
+  if (found !== undefined) return shapeOf(found);
   const text = Buffer.from(sample).toString();
   const unsupported = unsupportedFormat(text);
   if (unsupported !== undefined) throw new CliError("usage", unsupported);
@@ -101,6 +119,22 @@ export function findTableShape(
     "usage",
     `it looks like a table, and none of its first rows names ${wanted}: --key takes a column of the header, which seems to be ${there.join(", ")}`,
   );
+}
+
+/** Undefined if a row lacks a first cell. Then the column is a margin, perhaps with some notes in it. */
+function rowNamesIn(rows: readonly Row[]): TableShape["rowNames"] {
+  const filled = rows.filter(({ cells }) => cells.some((cell) => cell.trim() !== ""));
+  const names = filled.map(({ cells }) => cells[0]!.trim());
+  if (names.length === 0 || names.includes("")) return undefined;
+  return names.every((name) => ROW_NUMBER.test(name)) ? "numbers" : "texts";
+}
+
+/** Gives a first column without a name one that no other column has. */
+function withRowNamed(columns: readonly string[]): readonly string[] {
+  if (columns[0] !== "") return columns;
+  let name = ROW;
+  while (columns.includes(name)) name += "_";
+  return columns.with(0, name);
 }
 
 function lettersOf(columns: readonly string[]): string {
@@ -122,6 +156,27 @@ function checked(columns: readonly string[], isUtf8: boolean, line: number): rea
     "invalid",
     `line ${line}: two columns are called "${visible(double)}": rename one of them`,
   );
+}
+
+/** Row numbers change when a table is sorted, so a record has them only if the user asks for them. */
+function skipsRowNumbers({ rowNames, columns, keyColumns }: TableShape): boolean {
+  return rowNames === "numbers" && !keyColumns.includes(columns[0]!);
+}
+
+/** Says how the table is read, where that may surprise. Undefined if there is nothing to say. */
+export function remarkOn(shape: TableShape): string | undefined {
+  const { headerLine, rowNames, columns } = shape;
+  const remarks: string[] = [];
+  if (headerLine > 1)
+    remarks.push(`line ${headerLine} is the header; what stands above it is left out`);
+  if (skipsRowNumbers(shape)) {
+    remarks.push(
+      "the first column has row numbers and no name, so it is left out; to keep it, name it in the header",
+    );
+  } else if (rowNames !== undefined) {
+    remarks.push(`the first column has no name, so it is stored as "${columns[0]}"`);
+  }
+  return remarks.length === 0 ? undefined : remarks.join(". Also, ");
 }
 
 /**
@@ -160,13 +215,11 @@ const NOTHING = new Uint8Array(0);
 /** Spreadsheets shorten long numbers like this, even in CSV files. Different keys would become the same. */
 const ROUNDED = /^-?\d([.,]\d+)?E\+\d{2,}$/;
 
-function objectOf(
-  { columns, keyColumns, syntax }: TableShape,
-  { cells: record, isUtf8 }: Row,
-): Pick<Line, "text" | "fault"> {
+function objectOf(shape: TableShape, { cells: record, isUtf8 }: Row): Pick<Line, "text" | "fault"> {
+  const { columns, keyColumns, syntax } = shape;
   const unnamed = record.findIndex((cell, i) => cell !== "" && (columns[i] ?? "") === "");
   if (unnamed >= 0) {
-    const fault = `the header has no name for its column ${unnamed + 1}, "${record[unnamed]}"`;
+    const fault = `the header has no name for its column ${unnamed + 1}, "${record[unnamed]}": add the missing name to the header, or quote a cell that has the separator in it`;
     return { text: undefined, fault };
   }
   if (record.length < columns.length) {
@@ -178,6 +231,7 @@ function objectOf(
   const fields: string[] = [];
   for (const [i, name] of columns.entries()) {
     if (name === "") continue;
+    if (i === 0 && skipsRowNumbers(shape) && ROW_NUMBER.test(record[0]!.trim())) continue;
     const isKey = keyColumns.includes(name);
     const cell = isKey ? record[i]!.trim() : record[i]!;
     if (isKey && ROUNDED.test(cell)) {

@@ -11,6 +11,7 @@ import type { Handoff } from "../hints/handoff.ts";
 import type { HeldBack } from "../overload/overload-gate.ts";
 import type { ReplicaComparison } from "../repair/replica-comparison.ts";
 import type { RingChangeReporter } from "../ring-changes/ring-change-reporter.ts";
+import { recoveringCount } from "./recovering-count.ts";
 
 /** What is wrong with a degraded node. A disk that is only slow counts as `slow`. */
 export type Trouble = "disk" | "clock" | "slow";
@@ -83,7 +84,14 @@ export interface StorageCondition {
 
 export interface MonitoringParts
   extends CoreWith<
-    "store" | "cluster" | "readiness" | "membership" | "peers" | "gate" | "comparisonIntervalMs"
+    | "store"
+    | "installedRing"
+    | "cluster"
+    | "readiness"
+    | "membership"
+    | "peers"
+    | "gate"
+    | "comparisonIntervalMs"
   > {
   readonly handoff: Handoff;
   readonly replicaComparison: ReplicaComparison;
@@ -153,7 +161,7 @@ export class Monitoring {
       hintBytes: sum(({ hintBytes }) => hintBytes),
       journalBytes: sum(({ journals }) => journals?.bytes),
       journalAgeMs: Math.max(...shards.map(({ journals }) => journals?.ageMs ?? 0)),
-      recoveringPartitions: sum(({ recoveringPartitions }) => recoveringPartitions.length),
+      recoveringPartitions: recoveringCount(this.#parts, shards),
       suspectRows: sum(({ suspectRows }) => suspectRows),
       lastBackupMs: await lastBackupMs(this.#parts.store),
       ringWork: await this.#ringWork(),

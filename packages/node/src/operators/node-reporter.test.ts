@@ -8,6 +8,8 @@ test("while a long commit keeps the shards busy, a node reports what is wrong wi
   const shard = { rows: 7, recoveringPartitions: [3] } as Partial<ShardStats> as ShardStats;
   let answer = Promise.resolve([shard]);
   const parts: NodeReporterParts = {
+    self: "n1",
+    installedRing: { ring: undefined },
     clock: time,
     timers: time,
     store: { stats: () => answer, lastStats: [shard] },

@@ -8,6 +8,7 @@ import type { ComparisonFacts, ReplicaComparison } from "../repair/replica-compa
 import type { ReplicaRecovery } from "../repair/replica-recovery.ts";
 import type { NodeStore } from "../storage/node-store.ts";
 import { VERSION } from "../version.ts";
+import { type RecoveringCountParts, recoveringCount } from "./recovering-count.ts";
 
 /** What a node reports about itself to operators. */
 export interface NodeStatusFacts extends ComparisonFacts, CollectionFacts {
@@ -42,7 +43,7 @@ export interface NodeStatusFacts extends ComparisonFacts, CollectionFacts {
   readonly requests?: RequestCounts | undefined;
 }
 
-export interface NodeReporterParts {
+export interface NodeReporterParts extends RecoveringCountParts {
   readonly store: Pick<NodeStore, "stats" | "lastStats">;
   readonly membership: Pick<Membership, "localHealth">;
   /** What is wrong with the node at present, as phrases. Undefined entries are skipped. */
@@ -95,7 +96,7 @@ export class NodeReporter {
     return {
       version: VERSION,
       uptimeMs: Math.round(clock.monotonicMs() - this.#startedMs),
-      recoveringPartitions: sum((shard) => shard.recoveringPartitions.length),
+      recoveringPartitions: recoveringCount(this.#parts, shards),
       recoveryWaitsFor: recovery.waitsFor,
       rows: sum((shard) => shard.rows),
       rowBytes: sum((shard) => shard.rowBytes),

@@ -35,6 +35,23 @@ async function loseDisk(scenario: Scenario, id: string): Promise<void> {
   await scenario.start(id);
 }
 
+it("a node that owns nothing never shows as recovering, also while no majority can confirm that", async () => {
+  const scenario = await Scenario.begin({ nodes: 4, owners: 3 });
+  const shown = async (id: string): Promise<number[]> => {
+    const stored = scenario.machine(id).storageNode!.monitoring.storage();
+    const counts = [await scenario.world.until(stored, 1_000), await recoveryOf(scenario, id)];
+    return counts.map(({ recoveringPartitions }) => recoveringPartitions);
+  };
+  scenario.crash("n2", "n3");
+  await loseDisk(scenario, "n4");
+  await scenario.run(10_000);
+  expect((await scenario.machine("n4").stats()).recoveringPartitions).not.toEqual([]);
+  expect(await shown("n4")).toEqual([0, 0]);
+
+  await loseDisk(scenario, "n3");
+  expect(await shown("n3")).not.toContain(0);
+});
+
 it.each([
   { n: 5, timeoutMs: 5_000, lateMs: 2_600, ends: ["ok", "ok", ["milk"]] },
   // Here the lost confirmation was needed, so the write is not acknowledged.

@@ -80,7 +80,7 @@ export class Relay {
       const ended = poll.sleep(timeoutMs || TIMEOUT_MS_DEFAULT).then(() => {
         return this.#ownAnswer(failure(Error_Code.UNAVAILABLE, `the wait for ${to} has ended`));
       });
-      return Promise.race([ask().finally(() => poll.end()), ended]);
+      return Promise.race([ask(), ended]).finally(() => poll.end());
     });
     return "answer" in held ? held : this.#ownAnswer(held);
   }

@@ -1,19 +1,37 @@
+import { once } from "node:events";
 import { createServer, connect as dial, type Server, type Socket } from "node:net";
+
+interface Endpoint {
+  readonly host: string;
+  readonly port: number;
+}
+
+/** The way between callers and nodes. Several proxies may share one. */
+export interface Line {
+  /** Asked for each chunk. If there is a fault, only the first `after` bytes of the chunk arrive. */
+  fault?(bytes: number): { readonly type: "reset" | "drop"; readonly after: number } | undefined;
+  /** How long the chunk takes. Its sender waits meanwhile. */
+  takesMs?(bytes: number, isReply: boolean): number;
+}
 
 /** Passes bytes from one socket to another, in order. Each chunk gets the delay that is set when it arrives. */
 class Pipe {
   readonly #to: Socket;
   readonly #delayMs: () => number;
   #dueMs = 0;
+  /** Nothing arrives any more, not even the end. */
+  isDropped = false;
 
-  constructor(from: Socket, to: Socket, delayMs: () => number) {
+  /** `carry` writes a chunk to the other socket. */
+  constructor(from: Socket, to: Socket, delayMs: () => number, carry: (chunk: Buffer) => void) {
     this.#to = to;
     this.#delayMs = delayMs;
-    from.on("data", (chunk) => this.#pass(() => to.write(chunk)));
+    from.on("data", (chunk: Buffer) => this.#pass(() => carry(chunk)));
     from.on("end", () => this.#pass(() => to.end()));
   }
 
   #pass(action: () => void): void {
+    if (this.isDropped) return;
     const monotonicMs = performance.now();
     const delayMs = this.#delayMs();
     if (delayMs === 0 && this.#dueMs <= monotonicMs) {
@@ -27,27 +45,32 @@ class Pipe {
   }
 }
 
-/** A proxy before a node. Everything that others send to the node, and its answers, can be delayed or stopped here. */
+/**
+ * A proxy before a node. Everything that others send to the node, and its answers, can be delayed or stopped here.
+ * Before several nodes it is a load balancer: each connection goes to the next one.
+ */
 export class FaultyProxy {
   readonly #server: Server;
   readonly #sockets = new Set<Socket>();
   #replyDelayMs = 0;
   #isCut = false;
 
-  private constructor(target: { host: string; port: number }) {
-    this.#server = createServer((caller) => {
-      const node = dial(target.port, target.host);
-      this.#keep(caller, node);
-      this.#keep(node, caller);
-      new Pipe(caller, node, () => 0);
-      new Pipe(node, caller, () => this.#replyDelayMs);
+  private constructor(targets: readonly Endpoint[], line: Line) {
+    let turn = 0;
+    this.#server = createServer({ allowHalfOpen: true }, (caller) => {
+      const { port, host } = targets[turn++ % targets.length]!;
+      this.#join(caller, dial({ port, host, allowHalfOpen: true }), line);
     });
   }
 
-  /** Listens on a free port of `host`, which is `port`. */
-  static async before(target: { host: string; port: number }, host: string): Promise<FaultyProxy> {
-    const proxy = new FaultyProxy(target);
-    await new Promise<void>((resolve) => proxy.#server.listen(0, host, resolve));
+  /** Listens on `host`, by default on a free port. */
+  static async before(
+    target: Endpoint | readonly Endpoint[],
+    host: string,
+    { port = 0, line = {} }: { readonly port?: number; readonly line?: Line } = {},
+  ): Promise<FaultyProxy> {
+    const proxy = new FaultyProxy([target].flat(), line);
+    await once(proxy.#server.listen(port, host), "listening");
     return proxy;
   }
 
@@ -76,13 +99,41 @@ export class FaultyProxy {
     for (const socket of this.#sockets) socket.destroy();
   }
 
-  #keep(socket: Socket, other: Socket): void {
+  #join(caller: Socket, node: Socket, line: Line): void {
+    const carry = (from: Socket, to: Socket) => (chunk: Buffer) => {
+      const fault = line.fault?.(chunk.length);
+      if (fault !== undefined) {
+        for (const pipe of pipes) pipe.isDropped = true;
+        to.write(chunk.subarray(0, fault.after), () => {
+          if (fault.type === "drop") return;
+          for (const socket of [caller, node]) if (!socket.destroyed) socket.resetAndDestroy();
+        });
+        return;
+      }
+      const takesMs = line.takesMs?.(chunk.length, from === node) ?? 0;
+      if (takesMs === 0) {
+        to.write(chunk);
+        return;
+      }
+      from.pause();
+      setTimeout(() => to.write(chunk, () => from.resume()), takesMs);
+    };
+    const isTold = (): boolean => !pipes[0].isDropped;
+    this.#keep(caller, node, isTold);
+    this.#keep(node, caller, isTold);
+    const pipes = [
+      new Pipe(caller, node, () => 0, carry(caller, node)),
+      new Pipe(node, caller, () => this.#replyDelayMs, carry(node, caller)),
+    ] as const;
+  }
+
+  #keep(socket: Socket, other: Socket, isTold: () => boolean): void {
     this.#sockets.add(socket);
     socket.setNoDelay(true);
     socket.on("error", () => {});
     socket.on("close", () => {
       this.#sockets.delete(socket);
-      other.destroy();
+      if (isTold()) other.destroy();
     });
     // A data listener that is added later makes the socket flow, unless the socket was paused before.
     if (this.#isCut) socket.pause();

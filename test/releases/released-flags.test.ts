@@ -1,29 +1,12 @@
-import { PassThrough } from "node:stream";
-import { Command, type CommandUnknownOpts } from "@commander-js/extra-typings";
+import type { CommandUnknownOpts } from "@commander-js/extra-typings";
 import { expect, test } from "vitest";
-import { commands } from "../../apps/cli/src/commands.ts";
+import { everyCommand } from "../support/every-command.ts";
 import { COMMITS, fixture } from "./releases.ts";
 
 interface ReleasedCommand {
   /** As in the help text: `coterie put [options] <bucket> <key> <value>`. */
   readonly usage: string;
   readonly flags: readonly string[];
-}
-
-/** Every command by its name. Subcommands have names such as `ring join`. */
-async function present(): Promise<Map<string, CommandUnknownOpts>> {
-  const terminal = {
-    ...{ stdin: new PassThrough(), stdout: new PassThrough(), stderr: new PassThrough() },
-    env: {},
-  };
-  const found = new Map<string, CommandUnknownOpts>();
-  for (const { name, load } of commands) {
-    const command = new Command(name);
-    (await load()).define(command, terminal);
-    found.set(name, command);
-    for (const inner of command.commands) found.set(`${name} ${inner.name()}`, inner);
-  }
-  return found;
 }
 
 /** Whether the command accepts these arguments. */
@@ -40,7 +23,7 @@ test.each(COMMITS)("every command of %s takes its arguments and flags", async (c
   const released: Readonly<Record<string, ReleasedCommand>> = JSON.parse(
     fixture(commit, "command-line.json"),
   );
-  const commandsNow = await present();
+  const commandsNow = await everyCommand();
   const refused: string[] = [];
   for (const [name, { usage, flags }] of Object.entries(released)) {
     if (name === "coterie") continue;

@@ -37,8 +37,8 @@ export interface RealNode {
 /** Where a node runs, if not at a free port of this machine. */
 export interface Place {
   readonly listen: string;
-  /** The address for other nodes. */
-  readonly advertise: string;
+  /** The address for other nodes and for the test. Default: `listen`. */
+  readonly advertise?: string;
   /** A command that starts the node's process, such as `ip netns exec NAME`. */
   readonly via: readonly string[];
   readonly region?: string;
@@ -75,7 +75,14 @@ export class RealCluster {
         const id = `n${index + 1}`;
         const dataDirectory = join(this.directory, id);
         const files = { dataDirectory, logFile: `${dataDirectory}.log` };
-        return { id, region, address: listen, advertise, launcher: via, ...files };
+        return {
+          id,
+          region,
+          address: listen,
+          ...(advertise && { advertise }),
+          launcher: via,
+          ...files,
+        };
       }),
       program: ({ id }) => [this.programOf(id)],
       certificateOf: (id) => this.certificates && join(this.certificates, `${id}.crt`),

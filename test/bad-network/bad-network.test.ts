@@ -1,0 +1,100 @@
+// Every command and every call of the SDK, through bad networks. Each must give the right answer or a truthful error.
+import { readdirSync } from "node:fs";
+import { join } from "node:path";
+import * as sdk from "@coterie/client";
+import { afterAll, beforeAll, expect, test } from "vitest";
+import { everyCommand } from "../support/every-command.ts";
+import { balancers } from "./balancers.ts";
+import * as commandCases from "./command-cases.ts";
+import { NETWORKS, tryThrough } from "./networks.ts";
+import * as sdkCases from "./sdk-cases.ts";
+import { Testbed } from "./testbed.ts";
+
+const SEED = 1;
+/** The tests need LD_PRELOAD, and more than one loopback address. */
+const isLinux = process.platform === "linux";
+
+let bed: Testbed;
+beforeAll(async () => {
+  if (isLinux) bed = await Testbed.start();
+});
+afterAll(() => bed?.stop());
+
+test("every command has a case, or is known to use no network", async () => {
+  const { COMMAND_CASES, RING_CASES, WITHOUT_NETWORK } = commandCases;
+  const all = [...(await everyCommand())].filter(
+    ([, { commands, options }]) => commands.length === 0 || options.length > 0,
+  );
+  const known = [...Object.keys({ ...COMMAND_CASES, ...RING_CASES }), ...WITHOUT_NETWORK];
+  expect(known.sort()).toEqual(all.map(([name]) => name).sort());
+  const asksCluster = all.filter(([, { options }]) =>
+    options.some(({ long }) => long === "--cluster"),
+  );
+  expect(
+    asksCluster.map(([name]) => name).filter((name) => WITHOUT_NETWORK.includes(name)),
+  ).toEqual([]);
+});
+
+test.runIf(isLinux)("every call of the SDK has a case, or is known to use no network", async () => {
+  const { SDK_CASES, IN_EVERY_CASE, WITHOUT_NETWORK } = sdkCases;
+  await using store = await sdk.connect(bed.cluster.addresses, {
+    discover: false,
+    timeoutMs: 120_000,
+  });
+  await using lock = await store.lock("listed");
+  await using lead = await store.election("listed").campaign("test");
+  const calls = [
+    ...functionsOf(sdk),
+    ...functionsOf(lock).map((name) => `Lock.${name}`),
+    ...functionsOf(lead).map((name) => `Leadership.${name}`),
+    ...[
+      store.constructor,
+      store.election("listed").constructor,
+      ...(await bucketClasses()),
+    ].flatMap(({ name, prototype }) => functionsOf(prototype).map((method) => `${name}.${method}`)),
+  ];
+  expect([...Object.keys(SDK_CASES), ...IN_EVERY_CASE, ...WITHOUT_NETWORK].sort()).toEqual(
+    calls.sort(),
+  );
+});
+
+test.runIf(isLinux).for(Object.entries(NETWORKS))("%s", async ([, network]) => {
+  const { sdk: calls, commands, injected } = await tryThrough(bed, network, SEED);
+  expect([...calls.faults, ...commands.faults]).toEqual([]);
+  if (network.fault !== undefined) expect(injected).toBeGreaterThan(10);
+  // To refuse everything would be truthful, too.
+  expect(calls.done).toBeGreaterThan(calls.failed.length + calls.inDoubt.length);
+  expect(commands.done).toBeGreaterThan(10);
+});
+
+// The long test tries all cases. Here, a few use the SDK's stream, a relay, and many calls of a command.
+test.runIf(isLinux).for(Object.entries(balancers()))(
+  "%s, as in the manual",
+  async ([, balancer], { skip }) => {
+    if (balancer.lacks !== undefined) skip(`this machine lacks ${balancer.lacks}`);
+    const { commands } = await tryThrough(bed, balancer, SEED, /^(export|hints drain|restore)$/);
+    expect(commands).toEqual({ done: 3, failed: [], inDoubt: [], faults: [] });
+  },
+);
+
+function functionsOf(object: object): string[] {
+  return Object.entries(Object.getOwnPropertyDescriptors(object))
+    .filter(
+      ([name, { value, get }]) =>
+        name !== "constructor" &&
+        typeof (object === sdk ? (value ?? get?.()) : value) === "function",
+    )
+    .map(([name]) => name);
+}
+
+/** `ReadableKeys`, and every class in the SDK's sources that extends it. */
+async function bucketClasses(): Promise<{ name: string; prototype: object }[]> {
+  const core = join(import.meta.dirname, "../../packages/client/src/core");
+  const files = readdirSync(core, { recursive: true, encoding: "utf8" }).filter((file) =>
+    /(?<!\.test)\.ts$/.test(file),
+  );
+  const modules: object[] = await Promise.all(files.map((file) => import(join(core, file))));
+  const exported = [...new Set(modules.flatMap((module) => Object.values(module)))];
+  const base = exported.find((each) => each?.name === "ReadableKeys");
+  return exported.filter((each) => each === base || each?.prototype instanceof base);
+}

@@ -1,0 +1,415 @@
+// One case for each command. Each runs as a process of its own.
+import assert from "node:assert/strict";
+import { existsSync, readdirSync, writeFileSync } from "node:fs";
+import { join } from "node:path";
+import { counter, set } from "@coterie/client";
+import type { ClusterLook } from "@coterie/lab/console";
+import { parseRowKey } from "@coterie/shard-engine";
+import { readPages } from "../../apps/cli/src/cluster-backup/row-file.ts";
+import { CoterieProcess, coterie, type Finished } from "../support/coterie-process.ts";
+import { eventually } from "../support/eventually.ts";
+import { OWNERS, SPARE, type Testbed } from "./testbed.ts";
+import { type Attempt, filled, KEYS, keysOf, type Outcome, type Trial, valueIn } from "./trial.ts";
+
+/** These ask no cluster at an address. They work on files, or start nodes of their own. */
+export const WITHOUT_NETWORK: readonly string[] = [
+  ...["dev", "node", "chaos", "simulate", "lab", "bench compare"],
+  ...["reclaim", "quarantine", "compact"],
+  ...["ca", "node", "client", "show", "check"].map((name) => `certs ${name}`),
+];
+
+export type CommandCase = (trial: Trial, bed: Testbed) => Promise<void>;
+
+const ALL = [...OWNERS, SPARE];
+const HOUR_MS = 3_600_000;
+const LEVEL_ALL = { level: "all" } as const;
+
+function environmentOf({ way }: Trial): Record<string, string> {
+  return { ...way.env, COTERIE_CLUSTER: way.address, COTERIE_TIMEOUT_MS: String(way.timeoutMs) };
+}
+
+/** Throws if a command has crashed, or gives a reason that no network can cause. */
+function outcomeOf<T>({ code, stdout, stderr }: Finished, read: (stdout: string) => T): Outcome<T> {
+  assert.doesNotMatch(stderr, /bug in coterie|^\s+at /m, stderr);
+  if (code === 0) return { type: "done", value: read(stdout) };
+  assert(code === 4 || code === 5, `exit code ${code}: ${stderr}`);
+  return { type: code === 4 ? "failed" : "inDoubt", message: stderr };
+}
+
+/** Runs a command through the bad network. Its answer is what `read` makes of its output. */
+function cli<T = string>(
+  trial: Trial,
+  line: string,
+  read: (stdout: string) => T = (stdout) => stdout as T,
+  stdin = "",
+): Attempt<T> {
+  return async () =>
+    outcomeOf(await coterie(line.split(" "), { env: environmentOf(trial), stdin }), read);
+}
+
+const linesOf = (text: string): string[] => text.trim().split("\n");
+const idsOf = (nodes: readonly { id: string }[]): string[] => nodes.map(({ id }) => id).sort();
+const lww = ({ judge }: Trial) => judge.bucket("lww", { merge: "lww", encoding: "utf8" });
+const sets = ({ judge }: Trial) => judge.bucket("types", { type: set<string>() });
+const inLww = (trial: Trial) => async () => valueIn(await lww(trial).get(trial.name, LEVEL_ALL));
+const inSet = (trial: Trial) => async () => valueIn(await sets(trial).get(trial.name, LEVEL_ALL));
+
+/** A case for a command that reads, and prints JSON. */
+function shows<T>(
+  line: string,
+  pick: (json: ReturnType<typeof JSON.parse>) => T,
+  expected: T,
+): CommandCase {
+  return (trial) =>
+    trial.reads(
+      cli(trial, `${line} --json`, (out) => pick(JSON.parse(out))),
+      expected,
+    );
+}
+
+/** A case for a command that the cluster refuses in its present state, if it hears of it. */
+function isRefused(line: string, reason: RegExp): CommandCase {
+  return (trial) =>
+    trial.reads(async () => {
+      const ended = await coterie(line.split(" "), { env: environmentOf(trial) });
+      if (reason.test(ended.stderr)) return { type: "done", value: true };
+      const outcome = outcomeOf(ended, () => false);
+      // The command cannot know that the order which it has sent is refused.
+      return outcome.type === "inDoubt" ? { ...outcome, type: "failed" } : outcome;
+    }, true);
+}
+
+async function bucketOf({ name }: Trial, bed: Testbed) {
+  const { buckets } = await bed.json("bucket list");
+  return buckets.find((bucket: { name: string }) => bucket.name === name);
+}
+
+async function userOf({ name }: Trial, bed: Testbed) {
+  return (await bed.json("user list")).users.find((user: { name: string }) => user.name === name);
+}
+
+async function hasFeed(trial: Trial, bed: Testbed): Promise<boolean> {
+  return Boolean((await bucketOf(trial, bed)).feedKeepMs);
+}
+
+export const COMMAND_CASES: Readonly<Record<string, CommandCase>> = {
+  put: (trial) => {
+    const value = trial.value("new");
+    return trial.changes(cli(trial, `put lww ${trial.name} -`, String, value), inLww(trial), value);
+  },
+  get: async (trial) => {
+    await lww(trial).put(trial.name, trial.value("old"));
+    await trial.reads(cli(trial, `get lww ${trial.name}`), trial.value("old"));
+  },
+  delete: async (trial) => {
+    await lww(trial).put(trial.name, "old");
+    await trial.changes(cli(trial, `delete lww ${trial.name}`), inLww(trial), undefined);
+  },
+  touch: async (trial) => {
+    await lww(trial).put(trial.name, "old", { ttlMs: HOUR_MS });
+    const isExtended = async (): Promise<boolean> => {
+      const read = await lww(trial).get(trial.name, LEVEL_ALL);
+      return read.kind === "value" && read.expiresAtMs! > Date.now() + 2 * HOUR_MS;
+    };
+    await trial.changes(cli(trial, `touch lww ${trial.name} --ttl 3h`), isExtended, true);
+  },
+  add: (trial) => trial.changes(cli(trial, `add types ${trial.name} new`), inSet(trial), ["new"]),
+  remove: async (trial) => {
+    await sets(trial).add(trial.name, "old");
+    await trial.changes(cli(trial, `remove types ${trial.name} old`), inSet(trial), undefined);
+  },
+  incr: (trial) => {
+    const counters = trial.judge.bucket("types", { type: counter() });
+    const look = async () => (await counters.get(trial.name, LEVEL_ALL)).value;
+    return trial.changes(cli(trial, `incr types ${trial.name} 2`), look, 2);
+  },
+  keys: async (trial) => {
+    await filled(trial);
+    await trial.reads(
+      cli(trial, `keys ${trial.name}`, (out) => linesOf(out).sort()),
+      [...KEYS],
+    );
+  },
+  range: async (trial) => {
+    await filled(trial, "group");
+    const lines = KEYS.map((key) => `${key}\t${trial.value(key)}`);
+    await trial.reads(cli(trial, `range ${trial.name} group`, linesOf), lines);
+  },
+  watch: async (trial) => {
+    await lww(trial).put(trial.name, "old");
+    const watch = cli(trial, `watch lww ${trial.name} --count 1`, (out) => out.includes("old"));
+    await trial.reads(watch, true);
+  },
+  lock: (trial, bed) => {
+    const file = join(bed.directory, trial.name);
+    const lock = cli(trial, `lock ${trial.name} --ttl 1h -- touch ${file}`);
+    return trial.changes(lock, async () => existsSync(file), true);
+  },
+  import: (trial) => {
+    const table = `id,text\n${KEYS.map((key) => `${key},${trial.value(key)}\n`).join("")}`;
+    const load = cli(trial, `import ${trial.name} - --key id --format csv`, String, table);
+    return trial.completes(load, () => keysOf(trial.judge.rawBucket(trial.name)), [...KEYS]);
+  },
+  export: async (trial) => {
+    await filled(trial);
+    const records = (out: string) =>
+      linesOf(out)
+        .map((line) => JSON.parse(line))
+        .filter(({ key }) => key !== undefined)
+        .map(({ key, values }) => [key, values])
+        .sort();
+    const expected = KEYS.map((key) => [key, [trial.value(key)]]);
+    await trial.reads(cli(trial, `export ${trial.name}`, records), expected);
+  },
+
+  "bucket create": (trial, bed) =>
+    trial.changes(
+      cli(trial, `bucket create ${trial.name} --w 3`),
+      async () => (await bucketOf(trial, bed))?.w,
+      3,
+    ),
+  "bucket list": shows(
+    "bucket list",
+    ({ buckets }) => buckets.some(({ name }: { name: string }) => name === "lww"),
+    true,
+  ),
+  "bucket show": shows("bucket show lww", ({ bucket }) => bucket.mode, "lww"),
+  "bucket set": async (trial, bed) => {
+    await filled(trial);
+    await trial.changes(
+      cli(trial, `bucket set ${trial.name} --w 3`),
+      async () => (await bucketOf(trial, bed)).w,
+      3,
+    );
+  },
+  "bucket clear": async (trial) => {
+    const bucket = await filled(trial);
+    await trial.completes(cli(trial, `bucket clear ${trial.name} --yes`), () => keysOf(bucket), []);
+  },
+  "bucket drop": async (trial, bed) => {
+    await filled(trial);
+    await trial.changes(
+      cli(trial, `bucket drop ${trial.name} --yes`),
+      async () => (await bucketOf(trial, bed))?.name,
+      undefined,
+    );
+  },
+  "feed enable": async (trial, bed) => {
+    await filled(trial);
+    await trial.changes(cli(trial, `feed enable ${trial.name}`), () => hasFeed(trial, bed), true);
+  },
+  "feed disable": async (trial, bed) => {
+    await (await filled(trial)).enableFeed();
+    await trial.changes(cli(trial, `feed disable ${trial.name}`), () => hasFeed(trial, bed), false);
+  },
+  "feed read": async (trial, bed) => {
+    const bucket = trial.judge.bucket(trial.name, { merge: "lww", encoding: "utf8" });
+    await bucket.enableFeed();
+    const file = join(bed.directory, trial.name);
+    writeFileSync(file, await bucket.feedCursor());
+    await filled(trial);
+    const keys = (out: string) =>
+      [...new Set(linesOf(out).map((line) => JSON.parse(line).key))].sort();
+    await trial.reads(cli(trial, `feed read ${trial.name} --cursor-file ${file}`, keys), [...KEYS]);
+  },
+
+  status: shows("status", ({ nodes }) => idsOf(nodes), ALL),
+  members: shows("members", ({ members }) => idsOf(members), ALL),
+  top: shows("top", ({ reads }) => Array.isArray(reads.keys), true),
+  explain: shows("explain lww key", ({ replicas }) => replicas.length, 3),
+  "log-level": shows("log-level", ({ nodes }) => idsOf(nodes), ALL),
+  "hints list": shows("hints list --node n2", ({ nodes }) => idsOf(nodes), ALL),
+  "hints drain": (trial) => {
+    const drain = cli(trial, "hints drain --node n3 --json", (out) =>
+      assert.equal(JSON.parse(out).node, "n3"),
+    );
+    return trial.completes(drain, async () => true, true);
+  },
+  "ring shares": shows("ring shares", ({ owners }) => idsOf(owners), OWNERS),
+  "ring status": shows("ring status", ({ phase }) => phase, "stable"),
+  "upgrade status": shows("upgrade status", ({ nodes }) => idsOf(nodes), ALL),
+  "upgrade finalize": (trial) => {
+    const finalize = cli(trial, "upgrade finalize --json", (out) =>
+      assert(JSON.parse(out).existed),
+    );
+    return trial.completes(finalize, async () => true, true);
+  },
+  init: shows("init", ({ existed, owners }) => [existed, owners.sort()], [true, OWNERS]),
+  "user list": shows("user list", ({ users }) => Array.isArray(users), true),
+  "user set": (trial, bed) =>
+    trial.changes(
+      cli(trial, `user set ${trial.name} --read lww`),
+      async () => (await userOf(trial, bed))?.read,
+      ["lww"],
+    ),
+  "user revoke": async (trial, bed) => {
+    await bed.json(`user set ${trial.name} --read lww`);
+    await trial.changes(
+      cli(trial, `user revoke ${trial.name}`),
+      async () => (await userOf(trial, bed)).read,
+      [],
+    );
+  },
+  "certs revoke": (trial, bed) => {
+    const id = `user/${trial.name}/AB12`;
+    const isRevoked = async () =>
+      ((await bed.json("user list")).revokedCertificates ?? []).includes(id);
+    return trial.changes(cli(trial, `certs revoke ${id}`), isRevoked, true);
+  },
+
+  backup: async (trial, bed) => {
+    await filled(trial);
+    const [whole, single] = [
+      join(bed.directory, trial.name),
+      join(bed.directory, `${trial.name}-n4`),
+    ];
+    const backUp = cli(trial, `backup --whole-cluster ${whole}`);
+    await trial.completes(backUp, () => keysInBackup(whole, trial.name), [...KEYS]);
+    const copy = cli(trial, `backup ${single} --node n4 --json`, (out) =>
+      assert.equal(JSON.parse(out).node, "n4"),
+    );
+    await trial.completes(copy, async () => existsSync(single), true);
+  },
+  restore: async (trial, bed) => {
+    const backup = await bed.backupOfStranger(trial);
+    const restore = cli(trial, `restore ${backup} --merge --bucket ${trial.name}`);
+    await trial.completes(restore, () => keysOf(trial.judge.rawBucket(trial.name)), [...KEYS]);
+  },
+  repair: (trial) => {
+    const repair = cli(trial, "repair --partition 1 --json", (out) =>
+      assert.deepEqual(idsOf(JSON.parse(out).nodes), OWNERS),
+    );
+    return trial.completes(repair, async () => true, true);
+  },
+  bench: (trial) => {
+    const load = `--bucket ${trial.name} --records 12 --seconds 1 --warmup 0 --rate 20 --json`;
+    const bench = cli(trial, `bench ${load}`, (out) =>
+      assert(trial.way.isLossy || JSON.parse(out).errors === 0, out),
+    );
+    return trial.completes(
+      bench,
+      async () => (await keysOf(trial.judge.rawBucket(trial.name))).length,
+      12,
+    );
+  },
+  console: async (trial) => {
+    await filled(trial);
+    await trial.reads(() => visitConsole(trial), { seenBy: ALL, keys: [...KEYS] });
+  },
+
+  "ring force": isRefused("ring force n1 --yes", /nothing has to be forced/),
+  "ring remove": isRefused("ring remove n1", /n1/),
+  "ring replace": isRefused(`ring replace n1 ${SPARE}`, /n1/),
+};
+
+const owners = async (bed: Testbed) => (await bed.json("ring shares")).owners;
+/** The next case changes the ring again. */
+const FOR_NOW = { lasts: false };
+
+/** These change the ring, so they run one after the other. Each begins where the previous one was to end. */
+export const RING_CASES: Readonly<Record<string, CommandCase>> = {
+  "ring join": async (trial, bed) => {
+    const line = `ring join ${SPARE} --throttle 1KB --no-wait`;
+    await trial.changes(
+      cli(trial, line),
+      async () => (await bed.ringChange())?.kind,
+      "join",
+      FOR_NOW,
+    );
+    if ((await bed.ringChange()) === undefined) await bed.json(line);
+  },
+  "ring throttle": (trial, bed) =>
+    trial.changes(
+      cli(trial, "ring throttle 2KB"),
+      async () => (await bed.ringChange())!.throttle > 1_500,
+      true,
+      FOR_NOW,
+    ),
+  "ring pause": async (trial, bed) => {
+    await trial.changes(
+      cli(trial, "ring pause"),
+      async () => (await bed.ringChange())!.paused,
+      true,
+      FOR_NOW,
+    );
+    if (!(await bed.ringChange())!.paused) await bed.json("ring pause");
+  },
+  "ring resume": (trial, bed) =>
+    trial.changes(
+      cli(trial, "ring resume"),
+      async () => (await bed.ringChange())!.paused,
+      false,
+      FOR_NOW,
+    ),
+  "ring abort": async (trial, bed) => {
+    const isEnding = async () => (await bed.ringChange())?.aborting ?? true;
+    await trial.changes(cli(trial, "ring abort"), isEnding, true, FOR_NOW);
+    if (!(await isEnding())) await bed.json("ring abort");
+    await bed.json("ring status --follow");
+  },
+  "ring weight": async (trial, bed) => {
+    const weightOf = async () =>
+      (await owners(bed)).find(({ id }: { id: string }) => id === "n1").weight;
+    const weight = 3 - (await weightOf());
+    await trial.completes(cli(trial, `ring weight n1 ${weight}`), weightOf, weight);
+    await bed.json("ring status --follow");
+  },
+  "ring leave": (trial) => {
+    const leave = cli(trial, "ring leave n4 --plan --json", (out) =>
+      JSON.parse(out).plan.nodes.some(({ id }: { id: string }) => id === "n4"),
+    );
+    return trial.reads(leave, true);
+  },
+  "ring name-region": (trial, bed) => {
+    const regionOf = async () => (await owners(bed))[0].region;
+    return trial.changes(
+      cli(trial, `ring name-region ${trial.name}`),
+      regionOf,
+      trial.name,
+      FOR_NOW,
+    );
+  },
+};
+
+async function keysInBackup(directory: string, bucket: string): Promise<string[]> {
+  const keys = new Set<string>();
+  for (const file of readdirSync(directory).filter((name) => name.startsWith("rows-"))) {
+    for await (const { rows } of readPages(join(directory, file))) {
+      for (const row of rows.map((each) => parseRowKey(each.row)))
+        if (row.bucket === bucket) keys.add(Buffer.from(row.key).toString());
+    }
+  }
+  return [...keys].sort();
+}
+
+/** Starts the console, and asks what its page asks: the view of each node, and the keys of the trial's bucket. */
+async function visitConsole(trial: Trial): Promise<Outcome<{ seenBy: string[]; keys: string[] }>> {
+  const server = new CoterieProcess(["console", "--port", "0", "--no-open"], {
+    env: environmentOf(trial),
+  });
+  const line = await server.firstLine().catch(() => undefined);
+  if (line === undefined)
+    return outcomeOf(await server.finished, () => assert.fail("it has ended"));
+  try {
+    const { origin, hash } = new URL(/http:\S+/.exec(line)![0]);
+    const ask = async (path: string) => {
+      const response = await fetch(`${origin}/${path}`, {
+        headers: { authorization: `Bearer ${hash.slice(1)}` },
+      });
+      assert(response.ok, await response.clone().text());
+      return response.json() as Promise<ReturnType<typeof JSON.parse>>;
+    };
+    const seenBy = new Set<string>();
+    // As the page does, this asks again after a failure.
+    await eventually(async () => {
+      for (const { from } of ((await ask("cluster.json")) as ClusterLook).links) seenBy.add(from);
+      assert.equal(seenBy.size, ALL.length, `the console has the views of ${[...seenBy]}`);
+    });
+    const { rows } = await eventually(() => ask(`keys.json?bucket=${trial.name}`));
+    const keys = rows.map(({ name }: { name: { text: string } }) => name.text).sort();
+    return { type: "done", value: { seenBy: [...seenBy].sort(), keys } };
+  } finally {
+    server.signal("SIGINT");
+    outcomeOf(await server.finished, String);
+  }
+}

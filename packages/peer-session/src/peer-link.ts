@@ -65,6 +65,8 @@ export interface PeerLinkOptions<Hello, Call, Reply, Theirs = Hello> {
    * that the frame ends. Failure detectors need it.
    */
   readonly onArrival?: (monotonicMs: number) => void;
+  /** Called at each heartbeat while a session that was idle has not answered since it woke. It may be dead. */
+  readonly onDoubt?: () => void;
   /** Called when a reply arrives after its call was given up as `lost`. */
   readonly onLate?: (call: Call, reply: Reply) => void;
   readonly limits?: Partial<LinkLimits>;
@@ -166,6 +168,11 @@ export class PeerLink<Hello, Call extends AnyCall, Reply extends AnyReply, Their
   /** A sentence that says why the link is in its state. */
   get reason(): string {
     return this.#reason;
+  }
+
+  /** Why the last session or attempt has ended, or what holds up the first attempt. Undefined while the link is up. */
+  get fault(): string | undefined {
+    return this.#fault ?? this.#channel?.obstacle;
   }
 
   /** Number of calls that were sent and have no reply yet. Calls that were given up count for another `lateMs`. */
@@ -412,7 +419,7 @@ export class PeerLink<Hello, Call extends AnyCall, Reply extends AnyReply, Their
       if (skips) this.#attemptMs = monotonicMs + this.#backoff.nextMs();
       else this.#dial();
     } else if (this.#state === "connecting" && monotonicMs >= this.#attemptMs) {
-      this.#fail(`no answer from ${this.#address} within ${this.#connectTimeoutMs} ms`);
+      this.#fail(this.#channel?.obstacle ?? `no answer from ${this.#address} within ${this.#connectTimeoutMs} ms`);
     } else if (this.#state === "up" && monotonicMs >= this.#pulse.silentAtMs) {
       this.#fail(`${this.#address} was silent for ${this.#limits.silenceMs} ms`);
     } else if (
@@ -423,6 +430,7 @@ export class PeerLink<Hello, Call extends AnyCall, Reply extends AnyReply, Their
       const isBusy = this.#isWaking || this.inFlight + this.queued > 0;
       if (!isBusy && monotonicMs >= this.#awakeUntilMs) this.#pulse.rest(monotonicMs);
       this.#send([], monotonicMs);
+      if (this.#isWaking && this.silentMs >= this.#limits.heartbeatMs / 2) this.#options.onDoubt?.();
     }
     this.#flushAtEndOfTurn();
     this.#arm();
@@ -487,7 +495,7 @@ export class PeerLink<Hello, Call extends AnyCall, Reply extends AnyReply, Their
   #whyWaiting(): string {
     if (this.#state !== "up") {
       // Why the last attempt failed says more than that another one is on its way.
-      return `no connection to ${this.#address}: ${this.#fault ?? this.#reason}`;
+      return `no connection to ${this.#address}: ${this.fault ?? this.#reason}`;
     }
     return `${this.#calls.inFlight} calls wait for ${this.#address} to answer`;
   }

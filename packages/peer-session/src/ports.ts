@@ -38,6 +38,8 @@ export interface AnyReply {
 export interface Channel<Out> {
   /** Who the other end has proved to be. Known from its first frame on. Undefined on connections without encryption. */
   readonly identity?: Identity | undefined;
+  /** What keeps a dialled channel from opening, if the transport knows more than that nothing has arrived. */
+  readonly obstacle?: string | undefined;
   /**
    * Sends one frame, which belongs to the transport from then on. `written` is called once, when the transport can take
    * the next frame. It is never called from inside `send` or after `closed`. Callers send only a few frames before they
@@ -75,6 +77,8 @@ export interface Dialer<Out, In> {
    * Never throws. Errors arrive as `closed`. While `isCostly` returns true, the transport may compress frames.
    */
   dial(address: string, events: ChannelEvents<In>, isCostly?: () => boolean): Channel<Out>;
+  /** Ends work that outlives channels, such as the lookup of a host name. To be called after the last link is closed. */
+  close?(): void;
 }
 
 /** Gets each incoming session of a transport. `SessionServer` is one. */

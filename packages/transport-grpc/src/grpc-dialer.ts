@@ -3,6 +3,7 @@ import type { Channel, ChannelEvents, Dialer } from "@coterie/peer-session";
 import type { ChannelCredentials } from "@grpc/grpc-js";
 import { deserializer, frameEncoder, lengthOf, type Plain } from "./codec.ts";
 import { Connection, type ConnectionOptions } from "./dial/connection.ts";
+import { HostNames } from "./dial/host-names.ts";
 import { reasonOf } from "./error-status.ts";
 
 export interface GrpcDialerOptions {
@@ -32,7 +33,7 @@ export class GrpcDialer<I extends DescMessage, O extends DescMessage>
     this.#path = `/${method.parent.typeName}/${method.name}`;
     this.#encode = frameEncoder(method.input);
     this.#deserialize = deserializer(method.output);
-    this.#connecting = { credentials: options.credentials };
+    this.#connecting = { credentials: options.credentials, names: new HostNames() };
     this.#compresses = options.compresses ?? false;
   }
 
@@ -71,6 +72,9 @@ export class GrpcDialer<I extends DescMessage, O extends DescMessage>
       get identity() {
         return connection.identity;
       },
+      get obstacle() {
+        return connection.obstacle;
+      },
       send: (frame, written) => {
         const pieces = this.#encode(frame);
         call.send(pieces, written, compresses?.() && lengthOf(pieces) >= COMPRESSED_BYTES_MIN);
@@ -79,5 +83,10 @@ export class GrpcDialer<I extends DescMessage, O extends DescMessage>
       resume: () => call.resume(),
       close,
     };
+  }
+
+  /** Ends the lookups of host names that dials have begun. */
+  close(): void {
+    this.#connecting.names.cancel();
   }
 }

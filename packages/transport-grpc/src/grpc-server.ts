@@ -208,6 +208,10 @@ function createServer(onSession: (session: ServerHttp2Session) => void): Server 
   const internals = server as unknown as ServerInternals;
   const { createHttp2Server } = internals;
   internals.createHttp2Server = (credentials) =>
-    createHttp2Server.call(server, credentials).on("session", onSession);
+    createHttp2Server
+      .call(server, credentials)
+      .on("session", onSession)
+      // A connection that cannot be accepted must not end the process.
+      .on("error", () => {});
   return server;
 }

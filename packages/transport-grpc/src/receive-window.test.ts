@@ -108,11 +108,11 @@ test.skipIf(!canIsolate)(
   },
 );
 
-async function linkOverCable(limits: { silenceMs: number }): Promise<[NodeLink, Cable]> {
-  const node = new TestNode({ limits });
+async function linkOverCable(limits: { silenceMs: number }, isSecure = false): Promise<[NodeLink, Cable]> {
+  const node = new TestNode({ limits, ...(isSecure && { tls: { certificates } }) });
   const address = await node.listen();
   const cable = await Cable.to(() => address);
-  const link = linkTo(cable.address, { limits: { ...PATIENT, ...limits } });
+  const link = linkTo(cable.address, { limits: { ...PATIENT, ...limits }, ...(isSecure && { credentials: new DialCredentials(certificates) }) });
   onTestFinished(() => {
     link.close();
     node.stop();
@@ -122,7 +122,7 @@ async function linkOverCable(limits: { silenceMs: number }): Promise<[NodeLink, 
 }
 
 test("on a long link, both windows grow until a round trip carries megabytes", async () => {
-  const [link, cable] = await linkOverCable(PATIENT);
+  const [link, cable] = await linkOverCable(PATIENT, true);
   cable.stretch(50);
   const isWide = (): boolean => Math.min(...Object.values(cable.mostUnderWay)) > 1 << 20;
   // A busy machine delivers less in a round trip, and needs more of them.

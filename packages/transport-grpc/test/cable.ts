@@ -6,6 +6,9 @@ export class Cable {
   readonly #pairs = new Set<{ near: Socket; far: Socket | undefined }>();
   readonly #target: () => string | undefined;
   #deaf = false;
+  #resetAfterBytes: number | undefined;
+  /** With `resetAfter`: how many bytes the last connection had carried at the end of each chunk. */
+  chunkEnds: number[] = [];
   #link: { readonly delayMs: number; readonly bytesPerMs: number } | undefined;
   /** With `stretch`: the most bytes that were under way at once, to the server and to the client. */
   readonly mostUnderWay = { up: 0, down: 0 };
@@ -56,6 +59,11 @@ export class Cable {
     this.#link = { delayMs, bytesPerMs };
   }
 
+  /** New connections are reset at both ends as soon as this many bytes have passed, in both directions together. */
+  resetAfter(bytes: number): void {
+    this.#resetAfterBytes = bytes;
+  }
+
   async close(): Promise<void> {
     for (const { near, far } of this.#pairs) {
       near.destroy();
@@ -78,11 +86,28 @@ export class Cable {
     };
     for (const socket of [near, far]) socket?.on("error", end).on("close", end).setNoDelay();
     if (far === undefined) near.resume();
+    else if (this.#resetAfterBytes !== undefined) this.#reset(near, far, this.#resetAfterBytes);
     else if (this.#link === undefined) near.pipe(far).pipe(near);
     else {
       this.#deliver(near, far, "up");
       this.#deliver(far, near, "down");
     }
+  }
+
+  #reset(near: Socket, far: Socket, afterBytes: number): void {
+    const ends: number[] = [];
+    this.chunkEnds = ends;
+    const reset = (): void => {
+      for (const socket of [near, far]) if (!socket.destroyed) socket.resetAndDestroy();
+    };
+    const pass = (to: Socket) => (chunk: Buffer) => {
+      const leftBytes = afterBytes - (ends.at(-1) ?? 0);
+      ends.push((ends.at(-1) ?? 0) + chunk.length);
+      if (chunk.length < leftBytes) to.write(chunk);
+      else if (leftBytes > 0) to.write(chunk.subarray(0, leftBytes), reset);
+    };
+    near.on("data", pass(far));
+    far.on("data", pass(near));
   }
 
   #deliver(from: Socket, to: Socket, direction: "up" | "down"): void {

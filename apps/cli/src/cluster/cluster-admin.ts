@@ -11,6 +11,7 @@ import {
   type UnaryClient,
   type UnaryResult,
 } from "@coterie/transport-grpc/client";
+import { foundNamesFirst } from "@coterie/transport-grpc/internal";
 import type { AdminService, KvService } from "@coterie/wire";
 import { CliError } from "../cli-error.ts";
 import { askCluster } from "./ask-cluster.ts";
@@ -107,8 +108,11 @@ export class ClusterAdmin {
 
   /** Puts a node that answers at the head of a long list. If the first is not quick, all others are tried at once. */
   async #answeringFirst(): Promise<readonly string[]> {
+    if (this.#addresses.length <= IN_TURN_MAX) {
+      // Slow DNS could take more than each node's share of the time.
+      return foundNamesFirst(this.#addresses, 0.8 * (this.#endMs! - performance.now()));
+    }
     const addresses = this.#addresses;
-    if (addresses.length <= IN_TURN_MAX) return addresses;
     const clients: Admin[] = [];
     const probe = async (address: string): Promise<string> => {
       const client = this.open(address);

@@ -65,7 +65,7 @@ function problemsOf(node: NodeStatus): string[] {
   const { recoveringPartitions, recoveryWaitsFor, suspectRows, diskFreeBytes, degraded } = node;
   const why = recoveryWaitsFor === "" ? "" : ` (${recoveryWaitsFor})`;
   return [
-    silenceOf(node),
+    node.nameFault ?? silenceOf(node),
     recoveringPartitions > 0 && `${recoveringPartitions} recovering${why}`,
     suspectRows > 0 && quantityToText(suspectRows, "damaged row"),
     diskFreeBytes < FREE_SHARE_MIN * node.diskSizeBytes &&

@@ -61,7 +61,7 @@ export async function servePages(terminal: Terminal, place: Place, served: Serve
     } else void answer(served, request, response);
   });
   await new Promise<void>((resolve, reject) => {
-    server.once("error", ({ message }) =>
+    server.on("error", ({ message }) =>
       reject(
         new CliError(
           "start_failed",

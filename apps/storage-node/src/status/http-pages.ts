@@ -93,9 +93,9 @@ async function pageFor(
 /** Resolves to the port. */
 function listen(server: Server, host: string, port: number): Promise<number> {
   return new Promise((resolve, reject) => {
-    server.once("error", reject);
+    // This listener stays. A connection that cannot be accepted is an error too, and must not end the process.
+    server.on("error", reject);
     server.listen({ host, port, exclusive: true }, () => {
-      server.off("error", reject);
       resolve((server.address() as AddressInfo).port);
     });
   });

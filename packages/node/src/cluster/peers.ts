@@ -152,6 +152,8 @@ export class Peers {
   readonly crossedBytes: Record<Boundary, number> = { zone: 0, region: 0 };
   readonly #parts: PeersParts;
   readonly #peers = new Map<NodeId, Peer>();
+  /** The number of sessions that each node has opened to this one. */
+  readonly #callers = new Map<NodeId, number>();
   #weighedMs = Number.NEGATIVE_INFINITY;
   /** Rankings since the costs were computed. */
   #ranked = 0;
@@ -385,6 +387,23 @@ export class Peers {
     return this.#peers.get(id)?.link.circuit;
   }
 
+  /** To be called when a session that another node has dialled opens or closes. */
+  countCaller(id: NodeId, step: 1 | -1): void {
+    const count = (this.#callers.get(id) ?? 0) + step;
+    if (count > 0) this.#callers.set(id, count);
+    else this.#callers.delete(id);
+  }
+
+  /**
+   * Why DNS keeps this node from a peer that may be running. Undefined if it does not. The name of a container goes
+   * away with the container, so an unknown name counts only while that peer is connected to this node.
+   */
+  nameFaultOf(id: NodeId): string | undefined {
+    const fault = this.#peers.get(id)?.link.fault;
+    if (!fault?.startsWith("DNS ")) return undefined;
+    return fault.startsWith("DNS does not know") && !this.#callers.has(id) ? undefined : fault;
+  }
+
   /** The members that can be reached now. */
   up(): NodeId[] {
     return [...this.#peers.keys()].filter((id) => this.isUp(id));
@@ -439,6 +458,7 @@ export class Peers {
 
   close(): void {
     for (const { link } of this.#peers.values()) link.close("this node is stopping");
+    this.#parts.dialer.close?.();
   }
 
   /** A start waits for the first attempt to connect, so that one is long only if the ring says that the peer is far. */

@@ -422,6 +422,7 @@ export class OperatorService {
       latencyMs: peers.averageLatencyMs(id),
       latencyP95Ms: peers.expectedLatencyMs(id),
       circuit: CIRCUITS[peers.circuitOf(id) ?? "open"],
+      nameFault: peers.nameFaultOf(id),
     };
     const facts = await this.#ask(id, state === "dead" ? ASK_TIMEOUT_MS / 4 : ASK_TIMEOUT_MS);
     if (typeof facts === "string") return create(NodeStatusSchema, seen);

@@ -45,6 +45,12 @@ export async function ringAdvice(
     const text = `${nodesInWords(unsure)} may still be alive. Ask again in some seconds.`;
     return create(RingAdviceSchema, { lost, withoutData, atRisk, text });
   }
+  const unnamed = lost.filter((id) => peers.nameFaultOf(id) !== undefined);
+  if (unnamed.length > 0) {
+    const text = `${nodesInWords(unnamed)} may be running: ${peers.nameFaultOf(unnamed[0]!)}. Repair DNS on the node that has answered, and ask again.`;
+    const others = lost.filter((id) => !unnamed.includes(id));
+    return create(RingAdviceSchema, { lost: others, withoutData, atRisk, text });
+  }
   const whileNotStuck = recovering.length > 0 ? "running" : "none";
   const way = wayOut({
     ring,

@@ -89,6 +89,7 @@ export class UpgradeOperations {
         if (featureLevelKnownBy(node) >= level) return [];
         return blocker(id, `it runs release ${node.version}: install ${release} or newer on it`);
       }
+      if (node.nameFault !== undefined) return blocker(id, node.nameFault);
       if (this.#parts.cluster.isOldOrNewOwner(id)) {
         return blocker(
           id,

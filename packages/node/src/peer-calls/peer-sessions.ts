@@ -39,8 +39,14 @@ export function peerSessions(
     reject: rejectedCall,
     limits: { inFlightMax: 2 * FAR_IN_FLIGHT_MAX },
     isLongPoll: peers.isLongPoll,
-    onOpen: () => membership.noteSession(),
-    onClose: (session) => clients.longPolls.endAllOf(session),
+    onOpen: ({ peer }) => {
+      peers.countCaller(peer.nodeId, 1);
+      membership.noteSession();
+    },
+    onClose: (session) => {
+      peers.countCaller(session.peer.nodeId, -1);
+      clients.longPolls.endAllOf(session);
+    },
     weighCall: weighPeerCall,
     weighReply: weighPeerReply,
     onFault: (error, call) => onEvent(faultEvent(`answering a call (${call.body.case})`, error)),

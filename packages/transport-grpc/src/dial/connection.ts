@@ -1,6 +1,5 @@
-import { lookup } from "node:dns/promises";
 import { type ClientHttp2Session, connect, type OutgoingHttpHeaders } from "node:http2";
-import { isIPv4, type NetConnectOpts, type Socket } from "node:net";
+import type { Socket } from "node:net";
 import type { TLSSocket } from "node:tls";
 import { ADDRESS_FORM, type Identity, parseAddress } from "@coterie/core";
 import type { ChannelCredentials } from "@grpc/grpc-js";
@@ -8,12 +7,15 @@ import { ReceiveWindow, WINDOW_BYTES } from "../receive-window.ts";
 import { identityInNames } from "../tls/certificate-identity.ts";
 import { type Secured, secureWith } from "../tls/dial-credentials.ts";
 import { type CallCarrier, type CallEvents, GrpcCall } from "./grpc-call.ts";
+import { type HostNames, isIp } from "./host-names.ts";
+import { dnsIsSilent } from "./look-up.ts";
 import { openSocket } from "./open-socket.ts";
 import { StallGuard } from "./stall-guard.ts";
 
 export interface ConnectionOptions {
   /** Default: without encryption. */
   readonly credentials: ChannelCredentials | undefined;
+  readonly names: HostNames;
 }
 
 /**
@@ -32,19 +34,29 @@ export class Connection {
   #window: ReceiveWindow | undefined;
   #guard: StallGuard | undefined;
   #receivedBytes = 0;
+  #obstacle: string | undefined;
   #isOpen = false;
   #hasFailed = false;
 
   /** `address` is `host:port`, or one of gRPC's forms `dns:///host:port` and `unix:path`. */
   constructor(address: string, options: ConnectionOptions) {
     this.#options = options;
-    this.#opened = this.#open(address);
+    // A lookup may go on after the connection was closed. Calls do not wait for it.
+    this.#opened = new Promise((resolve, reject) => {
+      this.#closing.signal.addEventListener("abort", () => reject(new Error("the connection was closed before it was open")));
+      this.#open(address).then(resolve, reject);
+    });
     this.#opened.catch(() => this.close());
   }
 
   /** Whether calls may have been sent. */
   get isOpen(): boolean {
     return this.#isOpen;
+  }
+
+  /** Why DNS keeps the connection from opening, or may be doing so. Undefined if it does not. */
+  get obstacle(): string | undefined {
+    return this.#obstacle;
   }
 
   /** False once it has failed or was closed, or the server has said that it takes no further calls. */
@@ -114,7 +126,7 @@ export class Connection {
   async #open(address: string): Promise<void> {
     const { signal } = this.#closing;
     const { credentials } = this.#options;
-    const socket = await openSocket(await this.#placesOf(address), signal);
+    const socket = await this.#openSocket(address, signal);
     this.#secured =
       credentials === undefined
         ? { socket, isEncrypted: false }
@@ -124,15 +136,23 @@ export class Connection {
     this.#isOpen = true;
   }
 
-  async #placesOf(address: string): Promise<NetConnectOpts[]> {
+  async #openSocket(address: string, signal: AbortSignal): Promise<Socket> {
     const path = /^unix:(?:\/\/(?=\/))?(?!\d+$)(.+)/.exec(address)?.[1];
-    if (path !== undefined) return [{ path }];
+    if (path !== undefined) return openSocket([{ path }], signal);
     this.#authority = address.replace(/^dns:(\/\/[^/]*)?\//, "");
     const parsed = parseAddress(this.#authority) ?? parseAddress(`${this.#authority}:443`);
     if (parsed === undefined) throw new Error(`"${address}" is not ${ADDRESS_FORM}`);
     const { host, port } = parsed;
-    if (isIPv4(host) || host.includes(":")) return [{ host, port }];
-    return (await lookup(host, { all: true })).map(({ address }) => ({ host: address, port }));
+    if (isIp(host)) return openSocket([{ host, port }], signal);
+    this.#obstacle = dnsIsSilent(host);
+    const { addresses, isOld } = await this.#options.names.find(host, signal);
+    this.#obstacle = isOld ? `${dnsIsSilent(host)}, and its last known address does not answer` : undefined;
+    const places = addresses.map((ip) => ({ host: ip, port }));
+    const socket = await openSocket(places, signal).catch((error: Error) => {
+      throw isOld ? new Error(`${dnsIsSilent(host)}, and its last known address fails: ${error.message}`) : error;
+    });
+    this.#obstacle = undefined;
+    return socket;
   }
 
   /** Resolves when the server has sent its settings. Until then no call is sent, so none can be in doubt. */

@@ -1,6 +1,7 @@
 import { type ChannelCredentials, status as Status } from "@grpc/grpc-js";
 import { Connection, type ConnectionOptions } from "./connection.ts";
 import type { CallEnd } from "./grpc-call.ts";
+import { HostNames } from "./host-names.ts";
 
 /** A connection without calls is closed after this time. A firewall may forget an idle one without a word. */
 const IDLE_MS = 4_000;
@@ -23,11 +24,12 @@ export class UnaryConnections {
   readonly #options: ConnectionOptions;
   /** The one that gets new calls. Earlier ones are closed with their last call. */
   #present: Used | undefined;
+  readonly #withCalls = new Set<Used>();
   #isClosed = false;
 
   constructor(address: string, credentials: ChannelCredentials | undefined) {
     this.#address = address;
-    this.#options = { credentials };
+    this.#options = { credentials, names: new HostNames() };
   }
 
   /** Resolves to the encoded response, or to the reason why there is none. */
@@ -63,7 +65,7 @@ export class UnaryConnections {
       const timer = setTimeout(() => {
         call.cancel();
         if (this.#present === used) this.#present = undefined;
-        const details = `no answer within ${(waitMs / 1000).toFixed(3)} s`;
+        const details = connection.obstacle ?? `no answer within ${(waitMs / 1000).toFixed(3)} s`;
         ended({ code: Status.DEADLINE_EXCEEDED, details, isUntouched: !call.hasBegun });
       }, waitMs);
       call.sendLast([request]);
@@ -73,9 +75,10 @@ export class UnaryConnections {
   /** Calls that were sent still get their answers. Everything else ends at once. */
   close(): void {
     this.#isClosed = true;
-    const used = this.#present;
+    if (this.#present?.calls === 0) end(this.#present);
     this.#present = undefined;
-    if (used !== undefined && (used.calls === 0 || !used.connection.isOpen)) end(used);
+    for (const used of this.#withCalls) if (!used.connection.isOpen) end(used);
+    this.#options.names.cancel();
   }
 
   #take(): Used {
@@ -86,11 +89,13 @@ export class UnaryConnections {
     this.#present ??= { connection: new Connection(this.#address, this.#options), calls: 0 };
     const used = this.#present;
     if (used.calls++ === 0) watch(used);
+    this.#withCalls.add(used);
     return used;
   }
 
   #release(used: Used): void {
     if (--used.calls > 0) return;
+    this.#withCalls.delete(used);
     if (used !== this.#present) {
       end(used);
       return;

@@ -1,8 +1,9 @@
 import type { OutgoingHttpHeaders } from "node:http2";
-import { isIPv4, type Socket } from "node:net";
+import type { Socket } from "node:net";
 import { connect as connectTls, type TLSSocket } from "node:tls";
 import { type Identity, identityInWords, parseAddress } from "@coterie/core";
 import { ChannelCredentials, credentials as Credentials } from "@grpc/grpc-js";
+import { isIp } from "../dial/host-names.ts";
 import { openSocket } from "../dial/open-socket.ts";
 import { identityInNames } from "./certificate-identity.ts";
 import type { Certificates, OwnCertificates } from "./certificates.ts";
@@ -136,7 +137,7 @@ function secure(
       secureContext: own.context,
       ALPNProtocols: ["h2"],
       // An IP address is not allowed there.
-      ...(host === "" || isIPv4(host) || host.includes(":") ? {} : { servername: host }),
+      ...(host === "" || isIp(host) ? {} : { servername: host }),
       // Node would cut the connection at once, and its error says nothing of the certificate. `faultOf` decides below.
       rejectUnauthorized: false,
       checkServerIdentity: () => undefined,

@@ -72,7 +72,8 @@ export class SecurePort {
   listen(host: string, port: number): Promise<number> {
     const server = createTcpServer({ noDelay: true }, (socket) => this.#look(socket));
     return new Promise((resolve, reject) => {
-      server.once("error", reject);
+      // This listener stays. A connection that cannot be accepted is an error too, and must not end the process.
+      server.on("error", reject);
       server.listen({ host, port }, () => {
         this.#servers.push(server);
         resolve((server.address() as { port: number }).port);

@@ -12,8 +12,9 @@ export const ADVICE_IF_SILENT = "check the addresses, and that the nodes run";
 
 /** Texts of Node for connections that failed, in plain words. */
 const CAUSES: readonly (readonly [RegExp, string])[] = [
+  [/\bDNS has not answered\b/, "DNS has not answered for the host name"],
+  [/\bDNS does not know\b|\bENOTFOUND\b/, "DNS does not know the host name"],
   [/\bECONNREFUSED\b/, "connection refused"],
-  [/\bENOTFOUND\b/, "the host name is not known"],
   [/\bE(HOST|NET)UNREACH\b/, "there is no route to it"],
 ];
 

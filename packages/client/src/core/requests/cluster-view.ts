@@ -376,6 +376,7 @@ export class ClusterView {
     this.#closed = true;
     this.#timer?.timer.cancel();
     for (const link of [...this.#links.values(), ...this.#retired]) link.close();
+    this.#options.dialer.close?.();
   }
 
   async #refresh(): Promise<boolean> {
@@ -517,6 +518,7 @@ export class ClusterView {
           this.#usable.some(({ state }) => state === "up"),
         isFar: this.#topology?.regionOf({ address }) !== this.#topology?.region,
         clusterId: () => this.#topology?.clusterId ?? new Uint8Array(0),
+        onDoubt: () => this.#wakeAll(),
         onState: (changed) => {
           const { state, refusal, whyEnded = "" } = changed;
           if (state === "closed") this.#retired.delete(changed);
@@ -531,9 +533,7 @@ export class ClusterView {
           if (state === "up") awaySinceMs = undefined;
           if (state !== "down") return;
           failedMs = clock.monotonicMs();
-          // The same fault may have cut off nodes whose links are idle.
-          if (awaySinceMs === undefined)
-            for (const other of this.#links.values()) other.wake(clock.monotonicMs());
+          if (awaySinceMs === undefined) this.#wakeAll();
           awaySinceMs ??= clock.monotonicMs();
           const awayMs = clock.monotonicMs() - awaySinceMs;
           if (this.#topology !== undefined) {
@@ -544,6 +544,14 @@ export class ClusterView {
       this.#links.set(address, link);
     }
     return link;
+  }
+
+  /**
+   * What has cut off one node may have cut off others whose links are idle. They are all tried at once, so that a call
+   * does not wait for one timeout after the other.
+   */
+  #wakeAll(): void {
+    for (const link of this.#links.values()) link.wake(this.#options.clock.monotonicMs());
   }
 
   /** Sets the only timer to the earliest refresh that is due. */

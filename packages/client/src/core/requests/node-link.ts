@@ -50,6 +50,8 @@ export interface NodeLinkOptions {
   readonly skipsAttempt?: () => boolean;
   /** Empty until the id of the cluster is known. */
   readonly clusterId: () => Uint8Array;
+  /** See `PeerLinkOptions.onDoubt`. */
+  readonly onDoubt?: () => void;
   readonly onState: (link: NodeLink) => void;
 }
 

@@ -1,0 +1,69 @@
+import { execFileSync } from "node:child_process";
+import { createSocket, type Socket } from "node:dgram";
+import { once } from "node:events";
+import { writeFileSync } from "node:fs";
+import { join } from "node:path";
+
+const SERVERS = ["127.0.0.2", "127.0.0.3"];
+const [A, AAAA] = [1, 28];
+const NO_SUCH_NAME = 3;
+
+/** The two name servers of this process. It must run in a network and a mount namespace of its own. */
+export class NameServers {
+  /** The addresses of each name. The only IPv6 address that can be given is `::1`. */
+  readonly records = new Map<string, readonly string[]>();
+  /** The names of the questions for IPv4 addresses, each with the port that has asked. */
+  readonly questions: { readonly name: string; readonly port: number }[] = [];
+  /** How long server 0 or 1 takes to answer. Infinity: it does not. */
+  delayMs: (name: string, server: number, isIpv6: boolean) => number = () => 0;
+  readonly #sockets: Socket[] = [];
+
+  /** Replaces /etc/resolv.conf and /etc/hosts by files in `directory`. */
+  static async start(directory: string, search: string, hosts: string): Promise<NameServers> {
+    const servers = new NameServers();
+    for (const [index, address] of SERVERS.entries()) {
+      const socket = createSocket("udp4", (question, { port, address: from }) =>
+        servers.#answer(question, index, port, (answer) => socket.send(answer, port, from)),
+      );
+      servers.#sockets.push(socket);
+      await once(socket.bind(53, address), "listening");
+    }
+    const settings = [...SERVERS.map((address) => `nameserver ${address}`), `search ${search}`, ""];
+    for (const [name, text] of Object.entries({ "resolv.conf": settings.join("\n"), hosts })) {
+      writeFileSync(join(directory, name), text);
+      execFileSync("mount", ["--bind", join(directory, name), `/etc/${name}`]);
+    }
+    return servers;
+  }
+
+  close(): void {
+    for (const socket of this.#sockets.splice(0)) socket.close();
+  }
+
+  /** See RFC 1035, section 4.1. */
+  #answer(question: Buffer, server: number, port: number, send: (answer: Buffer) => void): void {
+    const labels: string[] = [];
+    let end = 12;
+    while (question[end]! > 0) {
+      const start = end + 1;
+      end = start + question[end]!;
+      labels.push(question.toString("latin1", start, end));
+    }
+    const name = labels.join(".").toLowerCase();
+    const type = question.readUInt16BE(end + 1);
+    if (type === A) this.questions.push({ name, port });
+    const addresses = this.records.get(name);
+    const records = (addresses ?? []).flatMap((address) => {
+      if (type !== (address === "::1" ? AAAA : A)) return [];
+      const data = type === A ? address.split(".").map(Number) : [...Buffer.alloc(15), 1];
+      // A pointer to the name in the question, the type, the class, a time to live of 0, and the data.
+      return [Buffer.from([0xc0, 12, 0, type, 0, 1, 0, 0, 0, 0, 0, data.length, ...data])];
+    });
+    const answer = Buffer.concat([question.subarray(0, end + 5), ...records]);
+    answer.writeUInt16BE(0x8180 | (addresses === undefined ? NO_SUCH_NAME : 0), 2);
+    answer.writeUInt16BE(records.length, 6);
+    answer.writeUInt32BE(0, 8);
+    const delayMs = this.delayMs(name, server, type === AAAA);
+    if (Number.isFinite(delayMs)) setTimeout(() => this.#sockets.length > 0 && send(answer), delayMs);
+  }
+}

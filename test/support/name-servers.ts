@@ -12,8 +12,6 @@ const NO_SUCH_NAME = 3;
 export class NameServers {
   /** The addresses of each name. The only IPv6 address that can be given is `::1`. */
   readonly records = new Map<string, readonly string[]>();
-  /** The names of the questions for IPv4 addresses, each with the port that has asked. */
-  readonly questions: { readonly name: string; readonly port: number }[] = [];
   /** How long server 0 or 1 takes to answer. Infinity: it does not. */
   delayMs: (name: string, server: number, isIpv6: boolean) => number = () => 0;
   readonly #sockets: Socket[] = [];
@@ -23,7 +21,7 @@ export class NameServers {
     const servers = new NameServers();
     for (const [index, address] of SERVERS.entries()) {
       const socket = createSocket("udp4", (question, { port, address: from }) =>
-        servers.#answer(question, index, port, (answer) => socket.send(answer, port, from)),
+        servers.#answer(question, index, (answer) => socket.send(answer, port, from)),
       );
       servers.#sockets.push(socket);
       await once(socket.bind(53, address), "listening");
@@ -41,7 +39,7 @@ export class NameServers {
   }
 
   /** See RFC 1035, section 4.1. */
-  #answer(question: Buffer, server: number, port: number, send: (answer: Buffer) => void): void {
+  #answer(question: Buffer, server: number, send: (answer: Buffer) => void): void {
     const labels: string[] = [];
     let end = 12;
     while (question[end]! > 0) {
@@ -51,7 +49,6 @@ export class NameServers {
     }
     const name = labels.join(".").toLowerCase();
     const type = question.readUInt16BE(end + 1);
-    if (type === A) this.questions.push({ name, port });
     const addresses = this.records.get(name);
     const records = (addresses ?? []).flatMap((address) => {
       if (type !== (address === "::1" ? AAAA : A)) return [];
@@ -64,6 +61,7 @@ export class NameServers {
     answer.writeUInt16BE(records.length, 6);
     answer.writeUInt32BE(0, 8);
     const delayMs = this.delayMs(name, server, type === AAAA);
-    if (Number.isFinite(delayMs)) setTimeout(() => this.#sockets.length > 0 && send(answer), delayMs);
+    if (Number.isFinite(delayMs))
+      setTimeout(() => this.#sockets.length > 0 && send(answer), delayMs);
   }
 }

@@ -419,7 +419,10 @@ export class PeerLink<Hello, Call extends AnyCall, Reply extends AnyReply, Their
       if (skips) this.#attemptMs = monotonicMs + this.#backoff.nextMs();
       else this.#dial();
     } else if (this.#state === "connecting" && monotonicMs >= this.#attemptMs) {
-      this.#fail(this.#channel?.obstacle ?? `no answer from ${this.#address} within ${this.#connectTimeoutMs} ms`);
+      this.#fail(
+        this.#channel?.obstacle ??
+          `no answer from ${this.#address} within ${this.#connectTimeoutMs} ms`,
+      );
     } else if (this.#state === "up" && monotonicMs >= this.#pulse.silentAtMs) {
       this.#fail(`${this.#address} was silent for ${this.#limits.silenceMs} ms`);
     } else if (
@@ -430,7 +433,8 @@ export class PeerLink<Hello, Call extends AnyCall, Reply extends AnyReply, Their
       const isBusy = this.#isWaking || this.inFlight + this.queued > 0;
       if (!isBusy && monotonicMs >= this.#awakeUntilMs) this.#pulse.rest(monotonicMs);
       this.#send([], monotonicMs);
-      if (this.#isWaking && this.silentMs >= this.#limits.heartbeatMs / 2) this.#options.onDoubt?.();
+      if (this.#isWaking && this.silentMs >= this.#limits.heartbeatMs / 2)
+        this.#options.onDoubt?.();
     }
     this.#flushAtEndOfTurn();
     this.#arm();

@@ -108,11 +108,17 @@ test.skipIf(!canIsolate)(
   },
 );
 
-async function linkOverCable(limits: { silenceMs: number }, isSecure = false): Promise<[NodeLink, Cable]> {
+async function linkOverCable(
+  limits: { silenceMs: number },
+  isSecure = false,
+): Promise<[NodeLink, Cable]> {
   const node = new TestNode({ limits, ...(isSecure && { tls: { certificates } }) });
   const address = await node.listen();
   const cable = await Cable.to(() => address);
-  const link = linkTo(cable.address, { limits: { ...PATIENT, ...limits }, ...(isSecure && { credentials: new DialCredentials(certificates) }) });
+  const link = linkTo(cable.address, {
+    limits: { ...PATIENT, ...limits },
+    ...(isSecure && { credentials: new DialCredentials(certificates) }),
+  });
   onTestFinished(() => {
     link.close();
     node.stop();

@@ -20,41 +20,48 @@ test.each([
   ["with TLS", { tls: { certificates } }, { credentials }, true],
   ["with optional TLS to a node without it", {}, { credentials: optional }, true],
   ["of a client that is refused", { tls: { certificates } }, {}, false],
-])("a reset at any byte of a connection %s ends only its calls", async (_, serving, dialling, isServed) => {
-  const node = new TestNode(serving);
-  const address = await node.listen();
-  const cable = await Cable.to(() => address);
-  onTestFinished(() => {
-    node.stop();
-    return cable.close();
-  });
-  const inSession = async (): Promise<boolean> => {
-    const link = linkTo(cable.address, { ...dialling, failFast: true, limits: { connectTimeoutMs: 60_000 } });
-    const result = await link.call(merge(new Uint8Array(300)), 60_000);
-    link.close();
-    expect(JSON.stringify(result)).not.toMatch(/within 60000/);
-    return result.type === "reply";
-  };
-  const alone = async (): Promise<boolean> => {
-    const client = kvClient(cable.address, { ...dialling, timeoutMs: 60_000 });
-    const result = await client.getTopology({});
-    client.close();
-    expect(JSON.stringify(result)).not.toMatch(/within 60/);
-    return result.type === "ok";
-  };
-  for (const call of [inSession, alone]) {
-    cable.resetAfter(Number.POSITIVE_INFINITY);
-    expect(await call()).toBe(isServed);
-    const ends = [...cable.chunkEnds];
-    const steps = Array.from({ length: ends.at(-1)! / STEP_BYTES }, (_, i) => 1 + i * STEP_BYTES);
-    const results: boolean[] = [];
-    for (const bytes of [...ends, ...steps]) {
-      cable.resetAfter(bytes);
-      results.push(await call());
+])(
+  "a reset at any byte of a connection %s ends only its calls",
+  async (_, serving, dialling, isServed) => {
+    const node = new TestNode(serving);
+    const address = await node.listen();
+    const cable = await Cable.to(() => address);
+    onTestFinished(() => {
+      node.stop();
+      return cable.close();
+    });
+    const inSession = async (): Promise<boolean> => {
+      const link = linkTo(cable.address, {
+        ...dialling,
+        failFast: true,
+        limits: { connectTimeoutMs: 60_000 },
+      });
+      const result = await link.call(merge(new Uint8Array(300)), 60_000);
+      link.close();
+      expect(JSON.stringify(result)).not.toMatch(/within 60000/);
+      return result.type === "reply";
+    };
+    const alone = async (): Promise<boolean> => {
+      const client = kvClient(cable.address, { ...dialling, timeoutMs: 60_000 });
+      const result = await client.getTopology({});
+      client.close();
+      expect(JSON.stringify(result)).not.toMatch(/within 60/);
+      return result.type === "ok";
+    };
+    for (const call of [inSession, alone]) {
+      cable.resetAfter(Number.POSITIVE_INFINITY);
+      expect(await call()).toBe(isServed);
+      const ends = [...cable.chunkEnds];
+      const steps = Array.from({ length: ends.at(-1)! / STEP_BYTES }, (_, i) => 1 + i * STEP_BYTES);
+      const results: boolean[] = [];
+      for (const bytes of [...ends, ...steps]) {
+        cable.resetAfter(bytes);
+        results.push(await call());
+      }
+      expect(results).toContain(false);
+      cable.resetAfter(Number.POSITIVE_INFINITY);
+      expect(await call()).toBe(isServed);
     }
-    expect(results).toContain(false);
-    cable.resetAfter(Number.POSITIVE_INFINITY);
-    expect(await call()).toBe(isServed);
-  }
-  await until(() => cable.open + node.sessions.sessions.length === 0, "all connections to end");
-});
+    await until(() => cable.open + node.sessions.sessions.length === 0, "all connections to end");
+  },
+);

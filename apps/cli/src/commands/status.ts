@@ -189,7 +189,9 @@ function advice(
   const given = state === undefined ? [] : givenUp(state);
   // A node that answers has an uptime. Others may still consider it gone if it has just come back.
   const gone = nodes.filter((node) => node.owner && GONE.has(node.state) && node.uptimeMs === 0);
-  const awaited = gone.filter(({ id, nameFault }) => !given.includes(id) && nameFault === undefined);
+  const awaited = gone.filter(
+    ({ id, nameFault }) => !given.includes(id) && nameFault === undefined,
+  );
   const lines = regionStatus(nodes)
     .filter(({ answering }) => answering === 0)
     .map(({ name }) => `Region ${name} is cut off or down. It catches up when it returns.`);

@@ -164,3 +164,37 @@ describe("with nine of nineteen nodes gone", () => {
     }
   });
 });
+
+describe.each([4, 12])(
+  "after a firewall has forgotten the idle connections to %i nodes",
+  (nodes) => {
+    const CALLS: Record<string, (store: Store, key: string) => Promise<unknown>> = {
+      get: (store, key) => store.bucket("story").get(key),
+      put: (store, key) => store.bucket("story").put(key, 1, "unseen"),
+      "linearizable put": (store, key) => store.bucket("cas", { mode: "linearizable" }).put(key, 1),
+      increment: (store, key) => store.bucket("sums", { type: counter() }).increment(key),
+      lock: async (store, key) => (await store.lock(key, { waitMs: 0 })).release(),
+      listing: async (store) => {
+        for await (const _ of store.bucket("story").keys());
+      },
+    };
+
+    it.each(Object.keys(CALLS))(
+      "the first %s succeeds within the default timeout",
+      async (kind) => {
+        await begin({ nodes });
+        const store = await idleStore();
+        await until(CALLS[kind]!(store, "k"));
+        for (const key of ["a", "b", "c"]) {
+          await scenario.run(10_000);
+          for (let i = 1; i <= nodes; i++)
+            scenario.world.network.hang("app", scenario.machine(`n${i}`).clientAddress);
+          const beganMs = scenario.world.time.monotonicMs();
+          await until(CALLS[kind]!(store, key));
+          expect(scenario.world.time.monotonicMs() - beganMs).toBeGreaterThan(2_000);
+          expect(scenario.world.time.monotonicMs() - beganMs).toBeLessThan(4_000);
+        }
+      },
+    );
+  },
+);

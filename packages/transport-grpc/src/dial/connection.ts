@@ -43,7 +43,9 @@ export class Connection {
     this.#options = options;
     // A lookup may go on after the connection was closed. Calls do not wait for it.
     this.#opened = new Promise((resolve, reject) => {
-      this.#closing.signal.addEventListener("abort", () => reject(new Error("the connection was closed before it was open")));
+      this.#closing.signal.addEventListener("abort", () =>
+        reject(new Error("the connection was closed before it was open")),
+      );
       this.#open(address).then(resolve, reject);
     });
     this.#opened.catch(() => this.close());
@@ -146,10 +148,14 @@ export class Connection {
     if (isIp(host)) return openSocket([{ host, port }], signal);
     this.#obstacle = dnsIsSilent(host);
     const { addresses, isOld } = await this.#options.names.find(host, signal);
-    this.#obstacle = isOld ? `${dnsIsSilent(host)}, and its last known address does not answer` : undefined;
+    this.#obstacle = isOld
+      ? `${dnsIsSilent(host)}, and its last known address does not answer`
+      : undefined;
     const places = addresses.map((ip) => ({ host: ip, port }));
     const socket = await openSocket(places, signal).catch((error: Error) => {
-      throw isOld ? new Error(`${dnsIsSilent(host)}, and its last known address fails: ${error.message}`) : error;
+      throw isOld
+        ? new Error(`${dnsIsSilent(host)}, and its last known address fails: ${error.message}`)
+        : error;
     });
     this.#obstacle = undefined;
     return socket;

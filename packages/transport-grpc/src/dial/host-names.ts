@@ -81,7 +81,10 @@ export function isIp(host: string): boolean {
  * For a caller that asks one address after the other, each for a short time. Waits until DNS has found one of their
  * names, for `timeoutMs` at most. Returns the addresses, with those last whose names are not found yet.
  */
-export async function foundNamesFirst(addresses: readonly string[], timeoutMs: number): Promise<readonly string[]> {
+export async function foundNamesFirst(
+  addresses: readonly string[],
+  timeoutMs: number,
+): Promise<readonly string[]> {
   const names = new HostNames();
   const found = new Set<string>();
   const timers: NodeJS.Timeout[] = [];

@@ -3,7 +3,8 @@ import { expect, test } from "vitest";
 import { addressesInHosts, fullNames } from "./look-up.ts";
 
 test("the hosts file gives every address of a name or alias, in any case, and none of a comment", () => {
-  const text = "10.0.0.1\tDB1.shop db1 # db2\r\n# 10.0.0.2 db1\n  fd00::1 db1\n10.0.0.3 db10\nbad db1";
+  const text =
+    "10.0.0.1\tDB1.shop db1 # db2\r\n# 10.0.0.2 db1\n  fd00::1 db1\n10.0.0.3 db10\nbad db1";
   expect(addressesInHosts(text, "db1")).toEqual(["10.0.0.1", "fd00::1"]);
   expect(addressesInHosts(text, "db1.shop")).toEqual(["10.0.0.1"]);
   expect(addressesInHosts(text, "db2")).toEqual([]);

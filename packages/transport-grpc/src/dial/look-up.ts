@@ -1,6 +1,7 @@
 // Finds the addresses of a host name. The system's own lookup cannot be cancelled and keeps the process alive. Node
 // runs only two at a time, so two silent names would stop every lookup of the program. Therefore we read /etc/hosts and
 // ask the name servers ourselves, which needs no thread. The system is asked only for what that cannot find.
+import type { ResolverOptions } from "node:dns";
 import { lookup, Resolver } from "node:dns/promises";
 import { readFileSync } from "node:fs";
 import { isIP } from "node:net";
@@ -11,8 +12,16 @@ const HAS_FILES =
   process.platform === "linux" && !("deno" in process.versions || "bun" in process.versions);
 /** Names that other sources than DNS may have: those of this machine, of multicast DNS, and short IPv4 addresses. */
 const SPECIAL = /^(?:(?:.+\.)?localhost|[^.]+\.local|[\d.]+)$/;
-/** A name server gets this long before the next one is asked. The time doubles in each round. */
-const QUESTION = { timeout: 500, tries: 4 };
+/**
+ * A resolver ignores a slow answer once it has repeated its question. So each server is asked by a patient resolver,
+ * and then also by one that soon makes up for a lost packet. Both give up after about 15 s.
+ */
+const PATIENT: ResolverOptions = { timeout: 5_000, tries: 2 };
+const EAGER: ResolverOptions = { timeout: 1_000, tries: 4 };
+/** A name server gets this long before the next one is asked as well. */
+const NEXT_SERVER_MS = 400;
+/** A later server is often a public one. If it does not know a name, the earlier ones get this much more time. */
+const EARLIER_SERVERS_MS = 1_500;
 /** Some name servers drop questions for one kind of address. The other kind does not wait longer for it (RFC 8305). */
 const OTHER_KIND_MS = 50;
 /** If the name servers have refused a name within this time, the system will not take long either. */
@@ -75,7 +84,8 @@ export function addressesInHosts(text: string, name: string): string[] {
 /** The names to ask for, in order: `name` itself, and `name` in each search domain. See resolv.conf(5). */
 export function fullNames(name: string, settings: string, env: NodeJS.ProcessEnv): string[] {
   if (name.endsWith(".")) return [name];
-  const linesOf = (keyword: RegExp): string[] => [...settings.matchAll(keyword)].map(([, rest]) => rest!);
+  const linesOf = (keyword: RegExp): string[] =>
+    [...settings.matchAll(keyword)].map(([, rest]) => rest!);
   const search =
     env["LOCALDOMAIN"] ??
     linesOf(/^(?:search|domain)[ \t]+([^#;\n]*)/gm).at(-1) ??
@@ -87,9 +97,49 @@ export function fullNames(name: string, settings: string, env: NodeJS.ProcessEnv
   return name.split(".").length > dotsMin ? [name, ...searched] : [...searched, name];
 }
 
+/** Resolves to the addresses, or to the code of an error. */
+function askServers(name: string, signal: AbortSignal): Promise<string[] | string> {
+  const servers = new Resolver().getServers();
+  const questions = [PATIENT, EAGER].flatMap((options) =>
+    servers.map((server) => ({ server, options })),
+  );
+  const over = new AbortController();
+  const timers: NodeJS.Timeout[] = [];
+  return new Promise((resolve) => {
+    const end = (result: string[] | string): void => {
+      resolve(result);
+      over.abort();
+      for (const timer of timers) clearTimeout(timer);
+    };
+    const codes: string[] = [];
+    let asked = 0;
+    const ask = async (index: number): Promise<void> => {
+      if (index !== asked || index === questions.length) return;
+      asked++;
+      timers.push(setTimeout(ask, NEXT_SERVER_MS, index + 1));
+      const result = await askServer(questions[index]!, name, over.signal);
+      if (over.signal.aborted) return;
+      if (typeof result !== "string") return end(result);
+      const isLast = codes.push(result) === asked;
+      if (NOT_FOUND.has(result))
+        timers.push(setTimeout(end, isLast ? 0 : EARLIER_SERVERS_MS, result));
+      else if (codes.length < questions.length) await ask(index + 1);
+      else end(codes.find((code) => NOT_FOUND.has(code)) ?? result);
+    };
+    signal.addEventListener("abort", () => end("ECANCELLED"), { signal: over.signal });
+    if (servers.length === 0) end("ENOSERVER");
+    else void ask(0);
+  });
+}
+
 /** Resolves to the addresses, those of IPv4 first, or to the code of an error. */
-async function askServers(name: string, signal: AbortSignal): Promise<string[] | string> {
-  const resolver = new Resolver(QUESTION);
+async function askServer(
+  { server, options }: { server: string; options: ResolverOptions },
+  name: string,
+  signal: AbortSignal,
+): Promise<string[] | string> {
+  const resolver = new Resolver(options);
+  resolver.setServers([server]);
   const cancel = (): void => resolver.cancel();
   signal.addEventListener("abort", cancel);
   let timer: NodeJS.Timeout | undefined;
@@ -101,9 +151,13 @@ async function askServers(name: string, signal: AbortSignal): Promise<string[] |
   const answers = await Promise.allSettled(questions);
   clearTimeout(timer);
   signal.removeEventListener("abort", cancel);
-  const addresses = answers.flatMap((answer) => (answer.status === "fulfilled" ? answer.value : []));
+  const addresses = answers.flatMap((answer) =>
+    answer.status === "fulfilled" ? answer.value : [],
+  );
   if (addresses.length > 0) return addresses;
-  const codes = answers.flatMap((answer): string[] => (answer.status === "rejected" ? [answer.reason.code] : []));
+  const codes = answers.flatMap((answer): string[] =>
+    answer.status === "rejected" ? [answer.reason.code] : [],
+  );
   return codes.find((code) => !NOT_FOUND.has(code)) ?? "ENOTFOUND";
 }
 

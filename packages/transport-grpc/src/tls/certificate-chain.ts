@@ -78,8 +78,11 @@ export function whyWrongPurpose(chain: Chain, { kind }: Identity): string | unde
   const needed: readonly (keyof typeof PURPOSES)[] =
     kind === "node" ? ["serverAuth", "clientAuth"] : ["clientAuth"];
   for (const each of chain) {
-    // Node's `keyUsage` is the extended key usage.
-    const lacking = needed.find((purpose) => each.keyUsage?.includes(PURPOSES[purpose]) === false);
+    // Node's `keyUsage` is the extended key usage, in numbers. Deno has the plain one there, in words.
+    const usages = each.keyUsage?.filter((usage) => /^\d/.test(usage)) ?? [];
+    const lacking = needed.find(
+      (purpose) => usages.length > 0 && !usages.includes(PURPOSES[purpose]),
+    );
     if (lacking === undefined) continue;
     const who = each === chain[0] ? "it" : `its authority ${nameInWords(each.subject)}`;
     return `${who} lacks the extended key usage ${lacking}, and a ${kind} needs ${needed.join(" and ")}`;

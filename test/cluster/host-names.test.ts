@@ -1,0 +1,178 @@
+// Nodes, commands and the SDK with name servers that are slow or silent. The test replaces /etc/resolv.conf, so it
+// starts itself again in a network and a mount namespace of its own.
+import { execFile, spawnSync } from "node:child_process";
+import { promisify } from "node:util";
+import { connect } from "@coterie/client";
+import { adminClient } from "@coterie/transport-grpc";
+import { afterAll, afterEach, beforeAll, describe, expect, test } from "vitest";
+import { eventually, PATIENCE_MS } from "../support/eventually.ts";
+import { NameServers } from "../support/name-servers.ts";
+import { RealCluster, temporaryDirectory } from "../support/real-cluster.ts";
+
+const UNSHARE = ["-rnm", "sh", "-c", 'ip link set lo up && exec "$@"', "-"];
+const NEVER = Number.POSITIVE_INFINITY;
+const run = promisify(execFile);
+
+if (process.env["TEST_IS_ISOLATED"] === undefined) {
+  const canIsolate = spawnSync("unshare", [...UNSHARE, "true"]).status === 0;
+  test.skipIf(!canIsolate)(
+    "a slow or silent name harms only its own node (needs Linux)",
+    async () => {
+      const vitest = ["node_modules/vitest/vitest.mjs", "run", "cluster/host-names.test.ts"];
+      const options = {
+        cwd: new URL("..", import.meta.url),
+        env: { ...process.env, TEST_IS_ISOLATED: "1" },
+      };
+      const { stdout } = await run(
+        "unshare",
+        [...UNSHARE, process.execPath, ...vitest],
+        options,
+      ).catch((error) => {
+        throw new Error(`${error.stdout}${error.stderr}`);
+      });
+      expect(stdout).toMatch(/passed/);
+    },
+  );
+} else {
+  describe("with name servers of its own", inIsolation);
+}
+
+function inIsolation(): void {
+  const directory = temporaryDirectory();
+  let servers: NameServers;
+  let cluster: RealCluster;
+
+  beforeAll(async () => {
+    servers = await NameServers.start(
+      directory.path,
+      "other.test shop.test",
+      "127.0.0.1 localhost listed\n",
+    );
+    const places = [1, 2, 3].map((i) => {
+      servers.records.set(`db${i}.test`, ["127.0.0.1"]);
+      return { listen: `127.0.0.1:750${i}`, advertise: `db${i}.test:750${i}`, via: [] };
+    });
+    cluster = await RealCluster.startAt(places, ["--insecure"]);
+  });
+  afterEach(() => {
+    servers.delayMs = () => 0;
+  });
+  afterAll(async () => {
+    await cluster.stop();
+    servers.close();
+    directory.remove();
+  });
+
+  /** The id of the node that answers at this host and the port of n1, or the error. */
+  async function answerAt(host: string, timeoutMs = PATIENCE_MS): Promise<string> {
+    const client = adminClient(`${host}:7501`, { timeoutMs });
+    const result = await client.getStatus({});
+    client.close();
+    return result.type === "ok" ? result.response.answeredBy : result.error.message;
+  }
+
+  test("/etc/hosts and localhost need no name server", async () => {
+    servers.delayMs = () => NEVER;
+    expect([await answerAt("listed"), await answerAt("localhost")]).toEqual(["n1", "n1"]);
+  });
+
+  test("a name is found in a search domain, and the one of its addresses that answers is used", async () => {
+    servers.records.set("many.shop.test", ["::1", "127.0.0.9", "127.0.0.1"]);
+    expect(await answerAt("many")).toBe("n1");
+  });
+
+  test("a name does not wait for a dead first server, or for one that drops questions for IPv6", async () => {
+    servers.records.set("half.test", ["127.0.0.1"]);
+    servers.delayMs = (_, server, isIpv6) => (server === 0 || isIpv6 ? NEVER : 0);
+    expect(await answerAt("half.test")).toBe("n1");
+  });
+
+  test("a changed address is used, the last one serves while DNS is silent, and a deleted one does not", async () => {
+    servers.records.set("moves.test", ["127.0.0.9"]);
+    expect(await answerAt("moves.test")).toMatch(/ECONNREFUSED 127.0.0.9/);
+    servers.records.set("moves.test", ["127.0.0.1"]);
+    await eventually(async () => expect(await answerAt("moves.test")).toBe("n1"));
+    servers.delayMs = () => NEVER;
+    expect(await answerAt("moves.test")).toBe("n1");
+    servers.delayMs = () => 0;
+    servers.records.delete("moves.test");
+    await eventually(async () =>
+      expect(await answerAt("moves.test")).toBe("DNS does not know the name moves.test"),
+    );
+  });
+
+  test("the errors of calls, commands and the SDK name DNS", async () => {
+    servers.delayMs = () => NEVER;
+    expect(await answerAt("mute.test", 200)).toBe("DNS has not answered for the name mute.test");
+    await expect(connect("mute.test:1", { connectTimeoutMs: 300 })).rejects.toThrow(
+      /DNS has not answered/,
+    );
+    for (const words of [["status"], ["get", "b", "k"]]) {
+      const { stderr } = await cluster.run([
+        ...words,
+        "--cluster",
+        "mute.test:1",
+        "--timeout-ms",
+        "500",
+      ]);
+      expect(stderr).toMatch(/DNS has not answered/);
+    }
+  });
+
+  test("several silent names hold up no other lookup, and do not keep a program alive after close", async () => {
+    servers.delayMs = (name) => (name.startsWith("gone") ? NEVER : 0);
+    servers.records.set("payments.test", ["127.0.0.1"]);
+    const seeds = "gone1.test:1,gone2.test:1,gone3.test:1,db1.test:7501";
+    const program = `
+      const { connect } = await import("@coterie/client");
+      const store = await connect("${seeds}", { discover: false, connectTimeoutMs: ${PATIENCE_MS} });
+      await (await import("node:dns/promises")).lookup("payments.test");
+      store.close();
+      await new Promise((resolve) => setTimeout(resolve, 100));
+      console.log(process.getActiveResourcesInfo().filter((kind) => /Addr|TCP/.test(kind)).length);`;
+    const env = { ...process.env, RES_OPTIONS: "timeout:30 attempts:5" };
+    const ended = await run(process.execPath, ["--input-type=module", "-e", program], {
+      env,
+      timeout: 14_000,
+    });
+    expect(ended.stdout).toBe("0\n");
+  });
+
+  test("if each lookup takes longer than an attempt to connect, commands work and a restarted node takes writes", async () => {
+    await cluster.end("n3");
+    for (const i of [1, 2, 3, 4]) servers.records.set(`slow${i}.test`, ["127.0.0.1"]);
+    servers.delayMs = () => 4_000;
+    const status = cluster.run([
+      "status",
+      "--cluster",
+      "slow1.test:7501,slow2.test:7501,slow3.test:7501,slow4.test:7501",
+      "--timeout-ms",
+      "12000",
+    ]);
+    await cluster.restart("n3");
+    await using store = await connect(cluster.node("n3").address, {
+      discover: false,
+      connectTimeoutMs: PATIENCE_MS,
+    });
+    await eventually(() => store.bucket("b", { merge: "lww" }).put("k", 1, { w: 3 }));
+    expect(await status).toMatchObject({ code: 0 });
+  });
+
+  test("a node that cannot look up the others says so, advises no ring change, and recovers with DNS", async () => {
+    await cluster.end("n3");
+    servers.delayMs = () => NEVER;
+    await cluster.restart("n3");
+    const ofN3 = ["--cluster", cluster.node("n3").address];
+    const { stdout } = await eventually(async () => {
+      const status = await cluster.run(["status", ...ofN3]);
+      expect(status.stdout).toMatch(
+        /n1.* may be running: DNS has not answered for the name db1.test/,
+      );
+      return status;
+    });
+    const { stdout: ofRing } = await cluster.run(["ring", "status", ...ofN3]);
+    expect(stdout + ofRing).not.toMatch(/replace|remove|force|Start n|Give up/);
+    servers.delayMs = () => 0;
+    await cluster.settled();
+  });
+}

@@ -8,26 +8,6 @@ import { compileCommands } from "./compile-commands.mjs";
 const root = join(import.meta.dirname, "../..");
 const launcher = join(root, "apps/cli/bin/coterie");
 
-/**
- * For grpc-js, which asks of each address whether it is IPv6. Node answers with a regular expression that takes 10 ms
- * to compile. An address without a colon needs none.
- */
-const NET = `const net = require("node:net");
-module.exports = Object.create(net, { isIPv6: { value: (host) => host.includes(":") && net.isIPv6(host) } });`;
-
-/** @type {import("esbuild").Plugin} */
-const quickIsIpv6 = {
-  name: "a quicker isIPv6",
-  setup: ({ onResolve, onLoad }) => {
-    onResolve({ filter: /^net$/ }, ({ importer }) =>
-      /(subchannel-address|load-balancer-pick-first)\.js$/.test(importer)
-        ? { path: "net", namespace: "quick" }
-        : undefined,
-    );
-    onLoad({ filter: /^net$/, namespace: "quick" }, () => ({ contents: NET }));
-  },
-};
-
 /** @param {string} output @param {string[]} external */
 export async function bundleCompiledCommands(output, external) {
   const text = readFileSync(launcher, "utf8");
@@ -71,7 +51,6 @@ async function bundle(name, commands, output, external) {
               : { path, external: true },
           ),
       },
-      quickIsIpv6,
     ],
   });
 }

@@ -5,6 +5,7 @@ import { Server, ServerCredentials } from "@grpc/grpc-js";
 import { serverOptions } from "./channel-options.ts";
 import { Health, healthFile } from "./health.ts";
 import { hiddenNameFault, ipsToListen } from "./listen-address.ts";
+import { PausableCall } from "./pausable-call.ts";
 import { ReceiveWindow, WINDOW_BYTES } from "./receive-window.ts";
 import { addReflection } from "./reflection.ts";
 import {
@@ -204,7 +205,10 @@ interface ServerInternals {
 
 /** A grpc-js server that tells of its HTTP/2 connections, on the ports that it binds and if they are injected. */
 function createServer(onSession: (session: ServerHttp2Session) => void): Server {
-  const server = new Server(serverOptions);
+  const server = new Server({
+    ...serverOptions,
+    interceptors: [(_, call) => new PausableCall(call)],
+  });
   const internals = server as unknown as ServerInternals;
   const { createHttp2Server } = internals;
   internals.createHttp2Server = (credentials) =>

@@ -3,17 +3,11 @@ import type { Channel, ChannelEvents, Listener } from "@coterie/peer-session";
 import { type ServerDuplexStream, status as Status } from "@grpc/grpc-js";
 import { Malformed } from "./codec.ts";
 import { asDetails } from "./error-status.ts";
-import { type AuthContext, identityOf } from "./tls/certificate-identity.ts";
+import { PausableCall } from "./pausable-call.ts";
+import { identityOf } from "./tls/certificate-identity.ts";
 import type { OpenConnections } from "./tls/open-connections.ts";
 
-/** What a channel needs of a stream of grpc-js. */
-interface FrameStream {
-  write(frame: Buffer, written: () => void): unknown;
-  pause(): unknown;
-  resume(): unknown;
-  _read(size: number): void;
-  getAuthContext(): AuthContext | null;
-}
+type FrameStream = ServerDuplexStream<unknown, Buffer>;
 
 /** The server's end of a gRPC stream as a channel. `written` is called when HTTP/2 has taken the frame. */
 class StreamChannel<Out> implements Channel<Out> {
@@ -21,22 +15,12 @@ class StreamChannel<Out> implements Channel<Out> {
   readonly #encode: (frame: Out) => Buffer;
   readonly #end: (reason: string) => void;
   #isOpen = true;
-  #isPaused = false;
-  /** What the stream asked for while it was paused. */
-  #owesRead: number | undefined;
 
   /** Frames are encoded here. If grpc-js did it, a frame that cannot be encoded would end the stream. */
   constructor(stream: FrameStream, encode: (frame: Out) => Buffer, end: (reason: string) => void) {
     this.#stream = stream;
     this.#encode = encode;
     this.#end = end;
-    // Node reads ahead into a paused object stream until that has 16 frames, which may be large. So a paused channel
-    // does not pass on the request to read.
-    const read = stream._read.bind(stream);
-    stream._read = (size) => {
-      if (this.#isPaused) this.#owesRead = size;
-      else read(size);
-    };
   }
 
   get identity(): Identity | undefined {
@@ -56,15 +40,12 @@ class StreamChannel<Out> implements Channel<Out> {
   }
 
   pause(): void {
-    this.#isPaused = true;
+    PausableCall.of(this.#stream)?.pause();
     this.#stream.pause();
   }
 
   resume(): void {
-    this.#isPaused = false;
-    const size = this.#owesRead;
-    this.#owesRead = undefined;
-    if (size !== undefined) this.#stream._read(size);
+    PausableCall.of(this.#stream)?.resume();
     this.#stream.resume();
   }
 

@@ -1,7 +1,7 @@
 import { type Identity, identityOfUris } from "@coterie/core";
 
 /** What grpc-js knows of the other end of a call. The certificate is only there if it is valid. */
-export interface AuthContext {
+interface AuthContext {
   readonly sslPeerCertificate?: { readonly subjectaltname?: string | undefined } | undefined;
 }
 

@@ -1,11 +1,17 @@
+import { mapConcurrently } from "@coterie/client/core";
 import { type Bucket, BucketMode, type GetStatusResponse } from "@coterie/wire";
 import { CliError } from "../cli-error.ts";
 import { bucketToJson, modeToText } from "../output/bucket-text.ts";
-import { quantityToText } from "../output/table.ts";
+import { countToText, quantityToText } from "../output/table.ts";
 import type { BackupFacts } from "./backup-directory.ts";
 import { type NodePool, onNewNodes } from "./node-pool.ts";
 
 type OnNote = (sentence: string) => void;
+
+/** Buckets that are created at the same time share their commits, and their looks at the ring record. */
+const BUCKETS_AT_ONCE = 32;
+/** So many buckets take seconds, and get a line of progress. */
+const MANY = 500;
 
 /**
  * Creates the buckets that are missing, and returns those that existed before. A bucket that exists keeps its
@@ -27,17 +33,27 @@ export async function createBuckets(
       `bucket "${name}" has the mode ${modeToText(there.mode)} in this cluster and ${modeToText(mode)} in the backup. Nothing was restored`,
     );
   }
+  const missing = saved.filter(({ name }) => !known.has(name));
+  const create = async (bucket: Bucket): Promise<void> => {
+    const home = homeHere(status, bucket);
+    const made = await pool.write("createBucket", { bucket: { ...bucket, home } });
+    const got = made.bucket?.home;
+    if (got !== undefined && got !== bucket.home)
+      onNote(
+        `bucket "${bucket.name}" gets the home ${got}. For another one, create the bucket before the restore`,
+      );
+  };
+  // Each linearizable bucket changes the ring record, so these are created one after the other.
+  for (const bucket of missing) if (bucket.mode === BucketMode.LINEARIZABLE) await create(bucket);
+  const ordinary = missing.filter(({ mode }) => mode !== BucketMode.LINEARIZABLE);
+  let created = missing.length - ordinary.length;
+  for await (const _ of mapConcurrently(ordinary, BUCKETS_AT_ONCE, create)) {
+    if (++created % MANY === 0)
+      onNote(`${countToText(created)} of ${quantityToText(missing.length, "bucket")} created`);
+  }
   for (const bucket of saved) {
     const there = known.get(bucket.name);
-    if (there === undefined) {
-      const home = homeHere(status, bucket);
-      const made = await pool.write("createBucket", { bucket: { ...bucket, home } });
-      const got = made.bucket?.home;
-      if (got !== undefined && got !== bucket.home)
-        onNote(
-          `bucket "${bucket.name}" gets the home ${got}. For another one, create the bucket before the restore`,
-        );
-    } else if (settingsOf(there) !== settingsOf(bucket)) {
+    if (there !== undefined && settingsOf(there) !== settingsOf(bucket)) {
       onNote(`bucket "${bucket.name}" exists with other settings, and keeps them`);
     }
     warnOfQuorums(status, there ?? bucket, onNote);
@@ -80,8 +96,9 @@ export async function restoreFeeds(
   saved: readonly Bucket[],
   existing: ReadonlyMap<string, Bucket>,
 ): Promise<void> {
+  const names = new Set(saved.map(({ name }) => name));
   for (const { bucket, keepMs } of facts.feeds ?? []) {
-    if (!saved.some(({ name }) => name === bucket) || existing.get(bucket)?.feedKeepMs) continue;
+    if (!names.has(bucket) || existing.get(bucket)?.feedKeepMs) continue;
     const obstacle =
       merge && existing.has(bucket)
         ? "it keeps its present settings"

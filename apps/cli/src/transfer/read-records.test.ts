@@ -181,6 +181,13 @@ test("a row that does not fit the header is a fault of its own", async () => {
   ]);
 });
 
+test("a row that looks like a sum is a record, and the user hears of it", async () => {
+  const say = vi.fn();
+  const { texts } = await read("id,n\ntotally,1\nTotal,1\n", { say });
+  expect(texts).toHaveLength(2);
+  expect(say.mock.calls).toEqual([[expect.stringContaining('line 3 has the key "Total"')]]);
+});
+
 describe("a first column without a name", () => {
   test.each([
     ["pandas", ",id,name\n0,a,Ada\n1,b,Ben\n"],

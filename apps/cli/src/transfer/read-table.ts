@@ -191,11 +191,20 @@ export async function* readTable(
 ): AsyncGenerator<Line, void, undefined> {
   const rows = new RowSplitter(shape);
   const said = new Set<string>();
+  const keyAt = shape.columns.indexOf(shape.keyColumns[0]!);
+  let hasSum = false;
   const lineOf = (row: Row): Line => {
     const { number, knownAs, nextOffset, fault } = row;
     for (const doubt of shape.isGuessed ? doubtsAbout(row, shape.syntax) : []) {
       if (!said.has(doubt)) say?.(`from line ${number} on, ${doubt}`);
       said.add(doubt);
+    }
+    const key = row.cells[keyAt]?.trim() ?? "";
+    if (!hasSum && SUM.test(key)) {
+      hasSum = true;
+      say?.(
+        `line ${number} has the key "${key}", and counts as a record. If it holds sums, remove it from the file`,
+      );
     }
     const content = fault === undefined ? objectOf(shape, row) : { text: undefined, fault };
     return { number, ...(knownAs !== number && { knownAs }), nextOffset, ...content };
@@ -211,6 +220,9 @@ export async function* readTable(
 }
 
 const NOTHING = new Uint8Array(0);
+
+/** What spreadsheets call a row of sums. */
+const SUM = /^(grand |sub)?totals?:?$/i;
 
 /** Spreadsheets shorten long numbers like this, even in CSV files. Different keys would become the same. */
 const ROUNDED = /^-?\d([.,]\d+)?E\+\d{2,}$/;

@@ -204,3 +204,12 @@ test("the calls that may fail over do so when the relay loses the client's regio
   await scenario.run(35_000);
   expect(await regionsOf(STRICT)).toEqual(["eu"]);
 });
+
+test("a client leaves a node behind a load balancer that is cut off from the others", async () => {
+  await begin({ nodes: 3 }, balancerOf("n1", "n2"));
+  await fill();
+  scenario.splitNetwork(["n1"], ["n2", "n3"]);
+  await scenario.run(15_000);
+  await until(story().put("k", "v", "unseen", STRICT));
+  expect([...sessions].map(({ node }) => node)).toEqual(["n2"]);
+});

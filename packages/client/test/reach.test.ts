@@ -1,7 +1,7 @@
 import { create, Error_Code, ReceiptSchema, UpdateResponseSchema } from "@coterie/wire";
 import { afterEach, describe, expect, test } from "vitest";
 import { connect, counter } from "../src/index.ts";
-import { type Answer, refuse, ScriptedCluster } from "./scripted-cluster.ts";
+import { type Answer, obey, refuse, ScriptedCluster } from "./scripted-cluster.ts";
 
 let cluster: ScriptedCluster;
 const notes = () => cluster.store.rawBucket("notes");
@@ -207,3 +207,19 @@ describe("an open store whose certificate is revoked", () => {
     expect((await cluster.outcome(notes().get("k"))).result).toMatchObject(FORBIDDEN);
   });
 });
+
+test.each([true, false])(
+  "a call that meets a node which is not ready connects to its only address again (failFast: %s)",
+  async (failFast) => {
+    cluster = new ScriptedCluster({ failFast, discover: false }, ["x"]);
+    cluster.start("x");
+    await cluster.open();
+    const first = cluster.greetings;
+    // Only the first connection leads to that node.
+    cluster.scripts.set("x", (call) =>
+      cluster.greetings === first ? refuse(Error_Code.NOT_READY) : obey(call),
+    );
+    expect((await cluster.outcome(notes().get("k"))).result).toMatchObject({ siblings: [] });
+    cluster.stop("x");
+  },
+);

@@ -38,6 +38,7 @@ export class ScriptedCluster {
   /** Which node was asked what, in order, definitions and topologies aside. */
   readonly asked: { readonly node: string; readonly call: ClientCall }[] = [];
   topologies = 0;
+  greetings = 0;
   /** Whether the nodes belong to a cluster, and so can tell where keys are. */
   isFounded = true;
   epoch = 1;
@@ -66,16 +67,19 @@ export class ScriptedCluster {
     const server = new SessionServer<ServerHello, ClientCall, ClientReply, ClientHello>({
       clock: this.time,
       timers: this.time,
-      greet: () => ({
-        hello: create(ServerHelloSchema, {
-          protocolVersion: PROTOCOL_VERSION,
-          nodeId: id,
-          epoch: this.epoch,
-          ...(this.forbidding.has(id) && {
-            refused: { code: Error_Code.FORBIDDEN, message: "it is revoked" },
+      greet: () => {
+        this.greetings++;
+        return {
+          hello: create(ServerHelloSchema, {
+            protocolVersion: PROTOCOL_VERSION,
+            nodeId: id,
+            epoch: this.epoch,
+            ...(this.forbidding.has(id) && {
+              refused: { code: Error_Code.FORBIDDEN, message: "it is revoked" },
+            }),
           }),
-        }),
-      }),
+        };
+      },
       handle: async (call) =>
         create(ClientReplySchema, {
           body: await this.#answer(id, call),

@@ -268,6 +268,14 @@ export class PeerLink<Hello, Call extends AnyCall, Reply extends AnyReply, Their
     this.#dial();
   }
 
+  /** Ends the session, so that its calls are lost, and opens a new one at once. Waiting calls go on waiting. */
+  reconnect(reason: string): void {
+    if (this.#state !== "up") return;
+    this.#drop(reason);
+    this.#circuit?.disconnected(this.#options.clock.monotonicMs(), reason);
+    this.#dial();
+  }
+
   /** Closes the link for good. Waiting calls end as `notSent`, and those in flight as `lost`. */
   close(reason = "the link was closed"): void {
     if (this.#state === "closed") return;

@@ -29,6 +29,9 @@ const SPARE_MS = 1_000;
 /** However many addresses are left, the time is cut into no more shares. No node could answer within a tiny one. */
 const SHARES_MAX = 4;
 
+/** One address may be a load balancer, whose next connection reaches another node. */
+const TRIES_OF_ONE_ADDRESS = 3;
+
 /**
  * Asks one node after the other until one carries out the request or the deadline has passed. Each node gets an equal
  * share of the remaining time, so that a node that hangs leaves time for the next one. Throws `CliError`. The SDK
@@ -38,18 +41,24 @@ export async function askCluster<T>(ask: Ask<T>): Promise<T> {
   const { addresses, endMs, call, monotonicMs } = ask;
   const attempts = new FailedAttempts();
   const vain: VainAttempt[] = [];
-  for (const [tried, address] of addresses.entries()) {
+  const isOne = addresses.length === 1;
+  const turns: readonly string[] = isOne
+    ? Array(TRIES_OF_ONE_ADDRESS).fill(addresses[0])
+    : addresses;
+  for (const [tried, address] of turns.entries()) {
     const leftMs = endMs - monotonicMs();
     if (tried > 0 && leftMs < SHARE_MS_MIN) break;
     const leastMs = leftMs > FAR_MS + SPARE_MS ? FAR_MS : 1;
-    const shares = Math.min(SHARES_MAX, addresses.length - tried);
+    const shares = isOne ? 1 : Math.min(SHARES_MAX, addresses.length - tried);
     const result = await call(address, Math.max(leastMs, leftMs / shares));
     if (result.type === "ok") return result.response;
     attempts.add(judgeFailure(result.error, ask.kind === "write"));
     if (attempts.isRefused && !attempts.inDoubt) throw refusedBy(result.error);
     const { code, message: reason } = result.error;
+    if (isOne) vain.length = 0;
     vain.push({ address, reason, refusal: result.isSilent ? undefined : Error_Code[code] });
-    if (attempts.isRefused) break;
+    // Some calls are about the node that answers, such as a copy of its files. They must not be done twice.
+    if (attempts.isRefused || (isOne && attempts.inDoubt)) break;
   }
   const isUnreachable = !attempts.inDoubt && vain.every(isSilence);
   const advice = isUnreachable ? ` (${CLUSTER_ADVICE})` : "";

@@ -189,7 +189,7 @@ async function keysInRun(
     if (view.topology.epoch > topology.epoch) continue;
     const { lacking, required } = listed;
     if (!lacking.isMoving || waitMs >= left().timeoutMs) {
-      const whyNotRelayed = view.whyNotRelayed(lacking.primaries);
+      const whyNotRelayed = view.links.whyNotRelayed(lacking.primaries);
       throw tooFew(lacking, required, whyNotRelayed);
     }
     await view.refreshAfter(waitMs);
@@ -227,14 +227,14 @@ async function keysUnder(
   // A new client cannot tell yet which nodes are down. If it asked one of those, it would wait for its whole timeout.
   const { timeoutMs } = kvClient.timeLeft(options)();
   for (let ms = 0; ms < timeoutMs && !options.signal?.aborted; ms += CONNECT_WAIT_MS) {
-    const connecting = open.filter(({ waiting }) => view.connectToEnough(waiting, required));
+    const connecting = open.filter(({ waiting }) => view.links.connectToEnough(waiting, required));
     if (connecting.length === 0) break;
     await sleep(kvClient.timers, CONNECT_WAIT_MS);
   }
   while (open.length > 0) {
     const asked = new Map<NodeId, Listing[]>();
     for (const listing of open) {
-      listing.waiting = view.rank(listing.waiting);
+      listing.waiting = view.links.rank(listing.waiting);
       const next = listing.waiting.splice(0, required - listing.received);
       if (next.length === 0) return { lacking: listing, required };
       for (const node of next) asked.set(node, [...(asked.get(node) ?? []), listing]);

@@ -1,15 +1,6 @@
 import { create } from "@bufbuild/protobuf";
-import {
-  type Clock,
-  type NodeId,
-  type Random,
-  sleep,
-  type Timer,
-  type Timers,
-  xxh64,
-} from "@coterie/core";
+import { type NodeId, sleep, type Timer, xxh64 } from "@coterie/core";
 import { keyToken } from "@coterie/hash-ring";
-import type { LinkLimits } from "@coterie/peer-session";
 import {
   type BucketMode,
   type ClientReply,
@@ -21,26 +12,14 @@ import { CoterieError, type NodeRefusal } from "../coterie-error.ts";
 import { ADVICE_IF_SILENT, attemptsInWords, isSilence } from "./attempts-in-words.ts";
 import type { WireKey } from "./key-messages.ts";
 import { Locality, type LocalityOptions } from "./locality.ts";
-import { type ClientDialer, NodeLink } from "./node-link.ts";
+import { MemberLinks, type MemberLinksOptions } from "./member-links.ts";
+import type { NodeLink } from "./node-link.ts";
 import { NodesClock } from "./nodes-clock.ts";
 import type { Route } from "./request.ts";
 import { Topology } from "./topology.ts";
 import { judge } from "./verdict.ts";
 
-export interface ClusterViewOptions extends LocalityOptions {
-  /** `host:port` of some nodes. The client learns the others from them. */
-  readonly seeds: readonly string[];
-  readonly dialer: ClientDialer;
-  readonly clock: Clock;
-  readonly timers: Timers;
-  readonly random: Random;
-  /** The name of this client in the logs of the nodes. */
-  readonly name: string;
-  readonly limits: Partial<LinkLimits>;
-  /** Whether the client also connects to the members that the seeds name. */
-  readonly discover: boolean;
-  readonly failFast: boolean;
-}
+export interface ClusterViewOptions extends LocalityOptions, MemberLinksOptions {}
 
 /** One of the buckets that a name has had. Each drop begins a new generation, which may have another mode. */
 export interface BucketGeneration {
@@ -77,28 +56,13 @@ const REFRESH_SOON_MS = 500;
 /** While the view opens: the pause before a node is asked again that could not say yet where keys are. */
 const OPEN_AGAIN_MS = 200;
 
-/** While the seeds serve the client, an address that it cannot reach is tried again after this time. */
-const UNREACHABLE_AGAIN_MS = 5_000;
-
-/**
- * The cluster as this client sees it: the ring, and a session to each member of its region.
- *
- * A seed that no member advertises is a *gateway*: a tunnel, a load balancer, or another spelling of an address. The
- * client uses its gateways whenever no member of its region answers at its advertised address, and closes them when one
- * does. An address proves nothing, so only the hello says which node of which cluster a link leads to.
- */
+/** The cluster as this client sees it: the ring, and a session to each member of its region. */
 export class ClusterView {
+  readonly links: MemberLinks;
   readonly locality: Locality;
   readonly #options: ClusterViewOptions;
-  readonly #links = new Map<string, NodeLink>();
-  /** The links that may get calls: see `#findUsable`. */
-  #usable: readonly NodeLink[];
-  /** The advertised addresses of all regions. */
-  #advertised: ReadonlySet<string> = new Set();
-  /** Whether a node has ever answered at an address that is no seed. */
-  #reachesMembers = false;
-  /** Links that get no more calls, and still wait for answers. */
-  readonly #retired = new Set<NodeLink>();
+  /** Since when each link has had no session. */
+  readonly #awaySinceMs = new WeakMap<NodeLink, number>();
   /** While the view opens: called if the node refuses this client. */
   readonly #onRefused = new Map<NodeLink, (silence: TopologyFailure) => void>();
   #topology: Topology | undefined;
@@ -115,7 +79,7 @@ export class ClusterView {
     this.#options = options;
     this.locality = new Locality(options);
     this.#nodesClock = new NodesClock(options.clock);
-    this.#usable = [...new Set(options.seeds)].map((seed) => this.#link(seed));
+    this.links = new MemberLinks(options, (link) => this.#onState(link));
   }
 
   /**
@@ -123,7 +87,7 @@ export class ClusterView {
    * ring yet is asked again: it may be about to found its cluster or to join one.
    */
   async open(timeoutMs: number): Promise<void> {
-    const links = [...this.#links.values()];
+    const links = [...this.links.all];
     const asked = links.map(async (link) => {
       // A node that refuses this client would do so again, so there is no need to wait for further attempts.
       const refused = new Promise<TopologyFailure>((resolve) => this.#onRefused.set(link, resolve));
@@ -187,7 +151,7 @@ export class ClusterView {
     inRingOrder = false,
     isBound = false,
   ): NodeLink[] {
-    const ranked = [...(this.locality.linksFor(isBound) ?? this.#usable)];
+    const ranked = [...(this.locality.linksFor(isBound) ?? this.links.usable)];
     // To know the primaries, the whole ring must be computed. A command that asks one node does without.
     if (ranked.length <= 1) return ranked;
     const primaries = primariesOf();
@@ -213,7 +177,7 @@ export class ClusterView {
     }
     this.locality.preferZone(ranked, healthyPrimaries, monotonicMs);
     if (preferenceList === undefined || (costs[0]! < TIER_MS && !inRingOrder)) return ranked;
-    const owners = preferenceList().map((id) => this.linkTo(id));
+    const owners = preferenceList().map((id) => this.links.linkTo(id));
     const first = owners.find((link) => link?.state === "up" && !link.isAvoided(monotonicMs));
     return first === undefined ? ranked : [first, ...ranked.filter((link) => link !== first)];
   }
@@ -222,62 +186,6 @@ export class ClusterView {
     const isPrimary = link.nodeId !== undefined && primaries.includes(link.nodeId);
     const health = link.state !== "up" ? 4 : link.isAvoided(monotonicMs) ? 2 : 0;
     return health + (isPrimary ? 0 : 1);
-  }
-
-  /** Whether every node has forbidden this client to connect, for example because its certificate is revoked. */
-  get isShutOut(): boolean {
-    return this.#usable.every((link) => link.whyForbidden !== undefined);
-  }
-
-  /** Why a node has forbidden this client to connect. Undefined if none has, or if another one serves it. */
-  get whyForbidden(): string | undefined {
-    const links = [...this.#links.values()];
-    if (links.some(({ state }) => state === "up")) return undefined;
-    return links.find((link) => link.whyForbidden !== undefined)?.whyForbidden;
-  }
-
-  /** Connects to these members unless `required` of them answer. Returns whether a first attempt is worth a wait. */
-  connectToEnough(members: readonly NodeId[], required: number): boolean {
-    const links = members.flatMap((id) => this.linkTo(id) ?? []);
-    if (links.filter(({ state }) => state === "up").length >= required) return false;
-    for (const link of links) if (link.state === "idle") link.connect();
-    if (this.#usable.some((link) => isRelay(link) && this.#isGateway(link))) return false;
-    return links.some(({ state, whyEnded }) => state === "connecting" && whyEnded === undefined);
-  }
-
-  /** Sorts members: first those that answer this client, then those that answer other nodes. */
-  rank(members: readonly NodeId[]): NodeId[] {
-    const tierOf = (id: NodeId): number =>
-      this.linkTo(id)?.state === "up" ? 0 : this.topology.silent.has(id) ? 2 : 1;
-    return [...members].sort((a, b) => tierOf(a) - tierOf(b));
-  }
-
-  /**
-   * The session to a member. Undefined if its address is not known, or leads to another node. One to another region
-   * opens on demand.
-   */
-  linkTo(id: NodeId): NodeLink | undefined {
-    const address = this.#addressOf(id);
-    const mayOpen = address !== undefined && this.#options.discover && !this.#closed;
-    const own = mayOpen ? this.#link(address) : this.#links.get(address ?? "");
-    if (own?.state === "up" && own.nodeId === id) return own;
-    const others = this.#usable.filter(({ nodeId }) => nodeId === id);
-    return (
-      others.find(({ state }) => state === "up") ??
-      (own?.state === "up" ? undefined : own) ??
-      others[0]
-    );
-  }
-
-  /** The link for a call that only this member can answer: its own, or that of a node which relays the call. */
-  linkFor(id: NodeId): NodeLink | undefined {
-    const own = this.linkTo(id);
-    if (own?.state === "up") return own;
-    const relay = this.#usable.find(isRelay);
-    if (relay !== undefined) return relay;
-    return own && this.#usable.includes(own)
-      ? own
-      : (this.#usable.find(({ relays }) => relays) ?? own);
   }
 
   /** The member of the own region to which a bridge is to relay the nth attempt of a call. Undefined for other links. */
@@ -289,25 +197,17 @@ export class ClusterView {
     return nodes[nth % nodes.length];
   }
 
-  /** Called when a relayed call has failed. The relay may know by now that its node is silent. */
-  noticeFailedRelay(): void {
-    this.#refreshIn(REFRESH_SOON_MS);
-  }
-
-  /** For the error of a call that needed these members. Undefined unless the release of the nodes may be the cause. */
-  whyNotRelayed(members: readonly NodeId[]): string | undefined {
-    const older = this.#usable.find(({ state }) => state === "up");
-    const away = members.filter((id) => this.linkTo(id)?.state !== "up");
-    if (older === undefined || away.length === 0 || this.#usable.some(isRelay)) return undefined;
-    const addresses = away.map((id) => `${id} at ${this.#addressOf(id) ?? "its address"}`);
-    const cause = this.#options.discover
-      ? "cannot reach"
-      : "has discover: false, and does not connect to";
-    return `This client ${cause} ${addresses.join(", ")}. Node ${older.nodeId} cannot relay the call, because its release is before 0.5.0`;
-  }
-
-  #addressOf(id: NodeId): string | undefined {
-    return this.topology.regions.find(({ addresses }) => addresses.has(id))?.addresses.get(id);
+  /**
+   * Called when a call has failed at a link, with the code of the refusal. `isRelayed`: the call was for another node.
+   * Returns whether the link is connecting again, perhaps to another node.
+   */
+  noticeRefusal(link: NodeLink, code: string | undefined, isRelayed: boolean): boolean {
+    if (code === Error_Code[Error_Code.NOT_READY] && !isRelayed)
+      return this.links.tryAnotherNode(link);
+    // The topology says which nodes this one still reaches.
+    if (this.#topology && (isRelayed || this.links.isGateway(link)))
+      this.#refreshIn(REFRESH_SOON_MS);
+    return false;
   }
 
   /** Called with the epoch in each reply. If it is higher than the known one, keys may have moved. */
@@ -375,13 +275,12 @@ export class ClusterView {
   close(): void {
     this.#closed = true;
     this.#timer?.timer.cancel();
-    for (const link of [...this.#links.values(), ...this.#retired]) link.close();
-    this.#options.dialer.close?.();
+    this.links.close();
   }
 
   async #refresh(): Promise<boolean> {
     // Any region can say that the own one has moved or left, so the others come last.
-    const links = [...new Set([...this.candidates(() => []), ...this.#usable])];
+    const links = [...new Set([...this.candidates(() => []), ...this.links.usable])];
     // If the only connection breaks, the next one takes the place of another node.
     if (links.length === 1 && !this.#options.failFast) links.push(links[0]!);
     for (const link of links) {
@@ -389,7 +288,7 @@ export class ClusterView {
       if (this.#closed) return false;
     }
     // Every member may have a new address. So the seeds are asked without delay.
-    for (const seed of this.#options.seeds) this.#links.get(seed)?.connect();
+    this.links.connectToSeeds();
     this.#refreshIn(REFRESH_SOON_MS);
     return false;
   }
@@ -406,7 +305,9 @@ export class ClusterView {
       if (failure.errorName !== undefined || reason === undefined) reason = failure;
       const isOver = endMs - clock.monotonicMs() <= OPEN_AGAIN_MS;
       const isNeeded = this.#topology === undefined && !this.#closed;
-      if (failFast || failure.isFinal || isOver || !isNeeded) return reason;
+      if (failure.isFinal || isOver || !isNeeded) return reason;
+      if (this.noticeRefusal(link, failure.errorName, false)) continue;
+      if (failFast) return reason;
       await sleep(timers, OPEN_AGAIN_MS);
     }
   }
@@ -434,8 +335,11 @@ export class ClusterView {
       return { detail: "it knows no ring yet", errorName: Error_Code[Error_Code.NOT_READY] };
     }
     this.#nodesClock.learn(body.value.wallMs, askedMs, wasOpen);
-    this.#adopt(this.locality.choose(new Topology(body.value), link));
+    const answer = new Topology(body.value);
+    this.#adopt(this.locality.choose(answer, link));
     this.#updateLinks();
+    // If the node is cut off from most others, they probably serve better.
+    if (2 * answer.answering.length < answer.ownerCount) this.links.tryAnotherNode(link);
     // The connection is open now, so the next answer tells the time better.
     if (body.value.wallMs > 0 && this.nodesMs === 0) this.#refreshIn(REFRESH_SOON_MS);
     return undefined;
@@ -448,110 +352,39 @@ export class ClusterView {
     this.#topology = topology;
     this.#ttls.clear();
     for (const [name, bucket] of topology.buckets) this.#learnGeneration(name, bucket);
-    this.#advertised = new Set(topology.regions.flatMap((each) => [...each.addresses.values()]));
-    if (!this.#options.discover) return;
-    for (const address of topology.addresses.values()) this.#link(address).connect();
-  }
-
-  #isGateway({ address }: NodeLink): boolean {
-    return !this.#advertised.has(address) && this.#options.seeds.includes(address);
-  }
-
-  /** Opens the gateways or closes them, and closes the links to addresses that no member has any more. */
-  #updateGateways({ addresses }: Topology): void {
-    const isDirect = [...addresses.values()].some((each) => this.#links.get(each)?.state === "up");
-    for (const seed of isDirect ? [] : this.#options.seeds) {
-      if (!this.#links.has(seed)) this.#link(seed).connect();
-    }
-    for (const [address, link] of this.#links) {
-      if (this.#advertised.has(address) || (!isDirect && this.#isGateway(link))) continue;
-      this.#links.delete(address);
-      this.#retired.add(link);
-      link.retire(`no member of the cluster gives ${address} as its address`);
-    }
-  }
-
-  /**
-   * Leaves out the links that seem to lead nowhere from this machine. A call that waited for one of them would miss the
-   * moment at which a seed answers again.
-   */
-  #findUsable(): NodeLink[] {
-    const links = [...this.#links.values()];
-    const hasGateway = links.some((link) => this.#isGateway(link));
-    return links.filter((link) => {
-      if (link.state === "up" || this.#options.seeds.includes(link.address)) return true;
-      return !hasGateway && (this.#reachesMembers || link.whyEnded === undefined);
-    });
+    this.links.adopt(topology);
   }
 
   /** Connects to the other regions once the own one is away. Links dial again by themselves, which is the way back. */
   #updateLinks(): void {
     if (this.#topology === undefined || this.#closed) return;
-    if (this.#options.discover) this.#updateGateways(this.#topology);
-    this.#usable = this.#findUsable();
-    this.locality.update(this.#topology, this.#links.values(), this.#usable);
-    if (!this.locality.isFailingOver || !this.#options.discover) return;
-    for (const { addresses } of this.#topology.regions) {
-      for (const address of addresses.values()) {
-        const link = this.#link(address);
-        if (link.state === "idle") link.connect();
-      }
-    }
-    this.#usable = this.#findUsable();
-    this.locality.update(this.#topology, this.#links.values(), this.#usable);
+    const { links, locality } = this;
+    links.update();
+    locality.update(this.#topology, links.all, links.usable);
+    if (!locality.isFailingOver) return;
+    links.connectToAllRegions();
+    locality.update(this.#topology, links.all, links.usable);
   }
 
-  #link(address: string): NodeLink {
-    let link = this.#links.get(address);
-    if (link === undefined) {
-      const { clock } = this.#options;
-      const isSeed = this.#options.seeds.includes(address);
-      let awaySinceMs: number | undefined;
-      let failedMs = 0;
-      link = new NodeLink({
-        ...this.#options,
-        address,
-        isSeed,
-        skipsAttempt: () =>
-          clock.monotonicMs() - failedMs < UNREACHABLE_AGAIN_MS &&
-          !this.#usable.includes(link!) &&
-          this.#usable.some(({ state }) => state === "up"),
-        isFar: this.#topology?.regionOf({ address }) !== this.#topology?.region,
-        clusterId: () => this.#topology?.clusterId ?? new Uint8Array(0),
-        onDoubt: () => this.#wakeAll(),
-        onState: (changed) => {
-          const { state, refusal, whyEnded = "" } = changed;
-          if (state === "closed") this.#retired.delete(changed);
-          const isFinal = FINAL.some((code) => Error_Code[code] === refusal);
-          if (state === "down" && isFinal) {
-            this.#onRefused.get(changed)?.({ detail: whyEnded, errorName: Error_Code[refusal!] });
-          }
-          if (state === "up" && !isSeed) this.#reachesMembers = true;
-          if (state === "up" || state === "down") this.#updateLinks();
-          // A refresh may be waiting for one silent node after the other.
-          if (state === "up" && this.#refreshing) void this.#ask(changed, REFRESH_MS);
-          if (state === "up") awaySinceMs = undefined;
-          if (state !== "down") return;
-          failedMs = clock.monotonicMs();
-          if (awaySinceMs === undefined) this.#wakeAll();
-          awaySinceMs ??= clock.monotonicMs();
-          const awayMs = clock.monotonicMs() - awaySinceMs;
-          if (this.#topology !== undefined) {
-            this.#refreshIn(Math.min(Math.max(awayMs, REFRESH_SOON_MS), REFRESH_EVERY_MS));
-          }
-        },
-      });
-      this.#links.set(address, link);
+  #onState(link: NodeLink): void {
+    const { state, refusal, whyEnded = "" } = link;
+    if (state === "down" && FINAL.some((code) => Error_Code[code] === refusal)) {
+      this.#onRefused.get(link)?.({ detail: whyEnded, errorName: Error_Code[refusal!] });
     }
-    return link;
-  }
-
-  /**
-   * What has cut off one node may have cut off others whose links are idle. They are all tried at once, so that a call
-   * does not wait for one timeout after the other.
-   */
-  #wakeAll(): void {
-    for (const link of this.#links.values()) link.wake(this.#options.clock.monotonicMs());
+    if (state === "up" || state === "down") this.#updateLinks();
+    // A refresh may be waiting for one silent node after the other.
+    if (state === "up" && this.#refreshing) void this.#ask(link, REFRESH_MS);
+    if (state === "up") this.#awaySinceMs.delete(link);
+    if (state !== "down") return;
+    const monotonicMs = this.#options.clock.monotonicMs();
+    if (!this.#awaySinceMs.has(link)) {
+      this.#awaySinceMs.set(link, monotonicMs);
+      this.links.wakeAll();
+    }
+    const awayMs = monotonicMs - this.#awaySinceMs.get(link)!;
+    if (this.#topology !== undefined) {
+      this.#refreshIn(Math.min(Math.max(awayMs, REFRESH_SOON_MS), REFRESH_EVERY_MS));
+    }
   }
 
   /** Sets the only timer to the earliest refresh that is due. */
@@ -568,8 +401,4 @@ export class ClusterView {
     });
     this.#timer = { dueMs, timer };
   }
-}
-
-function isRelay({ state, relays }: NodeLink): boolean {
-  return state === "up" && relays;
 }

@@ -233,6 +233,10 @@ export class NodeLink {
     this.#link.connect();
   }
 
+  reconnect(reason: string): void {
+    this.#link.reconnect(reason);
+  }
+
   wake(monotonicMs: number): void {
     this.#link.wake(monotonicMs);
   }

@@ -159,7 +159,7 @@ export class RequestAttempts {
     const hasTime = this.#hasTimeAt(monotonicMs);
     this.#targets = hasTime ? this.#rank() : [];
     const [first] = this.#targets;
-    if (first?.whyForbidden !== undefined && this.#shared.view.isShutOut) {
+    if (first?.whyForbidden !== undefined && this.#shared.view.links.isShutOut) {
       // Only a new refusal ends the call, because the certificate may have been renewed since the last one.
       first.connect();
     } else if (first !== undefined && this.#needsConnection && first.state !== "up") {
@@ -240,7 +240,7 @@ export class RequestAttempts {
     const { route, only, once } = this.#request;
     const { primaries, preferenceList } = route;
     if (only !== undefined) {
-      const link = view.linkFor(only);
+      const link = view.links.linkFor(only);
       return link === undefined ? [] : [link];
     }
     if (once && this.#mayBeDone) return this.#sameProcess();
@@ -271,7 +271,7 @@ export class RequestAttempts {
     const { link: first, nodeId, process } = this.#receiver!;
     if (process === undefined) return [];
     // Through a load balancer, the next connection leads to another node. That one relays the call.
-    const link = this.#shared.view.linkFor(nodeId!) ?? first;
+    const link = this.#shared.view.links.linkFor(nodeId!) ?? first;
     if (link.relays && link.nodeId !== nodeId) return [link];
     const present = link.state === "closed" ? undefined : link.process;
     return present && bytesEqual(process.startId, present.startId) ? [link] : [];
@@ -300,7 +300,11 @@ export class RequestAttempts {
       this.#pending--;
       if (this.#isOver && this.isLongPoll) return;
       const verdict = this.#judge(link, isHedge, monotonicMs, endMs, result);
-      if (verdict.type === "again" && nodeId && nodeId !== link.nodeId) view.noticeFailedRelay();
+      if (verdict.type === "again" && verdict.code !== "OVERLOADED") {
+        const isRelayed = nodeId !== undefined && nodeId !== link.nodeId;
+        // Behind the link there may be a node now that was not tried.
+        if (view.noticeRefusal(link, verdict.refusal?.code, isRelayed)) this.#tried = [];
+      }
       if (this.#isOver) return;
       if (verdict.type === "done" && this.#mayArriveAgain(body)) this.#confirm(link, endMs);
       else this.#onVerdict(verdict, endMs, result.type === "notSent");
@@ -415,7 +419,7 @@ export class RequestAttempts {
     this.#failed.add(verdict);
     // The first repeat goes to a node that was tried, also with `failFast`.
     if (this.#request.once && this.#failed.inDoubt && !wasInDoubt) this.#tried = [];
-    if (wasNotSent && this.#shared.view.isShutOut) this.#noteIfForbidden();
+    if (wasNotSent && this.#shared.view.links.isShutOut) this.#noteIfForbidden();
     const { isRefused } = this.#failed;
     if (isRefused || this.#pending === 0) this.#timer?.cancel();
     // Another node may be carrying out what this one has refused, so its answer is awaited. For a read that does not
@@ -495,7 +499,7 @@ export class RequestAttempts {
   }
 
   #noteIfForbidden(): void {
-    const detail = this.#shared.view.whyForbidden;
+    const detail = this.#shared.view.links.whyForbidden;
     if (detail !== undefined) this.#failed?.add({ type: "final", code: "FORBIDDEN", detail });
   }
 

@@ -1,0 +1,244 @@
+import type { NodeId } from "@coterie/core";
+import { NodeLink, type NodeLinkOptions } from "./node-link.ts";
+import type { Topology } from "./topology.ts";
+
+export interface MemberLinksOptions
+  extends Pick<
+    NodeLinkOptions,
+    "dialer" | "clock" | "timers" | "random" | "name" | "limits" | "failFast"
+  > {
+  /** `host:port` of some nodes. The client learns the others from them. */
+  readonly seeds: readonly string[];
+  /** Whether the client also connects to the members that the seeds name. */
+  readonly discover: boolean;
+}
+
+/** While the seeds serve the client, an address that it cannot reach is tried again after this time. */
+const UNREACHABLE_AGAIN_MS = 5_000;
+/** A gateway may reconnect this often in each window. If it leads to only one node, that gains nothing. */
+const RECONNECTS = { max: 3, windowMs: 2_000 };
+
+/**
+ * The links of a client, and which member each leads to.
+ *
+ * A seed that no member advertises is a *gateway*: a tunnel, a load balancer, or another spelling of an address. The
+ * client uses its gateways whenever no member of its region answers at its advertised address, and closes them when one
+ * does. An address proves nothing, so only the hello says which node of which cluster a link leads to.
+ */
+export class MemberLinks {
+  readonly #options: MemberLinksOptions;
+  readonly #onState: (link: NodeLink) => void;
+  readonly #byAddress = new Map<string, NodeLink>();
+  /** Links that get no more calls, and still wait for answers. */
+  readonly #retired = new Set<NodeLink>();
+  #usable: readonly NodeLink[];
+  #topology: Topology | undefined;
+  /** The advertised addresses of all regions. */
+  #advertised: ReadonlySet<string> = new Set();
+  /** Whether a node has ever answered at an address that is no seed. */
+  #reachesMembers = false;
+  #reconnectedMs: readonly number[] = [];
+  #closed = false;
+
+  constructor(options: MemberLinksOptions, onState: (link: NodeLink) => void) {
+    this.#options = options;
+    this.#onState = onState;
+    this.#usable = [...new Set(options.seeds)].map((seed) => this.#at(seed));
+  }
+
+  get all(): Iterable<NodeLink> {
+    return this.#byAddress.values();
+  }
+
+  /**
+   * The links that may get calls. Those that seem to lead nowhere from this machine are left out. A call that waited
+   * for one of them would miss the moment at which a seed answers again.
+   */
+  get usable(): readonly NodeLink[] {
+    return this.#usable;
+  }
+
+  /** Whether every node has forbidden this client to connect, for example because its certificate is revoked. */
+  get isShutOut(): boolean {
+    return this.#usable.every((link) => link.whyForbidden !== undefined);
+  }
+
+  /** Why a node has forbidden this client to connect. Undefined if none has, or if another one serves it. */
+  get whyForbidden(): string | undefined {
+    if (this.#usable.some(isUp)) return undefined;
+    return this.#usable.find((link) => link.whyForbidden !== undefined)?.whyForbidden;
+  }
+
+  /** Connects to the members of the topology's own region. */
+  adopt(topology: Topology): void {
+    this.#topology = topology;
+    this.#advertised = new Set(topology.regions.flatMap((each) => [...each.addresses.values()]));
+    if (!this.#options.discover) return;
+    for (const address of topology.addresses.values()) this.#at(address).connect();
+  }
+
+  /** To be called after `adopt`, and when a link has come up or gone down. */
+  update(): void {
+    if (this.#options.discover) this.#updateGateways();
+    const links = [...this.all];
+    const hasGateway = links.some((link) => this.isGateway(link));
+    this.#usable = links.filter((link) => {
+      if (isUp(link) || this.#options.seeds.includes(link.address)) return true;
+      return !hasGateway && (this.#reachesMembers || link.whyEnded === undefined);
+    });
+  }
+
+  connectToAllRegions(): void {
+    if (!this.#options.discover) return;
+    for (const address of this.#advertised) {
+      const link = this.#at(address);
+      if (link.state === "idle") link.connect();
+    }
+    this.update();
+  }
+
+  /** Does not wait for the next attempts to connect to the seeds. */
+  connectToSeeds(): void {
+    for (const seed of this.#options.seeds) this.#byAddress.get(seed)?.connect();
+  }
+
+  /** Connects to these members unless `required` of them answer. Returns whether a first attempt is worth a wait. */
+  connectToEnough(members: readonly NodeId[], required: number): boolean {
+    const links = members.flatMap((id) => this.linkTo(id) ?? []);
+    if (links.filter(isUp).length >= required) return false;
+    for (const link of links) if (link.state === "idle") link.connect();
+    if (this.#usable.some((link) => isRelay(link) && this.isGateway(link))) return false;
+    return links.some(({ state, whyEnded }) => state === "connecting" && whyEnded === undefined);
+  }
+
+  /** Sorts members: first those that answer this client, then those that answer other nodes. */
+  rank(members: readonly NodeId[]): NodeId[] {
+    const tierOf = (id: NodeId): number =>
+      isUp(this.linkTo(id)) ? 0 : this.#topology?.silent.has(id) ? 2 : 1;
+    return [...members].sort((a, b) => tierOf(a) - tierOf(b));
+  }
+
+  /**
+   * The session to a member. Undefined if its address is not known, or leads to another node. One to another region
+   * opens on demand.
+   */
+  linkTo(id: NodeId): NodeLink | undefined {
+    const address = this.#addressOf(id);
+    const mayOpen = address !== undefined && this.#options.discover && !this.#closed;
+    const own = mayOpen ? this.#at(address) : this.#byAddress.get(address ?? "");
+    if (isUp(own) && own?.nodeId === id) return own;
+    const others = this.#usable.filter(({ nodeId }) => nodeId === id);
+    return others.find(isUp) ?? (isUp(own) ? undefined : own) ?? others[0];
+  }
+
+  /** The link for a call that only this member can answer: its own, or that of a node which relays the call. */
+  linkFor(id: NodeId): NodeLink | undefined {
+    const own = this.linkTo(id);
+    if (isUp(own)) return own;
+    const relay = this.#usable.find(isRelay);
+    if (relay !== undefined) return relay;
+    // The call must wait for a connection.
+    if (own !== undefined && this.#usable.includes(own)) return own;
+    return this.#usable.find(({ relays }) => relays) ?? own;
+  }
+
+  /** For the error of a call that needed these members. Undefined unless the release of the nodes may be the cause. */
+  whyNotRelayed(members: readonly NodeId[]): string | undefined {
+    const older = this.#usable.find(isUp);
+    const away = members.filter((id) => !isUp(this.linkTo(id)));
+    if (older === undefined || away.length === 0 || this.#usable.some(isRelay)) return undefined;
+    const addresses = away.map((id) => `${id} at ${this.#addressOf(id) ?? "its address"}`);
+    const cause = this.#options.discover
+      ? "cannot reach"
+      : "has discover: false, and does not connect to";
+    return `This client ${cause} ${addresses.join(", ")}. Node ${older.nodeId} cannot relay the call, because its release is before 0.5.0`;
+  }
+
+  isGateway({ address }: NodeLink): boolean {
+    return !this.#advertised.has(address) && this.#options.seeds.includes(address);
+  }
+
+  /**
+   * Called when the node of a link cannot serve. If the client has only that gateway, it connects again, so that a load
+   * balancer can choose another node. Returns whether it does.
+   */
+  tryAnotherNode(link: NodeLink): boolean {
+    const isOnlyOne = this.#usable.length === 1 && this.#usable[0] === link && this.isGateway(link);
+    if (!isOnlyOne || !isUp(link)) return false;
+    const monotonicMs = this.#options.clock.monotonicMs();
+    const recent = this.#reconnectedMs.filter((ms) => monotonicMs - ms < RECONNECTS.windowMs);
+    if (recent.length >= RECONNECTS.max) return false;
+    this.#reconnectedMs = [...recent, monotonicMs];
+    link.reconnect(`node ${link.nodeId} cannot serve at present`);
+    return true;
+  }
+
+  /**
+   * What has cut off one node may have cut off others whose links are idle. They are all tried at once, so that a call
+   * does not wait for one timeout after the other.
+   */
+  wakeAll(): void {
+    for (const link of this.all) link.wake(this.#options.clock.monotonicMs());
+  }
+
+  close(): void {
+    this.#closed = true;
+    for (const link of [...this.all, ...this.#retired]) link.close();
+    this.#options.dialer.close?.();
+  }
+
+  #addressOf(id: NodeId): string | undefined {
+    return this.#topology?.regions.find(({ addresses }) => addresses.has(id))?.addresses.get(id);
+  }
+
+  /** Opens the gateways or closes them, and closes the links to addresses that no member has any more. */
+  #updateGateways(): void {
+    const near = [...(this.#topology?.addresses.values() ?? [])];
+    const isDirect = near.some((address) => isUp(this.#byAddress.get(address)));
+    for (const seed of isDirect ? [] : this.#options.seeds) {
+      if (!this.#byAddress.has(seed)) this.#at(seed).connect();
+    }
+    for (const [address, link] of this.#byAddress) {
+      if (this.#advertised.has(address) || (!isDirect && this.isGateway(link))) continue;
+      this.#byAddress.delete(address);
+      this.#retired.add(link);
+      link.retire(`no member of the cluster gives ${address} as its address`);
+    }
+  }
+
+  #at(address: string): NodeLink {
+    const known = this.#byAddress.get(address);
+    if (known !== undefined) return known;
+    const { clock, seeds } = this.#options;
+    const isSeed = seeds.includes(address);
+    let failedMs = 0;
+    const link: NodeLink = new NodeLink({
+      ...this.#options,
+      address,
+      isSeed,
+      isFar: this.#topology?.regionOf({ address }) !== this.#topology?.region,
+      clusterId: () => this.#topology?.clusterId ?? new Uint8Array(0),
+      skipsAttempt: () =>
+        clock.monotonicMs() - failedMs < UNREACHABLE_AGAIN_MS &&
+        !this.#usable.includes(link) &&
+        this.#usable.some(isUp),
+      onDoubt: () => this.wakeAll(),
+      onState: ({ state }) => {
+        if (state === "closed") this.#retired.delete(link);
+        if (state === "down") failedMs = clock.monotonicMs();
+        if (state === "up" && !isSeed) this.#reachesMembers = true;
+        this.#onState(link);
+      },
+    });
+    this.#byAddress.set(address, link);
+    return link;
+  }
+}
+
+function isUp(link: NodeLink | undefined): boolean {
+  return link?.state === "up";
+}
+
+function isRelay(link: NodeLink): boolean {
+  return isUp(link) && link.relays;
+}

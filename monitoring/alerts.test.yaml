@@ -119,8 +119,14 @@ tests:
       - { series: 'up{job="coterie", namespace="shop", instance="n1"}', values: "1x10 0x20" }
       - { series: 'up{job="coterie", namespace="blog", instance="n2"}', values: "1x10 0x20" }
       - { series: 'up{job="coterie", namespace="blog", instance="n3"}', values: "1x30" }
-      - { series: 'coterie_ready{job="coterie", namespace="shop", instance="n1"}', values: "1x10 stale" }
-      - { series: 'coterie_ready{job="coterie", namespace="blog", instance="n2"}', values: "1x10 stale" }
+      - {
+          series: 'coterie_ready{job="coterie", namespace="shop", instance="n1"}',
+          values: "1x10 stale",
+        }
+      - {
+          series: 'coterie_ready{job="coterie", namespace="blog", instance="n2"}',
+          values: "1x10 stale",
+        }
       - { series: 'coterie_ready{job="coterie", namespace="blog", instance="n3"}', values: "1x30" }
     alert_rule_test:
       - { alertname: CoterieClusterDown, eval_time: 12m, exp_alerts: [] }

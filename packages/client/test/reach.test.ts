@@ -223,3 +223,11 @@ test.each([true, false])(
     cluster.stop("x");
   },
 );
+
+test("the list of buckets waits for the only address as long as other calls do", async () => {
+  cluster = new ScriptedCluster({ discover: false, timeoutMs: 20_000 });
+  await cluster.open();
+  cluster.stop("a");
+  cluster.time.after(8_000, () => cluster.start("a"));
+  expect((await cluster.outcome(cluster.store.buckets())).result).toHaveLength(5);
+});

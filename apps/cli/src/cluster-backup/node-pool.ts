@@ -42,7 +42,7 @@ export class NodePool {
   readonly #patienceMs: number;
   #turn = 0;
 
-  /** A question that no node answers fails after `patienceMs`. */
+  /** A question that no node answers fails `patienceMs` after each was first asked in vain. */
   constructor(cluster: ClusterAdmin, addresses: readonly string[], patienceMs: number) {
     this.#patienceMs = patienceMs;
     this.#cluster = cluster;
@@ -70,7 +70,7 @@ export class NodePool {
   }
 
   async #untilAnswered<T>(call: Call<T>, writes: boolean): Promise<T> {
-    const untilMs = performance.now() + this.#patienceMs;
+    let untilMs: number | undefined;
     const attempts = new FailedAttempts();
     for (;;) {
       let reason = "";
@@ -84,6 +84,8 @@ export class NodePool {
         }
         if (result.isSilent) this.#doubtedUntil.set(address, performance.now() + DOUBT_MS);
       }
+      // To find out that the only connection is dead may take long. Then a new one must still get its chance.
+      untilMs ??= performance.now() + this.#patienceMs;
       if (performance.now() > untilMs) throw cliErrorOf(attempts.error({}), reason);
       await pause(PAUSE_MS);
     }

@@ -507,7 +507,7 @@ export class Store implements AsyncDisposable {
 
   /** The buckets that exist, asked for now. Throws `UNAVAILABLE` if no node answers. */
   async buckets(): Promise<BucketInfo[]> {
-    if (!(await this.#view.refresh())) {
+    if (!(await this.#view.refreshWithin(this.#ports.timeoutMs))) {
       const { whyForbidden } = this.#view.links;
       if (whyForbidden !== undefined) throw new CoterieError("FORBIDDEN", whyForbidden);
       throw new CoterieError("UNAVAILABLE", "no node has answered which buckets there are");

@@ -74,7 +74,9 @@ export async function* liveEntries(
   // N and R of the bucket say which nodes to ask. No node would notice if they were out of date, and keys were missed.
   // If no answer comes in time, the requests that follow say why.
   const limits = kvClient.timeLeft(options)();
-  await waitInTime(view.refresh(), limits, kvClient.timers, "").catch(() => {});
+  await waitInTime(view.refreshWithin(limits.timeoutMs), limits, kvClient.timers, "").catch(
+    () => {},
+  );
   await ready(options, async () => {});
   const { partitions } = view.topology;
   const runs = new Runs(range.firstPartition(partitions), partitions);

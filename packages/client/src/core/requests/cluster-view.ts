@@ -53,7 +53,7 @@ const REFRESH_EVERY_MS = 30_000;
  * doubles, up to `REFRESH_EVERY_MS`.
  */
 const REFRESH_SOON_MS = 500;
-/** While the view opens: the pause before a node is asked again that could not say yet where keys are. */
+/** The pause before a node is asked again that could not say yet where keys are. */
 const OPEN_AGAIN_MS = 200;
 
 /** The cluster as this client sees it: the ring, and a session to each member of its region. */
@@ -266,6 +266,18 @@ export class ClusterView {
     return this.#refreshing;
   }
 
+  /** Like `refresh`, but begins again while there is time, unless the client fails fast or is shut out. */
+  async refreshWithin(timeoutMs: number): Promise<boolean> {
+    const { clock, timers, failFast } = this.#options;
+    const endMs = clock.monotonicMs() + timeoutMs;
+    while (!(await this.refresh())) {
+      const isOver = this.#closed || clock.monotonicMs() + OPEN_AGAIN_MS >= endMs;
+      if (isOver || failFast || this.links.whyForbidden !== undefined) return false;
+      await sleep(timers, OPEN_AGAIN_MS);
+    }
+    return true;
+  }
+
   /** Refreshes after a pause, because nodes need a moment to hear of a ring change. */
   async refreshAfter(delayMs: number): Promise<void> {
     await sleep(this.#options.timers, delayMs);
@@ -281,8 +293,6 @@ export class ClusterView {
   async #refresh(): Promise<boolean> {
     // Any region can say that the own one has moved or left, so the others come last.
     const links = [...new Set([...this.candidates(() => []), ...this.links.usable])];
-    // If the only connection breaks, the next one takes the place of another node.
-    if (links.length === 1 && !this.#options.failFast) links.push(links[0]!);
     for (const link of links) {
       if ((await this.#ask(link, REFRESH_MS)) === undefined) return true;
       if (this.#closed) return false;

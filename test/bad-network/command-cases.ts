@@ -94,12 +94,12 @@ async function hasFeed(trial: Trial, bed: Testbed): Promise<boolean> {
 
 export const COMMAND_CASES: Readonly<Record<string, CommandCase>> = {
   put: (trial) => {
-    const value = trial.value("new");
+    const value = trial.largeValue("new");
     return trial.changes(cli(trial, `put lww ${trial.name} -`, String, value), inLww(trial), value);
   },
   get: async (trial) => {
-    await lww(trial).put(trial.name, trial.value("old"));
-    await trial.reads(cli(trial, `get lww ${trial.name}`), trial.value("old"));
+    await lww(trial).put(trial.name, trial.largeValue("old"));
+    await trial.reads(cli(trial, `get lww ${trial.name}`), trial.largeValue("old"));
   },
   delete: async (trial) => {
     await lww(trial).put(trial.name, "old");

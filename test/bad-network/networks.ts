@@ -4,7 +4,7 @@ import { once } from "node:events";
 import { join } from "node:path";
 import { text } from "node:stream/consumers";
 import { fraction, parseAddress, SeededRandom } from "@coterie/core";
-import { FaultyProxy, type Line } from "../failures/faulty-proxy.ts";
+import { type Fault, FaultyProxy, type Line } from "../failures/faulty-proxy.ts";
 import { cleanEnvironment } from "../support/coterie-process.ts";
 import { PATIENCE_MS } from "../support/eventually.ts";
 import { COMMAND_CASES, type CommandCase, RING_CASES } from "./command-cases.ts";
@@ -30,7 +30,6 @@ export interface Entry {
 }
 
 export const NETWORKS: Readonly<Record<string, Network>> = {
-  "one forwarded port": { entry: "one node" },
   "a load balancer, while the names lead to another cluster": {
     entry: "each node",
     names: "another cluster",
@@ -45,11 +44,13 @@ export const NETWORKS: Readonly<Record<string, Network>> = {
     tls: true,
   },
   "silent drops": { entry: "each node", fault: "drop" },
-  "20 Mbit/s": { entry: "one node", bitsPerSecond: 20e6, tls: true },
+  "one forwarded port of 20 Mbit/s": { entry: "one node", bitsPerSecond: 20e6, tls: true },
 };
 
-/** The chance of a fault in each chunk of bytes. A short call has about ten chunks. */
-const CHANCE = { reset: 0.07, drop: 0.025 };
+/** The share of connections that may get a fault. A drop takes seconds to notice, so there are fewer. */
+const DOOMED = { reset: 0.7, drop: 0.25 };
+/** The chance of a fault in each chunk of such a connection. A short call has about ten chunks. */
+const CHANCE = 0.12;
 /** A command may wait for all its time if its request is dropped. */
 const DROPPED_TIMEOUT_MS = 6_000;
 const COMMANDS_AT_ONCE = 6;
@@ -83,7 +84,7 @@ export async function tryThrough(
     },
     isLossy,
     timeoutMs: network.fault === "drop" && part !== "sdk" ? DROPPED_TIMEOUT_MS : PATIENCE_MS,
-    valueBytes: network.bitsPerSecond === undefined ? 1_000 : 60_000,
+    valueBytes: network.bitsPerSecond === undefined ? 5_000 : 500_000,
     direct: bed.cluster.addresses,
     seed,
   });
@@ -141,12 +142,16 @@ class BadLine implements Line {
     this.#random = new SeededRandom(seed);
   }
 
-  fault(bytes: number) {
+  faults(): (bytes: number) => Fault | undefined {
     const { fault: type } = this.#network;
-    if (type === undefined || fraction(this.#random) >= CHANCE[type]) return undefined;
-    this.injected++;
-    // Often the whole chunk arrives, so that a node carries out a request whose answer is lost.
-    return { type, after: Math.min(bytes, Math.floor(fraction(this.#random) * 1.5 * bytes)) };
+    const random = this.#random.fork();
+    if (type === undefined || fraction(random) >= DOOMED[type]) return () => undefined;
+    return (bytes) => {
+      if (fraction(random) >= CHANCE) return undefined;
+      this.injected++;
+      // Often the whole chunk arrives, so that a node carries out a request whose answer is lost.
+      return { type, after: Math.min(bytes, Math.floor(fraction(random) * 1.5 * bytes)) };
+    };
   }
 
   takesMs(bytes: number, isReply: boolean): number {

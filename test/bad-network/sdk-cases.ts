@@ -78,7 +78,7 @@ function onKey<Bucket extends { readonly name: string }>(
 ): Case {
   return async (trial) => {
     const { judge, name: key } = trial;
-    const value = trial.value("new");
+    const value = trial.largeValue("new");
     await prepare?.(open(judge), key);
     const stored = judge.rawBucket(open(judge).name);
     const look = async (): Promise<unknown> => {
@@ -233,7 +233,7 @@ export const SDK_CASES: Readonly<Record<string, Case>> = {
 
   "ReadableKeys.get": async (trial) => {
     const { judge, name: key } = trial;
-    const value = trial.value("old");
+    const value = trial.largeValue("old");
     await Promise.all([lww(judge).put(key, value), exact(judge).put(key, value)]);
     for (const open of [lww, exact])
       await trial.reads(

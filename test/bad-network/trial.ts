@@ -16,7 +16,7 @@ export interface Way {
   /** Whether the network loses anything. If not, every call must succeed. */
   readonly isLossy: boolean;
   readonly timeoutMs: number;
-  /** The size of each value. */
+  /** The size of a large value. */
   readonly valueBytes: number;
   /** The addresses of the nodes without any fault, for the judge. */
   readonly direct: string;
@@ -59,8 +59,13 @@ export class Trial {
     this.#tally = tally;
   }
 
-  /** A value of the size that suits the network. */
+  /** The value of one of `KEYS`. */
   value(text: string): string {
+    return text.padEnd(this.way.valueBytes / 50, ".");
+  }
+
+  /** The value of a case that writes or reads only one. */
+  largeValue(text: string): string {
     return text.padEnd(this.way.valueBytes, ".");
   }
 

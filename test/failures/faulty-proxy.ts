@@ -6,10 +6,16 @@ interface Endpoint {
   readonly port: number;
 }
 
+/** What ends a connection. Only the first `after` bytes of the chunk arrive. */
+export interface Fault {
+  readonly type: "reset" | "drop";
+  readonly after: number;
+}
+
 /** The way between callers and nodes. Several proxies may share one. */
 export interface Line {
-  /** Asked for each chunk. If there is a fault, only the first `after` bytes of the chunk arrive. */
-  fault?(bytes: number): { readonly type: "reset" | "drop"; readonly after: number } | undefined;
+  /** Asked for each new connection. The result is asked for each of its chunks. */
+  faults?(): (bytes: number) => Fault | undefined;
   /** How long the chunk takes. Its sender waits meanwhile. */
   takesMs?(bytes: number, isReply: boolean): number;
 }
@@ -100,8 +106,9 @@ export class FaultyProxy {
   }
 
   #join(caller: Socket, node: Socket, line: Line): void {
+    const faultIn = line.faults?.();
     const carry = (from: Socket, to: Socket) => (chunk: Buffer) => {
-      const fault = line.fault?.(chunk.length);
+      const fault = faultIn?.(chunk.length);
       if (fault !== undefined) {
         for (const pipe of pipes) pipe.isDropped = true;
         to.write(chunk.subarray(0, fault.after), () => {

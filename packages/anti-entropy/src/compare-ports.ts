@@ -1,4 +1,4 @@
-import type { Clock, NodeId, RowKey, Timers, Token } from "@coterie/core";
+import type { Clock, NodeId, Random, RowKey, Timers, Token } from "@coterie/core";
 import type {
   ExchangeReply,
   ExchangeRequest,
@@ -54,6 +54,10 @@ export interface MovedRows {
 export interface ComparePorts {
   readonly clock: Clock;
   readonly timers: Timers;
+  /** With it, differences are repaired in a random order. */
+  readonly random?: Random;
+  /** Whether no client uses this replica at present. Then repairs follow one another without a rest. */
+  readonly isQuiet?: () => boolean;
   /** The roots of these trees on this node, in the same order. Undefined while rows are still being read. */
   readonly roots: (of: readonly TreeId[]) => Promise<readonly (Token | undefined)[]>;
   /** Asks the peer which of these trees differ. The answer has their indices. */

@@ -1,4 +1,4 @@
-import { inLanes, type NodeId, sleep, type Token } from "@coterie/core";
+import { inLanes, type NodeId, shuffle, sleep, type Token } from "@coterie/core";
 import { MerkleExchange, type Suspect, type TreeId } from "@coterie/merkle-tree";
 import type { ComparePorts } from "./compare-ports.ts";
 import { repairTree } from "./repair-tree.ts";
@@ -72,15 +72,16 @@ export async function compareReplicas(
   }
   if (suspected.length === 0 || isStopped()) return;
   await sleep(ports.timers, settleMs);
+  // Other replicas may be repairing the same one. In the same order, each of them would send it the same rows.
   await inLanes(
-    suspected,
+    ports.random === undefined ? suspected : shuffle(ports.random, suspected),
     () => lanes,
     async ({ comparison, suspects }) => {
       if (isStopped()) return;
       const beganMs = ports.clock.monotonicMs();
       onCompared(await recheck(ports, comparison, suspects, pullOnly));
-      // At most half of the time goes into repair. The rest is for clients.
-      await sleep(ports.timers, ports.clock.monotonicMs() - beganMs);
+      // At most half of the time goes into repair. The rest is for clients, if there are any.
+      if (!ports.isQuiet?.()) await sleep(ports.timers, ports.clock.monotonicMs() - beganMs);
     },
   );
 }

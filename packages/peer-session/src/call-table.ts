@@ -2,7 +2,7 @@ import { xxh64 } from "@coterie/core";
 import type { Circuit } from "./circuit.ts";
 import { Fifo } from "./fifo.ts";
 import { InFlight } from "./in-flight.ts";
-import { LARGE_BYTES, type LinkLimits } from "./limits.ts";
+import { LARGE_BYTES, type LinkLimits, TRAVEL_MS_MAX } from "./limits.ts";
 import type { AnyCall, AnyReply } from "./ports.ts";
 
 /**
@@ -35,6 +35,8 @@ interface Held<Call, Reply> {
   readonly bytes: number;
   readonly madeMs: number;
   readonly deadlineMs: number;
+  /** Of a transfer: the time that the peer gets for its work, however long the call has waited. */
+  readonly workMs: number | undefined;
   readonly isLongPoll: boolean;
   /** Undefined if the result says nothing about the peer. */
   readonly circuit: Circuit | undefined;
@@ -123,6 +125,7 @@ export class CallTable<Call extends AnyCall, Reply extends AnyReply> {
     timeoutMs: number,
     monotonicMs: number,
     urgent: boolean,
+    isTransfer = false,
   ): Promise<CallResult<Reply>> {
     const bytes = this.#weigh(call);
     const { callBytesMax } = this.#limits;
@@ -133,7 +136,7 @@ export class CallTable<Call extends AnyCall, Reply extends AnyReply> {
     const refused = this.#whyFull(bytes, urgent);
     if (refused !== undefined) return Promise.resolve({ type: "notSent", reason: refused });
     const promise = new Promise<CallResult<Reply>>(this.#executor);
-    const deadlineMs = monotonicMs + timeoutMs;
+    const deadlineMs = monotonicMs + timeoutMs + (isTransfer ? TRAVEL_MS_MAX : 0);
     const isLongPoll = this.#isLongPoll?.(call) === true;
     const held: Held<Call, Reply> = {
       id: 0,
@@ -141,8 +144,9 @@ export class CallTable<Call extends AnyCall, Reply extends AnyReply> {
       bytes,
       madeMs: monotonicMs,
       deadlineMs,
+      workMs: isTransfer ? timeoutMs : undefined,
       isLongPoll,
-      circuit: urgent || isLongPoll ? undefined : this.#circuit,
+      circuit: urgent || isLongPoll || isTransfer ? undefined : this.#circuit,
       order: this.#added++,
       key: undefined,
       sentMs: undefined,
@@ -321,7 +325,7 @@ export class CallTable<Call extends AnyCall, Reply extends AnyReply> {
       if (held.isLongPoll) this.#longPolls++;
       held.sentMs = monotonicMs;
       held.circuit?.sent(monotonicMs);
-      const timeoutMs = Math.max(1, Math.ceil(held.deadlineMs - monotonicMs));
+      const timeoutMs = Math.max(1, Math.ceil(held.workMs ?? held.deadlineMs - monotonicMs));
       frame.push({ ...held.call, id: held.id, timeoutMs });
       bytes += held.bytes;
     }

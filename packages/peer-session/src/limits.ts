@@ -1,6 +1,12 @@
 /** The longest that timers can wait, 24 days. */
 export const TIMEOUT_MS_MAX = 0x7fff_ffff;
 
+/**
+ * How much longer than its timeout a link waits for the reply to a transfer. It matters only if the peer keeps the
+ * session alive, and does not time its own work.
+ */
+export const TRAVEL_MS_MAX = 300_000;
+
 /** Calls and replies of this size wait in a queue of their own, and have frames of their own. */
 export const LARGE_BYTES = 32 * 1024;
 

@@ -37,6 +37,26 @@ describe("calling", () => {
     expect(timeouts).toEqual([700]);
   });
 
+  test("a transfer outlasts its timeout on a slow link, and the peer gets all of that time", async () => {
+    const timeouts: number[] = [];
+    const f = new Fixture({ link: { isTransfer: ({ say }) => say === "large" } });
+    f.serve({
+      handle: (asked) => {
+        timeouts.push(asked.timeoutMs);
+        return { id: 0, say: "done" };
+      },
+    });
+    await f.up();
+    const weigh = (frame: unknown): number => (JSON.stringify(frame).includes("large") ? 1e6 : 10);
+    const link = f.network.narrow([["a", "b"]], 50_000, weigh);
+    const large = f.call("large", 1000);
+    await f.time.run(19_000);
+    expect([timeouts, f.link.state]).toEqual([[], "up"]);
+    await f.time.run(2_000);
+    expect([large.outcome, timeouts]).toEqual(["done", [1000]]);
+    expect(link.carriedBytes).toBeGreaterThanOrEqual(1e6);
+  });
+
   test("a call whose deadline has passed is not sent, and one without an end waits as long as timers can", async () => {
     const f = await new Fixture().serve({ handle: () => new Promise(() => {}) }).up();
     expect(await f.link.call(call("late"), -1)).toMatchObject({ type: "notSent" });

@@ -48,6 +48,12 @@ export interface PeerLinkOptions<Hello, Call, Reply, Theirs = Hello> {
   /** Whether a call waits for an event at the peer. It counts neither as in flight nor for the circuit. */
   readonly isLongPoll?: (call: Call) => boolean;
   /**
+   * Whether a call or its reply may be on its way for long, because the link is slow. Its timeout is then only for the
+   * work of the peer, which must answer when that time is over. The link waits for as long as the session lives, up to
+   * five minutes. The call does not count for the circuit, and passes an open one if there is a session.
+   */
+  readonly isTransfer?: (call: Call) => boolean;
+  /**
    * The time between heartbeats while the session is idle. Both ends must get the same from each other's hello. With 0,
    * and by default, the session is never idle.
    */
@@ -129,6 +135,8 @@ export class PeerLink<Hello, Call extends AnyCall, Reply extends AnyReply, Their
   #awakeUntilMs = Number.NEGATIVE_INFINITY;
   /** The session was idle, and no frame has arrived since. */
   #isWaking = false;
+  /** The last frame has said that the session is idle. */
+  #hasToldIdle = false;
   /** While `connecting`: when the attempt times out. While `down`: when the next one begins. */
   #attemptMs = 0;
   #connectTimeoutMs = 0;
@@ -236,10 +244,12 @@ export class PeerLink<Hello, Call extends AnyCall, Reply extends AnyReply, Their
     if (this.#state === "idle" || (failFast && this.#state === "down")) this.#dial();
     const monotonicMs = this.#options.clock.monotonicMs();
     const isLongPoll = this.#options.isLongPoll?.(call);
-    // A long poll cannot be the trial call of a circuit.
-    const isRefused = isLongPoll
-      ? this.refusesCalls
-      : !urgent && this.#circuit?.tryCall(monotonicMs) === false;
+    const isTransfer = this.#options.isTransfer?.(call) === true;
+    // Neither of them can be the trial call of a circuit.
+    const isRefused =
+      isLongPoll || isTransfer
+        ? this.refusesCalls && !(isTransfer && this.#state === "up")
+        : !urgent && this.#circuit?.tryCall(monotonicMs) === false;
     if (isRefused) {
       return Promise.resolve({ type: "notSent", reason: this.#whyRefused() });
     }
@@ -248,7 +258,7 @@ export class PeerLink<Hello, Call extends AnyCall, Reply extends AnyReply, Their
       this.wake(monotonicMs);
       if (isLongPoll) this.#awakeUntilMs = Math.max(this.#awakeUntilMs, monotonicMs + leftMs);
     }
-    const result = this.#calls.add(call, leftMs, monotonicMs, urgent);
+    const result = this.#calls.add(call, leftMs, monotonicMs, urgent, isTransfer);
     this.#alarm.by(this.#calls.dueMs);
     this.#flushAtEndOfTurn();
     return result;
@@ -380,7 +390,11 @@ export class PeerLink<Hello, Call extends AnyCall, Reply extends AnyReply, Their
     if (this.#calls.queued === 0) return;
     // A frame is read only when all of it has arrived. So large calls come last, in a frame of their own.
     const large = this.#calls.takeLarge(monotonicMs);
-    if (large.length > 0) this.#send(large, monotonicMs);
+    if (large.length === 0) return;
+    // The peer must send heartbeats while they arrive. So it learns before that the session is awake.
+    this.wake(monotonicMs);
+    if (this.#hasToldIdle) this.#send([], monotonicMs);
+    this.#send(large, monotonicMs);
   }
 
   /**
@@ -392,6 +406,7 @@ export class PeerLink<Hello, Call extends AnyCall, Reply extends AnyReply, Their
     this.#unwritten++;
     try {
       this.#channel?.send(frame, this.#written);
+      this.#hasToldIdle = this.#pulse.isIdle;
       this.#pulse.sent(monotonicMs);
       this.#pulse.awaitReply(this.inFlight > 0, monotonicMs);
       this.#alarm.by(this.#pulse.wakeAtMs);

@@ -28,6 +28,14 @@ export function weighPeerCall({ body }: PeerCall): number {
       return SMALL + 2 * body.value.roots.length;
     case "leaves":
       return LITTLE + body.value.request.length;
+    case "collection": {
+      const { step } = body.value;
+      const rows = step.case === "vote" || step.case === "end" ? step.value.rows : [];
+      return rows.reduce(
+        (sum, { row, causality, folded }) => sum + row.length + causality.length + folded.length,
+        SMALL,
+      );
+    }
     case "put":
       return SMALL + weighKey(body.value) + body.value.value.length;
     case "linearizableKey":

@@ -13,14 +13,15 @@ import {
   type ResponseOf,
 } from "../cluster/cluster-admin.ts";
 import { MemberAddresses } from "../cluster/member-addresses.ts";
+import { signOfLife, whileAlive } from "../cluster/while-alive.ts";
 
 interface Member {
   readonly id: string;
   readonly address: string;
 }
 
-/** How long one node may take for one answer. */
-const ANSWER_MS = 30_000;
+/** How long a node that shows signs of life may take for one answer. A slow link may need minutes for a page. */
+const ANSWER_MS = 900_000;
 const PAUSE_MS = 500;
 /** A node that has not answered is asked last for this long. */
 const DOUBT_MS = 10_000;
@@ -75,7 +76,10 @@ export class NodePool {
     for (;;) {
       let reason = "";
       for (const address of this.#inOrder()) {
-        const result = await call(this.#clientAt(address), { timeoutMs: ANSWER_MS });
+        const client = this.#clientAt(address);
+        const result = await whileAlive(call(client, { timeoutMs: ANSWER_MS }), () =>
+          signOfLife(client),
+        );
         if (result.type === "ok") return result.response;
         reason = result.error.message;
         attempts.add(judgeFailure(result.error, writes));

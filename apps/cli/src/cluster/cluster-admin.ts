@@ -17,6 +17,7 @@ import { CliError } from "../cli-error.ts";
 import { askCluster } from "./ask-cluster.ts";
 import { clusterAddresses } from "./cluster-address.ts";
 import { type ClusterAccess, type ClusterOptions, certificateOf } from "./cluster-options.ts";
+import { signOfLife, whileAlive } from "./while-alive.ts";
 
 export type Admin = UnaryClient<typeof AdminService>;
 export type Call<T> = (client: Admin, options: UnaryCallOptions) => Promise<UnaryResult<T>>;
@@ -102,7 +103,10 @@ export class ClusterAdmin {
       endMs: this.#endMs,
       kind,
       monotonicMs,
-      call: (address, timeoutMs) => this.#call(address, (admin) => call(admin, { timeoutMs })),
+      call: (address, timeoutMs) =>
+        this.#call(address, (admin) =>
+          whileAlive(call(admin, { timeoutMs }), () => signOfLife(admin)),
+        ),
     });
   }
 

@@ -15,8 +15,8 @@ import { note, print, printJson, type Terminal } from "../output/terminal.ts";
 import { secondsSince } from "../transfer/summary.ts";
 import { transferBar } from "../transfer/transfer-bar.ts";
 
-/** Long, because large databases take time. */
-const TIMEOUT_MS = 600_000;
+/** A day, because a large database takes hours to reach a directory behind a slow link. */
+const TIMEOUT_MS = 86_400_000;
 /** How long a part of a cluster may fail to answer before the command gives up. */
 const PATIENCE_MS = 30_000;
 

@@ -198,6 +198,7 @@ export class ClusterBackup {
     if (typeof pages === "string" || this.#parts.linearizableBuckets.list().length === 0)
       return pages;
     const all: CompletedPage[] = [];
+    let bytes = 0;
     const { clock } = this.#parts;
     const untilMs = clock.monotonicMs() + PAGE_MS;
     for (const [at, page] of pages.entries()) {
@@ -222,7 +223,8 @@ export class ClusterBackup {
       const rows = [...ordinary, ...linearizable.rows];
       rows.sort((a, b) => compareBytes(a.row, b.row));
       all.push({ ...page, rows, next, incompleteBuckets });
-      if (next !== undefined || clock.monotonicMs() > untilMs) break;
+      bytes += bytesOfRows(linearizable.rows);
+      if (next !== undefined || bytes > FURTHER_BYTES || clock.monotonicMs() > untilMs) break;
     }
     return all;
   }
@@ -243,7 +245,8 @@ export class ClusterBackup {
     const read = async (each: number, start = new Uint8Array()): Promise<MergedPage | string> =>
       empty.has(each) ? EMPTY_PAGE : this.#merged.read(each, start);
     const first = await read(partition, from.slice());
-    if (typeof first === "string" || first.next !== undefined) {
+    // The end of a large partition says nothing about the size of the next ones.
+    if (typeof first === "string" || first.next !== undefined || from.length > 0) {
       return typeof first === "string" ? first : [first];
     }
     const bytes = first.rows.reduce((sum, { versions }) => sum + versions.length, ROW_BYTES);
@@ -298,7 +301,7 @@ export class ClusterBackup {
     const obstacles = await Promise.all([
       this.#restored.store(ordinary, deadlineMs),
       ...keys.map(({ key, versions, fence }) =>
-        this.#linearizable.restore(key, versions, minEpoch > 0 ? fence : 0, deadlineMs),
+        this.#linearizable.restore(key, versions, minEpoch > 0 ? fence : 0),
       ),
     ]);
     await rowCopier.rest(self, beganMs, rows.length, mayWait);

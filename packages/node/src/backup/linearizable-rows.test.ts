@@ -69,7 +69,7 @@ class Partition {
         },
       },
       linearizableBuckets: { get: () => bucket, list: () => [create(BucketSchema, bucket)] },
-      linearizableCoordinator: {
+      transferCoordinator: {
         read: async () => ({ type: "ok", state, receipt: RECEIPT }),
         change: () => Promise.reject(new Error("a backup changes no key")),
       },

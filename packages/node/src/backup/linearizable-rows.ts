@@ -16,9 +16,11 @@ import { create, ScanLinearizableKeysSchema } from "@coterie/wire";
 import type { Obstacle } from "../background/obstacle.ts";
 import { rowInGeneration } from "../buckets/bucket-of-row.ts";
 import type { Cluster } from "../cluster/cluster.ts";
+import { AS_TRANSFER } from "../cluster/transfer-window.ts";
 import type { Core } from "../core/core.ts";
 import type { LinearizableBuckets } from "../linearizable/linearizable-buckets.ts";
 import { scanReplicas } from "../linearizable/list-at-home.ts";
+import { RowSizes } from "../replicas/row-sizes.ts";
 import type { AskInEpochParts } from "../ring/installed/ask-in-epoch.ts";
 import type { MergedRow } from "./merged-rows.ts";
 
@@ -27,7 +29,7 @@ export interface LinearizableRowsParts
     Pick<Core, "self" | "clock" | "random"> {
   readonly cluster: Pick<Cluster, "ring">;
   readonly linearizableBuckets: Pick<LinearizableBuckets, "get" | "list">;
-  readonly linearizableCoordinator: Pick<LinearizableCoordinator, "read" | "change">;
+  readonly transferCoordinator: Pick<LinearizableCoordinator, "read" | "change">;
 }
 
 interface LinearizablePage {
@@ -60,8 +62,8 @@ interface ListedKeys {
   readonly next: Uint8Array | undefined;
 }
 
-/** How long a page of another node, or one key, may take. */
-const CALL_TIMEOUT_MS = 3_000;
+/** How long one key may take. Its calls are transfers, which end sooner if a replica does not answer. */
+const KEY_TIMEOUT_MS = 120_000;
 const KEYS_AT_ONCE = 16;
 /** An answer ends after about this many bytes. */
 const PAGE_BYTES = 1 << 20;
@@ -78,6 +80,7 @@ const ACTOR = "0000000000000001";
  */
 export class LinearizableRows {
   readonly #parts: LinearizableRowsParts;
+  readonly #rowSizes = new RowSizes(PAGE_BYTES / 4);
 
   constructor(parts: LinearizableRowsParts) {
     this.#parts = parts;
@@ -121,16 +124,18 @@ export class LinearizableRows {
       if (typeof listed === "string") return listed;
       const { keys } = listed;
       let at = 0;
-      for (; at < keys.length && bytes <= PAGE_BYTES; at += KEYS_AT_ONCE) {
-        const read = await Promise.all(
-          keys.slice(at, at + KEYS_AT_ONCE).map((key) => this.#valueOf(reading, key)),
-        );
+      while (at < keys.length && bytes <= PAGE_BYTES) {
+        const batch = keys.slice(at, at + this.#rowSizes.rowsIn(PAGE_BYTES, KEYS_AT_ONCE));
+        const read = await Promise.all(batch.map((key) => this.#valueOf(reading, key)));
+        const bytesBefore = bytes;
         for (const each of read) {
           if (typeof each === "string") return each;
           if (each === undefined) continue;
           rows.push(each);
           bytes += each.row.length + each.versions.length;
         }
+        this.#rowSizes.note(bytes - bytesBefore, batch.length);
+        at += batch.length;
       }
       count += keys.length;
       next = keys[at]?.row ?? listed.next;
@@ -146,8 +151,8 @@ export class LinearizableRows {
     if (reading.lost.has(layoutName(key))) {
       return asRow(key, key.survivor && readableLinearizableState(key.survivor.state));
     }
-    const { linearizableCoordinator, clock } = this.#parts;
-    const read = await linearizableCoordinator.read(key, clock.monotonicMs() + CALL_TIMEOUT_MS);
+    const { transferCoordinator, clock } = this.#parts;
+    const read = await transferCoordinator.read(key, clock.monotonicMs() + KEY_TIMEOUT_MS);
     if (read.type === "failed") return this.#isLost(reading, key) ? undefined : read.detail;
     return asRow(key, read.state);
   }
@@ -157,18 +162,18 @@ export class LinearizableRows {
     key: LinearizableKey,
     versions: Uint8Array,
     fence: number,
-    untilMs: number,
   ): Promise<Obstacle | undefined> {
-    const { linearizableCoordinator, random } = this.#parts;
+    const { transferCoordinator, random, clock } = this.#parts;
+    const untilMs = clock.monotonicMs() + KEY_TIMEOUT_MS;
     const saved = contentOf(versions);
     if (typeof saved === "string") return saved;
-    const read = fence > 0 ? await linearizableCoordinator.read(key, untilMs) : undefined;
+    const read = fence > 0 ? await transferCoordinator.read(key, untilMs) : undefined;
     if (read?.type === "failed") return read.detail;
     const raisesFence = fence > (read?.state?.fence ?? 0);
     if (saved === undefined && !raisesFence) return undefined;
     // Only a write raises a fence, so a value that stays is written again.
     const kept = raisesFence ? read?.state : undefined;
-    const outcome = await linearizableCoordinator.change(
+    const outcome = await transferCoordinator.change(
       key,
       {
         // A new one, because the same backup may be restored again after the key was deleted.
@@ -219,7 +224,7 @@ export class LinearizableRows {
         scan,
         primaries,
         required,
-        CALL_TIMEOUT_MS,
+        AS_TRANSFER,
       );
       for (const page of pages) {
         for (const { row, ballot, state } of page.keys) {

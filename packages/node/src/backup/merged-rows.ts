@@ -18,6 +18,7 @@ import type { Peers } from "../cluster/peers.ts";
 import { requestRegion } from "../cluster/request-region.ts";
 import type { Core } from "../core/core.ts";
 import type { EmptyPartitions } from "../replicas/empty-partitions.ts";
+import { RowSizes } from "../replicas/row-sizes.ts";
 import type { NoPage, Page, PageRequest, ReplicaPages } from "./replica-pages.ts";
 
 export interface MergedRowsParts extends Pick<Core, "self" | "timers"> {
@@ -46,7 +47,8 @@ export interface MergedPage {
 
 /** A page ends after about this many bytes. */
 const PAGE_BYTES = 1 << 20;
-/** Rows whose missing versions are fetched at the same time. */
+const AT_HAND_BYTES = 3 << 20;
+/** Rows whose missing versions are fetched at the same time, unless they are more than a page. */
 const ROWS_AT_ONCE = 32;
 /** How often a page is read again because the ring or an era has changed meanwhile, and the pause before that. */
 const TRIES = 20;
@@ -81,6 +83,7 @@ interface Source extends Answer {
  */
 export class MergedRows {
   readonly #parts: MergedRowsParts;
+  readonly #rowSizes = new RowSizes(PAGE_BYTES / 4);
 
   constructor(parts: MergedRowsParts) {
     this.#parts = parts;
@@ -193,16 +196,21 @@ export class MergedRows {
     const rows: MergedRow[] = [];
     const aligned = [...alignRows(sources, end)];
     let bytes = 0;
-    for (let at = 0; at < aligned.length; at += ROWS_AT_ONCE) {
+    for (let at = 0; at < aligned.length; ) {
       const first = aligned[at]!;
-      if (bytes >= PAGE_BYTES) return { rows, next: first.row };
-      const merging = aligned.slice(at, at + ROWS_AT_ONCE).map((row) => this.#merge(row, request));
-      for (const merged of await Promise.all(merging)) {
+      // Values that have come with a page would have to cross the network again.
+      const isAtHand = first.held[0]!.versions !== undefined;
+      if (bytes >= (isAtHand ? AT_HAND_BYTES : PAGE_BYTES)) return { rows, next: first.row };
+      const batch = aligned.slice(at, at + this.#rowSizes.rowsIn(PAGE_BYTES, ROWS_AT_ONCE));
+      const bytesBefore = bytes;
+      for (const merged of await Promise.all(batch.map((row) => this.#merge(row, request)))) {
         if (typeof merged === "string") return merged;
         if (merged.versions.length === 0) continue;
         rows.push(merged);
         bytes += merged.row.length + merged.versions.length;
       }
+      this.#rowSizes.note(bytes - bytesBefore, batch.length);
+      at += batch.length;
     }
     return { rows, next: end };
   }

@@ -3,6 +3,7 @@ import { bytesEqual, type NodeId, type RowKey } from "@coterie/core";
 import type { Era } from "@coterie/versions";
 import { type RowClock, ScanRowsSchema } from "@coterie/wire";
 import { bucketOfRow } from "../buckets/bucket-of-row.ts";
+import { AS_TRANSFER } from "../cluster/transfer-window.ts";
 import type { CoreWith } from "../core/core.ts";
 import { askInEpoch } from "../ring/installed/ask-in-epoch.ts";
 import { eraFromWire } from "../wire/era.ts";
@@ -43,12 +44,6 @@ export interface NoPage {
   readonly otherRing?: true;
 }
 
-/**
- * How long another node may take for one page or one row. A node that stands still is given up sooner, because its
- * circuit opens.
- */
-const PAGE_TIMEOUT_MS = 10_000;
-
 /** Reads pages of rows and hints at any node, this one included. */
 export class ReplicaPages {
   readonly #parts: ReplicaPagesParts;
@@ -59,7 +54,7 @@ export class ReplicaPages {
 
   async read(node: NodeId, request: PageRequest): Promise<Page | NoPage> {
     const value = create(ScanRowsSchema, { ...request });
-    const asked = await askInEpoch(this.#parts, node, "scan", value, PAGE_TIMEOUT_MS);
+    const asked = await askInEpoch(this.#parts, node, "scan", value, AS_TRANSFER);
     if (asked.type !== "answer") return { ...asked, type: "none" };
     const page = asked.value;
     if (request.hints === true && !page.hints) {
@@ -90,8 +85,7 @@ export class ReplicaPages {
     if (found === undefined || found.versions.length > 0) return found?.versions;
     const bucket = bucketOfRow(this.#parts.buckets, row);
     if (bucket === undefined) return undefined;
-    const deadlineMs = this.#parts.clock.monotonicMs() + PAGE_TIMEOUT_MS;
-    const options = { epoch, deadlineMs, asFallback: hints };
+    const options = { epoch, deadlineMs: AS_TRANSFER, asFallback: hints };
     const read = await this.#parts.replicas.read(node, row, "versions", bucket, options);
     return read.type === "row" ? read.versions : undefined;
   }

@@ -13,6 +13,7 @@ import { decodeVersions, type Era, encodeVersions } from "@coterie/versions";
 import type { Obstacle } from "../background/obstacle.ts";
 import type { Cluster } from "../cluster/cluster.ts";
 import { whyNotFinalized } from "../cluster/feature-levels.ts";
+import { AS_TRANSFER } from "../cluster/transfer-window.ts";
 import type { ClusterReplicas, CopiedRow } from "../replicas/cluster-replicas.ts";
 import { PAGE_ROWS } from "../replicas/read-partition.ts";
 import type { NodeStore } from "../storage/node-store.ts";
@@ -27,8 +28,6 @@ export interface RestoredRowsParts {
   >;
 }
 
-/** How long one attempt may take. A node that does not answer is no longer waited for after two seconds. */
-const ATTEMPT_TIMEOUT_MS = 5_000;
 /** How often a page is sent again because the ring or an era was another one. */
 const TRIES = 5;
 
@@ -46,7 +45,8 @@ export class RestoredRows {
 
   /**
    * Stores each row on as many primaries as an acknowledged write of its bucket, and keeps hints for the others.
-   * That holds in each region, so that restored data can be read everywhere at once.
+   * That holds in each region, so that restored data can be read everywhere at once. No attempt begins after
+   * `untilMs`, but one that has begun takes as long as the links need.
    */
   async store(rows: readonly CopiedRow[], untilMs: number): Promise<Obstacle | undefined> {
     const { record } = this.#parts.cluster.ring;
@@ -72,19 +72,14 @@ export class RestoredRows {
     let era: Era | undefined;
     let obstacle = "";
     for (let tries = 0; tries < TRIES && clock.monotonicMs() < untilMs; tries++) {
-      const deadlineMs = Math.min(untilMs, clock.monotonicMs() + ATTEMPT_TIMEOUT_MS);
       const placement = replicas.placement(row, bucket, true);
       const { epoch, writeGroups } = placement;
       era ??= store.eraOf(partition);
-      const timeoutMs = deadlineMs - clock.monotonicMs();
       const nodes = [...new Set(writeGroups.flat())];
       const replies = new Map<NodeId, ReplicaWrite>();
       await Promise.all(
         nodes.map(async (node) => {
-          replies.set(
-            node,
-            forStrictQuorum(await replicas.mergePage(node, page, { epoch, era }, timeoutMs)),
-          );
+          replies.set(node, forStrictQuorum(await replicas.mergePage(node, page, { epoch, era })));
         }),
       );
       const missed = nodes.filter((node) => replies.get(node)!.type !== "durable");
@@ -101,7 +96,10 @@ export class RestoredRows {
         if (reply.type === "refused" && reason === "epoch") await replicas.agreeOnEpoch(node);
         if (reason !== WRONG_ERA) continue;
         // Rows of a backup are as new as this request, whatever was collected before.
-        const held = await replicas.read(node, row, "causality", bucket, { epoch, deadlineMs });
+        const held = await replicas.read(node, row, "causality", bucket, {
+          epoch,
+          deadlineMs: AS_TRANSFER,
+        });
         if (held.type === "row") era = held.era;
       }
     }

@@ -30,6 +30,7 @@ import type { NodeEvent } from "../node-event.ts";
 import { isForEachRegion } from "../wire/request-kinds.ts";
 import type { Boundary } from "./boundaries.ts";
 import { Latency } from "./latency.ts";
+import { AS_TRANSFER, TRANSFER_WORK_MS, TransferWindow } from "./transfer-window.ts";
 
 export type Link = PeerLink<NodeHello, PeerCall, PeerReply>;
 type LinkOptions = PeerLinkOptions<NodeHello, PeerCall, PeerReply>;
@@ -37,6 +38,7 @@ type LinkOptions = PeerLinkOptions<NodeHello, PeerCall, PeerReply>;
 interface Peer {
   readonly link: Link;
   readonly latency: Latency;
+  readonly window: TransferWindow;
   /** Fed by every frame of the peer, heartbeats and replies alike. Its time is that of `watchedMs`. */
   readonly rhythm: PhiAccrual;
   /** The cost of asking this peer in milliseconds, when it was last computed. */
@@ -200,6 +202,11 @@ export class Peers {
     this.#peers.set(id, {
       link,
       latency,
+      window: new TransferWindow({
+        clock: this.#parts.clock,
+        roundTripMs: () => this.roundTripMs(id),
+        send: (call) => link.call(call, TRANSFER_WORK_MS),
+      }),
       rhythm,
       cost: DOUBT_MS,
       tried,
@@ -271,8 +278,8 @@ export class Peers {
   }
 
   /**
-   * Calls a member. `timeoutMs` is the time for its work, and the round trip is added. Never rejects. The result is
-   * `notSent` if the node is no member. The member may be this node.
+   * Calls a member. `timeoutMs` is the time for its work, and the round trip is added. It may also be
+   * `AS_TRANSFER`. Never rejects. The result is `notSent` if the node is no member. The member may be this node.
    */
   call(
     id: NodeId,
@@ -280,7 +287,7 @@ export class Peers {
     timeoutMs: number,
     options?: PeerCallOptions,
   ): Promise<CallResult<PeerReply>> {
-    const own = this.hooks.callSelf?.(id, body, timeoutMs);
+    const own = this.hooks.callSelf?.(id, body, workMsOf(timeoutMs));
     if (own !== undefined) return own;
     const tripMs = options?.isDeadline ? 0 : this.roundTripMs(id);
     return this.callFor(id, body, timeoutMs + tripMs, asItIs, options);
@@ -306,7 +313,11 @@ export class Peers {
     if (era !== undefined) call.era = { $typeName: "coterie.v1.Era", ...era };
     if (asFallback) call.asFallback = true;
     if (traceparent !== undefined) call.traceparent = traceparent;
-    return peer.link.call(call, timeoutMs, urgent).then((result) => {
+    if (timeoutMs === AS_TRANSFER) call.isTransfer = true;
+    const sent = call.isTransfer
+      ? peer.window.transfer(call)
+      : peer.link.call(call, timeoutMs, urgent);
+    return sent.then((result) => {
       const boundary = this.hooks.boundaryTo?.(id);
       if (boundary !== undefined && result.type !== "notSent") {
         const replyBytes = result.type === "reply" ? weighPeerReply(result.reply) : 0;
@@ -314,8 +325,8 @@ export class Peers {
       }
       noteRoundTrip(peer, result, urgent);
       if (this.isLongPoll(call)) return read(result);
-      if (result.type === "lost") peer.latency.replied(timeoutMs);
-      else if (result.type === "reply" && saysLatency(result, peer.latency)) {
+      if (result.type === "lost") peer.latency.replied(workMsOf(timeoutMs));
+      else if (result.type === "reply" && !call.isTransfer && saysLatency(result, peer.latency)) {
         peer.latency.replied(result.latencyMs);
       }
       return read(result);
@@ -340,7 +351,12 @@ export class Peers {
     return tripMs > NEAR_MS ? Math.ceil(tripMs) : 0;
   }
 
-  /** The same for the farthest peer that can be reached. */
+  /** The size of pages that suits the link to a member, in bytes. Unlimited for this node. */
+  pageBytes(id: NodeId): number {
+    return this.#peers.get(id)?.window.pageBytes ?? Number.POSITIVE_INFINITY;
+  }
+
+  /** The `roundTripMs` of the farthest peer that can be reached. */
   get longestRoundTripMs(): number {
     return Math.max(0, ...this.up().map((id) => this.roundTripMs(id)));
   }
@@ -496,6 +512,7 @@ export class Peers {
       weigh: weighPeerCall,
       keyOf: keyOfCall,
       isLongPoll: this.isLongPoll,
+      isTransfer: (call) => call.isTransfer === true,
       handshakeMs: () => (id === undefined ? FAR_HANDSHAKE_MS : this.#handshakeMs(id)),
       inFlightMax: () => (isFar() ? FAR_IN_FLIGHT_MAX : LINK_LIMITS.inFlightMax),
       isCostly: isFar,
@@ -505,6 +522,11 @@ export class Peers {
       ...on,
     });
   }
+}
+
+/** The time that a node has for its work on a call. */
+function workMsOf(timeoutMs: number): number {
+  return timeoutMs === AS_TRANSFER ? TRANSFER_WORK_MS : timeoutMs;
 }
 
 /** No reply is faster than the round trip. An urgent call waits for nothing else, so it also shows a longer route. */

@@ -4,6 +4,7 @@ import { causalityOf, changedAtMs, decodeVersions, live } from "@coterie/version
 import { type CollectionCall, type CollectionResult, Refusal } from "@coterie/wire";
 import { PassLoop } from "../background/pass-loop.ts";
 import { askPeer } from "../cluster/ask-peer.ts";
+import { AS_TRANSFER } from "../cluster/transfer-window.ts";
 import type { CoreWith } from "../core/core.ts";
 import type { CollectionOptions } from "../storage-node-config.ts";
 import {
@@ -33,7 +34,6 @@ export interface CollectionLeaderParts
 export const GRACE_MS = 3_600_000;
 export const INTERVAL_MS = 600_000;
 /** How long a node may take for a step. A sweep takes longer, because hints may have to be delivered first. */
-export const STEP_TIMEOUT_MS = 3_000;
 const SWEEP_TIMEOUT_MS = 10_000;
 /** How long the list of living actors may be reused to find out that nothing is due. */
 const LIVING_ACTORS_REUSE_MS = 1_000;
@@ -177,7 +177,7 @@ export class CollectionLeader {
   /** Sends one step to a node, which may be this one. A string says why there is no answer. */
   async #ask(to: NodeId, call: CollectionCall): Promise<CollectionResult | string> {
     const { peers, ringGossip } = this.#parts;
-    const timeoutMs = call.step.case === "sweep" ? SWEEP_TIMEOUT_MS : STEP_TIMEOUT_MS;
+    const timeoutMs = call.step.case === "sweep" ? SWEEP_TIMEOUT_MS : AS_TRANSFER;
     const asked = await askPeer(peers, to, "collection", call, timeoutMs);
     if (asked.type !== "answer") return `it did not answer: ${asked.reason}`;
     if (asked.value.refusal === Refusal.EPOCH) await ringGossip.agreeWith(to);

@@ -5,6 +5,7 @@ import { PassLoop } from "../background/pass-loop.ts";
 import { bucketOfRow } from "../buckets/bucket-of-row.ts";
 import { askPeer } from "../cluster/ask-peer.ts";
 import { featureLevelOf } from "../cluster/feature-levels.ts";
+import { AS_TRANSFER } from "../cluster/transfer-window.ts";
 import type { CoreWith } from "../core/core.ts";
 import type { CollectionOptions } from "../storage-node-config.ts";
 import { collectionCallOf } from "../wire/collection-call.ts";
@@ -13,12 +14,7 @@ import {
   CollectableRowFinder,
   type RoundScope,
 } from "./collectable-row-finder.ts";
-import {
-  type CollectionLeader,
-  GRACE_MS,
-  INTERVAL_MS,
-  STEP_TIMEOUT_MS,
-} from "./collection-leader.ts";
+import { type CollectionLeader, GRACE_MS, INTERVAL_MS } from "./collection-leader.ts";
 
 export interface ExpiredValueRemoverParts
   extends CollectionOptions,
@@ -103,7 +99,7 @@ export class ExpiredValueRemover {
     const votes: (readonly boolean[])[] = [];
     const ask = async (to: NodeId): Promise<void> => {
       const call = collectionCallOf(where, { type: "vote", to, rows });
-      const asked = await askPeer(peers, to, "collection", call, STEP_TIMEOUT_MS);
+      const asked = await askPeer(peers, to, "collection", call, AS_TRANSFER);
       if (asked.type === "answer" && asked.value.refusal === Refusal.UNSPECIFIED)
         votes.push(asked.value.holds);
     };

@@ -19,17 +19,13 @@ import {
 } from "@coterie/versions";
 import { bucketOfRow, isDroppedRow } from "../buckets/bucket-of-row.ts";
 import { areFarApart } from "../cluster/request-region.ts";
+import { AS_TRANSFER } from "../cluster/transfer-window.ts";
 import type { CoreWith } from "../core/core.ts";
 import { guardDecoding } from "../wire/guard-decoding.ts";
 
 export type HandoffParts = CoreWith<
   "store" | "cluster" | "buckets" | "peers" | "replicas" | "slownessMs"
 >;
-
-/** How long one delivery may take. */
-const DELIVERY_TIMEOUT_MS = 2_000;
-/** A long link has many deliveries under way, and may be narrow. */
-const FAR_DELIVERY_TIMEOUT_MS = 10_000;
 
 /**
  * With regions, every hint takes a long round trip. Eight slices carry about 10,000 hints a second over a link of 80
@@ -233,10 +229,8 @@ export class Handoff {
   }
 
   #handOver(keeper: NodeId, hint: Hint, primary: NodeId): Promise<Delivery> {
-    const { cluster, clock } = this.#parts;
-    const { epoch } = cluster.ring.record;
-    const deadlineMs = clock.monotonicMs() + DELIVERY_TIMEOUT_MS;
-    return this.#send(keeper, hint, { epoch, deadlineMs, hintFor: primary });
+    const { epoch } = this.#parts.cluster.ring.record;
+    return this.#send(keeper, hint, { epoch, deadlineMs: AS_TRANSFER, hintFor: primary });
   }
 
   #bucketOf(row: RowKey): Bucket | undefined {
@@ -246,15 +240,14 @@ export class Handoff {
   /** Asks for the causality first. Usually the primary already has the version, and its value need not be sent. */
   async #deliver(to: NodeId, hint: Hint): Promise<Delivery> {
     const { row, versions, era } = hint;
-    const { self, replicas, cluster, clock } = this.#parts;
+    const { self, replicas, cluster } = this.#parts;
     const bucket = this.#bucketOf(row);
     if (bucket === undefined) return "later";
     const { epoch } = cluster.ring.record;
     const isFar = areFarApart(cluster.ring, self, to);
     const relayed = isFar ? await this.#sendToRelay(to, hint, bucket) : undefined;
     if (relayed?.type === "durable" && relayed.relayed?.confirmed.includes(to)) return "durable";
-    const deadlineMs =
-      clock.monotonicMs() + (isFar ? FAR_DELIVERY_TIMEOUT_MS : DELIVERY_TIMEOUT_MS);
+    const deadlineMs = AS_TRANSFER;
     const theirRow = await replicas.read(to, row, "causality", bucket, { epoch, deadlineMs });
     if (theirRow.type !== "row") return "later";
     if (theirRow.era !== undefined && predatesClosedRound(era ?? FIRST_ERA, theirRow.era)) {
@@ -278,7 +271,7 @@ export class Handoff {
    * share the answer. A primary that the relay does not name gets the hint directly.
    */
   #sendToRelay(to: NodeId, hint: Hint, bucket: Bucket): Promise<ReplicaWrite> | undefined {
-    const { replicas, cluster, clock } = this.#parts;
+    const { replicas, cluster } = this.#parts;
     const { row, versions, era, intendedFor } = hint;
     const { ring } = cluster;
     const region = ring.regionOf(to);
@@ -289,7 +282,7 @@ export class Handoff {
       sent.get(region) ??
       replicas.merge(to, row, versions, bucket, {
         epoch: ring.record.epoch,
-        deadlineMs: clock.monotonicMs() + FAR_DELIVERY_TIMEOUT_MS,
+        deadlineMs: AS_TRANSFER,
         repair: true,
         era,
         relay: { required: bucket.n, strict: false },

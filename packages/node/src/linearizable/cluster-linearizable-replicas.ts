@@ -16,6 +16,7 @@ import {
 import { homeRingOf } from "@coterie/shard-engine/internal";
 import type { LinearizableCall, LinearizableResult } from "@coterie/wire";
 import { askPeer } from "../cluster/ask-peer.ts";
+import { AS_TRANSFER, TRANSFER_WORK_MS } from "../cluster/transfer-window.ts";
 import type { CoreWith } from "../core/core.ts";
 import { refusalFromWire } from "../wire/refusal.ts";
 import type { LinearizableKeyService } from "./linearizable-key-service.ts";
@@ -24,7 +25,12 @@ import { acceptedFromWire, callToWire, replyFromWire } from "./linearizable-mess
 export interface ClusterLinearizableReplicasParts
   extends CoreWith<"cluster" | "ringGossip" | "peers" | "ringRegister"> {
   readonly linearizableKeyService: LinearizableKeyService;
+  /** Every call is a transfer, whatever its deadline. For work that no client waits for. */
+  readonly asTransfers?: boolean;
 }
+
+/** In effect, reads that are transfers ask further replicas only after a failure. */
+const HEDGE_OF_TRANSFERS_MS = 60_000;
 
 /** The replicas of linearizable keys, as a coordinator on this node reaches them. */
 export class ClusterLinearizableReplicas implements LinearizableReplicas {
@@ -92,8 +98,11 @@ export class ClusterLinearizableReplicas implements LinearizableReplicas {
     return peers.isUp(node) ? peers.roundTripMs(node) : 0;
   }
 
+  /** A read that asks further replicas, because a large state is slow to come, ends in a round that sends it again. */
   expectedLatencyMs(node: NodeId): number {
-    return this.#parts.peers.expectedLatencyMs(node);
+    return this.#parts.asTransfers
+      ? HEDGE_OF_TRANSFERS_MS
+      : this.#parts.peers.expectedLatencyMs(node);
   }
 
   /**
@@ -129,9 +138,10 @@ export class ClusterLinearizableReplicas implements LinearizableReplicas {
    * still be a majority.
    */
   #inTime<T>(answer: Promise<T>, { deadlineMs }: ReplicaCallOptions): Promise<T | NoAnswer> {
-    const { clock, timers } = this.#parts;
+    const { clock, timers, asTransfers } = this.#parts;
     return new Promise((resolve, reject) => {
-      const timer = timers.after(Math.max(0, deadlineMs - clock.monotonicMs()), () =>
+      const leftMs = asTransfers ? TRANSFER_WORK_MS : deadlineMs - clock.monotonicMs();
+      const timer = timers.after(Math.max(0, leftMs), () =>
         resolve({ type: "lost", reason: "its disk has not answered in time" }),
       );
       void answer.then(resolve, reject).finally(() => timer.cancel());
@@ -144,7 +154,8 @@ export class ClusterLinearizableReplicas implements LinearizableReplicas {
     { deadlineMs }: ReplicaCallOptions,
     read: (result: LinearizableResult) => T,
   ): Promise<T | NoAnswer> {
-    const leftMs = deadlineMs - this.#parts.clock.monotonicMs();
+    const { clock, asTransfers } = this.#parts;
+    const leftMs = asTransfers ? AS_TRANSFER : deadlineMs - clock.monotonicMs();
     if (leftMs <= 0) return { type: "notSent", reason: "the deadline passed" };
     const asked = await askPeer(this.#parts.peers, to, "linearizableKey", value, leftMs, {
       isDeadline: true,

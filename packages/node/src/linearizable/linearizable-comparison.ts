@@ -124,7 +124,8 @@ export class LinearizableComparison {
       await inLanes(
         keys,
         () => LANES,
-        async ({ row }) => {
+        async ({ row, ballot }) => {
+          if (to === self && (await this.#hasMeanwhile({ row, n }, ballot, epoch))) return;
           const obstacle = failure ?? (await this.#copy({ row, n }, epoch, from, to));
           if (obstacle === undefined) copied++;
           failure ??= obstacle;
@@ -137,6 +138,14 @@ export class LinearizableComparison {
     const pushed = direction === "both" ? await copyAll(newerKeys(ours, theirs), self, peer) : 0;
     this.#note(comparison, beganMs, failure);
     return { comparison, failure, differed: pulled + pushed > 0, pulled, pushed, theirs };
+  }
+
+  /** Whether this replica has got the state from another one since its keys were read. */
+  async #hasMeanwhile(key: LinearizableKey, ballot: Ballot, epoch: number): Promise<boolean> {
+    const { self, clock, linearizableReplicas } = this.#parts;
+    const call = { epoch, deadlineMs: clock.monotonicMs() + CALL_TIMEOUT_MS };
+    const held = await linearizableReplicas.readAccepted(self, key, "ballot", call);
+    return held.type === "accepted" && !isNewer(ballot, held.accepted?.ballot);
   }
 
   #note(comparison: KeyComparison, beganMs: number, failure: Obstacle | undefined): void {

@@ -1,14 +1,22 @@
-import type { NodeId, RowKey } from "@coterie/core";
+import { compareBytes, type NodeId, type RowKey } from "@coterie/core";
 import type { LinearizableBucket, RingView } from "@coterie/hash-ring";
 import { type Layout, layoutsOf } from "@coterie/hash-ring/internal";
 import { LINEARIZABLE_RULES, type ScannedLinearizableKey } from "@coterie/shard-engine";
 import { homeRingOf } from "@coterie/shard-engine/internal";
-import { type AcceptedKey, create, ScanLinearizableKeysSchema } from "@coterie/wire";
+import {
+  type AcceptedKey,
+  create,
+  type ScanLinearizableKeysResult,
+  ScanLinearizableKeysSchema,
+} from "@coterie/wire";
 import type { Obstacle } from "../background/obstacle.ts";
 import { bucketNameOf } from "../buckets/bucket-of-row.ts";
 import { recoverySources } from "../cluster/recovery-sources.ts";
+import { AS_TRANSFER } from "../cluster/transfer-window.ts";
 import type { CoreWith } from "../core/core.ts";
-import { pagesAt } from "../ring/installed/ask-in-epoch.ts";
+import { PAGE_ROWS } from "../replicas/read-partition.ts";
+import { RowSizes } from "../replicas/row-sizes.ts";
+import { askInEpoch, pagesAt } from "../ring/installed/ask-in-epoch.ts";
 import { StoreFailure } from "../storage/store-failure.ts";
 import { ballotFromWire } from "./linearizable-messages.ts";
 import { scanWholePartition } from "./partition-keys.ts";
@@ -17,11 +25,30 @@ export type LinearizableCopierParts = CoreWith<
   "peers" | "ringGossip" | "cluster" | "store" | "rowCopier"
 >;
 
+/** States that are stored here, by `stateName`. */
+export type TakenStates = Set<string>;
+
 interface CopyOptions {
   readonly acceptsLoss?: boolean;
   readonly mayGoOn?: () => boolean;
+  /** The states that other sources have sent of this partition. They are not fetched again, and new ones are added. */
+  readonly taken?: TakenStates;
   /** Gets each page of the source when it is stored. */
   readonly onPage?: (keys: readonly AcceptedKey[]) => void;
+}
+
+interface Scan {
+  readonly epoch: number;
+  readonly partition: number;
+  readonly acceptsLoss: boolean;
+}
+
+interface Page {
+  /** With their states. */
+  readonly keys: readonly AcceptedKey[];
+  /** Further keys of the source, whose states are here already. */
+  readonly known?: readonly AcceptedKey[];
+  readonly droppedBefore: number;
 }
 
 /** A key that this replica had before it recovers. */
@@ -29,6 +56,7 @@ interface OwnKey extends Pick<ScannedLinearizableKey, "row" | "ballot"> {
   readonly layout: Layout;
 }
 
+const SMALL_STATE_BYTES = 256;
 const FORGOTTEN_AT_ONCE = 256;
 const NOTHING = new Uint8Array(0);
 
@@ -38,6 +66,7 @@ const NOTHING = new Uint8Array(0);
  */
 export class LinearizableCopier {
   readonly #parts: LinearizableCopierParts;
+  readonly #rowSizes = new RowSizes();
 
   constructor(parts: LinearizableCopierParts) {
     this.#parts = parts;
@@ -50,26 +79,31 @@ export class LinearizableCopier {
   async copy(
     source: NodeId,
     partition: number,
-    { acceptsLoss = false, mayGoOn, onPage }: CopyOptions = {},
+    { acceptsLoss = false, mayGoOn, onPage, taken }: CopyOptions = {},
   ): Promise<Obstacle | undefined> {
     const { cluster, store, clock, rowCopier } = this.#parts;
     const { ring } = cluster;
     const { epoch, linearizable } = ring.record;
     if (linearizable === undefined) return undefined;
     let dropped = 0;
-    const pages = pagesAt(this.#parts, source, "scanLinearizableKeys", (from) =>
-      create(ScanLinearizableKeysSchema, { epoch, partition, from, acceptsLoss }),
-    );
+    const scan = { epoch, partition, acceptsLoss };
+    const pages =
+      taken?.size && this.#areStatesLarge
+        ? this.#otherStates(source, scan, taken)
+        : this.#allStates(source, scan);
     for await (const page of pages) {
-      if (page.type !== "answer") return page.reason;
-      const { keys, droppedBefore } = page.value;
+      if (typeof page === "string") return page;
+      const { keys, droppedBefore, known = [] } = page;
       const beganMs = clock.monotonicMs();
-      const taken = await Promise.all(
+      const stored = await Promise.all(
         keys.map((each) => this.#take(each, ring, partition, linearizable)),
       );
-      if (taken.includes(false)) return "some of its linearizable keys could not be stored";
-      onPage?.(keys);
-      rowCopier.spend(keys.reduce((sum, { row, state }) => sum + row.length + state.length, 0));
+      if (stored.includes(false)) return "some of its linearizable keys could not be stored";
+      for (const each of keys) taken?.add(stateName(epoch, each));
+      onPage?.([...known, ...keys]);
+      const bytes = keys.reduce((sum, { row, state }) => sum + row.length + state.length, 0);
+      rowCopier.spend(bytes);
+      this.#rowSizes.note(bytes, keys.length);
       const obstacle =
         keys.length > 0 ? await rowCopier.rest(source, beganMs, keys.length, mayGoOn) : undefined;
       if (obstacle !== undefined) return obstacle;
@@ -77,6 +111,65 @@ export class LinearizableCopier {
     }
     if (dropped > 0) await store.noteDroppedKeys(partition, dropped);
     return undefined;
+  }
+
+  /** Small states take no more room than a list of their ballots. */
+  get #areStatesLarge(): boolean {
+    return this.#rowSizes.meanBytes > SMALL_STATE_BYTES;
+  }
+
+  /** The pages of all keys that the source has. An obstacle ends them. */
+  async *#allStates(source: NodeId, scan: Scan): AsyncGenerator<Page | Obstacle> {
+    let from: Uint8Array = NOTHING;
+    do {
+      const page = await this.#statesFrom(source, scan, from);
+      yield page;
+      if (typeof page === "string") return;
+      from = page.next.slice();
+    } while (from.length > 0);
+  }
+
+  /** The same for a further source, which mostly has the same states. Its ballots show which ones must be fetched. */
+  async *#otherStates(
+    source: NodeId,
+    scan: Scan,
+    taken: TakenStates,
+  ): AsyncGenerator<Page | Obstacle> {
+    const lists = pagesAt(this.#parts, source, "scanLinearizableKeys", (from) =>
+      create(ScanLinearizableKeysSchema, { ...scan, from, ballots: true }),
+    );
+    const isTaken = (key: AcceptedKey): boolean => taken.has(stateName(scan.epoch, key));
+    /** The states before this row were fetched. */
+    let fetchedTo: Uint8Array | undefined;
+    for await (const list of lists) {
+      if (list.type !== "answer") return yield list.reason;
+      const { keys, droppedBefore } = list.value;
+      yield { keys: [], known: keys.filter(isTaken), droppedBefore };
+      for (const key of keys) {
+        if (isTaken(key) || (fetchedTo && compareBytes(key.row, fetchedTo) < 0)) continue;
+        const page = await this.#statesFrom(source, scan, key.row);
+        yield page;
+        if (typeof page === "string" || page.next.length === 0) return;
+        fetchedTo = page.next;
+      }
+    }
+  }
+
+  async #statesFrom(
+    source: NodeId,
+    scan: Scan,
+    from: Uint8Array,
+  ): Promise<ScanLinearizableKeysResult | Obstacle> {
+    const limit = this.#rowSizes.rowsIn(this.#parts.peers.pageBytes(source), PAGE_ROWS);
+    const request = create(ScanLinearizableKeysSchema, { ...scan, from, limit });
+    const page = await askInEpoch(
+      this.#parts,
+      source,
+      "scanLinearizableKeys",
+      request,
+      AS_TRANSFER,
+    );
+    return page.type === "answer" ? page.value : page.reason;
   }
 
   /**
@@ -96,8 +189,14 @@ export class LinearizableCopier {
     const onPage = (keys: readonly AcceptedKey[]): undefined => {
       for (const { row } of keys) ownOnly.delete(nameOf(row));
     };
-    const whole = new Sources((source) => this.copy(source, partition, { onPage }));
-    const all = new Sources((source) => this.copy(source, partition, { acceptsLoss: true }));
+    const taken: TakenStates = new Set();
+    const isOneByOne = (): boolean => this.#areStatesLarge;
+    const whole = new Sources(isOneByOne, (source) =>
+      this.copy(source, partition, { onPage, taken }),
+    );
+    const all = new Sources(isOneByOne, (source) =>
+      this.copy(source, partition, { acceptsLoss: true, taken }),
+    );
     const groups = layoutsOf(ring.record)
       .filter(({ n, home }) => ring.atHome(home).isPrimary(self, partition, n))
       .map((layout) => ({
@@ -182,22 +281,26 @@ export class LinearizableCopier {
 
 /** Other replicas, each of which is read once. */
 class Sources {
+  readonly #isOneByOne: () => boolean;
   readonly #copy: (source: NodeId) => Promise<Obstacle | undefined>;
   readonly #answers = new Map<NodeId, Obstacle | undefined>();
 
-  constructor(copy: (source: NodeId) => Promise<Obstacle | undefined>) {
+  /** `isOneByOne`: whether to read one source after the other, so that each state comes only once. */
+  constructor(isOneByOne: () => boolean, copy: (source: NodeId) => Promise<Obstacle | undefined>) {
+    this.#isOneByOne = isOneByOne;
     this.#copy = copy;
   }
 
-  /** Reads until `required` of these have been read, as many at a time as are missing. Returns how many were. */
+  /** Reads until `required` of these have been read, up to as many at a time as are missing. Returns how many were. */
   async read(sources: readonly NodeId[], required: number): Promise<number> {
     const isRead = (id: NodeId): boolean =>
       this.#answers.has(id) && this.#answers.get(id) === undefined;
     for (;;) {
       const read = sources.filter(isRead).length;
+      const missing = Math.max(0, required - read);
       const next = sources
         .filter((id) => !this.#answers.has(id))
-        .slice(0, Math.max(0, required - read));
+        .slice(0, this.#isOneByOne() ? Math.min(1, missing) : missing);
       if (next.length === 0) return read;
       const answers = await Promise.all(next.map((id) => this.#copy(id)));
       for (const [i, id] of next.entries()) this.#answers.set(id, answers[i]);
@@ -208,6 +311,13 @@ class Sources {
     const failed = [...this.#answers].filter(([, why]) => why !== undefined);
     return failed.map(([source, why]) => `${source}: ${why}`).join("; ");
   }
+}
+
+/** Two replicas that have accepted the same ballot for a key have the same state. */
+function stateName(epoch: number, { row, ballot }: AcceptedKey): string {
+  const { counter, proposer } =
+    ballot === undefined ? { counter: 0, proposer: "" } : ballotFromWire(ballot);
+  return `${epoch} ${counter} ${proposer} ${nameOf(row)}`;
 }
 
 function nameOf(row: RowKey): string {

@@ -153,7 +153,7 @@ export class LinearizableKeyService {
       epoch,
       partition,
       from: from.length === 0 ? undefined : from,
-      limit: PAGE_ROWS,
+      limit: Math.min(asked.limit || PAGE_ROWS, PAGE_ROWS),
       want: ballots ? "ballot" : "state",
       ...(n > 0 && { n }),
       home,

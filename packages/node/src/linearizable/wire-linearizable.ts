@@ -16,7 +16,7 @@ export interface LinearizableFeature extends Answering<"scanLinearizableKeys"> {
   readonly linearizableBuckets: LinearizableBuckets;
   readonly linearizableKeyService: LinearizableKeyService;
   readonly linearizableReplicas: ClusterLinearizableReplicas;
-  readonly linearizableCoordinator: LinearizableCoordinator;
+  readonly transferCoordinator: LinearizableCoordinator;
   readonly linearizableRequests: LinearizableRequests;
   readonly linearizableComparison: LinearizableComparison;
   readonly linearizableCopier: LinearizableCopier;
@@ -39,11 +39,21 @@ export function wireLinearizable(core: Core): LinearizableFeature {
     { clock: clusterClock, timers, random, replicas: linearizableReplicas },
     { proposerId: toHex(startId.subarray(0, PROPOSER_BYTES)) },
   );
+  // Repairs, backups and restores lead rounds of their own, which a slow link does not cut short.
+  const transferReplicas = new ClusterLinearizableReplicas({
+    ...core,
+    linearizableKeyService,
+    asTransfers: true,
+  });
+  const transferCoordinator = new LinearizableCoordinator(
+    { clock: clusterClock, timers, random, replicas: transferReplicas },
+    { proposerId: toHex(startId.subarray(PROPOSER_BYTES, 2 * PROPOSER_BYTES)) },
+  );
   const linearizableRequests = new LinearizableRequests({ ...core, linearizableCoordinator });
   const linearizableComparison = new LinearizableComparison({
     ...core,
-    linearizableReplicas,
-    linearizableCoordinator,
+    linearizableReplicas: transferReplicas,
+    linearizableCoordinator: transferCoordinator,
   });
   const linearizableUpkeep = new LinearizableUpkeep({
     ...core,
@@ -59,7 +69,7 @@ export function wireLinearizable(core: Core): LinearizableFeature {
     linearizableBuckets,
     linearizableKeyService,
     linearizableReplicas,
-    linearizableCoordinator,
+    transferCoordinator,
     linearizableRequests,
     linearizableComparison,
     linearizableCopier,
@@ -68,7 +78,10 @@ export function wireLinearizable(core: Core): LinearizableFeature {
       linearizableUpkeep.onRing();
       abandonedReservations.onRing();
     },
-    close: () => linearizableCoordinator.stop(),
+    close: () => {
+      linearizableCoordinator.stop();
+      transferCoordinator.stop();
+    },
     answers: { scanLinearizableKeys: (request) => linearizableKeyService.scan(request) },
   };
 }

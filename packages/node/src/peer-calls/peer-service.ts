@@ -54,6 +54,18 @@ export class PeerService {
 
   /** `from` is the address at which the calling node listens. */
   answer(call: PeerCall, from: string, session: object): PeerReply | Promise<PeerReply> {
+    const reply = this.#answer(call, from, session);
+    return call.isTransfer && reply instanceof Promise ? this.#inTime(call, reply) : reply;
+  }
+
+  /** The caller of a transfer cannot tell a slow link from a disk that hangs, so this node tells it. */
+  async #inTime({ id, timeoutMs }: PeerCall, answer: Promise<PeerReply>): Promise<PeerReply> {
+    const [reply] = await withinTime(this.#parts.timers, timeoutMs, [answer]);
+    const detail = `its work was not done within ${timeoutMs} ms`;
+    return reply ?? replyOf(id, "error", failure(Error_Code.UNAVAILABLE, detail));
+  }
+
+  #answer(call: PeerCall, from: string, session: object): PeerReply | Promise<PeerReply> {
     const { id, body, traceparent } = call;
     const { rowService } = this.#parts;
     switch (body.case) {

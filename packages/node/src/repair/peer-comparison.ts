@@ -11,6 +11,7 @@ import {
   type Clock,
   CodecError,
   type NodeId,
+  type Random,
   type RowKey,
   type Timers,
   type Token,
@@ -27,28 +28,30 @@ import type { Bucket } from "@coterie/quorum";
 import { causalityOf, type Era } from "@coterie/versions";
 import { CompareRootsSchema, ExchangeLeavesSchema } from "@coterie/wire";
 import { bucketOfRow, isDroppedRow } from "../buckets/bucket-of-row.ts";
+import { AS_TRANSFER } from "../cluster/transfer-window.ts";
 import type { CoreWith } from "../core/core.ts";
 import { askInEpoch } from "../ring/installed/ask-in-epoch.ts";
 import { bytesOfTokens, tokensOf } from "../wire/tokens.ts";
 
 export type PeerComparisonParts = CoreWith<
-  "peers" | "ringGossip" | "store" | "cluster" | "buckets" | "replicas" | "rowCopier"
+  "peers" | "ringGossip" | "store" | "cluster" | "buckets" | "replicas" | "rowCopier" | "isQuiet"
 >;
 
 type SlicePorts = ReturnType<Required<ComparePorts>["slices"]>;
-
-/** How long another node may take for one step or one row. */
-const ASK_TIMEOUT_MS = 3_000;
 
 /** Implements the ports of the comparison with the links to other nodes and this node's shards. */
 export class PeerComparison implements ComparePorts {
   readonly clock: Clock;
   readonly timers: Timers;
+  readonly random: Random;
+  readonly isQuiet: () => boolean;
   readonly #parts: PeerComparisonParts;
 
   constructor(parts: PeerComparisonParts) {
     this.clock = parts.clock;
     this.timers = parts.timers;
+    this.random = parts.random;
+    this.isQuiet = parts.isQuiet;
     this.#parts = parts;
   }
 
@@ -66,7 +69,7 @@ export class PeerComparison implements ComparePorts {
       ns: trees.map(({ n }) => n),
       roots: bytesOfTokens(roots),
     });
-    const reply = await askInEpoch(this.#parts, peer, "roots", value, ASK_TIMEOUT_MS);
+    const reply = await askInEpoch(this.#parts, peer, "roots", value, AS_TRANSFER);
     if (reply.type === "unavailable") return reply;
     return { type: "differing", indices: reply.value.differing };
   };
@@ -101,7 +104,7 @@ export class PeerComparison implements ComparePorts {
     ask: async (peer, { partition, n }, leaf, { from, to, sum }) => {
       const slice = { leaf, from, to, sum: bytesOfTokens(sum ? [sum] : []) };
       const value = create(ExchangeLeavesSchema, { epoch: this.#epoch, partition, n, slice });
-      const reply = await askInEpoch(this.#parts, peer, "leaves", value, ASK_TIMEOUT_MS);
+      const reply = await askInEpoch(this.#parts, peer, "leaves", value, AS_TRANSFER);
       if (reply.type === "unavailable") return reply;
       const { slice: found, recovering } = reply.value;
       if (found === undefined || found.hashes.length !== 8 * found.rows.length) {
@@ -120,7 +123,7 @@ export class PeerComparison implements ComparePorts {
     const fields = { epoch: this.#epoch, partition, n, request: encodeExchangeRequest(request) };
     const value = create(ExchangeLeavesSchema, fields);
     if (request.type === "list" && this.slices() !== undefined) value.bounded = true;
-    const reply = await askInEpoch(this.#parts, peer, "leaves", value, ASK_TIMEOUT_MS);
+    const reply = await askInEpoch(this.#parts, peer, "leaves", value, AS_TRANSFER);
     if (reply.type === "unavailable") return reply;
     try {
       const { reply: bytes, recovering, tooLarge = false } = reply.value;
@@ -188,7 +191,7 @@ export class PeerComparison implements ComparePorts {
   }
 
   get #options(): { epoch: number; deadlineMs: number } {
-    return { epoch: this.#epoch, deadlineMs: this.clock.monotonicMs() + ASK_TIMEOUT_MS };
+    return { epoch: this.#epoch, deadlineMs: AS_TRANSFER };
   }
 
   async #merge(

@@ -7,7 +7,7 @@ import {
   type Comparison,
   type RepairRequest,
 } from "@coterie/anti-entropy";
-import { inLanes, type NodeId, sleep } from "@coterie/core";
+import { inLanes, type NodeId, shuffle, sleep } from "@coterie/core";
 import { Error_Code, type RepairState, RepairStateSchema } from "@coterie/wire";
 import { replicationFactorsOf } from "../buckets/bucket-rules.ts";
 import type { CoreWith } from "../core/core.ts";
@@ -138,11 +138,12 @@ export class ReplicaComparison {
   }
 
   async #repairLinearizableKeys(comparisons: readonly KeyComparison[]): Promise<void> {
-    const { timers, linearizableComparison } = this.#parts;
+    const { timers, random, linearizableComparison } = this.#parts;
     const open = new Set(comparisons);
     let vainPasses = 0;
     while (open.size > 0 && !this.#isStopped) {
-      const pass = [...open];
+      // In the same order, all replicas would send the same keys to one that lacks them.
+      const pass = shuffle(random, [...open]);
       await inLanes(
         pass,
         () => LANES,

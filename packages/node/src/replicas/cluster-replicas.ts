@@ -43,6 +43,7 @@ import type { ClockCheck } from "../cluster/clock-check.ts";
 import type { Cluster } from "../cluster/cluster.ts";
 import type { Membership } from "../cluster/membership.ts";
 import type { Peers } from "../cluster/peers.ts";
+import { AS_TRANSFER, TRANSFER_WORK_MS } from "../cluster/transfer-window.ts";
 import type { RingGossip } from "../ring/installed/ring-gossip.ts";
 import type { NodeStore } from "../storage/node-store.ts";
 import type { RowCommit } from "../storage/quorum-write-gate.ts";
@@ -52,7 +53,6 @@ import { NO_EPOCH, refusalFromWire } from "../wire/refusal.ts";
 import { isOutdone, mayRestamp } from "./outdone.ts";
 import { Placements } from "./placements.ts";
 import { type PartialRead, readInParts } from "./read-in-parts.ts";
-import { COPY_TIMEOUT_MS } from "./read-partition.ts";
 
 export interface ClusterReplicasParts {
   readonly self: NodeId;
@@ -194,13 +194,12 @@ export class ClusterReplicas implements Replicas {
 
   /**
    * Merges rows of one partition at one replica, in one command and one commit. `era` is the one in which they were
-   * read. After a failure, some of the rows may be written.
+   * read. It is a transfer. After a failure, some of the rows may be written.
    */
   async mergePage(
     to: NodeId,
     rows: readonly CopiedRow[],
     { epoch, era }: Pick<MergeOptions, "epoch" | "era">,
-    timeoutMs = COPY_TIMEOUT_MS,
   ): Promise<ReplicaWrite> {
     if (rows.length === 0) return DURABLE;
     if (to === this.self) {
@@ -216,7 +215,7 @@ export class ClusterReplicas implements Replicas {
     // The other half of the message is more than enough for the framing of the rows.
     if (bytesOfRows(rows) <= ROOM_BYTES / 2) {
       const value = create(MergePageSchema, { epoch, rows: [...rows], ...eraField(era) });
-      const result = await this.#peers.call(to, { case: "mergePage", value }, timeoutMs);
+      const result = await this.#peers.call(to, { case: "mergePage", value }, AS_TRANSFER);
       if (result.type !== "reply" || result.reply.body.case !== "error")
         return mergeResultOf(result);
     }
@@ -227,11 +226,10 @@ export class ClusterReplicas implements Replicas {
       () => SINGLE_ROW_LANES,
       async ({ row, versions, bucket }) => {
         if (worst.type !== "durable") return;
-        const deadlineMs = this.#clock.monotonicMs() + timeoutMs;
         const reply = await this.merge(to, row, versions, bucket, {
           epoch,
           era,
-          deadlineMs,
+          deadlineMs: AS_TRANSFER,
           repair: true,
         });
         if (worst.type === "durable" && (reply.type !== "durable" || reply.ringMayBeOld))
@@ -255,7 +253,10 @@ export class ClusterReplicas implements Replicas {
       return Promise.resolve({ type: "refused", reason: "epoch", epoch: ours, detail });
     }
     const placement = this.#placements.forRelay(to, row, bucket.n, !repair);
-    const target = { replicas: this, row, bucket, placement, deadlineMs };
+    // A relay needs a deadline. If it misses a replica, that one gets the row directly.
+    const untilMs =
+      deadlineMs === AS_TRANSFER ? this.#clock.monotonicMs() + TRANSFER_WORK_MS : deadlineMs;
+    const target = { replicas: this, row, bucket, placement, deadlineMs: untilMs };
     return new Relay(this.#relayPorts, target, { repair, ...relay! }).spread({ versions, era });
   }
 

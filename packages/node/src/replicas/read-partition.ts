@@ -6,6 +6,7 @@ import { type RowClock, ScanRowsSchema } from "@coterie/wire";
 import type { Obstacle } from "../background/obstacle.ts";
 import type { Cluster } from "../cluster/cluster.ts";
 import type { Peers } from "../cluster/peers.ts";
+import { AS_TRANSFER } from "../cluster/transfer-window.ts";
 import { askInEpoch } from "../ring/installed/ask-in-epoch.ts";
 import type { RingGossip } from "../ring/installed/ring-gossip.ts";
 import type { NodeStore } from "../storage/node-store.ts";
@@ -22,8 +23,6 @@ export interface ReadPartitionParts {
 
 /** Rows that a shard reads or writes in one step. All its other requests wait meanwhile. */
 export const PAGE_ROWS = 256;
-/** How long another node may take for one page or one row. */
-export const COPY_TIMEOUT_MS = 3_000;
 const NO_BYTES = new Uint8Array();
 
 /** A row with its `versions`, or else with its `causality`. The other field is empty. */
@@ -39,6 +38,8 @@ export interface ReadPartitionOptions {
   readonly leaves?: ScanCommand["leaves"];
   /** Whether to read the values too, as far as they fit into a page. Otherwise only the clocks are read. */
   readonly withValues?: boolean;
+  /** Asked before each page. Default: `PAGE_ROWS`. */
+  readonly pageRows?: (() => number) | undefined;
   /** The first row to read. Default: the start of the partition. */
   readonly from?: RowKey | undefined;
   /** The reading ends with the page that passes this row. Default: the end of the partition. */
@@ -108,17 +109,17 @@ async function readPage(
   parts: ReadPartitionParts,
   node: NodeId,
   partition: number,
-  { withValues = false, from, leaves }: ReadPartitionOptions,
+  { withValues = false, from, leaves, pageRows }: ReadPartitionOptions,
 ): Promise<PartitionPage | Obstacle> {
   const { epoch } = parts.cluster.ring.record;
-  const scan = { epoch, partition, limit: PAGE_ROWS, ...(leaves && { leaves }) };
+  const scan = { epoch, partition, limit: pageRows?.() ?? PAGE_ROWS, ...(leaves && { leaves }) };
   if (node !== parts.self) {
     const request = create(ScanRowsSchema, {
       ...scan,
       from: from ?? NO_BYTES,
       versions: withValues,
     });
-    const asked = await askInEpoch(parts, node, "scan", request, COPY_TIMEOUT_MS);
+    const asked = await askInEpoch(parts, node, "scan", request, AS_TRANSFER);
     if (asked.type !== "answer") return asked.reason;
     return { ...asked.value, epoch, era: eraFromWire(asked.value.era) };
   }

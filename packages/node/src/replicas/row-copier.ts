@@ -13,11 +13,11 @@ import { decodeCausality, decodeCausalityOf, subsumes } from "@coterie/versions"
 import type { Obstacle } from "../background/obstacle.ts";
 import { bucketOfRow, isDroppedRow } from "../buckets/bucket-of-row.ts";
 import type { Buckets } from "../buckets/buckets.ts";
+import { AS_TRANSFER } from "../cluster/transfer-window.ts";
 import { yieldMs } from "../overload/yield-ms.ts";
 import { bytesOfRows, type ClusterReplicas } from "./cluster-replicas.ts";
 import { CopyThrottle } from "./copy-throttle.ts";
 import {
-  COPY_TIMEOUT_MS,
   PAGE_ROWS,
   type PageRow,
   type PartitionPage,
@@ -26,6 +26,7 @@ import {
   type ReadPartitionResult,
   readPartition,
 } from "./read-partition.ts";
+import { RowSizes } from "./row-sizes.ts";
 
 interface RowCopierParts extends ReadPartitionParts {
   readonly clock: Clock;
@@ -75,6 +76,7 @@ export class RowCopier {
   readonly #throttle: CopyThrottle;
   /** Sources that reported no client traffic with their last page. */
   readonly #quietSources = new Set<NodeId>();
+  readonly #rowSizes = new RowSizes();
   #restUntilMs = 0;
 
   constructor(parts: RowCopierParts) {
@@ -96,42 +98,52 @@ export class RowCopier {
     partition: number,
     options: CopyOptions,
   ): Promise<ReadPartitionResult & { readonly rows: number }> {
-    const { self, buckets, clock, replicas } = this.#parts;
+    const { self, buckets, clock, replicas, peers } = this.#parts;
     const { mayGoOn = ALWAYS, wants = ALWAYS, onStored } = options;
     let rows = 0;
-    const read = await readPartition(this.#parts, source, partition, options, async (page) => {
-      if (!mayGoOn()) return INTERRUPTED;
-      const beganMs = clock.monotonicMs();
-      if (page.quiet && source !== self) this.#quietSources.add(source);
-      else this.#quietSources.delete(source);
-      const wanted: BucketRow[] = [];
-      let unknown: Obstacle | undefined;
-      for (const { row, versions, causality } of page.rows) {
-        const bucket = bucketOfRow(buckets, row);
-        if (bucket !== undefined) {
-          if (wants(row, bucket)) wanted.push({ row, versions, causality, bucket });
-        } else if (!isDroppedRow(buckets, row)) {
-          unknown = "it has rows of a bucket that is not known here yet, or with damaged keys";
+    const peer = source === self ? target : source;
+    const pageRows = (): number =>
+      options.withValues ? this.#rowSizes.rowsIn(peers.pageBytes(peer), PAGE_ROWS) : PAGE_ROWS;
+    const read = await readPartition(
+      this.#parts,
+      source,
+      partition,
+      { ...options, pageRows },
+      async (page) => {
+        if (!mayGoOn()) return INTERRUPTED;
+        const beganMs = clock.monotonicMs();
+        if (page.quiet && source !== self) this.#quietSources.add(source);
+        else this.#quietSources.delete(source);
+        const wanted: BucketRow[] = [];
+        let unknown: Obstacle | undefined;
+        for (const { row, versions, causality } of page.rows) {
+          const bucket = bucketOfRow(buckets, row);
+          if (bucket !== undefined) {
+            if (wants(row, bucket)) wanted.push({ row, versions, causality, bucket });
+          } else if (!isDroppedRow(buckets, row)) {
+            unknown = "it has rows of a bucket that is not known here yet, or with damaged keys";
+          }
         }
-      }
-      const whole = wanted.filter(({ versions }) => versions.length > 0);
-      const listed = wanted.filter(({ versions }) => versions.length === 0);
-      if (source !== target) this.spend(bytesOfRows(whole));
-      const stored = await replicas.mergePage(target, whole, page);
-      if (stored.type !== "durable")
-        return `${target} did not take every row (${detailOf(stored)})`;
-      const obstacle = (await this.#fetch(source, partition, listed, mayGoOn)) ?? unknown;
-      if (obstacle !== undefined) return obstacle;
-      rows += wanted.length;
-      await onStored?.(page);
-      // A page of large rows is full with fewer of them.
-      return this.rest(
-        source,
-        beganMs,
-        page.next.length > 0 ? PAGE_ROWS : page.rows.length,
-        mayGoOn,
-      );
-    });
+        const whole = wanted.filter(({ versions }) => versions.length > 0);
+        const listed = wanted.filter(({ versions }) => versions.length === 0);
+        this.#rowSizes.note(bytesOfRows(whole), whole.length);
+        if (source !== target) this.spend(bytesOfRows(whole));
+        const stored = await replicas.mergePage(target, whole, page);
+        if (stored.type !== "durable")
+          return `${target} did not take every row (${detailOf(stored)})`;
+        const obstacle = (await this.#fetch(source, partition, listed, mayGoOn)) ?? unknown;
+        if (obstacle !== undefined) return obstacle;
+        rows += wanted.length;
+        await onStored?.(page);
+        // A page of large rows is full with fewer of them.
+        return this.rest(
+          source,
+          beganMs,
+          page.next.length > 0 ? PAGE_ROWS : page.rows.length,
+          mayGoOn,
+        );
+      },
+    );
     return { ...read, rows };
   }
 
@@ -215,13 +227,12 @@ export class RowCopier {
     listed: readonly BucketRow[],
     mayGoOn: () => boolean,
   ): Promise<Obstacle | undefined> {
-    const { self, replicas, cluster, clock } = this.#parts;
+    const { self, replicas, cluster } = this.#parts;
     const missing = await this.missingAt(self, partition, listed);
     if (typeof missing === "string") return missing;
     return untilObstacle(missing, FETCH_LANES, async ({ row, causality, bucket }) => {
       const failed = "some of its rows could not be fetched";
-      const deadlineMs = clock.monotonicMs() + COPY_TIMEOUT_MS;
-      const options = { epoch: cluster.ring.record.epoch, deadlineMs };
+      const options = { epoch: cluster.ring.record.epoch, deadlineMs: AS_TRANSFER };
       const theirs = await replicas.read(source, row, "versions", bucket, options);
       if (theirs.type !== "row" || hasLostListedRow(theirs, causality)) return failed;
       if (theirs.versions === undefined) return undefined;

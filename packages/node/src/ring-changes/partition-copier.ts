@@ -1,11 +1,11 @@
 import { findEmptyPartitions } from "@coterie/anti-entropy";
-import { inLanes, type NodeId, sleep } from "@coterie/core";
+import { inLanes, type NodeId, type RowKey, sleep } from "@coterie/core";
 import type { Bucket } from "@coterie/quorum";
 import { type ScanDuty, scanDuties, weakestRules } from "@coterie/rebalance";
 import { PassLoop } from "../background/pass-loop.ts";
 import { linearizableQuorumRules, rulesOf } from "../buckets/bucket-rules.ts";
 import type { CoreWith } from "../core/core.ts";
-import type { LinearizableCopier } from "../linearizable/linearizable-copier.ts";
+import type { LinearizableCopier, TakenStates } from "../linearizable/linearizable-copier.ts";
 import type { ReadPartitionResult } from "../replicas/read-partition.ts";
 import type { CopiedPartitions } from "./copied-partitions.ts";
 
@@ -25,7 +25,7 @@ const BUCKETS_INTERVAL_MS = 5_000;
 const BUCKETS_INTERVAL_MS_PER_PEER = 500;
 /** The pause after each source of a partition. A longer one makes copying slower, and disturbs clients less. */
 const SOURCE_PAUSE_MS = 2;
-/** A copy saves its position after this many pages. Each time costs a commit. */
+/** A copy saves its position after this many pages, and when it fails. Each time costs a commit. */
 const PAGES_PER_POSITION = 8;
 
 /**
@@ -141,6 +141,7 @@ export class PartitionCopier {
     const isWhole = (source: NodeId): boolean => copiedPartitions.has(source, partition, "whole");
     const stillNeeded = required - sources.filter(isWhole).length;
     const copied = { whole: [] as NodeId[], partial: [] as NodeId[] };
+    const taken: TakenStates = new Set();
     for (const source of [...sources, ...elsewhere]) {
       if (
         copied.whole.filter((id) => sources.includes(id)).length >= stillNeeded ||
@@ -153,7 +154,7 @@ export class PartitionCopier {
         copied.whole.length === 0 &&
         !copiedPartitions.hasAny(partition) &&
         !this.#sharesRowsWith(source);
-      const result = await this.#copyFromSource(source, partition, withValues);
+      const result = await this.#copyFromSource(source, partition, withValues, taken);
       if (result !== "incomplete") copied[result].push(source);
       await sleep(timers, SOURCE_PAUSE_MS);
     }
@@ -178,6 +179,7 @@ export class PartitionCopier {
     source: NodeId,
     partition: number,
     withValues: boolean,
+    taken: TakenStates,
   ): Promise<"whole" | "partial" | "incomplete"> {
     const { cluster, copiedPartitions, linearizableCopier } = this.#parts;
     const { change, linearizable } = cluster.ring.record;
@@ -193,14 +195,18 @@ export class PartitionCopier {
     }
     const obstacle =
       scan.obstacle ??
-      (await linearizableCopier.copy(source, partition, { acceptsLoss: recovering, mayGoOn }));
+      (await linearizableCopier.copy(source, partition, {
+        acceptsLoss: recovering,
+        mayGoOn,
+        taken,
+      }));
     if (obstacle === undefined) return recovering ? "partial" : "whole";
     copiedPartitions.obstacles.set(source, obstacle);
     return "incomplete";
   }
 
   /** Copies the rows of one source that this node lacks. It begins where an interrupted copy has ended. */
-  #copyRows(
+  async #copyRows(
     source: NodeId,
     partition: number,
     withValues: boolean,
@@ -208,7 +214,13 @@ export class PartitionCopier {
   ): Promise<ReadPartitionResult> {
     const { self, rowCopier, copiedPartitions } = this.#parts;
     let pages = 0;
-    return rowCopier.copy(source, self, partition, {
+    /** Where the copy would go on, if that is not saved yet. */
+    let position: RowKey | undefined;
+    const save = async (): Promise<void> => {
+      if (position !== undefined) await copiedPartitions.savePosition(source, partition, position);
+      position = undefined;
+    };
+    const result = await rowCopier.copy(source, self, partition, {
       as: "gainer",
       withValues,
       from: copiedPartitions.positionIn(source, partition),
@@ -216,10 +228,13 @@ export class PartitionCopier {
       wants: (_, bucket) => this.#isWanted(bucket, source, partition),
       onStored: async ({ next, recovering }) => {
         // What a recovering source has sent must be read again when it is complete.
-        if (recovering || next.length === 0 || ++pages % PAGES_PER_POSITION !== 0) return;
-        await copiedPartitions.savePosition(source, partition, next);
+        if (recovering || next.length === 0) return;
+        position = next.slice();
+        if (++pages % PAGES_PER_POSITION === 0) await save();
       },
     });
+    if (result.obstacle !== undefined && mayGoOn()) await save();
+    return result;
   }
 
   /**

@@ -1,5 +1,6 @@
 import type { Clock, Timers } from "@coterie/core";
 import type { Channel, ChannelEvents, Dialer, Listener } from "../ports.ts";
+import { Bottleneck } from "./bottleneck.ts";
 import { copyMessage } from "./copy-message.ts";
 import { type CarriedFrame, type LongLink, MemoryPipe, type Route } from "./memory-pipe.ts";
 
@@ -74,6 +75,20 @@ export class MemoryNetwork {
   /** Delays what is sent from `from` to `to`. The order is kept. */
   delay(from: string, to: string, delayMs: number | (() => number)): void {
     this.#route(from, to).delayMs = typeof delayMs === "number" ? () => delayMs : delayMs;
+  }
+
+  /**
+   * Lets these routes share one link of a limited speed. `weigh` tells the size of a frame in bytes. The result counts
+   * the bytes that have crossed the link.
+   */
+  narrow(
+    routes: readonly (readonly [from: string, to: string])[],
+    bytesPerSecond: number,
+    weigh: (frame: unknown) => number,
+  ): { readonly carriedBytes: number } {
+    const bottleneck = new Bottleneck(this.#time, bytesPerSecond, weigh);
+    for (const [from, to] of routes) this.#route(from, to).bottleneck = bottleneck;
+    return bottleneck;
   }
 
   /**

@@ -1,5 +1,6 @@
 import type { Clock, Timers } from "@coterie/core";
 import type { ChannelEvents } from "../ports.ts";
+import type { Bottleneck } from "./bottleneck.ts";
 
 /** A frame that a `MemoryNetwork` carries, for those who watch it. */
 export interface CarriedFrame {
@@ -35,13 +36,15 @@ export interface Route {
   readonly to: string;
   held: boolean;
   delayMs: () => number;
+  /** Undefined: the route carries any amount at once. */
+  bottleneck?: Bottleneck;
   readonly longLink: () => LongLink | undefined;
   /** Called for each frame when it is sent. */
   readonly onFrame: ((frame: CarriedFrame) => void) | undefined;
 }
 
 /** Something under way: a frame, which counts towards the window, or the beginning or end of the session. */
-type Item = { readonly readyMs: number } & (
+type Item = { readyMs: number } & (
   | { readonly frame: unknown; readonly watched: WatchedFrame | undefined }
   | { readonly deliver: () => void }
 );
@@ -137,8 +140,25 @@ export class MemoryPipe {
     this.#unwritten.push(written);
     this.#underWay++;
     const readyMs = this.#readyMs();
-    this.#push({ readyMs, frame: copy, watched: this.#watched(copy, readyMs) });
+    const item = { readyMs, frame: copy, watched: this.#watched(copy, readyMs) };
+    if (this.#route.bottleneck !== undefined) this.#squeeze(item, this.#route.bottleneck);
+    this.#push(item);
     this.#acknowledge();
+  }
+
+  /** The frame begins its way when all of it has crossed the bottleneck. Until then the reader sees data arrive. */
+  #squeeze(item: Item & { readonly frame: unknown }, bottleneck: Bottleneck): void {
+    item.readyMs = Number.POSITIVE_INFINITY;
+    const load = {
+      leftBytes: bottleneck.weigh(item.frame),
+      onCarried: (): void => {
+        if (load.leftBytes === 0) {
+          item.readyMs = this.#readyMs();
+          this.pump();
+        } else if (!this.#stopped) this.#events?.receiving?.();
+      },
+    };
+    bottleneck.carry(this, load);
   }
 
   /** To be called when the sender has closed. The reader gets what is under way, and then the reason. */
@@ -236,6 +256,7 @@ export class MemoryPipe {
   }
 
   #lose(): void {
+    this.#route.bottleneck?.forget(this);
     const monotonicMs = this.#time.monotonicMs();
     for (const item of this.#items) {
       if ("watched" in item) item.watched?.end("lost", monotonicMs);

@@ -150,6 +150,7 @@ export class SimulatedProcess implements Clock, Timers {
   #events<In>(events: ChannelEvents<In>): ChannelEvents<In> {
     return {
       frame: (frame) => this.#call(() => events.frame(frame)),
+      receiving: () => this.#call(() => events.receiving?.()),
       closed: (reason) => this.#call(() => events.closed(reason)),
     };
   }

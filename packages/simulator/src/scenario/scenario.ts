@@ -47,6 +47,8 @@ export interface ScenarioOptions extends Layout {
   readonly onMessage?: (message: Message) => void;
   /** Between any two regions. Default 80. */
   readonly roundTripMs?: number;
+  /** How many bytes of hints each node keeps. Default 1 MiB. */
+  readonly hintBytesMax?: number;
   /** Default 16. */
   readonly partitions?: number;
 }
@@ -85,6 +87,7 @@ export class Scenario {
     onEvent = () => {},
     onMessage,
     partitions = 16,
+    hintBytesMax = 1 << 20,
     roundTripMs,
     ...layout
   }: ScenarioOptions) {
@@ -111,7 +114,7 @@ export class Scenario {
       bucket: this.#bucket,
       requestTimeoutMs: timeoutMs,
       collection,
-      hintBytesMax: 1 << 20,
+      hintBytesMax,
       onEvent,
       reach: () => {},
     });

@@ -2,6 +2,7 @@ import type { NodeId } from "@coterie/core";
 import { Refusal } from "@coterie/wire";
 import { askPeer } from "../../cluster/ask-peer.ts";
 import type { Peers } from "../../cluster/peers.ts";
+import { AS_TRANSFER } from "../../cluster/transfer-window.ts";
 import type { PeerAnswers, PeerRequests } from "../../wire/request-kinds.ts";
 import type { RingGossip } from "./ring-gossip.ts";
 
@@ -16,9 +17,6 @@ type PagedKind = "scan" | "scanLinearizableKeys";
 type AskedInEpoch<Value> =
   | { readonly type: "answer"; readonly value: Value }
   | { readonly type: "unavailable"; readonly reason: string; readonly otherRing?: true };
-
-/** How long another node may take for one page of `pagesAt`. */
-const PAGE_TIMEOUT_MS = 3_000;
 
 /** Asks a question that a replica answers only under the same ring. If the rings differ, both take the newer one. */
 export async function askInEpoch<
@@ -49,7 +47,7 @@ export async function* pagesAt<Kind extends PagedKind>(
 ): AsyncGenerator<AskedInEpoch<PeerAnswers[Kind]>> {
   let from = new Uint8Array();
   do {
-    const page = await askInEpoch(parts, node, kind, requestFrom(from), PAGE_TIMEOUT_MS);
+    const page = await askInEpoch(parts, node, kind, requestFrom(from), AS_TRANSFER);
     yield page;
     if (page.type !== "answer") return;
     from = page.value.next.slice();

@@ -1,0 +1,62 @@
+import type { Clock, Timers } from "@coterie/core";
+
+/** What is carried of one session before the next one has its turn. */
+const PACKET_BYTES = 16 * 1024;
+
+/** A frame that waits for a bottleneck. */
+export interface Load {
+  leftBytes: number;
+  /** Called after each packet of the frame. `leftBytes` is 0 after the last one. */
+  readonly onCarried: () => void;
+}
+
+/**
+ * A link with a limited speed. Sessions share it packet by packet, as TCP connections do, and each keeps the order of
+ * its frames.
+ */
+export class Bottleneck {
+  /** The size of a frame in bytes. */
+  readonly weigh: (frame: unknown) => number;
+  /** All bytes that have crossed the link. */
+  carriedBytes = 0;
+  readonly #time: Clock & Timers;
+  readonly #bytesPerSecond: number;
+  /** The frames of each session. The first session has the next turn. */
+  readonly #queues = new Map<object, Load[]>();
+  #isBusy = false;
+
+  constructor(time: Clock & Timers, bytesPerSecond: number, weigh: (frame: unknown) => number) {
+    this.#time = time;
+    this.#bytesPerSecond = bytesPerSecond;
+    this.weigh = weigh;
+  }
+
+  carry(session: object, load: Load): void {
+    const queue = this.#queues.get(session) ?? [];
+    queue.push(load);
+    this.#queues.set(session, queue);
+    if (!this.#isBusy) this.#carryPacket();
+  }
+
+  /** Drops the frames of a session that has ended. */
+  forget(session: object): void {
+    this.#queues.delete(session);
+  }
+
+  #carryPacket(): void {
+    const [first] = this.#queues;
+    this.#isBusy = first !== undefined;
+    if (first === undefined) return;
+    const [session, queue] = first;
+    const load = queue[0]!;
+    const bytes = Math.min(load.leftBytes, PACKET_BYTES);
+    this.#time.after((1_000 * bytes) / this.#bytesPerSecond, () => {
+      this.carriedBytes += bytes;
+      load.leftBytes -= bytes;
+      if (load.leftBytes === 0) queue.shift();
+      if (this.#queues.delete(session) && queue.length > 0) this.#queues.set(session, queue);
+      load.onCarried();
+      this.#carryPacket();
+    });
+  }
+}

@@ -229,7 +229,7 @@ describe("the relay", () => {
     s.machine(us[2]).disk.failNextCommit();
     expect(await s.via(eu[0]).put("cart", "milk", EACH)).toMatchObject({
       outcome: "inDoubt",
-      reason: expect.stringContaining("in region us and 1 confirmed"),
+      reason: expect.stringContaining("in region us, and 1 confirmed"),
     });
     s.close();
   });

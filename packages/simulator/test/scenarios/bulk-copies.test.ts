@@ -130,7 +130,8 @@ it("a copy goes on where it was after a restart, with one command for each page"
   const merges = recordMerges();
   await scenario.start(gainer!);
   await until(scenario, operator, ({ phase }) => phase !== "joining");
-  expect(merges()).toEqual([256, 256, 140]);
+  // The first page of a process is small, because it knows neither the rows nor the link.
+  expect(merges()).toEqual([4, 256, 256, 256, 132]);
   expect((await statsOf(scenario, gainer!)).rows).toBe(ROWS);
   scenario.close();
 });
@@ -230,7 +231,7 @@ it("a recovery copies whole pages although new writes have reached the empty rep
   expect((await statsOf(scenario, "n3")).rows).toBe(60);
   const merges = recordMerges();
   await scenario.run(10_000);
-  expect(merges()).toEqual([256, 256, 88]);
+  expect(merges()).toEqual([4, 256, 256, 84]);
   expect(await statsOf(scenario, "n3")).toMatchObject({ rows: 600, recoveringPartitions: [] });
   scenario.close();
 });

@@ -28,7 +28,8 @@ const PAGE = `<!doctype html>
   const [here, there] = ["tea", "eggs"].map((text) => Versioned.fromJSON(localStorage.note).write(text));
   console.log(here.merge(there).values.sort().join());
 
-  console.log(new MerkleIndex([["a", "1"], ["b", "2"]]).diff(new MerkleIndex([["a", "1"], ["b", "3"]])).join());
+  const index = MerkleIndex.load(new MerkleIndex([["a", "1"], ["b", "2"]]).save());
+  console.log((await index.compare(new MerkleIndex([["a", "1"], ["b", "3"]]))).different.join());
 
   const monitor = new PeerMonitor({ heartbeatIntervalMs: 50 });
   for (const event of ["up", "down"]) monitor.on(event, (peer) => console.log(peer, event));

@@ -20,7 +20,7 @@ export type {
 export type { KeyDifference } from "./item-difference.ts";
 export { LeafSpace } from "./leaf-space.ts";
 export { type ExchangeLimits, MerkleExchange } from "./merkle-exchange.ts";
-export { MerkleIndex } from "./merkle-index.ts";
+export { type Differences, MerkleIndex } from "./merkle-index.ts";
 export { MerkleTree, type TreeShape } from "./merkle-tree.ts";
 export { type Response, respond } from "./responder.ts";
 export { itemHash, leafSum } from "./sum.ts";

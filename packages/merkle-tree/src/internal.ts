@@ -3,3 +3,4 @@
 export { ascend, itemDifferences } from "./item-difference.ts";
 export type { Slice, SliceRequest } from "./slice.ts";
 export { sameDigest } from "./sum.ts";
+export { type Bytes, decoded, type Send } from "./transport.ts";

@@ -1,5 +1,5 @@
 import fc from "fast-check";
-import { expect, test } from "vitest";
+import { expect, onTestFinished, test, vi } from "vitest";
 import { MerkleIndex } from "./merkle-index.ts";
 
 const many = Array.from({ length: 10_000 }, (_, i) => [`key ${i}`, "1"] as const);
@@ -58,4 +58,73 @@ test("what has no bytes of its own is refused", () => {
   expect(() => new MerkleIndex().set("a", {} as never)).toThrow("not of type object");
   expect(() => new MerkleIndex().set("\ud800", "1")).toThrow("lone surrogate");
   expect(() => new MerkleIndex(["ab"] as never)).toThrow("must be a pair");
+});
+
+test("compare says which side has a key, in one process and over a transport", async () => {
+  const entries = fc.array(
+    fc.tuple(fc.constantFrom("", "a", "b", "c", "😀"), fc.constantFrom("", "1")),
+  );
+  await fc.assert(
+    fc.asyncProperty(entries, entries, fc.integer({ min: 1, max: 40 }), async (a, b, leaves) => {
+      const [here, there] = [new MerkleIndex(a, { leaves }), new MerkleIndex(b, { leaves })];
+      const [mine, theirs] = [new Map(a), new Map(b)];
+      const expected = {
+        onlyHere: [...mine.keys()].filter((key) => !theirs.has(key)).sort(),
+        onlyThere: [...theirs.keys()].filter((key) => !mine.has(key)).sort(),
+        different: [...mine.keys()]
+          .filter((key) => (theirs.get(key) ?? mine.get(key)) !== mine.get(key))
+          .sort(),
+      };
+      expect(await here.compare(there)).toEqual(expected);
+      expect(await here.compare(async (request) => there.answer(request.buffer).buffer)).toEqual(
+        expected,
+      );
+    }),
+    { seed: 1 },
+  );
+});
+
+test.each([
+  [new TextEncoder().encode("<html>502 Bad Gateway"), 'begins with "<html>502 Bad Gateway"'],
+  [new Uint8Array(0), "it is empty"],
+  ["text", "must be a Uint8Array or an ArrayBuffer, not of type String"],
+  [new Response(), "not of type Response"],
+])("a transport that returns %o is told what is wrong", async (reply, cause) => {
+  await expect(new MerkleIndex().compare(() => reply as never)).rejects.toThrow(cause);
+  expect(() => new MerkleIndex().answer(reply as never)).toThrow(cause);
+});
+
+test("a saved index has the same shape, root and keys, and can be changed further", async () => {
+  const index = new MerkleIndex([...many, ["", ""], ["😀", "x"]], { leaves: 100, fanOut: 3 });
+  index.delete("key 1");
+  const loaded = MerkleIndex.load(Buffer.from(index.save()));
+  expect(loaded.root).toBe(index.root);
+  loaded.set("key 2", "new").set("key 1", "1").delete("😀");
+  expect(await loaded.compare(index)).toEqual({
+    onlyHere: ["key 1"],
+    onlyThere: ["😀"],
+    different: ["key 2"],
+  });
+  expect(MerkleIndex.load(new MerkleIndex().save()).root).toBe(new MerkleIndex().root);
+});
+
+test("a saved index with any changed byte, or cut anywhere, is refused", () => {
+  const saved = new MerkleIndex([
+    ["a", "1"],
+    ["b", "2"],
+  ]).save();
+  for (const [at, byte] of saved.entries()) {
+    expect(() => MerkleIndex.load(saved.with(at, byte ^ 1))).toThrow("not a saved MerkleIndex");
+    expect(() => MerkleIndex.load(saved.subarray(0, at))).toThrow("not a saved MerkleIndex");
+  }
+});
+
+test("an unknown option warns and names the likely one, and a wrong type is refused", () => {
+  const warn = vi.spyOn(process, "emitWarning").mockImplementation(() => {});
+  onTestFinished(() => warn.mockRestore());
+  new MerkleIndex([], { fanout: 4 } as never);
+  expect(warn.mock.calls[0]?.[0]).toContain('Did you mean "fanOut"?');
+  expect(() => new MerkleIndex([], { leaves: "8" } as never)).toThrow('leaves is "8"');
+  expect(() => new MerkleIndex({ leaves: 8 } as never)).toThrow("pairs of key and value first");
+  expect(() => new MerkleIndex().diff(new Map() as never)).toThrow("with another MerkleIndex");
 });

@@ -40,3 +40,6 @@ export {
   recoverPartition,
   type SourceDemand,
 } from "./recovery.ts";
+export { type SyncOptions, type SyncResult, sync } from "./sync/sync.ts";
+export { type SyncHandlerOptions, syncHandler } from "./sync/sync-handler.ts";
+export type { SyncStore } from "./sync/sync-store.ts";

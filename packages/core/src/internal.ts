@@ -16,6 +16,7 @@ export {
   jsonLosses,
   losslessJson,
   pathToText,
+  withSortedFields,
 } from "./json-loss.ts";
 export { isNodeName, NODE_NAME_FORM } from "./node-id.ts";
 export { groupByReason, nodesInWords } from "./nodes-in-words.ts";

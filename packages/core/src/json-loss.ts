@@ -32,6 +32,16 @@ export function losslessJson(name: string, value: unknown): string {
   throw new TypeError(`${name} must be JSON, but ${pathToText(loss.path)} ${loss.what}`);
 }
 
+/** Returns the same text for all JSON texts that differ only in the order of their fields. */
+export function withSortedFields(json: string): string {
+  if (!json.includes("{")) return json;
+  return JSON.stringify(JSON.parse(json), (_, value: unknown) =>
+    typeof value === "object" && value !== null && !Array.isArray(value)
+      ? Object.fromEntries(Object.entries(value).sort(([a], [b]) => (a < b ? -1 : 1)))
+      : value,
+  );
+}
+
 /** Writes the path as a program would: `cart.items[2].when`. */
 export function pathToText(path: JsonLoss["path"]): string {
   const steps = path.map((step) => {

@@ -7,7 +7,10 @@ const NONE: readonly never[] = [];
  * To delete one oldest key for each new one is slow: V8 passes over all deleted entries to find the first key, which
  * takes about 20 µs in a map of 10,000.
  */
-export function surplusKeys<Key>(map: ReadonlyMap<Key, unknown>, count: number): readonly Key[] {
+export function surplusKeys<Key>(
+  map: ReadonlyMap<Key, unknown> | ReadonlySet<Key>,
+  count: number,
+): readonly Key[] {
   const surplus = map.size - count;
   if (surplus <= count >> 4) return NONE;
   const keys: Key[] = [];

@@ -1,4 +1,10 @@
-import { checkOptions, losslessJson, OPTION, type OptionRules } from "@coterie/core/internal";
+import {
+  checkOptions,
+  losslessJson,
+  OPTION,
+  type OptionRules,
+  withSortedFields,
+} from "@coterie/core/internal";
 import { compareDots, type Dot } from "./dot.ts";
 import { type DotInterval, IntervalClock } from "./interval-clock.ts";
 import { nextOwnDot } from "./own-dots.ts";
@@ -125,20 +131,12 @@ function checkSameWrites(a: SiblingSet<Sibling>, b: SiblingSet<Sibling>): void {
   const texts = new Map(a.siblings.map(({ dot, json }) => [nameOf(dot), json]));
   for (const { dot, json } of b.siblings) {
     const other = texts.get(nameOf(dot)) ?? json;
+    // Some databases reorder the fields of the JSON that they store.
     if (other === json || withSortedFields(other) === withSortedFields(json)) continue;
     throw new Error(
       `the actor "${dot.actor}" has two different writes with the number ${dot.counter}. Give each writer a name of its own, and a new one after a restore, or leave the option actor out`,
     );
   }
-}
-
-/** Some databases reorder the fields of the JSON that they store. */
-function withSortedFields(json: string): string {
-  return JSON.stringify(JSON.parse(json), (_, value: unknown) =>
-    isRecord(value)
-      ? Object.fromEntries(Object.entries(value).sort(([a], [b]) => (a < b ? -1 : 1)))
-      : value,
-  );
 }
 
 function setIn(json: unknown): SiblingSet<Sibling> {

@@ -52,6 +52,27 @@ test("fallbacks stand in one after the other, and learn for whom", async () => {
   });
 });
 
+test.each([
+  { required: 2, type: "reached", asked: ["down:20", "up:3"] },
+  { required: 3, timeoutMs: 5, type: "timedOut", asked: [] },
+])(
+  "a call that fails after the result $type gets the fallbacks $asked",
+  async ({ type, asked, ...options }) => {
+    const timers = new VirtualTime();
+    const standIns: string[] = [];
+    const call = async (node: string, primary: string): Promise<void> => {
+      if (node !== primary) standIns.push(node);
+      await sleep(timers, Number(node.split(":")[1]));
+      if (node.startsWith("down")) throw new Error("refused");
+    };
+    const fallbacks = ["down:20", "up:3", "up:4"];
+    const result = askQuorum(["up:1", "up:2", "down:9"], call, { ...options, fallbacks, timers });
+    await timers.run(10_000);
+    expect(standIns).toEqual(asked);
+    expect(await result).toMatchObject({ type, failures: [], pending: ["down:9"] });
+  },
+);
+
 test("calls that throw at once are failures, and no timer is left", async () => {
   const timers = new VirtualTime();
   const result = await askQuorum(["a"], () => JSON.parse("{"), { fallbacks: ["b"], timers });
@@ -64,6 +85,7 @@ test.each([
   [["a"], { fallbacks: ["a"] }, "a is named twice"],
   [["a"], { required: 2 }, "from 1 to 1"],
   [["a"], { timeoutMs: 0 }, "must be positive"],
+  [["a"], { timeoutMs: "5" }, 'a number, not "5"'],
   [["a"], { w: 1 }, "no option w"],
 ])("%j with %j is refused before any call", async (nodes, options, cause) => {
   const call = vi.fn();

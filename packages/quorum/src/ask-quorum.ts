@@ -5,7 +5,10 @@ import { QuorumTally, type Role } from "./quorum-tally.ts";
 export interface AskQuorumOptions {
   /** R or W: how many nodes must answer. Default: a majority. */
   readonly required?: number;
-  /** For each call that fails before the result is known, the next of these is asked and counts: a sloppy quorum. */
+  /**
+   * For each call that fails, the next of these is asked and counts: a sloppy quorum. This goes on after the quorum is
+   * reached, so that a write gets all its copies. It ends when the quorum is missed.
+   */
   readonly fallbacks?: readonly string[];
   /** How long to wait for the quorum. Default: 5,000. */
   readonly timeoutMs?: number;
@@ -35,7 +38,7 @@ export function askQuorum<T>(
   options: AskQuorumOptions = {},
 ): Promise<QuorumAnswers<T>> {
   return new Promise((resolve) => {
-    const why = whyInvalid(nodes, options);
+    const why = whyInvalid(nodes, call, options);
     if (why !== undefined) throw new RangeError(why);
     const {
       required = Math.floor(nodes.length / 2) + 1,
@@ -49,11 +52,12 @@ export function askQuorum<T>(
     const answers: { node: string; value: T }[] = [];
     const failures: { node: string; error: unknown }[] = [];
     const asked: string[] = [];
+    let fallbacksAsked = 0;
     const timer = timers.after(timeoutMs, () => finish("timedOut"));
-    let finished = false;
+    let result: QuorumAnswers<T>["type"] | undefined;
 
     function finish(type: QuorumAnswers<T>["type"]): void {
-      finished = true;
+      result = type;
       timer.cancel();
       resolve({ type, answers, failures, pending: asked.filter((node) => tally.isOpen(node)) });
     }
@@ -63,28 +67,36 @@ export function askQuorum<T>(
       asked.push(node);
       try {
         const value = await call(node, primary);
-        if (finished) return;
+        if (result !== undefined) return;
         answers.push({ node, value });
         tally.add(node, role, true);
       } catch (error) {
-        if (finished) return;
-        const fallback = fallbacks[failures.length];
-        failures.push({ node, error });
-        tally.add(node, role, false);
+        if (result === undefined) {
+          failures.push({ node, error });
+          tally.add(node, role, false);
+        } else if (result !== "reached") return;
+        const fallback = fallbacks[fallbacksAsked++];
         if (fallback !== undefined) return ask(fallback, primary);
       }
-      if (tally.outcome.type !== "pending") finish(tally.outcome.type);
+      if (result === undefined && tally.outcome.type !== "pending") finish(tally.outcome.type);
     }
 
     // A call that throws at once can decide the result. A node that was asked after that would be in no list.
-    for (const node of primaries) if (!finished) void ask(node, node);
+    for (const node of primaries) if (result === undefined) void ask(node, node);
   });
 }
 
-function whyInvalid(nodes: readonly string[], options: AskQuorumOptions): string | undefined {
+function whyInvalid(
+  nodes: readonly string[],
+  call: unknown,
+  options: AskQuorumOptions,
+): string | undefined {
   if (!Array.isArray(nodes) || nodes.length === 0) return "name at least one node, in an array";
-  if (typeof options !== "object") return "the options must be an object, such as { required: 2 }";
-  const { required, fallbacks = [], timeoutMs, timers: _, ...others } = options;
+  if (typeof call !== "function")
+    return "the second argument must be the function that calls one node";
+  if (typeof options !== "object" || options === null)
+    return "the options must be an object, such as { required: 2 }";
+  const { required, fallbacks = [], timeoutMs, timers, ...others } = options;
   // With `{ w: 3 }` ignored, a write would get fewer copies than its caller believes.
   const [unknown] = Object.keys(others);
   if (unknown !== undefined)
@@ -93,10 +105,12 @@ function whyInvalid(nodes: readonly string[], options: AskQuorumOptions): string
     required !== undefined &&
     !(Number.isInteger(required) && required >= 1 && required <= nodes.length)
   ) {
-    return `required must be an integer from 1 to ${nodes.length}, not ${required}`;
+    return `required must be an integer from 1 to ${nodes.length}, not ${JSON.stringify(required)}`;
   }
-  if (timeoutMs !== undefined && !(timeoutMs > 0))
-    return `timeoutMs must be positive, not ${timeoutMs}`;
+  if (timeoutMs !== undefined && !(typeof timeoutMs === "number" && timeoutMs > 0))
+    return `timeoutMs must be positive, and a number, not ${JSON.stringify(timeoutMs)}`;
+  if (timers !== undefined && typeof timers?.after !== "function")
+    return "timers must have after()";
   if (!Array.isArray(fallbacks)) return "fallbacks must be an array";
   const twice = [...nodes, ...fallbacks].find((node, i, all) => all.indexOf(node) !== i);
   return twice === undefined ? undefined : `${twice} is named twice`;

@@ -65,6 +65,12 @@ export type {
   ReplicaWrite,
   Want,
 } from "./replicas.ts";
+export { checkStore } from "./replicated/check-store.ts";
+export { QuorumError, type WriteResult } from "./replicated/quorum-error.ts";
+export type { QuorumStore } from "./replicated/quorum-store.ts";
+export { type ReadResult, type Replicated, replicated } from "./replicated/replicated.ts";
+export type { ReplicatedOptions } from "./replicated/settings.ts";
+export type { RepairResult } from "./replicated/store-repair.ts";
 export {
   type Consistency,
   type Level,

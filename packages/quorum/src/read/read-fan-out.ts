@@ -40,6 +40,8 @@ export interface ReadFanOutOptions {
   readonly deadlineMs: number;
   /** Replies from before this collection round do not count. */
   readonly lastClosed: RoundNumber;
+  /** Asks every primary at once, so that each is repaired. All replicas are asked for their whole version set. */
+  readonly asksAllPrimaries: boolean;
 }
 
 /**
@@ -90,6 +92,10 @@ export class ReadFanOut {
 
   /** Asks as many replicas as the quorum needs, the best ones first. */
   begin(): void {
+    if (this.#options.asksAllPrimaries) {
+      for (const candidate of this.#candidates)
+        if (candidate.role === "primary") this.askSpare(candidate);
+    }
     this.#askMore();
     this.#listener.onReply(this);
   }
@@ -130,8 +136,9 @@ export class ReadFanOut {
     }
   }
 
-  #read(candidate: Candidate, want: Want): void {
-    const { replicas, row, bucket, placement, deadlineMs } = this.#options;
+  #read(candidate: Candidate, needed: Want): void {
+    const { replicas, row, bucket, placement, deadlineMs, asksAllPrimaries } = this.#options;
+    const want = asksAllPrimaries ? "versions" : needed;
     if (want === "versions") this.#versionsAwaited++;
     const { epoch } = placement;
     const options = { epoch, deadlineMs, asFallback: candidate.role === "fallback" };

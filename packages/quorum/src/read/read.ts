@@ -33,6 +33,8 @@ export interface ReadTools {
   readonly hedges: HedgeBudget;
   readonly repairs: ReadRepair;
   readonly timers: RequestTimers;
+  /** See `ReadFanOutOptions`. A node does not: it saves the calls, and compares its replicas in the background. */
+  readonly asksAllPrimaries?: true;
 }
 
 /** Whether two reads of one row may get the same result. */
@@ -132,6 +134,7 @@ class ReadFlow implements TimedRequest, ReadFanOutListener {
       strict: consistency.strict || monotonic,
       deadlineMs,
       lastClosed,
+      asksAllPrimaries: this.#tools.asksAllPrimaries === true,
     });
   }
 

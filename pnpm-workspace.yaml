@@ -65,6 +65,7 @@ catalog:
   pino-pretty: 13.2.0
   prom-client: 15.1.3
   reflect-metadata: 0.2.2
+  redis: 6.4.0
   tsx: 4.23.15
   uplot: 1.6.32
   vite: 8.3.8

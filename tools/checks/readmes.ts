@@ -8,7 +8,15 @@ import { readmeSnippet, whyOtherOutput } from "./readme-snippet.ts";
 import { runSnippet } from "./run-snippet.ts";
 
 /** Packages that people use without the store. Their first example needs no other package of ours. */
-const USED_ALONE = ["hash-ring", "merkle-tree", "phi-accrual", "quorum", "swim", "vector-clock"];
+const USED_ALONE = [
+  "anti-entropy",
+  "hash-ring",
+  "merkle-tree",
+  "phi-accrual",
+  "quorum",
+  "swim",
+  "vector-clock",
+];
 
 function faultsOfExample(name: string, block: string): readonly string[] {
   const others = [...block.matchAll(/["'](@coterie\/[\w-]+|coterie)["'/]/g)].filter(

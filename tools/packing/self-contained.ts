@@ -8,6 +8,7 @@ import { type Entry, entriesOf, manifestAt, writeManifest } from "./manifest.ts"
 
 /** The packages that people use without the others. */
 export const SELF_CONTAINED: readonly string[] = [
+  "anti-entropy",
   "client",
   "hash-ring",
   "merkle-tree",

@@ -11,10 +11,11 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
 import { parseArgs } from "node:util";
+import { sync, syncHandler } from "../../packages/anti-entropy/dist/index.js";
 import { HashRing, Ring } from "../../packages/hash-ring/dist/index.js";
 import { MerkleIndex } from "../../packages/merkle-tree/dist/index.js";
 import { FailureDetector } from "../../packages/phi-accrual/dist/index.js";
-import { askQuorum } from "../../packages/quorum/dist/index.js";
+import { askQuorum, type QuorumStore, replicated } from "../../packages/quorum/dist/index.js";
 import { KeyRing, UdpMember } from "../../packages/swim/dist/udp/index.js";
 import { VersionVector } from "../../packages/vector-clock/dist/index.js";
 import { packTarball } from "../packing/tarballs.ts";
@@ -28,6 +29,7 @@ const OTHERS = {
   merkletreejs: "0.6.0",
   "p-some": "7.0.0",
   vectorclock: "0.0.0",
+  yjs: "13.6.33",
 };
 /** afd names this dependency by a git:// URL. */
 const OVERRIDES = { "component-type": "1.2.1" };
@@ -240,6 +242,52 @@ async function trees(): Promise<void> {
   );
 }
 
+/** Both sides have 10,000 keys. Then one side changes ten of them, and the other side fetches the changes. */
+async function syncs(): Promise<void> {
+  const Y = load("yjs");
+  const entries = keys.slice(0, 10_000).map((key) => [key, "x".repeat(100)] as const);
+  const [here, there] = [new Map(entries), new Map(entries)];
+  const [ourDocument, theirDocument] = [new Y.Doc(), new Y.Doc()];
+  for (const [key, value] of entries) theirDocument.getMap().set(key, value);
+  Y.applyUpdate(ourDocument, Y.encodeStateAsUpdate(theirDocument));
+  const handler = syncHandler(there);
+  const change = (map: Pick<Map<string, string>, "set">, turn: number): void => {
+    for (const key of keys.slice(0, 10)) map.set(key, `${turn}`.padEnd(100, "y"));
+  };
+  /** Each returns the bytes of its round trips. */
+  const sides = [
+    async (turn: number): Promise<number[]> => {
+      change(there, turn);
+      const trips: number[] = [];
+      const send = async (request: Uint8Array): Promise<Uint8Array> => {
+        const reply = await handler(request);
+        trips.push(request.length + reply.length);
+        return reply;
+      };
+      await sync(here, send, { mirror: true });
+      return trips;
+    },
+    async (turn: number): Promise<number[]> => {
+      change(theirDocument.getMap(), turn);
+      const request = Y.encodeStateVector(ourDocument);
+      const reply = Y.encodeStateAsUpdate(theirDocument, request);
+      Y.applyUpdate(ourDocument, reply);
+      return [request.length + reply.length];
+    },
+  ];
+  const trips = await Promise.all(sides.map((side) => side(-1)));
+  assert.deepEqual(Object.fromEntries(here), ourDocument.getMap().toJSON());
+  row(
+    "fetch 10 changed keys of 10,000, kB",
+    trips.map((each) => each.reduce((a, b) => a + b) / 1000),
+  );
+  row(
+    "round trips",
+    trips.map(({ length }) => length),
+  );
+  await race("time of both sides", ...sides);
+}
+
 async function quorums(): Promise<void> {
   const { default: pSome } = load("p-some");
   const nodes = servers.slice(0, 3);
@@ -249,6 +297,20 @@ async function quorums(): Promise<void> {
     () => askQuorum(nodes, call),
     () => pSome(nodes.map(call), { count: 2 }),
   );
+  const stores = nodes.map((): QuorumStore => {
+    const records = new Map<string, string | undefined>();
+    return {
+      get: async (key) => records.get(key),
+      compareAndSet: async (key, expected, next) =>
+        records.get(key) === expected && Boolean(records.set(key, next)),
+    };
+  });
+  const db = replicated(stores);
+  let { context } = await db.put("key", "x".repeat(100));
+  await race("get of replicated, 3 stores in memory", () => db.get("key"));
+  await race("put with a context", async () => {
+    ({ context } = await db.put("key", "x".repeat(100), { context }));
+  });
 }
 
 interface Member {
@@ -339,6 +401,7 @@ try {
     ["vector-clock", "vectorclock", clocks],
     ["phi-accrual", "afd", detectors],
     ["merkle-tree", "merkletreejs", trees],
+    ["anti-entropy", "yjs", syncs],
     ["quorum", "p-some", quorums],
     ["swim", "happn-swim", memberships],
   ] as const) {

@@ -117,7 +117,7 @@ class SyncRun<T> {
     return this.#result;
   }
 
-  /** Gives both sides the same value. The local one is read only now, because it may have changed since the comparison. */
+  /** Gives both sides the same value. It reads the local one again, which may have changed since the comparison. */
   async #settle(key: string, theirs: T | undefined): Promise<void> {
     const there = fingerprintOf(key, theirs);
     await withValue(this.#local, key, (ours) => {

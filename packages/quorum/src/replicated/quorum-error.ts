@@ -7,7 +7,7 @@ export class QuorumError extends Error {
   }
 
   override readonly name = "QuorumError";
-  /** `failed`: nothing was written, and nothing will be. `inDoubt`: some store may have the write, or may still get it. */
+  /** `failed`: nothing was written, and nothing will be. `inDoubt`: some store may have the write, or get it. */
   readonly outcome: "failed" | "inDoubt";
   /**
    * Only for a write in doubt: sends the same version again, and ends like the first attempt. Unlike a new `put`, this

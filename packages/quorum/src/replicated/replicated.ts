@@ -52,7 +52,7 @@ export interface Replicated<T> {
   delete(key: string, options?: { readonly context?: string | undefined }): Promise<WriteResult>;
   /** Copies every record of every store to the n stores of its key, and removes it from others. Needs `keys()`. */
   repair(): Promise<RepairResult>;
-  /** Resolves when the copies and repairs that go on after requests have ended. Await it before you close the stores. */
+  /** Resolves when the copies and repairs that go on after requests have ended. Await it before closing stores. */
   settled(): Promise<void>;
 }
 

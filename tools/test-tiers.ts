@@ -10,7 +10,7 @@ const SLOW = [
   // In a browser.
   "test/{page,other-pages}.test.ts",
   // Real files that are damaged, and processes that are killed or profiled.
-  "test/{damage,damaged-log,kill,object-shapes,space}.test.ts",
+  "test/{any-damage,damage,damaged-log,kill,object-shapes,space}.test.ts",
   // Each runs compilers over many files.
   "checks/{planted,deprecated-names}.test.ts",
   "packing/pack.test.ts",

@@ -21,6 +21,9 @@ export type { AnswerTo, QuestionKind, QuestionOf } from "./commands/shard-questi
 export { WRITE_TRAITS } from "./commands/write-traits.ts";
 export { homeRingOf } from "./linearizable/home-of-row.ts";
 export { type AnyMailbox, refusedWrite, type Shard, shardOf } from "./local/shard.ts";
+export { type FoundDamage, findDamage } from "./offline-store.ts";
 export { bucketIdOf, bucketIdsOf, contextOwnerOf, rowHashOf } from "./row-format/row-key.ts";
 export { LATE_MS } from "./rows/mint-stamp.ts";
-export type { AnySpace } from "./store/ordered-store.ts";
+export { successor } from "./store/entries-of.ts";
+export { LostKeys } from "./store/lost-keys.ts";
+export type { AnySpace, Gap } from "./store/ordered-store.ts";

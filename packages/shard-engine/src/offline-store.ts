@@ -8,6 +8,7 @@ import {
 } from "./linearizable/linearizable-row-codec.ts";
 import {
   ACTOR,
+  checkAllMeta,
   DROPPED_KEYS,
   getMeta,
   JOURNAL,
@@ -21,8 +22,15 @@ import {
   RECOVERING_ALL,
   RING,
 } from "./meta/meta-space.ts";
-import { successor } from "./store/entries-of.ts";
-import { type OrderedStore, type OrderedTransaction, StorageError } from "./store/ordered-store.ts";
+import { decodeFoundRow } from "./row-format/row-codec.ts";
+import { entriesOf, successor } from "./store/entries-of.ts";
+import { LostKeys } from "./store/lost-keys.ts";
+import {
+  type Gap,
+  type OrderedStore,
+  type OrderedTransaction,
+  StorageError,
+} from "./store/ordered-store.ts";
 
 /** Promises to other nodes. They hold only while this store has lost nothing. */
 const PROMISES = [`${NODE}once/`, `${NODE}founding/`];
@@ -42,6 +50,7 @@ const RING_LEFT = `${NODE}ring-left`;
 
 /** Linearizable keys that are read at a time. */
 const STEP_KEYS = 64;
+const STEP_BYTES = 1 << 20;
 
 /**
  * Marks everything in a store as possibly incomplete. Used for files that replace damaged ones, and for restored
@@ -185,8 +194,51 @@ export function isUnused(store: OrderedStore): boolean {
  */
 export function checkMeta(store: OrderedStore): void {
   const transaction = store.begin();
-  listMeta(transaction, "", (key) => !key.startsWith(LEAVES));
+  checkAllMeta(transaction);
   transaction.rollback();
+}
+
+/** What `findDamage` has found. */
+export interface FoundDamage {
+  /** Rows, linearizable keys and hints whose checksum fails. */
+  damaged: number;
+  readonly gaps: Gap[];
+}
+
+/**
+ * Reads all rows, linearizable keys and hints, and verifies their checksums. It changes nothing. After each
+ * megabyte, `onRead` gets what was read since its last call. No engine may have the store open. Throws `StorageError`.
+ */
+export function findDamage(
+  store: OrderedStore,
+  onRead?: (bytes: number, entries: number) => void,
+): FoundDamage {
+  const found: FoundDamage = { damaged: 0, gaps: [] };
+  for (const space of ["rows", "linearizableKeys", "hints"] as const) {
+    for (let from: Uint8Array | undefined = new Uint8Array(); from !== undefined; ) {
+      const transaction = store.begin();
+      const start: Uint8Array = from;
+      let [bytes, entries] = [0, 0];
+      from = undefined;
+      try {
+        for (const { key, value } of entriesOf(transaction, space, start, undefined)) {
+          if (decodeFoundRow(key, value) === undefined) found.damaged++;
+          bytes += key.length + value.length;
+          entries++;
+          if (bytes < STEP_BYTES) continue;
+          from = successor(key);
+          break;
+        }
+        transaction.rollback();
+      } catch (error) {
+        if (!(error instanceof LostKeys)) throw error;
+        found.gaps.push(error.gap);
+        from = error.gap.next && successor(error.gap.next);
+      }
+      onRead?.(bytes, entries);
+    }
+  }
+  return found;
 }
 
 /** Sums of the rows, and what `markAllRecovering` replaces or deletes. */

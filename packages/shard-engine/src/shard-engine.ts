@@ -28,6 +28,8 @@ import type {
 } from "./commands/shard-commands.ts";
 import type { AnswerTo, QuestionKind, QuestionOf } from "./commands/shard-questions.ts";
 import { WRITE_TRAITS } from "./commands/write-traits.ts";
+import { DamageHandler } from "./damage/damage-handler.ts";
+import { OtherSpaces } from "./damage/other-spaces.ts";
 import { HintMinter } from "./hints/hint-minter.ts";
 import { HintStore } from "./hints/hint-store.ts";
 import { ShardJournals } from "./journal/shard-journals.ts";
@@ -36,6 +38,7 @@ import { MerkleLeaves } from "./leaves/merkle-leaves.ts";
 import { Scrub } from "./leaves/scrub.ts";
 import { LinearizableStore } from "./linearizable/linearizable-store.ts";
 import { EraStore } from "./meta/era-store.ts";
+import { checkAllMeta, damagedMeta } from "./meta/meta-space.ts";
 import { ShardMeta } from "./meta/shard-meta.ts";
 import { readRange } from "./ranges/read-range.ts";
 import { installRing } from "./ring/install-ring.ts";
@@ -56,11 +59,8 @@ const FAILED_PAUSE_MS = 1_000;
  * disk has failed as a whole.
  */
 const RESTAGINGS_MAX = 64;
-/**
- * How long an error of the disk is reported after a read. The scrub tries again sooner, so an error that lasts is
- * reported all the time.
- */
-const READ_FAULT_MS = 120_000;
+/** Rows that one step of a verification reads, in some milliseconds. */
+const VERIFY_ROWS = 2_048;
 
 export interface ShardEngineOptions extends RowWriterOptions {
   /** The number of this shard, from 0 to `shards` - 1. It stores the partitions p with p mod `shards` = `shard`. */
@@ -84,8 +84,7 @@ export interface ShardEngineOptions extends RowWriterOptions {
  * 4. Reads see committed rows only.
  * 5. After a failed commit the store is as before. The dots of that commit are never used again, and no interval of
  *    a clock is extended over one of them.
- * 6. A damaged row is never taken for an absent one. A read of it reports the damage, and a write over it marks its
- *    partition as recovering.
+ * 6. A damaged or lost row is never taken for an absent one: see `DamageHandler`.
  * 7. After a commit in doubt, nothing is reported as durable until another commit has overwritten it.
  */
 export class ShardEngine {
@@ -98,6 +97,7 @@ export class ShardEngine {
   readonly #counter: BucketCounter;
   readonly #journals: ShardJournals;
   readonly #scrub: Scrub;
+  readonly #damage: DamageHandler;
   readonly #clock: Pick<Clock, "nowMs">;
   readonly #sums = { minted: 0, merged: 0, read: 0, refused: 0, batches: 0, failedBatches: 0 };
   readonly #writer: RowWriter;
@@ -119,49 +119,45 @@ export class ShardEngine {
   /** The last commit failed, but the next start may still find what it wrote. */
   #inDoubt = false;
   #lastFault: string | undefined;
-  /** The last error of the disk in a read, and when it occurred. */
-  #readFault: { readonly detail: string; readonly wallMs: number } | undefined;
+  /** A step of a verification has run in this batch. "begun": it was the first one. */
+  #verification: "begun" | "continued" | undefined;
 
   /** Throws `StorageError` when the store cannot be used, or belongs to another shard. */
   static open(store: OrderedStore, options: ShardEngineOptions): ShardEngine {
     try {
-      const transaction = store.begin();
-      const meta = new ShardMeta(transaction, options.shard, options.shards);
-      const eraStore = new EraStore(transaction);
-      const hints = new HintStore(transaction, meta, eraStore, {
-        clock: options.clock,
-        hintBytesMax: options.hintBytesMax ?? HINT_BYTES_MAX,
-      });
-      const counter = new BucketCounter(transaction, meta);
-      const leaves = new MerkleLeaves(transaction, options, () => {
-        store.forget?.();
-        counter.forget();
-      });
-      const engine = new ShardEngine(store, meta, eraStore, hints, leaves, counter, options);
-      engine.#transaction = transaction;
-      engine.#writing = true;
-      engine.#mustSync = engine.#journals.open(transaction);
-      const failure = engine.#endBatch();
+      const engine = new ShardEngine(store, store.begin(), options);
+      let failure = engine.#endBatch();
+      if (failure !== undefined) engine.#damage.noteError(failure);
+      if (failure === undefined || engine.#damage.isUrgent) failure = engine.#damage.remove();
       if (failure !== undefined) throw failure;
       return engine;
     } catch (error) {
       if (!(error instanceof CodecError)) throw error;
-      const sentence = `the metadata of the shard is damaged: ${error.message}`;
-      throw new StorageError("corrupt", sentence);
+      throw damagedMeta(error.message);
     }
   }
 
+  /** Reads what the shard keeps in memory, and leaves the transaction open for the first commit. */
   private constructor(
     store: OrderedStore,
-    meta: ShardMeta,
-    eraStore: EraStore,
-    hints: HintStore,
-    leaves: MerkleLeaves,
-    counter: BucketCounter,
+    transaction: OrderedTransaction,
     options: ShardEngineOptions,
   ) {
+    const { random, clock, hintBytesMax = HINT_BYTES_MAX } = options;
+    const meta = new ShardMeta(transaction, options.shard, options.shards);
+    checkAllMeta(transaction);
+    const eraStore = new EraStore(transaction);
+    const hints = new HintStore(meta, eraStore, { clock, hintBytesMax });
+    const counter = new BucketCounter(transaction, meta);
+    const forget = (): void => {
+      store.forget?.();
+      counter.forget();
+    };
+    const leaves = new MerkleLeaves(transaction, options, forget);
+    const damagedRows = new DamagedRows(() => store.forget?.());
+    const journals = new ShardJournals(store, meta, options);
     this.#store = store;
-    this.#damagedRows = new DamagedRows(() => store.forget?.());
+    this.#damagedRows = damagedRows;
     this.#meta = meta;
     this.#hints = hints;
     this.#leaves = leaves;
@@ -169,31 +165,39 @@ export class ShardEngine {
     this.#rows = new CommittedRows(meta, eraStore, leaves, this.#damagedRows);
     this.#clock = options.clock;
     this.#counter = counter;
-    this.#journals = new ShardJournals(store, meta, options);
+    this.#journals = journals;
     const observers = [counter, this.#journals, ...(options.observers ?? [])];
     const changer = new RowChanger(meta, leaves, this.#damagedRows, observers);
     this.#changer = changer;
     const eraGuard = new EraGuard(eraStore, meta, changer, hints);
     this.#eraGuard = eraGuard;
     const actor = () => this.#writer.actor;
-    const { random, clock } = options;
     this.#collector = new ShardCollector({ changer, hints, meta, eraStore, clock, actor });
-    this.#scrub = new Scrub(leaves, this.#damagedRows, options, options.clock);
     const writer = new RowWriter(meta, changer, { eraStore, eraGuard }, options);
     this.#writer = writer;
     this.#dropper = new RowDropper(meta, changer, leaves, this.#damagedRows);
     const { hybridClock, limits } = writer;
-    this.#hintMinter = new HintMinter({
-      meta,
-      hints,
-      eraStore,
-      eraGuard,
-      random,
-      clock,
-      hybridClock,
-      limits,
-    });
+    const shared = { meta, hints, eraStore, eraGuard, random, clock };
+    this.#hintMinter = new HintMinter({ ...shared, hybridClock, limits });
     this.#linearizable = new LinearizableStore(meta, changer);
+    const stored = { leaves, damagedRows, journals, linearizable: this.#linearizable };
+    this.#damage = new DamageHandler({
+      ...shared,
+      ...stored,
+      store,
+      dropper: this.#dropper,
+      forget,
+      commit: (stage) => {
+        // A shard must not forget that it lacks data.
+        this.#mustSync = true;
+        return this.#commitOwn(stage);
+      },
+    });
+    const further = new OtherSpaces(meta, journals, this.#damage);
+    this.#scrub = new Scrub(transaction, { ...options, ...stored, further });
+    this.#transaction = transaction;
+    this.#writing = true;
+    this.#mustSync = journals.open(transaction);
   }
 
   /** The epoch of the current ring. 0 if there is none. */
@@ -234,6 +238,11 @@ export class ShardEngine {
       type: "meta",
       entries: this.#meta.nodeEntries(transaction, prefix),
     }),
+    verify: (transaction, { begin }) => {
+      if (begin) this.#scrub.beginPass();
+      this.#verification = begin ? "begun" : (this.#verification ?? "continued");
+      return this.#scrub.verify(transaction, begin ? 0 : VERIFY_ROWS);
+    },
   };
 
   /** Reads the next hints that this node keeps. */
@@ -305,7 +314,7 @@ export class ShardEngine {
         this.#failure = error;
         if (error.kind === "corrupt" || error.kind === "io") {
           this.#failedCommand = command;
-          this.#noteReadFault(error);
+          this.#damage.noteError(error);
         }
       } else if (!(error instanceof CodecError)) throw error;
       return this.#refuse(refusedByStore(error));
@@ -375,6 +384,14 @@ export class ShardEngine {
 
   /** Ends the batch. Either all its writes are durable, or none of them took place. */
   commit(): CommitResult {
+    const result = this.#commitBatch();
+    if (this.#verification === "begun") this.#damage.scrubStore(true);
+    if (this.#verification !== undefined || this.#damage.isUrgent) this.#damage.remove();
+    this.#verification = undefined;
+    return result;
+  }
+
+  #commitBatch(): CommitResult {
     if (!this.#writing) {
       this.#transaction?.rollback();
       this.#transaction = undefined;
@@ -385,6 +402,7 @@ export class ShardEngine {
     if (failure === undefined) return { type: "committed" };
     this.#sums.failedBatches++;
     this.#lastFault = failure.message;
+    if (failure.kind === "corrupt") this.#damage.noteError(failure);
     const { kind, message: detail, inDoubt } = failure;
     return inDoubt ? { type: "failed", kind, detail, inDoubt } : { type: "failed", kind, detail };
   }
@@ -397,33 +415,11 @@ export class ShardEngine {
     if (this.#writing) return BUSY_PAUSE_MS;
     const work = this.#counter.isCounting && !this.#leaves.hasToRead ? this.#counter : this.#scrub;
     const failed = this.#readCommitted((transaction) => work.step(transaction, rowsMax));
-    this.commit();
-    this.#scrubStore();
-    this.#recoverLost();
+    this.#commitBatch();
+    this.#damage.scrubStore(false);
+    this.#damage.remove();
     if (this.#scrub.flushIsDue) this.#commitOwn((transaction) => this.#scrub.flush(transaction));
     return failed === undefined ? work.pauseMs(rowsMax) : FAILED_PAUSE_MS;
-  }
-
-  #scrubStore(): void {
-    try {
-      this.#store.scrub?.();
-    } catch (error) {
-      if (!(error instanceof StorageError)) throw error;
-      this.#noteReadFault(error);
-    }
-  }
-
-  /**
-   * Lets partitions recover from which the disk has lost rows without a trace. Otherwise a read of such a row would say
-   * that it does not exist.
-   */
-  #recoverLost(): void {
-    const { lost } = this.#leaves;
-    if (lost.size === 0 && this.#damagedRows.withDamagedKeys.length === 0) return;
-    this.#commitOwn((transaction) => {
-      this.#dropper.dropRowsWithDamagedKeys(transaction);
-      for (const partition of lost) this.#dropper.recoverLost(transaction, partition);
-    });
   }
 
   stats(): ShardStats {
@@ -439,6 +435,8 @@ export class ShardEngine {
       counted: this.#leaves.counted,
       linearizableKeys: this.#meta.linearizableKeys,
       ...this.#leaves.scrubs,
+      damageFound: this.#damage.found,
+      scrubAgeMs: this.#scrub.ageMs,
       suspectRows: this.#damagedRows.count,
       suspectPartitions: this.#damagedRows.partitions(this.#meta.partitions),
       recoveringPartitions: marks.map(([partition]) => partition),
@@ -449,7 +447,7 @@ export class ShardEngine {
       eras: this.#eraStore.list,
       ...this.#sums,
       lastFault: this.#lastFault,
-      readFault: this.#recentReadFault,
+      readFault: this.#damage.readFault ?? this.#scrub.fault,
       storage: this.#store.stats?.(),
     };
   }
@@ -462,6 +460,7 @@ export class ShardEngine {
     this.#commitOwn((transaction) => {
       this.#leaves.flush(transaction, Infinity, Infinity);
       this.#counter.save(transaction);
+      this.#scrub.save(transaction);
     });
     this.#store.close();
   }
@@ -512,9 +511,10 @@ export class ShardEngine {
 
   /** If this fails, the store works on in its old layout, and the next commit tries again. */
   #upgradeLayout(): void {
-    if ((this.#meta.shardRing?.ring.record.featureLevel ?? 1) < STORE_LAYOUT_LEVEL) return;
+    const level = this.#meta.shardRing?.ring.record.featureLevel ?? 1;
+    if (level < STORE_LAYOUT_LEVEL) return;
     try {
-      this.#store.upgradeLayout?.();
+      this.#store.upgradeLayout?.(level);
     } catch (error) {
       if (!(error instanceof StorageError)) throw error;
       this.#lastFault = error.message;
@@ -573,20 +573,10 @@ export class ShardEngine {
     } catch (error) {
       if (error instanceof StorageError) {
         this.#transaction = undefined;
-        this.#noteReadFault(error);
+        this.#damage.noteError(error);
       } else if (!(error instanceof CodecError)) throw error;
       return this.#refuse(refusedByStore(error));
     }
-  }
-
-  #noteReadFault({ message: detail }: StorageError): void {
-    this.#readFault = { detail, wallMs: this.#clock.nowMs() };
-  }
-
-  get #recentReadFault(): string | undefined {
-    const fault = this.#readFault;
-    const isRecent = fault !== undefined && this.#clock.nowMs() - fault.wallMs < READ_FAULT_MS;
-    return isRecent ? fault.detail : undefined;
   }
 
   #refuse({ reason, detail }: Refused): Refused {

@@ -1,4 +1,4 @@
-// Compares the two layouts on SQLite alone: random keys, each read and then written, 1 to 39 a commit. Needs Linux.
+// Compares the three formats on SQLite alone: random keys, each read and then written, 1 to 39 a commit. Needs Linux.
 // `pnpm bench [keys] [bytes of a row] [puts]`
 import { randomFillSync, randomInt } from "node:crypto";
 import { mkdtempSync, readFileSync, rmSync } from "node:fs";
@@ -13,8 +13,12 @@ const key = Buffer.alloc(28);
 const noise = randomFillSync(Buffer.alloc(rowBytes + 4096));
 
 function randomKey(): Buffer {
-  key.writeUInt32BE(Math.floor(Math.random() * keys));
+  key.fill(0).writeUInt32BE(Math.floor(Math.random() * keys));
   return key;
+}
+
+function newKey(): Buffer {
+  return randomFillSync(randomKey(), 4);
 }
 
 function bytesWritten(): number {
@@ -36,14 +40,14 @@ function fill(file: string): void {
 }
 
 /** Returns the durations of the transactions, in ascending order. */
-function write(store: SqliteStore, count: number): number[] {
+function write(store: SqliteStore, count: number, keyOf: () => Uint8Array): number[] {
   const durationsMs: number[] = [];
   for (let done = 0; done < count; ) {
     const startedMs = performance.now();
     const transaction = store.begin();
     for (let left = randomInt(batchMax) + 1; left > 0 && done < count; left--) {
       const at = done++ % 4096;
-      transaction.get("rows", randomKey());
+      transaction.get("rows", keyOf());
       transaction.put("rows", key, noise.subarray(at, at + rowBytes));
     }
     transaction.commit();
@@ -60,10 +64,10 @@ function microsOfGet(store: SqliteStore, count: number, keyOf: () => Uint8Array)
   return (cpuMicros() - before) / count;
 }
 
-function measure(store: SqliteStore, count: number): Record<string, number> {
-  write(store, count);
+function measure(store: SqliteStore, count: number, keyOf = randomKey): Record<string, number> {
+  write(store, count, keyOf);
   const [bytes, micros] = [bytesWritten(), cpuMicros()];
-  const durationsMs = write(store, count);
+  const durationsMs = write(store, count, keyOf);
   const figures = {
     "B/put": (bytesWritten() - bytes) / count,
     "µs/put": (cpuMicros() - micros) / count,
@@ -84,8 +88,24 @@ try {
   const direct = measure(store, puts / 6);
   store.upgradeLayout();
   while (rowBytes > 1_900 && store.maintain() < 1_000);
-  console.table({ direct, logged: measure(store, puts) });
-  store.close();
+  const logged = measure(store, puts);
+  store.drainLog();
+  await store.backUp(`${file}.before`, 1_000);
+  const startedMicros = cpuMicros();
+  store.upgradeLayout(5);
+  while (store.maintain() < 1_000);
+  console.log(`linking took ${((cpuMicros() - startedMicros) / keys).toFixed(1)} µs for each key`);
+  const linked = measure(store, puts);
+  const before = SqliteStore.open(`${file}.before`);
+  const [loggedNew, linkedNew] = [before, store].map((each) => measure(each, puts, newKey));
+  console.table({
+    direct,
+    logged,
+    linked,
+    "logged, new keys": loggedNew,
+    "linked, new keys": linkedNew,
+  });
+  for (const each of [before, store]) each.close();
 } finally {
   rmSync(directory, { recursive: true });
 }

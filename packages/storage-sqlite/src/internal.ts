@@ -2,3 +2,4 @@
 export { compact } from "./files/compact.ts";
 export { type DiskSpace, diskSpaceOf } from "./files/disk-space.ts";
 export { refusesLocks } from "./files/file-locks.ts";
+export { checkNodeBackup } from "./files/restore.ts";

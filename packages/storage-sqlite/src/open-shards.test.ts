@@ -105,6 +105,7 @@ describe("a data directory", () => {
       await (await open(directory, { shards: 3 })).close();
       for (const shard of [0, 1, 2].slice(whole)) {
         const file = join(directory, `shard-${shard}-of-3.sqlite`);
+        rmSync(`${file}-witness`);
         if (shard === whole) truncateSync(file);
         else rmSync(file);
       }

@@ -2,7 +2,13 @@ import { existsSync } from "node:fs";
 import { stat } from "node:fs/promises";
 import { availableParallelism } from "node:os";
 import { resolve } from "node:path";
-import { isUnused, StorageError, type WatchableMailbox } from "@coterie/shard-engine";
+import {
+  forgetRing,
+  isUnused,
+  markAllRecovering,
+  StorageError,
+  type WatchableMailbox,
+} from "@coterie/shard-engine";
 import { damagedLogsOf } from "./files/damaged-log.ts";
 import { DirectoryLock } from "./files/directory-lock.ts";
 import { diskSpaceOf } from "./files/disk-space.ts";
@@ -14,6 +20,7 @@ import {
   replacementOf,
   shardFile,
   shardsOf,
+  witnessOf,
 } from "./files/shard-files.ts";
 import { SqliteStore, type SqliteStoreOptions } from "./sqlite-store.ts";
 import type { MailboxLimits } from "./thread/mailbox-limits.ts";
@@ -87,6 +94,11 @@ export async function openShards(options: OpenShardsOptions): Promise<OpenShards
       removeCompactedCopy(shardFile(directory, shard, shards));
       mailboxes.push(await openShard(directory, shard, shards, options));
     }
+    for (const shard of await shardsAheadOfFirst(mailboxes)) {
+      await mailboxes[shard]!.close();
+      setBack(shardFile(directory, shard, shards));
+      mailboxes[shard] = await openShard(directory, shard, shards, options);
+    }
     await syncDirectory(directory);
     const released = Promise.all(mailboxes.map((mailbox) => mailbox.ended)).then(() =>
       lock.release(),
@@ -113,7 +125,7 @@ export async function openShards(options: OpenShardsOptions): Promise<OpenShards
 /**
  * Whether no node has used the directory yet. A first start may have been interrupted after it had created some of the
  * files, of which the last may be empty. They are created in order, and a node writes to the first one as soon as all
- * of them exist. SQLite writes to a file before it creates a log beside it, so an empty file with a log has lost data.
+ * of them exist. A file is written before it gets a log or a witness, so an empty file with either has lost data.
  */
 function wasNeverUsed(directory: string): boolean {
   const shards = shardsOf(directory);
@@ -122,12 +134,37 @@ function wasNeverUsed(directory: string): boolean {
   const [first = "", ...later] = files;
   if (files.some((file) => existsSync(replacementOf(file)))) return false;
   if (absenceOf(first) !== undefined) {
-    return existsSync(first) && ![`${first}-wal`, ...later].some((file) => existsSync(file));
+    return (
+      existsSync(first) &&
+      ![`${first}-wal`, witnessOf(first), ...later].some((file) => existsSync(file))
+    );
   }
   if (later.every((file) => absenceOf(file) === undefined)) return false;
   const store = SqliteStore.open(first);
   try {
     return isUnused(store);
+  } finally {
+    store.close();
+  }
+}
+
+/**
+ * The shards that have a later ring than the node remembers, because its first shard has lost commits. They would
+ * refuse the older ring with which the node starts.
+ */
+async function shardsAheadOfFirst(mailboxes: readonly WorkerMailbox[]): Promise<number[]> {
+  if (mailboxes.length === 1) return [];
+  const [first, ...later] = await Promise.all(mailboxes.map((mailbox) => mailbox.stats()));
+  if (first!.recoveringPartitions.length === 0) return [];
+  return later.filter(({ epoch }) => epoch > first!.epoch).map(({ shard }) => shard);
+}
+
+/** Makes a shard like a restored copy: it takes any ring, and vouches for nothing until it has recovered. */
+function setBack(file: string): void {
+  const store = SqliteStore.open(file);
+  try {
+    markAllRecovering(store);
+    forgetRing(store);
   } finally {
     store.close();
   }

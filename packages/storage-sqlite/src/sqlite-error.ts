@@ -54,16 +54,35 @@ export function commitErrorOf(error: unknown, file: string): StorageError {
   return new StorageError(kind, sentence, { cause, inDoubt: true });
 }
 
-/** An error that passes needs nothing. `coterie quarantine` does not help where the disk itself fails. */
+/** An error that passes needs nothing. `coterie quarantine` helps only until the next sector fails. */
 const ADVICE =
   ": the system's log may say why. If it goes on, start this node with its id on another disk, in an empty directory";
+
+/** Whether the file is damaged, or lies in part on sectors that the disk cannot read. */
+export function isUnreadable({ kind, cause }: StorageError): boolean {
+  const code = cause instanceof Database.SqliteError ? cause.code : "";
+  return kind === "corrupt" || ["SQLITE_IOERR_READ", "SQLITE_IOERR_CORRUPTFS"].includes(code);
+}
+
+/**
+ * Codes that only a damaged file causes. Our statements fit our tables, so a plain error or a broken constraint means
+ * that a table or its schema has changed.
+ */
+const DAMAGE = [
+  "SQLITE_CORRUPT",
+  "SQLITE_NOTADB",
+  "SQLITE_IOERR_SHORT_READ",
+  "SQLITE_ERROR",
+  "SQLITE_CONSTRAINT",
+  "SQLITE_MISMATCH",
+  "SQLITE_TOOBIG",
+];
 
 /** SQLite's extended result codes begin with the name of the primary one. */
 function kindOf(code: string): StorageErrorKind {
   if (code.startsWith("SQLITE_FULL")) return "full";
   if (code.startsWith("SQLITE_READONLY") || code.startsWith("SQLITE_PERM")) return "readonly";
-  if (code.startsWith("SQLITE_CORRUPT") || code.startsWith("SQLITE_NOTADB")) return "corrupt";
-  return "io";
+  return DAMAGE.some((damage) => code.startsWith(damage)) ? "corrupt" : "io";
 }
 
 function sentence(

@@ -1,41 +1,40 @@
-import { accessSync, closeSync, existsSync, fsyncSync, openSync, statSync } from "node:fs";
-import { dirname } from "node:path";
+import { existsSync, statSync } from "node:fs";
 import { assert } from "@coterie/core";
 import {
   markAllRecovering,
   type OrderedStore,
   type OrderedTransaction,
   type Space,
-  StorageError,
   type StoreStats,
 } from "@coterie/shard-engine";
 import type Database from "better-sqlite3";
 import { BackgroundSync } from "./background-sync.ts";
 import { DiskReserve } from "./disk-reserve.ts";
 import { FileShrinker } from "./file-shrinker.ts";
-import { hasLogAside, keepLogAside, setLogAside } from "./files/damaged-log.ts";
-import { APPLICATION_ID, checkOrigin, FORMAT, FORMAT_WITH_LOG } from "./files/file-origin.ts";
-import { FRAME_HEADER_BYTES, hasLostCommits, LOG_HEADER_BYTES } from "./files/lost-commits.ts";
+import { hasLogAside, keepLogAside } from "./files/damaged-log.ts";
+import { FORMAT_WITH_LINKS, FORMAT_WITH_LOG } from "./files/file-origin.ts";
+import {
+  createTable,
+  type Durability,
+  hasTable,
+  markClosed,
+  OpenFile,
+  PAGE_BYTES,
+} from "./files/open-file.ts";
 import { createPrivateFile } from "./files/private-files.ts";
-import { rewriteLog } from "./files/rewrite-log.ts";
 import { COMMIT_LOG_SCHEMA } from "./layout/commit-log.ts";
 import { DirectLayout, JOURNAL_TABLE } from "./layout/direct-layout.ts";
 import { LARGE_VALUES_SCHEMA } from "./layout/large-values.ts";
+import { addLinks, UNLINKED_TABLE } from "./layout/linked-tree.ts";
 import { LoggedLayout } from "./layout/logged-layout.ts";
 import { REST_PAUSE_MS } from "./layout/mover.ts";
 import { SPACES, Tree } from "./layout/tree.ts";
-import { openDatabase } from "./open-database.ts";
 import { readsAtOnce } from "./prefetch/page-reader.ts";
 import { Prefetcher } from "./prefetch/prefetcher.ts";
-import { commitErrorOf, damageOf, storageErrorOf } from "./sqlite-error.ts";
+import { damageOf, storageErrorOf } from "./sqlite-error.ts";
 import { SqliteTransaction, type TransactionHost } from "./sqlite-transaction.ts";
 
-/**
- * `full`: a commit returns when it is on the disk, and survives a power cut. `normal`: a commit does not wait for the
- * disk. It survives the end of the process, but a power cut or a crash of the system may undo the last commits,
- * although they were acknowledged.
- */
-export type Durability = "full" | "normal";
+export type { Durability };
 
 /** How many rows a read will probably need. `to: undefined` says that it goes on after its first range. */
 interface ColdSpan {
@@ -56,15 +55,6 @@ export interface SqliteStoreOptions {
 }
 
 /**
- * A table WITHOUT ROWID keeps a row in one page if the row takes up to a quarter of it. The rest of a larger row gets
- * pages of its own. Measured with 64 random rows per transaction:
- * - With rows of 200 bytes, pages of 4,096 bytes cost a fifth less CPU per row than 8,192, and half of the log.
- * - With rows of 1,100 bytes, the size in most benchmarks, they cost 2.5 times the CPU and 4 times the space, and give
- *   half of the rows/s.
- * - With small rows, pages of 16,384 bytes and more cost 50 % more CPU.
- */
-const PAGE_BYTES = 8192;
-/**
  * Without a commit log, each put changes a random page. Rare checkpoints then give a quarter more rows/s than SQLite's
  * default of 1,000 pages. The WAL's limit is larger than it normally becomes, so it is overwritten in place.
  */
@@ -76,40 +66,33 @@ const DIRECT_TUNING = { cacheMiB: 64, checkpointPages: 16_000, walPagesMax: 32_0
 const LOGGED_TUNING = { cacheMiB: 12, checkpointPages: 256, walPagesMax: 4_000 };
 /** For this long, `close` moves rows out of the commit log. The next start reads the rest. */
 const CLOSE_DRAIN_MS = 1_000;
-/**
- * The file is not mapped into memory. A read would take 6 µs instead of 10. But if the disk could not return a page, a
- * signal would end the process, while now one reply has an error.
- */
-const MMAP_BYTES = 0;
-const SQLITE_VERSION_MIN = 3_051_003;
-/** An empty table, which is there as long as a power cut can undo the last commits in the log. */
-const UNSYNCED = "unsynced";
+/** From this feature level on, no release will run here that would change keys without their links. */
+const LINKS_LEVEL = 5;
 
 /**
  * An ordered store in one SQLite file, with a table WITHOUT ROWID for each space and a write-ahead log. It has exactly
  * one connection, which holds the file's lock as long as it is open. (SQLite up to 3.51.2 could corrupt a log that two
  * connections reset.)
  *
- * A new file has the `DirectLayout`, which every release reads. `upgradeLayout` gives it the `LoggedLayout`.
+ * A new file has the `DirectLayout`, which every release reads. `upgradeLayout` gives it the `LoggedLayout`, and
+ * later links its keys (`LinkedTree`).
  */
 export class SqliteStore implements OrderedStore {
   readonly file: string;
   readonly #shrinker: FileShrinker;
-  readonly #durability: Durability;
+  readonly #open: OpenFile;
   readonly #database: Database.Database;
   readonly #options: SqliteStoreOptions;
   readonly #direct: DirectLayout;
   #hasCommitLog: boolean;
   /** Undefined until the commit log is read. */
   #logged: LoggedLayout | undefined;
-  readonly #begin: Database.Statement;
   readonly #reusableBytes: Database.Statement;
-  readonly #commit: Database.Statement;
-  readonly #rollbackStatement: Database.Statement;
   readonly #sums = { commits: 0, failedCommits: 0, writes: 0, commitMs: 0, commitMsMax: 0 };
   readonly #host: TransactionHost = {
     commit: (writes) => this.#commitWrites(writes),
     rollback: () => this.#rollBack(),
+    mend: (gap) => this.#direct.mend(gap),
     fail: (error) => this.#fail(error),
     layoutOf: (space) =>
       space === "meta" || space === "journal"
@@ -129,77 +112,53 @@ export class SqliteStore implements OrderedStore {
   #moving: Promise<void> | undefined;
   #reserve: DiskReserve | undefined;
   #hasTransaction = false;
-  /**
-   * Whether a sync of the log has failed. The system may have dropped its pages, so a later sync would mean nothing.
-   */
-  #isLogDoubtful = false;
 
   /**
    * Creates the file if it is missing. Throws `StorageError` if it cannot be used.
    *
-   * If its log has lost commits, the store is as it was some time ago. So it is marked as recovering, like a restored
-   * copy, whoever opens it: SQLite deletes the log when the store is closed, and then nothing else shows the loss.
+   * If the file has lost commits, the store is as it was some time ago. So it is marked as recovering, like a restored
+   * copy, whoever opens it: after the next commit, nothing else shows the loss.
    */
   static open(file: string, options: SqliteStoreOptions = {}): SqliteStore {
-    let database: Database.Database | undefined;
+    let open: OpenFile | undefined;
     try {
-      accessSync(dirname(file));
-      createPrivateFile(file);
-      database = openDatabase(file);
-      let isNew = checkFile(database, file);
-      const { durability = "full" } = options;
-      if (secureLog(database, file, durability)) {
-        // The log is damaged, and new commits must not overwrite the evidence. So what SQLite can read of it goes into
-        // the main file, and the log is put aside.
-        const damaged = database;
-        setLogAside(file, () => damaged.pragma("wal_checkpoint(PASSIVE)"));
-        damaged.close();
-        database = openDatabase(file);
-        isNew = checkFile(database, file);
-      }
-      configure(database, options, isNew);
-      if (isNew) createTables(database);
-      // The files of a release have no tables for later spaces. That release ignores them.
-      else for (const { table } of Object.values(SPACES)) createTable(database, table);
-      noteDurability(database, durability);
-      const store = new SqliteStore(file, database, options);
+      open = new OpenFile(file, options);
+      const store = new SqliteStore(file, open, options);
       if (hasLogAside(file)) {
         markAllRecovering(store);
-        emptyLog(database);
+        open.emptyLog();
         keepLogAside(file);
       }
       return store;
     } catch (error) {
-      database?.close();
+      open?.close();
       throw storageErrorOf(error, file);
     }
   }
 
-  private constructor(file: string, database: Database.Database, options: SqliteStoreOptions) {
+  private constructor(file: string, open: OpenFile, options: SqliteStoreOptions) {
+    const { database } = open;
     this.file = file;
-    this.#durability = options.durability ?? "full";
+    this.#open = open;
     this.#options = options;
     this.#database = database;
     this.#shrinker = new FileShrinker(database);
-    this.#begin = database.prepare("BEGIN");
-    this.#commit = database.prepare("COMMIT");
     this.#reusableBytes = database
       .prepare("SELECT freelist_count * page_size FROM pragma_freelist_count, pragma_page_size")
       .pluck();
-    this.#rollbackStatement = database.prepare("ROLLBACK");
     this.#direct = new DirectLayout(database);
-    // Either sign is enough, so that damage to one of them cannot hide the log.
-    this.#hasCommitLog =
-      database.pragma("user_version", { simple: true }) === FORMAT_WITH_LOG ||
-      hasTable(database, "commit_log");
+    // Either sign is enough, so that damage to one of them cannot hide the log or the links.
+    const format = database.pragma("user_version", { simple: true }) as number;
+    this.#hasCommitLog = format >= FORMAT_WITH_LOG || hasTable(database, "commit_log");
     if (this.#hasCommitLog) this.#direct.journal = new Tree(database, JOURNAL_TABLE);
+    if (format >= FORMAT_WITH_LINKS || hasTable(database, UNLINKED_TABLE)) this.#direct.useLinks();
     this.#tune();
   }
 
   begin(): OrderedTransaction {
     this.catchUp();
     try {
-      this.#begin.run();
+      this.#open.begin();
     } catch (error) {
       throw storageErrorOf(error, this.file);
     }
@@ -212,7 +171,7 @@ export class SqliteStore implements OrderedStore {
     if (this.#database.open && !this.#hasTransaction && this.whyFull === undefined) {
       this.#logged?.mover.drain(performance.now() + CLOSE_DRAIN_MS);
     }
-    this.#database.close();
+    this.#open.close();
     this.#prefetcher?.close();
   }
 
@@ -273,24 +232,39 @@ export class SqliteStore implements OrderedStore {
     return this.#reserve?.whyFull;
   }
 
-  /** Adds empty tables in one small transaction. `maintain` then takes the large values out of the trees. */
-  upgradeLayout(): void {
-    if (this.#hasCommitLog) return;
+  /** Changes the tables in one small transaction for each format. `maintain` then converts the rows. */
+  upgradeLayout(featureLevel = 0): void {
+    const needsLinks = featureLevel >= LINKS_LEVEL && !this.#direct.isLinked;
+    if (this.#hasCommitLog && !needsLinks) return;
     this.#assertFree();
     try {
-      this.#database.transaction(() => {
-        this.#database.exec(COMMIT_LOG_SCHEMA + LARGE_VALUES_SCHEMA);
-        createTable(this.#database, JOURNAL_TABLE);
-        this.#database.pragma(`user_version = ${FORMAT_WITH_LOG}`);
-      })();
-      this.#hasCommitLog = true;
-      this.#direct.journal = new Tree(this.#database, JOURNAL_TABLE);
-      this.#tune();
-      this.#prefetcher?.findRoots();
-      this.#readCommitLog();
+      if (!this.#hasCommitLog) this.#addCommitLog();
+      if (needsLinks) this.#addLinks();
     } catch (error) {
       throw storageErrorOf(error, this.file);
     }
+  }
+
+  #addCommitLog(): void {
+    this.#open.inTransaction(() => {
+      this.#database.exec(COMMIT_LOG_SCHEMA + LARGE_VALUES_SCHEMA);
+      createTable(this.#database, JOURNAL_TABLE);
+      this.#database.pragma(`user_version = ${FORMAT_WITH_LOG}`);
+    });
+    this.#hasCommitLog = true;
+    this.#direct.journal = new Tree(this.#database, JOURNAL_TABLE);
+    this.#tune();
+    this.#prefetcher?.findRoots();
+    this.#readCommitLog();
+  }
+
+  #addLinks(): void {
+    this.#open.inTransaction(() => {
+      addLinks(this.#database);
+      this.#database.pragma(`user_version = ${FORMAT_WITH_LINKS}`);
+    });
+    this.#direct.useLinks();
+    this.#logged?.mover.convertAgain();
   }
 
   get hasJournal(): boolean {
@@ -319,15 +293,18 @@ export class SqliteStore implements OrderedStore {
   /** Does one short step of background work, between transactions. Returns the milliseconds until the next one. */
   maintain(): number {
     this.#assertFree();
+    this.#open.flushWitness();
     this.#reserve?.look();
     if (this.#reserve?.mayMoveRows === false) return REST_PAUSE_MS;
     return this.#logged?.mover.step() ?? REST_PAUSE_MS;
   }
 
-  scrub(): void {
+  scrub(isThorough = false): void {
     this.#assertFree();
     try {
-      this.#logged?.scrub();
+      // SQLite's cache would hide what has happened to the file since.
+      if (isThorough) this.#database.pragma("shrink_memory");
+      this.#logged?.scrub(isThorough);
     } catch (error) {
       throw storageErrorOf(error, this.file);
     }
@@ -342,26 +319,7 @@ export class SqliteStore implements OrderedStore {
 
   /** Waits until all commits are on the disk. With `full`, each commit has done that already. */
   sync(): void {
-    if (this.#durability === "full") return;
-    try {
-      if (this.#isLogDoubtful) {
-        // This writes the pages once more, to another place.
-        emptyLog(this.#database);
-        this.#isLogDoubtful = false;
-        return;
-      }
-      const log = openSync(`${this.file}-wal`, "r+");
-      try {
-        fsyncSync(log);
-      } finally {
-        closeSync(log);
-      }
-    } catch (error) {
-      this.#isLogDoubtful = true;
-      // Whatever the reason is: the commits are in the log, and the next start may find them.
-      const { kind, message, cause } = storageErrorOf(error, this.file);
-      throw new StorageError(kind, message, { cause, inDoubt: true });
-    }
+    this.#open.sync();
   }
 
   /** Gives some free space back to the file system. Returns after how many milliseconds to call it again. */
@@ -403,6 +361,7 @@ export class SqliteStore implements OrderedStore {
     };
     try {
       await this.#database.backup(file, { progress });
+      markClosed(file);
       await sync.finish();
     } catch (error) {
       throw storageErrorOf(error, file);
@@ -425,7 +384,7 @@ export class SqliteStore implements OrderedStore {
   /** The log is read when it is first needed. So `meta` can be rescued from a file whose log is damaged. */
   #readCommitLog(): LoggedLayout | undefined {
     try {
-      if (this.#hasCommitLog) this.#logged ??= new LoggedLayout(this.#database, this.#direct.trees);
+      if (this.#hasCommitLog) this.#logged ??= new LoggedLayout(this.#open, this.#direct.trees);
       return this.#logged;
     } catch (error) {
       throw storageErrorOf(error, this.file);
@@ -449,11 +408,8 @@ export class SqliteStore implements OrderedStore {
   #commitWrites(writes: number): void {
     const startedMs = performance.now();
     this.#logged?.beforeCommit();
-    try {
-      this.#commit.run();
-    } catch (error) {
-      throw commitErrorOf(error, this.file);
-    }
+    if (writes > 0) this.#open.commit();
+    else this.#open.rollBack();
     const tookMs = performance.now() - startedMs;
     this.#hasTransaction = false;
     this.#logged?.afterTransaction(true);
@@ -465,114 +421,15 @@ export class SqliteStore implements OrderedStore {
 
   #rollBack(): void {
     this.#coldSpan = undefined;
-    this.#logged?.afterTransaction(false);
-    this.#rollbackStatement.run();
     this.#hasTransaction = false;
+    this.#logged?.afterTransaction(false);
+    this.#direct.afterRollback();
+    this.#open.rollBack();
   }
 
   #fail(error: unknown): never {
-    this.#coldSpan = undefined;
-    this.#hasTransaction = false;
-    this.#logged?.afterTransaction(false);
     this.#sums.failedCommits++;
-    // After some errors SQLite has rolled back already, after others not.
-    if (this.#database.inTransaction) this.#rollbackStatement.run();
+    this.#rollBack();
     throw storageErrorOf(error, this.file);
   }
-}
-
-/** Checks under the lock whose file this is, and changes nothing. True if the file is new. */
-function checkFile(database: Database.Database, file: string): boolean {
-  checkSqliteVersion(database);
-  database.pragma("locking_mode = EXCLUSIVE");
-  const number = (pragma: string): number => database.pragma(pragma, { simple: true }) as number;
-  const origin = {
-    applicationId: number("application_id"),
-    format: number("user_version"),
-    tables: database.prepare("SELECT count(*) FROM sqlite_schema").pluck().get() as number,
-  };
-  checkOrigin(file, origin);
-  return origin.applicationId === 0;
-}
-
-/**
- * True if the log has lost commits that were on the disk. Otherwise this makes sure that what an earlier process left
- * in the log is on the disk before anything is written after it.
- */
-function secureLog(database: Database.Database, file: string, durability: Durability): boolean {
-  const pageBytes = database.pragma("page_size", { simple: true }) as number;
-  const [checkpoint] = database.pragma("wal_checkpoint(NOOP)") as [{ log: number }];
-  const frames = Math.max(0, checkpoint.log);
-  // Files of earlier releases do not say that their commits did not wait for the disk, but the option rarely changes.
-  const wasSynced = durability === "full" && !hasTable(database, UNSYNCED);
-  // This comes before anything that can fail: SQLite deletes the log when a start is refused.
-  if (wasSynced && hasLostCommits(`${file}-wal`, frames, pageBytes)) return true;
-  const bytes = LOG_HEADER_BYTES + frames * (FRAME_HEADER_BYTES + pageBytes);
-  if (frames > 0) rewriteLog(`${file}-wal`, bytes);
-  return false;
-}
-
-/** Writes everything to the main file, so that the next start finds nothing in the log. */
-function emptyLog(database: Database.Database): void {
-  database.pragma("wal_checkpoint(TRUNCATE)");
-}
-
-/** Tells the next start whether holes in the log can come from a power cut. */
-function noteDurability(database: Database.Database, durability: Durability): void {
-  if (hasTable(database, UNSYNCED) === (durability === "normal")) return;
-  if (durability === "full") {
-    emptyLog(database);
-    database.exec(`DROP TABLE ${UNSYNCED}`);
-    return;
-  }
-  database.pragma("synchronous = FULL");
-  createTable(database, UNSYNCED);
-  database.pragma("synchronous = NORMAL");
-}
-
-function hasTable(database: Database.Database, table: string): boolean {
-  return database.prepare("SELECT 1 FROM sqlite_schema WHERE name = ?").get(table) !== undefined;
-}
-
-function checkSqliteVersion(database: Database.Database): void {
-  const version = database.prepare("SELECT sqlite_version()").pluck().get() as string;
-  const [major = 0, minor = 0, patch = 0] = version.split(".").map(Number);
-  const number = major * 1_000_000 + minor * 1000 + patch;
-  if (number >= SQLITE_VERSION_MIN) return;
-  throw new StorageError(
-    "io",
-    `SQLite ${version} can corrupt its log (fixed in 3.51.3): install better-sqlite3 12.11 or later`,
-  );
-}
-
-function configure(database: Database.Database, options: SqliteStoreOptions, isNew: boolean): void {
-  const pageBytes = options.pageBytes ?? PAGE_BYTES;
-  database.pragma(`page_size = ${pageBytes}`);
-  // See `FileShrinker`. This can be chosen only before the first page is written.
-  if (isNew) database.pragma("auto_vacuum = INCREMENTAL");
-  // Zeroes deleted rows in pages that are written anyway. ON would write each freed page too, and still miss copies.
-  database.pragma("secure_delete = FAST");
-  database.pragma("journal_mode = WAL");
-  // The compiled default for a log is NORMAL, so FULL must be set as well.
-  database.pragma(`synchronous = ${options.durability === "normal" ? "NORMAL" : "FULL"}`);
-  // On macOS a plain fsync leaves data in the drive's cache, from where it reaches the disk in any order. A checkpoint
-  // needs the order with `normal` as well, because otherwise a power cut damages the file. On other systems these two
-  // change nothing.
-  database.pragma("fullfsync = ON");
-  database.pragma("checkpoint_fullfsync = ON");
-  database.pragma(`mmap_size = ${MMAP_BYTES}`);
-}
-
-function createTable(database: Database.Database, table: string): void {
-  database.exec(
-    `CREATE TABLE IF NOT EXISTS ${table} (key BLOB PRIMARY KEY, value BLOB NOT NULL) WITHOUT ROWID`,
-  );
-}
-
-function createTables(database: Database.Database): void {
-  database.transaction(() => {
-    for (const { table } of Object.values(SPACES)) createTable(database, table);
-    database.pragma(`application_id = ${APPLICATION_ID}`);
-    database.pragma(`user_version = ${FORMAT}`);
-  })();
 }

@@ -1,6 +1,6 @@
 import { assert } from "@coterie/core";
 import type { Entry, OrderedTransaction } from "@coterie/shard-engine";
-import type { AnySpace } from "@coterie/shard-engine/internal";
+import type { AnySpace, Gap } from "@coterie/shard-engine/internal";
 import type { Layout } from "./layout/direct-layout.ts";
 import type { Span } from "./prefetch/prefetcher.ts";
 
@@ -9,6 +9,7 @@ export interface TransactionHost {
   /** Commits a transaction with this many writes. */
   commit(writes: number): void;
   rollback(): void;
+  mend(gap: Gap): void;
   /** Rolls the transaction back and throws the `StorageError`. */
   fail(error: unknown): never;
   layoutOf(space: AnySpace): Layout;
@@ -86,6 +87,16 @@ export class SqliteTransaction implements OrderedTransaction<AnySpace> {
     limit: number,
   ): readonly Entry[] {
     return this.range(space, from, to, limit, true);
+  }
+
+  mend(gap: Gap): void {
+    this.#check();
+    try {
+      this.#host.mend(gap);
+    } catch (error) {
+      this.#fail(error);
+    }
+    this.#writes++;
   }
 
   commit(): void {

@@ -2,7 +2,9 @@ import { existsSync, mkdirSync, readdirSync } from "node:fs";
 import { join } from "node:path";
 import { openShards, restore } from "@coterie/storage-sqlite";
 import { describe, expect, test } from "vitest";
-import { installRing, put, read } from "./rows.ts";
+import { checkNodeBackup } from "../src/files/restore.ts";
+import { flipBitNear, flipBits } from "./damage-files.ts";
+import { installRing, put, read, rowOf } from "./rows.ts";
 import { temporaryDirectory } from "./temporary-directory.ts";
 
 const root = temporaryDirectory();
@@ -48,6 +50,41 @@ describe("a backup", () => {
     expect(during).toEqual(during.toSorted((a, b) => b - a));
     await again.close();
   });
+
+  test.each(["a value", "a key"])(
+    "with damage to %s is restored only if the loss is accepted",
+    async (what) => {
+      const [directory, backup, restored] = ["node", "backup", "restored"].map((name) =>
+        join(root, `${what} ${name}`),
+      );
+      const opened = await openShards({ directory: directory!, shards: 1 });
+      await installRing(opened.mailboxes, 1, 5);
+      for (const key of ["whole", "other"])
+        await put(opened.mailboxes[0]!, key, `the ${key} value`);
+      await opened.close();
+      // Closing has moved the rows out of the commit log.
+      const again = await openShards({ directory: directory! });
+      await again.backUp(backup!);
+      await again.close();
+      checkNodeBackup(backup!, {});
+      const file = join(backup!, "shard-0-of-1.sqlite");
+      if (what === "a value") flipBits(file, "the other value");
+      else flipBitNear(file, rowOf("other"), 15);
+
+      const refusal = new RegExp(`^${file} is damaged .*--accept-loss`);
+      expect(() => checkNodeBackup(backup!, {})).toThrow(refusal);
+      await expect(restore(backup!, restored!)).rejects.toThrow(refusal);
+      expect([existsSync(restored!), readdirSync(backup!)]).toEqual([
+        false,
+        ["shard-0-of-1.sqlite"],
+      ]);
+      await restore(backup!, restored!, { acceptLoss: true });
+      const copy = await openShards({ directory: restored! });
+      await installRing(copy.mailboxes, 1, 5);
+      expect((await read(copy.mailboxes[0]!, "whole")).values).toEqual(["the whole value"]);
+      await copy.close();
+    },
+  );
 
   test("restored comes back recovering, under a fresh actor, and takes writes", async () => {
     const directory = join(root, "again");

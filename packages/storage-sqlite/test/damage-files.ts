@@ -50,6 +50,6 @@ const ROOTS = 5;
 export function damageMeta(file: string, key: string): void {
   const database = new Database(file);
   const entry = [Buffer.from(key), Buffer.alloc(20, 7)];
-  database.prepare("INSERT OR REPLACE INTO meta VALUES (?, ?)").run(entry);
+  database.prepare("INSERT OR REPLACE INTO meta (key, value) VALUES (?, ?)").run(entry);
   database.close();
 }

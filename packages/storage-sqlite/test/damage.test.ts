@@ -2,6 +2,7 @@ import {
   existsSync,
   readdirSync,
   renameSync,
+  rmSync,
   statSync,
   truncateSync,
   writeFileSync,
@@ -11,6 +12,7 @@ import { compareBytes } from "@coterie/core";
 import { openShards, quarantine, reclaim, SqliteStore } from "@coterie/storage-sqlite";
 import Database from "better-sqlite3";
 import { describe, expect, test, vi } from "vitest";
+import { encodeStamp } from "../src/files/commit-counter.ts";
 import { damageMeta, destroyLeaf, flipBitNear, flipBits, overwrite } from "./damage-files.ts";
 import { installRing, put, putOf, read, rowOf } from "./rows.ts";
 import { temporaryDirectory } from "./temporary-directory.ts";
@@ -114,16 +116,19 @@ describe("a damaged or wrong file is refused with advice", () => {
     const database = new Database(files[0]!);
     database.pragma("application_id = 77");
     database.close();
+    expect(await refusal(directory)).toMatch(/its header has changed.*coterie quarantine/);
+    rmSync(`${files[0]}-witness`);
     expect(await refusal(directory)).toContain("is a database of another program");
   });
 
   test("when a newer version wrote it", async () => {
     const { directory, files } = await filled();
     const database = new Database(files[0]!);
-    database.pragma("user_version = 3");
+    database.pragma("user_version = 4");
     database.close();
+    writeFileSync(`${files[0]}-witness`, encodeStamp({ number: 1, detail: 4 }));
     expect(await refusal(directory)).toContain(
-      "has format 3 and this version reads up to 2: it was written by a newer version",
+      "has format 4 and this version reads up to 3: it was written by a newer version",
     );
     await expect(quarantine(directory)).rejects.toMatchObject({ kind: "foreign" });
   });
@@ -309,7 +314,7 @@ describe("quarantine", () => {
     expect(await quarantine(directory)).toMatchObject({ shards: [] });
     damageMeta(files[0]!, "ring");
     await expect(openShards({ directory })).rejects.toThrow(
-      `the metadata of the shard is damaged ("ring")): stop the node and put the file aside with "coterie quarantine`,
+      `the metadata of the shard is damaged ("ring"): stop the node and put the file aside with "coterie quarantine ${directory}"`,
     );
     expect(await quarantine(directory)).toMatchObject({ shards: [{ shard: 0, metaKept: false }] });
     await (await openShards({ directory })).close();

@@ -28,6 +28,9 @@ const newFile = (): string => join(root, `${files++}.sqlite`);
 
 const LOG_HEADER = 32;
 const FRAME = 24 + 8192;
+/** A small commit writes a page of rows, and the page with its number. */
+const COMMIT = 2 * FRAME;
+const ENDS = ["", "-wal", "-witness"];
 
 function commit(store: SqliteStore, key: number, bytes = 100): void {
   const transaction = store.begin();
@@ -38,8 +41,7 @@ function commit(store: SqliteStore, key: number, bytes = 100): void {
 /** What `kill -9` would leave of an open store now. */
 function killed({ file }: { readonly file: string }): string {
   const copy = newFile();
-  copyFileSync(file, copy);
-  copyFileSync(`${file}-wal`, `${copy}-wal`);
+  for (const end of ENDS) copyFileSync(file + end, copy + end);
   return copy;
 }
 
@@ -74,16 +76,27 @@ function filled(durability: Durability = "full"): string {
 
 describe("a log in which a bit has flipped", () => {
   test.each([
-    ["a page", -10 * FRAME + 5000, 10],
-    ["the salts of a frame", -10 * FRAME + 9, 10],
-    ["the checksum of a frame", -10 * FRAME + 17, 10],
-    ["the log's first page", LOG_HEADER + 100, 0],
-    ["the salts of the log", 17, 0],
-    ["the checksum of the log", 25, 0],
+    ["a page", -10 * COMMIT + 5000, 10],
+    ["the salts of a frame", -10 * COMMIT + 9, 10],
+    ["the checksum of a frame", -10 * COMMIT + 17, 10],
+    ["the log's first page", LOG_HEADER + 100, 1],
+    ["the salts of the log", 17, 1],
+    ["the checksum of the log", 25, 1],
+    ["the last commit", -5000, 19],
   ])("in %s lets the store recover, because later commits are lost", (_, at, rows) => {
     const file = filled();
     damageLog(file, at);
     expect(found(file)).toMatchObject({ rows, recovers: true });
+  });
+
+  test("lets the store recover with `normal`, if the lost commits had been synced", () => {
+    const store = SqliteStore.open(newFile(), { durability: "normal" });
+    for (let key = 0; key < 20; key++) commit(store, key);
+    store.sync();
+    const file = killed(store);
+    store.close();
+    damageLog(file, -10 * COMMIT + 5000);
+    expect(found(file, "normal")).toMatchObject({ rows: 10, recovers: true });
   });
 
   test("lets all partitions of the shard recover, once", async () => {
@@ -93,8 +106,8 @@ describe("a log in which a bit has flipped", () => {
     const file = join(root, "node", "shard-0-of-1.sqlite");
     const copy = killed({ file });
     await opened.close();
-    for (const end of ["", "-wal"]) copyFileSync(copy + end, file + end);
-    damageLog(file, -10 * FRAME + 5000);
+    for (const end of ENDS) copyFileSync(copy + end, file + end);
+    damageLog(file, -10 * COMMIT + 5000);
 
     const again = await openShards({ directory: join(root, "node") });
     const shard = again.mailboxes[0]!;
@@ -107,6 +120,63 @@ describe("a log in which a bit has flipped", () => {
     const last = await openShards({ directory: join(root, "node") });
     expect((await last.mailboxes[0]!.stats()).recoveringPartitions).toEqual([]);
     await last.close();
+  });
+});
+
+describe("a file that is missing or old", () => {
+  test.each([["-wal"], ["-wal", "-witness"], ["-witness"]])(
+    "lets a killed store recover: %s %s",
+    (...ends) => {
+      const file = filled();
+      for (const end of ends) rmSync(file + end);
+      expect(found(file).recovers).toBe(true);
+    },
+  );
+
+  test("lets a store recover that was closed in order, but only if it is the main file", () => {
+    const store = SqliteStore.open(newFile());
+    commit(store, 1);
+    store.close();
+    const [alone, old] = [newFile(), newFile()];
+    for (const copy of [alone, old]) copyFileSync(store.file, copy);
+    const later = SqliteStore.open(store.file);
+    commit(later, 2);
+    later.close();
+    copyFileSync(old, store.file);
+    expect(found(store.file)).toMatchObject({ rows: 1, recovers: true });
+    const opened = SqliteStore.open(alone);
+    expect(opened.begin().range("meta", new Uint8Array(), undefined, 1)).toEqual([]);
+    opened.close();
+  });
+
+  test.each(["", "-wal"])(
+    "is refused at every start if SQLite would mix it with the other: file%s",
+    (end) => {
+      const store = SqliteStore.open(newFile());
+      store.upgradeLayout();
+      for (let key = 0; key < 20; key++) commit(store, key);
+      const old = killed(store);
+      for (let i = 0; i < 300; i++) commit(store, i % 200);
+      const file = killed(store);
+      store.close();
+      copyFileSync(old + end, file + end);
+      for (const _ of [1, 2])
+        expect(() => SqliteStore.open(file)).toThrow("were from different times");
+    },
+  );
+
+  test("lets other shards take the older ring that the first one remembers", async () => {
+    const directory = join(root, "set back");
+    const first = join(directory, "shard-0-of-2.sqlite");
+    const old = newFile();
+    for (const epoch of [1, 2]) {
+      const opened = await openShards({ directory, shards: 2 });
+      await installRing(opened.mailboxes, epoch);
+      await opened.close();
+      if (epoch === 1) copyFileSync(first, old);
+    }
+    copyFileSync(old, first);
+    expect(await recoveringPartitions(directory)).toEqual([8, 8]);
   });
 });
 
@@ -125,10 +195,10 @@ async function killedNode(name: string, damagedShard: number) {
   const copies = paths.map((file) => killed({ file }));
   await opened.close();
   for (const [i, copy] of copies.entries()) {
-    for (const end of ["", "-wal"]) copyFileSync(copy + end, paths[i]! + end);
+    for (const end of ENDS) copyFileSync(copy + end, paths[i]! + end);
   }
   const file = paths[damagedShard]!;
-  damageLog(file, -10 * FRAME + 5000);
+  damageLog(file, -10 * COMMIT + 5000);
   return { directory, paths, log: readFileSync(`${file}-wal`) };
 }
 
@@ -176,7 +246,7 @@ describe("the loss is remembered, and the damaged log is kept and named,", () =>
 
   test("if the start that found it was interrupted before it had marked the store", () => {
     const file = filled();
-    damageLog(file, -10 * FRAME + 5000);
+    damageLog(file, -10 * COMMIT + 5000);
     linkSync(`${file}-wal`, `${file}-wal.damaged`);
     // SQLite does this when it closes a file.
     new Database(file).exec("SELECT count(*) FROM rows").close();
@@ -197,8 +267,8 @@ describe.runIf(mountTmpfs(mounted, 8))("on a full disk", () => {
     for (let key = 0; key < 20; key++) commit(store, key, rowBytes);
     const copy = killed(store);
     store.close();
-    for (const end of ["", "-wal"]) copyFileSync(copy + end, store.file + end);
-    damageLog(store.file, -20 * FRAME + 5000);
+    for (const end of ENDS) copyFileSync(copy + end, store.file + end);
+    damageLog(store.file, -20 * COMMIT + 5000);
     const { bavail, bsize } = statfsSync(mounted);
     writeFileSync(ballast, new Uint8Array(bavail * bsize - freeBytes));
     return store;
@@ -237,7 +307,13 @@ describe.runIf(mountTmpfs(mounted, 8))("on a full disk", () => {
 describe("no commit counts as lost", () => {
   test("if the log is whole, or its last commit was interrupted", () => {
     expect(found(filled())).toMatchObject({ rows: 20, recovers: false });
-    const interrupted = filled();
+    const store = SqliteStore.open(newFile());
+    for (let key = 0; key < 19; key++) commit(store, key);
+    const witness = readFileSync(`${store.file}-witness`);
+    commit(store, 19);
+    const interrupted = killed(store);
+    store.close();
+    writeFileSync(`${interrupted}-witness`, witness);
     damageLog(interrupted, -5000);
     const { left, ...first } = found(interrupted);
     expect(first).toEqual({ rows: 19, recovers: false });
@@ -271,7 +347,7 @@ describe("no commit counts as lost", () => {
 
   test("if commits did not wait for the disk: then a power cut can undo the last ones", () => {
     const file = filled("normal");
-    damageLog(file, -10 * FRAME + 5000);
+    damageLog(file, -10 * COMMIT + 5000);
     const again = killed({ file });
     expect(found(file, "normal")).toMatchObject({ rows: 10, recovers: false });
     // Also after the option has changed.

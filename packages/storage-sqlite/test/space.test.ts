@@ -127,7 +127,7 @@ describe("compact", () => {
     expect(hasSecret(store.file)).toBe(true);
     const report = await compact(dirname(store.file));
     expect(hasSecret(store.file)).toBe(false);
-    expect(readdirSync(dirname(store.file))).toEqual(["quarantine-1", FILE]);
+    expect(readdirSync(dirname(store.file))).toEqual(["quarantine-1", FILE, `${FILE}-witness`]);
     expect(statSync(store.file).mode & 0o777).toBe(0o600);
     expect(report.bytesAfter).toBeLessThan(report.bytesBefore / 10);
     expect(report.notErased).toEqual([quarantined]);
@@ -144,7 +144,7 @@ describe("compact", () => {
     cpSync(dirname(store.file), crashed, { recursive: true });
     store.close();
     await compact(crashed);
-    expect(readdirSync(crashed)).toEqual([FILE]);
+    expect(readdirSync(crashed)).toEqual([FILE, `${FILE}-witness`]);
     expect(hasSecret(join(crashed, FILE))).toBe(false);
     expectKept(join(crashed, FILE));
   });
@@ -166,7 +166,7 @@ describe("compact", () => {
     store.close();
     destroyLeaf(store.file, ["secret-value-500;"], 8192);
     await expect(compact(dirname(store.file))).rejects.toThrow(/is damaged.*coterie quarantine/s);
-    expect(readdirSync(dirname(store.file))).toEqual([FILE]);
+    expect(readdirSync(dirname(store.file))).toEqual([FILE, `${FILE}-witness`]);
   });
 
   test.skipIf(!hasSmallDisk)("refuses a disk without room for the copy", async () => {

@@ -1,6 +1,7 @@
 import type { RowKey } from "@coterie/core";
 import type {
   Entry,
+  Gap,
   OrderedStore,
   OrderedTransaction,
   Space,
@@ -58,12 +59,12 @@ export class CachedStore implements Required<OrderedStore> {
     this.#store.sync?.();
   }
 
-  upgradeLayout(): void {
-    this.#store.upgradeLayout?.();
+  upgradeLayout(featureLevel?: number): void {
+    this.#store.upgradeLayout?.(featureLevel);
   }
 
-  scrub(): void {
-    this.#store.scrub?.();
+  scrub(isThorough?: boolean): void {
+    this.#store.scrub?.(isThorough);
   }
 
   get hasJournal(): boolean {
@@ -134,6 +135,10 @@ class CachedTransaction implements OrderedTransaction {
     limit: number,
   ): readonly Entry[] {
     return this.#transaction.range(space, from, to, limit);
+  }
+
+  mend(gap: Gap): void {
+    this.#transaction.mend?.(gap);
   }
 
   commit(): void {

@@ -19,6 +19,14 @@ interface ShardQuestions {
   scanLinearizableKeys: [LinearizableScan, LinearizableScanResult];
   bucketCounts: [undefined, BucketCounts];
   meta: [prefix: string, MetaResult];
+  /** Takes one step of a pass of the scrub, which reads all data. The first question begins the pass. */
+  verify: [{ readonly begin: boolean }, Verified];
+}
+
+export interface Verified {
+  readonly type: "verified";
+  /** About how much of the data has been read. It is 1 only when the pass has ended. */
+  readonly share: number;
 }
 
 export type QuestionKind = keyof ShardQuestions;

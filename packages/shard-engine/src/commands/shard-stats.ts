@@ -25,6 +25,10 @@ export interface ShardStats {
   readonly scrubbedPartitions: number;
   /** Number of verified partitions whose leaves were wrong. They have been corrected. */
   readonly correctedPartitions: number;
+  /** In how many places lost or damaged data of any kind was found. */
+  readonly damageFound?: number;
+  /** How long ago the scrub last ended a pass over all data, or else since when it has run on this store. */
+  readonly scrubAgeMs?: number;
   /** Number of damaged rows that were found and not yet overwritten. */
   readonly suspectRows: number;
   /** Partitions with damaged rows, ascending. */

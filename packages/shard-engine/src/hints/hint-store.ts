@@ -30,9 +30,9 @@ import type {
 import type { EraStore } from "../meta/era-store.ts";
 import type { ShardMeta } from "../meta/shard-meta.ts";
 import { ringOfEpoch } from "../ring/ring-check.ts";
-import { decodeFoundRow, encodeRow, type StoredRow } from "../row-format/row-codec.ts";
+import { decodeFoundRow, encodeRow, HINT_N, type StoredRow } from "../row-format/row-codec.ts";
 import { partitionOfRow } from "../row-format/row-key.ts";
-import { entriesOf, successor } from "../store/entries-of.ts";
+import { entriesOf } from "../store/entries-of.ts";
 import type { Entry, OrderedTransaction } from "../store/ordered-store.ts";
 
 const SCAN_BYTES_MAX = 1 << 20;
@@ -67,26 +67,33 @@ export class HintStore {
   #bytes = 0;
   /** Changes in the open transaction. */
   #staged = { hints: 0, bytes: 0 };
+  #isCounted = false;
 
-  /** Counts the stored hints. */
-  constructor(
-    transaction: OrderedTransaction,
-    meta: ShardMeta,
-    eraStore: EraStore,
-    options: HintStoreOptions,
-  ) {
+  /** Call `count` next. */
+  constructor(meta: ShardMeta, eraStore: EraStore, options: HintStoreOptions) {
     this.#meta = meta;
     this.#eraStore = eraStore;
     this.#clock = options.clock;
     this.#bytesMax = options.hintBytesMax;
-    let from: Uint8Array | undefined = FIRST_KEY;
-    while (from !== undefined) {
-      const entries = transaction.range("hints", from, undefined, 256);
-      for (const { key, value } of entries) this.#bytes += key.length + value.length;
-      this.#hints += entries.length;
-      const last = entries.at(-1);
-      from = last === undefined ? undefined : successor(last.key);
+  }
+
+  get isCounted(): boolean {
+    return this.#isCounted;
+  }
+
+  /** Counts the committed hints. */
+  count(transaction: OrderedTransaction): void {
+    let [hints, bytes] = [0, 0];
+    for (const { key, value } of entriesOf(transaction, "hints", FIRST_KEY, undefined)) {
+      hints++;
+      bytes += key.length + value.length;
     }
+    [this.#hints, this.#bytes, this.#isCounted] = [hints, bytes, true];
+  }
+
+  /** To be called when the store has lost hints. */
+  doubtCounts(): void {
+    this.#isCounted = false;
   }
 
   get counts(): { readonly hints: number; readonly hintBytes: number } {
@@ -287,13 +294,13 @@ function encodeHint(row: RowKey, hint: StoredHint): Uint8Array {
     .varint(hint.sinceMs)
     .raw(hint.versions)
     .finish();
-  return encodeRow(row, 0, hint.ownDot, body);
+  return encodeRow(row, HINT_N, hint.ownDot, body);
 }
 
 /** Undefined if the hint is damaged. */
 export function decodeHint(row: RowKey, value: Uint8Array): StoredHint | undefined {
   const stored = decodeFoundRow(row, value);
-  if (stored === undefined) return undefined;
+  if (stored?.n !== HINT_N) return undefined;
   const reader = new ByteReader(stored.versions);
   const intendedFor = decodeUtf8(reader.block());
   const sinceMs = reader.varint();

@@ -27,12 +27,16 @@ const START_JUMP = 2 ** 32;
 const TICKS_PER_SAVE = 60;
 /** Reading this many bytes counts as one further unit of work. */
 const WORK_BYTES = 4_096;
-const DAMAGED = "a part of it is damaged";
+
+/** Entries of a journal, and the position of the last one. */
+type Entries = Pick<JournalPage, "after" | "runs" | "more" | "gap"> & { readonly last: number };
 
 /** The keys of one bucket that have changed in one shard, in the order of the changes. */
 export class Journal {
   readonly id: number;
   readonly bucketIds: readonly string[];
+  /** The position up to which the scrub has read in its present pass. */
+  checkedTo = 0;
   readonly #clock: Pick<Clock, "nowMs">;
   #committed: Head;
   /** The head in the open transaction, if that changes it. */
@@ -88,31 +92,49 @@ export class Journal {
     this.#pendingRowBytes = 0;
   }
 
-  /** The committed entries after the cursor's position. */
+  /** The committed entries after the cursor's position. Undefined if some of them are damaged or missing. */
   read(
     transaction: Transaction,
-    { journals, positions, limit, bytesMax }: JournalQuestion,
-  ): Pick<JournalPage, "after" | "runs" | "more" | "gap"> {
+    {
+      journals,
+      positions,
+      limit,
+      bytesMax,
+    }: Pick<JournalQuestion, "journals" | "positions" | "limit" | "bytesMax">,
+  ): Entries | undefined {
     const { floor, end, next } = this.#committed;
     const after = limit === 0 ? end : (positions[journals.indexOf(this.id)] ?? 0);
     const runs: JournalRun[] = [];
-    const page = (gap: string, more = true) => ({ after, runs, more, gap });
+    let position = after;
+    const page = (gap: string, more = true) => ({ after, runs, more, gap, last: position });
     if (after < floor) return page("unread entries were older than the feed keeps them");
     if (after >= next) return page("it was set back");
-    let position = after;
     let entries = 0;
     let bytes = 0;
     for (const stored of after < end ? blocksAfter(transaction, this.id, after) : []) {
       if (entries >= limit || bytes >= bytesMax) return page("");
       const block = decodeBlock(stored);
-      if (block === undefined || block.previous > position) return page(DAMAGED);
+      if (block === undefined || block.previous > position) return undefined;
       const run = runAfter(block, position);
       runs.push(run);
       position = lastPositionOf(stored);
       entries += position - run.first + 1;
       bytes += stored.value.length;
     }
-    return position < end ? page(DAMAGED) : page("", this.isRefilling);
+    return position < end ? undefined : page("", this.isRefilling);
+  }
+
+  /** Reads about `limit` entries for the scrub. Returns whether there are more, or undefined like `read`. */
+  checkSome(transaction: Transaction, limit: number): boolean | undefined {
+    const positions = [Math.max(this.checkedTo, this.#committed.floor)];
+    const read = this.read(transaction, {
+      journals: [this.id],
+      positions,
+      limit,
+      bytesMax: Infinity,
+    });
+    this.checkedTo = read?.last ?? 0;
+    return read && read.last < this.#committed.end;
   }
 
   tick(): void {

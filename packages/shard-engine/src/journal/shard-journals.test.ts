@@ -75,19 +75,25 @@ test("positions that a power cut has taken are not used again", () => {
   }
 });
 
-test.each([1, 2, 3])("block %i of three is a gap if it is damaged or lost", (block) => {
+test.each([
+  [1, "damaged"],
+  [2, "lost"],
+  [3, "damaged"],
+  [3, "lost"],
+])("if block %i of three is %s, the journal begins anew with all keys", (block, how) => {
   const shard = begin();
   for (const key of ["a", "b", "c"]) put(shard.engine, "v", at(key));
   const cursor = read(shard);
   const { key } = stored(shard)[block]!;
   shard.store.flipBit("journal", key, 100);
-  expect(read(shard).gap).toContain("damaged");
   const transaction = shard.store.begin();
-  transaction.delete("journal", key);
+  if (how === "lost") transaction.delete("journal", key);
   transaction.commit();
-  expect(read(shard).gap).toContain("damaged");
-  put(shard.engine, "v", at("d"));
-  expect(read(shard, cursor)).toMatchObject({ keys: ["d"], gap: "" });
+  expect(() => read(shard)).toThrow("its journal is damaged");
+  maintain(shard, 1);
+  const anew = read(shard, cursor);
+  expect(anew.journal).not.toBe(cursor.journal);
+  expect([anew.keys.toSorted(), anew.gap]).toEqual([["a", "b", "c"], ""]);
 });
 
 test("a position beyond the end is a gap", () => {

@@ -59,6 +59,9 @@ export class ShardJournals implements RowObserver {
   #hasRemains = false;
   #areRemainsDeleted = false;
   #isBehind = false;
+  /** Journals that have lost entries. The next commit begins them anew, so consumers treat them like a lost disk. */
+  readonly #damaged = new Set<Journal>();
+  #damagedCount = 0;
 
   constructor(store: Pick<OrderedStore, "hasJournal">, meta: ShardMeta, ports: Ports) {
     this.#store = store;
@@ -77,12 +80,25 @@ export class ShardJournals implements RowObserver {
       const reader = new ByteReader(stored);
       const id = reader.varint();
       const head = getHead(transaction, id);
-      if (head === undefined) return [];
+      if (head === undefined) {
+        this.#damagedCount++;
+        return [];
+      }
       const journal = new Journal(id, feed, head, this.#ports.clock);
       journal.skipPositions();
       return [{ feed, journal, wholeFrom: reader.varint(), spans: readSpans(reader) }];
     });
     return feeds.length > 0;
+  }
+
+  /** How many journals were found damaged since the start. */
+  get damaged(): number {
+    return this.#damagedCount;
+  }
+
+  /** Whether a damaged journal waits for a commit. */
+  get mustRenew(): boolean {
+    return this.#damaged.size > 0;
   }
 
   changed(transaction: Transaction, { space, row, after, cause }: RowChange): void {
@@ -121,13 +137,38 @@ export class ShardJournals implements RowObserver {
     if (isRefused(shardRing)) return shardRing;
     const found = this.#find(question.feed);
     if (found === undefined) return refused(NOT_PRIMARY, "it keeps no journal for this feed");
+    const entries = found.journal.read(transaction, question);
+    if (entries === undefined) {
+      this.#noteDamaged(found.journal);
+      return refused("storage", "its journal is damaged, and begins anew");
+    }
+    const { last: _, ...page } = entries;
     return {
       type: "journalPage",
       journal: found.journal.id,
       recovering: this.#meta.recoveryMarks.list.length > 0,
-      ...found.journal.read(transaction, question),
+      ...page,
       ...witnessedIn(found.spans, question.cursorEpoch, question.epoch),
     };
+  }
+
+  /** Reads the next entries for the scrub. Returns whether there are more. */
+  checkSome(transaction: Transaction, limit: number): boolean {
+    return this.#committed.some(({ journal }) => {
+      const hasMore = journal.checkSome(transaction, limit);
+      if (hasMore === undefined) this.#noteDamaged(journal);
+      return hasMore;
+    });
+  }
+
+  rewindCheck(): void {
+    for (const { journal } of this.#committed) journal.checkedTo = 0;
+  }
+
+  #noteDamaged(journal: Journal): void {
+    if (!this.#damaged.has(journal)) this.#damagedCount++;
+    this.#damaged.add(journal);
+    this.#mustFollowRing = true;
   }
 
   maintain(transaction: Transaction, { tick }: MaintainJournalsCommand): Staged {
@@ -162,11 +203,13 @@ export class ShardJournals implements RowObserver {
     for (const { key } of listMeta(transaction, JOURNAL))
       transaction.delete("meta", encodeUtf8(key));
     this.#staged = feeds.map((feed) => {
+      const found = this.#find(feed.firstEpoch);
+      const isWhole = found !== undefined && !this.#damaged.has(found.journal);
       const {
         journal,
         wholeFrom,
         spans: before,
-      } = this.#find(feed.firstEpoch) ?? this.#begin(transaction, feed);
+      } = isWhole ? found : this.#begin(transaction, feed);
       const spans = extendSpans(before, this.#meta, feed.n, wholeFrom);
       const writer = new ByteWriter(16 + 4 * spans.size).varint(journal.id).varint(wholeFrom);
       writeSpans(writer, spans);
@@ -204,6 +247,7 @@ export class ShardJournals implements RowObserver {
     const journals = new Set(next.map(({ journal }) => journal));
     this.#hasRemains ||= this.#committed.some(({ journal }) => !journals.has(journal));
     this.#committed = next;
+    this.#damaged.clear();
     this.#byBucketId.clear();
     for (const journal of journals) {
       for (const bucketId of journal.bucketIds) this.#byBucketId.set(bucketId, journal);

@@ -12,6 +12,7 @@ import {
 import { type Slice, type SliceRequest, sameDigest } from "@coterie/merkle-tree/internal";
 import { causalityOf } from "@coterie/versions";
 import type { MerkleAnswer, MerkleQuestion } from "../commands/merkle-question.ts";
+import { refused } from "../commands/refusal.ts";
 import { decodeFoundRow } from "../row-format/row-codec.ts";
 import { writeUint32 } from "../row-format/uint32.ts";
 import { entriesOf } from "../store/entries-of.ts";
@@ -39,7 +40,10 @@ export function answerMerkle(
   }
   const { of } = question;
   const tree = treeOf(leaves, of);
-  if (tree === undefined) return { type: "unread" };
+  if (tree === undefined) {
+    const why = leaves.whyUnreadable(of.partition);
+    return why === undefined ? { type: "unread" } : refused("storage", why);
+  }
   if (question.type === "leaves") {
     return { type: "leaves", shape: tree.shape, leaves: tree.encodeLeaves() };
   }

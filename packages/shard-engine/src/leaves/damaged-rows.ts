@@ -9,6 +9,7 @@ export class DamagedRows {
   readonly #rows = new Map<string, Uint8Array>();
   readonly #onMet: () => void;
   #forgotten: string[] = [];
+  #found = 0;
 
   /** `onMet` is called for each damaged row that the store returns, also if it is known already. */
   constructor(onMet: () => void) {
@@ -17,6 +18,11 @@ export class DamagedRows {
 
   get count(): number {
     return this.#rows.size;
+  }
+
+  /** How many were found since the start, with those that are repaired by now. */
+  get found(): number {
+    return this.#found;
   }
 
   /** The partitions that have damaged rows. `count`: how many partitions there are. */
@@ -41,6 +47,7 @@ export class DamagedRows {
     this.#onMet();
     const before = this.#rows.size;
     if (before < DAMAGED_ROWS_MAX) this.#rows.set(toHex(row), row.slice());
+    this.#found += this.#rows.size - before;
     return this.#rows.size > before;
   }
 

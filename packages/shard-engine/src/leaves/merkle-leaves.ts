@@ -4,7 +4,7 @@ import { decodeMeta, encodeMeta, LEAVES } from "../meta/meta-space.ts";
 import type { HeldRow } from "../row-format/held-row.ts";
 import type { StoredRow } from "../row-format/row-codec.ts";
 import { tokenOf } from "../row-format/row-key.ts";
-import type { OrderedTransaction } from "../store/ordered-store.ts";
+import { type OrderedTransaction, StorageError } from "../store/ordered-store.ts";
 import { type CountedRow, countedRow, PartitionLeaves } from "./partition-leaves.ts";
 import { PartitionWalk } from "./partition-walk.ts";
 
@@ -46,6 +46,7 @@ export class MerkleLeaves {
   #walk: PartitionWalk | undefined;
   #scrubbed = 0;
   #corrected = 0;
+  #losses = 0;
   /** A partition whose sums somebody asked for. It is read next. */
   #wanted: number | undefined;
   #staged: StagedChange[] = [];
@@ -53,8 +54,8 @@ export class MerkleLeaves {
   readonly #stagedPuts = new Set<number>();
   readonly #stagedDoubts = new Set<number>();
   readonly #lost = new Set<number>();
-  /** Partitions whose rows the store could not return, and when to try the first of them again. */
-  readonly #unreadable = new Set<number>();
+  /** Partitions whose rows the store could not return, with the reason, and when to try the first of them again. */
+  readonly #unreadable = new Map<number, string>();
   /** Unreadable partitions whose rows have counted as lost already. */
   readonly #damaged = new Set<number>();
   #tryAgainMs = 0;
@@ -240,20 +241,29 @@ export class MerkleLeaves {
     return this.#walk;
   }
 
-  /**
-   * Called when the store could not return the rows of a walk. Other partitions come first until `againMs`.
-   * `isDamaged`: it is not only an error of the moment, so rows are lost.
-   */
-  setAside({ partition }: PartitionWalk, againMs: number, isDamaged: boolean): void {
+  /** Called when the store could not return the rows of a walk. Other partitions come first until `againMs`. */
+  setAside({ partition }: PartitionWalk, againMs: number, error: Error): void {
     this.#unreadable.delete(partition);
+    // Otherwise it may be an error of the moment, and no row is lost.
+    const isDamaged = error instanceof StorageError && error.kind === "corrupt";
     if (isDamaged && !this.#damaged.has(partition)) {
       this.#damaged.add(partition);
       this.#lost.add(partition);
     }
-    this.#unreadable.add(partition);
+    this.#unreadable.set(partition, error.message);
     this.#tryAgainMs = againMs;
     if (this.#wanted === partition) this.#wanted = undefined;
     this.#walk = undefined;
+  }
+
+  /** Why the last walk could not read the partition. Undefined if it could. */
+  whyUnreadable(partition: number): string | undefined {
+    return this.#unreadable.get(partition);
+  }
+
+  /** Gives up a walk that only verifies sums, so that the next one begins at the start of its partition. */
+  rewind(): void {
+    if (this.#walkOfUnread() === undefined) this.#walk = undefined;
   }
 
   /** Whether there are sums that are not known, and whose rows can be read now. */
@@ -267,7 +277,7 @@ export class MerkleLeaves {
   }
 
   #dueAgain(nowMs: number): number | undefined {
-    const [first] = this.#unreadable;
+    const [first] = this.#unreadable.keys();
     return nowMs < this.#tryAgainMs ? undefined : first;
   }
 
@@ -277,7 +287,7 @@ export class MerkleLeaves {
   }
 
   /** Called when a walk has read its whole partition. Its sums are valid from now on. */
-  endWalk({ partition, found }: PartitionWalk, nowMs: number): void {
+  endWalk({ partition, found, hasMetDamage }: PartitionWalk, nowMs: number): void {
     const doubtful = this.#doubtful.get(partition);
     const known = this.#known[partition] ?? doubtful;
     this.#doubtful.delete(partition);
@@ -292,7 +302,11 @@ export class MerkleLeaves {
     if (known !== undefined && !known.equals(found)) {
       this.#corrected++;
       this.#onCorrected();
-      if (found.rows < known.rows) this.#lost.add(partition);
+      // If no damaged row explains the difference, the disk has gone back to older ones.
+      if (found.rows < known.rows || !hasMetDamage) {
+        this.#lost.add(partition);
+        this.#losses++;
+      }
     }
     this.#known[partition] = found;
     if (found.rows > 0 || this.#stored[partition] === 1) this.#unflushed.add(partition, nowMs);
@@ -301,6 +315,11 @@ export class MerkleLeaves {
   /** Partitions that have lost rows, as a walk has found. They stay here until `stageDoubt` has committed. */
   get lost(): ReadonlySet<number> {
     return this.#lost;
+  }
+
+  /** How often since the start only the sums have shown that rows were lost. */
+  get losses(): number {
+    return this.#losses;
   }
 
   #walkOfUnread(): PartitionWalk | undefined {

@@ -17,6 +17,8 @@ const STEP_BYTES = 1 << 20;
 export class PartitionWalk {
   readonly partition: number;
   readonly found: PartitionLeaves;
+  /** Whether a row could not be read. It is missing in the sums. */
+  hasMetDamage = false;
   readonly #space: LeafSpace;
   readonly #end: Uint8Array | undefined;
   #cursor: Uint8Array;
@@ -46,6 +48,7 @@ export class PartitionWalk {
       const stored = decodeFoundRow(key, value);
       if (stored === undefined) {
         noteDamaged(key);
+        this.hasMetDamage = true;
         this.found.countDamaged(key.length + value.length);
       } else {
         const counted = countedRow(key, stored.n, stored.versions, value.length);

@@ -1,4 +1,5 @@
 import { expect, test } from "vitest";
+import { MemoryStore } from "../store/memory-store.ts";
 import type { DamagedRows } from "./damaged-rows.ts";
 import type { MerkleLeaves } from "./merkle-leaves.ts";
 import { Scrub } from "./scrub.ts";
@@ -23,12 +24,14 @@ test.each([
     isConfirmedBy: () => true,
     endWalk: () => {},
   };
-  const scrub = new Scrub(
-    leaves as unknown as MerkleLeaves,
-    {} as DamagedRows,
-    { shard: 0, shards: 1 },
-    { nowMs: () => 0 },
-  );
+  const scrub = new Scrub(new MemoryStore().begin(), {
+    leaves: leaves as unknown as MerkleLeaves,
+    damagedRows: {} as DamagedRows,
+    further: { hasEnded: true, entries: 0, rewind() {}, step() {}, skip() {} },
+    shard: 0,
+    shards: 1,
+    clock: { nowMs: () => 0 },
+  });
   // The pauses are short until the first pass is over.
   scrub.step({} as never, 256);
   expect((scrub.pauseMs(256) * steps) / DAY_MS).toBeCloseTo(1);

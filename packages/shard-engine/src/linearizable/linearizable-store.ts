@@ -220,6 +220,20 @@ export class LinearizableStore {
     return isDone ? { type: "accepted" } : { type: "collected", deleted, folded: 0, kept: 0 };
   }
 
+  /** Deletes a key that the scrub has found damaged, unless it was replaced since. */
+  dropIfDamaged(transaction: OrderedTransaction, row: RowKey): void {
+    const before = foundRow(row, transaction.get(space, row));
+    if (before.state !== "damaged") return;
+    this.#changer.change(transaction, {
+      space,
+      partition: undefined,
+      row,
+      before,
+      cause: "damaged",
+    });
+    this.#recoverLost(transaction, row);
+  }
+
   /**
    * Lets the partition of a lost key recover. If the row's key itself is damaged, nobody knows which one is missing
    * instead, so several partitions may recover.

@@ -1,8 +1,8 @@
 import { CodecError, decodeUtf8, encodeUtf8 } from "@coterie/core";
 import type { MetaEntry } from "../commands/shard-commands.ts";
 import { CHECKSUM_BYTES, isSealed, NO_TOKEN, seal } from "../row-format/seal.ts";
-import { successor } from "../store/entries-of.ts";
-import { type OrderedTransaction, StorageError } from "../store/ordered-store.ts";
+import { entriesOf, successor } from "../store/entries-of.ts";
+import { type Entry, type OrderedTransaction, StorageError } from "../store/ordered-store.ts";
 
 /** The format of the store, and which shard it is. */
 export const LAYOUT = "layout";
@@ -15,6 +15,8 @@ export const RECOVERING_ALL = "recovering/all";
 
 /** The sums of a partition's rows: `leaves/<partition>`. See `MerkleLeaves`. */
 export const LEAVES = "leaves/";
+/** When the scrub last ended a pass. Like the sums, it is copied to no other store, and may be lost. */
+export const SCRUBBED = `${LEAVES}scrubbed`;
 /** Facts that the node stores for itself. */
 export const NODE = "node/";
 /** The ring in force, and the id of this node. */
@@ -46,8 +48,10 @@ export function decodeMeta(sealed: Uint8Array): Uint8Array | undefined {
 
 /** `getMeta` and `listMeta` throw a `StorageError` of kind `corrupt` if a checksum does not match. */
 export function getMeta(transaction: OrderedTransaction, key: string): Uint8Array | undefined {
-  const sealed = transaction.get("meta", encodeUtf8(key));
-  return sealed && unsealed(key, sealed);
+  // The checksum does not cover the key. In a range, the store checks the key as well.
+  const from = encodeUtf8(key);
+  const [entry] = transaction.range("meta", from, successor(from), 1);
+  return entry && unsealed(transaction, key, entry.value);
 }
 
 export function putMeta(transaction: OrderedTransaction, key: string, value: Uint8Array): void {
@@ -66,28 +70,46 @@ export function listMeta(
   for (;;) {
     const page = transaction.range("meta", from, to, PAGE_ENTRIES);
     for (const entry of page) {
-      const key = nameOf(entry.key);
-      if (wanted(key)) entries.push({ key, value: unsealed(key, entry.value) });
+      const key = nameOf(transaction, entry.key);
+      if (wanted(key)) entries.push({ key, value: unsealed(transaction, key, entry.value) });
     }
     if (page.length < PAGE_ENTRIES) return entries;
     from = successor(page.at(-1)!.key);
   }
 }
 
-/** Throws `StorageError` for a key that no shard has written. */
-function nameOf(key: Uint8Array): string {
+/** Throws a `StorageError` of kind `corrupt` if the entry is damaged. Damaged sums are only computed again. */
+export function checkMetaEntry(transaction: OrderedTransaction, { key, value }: Entry): void {
+  const name = nameOf(transaction, key);
+  if (!name.startsWith(LEAVES)) unsealed(transaction, name, value);
+}
+
+/** Reads all metadata, and throws like `checkMetaEntry`. */
+export function checkAllMeta(transaction: OrderedTransaction): void {
+  for (const entry of entriesOf(transaction, "meta", new Uint8Array(0), undefined))
+    checkMetaEntry(transaction, entry);
+}
+
+function nameOf(transaction: OrderedTransaction, key: Uint8Array): string {
   try {
     return decodeUtf8(key);
   } catch (error) {
     if (!(error instanceof CodecError)) throw error;
-    throw new StorageError("corrupt", "a key in the metadata of the shard is damaged", {
-      cause: error,
-    });
+    return fail(transaction, "a key is no text");
   }
 }
 
-function unsealed(key: string, sealed: Uint8Array): Uint8Array {
-  const value = decodeMeta(sealed);
-  if (value !== undefined) return value;
-  throw new StorageError("corrupt", `the metadata of the shard is damaged ("${key}")`);
+function unsealed(transaction: OrderedTransaction, key: string, sealed: Uint8Array): Uint8Array {
+  return decodeMeta(sealed) ?? fail(transaction, `"${key}"`);
+}
+
+/** Like every `StorageError`, this one ends the transaction. */
+function fail(transaction: OrderedTransaction, what: string): never {
+  transaction.rollback();
+  throw damagedMeta(what);
+}
+
+export function damagedMeta(what: string): StorageError {
+  const cure = 'stop the node and put the file aside with "coterie quarantine"';
+  return new StorageError("corrupt", `the metadata of the shard is damaged (${what}): ${cure}`);
 }

@@ -18,6 +18,7 @@ import type {
 import { type OrderedTransaction, StorageError } from "../store/ordered-store.ts";
 import {
   ACTOR,
+  damagedMeta,
   getMeta,
   LAYOUT,
   LINEARIZABLE_KEYS,
@@ -283,7 +284,7 @@ function decodeInstalled(value: Uint8Array): ShardRing {
   const reader = new ByteReader(value);
   const self = decodeUtf8(reader.block());
   const record = reader.raw(reader.remaining);
-  if (!isNodeId(self)) throw new StorageError("corrupt", "the ring record names no node");
+  if (!isNodeId(self)) throw damagedMeta("the ring record names no node");
   return ringOf(self, record);
 }
 

@@ -1,6 +1,6 @@
 import type { RowKey } from "@coterie/core";
 import type { OrderedTransaction } from "../store/ordered-store.ts";
-import { decodeFoundRow, decodeRow, type StoredRow } from "./row-codec.ts";
+import { decodeFoundRow, decodeRow, HINT_N, type StoredRow } from "./row-codec.ts";
 
 /** What the store has for a row's key. A damaged row counts as absent and incomplete. */
 export interface HeldRow {
@@ -23,6 +23,7 @@ export function foundRow(row: RowKey, value: Uint8Array | undefined): HeldRow {
   return value === undefined ? ABSENT : heldRow(value, decodeFoundRow(row, value));
 }
 
-function heldRow(value: Uint8Array, stored: StoredRow | undefined): HeldRow {
+function heldRow(value: Uint8Array, decoded: StoredRow | undefined): HeldRow {
+  const stored = decoded?.n === HINT_N ? undefined : decoded;
   return { state: stored === undefined ? "damaged" : "held", stored, valueBytes: value.length };
 }

@@ -5,6 +5,12 @@ import { CHECKSUM_BYTES, isSealed, seal } from "./seal.ts";
 
 // A row's value: checksum(8) | n(1) | counter of `ownDot` or 0, varint | [its actor(8)] | encoded version set.
 
+/**
+ * The N of a stored hint. A hint has the key and the checksum of its row. So only this tells them apart if a damaged
+ * page leads a search into the other space.
+ */
+export const HINT_N = 0;
+
 /** A row as it is stored, its versions still encoded. */
 export interface StoredRow {
   /** The N of the row's bucket. So the Merkle tree and the primaries of a row are known from the row alone. */

@@ -1,7 +1,9 @@
 import { assert, bytesEqual, compareBytes } from "@coterie/core";
+import { LostKeys } from "./lost-keys.ts";
 import {
   type AnySpace,
   type Entry,
+  type Gap,
   type OrderedStore,
   type OrderedTransaction,
   type Space,
@@ -11,6 +13,9 @@ import {
 import { SortedMap } from "./sorted-map.ts";
 
 type Spaces = Record<AnySpace, SortedMap>;
+
+/** The value of a key that the disk has lost. No checksum fits it. */
+const LOST = new Uint8Array(0);
 
 interface Write {
   readonly space: AnySpace;
@@ -211,6 +216,16 @@ export class MemoryStore implements OrderedStore {
     return damaged;
   }
 
+  /**
+   * Simulates damage that hides a key from a store which notices that: reads throw `LostKeys` until the gap is mended.
+   * It does nothing if the open transaction has written the key.
+   */
+  loseKey(space: Space, key: Uint8Array): void {
+    if (this.#open?.writes.some((write) => bytesEqual(write.key, key))) return;
+    this.#revision++;
+    this.#spaces[space].set(key, LOST);
+  }
+
   /** Simulates a page of the disk that cannot be read. What needs a key from `from` to `to` fails. */
   breakPage(
     space: AnySpace,
@@ -276,7 +291,9 @@ class MemoryTransaction implements OrderedTransaction<AnySpace> {
   get(space: AnySpace, key: Uint8Array): Uint8Array | undefined {
     this.#check();
     this.#need(space, key, key);
-    return this.#spaces[space].get(key);
+    const value = this.#spaces[space].get(key);
+    if (value === LOST) this.#failAtLost(space, key);
+    return value;
   }
 
   put(space: AnySpace, key: Uint8Array, value: Uint8Array): void {
@@ -299,7 +316,7 @@ class MemoryTransaction implements OrderedTransaction<AnySpace> {
     this.#check();
     const entries = this.#spaces[space].range(from, to, limit);
     this.#need(space, from, entries.length < limit ? to : entries.at(-1)?.key);
-    return entries;
+    return this.#unlessLost(space, entries);
   }
 
   rangeDescending(
@@ -311,7 +328,13 @@ class MemoryTransaction implements OrderedTransaction<AnySpace> {
     this.#check();
     const entries = this.#spaces[space].rangeDescending(from, to, limit);
     this.#need(space, entries[limit - 1]?.key ?? from, to);
-    return entries;
+    return this.#unlessLost(space, entries);
+  }
+
+  mend({ space, before = new Uint8Array(0), next }: Gap): void {
+    for (const { key, value } of this.#spaces[space].range(before, next, Infinity)) {
+      if (value === LOST) this.delete(space, key);
+    }
   }
 
   commit(): void {
@@ -338,6 +361,20 @@ class MemoryTransaction implements OrderedTransaction<AnySpace> {
     if (broken === undefined) return;
     this.#finish(false);
     throw new StorageError(broken.kind, "a page of the disk cannot be read");
+  }
+
+  #unlessLost(space: AnySpace, entries: readonly Entry[]): readonly Entry[] {
+    for (const { key, value } of entries) if (value === LOST) this.#failAtLost(space, key);
+    return entries;
+  }
+
+  #failAtLost(space: AnySpace, lost: Uint8Array): never {
+    assert(space !== "journal", "only the spaces of `loseKey` lose keys");
+    const keyOf = (entries: Entry[]) => entries.find(({ value }) => value !== LOST)?.key;
+    const before = keyOf(this.#spaces[space].rangeDescending(new Uint8Array(0), lost, Infinity));
+    const next = keyOf(this.#spaces[space].range(lost, undefined, Infinity));
+    this.#finish(false);
+    throw new LostKeys("the disk has lost keys", { space, before, next });
   }
 
   #finish(keep: boolean): void {

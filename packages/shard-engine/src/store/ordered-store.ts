@@ -13,6 +13,13 @@ export interface Entry {
   readonly value: Uint8Array;
 }
 
+/** Two neighbouring keys between which a store may have lost others. Undefined stands for an end of the space. */
+export interface Gap {
+  readonly space: Space;
+  readonly before: Uint8Array | undefined;
+  readonly next: Uint8Array | undefined;
+}
+
 /**
  * One transaction over the spaces of a store. Keys are ordered as unsigned bytes, and a prefix comes first. Every
  * method may throw `StorageError`. Then the transaction is over, and nothing of it was written.
@@ -38,6 +45,8 @@ export interface OrderedTransaction<S extends AnySpace = Space> {
     to: Uint8Array | undefined,
     limit: number,
   ): readonly Entry[];
+  /** Only for a store that notices lost keys (`LostKeys`). From now on, the keys in this gap are absent. */
+  mend?(gap: Gap): void;
   /**
    * Makes the transaction durable as a whole. If it throws `StorageError`, the store is as before. If that error is in
    * doubt, the next start may find the transaction, unless a later transaction with writes has been committed.
@@ -87,17 +96,17 @@ export interface OrderedStore {
    */
   sync?(): void;
   /**
-   * Allows the store a layout that releases before 0.3.0 cannot read. Its contents stay the same. Called between
-   * transactions, once feature level 3 is durable. Throws `StorageError`, and may then be called again.
+   * Allows the store a layout that releases before this feature level cannot read. Its contents stay the same. Called
+   * between transactions, once level 3 or a higher one is durable. Throws `StorageError`, and may then be called again.
    */
-  upgradeLayout?(): void;
+  upgradeLayout?(featureLevel?: number): void;
   /** Whether transactions take the space "journal", which feeds need. It may become true with `upgradeLayout`. */
   readonly hasJournal?: boolean;
   /**
-   * Checks a little of what only a start would read. Called between transactions. Throws `StorageError` for damage that
-   * the store cannot repair.
+   * Checks a little of what only a start would read. `isThorough`: all of it, and later reads go to the disk again.
+   * Called between transactions. Throws `StorageError` for damage that the store cannot repair.
    */
-  scrub?(): void;
+  scrub?(isThorough?: boolean): void;
 }
 
 /**

@@ -1,5 +1,5 @@
 import { once } from "node:events";
-import { chmodSync, readdirSync, realpathSync, renameSync, statSync } from "node:fs";
+import { chmodSync, readdirSync, realpathSync, renameSync, rmSync, statSync } from "node:fs";
 import { dirname, join } from "node:path";
 import { Worker } from "node:worker_threads";
 import { StorageError } from "@coterie/shard-engine";
@@ -18,6 +18,7 @@ import {
   removeCompactedCopy,
   shardFile,
   sideFiles,
+  witnessOf,
 } from "./shard-files.ts";
 
 export interface CompactReport {
@@ -92,6 +93,7 @@ async function rewrite(file: string, onCopied: (share: number) => void): Promise
     chmodSync(copy, statSync(file).mode);
     await copyInThread(file);
     SqliteStore.open(copy).close();
+    rmSync(witnessOf(copy), { force: true });
     // A log of the old file would be replayed into the new one. Closing deletes it, unless the disk fails.
     const [log] = [file, copy].flatMap(sideFiles).filter((name) => name.endsWith("-wal"));
     if (log !== undefined)

@@ -1,18 +1,12 @@
-import {
-  closeSync,
-  existsSync,
-  fsyncSync,
-  linkSync,
-  openSync,
-  readdirSync,
-  renameSync,
-  rmSync,
-} from "node:fs";
+import { existsSync, linkSync, readdirSync, renameSync, rmSync } from "node:fs";
 import { basename, dirname, join } from "node:path";
+import { syncDirectoryNow } from "./durable-directory.ts";
+import { createPrivateFile } from "./private-files.ts";
 
 // A log that has lost commits may be the only place that still has them, so it is kept beside its file. Its name is
 // `<file>-wal.damaged` until the store is marked as recovering, and `<file>-wal.damaged-<time>` from then on. So a
-// start that is interrupted between the two leaves no store that counts as whole.
+// start that is interrupted between the two leaves no store that counts as whole. If the log was missing, an empty
+// file stands for it, so that the operator hears of the loss in the same way.
 
 const ASIDE = "-wal.damaged";
 
@@ -28,11 +22,12 @@ export function setLogAside(file: string, takeOver: () => void): void {
   const aside = file + ASIDE;
   // It is from a start that was interrupted here.
   rmSync(aside, { force: true });
+  createPrivateFile(log);
   const isLinked = link(log, aside);
   takeOver();
   // SQLite goes on with the open log, and does not mind that there is nothing to delete.
   if (!isLinked) renameSync(log, aside);
-  sync(dirname(file));
+  syncDirectoryNow(dirname(file));
 }
 
 /** Whether a log was set aside, and its store is not marked yet. */
@@ -60,14 +55,5 @@ function link(from: string, to: string): boolean {
     return true;
   } catch {
     return false;
-  }
-}
-
-function sync(path: string): void {
-  const handle = openSync(path, "r");
-  try {
-    fsyncSync(handle);
-  } finally {
-    closeSync(handle);
   }
 }

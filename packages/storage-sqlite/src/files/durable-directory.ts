@@ -1,4 +1,4 @@
-import { fsync } from "node:fs";
+import { closeSync, fsync, fsyncSync, openSync } from "node:fs";
 import { mkdir, open, rename, rm, stat } from "node:fs/promises";
 import { basename, dirname, join } from "node:path";
 import { promisify } from "node:util";
@@ -56,6 +56,16 @@ export async function syncDirectory(directory: string): Promise<void> {
     await promisify(fsync)(handle.fd);
   } finally {
     await handle.close();
+  }
+}
+
+/** Like `syncDirectory`, for callers that cannot wait for a promise. */
+export function syncDirectoryNow(directory: string): void {
+  const descriptor = openSync(directory, "r");
+  try {
+    fsyncSync(descriptor);
+  } finally {
+    closeSync(descriptor);
   }
 }
 

@@ -6,6 +6,9 @@ export const APPLICATION_ID = 0x434f5445;
 export const FORMAT = 1;
 /** The format from feature level 3 on, with a commit log (`LoggedLayout`). */
 export const FORMAT_WITH_LOG = 2;
+/** The format from feature level 5 on, in which each key is linked to the next one (`LinkedTree`). */
+export const FORMAT_WITH_LINKS = 3;
+export const FORMAT_MAX: number = FORMAT_WITH_LINKS;
 
 /** What a file says about itself. */
 export interface FileOrigin {
@@ -27,10 +30,10 @@ export function checkOrigin(file: string, { applicationId, format, tables }: Fil
       `${file} is a database of another program (application id ${applicationId}): move it away, or choose another directory`,
     );
   }
-  if (format > FORMAT_WITH_LOG) {
+  if (format > FORMAT_MAX) {
     throw new StorageError(
       "foreign",
-      `${file} has format ${format} and this version reads up to ${FORMAT_WITH_LOG}: it was written by a newer version, start that one`,
+      `${file} has format ${format} and this version reads up to ${FORMAT_MAX}: it was written by a newer version, start that one`,
     );
   }
 }

@@ -1,8 +1,10 @@
 import { existsSync, renameSync, rmSync } from "node:fs";
 import { basename, join } from "node:path";
 import { systemClock } from "@coterie/core";
-import { checkMeta, copyMeta, markAllRecovering, StorageError } from "@coterie/shard-engine";
+import { copyMeta, markAllRecovering, StorageError } from "@coterie/shard-engine";
+import { isUnreadable } from "../sqlite-error.ts";
 import { SqliteStore } from "../sqlite-store.ts";
+import { checkStore } from "./check-store.ts";
 import { damagedLogsOf } from "./damaged-log.ts";
 import { DirectoryLock } from "./directory-lock.ts";
 import { ensureDirectory, syncDirectory } from "./durable-directory.ts";
@@ -14,6 +16,7 @@ import {
   shardFile,
   shardsOf,
   sideFiles,
+  witnessOf,
 } from "./shard-files.ts";
 
 /** A shard that starts empty again. */
@@ -75,15 +78,14 @@ function faultOf(file: string): string | undefined {
   try {
     const store = SqliteStore.open(file);
     try {
-      store.checkPages();
-      checkMeta(store);
+      checkStore(store);
     } finally {
       store.close();
     }
     rmSync(replacementOf(file), { force: true });
     return undefined;
   } catch (error) {
-    if (error instanceof StorageError && error.kind === "corrupt") return error.message;
+    if (error instanceof StorageError && isUnreadable(error)) return error.message;
     throw error;
   }
 }
@@ -97,7 +99,8 @@ async function replace(file: string, movedTo: string): Promise<boolean> {
   if (existsSync(file)) rmSync(replacement, { force: true });
   const metaKept = prepare(replacement, file);
   await ensureDirectory(movedTo);
-  for (const name of [...damagedLogsOf(file), ...sideFiles(file), file]) {
+  rmSync(witnessOf(replacement), { force: true });
+  for (const name of [...damagedLogsOf(file), ...sideFiles(file), file, witnessOf(file)]) {
     if (existsSync(name)) renameSync(name, join(movedTo, basename(name)));
   }
   await syncDirectory(movedTo);

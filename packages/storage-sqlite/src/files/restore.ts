@@ -8,7 +8,9 @@ import {
   markReplacement,
   StorageError,
 } from "@coterie/shard-engine";
+import type { FoundDamage } from "@coterie/shard-engine/internal";
 import { SqliteStore } from "../sqlite-store.ts";
+import { checkStore } from "./check-store.ts";
 import { makeDirectory } from "./durable-directory.ts";
 import { createPrivateFile, PRIVATE_FILE } from "./private-files.ts";
 import { countShards, expectData, shardFile, sideFiles } from "./shard-files.ts";
@@ -19,10 +21,14 @@ export interface RestoreOptions {
    * that was backed up.
    */
   readonly replaceBirth?: (birth: Uint8Array) => Uint8Array;
+  /** Restores a backup although some of its rows are damaged or missing. Default false. */
+  readonly acceptLoss?: boolean | undefined;
+  /** Gets the bytes and the rows that have been checked so far. */
+  readonly onProgress?: (bytes: number, rows: number) => void;
 }
 
 /**
- * Creates a new data directory from a backup. Throws `StorageError`.
+ * Creates a new data directory from a backup, and verifies the checksum of each row. Throws `StorageError`.
  *
  * By default the copy is the node that was backed up, with its id and identity, and takes its place. So the original
  * must not run again. The copy lacks what the cluster has acknowledged since. So every partition starts as recovering:
@@ -32,8 +38,47 @@ export interface RestoreOptions {
 export async function restore(
   backup: string,
   directory: string,
-  { replaceBirth }: RestoreOptions = {},
+  options: RestoreOptions = {},
 ): Promise<void> {
+  const { replaceBirth } = options;
+  const shards = shardsOfBackup(backup);
+  const check = checker(options);
+  await makeDirectory(resolve(directory), async (partial) => {
+    for (let shard = 0; shard < shards; shard++) {
+      const file = shardFile(partial, shard, shards);
+      createPrivateFile(file);
+      await copyFile(shardFile(backup, shard, shards), file, constants.COPYFILE_FICLONE);
+      // The copy has got the permissions of the backup.
+      await chmod(file, PRIVATE_FILE);
+      withStore(file, shardFile(backup, shard, shards), (store) => {
+        const { gaps } = check(store);
+        const transaction = store.begin();
+        for (const gap of gaps) transaction.mend?.(gap);
+        transaction.commit();
+        if (replaceBirth !== undefined) {
+          leaveCluster(store, replaceBirth);
+        } else {
+          markAllRecovering(store);
+          markReplacement(store);
+          forgetMembers(store);
+          forgetRing(store);
+        }
+      });
+    }
+  });
+}
+
+/** Checks the backup of one node as `restore` does, where it is. Throws `StorageError`. */
+export function checkNodeBackup(backup: string, options: RestoreOptions): void {
+  const shards = shardsOfBackup(backup);
+  const check = checker(options);
+  for (let shard = 0; shard < shards; shard++) {
+    const file = shardFile(backup, shard, shards);
+    withStore(file, file, check);
+  }
+}
+
+function shardsOfBackup(backup: string): number {
   expectData(backup, "name a directory that `coterie backup` has made");
   const shards = countShards(backup);
   for (let shard = 0; shard < shards; shard++) {
@@ -44,27 +89,41 @@ export async function restore(
       `${backup} is no backup, but the data of a node that runs or was killed: make a backup with \`coterie backup\``,
     );
   }
-  await makeDirectory(resolve(directory), async (partial) => {
-    for (let shard = 0; shard < shards; shard++) {
-      const file = shardFile(partial, shard, shards);
-      createPrivateFile(file);
-      await copyFile(shardFile(backup, shard, shards), file, constants.COPYFILE_FICLONE);
-      // The copy has got the permissions of the backup.
-      await chmod(file, PRIVATE_FILE);
-      const store = SqliteStore.open(file);
-      try {
-        store.checkPages();
-        if (replaceBirth !== undefined) {
-          leaveCluster(store, replaceBirth);
-        } else {
-          markAllRecovering(store);
-          markReplacement(store);
-          forgetMembers(store);
-          forgetRing(store);
-        }
-      } finally {
-        store.close();
-      }
+  return shards;
+}
+
+/** Returns a function that checks one store after the other, and throws for damage that was not accepted. */
+function checker({ acceptLoss, onProgress }: RestoreOptions): (store: SqliteStore) => FoundDamage {
+  const sums = { bytes: 0, rows: 0 };
+  return (store) => {
+    const found = checkStore(store, (bytes, rows) => {
+      sums.bytes += bytes;
+      sums.rows += rows;
+      onProgress?.(sums.bytes, sums.rows);
+    });
+    const { damaged, gaps } = found;
+    if (acceptLoss || damaged + gaps.length === 0) return found;
+    const what = `rows with a wrong checksum: ${damaged}, places where rows are missing: ${gaps.length}`;
+    const cure = "use another backup, or add --accept-loss to restore all other rows";
+    throw new StorageError("corrupt", `${store.file} is damaged (${what}): ${cure}`);
+  };
+}
+
+/** Opens a backup's file or a copy of it. Errors name the `original`, and give no advice that is meant for a node. */
+function withStore(file: string, original: string, work: (store: SqliteStore) => void): void {
+  try {
+    const store = SqliteStore.open(file);
+    try {
+      work(store);
+    } finally {
+      store.close();
     }
-  });
+  } catch (error) {
+    if (!(error instanceof StorageError) || error.kind !== "corrupt") throw error;
+    const sentence = error.message.replace(/: stop the node .*/s, ": use another backup");
+    const named = sentence.includes(file)
+      ? sentence.replace(file, () => original)
+      : `${original}: ${sentence}`;
+    throw new StorageError("corrupt", named, { cause: error });
+  }
 }

@@ -3,15 +3,20 @@ import { join } from "node:path";
 import { StorageError } from "@coterie/shard-engine";
 import { quarantineCommand } from "../sqlite-error.ts";
 
-// A directory has `shard-<i>-of-<n>.sqlite`, the files that SQLite keeps beside each of them, `lock` and `lock.pid`. A
-// quarantine creates `.new` files for a moment, and leaves `quarantine-<time>/`. A damaged log that has lost commits
-// stays as `…-wal.damaged-<time>` (`damaged-log.ts`).
+// A directory has `shard-<i>-of-<n>.sqlite`, the files that SQLite keeps beside each of them, a `…-witness` for each,
+// `lock` and `lock.pid`. A quarantine creates `.new` files for a moment, and leaves `quarantine-<time>/`. A log that
+// has lost commits stays as `…-wal.damaged-<time>` (`damaged-log.ts`).
 
 const NAME = /^shard-(\d+)-of-(\d+)\.sqlite(\.new)?$/;
 
 /** The file in which a shard keeps its rows. */
 export function shardFile(directory: string, shard: number, shards: number): string {
   return join(directory, `shard-${shard}-of-${shards}.sqlite`);
+}
+
+/** The file of a store's `CommitWitness`. */
+export function witnessOf(file: string): string {
+  return `${file}-witness`;
 }
 
 /** The new file that is to replace a damaged one. */
@@ -27,7 +32,7 @@ export function compactedCopyOf(file: string): string {
 /** Deletes what an interrupted `compact` has left. It takes space, and holds values that may be deleted later. */
 export function removeCompactedCopy(file: string): void {
   const copy = compactedCopyOf(file);
-  for (const name of [...sideFiles(copy), copy]) rmSync(name, { force: true });
+  for (const name of [...sideFiles(copy), witnessOf(copy), copy]) rmSync(name, { force: true });
 }
 
 /** The files that SQLite keeps beside a file. The log is part of the data. */

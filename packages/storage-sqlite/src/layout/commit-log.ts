@@ -60,7 +60,15 @@ export class CommitLog {
 
   /** Reads the next records as a start would, going round and round. Throws if one is damaged or missing. */
   checkSome(): void {
-    const { position, hasEnded } = this.#read(this.#checkFrom, CHECK_BYTES);
+    this.#check(this.#checkFrom, CHECK_BYTES);
+  }
+
+  checkAll(): void {
+    this.#check(0, Number.POSITIVE_INFINITY);
+  }
+
+  #check(from: number, bytesMax: number): void {
+    const { position, hasEnded } = this.#read(from, bytesMax);
     if (hasEnded && position !== this.#committedEnd) throw this.#damageAt(position);
     this.#checkFrom = hasEnded ? 0 : position;
   }

@@ -1,11 +1,12 @@
 import { assert } from "@coterie/core";
-import type { Entry, OrderedTransaction } from "@coterie/shard-engine";
-import type { AnySpace } from "@coterie/shard-engine/internal";
+import type { Entry, OrderedTransaction, Space } from "@coterie/shard-engine";
+import type { AnySpace, Gap } from "@coterie/shard-engine/internal";
 import type Database from "better-sqlite3";
+import { LinkedTree } from "./linked-tree.ts";
 import { DAMAGED, SPACES, type Stored, Tree } from "./tree.ts";
 
 /** How keys and values lie in the tables of a file. Its methods run in the open transaction of SQLite. */
-export type Layout = Omit<Required<OrderedTransaction<AnySpace>>, "commit" | "rollback">;
+export type Layout = Omit<Required<OrderedTransaction<AnySpace>>, "commit" | "rollback" | "mend">;
 
 export const JOURNAL_TABLE = "journal";
 
@@ -16,11 +17,33 @@ export const JOURNAL_TABLE = "journal";
 export class DirectLayout implements Layout {
   /** By the ids of their spaces. */
   readonly trees: Tree[] = [];
-  /** Only files of format 2 have one. */
+  /** Files of format 1 have none. It needs no links, because each of its blocks names the one before. */
   journal: Tree | undefined;
+  readonly #database: Database.Database;
 
   constructor(database: Database.Database) {
+    this.#database = database;
     for (const { id, table } of Object.values(SPACES)) this.trees[id] = new Tree(database, table);
+  }
+
+  get isLinked(): boolean {
+    return this.trees[0] instanceof LinkedTree;
+  }
+
+  /** To be called for a file of format 3. */
+  useLinks(): void {
+    for (const space of Object.keys(SPACES) as Space[]) {
+      this.trees[SPACES[space].id] = new LinkedTree(this.#database, space);
+    }
+  }
+
+  mend(gap: Gap): void {
+    const tree = this.trees[SPACES[gap.space].id];
+    if (tree instanceof LinkedTree) tree.mend(gap);
+  }
+
+  afterRollback(): void {
+    for (const tree of this.trees) tree.afterRollback();
   }
 
   get(space: AnySpace, key: Uint8Array): Uint8Array | undefined {

@@ -1,5 +1,5 @@
 import type Database from "better-sqlite3";
-import { DAMAGED, SPACES, type Stored, type Tree } from "./tree.ts";
+import { DAMAGED, SPACES, type Stored, type Tree, type Unconverted } from "./tree.ts";
 
 /** A tree keeps about 2,000 bytes of key and value in its page. The rest would get pages of its own. */
 export const SMALL_BYTES_MAX = 1_900;
@@ -72,7 +72,7 @@ export class LargeValues {
   }
 
   /** The keys that `convertSome` will look at next. */
-  get unconverted(): { space: number; key: Uint8Array; keys: number } | undefined {
+  get unconverted(): Unconverted | undefined {
     const next = this.#unconverted.get();
     return next && { ...next, keys: STEP_KEYS + 1 };
   }

@@ -119,13 +119,14 @@ describe("a store and a plain map", () => {
   }
 
   test.each([1, 2, 3])(
-    "agree through an upgrade, rollbacks, moves and restarts (seed %i)",
+    "agree through two upgrades, rollbacks, moves and restarts (seed %i)",
     (seed) => {
       const random = new SeededRandom(seed);
       let store = open();
       let model: Model = new Map();
       for (let round = 0; round < 150; round++) {
         if (round === 20) store.upgradeLayout();
+        if (round === 90) store.upgradeLayout(5);
         const transaction = store.begin();
         const changed = new Map(model);
         for (let n = pick(random, [1, 5, 30, 400]); n > 0; n--)

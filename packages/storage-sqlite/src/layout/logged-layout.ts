@@ -1,6 +1,6 @@
 import { compareBytes } from "@coterie/core";
 import type { Entry, Space } from "@coterie/shard-engine";
-import type Database from "better-sqlite3";
+import type { OpenFile } from "../files/open-file.ts";
 import type { Prefetcher } from "../prefetch/prefetcher.ts";
 import { CommitLog } from "./commit-log.ts";
 import type { Layout } from "./direct-layout.ts";
@@ -11,7 +11,7 @@ import { Overlay } from "./overlay.ts";
 import { SPACES, type Stored, type StoredEntry, type Tree } from "./tree.ts";
 
 /**
- * The layout of format 2. Keys are hashed, so a put straight into a tree writes a whole page for one small row. Here,
+ * The layout from format 2 on. Keys are hashed, so a put straight into a tree writes a whole page for one small row. Here,
  * rows wait until several of them can share that write:
  *
  *     put ──▶ Overlay (memory) ── later, in key order (Mover) ──▶ Tree
@@ -32,12 +32,13 @@ export class LoggedLayout implements Layout {
   readonly #large: LargeValues;
 
   /** Reads the commit log. Throws `StorageError` if it is damaged. */
-  constructor(database: Database.Database, trees: readonly Tree[]) {
+  constructor(file: OpenFile, trees: readonly Tree[]) {
+    const { database } = file;
     this.#trees = trees;
     this.#log = new CommitLog(database);
     this.#overlay = new Overlay(this.#log);
     this.#large = new LargeValues(database);
-    this.mover = new Mover(database, trees, this.#overlay, this.#large);
+    this.mover = new Mover(file, trees, this.#overlay, this.#large);
   }
 
   get(space: Space, key: Uint8Array): Uint8Array | undefined {
@@ -137,14 +138,15 @@ export class LoggedLayout implements Layout {
 
   /** If this fails, the conversion meets the same fault. */
   async #prefetchUnconverted(prefetcher: Prefetcher): Promise<void> {
-    const next = this.#large.unconverted;
+    const next = this.mover.unconverted;
     if (next) await prefetcher.span({ table: tableOf(next.space), from: next.key }, next.keys);
   }
 
-  /** Checks a part of the log. Damage is repaired from memory, and throws only if that fails. */
-  scrub(): void {
+  /** Checks a part of the log, or all of it. Damage is repaired from memory, and throws only if that fails. */
+  scrub(isThorough: boolean): void {
     try {
-      this.#log.checkSome();
+      if (isThorough) this.#log.checkAll();
+      else this.#log.checkSome();
     } catch {
       const fault = this.mover.renewLog();
       if (fault !== undefined) throw fault;

@@ -1,10 +1,11 @@
 import type { StorageError } from "@coterie/shard-engine";
-import type Database from "better-sqlite3";
+import type { OpenFile } from "../files/open-file.ts";
 import { storageErrorOf } from "../sqlite-error.ts";
 import type { LargeValues } from "./large-values.ts";
+import { LinkedTree } from "./linked-tree.ts";
 import { entryBytes } from "./log-entry.ts";
 import type { Overlay } from "./overlay.ts";
-import { SPACES, type StoredEntry, type Tree } from "./tree.ts";
+import { SPACES, type StoredEntry, type Tree, type Unconverted } from "./tree.ts";
 
 /**
  * The target size of the commit log, as a share of the data and in bytes. With a longer log, more rows share the write
@@ -44,11 +45,10 @@ const FIRST_KEY = new Uint8Array(0);
  * densely as on average. One round after a record was written, none of its entries is live, and it is deleted.
  */
 export class Mover {
-  readonly #file: string;
+  readonly #file: OpenFile;
   readonly #trees: readonly Tree[];
   readonly #overlay: Overlay;
   readonly #large: LargeValues;
-  readonly #inTransaction: (work: () => void) => void;
   readonly #usedBytes: () => number;
   /** Where the next slice begins. */
   #space = 0;
@@ -61,17 +61,12 @@ export class Mover {
   /** Why the last slice failed, if it did. */
   #fault: StorageError | undefined;
 
-  constructor(
-    database: Database.Database,
-    trees: readonly Tree[],
-    overlay: Overlay,
-    large: LargeValues,
-  ) {
-    this.#file = database.name;
+  constructor(file: OpenFile, trees: readonly Tree[], overlay: Overlay, large: LargeValues) {
+    const { database } = file;
+    this.#file = file;
     this.#trees = trees;
     this.#overlay = overlay;
     this.#large = large;
-    this.#inTransaction = database.transaction((work: () => void) => work());
     const pageBytes = database.pragma("page_size", { simple: true }) as number;
     const pages = database.prepare<[], number>("PRAGMA page_count").pluck();
     const freePages = database.prepare<[], number>("PRAGMA freelist_count").pluck();
@@ -200,10 +195,38 @@ export class Mover {
     }
   }
 
+  /** To be called when the file has got a new format. */
+  convertAgain(): void {
+    this.#isConverting = true;
+  }
+
+  /** The keys that the next step will convert to the file's format. */
+  get unconverted(): Unconverted | undefined {
+    if (!this.#isConverting) return undefined;
+    return this.#large.unconverted ?? this.#unlinked?.unlinked;
+  }
+
+  get #unlinked(): LinkedTree | undefined {
+    return this.#trees.find(
+      (tree): tree is LinkedTree => tree instanceof LinkedTree && !!tree.unlinked,
+    );
+  }
+
   /** False if nothing was left to do, or if the step failed and has to be tried again. */
   #convertSome(): boolean {
+    try {
+      this.#isConverting = this.unconverted !== undefined;
+    } catch (error) {
+      // This throws if the error is a bug.
+      storageErrorOf(error, this.#file.database.name);
+      return false;
+    }
+    if (!this.#isConverting) return false;
     const fault = this.#commit(() => {
-      this.#isConverting = this.#large.convertSome(this.#trees);
+      if (this.#large.convertSome(this.#trees)) return;
+      const tree = this.#unlinked;
+      this.#isConverting = tree !== undefined;
+      tree?.linkSome();
     });
     return this.#isConverting && fault === undefined;
   }
@@ -211,10 +234,11 @@ export class Mover {
   /** The work changes the value of no key. So it does not matter whether the next start finds a commit in doubt. */
   #commit(work: () => void): StorageError | undefined {
     try {
-      this.#inTransaction(work);
+      this.#file.inTransaction(work);
     } catch (error) {
       this.#overlay.afterTransaction(false);
-      return storageErrorOf(error, this.#file);
+      for (const tree of this.#trees) tree.afterRollback();
+      return storageErrorOf(error, this.#file.database.name);
     }
     this.#overlay.afterTransaction(true);
     return undefined;

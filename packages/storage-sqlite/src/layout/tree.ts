@@ -18,12 +18,21 @@ export type Stored = Uint8Array | number;
 export interface StoredEntry {
   readonly key: Uint8Array;
   readonly value: Stored;
+  /** Only in a `LinkedTree`. */
+  readonly link?: Column | undefined;
+}
+
+/** The next keys of a tree that must be converted to the format of its file. */
+export interface Unconverted {
+  readonly space: number;
+  readonly key: Uint8Array;
+  readonly keys: number;
 }
 
 /** Stands for a value that the disk has lost. No checksum fits it. */
 export const DAMAGED: Uint8Array = new Uint8Array(0);
 
-const OUT_OF_ORDER = "its keys are out of order";
+export const OUT_OF_ORDER = "its keys are out of order";
 
 /** The table of one space: a B-tree in the order of the keys. */
 export class Tree {
@@ -40,26 +49,28 @@ export class Tree {
   /** The key that comes this many keys after the first one of a range. It does not read the values. */
   readonly #keyAfter: Database.Statement<[Uint8Array, number], Column>;
 
-  constructor(database: Database.Database, table: string) {
+  constructor(database: Database.Database, table: string, hasLinks = false) {
     const select = <P extends unknown[], R>(columns: string, where: string) =>
       database.prepare<P, R>(`SELECT ${columns} FROM ${table} WHERE ${where}`);
     // With a bare `LIMIT ?`, SQLite compiles the statement again for each call.
     const first = "ORDER BY key LIMIT +?";
     const last = "ORDER BY key DESC LIMIT +?";
+    const query = <Bounds extends unknown[]>(where: string) =>
+      new RangeQuery<Bounds>(database, `FROM ${table} WHERE ${where}`, hasLinks);
     this.#file = database.name;
     this.#get = select("value", "key = ?");
-    this.#range = new RangeQuery(database, `FROM ${table} WHERE key >= ? AND key < ? ${first}`);
-    this.#rangeToEnd = new RangeQuery(database, `FROM ${table} WHERE key >= ? ${first}`);
-    this.#down = new RangeQuery(database, `FROM ${table} WHERE key >= ? AND key < ? ${last}`);
-    this.#downFromEnd = new RangeQuery(database, `FROM ${table} WHERE key >= ? ${last}`);
+    this.#range = query(`key >= ? AND key < ? ${first}`);
+    this.#rangeToEnd = query(`key >= ? ${first}`);
+    this.#down = query(`key >= ? AND key < ? ${last}`);
+    this.#downFromEnd = query(`key >= ? ${last}`);
     this.#lengths = select("key, length(value)", `key >= ? ${first}`);
     this.#keyAfter = select("key", "key >= ? ORDER BY key LIMIT 1 OFFSET ?");
     for (const statement of [this.#get, this.#keyAfter]) statement.pluck();
     this.#lengths.raw();
     // This searches the tree once, while an upsert looks for the key first. It saves up to a ninth for a small row.
-    this.#put = database.prepare(`INSERT OR REPLACE INTO ${table} VALUES (?, ?)`);
+    this.#put = database.prepare(`INSERT OR REPLACE INTO ${table} (key, value) VALUES (?, ?)`);
     this.#putOverBytes = database.prepare(
-      `INSERT INTO ${table} VALUES (?, ?)
+      `INSERT INTO ${table} (key, value) VALUES (?, ?)
        ON CONFLICT DO UPDATE SET value = excluded.value WHERE typeof(value) = 'blob'`,
     );
     this.#delete = database.prepare(`DELETE FROM ${table} WHERE key = ?`);
@@ -91,7 +102,7 @@ export class Tree {
       to === undefined ? this.#rangeToEnd.all(from, limit) : this.#range.all(from, to, limit);
     const entries = this.#inOrder(from, rows);
     // Otherwise SQLite has compared the last key with `to`, or it is the last one of all.
-    if (rows.length === limit) this.#checkEnd(from, entries);
+    if (rows.length === limit) this.#checkLast(from, entries);
     return entries;
   }
 
@@ -108,6 +119,9 @@ export class Tree {
     return entries.slice(0, limit);
   }
 
+  /** To be called when a transaction has ended without a commit. */
+  afterRollback(): void {}
+
   /** The next keys with the lengths of their values, which are not read. */
   lengths(from: Uint8Array, limit: number): { key: Uint8Array; bytes: number }[] {
     const entries = this.#inOrder(from, this.#lengths.all(from, limit));
@@ -120,13 +134,13 @@ export class Tree {
    */
   #inOrder(from: Uint8Array, rows: readonly Row[]): StoredEntry[] {
     let last: Uint8Array | undefined;
-    return rows.map(([key, value]) => {
+    return rows.map(([key, value, link]) => {
       const isInOrder =
         key instanceof Uint8Array &&
         (last === undefined ? compareBytes(key, from) >= 0 : compareBytes(key, last) > 0);
       if (!isInOrder) throw damageOf(this.#file, OUT_OF_ORDER);
       last = key;
-      return { key, value: storedOf(value) };
+      return { key, value: storedOf(value), link };
     });
   }
 
@@ -134,7 +148,7 @@ export class Tree {
    * The last key of a range can be damaged, too, and out of order with the next one. A search does not find it then, so
    * it could not be deleted either.
    */
-  #checkEnd(from: Uint8Array, entries: readonly StoredEntry[]): void {
+  #checkLast(from: Uint8Array, entries: readonly StoredEntry[]): void {
     const last = entries.at(-1);
     if (last === undefined) return;
     const next = this.#keyAfter.get(from, entries.length);

@@ -96,9 +96,10 @@ export class TreePage {
   /** Reads the header of a row with a key and a value. The key follows. */
   #record(cell: number): { keyEnd: number; valueType: number } {
     this.#enter(cell);
-    this.#varint();
+    const headerEnd = this.#at + this.#varint();
     const keyBytes = (this.#varint() - FIRST_BLOB_TYPE) / 2;
     const valueType = this.#varint();
+    this.#at = headerEnd;
     return { keyEnd: this.#at + keyBytes, valueType };
   }
 

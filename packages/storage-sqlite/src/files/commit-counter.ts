@@ -1,0 +1,129 @@
+import { closeSync, openSync, readSync } from "node:fs";
+import { xxh64 } from "@coterie/core";
+import type Database from "better-sqlite3";
+
+// Each commit writes its number into a table with one row. Earlier releases ignore that table.
+//
+// The row is the only one of its page, so SQLite keeps it in the last bytes of that page. It can therefore also be read
+// beside SQLite: from the main file alone, and from the log alone.
+
+const TABLE = "commits";
+
+// SQLite's log has a header, and then a frame for each written page: the frame's header and the page.
+export const LOG_HEADER_BYTES = 32;
+export const FRAME_HEADER_BYTES = 24;
+
+/** A commit's number and one more small number, with their checksum: number f64 | detail u32 | checksum u32. */
+export const STAMP_BYTES = 16;
+const CHECKED_BYTES = 12;
+
+export interface Stamp {
+  readonly number: number;
+  readonly detail: number;
+}
+
+export function encodeStamp({ number, detail }: Stamp): Buffer {
+  const bytes = Buffer.allocUnsafe(STAMP_BYTES);
+  bytes.writeDoubleBE(number);
+  bytes.writeUInt32BE(detail, 8);
+  bytes.writeUInt32BE(xxh64(bytes.subarray(0, CHECKED_BYTES)).low, CHECKED_BYTES);
+  return bytes;
+}
+
+/** Undefined for anything but a whole stamp. */
+export function decodeStamp(bytes: unknown): Stamp | undefined {
+  if (!Buffer.isBuffer(bytes) || bytes.length !== STAMP_BYTES) return undefined;
+  const isWhole = bytes.readUInt32BE(CHECKED_BYTES) === xxh64(bytes.subarray(0, CHECKED_BYTES)).low;
+  return isWhole ? { number: bytes.readDoubleBE(), detail: bytes.readUInt32BE(8) } : undefined;
+}
+
+/** What a file says about its last commit. */
+export interface LastCommit {
+  /** Commits count from 1. It is 0 if the file has no number, or a damaged one. */
+  readonly number: number;
+  /** The store was closed in order, or is a backup. Such a file is complete without a log. */
+  readonly isClosed: boolean;
+}
+
+/** Numbers the commits of a file. */
+export class CommitCounter {
+  readonly #database: Database.Database;
+  #update: Database.Statement<[Uint8Array]> | undefined;
+  #last: LastCommit;
+  #staged: LastCommit;
+
+  constructor(database: Database.Database) {
+    this.#database = database;
+    const hasTable = this.#page !== undefined;
+    const stamp =
+      hasTable && decodeStamp(database.prepare(`SELECT last FROM ${TABLE}`).pluck().get());
+    this.#last = stamp
+      ? { number: stamp.number, isClosed: stamp.detail === 1 }
+      : { number: 0, isClosed: !hasTable };
+    this.#staged = this.#last;
+  }
+
+  get last(): LastCommit {
+    return this.#last;
+  }
+
+  /** Gives the open transaction the next number. */
+  stage(isClosed: boolean): void {
+    const number = this.#last.number + 1;
+    if (number === 1) {
+      this.#database.exec(
+        `CREATE TABLE IF NOT EXISTS ${TABLE} (last BLOB); DELETE FROM ${TABLE}; INSERT INTO ${TABLE} VALUES (NULL)`,
+      );
+    }
+    this.#update ??= this.#database.prepare(`UPDATE ${TABLE} SET last = ?`);
+    this.#update.run(encodeStamp({ number, detail: Number(isClosed) }));
+    this.#staged = { number, isClosed };
+  }
+
+  afterCommit(): void {
+    this.#last = this.#staged;
+  }
+
+  /**
+   * Whether the log continues the main file. If one of the two is an older copy, SQLite mixes pages of different times
+   * without noticing it. `main` is a descriptor of the main file, and `frames` is how many SQLite has found in the log.
+   *
+   * The log begins anew only when the main file has all earlier commits. So the main file must have the commit before
+   * the log's first one, and none after its last one.
+   */
+  isLogOf(main: number, frames: number): boolean {
+    const page = this.#page;
+    if (page === undefined || frames === 0) return true;
+    const pageBytes = this.#database.pragma("page_size", { simple: true }) as number;
+    const frameBytes = FRAME_HEADER_BYTES + pageBytes;
+    const log = openSync(`${this.#database.name}-wal`, "r");
+    try {
+      for (let frame = 0, at = LOG_HEADER_BYTES; frame < frames; frame++, at += frameBytes) {
+        const first = readAt(log, at, 4).readUInt32BE() === page && numberIn(log, at + frameBytes);
+        if (!first) continue;
+        const inMain = numberIn(main, page * pageBytes);
+        return first - 1 <= inMain && inMain <= this.#last.number;
+      }
+      return true;
+    } finally {
+      closeSync(log);
+    }
+  }
+
+  get #page(): number | undefined {
+    const query = "SELECT rootpage FROM sqlite_schema WHERE name = ?";
+    return this.#database.prepare<[string], number>(query).pluck().get(TABLE);
+  }
+}
+
+/** The number in the page that ends at this position, or 0. */
+function numberIn(descriptor: number, pageEnd: number): number {
+  return decodeStamp(readAt(descriptor, pageEnd - STAMP_BYTES, STAMP_BYTES))?.number ?? 0;
+}
+
+/** Bytes after the end of the file are zeros. */
+function readAt(descriptor: number, position: number, length: number): Buffer {
+  const bytes = Buffer.alloc(length);
+  readSync(descriptor, bytes, 0, length, position);
+  return bytes;
+}

@@ -1,0 +1,117 @@
+import {
+  closeSync,
+  fdatasync,
+  fsyncSync,
+  ftruncateSync,
+  openSync,
+  readFileSync,
+  writeSync,
+} from "node:fs";
+import { dirname } from "node:path";
+import {
+  decodeStamp,
+  encodeStamp,
+  type LastCommit,
+  STAMP_BYTES,
+  type Stamp,
+} from "./commit-counter.ts";
+import { syncDirectoryNow } from "./durable-directory.ts";
+import { FORMAT_MAX } from "./file-origin.ts";
+import { createPrivateFile } from "./private-files.ts";
+import { witnessOf } from "./shard-files.ts";
+
+/** In place of a number: the file mixes pages of different times. No commit makes up for that. */
+const MIXED = Number.POSITIVE_INFINITY;
+
+/**
+ * A small file beside a store that names the store's last durable commit. SQLite takes a log that is damaged, short or
+ * missing for one that a crash has ended, and an old copy for the present file. Only a witness outside its files can
+ * show that commits are lost.
+ *
+ * A number is written after its commit was synced, so the witness is never ahead, and no power cut looks like a loss.
+ * Commits do not wait for the witness to reach the disk. After a power cut, it may therefore lack the last second.
+ */
+export class CommitWitness {
+  readonly #file: string;
+  /** What the last process has left. Undefined if the witness is missing or damaged. */
+  readonly #found: Stamp | undefined;
+  #descriptor: number | undefined;
+  #isFlushDue = false;
+  #isFlushing = false;
+
+  constructor(store: string) {
+    this.#file = witnessOf(store);
+    try {
+      this.#found = decodeStamp(readFileSync(this.#file));
+    } catch (error) {
+      if (!["ENOENT", "EIO"].includes((error as NodeJS.ErrnoException).code!)) throw error;
+    }
+  }
+
+  /** Whether the store's last writer knew no format that this version lacks. Then a strange header is damage. */
+  get isOfKnownFormat(): boolean {
+    return this.#found !== undefined && this.#found.detail <= FORMAT_MAX;
+  }
+
+  get saysMixed(): boolean {
+    return this.#found?.number === MIXED;
+  }
+
+  /** Whether a store with this last commit may have lost later ones. Whoever loses the log often loses the witness, too. */
+  missesCommitsAfter({ number, isClosed }: LastCommit): boolean {
+    return this.#found === undefined ? !isClosed : this.#found.number > number;
+  }
+
+  /** To be called before each commit. The first call makes the witness durable, and throws if the disk fails. */
+  ensure(durable: number): void {
+    if (this.#descriptor !== undefined) return;
+    createPrivateFile(this.#file);
+    const descriptor = openSync(this.#file, "r+");
+    try {
+      if (this.#found === undefined || this.#found.number > durable || durable === MIXED) {
+        write(descriptor, durable);
+        ftruncateSync(descriptor, STAMP_BYTES);
+        fsyncSync(descriptor);
+        syncDirectoryNow(dirname(this.#file));
+      }
+    } catch (error) {
+      closeSync(descriptor);
+      throw error;
+    }
+    this.#descriptor = descriptor;
+  }
+
+  /** Closing such a store merges its two files, and then only the witness knows what it is. */
+  noteMixed(): void {
+    this.ensure(MIXED);
+  }
+
+  /** To be called when the commit with this number is on the disk. */
+  note(number: number): void {
+    if (this.#descriptor === undefined) return;
+    try {
+      write(this.#descriptor, number);
+      this.#isFlushDue = true;
+    } catch {
+      // The commit stands, and a witness may be behind.
+    }
+  }
+
+  /** Begins to bring the last number to the disk, and does not wait. */
+  flush(): void {
+    if (!this.#isFlushDue || this.#isFlushing) return;
+    [this.#isFlushDue, this.#isFlushing] = [false, true];
+    fdatasync(this.#descriptor!, () => {
+      this.#isFlushing = false;
+    });
+  }
+
+  close(): void {
+    if (this.#descriptor !== undefined) closeSync(this.#descriptor);
+    this.#descriptor = undefined;
+  }
+}
+
+function write(descriptor: number, number: number): void {
+  writeSync(descriptor, encodeStamp({ number, detail: FORMAT_MAX }), 0, STAMP_BYTES, 0);
+}

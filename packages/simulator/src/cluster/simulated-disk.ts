@@ -12,6 +12,8 @@ import {
 
 const COMMIT_MS = 2;
 const ROWS_MAX = 100_000;
+/** Half of the places that faults draw. */
+const LOSING_PLACE = 500;
 
 /** How the sync of a commit fails. */
 interface FailedSync {
@@ -76,7 +78,7 @@ export class SimulatedDisk {
     this.#failedSync = undefined;
   }
 
-  #rows(space: "rows" | "linearizableKeys" = "rows"): readonly Entry[] {
+  #rows(space: "rows" | "linearizableKeys" | "hints" = "rows"): readonly Entry[] {
     return this.#store.snapshot().spaces[space].range(new Uint8Array(), undefined, ROWS_MAX);
   }
 
@@ -106,28 +108,35 @@ export class SimulatedDisk {
   }
 
   /**
-   * Flips one bit in each of these rows, and returns how many rows that are. Places are taken modulo the number of
-   * rows.
+   * Flips one bit in each of these rows and in one linearizable key, and returns how many rows that are. Places are
+   * taken modulo the number of rows. If the first place is `LOSING_PLACE` or higher, they are lost instead, and so is
+   * one hint.
    */
   rot(rows: readonly number[]): number {
     const entries = this.#rows();
     this.#everRotted ||= entries.length > 0;
     const picked = new Set(rows.map((row) => row % Math.max(1, entries.length)));
+    const [place = 0] = rows;
+    const isLost = place >= LOSING_PLACE;
     for (const [at, { key }] of entries.entries()) {
       if (!picked.has(at)) continue;
-      this.#store.flipBit("rows", key, 8 * at + 7);
+      if (isLost) this.#store.loseKey("rows", key);
+      else this.#store.flipBit("rows", key, 8 * at + 7);
       this.#rotten.set(toHex(key), toHex(this.#rows()[at]!.value));
     }
-    this.#rotLinearizableKey(rows);
+    this.#rotLinearizableKey(place, isLost);
+    const hints = isLost ? this.#rows("hints") : [];
+    if (hints.length > 0) this.#store.loseKey("hints", hints[place % hints.length]!.key);
     return entries.length === 0 ? 0 : picked.size;
   }
 
-  /** Flips a bit of one linearizable key, if there are any. */
-  #rotLinearizableKey([place = 0]: readonly number[]): void {
+  /** Damages one linearizable key, if there are any. */
+  #rotLinearizableKey(place: number, isLost: boolean): void {
     const entries = this.#rows("linearizableKeys");
     const damaged = entries[place % Math.max(1, entries.length)];
     if (damaged === undefined) return;
-    this.#store.flipBit("linearizableKeys", damaged.key, 8 * place + 7);
+    if (isLost) this.#store.loseKey("linearizableKeys", damaged.key);
+    else this.#store.flipBit("linearizableKeys", damaged.key, 8 * place + 7);
     const after = this.#rows("linearizableKeys").find(({ key }) => bytesEqual(key, damaged.key))!;
     this.#rottenLinearizableKeys.set(toHex(damaged.key), toHex(after.value));
   }

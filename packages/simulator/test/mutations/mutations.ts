@@ -3,6 +3,7 @@ import { BOOKMARK_MUTATIONS } from "./bookmark-mutations.ts";
 import { BULKHEAD_MUTATIONS } from "./bulkhead-mutations.ts";
 import { CHANGE_MUTATIONS } from "./change-mutations.ts";
 import { CLOCK_MUTATIONS } from "./clock-mutations.ts";
+import { DAMAGE_MUTATIONS } from "./damage-mutations.ts";
 import { EXPIRY_MUTATIONS } from "./expiry-mutations.ts";
 import { FEED_MUTATIONS } from "./feed-mutations.ts";
 import { GROUP_MUTATIONS } from "./group-mutations.ts";
@@ -460,6 +461,7 @@ export const MUTATIONS: readonly Mutation[] = [
   ...TYPE_MUTATIONS,
   ...EXPIRY_MUTATIONS,
   ...CLOCK_MUTATIONS,
+  ...DAMAGE_MUTATIONS,
   ...REGION_SEED_MUTATIONS,
   ...REGION_QUORUM_MUTATIONS,
   ...RANGE_MUTATIONS,

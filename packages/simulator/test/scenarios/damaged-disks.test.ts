@@ -1,9 +1,10 @@
 import { encodeUtf8 } from "@coterie/core";
 import type { NodeEvent } from "@coterie/node";
 import { rowKey } from "@coterie/shard-engine";
-import { create, ExplainKeyRequestSchema } from "@coterie/wire";
+import { create, ExplainKeyRequestSchema, RepairRequestSchema } from "@coterie/wire";
 import { expect, it } from "vitest";
 import { Scenario } from "../../src/scenario/scenario.ts";
+import { Accounts } from "./accounts.ts";
 import { expectReplicasAgree } from "./agreement.ts";
 
 const CART = rowKey("story", encodeUtf8("cart"));
@@ -81,4 +82,76 @@ it("two writes over a damaged row in one commit do not make the row look complet
   await scenario.start("n1");
   await scenario.run(60_000);
   await expectReplicasAgree(scenario, "cart", ["eggs", "milk", "salt", "tea"]);
+});
+
+/** Only n1 and n2 get what `write` writes. Then n2 loses a row and a linearizable key, and runs with n3 alone. */
+async function loseAtOneOfTwo(scenario: Scenario, write: () => Promise<unknown>): Promise<void> {
+  await scenario.run(5_000);
+  scenario.crash("n3");
+  await write();
+  scenario.crash("n1", "n2");
+  scenario.machine("n2").rot([500]);
+  await scenario.start("n2", "n3");
+  await scenario.run(3_000);
+}
+
+it("a row that one disk has lost is not called absent, and comes back", async () => {
+  const scenario = await Scenario.begin({ nodes: 3 });
+  const strict = { strict: true };
+  await loseAtOneOfTwo(scenario, () => scenario.via("n1").put("cart", "milk", strict));
+  for (const _ of [1, 2])
+    expect(await scenario.via("n2").get("cart", strict)).toMatchObject({ outcome: "failed" });
+  await scenario.start("n1");
+  await scenario.run(60_000);
+  await expectReplicasAgree(scenario, "cart", ["milk"]);
+  expect(await scenario.machine("n2").stats()).toMatchObject({
+    recoveringPartitions: [],
+    readFault: undefined,
+  });
+  scenario.close();
+});
+
+it("a linearizable key that one disk has lost does not go back to an older value", async () => {
+  const accounts = await Accounts.begin();
+  const { scenario } = accounts;
+  await accounts.put("n1", "alice", "old");
+  await loseAtOneOfTwo(scenario, () => accounts.put("n1", "alice", "new"));
+  for (const _ of [1, 2])
+    expect(await accounts.get("n2", "alice").catch(String)).toContain("too few replicas");
+  await scenario.start("n1");
+  await scenario.run(60_000);
+  scenario.crash("n1");
+  expect(await accounts.get("n2", "alice")).toBe("new");
+  scenario.close();
+});
+
+it("repair with verify finds damage at once, names its node, and brings the data back", async () => {
+  const accounts = await Accounts.begin();
+  const { scenario } = accounts;
+  await scenario.via("n1").put("cart", "milk", { w: 3 });
+  await accounts.put("n1", "alice", "10");
+  await scenario.run(5_000);
+  scenario.machine("n2").rot([0]);
+  const { operators } = scenario.machine("n1").storageNode!;
+  await scenario.world.until(
+    operators.repairs.begin(create(RepairRequestSchema, { verify: true })),
+    5_000,
+  );
+  await scenario.run(1_000);
+  const found = async () => {
+    const told = await scenario.world.until(operators.repairs.progress(), 5_000);
+    return (
+      "nodes" in told &&
+      told.nodes.map(({ verification, damage }) => [verification?.damageFound, damage])
+    );
+  };
+  expect(await found()).toEqual([
+    [0, undefined],
+    [2, undefined],
+    [0, undefined],
+  ]);
+  await scenario.run(30_000);
+  expect(scenario.machine("n2").disk.isRotten).toBe(false);
+  await expectReplicasAgree(scenario, "cart", ["milk"]);
+  scenario.close();
 });

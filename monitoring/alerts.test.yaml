@@ -255,6 +255,23 @@ tests:
           - { labels: '{alertname="CoterieDiskNearlyFull"}', value: 1 }
           - { labels: '{alertname="CoterieDiskFullSoon"}', value: 1 }
 
+  - name: a scrub that does not end
+    interval: 1m
+    input_series:
+      - series: 'coterie_scrub_age_seconds{job="coterie", instance="n1"}'
+        values: 691200x70
+      - series: 'coterie_scrub_age_seconds{job="coterie", instance="n2"}'
+        values: 172800x70
+    alert_rule_test:
+      - alertname: CoterieScrubOverdue
+        eval_time: 61m
+        exp_alerts:
+          - exp_labels: { severity: warning, job: coterie, instance: n1 }
+            exp_annotations:
+              summary: n1 has not verified its stored data for 8d 0h 0m 0s
+              runbook: docs/runbook.md#a-disk-fails
+              description: "Damage may be unnoticed. `coterie repair --verify` reads all data now."
+
   - name: a disk that misses most scrapes
     interval: 1m
     input_series:

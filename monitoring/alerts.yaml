@@ -119,6 +119,15 @@ groups:
           runbook: docs/runbook.md#a-disk-fails
           description: "Check its disk. `coterie repair` compares the replicas now."
 
+      - alert: CoterieScrubOverdue
+        expr: coterie_scrub_age_seconds > 7 * 86400
+        for: 1h
+        labels: { severity: warning }
+        annotations:
+          summary: "{{ $labels.instance }} has not verified its stored data for {{ $value | humanizeDuration }}"
+          runbook: docs/runbook.md#a-disk-fails
+          description: "Damage may be unnoticed. `coterie repair --verify` reads all data now."
+
       - alert: CoterieOldHints
         expr: coterie_oldest_hint_age_seconds > 3600
         for: 5m

@@ -68,7 +68,7 @@ const sentences: Readonly<Record<NodeEvent["type"], string>> = {
   degraded: "this node became slow or recovered",
   disk: "the disk of this node started or stopped failing",
   damagedLog:
-    "writes were lost from a damaged log, and this node recovers them from other replicas: keep the file until all nodes answer `coterie status` and none is recovering, then delete it",
+    "a shard's files were damaged, incomplete or old, and this node recovers the lost writes from other replicas: keep this log until all nodes answer `coterie status` and none is recovering, then delete it",
   clock: "the clock of this node became wrong or right",
   peerRefused: "refused a connection with another node",
   waiting: "not ready to serve clients",

@@ -1,2 +1,2 @@
 // For the other packages of Coterie. These names may change in any release.
-export { compact, refusesLocks } from "@coterie/storage-sqlite/internal";
+export { checkNodeBackup, compact, refusesLocks } from "@coterie/storage-sqlite/internal";

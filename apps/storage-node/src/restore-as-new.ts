@@ -1,6 +1,6 @@
 import { type NodeId, systemRandom } from "@coterie/core";
 import { birthOfRestoredNode, drawNodeId } from "@coterie/node";
-import { restore } from "@coterie/storage-sqlite";
+import { type RestoreOptions, restore } from "@coterie/storage-sqlite";
 
 /**
  * Creates a data directory from a backup. It belongs to another node in its own cluster, so a copy for tests can never
@@ -10,8 +10,10 @@ export async function restoreAsNew(
   backup: string,
   directory: string,
   id: NodeId = drawNodeId(systemRandom),
+  options: RestoreOptions = {},
 ): Promise<NodeId> {
   await restore(backup, directory, {
+    ...options,
     replaceBirth: (birth) => birthOfRestoredNode(birth, id, systemRandom),
   });
   return id;

@@ -8,20 +8,22 @@ import { ClusterAdmin } from "../cluster/cluster-admin.ts";
 import { addClusterOptions, wholeNumber } from "../cluster/cluster-options.ts";
 import { warnIfRepeated } from "../input/idle-flags.ts";
 import { notEmpty } from "../input/not-empty.ts";
-import { countToText, table } from "../output/table.ts";
+import { countToText, quantityToText, table } from "../output/table.ts";
 import { note, print, printJson, type Terminal } from "../output/terminal.ts";
-import { terminalBar } from "../output/terminal-bar.ts";
+import { progressLines, terminalBar } from "../output/terminal-bar.ts";
 import { noteRisks } from "../ring/advice.ts";
 
 /** Long, because much damage takes time. */
 const TIMEOUT_MS = 3_600_000;
 const POLL_MS = 250;
+const CANNOT_VERIFY = "it has not verified its data: that needs release 0.5.0 on all nodes";
 
 export function define(command: Command, terminal: Terminal): void {
   const own = command
     .option("--bucket <name>", "repair only data of this bucket", notEmpty)
     .option("--partition <number>", "repair only this partition", wholeNumber(0, 65_535))
     .option("--node <id>", "compare only this node with all others (default: every node)", notEmpty)
+    .option("--verify", "first read all stored data of the nodes, and verify every checksum")
     .option(
       "--accept-loss",
       "let recovering replicas copy from each other, although writes may be lost",
@@ -38,6 +40,7 @@ export function define(command: Command, terminal: Terminal): void {
       bucket,
       nodeId,
       acceptLoss,
+      ...(options.verify && { verify: true }),
       ...(partition === undefined ? {} : { partition }),
     };
     if (acceptLoss) await noteRisks(terminal, options);
@@ -46,7 +49,7 @@ export function define(command: Command, terminal: Terminal): void {
     if (refused?.error !== undefined && begun.every(({ error }) => error !== undefined)) {
       throw refusedBy(refused.error);
     }
-    const ended = await follow(terminal, begun, getRepair);
+    const ended = await follow(repairBar(terminal, options), begun, getRepair);
     const nodes = withRestarts(ended, await patiently(() => restartedSince(beganMs, cluster)));
     const older = begun.filter(({ error, withLinearizable }) => !error && !withLinearizable);
     if (older.length > 0 && (await patiently(() => hasLinearizableBuckets(cluster)))) {
@@ -58,13 +61,9 @@ export function define(command: Command, terminal: Terminal): void {
     }
     if (options.json) printJson(terminal, toJson(nodes));
     else printNodes(terminal, nodes);
-    const failed = nodes.find(({ error, failed: count }) => error !== undefined || count > 0);
-    if (failed === undefined) return;
-    const reason = failed.error?.message ?? failed.lastFailure;
-    throw new CliError(
-      "unavailable",
-      `not everything could be repaired: ${failed.nodeId}: ${reason}`,
-    );
+    const reason = whyIncomplete(nodes, options.verify === true);
+    if (reason !== undefined)
+      throw new CliError("unavailable", `not everything could be repaired: ${reason}`);
   });
   warnIfRepeated(terminal, command, ["bucket", "partition", "node"]);
 }
@@ -73,15 +72,32 @@ export const help = (program: string): string => `
 Nodes compare and repair their replicas all the time (\`coterie node --repair-interval-s\`). This command does it now and
 waits for the end. It covers all buckets, also linearizable ones, in all regions.
 
+Each node also verifies all its stored data about once a day. --verify does that now, before the comparison, and says in how
+many places it has found damage. With --node, only that node verifies its data. The command ends with exit code 4 if damage
+remains, and says what to do.
+
 If W or more disks were lost at the same time, the recovering replicas may wait for each other for ever:
 \`${program} status\` shows them as recovering. --accept-loss lets them continue with the data that is left. Writes that
 only the lost disks had are lost. Linearizable keys can go back to older values then, and a lock can have two holders.
 
 Examples:
   ${program} repair
-  ${program} repair --node n2
+  ${program} repair --verify --node n2
   ${program} repair --bucket carts --json
   ${program} repair --accept-loss`;
+
+/** A damaged file comes first, because it makes the comparisons of other nodes fail, too. */
+function whyIncomplete(nodes: readonly RepairState[], verifies: boolean): string | undefined {
+  const reasons = [
+    ...nodes.map(({ nodeId, damage }) => damage && `${nodeId}: ${damage}`),
+    ...nodes.map(({ nodeId, error }) => error && `${nodeId}: ${error.message}`),
+    ...nodes.map(({ nodeId, failed, lastFailure }) => failed > 0 && `${nodeId}: ${lastFailure}`),
+    ...nodes.map(
+      ({ nodeId, verification }) => verifies && !verification && `${nodeId}: ${CANNOT_VERIFY}`,
+    ),
+  ];
+  return reasons.find((reason) => typeof reason === "string");
+}
 
 async function hasLinearizableBuckets(cluster: ClusterAdmin): Promise<boolean> {
   const { buckets } = await cluster.ask("listBuckets", {});
@@ -90,7 +106,7 @@ async function hasLinearizableBuckets(cluster: ClusterAdmin): Promise<boolean> {
 
 /** Asks for the progress until every node that has begun is done. */
 async function follow(
-  terminal: Terminal,
+  bar: RepairBar,
   begun: readonly RepairState[],
   getRepair: () => Promise<readonly RepairState[]>,
 ): Promise<readonly RepairState[]> {
@@ -98,7 +114,6 @@ async function follow(
   const taking = new Set(
     begun.filter((node) => !refused.includes(node)).map((node) => node.nodeId),
   );
-  const bar = repairBar(terminal);
   try {
     for (;;) {
       const asked = (await getRepair()).filter(({ nodeId }) => taking.has(nodeId));
@@ -130,29 +145,40 @@ function withRestarts(nodes: readonly RepairState[], restarted: Set<string>): Re
   );
 }
 
-/** Shows a progress bar on stderr if that is a terminal. */
-function repairBar(terminal: Terminal): { show(nodes: readonly RepairState[]): void; end(): void } {
-  if (terminal.stderr.isTTY !== true) return { show: () => {}, end: () => {} };
-  const bar = terminalBar(terminal, "{bar} {value}/{total} comparisons, {rows} rows repaired");
-  bar.start(1, 0, { rows: 0 });
+interface RepairBar {
+  show(nodes: readonly RepairState[]): void;
+  end(): void;
+}
+
+/** Shows progress on stderr: as a bar if that is a terminal, and otherwise as a line from time to time. */
+function repairBar(terminal: Terminal, { json }: { readonly json?: true | undefined }): RepairBar {
+  if (terminal.stderr.isTTY !== true) {
+    const say = progressLines(terminal, json);
+    return { show: (nodes) => say(progressOf(nodes).doing), end: () => {} };
+  }
+  const bar = terminalBar(terminal, "{bar} {doing}");
+  bar.start(1, 0, { doing: "" });
   return {
     show: (nodes) => {
-      const sum = (of: (node: RepairState) => number): number =>
-        nodes.reduce((total, node) => total + of(node), 0);
-      bar.setTotal(
-        Math.max(
-          1,
-          sum(({ comparisons }) => comparisons),
-        ),
-      );
-      bar.update(
-        sum(({ compared, failed }) => compared + failed),
-        {
-          rows: sum(({ pulled, pushed }) => pulled + pushed),
-        },
-      );
+      const { share, doing } = progressOf(nodes);
+      bar.update(share, { doing });
     },
     end: () => bar.stop(),
+  };
+}
+
+function progressOf(nodes: readonly RepairState[]): { share: number; doing: string } {
+  const verified = Math.min(1, ...nodes.map(({ verification }) => verification?.share ?? 1));
+  if (verified < 1)
+    return { share: verified, doing: `${Math.floor(100 * verified)} % of the data verified` };
+  const sum = (of: (node: RepairState) => number): number =>
+    nodes.reduce((total, node) => total + of(node), 0);
+  const all = sum(({ comparisons }) => comparisons);
+  const done = sum(({ compared, failed }) => compared + failed);
+  const rows = sum(({ pulled, pushed }) => pulled + pushed);
+  return {
+    share: done / Math.max(1, all),
+    doing: `${done}/${all} comparisons, ${rows} rows repaired`,
   };
 }
 
@@ -169,6 +195,8 @@ function toJson(nodes: readonly RepairState[]) {
             pulled: node.pulled,
             pushed: node.pushed,
             ...(node.lastFailure === "" ? {} : { lastFailure: node.lastFailure }),
+            ...(node.verification && { damageFound: node.verification.damageFound }),
+            ...(node.damage && { damage: node.damage }),
           }
         : { id: node.nodeId, error: node.error.message },
     ),
@@ -186,9 +214,18 @@ function printNodes(terminal: Terminal, nodes: readonly RepairState[]): void {
           countToText(node.pulled),
           countToText(node.pushed),
           countToText(node.failed),
-          node.lastFailure,
+          node.damage === undefined ? node.lastFailure : "damage remains",
         ]
       : [node.nodeId, "", "", "", "", "", node.error.message],
   );
   print(terminal, table(terminal, head, rows));
+  for (const { nodeId, verification } of nodes) {
+    if (verification?.share !== 1) continue;
+    const { damageFound } = verification;
+    const found =
+      damageFound === 0
+        ? "no damage"
+        : `damage in ${quantityToText(damageFound, "place")}: check its disk`;
+    print(terminal, `${nodeId} has verified its data, and found ${found}`);
+  }
 }

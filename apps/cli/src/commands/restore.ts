@@ -2,6 +2,7 @@ import { resolve } from "node:path";
 import type { Command } from "@commander-js/extra-typings";
 import { isNodeId } from "@coterie/core";
 import { restore, restoreAsNew } from "@coterie/storage-node";
+import { checkNodeBackup } from "@coterie/storage-node/internal";
 import { CliError } from "../cli-error.ts";
 import { addClusterOptions, certificateOf, wholeNumber } from "../cluster/cluster-options.ts";
 import {
@@ -35,8 +36,11 @@ function declare(command: Command) {
       "[directory]",
       "for the backup of one node: its new data directory; it must not exist",
     )
-    .option("--check", "only read the backup of a whole cluster and compare all checksums")
-    .option("--accept-loss", "use a backup that is not complete because nodes were down")
+    .option("--check", "only read the backup and compare all checksums")
+    .option(
+      "--accept-loss",
+      "use a backup that is not complete: nodes were down, or some rows of one node are damaged",
+    )
     .option("--merge", "restore a whole cluster into one that has data already")
     .option("--undelete", "like --merge, and write keys again that were deleted since the backup")
     .option("--no-undelete", "with --merge: leave them deleted, and end with exit code 0")
@@ -90,9 +94,10 @@ and ends with exit code 4 if there are any. --undelete brings them back. After a
 because keys that were deleted on purpose come back, too. Deleted keys come back in any case in linearizable buckets, and
 after the nodes have forgotten the delete, which takes an hour at least. A dropped bucket comes back only with --bucket.
 
-The backup of one node becomes a new data directory. Without --new-cluster the new directory is the same node as the one
-in the backup, with the same id. Never start the old directory again. The node accepts writes at once, but does not count
-for reads until it has caught up. Start it with --join and the address of another member.
+The backup of one node becomes a new data directory, after the checksum of each row was compared. Without --new-cluster
+the new directory is the same node as the one in the backup, with the same id. Never start the old directory again. The
+node accepts writes at once, but does not count for reads until it has caught up. Start it with --join and the address of
+another member.
 
 With --new-cluster it is a different node. At its first start it creates a new cluster with the data of the backup.
 It can never join the old cluster.
@@ -106,7 +111,7 @@ Examples:
   ${program} restore ./n1.backup ./staging --new-cluster`;
 
 /** Options that the backup of one node does not have. */
-const WHOLE_ONLY = ["check", "merge", "undelete", "bucket", "aboveToken", "acceptLoss"] as const;
+const WHOLE_ONLY = ["merge", "undelete", "bucket", "aboveToken"] as const;
 /** Options that only the backup of one node has. */
 const NODE_ONLY = [
   ["newCluster", "--new-cluster"],
@@ -133,6 +138,7 @@ async function restoreAny(
       `--${flag.replace(/[A-Z]/, "-$&").toLowerCase()} needs the backup of a whole cluster, and ${backup} is none`,
     );
   }
+  if (options.check) return checkOneNode(terminal, backup, options);
   if (directory === undefined) {
     const advice = "name the new data directory of the node as well";
     throw new CliError("usage", `${backup} is not the backup of a whole cluster: ${advice}`);
@@ -296,19 +302,49 @@ async function checked(
   }
 }
 
+/** Works on the backup of one node, and shows how many of its rows have been checked. Resolves to that number too. */
+async function withProgress<T>(
+  terminal: Terminal,
+  {
+    json,
+    acceptLoss,
+  }: { readonly json?: true | undefined; readonly acceptLoss?: true | undefined },
+  work: (options: Parameters<typeof checkNodeBackup>[1]) => Promise<T>,
+): Promise<{ result: T; rows: number }> {
+  const bar = transferBar(terminal, undefined, { json });
+  let rows = 0;
+  const onProgress = (bytes: number, checked: number): void => {
+    rows = checked;
+    bar.update(bytes, rows);
+  };
+  const result = await onDataFiles(() => work({ acceptLoss, onProgress })).finally(bar.stop);
+  return { result, rows };
+}
+
+async function checkOneNode(terminal: Terminal, backup: string, options: Options): Promise<void> {
+  const { rows } = await withProgress(terminal, { json: options.json }, async (how) =>
+    checkNodeBackup(backup, how),
+  );
+  if (options.json) return printJson(terminal, { rows });
+  print(terminal, `sound: the backup of one node, with ${quantityToText(rows, "row")}`);
+}
+
 async function restoreAnew(
   terminal: Terminal,
   backup: string,
   directory: string,
-  { id, json }: Options,
+  options: Options,
 ): Promise<void> {
+  const { id, json } = options;
   if (id !== undefined && !isNodeId(id)) {
     throw new CliError(
       "usage",
       `--id ${id} is not a node id: 1 to 64 characters of A-Z a-z 0-9 . _ -`,
     );
   }
-  const newId = await onDataFiles(() => restoreAsNew(backup, directory, id));
+  const { result: newId } = await withProgress(terminal, options, (how) =>
+    restoreAsNew(backup, directory, id, how),
+  );
   if (json) return printJson(terminal, { directory, id: newId });
   print(terminal, `restored into ${directory} as node ${newId} of a new cluster`);
   const start = commandToPaste(terminal, ["node"], undefined, ["--data", directory]);
@@ -319,15 +355,16 @@ async function restoreFrom(
   terminal: Terminal,
   backup: string,
   directory: string,
-  { id, json }: Options,
+  options: Options,
 ): Promise<void> {
+  const { id, json } = options;
   if (id !== undefined) {
     throw new CliError(
       "usage",
       "--id needs --new-cluster: without it the restored node keeps its id",
     );
   }
-  await onDataFiles(() => restore(backup, directory));
+  await withProgress(terminal, options, (how) => restore(backup, directory, how));
   if (json) return printJson(terminal, { directory });
   print(terminal, `restored into ${directory}`);
   const flags = ["--data", directory, "--join", "HOST:PORT"];

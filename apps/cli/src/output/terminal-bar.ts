@@ -1,5 +1,5 @@
 import { type Options, Presets, SingleBar } from "cli-progress";
-import { colors, type Terminal } from "./terminal.ts";
+import { colors, note, type Terminal } from "./terminal.ts";
 
 /** A progress bar on stderr that disappears when it stops. `format` is a template of cli-progress. */
 export function terminalBar(terminal: Terminal, format: string, options?: Options): SingleBar {
@@ -8,4 +8,20 @@ export function terminalBar(terminal: Terminal, format: string, options?: Option
     { stream: terminal.stderr, format: dimmed, clearOnComplete: true, ...options },
     Presets.shades_classic,
   );
+}
+
+/** Without a terminal, a line of progress comes this often. So short work prints none. */
+const LINE_EVERY_MS = 30_000;
+
+/** Returns a function that writes its text to stderr from time to time. With `--json`, programs parse stderr too. */
+export function progressLines(
+  terminal: Terminal,
+  json: boolean | undefined,
+): (text: string) => void {
+  let lineMs = Date.now();
+  return (text) => {
+    if (json || Date.now() - lineMs < LINE_EVERY_MS) return;
+    lineMs = Date.now();
+    note(terminal, text);
+  };
 }

@@ -1,5 +1,5 @@
 import { colors, note, type Terminal } from "../output/terminal.ts";
-import { terminalBar } from "../output/terminal-bar.ts";
+import { progressLines, terminalBar } from "../output/terminal-bar.ts";
 import { printable } from "../output/visible.ts";
 
 export interface TransferBar {
@@ -9,9 +9,6 @@ export interface TransferBar {
   say(text: string): void;
   stop(): void;
 }
-
-/** Without a terminal, a line of progress comes this often. So a short transfer prints none. */
-const LINE_EVERY_MS = 30_000;
 
 /** Shows progress on stderr: as a bar with speed and remaining time if that is a terminal, and otherwise as lines. */
 export function transferBar(
@@ -25,15 +22,11 @@ export function transferBar(
   const beganMs = Date.now();
   const known = totalBytes !== undefined && totalBytes > 0;
   if (terminal.stderr.isTTY !== true) {
-    let lineMs = beganMs;
-    const update = (done: number, records: number): void => {
-      // With `--json`, programs parse stderr too.
-      if (json || Date.now() - lineMs < LINE_EVERY_MS) return;
-      lineMs = Date.now();
-      say(
+    const line = progressLines(terminal, json);
+    const update = (done: number, records: number): void =>
+      line(
         `${known ? `${Math.floor((100 * done) / totalBytes)} %, ` : ""}${records} records so far`,
       );
-    };
     return { update, say, stop: () => {} };
   }
   const { dim } = colors(terminal, "stderr");

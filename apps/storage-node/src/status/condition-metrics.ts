@@ -177,6 +177,16 @@ export function conditionMetrics(condition: Condition): Registry {
       (storage.lastBackupMs ?? 0) / 1_000,
     );
     gauge("suspect_rows", "Damaged rows that are not repaired yet", storage.suspectRows);
+    counter(
+      "damage_found_total",
+      "Places on the disk with lost or damaged data",
+      storage.damageFound ?? 0,
+    );
+    gauge(
+      "scrub_age_seconds",
+      "Time since all stored data was last verified",
+      (storage.scrubAgeMs ?? 0) / 1_000,
+    );
   }
   if (storage?.ringWork !== undefined) {
     const { toCopy, copied, leftover } = storage.ringWork;

@@ -69,6 +69,10 @@ export interface StorageCondition {
   readonly journalAgeMs?: number;
   readonly recoveringPartitions: number;
   readonly suspectRows: number;
+  /** In how many places the shards have found lost or damaged data since the start. */
+  readonly damageFound?: number;
+  /** The longest time for which a shard has not verified all its data. */
+  readonly scrubAgeMs?: number;
   /** When a backup of the whole cluster was last complete, in wall time. 0: this node knows of none. */
   readonly lastBackupMs?: number;
   /** What this node does for a ring change, in partitions. Undefined before it has a ring. */
@@ -163,6 +167,8 @@ export class Monitoring {
       journalAgeMs: Math.max(...shards.map(({ journals }) => journals?.ageMs ?? 0)),
       recoveringPartitions: recoveringCount(this.#parts, shards),
       suspectRows: sum(({ suspectRows }) => suspectRows),
+      damageFound: sum(({ damageFound }) => damageFound),
+      scrubAgeMs: Math.max(...shards.map(({ scrubAgeMs = 0 }) => scrubAgeMs)),
       lastBackupMs: await lastBackupMs(this.#parts.store),
       ringWork: await this.#ringWork(),
     };

@@ -39,7 +39,7 @@ export class RepairOperations {
   }
 
   async begin(request: WireRepairRequest): Promise<RepairResponse | Failure> {
-    const { bucket, partition, nodeId, acceptLoss } = request;
+    const { bucket, partition, nodeId, acceptLoss, verify } = request;
     const { cluster, readiness, buckets } = this.#parts;
     if (readiness.whyNotReady !== undefined)
       return failure(Error_Code.NOT_READY, readiness.whyNotReady);
@@ -65,6 +65,7 @@ export class RepairOperations {
     }
     const call = create(RepairCallSchema, { begin: true, n, all: nodeId !== "", acceptLoss });
     if (partition !== undefined) call.partition = partition;
+    if (verify) call.verify = true;
     const nodes = await Promise.all(
       (nodeId === "" ? owners : [nodeId]).map((id) => this.#tell(id, call)),
     );
@@ -81,7 +82,7 @@ export class RepairOperations {
   }
 
   /** Answers another node's `begin` or `progress`. */
-  answer({ begin, partition, n, all, acceptLoss }: RepairCall): RepairState {
+  answer({ begin, partition, n, all, acceptLoss, verify }: RepairCall): RepairState {
     const { replicaComparison, recovery } = this.#parts;
     if (!begin) return replicaComparison.asked;
     const request: RepairRequest = {
@@ -89,7 +90,7 @@ export class RepairOperations {
       ...(partition === undefined ? {} : { partition }),
       ...(n === 0 ? {} : { n }),
     };
-    const state = replicaComparison.begin(request);
+    const state = replicaComparison.begin(request, verify);
     // An order that is refused changes nothing.
     if (acceptLoss && state.error === undefined) void recovery.acceptLoss(partition);
     return state;

@@ -13,7 +13,7 @@ export interface DiskWatchParts {
   readonly freeBytes?: (() => Promise<number | undefined>) | undefined;
   /** Gets a reason when the disk stops taking writes, and undefined when it takes them again. */
   readonly onChange: (reason: string | undefined) => void;
-  /** Gets the reason when reads begin to fail. */
+  /** Gets the reason when reads begin to fail, and a sentence whenever damage was found. */
   readonly onReadFault: (reason: string) => void;
 }
 
@@ -30,6 +30,7 @@ export class DiskWatch {
   readonly #parts: DiskWatchParts;
   readonly loop: PassLoop;
   #failedBatches = 0;
+  #damageFound = 0;
   #reason: string | undefined;
   #readFault: string | undefined;
 
@@ -57,6 +58,12 @@ export class DiskWatch {
     const readFault = shards.find((shard) => shard.readFault !== undefined)?.readFault;
     if (readFault !== undefined && this.#readFault === undefined) onReadFault(readFault);
     this.#readFault = readFault;
+    const damageFound = shards.reduce((sum, shard) => sum + (shard.damageFound ?? 0), 0);
+    if (damageFound > this.#damageFound) {
+      const cure = "other replicas replace it. Check the disk, and run `coterie repair --verify`";
+      onReadFault(`data was lost or damaged (places since the start: ${damageFound}): ${cure}`);
+    }
+    this.#damageFound = damageFound;
     const failedBatches = shards.reduce((sum, shard) => sum + shard.failedBatches, 0);
     const hasFailed = failedBatches > this.#failedBatches;
     this.#failedBatches = failedBatches;

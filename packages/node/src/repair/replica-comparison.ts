@@ -16,8 +16,10 @@ import type {
   LinearizableComparison,
 } from "../linearizable/linearizable-comparison.ts";
 import { failure } from "../wire/failure.ts";
+import { verifyStore } from "./verify-store.ts";
 
-export interface ReplicaComparisonParts extends CoreWith<"cluster" | "buckets"> {
+export interface ReplicaComparisonParts
+  extends CoreWith<"cluster" | "buckets" | "store" | "isQuiet"> {
   readonly peerComparison: ComparePorts;
   readonly linearizableComparison: LinearizableComparison;
   readonly options: AntiEntropyOptions;
@@ -98,8 +100,8 @@ export class ReplicaComparison {
     return this.#asked;
   }
 
-  /** Begins a repair, and does not wait for it. Only one runs at a time. */
-  begin(request: RepairRequest): RepairState {
+  /** Begins a repair, and does not wait for it. Only one runs at a time. `verifies`: it first reads all stored data. */
+  begin(request: RepairRequest, verifies = false): RepairState {
     const { self } = this.#parts;
     if (this.#asked.running) {
       const { compared, failed, comparisons } = this.#asked;
@@ -113,6 +115,7 @@ export class ReplicaComparison {
       nodeId: self,
       running: true,
       withLinearizable: true,
+      ...(verifies && { verification: {} }),
     });
     void this.#repair(request);
     return this.#asked;
@@ -120,6 +123,11 @@ export class ReplicaComparison {
 
   async #repair(request: RepairRequest): Promise<void> {
     const { cluster, linearizableComparison } = this.#parts;
+    const { verification } = this.#asked;
+    const unverified =
+      verification && (await verifyStore(this.#parts, verification, () => this.#isStopped));
+    // The other nodes may have compared their share with this one before it had found its damage.
+    const hasDamage = verification !== undefined && verification.damageFound > 0;
     const ofKeys = linearizableComparison
       .list()
       .filter(
@@ -127,14 +135,29 @@ export class ReplicaComparison {
           partition === (request.partition ?? partition) && n === (request.n ?? n),
       );
     await this.#comparer.repair(
-      { ...request, all: request.all || (cluster.hasRing && cluster.ring.regions.length > 1) },
+      {
+        ...request,
+        all: request.all || hasDamage || (cluster.hasRing && cluster.ring.regions.length > 1),
+      },
       (ofRows) => {
         this.#asked.comparisons = ofRows + ofKeys.length;
       },
       (compared) => this.#count(compared),
     );
     await this.#repairLinearizableKeys(ofKeys);
+    const damage = (await this.#remainingDamage(verification !== undefined)) ?? unverified;
+    if (damage !== undefined) this.#asked.damage = damage;
     this.#asked.running = false;
+  }
+
+  /** What is still wrong with this node's data after a repair, as a sentence. */
+  async #remainingDamage(hasVerified: boolean): Promise<string | undefined> {
+    if (this.#isStopped) return undefined;
+    const shards = await this.#parts.store.stats();
+    const fault = shards.find(({ readFault }) => readFault !== undefined)?.readFault;
+    const rows = shards.reduce((sum, { suspectRows }) => sum + suspectRows, 0);
+    if (fault !== undefined || !hasVerified || rows === 0) return fault;
+    return `no other replica has replaced ${rows} of its damaged rows: start the nodes that are down, or restore these keys from a backup`;
   }
 
   async #repairLinearizableKeys(comparisons: readonly KeyComparison[]): Promise<void> {

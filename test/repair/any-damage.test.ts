@@ -25,6 +25,7 @@ const copy = (from: string, to: string): void => {
   cpSync(from, to, { recursive: true });
 };
 const textOf = (age: string, i: number) => `${age} ${i}`.padEnd(i % 20 === 0 ? 9_000 : 300);
+const valueIn = (read: object) => ("value" in read ? read.value : undefined);
 const bucketsOf = (store: Store) => ({
   carts: store.bucket<string>("carts", { merge: "lww" }),
   accounts: store.bucket<string>("accounts", { mode: "linearizable" }),
@@ -75,11 +76,11 @@ function wrongAnswers(ids: string[], failures: "allowed" | "wrong"): Promise<str
         key,
         carts
           .get(key, STRICT)
-          .then(({ value }) => value === (i % 7 === 0 ? undefined : textOf("new", i))),
+          .then((read) => valueIn(read) === (i % 7 === 0 ? undefined : textOf("new", i))),
       ),
       check(
         `linearizable ${key}`,
-        accounts.get(key).then(({ value }) => value === textOf("new", i)),
+        accounts.get(key).then((read) => valueIn(read) === textOf("new", i)),
       ),
     ]);
     const page = carts.group("all").range({ ...STRICT, limit: 999 });

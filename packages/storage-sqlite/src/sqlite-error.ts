@@ -106,7 +106,7 @@ function sentence(
 }
 
 /** The message for a file that cannot be used as it is. */
-export function damaged(file: string, cause: string): string {
+function damaged(file: string, cause: string): string {
   return `${file} is damaged (${cause}): stop the node and put the file aside with "${quarantineCommand(dirname(file))}", the other replicas hold what was in it`;
 }
 

@@ -8,7 +8,6 @@ export const FORMAT = 1;
 export const FORMAT_WITH_LOG = 2;
 /** The format from feature level 5 on, in which each key is linked to the next one (`LinkedTree`). */
 export const FORMAT_WITH_LINKS = 3;
-export const FORMAT_MAX: number = FORMAT_WITH_LINKS;
 
 /** What a file says about itself. */
 export interface FileOrigin {
@@ -30,10 +29,10 @@ export function checkOrigin(file: string, { applicationId, format, tables }: Fil
       `${file} is a database of another program (application id ${applicationId}): move it away, or choose another directory`,
     );
   }
-  if (format > FORMAT_MAX) {
+  if (format > FORMAT_WITH_LINKS) {
     throw new StorageError(
       "foreign",
-      `${file} has format ${format} and this version reads up to ${FORMAT_MAX}: it was written by a newer version, start that one`,
+      `${file} has format ${format} and this version reads up to ${FORMAT_WITH_LINKS}: it was written by a newer version, start that one`,
     );
   }
 }

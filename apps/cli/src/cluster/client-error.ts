@@ -37,7 +37,11 @@ export const CLUSTER_ADVICE =
 function messageOf({ code, message }: CoterieError): string {
   if (code === "MODE_MISMATCH") return message.replace(/Either open it .*, or take/, "Take");
   if (code === "UNREADABLE") return `${message}. --field names a field of a map`;
-  return message.replace(ADVICE_IF_SILENT, CLUSTER_ADVICE);
+  // No command takes an operation id, so to run one again is another write.
+  const repeat = /call again with operationId "\w+", which is safe, or read/;
+  return message
+    .replace(repeat, "read the key before you write it again")
+    .replace(ADVICE_IF_SILENT, CLUSTER_ADVICE);
 }
 
 /**

@@ -3,7 +3,7 @@ import { nodesInWords } from "@coterie/core/internal";
 import type { NodeLogLevel } from "@coterie/wire";
 import { CliError } from "../cli-error.ts";
 import { refusedBy } from "../cluster/ask-cluster.ts";
-import { ClusterAdmin } from "../cluster/cluster-admin.ts";
+import { ClusterAdmin, callOf } from "../cluster/cluster-admin.ts";
 import { addClusterOptions } from "../cluster/cluster-options.ts";
 import { notEmpty } from "../input/not-empty.ts";
 import { ttl } from "../input/ttl.ts";
@@ -28,7 +28,8 @@ export function define(command: Command, terminal: Terminal): void {
       nodes: options.node?.split(",").map((id) => id.trim()) ?? [],
       forMs: options.for ?? 0,
     };
-    const { nodes } = await new ClusterAdmin(options).command("setLogLevel", request);
+    const kind = level === undefined ? "read" : "write";
+    const { nodes } = await new ClusterAdmin(options).send(kind, callOf("setLogLevel", request));
     const [first] = nodes;
     if (first?.error !== undefined && nodes.every(({ error }) => error !== undefined)) {
       throw refusedBy(first.error);

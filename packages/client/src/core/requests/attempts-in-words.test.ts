@@ -30,3 +30,8 @@ test("if several nodes refuse with the same error, the first one is quoted", () 
     "b:1 says: run coterie init; a:1 does not answer: connection refused",
   );
 });
+
+test("a connection that is reset before TLS begins says nothing about trust", () => {
+  const reason = "the connection ended before TLS began: it does not speak TLS";
+  expect(attemptsInWords([{ address: "a:1", reason }])).toBe(`a:1 does not answer: ${reason}`);
+});

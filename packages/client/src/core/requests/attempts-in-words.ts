@@ -18,8 +18,11 @@ const CAUSES: readonly (readonly [RegExp, string])[] = [
   [/\bE(HOST|NET)UNREACH\b/, "there is no route to it"],
 ];
 
-/** A node that was reached, but one of the two ends does not accept the other's certificate. */
-const DISTRUST = /\b(certificate|TLS)\b/;
+/**
+ * A node that was reached, but one of the two ends does not accept the other's certificate. A connection that ends
+ * before TLS begins is no such case: any reset does that.
+ */
+const DISTRUST = /^(?!.*\bbefore TLS began\b).*\b(certificate|TLS)\b/;
 
 /** Whether nothing came from the node. If its certificate was wrong, other addresses would not help. */
 export function isSilence({ reason, refusal }: VainAttempt): boolean {

@@ -10,11 +10,20 @@ const notes = store.bucket(name, { merge: "lww" });
 await notes.put("small", "milk");
 const large = "x".repeat(900_000);
 await notes.put("large", large);
-// Large values travel in both directions.
-const gets = Array.from({ length: 8 }, () => notes.get("large"));
-await Promise.all(gets.map(() => notes.put("other", large)));
+// A new session reads with a wide window. It must narrow the window when large values also travel the other way.
+const second = await connect({
+  failFast: true,
+  timeoutMs: 60_000,
+  connectTimeoutMs: 60_000,
+  onWarning: () => {},
+});
+const same = second.bucket(name, { merge: "lww" });
+for (let i = 0; i < 3; i++) await same.get("large");
+const gets = Array.from({ length: 8 }, () => same.get("large"));
+await Promise.all(gets.map(() => same.put("other", large)));
 for (const read of await Promise.all(gets))
   assert.ok(read.kind === "value" && read.value === large);
+second.close();
 
 const keys = [];
 for await (const { key } of notes.keys()) keys.push(key);

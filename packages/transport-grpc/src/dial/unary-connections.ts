@@ -121,7 +121,7 @@ function watch(used: Used): void {
     silences = connection.receivedBytes > receivedBytes ? 0 : silences + 1;
     receivedBytes = connection.receivedBytes;
     if (silences === 3) end(used);
-    if (silences !== 1) return;
+    if (silences === 0) return;
     connection.ping(() => {
       silences = 0;
     });

@@ -30,7 +30,7 @@ const link = new PeerLink({
 const results = [];
 for (const row of [new Uint8Array(1), large]) {
   const call = create(PeerCallSchema, { body: { case: "merge", value: { row } } });
-  results.push(...(await Promise.all(Array.from({ length: 32 }, () => link.call(call, 30_000)))));
+  results.push(...(await Promise.all(Array.from({ length: 35 }, () => link.call(call, 30_000)))));
 }
 console.log(results.find(({ type }) => type !== "reply")?.reason ?? `${results.length} replies`);
 process.exit();

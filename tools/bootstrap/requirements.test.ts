@@ -92,5 +92,7 @@ test("a test run that cannot begin still ends with its count", () => {
 test("an unknown command is refused with a list of all commands", () => {
   const { status, stderr } = bootstrap("tset");
   expect(status).toBe(1);
-  expect(stderr).toContain("There are: start, test, test:full, build, proof, pack, lab, docs.");
+  expect(stderr).toContain(
+    "There are: start, test, test:full, build, proof, pack, release, lab, docs.",
+  );
 });

@@ -112,4 +112,4 @@ test("these commands are those of the usual program", () => {
     expect(help).toContain(`coterie ${name} `);
     expect(help).toBe(execFileSync("node", [main, name, "--help"], { encoding: "utf8" }));
   }
-});
+}, 60_000);

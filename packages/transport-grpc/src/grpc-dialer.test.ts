@@ -201,6 +201,16 @@ describe("a server that goes away", () => {
   });
 });
 
+test("a server that finishes does not wait for a client that has gone silent", async () => {
+  const { node: b, address } = await node();
+  const cable = await Cable.to(() => address);
+  cleanup.push(() => cable.close());
+  await up(link(cable.address));
+  cable.hang();
+  await b.sessions.finish("the node is stopping", 60_000);
+  expect(await b.server.finish(60_000)).toBe(true);
+});
+
 describe("a server that does not answer", () => {
   test("accepts connections but does not answer: attempts are given up and closed, and the first that works is kept", async () => {
     const { address } = await node();

@@ -1,4 +1,4 @@
-import type { Http2Server, ServerHttp2Session } from "node:http2";
+import type { Http2Server } from "node:http2";
 import type { DescService } from "@bufbuild/protobuf";
 import { ADDRESS_FORM, formatAddress, parseAddress, systemTimers } from "@coterie/core";
 import { Server, ServerCredentials } from "@grpc/grpc-js";
@@ -6,14 +6,13 @@ import { serverOptions } from "./channel-options.ts";
 import { Health, healthFile } from "./health.ts";
 import { hiddenNameFault, ipsToListen } from "./listen-address.ts";
 import { PausableCall } from "./pausable-call.ts";
-import { ReceiveWindow, WINDOW_BYTES } from "./receive-window.ts";
 import { addReflection } from "./reflection.ts";
+import { ServerConnections } from "./server-connections.ts";
 import {
   type ServiceImplementation,
   serviceDefinition,
   serviceHandlers,
 } from "./service-adapter.ts";
-import type { ServerConnections } from "./stream-channel.ts";
 import { SecurePort, type SecureServerOptions } from "./tls/secure-port.ts";
 
 export type BindResult =
@@ -34,11 +33,12 @@ export interface GrpcServerOptions {
   readonly onFault?: (error: unknown, method: string) => void;
 }
 
+/** When the server finishes, clients that have all their answers get this long to close their connections. */
+const FAREWELL_MS = 500;
+
 /** Hosts services with health checks and reflection. The health is NOT_SERVING until `setServing(true)`. */
 export class GrpcServer {
-  readonly #server = createServer((session) => this.#watch(session));
-  /** For each connection, by the address of its other end: who wants to know that data has arrived. */
-  readonly #dataListeners = new Map<string, Set<() => void>>();
+  readonly #server: Server;
   readonly #health = new Health();
   readonly #services: DescService[] = [];
   readonly #credentials: ServerCredentials;
@@ -51,13 +51,8 @@ export class GrpcServer {
   constructor(options: GrpcServerOptions = {}) {
     this.#credentials = options.credentials ?? ServerCredentials.createInsecure();
     this.#onFault = options.onFault ?? (() => {});
-    this.#connections = {
-      secure: options.tls?.connections,
-      onData: (peer, listener) => {
-        const listeners = this.#dataListeners.get(peer)?.add(listener);
-        return () => void listeners?.delete(listener);
-      },
-    };
+    this.#connections = new ServerConnections(options.tls?.connections);
+    this.#server = createServer(this.#connections);
     this.#secure = options.tls && this.#securePort(options.tls);
     this.setServing(false);
   }
@@ -110,27 +105,6 @@ export class GrpcServer {
     return { type: "bound", address: this.#address, ...(warning && { warning }) };
   }
 
-  /** Sets the windows of a new connection, and tells its sessions of data. grpc-js tells only of whole messages. */
-  #watch(session: ServerHttp2Session): void {
-    if (session.destroyed) return;
-    session.settings({ initialWindowSize: WINDOW_BYTES });
-    const window = new ReceiveWindow(session);
-    const { socket } = session;
-    const peer = `${socket.remoteAddress}:${socket.remotePort}`;
-    const listeners = new Set<() => void>();
-    this.#dataListeners.set(peer, listeners);
-    session.once("close", () => {
-      if (this.#dataListeners.get(peer) === listeners) this.#dataListeners.delete(peer);
-    });
-    const onChunk = ({ length }: Buffer): void => {
-      if (session.destroyed) return;
-      // A stream that was paused delivers old chunks all at once. Only the socket tells what has just arrived.
-      window.arrived(length, socket.bytesRead);
-      for (const listener of listeners) listener();
-    };
-    session.on("stream", (stream) => stream.on("data", onChunk));
-  }
-
   #securePort(options: SecureServerOptions): SecurePort {
     // The connections that are injected are decrypted already, so grpc-js needs no credentials.
     const injector = this.#server.createConnectionInjector(ServerCredentials.createInsecure());
@@ -179,7 +153,9 @@ export class GrpcServer {
         this.stop();
         resolve(false);
       });
+      const farewell = systemTimers.after(FAREWELL_MS, () => this.#connections.cutAnswered());
       this.#server.tryShutdown(() => {
+        farewell.cancel();
         timer.cancel();
         resolve(true);
       });
@@ -195,6 +171,8 @@ export class GrpcServer {
   stop(): void {
     this.#secure?.close();
     this.#server.forceShutdown();
+    // The other ends are told first. A silent one would never close its side.
+    setImmediate(() => this.#connections.cutAll());
   }
 }
 
@@ -204,18 +182,17 @@ interface ServerInternals {
 }
 
 /** A grpc-js server that tells of its HTTP/2 connections, on the ports that it binds and if they are injected. */
-function createServer(onSession: (session: ServerHttp2Session) => void): Server {
+function createServer(connections: ServerConnections): Server {
   const server = new Server({
     ...serverOptions,
     interceptors: [(_, call) => new PausableCall(call)],
   });
   const internals = server as unknown as ServerInternals;
   const { createHttp2Server } = internals;
-  internals.createHttp2Server = (credentials) =>
-    createHttp2Server
-      .call(server, credentials)
-      .on("session", onSession)
-      // A connection that cannot be accepted must not end the process.
-      .on("error", () => {});
+  internals.createHttp2Server = (credentials) => {
+    const http2Server = createHttp2Server.call(server, credentials);
+    connections.watch(http2Server);
+    return http2Server;
+  };
   return server;
 }

@@ -29,7 +29,8 @@ import {
   tolerantDeserializer,
 } from "./codec.ts";
 import { asDetails, encodeError } from "./error-status.ts";
-import { type ServerConnections, serveStream } from "./stream-channel.ts";
+import type { ServerConnections } from "./server-connections.ts";
+import { serveStream } from "./stream-channel.ts";
 import { identityOf } from "./tls/certificate-identity.ts";
 
 export interface UnaryContext {

@@ -4,8 +4,8 @@ import { type ServerDuplexStream, status as Status } from "@grpc/grpc-js";
 import { Malformed } from "./codec.ts";
 import { asDetails } from "./error-status.ts";
 import { PausableCall } from "./pausable-call.ts";
+import type { ServerConnections } from "./server-connections.ts";
 import { identityOf } from "./tls/certificate-identity.ts";
-import type { OpenConnections } from "./tls/open-connections.ts";
 
 type FrameStream = ServerDuplexStream<unknown, Buffer>;
 
@@ -54,13 +54,6 @@ class StreamChannel<Out> implements Channel<Out> {
     this.#isOpen = false;
     this.#end(reason);
   }
-}
-
-/** What a server knows of its connections, by the address of their other end. */
-export interface ServerConnections {
-  readonly secure?: OpenConnections | undefined;
-  /** Calls `listener` whenever data arrives from `peer`. Returns a function that cancels this. */
-  readonly onData: (peer: string, listener: () => void) => () => void;
 }
 
 /** Passes a stream that a client has opened to the listener. */

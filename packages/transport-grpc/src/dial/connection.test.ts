@@ -2,6 +2,7 @@ import { readFileSync } from "node:fs";
 import { credentials, ServerCredentials } from "@grpc/grpc-js";
 import { afterEach, describe, expect, test } from "vitest";
 import { Cable } from "../../test/cable.ts";
+import { canIsolate, runIsolated } from "../../test/isolated.ts";
 import { linkTo, merge, TestNode } from "../../test/node.ts";
 import { until } from "../../test/until.ts";
 import { kvClient } from "../unary-client.ts";
@@ -77,6 +78,17 @@ describe("with credentials for TLS", () => {
 });
 
 describe("without", () => {
+  test.skipIf(!canIsolate)(
+    "a program ends when it closes clients whose machine is off (needs Linux)",
+    async () => {
+      // Packets to this address vanish inside the test's own network.
+      const setup = "ip addr add 10.9.9.1/32 dev lo; ip route add 10.9.9.9 dev lo";
+      expect(await runIsolated(setup, "close-while-connecting.mjs", "10.9.9.9:7400")).toBe(
+        "2 sockets, then 0",
+      );
+    },
+  );
+
   test("closing a client that is still connecting leaves no connection behind", async () => {
     const cable = await Cable.to(() => undefined);
     cleanup.push(() => cable.close());

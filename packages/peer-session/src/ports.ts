@@ -77,7 +77,7 @@ export interface Dialer<Out, In> {
    * Never throws. Errors arrive as `closed`. While `isCostly` returns true, the transport may compress frames.
    */
   dial(address: string, events: ChannelEvents<In>, isCostly?: () => boolean): Channel<Out>;
-  /** Ends work that outlives channels, such as the lookup of a host name. To be called after the last link is closed. */
+  /** Ends work that outlives channels, such as the lookup of a host name. Call it when all links are closed. */
   close?(): void;
 }
 

@@ -1,10 +1,14 @@
 import { readFileSync } from "node:fs";
-import { credentials, ServerCredentials } from "@grpc/grpc-js";
+import { KvService } from "@coterie/wire";
+import { Client, credentials, Metadata, ServerCredentials } from "@grpc/grpc-js";
 import { afterEach, describe, expect, test } from "vitest";
 import { Cable } from "../../test/cable.ts";
 import { canIsolate, runIsolated } from "../../test/isolated.ts";
 import { linkTo, merge, TestNode } from "../../test/node.ts";
 import { until } from "../../test/until.ts";
+import { GrpcServer } from "../grpc-server.ts";
+import { OwnCertificates } from "../tls/certificates.ts";
+import { DialCredentials } from "../tls/dial-credentials.ts";
 import { kvClient } from "../unary-client.ts";
 
 const cleanup: (() => void | Promise<void>)[] = [];
@@ -59,6 +63,43 @@ describe("with credentials for TLS", () => {
     const client = kvClient(named(address), { credentials: foreign });
     cleanup.push(() => client.close());
     expect(await client.getTopology({})).toMatchObject({ type: "ok" });
+  });
+
+  test("what credentials add to a call reaches the server", async () => {
+    const pair = { private_key: file("key"), cert_chain: certificate };
+    const server = new GrpcServer({ credentials: ServerCredentials.createSsl(null, [pair]) });
+    server.addService(KvService, {
+      getTopology: async (_, { metadata }) => ({ epoch: Number(metadata.get("token")) }),
+    });
+    await server.bind("127.0.0.1:0");
+    const token = credentials.createFromMetadataGenerator((_, done) =>
+      done(null, Metadata.fromHttp2Headers({ token: "7" })),
+    );
+    const client = kvClient(named(server.address!), {
+      credentials: credentials.createSsl(certificate).compose(token),
+    });
+    cleanup.push(
+      () => server.stop(),
+      () => client.close(),
+    );
+    expect(await client.getTopology({})).toMatchObject({ response: { epoch: 7 } });
+  });
+
+  test("a client of grpc-js can use our credentials", async () => {
+    const cert = new URL("../../test/tls/shop/n1.crt", import.meta.url).pathname;
+    const certificates = new OwnCertificates({ cert });
+    const node = new TestNode({ tls: { certificates } });
+    const client = new Client(await node.listen(), new DialCredentials(certificates));
+    cleanup.push(
+      () => node.stop(),
+      () => client.close(),
+    );
+    const same = (bytes: Buffer): Buffer => bytes;
+    const path = `/${KvService.typeName}/GetTopology`;
+    const error = await new Promise((resolve) =>
+      client.makeUnaryRequest(path, same, same, Buffer.alloc(0), resolve),
+    );
+    expect(error).toBeNull();
   });
 
   test("a connection that is stuck in its handshake is cut, and a later one works", async () => {

@@ -44,7 +44,7 @@ export function dnsIsSilent(name: string): string {
   return `DNS has not answered for the name ${name}`;
 }
 
-/** Resolves to at least one IP address, or rejects with a `NameFault`. The signal ends the questions to name servers. */
+/** Resolves to at least one IP address, or rejects with a `NameFault`. The signal cancels what can be cancelled. */
 export async function lookUp(name: string, signal: AbortSignal): Promise<readonly string[]> {
   const settings = HAS_FILES ? textOf("/etc/resolv.conf") : undefined;
   if (settings === undefined) return askSystem(name, signal);

@@ -303,55 +303,58 @@ export const COMMAND_CASES: Readonly<Record<string, CommandCase>> = {
 };
 
 const owners = async (bed: Testbed) => (await bed.json("ring shares")).owners;
-/** The next case changes the ring again. */
-const FOR_NOW = { lasts: false };
 
-/** These change the ring, so they run one after the other. Each begins where the previous one was to end. */
+/** Tries a change of the ring, and then sees to it that it is made, because the next case builds on it. */
+async function changesRing(
+  trial: Trial,
+  bed: Testbed,
+  line: string,
+  isMade: () => Promise<boolean>,
+) {
+  await trial.changes(cli(trial, line), isMade, true, { lasts: false });
+  await makeSure(bed, line, isMade);
+}
+
+async function makeSure(bed: Testbed, line: string, isMade: () => Promise<boolean>): Promise<void> {
+  await eventually(async () => {
+    if (!(await isMade())) await bed.json(line);
+  });
+}
+
+/** These change the ring, so they run one after the other. */
 export const RING_CASES: Readonly<Record<string, CommandCase>> = {
   "ring join": async (trial, bed) => {
-    const line = `ring join ${SPARE} --throttle 1KB --no-wait`;
-    await trial.changes(
-      cli(trial, line),
-      async () => (await bed.ringChange())?.kind,
-      "join",
-      FOR_NOW,
-    );
-    if ((await bed.ringChange()) === undefined) await bed.json(line);
+    const [{ region }] = await owners(bed);
+    const line = `ring join ${SPARE} --throttle 1KB --no-wait${region ? ` --region ${region}` : ""}`;
+    await changesRing(trial, bed, line, async () => (await bed.ringChange())?.kind === "join");
   },
   "ring throttle": (trial, bed) =>
-    trial.changes(
-      cli(trial, "ring throttle 2KB"),
+    changesRing(
+      trial,
+      bed,
+      "ring throttle 2KB",
       async () => (await bed.ringChange())!.throttle > 1_500,
-      true,
-      FOR_NOW,
     ),
-  "ring pause": async (trial, bed) => {
-    await trial.changes(
-      cli(trial, "ring pause"),
-      async () => (await bed.ringChange())!.paused,
-      true,
-      FOR_NOW,
-    );
-    if (!(await bed.ringChange())!.paused) await bed.json("ring pause");
-  },
+  "ring pause": (trial, bed) =>
+    changesRing(trial, bed, "ring pause", async () => (await bed.ringChange())!.paused),
   "ring resume": (trial, bed) =>
-    trial.changes(
-      cli(trial, "ring resume"),
-      async () => (await bed.ringChange())!.paused,
-      false,
-      FOR_NOW,
-    ),
+    changesRing(trial, bed, "ring resume", async () => !(await bed.ringChange())!.paused),
   "ring abort": async (trial, bed) => {
-    const isEnding = async () => (await bed.ringChange())?.aborting ?? true;
-    await trial.changes(cli(trial, "ring abort"), isEnding, true, FOR_NOW);
-    if (!(await isEnding())) await bed.json("ring abort");
+    await changesRing(
+      trial,
+      bed,
+      "ring abort",
+      async () => (await bed.ringChange())?.aborting ?? true,
+    );
     await bed.json("ring status --follow");
   },
   "ring weight": async (trial, bed) => {
     const weightOf = async () =>
       (await owners(bed)).find(({ id }: { id: string }) => id === "n1").weight;
     const weight = 3 - (await weightOf());
-    await trial.completes(cli(trial, `ring weight n1 ${weight}`), weightOf, weight);
+    const line = `ring weight n1 ${weight}`;
+    await trial.completes(cli(trial, line), weightOf, weight);
+    await makeSure(bed, line, async () => (await weightOf()) === weight);
     await bed.json("ring status --follow");
   },
   "ring leave": (trial) => {
@@ -360,15 +363,13 @@ export const RING_CASES: Readonly<Record<string, CommandCase>> = {
     );
     return trial.reads(leave, true);
   },
-  "ring name-region": (trial, bed) => {
-    const regionOf = async () => (await owners(bed))[0].region;
-    return trial.changes(
-      cli(trial, `ring name-region ${trial.name}`),
-      regionOf,
-      trial.name,
-      FOR_NOW,
-    );
-  },
+  "ring name-region": (trial, bed) =>
+    changesRing(
+      trial,
+      bed,
+      `ring name-region ${trial.name}`,
+      async () => (await owners(bed))[0].region === trial.name,
+    ),
 };
 
 async function keysInBackup(directory: string, bucket: string): Promise<string[]> {

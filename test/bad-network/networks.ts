@@ -36,8 +36,7 @@ export const NETWORKS: Readonly<Record<string, Network>> = {
     tls: true,
   },
   "slow names": { entry: "each node", names: "the nodes", lookupMs: 1_200 },
-  "resets behind a load balancer": { entry: "each node", fault: "reset" },
-  "resets on the way to each node": {
+  resets: {
     entry: "each node",
     names: "the nodes",
     fault: "reset",
@@ -45,6 +44,17 @@ export const NETWORKS: Readonly<Record<string, Network>> = {
   },
   "silent drops": { entry: "each node", fault: "drop" },
   "one forwarded port of 20 Mbit/s": { entry: "one node", bitsPerSecond: 20e6, tls: true },
+};
+
+/** Further combinations, for the long test. */
+export const MORE_NETWORKS: Readonly<Record<string, Network>> = {
+  "resets behind a load balancer": { entry: "each node", fault: "reset" },
+  "silent drops on the way to each node": {
+    entry: "each node",
+    names: "the nodes",
+    fault: "drop",
+    tls: true,
+  },
 };
 
 /** The share of connections that may get a fault. A drop takes seconds to notice, so there are fewer. */

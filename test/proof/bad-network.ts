@@ -2,7 +2,7 @@
 // balancers of the manual.
 import { parseArgs } from "node:util";
 import { balancers } from "../bad-network/balancers.ts";
-import { NETWORKS, tryThrough } from "../bad-network/networks.ts";
+import { MORE_NETWORKS, NETWORKS, tryThrough } from "../bad-network/networks.ts";
 import { Testbed } from "../bad-network/testbed.ts";
 
 const { values } = parseArgs({
@@ -14,8 +14,8 @@ const { values } = parseArgs({
     count: { type: "string", default: "5" },
   },
 });
-const networks = Object.entries({ ...NETWORKS, ...balancers() }).filter(([name]) =>
-  name.includes(values.network),
+const networks = Object.entries({ ...NETWORKS, ...MORE_NETWORKS, ...balancers() }).filter(
+  ([name]) => new RegExp(values.network).test(name),
 );
 const bed = await Testbed.start();
 try {

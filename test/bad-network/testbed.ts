@@ -1,5 +1,6 @@
 import assert from "node:assert/strict";
 import { join } from "node:path";
+import { connect } from "@coterie/client";
 import { freePorts } from "@coterie/local-cluster";
 import type { RingChangeState } from "@coterie/wire";
 import { ClusterAdmin } from "../../apps/cli/src/cluster/cluster-admin.ts";
@@ -108,6 +109,14 @@ export class Testbed {
     await eventually(() => this.json("certs revoke node/balancer"));
     for (const [name, mode] of Object.entries(BUCKETS))
       await eventually(() => this.json(`bucket create ${name} --mode ${mode}`));
+    // With this much to copy, a throttled join lasts while the next commands are tried.
+    const direct = { discover: false, timeoutMs: PATIENCE_MS, connectTimeoutMs: PATIENCE_MS };
+    await using store = await connect(this.cluster.addresses, direct);
+    const ballast = Array.from({ length: 200 }, (_, i) => ({
+      key: `k${i}`,
+      value: "x".repeat(4_000),
+    }));
+    await store.bucket("ballast", { merge: "lww" }).putMany(ballast);
   }
 }
 

@@ -41,7 +41,7 @@ export function damageBytes(random: Random, file: string): string {
   return `${basename(file)}: ${length} bytes from ${start} are ${kind}`;
 }
 
-/** Most bytes belong to values, whose checksums find any change. So the bytes that give a file its structure come often. */
+/** Most bytes belong to values, whose checksums find any change. So this prefers the structure of a file. */
 function drawOffset(random: Random, bytes: Buffer): number {
   const pages = Array.from({ length: Math.ceil(bytes.length / PAGE) }, (_, i) => i * PAGE);
   const ofTrees = pages.filter((at) => [2, 5, 10, 13].includes(bytes[at]!));

@@ -108,7 +108,7 @@ export type Harm =
       readonly downMs: number;
       readonly againMs: number;
     }
-  /** Stored rows are damaged or lost, unnoticed. `rows` are places in the order of the disk: see `SimulatedDisk.rot`. */
+  /** Stored rows are damaged or lost, unnoticed. `rows` are places on the disk: see `SimulatedDisk.rot`. */
   | { readonly kind: "rot"; readonly node: NodeId; readonly rows: readonly number[] }
   | { readonly kind: "clientVanish"; readonly client: number };
 

@@ -57,7 +57,7 @@ export class CommitWitness {
     return this.#found?.number === MIXED;
   }
 
-  /** Whether a store with this last commit may have lost later ones. Whoever loses the log often loses the witness, too. */
+  /** Whether a store with this last commit may have lost later ones. A witness is often lost together with the log. */
   missesCommitsAfter({ number, isClosed }: LastCommit): boolean {
     return this.#found === undefined ? !isClosed : this.#found.number > number;
   }

@@ -55,9 +55,9 @@ export class OpenFile {
   readonly #begin: Database.Statement;
   readonly #commit: Database.Statement;
   readonly #rollback: Database.Statement;
-  /** The main file, to read it beside SQLite. Closing a descriptor releases every lock on the file, so it stays open. */
+  /** The main file, to read it beside SQLite. It stays open, because closing it would release the lock. */
   #main: number | undefined;
-  /** Whether a sync of the log has failed. The system may have dropped its pages, so a later sync would mean nothing. */
+  /** A sync of the log has failed. The system may have dropped its pages, so a later sync would mean nothing. */
   #isLogDoubtful = false;
 
   /**

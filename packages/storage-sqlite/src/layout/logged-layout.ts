@@ -11,8 +11,8 @@ import { Overlay } from "./overlay.ts";
 import { SPACES, type Stored, type StoredEntry, type Tree } from "./tree.ts";
 
 /**
- * The layout from format 2 on. Keys are hashed, so a put straight into a tree writes a whole page for one small row. Here,
- * rows wait until several of them can share that write:
+ * The layout from format 2 on. Keys are hashed, so a put straight into a tree writes a whole page for one small row.
+ * Here, rows wait until several of them can share that write:
  *
  *     put ──▶ Overlay (memory) ── later, in key order (Mover) ──▶ Tree
  *                │ at the commit

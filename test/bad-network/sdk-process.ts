@@ -1,5 +1,5 @@
 // The program of a user: it makes every call of the SDK through one network, and prints how they have ended.
-// Nothing ends this process. So it stays if `close` has left anything open, and an uncaught error shows in its exit code.
+// Nothing ends this process. So it stays if `close` has left anything open, and a crash shows in its exit code.
 import { SDK_CASES } from "./sdk-cases.ts";
 import { tryAll, type Way } from "./trial.ts";
 

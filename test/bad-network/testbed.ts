@@ -54,7 +54,7 @@ export class Testbed {
     return join(this.directory, "certs", `${name}.crt`);
   }
 
-  /** Runs a command over a sound network, and returns what it prints last. It must be one that asks only `--cluster`. */
+  /** Runs a command that asks only `--cluster` over a sound network, and returns what it prints last. */
   async json(line: string): Promise<ReturnType<typeof JSON.parse>> {
     const stdout = await run(`${line} --json --cluster ${this.cluster.addresses}`);
     return JSON.parse(stdout.trim().split("\n").at(-1)!);

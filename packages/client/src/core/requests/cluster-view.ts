@@ -188,7 +188,7 @@ export class ClusterView {
     return health + (isPrimary ? 0 : 1);
   }
 
-  /** The member of the own region to which a bridge is to relay the nth attempt of a call. Undefined for other links. */
+  /** The member of the own region to which a bridge relays the nth attempt of a call. Undefined for other links. */
   beyond(link: NodeLink, { primaries }: Route, nth: number): NodeId | undefined {
     if (!this.locality.isBridge(link)) return undefined;
     const { answering } = this.topology;

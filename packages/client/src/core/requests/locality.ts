@@ -85,7 +85,7 @@ export class Locality {
   }
 
   /**
-   * To be called when the topology, the links or the state of one has changed. Links that are not `usable` get no calls.
+   * To be called when the topology, the links or the state of one has changed. Only `usable` links get calls.
    */
   update(topology: Topology, all: Iterable<NodeLink>, usable: readonly NodeLink[]): void {
     this.#topology = topology;

@@ -70,9 +70,10 @@ const FINALIZED: readonly Expiring[] = [
 ];
 
 /**
- * A drill that begins when the other faults have healed. Clients with wrong clocks write values that live for a day.
- * All nodes stop. A minority of the owners starts alone with wrong clocks, together with the nodes that own nothing,
- * and serves clients. Then all start with the right time. No value may be hidden meanwhile, or be gone afterwards.
+ * A drill that begins when the other faults have healed. A client whose clock is behind writes values that live for a
+ * day. All nodes stop. A minority of the owners starts alone with wrong clocks, together with the nodes that own
+ * nothing, and serves clients. Then all start with the right time. No value may be hidden meanwhile, or be gone
+ * afterwards.
  */
 export const wrongClocks: Workload = {
   stream: 107 * 2 ** 46,
@@ -102,7 +103,7 @@ class Drill {
     for (const { clock } of this.#nodes) clock.offsetMs = 0;
     await world.run(SETTLE_MS);
     const buckets = await this.#createBuckets();
-    await this.#write(await this.#connect("before", pick(random, ERRORS_MS)), buckets, "before");
+    await this.#write(await this.#connect("before", -2 * DAY_MS), buckets, "before");
     await world.run(SETTLE_MS);
 
     const few = shuffle(random, [...owners]).slice(0, (owners.length - 1) >> 1);

@@ -142,7 +142,7 @@ export class ClockCheck {
     return Math.max(this.#reachedBy(Math.max(1, known - majority + 1), ownMs), ownMs);
   }
 
-  /** For what must be neither early nor late: this node's time, unless a majority of the owners is on one side of it. */
+  /** For what must be neither early nor late: this node's time, unless most owners are on one side of it. */
   get likeliestMs(): number {
     const { known, majority } = this.#ranked;
     const ownMs = this.#clock.nowMs();

@@ -12,6 +12,7 @@ test("a sweep of another epoch is refused, because this node has not counted its
   const ring = new RingView(stableRing({ epoch: 4, partitions: 16, owners }));
   const steps: unknown[] = [];
   const participant = new CollectionParticipant({
+    clockCheck: { clusterMs: 0 },
     cluster: { hasRing: true, ring },
     leftovers: () => 0,
     drainHints: async () => {},

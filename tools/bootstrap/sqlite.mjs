@@ -16,7 +16,7 @@ const compiled = join(root, `node_modules/.pnpm/better-sqlite3@${compiledVersion
 const prebuilt = join(root, `node_modules/.prebuilt/better-sqlite3@${prebuiltVersion}`, PACKAGE);
 
 /** The folders whose package.json names better-sqlite3. */
-export const SQLITE_USERS = [".", "packages/storage-sqlite", "apps/chaos"];
+export const SQLITE_USERS = [".", "test", "packages/storage-sqlite", "apps/chaos"];
 
 /** The binaries need Node-API 10. */
 export const mayUsePrebuilt = Number(process.versions["napi"]) >= 10;

@@ -7,6 +7,7 @@ export {
   type OptionRules,
   optionsFor,
   warnOfLikelyNames,
+  withTypes,
 } from "./check-options.ts";
 export { checkJsonDepth, VALUE_DEPTH_MAX } from "./json-depth.ts";
 export {

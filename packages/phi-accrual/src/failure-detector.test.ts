@@ -4,6 +4,11 @@ import { FailureDetector } from "./failure-detector.ts";
 
 const [STEADY, SILENT] = ["10.0.0.1:6379", "10.0.0.2:6379"];
 
+test("a threshold from the environment counts as a number, as it did in 0.4.0", () => {
+  const detector = afterThreeSeconds({ threshold: "1e9" as never });
+  expect(detector.isAlive(SILENT)).toBe(true);
+});
+
 function afterThreeSeconds(options: { readonly threshold?: number } = {}): FailureDetector {
   const clock = new VirtualTime();
   const detector = new FailureDetector({ heartbeatIntervalMs: 1000, clock, ...options });

@@ -1,5 +1,11 @@
 import { assert, type Clock, systemClock } from "@coterie/core";
-import { checkOptions, OPTION, type OptionRules, optionsFor } from "@coterie/core/internal";
+import {
+  checkOptions,
+  OPTION,
+  type OptionRules,
+  optionsFor,
+  withTypes,
+} from "@coterie/core/internal";
 import { PHI_RULES, PhiAccrual, type PhiAccrualOptions } from "./phi-accrual.ts";
 
 /** The options of a `FailureDetector`. Only the interval has no default. */
@@ -23,8 +29,9 @@ export class FailureDetector {
   readonly #clock: Pick<Clock, "monotonicMs">;
   readonly #peers = new Map<string, PhiAccrual>();
 
-  constructor(given: FailureDetectorOptions) {
-    assert(given !== undefined, "the option heartbeatIntervalMs is missing");
+  constructor(settings: FailureDetectorOptions) {
+    assert(settings !== undefined, "the option heartbeatIntervalMs is missing");
+    const given = withTypes(settings, DETECTOR_RULES);
     checkOptions("FailureDetector", given, DETECTOR_RULES);
     const { threshold = 8, clock = systemClock } = given;
     const options = optionsFor<PhiAccrualOptions>(PHI_RULES, given);

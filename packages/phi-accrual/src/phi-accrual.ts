@@ -1,5 +1,5 @@
 import { assert } from "@coterie/core";
-import { checkOptions, OPTION, type OptionRules } from "@coterie/core/internal";
+import { checkOptions, OPTION, type OptionRules, withTypes } from "@coterie/core/internal";
 import { ArrivalWindow } from "./arrival-window.ts";
 import { lnNormalTail } from "./normal-tail.ts";
 
@@ -67,7 +67,8 @@ export class PhiAccrual {
   #lastArrivalMs: number | undefined;
   #lastSampleMs = 0;
 
-  constructor(options: PhiAccrualOptions) {
+  constructor(given: PhiAccrualOptions) {
+    const options = withTypes(given, PHI_RULES);
     checkOptions("PhiAccrual", options, PHI_RULES);
     const intervalMs = options.heartbeatIntervalMs;
     assert(

@@ -14,9 +14,9 @@ import { Relays } from "./relays.ts";
 import { Self } from "./self.ts";
 import { Sequence } from "./sequence.ts";
 import {
+  checkedOptions,
   demand,
   demandAddress,
-  demandIdentity,
   demandMetadata,
   type SwimOptions,
 } from "./swim-options.ts";
@@ -49,8 +49,8 @@ export class Swim {
   #effects: Effect[] = [];
 
   /** @throws RangeError for an invalid id, address, metadata or option. */
-  constructor(options: SwimOptions) {
-    demandIdentity(options);
+  constructor(given: SwimOptions) {
+    const options = checkedOptions(given);
     const { id, address, incarnation, random } = options;
     const metadata = new Uint8Array(options.metadata ?? []);
     const config = swimConfig(options);

@@ -147,7 +147,8 @@ test.each(["127.0.0.1", "127.0.0.1:0", "udp://127.0.0.1:7946", "127.0.0.1:1,127.
 test.each([
   [() => udpMember({ metadata: "role=web" }), "metadata must be a Uint8Array"],
   [() => udpMember({ keys: Buffer.alloc(32) }), "it must be a KeyRing"],
-  [() => udpMember({ protocolPeriodMs: "2000" }), 'protocolPeriodMs is "2000"'],
+  [() => udpMember({ protocolPeriodMs: "2s" }), 'protocolPeriodMs is "2s"'],
+  [() => member({ port: "0" as never }), 'port is "0"'],
   [() => udpMember({ advertise: "0.0.0.0:7946" }), "nobody can reach"],
   [() => member({ password: "" }), "not empty"],
   [() => Member.open({ host }), "either password or keys"],
@@ -155,6 +156,11 @@ test.each([
   [() => member({ metadata: { role: "x".repeat(600) } }), "limited to 512 bytes, and this has 611"],
 ])("wrong options are refused: %#", async (opening, why) => {
   await expect(opening()).rejects.toThrow(why);
+});
+
+test("UdpMember takes a port from the environment, and null for a callback, as it did in 0.4.0", async () => {
+  const udp = await udpMember({ port: "0", onChange: null });
+  expect(udp.address).toMatch(/:[1-9]\d*$/);
 });
 
 test("an unknown option causes one warning", async () => {

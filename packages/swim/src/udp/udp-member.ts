@@ -12,7 +12,13 @@ import {
   systemTimers,
   type Timer,
 } from "@coterie/core";
-import { checkOptions, OPTION, type OptionRules, optionsFor } from "@coterie/core/internal";
+import {
+  checkOptions,
+  OPTION,
+  type OptionRules,
+  optionsFor,
+  withTypes,
+} from "@coterie/core/internal";
 import { decodeMessage, encodeMessage } from "../codec.ts";
 import { CONFIG_RULES, defaultSwimConfig, type SwimConfig } from "../config.ts";
 import type { Effect, MemberChange } from "../effects.ts";
@@ -110,7 +116,8 @@ export class UdpMember {
    * By default, the id is the address. Without `persist` and `incarnation`, nothing is stored. Then the others take a
    * restarted member back only when it has heard its old record from them and outbid it.
    */
-  static async open(options: OpenOptions): Promise<UdpMember> {
+  static async open(given: OpenOptions): Promise<UdpMember> {
+    const options = withTypes(given, UDP_RULES);
     checkOptions("UdpMember.open", options, UDP_RULES, ["host"]);
     const { host, port, advertise, incarnation = 0, persist = async () => {} } = options;
     demand(

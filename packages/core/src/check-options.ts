@@ -69,7 +69,7 @@ export function checkOptions<Options extends object>(
   if (!isObject(given)) {
     const example = required.join(", ") || Object.keys(known)[0];
     throw new TypeError(
-      `${call} takes its options as an object, such as { ${example} }, and got ${shown(given)}`,
+      `${call} takes its options as an object, such as { ${example} }, and got ${given === undefined ? "none" : shown(given)}`,
     );
   }
   // Unknown names come first, because a misspelt name is often the reason why a required option is missing.

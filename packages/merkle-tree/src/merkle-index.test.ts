@@ -55,7 +55,7 @@ test("another shape or a repeated reply is an error, not an empty result", () =>
 });
 
 test("what has no bytes of its own is refused", () => {
-  expect(() => new MerkleIndex().set("a", {} as never)).toThrow("not of type object");
+  expect(() => new MerkleIndex().set("a", {} as never)).toThrow("string or a Uint8Array");
   expect(() => new MerkleIndex().set("\ud800", "1")).toThrow("lone surrogate");
   expect(() => new MerkleIndex(["ab"] as never)).toThrow("must be a pair");
 });
@@ -127,4 +127,12 @@ test("an unknown option warns and names the likely one, and a wrong type is refu
   expect(() => new MerkleIndex([], { leaves: "8" } as never)).toThrow('leaves is "8"');
   expect(() => new MerkleIndex({ leaves: 8 } as never)).toThrow("pairs of key and value first");
   expect(() => new MerkleIndex().diff(new Map() as never)).toThrow("with another MerkleIndex");
+});
+
+test("a row with more than two columns causes a warning, and a number a refusal that names the key", () => {
+  const warn = vi.spyOn(process, "emitWarning").mockImplementation(() => {});
+  onTestFinished(() => warn.mockRestore());
+  new MerkleIndex([["a", "text", "edited"]] as never);
+  expect(warn.mock.calls[0]![0]).toContain("only the first two items");
+  expect(() => new MerkleIndex([["a", 7]] as never)).toThrow('the value of "a" must be a string');
 });

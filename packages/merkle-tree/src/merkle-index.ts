@@ -9,7 +9,7 @@ import {
   type Token,
   xxh64,
 } from "@coterie/core";
-import { checkOptions, OPTION, type OptionRules } from "@coterie/core/internal";
+import { checkOptions, OPTION, type OptionRules, systemWarning } from "@coterie/core/internal";
 import { readToken, writeToken } from "./digest-codec.ts";
 import {
   decodeExchangeReply,
@@ -38,6 +38,9 @@ const SHAPE_RULES: OptionRules<TreeShape> = {
   leaves: { ...OPTION.count(1, 0x10_0000), otherNames: ["buckets", "size", "leafCount"] },
   fanOut: { ...OPTION.count(2, 256), otherNames: ["arity", "branching", "degree"] },
 };
+
+const ONLY_PAIRS =
+  "MerkleIndex compares only the first two items of an entry. For a row, pass [key, JSON.stringify(otherColumns)]";
 
 /** The keys in which two indexes differ. Each list is sorted. */
 export interface Differences {
@@ -68,6 +71,8 @@ export class MerkleIndex {
     for (let leaf = 0; leaf < leaves; leaf++) this.#tree.setLeaf(leaf, NOT_EMPTY);
     for (const entry of entries) {
       if (!Array.isArray(entry)) throw new TypeError("an entry must be a pair: [key, value]");
+      // No refusal, because earlier releases took such entries.
+      if (entry.length > 2) systemWarning(ONLY_PAIRS);
       this.set(entry[0], entry[1]);
     }
   }
@@ -81,8 +86,12 @@ export class MerkleIndex {
   /** Adds or changes a key. In place of the value, anything that changes with it will do, such as a version. */
   set(key: string, value: string | Uint8Array): this {
     const keyBytes = bytesOf(key, "a key");
-    const valueBytes =
-      value instanceof Uint8Array ? value : bytesOf(value, "a value that is no Uint8Array");
+    if (typeof value !== "string" && !(value instanceof Uint8Array)) {
+      throw new TypeError(
+        `the value of ${JSON.stringify(key)} must be a string or a Uint8Array: pass a number or an object as JSON.stringify(value)`,
+      );
+    }
+    const valueBytes = typeof value === "string" ? bytesOf(value, "a value") : value;
     return this.#setHash(key, keyBytes, itemHash(keyBytes, valueBytes));
   }
 

@@ -118,3 +118,12 @@ test("a misspelt option causes one warning, from the class that was called", () 
     'PeerMonitor has no option "treshold", and ignores it. Did you mean "threshold"?',
   ]);
 });
+
+test("a peer's second outage is reported as soon as its first", () => {
+  const { events, run } = watching();
+  run(10, "a");
+  run(15);
+  run(5, "a");
+  run(3);
+  expect(events).toEqual(["a up", "a down", "a up", "a down"]);
+});

@@ -5,6 +5,7 @@ import {
   FailureDetector,
   type FailureDetectorOptions,
 } from "./failure-detector.ts";
+import { outageMsOf } from "./phi-accrual.ts";
 
 /** The options of a `PeerMonitor`. Only the interval has no default. */
 export interface PeerMonitorOptions extends FailureDetectorOptions {
@@ -34,6 +35,8 @@ export class PeerMonitor {
   readonly #clock: Pick<Clock, "monotonicMs">;
   readonly #timers: Pick<Timers, "after">;
   readonly #checkEveryMs: number;
+  readonly #outageMs: number;
+  readonly #heardMs = new Map<string, number>();
   readonly #listeners = { up: new Set<Listener>(), down: new Set<Listener>() };
   /** `awaited`: it is watched, but has not been heard yet. */
   readonly #states = new Map<string, PeerEvent | "awaited">();
@@ -48,6 +51,7 @@ export class PeerMonitor {
     this.#clock = options.clock ?? systemClock;
     this.#timers = options.timers ?? systemTimers;
     this.#checkEveryMs = options.heartbeatIntervalMs / CHECKS_PER_INTERVAL;
+    this.#outageMs = outageMsOf(options);
     this.#detector = new FailureDetector({
       ...optionsFor<FailureDetectorOptions>(DETECTOR_RULES, options),
       clock: { monotonicMs: () => this.#awakeMs() },
@@ -89,6 +93,7 @@ export class PeerMonitor {
   /** Ends the watch of a peer without an event, and frees its samples. */
   forget(peer: string): void {
     this.#states.delete(peer);
+    this.#heardMs.delete(peer);
     this.#detector.forget(peer);
   }
 
@@ -104,6 +109,10 @@ export class PeerMonitor {
     if (typeof peer !== "string")
       throw new TypeError(`the name of a peer must be a string, not of type ${typeof peer}`);
     if (this.#isClosed) return false;
+    // An outage says nothing of the peer's rhythm. As a sample, it would delay the report of the next one.
+    const nowMs = this.#awakeMs();
+    if (nowMs - (this.#heardMs.get(peer) ?? nowMs) > this.#outageMs) this.#detector.forget(peer);
+    this.#heardMs.set(peer, nowMs);
     this.#detector.heartbeat(peer);
     if (this.#timer === undefined) this.#schedule();
     return true;

@@ -44,6 +44,10 @@ export const PHI_RULES: OptionRules<PhiAccrualOptions> = {
   outageMs: OPTION.number,
 };
 
+export function outageMsOf(options: PhiAccrualOptions): number {
+  return options.outageMs ?? (options.acceptablePauseMs ?? 0) + 10 * options.heartbeatIntervalMs;
+}
+
 /**
  * The phi accrual failure detector (Hayashibara, Défago, Yared and Katayama 2004). It says how surprising a peer's
  * silence is. A suspicion at phi = 1 is wrong in one of ten cases, at phi = 2 in one of a hundred, and so on. Pure: the
@@ -81,7 +85,7 @@ export class PhiAccrual {
     this.#acceptablePauseMs = options.acceptablePauseMs ?? 0;
     assert(this.#acceptablePauseMs >= 0, "acceptablePauseMs must be at least 0");
     this.#sampleSpacingMs = options.sampleSpacingMs ?? intervalMs / 2;
-    this.#outageMs = options.outageMs ?? this.#acceptablePauseMs + 10 * intervalMs;
+    this.#outageMs = outageMsOf(options);
     assert(this.#outageMs >= this.#sampleSpacingMs, "outageMs must be at least sampleSpacingMs");
     this.#window = new ArrivalWindow(options.windowSize ?? 200);
   }

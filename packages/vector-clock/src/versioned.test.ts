@@ -111,3 +111,18 @@ test.each([
 ])("%j is refused", (json, why) => {
   expect(() => Versioned.fromJSON(json as never)).toThrow(why);
 });
+
+test("a delete with seen spares the value that it has not seen", () => {
+  const both = first.write("second").merge(new Versioned<string>().write("other"));
+  expect(both.delete({ seen: first }).values.sort()).toEqual(["other", "second"]);
+  expect(both.delete({ seen: both }).merge(both).values).toEqual([]);
+});
+
+test.each([
+  [() => first.write("x", first as never), "{ seen: copy }"],
+  [() => first.delete(first.toJSON() as never), "{ seen: copy }"],
+  [() => new Versioned("milk" as never), "takes no argument"],
+  [() => Versioned.fromJSON(Buffer.from("{}") as never), "it is bytes"],
+])("a slip that would drop a value is refused: %#", (slip, why) => {
+  expect(slip).toThrow(why);
+});

@@ -48,6 +48,14 @@ interface Sibling {
 export class Versioned<T = unknown> {
   #set: SiblingSet<Sibling> = EMPTY_SET;
 
+  /** A value that was never written. */
+  constructor(...none: never[]) {
+    if (none.length > 0)
+      throw new TypeError(
+        "new Versioned() takes no argument: use new Versioned().write(value), or Versioned.fromJSON(json)",
+      );
+  }
+
   /** None before the first write and after a delete, and several after concurrent writes. Each call makes copies. */
   get values(): T[] {
     return this.#set.siblings.map(({ json }) => JSON.parse(json));
@@ -55,7 +63,7 @@ export class Versioned<T = unknown> {
 
   /** Returns a copy in which `value` replaces the present values. Throws a `TypeError` if JSON would change it. */
   write(value: T, options: WriteOptions<T> = {}): Versioned<T> {
-    checkOptions("Versioned.write", options, WRITE_RULES);
+    checkOptionsOf("write", options, WRITE_RULES);
     const json = losslessJson("a versioned value", value);
     const { actor } = options;
     const seen = Versioned.fromJSON(options.seen ?? this).#set.context;
@@ -65,9 +73,14 @@ export class Versioned<T = unknown> {
     return Versioned.#of(putSibling(this.#set, { dot, json }, { seen }).set);
   }
 
-  /** Returns a copy without values. Store it like any other: its clock keeps the deleted values from coming back. */
-  delete(): Versioned<T> {
-    return Versioned.#of({ context: this.#set.context, siblings: [] });
+  /**
+   * Returns a copy without values, or without those of `seen`. Store it like any other: its clock keeps the deleted
+   * values from coming back.
+   */
+  delete(options: Pick<WriteOptions<T>, "seen"> = {}): Versioned<T> {
+    checkOptionsOf("delete", options, { seen: WRITE_RULES.seen });
+    const { context } = Versioned.fromJSON(options.seen ?? this).#set;
+    return Versioned.#of(mergeSiblings(this.#set, { context, siblings: [] }));
   }
 
   /**
@@ -125,6 +138,17 @@ export class Versioned<T = unknown> {
   }
 }
 
+/** A copy in place of `{ seen: copy }` would look like no options, and the call would replace unseen values. */
+function checkOptionsOf<Options extends object>(
+  method: string,
+  options: Options,
+  rules: OptionRules<NoInfer<Options>>,
+): void {
+  if (isRecord(options) && ("merge" in options || "siblings" in options))
+    throw new TypeError(`Versioned.${method}: pass the earlier copy as { seen: copy }`);
+  checkOptions(`Versioned.${method}`, options, rules);
+}
+
 /** A merge takes two siblings with the same dot for the same write, and would silently drop one of them. */
 function checkSameWrites(a: SiblingSet<Sibling>, b: SiblingSet<Sibling>): void {
   const nameOf = ({ actor, counter }: Dot): string => `${counter} ${actor}`;
@@ -140,6 +164,7 @@ function checkSameWrites(a: SiblingSet<Sibling>, b: SiblingSet<Sibling>): void {
 }
 
 function setIn(json: unknown): SiblingSet<Sibling> {
+  if (ArrayBuffer.isView(json)) refuse('it is bytes. Read a file with the encoding "utf8"');
   const { clock, siblings: listed } = isRecord(json) ? json : refuse("it is no object");
   if (!isRecord(clock) || !Array.isArray(listed)) refuse('it lacks "clock" or "siblings"');
   const context = IntervalClock.ofIntervals(Object.entries(clock).flatMap(intervalsIn));

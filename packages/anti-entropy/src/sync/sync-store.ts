@@ -30,15 +30,45 @@ export function checkStore(name: string, store: SyncStore<unknown>): void {
 export async function indexOf(store: SyncStore<unknown>): Promise<MerkleIndex> {
   if (store.index !== undefined) return store.index;
   const index = new MerkleIndex();
+  let lastKey: string | undefined;
+  await forEachEntry(store, (key, value) => {
+    index.set(key, withSortedFields(jsonOf(key, value)));
+    lastKey = key;
+  });
+  if (lastKey !== undefined) await checkGet(store, lastKey);
+  return index;
+}
+
+async function forEachEntry(
+  store: SyncStore<unknown>,
+  take: (key: string, value: unknown) => void,
+): Promise<void> {
   const add = (entry: readonly [string, unknown]): void => {
-    if (!Array.isArray(entry)) throw new TypeError("entries() must yield pairs: [key, value]");
-    index.set(entry[0], withSortedFields(jsonOf(entry[0], entry[1])));
+    if (!Array.isArray(entry) || entry.length !== 2)
+      throw new TypeError("entries() must yield pairs: [key, value]");
+    take(entry[0], entry[1]);
   };
   const entries = await store.entries!();
   // Without a pause, because a cursor of a synchronous database blocks its connection.
   if (Symbol.iterator in entries) for (const entry of entries) add(entry);
   else for await (const entry of entries) add(entry);
-  return index;
+}
+
+/**
+ * Throws if `get` does not find a key that `entries` lists. Such a store would look empty, and a mirror of it would
+ * delete keys. The key may just have been deleted, so a second listing decides.
+ */
+async function checkGet(store: SyncStore<unknown>, key: string): Promise<void> {
+  const isFound = (): Promise<boolean> => withValue(store, key, (value) => value !== undefined);
+  if (await isFound()) return;
+  let isListed = false;
+  await forEachEntry(store, (each) => {
+    isListed ||= each === key;
+  });
+  if (isListed && !(await isFound()))
+    throw new TypeError(
+      `entries() lists ${JSON.stringify(key)}, but get() returns no value for it`,
+    );
 }
 
 /** Throws a `TypeError` that names the key if JSON would change the value, or if it would look like no value. */

@@ -260,3 +260,17 @@ test("an unknown option warns and names the likely one", async () => {
     "merge",
   ]);
 });
+
+test("a merge that expects a list is refused before it loses a value", async () => {
+  const ofList = (lists: string[]) => [...new Set(lists.flat())];
+  const [here, there] = [mapOf({ k: ["a"] }), mapOf({ k: ["c"] })];
+  await expect(sync(here, there, { merge: ofList })).rejects.toThrow("two values, and no list");
+  expect(there.get("k")).toEqual(["c"]);
+});
+
+test("a mirror deletes nothing because of a get that has forgotten to return", async () => {
+  const [here, there] = [mapOf({ a: 1 }), mapOf({ a: 5 })];
+  const careless = { get: () => undefined, set: () => {}, entries: () => there.entries() };
+  await expect(sync(here, careless, { mirror: true })).rejects.toThrow("get() returns no value");
+  expect(here.get("a")).toBe(1);
+});

@@ -62,6 +62,10 @@ export async function sync<T>(
     merge: { ...OPTION.callback, otherNames: ["resolve", "resolver", "onConflict", "conflict"] },
     mirror: { ...OPTION.flag, otherNames: ["pull", "pullOnly", "oneWay", "direction", "delete"] },
   });
+  if (options.merge?.length === 1)
+    throw new TypeError(
+      "sync: merge gets two values, and no list: write it as (local, remote) => …, also if it uses only one",
+    );
   if (options.mirror && options.merge !== undefined)
     throw new TypeError(
       "sync: a mirror takes the remote values as they are, so it has no use for merge",
@@ -146,8 +150,10 @@ class SyncRun<T> {
     if (theirs === undefined) return ours;
     if (merge === undefined) return undefined;
     const merged = merge(ours, theirs, key);
-    if (merged !== undefined) return merged;
-    throw new TypeError(`sync: merge has returned no value for ${JSON.stringify(key)}`);
+    if (merged !== undefined && !Number.isNaN(merged)) return merged;
+    throw new TypeError(
+      `sync: merge has returned no value for ${JSON.stringify(key)}. It is called as merge(local, remote, key)`,
+    );
   }
 
   async #push(): Promise<void> {

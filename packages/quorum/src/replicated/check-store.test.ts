@@ -1,4 +1,4 @@
-import { expect, test } from "vitest";
+import { expect, onTestFinished, test, vi } from "vitest";
 import { MapStore } from "../../test/map-store.ts";
 import { checkStore } from "./check-store.ts";
 import type { QuorumStore } from "./quorum-store.ts";
@@ -52,4 +52,13 @@ test.each(Object.entries(BROKEN))("a broken store is told: %s", async (rule, bre
     ...breakIt(good),
   };
   await expect(checkStore(store)).rejects.toThrow(rule);
+});
+
+test("a store that never answers fails the check", async () => {
+  vi.useFakeTimers();
+  onTestFinished(() => void vi.useRealTimers());
+  const never = () => new Promise<never>(() => {});
+  const failure = checkStore({ get: never, compareAndSet: never }).catch(String);
+  await vi.runAllTimersAsync();
+  expect(await failure).toContain("get() has not ended within 10000 ms");
 });

@@ -1,4 +1,4 @@
-import { randomBytes, systemRandom, toHex } from "@coterie/core";
+import { randomBytes, systemRandom, systemTimers, toHex } from "@coterie/core";
 import { checkMethods, type QuorumStore, recordIn, swapIn } from "./quorum-store.ts";
 
 /** Keys that a careless store takes for the same, or cannot hold. */
@@ -7,6 +7,7 @@ const KEY_ENDINGS = ["k", "K", "k ", "é", "e", "😀", "a/b?c#d", "%2F", "'\"\\
 const LARGE = "aB0-_:".repeat(50_000);
 const RACERS = 16;
 const RACES = 8;
+const CALL_TIMEOUT_MS = 10_000;
 
 /**
  * Tests that `store` keeps the contract of a `QuorumStore`. Call it in a test of any runner: it rejects with the rule
@@ -15,8 +16,13 @@ const RACES = 8;
  * It cannot test that a store keeps its records over a restart. Its races find a `compareAndSet` that waits between the
  * comparison and the write. They cannot find one that is atomic only within this process.
  */
-export async function checkStore(store: QuorumStore): Promise<void> {
-  checkMethods("the store", store);
+export async function checkStore(given: QuorumStore): Promise<void> {
+  checkMethods("the store", given);
+  const store: QuorumStore = {
+    get: (key) => inTime("get", given.get(key)),
+    compareAndSet: (...call) => inTime("compareAndSet", given.compareAndSet(...call)),
+    ...(given.keys && { keys: () => given.keys!() }),
+  };
   const prefix = `coterie-check-${toHex(randomBytes(systemRandom, 8))}-`;
   const keys = KEY_ENDINGS.map((ending) => prefix + ending);
   try {
@@ -99,6 +105,19 @@ async function checkManyKeys(
 async function remove(store: QuorumStore, key: string): Promise<void> {
   const record = await recordIn(store, key);
   if (record !== undefined) await swapIn(store, key, record, undefined);
+}
+
+function inTime<T>(method: string, result: T | PromiseLike<T>): Promise<T> {
+  return new Promise((resolve, reject) => {
+    const timer = systemTimers.after(CALL_TIMEOUT_MS, () =>
+      reject(
+        new Error(`${method}() has not ended within ${CALL_TIMEOUT_MS} ms. Is its server running?`),
+      ),
+    );
+    void Promise.resolve(result)
+      .then(resolve, reject)
+      .finally(() => timer.cancel());
+  });
 }
 
 function must(holds: boolean, rule: string): void {

@@ -66,7 +66,7 @@ test("writes from the same read are siblings, until a writer has seen both", asy
 
 test("merge makes one value of siblings, and a delete spares the write that it has not seen", async () => {
   const { db, done } = setUp<string>(3, {
-    merge: (siblings, key) => `${key}:${siblings.join("+")}`,
+    merge: (siblings) => `k:${siblings.join("+")}`,
   });
   const old = await done(db.put("k", "old"));
   for (const value of ["one", "two"]) await done(db.put("k", value, old));
@@ -305,4 +305,21 @@ test("a wrong key, value or context is refused, and nothing is written", async (
     replicated([{ get: () => null, compareAndSet: () => true }]).repair(),
   ).rejects.toThrow("has no keys()");
   expect(store.records.size).toBe(0);
+});
+
+test("writes within one millisecond are siblings in the order in which they were made", async () => {
+  const { db, done } = setUp<number>();
+  const { context } = await done(db.get("k"));
+  const values = [0, 1, 2, 3, 4, 5, 6, 7];
+  await done(Promise.all(values.map((value) => db.put("k", value, { context }))));
+  expect((await done(db.get("k"))).siblings).toEqual(values);
+});
+
+test("a merge of two values is refused, and options of a get cause a warning", async () => {
+  expect(() => setUp(3, { merge: Math.max as never })).toThrow("the list of all siblings");
+  const warn = vi.spyOn(process, "emitWarning").mockImplementation(() => {});
+  onTestFinished(() => warn.mockRestore());
+  const { db, done } = setUp();
+  await done(db.get("k", { r: 3 }));
+  expect(warn.mock.calls[0]![0]).toContain("get has no options");
 });

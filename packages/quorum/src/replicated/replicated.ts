@@ -7,8 +7,14 @@ import {
   systemRandom,
   systemTimers,
 } from "@coterie/core";
-import { checkOptions, losslessJson, OPTION } from "@coterie/core/internal";
-import { compareStamps } from "@coterie/hybrid-clock";
+import { checkOptions, losslessJson, OPTION, systemWarning } from "@coterie/core/internal";
+import {
+  compareStamps,
+  type HlcStamp,
+  laterStamp,
+  nextStamp,
+  ZERO_STAMP,
+} from "@coterie/hybrid-clock";
 import type { IntervalClock } from "@coterie/vector-clock";
 import { nextOwnDot } from "@coterie/vector-clock/internal";
 import { decodeVersions, encodeVersions, mint, type VersionSet } from "@coterie/versions";
@@ -83,6 +89,7 @@ export class ReplicatedStores<T> implements Replicated<T> {
   readonly #repair: StoreRepair;
   readonly #ports: Ports & { readonly replicas: StoreReplicas };
   readonly #readTools: ReadTools;
+  #lastStamp: HlcStamp = ZERO_STAMP;
 
   constructor(stores: Stores, options: ReplicatedOptions<T>, system: Omit<Ports, "replicas">) {
     const { named, storesOf, n, r, w, strict, timeoutMs } = settingsOf(stores, options);
@@ -91,6 +98,10 @@ export class ReplicatedStores<T> implements Replicated<T> {
     this.#bucket = { name: "replicated", n, r, w, rMin: 1, wMin: 1, mode: "siblings" };
     this.#strict = strict;
     this.#merge = options.merge;
+    if ((this.#merge?.length ?? 0) > 1)
+      throw new TypeError(
+        "replicated: merge gets one argument, the list of all siblings. For a function of two, pass (siblings) => siblings.reduce(ofTwo)",
+      );
     this.#repair = new StoreRepair(this.#links, storesOf, system.clock);
     this.#ports = { ...system, replicas: new StoreReplicas(this.#links, storesOf, this.#repair) };
     this.#readTools = {
@@ -106,8 +117,10 @@ export class ReplicatedStores<T> implements Replicated<T> {
     };
   }
 
-  async get(key: string): Promise<ReadResult<T>> {
+  async get(key: string, options?: unknown): Promise<ReadResult<T>> {
     checkKey(key);
+    if (typeof options === "object")
+      systemWarning("get has no options, and ignores them. Give r to replicated()");
     const { set, stores, usedFallback } = await this.#read(
       key,
       `cannot read ${JSON.stringify(key)}`,
@@ -119,7 +132,7 @@ export class ReplicatedStores<T> implements Replicated<T> {
     const found = { siblings, context: toContext(key, set.context), stores, usedFallback };
     if (siblings.length < 2) return { value: siblings[0], ...found };
     if (this.#merge !== undefined) {
-      const value = this.#merge([...siblings], key);
+      const value = this.#merge([...siblings]);
       if (value !== undefined) return { value, ...found };
       // The key would look absent, and the next put would replace all its values.
       throw new TypeError(`merge has returned no value for ${JSON.stringify(key)}`);
@@ -207,11 +220,13 @@ export class ReplicatedStores<T> implements Replicated<T> {
   /** A set with one new version. Its clock covers `seen`, so a merge drops the versions that the writer has seen. */
   #mint(seen: IntervalClock, value: Uint8Array, tombstone: boolean): VersionSet {
     const dot = nextOwnDot(seen);
+    const now = { wallMs: this.#ports.clock.nowMs(), logical: 0 };
+    this.#lastStamp = laterStamp(now, nextStamp(this.#lastStamp));
     return mint("siblings", undefined, {
       dot,
       requestContext: seen,
       // The stamp only sorts the siblings for readers.
-      stamp: { wallMs: this.#ports.clock.nowMs(), logical: 0 },
+      stamp: this.#lastStamp,
       // A retry has the same dot, so no version has a twin.
       operationId: dot.actor + dot.counter.toString(16).padStart(16, "0"),
       repeated: false,

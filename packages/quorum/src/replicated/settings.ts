@@ -21,7 +21,7 @@ export interface ReplicatedOptions<T> {
   /** Asks no fallbacks: a request fails if too few of the key's own stores answer. Default: false. */
   readonly strict?: boolean | undefined;
   /** Makes the `value` of a read that finds several siblings. They come in the order of their writers' clocks. */
-  readonly merge?: ((siblings: T[], key: string) => T) | undefined;
+  readonly merge?: ((siblings: T[]) => T) | undefined;
   /** How long a store may take for one read or one write, until it counts as failed. Default: 2,000. */
   readonly timeoutMs?: number | undefined;
 }

@@ -94,8 +94,8 @@ export function checkOptions<Options extends object>(
 }
 
 /**
- * Gives loosely typed options their types: `null` and a callback of `false` are left out, `"7946"` becomes a number, and 1
- * becomes `true`. It is for the calls that took such options in a release, before `checkOptions`. New calls refuse them.
+ * Gives loosely typed options their types: `null` and a callback of `false` are left out, `"7946"` becomes a number,
+ * and 1 becomes `true`. It is for the calls that took such options in a release. New calls refuse them.
  */
 export function withTypes<Options extends object>(
   options: Options,

@@ -126,8 +126,8 @@ export class Joining {
 }
 
 /**
- * Finds out why a seed does not answer. Only a connected socket hears that nothing listens there. A member never answers
- * a datagram that it cannot open, so another key looks like a firewall.
+ * Finds out why a seed does not answer. Only a connected socket hears that nothing listens there. A member never
+ * answers a datagram that it cannot open, so another key looks like a firewall.
  */
 async function whySilent(seed: string, localHost: string): Promise<string> {
   const { host, port } = parseAddress(seed)!;

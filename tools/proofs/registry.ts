@@ -11,6 +11,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { createInterface } from "node:readline";
 import { setTimeout as sleep } from "node:timers/promises";
+import { parseArgs } from "node:util";
 import { readmeSnippet, whyOtherOutput } from "../checks/readme-snippet.ts";
 import { runSnippet } from "../checks/run-snippet.ts";
 import { manifestAt } from "../packing/manifest.ts";
@@ -20,6 +21,12 @@ import { publishablePackages, root } from "../workspace.ts";
 /** Later versions need Node 22. */
 const VERDACCIO = "verdaccio@6.8.0";
 const INTERRUPT_AFTER = 5;
+
+const { only } = parseArgs({ options: { only: { type: "string" } } }).values;
+if (only !== undefined && only !== "libraries" && only !== "command") {
+  console.error("--only takes libraries (with the interruption) or command");
+  process.exit(2);
+}
 
 const folder = mkdtempSync(join(tmpdir(), "coterie-registry-"));
 const packages = publishablePackages();
@@ -104,6 +111,14 @@ function withNpmrc(name: string, lines: readonly string[]): NodeJS.ProcessEnv {
   return { ...Object.fromEntries(kept), npm_config_userconfig: path };
 }
 
+async function interrupt({ child, lines }: ReturnType<typeof start>): Promise<void> {
+  let count = 0;
+  for await (const _ of lines) if (++count === INTERRUPT_AFTER) break;
+  assert.equal(count, INTERRUPT_AFTER, "the first run has failed");
+  child.stdout.resume();
+  await stop(child, "SIGINT");
+}
+
 async function publish(url: string): Promise<void> {
   const release = ["node", "--import", "tsx", "tools/packing/release.ts", url];
   // The user's settings must not divert our packages. These lead to a path at which the Verdaccio takes nothing.
@@ -116,13 +131,7 @@ async function publish(url: string): Promise<void> {
   assert.match(stranger.stderr, /log in first/);
   const env = withNpmrc("publisher", [...settings, await logIn(url)]);
 
-  const first = start(release, root, env);
-  let count = 0;
-  for await (const _ of first.lines) if (++count === INTERRUPT_AFTER) break;
-  assert.equal(count, INTERRUPT_AFTER, "the first run has failed");
-  first.child.stdout.resume();
-  await stop(first.child, "SIGINT");
-
+  if (only !== "command") await interrupt(start(release, root, env));
   const second = start(release, root, env);
   const said: string[] = [];
   for await (const line of second.lines) said.push(line);
@@ -141,10 +150,8 @@ async function publish(url: string): Promise<void> {
     }
   }
   const skipped = said.filter((line) => line.endsWith("is there already")).length;
-  assert(skipped >= INTERRUPT_AFTER && skipped < names.length);
-  console.log(
-    `published ${names.length} packages: ${skipped} before an interruption, the others in a second run`,
-  );
+  assert(only === "command" || (skipped >= INTERRUPT_AFTER && skipped < names.length));
+  console.log(`published ${names.length} packages: ${skipped} were there from an interrupted run`);
 }
 
 /** Installs one package in an empty folder, and returns that folder and the packages in it. */
@@ -180,6 +187,7 @@ function useLibraries(env: NodeJS.ProcessEnv): void {
 
 async function useCommand(env: NodeJS.ProcessEnv): Promise<void> {
   const project = emptyFolder("command");
+  console.error("npx coterie dev (on Node 20 it compiles SQLite first)");
   const npx = ["npx", "--yes", "coterie"];
   const dev = start([...npx, "dev", "--json", "--base-port", "0"], project, env);
   const { value: line } = await dev.lines[Symbol.asyncIterator]().next();
@@ -218,10 +226,9 @@ try {
     "fund=false",
     "loglevel=error",
   ]);
-  useLibraries(user);
-  console.error("npx coterie dev (on Node 20 it compiles SQLite first)");
+  if (only !== "command") useLibraries(user);
   // Otherwise better-sqlite3 12 first looks for a compiled file outside the registry.
-  await useCommand({ ...user, npm_config_build_from_source: "true" });
+  if (only !== "libraries") await useCommand({ ...user, npm_config_build_from_source: "true" });
 } finally {
   await cleanUp();
 }

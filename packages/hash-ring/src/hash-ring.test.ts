@@ -75,6 +75,7 @@ test("arguments of the wrong type are refused, and change nothing", () => {
   expect(() => new HashRing([], { replicas: "3" as never })).toThrow('replicas is "3"');
   expect(() => Ring.build(["a"], 3 as never)).toThrow("takes its options as an object");
   expect(() => ring.add("b", "c d")).toThrow('"c d" is not a node id');
+  expect(() => ring.add(["b"] as never)).toThrow("An owner is no array");
   expect(() => ring.remove(["a"] as never)).toThrow("by its id");
   expect(() => Ring.build(["a", "b"]).without({ id: "a" } as never)).toThrow("by its id");
   expect(() => new HashRing().get(7 as never)).toThrow("not of type number");

@@ -101,6 +101,8 @@ export function withoutRegion(owner: OwnerInput | string): OwnerInput | string {
 }
 
 function ownerOf(input: OwnerInput | string): Owner {
+  if (Array.isArray(input))
+    throw new RangeError("An owner is no array. Pass each one as an argument of its own.");
   const given: OwnerInput = typeof input === "object" && input !== null ? input : { id: input };
   warnOfLikelyNames("An owner of a ring", given, FIELDS);
   const { id, weight = 1, zone = "", seat = id, region = "" } = given;

@@ -1,7 +1,8 @@
 // Checks every package as a user gets it. The package is packed and checked by publint and are-the-types-wrong. Then it
 // is installed in an empty project outside the workspace, where the snippet of its README is run and type-checked.
+// If all checks pass, the files for a registry are kept in the folder that the argument names, if there is one.
 import { execFileSync } from "node:child_process";
-import { mkdtempSync, readdirSync, readFileSync, rmSync } from "node:fs";
+import { cpSync, mkdtempSync, readdirSync, readFileSync, renameSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { checkPackage, createPackageFromTarballData } from "@arethetypeswrong/core";
@@ -159,6 +160,12 @@ try {
   );
   report("entries and README snippets type-check", stranger.typeCheck());
   report("all packages in one project, with npm", stranger.installWithNpm([...tarballs.values()]));
+  const kept = process.argv[2];
+  if (kept !== undefined && failures === 0) {
+    // In two steps, so that an interruption leaves no folder that lacks a file.
+    cpSync(join(outside, "packed"), `${kept}.partial`, { recursive: true });
+    renameSync(`${kept}.partial`, kept);
+  }
 } finally {
   rmSync(outside, { recursive: true, force: true });
 }

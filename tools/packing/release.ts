@@ -1,12 +1,11 @@
 // `npm run release -- URL` checks all packages and publishes them to that registry. Each comes after those that it
 // needs, so that no user meets a package that cannot be installed. After an interruption, the same command goes on.
-import { spawnSync } from "node:child_process";
+import { execFileSync, spawnSync } from "node:child_process";
 import { createHash } from "node:crypto";
-import { mkdtempSync, readFileSync, rmSync } from "node:fs";
-import { tmpdir } from "node:os";
+import { existsSync, readdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { publishablePackages, root, withNeeds } from "../workspace.ts";
-import { manifestIn, packCoterie, packTarball } from "./tarballs.ts";
+import { manifestIn } from "./tarballs.ts";
 
 const [registry = "", ...flags] = process.argv.slice(2);
 const isDryRun = flags.length === 1 && flags[0] === "--dry-run";
@@ -48,28 +47,40 @@ function run(program: string, args: readonly string[], failure: string): void {
   if (status !== 0) throw new Refusal(failure);
 }
 
-async function packAll(folder: string): Promise<string[]> {
-  const packages = publishablePackages();
-  const paths: string[] = [];
-  for (const each of new Set([...packages.keys()].flatMap((name) => withNeeds(packages, name)))) {
-    console.error(`packing ${each.name}`);
-    paths.push((await packTarball(each, folder, "for-registry")).path);
+/**
+ * Returns the files that have passed the checks, in the order of their dependencies. They are kept for each commit, so
+ * that a second run publishes the rest of the same build.
+ */
+function checkedFiles(): string[] {
+  const git = (...args: string[]): string =>
+    execFileSync("git", args, { cwd: root, encoding: "utf8" }).trim();
+  if (git("status", "--porcelain") !== "")
+    throw new Refusal("commit your changes first: a release is made from a commit");
+  const folder = join(root, "packed", git("rev-parse", "--short=12", "HEAD"));
+  if (!existsSync(folder)) {
+    console.error("checking the packages, which takes a few minutes");
+    run(
+      process.execPath,
+      ["--import", "tsx", "tools/checks/packages.ts", folder],
+      "the checks have failed. Nothing was published",
+    );
   }
-  console.error("packing coterie");
-  return [...paths, packCoterie(folder, { isForRegistry: true })];
+  const byName = new Map(
+    readdirSync(folder)
+      .map((file) => join(folder, file))
+      .map((path) => [manifestIn({ path }).name, path]),
+  );
+  const packages = publishablePackages();
+  const ordered = [...packages.keys()].flatMap((name) => withNeeds(packages, name));
+  return [...new Set(ordered.map(({ name }) => name)), "coterie"].map((name) => byName.get(name)!);
 }
 
-async function release(folder: string): Promise<void> {
+function release(): void {
   // The checks take minutes, so a wrong URL and a missing login are found first.
   publishedChecksum("coterie");
   if (!isDryRun && ask("whoami").code === "ENEEDAUTH")
     throw new Refusal(`log in first: npm login --registry=${registry}`);
-  run(
-    "turbo",
-    ["run", "packages", "--output-logs=new-only"],
-    "the checks of the packages have failed",
-  );
-  const files = (await packAll(folder)).map((path) => {
+  const files = checkedFiles().map((path) => {
     const { name, version } = manifestIn({ path });
     const id = `${name}@${version}`;
     const checksum = createHash("sha1").update(readFileSync(path)).digest("hex");
@@ -92,13 +103,10 @@ async function release(folder: string): Promise<void> {
   }
 }
 
-const folder = mkdtempSync(join(tmpdir(), "coterie-release-"));
 try {
-  await release(folder);
+  release();
 } catch (error) {
   if (!(error instanceof Refusal)) throw error;
   console.error(error.message);
   process.exitCode = 1;
-} finally {
-  rmSync(folder, { recursive: true, force: true });
 }

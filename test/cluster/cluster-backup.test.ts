@@ -70,7 +70,7 @@ test("five nodes under load are saved while one of them dies", async () => {
   expect(facts.rows).toBeGreaterThanOrEqual(before.size + 2);
 });
 
-test("a damaged file is refused by its name, and nothing is restored", async () => {
+test("a damaged file is refused by its name, and only --accept-loss restores the others", async () => {
   const { files } = await readFacts(monday);
   const { name } = files.find(({ rows }) => rows > 0)!;
   const file = join(monday, name);
@@ -82,6 +82,15 @@ test("a damaged file is refused by its name, and nothing is restored", async () 
     const refused = await cluster.run(["restore", monday, ...args]);
     expect(refused).toMatchObject({ code: 4, stdout: "" });
     expect(refused.stderr).toContain(`${file} is damaged: its SHA-256`);
+  }
+  const lone = await RealCluster.start(1, ["--partitions", "16"]);
+  try {
+    const rest = await lone.run(["restore", monday, "--accept-loss", "--json"]);
+    const rows = files.reduce((sum, each) => sum + (each.name === name ? 0 : each.rows), 0);
+    expect(JSON.parse(rest.stdout)).toMatchObject({ rows, damagedFiles: [name] });
+    expect(rest.stderr).toContain(`${name} is damaged, so its`);
+  } finally {
+    await lone.stop();
   }
   writeFileSync(file, bytes);
   expect(await cluster.run(["restore", monday, "--check"])).toMatchObject({ code: 0, stderr: "" });

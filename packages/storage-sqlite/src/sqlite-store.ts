@@ -17,7 +17,7 @@ import {
   createTable,
   type Durability,
   hasTable,
-  markClosed,
+  markUnwitnessed,
   OpenFile,
   PAGE_BYTES,
 } from "./files/open-file.ts";
@@ -361,7 +361,7 @@ export class SqliteStore implements OrderedStore {
     };
     try {
       await this.#database.backup(file, { progress });
-      markClosed(file);
+      markUnwitnessed(file);
       await sync.finish();
     } catch (error) {
       throw storageErrorOf(error, file);

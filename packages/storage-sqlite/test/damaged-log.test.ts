@@ -133,7 +133,7 @@ describe("a file that is missing or old", () => {
     },
   );
 
-  test("lets a store recover that was closed in order, but only if it is the main file", () => {
+  test("lets a store recover that was closed in order, also if the witness is gone with it", () => {
     const store = SqliteStore.open(newFile());
     commit(store, 1);
     store.close();
@@ -144,9 +144,7 @@ describe("a file that is missing or old", () => {
     later.close();
     copyFileSync(old, store.file);
     expect(found(store.file)).toMatchObject({ rows: 1, recovers: true });
-    const opened = SqliteStore.open(alone);
-    expect(opened.begin().range("meta", new Uint8Array(), undefined, 1)).toEqual([]);
-    opened.close();
+    expect(found(alone)).toMatchObject({ rows: 1, recovers: true });
   });
 
   test.each(["", "-wal"])(
@@ -154,7 +152,8 @@ describe("a file that is missing or old", () => {
     (end) => {
       const store = SqliteStore.open(newFile());
       store.upgradeLayout();
-      for (let key = 0; key < 20; key++) commit(store, key);
+      // The file does not grow later. Otherwise SQLite itself would notice the mix.
+      for (let key = 0; key < 200; key++) commit(store, key);
       const old = killed(store);
       for (let i = 0; i < 300; i++) commit(store, i % 200);
       const file = killed(store);

@@ -196,11 +196,13 @@ export async function readFacts(directory: string): Promise<BackupFacts> {
 
 /**
  * Reads all files of a complete backup and compares their checksums. Throws `CliError` with the name of a damaged one.
+ * With `leaveOut`, that function gets each damaged file of rows, and the result lacks it.
  */
 export async function checkBackup(
   directory: string,
   progress: { readonly begin: (files: number) => void; readonly step: () => void },
   acceptLoss = false,
+  leaveOut?: (file: RowFile) => void,
 ): Promise<BackupFacts> {
   const facts = await readFacts(directory);
   if (facts.endedAt === undefined && !(facts.awaitsNodes && acceptLoss)) {
@@ -212,23 +214,31 @@ export async function checkBackup(
   const sums = await readFile(join(directory, SUMS), "utf8").catch(() => "");
   const own = sums.split("\n").find((line) => line.endsWith(`  ${FACTS}`));
   if (own === undefined) throw damaged(directory, SUMS, `it has no checksum of ${FACTS}`);
-  const sumOf = { name: FACTS, sha256: own.split("  ")[0]! };
   progress.begin(1 + facts.files.length);
-  for (const { name, sha256 } of [sumOf, ...facts.files]) {
-    const hash = createHash("sha256");
-    try {
-      for await (const chunk of createReadStream(join(directory, name))) {
-        hash.update(chunk as Buffer);
-      }
-    } catch (error) {
-      throw damaged(directory, name, (error as Error).message);
-    }
-    if (hash.digest("hex") !== sha256) {
-      throw damaged(directory, name, "its SHA-256 is not the one that it had when it was written");
-    }
+  const faultOfFacts = await faultOf(join(directory, FACTS), own.split("  ")[0]!);
+  if (faultOfFacts !== undefined) throw damaged(directory, FACTS, faultOfFacts);
+  progress.step();
+  const files: RowFile[] = [];
+  for (const file of facts.files) {
+    const fault = await faultOf(join(directory, file.name), file.sha256);
+    if (fault === undefined) files.push(file);
+    else if (leaveOut !== undefined) leaveOut(file);
+    else throw damaged(directory, file.name, fault, ", or restore the rest with --accept-loss");
     progress.step();
   }
-  return facts;
+  return { ...facts, files };
+}
+
+/** Why the file is not the one with this checksum. Undefined if it is. */
+async function faultOf(path: string, sha256: string): Promise<string | undefined> {
+  const hash = createHash("sha256");
+  try {
+    for await (const chunk of createReadStream(path)) hash.update(chunk as Buffer);
+  } catch (error) {
+    return (error as Error).message;
+  }
+  const isSame = hash.digest("hex") === sha256;
+  return isSame ? undefined : "its SHA-256 is not the one that it had when it was written";
 }
 
 /**
@@ -255,8 +265,8 @@ export async function deleteIfIdle(directory: string): Promise<boolean> {
   return true;
 }
 
-function damaged(directory: string, name: string, why: string): CliError {
-  const message = `${join(directory, name)} is damaged: ${why}. Use another copy of the backup`;
+function damaged(directory: string, name: string, why: string, otherWay = ""): CliError {
+  const message = `${join(directory, name)} is damaged: ${why}. Use another copy of the backup${otherWay}`;
   return new CliError("storage", message, { file: name });
 }
 

@@ -35,7 +35,8 @@ Examples:
 
 function tell(terminal: Terminal, { shards }: QuarantineReport, movedTo: string): void {
   print(terminal, `${shards.length} file(s) moved to ${movedTo}`);
-  for (const { reason } of shards) print(terminal, `  ${reason}`);
+  // A reason ends with the advice to run this command.
+  for (const { reason } of shards) print(terminal, `  ${reason.split(": stop the node")[0]}`);
   // The node keeps its facts in its first shard only.
   if (shards.some(({ shard, metaKept }) => shard === 0 && !metaKept)) {
     note(

@@ -16,6 +16,7 @@ import { noteRisks } from "../ring/advice.ts";
 /** Long, because much damage takes time. */
 const TIMEOUT_MS = 3_600_000;
 const POLL_MS = 250;
+const AGAIN = "Run this again when all nodes answer, and none is recovering";
 const CANNOT_VERIFY = "it has not verified its data: that needs release 0.5.0 on all nodes";
 
 export function define(command: Command, terminal: Terminal): void {
@@ -91,7 +92,9 @@ function whyIncomplete(nodes: readonly RepairState[], verifies: boolean): string
   const reasons = [
     ...nodes.map(({ nodeId, damage }) => damage && `${nodeId}: ${damage}`),
     ...nodes.map(({ nodeId, error }) => error && `${nodeId}: ${error.message}`),
-    ...nodes.map(({ nodeId, failed, lastFailure }) => failed > 0 && `${nodeId}: ${lastFailure}`),
+    ...nodes.map(
+      ({ nodeId, failed, lastFailure }) => failed > 0 && `${nodeId}: ${lastFailure}. ${AGAIN}`,
+    ),
     ...nodes.map(
       ({ nodeId, verification }) => verifies && !verification && `${nodeId}: ${CANNOT_VERIFY}`,
     ),

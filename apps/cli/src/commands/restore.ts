@@ -39,7 +39,7 @@ function declare(command: Command) {
     .option("--check", "only read the backup and compare all checksums")
     .option(
       "--accept-loss",
-      "use a backup that is not complete: nodes were down, or some rows of one node are damaged",
+      "use a backup that is not complete: nodes were down, or some of its rows are damaged",
     )
     .option("--merge", "restore a whole cluster into one that has data already")
     .option("--undelete", "like --merge, and write keys again that were deleted since the backup")
@@ -171,7 +171,7 @@ function refuseForWhole(backup: string, options: Options): void {
 
 async function restoreWhole(terminal: Terminal, directory: string, options: Options) {
   const beganMs = performance.now();
-  const facts = await checked(terminal, directory, options);
+  const { facts, damagedFiles } = await checked(terminal, directory, options);
   const { bucket: buckets } = options;
   const unknown = buckets?.find((name) => !facts.buckets.some((bucket) => bucket.name === name));
   if (unknown !== undefined) {
@@ -212,6 +212,7 @@ async function restoreWhole(terminal: Terminal, directory: string, options: Opti
       ...(users && { users }),
       ...(deleted && { deleted }),
       ...(skipped.length > 0 && { skipped }),
+      ...(damagedFiles.length > 0 && { damagedFiles: damagedFiles.map(({ name }) => name) }),
     };
     printJson(terminal, { ...result, ...more });
   } else if (options.check) {
@@ -240,6 +241,8 @@ async function restoreWhole(terminal: Terminal, directory: string, options: Opti
       `writes may be missing in ${count} of ${incompleteBuckets.join(", ")}: the backup could not read all nodes`,
     );
   }
+  for (const { name, rows: lost } of damagedFiles)
+    note(terminal, `${name} is damaged, so its ${quantityToText(lost, "row")} are not restored`);
   for (const gap of linearizableGapsInWords(facts)) note(terminal, gap);
   if (deleted !== undefined && deleted.kept > 0 && options.undelete === undefined) {
     throw stillDeleted(terminal, directory, deleted.kept, options);
@@ -287,16 +290,19 @@ function noteUsers(
   }
 }
 
-/** Compares the checksums of all files. */
+/** Compares the checksums of all files. A restore that accepts a loss goes on without the damaged ones. */
 async function checked(
   terminal: Terminal,
   directory: string,
-  { acceptLoss }: Options,
-): Promise<BackupFacts> {
+  { acceptLoss, check }: Options,
+): Promise<{ facts: BackupFacts; damagedFiles: BackupFacts["files"] }> {
+  const damagedFiles: BackupFacts["files"][number][] = [];
+  const leaveOut = acceptLoss && !check ? damagedFiles.push.bind(damagedFiles) : undefined;
   const bar = progressBar(terminal);
   try {
     const begin = (files: number): void => bar.begin("files checked", files);
-    return await checkBackup(directory, { begin, step: bar.step }, acceptLoss);
+    const facts = await checkBackup(directory, { begin, step: bar.step }, acceptLoss, leaveOut);
+    return { facts, damagedFiles };
   } finally {
     bar.end();
   }

@@ -15,7 +15,8 @@ test("watch fails like other commands if its last update does", async () => {
 test("watch goes on after an update that failed", async () => {
   let looks = 0;
   const { code, stdout } = await askScriptedNode(twice, {
-    getStatus: async () => (looks++ === 0 ? failure : { nodes: [{ id: "n1", state: "alive" }] }),
+    // An update tries a single address three times.
+    getStatus: async () => (looks++ < 3 ? failure : { nodes: [{ id: "n1", state: "alive" }] }),
   });
   expect(code).toBe(0);
   expect(stdout).toMatch(/it is starting\nn1 alive /);

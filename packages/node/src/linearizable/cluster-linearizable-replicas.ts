@@ -142,7 +142,7 @@ export class ClusterLinearizableReplicas implements LinearizableReplicas {
     return new Promise((resolve, reject) => {
       const leftMs = asTransfers ? TRANSFER_WORK_MS : deadlineMs - clock.monotonicMs();
       const timer = timers.after(Math.max(0, leftMs), () =>
-        resolve({ type: "lost", reason: "its disk has not answered in time" }),
+        resolve({ type: "lost", reason: "it is recovering, or its disk has not answered in time" }),
       );
       void answer.then(resolve, reject).finally(() => timer.cancel());
     });

@@ -120,3 +120,18 @@ test("a listener hears of a write that was under way when it came, although a la
   expect(await settled(first!.committed)).toEqual({ type: "committed" });
   expect([...woken].sort()).toEqual(["feed", "watch"]);
 });
+
+test("a write that waits at the gate is not timed as a commit", async () => {
+  const { rows, store, settled } = await keeper();
+  const watch = vi.fn();
+  store.watchCommits(watch);
+  let release = () => {};
+  store.writeGate.hold(new Promise((resolve) => (release = resolve)));
+  const versions = encodeVersions({ context: IntervalClock.EMPTY, siblings: [] });
+  const bucket = { n: 1, mode: "siblings" } as const;
+  const write = store.write({ type: "merge", epoch: 1, row: rows[0]!, bucket, versions });
+  expect(watch).not.toHaveBeenCalled();
+  release();
+  await settled(write.committed);
+  expect(watch).toHaveBeenCalledOnce();
+});

@@ -84,6 +84,8 @@ export class NodeStore {
         const shard = this.#indexOf(firstRowOf(command));
         const write = shards[shard]!.write(command);
         this.commits.note(command, write);
+        // Behind the gate, because the time that a write waits there says nothing about the disk.
+        this.#onCommit?.(write.committed);
         return write;
       },
       partitionOf: (row) => partitionOfRow(row, this.#partitions),
@@ -93,9 +95,7 @@ export class NodeStore {
 
   /** Passes a write of a row, a hint or a page to its shard. It is carried out in the shard's next batch. */
   write(command: RowCommand): RowWrite {
-    const write = this.writeGate.pass(command);
-    this.#onCommit?.(write.committed);
-    return write;
+    return this.writeGate.pass(command);
   }
 
   /** Deletes rows of one partition in one commit. Throws `StoreFailure`. */

@@ -37,12 +37,18 @@ export function decodeStamp(bytes: unknown): Stamp | undefined {
   return isWhole ? { number: bytes.readDoubleBE(), detail: bytes.readUInt32BE(8) } : undefined;
 }
 
+/**
+ * `open`: the file needs its log. `closed`: it was closed in order. `unwitnessed`: it is complete, and has never had a
+ * witness, like a backup or the file of an earlier release. The place in this list is stored.
+ */
+const STATES = ["open", "closed", "unwitnessed"] as const;
+export type FileState = (typeof STATES)[number];
+
 /** What a file says about its last commit. */
 export interface LastCommit {
   /** Commits count from 1. It is 0 if the file has no number, or a damaged one. */
   readonly number: number;
-  /** The store was closed in order, or is a backup. Such a file is complete without a log. */
-  readonly isClosed: boolean;
+  readonly state: FileState;
 }
 
 /** Numbers the commits of a file. */
@@ -58,8 +64,8 @@ export class CommitCounter {
     const stamp =
       hasTable && decodeStamp(database.prepare(`SELECT last FROM ${TABLE}`).pluck().get());
     this.#last = stamp
-      ? { number: stamp.number, isClosed: stamp.detail === 1 }
-      : { number: 0, isClosed: !hasTable };
+      ? { number: stamp.number, state: STATES[stamp.detail] ?? "open" }
+      : { number: 0, state: hasTable ? "open" : "unwitnessed" };
     this.#staged = this.#last;
   }
 
@@ -68,7 +74,7 @@ export class CommitCounter {
   }
 
   /** Gives the open transaction the next number. */
-  stage(isClosed: boolean): void {
+  stage(state: FileState): void {
     const number = this.#last.number + 1;
     if (number === 1) {
       this.#database.exec(
@@ -76,8 +82,8 @@ export class CommitCounter {
       );
     }
     this.#update ??= this.#database.prepare(`UPDATE ${TABLE} SET last = ?`);
-    this.#update.run(encodeStamp({ number, detail: Number(isClosed) }));
-    this.#staged = { number, isClosed };
+    this.#update.run(encodeStamp({ number, detail: STATES.indexOf(state) }));
+    this.#staged = { number, state };
   }
 
   afterCommit(): void {

@@ -57,9 +57,12 @@ export class CommitWitness {
     return this.#found?.number === MIXED;
   }
 
-  /** Whether a store with this last commit may have lost later ones. A witness is often lost together with the log. */
-  missesCommitsAfter({ number, isClosed }: LastCommit): boolean {
-    return this.#found === undefined ? !isClosed : this.#found.number > number;
+  /**
+   * Whether a store with this last commit may have lost later ones. Whoever puts an old copy in place often deletes the
+   * files beside it, so a file whose witness is gone proves nothing.
+   */
+  missesCommitsAfter({ number, state }: LastCommit): boolean {
+    return this.#found === undefined ? state !== "unwitnessed" : this.#found.number > number;
   }
 
   /** To be called before each commit. The first call makes the witness durable, and throws if the disk fails. */

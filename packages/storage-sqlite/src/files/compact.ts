@@ -9,6 +9,7 @@ import { damagedLogsOf } from "./damaged-log.ts";
 import { DirectoryLock } from "./directory-lock.ts";
 import { diskSpaceOf } from "./disk-space.ts";
 import { syncDirectory } from "./durable-directory.ts";
+import { markUnwitnessed } from "./open-file.ts";
 import { createPrivateFile } from "./private-files.ts";
 import {
   compactedCopyOf,
@@ -92,6 +93,7 @@ async function rewrite(file: string, onCopied: (share: number) => void): Promise
     createPrivateFile(copy);
     chmodSync(copy, statSync(file).mode);
     await copyInThread(file);
+    markUnwitnessed(copy);
     SqliteStore.open(copy).close();
     rmSync(witnessOf(copy), { force: true });
     // A log of the old file would be replayed into the new one. Closing deletes it, unless the disk fails.

@@ -108,7 +108,7 @@ export class OpenFile {
   commit(isLast = false): void {
     const before = this.#counter.last;
     this.#witness.ensure(before.number);
-    this.#counter.stage(isLast);
+    this.#counter.stage(isLast ? "closed" : "open");
     try {
       this.#commit.run();
     } catch (error) {
@@ -117,7 +117,7 @@ export class OpenFile {
     this.#counter.afterCommit();
     if (this.#durability === "full") this.#witness.note(this.#counter.last.number);
     // A copy of the main file alone must show that it needs its log.
-    if (before.isClosed)
+    if (before.state !== "open")
       this.#unlessDiskFails(() => this.database.pragma("wal_checkpoint(PASSIVE)"));
   }
 
@@ -170,7 +170,7 @@ export class OpenFile {
     if (!this.database.open) return;
     this.#unlessDiskFails(() => {
       this.rollBack();
-      if (this.#counter.last.isClosed) return;
+      if (this.#counter.last.state !== "open") return;
       this.inTransaction(() => {}, true);
       this.sync();
     });
@@ -250,12 +250,12 @@ export class OpenFile {
   }
 }
 
-/** Notes in a finished backup that it is complete without a log and a witness. */
-export function markClosed(file: string): void {
+/** Notes in a new file, such as a backup, that it is complete without a log and a witness. */
+export function markUnwitnessed(file: string): void {
   const database = openDatabase(file);
   try {
     database.pragma("locking_mode = EXCLUSIVE");
-    database.transaction(() => new CommitCounter(database).stage(true))();
+    database.transaction(() => new CommitCounter(database).stage("unwitnessed"))();
   } finally {
     database.close();
   }

@@ -8,6 +8,7 @@ import { checkStore } from "./check-store.ts";
 import { damagedLogsOf } from "./damaged-log.ts";
 import { DirectoryLock } from "./directory-lock.ts";
 import { ensureDirectory, syncDirectory } from "./durable-directory.ts";
+import { markUnwitnessed } from "./open-file.ts";
 import {
   absenceOf,
   DATA_OF_A_NODE,
@@ -99,6 +100,7 @@ async function replace(file: string, movedTo: string): Promise<boolean> {
   if (existsSync(file)) rmSync(replacement, { force: true });
   const metaKept = prepare(replacement, file);
   await ensureDirectory(movedTo);
+  markUnwitnessed(replacement);
   rmSync(witnessOf(replacement), { force: true });
   for (const name of [...damagedLogsOf(file), ...sideFiles(file), file, witnessOf(file)]) {
     if (existsSync(name)) renameSync(name, join(movedTo, basename(name)));

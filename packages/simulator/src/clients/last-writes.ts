@@ -122,7 +122,7 @@ async function overwrite(harness: Harness, client: SimulatedClient, key: string)
     const via = kind === "put" ? {} : { via: late.clientAddress };
     const write = () => client[kind](key, { ...STRICT, ...via, ...inEachRegion(world) }).then(ifOk);
     const written = await harness.insist(key, `it takes no ${kind}`, write, { tries: 8 });
-    if (written === undefined) return;
+    if (written === undefined) break;
     const get = () => client.get(key, { strict: true }).then(ifOk);
     const read = await harness.insist(key, "it cannot be read", get, { tries: 8 });
     const expected = kind === "put" ? written.operationId : "";
@@ -135,6 +135,7 @@ async function overwrite(harness: Harness, client: SimulatedClient, key: string)
       );
     await world.sleep(ARRIVED_MS);
   }
+  late.disk.isFull = false;
 }
 
 function ifOk<Call extends { readonly outcome: string }>(call: Call): Call | false {

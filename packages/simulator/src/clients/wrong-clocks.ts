@@ -145,7 +145,9 @@ class Drill {
   async #restart(nodes: readonly SimulatedMachine[], errorMs: number): Promise<void> {
     for (const node of this.#nodes) if (node.isRunning) node.crash();
     for (const { clock } of nodes) clock.offsetMs = errorMs;
-    await this.#harness.until(Promise.all(nodes.map((node) => node.start())));
+    // A fault of the disk from before may still fail one commit, and with it one start.
+    const started = nodes.map((node) => node.start().catch(() => node.start()));
+    await this.#harness.until(Promise.all(started));
   }
 
   async #write(store: Store, buckets: readonly Expiring[], prefix: string): Promise<void> {

@@ -104,7 +104,7 @@ test("a node whose log was damaged while it was down says at each start where it
     const told = cluster
       .log("n1")
       .split("\n")
-      .filter((line) => line.includes("damaged log"));
+      .filter((line) => line.includes("files were damaged"));
     const kept = logs().filter((name) => name.includes("damaged"));
     expect(kept).toHaveLength(1);
     expect(told.map((line) => JSON.parse(line).file)).toEqual(

@@ -10,12 +10,12 @@ const OWNERS = ["n1", "n2", "n3"];
 const KEYS = Array.from({ length: 200 }, (_, i) => `k${1_000 + i}`);
 const largeValueOf = (key: string) => key.repeat(20_000);
 
-/** A shard opens its file a second time when it begins to prefetch. */
+/** A shard has its file open twice, and opens it a third time when it begins to prefetch. */
 function hasPrefetched(cluster: RealCluster, id: string): boolean {
   const folder = `/proc/${cluster.process(id).pid}/fd`;
   const file = statSync(`${cluster.node(id).dataDirectory}/shard-0-of-1.sqlite`);
   const open = readdirSync(folder).map((name) => statSync(`${folder}/${name}`));
-  return open.filter(({ dev, ino }) => dev === file.dev && ino === file.ino).length === 2;
+  return open.filter(({ dev, ino }) => dev === file.dev && ino === file.ino).length === 3;
 }
 
 test.runIf(process.platform === "linux")(

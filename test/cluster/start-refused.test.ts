@@ -1,5 +1,13 @@
 import { spawnSync } from "node:child_process";
-import { cpSync, mkdirSync, openSync, readdirSync, writeFileSync, writeSync } from "node:fs";
+import {
+  cpSync,
+  mkdirSync,
+  openSync,
+  readdirSync,
+  rmSync,
+  writeFileSync,
+  writeSync,
+} from "node:fs";
 import { createServer, type Server } from "node:net";
 import { join } from "node:path";
 import { freePorts } from "@coterie/local-cluster";
@@ -72,6 +80,8 @@ describe.concurrent("a node does not start, says why in a sentence, and exits wi
     const data = await lived("newer");
     const file = openSync(shardFile(data), "r+");
     writeSync(file, Buffer.from([0, 0, 0, 99]), 0, 4, 60);
+    // The witness of this version would show that the header was damaged.
+    rmSync(`${shardFile(data)}-witness`);
     const refused = await start("--data", data);
     expect(refused.code).toBe(4);
     expectSentence(refused, /format 99.*newer version/);

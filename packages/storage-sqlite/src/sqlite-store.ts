@@ -12,15 +12,9 @@ import { BackgroundSync } from "./background-sync.ts";
 import { DiskReserve } from "./disk-reserve.ts";
 import { FileShrinker } from "./file-shrinker.ts";
 import { hasLogAside, keepLogAside } from "./files/damaged-log.ts";
+import type { Durability } from "./files/durability.ts";
 import { FORMAT_WITH_LINKS, FORMAT_WITH_LOG } from "./files/file-origin.ts";
-import {
-  createTable,
-  type Durability,
-  hasTable,
-  markUnwitnessed,
-  OpenFile,
-  PAGE_BYTES,
-} from "./files/open-file.ts";
+import { createTable, hasTable, markUnwitnessed, OpenFile, PAGE_BYTES } from "./files/open-file.ts";
 import { createPrivateFile } from "./files/private-files.ts";
 import { COMMIT_LOG_SCHEMA } from "./layout/commit-log.ts";
 import { DirectLayout, JOURNAL_TABLE } from "./layout/direct-layout.ts";

@@ -63,10 +63,10 @@ export class ClockCheck {
     this.#clock = parts.clock;
   }
 
-  /** A peer's clock showed `wallMs` at some time between `sentMs` (monotonic) and now. */
-  hear(peer: NodeId, wallMs: number, sentMs: number): void {
-    // Older versions do not send their clock.
-    if (wallMs === 0) return;
+  /** A peer's clock showed `toldMs` at some time between `sentMs` (monotonic) and now. */
+  hear(peer: NodeId, toldMs: number, sentMs: number): void {
+    // Release 0.1.0 tells no time. Such a peer counts as agreeing, or no value would expire until it is upgraded.
+    const wallMs = toldMs === 0 ? this.#clock.nowMs() : toldMs;
     const atMs = this.#clock.monotonicMs();
     this.#heard.set(peer, { lowMs: wallMs - atMs, highMs: wallMs - sentMs, atMs });
     this.#ranking = undefined;

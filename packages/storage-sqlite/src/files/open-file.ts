@@ -8,16 +8,10 @@ import { commitErrorOf, damageOf, storageErrorOf } from "../sqlite-error.ts";
 import { CommitCounter, FRAME_HEADER_BYTES, LOG_HEADER_BYTES } from "./commit-counter.ts";
 import { CommitWitness } from "./commit-witness.ts";
 import { keepLogAside, setLogAside } from "./damaged-log.ts";
+import type { Durability } from "./durability.ts";
 import { APPLICATION_ID, checkOrigin, FORMAT } from "./file-origin.ts";
 import { createPrivateFile } from "./private-files.ts";
 import { rewriteLog } from "./rewrite-log.ts";
-
-/**
- * `full`: a commit returns when it is on the disk, and survives a power cut. `normal`: a commit does not wait for the
- * disk. It survives the end of the process, but a power cut or a crash of the system may undo the last commits,
- * although they were acknowledged.
- */
-export type Durability = "full" | "normal";
 
 interface FileOptions {
   readonly durability?: Durability;

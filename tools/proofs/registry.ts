@@ -121,8 +121,9 @@ async function interrupt({ child, lines }: ReturnType<typeof start>): Promise<vo
 
 async function publish(url: string): Promise<void> {
   const release = ["node", "--import", "tsx", "tools/packing/release.ts", url];
-  // The user's settings must not divert our packages. These lead to a path at which the Verdaccio takes nothing.
-  const settings = [`registry=${url}not/here/`, `@coterie:registry=${url}not/here/`];
+  // The checks install libraries from the user's registry. The user's setting for our scope must not divert our
+  // packages: it leads to a path at which the Verdaccio takes nothing.
+  const settings = [`registry=${url}`, `@coterie:registry=${url}not/here/`];
   const stranger = spawnSync(release[0]!, release.slice(1), {
     cwd: root,
     env: withNpmrc("nobody", settings),

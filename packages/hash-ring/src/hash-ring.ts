@@ -50,8 +50,6 @@ export class HashRing {
    */
   add(...nodes: readonly (OwnerInput | string)[]): this {
     if (nodes.length === 0) return this;
-    if (nodes.some(Array.isArray))
-      throw new TypeError("Give each node as an argument of its own: add(...nodes).");
     const added = ownersById(nodes.map(withoutRegion));
     const ids = new Set(added.map(({ id }) => id));
     return this.#become(ownersById([...this.#nodes.filter(({ id }) => !ids.has(id)), ...added]));

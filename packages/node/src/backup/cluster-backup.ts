@@ -56,7 +56,7 @@ export type ClusterBackupParts = ReplicaPagesParts &
     | "reportPoller"
     | "clockCheck"
     | "slownessMs"
-    | "rowCopier"
+    | "copyPace"
   >;
 
 /** A page with the linearizable keys among its rows. */
@@ -268,7 +268,7 @@ export class ClusterBackup {
     { rows, minEpoch }: RestoreRowsRequest,
     withinMs: number,
   ): Promise<RestoreRowsResponse | Failure> {
-    const { self, readiness, clock, rowCopier } = this.#parts;
+    const { self, readiness, clock, copyPace } = this.#parts;
     if (readiness.whyNotReady !== undefined)
       return failure(Error_Code.NOT_READY, readiness.whyNotReady);
     const ordinary: CopiedRow[] = [];
@@ -290,13 +290,14 @@ export class ClusterBackup {
       : this.#reachEpoch(minEpoch));
     if (refusal !== undefined) return refusal;
     // Pauses get half of the time. A caller that gave up would send the rows again, and they would count twice.
-    const mayWait = (): boolean => clock.monotonicMs() < deadlineMs - withinMs / 2;
-    if (rows.length > 0 && (await rowCopier.waitForThrottle(mayWait)) !== undefined) {
+    const mayGoOn = (): boolean => clock.monotonicMs() < deadlineMs - withinMs / 2;
+    const copy = { purpose: "other", mayGoOn } as const;
+    if (rows.length > 0 && (await copyPace.waitForThrottle(copy)) !== undefined) {
       const detail =
         "this node's throttle leaves no room for more rows now: try again, or raise it";
       return failure(Error_Code.UNAVAILABLE, detail);
     }
-    rowCopier.spend(bytesOfRows(rows));
+    copyPace.spend(copy, bytesOfRows(rows));
     const beganMs = clock.monotonicMs();
     const obstacles = await Promise.all([
       this.#restored.store(ordinary, deadlineMs),
@@ -304,7 +305,7 @@ export class ClusterBackup {
         this.#linearizable.restore(key, versions, minEpoch > 0 ? fence : 0),
       ),
     ]);
-    await rowCopier.rest(self, beganMs, rows.length, mayWait);
+    await copyPace.rest(copy, self, beganMs, rows.length);
     const obstacle = obstacles.find((each) => each !== undefined);
     const { epoch } = this.#parts.cluster.ring.record;
     if (obstacle === undefined) return create(RestoreRowsResponseSchema, { epoch });

@@ -5,6 +5,7 @@ import { BucketFinder } from "../buckets/bucket-finder.ts";
 import { Buckets } from "../buckets/buckets.ts";
 import type { NodePorts } from "../node-ports.ts";
 import { ClusterReplicas } from "../replicas/cluster-replicas.ts";
+import { CopyPace } from "../replicas/copy-pace.ts";
 import { EmptyPartitions } from "../replicas/empty-partitions.ts";
 import { RowCopier } from "../replicas/row-copier.ts";
 import { ClusterRingRegister } from "../ring/register/cluster-ring-register.ts";
@@ -31,6 +32,7 @@ export interface Core
   readonly replicas: ClusterReplicas;
   readonly coordinator: Coordinator;
   readonly emptyPartitions: EmptyPartitions;
+  readonly copyPace: CopyPace;
   readonly rowCopier: RowCopier;
   readonly reportPoller: RingReportPoller;
   readonly ringRegister: ClusterRingRegister;
@@ -52,6 +54,7 @@ export function buildCore(config: StorageNodeConfig, ports: NodePorts, local: Lo
   const replicas = new ClusterReplicas({ ...base, buckets });
   const reportPoller = new RingReportPoller(base);
   const health = buildNodeHealth(config, ports, local, network);
+  const copyPace = new CopyPace({ ...base, ...health, config });
   return {
     ...base,
     ...health,
@@ -62,7 +65,8 @@ export function buildCore(config: StorageNodeConfig, ports: NodePorts, local: Lo
     replicas,
     coordinator: new Coordinator({ clock, timers, random, replicas }),
     emptyPartitions: new EmptyPartitions(base),
-    rowCopier: new RowCopier({ ...base, ...health, config, buckets, replicas }),
+    copyPace,
+    rowCopier: new RowCopier({ ...base, buckets, replicas, copyPace }),
     reportPoller,
     ringRegister: new ClusterRingRegister({ ...base, reports: () => reportPoller.poll() }),
     comparisonIntervalMs: config.antiEntropy?.intervalMs ?? COMPARISON_INTERVAL_MS,

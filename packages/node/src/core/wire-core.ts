@@ -61,7 +61,7 @@ export function wireStorage(core: Core): Answering<"scan" | "roots" | "leaves"> 
   return {
     work: [core.slowness, core.disk.loop],
     answers: {
-      scan: (request) => partitions.scan(request),
+      scan: (request) => core.copyPace.serve(request, partitions.scan(request)),
       roots: (request) => partitions.compareRoots(request),
       leaves: (request) => partitions.exchangeLeaves(request),
     },

@@ -14,6 +14,7 @@ import { bucketNameOf } from "../buckets/bucket-of-row.ts";
 import { recoverySources } from "../cluster/recovery-sources.ts";
 import { AS_TRANSFER } from "../cluster/transfer-window.ts";
 import type { CoreWith } from "../core/core.ts";
+import type { CopyPurpose } from "../replicas/copy-pace.ts";
 import { PAGE_ROWS } from "../replicas/read-partition.ts";
 import { RowSizes } from "../replicas/row-sizes.ts";
 import { askInEpoch, pagesAt } from "../ring/installed/ask-in-epoch.ts";
@@ -22,13 +23,14 @@ import { ballotFromWire } from "./linearizable-messages.ts";
 import { scanWholePartition } from "./partition-keys.ts";
 
 export type LinearizableCopierParts = CoreWith<
-  "peers" | "ringGossip" | "cluster" | "store" | "rowCopier"
+  "peers" | "ringGossip" | "cluster" | "store" | "copyPace"
 >;
 
 /** States that are stored here, by `stateName`. */
 export type TakenStates = Set<string>;
 
 interface CopyOptions {
+  readonly purpose?: CopyPurpose;
   readonly acceptsLoss?: boolean;
   readonly mayGoOn?: () => boolean;
   /** The states that other sources have sent of this partition. They are not fetched again, and new ones are added. */
@@ -41,6 +43,7 @@ interface Scan {
   readonly epoch: number;
   readonly partition: number;
   readonly acceptsLoss: boolean;
+  readonly isLostCopy: boolean;
 }
 
 interface Page {
@@ -49,6 +52,7 @@ interface Page {
   /** Further keys of the source, whose states are here already. */
   readonly known?: readonly AcceptedKey[];
   readonly droppedBefore: number;
+  readonly busyWithLostCopy?: boolean | undefined;
 }
 
 /** A key that this replica had before it recovers. */
@@ -79,14 +83,15 @@ export class LinearizableCopier {
   async copy(
     source: NodeId,
     partition: number,
-    { acceptsLoss = false, mayGoOn, onPage, taken }: CopyOptions = {},
+    { purpose = "other", acceptsLoss = false, mayGoOn, onPage, taken }: CopyOptions = {},
   ): Promise<Obstacle | undefined> {
-    const { cluster, store, clock, rowCopier } = this.#parts;
+    const { cluster, store, clock, copyPace } = this.#parts;
     const { ring } = cluster;
     const { epoch, linearizable } = ring.record;
     if (linearizable === undefined) return undefined;
     let dropped = 0;
-    const scan = { epoch, partition, acceptsLoss };
+    const scan = { epoch, partition, acceptsLoss, isLostCopy: purpose === "lostCopy" };
+    const copy = { purpose, mayGoOn };
     const pages =
       taken?.size && this.#areStatesLarge
         ? this.#otherStates(source, scan, taken)
@@ -94,6 +99,7 @@ export class LinearizableCopier {
     for await (const page of pages) {
       if (typeof page === "string") return page;
       const { keys, droppedBefore, known = [] } = page;
+      copyPace.noteSource(source, page);
       const beganMs = clock.monotonicMs();
       const stored = await Promise.all(
         keys.map((each) => this.#take(each, ring, partition, linearizable)),
@@ -102,10 +108,10 @@ export class LinearizableCopier {
       for (const each of keys) taken?.add(stateName(epoch, each));
       onPage?.([...known, ...keys]);
       const bytes = keys.reduce((sum, { row, state }) => sum + row.length + state.length, 0);
-      rowCopier.spend(bytes);
+      copyPace.spend(copy, bytes);
       this.#rowSizes.note(bytes, keys.length);
       const obstacle =
-        keys.length > 0 ? await rowCopier.rest(source, beganMs, keys.length, mayGoOn) : undefined;
+        keys.length > 0 ? await copyPace.rest(copy, source, beganMs, keys.length) : undefined;
       if (obstacle !== undefined) return obstacle;
       dropped = Math.max(dropped, droppedBefore);
     }
@@ -192,10 +198,10 @@ export class LinearizableCopier {
     const taken: TakenStates = new Set();
     const isOneByOne = (): boolean => this.#areStatesLarge;
     const whole = new Sources(isOneByOne, (source) =>
-      this.copy(source, partition, { onPage, taken }),
+      this.copy(source, partition, { purpose: "lostCopy", onPage, taken }),
     );
     const all = new Sources(isOneByOne, (source) =>
-      this.copy(source, partition, { acceptsLoss: true, taken }),
+      this.copy(source, partition, { purpose: "lostCopy", acceptsLoss: true, taken }),
     );
     const groups = layoutsOf(ring.record)
       .filter(({ n, home }) => ring.atHome(home).isPrimary(self, partition, n))

@@ -82,6 +82,9 @@ export function wireLinearizable(core: Core): LinearizableFeature {
       linearizableCoordinator.stop();
       transferCoordinator.stop();
     },
-    answers: { scanLinearizableKeys: (request) => linearizableKeyService.scan(request) },
+    answers: {
+      scanLinearizableKeys: (request) =>
+        core.copyPace.serve(request, linearizableKeyService.scan(request)),
+    },
   };
 }

@@ -30,11 +30,20 @@ import { CompareRootsSchema, ExchangeLeavesSchema } from "@coterie/wire";
 import { bucketOfRow, isDroppedRow } from "../buckets/bucket-of-row.ts";
 import { AS_TRANSFER } from "../cluster/transfer-window.ts";
 import type { CoreWith } from "../core/core.ts";
+import type { CopyPurpose, PacedCopy } from "../replicas/copy-pace.ts";
 import { askInEpoch } from "../ring/installed/ask-in-epoch.ts";
 import { bytesOfTokens, tokensOf } from "../wire/tokens.ts";
 
 export type PeerComparisonParts = CoreWith<
-  "peers" | "ringGossip" | "store" | "cluster" | "buckets" | "replicas" | "rowCopier" | "isQuiet"
+  | "peers"
+  | "ringGossip"
+  | "store"
+  | "cluster"
+  | "buckets"
+  | "replicas"
+  | "rowCopier"
+  | "copyPace"
+  | "isQuiet"
 >;
 
 type SlicePorts = ReturnType<Required<ComparePorts>["slices"]>;
@@ -46,8 +55,10 @@ export class PeerComparison implements ComparePorts {
   readonly random: Random;
   readonly isQuiet: () => boolean;
   readonly #parts: PeerComparisonParts;
+  readonly #copy: PacedCopy;
 
-  constructor(parts: PeerComparisonParts) {
+  constructor(parts: PeerComparisonParts, purpose: CopyPurpose) {
+    this.#copy = { purpose };
     this.clock = parts.clock;
     this.timers = parts.timers;
     this.random = parts.random;
@@ -180,7 +191,7 @@ export class PeerComparison implements ComparePorts {
     span: { from: number; to: number },
   ): Promise<MovedRows> {
     const { self, rowCopier } = this.#parts;
-    const options = { withValues: true, leaves: { n, ...span } };
+    const options = { ...this.#copy, withValues: true, leaves: { n, ...span } };
     const { rows, obstacle, recovering } = await rowCopier.copy(source, target, partition, options);
     const doubt = recovering && source !== self ? `rows may be missing at ${source}` : undefined;
     return { rows, failure: obstacle ?? doubt };
@@ -202,10 +213,10 @@ export class PeerComparison implements ComparePorts {
     era: Era | undefined,
   ): Promise<boolean> {
     const options = { ...this.#options, repair: true, era };
-    const { replicas, rowCopier } = this.#parts;
+    const { replicas, copyPace } = this.#parts;
     const merged = await replicas.merge(to, row, versions, bucket, options);
-    rowCopier.spend(row.length + versions.length);
-    await rowCopier.waitForThrottle();
+    copyPace.spend(this.#copy, row.length + versions.length);
+    await copyPace.waitForThrottle(this.#copy);
     return merged.type === "durable";
   }
 

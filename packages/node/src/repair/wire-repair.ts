@@ -25,10 +25,14 @@ export function wireRepair(
     linearizableCopier,
     linearizableComparison,
     unrecordedStart,
-    peerComparison: new PeerComparison(core),
+    peerComparison: new PeerComparison(core, "other"),
     isSlow: (): boolean => core.slowness.trouble !== undefined,
   };
-  const recovery = new ReplicaRecovery({ ...parts, damagedMs: core.comparisonIntervalMs });
+  const recovery = new ReplicaRecovery({
+    ...parts,
+    peerComparison: new PeerComparison(core, "lostCopy"),
+    damagedMs: core.comparisonIntervalMs,
+  });
   const replicaComparison = new ReplicaComparison({ ...parts, options: antiEntropy });
   const regionComparison = new RegionComparison({ ...parts, ...antiEntropy });
   return {

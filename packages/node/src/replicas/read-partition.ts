@@ -44,6 +44,8 @@ export interface ReadPartitionOptions {
   readonly from?: RowKey | undefined;
   /** The reading ends with the page that passes this row. Default: the end of the partition. */
   readonly to?: RowKey | undefined;
+  /** Tells the node that the rows have a replica too few: see `CopyPace`. */
+  readonly isLostCopy?: boolean;
 }
 
 /** Rows that a node has, and the state in which it read them. */
@@ -57,6 +59,8 @@ export interface PartitionPage {
   readonly era: Era;
   /** No client uses that node at present. */
   readonly quiet: boolean;
+  /** That node has fetched or served a page of a lost copy just now. */
+  readonly busyWithLostCopy?: boolean | undefined;
 }
 
 /** The result of reading a partition at another node. */
@@ -109,7 +113,7 @@ async function readPage(
   parts: ReadPartitionParts,
   node: NodeId,
   partition: number,
-  { withValues = false, from, leaves, pageRows }: ReadPartitionOptions,
+  { withValues = false, from, leaves, pageRows, isLostCopy }: ReadPartitionOptions,
 ): Promise<PartitionPage | Obstacle> {
   const { epoch } = parts.cluster.ring.record;
   const scan = { epoch, partition, limit: pageRows?.() ?? PAGE_ROWS, ...(leaves && { leaves }) };
@@ -118,6 +122,7 @@ async function readPage(
       ...scan,
       from: from ?? NO_BYTES,
       versions: withValues,
+      ...(isLostCopy && { isLostCopy }),
     });
     const asked = await askInEpoch(parts, node, "scan", request, AS_TRANSFER);
     if (asked.type !== "answer") return asked.reason;

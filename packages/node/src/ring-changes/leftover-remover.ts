@@ -11,7 +11,7 @@ import { type ReadPartitionParts, readPartition } from "../replicas/read-partiti
 import type { BucketRow } from "../replicas/row-copier.ts";
 
 export type LeftoverRemoverParts = ReadPartitionParts &
-  CoreWith<"buckets" | "rowCopier" | "isQuiet">;
+  CoreWith<"buckets" | "rowCopier" | "copyPace" | "isQuiet">;
 
 /** Partitions that are handled in parallel if no client uses this node. Otherwise it is one at a time. */
 const LANES_IF_QUIET = 16;
@@ -164,7 +164,7 @@ export class LeftoverRemover {
     const isBlocked = (): boolean =>
       leftoverNs.length > 0 && leftoverNs.every(hasNoReachablePrimary);
     if (isBlocked()) return false;
-    const { self, buckets, clock, rowCopier } = this.#parts;
+    const { self, buckets, clock, copyPace } = this.#parts;
     let isDone = true;
     const { obstacle } = await readPartition(this.#parts, self, partition, {}, async (page) => {
       if (this.loop.isStopped || page.epoch !== epoch || isBlocked()) return "it was interrupted";
@@ -174,7 +174,7 @@ export class LeftoverRemover {
         return bucket && this.#isLeftover(ring, partition, bucket.n) ? { bucket, ...entry } : [];
       });
       if (!(await this.#handOverPage(ring, partition, rows, obstacles))) isDone = false;
-      return rowCopier.rest(self, beganMs, rows.length);
+      return copyPace.rest({ purpose: "plannedChange" }, self, beganMs, rows.length);
     });
     return isDone && obstacle === undefined;
   }
@@ -222,6 +222,7 @@ export class LeftoverRemover {
     if (missing.length === 0) return undefined;
     const keys = new Set(missing.map(({ row }) => toHex(row)));
     const sent = await rowCopier.copy(self, primary, partition, {
+      purpose: "plannedChange",
       withValues: true,
       from: missing[0]!.row,
       to: missing.at(-1)!.row,

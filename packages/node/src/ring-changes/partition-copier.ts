@@ -10,7 +10,7 @@ import type { ReadPartitionResult } from "../replicas/read-partition.ts";
 import type { CopiedPartitions } from "./copied-partitions.ts";
 
 export interface PartitionCopierParts
-  extends CoreWith<"cluster" | "buckets" | "peers" | "emptyPartitions" | "rowCopier"> {
+  extends CoreWith<"cluster" | "buckets" | "peers" | "emptyPartitions" | "rowCopier" | "copyPace"> {
   readonly copiedPartitions: CopiedPartitions;
   readonly linearizableCopier: Pick<LinearizableCopier, "copy">;
 }
@@ -66,7 +66,7 @@ export class PartitionCopier {
     copiedPartitions.recovering.clear();
     if (!this.#mayCopy(change?.id)) return;
     await this.#askForBuckets();
-    const lanes = (): number => this.#parts.rowCopier.lanes;
+    const lanes = (): number => this.#parts.copyPace.lanes;
     await this.#recordEmptyPartitions(change!.id);
     const duties = this.#openDuties();
     await inLanes(duties, lanes, async (duty) => {
@@ -196,6 +196,7 @@ export class PartitionCopier {
     const obstacle =
       scan.obstacle ??
       (await linearizableCopier.copy(source, partition, {
+        purpose: this.#parts.copyPace.purposeOfChange,
         acceptsLoss: recovering,
         mayGoOn,
         taken,
@@ -221,6 +222,7 @@ export class PartitionCopier {
       position = undefined;
     };
     const result = await rowCopier.copy(source, self, partition, {
+      purpose: this.#parts.copyPace.purposeOfChange,
       as: "gainer",
       withValues,
       from: copiedPartitions.positionIn(source, partition),

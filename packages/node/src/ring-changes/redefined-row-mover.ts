@@ -62,6 +62,7 @@ export class RedefinedRowMover {
   async #moveRows(partition: number, names: ReadonlySet<string>): Promise<boolean> {
     const { self, cluster, rowCopier } = this.#parts;
     const { obstacle } = await rowCopier.copy(self, self, partition, {
+      purpose: "other",
       withValues: true,
       wants: (_, { name, n }) => names.has(name) && cluster.ring.isPrimary(self, partition, n),
     });

@@ -30,7 +30,7 @@ export const ALL_CLEAR_MUTATIONS: readonly Mutation[] = [
   mutationShownBy(
     { file: "ring-orders.test.ts", title: "a throttle also limits" },
     "all-clear: the throttle ignores linearizable keys",
-    edit("node/linearizable/linearizable-copier.js", "rowCopier.spend(", "void ("),
+    edit("node/linearizable/linearizable-copier.js", "copyPace.spend(", "void ("),
   ),
   mutationShownBy(
     { file: "damaged-disks.test.ts", title: "explain tells" },

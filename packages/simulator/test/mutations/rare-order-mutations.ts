@@ -32,7 +32,12 @@ export const RARE_ORDER_MUTATIONS: readonly Mutation[] = [
   mutationShownBy(
     { file: "bulk-copies.test.ts", title: "a recovery keeps to the throttle" },
     "bulk: only ring changes have a throttle",
-    edit("node/replicas/row-copier.js", "config.throttleBytes", "0"),
+    edit("node/replicas/copy-pace.js", "config.throttleBytes", "0"),
+  ),
+  mutationShownBy(
+    { file: "bulk-copies.test.ts", title: "gives way to a recovery" },
+    "bulk: a source does not say that it serves a recovery",
+    edit("node/replicas/copy-pace.js", "if (isLostCopy)", "if (false)"),
   ),
   mutationShownBy(
     { file: "bulk-copies.test.ts", title: "goes on where it was" },

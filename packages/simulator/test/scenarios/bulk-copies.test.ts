@@ -216,6 +216,47 @@ it("a recovery keeps to the throttle of its node", async () => {
   scenario.close();
 });
 
+it("a planned change gives way to a recovery that reads the same node", async () => {
+  const { key, rows } = await backupOf(ROWS);
+  const scenario = await Scenario.begin({ nodes: 4 });
+  await restore(scenario, rows);
+  const [first, wiped, leaver, gainer] = scenario.nodesOf(key) as string[];
+  scenario.crash(wiped!);
+  scenario.machine(wiped!).wipe();
+  // So the recovery takes some seconds.
+  throttleNodes(80_000);
+  await scenario.start(wiped!);
+  const whileRowsAt = async (node: string, isSo: (rows: number) => boolean): Promise<void> => {
+    for (let i = 0; i < 1_000 && isSo((await statsOf(scenario, node)).rows); i++)
+      await scenario.run(20);
+  };
+  await whileRowsAt(wiped!, (count) => count === 0);
+  const operator = operatorAt(scenario, first!);
+  await operator.begin({ change: { case: "leave", value: { nodes: [leaver!] } } });
+  await whileRowsAt(wiped!, (count) => count < ROWS);
+  const copied = (await statsOf(scenario, gainer!)).rows;
+  expect(copied).toBeGreaterThan(0);
+  expect(copied).toBeLessThan(0.75 * ROWS);
+  await scenario.run(1_500);
+  expect((await statsOf(scenario, gainer!)).rows).toBe(ROWS);
+  scenario.close();
+});
+
+it("the throttle of a planned change does not hold back a recovery", async () => {
+  const scenario = await Scenario.begin({ nodes: 4 });
+  const [first, wiped, leaver] = scenario.nodesOf(await fillPartition(scenario, 20));
+  await operatorAt(scenario, first!).begin({
+    change: { case: "leave", value: { nodes: [leaver!] } },
+    throttle: 1,
+  });
+  scenario.crash(wiped!);
+  scenario.machine(wiped!).wipe();
+  await scenario.start(wiped!);
+  await scenario.run(10_000);
+  expect(await statsOf(scenario, wiped!)).toMatchObject({ rows: 20, recoveringPartitions: [] });
+  scenario.close();
+});
+
 it("a recovery copies whole pages although new writes have reached the empty replica", async () => {
   const { rows } = await backupOf(600);
   const scenario = await Scenario.begin({ nodes: 3 });

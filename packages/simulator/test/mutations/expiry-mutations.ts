@@ -147,6 +147,7 @@ export const EXPIRY_MUTATIONS: readonly Mutation[] = [
     "increments: the SDK repeats at any node",
     edit("client/core/requests/request-attempts.js", "if (once && this.#mayBeDone)", "if (false)"),
     edit("client/core/requests/request-attempts.js", "this.#receiver?.process", "link.process"),
+    edit("client/core/requests/request-attempts.js", "this.#receiver?.nodeId", "undefined"),
   ),
   mutationShownBy(
     repeats("is lost counts once"),

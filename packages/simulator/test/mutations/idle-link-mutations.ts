@@ -21,8 +21,8 @@ export const IDLE_LINK_MUTATIONS: readonly Mutation[] = [
   ),
   mutationShownBy(
     { file, title: "fails over to another region in time" },
-    "idle links: a call wakes only a part of the region",
-    edit("client/core/requests/cluster-view.js", "|| wakesAll", ""),
+    "idle links: a late heartbeat wakes no other link",
+    edit("client/core/requests/member-links.js", "() => this.wakeAll()", "() => {}"),
   ),
   mutationShownBy(
     { file, title: "each is dialled by a few" },

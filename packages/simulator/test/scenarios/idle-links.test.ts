@@ -102,6 +102,8 @@ it("an increment is not in doubt if its primaries fell silent while the SDK was 
   await until(counters.increment("hits"));
   await scenario.run(10_000);
   hideFromApp(scenario.nodesOf("hits").slice(0, 3));
+  // Otherwise another node would relay the repeat to it.
+  scenario.isolate(scenario.nodesOf("hits")[0]!);
   expect(await until(counters.increment("hits")).catch(String)).toHaveProperty("receipt");
   expect(await until(counters.get("hits"))).toMatchObject({ value: 2 });
 });

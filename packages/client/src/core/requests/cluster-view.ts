@@ -156,9 +156,6 @@ export class ClusterView {
     if (ranked.length <= 1) return ranked;
     const primaries = primariesOf();
     const monotonicMs = this.#options.clock.monotonicMs();
-    // The nodes that a call would try next are watched from now on, so that their timeouts do not add up. These are the
-    // primaries. A failover to another region needs to know of all nodes.
-    const wakesAll = primaries.length > 0 && this.topology.regions.length > 1;
     // Sorts by insertion, because the lists are short and each call needs one.
     const costs = new Array<number>(ranked.length);
     let healthyPrimaries = 0;
@@ -166,7 +163,8 @@ export class ClusterView {
       const link = ranked[i]!;
       const cost = this.#tierOf(link, primaries, monotonicMs) * TIER_MS + link.costMs(monotonicMs);
       if (cost < TIER_MS) healthyPrimaries++;
-      if (cost < TIER_MS || wakesAll) link.wake(monotonicMs);
+      // The primaries are watched from now on, so that their timeouts do not add up.
+      if (cost < TIER_MS) link.wake(monotonicMs);
       let at = i;
       for (; at > 0 && costs[at - 1]! > cost; at--) {
         ranked[at] = ranked[at - 1]!;

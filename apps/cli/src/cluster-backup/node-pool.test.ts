@@ -40,3 +40,27 @@ test("a write that no node has carried out has failed, and a read is never in do
   });
   expect(await errorAfter("ask", IN_DOUBT, UNAVAILABLE)).toMatchObject({ code: "unavailable" });
 });
+
+test("while a node keeps one question waiting, the others go elsewhere", async () => {
+  const cluster = new ClusterAdmin({ cluster: ADDRESSES.join(","), timeoutMs: 1_000 });
+  const asked: string[] = [];
+  let release = () => {};
+  const held = new Promise<void>((resolve) => {
+    release = resolve;
+  });
+  const open = cluster.open.bind(cluster);
+  cluster.open = (address) => ({
+    ...open(address),
+    restoreRows: async () => {
+      if (asked.push(address) === 1) await held;
+      return { type: "ok", response: {} as never };
+    },
+  });
+  const pool = new NodePool(cluster, ADDRESSES, -1);
+  const first = pool.ask("restoreRows", {});
+  for (let i = 0; i < 3; i++) await pool.ask("restoreRows", {});
+  release();
+  await first;
+  pool.close();
+  expect(asked).toEqual([ADDRESSES[0], ADDRESSES[1], ADDRESSES[1], ADDRESSES[1]]);
+});

@@ -40,6 +40,8 @@ export class NodePool {
   #members: readonly Member[] = [];
   readonly #clients = new Map<string, Admin>();
   readonly #doubtedUntil = new Map<string, number>();
+  /** The address of each question that has no answer yet. */
+  readonly #asked: string[] = [];
   readonly #patienceMs: number;
   #turn = 0;
 
@@ -77,9 +79,11 @@ export class NodePool {
       let reason = "";
       for (const address of this.#inOrder()) {
         const client = this.#clientAt(address);
+        this.#asked.push(address);
         const result = await whileAlive(call(client, { timeoutMs: ANSWER_MS }), () =>
           signOfLife(client),
         );
+        this.#asked.splice(this.#asked.indexOf(address), 1);
         if (result.type === "ok") return result.response;
         reason = result.error.message;
         attempts.add(judgeFailure(result.error, writes));
@@ -125,7 +129,9 @@ export class NodePool {
     const monotonicMs = performance.now();
     const isDoubted = (address: string): number =>
       Number((this.#doubtedUntil.get(address) ?? 0) > monotonicMs);
-    return ordered.sort((a, b) => isDoubted(a) - isDoubted(b));
+    // A dead connection is noticed only after half a minute. Meanwhile it must not collect the other questions.
+    const open = (address: string): number => this.#asked.filter((each) => each === address).length;
+    return ordered.sort((a, b) => isDoubted(a) - isDoubted(b) || open(a) - open(b));
   }
 }
 

@@ -7,6 +7,8 @@ const SLOW = [
   // Runs of many seeds.
   "test/{seeds,simulate-seeds}.test.ts",
   "test/many-nodes/*.test.ts",
+  // Planted bugs quote built text, which a rename changes.
+  "test/mutations/mutations.test.ts",
   // In a browser.
   "test/{page,other-pages}.test.ts",
   // Real files that are damaged, and processes that are killed or profiled.

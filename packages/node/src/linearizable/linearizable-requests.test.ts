@@ -38,13 +38,17 @@ test("an answer without a version is of an ordinary bucket: the node is told of 
     linearizableCoordinator: {} as LinearizableCoordinator,
   });
   const request = create(PutRequestSchema, { bucket: "accounts", key: encodeUtf8("alice") });
-  const answer = await requests.answer({
-    kind: "put",
-    request,
-    key: { row: rowKey(request.bucket, request.key), n: 3 },
-    deadlineMs: 1_000,
-    isForwarded: false,
-  });
+  const answer = await requests.write(
+    "coterie.v1.PutResponse",
+    {
+      kind: "put",
+      request,
+      key: { row: rowKey(request.bucket, request.key), n: 3 },
+      deadlineMs: 1_000,
+      isForwarded: false,
+    },
+    undefined,
+  );
   expect(answer).toMatchObject({ version: 7 });
   expect(asked).toHaveLength(2);
   expect(told).toEqual([asked[0]]);

@@ -2,9 +2,9 @@ import { type NodeId, type Random, randomBytes, toHex } from "@coterie/core";
 import { ALL_REGIONS } from "@coterie/hash-ring/internal";
 import {
   type ChangeOutcome,
+  type LinearizableContent,
   type LinearizableCoordinator,
   type LinearizableKey,
-  type LinearizableState,
   lastVersion,
   type ReadOutcome,
   visibleVersion,
@@ -16,25 +16,15 @@ import {
   Error_Code,
   type GetResponse,
   type PutRequest,
-  type UpdateRequest,
   WriteEffect,
 } from "@coterie/wire";
 import { Regions } from "@coterie/wire/internal";
 import type { Cluster } from "../cluster/cluster.ts";
 import type { Peers } from "../cluster/peers.ts";
 import { askCoordinators, type ForwardingParts } from "../forwarding/ask-coordinators.ts";
-import { contentOf, siblingOf } from "../wire/content.ts";
-import { type Failure, failure, isFailure } from "../wire/failure.ts";
-import { whyNotForLinearizableKey } from "../wire/request-checks.ts";
-import {
-  type AnswerOf,
-  isDelete,
-  isPut,
-  isUpdate,
-  isWrite,
-  type RequestKind,
-  type RequestOf,
-} from "../wire/request-kinds.ts";
+import { siblingOf } from "../wire/content.ts";
+import { type Failure, failure } from "../wire/failure.ts";
+import { type AnswerOf, isWrite, type RequestKind, type RequestOf } from "../wire/request-kinds.ts";
 import { receiptToWire, type WriteResponse } from "../wire/write-response.ts";
 
 export interface LinearizableRequestsParts extends ForwardingParts {
@@ -91,35 +81,63 @@ export class LinearizableRequests {
     this.#parts = parts;
   }
 
-  /** Answers a request here, or lets the coordinator of its key answer it. */
-  answer<Kind extends RequestKind>(
-    asked: LinearizableRequest<Kind>,
-  ): Promise<AnswerOf<Kind> | Failure> {
-    const { request } = asked;
-    const why = whyInvalid(request) ?? this.#whyNotInEachRegion(asked);
-    if (why !== undefined) return Promise.resolve(failure(Error_Code.INVALID, why));
-    this.#fillInIdAndEpoch(request);
-    const { isForwarded, key, kind } = asked;
-    const { self } = this.#parts;
-    const isPrimary = this.#primaries(key).includes(self);
-    if (!isForwarded) {
-      const readsHere = kind === "get" && (isPrimary || this.#isSpread(key));
-      return readsHere ? this.#readHere(asked) : this.#route(asked);
-    }
-    if (isPrimary) return this.#coordinate(asked, request);
-    const sentence = `node ${self} keeps no copy of the key under its ring`;
-    return Promise.resolve(failure(Error_Code.NOT_PRIMARY, sentence));
+  /** Any primary can read, as long as the replicas agree. Otherwise the get goes to the key's coordinator. */
+  get(asked: LinearizableRequest<"get">): Promise<GetResponse | Failure> {
+    const { self, linearizableCoordinator, clock } = this.#parts;
+    const { key, deadlineMs, isForwarded } = asked;
+    const atCoordinator = (): Promise<GetResponse | Failure> =>
+      this.#atCoordinator(asked, () =>
+        linearizableCoordinator.read(key, deadlineMs).then(answerToRead),
+      );
+    const readsHere = !isForwarded && (this.#primaries(key).includes(self) || this.#isSpread(key));
+    if (!readsHere) return atCoordinator();
+    const monotonicMs = clock.monotonicMs();
+    const untilMs = monotonicMs + (deadlineMs - monotonicMs) / 2;
+    return linearizableCoordinator
+      .readQuietly(key, untilMs)
+      .then((outcome) => (outcome?.type === "ok" ? answerToRead(outcome) : atCoordinator()));
   }
 
-  /** A read sees the writes of all regions anyway. */
-  #whyNotInEachRegion({ kind, request }: LinearizableRequest): string | undefined {
-    if (
-      request.regions !== Regions.EACH ||
-      kind === "get" ||
-      this.#parts.cluster.ring.regions.length === 1
-    )
-      return undefined;
-    return `bucket "${request.bucket}" is linearizable, so a write has one majority, and no quorum in each region: leave that option out. To outlast the loss of one of three regions, use a bucket with the home "all"`;
+  /** A put, or without `value` a delete. */
+  write<Kind extends "put" | "delete">(
+    $typeName: AnswerOf<Kind>["$typeName"],
+    asked: LinearizableRequest<Kind>,
+    value: Omit<LinearizableContent, "writtenAtMs"> | undefined,
+  ): Promise<AnswerOf<Kind> | Failure> {
+    const { cluster, random, clock, linearizableCoordinator } = this.#parts;
+    const { request, key, deadlineMs } = asked;
+    if (request.regions === Regions.EACH && cluster.ring.regions.length > 1) {
+      const why = `bucket "${request.bucket}" is linearizable, so a write has one majority, and no quorum in each region: leave that option out. To outlast the loss of one of three regions, use a bucket with the home "all"`;
+      return Promise.resolve(failure(Error_Code.INVALID, why));
+    }
+    // All attempts of the write have the same id and epoch.
+    if (!request.retry) request.sinceEpoch ??= cluster.ring.record.epoch;
+    if (request.operationId.length === 0) request.operationId = randomBytes(random, 16);
+    return this.#atCoordinator(asked, (attempt) => {
+      const change = {
+        operationId: toHex(attempt.operationId),
+        retry: attempt.retry,
+        sinceEpoch: attempt.sinceEpoch ?? 0,
+        ifVersion: attempt.ifVersion,
+        fence: attempt.fence,
+        content: value && { writtenAtMs: clock.nowMs(), ...value },
+      };
+      return linearizableCoordinator
+        .change(key, change, deadlineMs)
+        .then((outcome) => answerToWrite($typeName, attempt, outcome) as AnswerOf<Kind> | Failure);
+    });
+  }
+
+  /** Lets the coordinator of the key answer the request. If that is this node, `coordinate` does. */
+  #atCoordinator<Kind extends RequestKind>(
+    asked: LinearizableRequest<Kind>,
+    coordinate: (attempt: RequestOf<Kind>) => Promise<AnswerOf<Kind> | Failure>,
+  ): Promise<AnswerOf<Kind> | Failure> {
+    const { self } = this.#parts;
+    if (!asked.isForwarded) return this.#route(asked, coordinate);
+    if (this.#primaries(asked.key).includes(self)) return coordinate(asked.request);
+    const sentence = `node ${self} keeps no copy of the key under its ring`;
+    return Promise.resolve(failure(Error_Code.NOT_PRIMARY, sentence));
   }
 
   /** A majority of such a key is one long trip away. Through its coordinator, it could be two. */
@@ -130,6 +148,7 @@ export class LinearizableRequests {
   /** Lets one primary after the other coordinate the request, until one has an answer. */
   async #route<Kind extends RequestKind>(
     asked: LinearizableRequest<Kind>,
+    coordinateHere: (attempt: RequestOf<Kind>) => Promise<AnswerOf<Kind> | Failure>,
   ): Promise<AnswerOf<Kind> | Failure> {
     const { self } = this.#parts;
     const { key, kind, request } = asked;
@@ -137,7 +156,7 @@ export class LinearizableRequests {
     const routed = { kind, request, target: asked, isInDoubt: false };
     const { answer, refusals, isInDoubt } = await askCoordinators(this.#parts, routed, {
       nodes: this.#coordinators(key),
-      coordinateHere: (attempt) => this.#coordinate(asked, attempt),
+      coordinateHere,
       isSpread: this.#isSpread(key),
       refusalIn: refusalOfOlderRing,
       after: (code, rest) => {
@@ -161,65 +180,6 @@ export class LinearizableRequests {
     );
   }
 
-  /** Any primary can read, as long as the replicas agree. Otherwise the get goes to the key's coordinator. */
-  #readHere<Kind extends RequestKind>(
-    asked: LinearizableRequest<Kind>,
-  ): Promise<AnswerOf<Kind> | Failure> {
-    const { key, deadlineMs } = asked;
-    const { linearizableCoordinator, clock } = this.#parts;
-    const monotonicMs = clock.monotonicMs();
-    const untilMs = monotonicMs + (deadlineMs - monotonicMs) / 2;
-    return linearizableCoordinator.readQuietly(key, untilMs).then((outcome) => {
-      const read = outcome && answerToRead(outcome);
-      const isRead = read !== undefined && !isFailure(read);
-      return isRead ? (read as AnswerOf<Kind>) : this.#route(asked);
-    });
-  }
-
-  #coordinate<Kind extends RequestKind>(
-    asked: LinearizableRequest<Kind>,
-    request: RequestOf<Kind>,
-  ): Promise<AnswerOf<Kind> | Failure>;
-  #coordinate(asked: LinearizableRequest, request: RequestOf<RequestKind>): Promise<object> {
-    const { linearizableCoordinator, clock } = this.#parts;
-    switch (asked.kind) {
-      case "get":
-        return linearizableCoordinator.read(asked.key, asked.deadlineMs).then(answerToRead);
-      case "put": {
-        const put = request as PutRequest;
-        return this.#write("coterie.v1.PutResponse", asked, put, {
-          writtenAtMs: clock.nowMs(),
-          ...contentOf(put),
-        });
-      }
-      case "delete":
-        return this.#write("coterie.v1.DeleteResponse", asked, request as DeleteRequest, undefined);
-      default:
-        return Promise.resolve(
-          failure(Error_Code.INVALID, `a linearizable key takes no ${asked.kind}`),
-        );
-    }
-  }
-
-  #write<Name extends string>(
-    $typeName: Name,
-    { key, deadlineMs }: LinearizableRequest,
-    request: PutRequest | DeleteRequest,
-    content: LinearizableState["content"],
-  ): Promise<WriteResponse<Name> | Failure> {
-    const change = {
-      operationId: toHex(request.operationId),
-      retry: request.retry,
-      sinceEpoch: request.sinceEpoch ?? 0,
-      ifVersion: request.ifVersion,
-      fence: request.fence,
-      content,
-    };
-    return this.#parts.linearizableCoordinator
-      .change(key, change, deadlineMs)
-      .then((outcome) => answerToWrite($typeName, request, outcome));
-  }
-
   /** The primaries that may coordinate, the first one first. Those that are known to be down come last. */
   #coordinators(key: LinearizableKey): readonly NodeId[] {
     const { self, peers } = this.#parts;
@@ -232,14 +192,6 @@ export class LinearizableRequests {
     const ring = homeRingOf(this.#parts.cluster.ring, row);
     return ring.readGroups(partitionOfRow(row, ring.record.partitions), n)[0]!;
   }
-
-  /** Gives a write the id and the epoch that all its attempts have, if the client has not. */
-  #fillInIdAndEpoch(request: RequestOf<RequestKind>): void {
-    if (!isPut(request) && !isDelete(request)) return;
-    const { cluster, random } = this.#parts;
-    if (!request.retry) request.sinceEpoch ??= cluster.ring.record.epoch;
-    if (request.operationId.length === 0) request.operationId = randomBytes(random, 16);
-  }
 }
 
 /** How often one request may be routed, if the ring changes again and again. */
@@ -250,28 +202,6 @@ function refusalOfOlderRing(answer: object, node: NodeId): Failure | undefined {
   if ("version" in answer && answer.version !== undefined) return undefined;
   const why = `node ${node} has an older ring, in which the bucket is not linearizable`;
   return failure(Error_Code.NOT_PRIMARY, why);
-}
-
-/** Says what is wrong with a request for a linearizable key, after `whyInvalidRequest` has found nothing. */
-function whyInvalid(request: RequestOf<RequestKind>): string | undefined {
-  if (isUpdate(request)) return noDataTypes(request);
-  const ordinary = whyNotForLinearizableKey(request);
-  if (ordinary !== undefined || !(isPut(request) || isDelete(request))) return ordinary;
-  for (const [name, value] of [
-    ["if_version", request.ifVersion],
-    ["fence", request.fence],
-    ["since_epoch", request.sinceEpoch],
-  ] as const) {
-    if (value !== undefined && !(Number.isSafeInteger(value) && value >= 0)) {
-      const what = name === "since_epoch" ? "epoch of the ring" : "version of a key";
-      return `${name}=${value} is no ${what}`;
-    }
-  }
-  return undefined;
-}
-
-function noDataTypes({ bucket }: UpdateRequest): string {
-  return `bucket "${bucket}" is linearizable, and has no data types: read the key, and put its new value with the version of that read`;
 }
 
 function answerToRead(outcome: ReadOutcome): GetResponse | Failure {

@@ -39,11 +39,6 @@ const RESULTS = {
   [Error_Code.FORBIDDEN]: "forbidden",
 } as const;
 
-/** The name of a kind of request in metrics and traces. */
-export function operationOf(kind: RequestKind): ClientOperation {
-  return kind === "getRange" ? "get_range" : kind;
-}
-
 /** The result of a request with this answer. */
 export function resultOf(answer: { readonly $typeName: string }): RequestResult {
   return isFailure(answer) ? (RESULTS[answer.code] ?? "internal") : "ok";

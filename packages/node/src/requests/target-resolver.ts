@@ -19,22 +19,17 @@ import type { LinearizableBuckets } from "../linearizable/linearizable-buckets.t
 import type { Span } from "../observation/spans.ts";
 import { bucketToWire, droppedBucket } from "../wire/bucket.ts";
 import { type Failure, failure, isFailure } from "../wire/failure.ts";
-import {
-  whyNoGroups,
-  whyNotForLinearizableKey,
-  whyNotForOrdinaryKey,
-} from "../wire/request-checks.ts";
+import { whyNoGroups } from "../wire/request-checks.ts";
 import { keyOf } from "../wire/request-key.ts";
 import {
   type AnswerOf,
   isRead,
   isSloppy,
-  isTouch,
-  isUpdate,
   type RequestKind,
   type RequestOf,
 } from "../wire/request-kinds.ts";
 import { absentAnswer } from "./absent-answer.ts";
+import type { KeyOperation, NewBucket } from "./key-operation.ts";
 import { partitionUnder, type RequestTarget } from "./routing/routed-request.ts";
 
 export interface TargetResolverParts
@@ -59,10 +54,21 @@ export interface ForwardingFacts {
   readonly traceparent: string | undefined;
 }
 
+/** A request on the `RequestPath`. */
+export interface Served<Kind extends RequestKind> {
+  readonly operation: KeyOperation<Kind>;
+  readonly request: RequestOf<Kind>;
+  /** On the monotonic clock, in milliseconds. */
+  readonly deadlineMs: number;
+  /** Set if the request comes from another node. */
+  readonly forwarded: ForwardingFacts | undefined;
+  readonly span: Span | undefined;
+}
+
 /** What `TargetResolver` has found. The type says how the request goes on. */
 export type Destination =
   | { readonly type: "ordinary"; readonly target: RequestTarget }
-  | { readonly type: "linearizable"; readonly key: LinearizableKey; readonly deadlineMs: number }
+  | { readonly type: "linearizable"; readonly key: LinearizableKey }
   /** The request reads a bucket that does not exist. It is answered at once. */
   | { readonly type: "absentBucket"; readonly answer: AnswerOf<RequestKind> }
   | { readonly type: "refused"; readonly failure: Failure };
@@ -78,13 +84,9 @@ export class TargetResolver {
     this.#parts = parts;
   }
 
-  /** Synchronous if this node knows the bucket. `forwarded` is set if the request comes from another node. */
-  resolve(
-    request: RequestOf<RequestKind>,
-    deadlineMs: number,
-    forwarded: ForwardingFacts | undefined,
-    span: Span | undefined,
-  ): Destination | Promise<Destination> {
+  /** Synchronous if this node knows the bucket. */
+  resolve<Kind extends RequestKind>(served: Served<Kind>): Destination | Promise<Destination> {
+    const { request, deadlineMs, forwarded, span } = served;
     const { cluster, readiness, store, knowsEras, buckets, linearizableBuckets } = this.#parts;
     const whyNotReady = readiness.whyNotReady;
     if (whyNotReady !== undefined) return failWith(Error_Code.NOT_READY, whyNotReady);
@@ -107,7 +109,7 @@ export class TargetResolver {
     const era = forwarded?.receivedInEra ?? (mayUseOwnEra ? store.eraOf(partition) : undefined);
     const partialTarget = { request, deadlineMs, era, span };
     if (known === undefined || (request.generation ?? 0) > (known.generation ?? 0)) {
-      return this.#resolveUnknown(request, partialTarget);
+      return this.#resolveUnknown(partialTarget, served.operation.newBucket(request));
     }
     return ordinaryBucket === undefined
       ? linearizable(known, partialTarget, row)
@@ -115,16 +117,13 @@ export class TargetResolver {
   }
 
   /** Finds or creates the bucket, which this node does not know, or only in an earlier generation. */
-  async #resolveUnknown(
-    request: RequestOf<RequestKind>,
-    partialTarget: PartialTarget,
-  ): Promise<Destination> {
+  async #resolveUnknown(partialTarget: PartialTarget, newBucket: NewBucket): Promise<Destination> {
     const { buckets, linearizableBuckets } = this.#parts;
-    const { bucket: name, generation = 0 } = request;
+    const { bucket: name, generation = 0 } = partialTarget.request;
     const followsDrop = generation > 0 || buckets.isDroppedName(name);
     const found = await (followsDrop
       ? this.#findAfterDrop(name, partialTarget)
-      : this.#findBucket(request, partialTarget));
+      : this.#findBucket(partialTarget, newBucket));
     // This node may have heard of a linearizable bucket, or of a drop, while it was looking for an ordinary one.
     const linearizableBucket = linearizableBuckets.get(name);
     if (linearizableBucket !== undefined) return linearizable(linearizableBucket, partialTarget);
@@ -149,29 +148,19 @@ export class TargetResolver {
     };
   }
 
-  async #findBucket(
-    request: RequestOf<RequestKind>,
-    partialTarget: PartialTarget,
-  ): Promise<Destination> {
-    if (isRead(request))
-      return (
-        (await this.#findForRead(request, partialTarget)) ??
-        this.#findOrCreate(request, partialTarget)
-      );
-    return whyNotForOrdinaryKey(request) === undefined && !isTouch(request)
-      ? this.#findOrCreate(request, partialTarget)
-      : this.#findForCondition(request, partialTarget);
+  async #findBucket(partialTarget: PartialTarget, newBucket: NewBucket): Promise<Destination> {
+    const { request } = partialTarget;
+    if (typeof newBucket !== "string")
+      return this.#findForCondition(partialTarget, newBucket.needs);
+    const read = isRead(request) ? await this.#findForRead(request, partialTarget) : undefined;
+    return read ?? this.#findOrCreate(partialTarget, newBucket);
   }
 
   /** Finds the bucket of a conditional write: a compare-and-set or a touch. Such a write never creates a bucket. */
-  async #findForCondition(
-    request: RequestOf<RequestKind>,
-    partialTarget: PartialTarget,
-  ): Promise<Destination> {
-    const { bucket: name } = request;
+  async #findForCondition(partialTarget: PartialTarget, mode: string): Promise<Destination> {
+    const { bucket: name } = partialTarget.request;
     const found = await this.#parts.bucketFinder.findForCondition(name);
     if (found === "none") {
-      const mode = isTouch(request) ? "lww" : "linearizable";
       const advice = `create it first, with "coterie bucket create ${name} --mode ${mode}"`;
       return failWith(Error_Code.BUCKET_UNKNOWN, `there is no bucket "${name}": ${advice}`);
     }
@@ -215,23 +204,20 @@ export class TargetResolver {
   }
 
   async #findOrCreate(
-    request: RequestOf<RequestKind>,
     partialTarget: PartialTarget,
+    wanted: Extract<NewBucket, string>,
   ): Promise<Destination> {
+    const { request } = partialTarget;
     const { buckets, bucketFinder } = this.#parts;
     const { bucket: name } = request;
-    const isTyped = isUpdate(request);
-    if (isTyped) {
+    if (wanted === "types") {
       const asked = create(BucketSchema, { name, mode: BucketMode.TYPES });
       const defined = await bucketFinder.define(asked, partsLeftOut(asked), true);
       // `define` also fails if the bucket exists with other settings. In that case, use the existing bucket.
       if (isFailure(defined) && buckets.get(name) === undefined)
         return { type: "refused", failure: defined };
     }
-    const isOrdinary =
-      isTyped ||
-      keyOf(request).group !== undefined ||
-      whyNotForLinearizableKey(request) !== undefined;
+    const isOrdinary = wanted !== "any" || keyOf(request).group !== undefined;
     const bucket = await bucketFinder.findOrCreate(name, isOrdinary ? "ordinary" : "any");
     return bucket === undefined ? unknownBucket(request) : ordinary(bucket, partialTarget);
   }
@@ -258,12 +244,12 @@ function ordinary(
 
 function linearizable(
   bucket: LinearizableBucket,
-  { request, deadlineMs }: PartialTarget,
+  { request }: PartialTarget,
   row = rowFor(bucket, request),
 ): Destination {
   const key = { row, n: bucket.n };
   const refused = keyOf(request).group && failWith(Error_Code.INVALID, whyNoGroups(bucket.name));
-  return bindToGeneration(request, bucket) ?? refused ?? { type: "linearizable", key, deadlineMs };
+  return bindToGeneration(request, bucket) ?? refused ?? { type: "linearizable", key };
 }
 
 /**

@@ -16,6 +16,7 @@ import { DataTypeRequests } from "./data-types/data-type-requests.ts";
 import { RecentIncrements } from "./data-types/recent-increments.ts";
 import { RemovalFinder } from "./data-types/removal-finder.ts";
 import { Tallies } from "./data-types/tallies.ts";
+import { KEY_OPERATIONS } from "./key-operations.ts";
 import { RequestRouter } from "./routing/request-router.ts";
 
 export interface RequestsFeature
@@ -51,7 +52,12 @@ export function wireRequests(
     whyNotFallback: () => eraSync.whyNotFallback,
     onHintKept: (intendedFor: NodeIdList) => handoff.onHintKept(intendedFor),
   };
-  const router = new RequestRouter({ ...core, ...asFallback, coordinatorAdapter });
+  const router = new RequestRouter({
+    ...core,
+    ...asFallback,
+    coordinate: ({ kind, request, target }) =>
+      KEY_OPERATIONS[kind].coordinate(request, target, coordinatorAdapter),
+  });
   const increments = new RecentIncrements(clock, startId, new Tallies(clock, timers, random));
   const removalFinder = new RemovalFinder(coordinatorAdapter);
   const dataTypeRequests = new DataTypeRequests({ ...core, removalFinder, increments, router });

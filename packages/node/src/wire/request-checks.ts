@@ -4,66 +4,52 @@ import {
   type GetRangeRequest,
   type GetRequest,
   type PutRequest,
-  type TouchRequest,
   Encoding as WireEncoding,
   Level as WireLevel,
 } from "@coterie/wire";
 import { Regions } from "@coterie/wire/internal";
 import { whyInvalidBucketName } from "./bucket.ts";
-import { whyInvalidRange } from "./range.ts";
 import { type KeyFields, keyOf } from "./request-key.ts";
-import {
-  type AnyWrite,
-  isGet,
-  isPut,
-  isRange,
-  isTouch,
-  isUpdate,
-  isWrite,
-  type RequestKind,
-  type RequestOf,
-} from "./request-kinds.ts";
+import type { RequestKind, RequestOf } from "./request-kinds.ts";
 
 /** Largest size of a key in bytes. */
-const KEY_BYTES_MAX = 4096;
+export const KEY_BYTES_MAX = 4096;
 const GROUP_BYTES_MAX = 1024;
 /** The limit of a time and of a duration, about 9,000 years. So their sum is exact. */
 const TIME_MS_MAX = 2 ** 48;
 
-/**
- * Says what is wrong with a request, whatever its bucket is like. Undefined if nothing is. This comes before the bucket
- * is found, because the first write creates it. What depends on the bucket or on the row is checked where it is known.
- */
-export function whyInvalidRequest(request: RequestOf<RequestKind>): string | undefined {
-  const why =
+/** Says what is wrong with the fields that every request for a key has. */
+export function whyInvalidKeyOrQuorum(request: RequestOf<RequestKind>): string | undefined {
+  return (
     whyInvalidKey(request.bucket, request) ??
     whyInvalidLevel(request.level) ??
-    whyInvalidRegions(request.regions);
-  if (isRange(request)) return why ?? whyInvalidRange(request, KEY_BYTES_MAX);
-  if (isGet(request) && request.wait && request.atLeast)
-    return "a read takes either wait or at_least: read with at_least first, and then wait";
-  if (why !== undefined || !isWrite(request)) return why;
-  return (
-    whyInvalidOperationId(request.operationId) ??
-    (isPut(request) ? whyInvalidEncoding(request) : undefined) ??
-    (isPut(request) || isTouch(request) ? whyInvalidExpiry(request) : undefined) ??
-    ("clientWallMs" in request ? whyInvalidClientTime(request.clientWallMs) : undefined)
+    whyInvalidRegions(request.regions)
   );
 }
 
-function whyInvalidEncoding({ encoding }: PutRequest): string | undefined {
+export function whyValueTooLarge({ length }: Uint8Array, bytesMax: number): string | undefined {
+  if (length <= bytesMax) return undefined;
+  return `the value has ${length} bytes; this node takes values up to ${bytesMax}. Split it, or raise value-bytes-max`;
+}
+
+export function whyInvalidEncoding(encoding: WireEncoding): string | undefined {
   if (encodingOf(encoding) !== undefined) return undefined;
   return `encoding ${encoding} is not known to this node: use bytes, utf8 or json`;
 }
 
-function whyInvalidExpiry({ expiresAtMs, ttlMs }: PutRequest | TouchRequest): string | undefined {
+export function whyInvalidExpiry({
+  expiresAtMs,
+  ttlMs,
+  clientWallMs,
+}: Pick<PutRequest, "expiresAtMs" | "ttlMs" | "clientWallMs">): string | undefined {
   if (ttlMs !== undefined && !isWholeUpTo(ttlMs, TIME_MS_MAX))
     return `ttl_ms=${ttlMs} is not a whole number of milliseconds from 1 to ${TIME_MS_MAX}`;
-  if (expiresAtMs === 0 || isWholeUpTo(expiresAtMs, Number.MAX_SAFE_INTEGER)) return undefined;
+  if (expiresAtMs === 0 || isWholeUpTo(expiresAtMs, Number.MAX_SAFE_INTEGER))
+    return whyInvalidClientTime(clientWallMs);
   return "expires_at_ms is not a whole number of milliseconds since the Unix epoch";
 }
 
-function whyInvalidClientTime(wallMs = 0): string | undefined {
+export function whyInvalidClientTime(wallMs = 0): string | undefined {
   if (Math.abs(wallMs) <= TIME_MS_MAX) return undefined;
   return "client_wall_ms is not a number of milliseconds since the Unix epoch";
 }
@@ -110,29 +96,21 @@ export function whyNoGroups(linearizableBucket: string): string {
 }
 
 /** Says what is wrong with the id of an operation. Undefined if it is valid, or if the node has to draw one. */
-function whyInvalidOperationId({ length }: Uint8Array): string | undefined {
+export function whyInvalidOperationId({ length }: Uint8Array): string | undefined {
   if (length === 0 || length === 16) return undefined;
   return `an operation id has 16 bytes; this one has ${length}`;
 }
 
-/** Says which option of a request only ordinary buckets have. Undefined if there is none. */
-export function whyNotForLinearizableKey(request: RequestOf<RequestKind>): string | undefined {
-  const count = isWrite(request) ? request.w : request.r;
-  if (count > 0 || request.level !== WireLevel.UNSPECIFIED) {
-    return "a linearizable bucket takes no r, w or level: every request needs a majority";
-  }
-  if (isWrite(request) && !isTouch(request) && request.context.length > 0) {
-    return "a linearizable bucket takes no context: name the version that was read in if_version";
-  }
-  return undefined;
-}
-
-/** Says which option of a write only linearizable buckets have. Undefined if there is none. */
-export function whyNotForOrdinaryKey(request: AnyWrite): string | undefined {
-  // A field that the client has left out is no property of the request.
-  if (isUpdate(request) || isTouch(request)) return undefined;
-  if (request.ifVersion === undefined && request.fence === undefined) return undefined;
-  return `bucket "${request.bucket}" is not linearizable, so a write cannot ask for a version or have a fence`;
+/** Says what is wrong with the numbers of a write to a linearizable key. */
+export function whyInvalidVersions({
+  ifVersion,
+  fence,
+  sinceEpoch,
+}: Pick<PutRequest, "ifVersion" | "fence" | "sinceEpoch">): string | undefined {
+  const isWhole = (value = 0): boolean => Number.isSafeInteger(value) && value >= 0;
+  if (!isWhole(ifVersion)) return `if_version=${ifVersion} is no version of a key`;
+  if (!isWhole(fence)) return `fence=${fence} is no version of a key`;
+  return isWhole(sinceEpoch) ? undefined : `since_epoch=${sinceEpoch} is no epoch of the ring`;
 }
 
 const LEVELS: Readonly<Record<number, Level | undefined>> = {

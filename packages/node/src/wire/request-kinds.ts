@@ -2,13 +2,10 @@
 
 import type {
   ClientCall,
-  DeleteRequest,
   GetRangeRequest,
   GetRequest,
   PeerCall,
   PeerReply,
-  PutRequest,
-  TouchRequest,
   UpdateRequest,
 } from "@coterie/wire";
 import { Regions } from "@coterie/wire/internal";
@@ -46,20 +43,8 @@ export function isRange(request: RequestOf<RequestKind>): request is GetRangeReq
   return request.$typeName === "coterie.v1.GetRangeRequest";
 }
 
-export function isPut(request: RequestOf<RequestKind>): request is PutRequest {
-  return request.$typeName === "coterie.v1.PutRequest";
-}
-
-export function isDelete(request: RequestOf<RequestKind>): request is DeleteRequest {
-  return request.$typeName === "coterie.v1.DeleteRequest";
-}
-
-export function isUpdate(request: RequestOf<RequestKind>): request is UpdateRequest {
+function isUpdate(request: RequestOf<RequestKind>): request is UpdateRequest {
   return request.$typeName === "coterie.v1.UpdateRequest";
-}
-
-export function isTouch(request: RequestOf<RequestKind>): request is TouchRequest {
-  return request.$typeName === "coterie.v1.TouchRequest";
 }
 
 export function isWrite(request: RequestOf<RequestKind>): request is AnyWrite {

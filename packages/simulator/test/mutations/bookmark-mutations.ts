@@ -3,6 +3,7 @@ import { edit, type Mutation, mutationIn, mutationShownBy } from "./mutation.ts"
 const file = "bookmarks.test.ts";
 const USERS = { bookmarks: true, deletes: true, operations: 200 };
 const ADAPTER = "node/requests/coordinator-adapter.js";
+const UPDATE = "node/requests/update.js";
 const WIDER = "quorum/read/wider-read.js";
 const ENTRIES = "client/core/bookmarks/bookmark.js";
 const CALLS = "client/core/bookmarks/bookmarked-calls.js";
@@ -65,12 +66,12 @@ export const BOOKMARK_MUTATIONS: readonly Mutation[] = [
   mutationShownBy(
     { file, title: "hides no entry" },
     "bookmarks: a stale replica mints a removal",
-    edit(ADAPTER, "request.changes.some(isRemoval)", "false"),
+    edit(UPDATE, "request.changes.some(isRemoval)", "false"),
   ),
   mutationShownBy(
     { file, title: "hides no entry" },
     "bookmarks: a stale replica repeats the removal of a stranger",
-    edit(ADAPTER, "(change) => change.atLeast", "() => false"),
+    edit(UPDATE, "(change) => change.atLeast", "() => false"),
   ),
   mutationShownBy(
     { file, title: "drop of a bucket" },
@@ -85,7 +86,7 @@ export const BOOKMARK_MUTATIONS: readonly Mutation[] = [
   mutationShownBy(
     { file, title: "does not bring back" },
     "bookmarks: a writer is not told its witness",
-    edit(ADAPTER, "withWitnesses(answer.context, outcome.versions)", "answer.context"),
+    edit(UPDATE, "withWitnesses(context, outcome.versions)", "context"),
   ),
   mutationShownBy(
     { file, title: "a later lww write" },

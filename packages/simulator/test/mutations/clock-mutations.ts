@@ -21,7 +21,7 @@ export const CLOCK_MUTATIONS: readonly Mutation[] = [
     CLOCKS,
     "clocks: a time to live counts from the client's clock",
     edit("client/core/requests/key-messages.js", "Math.max(wallMs, nodesMs)", "wallMs"),
-    edit("node/requests/client-service.js", "if (ttlMs === undefined)", "if (true)"),
+    edit("node/requests/expiry.js", "if (ttlMs === undefined)", "if (true)"),
   ),
   mutationIn(
     CLOCKS,
@@ -54,6 +54,6 @@ export const CLOCK_MUTATIONS: readonly Mutation[] = [
   mutationShownBy(
     story("all attempts"),
     "clocks: the time to live of a put begins anew with each attempt",
-    edit("node/requests/client-service.js", "startOfTtl(begunAtMs,", "startOfTtl(0,"),
+    edit("node/requests/expiry.js", "startOfTtl(begunAtMs,", "startOfTtl(0,"),
   ),
 ];

@@ -127,9 +127,9 @@ export const EXPIRY_MUTATIONS: readonly Mutation[] = [
     expiry("a node whose clock"),
     "entries: one clock decides what a write drops",
     edit(
-      "node/requests/coordinator-adapter.js",
-      "Math.floor(this.#clockCheck.clusterMs)",
-      "Math.floor(this.#clockCheck.latestMs)",
+      "node/requests/update.js",
+      "Math.floor(rows.time.clusterMs)",
+      "Math.floor(rows.time.latestMs)",
     ),
   ),
   mutationShownBy(

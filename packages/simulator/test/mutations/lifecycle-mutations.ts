@@ -183,13 +183,13 @@ export const LIFECYCLE_MUTATIONS: readonly Mutation[] = [
   mutationShownBy(
     { file, title: "a late attempt does not extend" },
     "touch: a late attempt extends a later put",
-    edit("node/requests/touches.js", "!isWrittenSince", "true"),
+    edit("node/requests/touch.js", "!isWrittenSince", "true"),
   ),
   mutationShownBy(
     { file, title: "does not revive it" },
     "touch: it revives an expired value",
     edit(
-      "node/requests/coordinator-adapter.js",
+      "node/requests/touch.js",
       "live(decodeVersions(read.versions), earliestMs)",
       "live(decodeVersions(read.versions), 0)",
     ),
@@ -236,9 +236,9 @@ export const LIFECYCLE_MUTATIONS: readonly Mutation[] = [
     { ...LIFE, faults: ["clockJump", "clockLeap"] },
     "settings: puts get the first time to live, while clocks are wrong",
     edit(
-      "node/requests/coordinator-adapter.js",
-      "clientWallMs) + ttlMs",
-      "clientWallMs) + 86_400_000",
+      "node/requests/expiry.js",
+      "(0, clientWallMs) + ttlMs",
+      "(0, clientWallMs) + 86_400_000",
     ),
   ),
   mutationShownBy(
@@ -255,7 +255,7 @@ export const LIFECYCLE_MUTATIONS: readonly Mutation[] = [
     { file, title: "cannot be meant" },
     "touch: a bucket with siblings takes it",
     edit(
-      "node/requests/touches.js",
+      "node/requests/touch.js",
       'bucket.mode !== "lww"',
       '!["lww", "siblings"].includes(bucket.mode)',
     ),
@@ -264,9 +264,9 @@ export const LIFECYCLE_MUTATIONS: readonly Mutation[] = [
     { file, title: "a slow touch" },
     "touch: it is written with a later era than that of its read",
     edit(
-      "node/requests/coordinator-adapter.js",
+      "node/requests/touch.js",
       "commonEra(target.era ?? FIRST_ERA, read.era ?? FIRST_ERA)",
-      "(await this.#coordinator.get(asked)).era",
+      "(await rows.read(target, consistencyOf(0, request), false)).era",
     ),
   ),
   mutationShownBy(

@@ -86,7 +86,7 @@ export const REGION_QUORUM_MUTATIONS: readonly Mutation[] = [
   mutationShownBy(
     { file, title: "wait for a silent region" },
     "regions: local requests share their limits with each requests",
-    edit("node/requests/client-service.js", "this.goesFar(request) ?", "false ?"),
+    edit("node/requests/serve.js", "this.goesFar(request) ?", "false ?"),
   ),
   mutationShownBy(
     { file, title: "a joining region forwards" },

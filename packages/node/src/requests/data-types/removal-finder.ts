@@ -10,24 +10,25 @@ import {
   type UpdateResponse,
   UpdateResponseSchema,
 } from "@coterie/wire";
-import { type Failure, failure } from "../../wire/failure.ts";
+import { type Failure, failure, isFailure } from "../../wire/failure.ts";
 import { isForEachRegion } from "../../wire/request-kinds.ts";
 import { receiptToWire } from "../../wire/write-response.ts";
 import type { CoordinatorAdapter } from "../coordinator-adapter.ts";
 import { contextOf } from "../read-answer.ts";
 import type { RequestTarget } from "../routing/routed-request.ts";
 import { isRemoval, lookUpRemovals, wasCarriedOut } from "./data-type-changes.ts";
+import { decodedRead } from "./typed-answer.ts";
 
 /** A removal from a key with data types must name the entries that it removes. This class finds them, on any node. */
 export class RemovalFinder {
-  readonly #reader: Pick<CoordinatorAdapter, "readEntries">;
+  readonly #reader: Pick<CoordinatorAdapter, "read">;
   /**
    * Of the requests that share a read, only the first replaces its tombstones. Otherwise each would inherit all the
    * operations that they follow, and add up to 16 KiB to the row.
    */
   readonly #usedReads = new WeakSet<VersionSet>();
 
-  constructor(reader: Pick<CoordinatorAdapter, "readEntries">) {
+  constructor(reader: Pick<CoordinatorAdapter, "read">) {
     this.#reader = reader;
   }
 
@@ -48,9 +49,14 @@ export class RemovalFinder {
     const r = lookUpCount(request, target.bucket);
     const monotonic = strict && (r ?? target.bucket.r) + wMin > n;
     const eachRegion = isForEachRegion(request);
-    let found = await this.#reader.readEntries(target, r, strict, monotonic, eachRegion, atLeast);
+    const read = async (count: number | undefined, strict: boolean, monotonic: boolean) => {
+      const consistency = { count, level: undefined, strict, eachRegion };
+      const got = await this.#reader.read(target, consistency, monotonic, atLeast);
+      return isFailure(got) ? got : { set: decodedRead(got).set, receipt: got.receipt };
+    };
+    let found = await read(r, strict, monotonic);
     if (!monotonic && "set" in found && wasCarriedOut(request, found.set)) {
-      found = await this.#reader.readEntries(target, undefined, true, true, eachRegion, atLeast);
+      found = await read(undefined, true, true);
       if (!("set" in found && wasCarriedOut(request, found.set))) {
         const why =
           "an earlier attempt was carried out, but too few primaries confirm it: try again";

@@ -51,11 +51,9 @@ async function put(rings: readonly (readonly string[])[], answers: readonly Answ
         cluster.ring = ringOf(rings.at(-1)!);
       },
     },
-    coordinatorAdapter: {
-      coordinate: async ({ request }) => {
-        retries.push("retry" in request && request.retry);
-        return failure(Error_Code.INVALID, "too many siblings");
-      },
+    coordinate: async ({ request }) => {
+      retries.push("retry" in request && request.retry);
+      return failure(Error_Code.INVALID, "too many siblings");
     },
     replicas: { read: notNeeded },
     store: { eraOf: notNeeded },

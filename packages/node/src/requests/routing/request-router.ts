@@ -5,7 +5,6 @@ import { requestRegion } from "../../cluster/request-region.ts";
 import type { NodeStore } from "../../storage/node-store.ts";
 import { type Failure, failure, isFailure } from "../../wire/failure.ts";
 import { type AnswerOf, isSloppy, isWrite, type RequestKind } from "../../wire/request-kinds.ts";
-import type { CoordinatorAdapter } from "../coordinator-adapter.ts";
 import { type EraOfPrimariesParts, eraOfPrimaries } from "./era-of-primaries.ts";
 import { askFallbacks, type Forwarded, forwardToPrimaries } from "./forward.ts";
 import {
@@ -19,7 +18,10 @@ import {
 export interface RequestRouterParts extends EraOfPrimariesParts {
   readonly self: NodeId;
   readonly store: Pick<NodeStore, "eraOf">;
-  readonly coordinatorAdapter: Pick<CoordinatorAdapter, "coordinate">;
+  /** Carries out a request, with this node as its coordinator. */
+  readonly coordinate: <Kind extends RequestKind>(
+    routed: RoutedRequest<Kind>,
+  ) => Promise<AnswerOf<Kind> | Failure>;
   /** Why this node may not keep hints as a fallback yet (`EraSync`). Undefined if it may. */
   readonly whyNotFallback: () => string | undefined;
   /** Called after this node has coordinated a write as a fallback, and so may keep a hint for these primaries. */
@@ -57,7 +59,7 @@ export class RequestRouter {
     }
     const primaries = this.#primaries(routed.target);
     if (primaries.includes(this.#parts.self)) {
-      return this.#parts.coordinatorAdapter
+      return this.#parts
         .coordinate(routed)
         .then((answer) => (isNotPrimary(answer) ? this.#routeUnderNewRing(routed) : answer));
     }
@@ -77,8 +79,7 @@ export class RequestRouter {
   ): Promise<AnswerOf<Kind> | Failure> {
     const { self } = this.#parts;
     const { target } = routed;
-    if (this.#primaries(target).includes(self))
-      return this.#parts.coordinatorAdapter.coordinate(routed);
+    if (this.#primaries(target).includes(self)) return this.#parts.coordinate(routed);
     if (asFallback && isSloppy(routed.request) && this.#fallbacks(target).includes(self)) {
       return this.#coordinateAsFallback(routed);
     }
@@ -128,7 +129,7 @@ export class RequestRouter {
       } else if (isInDoubt) {
         answer = await this.#coordinateAsRetry(routed);
       } else {
-        answer = await this.#parts.coordinatorAdapter.coordinate(routed);
+        answer = await this.#parts.coordinate(routed);
       }
       if (!isNotPrimary(answer)) return isInDoubt ? withEffectUnknown(answer) : answer;
     }
@@ -168,11 +169,11 @@ export class RequestRouter {
     routed: RoutedRequest<Kind>,
   ): Promise<AnswerOf<Kind> | Failure> {
     const { self, whyNotFallback, onHintKept } = this.#parts;
-    if (!isWrite(routed.request)) return this.#parts.coordinatorAdapter.coordinate(routed);
+    if (!isWrite(routed.request)) return this.#parts.coordinate(routed);
     const why = whyNotFallback();
     if (why !== undefined) return failure(Error_Code.UNAVAILABLE, `not written: ${self}: ${why}`);
     const target = { ...routed.target, mayBeFallback: true };
-    const answer = await this.#parts.coordinatorAdapter.coordinate({ ...routed, target });
+    const answer = await this.#parts.coordinate({ ...routed, target });
     // The hint is delivered at once if possible: this node may reach a primary that the asking node could not.
     onHintKept(listNodeIds(this.#primaries(target)));
     return answer;
@@ -183,7 +184,7 @@ export class RequestRouter {
     routed: RoutedRequest<Kind>,
   ): Promise<AnswerOf<Kind> | Failure> {
     const request = { ...routed.request, retry: true };
-    return this.#parts.coordinatorAdapter
+    return this.#parts
       .coordinate({ ...routed, request })
       .then((answer) => afterAttempts(answer, routed));
   }

@@ -13,9 +13,9 @@ import type { CoreWith } from "../../core/core.ts";
 import type { LinearizableBuckets } from "../../linearizable/linearizable-buckets.ts";
 import type { LongPoll } from "../../overload/long-polls.ts";
 import { type Failure, failure, isFailure } from "../../wire/failure.ts";
-import { whyInvalidRequest } from "../../wire/request-checks.ts";
 import { keyOf } from "../../wire/request-key.ts";
 import { isGet } from "../../wire/request-kinds.ts";
+import { KEY_OPERATIONS, whyInvalidRequest } from "../key-operations.ts";
 import { partitionUnder } from "../routing/routed-request.ts";
 import { type Reader, type WatchedRead, WatchReads } from "./watch-reads.ts";
 import {
@@ -89,7 +89,11 @@ export class Watches {
   ): Promise<WatchedResult | Failure> {
     const { clock, store } = this.#parts;
     const wait = request.wait!;
-    const why = whyInvalidRequest(request) ?? whyInvalidWait(wait);
+    const node = { isForwarded: false, record: undefined };
+    const why =
+      (isGet(request)
+        ? whyInvalidRequest(KEY_OPERATIONS.get, request, node)
+        : whyInvalidRequest(KEY_OPERATIONS.getRange, request, node)) ?? whyInvalidWait(wait);
     if (why !== undefined) return failure(Error_Code.INVALID, why);
     const { key, group } = keyOf(request);
     const row = rowOf({ name: request.bucket }, key, group);

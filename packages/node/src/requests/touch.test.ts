@@ -8,7 +8,7 @@ import { TOUCHED } from "../../test/touched-value.ts";
 import { defaultBucket } from "../buckets/bucket-definition.ts";
 import type { ClusterReplicas } from "../replicas/cluster-replicas.ts";
 import { CoordinatorAdapter } from "./coordinator-adapter.ts";
-import { routedRequest } from "./routing/routed-request.ts";
+import { touch } from "./touch.ts";
 
 test.each([
   [7, true],
@@ -44,9 +44,7 @@ test.each([
       deadlineMs: 1,
       era,
     };
-    await adapter.coordinate(
-      routedRequest("touch", create(TouchRequestSchema, { expiresAtMs: 99 }), target),
-    );
+    await touch.coordinate(create(TouchRequestSchema, { expiresAtMs: 99 }), target, adapter);
     expect(predatesClosedRound(writes[0]!.era!, era)).toBe(isTooOld);
   },
 );

@@ -1,0 +1,70 @@
+import { bytesEqual } from "@coterie/core";
+import type { Found } from "@coterie/quorum/internal";
+import { contextOwnerOf } from "@coterie/shard-engine/internal";
+import { Error_Code, type GetRequest, type GetResponse } from "@coterie/wire";
+import type { Definition } from "../buckets/bucket-definition.ts";
+import { type Failure, isFailure } from "../wire/failure.ts";
+import { consistencyOf } from "../wire/request-checks.ts";
+import { receiptToWire } from "../wire/write-response.ts";
+import { newBucketOfRead, whyNoSuchRead } from "./conditions.ts";
+import { failureOf } from "./coordinator-adapter.ts";
+import { typedAnswer } from "./data-types/typed-answer.ts";
+import type { KeyOperation } from "./key-operation.ts";
+import { answerPart, readAnswer } from "./read-answer.ts";
+import type { RequestTarget } from "./routing/routed-request.ts";
+
+/** Reads a key. With a bookmark (`atLeast`), the answer includes what the client has seen of it. */
+export const get: KeyOperation<"get"> = {
+  kind: "get",
+  name: "get",
+  writes: false,
+  whyInvalid: ({ wait, atLeast }) =>
+    wait && atLeast
+      ? "a read takes either wait or at_least: read with at_least first, and then wait"
+      : undefined,
+  newBucket: newBucketOfRead,
+  whyNotFor: whyNoSuchRead,
+
+  coordinate(request, target, rows) {
+    const { row, bucket, deadlineMs } = target;
+    const { monotonic, atLeast } = request;
+    const consistency = consistencyOf(request.r, request);
+    const asked = { row, bucket, deadlineMs, consistency, monotonic };
+    return rows.get(asked, target).then((outcome) => {
+      if (outcome.type !== "ok") return failureOf(outcome);
+      const answer = answerOf(request, target, outcome, rows.time.earliestMs);
+      if (atLeast === undefined || isFailure(answer)) return answer;
+      // Mostly the client has seen exactly this state, and nothing must be decoded.
+      answer.covers = bytesEqual(answer.context, atLeast.context);
+      if (answer.covers) return answer;
+      return rows.cover(asked, outcome, atLeast, target).then((found) => {
+        if (isFailure(found))
+          return found.code === Error_Code.BEHIND && atLeast.returnIfBehind ? answer : found;
+        const covering =
+          found === outcome ? answer : answerOf(request, target, found, rows.time.earliestMs);
+        if (!isFailure(covering)) covering.covers = true;
+        return covering;
+      });
+    });
+  },
+
+  linearizable: (asked, keys) => keys.get(asked),
+};
+
+function answerOf(
+  request: GetRequest,
+  { row, bucket }: RequestTarget,
+  found: Found,
+  nowMs: number,
+): GetResponse | Failure {
+  const { attemptedAgain } = request;
+  const receipt = receiptToWire(found.receipt);
+  const whole =
+    bucket.mode === "types"
+      ? typedAnswer(found, attemptedAgain, contextOwnerOf(row), receipt, nowMs)
+      : readAnswer(found.versions, attemptedAgain, contextOwnerOf(row), receipt, nowMs);
+  const answer = answerPart(whole, found.versions, request);
+  const { revision, generation, ttlMs = 0 }: Definition = bucket;
+  if ((revision || generation) && !isFailure(answer)) answer.bucketTtlMs = ttlMs;
+  return answer;
+}

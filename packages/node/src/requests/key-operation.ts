@@ -1,0 +1,63 @@
+import type { RingRecord } from "@coterie/hash-ring";
+import type { Bucket } from "@coterie/quorum";
+import type { Error_Code } from "@coterie/wire";
+import type {
+  LinearizableRequest,
+  LinearizableRequests,
+} from "../linearizable/linearizable-requests.ts";
+import type { ClientOperation } from "../observation/answered-request.ts";
+import type { ClientLimits } from "../storage-node-config.ts";
+import type { Failure } from "../wire/failure.ts";
+import type { AnswerOf, RequestKind, RequestOf } from "../wire/request-kinds.ts";
+import type { ClusterTime, CoordinatorAdapter } from "./coordinator-adapter.ts";
+import type { RequestTarget } from "./routing/routed-request.ts";
+
+/** The bucket of a request. Of a linearizable one, only the mode matters here. */
+export type AnyBucket = Bucket | { readonly mode: "linearizable" };
+
+/**
+ * What a request does if its bucket does not exist. It creates one that may have `any` mode, or must be `ordinary`, or
+ * must have data `types`. A conditional write creates none, and `needs` one of this mode.
+ */
+export type NewBucket = "any" | "ordinary" | "types" | { readonly needs: "lww" | "linearizable" };
+
+/**
+ * One kind of request for a key: all that distinguishes it from the other kinds. `RequestPath` calls the members in the
+ * order in which they stand here.
+ */
+export interface KeyOperation<Kind extends RequestKind> {
+  readonly kind: Kind;
+  /** Its name in metrics and traces. */
+  readonly name: ClientOperation;
+  readonly writes: boolean;
+  /** Asked first, because such a request must not pass for load. */
+  whyTooLarge?(request: RequestOf<Kind>, limits: ClientLimits): string | undefined;
+  /** The bytes that a write carries besides its key. */
+  bytes?(request: RequestOf<Kind>): number;
+  /** Says what is wrong with the fields that only this kind has, whatever the bucket is like. */
+  whyInvalid(
+    request: RequestOf<Kind>,
+    node: { readonly isForwarded: boolean; readonly record: RingRecord | undefined },
+  ): string | undefined;
+  newBucket(request: RequestOf<Kind>): NewBucket;
+  /** Fills in what all attempts must share. Only the node that got the request from its client does this. */
+  complete?(request: RequestOf<Kind>, time: ClusterTime): void;
+  /** Says why this bucket takes no such request. */
+  whyNotFor(request: RequestOf<Kind>, bucket: AnyBucket, record: RingRecord): string | undefined;
+  /**
+   * The code of that refusal for an ordinary bucket, if another node has forwarded the request. That node has checked
+   * it, and so knows more. Default `NOT_PRIMARY`, after which it sends its ring and tries again.
+   */
+  readonly codeIfForwarded?: Error_Code;
+  /** Carries the request out in an ordinary bucket, with this node as its coordinator. */
+  coordinate(
+    request: RequestOf<Kind>,
+    target: RequestTarget,
+    rows: CoordinatorAdapter,
+  ): Promise<AnswerOf<Kind> | Failure>;
+  /** Answers it in a linearizable bucket. Absent if `whyNotFor` refuses those. */
+  linearizable?(
+    asked: LinearizableRequest<Kind>,
+    keys: LinearizableRequests,
+  ): Promise<AnswerOf<Kind> | Failure>;
+}

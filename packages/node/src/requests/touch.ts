@@ -1,0 +1,111 @@
+import { requiredCount } from "@coterie/quorum";
+import { contextOwnerOf, LATE_MS } from "@coterie/shard-engine/internal";
+import {
+  commonEra,
+  decodeVersions,
+  FIRST_ERA,
+  joinContextTokens,
+  live,
+  timeOfWrite,
+  type Version,
+} from "@coterie/versions";
+import { Error_Code, type TouchRequest, WriteEffect } from "@coterie/wire";
+import { whyNotFinalized } from "../cluster/feature-levels.ts";
+import { isFailure } from "../wire/failure.ts";
+import { consistencyOf, whyInvalidExpiry, whyInvalidOperationId } from "../wire/request-checks.ts";
+import { receiptToWire } from "../wire/write-response.ts";
+import type { Content } from "./coordinator-adapter.ts";
+import { expiryAfter, fixExpiry } from "./expiry.ts";
+import type { AnyBucket, KeyOperation } from "./key-operation.ts";
+import { contextOf } from "./read-answer.ts";
+
+const $typeName = "coterie.v1.TouchResponse";
+const NO_BASIS = new Uint8Array(0);
+
+/** Lets a value of an `lww` bucket expire later. `touch` of `@coterie/versions` says why no delete is undone. */
+export const touch: KeyOperation<"touch"> = {
+  kind: "touch",
+  name: "touch",
+  writes: true,
+  bytes: () => 0,
+  whyInvalid: (request) => whyInvalidOperationId(request.operationId) ?? whyInvalidExpiry(request),
+  newBucket: () => ({ needs: "lww" }),
+  complete: fixExpiry,
+  whyNotFor: (request, bucket, record) =>
+    whyNoTouch(request, bucket) ?? whyNotFinalized(record, "touch"),
+  // A ring would not tell this node of the bucket's time to live.
+  codeIfForwarded: Error_Code.UNAVAILABLE,
+
+  /** Reads the key, and writes what it has found with a later expiry. */
+  async coordinate(request, target, rows) {
+    const { atLeast } = request;
+    const read = await rows.read(target, consistencyOf(0, request), false, atLeast);
+    if (isFailure(read)) return read;
+    const keyToken = contextOwnerOf(target.row);
+    const seen = (versions: Uint8Array) => contextOf(decodeVersions(versions), [], keyToken);
+    const context = atLeast && seen(read.versions);
+    const { earliestMs, latestMs } = rows.time;
+    const [version] = live(decodeVersions(read.versions), earliestMs);
+    if (version === undefined || !isToExtend(version, request, latestMs)) {
+      const receipt = receiptToWire(read.receipt);
+      return { $typeName, found: version !== undefined, context, receipt };
+    }
+    // The value may come from a replica or a hint that has missed a delete, whose tombstone is collected by now.
+    const era = commonEra(target.era ?? FIRST_ERA, read.era ?? FIRST_ERA);
+    const content: Content = {
+      tombstone: false,
+      encoding: "bytes",
+      expiresAtMs: request.expiresAtMs || expiryAfter(target.bucket.ttlMs!, request, rows.time),
+      value: read.versions,
+      isTouch: true,
+    };
+    const written = await rows.write(
+      $typeName,
+      request,
+      { ...target, era },
+      content,
+      NO_BASIS,
+      // A touch has no basis. Its client has seen the whole row.
+      atLeast && ((_, { versions }) => ({ context: seen(versions!) })),
+    );
+    if (isFailure(written)) return written;
+    return {
+      $typeName,
+      found: written.effect !== WriteEffect.SUPERSEDED,
+      receipt: written.receipt,
+      context: context && joinContextTokens(context, written.context),
+    };
+  },
+};
+
+const INSTEAD = {
+  siblings:
+    "keeps siblings, where a touch would survive a concurrent delete: keep such values in a bucket with mode lww",
+  types: "has data types: add an entry again to renew it",
+  linearizable:
+    "is linearizable: read the key, and put it with the version of that read and a new ttl",
+};
+
+/** Says why a bucket takes no such touch. Undefined if it does. */
+function whyNoTouch(
+  { bucket: name, expiresAtMs, w, level, strict }: TouchRequest,
+  bucket: AnyBucket,
+): string | undefined {
+  if (bucket.mode !== "lww")
+    return `touch needs an lww bucket, and "${name}" ${INSTEAD[bucket.mode]}`;
+  if (expiresAtMs === 0 && bucket.ttlMs === undefined)
+    return `bucket "${name}" has no ttl, so a touch must say how long the value shall live`;
+  const required = requiredCount("w", consistencyOf(w, { level, strict }), bucket);
+  return required.type === "invalid" ? required.detail : undefined;
+}
+
+/**
+ * Whether a touch has something to do for this live value. An attempt that is late leaves alone what was written after
+ * the touch began. One that is on time does not compare, because the clocks of two clients may differ.
+ */
+function isToExtend(version: Version, { retry, begunAtMs }: TouchRequest, nowMs: number): boolean {
+  const isLate = retry || nowMs >= begunAtMs + LATE_MS;
+  const writtenAtMs = timeOfWrite(version);
+  const isWrittenSince = isLate && begunAtMs < writtenAtMs && writtenAtMs <= nowMs;
+  return version.expiresAtMs !== undefined && !isWrittenSince;
+}

@@ -1,0 +1,73 @@
+import { encodeChanges } from "@coterie/data-types";
+import { contextOwnerOf } from "@coterie/shard-engine/internal";
+import { Error_Code, weighChanges } from "@coterie/wire";
+import { whyNotFinalized } from "../cluster/feature-levels.ts";
+import { failure, isFailure } from "../wire/failure.ts";
+import { whyInvalidClientTime, whyInvalidOperationId } from "../wire/request-checks.ts";
+import { withWitnesses } from "./at-least.ts";
+import type { Content } from "./coordinator-adapter.ts";
+import { isRemoval, shardChangesOf, whyInvalidChanges } from "./data-types/data-type-changes.ts";
+import { valueAfter } from "./data-types/typed-answer.ts";
+import type { KeyOperation } from "./key-operation.ts";
+
+/** Changes a key of a bucket with data types. `DataTypeRequests` completes the request before it is routed. */
+export const update: KeyOperation<"update"> = {
+  kind: "update",
+  name: "update",
+  writes: true,
+  bytes: ({ changes }) => weighChanges(changes),
+
+  whyInvalid(request, { isForwarded, record }) {
+    const why =
+      whyInvalidOperationId(request.operationId) ?? whyInvalidClientTime(request.clientWallMs);
+    if (why !== undefined || isForwarded) return why;
+    // Entries cannot expire before an upgrade is finalized: nodes of an earlier release would go on showing them.
+    const needsLevel = request.ttlMs !== undefined && record !== undefined;
+    return (
+      whyInvalidChanges(request) ??
+      (needsLevel ? whyNotFinalized(record, "a time to live for data types") : undefined)
+    );
+  },
+
+  newBucket: () => "types",
+  whyNotFor: ({ bucket }, { mode }) =>
+    mode === "linearizable"
+      ? `bucket "${bucket}" is linearizable, and has no data types: read the key, and put its new value with the version of that read`
+      : undefined,
+
+  /** Each removal must name its entries: `RemovalFinder` has found them. */
+  async coordinate(request, target, rows) {
+    const changes = shardChangesOf(request, contextOwnerOf(target.row));
+    if ("whyInvalid" in changes) return failure(Error_Code.INVALID, changes.whyInvalid);
+    const atLeast = request.changes.find((change) => change.atLeast)?.atLeast ?? request.atLeast;
+    if (atLeast?.context.length && request.changes.some(isRemoval)) {
+      const refusal = await rows.catchUp(atLeast, target);
+      if (refusal?.code === Error_Code.BEHIND && request.atLeast === undefined)
+        return failure(
+          Error_Code.UNAVAILABLE,
+          "no replica with the earlier attempt answers: try again",
+        );
+      if (refusal !== undefined) return refusal;
+    }
+    const content: Content = {
+      tombstone: false,
+      encoding: "bytes",
+      expiresAtMs: undefined,
+      // What the write drops is gone for good, so clocks that are ahead must not decide what has expired.
+      value: encodeChanges(changes, Math.max(0, Math.floor(rows.time.clusterMs))),
+      isUpdate: true,
+    };
+    const answer = await rows.write(
+      "coterie.v1.UpdateResponse",
+      request,
+      target,
+      content,
+      request.context,
+      ({ context }, outcome) => ({
+        context: request.atLeast ? withWitnesses(context, outcome.versions!) : context,
+        ...(request.wantValue && { value: valueAfter(request, outcome, rows.time.earliestMs) }),
+      }),
+    );
+    return isFailure(answer) ? answer : { changes: [], ...answer };
+  },
+};

@@ -369,6 +369,27 @@ export const SDK_CASES: Readonly<Record<string, Case>> = {
     await trial.completes(remove, () => keysOf(bucket), []);
   },
 
+  "LinearizableBucket.atomic": onKey(
+    exact,
+    (bucket, key, value) => bucket.atomic().put(`${key}/first`, "new").put(key, value).commit(),
+    same,
+  ),
+  "LinearizableBucket.transact": onKey(
+    exact,
+    (bucket, key, value) =>
+      bucket.transact(async (tx) => {
+        tx.put(key, (await tx.get(key)) + value);
+        tx.put(`${key}/other`, "new");
+      }),
+    appended,
+    old,
+  ),
+  "RawBucket.atomic": onKey(
+    (store) => store.rawBucket("exact"),
+    (bucket, key) => bucket.atomic().delete(key).delete(`${key}/other`).commit(),
+    absent,
+    (bucket, key) => bucket.put(key, { bytes: Buffer.from("old"), encoding: "utf8" }, "unseen"),
+  ),
   "LinearizableBucket.put": onKey(
     exact,
     (bucket, key, value) => bucket.put(key, value, { ifVersion: 0 }),

@@ -1,3 +1,4 @@
+export { summaryOf as summaryOfLinearizableState } from "@coterie/caspaxos/internal";
 export { type AskQuorumOptions, askQuorum, type QuorumAnswers } from "./ask-quorum.ts";
 export type { Bucket } from "./bucket.ts";
 export { Coordinator, type CoordinatorCounts, type CoordinatorOptions } from "./coordinator.ts";
@@ -26,12 +27,11 @@ export {
   type LinearizableContent,
   type LinearizableState,
   lastVersion,
-  readableState as readableLinearizableState,
-  summaryOf as summaryOfLinearizableState,
   visibleVersion,
 } from "./linearizable/linearizable-state.ts";
 export type { ChangeOutcome, ReadOutcome } from "./linearizable/pending-request.ts";
 export type { LinearizablePlacement } from "./linearizable/round.ts";
+export { readableState as readableLinearizableState } from "./linearizable/state-codec.ts";
 export type {
   Failed,
   FailureReason,

@@ -40,6 +40,7 @@ import { LinearizableStore } from "./linearizable/linearizable-store.ts";
 import { EraStore } from "./meta/era-store.ts";
 import { checkAllMeta, damagedMeta } from "./meta/meta-space.ts";
 import { ShardMeta } from "./meta/shard-meta.ts";
+import { readLinearizableRange } from "./ranges/read-linearizable-range.ts";
 import { readRange } from "./ranges/read-range.ts";
 import { installRing } from "./ring/install-ring.ts";
 import { BucketCounter } from "./rows/bucket-counter.ts";
@@ -233,6 +234,8 @@ export class ShardEngine {
     merkle: (transaction, question) => this.#rows.merkle(transaction, question),
     collection: (transaction, question) => this.#collector.answer(transaction, question),
     scanLinearizableKeys: (transaction, scan) => this.#linearizable.scan(transaction, scan),
+    linearizableRange: (reading, asked) =>
+      readLinearizableRange(reading, asked, this.#linearizable),
     bucketCounts: (transaction) => this.#counter.answer(transaction),
     meta: (transaction, prefix) => ({
       type: "meta",

@@ -9,4 +9,4 @@ export * from "./gen/coterie/v1/replica_pb.ts";
 export { isLongPoll } from "./long-poll.ts";
 export { NODE_METADATA } from "./node-metadata.ts";
 export { commonIdlePace, IDLE_HEARTBEAT_MS } from "./protocol-version.ts";
-export { weighPage } from "./weights.ts";
+export { weighCommit, weighPage } from "./weights.ts";

@@ -2,6 +2,7 @@ import type {
   Change,
   ClientCall,
   ClientReply,
+  CommitKey,
   GetRangeResponse,
   PutRequest,
 } from "./gen/coterie/v1/kv_pb.ts";
@@ -40,6 +41,11 @@ export function weighPeerCall({ body }: PeerCall): number {
       return SMALL + weighKey(body.value) + body.value.value.length;
     case "linearizableKey":
       return SMALL + body.value.state.length;
+    case "transactionStep":
+      return body.value.others.reduce(
+        (sum, row) => sum + row.length,
+        SMALL + body.value.intent.length,
+      );
     case "update":
       return SMALL + weighKey(body.value) + weighChanges(body.value.changes);
     default:
@@ -66,7 +72,10 @@ export function weighPeerReply({ body }: PeerReply): number {
     case "get":
       return SMALL + valuesOf(body.value.siblings);
     case "linearizableKey":
+    case "transactionStep":
       return SMALL + body.value.state.length;
+    case "linearizableRange":
+      return SMALL + body.value.index.length + body.value.states.length;
     case "traffic":
       return [...body.value.reads, ...body.value.writes].reduce(
         (sum, { keys, groups, partitions }) => {
@@ -104,6 +113,8 @@ export function weighClientCall({ body }: ClientCall): number {
     }
     case "get":
       return SMALL + (body.value.wait?.context.length ?? 0);
+    case "commit":
+      return weighCommit(body.value.keys);
     case "delete":
       return SMALL + weighKey(body.value) + body.value.context.length;
     case "update": {
@@ -121,6 +132,8 @@ export function weighClientReply({ body }: ClientReply): number {
       return weighPage(body.value);
     case "get":
       return SMALL + valuesOf(body.value.siblings);
+    case "commit":
+      return weighPage({ entries: body.value.reads });
     case "readFeed":
       return body.value.entries.reduce(
         (sum, { group, entry }) =>
@@ -139,7 +152,14 @@ export function weighClientReply({ body }: ClientReply): number {
   }
 }
 
-export function weighPage({ entries }: GetRangeResponse): number {
+export function weighCommit(keys: readonly CommitKey[]): number {
+  return keys.reduce(
+    (sum, { key, group, value }) => sum + LITTLE + key.length + group.length + value.length,
+    SMALL,
+  );
+}
+
+export function weighPage({ entries }: Pick<GetRangeResponse, "entries">): number {
   return entries.reduce(
     (sum, { key, context, siblings }) => sum + key.length + context.length + valuesOf(siblings),
     SMALL,

@@ -144,6 +144,22 @@ export const LINEARIZABLE_RULES = {
   },
 
   /**
+   * Rule 7 has an exception, so that a range need not write all its keys after each change of the ring. A ballot of an
+   * older epoch may be returned if every primary has accepted it, and has `promised` nothing in the present epoch. Every
+   * later round then builds on it.
+   *
+   * With only a majority, a higher ballot that does not build on it can be chosen. With a promise, a round can go on
+   * from what its replica had before a copy came.
+   */
+  isUnanimous(
+    primaries: readonly NodeId[],
+    alike: NodeGroup,
+    hasPromised: (node: NodeId) => boolean,
+  ): boolean {
+    return primaries.every((node) => alike.has(node) && !hasPromised(node));
+  },
+
+  /**
    * Rule 8: a copy is an acceptance that arrives late. A replica takes it if it is newer than what it has accepted, and
    * not below its own promise of the present epoch. A ballot of an older epoch can no longer be chosen, so a promise
    * does not exclude its copy. Copies are read from whole replicas, and are taken in the epoch in which they were read.

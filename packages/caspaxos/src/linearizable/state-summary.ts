@@ -5,8 +5,19 @@ import { ByteReader } from "@coterie/core";
 // The stored form: format u8 | knownAbove | fence | number of changes u8 | their ids (16 bytes), each with the distance
 // of its version to the one before | distance to the version of the key | flags u8 | [written at | expires at | value].
 // Numbers without a size are varints. Versions that follow each other are close, so most distances take one byte.
-export const STATE_FORM = { FORMAT: 1, DELETED: 3, EXPIRES: 4, ID_BYTES: 16 } as const;
-const { FORMAT, DELETED, EXPIRES, ID_BYTES } = STATE_FORM;
+//
+// A key that transactions have used has the format `WITH_MARKS`, from feature level 5 on. Its first byte is followed by:
+// marks u8 | epoch of the closed ticket, or 0. And before its value stand: [time of that ticket] | [intent] | [commits].
+export const STATE_FORM = {
+  FORMAT: 1,
+  WITH_MARKS: 2,
+  INTENT: 1,
+  COMMITS: 2,
+  DELETED: 3,
+  EXPIRES: 4,
+  ID_BYTES: 16,
+} as const;
+const { FORMAT, WITH_MARKS, DELETED, EXPIRES, ID_BYTES } = STATE_FORM;
 
 /** What is told of a state without its value. */
 export interface LinearizableSummary {
@@ -15,6 +26,10 @@ export interface LinearizableSummary {
   readonly isDeleted: boolean;
   /** In milliseconds since the Unix epoch. */
   readonly expiresAtMs: number | undefined;
+  /** Only if transactions have used the key: whether it has an intent or lists a commit. */
+  readonly isUnfinished?: boolean;
+  /** Only then: attempts that it has closed could still commit in this epoch, if the key were dropped. */
+  readonly closedIn?: number;
 }
 
 /**
@@ -22,8 +37,13 @@ export interface LinearizableSummary {
  * it.
  */
 export function summaryOf(head: Uint8Array): LinearizableSummary | undefined {
-  if (head[0] !== FORMAT) return undefined;
   const reader = new ByteReader(head.subarray(1));
+  if (head[0] === FORMAT) return readSummary(reader);
+  if (head[0] !== WITH_MARKS) return undefined;
+  return { isUnfinished: reader.uint8() !== 0, closedIn: reader.varint(), ...readSummary(reader) };
+}
+
+function readSummary(reader: ByteReader): LinearizableSummary {
   let version = reader.varint();
   const fence = reader.varint();
   for (let left = reader.uint8(); left > 0; left--) {

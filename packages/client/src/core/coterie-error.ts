@@ -12,7 +12,7 @@ import { shareInstances } from "@coterie/core/internal";
  * - `UNREADABLE`: the stored bytes are not in the bucket's encoding.
  * - `MODE_MISMATCH`: the bucket exists with another way to resolve conflicts.
  * - `VERSION_MISMATCH`: the key of a linearizable bucket has another version than `ifVersion`, which is in `version`.
- *   Nothing was written.
+ *   For a transaction, `mismatches` names the keys. Nothing was written.
  * - `FENCED`: the key was written with a higher `fence`, so another one holds the lock now. Nothing was written.
  * - `LOCKED`: somebody else held the lock for as long as the caller wanted to wait.
  * - `LOCK_LOST`: the cluster did not confirm the lock in time, so another one may take it.
@@ -49,6 +49,16 @@ export interface NodeRefusal {
   readonly message: string;
   /** One replica has refused because of what it holds, such as too many siblings. Others may hold something else. */
   readonly byReplica?: true;
+  /** For a commit: the keys that the node has found changed, by their places in the request. */
+  readonly mismatches?: readonly { readonly index: number; readonly version: number }[];
+}
+
+/** A key of a transaction whose condition does not hold. */
+export interface KeyMismatch {
+  readonly key: string;
+  readonly group?: string;
+  /** The version that it has. 0: it is absent. */
+  readonly version: number;
 }
 
 export interface ErrorDetail {
@@ -68,6 +78,7 @@ export interface ErrorDetail {
   readonly refusal?: NodeRefusal | undefined;
   /** The version that a linearizable key has. 0: it is absent. */
   readonly version?: number | undefined;
+  readonly mismatches?: readonly KeyMismatch[] | undefined;
   readonly cause?: unknown;
 }
 
@@ -103,6 +114,8 @@ export class CoterieError extends Error {
   readonly refusal: NodeRefusal | undefined;
   /** With `VERSION_MISMATCH`: the version that the key has instead. 0: it is absent. */
   readonly version: number | undefined;
+  /** With `VERSION_MISMATCH` of a transaction: at least one key whose condition does not hold. */
+  declare readonly mismatches?: readonly KeyMismatch[];
 
   constructor(code: ErrorCode, message: string, detail: ErrorDetail = {}) {
     super(message, detail.cause === undefined ? undefined : { cause: detail.cause });
@@ -115,6 +128,7 @@ export class CoterieError extends Error {
     this.inDoubt = detail.inDoubt ?? code === "IN_DOUBT";
     this.refusal = detail.refusal;
     this.version = detail.version;
+    if (detail.mismatches !== undefined) this.mismatches = detail.mismatches;
   }
 }
 

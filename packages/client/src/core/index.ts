@@ -20,6 +20,7 @@ export type {
   LinearizableBucket,
   LinearizableKeysOptions,
   LinearizableOptions,
+  VersionedEntry,
   VersionedRead,
 } from "./buckets/linearizable-bucket.ts";
 export type { LiveKey } from "./buckets/live-keys.ts";
@@ -47,7 +48,12 @@ export type {
   TouchOptions,
   WriteOptions,
 } from "./call-options.ts";
-export { CoterieError, type ErrorCode, type NodeRefusal } from "./coterie-error.ts";
+export {
+  CoterieError,
+  type ErrorCode,
+  type KeyMismatch,
+  type NodeRefusal,
+} from "./coterie-error.ts";
 export type {
   CounterChanges,
   DataType,
@@ -100,6 +106,9 @@ export type {
   Written,
 } from "./result.ts";
 export { openStore, Store, type StoreOptions, type StorePorts, type TypeOptions } from "./store.ts";
+export type { Atomic, AtomicOptions } from "./transactions/atomic.ts";
+export type { CommitOptions, Committed } from "./transactions/commits.ts";
+export type { Transaction, TransactOptions } from "./transactions/transact.ts";
 export { contextFromText, contextToText } from "./values/context-text.ts";
 export type { Key } from "./values/key.ts";
 export type { EncodingName, RawRead, RawSibling, RawValue } from "./values/raw-value.ts";

@@ -16,19 +16,8 @@ const CONDITIONS = ["ifVersion", "fence"];
 const NOT_IN_BASIS = [...EXPIRY, ...CONDITIONS, "bookmark"];
 const RANGE = ["prefix", "after", "afterGroup", "concurrency"];
 const BOUNDS = ["from", "to"];
-const PAGE = [
-  ...LIMITS,
-  "level",
-  "mode",
-  "regions",
-  "r",
-  ...BOUNDS,
-  "prefix",
-  "after",
-  "cursor",
-  "reverse",
-  "limit",
-];
+const ORDER = [...BOUNDS, "prefix", "after", "cursor", "reverse", "limit"];
+const PAGE = [...LIMITS, "level", "mode", "regions", "r", ...ORDER];
 const CODEC = ["schema", "encoding", "definition"];
 const WAIT = [...LIMITS, "waitMs", "onWait", "onRenew"];
 
@@ -47,6 +36,12 @@ const FEED = {
   disableFeed: LIMITS,
   feedCursor: LIMITS,
   feed: [...LIMITS, "cursor", "limit", "onRetry"],
+};
+const ATOMIC = {
+  "atomic.put": ["group", "ifVersion", ...EXPIRY],
+  "atomic.delete": ["group", "ifVersion"],
+  "atomic.check": ["group"],
+  "atomic.commit": [...LIMITS, ...REPEAT, "fence", "bookmark"],
 };
 const DELETE_MANY = [...LIMITS, "level", "mode", "regions", "w", "concurrency", "bookmark"];
 const SIBLINGS = {
@@ -82,7 +77,18 @@ export const OPTION_TABLE = {
     bucket: [...CODEC, "mode"],
     get: [...LIMITS, ...BOOKMARK],
     watch: [...LIMITS, "onRetry"],
-    keys: [...LIMITS, ...RANGE, "limit"],
+    getMany: [...LIMITS, ...BOOKMARK, "concurrency"],
+    range: [...LIMITS, ...ORDER, "bookmark"],
+    watchRange: [...LIMITS, ...ORDER, "onRetry"],
+    entries: [...LIMITS, ...BOUNDS, "reverse", ...RANGE],
+    keys: [...LIMITS, ...BOUNDS, "reverse", ...RANGE, "limit"],
+    clear: [...LIMITS, ...BOUNDS, ...RANGE, "onProgress"],
+    ...FEED,
+    ...ATOMIC,
+    transact: [...LIMITS, "operationId", "fence", "bookmark"],
+    "tx.get": ["group"],
+    "tx.put": ["group", ...EXPIRY],
+    "tx.delete": ["group"],
     put: [...LIMITS, ...REPEAT, ...CONDITIONS, ...EXPIRY, "bookmark"],
     delete: [...LIMITS, ...REPEAT, ...CONDITIONS, "bookmark"],
     update: [...LIMITS, "fence", ...EXPIRY, "keepExpiry", "bookmark"],
@@ -94,6 +100,7 @@ export const OPTION_TABLE = {
     put: [...WRITE, ...CONDITIONS, ...EXPIRY],
     delete: [...WRITE, ...CONDITIONS],
     touch: TOUCH,
+    ...ATOMIC,
   },
   store: {
     connect: [
@@ -281,14 +288,14 @@ export class OptionGate {
   }
 
   #missingCondition(call: Call, name: string, given: Record<string, unknown>): string | undefined {
-    if (!this.#calls[call]!.includes("fence")) return undefined;
+    if (!this.#calls[call]!.some((each) => CONDITIONS.includes(each))) return undefined;
     return LIKE_CONDITIONS.find(
       ([like, real]) => like.test(name) && given[real] === undefined,
     )?.[2];
   }
 
   #nameOf(call: Call): string {
-    if (this.#kind === "store") return call;
+    if (this.#kind === "store" || call.includes(".")) return call;
     return `${call === "bucket" ? "" : `${call} in `}a ${this.#kind} bucket`;
   }
 }
@@ -298,6 +305,10 @@ function whyNotIgnored(call: Call, name: string): string | undefined {
   if (name === "operationId" && ["update", "putMany", "deleteMany"].includes(call)) {
     return "A repeated call would write again";
   }
+  if (/^(atomic|tx)\.(?!commit)/.test(call) && ["fence", "operationId"].includes(name))
+    return `It belongs to the whole transaction: pass it to ${call.startsWith("atomic") ? "commit" : "transact"}`;
+  if (name === "ifVersion" && /^(transact|tx\.|atomic\.c)/.test(call))
+    return "A version belongs to put or delete of atomic. transact checks the versions of the keys that it has read";
   if (call === "dropBucket") return "The call would drop the whole bucket";
   if (call === "enableFeed") return "The time for which a feed keeps changes is keepMs";
   if (call === "alterBucket") return "Only r, w and ttlMs can change";

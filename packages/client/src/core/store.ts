@@ -57,6 +57,8 @@ import { LinearizableKvClient } from "./requests/linearizable-kv-client.ts";
 import type { ClientDialer } from "./requests/node-link.ts";
 import { RequestSender } from "./requests/request-sender.ts";
 import { TracedRequestSender, type Tracer } from "./requests/traced-request-sender.ts";
+import { Commits } from "./transactions/commits.ts";
+import { Transactor } from "./transactions/transact.ts";
 import type { LossIn, NameOfUnstorable, Unstorable } from "./values/storable.ts";
 import { ValueCodec } from "./values/value-codec.ts";
 import { WritesInDoubt } from "./writes-in-doubt.ts";
@@ -176,6 +178,7 @@ export class Store implements AsyncDisposable {
   readonly #linearizableKvClient: LinearizableKvClient;
   /** For locks and elections. A holder must not lose its lock because its own work fills the store with calls. */
   readonly #urgentKvClient: LinearizableKvClient;
+  readonly #transactions: { readonly commits: Commits; readonly transactor: Transactor };
   readonly #guard: BucketGuard;
   readonly #admin: BucketAdmin;
   readonly #ports: LockPorts;
@@ -235,6 +238,8 @@ export class Store implements AsyncDisposable {
     const parts = { sender: this.#sender, view: this.#view, random, timers, timeoutMs };
     this.#linearizableKvClient = new LinearizableKvClient({ ...parts, isUrgent: false });
     this.#urgentKvClient = new LinearizableKvClient({ ...parts, isUrgent: true });
+    const commits = new Commits({ ...parts, isUrgent: false }, this.#linearizableKvClient);
+    this.#transactions = { commits, transactor: new Transactor() };
     const versions = new VersionWatch(this.#sender, this.#urgentKvClient);
     this.#ports = { ...ports, timeoutMs, whenClosed: this.#whenClosed, versions };
     this.#admin = new BucketAdmin(parts);
@@ -387,14 +392,12 @@ export class Store implements AsyncDisposable {
       return this.#typedBucket(name, (options as TypeOptions<unknown>).type, definition, gate);
     checkEncoding(encoding);
     const codec = new ValueCodec(name, encoding, schema);
-    if (kind === "linearizable") {
-      return new LinearizableBucket({
-        ...this.#scope(name, gate, kind, definition),
-        linearizableKvClient: this.#linearizableKvClient,
+    if (kind === "linearizable")
+      return this.#linearizable(
+        this.#scope(name, gate, kind, definition),
         codec,
-        running: this.#running,
-      });
-    }
+        this.#linearizableKvClient,
+      );
     const merge = mergeOf<T>(options as { merge?: unknown });
     const scope = this.#scope(name, gate, merge === "lww" ? "lww" : "siblings", definition);
     if (merge === undefined) return new SiblingBucket(new BucketWithCodec(scope, codec));
@@ -487,11 +490,22 @@ export class Store implements AsyncDisposable {
   }
 
   #leases(bucket: string): LinearizableBucket<LockRecord> {
+    const scope = this.#scope(bucket, this.#gate("linearizable"), "linearizable");
+    return this.#linearizable(scope, new ValueCodec(bucket, "json"), this.#urgentKvClient);
+  }
+
+  #linearizable<T>(
+    scope: Scope,
+    codec: ValueCodec<T>,
+    linearizableKvClient: LinearizableKvClient,
+  ): LinearizableBucket<T> {
+    const turns = new Turns(this.#ports.timers, this.#running);
     return new LinearizableBucket({
-      ...this.#scope(bucket, this.#gate("linearizable"), "linearizable"),
-      linearizableKvClient: this.#urgentKvClient,
-      codec: new ValueCodec<LockRecord>(bucket, "json"),
-      running: this.#running,
+      ...scope,
+      ...this.#transactions,
+      linearizableKvClient,
+      codec,
+      turns,
     });
   }
 
@@ -502,6 +516,7 @@ export class Store implements AsyncDisposable {
       order: () =>
         this.#view.generationOf(name).mode === BucketMode.LWW ? this.#orderOf(name) : undefined,
       linearizableKvClient: this.#linearizableKvClient,
+      commits: this.#transactions.commits,
     });
   }
 

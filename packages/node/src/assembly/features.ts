@@ -30,7 +30,7 @@ export function wireFeatures(core: Core, hooks: StartHooks): Features {
   const repair = wireRepair(core, linearizable);
   const collection = wireCollection(core, hints, ringChanges);
   const requests = wireRequests(core, hints, collection, linearizable);
-  const feed = wireFeed(core);
+  const feed = wireFeed(core, linearizable);
   const operators = wireOperators(core, {
     ...start,
     ...hints,

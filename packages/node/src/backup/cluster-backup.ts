@@ -25,7 +25,7 @@ import {
   RecordClusterBackupResponseSchema,
 } from "@coterie/wire/internal";
 import { rowInGeneration } from "../buckets/bucket-of-row.ts";
-import { whyNotFinalized } from "../cluster/feature-levels.ts";
+import { whyNoGroups } from "../cluster/feature-levels.ts";
 import { mostInOneRegion } from "../cluster/request-region.ts";
 import type { CoreWith } from "../core/core.ts";
 import { yieldMs } from "../overload/yield-ms.ts";
@@ -33,7 +33,6 @@ import { bytesOfRows, type CopiedRow } from "../replicas/cluster-replicas.ts";
 import type { NodeStore } from "../storage/node-store.ts";
 import { bucketToWire } from "../wire/bucket.ts";
 import { type Failure, failure } from "../wire/failure.ts";
-import { whyNoGroups } from "../wire/request-checks.ts";
 import { LinearizableRows, type LinearizableRowsParts, PAGE_MS } from "./linearizable-rows.ts";
 import {
   type MergedPage,
@@ -360,11 +359,7 @@ export class ClusterBackup {
       const { bucket: name, keyGroup } = parseRowKey(row);
       decodeVersions(versions);
       const key = this.#linearizable.keyOf(row);
-      const why =
-        keyGroup &&
-        (key
-          ? whyNoGroups(name)
-          : whyNotFinalized(this.#parts.cluster.ring.record, "a group of keys"));
+      const why = keyGroup && whyNoGroups(this.#parts.cluster.ring.record, key !== undefined);
       if (why !== undefined) return failure(Error_Code.INVALID, why);
       if (key !== undefined) return this.#clockRefusal() ?? key;
       // It may have been created a moment ago at another node.

@@ -1,6 +1,7 @@
 import { assert, compareBytes, encodeUtf8, type NodeId, SeededRandom, toHex } from "@coterie/core";
 import { VirtualTime } from "@coterie/core/testing";
 import { RingView, stableRing } from "@coterie/hash-ring";
+import { Transactions } from "@coterie/quorum/internal";
 import { rowKey } from "@coterie/shard-engine";
 import {
   BucketSchema,
@@ -54,10 +55,15 @@ class Partition {
     } as const;
     const state = { version: 1, content, fence: 0, changes: [], knownAbove: 0 };
     const bucket = { name: "accounts", n: 3 };
+    const clock = new VirtualTime();
+    const random = new SeededRandom(1);
+    const none = () => Promise.reject(new Error("no key has an intent"));
+    const registers = { epoch: 1, patienceMs: 0, read: none, take: none };
     this.rows = new LinearizableRows({
       self: "a",
-      clock: new VirtualTime(),
-      random: new SeededRandom(1),
+      clock,
+      random,
+      transactions: new Transactions({ clock, timers: clock, random, registers }),
       cluster: { ring: new RingView({ ...ring, linearizable: [bucket] }) },
       ringGossip: { agreeWith: async () => {} },
       peers: {

@@ -9,7 +9,13 @@ import {
   readableLinearizableState,
   visibleVersion,
 } from "@coterie/quorum";
-import { coversMajorities, LINEARIZABLE_RULES, parseRowKey } from "@coterie/shard-engine";
+import type { Transactions } from "@coterie/quorum/internal";
+import {
+  coversMajorities,
+  LINEARIZABLE_RULES,
+  parseRowKey,
+  partitionOfRow,
+} from "@coterie/shard-engine";
 import { IntervalClock } from "@coterie/vector-clock";
 import { decodeVersions, encodeVersions } from "@coterie/versions";
 import { create, ScanLinearizableKeysSchema } from "@coterie/wire";
@@ -30,6 +36,7 @@ export interface LinearizableRowsParts
   readonly cluster: Pick<Cluster, "ring">;
   readonly linearizableBuckets: Pick<LinearizableBuckets, "get" | "list">;
   readonly transferCoordinator: Pick<LinearizableCoordinator, "read" | "change">;
+  readonly transactions: Pick<Transactions, "intents">;
 }
 
 interface LinearizablePage {
@@ -151,10 +158,16 @@ export class LinearizableRows {
     if (reading.lost.has(layoutName(key))) {
       return asRow(key, key.survivor && readableLinearizableState(key.survivor.state));
     }
-    const { transferCoordinator, clock } = this.#parts;
-    const read = await transferCoordinator.read(key, clock.monotonicMs() + KEY_TIMEOUT_MS);
-    if (read.type === "failed") return this.#isLost(reading, key) ? undefined : read.detail;
-    return asRow(key, read.state);
+    const { transferCoordinator, transactions, clock, cluster } = this.#parts;
+    const untilMs = clock.monotonicMs() + KEY_TIMEOUT_MS;
+    const stored = await transferCoordinator.read(key, untilMs);
+    if (stored.type === "failed") return this.#isLost(reading, key) ? undefined : stored.detail;
+    const read = await transactions.intents.lookThrough(key, stored, untilMs);
+    if (read.type === "ok") return asRow(key, read.state);
+    // The key's intent is decided in another partition. Without a majority there, the backup has the old value.
+    const { firstRow = key.row } = stored.state!.intent!.attempt;
+    const partition = partitionOfRow(firstRow, cluster.ring.record.partitions);
+    return this.#isLost({ ...reading, partition }, key) ? undefined : read.detail;
   }
 
   /** Gives a key the saved value if it is absent, and the saved fence if that is higher than its own. */
@@ -163,28 +176,31 @@ export class LinearizableRows {
     versions: Uint8Array,
     fence: number,
   ): Promise<Obstacle | undefined> {
-    const { transferCoordinator, random, clock } = this.#parts;
+    const { transferCoordinator, transactions, random, clock } = this.#parts;
+    const { intents } = transactions;
     const untilMs = clock.monotonicMs() + KEY_TIMEOUT_MS;
     const saved = contentOf(versions);
     if (typeof saved === "string") return saved;
-    const read = fence > 0 ? await transferCoordinator.read(key, untilMs) : undefined;
+    const read =
+      fence > 0
+        ? await intents.lookThrough(key, await transferCoordinator.read(key, untilMs), untilMs)
+        : undefined;
     if (read?.type === "failed") return read.detail;
     const raisesFence = fence > (read?.state?.fence ?? 0);
     if (saved === undefined && !raisesFence) return undefined;
     // Only a write raises a fence, so a value that stays is written again.
     const kept = raisesFence ? read?.state : undefined;
-    const outcome = await transferCoordinator.change(
-      key,
-      {
-        // A new one, because the same backup may be restored again after the key was deleted.
-        operationId: toHex(randomBytes(random, 16)),
-        retry: false,
-        sinceEpoch: 0,
-        ifVersion: visibleVersion(kept),
-        fence: raisesFence ? fence : undefined,
-        content: kept?.content ?? saved,
-      },
-      untilMs,
+    const change = {
+      // A new one, because the same backup may be restored again after the key was deleted.
+      operationId: toHex(randomBytes(random, 16)),
+      retry: false,
+      sinceEpoch: 0,
+      ifVersion: visibleVersion(kept),
+      fence: raisesFence ? fence : undefined,
+      content: kept?.content ?? saved,
+    };
+    const outcome = await intents.pass(key, { deadlineMs: untilMs }, () =>
+      transferCoordinator.change(key, change, untilMs),
     );
     const isOutrun = outcome.type === "versionMismatch" || outcome.type === "fenced";
     if (raisesFence && isOutrun) return "a client has changed the key meanwhile";

@@ -25,6 +25,13 @@ export function whyNotFinalized(
   return `${what} needs feature level ${needed}, and the cluster has level ${level}: run "coterie upgrade finalize" when all nodes have this release`;
 }
 
+/** Why the keys of such a bucket cannot have groups yet. Undefined if they can. */
+export function whyNoGroups(record: RingRecord, isLinearizable: boolean): string | undefined {
+  return isLinearizable
+    ? whyNotFinalized(record, "a group of linearizable keys", 5)
+    : whyNotFinalized(record, "a group of keys");
+}
+
 /** The highest level that a node knows, by what it says. Release 0.1.0 says nothing. */
 export function featureLevelKnownBy({ featureLevel }: Pick<NodeHello, "featureLevel">): number {
   return Math.max(1, featureLevel);

@@ -121,6 +121,8 @@ const REQUESTS: ReadonlySet<PeerCall["body"]["case"]> = new Set([
   "read",
   "readRange",
   "linearizableKey",
+  "linearizableRange",
+  "transactionStep",
   "put",
   "get",
   "getRange",
@@ -341,7 +343,11 @@ export class Peers {
     if (body.case === "merge" || body.case === "read" || body.case === undefined) return false;
     if (body.case === "awaitChange" || body.case === "relayed") return true;
     if (isForEachRegion(body.value)) return true;
-    const isForwarded = body.case === "get" || body.case === "put" || body.case === "delete";
+    const isForwarded =
+      body.case === "get" ||
+      body.case === "put" ||
+      body.case === "delete" ||
+      body.case === "transactionStep";
     return isForwarded && this.hooks.isSpread?.(body.value.bucket) === true;
   };
 

@@ -14,6 +14,7 @@ import { feedOfBucket } from "../buckets/feed-of-bucket.ts";
 import { whyNotFinalized } from "../cluster/feature-levels.ts";
 import { requestRegion } from "../cluster/request-region.ts";
 import type { CoreWith } from "../core/core.ts";
+import type { LinearizableBuckets } from "../linearizable/linearizable-buckets.ts";
 import type { LongPoll } from "../overload/long-polls.ts";
 import type { ClientLimits } from "../storage-node-config.ts";
 import { whyInvalidBucketName } from "../wire/bucket.ts";
@@ -23,11 +24,16 @@ import { decodeFeedCursor, encodeFeedCursor, type FeedCursor } from "./feed-curs
 import { fillPage, PAGE_BYTES } from "./fill-page.ts";
 import type { JournalRound } from "./journal-round.ts";
 import type { JournalWaits } from "./journal-waits.ts";
+import {
+  LinearizableStateReader,
+  type LinearizableStateReaderParts,
+} from "./linearizable-state-reader.ts";
 import { StateReader, type StateReaderParts } from "./state-reader.ts";
 
 export interface FeedReaderParts
   extends AskJournalsParts,
     StateReaderParts,
+    LinearizableStateReaderParts,
     CoreWith<
       | "replicas"
       | "cluster"
@@ -40,14 +46,20 @@ export interface FeedReaderParts
     > {
   readonly limits: ClientLimits;
   readonly journalWaits: JournalWaits;
+  readonly linearizableBuckets: Pick<LinearizableBuckets, "get">;
 }
 
 /** An answer, and the round that it was made of. */
 type Page = ReadFeedResponse & { readonly round: JournalRound };
 
+/** A write of a linearizable key is on a majority. */
+type FeedBucket =
+  | Bucket
+  | (Pick<Bucket, "name" | "n" | "wMin" | "generation"> & { mode: "linearizable" });
+
 interface Target {
   readonly record: RingRecord;
-  readonly bucket: Bucket;
+  readonly bucket: FeedBucket;
   readonly feed: Feed;
 }
 
@@ -191,8 +203,11 @@ export class FeedReader {
       const region = requestRegion(cluster.ring, this.#parts.self);
       // What one region has delivered alone, another one alone could deliver in an older state.
       const mayReadAlone = cursor.aloneIn === "" || cursor.aloneIn === region;
-      const reader = new StateReader(this.#parts, bucket, round.silent, deadlineMs, mayReadAlone);
-      const options = { bucket, limit, keysOnly, nowMs: clockCheck.earliestMs };
+      const reader =
+        bucket.mode === "linearizable"
+          ? new LinearizableStateReader(this.#parts, bucket.n, round.silent, deadlineMs)
+          : new StateReader(this.#parts, bucket, round.silent, deadlineMs, mayReadAlone);
+      const options = { mode: bucket.mode, limit, keysOnly, nowMs: clockCheck.earliestMs };
       const entries = await fillPage(round.entries, reader, options);
       // This node may be the one that is cut off. An error lets the consumer try another.
       if (
@@ -255,7 +270,7 @@ export class FeedReader {
       const advice = `Unless it has a new feed, run "coterie feed enable ${name}" or call enableFeed()`;
       return expired(name, `the feed was disabled, or the bucket was dropped. ${advice}`);
     }
-    const bucket = buckets.get(name);
+    const bucket = this.#bucketOf(name);
     if (bucket === undefined || (bucket.generation ?? 0) !== feed.generation) return undefined;
     return bucket.n === feed.n
       ? { record, bucket, feed }
@@ -264,9 +279,15 @@ export class FeedReader {
 
   #find(name: string): Target | undefined {
     const { record } = this.#parts.cluster.ring;
-    const bucket = this.#parts.buckets.get(name);
+    const bucket = this.#bucketOf(name);
     const feed = bucket && feedOfBucket(record, bucket);
     return bucket && feed && { record, bucket, feed };
+  }
+
+  #bucketOf(name: string): FeedBucket | undefined {
+    const linearizable = this.#parts.linearizableBuckets.get(name);
+    if (linearizable === undefined) return this.#parts.buckets.get(name);
+    return { ...linearizable, mode: "linearizable", wMin: Math.floor(linearizable.n / 2) + 1 };
   }
 
   /** Learns the newest ring and definition. Returns whether a majority has answered. */

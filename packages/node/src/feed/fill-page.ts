@@ -4,14 +4,24 @@ import { parseRowKey } from "@coterie/shard-engine";
 import { contextOwnerOf } from "@coterie/shard-engine/internal";
 import { create, ReceiptSchema, type Sibling } from "@coterie/wire";
 import { type FeedEntry, Regions } from "@coterie/wire/internal";
+import { entryOf } from "../linearizable/linearizable-messages.ts";
 import { typedAnswer } from "../requests/data-types/typed-answer.ts";
 import { readAnswer } from "../requests/read-answer.ts";
 import { ROOM_BYTES } from "../wire/message-room.ts";
 import type { JournalEntry, Source } from "./journal-round.ts";
-import type { KeyState, StateReader } from "./state-reader.ts";
+import type { LinearizableKeyState } from "./linearizable-state-reader.ts";
+import type { KeyState } from "./state-reader.ts";
+
+type AnyState = KeyState | LinearizableKeyState;
+
+interface Reader {
+  readonly leftMs: number;
+  /** Undefined for a key that cannot be read now. */
+  read(rows: readonly RowKey[]): Promise<readonly (AnyState | undefined)[]>;
+}
 
 export interface PageOptions {
-  readonly bucket: Bucket;
+  readonly mode: Bucket["mode"] | "linearizable";
   readonly limit: number;
   readonly keysOnly: boolean;
   /** Decides which values have expired. */
@@ -33,11 +43,11 @@ const NO_RECEIPT = create(ReceiptSchema);
  */
 export async function fillPage(
   entries: readonly JournalEntry[],
-  reader: StateReader,
+  reader: Reader,
   options: PageOptions,
 ): Promise<FeedEntry[]> {
   const page = new Map<string, FeedEntry>();
-  const states = new Map<string, KeyState | undefined>();
+  const states = new Map<string, AnyState | undefined>();
   const stopped = new Set<Source>();
   let bytes = 0;
   let heldBytes = 0;
@@ -56,7 +66,7 @@ export async function fillPage(
     }
     const read = await reader.read([...rows.values()]);
     for (const [i, name] of [...rows.keys()].entries()) states.set(name, read[i]);
-    const readBytes = read.reduce((sum, state) => sum + (state?.versions.length ?? 0), 1);
+    const readBytes = read.reduce((sum, state) => sum + (state ? bytesHeldBy(state) : 0), 1);
     heldBytes += readBytes;
     isFull ||= heldBytes > HELD_BYTES_MAX;
     const fitting = Math.floor((rows.size * (PAGE_BYTES - bytes - readBytes)) / readBytes);
@@ -89,16 +99,21 @@ export async function fillPage(
 
 function feedEntryOf(
   row: RowKey,
-  state: KeyState,
-  { bucket, keysOnly, nowMs }: PageOptions,
+  state: AnyState,
+  { mode, keysOnly, nowMs }: PageOptions,
 ): FeedEntry {
   const { key, keyGroup: group = NO_BYTES } = parseRowKey(row);
+  if ("state" in state) {
+    const entry = entryOf(key, state.state, false);
+    if (keysOnly) entry.siblings = entry.siblings.map(withoutValue);
+    return { $typeName: "coterie.v1.FeedEntry", group, entry };
+  }
   const token = contextOwnerOf(row);
   const { siblings: whole, context } =
-    bucket.mode === "types"
+    mode === "types"
       ? typedAnswer(state, [], token, NO_RECEIPT, nowMs)
       : readAnswer(state.versions, [], token, NO_RECEIPT, nowMs);
-  const siblings = keysOnly ? whole.map((each) => ({ ...each, value: NO_BYTES })) : whole;
+  const siblings = keysOnly ? whole.map(withoutValue) : whole;
   const tooLarge = bytesOf(siblings) > ROOM_BYTES;
   return {
     $typeName: "coterie.v1.FeedEntry",
@@ -117,4 +132,12 @@ function feedEntryOf(
 
 function bytesOf(siblings: readonly Sibling[]): number {
   return siblings.reduce((sum, { value }) => sum + OVERHEAD_BYTES + value.length, 0);
+}
+
+function withoutValue(sibling: Sibling): Sibling {
+  return { ...sibling, value: NO_BYTES };
+}
+
+function bytesHeldBy(read: AnyState): number {
+  return "state" in read ? (read.state?.content?.value.length ?? 0) : read.versions.length;
 }

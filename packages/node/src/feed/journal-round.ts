@@ -1,6 +1,6 @@
 import { ByteReader, type NodeId, type RowKey } from "@coterie/core";
 import { oldAndNewOwners, type RingRecord, RingView } from "@coterie/hash-ring";
-import type { Feed } from "@coterie/shard-engine/internal";
+import { type Feed, homeOfFeed } from "@coterie/shard-engine/internal";
 import { create } from "@coterie/wire";
 import { type AwaitJournal, AwaitJournalSchema, type JournalPage } from "@coterie/wire/internal";
 import { mostInOneRegion } from "../cluster/request-region.ts";
@@ -100,8 +100,11 @@ export class JournalRound {
 
   /** Whether a strict write may be on these nodes only. They must include enough primaries of one partition. */
   mayHideWrite(nodes: readonly NodeId[], wMin: number): boolean {
-    const ring = new RingView(this.#record);
-    if (mostInOneRegion(ring, nodes) < wMin) return false;
+    if (nodes.length < wMin) return false;
+    const whole = new RingView(this.#record);
+    const home = homeOfFeed(whole, this.feed);
+    if (home === undefined && mostInOneRegion(whole, nodes) < wMin) return false;
+    const ring = home ?? whole;
     // N − wMin + 1 primaries can have handed the partition over, under a ring that the others have not heard of.
     const enough = Math.min(wMin, this.feed.n - wMin + 1);
     const among = new Set(nodes);

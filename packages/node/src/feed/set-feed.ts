@@ -9,6 +9,7 @@ import {
   SetFeedResponseSchema,
 } from "@coterie/wire/internal";
 import { feedOfBucket } from "../buckets/feed-of-bucket.ts";
+import { whyNotFinalized } from "../cluster/feature-levels.ts";
 import type { Core } from "../core/core.ts";
 import { type Failure, failure } from "../wire/failure.ts";
 
@@ -26,7 +27,12 @@ export async function setFeed(
   bucket: Bucket,
   request: SetFeedRequest,
 ): Promise<SetFeedResponse | Failure> {
-  const why = whyInvalid(bucket, request);
+  const isLinearizable = request.enabled && bucket.mode === BucketMode.LINEARIZABLE;
+  const why =
+    whyInvalid(request) ??
+    (isLinearizable
+      ? whyNotFinalized(cluster.ring.record, "the feed of a linearizable bucket", 5)
+      : undefined);
   if (why !== undefined) return failure(Error_Code.INVALID, why);
   const outcome = await ringRegister.replaceRecord((record) =>
     request.enabled
@@ -110,16 +116,11 @@ function refused(reason: string): ChangeVerdict {
   return { type: "refused", reason };
 }
 
-function whyInvalid(
-  { name, mode }: Bucket,
-  { enabled, keepMs }: SetFeedRequest,
-): string | undefined {
+function whyInvalid({ enabled, keepMs }: SetFeedRequest): string | undefined {
   if (!enabled)
     return keepMs === 0
       ? undefined
       : "keep_ms is given, but enabled is not set: set it, or leave keep_ms out to disable the feed";
-  if (mode === BucketMode.LINEARIZABLE)
-    return `bucket "${name}" is linearizable, and cannot have a feed: watch its keys instead`;
   if (keepMs === 0 || (keepMs >= KEEP_MS.min && keepMs <= KEEP_MS.max)) return undefined;
   return `a feed keeps its entries for a second to a year, not for ${keepMs} ms`;
 }

@@ -1,5 +1,6 @@
 import type { Core } from "../core/core.ts";
 import type { Answering } from "../core/feature.ts";
+import type { LinearizableFeature } from "../linearizable/wire-linearizable.ts";
 import { readJournals } from "./ask-journals.ts";
 import { FeedReader } from "./feed-reader.ts";
 import { journalMaintenance } from "./journal-maintenance.ts";
@@ -11,9 +12,14 @@ export interface FeedFeature extends Answering<"journal"> {
 }
 
 /** Keeps the journals of changes, and reads them for clients. */
-export function wireFeed(core: Core): FeedFeature {
+export function wireFeed(core: Core, linearizable: LinearizableFeature): FeedFeature {
   const journalWaits = new JournalWaits(core);
-  const feeds = new FeedReader({ ...core, journalWaits, limits: core.config.limits });
+  const feeds = new FeedReader({
+    ...core,
+    ...linearizable,
+    journalWaits,
+    limits: core.config.limits,
+  });
   const maintenance = journalMaintenance(core);
   return {
     feeds,

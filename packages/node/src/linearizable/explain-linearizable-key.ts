@@ -3,9 +3,10 @@ import {
   detailOf,
   type LinearizableKey,
   type LinearizableReplicas,
+  type LinearizableState,
   readableLinearizableState,
 } from "@coterie/quorum";
-import { type LinearizableProposal, partitionOfRow } from "@coterie/shard-engine";
+import { type LinearizableProposal, parseRowKey, partitionOfRow } from "@coterie/shard-engine";
 import {
   create,
   Error_Code,
@@ -15,6 +16,7 @@ import {
   ReplicaViewSchema,
   type Bucket as WireBucket,
 } from "@coterie/wire";
+import { IntentViewSchema } from "@coterie/wire/internal";
 import { rowOf } from "../buckets/bucket-of-row.ts";
 import type { Core } from "../core/core.ts";
 import { failure } from "../wire/failure.ts";
@@ -35,10 +37,11 @@ export async function explainLinearizableKey(
   { clock, cluster, linearizableReplicas }: ExplainLinearizableKeyParts,
   bucket: WireBucket,
   key: Uint8Array,
+  group: Uint8Array | undefined,
 ): Promise<ExplainKeyResponse> {
   const ring = cluster.ring.atHome(bucket.home);
   const { epoch, partitions } = ring.record;
-  const row = rowOf(bucket, key);
+  const row = rowOf(bucket, key, group);
   const partition = partitionOfRow(row, partitions);
   const linearizableKey: LinearizableKey = { row, n: bucket.n };
   const viewOf = async (nodeId: NodeId): Promise<ReplicaView> => {
@@ -80,5 +83,29 @@ function replicaView(nodeId: NodeId, accepted: LinearizableProposal | undefined)
     valueBytes: content?.value.length ?? 0,
     expiresAtMs: content?.expiresAtMs ?? 0,
   };
-  return create(ReplicaViewSchema, { nodeId, rowBytes: state.length, versions: [version] });
+  return create(ReplicaViewSchema, {
+    nodeId,
+    rowBytes: state.length,
+    versions: [version],
+    ...marksOf(held),
+  });
+}
+
+/** What unfinished transactions have left in the key. */
+function marksOf({
+  intent,
+  commits,
+}: LinearizableState): Pick<ReplicaView, "intent" | "listedCommits"> {
+  const listedCommits = commits?.length;
+  if (intent === undefined) return { listedCommits };
+  const { attempt, write } = intent;
+  const first = attempt.firstRow && parseRowKey(attempt.firstRow);
+  const action = write === undefined ? "check" : write.content === undefined ? "delete" : "put";
+  const view = {
+    action,
+    begunAtMs: attempt.begunAtMs,
+    firstKey: first?.key,
+    firstGroup: first?.keyGroup,
+  };
+  return { listedCommits, intent: create(IntentViewSchema, view) };
 }

@@ -9,6 +9,7 @@ import {
   type Bucket as WireBucket,
 } from "@coterie/wire";
 import { inGeneration, REPLICAS_DEFAULT, REPLICAS_MAX } from "../buckets/bucket-definition.ts";
+import { feedOfBucket } from "../buckets/feed-of-bucket.ts";
 import { featureLevelOf } from "../cluster/feature-levels.ts";
 import { requestRegion } from "../cluster/request-region.ts";
 import type { CoreWith } from "../core/core.ts";
@@ -54,7 +55,12 @@ export class LinearizableBuckets {
   }
 
   list(): WireBucket[] {
-    return this.#defined.map(toWire);
+    return this.#defined.map((bucket) => {
+      const described = toWire(bucket);
+      const feed = feedOfBucket(this.#parts.cluster.ring.record, bucket);
+      if (feed !== undefined) described.feedKeepMs = feed.keepMs;
+      return described;
+    });
   }
 
   get #defined(): readonly LinearizableBucket[] {

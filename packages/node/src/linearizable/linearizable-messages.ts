@@ -1,13 +1,18 @@
 // Translates between the messages of linearizable keys and the types of `@coterie/quorum` and `@coterie/shard-engine`.
 import type { RowKey } from "@coterie/core";
+import { type Failed, type LinearizableState, visibleVersion } from "@coterie/quorum";
 import type { LinearizableProposal, PaxosReply, PaxosRequest } from "@coterie/shard-engine";
 import {
+  Error_Code,
   type KeyBallot,
   type LinearizableCall,
   type LinearizableResult,
   LinearizableStep,
+  type RangeEntry,
   Refusal,
 } from "@coterie/wire";
+import { siblingOf } from "../wire/content.ts";
+import { type Failure, failure } from "../wire/failure.ts";
 
 type Ballot = LinearizableProposal["ballot"];
 
@@ -89,4 +94,26 @@ export function replyFromWire(result: LinearizableResult, asked: PaxosRequest["t
   if (outvotedBy !== undefined) return { type: "outvoted", promised: ballotFromWire(outvotedBy) };
   if (asked === "accept") return { type: "accepted" };
   return { type: "promise", accepted: acceptedFromWire(result), droppedBefore };
+}
+
+/** A key as an entry of a page. */
+export function entryOf(
+  key: Uint8Array,
+  state: LinearizableState | undefined,
+  keysOnly: boolean,
+): RangeEntry {
+  const content = keysOnly ? undefined : state?.content;
+  return {
+    $typeName: "coterie.v1.RangeEntry",
+    key,
+    siblings: content === undefined ? [] : [siblingOf(content, content.writtenAtMs)],
+    context: NOTHING,
+    tooLarge: false,
+    version: visibleVersion(state),
+  };
+}
+
+export function failureOf({ reason, required, received, detail }: Failed): Failure {
+  const code = reason === "overloaded" ? Error_Code.OVERLOADED : Error_Code.UNAVAILABLE;
+  return failure(code, detail, { required, received });
 }

@@ -36,6 +36,9 @@ test("an answer without a version is of an ordinary bucket: the node is told of 
     peers: { ...peers, longestRoundTripMs: 0 },
     // n4 is no primary, so it coordinates nothing.
     linearizableCoordinator: {} as LinearizableCoordinator,
+    clockCheck: { clusterMs: 0 },
+    intents: {} as never,
+    ranges: {} as never,
   });
   const request = create(PutRequestSchema, { bucket: "accounts", key: encodeUtf8("alice") });
   const answer = await requests.write(

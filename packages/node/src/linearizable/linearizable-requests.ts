@@ -9,16 +9,18 @@ import {
   type ReadOutcome,
   visibleVersion,
 } from "@coterie/quorum";
-import { partitionOfRow } from "@coterie/shard-engine";
+import type { Intents, VisibleRead } from "@coterie/quorum/internal";
 import { homeRingOf } from "@coterie/shard-engine/internal";
 import {
   type DeleteRequest,
   Error_Code,
+  type GetRangeResponse,
   type GetResponse,
   type PutRequest,
   WriteEffect,
 } from "@coterie/wire";
 import { Regions } from "@coterie/wire/internal";
+import type { ClockCheck } from "../cluster/clock-check.ts";
 import type { Cluster } from "../cluster/cluster.ts";
 import type { Peers } from "../cluster/peers.ts";
 import { askCoordinators, type ForwardingParts } from "../forwarding/ask-coordinators.ts";
@@ -26,12 +28,18 @@ import { siblingOf } from "../wire/content.ts";
 import { type Failure, failure } from "../wire/failure.ts";
 import { type AnswerOf, isWrite, type RequestKind, type RequestOf } from "../wire/request-kinds.ts";
 import { receiptToWire, type WriteResponse } from "../wire/write-response.ts";
+import { coordinatorsOf, primariesOf } from "./key-coordinators.ts";
+import { failureOf } from "./linearizable-messages.ts";
+import type { LinearizableRanges } from "./linearizable-ranges.ts";
 
 export interface LinearizableRequestsParts extends ForwardingParts {
   readonly random: Random;
+  readonly clockCheck: Pick<ClockCheck, "clusterMs">;
   readonly cluster: Pick<Cluster, "ring">;
   readonly peers: Pick<Peers, "call" | "refuses" | "longestRoundTripMs">;
   readonly linearizableCoordinator: LinearizableCoordinator;
+  readonly intents: Pick<Intents, "lookThrough" | "pass">;
+  readonly ranges: Pick<LinearizableRanges, "read">;
 }
 
 /** A request for a linearizable key that has passed the common checks. */
@@ -83,19 +91,30 @@ export class LinearizableRequests {
 
   /** Any primary can read, as long as the replicas agree. Otherwise the get goes to the key's coordinator. */
   get(asked: LinearizableRequest<"get">): Promise<GetResponse | Failure> {
-    const { self, linearizableCoordinator, clock } = this.#parts;
+    const { self, linearizableCoordinator, clock, intents } = this.#parts;
     const { key, deadlineMs, isForwarded } = asked;
+    const answer = (read: ReadOutcome): GetResponse | Failure | Promise<GetResponse | Failure> =>
+      read.type === "ok" && read.state?.intent !== undefined
+        ? intents.lookThrough(key, read, deadlineMs).then(answerToRead)
+        : answerToRead(read);
     const atCoordinator = (): Promise<GetResponse | Failure> =>
-      this.#atCoordinator(asked, () =>
-        linearizableCoordinator.read(key, deadlineMs).then(answerToRead),
-      );
-    const readsHere = !isForwarded && (this.#primaries(key).includes(self) || this.#isSpread(key));
+      this.#atCoordinator(asked, () => linearizableCoordinator.read(key, deadlineMs).then(answer));
+    const readsHere =
+      !isForwarded && (primariesOf(this.#parts, key).includes(self) || this.#isSpread(key));
     if (!readsHere) return atCoordinator();
     const monotonicMs = clock.monotonicMs();
     const untilMs = monotonicMs + (deadlineMs - monotonicMs) / 2;
     return linearizableCoordinator
       .readQuietly(key, untilMs)
-      .then((outcome) => (outcome?.type === "ok" ? answerToRead(outcome) : atCoordinator()));
+      .then((outcome) => (outcome?.type === "ok" ? answer(outcome) : atCoordinator()));
+  }
+
+  range({
+    request,
+    key,
+    deadlineMs,
+  }: LinearizableRequest<"getRange">): Promise<GetRangeResponse | Failure> {
+    return this.#parts.ranges.read(request, key, deadlineMs);
   }
 
   /** A put, or without `value` a delete. */
@@ -104,7 +123,7 @@ export class LinearizableRequests {
     asked: LinearizableRequest<Kind>,
     value: Omit<LinearizableContent, "writtenAtMs"> | undefined,
   ): Promise<AnswerOf<Kind> | Failure> {
-    const { cluster, random, clock, linearizableCoordinator } = this.#parts;
+    const { cluster, random, clock, clockCheck, linearizableCoordinator, intents } = this.#parts;
     const { request, key, deadlineMs } = asked;
     if (request.regions === Regions.EACH && cluster.ring.regions.length > 1) {
       const why = `bucket "${request.bucket}" is linearizable, so a write has one majority, and no quorum in each region: leave that option out. To outlast the loss of one of three regions, use a bucket with the home "all"`;
@@ -122,9 +141,14 @@ export class LinearizableRequests {
         fence: attempt.fence,
         content: value && { writtenAtMs: clock.nowMs(), ...value },
       };
-      return linearizableCoordinator
-        .change(key, change, deadlineMs)
-        .then((outcome) => answerToWrite($typeName, attempt, outcome) as AnswerOf<Kind> | Failure);
+      const write = () => linearizableCoordinator.change(key, change, deadlineMs);
+      const answer = (outcome: ChangeOutcome) =>
+        answerToWrite($typeName, attempt, outcome) as AnswerOf<Kind> | Failure;
+      return write().then((outcome) => {
+        if (outcome.type !== "failed" || outcome.blockedBy === undefined) return answer(outcome);
+        const rival = { deadlineMs, begunAtMs: clockCheck.clusterMs };
+        return intents.pass(key, rival, write, outcome).then(answer);
+      });
     });
   }
 
@@ -135,7 +159,7 @@ export class LinearizableRequests {
   ): Promise<AnswerOf<Kind> | Failure> {
     const { self } = this.#parts;
     if (!asked.isForwarded) return this.#route(asked, coordinate);
-    if (this.#primaries(asked.key).includes(self)) return coordinate(asked.request);
+    if (primariesOf(this.#parts, asked.key).includes(self)) return coordinate(asked.request);
     const sentence = `node ${self} keeps no copy of the key under its ring`;
     return Promise.resolve(failure(Error_Code.NOT_PRIMARY, sentence));
   }
@@ -155,14 +179,14 @@ export class LinearizableRequests {
     let routings = 1;
     const routed = { kind, request, target: asked, isInDoubt: false };
     const { answer, refusals, isInDoubt } = await askCoordinators(this.#parts, routed, {
-      nodes: this.#coordinators(key),
+      nodes: coordinatorsOf(this.#parts, key),
       coordinateHere,
       isSpread: this.#isSpread(key),
       refusalIn: refusalOfOlderRing,
       after: (code, rest) => {
         if (code !== Error_Code.NOT_PRIMARY) return MEANINGS[code] === "final" ? undefined : rest;
         // Under the newer ring, others may have to coordinate.
-        return routings++ < ROUTINGS_MAX ? this.#coordinators(key) : [];
+        return routings++ < ROUTINGS_MAX ? coordinatorsOf(this.#parts, key) : [];
       },
     });
     if (answer !== undefined) return answer;
@@ -175,22 +199,9 @@ export class LinearizableRequests {
       refusal ??
       failure(
         Error_Code.UNAVAILABLE,
-        `none of the key's replicas (${this.#primaries(key).join(", ")}) can be reached from ${self}: nothing was done`,
+        `none of the key's replicas (${primariesOf(this.#parts, key).join(", ")}) can be reached from ${self}: nothing was done`,
       )
     );
-  }
-
-  /** The primaries that may coordinate, the first one first. Those that are known to be down come last. */
-  #coordinators(key: LinearizableKey): readonly NodeId[] {
-    const { self, peers } = this.#parts;
-    const primaries = this.#primaries(key);
-    const isDown = (id: NodeId): boolean => id !== self && peers.refuses(id);
-    return [...primaries.filter((id) => !isDown(id)), ...primaries.filter(isDown)];
-  }
-
-  #primaries({ row, n }: LinearizableKey): readonly NodeId[] {
-    const ring = homeRingOf(this.#parts.cluster.ring, row);
-    return ring.readGroups(partitionOfRow(row, ring.record.partitions), n)[0]!;
   }
 }
 
@@ -204,8 +215,8 @@ function refusalOfOlderRing(answer: object, node: NodeId): Failure | undefined {
   return failure(Error_Code.NOT_PRIMARY, why);
 }
 
-function answerToRead(outcome: ReadOutcome): GetResponse | Failure {
-  if (outcome.type === "failed") return failed(outcome);
+function answerToRead(outcome: VisibleRead): GetResponse | Failure {
+  if (outcome.type === "failed") return failureOf(outcome);
   const { state, receipt } = outcome;
   const content = state?.content;
   const siblings = content === undefined ? [] : [siblingOf(content, content.writtenAtMs)];
@@ -219,6 +230,7 @@ function answerToRead(outcome: ReadOutcome): GetResponse | Failure {
     version: visibleVersion(state),
   };
   if (content === undefined) answer.lastVersion = lastVersion(state, receipt.epoch);
+  if (outcome.isUnsettled) answer.unsettled = true;
   return answer;
 }
 
@@ -257,7 +269,7 @@ function answerToWrite<Name extends string>(
         operationId: request.operationId,
       });
     case "failed":
-      return failed(outcome);
+      return failureOf(outcome);
   }
 }
 
@@ -268,14 +280,4 @@ function inDoubt(request: RequestOf<RequestKind>, last: Failure | undefined): Fa
       : "an attempt at the write was not answered, and may have been carried out: retry with the same operation id";
   const operationId = isWrite(request) ? request.operationId : NOTHING;
   return failure(Error_Code.IN_DOUBT, detail, { operationId });
-}
-
-function failed({
-  reason,
-  required,
-  received,
-  detail,
-}: Extract<ReadOutcome, { type: "failed" }>): Failure {
-  const code = reason === "overloaded" ? Error_Code.OVERLOADED : Error_Code.UNAVAILABLE;
-  return failure(code, detail, { required, received });
 }

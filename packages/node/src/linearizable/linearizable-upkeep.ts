@@ -5,6 +5,7 @@ import {
   type LinearizableReplicas,
   summaryOfLinearizableState,
 } from "@coterie/quorum";
+import type { Intents } from "@coterie/quorum/internal";
 import {
   LINEARIZABLE_RULES,
   type LinearizableProposal,
@@ -25,6 +26,7 @@ export interface LinearizableUpkeepParts extends CoreWith<"cluster" | "peers" | 
   readonly linearizableReplicas: Pick<LinearizableReplicas, "requestEpoch">;
   readonly linearizableComparison: Pick<LinearizableComparison, "compareKeys" | "onRing">;
   readonly expiredKeys: Pick<ExpiredKeyRemover, "isExpired" | "deleteExpired">;
+  readonly intents: Pick<Intents, "cleanUp">;
   /** Every partition is looked at once in this time, in milliseconds. */
   readonly intervalMs: number;
 }
@@ -48,7 +50,7 @@ const CROWDED_PAUSE_MS = 600_000;
 /**
  * Looks after the linearizable keys of this node, one partition after the other. It finds damaged ones, deletes those
  * that the node does not own any more, takes what other replicas have accepted since, deletes values whose time is
- * over, and drops the rows of deleted keys.
+ * over, finishes the transactions of leaders that have died, and drops the rows of deleted keys.
  *
  * A deleted key is dropped in two steps. First, all its primaries hold exactly the same last ballot, in one epoch. In a
  * later epoch with the same primaries, each of them drops the row, unless it has changed (rule 9 of
@@ -121,12 +123,10 @@ export class LinearizableUpkeep {
     if (!primaries.includes(self)) return;
     const isFirst = primaries.find((id) => id === self || peers.isUp(id)) === self;
     const want = isFirst ? "head" : "ballot";
-    const found = await scanWholePartition(
-      store,
-      { epoch, partition, want, ...layout },
-      (key) =>
-        expiredKeys.isExpired(key) || summaryOfLinearizableState(key.state)?.isDeleted === true,
-    );
+    const found = await scanWholePartition(store, { epoch, partition, want, ...layout }, (key) => {
+      const summary = summaryOfLinearizableState(key.state);
+      return expiredKeys.isExpired(key) || !!(summary?.isDeleted || summary?.isUnfinished);
+    });
     if (found.type === "refused") {
       if (found.reason === "storage")
         await store.clearLinearizableKeys({ epoch, partition, which: "damaged" });
@@ -149,7 +149,12 @@ export class LinearizableUpkeep {
     if (isFirst)
       this.#promisedOnly.set(`${partition}/${layoutName(layout)}`, { epoch, keys: promisedOnly });
     this.#requestEpochIfWorth(epoch);
-    if (isFirst) await expiredKeys.deleteExpired(ours, n, () => this.#loop.isStopped);
+    if (!isFirst) return;
+    for (const { row, state } of ours) {
+      const isUnfinished = summaryOfLinearizableState(state)?.isUnfinished;
+      if (isUnfinished && !this.#loop.isStopped) await this.#parts.intents.cleanUp({ row, n });
+    }
+    await expiredKeys.deleteExpired(ours, n, () => this.#loop.isStopped);
   }
 
   /** Remembers deleted keys that all primaries hold alike. */
@@ -168,6 +173,7 @@ export class LinearizableUpkeep {
       const state = summaryOfLinearizableState(each.state);
       // A key that was written with a fence keeps it for good. Otherwise a paused holder of a lock could write again.
       if (!state?.isDeleted || state.fence > 0) continue;
+      if (state.isUnfinished || (state.closedIn ?? 0) > epoch) continue;
       // What remains of the dropped keys of a partition is an epoch whose versions are all higher: `droppedBefore`.
       // Keys of a backup that became a cluster of its own may have higher ones for long.
       if (state.version >= LINEARIZABLE_RULES.firstCounter(epoch + 1)) continue;

@@ -1,23 +1,29 @@
 import { type Clock, toHex } from "@coterie/core";
 import { LinearizableCoordinator } from "@coterie/quorum";
+import { Transactions } from "@coterie/quorum/internal";
 import type { Core } from "../core/core.ts";
 import type { Answering } from "../core/feature.ts";
 import { AbandonedReservations } from "./abandoned-reservations.ts";
 import { ClusterLinearizableReplicas } from "./cluster-linearizable-replicas.ts";
+import { ClusterRegisters } from "./cluster-registers.ts";
 import { ExpiredKeyRemover } from "./expired-key-remover.ts";
 import { LinearizableBuckets } from "./linearizable-buckets.ts";
 import { LinearizableComparison } from "./linearizable-comparison.ts";
 import { LinearizableCopier } from "./linearizable-copier.ts";
 import { LinearizableKeyService } from "./linearizable-key-service.ts";
+import { LinearizableRanges } from "./linearizable-ranges.ts";
 import { LinearizableRequests } from "./linearizable-requests.ts";
 import { LinearizableUpkeep } from "./linearizable-upkeep.ts";
 
-export interface LinearizableFeature extends Answering<"scanLinearizableKeys"> {
+export interface LinearizableFeature
+  extends Answering<"scanLinearizableKeys" | "linearizableRange" | "transactionStep"> {
   readonly linearizableBuckets: LinearizableBuckets;
   readonly linearizableKeyService: LinearizableKeyService;
   readonly linearizableReplicas: ClusterLinearizableReplicas;
   readonly transferCoordinator: LinearizableCoordinator;
   readonly linearizableRequests: LinearizableRequests;
+  readonly registers: ClusterRegisters;
+  readonly transactions: Transactions;
   readonly linearizableComparison: LinearizableComparison;
   readonly linearizableCopier: LinearizableCopier;
 }
@@ -49,7 +55,21 @@ export function wireLinearizable(core: Core): LinearizableFeature {
     { clock: clusterClock, timers, random, replicas: transferReplicas },
     { proposerId: toHex(startId.subarray(PROPOSER_BYTES, 2 * PROPOSER_BYTES)) },
   );
-  const linearizableRequests = new LinearizableRequests({ ...core, linearizableCoordinator });
+  const registers = new ClusterRegisters({ ...core, linearizableBuckets, linearizableCoordinator });
+  const transactions = new Transactions({ clock: clusterClock, timers, random, registers });
+  const { intents } = transactions;
+  const ranges = new LinearizableRanges({
+    ...core,
+    linearizableBuckets,
+    linearizableReplicas,
+    intents,
+  });
+  const linearizableRequests = new LinearizableRequests({
+    ...core,
+    linearizableCoordinator,
+    intents,
+    ranges,
+  });
   const linearizableComparison = new LinearizableComparison({
     ...core,
     linearizableReplicas: transferReplicas,
@@ -61,6 +81,7 @@ export function wireLinearizable(core: Core): LinearizableFeature {
     linearizableReplicas,
     linearizableComparison,
     expiredKeys: new ExpiredKeyRemover({ ...core, linearizableCoordinator }),
+    intents,
     intervalMs: core.comparisonIntervalMs,
   });
   const linearizableCopier = new LinearizableCopier(core);
@@ -71,6 +92,8 @@ export function wireLinearizable(core: Core): LinearizableFeature {
     linearizableReplicas,
     transferCoordinator,
     linearizableRequests,
+    registers,
+    transactions,
     linearizableComparison,
     linearizableCopier,
     work: [linearizableUpkeep, abandonedReservations],
@@ -79,12 +102,15 @@ export function wireLinearizable(core: Core): LinearizableFeature {
       abandonedReservations.onRing();
     },
     close: () => {
+      registers.close();
       linearizableCoordinator.stop();
       transferCoordinator.stop();
     },
     answers: {
       scanLinearizableKeys: (request) =>
         core.copyPace.serve(request, linearizableKeyService.scan(request)),
+      linearizableRange: (request) => ranges.answer(request),
+      transactionStep: (call) => registers.answer(call),
     },
   };
 }

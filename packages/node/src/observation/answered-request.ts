@@ -3,7 +3,11 @@ import { Error_Code, Level } from "@coterie/wire";
 import { isFailure } from "../wire/failure.ts";
 import type { RequestKind } from "../wire/request-kinds.ts";
 
-export type ClientOperation = Exclude<RequestKind, "getRange"> | "get_range" | "list_keys";
+export type ClientOperation =
+  | Exclude<RequestKind, "getRange">
+  | "get_range"
+  | "list_keys"
+  | "commit";
 
 /** How many replicas the client asked for. `number`: it named R or W. `default`: the bucket decides. */
 export type RequestLevel = "one" | "quorum" | "all" | "number" | "default";

@@ -38,12 +38,19 @@ export class TrafficCounter {
   }
 
   count(request: RequestOf<RequestKind>, row: RowKey): void {
-    const { keys, groups, partitions } = this.#current(
-      isRead(request) ? this.#reads : this.#writes,
-    );
+    const isKey = !isRange(request);
+    const isGroup = !isKey || request.groupedKey !== undefined;
+    this.countRow(row, { writes: !isRead(request), isKey, isGroup });
+  }
+
+  countRow(
+    row: RowKey,
+    { writes, isKey, isGroup }: Record<"writes" | "isKey" | "isGroup", boolean>,
+  ): void {
+    const { keys, groups, partitions } = this.#current(writes ? this.#writes : this.#reads);
     partitions[partitionOfRow(row, partitions.length)]!++;
-    if (!isRange(request)) keys.add(contextOwnerOf(row), row);
-    if (isRange(request) || request.groupedKey !== undefined) groups.add(tokenOf(row), row);
+    if (isKey) keys.add(contextOwnerOf(row), row);
+    if (isGroup) groups.add(tokenOf(row), row);
   }
 
   /** The current period, and the time that a report of it covers. */

@@ -6,6 +6,7 @@ import type { FeedReader } from "../feed/feed-reader.ts";
 import type { OperatorService } from "../operators/operator-service.ts";
 import type { LongPoll, PollOrigin } from "../overload/long-polls.ts";
 import type { ClientService } from "../requests/client-service.ts";
+import { isWritten } from "../requests/commit.ts";
 import { type Failure, isFailure } from "../wire/failure.ts";
 import {
   type AnswerOf,
@@ -88,6 +89,14 @@ const OPERATIONS: OperationTable = {
     },
   },
   touch: ofKey("touch", () => "write"),
+  commit: {
+    need: ({ bucket, keys }) => ({ right: keys.some(isWritten) ? "write" : "read", bucket }),
+    audited: false,
+    serve: ({ clients }, request, { leftMs, traceparent }) => {
+      if (leftMs !== undefined) request.timeoutMs = Math.min(request.timeoutMs || leftMs, leftMs);
+      return clients.commit(request, traceparent);
+    },
+  },
   listKeys: {
     need: ({ bucket }) => ({ right: "read", bucket }),
     audited: false,

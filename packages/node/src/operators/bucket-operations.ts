@@ -116,7 +116,8 @@ export class BucketOperations {
     const found = (await this.#find(name, "changing a feed")) ?? this.#unknown(name);
     const answer = isFailure(found) ? found : await setFeed(this.#parts, found, request);
     if (!isFailure(answer) || answer.code !== Error_Code.UNAVAILABLE) return answer;
-    return unchangedFeed(this.#parts, this.#parts.buckets.getKnown(name), request) ?? answer;
+    const known = this.#parts.linearizableBuckets.get(name) ?? this.#parts.buckets.getKnown(name);
+    return unchangedFeed(this.#parts, known, request) ?? answer;
   }
 
   /** The names whose bucket was dropped, and not created again. */

@@ -11,7 +11,7 @@ const RISKS = {
   local: "`local` writes and deletes that had reached no other node are lost. `each` writes stay",
   feed: "the feed cannot catch up without these nodes, and its cursors can expire if they are given up",
   order:
-    "linearizable keys can go back to older values, deleted ones can return, and a lock can get two holders",
+    "linearizable keys can go back to older values, deleted ones can return, a transaction can lose some of its writes, and a lock can get two holders",
 };
 
 /** Says what can happen to which buckets if the data of these nodes is given up. Safe buckets are not named. */

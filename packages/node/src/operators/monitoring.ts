@@ -1,4 +1,5 @@
 import type { RingRecord } from "@coterie/hash-ring";
+import type { Transactions } from "@coterie/quorum/internal";
 import { copyProgress } from "@coterie/rebalance";
 import type { ShardStats } from "@coterie/shard-engine";
 import type { MemberState } from "@coterie/swim";
@@ -47,6 +48,8 @@ export interface NodeCondition {
   readonly collectedRows: number;
   /** The approximate size of this node's calls to other zones and regions, with their replies. */
   readonly crossedBytes?: { readonly zone: number; readonly region: number };
+  /** The open transactions that this node has given up, and the keys that it has cleaned up after absent leaders. */
+  readonly transactions?: { readonly closed: number; readonly cleanedUp: number };
   /** One for each other region. */
   readonly regionLags?: readonly RegionLag[];
 }
@@ -101,6 +104,7 @@ export interface MonitoringParts
   readonly replicaComparison: ReplicaComparison;
   readonly collectionLeader: CollectionLeader;
   readonly changeReporter: RingChangeReporter;
+  readonly transactions: Pick<Transactions, "intents">;
   readonly troubles: () => NodeCondition["troubles"];
   readonly requests: () => number;
   readonly waiters: () => number;
@@ -143,6 +147,7 @@ export class Monitoring {
       tombstones: collectionLeader.waiting,
       collectedRows: collectionLeader.facts.collectedRows,
       crossedBytes: { ...this.#parts.peers.crossedBytes },
+      transactions: { ...this.#parts.transactions.intents.counts },
       regionLags: this.#parts.regionLags(),
     };
   }

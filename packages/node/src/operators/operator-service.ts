@@ -58,7 +58,7 @@ import { REPLICAS_MAX } from "../buckets/bucket-definition.ts";
 import type { Buckets } from "../buckets/buckets.ts";
 import { describeBucket } from "../buckets/feed-of-bucket.ts";
 import { askPeer } from "../cluster/ask-peer.ts";
-import { whyNotFinalized } from "../cluster/feature-levels.ts";
+import { whyNoGroups } from "../cluster/feature-levels.ts";
 import type { CollectionLeader } from "../collection/collection-leader.ts";
 import type { CoreWith } from "../core/core.ts";
 import type { Handoff } from "../hints/handoff.ts";
@@ -71,7 +71,7 @@ import type { NodePorts } from "../node-ports.ts";
 import type { NodeStart } from "../start/node-start.ts";
 import { bucketToWire, droppedBucket } from "../wire/bucket.ts";
 import { type Failure, failure } from "../wire/failure.ts";
-import { whyInvalidKey, whyNoGroups } from "../wire/request-checks.ts";
+import { whyInvalidKey } from "../wire/request-checks.ts";
 import { keyOf } from "../wire/request-key.ts";
 import { BucketOperations } from "./bucket-operations.ts";
 import { type BucketSizesParts, bucketSizes } from "./bucket-sizes.ts";
@@ -236,12 +236,10 @@ export class OperatorService {
     if (refusal !== undefined) return refusal;
     const linearizable = this.#linearizableBucket(name);
     const whyNoGroup =
-      group &&
-      (linearizable
-        ? whyNoGroups(name)
-        : whyNotFinalized(this.#parts.cluster.ring.record, "a group of keys"));
+      group && whyNoGroups(this.#parts.cluster.ring.record, linearizable !== undefined);
     if (whyNoGroup !== undefined) return failure(Error_Code.INVALID, whyNoGroup);
-    if (linearizable !== undefined) return explainLinearizableKey(this.#parts, linearizable, key);
+    if (linearizable !== undefined)
+      return explainLinearizableKey(this.#parts, linearizable, key, group);
     const bucket = this.#parts.buckets.get(name);
     return bucket === undefined
       ? unknownBucket(this.#parts.buckets, name)

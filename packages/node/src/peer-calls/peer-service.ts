@@ -42,6 +42,8 @@ const NEED_A_RING: readonly PeerCall["body"]["case"][] = [
   "repair",
   "explain",
   "scanLinearizableKeys",
+  "linearizableRange",
+  "transactionStep",
 ];
 
 /** Answers every call from another node, or has it answered by the part of this node that it is for. */

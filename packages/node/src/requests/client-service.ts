@@ -14,6 +14,7 @@ import {
   type UpdateResponse,
   type Bucket as WireBucket,
 } from "@coterie/wire";
+import type { CommitRequest, CommitResponse } from "@coterie/wire/internal";
 import { partsLeftOut } from "../buckets/bucket-definition.ts";
 import type { CoreWith } from "../core/core.ts";
 import type { LinearizableBuckets } from "../linearizable/linearizable-buckets.ts";
@@ -32,15 +33,16 @@ import { LongPolls } from "../overload/long-polls.ts";
 import { bucketToWire } from "../wire/bucket.ts";
 import { type Failure, failure } from "../wire/failure.ts";
 import type { AnswerOf, RequestKind, RequestOf } from "../wire/request-kinds.ts";
+import { type CommitParts, commit } from "./commit.ts";
 import { KEY_OPERATIONS } from "./key-operations.ts";
 import { listKeys, ROWS_MAX } from "./list-keys.ts";
-import { RequestPath, type RequestPathParts } from "./serve.ts";
+import { RequestPath } from "./serve.ts";
 import type { ForwardingFacts } from "./target-resolver.ts";
 import { topologyOf } from "./topology.ts";
 import { Watches, type WatchesParts } from "./watches/watches.ts";
 
 export interface ClientServiceParts
-  extends RequestPathParts,
+  extends CommitParts,
     ListAtHomeParts,
     WatchesParts,
     CoreWith<"store" | "buckets" | "gate"> {
@@ -152,6 +154,12 @@ export class ClientService {
   }
 
   // The other calls of clients. They are not routed to a coordinator.
+
+  /** Commits a transaction of a linearizable bucket, or reads several of its keys as they were at one moment. */
+  commit(request: CommitRequest, traceparent?: string): Promise<CommitResponse | Failure> {
+    const span = this.#beginSpan("commit", "default", request, traceparent);
+    return this.#observe("commit", "default", span, () => commit(this.#parts, this.#path, request));
+  }
 
   /** The ring and the addresses, for clients that send requests straight to a replica. */
   topology(): GetTopologyResponse | Failure {

@@ -60,7 +60,7 @@ export async function listKeys(
       ? listAtHome(parts, ring, linearizable, each, start).then((page) =>
           typeof page === "string"
             ? { type: "refused", detail: page }
-            : { type: "rows", isLacking: false, ...page },
+            : { type: "rows", isLacking: false, ...page, next: skipGroup(page.rows, page.next) },
         )
       : scanPage(store, { epoch, partition: each, from: start, limit: rowsMax });
   const untilMs = clock.monotonicMs() + (isAway ? FURTHER_AWAY_MS : FURTHER_MS);
@@ -121,13 +121,13 @@ async function scanRows(store: Store, range: Range): Promise<Rows | Refused> {
   const page = await store.scan({ want: "causality", ...range });
   if (page.type === "refused") return page;
   const isLacking = page.recovering || page.suspects > 0;
-  const last = page.rows.at(-1);
-  const next = page.next && last ? skipGroup(last.row, page.next) : page.next;
-  return { type: "rows", rows: page.rows, next, isLacking };
+  return { type: "rows", rows: page.rows, next: skipGroup(page.rows, page.next), isLacking };
 }
 
-/** Where to go on after the row `last`. A listing only names a group, so it skips the rest of its rows. */
-function skipGroup(last: RowKey, next: Uint8Array): Uint8Array {
+/** Where to go on after these rows. A listing only names a group, so it skips the rest of its rows. */
+function skipGroup(rows: Rows["rows"], next: Rows["next"]): Rows["next"] {
+  const last = rows.at(-1)?.row;
+  if (last === undefined || next === undefined) return next;
   const { key, keyGroup } = parseRowKey(last);
   if (keyGroup === undefined) return next;
   const shared = last.subarray(0, last.length - key.length);
@@ -139,7 +139,12 @@ function skipGroup(last: RowKey, next: Uint8Array): Uint8Array {
 async function scanLinearizableKeys(store: Store, range: Range): Promise<Rows | Refused> {
   const page = await store.scanLinearizableKeys({ want: "ballot", ...range });
   if (page.type !== "refused")
-    return { type: "rows", rows: page.keys, next: page.next, isLacking: false };
+    return {
+      type: "rows",
+      rows: page.keys,
+      next: skipGroup(page.keys, page.next),
+      isLacking: false,
+    };
   if (page.reason !== "recovering") return page;
   return { type: "rows", rows: [], next: undefined, isLacking: true };
 }

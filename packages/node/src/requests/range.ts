@@ -46,6 +46,8 @@ export const range: KeyOperation<"getRange"> = {
     const $typeName = "coterie.v1.GetRangeResponse";
     return { $typeName, entries, lookedAt, next, receipt, digest: NOTHING };
   },
+
+  linearizable: (asked, keys) => keys.range(asked),
 };
 
 /** What a get would answer for this version set, as an entry of a page. Undefined if the key has no value. */

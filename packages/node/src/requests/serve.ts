@@ -1,5 +1,6 @@
 import { randomBytes } from "@coterie/core";
 import { Error_Code, type GetRequest, type PutRequest } from "@coterie/wire";
+import { whyNoGroups } from "../cluster/feature-levels.ts";
 import type { CoreWith } from "../core/core.ts";
 import type { LinearizableRequests } from "../linearizable/linearizable-requests.ts";
 import type { Span } from "../observation/spans.ts";
@@ -136,6 +137,10 @@ export class RequestPath {
     }
     const { kind } = operation;
     if (!isOrdinary) {
+      const whyNoGroup = keyOf(request).group && whyNoGroups(cluster.ring.record, true);
+      // A node that forwards such a request has checked it, so it has a newer ring.
+      if (whyNoGroup !== undefined)
+        return refuse(isForwarded ? Error_Code.NOT_PRIMARY : Error_Code.INVALID, whyNoGroup);
       const asked = { kind, request, key: destination.key, deadlineMs, isForwarded };
       return operation.linearizable!(asked, linearizableRequests);
     }

@@ -13,13 +13,12 @@ import {
 } from "@coterie/wire";
 import { partsLeftOut } from "../buckets/bucket-definition.ts";
 import { type BucketIdentity, rowOf } from "../buckets/bucket-of-row.ts";
-import { whyNotFinalized } from "../cluster/feature-levels.ts";
+import { whyNoGroups } from "../cluster/feature-levels.ts";
 import type { CoreWith } from "../core/core.ts";
 import type { LinearizableBuckets } from "../linearizable/linearizable-buckets.ts";
 import type { Span } from "../observation/spans.ts";
 import { bucketToWire, droppedBucket } from "../wire/bucket.ts";
 import { type Failure, failure, isFailure } from "../wire/failure.ts";
-import { whyNoGroups } from "../wire/request-checks.ts";
 import { keyOf } from "../wire/request-key.ts";
 import {
   type AnswerOf,
@@ -90,8 +89,7 @@ export class TargetResolver {
     const { cluster, readiness, store, knowsEras, buckets, linearizableBuckets } = this.#parts;
     const whyNotReady = readiness.whyNotReady;
     if (whyNotReady !== undefined) return failWith(Error_Code.NOT_READY, whyNotReady);
-    const whyTooEarly =
-      keyOf(request).group && whyNotFinalized(cluster.ring.record, "a group of keys");
+    const whyTooEarly = keyOf(request).group && whyNoGroups(cluster.ring.record, false);
     if (whyTooEarly !== undefined) {
       // A node that forwards such a request has checked it, so it has a newer ring.
       return failWith(forwarded ? Error_Code.NOT_PRIMARY : Error_Code.INVALID, whyTooEarly);
@@ -217,8 +215,7 @@ export class TargetResolver {
       if (isFailure(defined) && buckets.get(name) === undefined)
         return { type: "refused", failure: defined };
     }
-    const isOrdinary = wanted !== "any" || keyOf(request).group !== undefined;
-    const bucket = await bucketFinder.findOrCreate(name, isOrdinary ? "ordinary" : "any");
+    const bucket = await bucketFinder.findOrCreate(name, wanted === "any" ? "any" : "ordinary");
     return bucket === undefined ? unknownBucket(request) : ordinary(bucket, partialTarget);
   }
 }
@@ -248,8 +245,7 @@ function linearizable(
   row = rowFor(bucket, request),
 ): Destination {
   const key = { row, n: bucket.n };
-  const refused = keyOf(request).group && failWith(Error_Code.INVALID, whyNoGroups(bucket.name));
-  return bindToGeneration(request, bucket) ?? refused ?? { type: "linearizable", key };
+  return bindToGeneration(request, bucket) ?? { type: "linearizable", key };
 }
 
 /**

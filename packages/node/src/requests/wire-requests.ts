@@ -32,7 +32,7 @@ export function wireRequests(
   core: Core,
   { handoff }: HintsFeature,
   { eraSync, collectionLeader }: CollectionFeature,
-  { linearizableBuckets, linearizableRequests }: LinearizableFeature,
+  { linearizableBuckets, linearizableRequests, transactions }: LinearizableFeature,
 ): RequestsFeature {
   const { config, ports, clock, timers, random, startId } = core;
   const { cluster, clockCheck, replicas, coordinator, gate, troubles } = core;
@@ -66,6 +66,7 @@ export function wireRequests(
     ...core,
     linearizableBuckets,
     linearizableRequests,
+    transactions,
     router,
     dataTypeRequests,
     traffic,

@@ -335,6 +335,16 @@ export class NodeStore {
     return this.#shardWith(scan.partition).ask("scanLinearizableKeys", scan);
   }
 
+  /** Lists what this replica has accepted for the keys at the start of a range of a group. */
+  readLinearizableRange(
+    question: QuestionOf<"linearizableRange">,
+  ): Promise<AnswerTo<"linearizableRange">> {
+    // Copies, as in `readRange`.
+    const row = new Uint8Array(question.row);
+    const bounds = { from: new Uint8Array(question.from), to: new Uint8Array(question.to) };
+    return this.#shardOf(row).ask("linearizableRange", { ...question, ...bounds, row });
+  }
+
   /** Deletes linearizable keys of one partition. Throws `StoreFailure`. */
   async clearLinearizableKeys(command: Omit<ClearLinearizableCommand, "type">): Promise<void> {
     for (;;) {

@@ -4,7 +4,7 @@ import { encodingOf, encodingToWire } from "./request-checks.ts";
 
 /** What a put stores, after `whyInvalidRequest` has checked it. */
 export function contentOf(
-  { value, encoding, expiresAtMs }: PutRequest,
+  { value, encoding, expiresAtMs }: Pick<PutRequest, "value" | "encoding" | "expiresAtMs">,
   defaultExpiryMs?: number,
 ): WriteContent & { readonly encoding: ValueEncoding } {
   return {

@@ -91,10 +91,6 @@ export function whyInvalidKey(
   return `a group and its key have at most ${KEY_BYTES_MAX} bytes together; these have ${group.length + key.length}`;
 }
 
-export function whyNoGroups(linearizableBucket: string): string {
-  return `bucket "${linearizableBucket}" is linearizable, so its keys have no groups: use a bucket of mode siblings, lww or types`;
-}
-
 /** Says what is wrong with the id of an operation. Undefined if it is valid, or if the node has to draw one. */
 export function whyInvalidOperationId({ length }: Uint8Array): string | undefined {
   if (length === 0 || length === 16) return undefined;

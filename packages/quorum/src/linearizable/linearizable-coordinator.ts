@@ -5,6 +5,7 @@ import { EpochAgreement } from "../epoch-agreement.ts";
 import { SharedReads } from "../read/shared-reads.ts";
 import type { Ports } from "../replicas.ts";
 import { RequestTimers } from "../request-timers.ts";
+import type { KeyStep } from "../transactions/steps.ts";
 import { ChosenStates } from "./chosen-states.ts";
 import type { LinearizableKey, LinearizableReplicas } from "./linearizable-replicas.ts";
 import { LinearizableRounds, type RoundTools } from "./linearizable-rounds.ts";
@@ -14,7 +15,9 @@ import {
   type ChangeOutcome,
   PendingChange,
   PendingRead,
+  PendingStep,
   type ReadOutcome,
+  type StepOutcome,
 } from "./pending-request.ts";
 import { type LinearizablePlacement, newBallot } from "./round.ts";
 
@@ -51,6 +54,7 @@ export class LinearizableCoordinator {
   readonly #keys = new TransientMap<string, LinearizableRounds>();
   readonly #quietReads: SharedReads<QuietRead, ReadOutcome | undefined>;
   #ballots = 0;
+  #isStopped = false;
   /** The highest counter of any ballot that this node knows of. A lower one would probably be outvoted. */
   #highest = 0;
 
@@ -82,6 +86,7 @@ export class LinearizableCoordinator {
       },
       readAtOnce: (key, request) => this.#readAtOnce(key, request),
       newAgreement: () => new EpochAgreement(ports),
+      isStopped: () => this.#isStopped,
     };
   }
 
@@ -93,6 +98,15 @@ export class LinearizableCoordinator {
   ): Promise<ChangeOutcome> {
     return new Promise((resolve) => {
       const request = new PendingChange(change, deadlineMs, this.#timers, resolve);
+      this.#timers.begin(request, this.#ports.clock.monotonicMs());
+      this.#roundsOf(key).add(request);
+    });
+  }
+
+  /** Takes a step of a transaction. For Coterie's own packages: this method may change in any release. */
+  take(key: LinearizableKey, step: KeyStep, deadlineMs: number): Promise<StepOutcome> {
+    return new Promise((resolve) => {
+      const request = new PendingStep(step, deadlineMs, this.#timers, resolve);
       this.#timers.begin(request, this.#ports.clock.monotonicMs());
       this.#roundsOf(key).add(request);
     });
@@ -122,7 +136,7 @@ export class LinearizableCoordinator {
   chooseAgain(key: LinearizableKey, counter: number, deadlineMs: number): Promise<ReadOutcome> {
     this.#tools.onCounter(counter);
     // With a remembered state, the round would go on from its lower ballot.
-    this.#tools.chosen.take(toHex(key.row));
+    if (counter > 0) this.#tools.chosen.take(toHex(key.row));
     return new Promise((resolve) => {
       const request = new PendingRead(deadlineMs, this.#timers, resolve);
       request.needsRound = true;
@@ -131,8 +145,9 @@ export class LinearizableCoordinator {
     });
   }
 
-  /** Cancels the timer. To be called when no request is running and none will come. */
+  /** Cancels the timer, and begins no further round. To be called when no request will come. */
   stop(): void {
+    this.#isStopped = true;
     this.#timers.stop();
   }
 

@@ -10,6 +10,7 @@ import { fraction, type NodeId, sleep } from "@coterie/core";
 import type { EpochAgreement } from "../epoch-agreement.ts";
 import type { Receipt } from "../receipt.ts";
 import type { Ports } from "../replicas.ts";
+import { applyStep, type StepEffect } from "../transactions/steps.ts";
 import type { ChosenStates } from "./chosen-states.ts";
 import { gather, type NoMajority } from "./gather.ts";
 import type { LinearizableKey, LinearizableReplicas } from "./linearizable-replicas.ts";
@@ -17,14 +18,12 @@ import {
   applyChange,
   CHANGES_REMEMBERED,
   type ChangeEffect,
-  encodeState,
   expire,
   isExpired,
   type LinearizableState,
   lastVersion,
-  readableState,
 } from "./linearizable-state.ts";
-import type { Pending, PendingChange, PendingRead } from "./pending-request.ts";
+import type { Pending, PendingChange, PendingRead, PendingStep } from "./pending-request.ts";
 import {
   isChosen,
   type LinearizablePlacement,
@@ -32,6 +31,7 @@ import {
   preparedState,
   promisedBallot,
 } from "./round.ts";
+import { decodeState, encodeState, readableState } from "./state-codec.ts";
 
 /** What the rounds of all keys of one coordinator share. */
 export interface RoundTools extends Pick<Ports, "clock" | "timers" | "random"> {
@@ -44,6 +44,8 @@ export interface RoundTools extends Pick<Ports, "clock" | "timers" | "random"> {
   /** Reads without a round, if the replicas agree. */
   readonly readAtOnce: (key: LinearizableKey, request: PendingRead) => void;
   readonly newAgreement: () => EpochAgreement;
+  /** The node stops, so deadlines are no longer watched. */
+  readonly isStopped: () => boolean;
 }
 
 /**
@@ -72,7 +74,7 @@ interface Prepared {
 /** The state that a round proposes, and what each request is told when it is chosen. */
 interface Plan {
   readonly state: LinearizableState | undefined;
-  readonly effects: ReadonlyMap<PendingChange, ChangeEffect>;
+  readonly effects: ReadonlyMap<PendingChange | PendingStep, ChangeEffect | StepEffect>;
 }
 
 /**
@@ -131,7 +133,7 @@ export class LinearizableRounds {
     const versions = new Set<number>();
     const isNext = (each: Pending): boolean => {
       if (each.kind === "read") return true;
-      const { ifVersion = 0 } = each.change;
+      const ifVersion = each.kind === "change" ? (each.change.ifVersion ?? 0) : 0;
       if (ifVersion > 0 && versions.has(ifVersion)) return true;
       if (changes === CHANGES_MAX) return false;
       versions.add(ifVersion);
@@ -149,6 +151,8 @@ export class LinearizableRounds {
     /** Rounds in which replicas were silent. The next one gives them more time. */
     let slowRounds = 0;
     for (;;) {
+      if (this.#tools.isStopped())
+        for (const each of batch) each.giveUp("unreachable", "the node stops");
       const open = batch.filter(({ isAnswered }) => !isAnswered);
       if (open.length === 0) return;
       const { replicas } = this.#tools;
@@ -230,9 +234,10 @@ export class LinearizableRounds {
     }
     const proposal = { ballot, state: encodeState(plan.state) };
     const basedOn = lastVersion(before, epoch);
-    const proposed: PendingChange[] = [];
+    const proposed: (PendingChange | PendingStep)[] = [];
     for (const [request, { type }] of plan.effects) {
-      if (type === "changed" || type === "unchanged") proposed.push(request);
+      if (request.kind === "step" || type === "changed" || type === "unchanged")
+        proposed.push(request);
     }
     for (const request of proposed) request.propose(basedOn);
     const accepted = await this.#accept(placement, proposal, phase, () => {
@@ -242,7 +247,12 @@ export class LinearizableRounds {
     // A key that has expired is seldom written soon. So it takes no memory from those that are.
     if (plan.state.content !== undefined || plan.effects.size > 0) {
       const bytes = STATE_BYTES + proposal.state.length;
-      chosen.put(this.#name, { ballot, epoch, state: withOwnBytes(plan.state), bytes });
+      chosen.put(this.#name, {
+        ballot,
+        epoch,
+        state: withOwnBytes(plan.state, proposal.state),
+        bytes,
+      });
     }
     this.#missedRounds = 0;
     this.#answer(open, plan, placement, accepted);
@@ -327,14 +337,18 @@ export class LinearizableRounds {
       ({ isAnswered, deadlineMs }) => !isAnswered && deadlineMs > monotonicMs,
     );
     if (inTime.length === 0) return undefined;
-    const effects = new Map<PendingChange, ChangeEffect>();
+    const effects = new Map<PendingChange | PendingStep, ChangeEffect | StepEffect>();
     const { droppedBefore } = before;
     let { state } = before;
-    if (state !== undefined && isExpired(state, clock.nowMs())) state = expire(state, counter);
+    if (state !== undefined && state.intent === undefined && isExpired(state, clock.nowMs()))
+      state = expire(state, counter);
     for (const request of inTime) {
       if (request.kind === "read") continue;
-      const { change, basedOn } = request;
-      const effect = applyChange(state, change, counter, { basedOn, droppedBefore });
+      const known = { basedOn: request.basedOn, droppedBefore };
+      const effect =
+        request.kind === "change"
+          ? applyChange(state, request.change, counter, known)
+          : applyStep(state, request.step, counter, known);
       if ("state" in effect) state = effect.state;
       effects.set(request, effect);
     }
@@ -360,7 +374,9 @@ export class LinearizableRounds {
       if (request.kind === "read") request.answer({ type: "ok", state, receipt });
       else {
         const effect = effects.get(request);
-        if (effect !== undefined) answerChange(request, effect, receipt);
+        if (effect === undefined) continue;
+        if (request.kind === "step") request.answer(effect as StepEffect);
+        else answerChange(request, effect as ChangeEffect, receipt);
       }
     }
   }
@@ -414,6 +430,7 @@ function needsNoRound(request: Pending): request is PendingRead {
 
 /** The epoch that the client of a request has heard of. */
 function sinceEpochOf(request: Pending): number {
+  if (request.kind === "step") return "sinceEpoch" in request.step ? request.step.sinceEpoch : 0;
   return request.kind === "change" ? request.change.sinceEpoch : 0;
 }
 
@@ -435,9 +452,10 @@ function hindered(detail: string): NoMajority {
   return { ...unasked(detail), isHindered: true };
 }
 
-/** Copies the value, which may be a view of a whole message. */
-function withOwnBytes(state: LinearizableState): LinearizableState {
-  const { content } = state;
+/** Copies values and rows, which may be views of whole messages. */
+function withOwnBytes(state: LinearizableState, encoded: Uint8Array): LinearizableState {
+  const { content, intent, commits } = state;
+  if (intent !== undefined || commits !== undefined) return decodeState(encoded.slice());
   if (content === undefined) return state;
   return { ...state, content: { ...content, value: content.value.slice() } };
 }
@@ -457,6 +475,16 @@ function answerChange(request: PendingChange, effect: ChangeEffect, receipt: Rec
         received: 0,
         detail:
           "an earlier attempt may have been carried out, or may still be: read the key, and write with the version that it has now",
+      });
+      break;
+    case "blocked":
+      request.answer({
+        type: "failed",
+        reason: "unreachable",
+        required: receipt.required,
+        received: 0,
+        detail: "a transaction holds the key",
+        blockedBy: effect.blockedBy,
       });
       break;
     default:

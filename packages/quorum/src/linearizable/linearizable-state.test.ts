@@ -1,14 +1,13 @@
+import { summaryOf } from "@coterie/caspaxos/internal";
 import { STATE_HEAD_BYTES } from "@coterie/shard-engine";
 import fc from "fast-check";
 import { describe, expect, test } from "vitest";
 import {
   applyChange,
-  decodeState,
-  encodeState,
   type LinearizableChange,
   type LinearizableState,
-  summaryOf,
 } from "./linearizable-state.ts";
+import { decodeState, encodeState } from "./state-codec.ts";
 
 const COUNTERS = 2 ** 32;
 const text = (value: string) => new TextEncoder().encode(value);

@@ -1,6 +1,6 @@
-import { LINEARIZABLE_RULES, STATE_FORM } from "@coterie/caspaxos/internal";
-import { ByteReader, ByteWriter, CodecError, fromHex, toHex } from "@coterie/core";
+import { LINEARIZABLE_RULES } from "@coterie/caspaxos/internal";
 import type { ValueEncoding } from "@coterie/versions";
+import type { Attempt, ListedCommit, Ticket } from "./transaction-marks.ts";
 
 /** A value as a client wrote it. */
 export interface LinearizableContent {
@@ -24,8 +24,21 @@ export interface LinearizableState {
   readonly fence: number;
   /** The last changes, oldest first. With them a repeated request is told what its first attempt did. */
   readonly changes: readonly ChangeRecord[];
-  /** Every change with a higher version than this is among `changes`. */
+  /** Every operation that this key has decided with a higher version than this is among `changes`. */
   readonly knownAbove: number;
+  /** A transaction has checked the key. Until that is decided, the value and the version stay. */
+  readonly intent?: Intent;
+  /** Of the attempts whose first key this is, those up to this ticket are decided. */
+  readonly closed?: Ticket;
+  /** Those of them that have committed, for as long as their other keys may ask. Never empty. */
+  readonly commits?: readonly ListedCommit[];
+}
+
+/** What an attempt at a transaction does to a key if it commits. */
+export interface Intent {
+  readonly attempt: Attempt;
+  /** Undefined: the key is only checked. */
+  readonly write: Pick<LinearizableChange, "content" | "fence"> | undefined;
 }
 
 interface ChangeRecord {
@@ -53,6 +66,13 @@ export interface LinearizableChange {
   readonly content: LinearizableContent | undefined;
 }
 
+/** Why a key cannot be changed as asked. */
+export type Obstacle =
+  | { readonly type: "versionMismatch"; readonly version: number }
+  | { readonly type: "fenced"; readonly fence: number }
+  /** The key has an intent. The change can be repeated when that has gone. */
+  | { readonly type: "blocked"; readonly blockedBy: Attempt };
+
 /** What a change does to a state. */
 export type ChangeEffect =
   | { readonly type: "changed"; readonly version: number; readonly state: LinearizableState }
@@ -61,8 +81,7 @@ export type ChangeEffect =
    * is new. Nobody may write with a lower one from then on.
    */
   | { readonly type: "unchanged"; readonly version: number; readonly state?: LinearizableState }
-  | { readonly type: "versionMismatch"; readonly version: number }
-  | { readonly type: "fenced"; readonly fence: number }
+  | Obstacle
   /** An earlier attempt may have been carried out, or may still be. Nothing was changed now. */
   | { readonly type: "unknown" };
 
@@ -80,7 +99,7 @@ export function lastVersion(state: LinearizableState | undefined, epoch: number)
 }
 
 /** What a coordinator knows besides the last chosen state, when it applies a change. */
-interface Circumstances {
+export interface Circumstances {
   /**
    * The coordinator has proposed the change before, on a state of this version, and does not know what came of it.
    * Undefined: it has not.
@@ -100,45 +119,67 @@ export function applyChange(
   counter: number,
   { basedOn, droppedBefore = 0 }: Circumstances = {},
 ): ChangeEffect {
-  const { operationId, ifVersion, fence = 0, content } = change;
-  const earlier = state?.changes.find((each) => each.operationId === operationId);
-  if (earlier !== undefined) return { type: "unchanged", version: earlier.version };
+  const { operationId, ifVersion, fence, content } = change;
   const before = state ?? emptyState(counter, droppedBefore);
+  const earlier = versionMadeBy(before, operationId);
+  if (earlier !== undefined) return { type: "unchanged", version: earlier };
   if (mayBeRepeated(before, change, basedOn)) return { type: "unknown" };
-  if (fence < before.fence && change.fence !== undefined) {
-    return { type: "fenced", fence: before.fence };
+  const obstacle = obstacleTo(before, ifVersion, fence);
+  if (obstacle !== undefined) return obstacle;
+  if (content === undefined && before.content === undefined) {
+    const told = { type: "unchanged", version: before.version } as const;
+    return fence && fence > before.fence ? { ...told, state: { ...before, fence } } : told;
   }
-  const isAbsent = before.content === undefined;
+  const version = nextVersion(before, counter);
+  return { type: "changed", version, state: withChange(before, change, version) };
+}
+
+/** The version that an operation has made, if the key still remembers it. */
+export function versionMadeBy(state: LinearizableState, id: string): number | undefined {
+  const isIt = ({ operationId }: ChangeRecord): boolean => operationId === id;
+  return (state.changes.find(isIt) ?? state.commits?.find(isIt))?.version;
+}
+
+/** Says what keeps a write with these conditions from the key. */
+export function obstacleTo(
+  state: LinearizableState,
+  ifVersion: number | undefined,
+  fence: number | undefined,
+): Obstacle | undefined {
+  if (state.intent !== undefined) return { type: "blocked", blockedBy: state.intent.attempt };
+  if (fence !== undefined && fence < state.fence) return { type: "fenced", fence: state.fence };
   const present = visibleVersion(state);
   const hasVersion =
     ifVersion === undefined ||
     ifVersion === present ||
-    (isAbsent && ifVersion === before.version) ||
-    (state === undefined && isAbsenceSince(ifVersion, before));
-  if (!hasVersion) return { type: "versionMismatch", version: present };
-  if (content === undefined && isAbsent) {
-    const told = { type: "unchanged", version: before.version } as const;
-    return fence > before.fence ? { ...told, state: { ...before, fence } } : told;
-  }
-  const version = Math.max(before.version + 1, counter);
+    (present === 0 && (ifVersion === state.version || isAbsenceSince(ifVersion, state)));
+  return hasVersion ? undefined : { type: "versionMismatch", version: present };
+}
+
+export function nextVersion({ version }: LinearizableState, counter: number): number {
+  return Math.max(version + 1, counter);
+}
+
+/** The state after a write or a delete that nothing keeps from it. */
+export function withChange(
+  before: LinearizableState,
+  {
+    operationId,
+    content,
+    fence = 0,
+  }: Pick<LinearizableChange, "operationId" | "content" | "fence">,
+  version: number,
+): LinearizableState {
   const changes = [...before.changes, { operationId, version }];
   const dropped = changes.length > CHANGES_REMEMBERED ? changes.shift() : undefined;
-  return {
-    type: "changed",
-    version,
-    state: {
-      content,
-      version,
-      fence: Math.max(fence, before.fence),
-      changes,
-      knownAbove: dropped?.version ?? before.knownAbove,
-    },
-  };
+  const knownAbove = dropped?.version ?? before.knownAbove;
+  const state = { content, version, fence: Math.max(fence, before.fence), changes, knownAbove };
+  return before.closed === undefined ? state : { ...before, ...state };
 }
 
 /** Deletes a value whose time is over. All replicas agree on this as on any other change. */
 export function expire(state: LinearizableState, counter: number): LinearizableState {
-  return { ...state, content: undefined, version: Math.max(state.version + 1, counter) };
+  return { ...state, content: undefined, version: nextVersion(state, counter) };
 }
 
 export function isExpired(state: LinearizableState | undefined, nowMs: number): boolean {
@@ -147,7 +188,7 @@ export function isExpired(state: LinearizableState | undefined, nowMs: number): 
 }
 
 /** A key without a state was never written, or its row was dropped. Its version is the first one of the epoch. */
-function emptyState(counter: number, droppedBefore: number): LinearizableState {
+export function emptyState(counter: number, droppedBefore: number): LinearizableState {
   const version = LINEARIZABLE_RULES.firstCounter(epochOf(counter));
   const knownAbove = LINEARIZABLE_RULES.firstCounter(droppedBefore);
   return { content: undefined, version, fence: 0, changes: [], knownAbove };
@@ -158,11 +199,12 @@ function emptyState(counter: number, droppedBefore: number): LinearizableState {
  * ever since. No change makes the first version of an epoch.
  */
 function isAbsenceSince(ifVersion: number, { version, knownAbove }: LinearizableState): boolean {
-  const isFirst = ifVersion === LINEARIZABLE_RULES.firstCounter(epochOf(ifVersion));
-  return isFirst && ifVersion >= knownAbove && ifVersion <= version;
+  const isFirst = (each: number): boolean =>
+    each === LINEARIZABLE_RULES.firstCounter(epochOf(each));
+  return isFirst(version) && isFirst(ifVersion) && ifVersion >= knownAbove && ifVersion <= version;
 }
 
-function epochOf(counter: number): number {
+export function epochOf(counter: number): number {
   return LINEARIZABLE_RULES.epochOf({ counter, proposer: "" });
 }
 
@@ -177,9 +219,13 @@ function epochOf(counter: number): number {
  * a version at or below the one that it asked for, nor one of an epoch before its request. Any other change is not
  * repeated.
  */
-function mayBeRepeated(
+export function mayBeRepeated(
   { knownAbove }: LinearizableState,
-  { retry, ifVersion = 0, sinceEpoch }: LinearizableChange,
+  {
+    retry,
+    ifVersion = 0,
+    sinceEpoch,
+  }: Pick<LinearizableChange, "retry" | "ifVersion" | "sinceEpoch">,
   basedOn: number | undefined,
 ): boolean {
   if (retry) {
@@ -187,73 +233,4 @@ function mayBeRepeated(
     return ifVersion === 0 || lowest < knownAbove;
   }
   return basedOn !== undefined && basedOn < knownAbove;
-}
-
-const { FORMAT, DELETED, EXPIRES, ID_BYTES } = STATE_FORM;
-const ENCODINGS = ["bytes", "utf8", "json"] as const;
-/** In place of an id that is none. Such an id is refused long before. */
-const NOT_HEX = new Uint8Array(ID_BYTES);
-
-export function encodeState(state: LinearizableState): Uint8Array {
-  const { content, version, fence, changes, knownAbove } = state;
-  const writer = new ByteWriter(192 + (content?.value.length ?? 0)).uint8(FORMAT);
-  writer.varint(knownAbove).varint(fence).uint8(changes.length);
-  let before = knownAbove;
-  for (const change of changes) {
-    writer.raw(fromHex(change.operationId) ?? NOT_HEX).varint(change.version - before);
-    before = change.version;
-  }
-  writer.varint(version - before);
-  if (content === undefined) return writer.uint8(DELETED).finish();
-  const { expiresAtMs } = content;
-  writer.uint8(ENCODINGS.indexOf(content.encoding) + (expiresAtMs === undefined ? 0 : EXPIRES));
-  writer.varint(Math.max(0, Math.floor(content.writtenAtMs)));
-  if (expiresAtMs !== undefined) writer.varint(expiresAtMs);
-  return writer.raw(content.value).finish();
-}
-
-/** Undefined if this version cannot read the state. */
-export function readableState(bytes: Uint8Array): LinearizableState | undefined {
-  try {
-    return decodeState(bytes);
-  } catch (error) {
-    if (error instanceof CodecError) return undefined;
-    throw error;
-  }
-}
-
-export { summaryOf } from "@coterie/caspaxos/internal";
-
-/** Throws `CodecError` if the bytes are no state. The value is a view of them. */
-export function decodeState(bytes: Uint8Array): LinearizableState {
-  const reader = new ByteReader(bytes);
-  const format = reader.uint8();
-  if (format !== FORMAT) throw new CodecError(`format ${format} of a linearizable key`);
-  const knownAbove = reader.varint();
-  const fence = reader.varint();
-  const changes: ChangeRecord[] = [];
-  let version = knownAbove;
-  for (let left = reader.uint8(); left > 0; left--) {
-    const operationId = toHex(reader.raw(ID_BYTES));
-    version += reader.varint();
-    changes.push({ operationId, version });
-  }
-  version += reader.varint();
-  const flags = reader.uint8();
-  const encoding = ENCODINGS[flags & 3];
-  if (encoding === undefined || flags > EXPIRES + 2) {
-    if (flags !== DELETED) throw new CodecError("a linearizable key with unknown flags");
-    reader.end();
-    return { content: undefined, version, fence, changes, knownAbove };
-  }
-  const writtenAtMs = reader.varint();
-  const expiresAtMs = (flags & EXPIRES) === 0 ? undefined : reader.varint();
-  const value = reader.raw(reader.remaining);
-  return {
-    content: { value, encoding, writtenAtMs, expiresAtMs },
-    version,
-    fence,
-    changes,
-    knownAbove,
-  };
 }

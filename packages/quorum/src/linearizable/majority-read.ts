@@ -6,8 +6,9 @@ import type {
   LinearizableKey,
   LinearizableReplicas,
 } from "./linearizable-replicas.ts";
-import { isExpired, type LinearizableState, readableState } from "./linearizable-state.ts";
+import { isExpired, type LinearizableState } from "./linearizable-state.ts";
 import { type LinearizablePlacement, nodesOf, readVerdict } from "./round.ts";
+import { readableState } from "./state-codec.ts";
 
 /** What the replicas say of a key. */
 export type Found =

@@ -1,7 +1,9 @@
 import type { Failed, FailureReason } from "../outcomes.ts";
 import type { Receipt } from "../receipt.ts";
 import type { RequestTimers, TimedRequest } from "../request-timers.ts";
+import type { KeyStep, StepResult } from "../transactions/steps.ts";
 import type { ChangeEffect, LinearizableChange, LinearizableState } from "./linearizable-state.ts";
+import type { Attempt } from "./transaction-marks.ts";
 
 export type ChangeOutcome =
   | {
@@ -11,14 +13,19 @@ export type ChangeOutcome =
       readonly receipt: Receipt;
     }
   | Extract<ChangeEffect, { readonly type: "versionMismatch" | "fenced" }>
-  | Failed
-  /** The change may have been carried out, or may still be. A retry with the same id is safe. */
-  | {
-      readonly type: "inDoubt";
-      readonly required: number;
-      readonly received: number;
-      readonly detail: string;
-    };
+  /** `blockedBy`: a transaction holds the key. The change can be repeated when that is over. */
+  | (Failed & { readonly blockedBy?: Attempt })
+  | InDoubt;
+
+/** The change may have been carried out, or may still be. A retry with the same id is safe. */
+interface InDoubt {
+  readonly type: "inDoubt";
+  readonly required: number;
+  readonly received: number;
+  readonly detail: string;
+}
+
+export type StepOutcome = StepResult | Failed | InDoubt;
 
 export type ReadOutcome =
   | {
@@ -102,21 +109,10 @@ export class PendingRead extends PendingRequest<ReadOutcome> {
   }
 }
 
-export class PendingChange extends PendingRequest<ChangeOutcome> {
-  readonly kind = "change";
-  readonly change: LinearizableChange;
+/** A request that changes the state. */
+abstract class PendingWrite<Outcome> extends PendingRequest<Outcome | Failed | InDoubt> {
   /** Proposals with this change that may be chosen at any time: the versions of the states that they are based on. */
   readonly #proposedOn: number[] = [];
-
-  constructor(
-    change: LinearizableChange,
-    deadlineMs: number,
-    timers: RequestTimers,
-    resolve: (outcome: ChangeOutcome) => void,
-  ) {
-    super(deadlineMs, timers, resolve);
-    this.change = change;
-  }
 
   /** A proposal with the change is sent now. It is based on a state of this version. */
   propose(version: number): void {
@@ -142,4 +138,34 @@ export class PendingChange extends PendingRequest<ChangeOutcome> {
   }
 }
 
-export type Pending = PendingRead | PendingChange;
+export class PendingChange extends PendingWrite<ChangeOutcome> {
+  readonly kind = "change";
+  readonly change: LinearizableChange;
+
+  constructor(
+    change: LinearizableChange,
+    deadlineMs: number,
+    timers: RequestTimers,
+    resolve: (outcome: ChangeOutcome) => void,
+  ) {
+    super(deadlineMs, timers, resolve);
+    this.change = change;
+  }
+}
+
+export class PendingStep extends PendingWrite<StepOutcome> {
+  readonly kind = "step";
+  readonly step: KeyStep;
+
+  constructor(
+    step: KeyStep,
+    deadlineMs: number,
+    timers: RequestTimers,
+    resolve: (outcome: StepOutcome) => void,
+  ) {
+    super(deadlineMs, timers, resolve);
+    this.step = step;
+  }
+}
+
+export type Pending = PendingRead | PendingChange | PendingStep;

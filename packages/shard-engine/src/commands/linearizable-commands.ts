@@ -1,6 +1,7 @@
 import type { Ballot } from "@coterie/caspaxos";
 import type { LinearizableProposal, PaxosReply } from "@coterie/caspaxos/internal";
 import type { RowKey } from "@coterie/core";
+import type { KeyRange } from "@coterie/versions/internal";
 import type { Refused } from "./refusal.ts";
 
 export type { LinearizableProposal, PaxosReply, PaxosRequest } from "@coterie/caspaxos/internal";
@@ -116,3 +117,21 @@ export type LinearizableScanResult =
       readonly droppedBefore: number;
     }
   | Refused;
+
+/** Asks for the keys at the start of a range of one group. `row` is that of the group's `FIRST_KEY`. */
+export interface LinearizableRange extends OfLinearizableKey, KeyRange {
+  /** The list ends after this many keys that have a value. */
+  readonly limit: number;
+  readonly withStates: boolean;
+}
+
+/** The keys are two arrays of bytes, so threads and nodes pass them on without work for each: see `ListedKey`. */
+export interface ListedKeys {
+  readonly type: "listedKeys";
+  readonly epoch: number;
+  readonly index: Uint8Array;
+  readonly states: Uint8Array;
+  /** The last key that the replica has looked at. Undefined: it has reached the end of the range. */
+  readonly bound: Uint8Array | undefined;
+  readonly lookedAt: number;
+}

@@ -1,7 +1,12 @@
 import type { RangeQuestion, RangeRows } from "@coterie/versions/internal";
 import type { CollectionAnswer, CollectionQuestion } from "./collection-commands.ts";
 import type { JournalPage, JournalQuestion } from "./journal-commands.ts";
-import type { LinearizableScan, LinearizableScanResult } from "./linearizable-commands.ts";
+import type {
+  LinearizableRange,
+  LinearizableScan,
+  LinearizableScanResult,
+  ListedKeys,
+} from "./linearizable-commands.ts";
 import type { MerkleAnswer, MerkleQuestion } from "./merkle-question.ts";
 import type { Refused } from "./refusal.ts";
 import type { HintScan, HintScanResult, MetaResult } from "./shard-commands.ts";
@@ -17,6 +22,7 @@ interface ShardQuestions {
   merkle: [MerkleQuestion, MerkleAnswer];
   collection: [CollectionQuestion, CollectionAnswer];
   scanLinearizableKeys: [LinearizableScan, LinearizableScanResult];
+  linearizableRange: [LinearizableRange, ListedKeys];
   bucketCounts: [undefined, BucketCounts];
   meta: [prefix: string, MetaResult];
   /** Takes one step of a pass of the scrub, which reads all data. The first question begins the pass. */

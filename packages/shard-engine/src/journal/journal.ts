@@ -144,13 +144,13 @@ export class Journal {
   }
 
   /** Enters the next rows that the shard had when the journal began. Returns the work done. */
-  refill(transaction: Transaction, workMax: number): number {
+  refill(transaction: Transaction, workMax: number, space: "rows" | "linearizableKeys"): number {
     const from = (this.#staged ?? this.#committed).refillFrom;
     if (from === undefined || workMax <= 0) return 0;
     const head = this.#stageHead();
     head.refillFrom = undefined;
     let work = 0;
-    for (const { key, value } of entriesOf(transaction, "rows", from, undefined)) {
+    for (const { key, value } of entriesOf(transaction, space, from, undefined)) {
       if (this.bucketIds.includes(bucketIdOf(key)) && isRowKey(key))
         this.append(transaction, key, value.length);
       work += 1 + value.length / WORK_BYTES;

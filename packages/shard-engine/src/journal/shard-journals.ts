@@ -9,6 +9,7 @@ import type {
 } from "../commands/journal-commands.ts";
 import { isRefused, NOT_PRIMARY, type Refused, refused } from "../commands/refusal.ts";
 import type { Staged } from "../commands/shard-commands.ts";
+import { homeOfFeed } from "../linearizable/home-of-row.ts";
 import { getMeta, HAS_JOURNALS, JOURNAL, listMeta, putMeta } from "../meta/meta-space.ts";
 import type { ShardMeta, ShardRing } from "../meta/shard-meta.ts";
 import { ringOfEpoch } from "../ring/ring-check.ts";
@@ -101,8 +102,8 @@ export class ShardJournals implements RowObserver {
     return this.#damaged.size > 0;
   }
 
-  changed(transaction: Transaction, { space, row, after, cause }: RowChange): void {
-    if (this.#byBucketId.size === 0 || space !== "rows") return;
+  changed(transaction: Transaction, { row, after, cause }: RowChange): void {
+    if (this.#byBucketId.size === 0) return;
     const journal = this.#byBucketId.get(bucketIdOf(row));
     if (journal === undefined) return;
     // A row must not leave before the refill has come to it.
@@ -177,7 +178,8 @@ export class ShardJournals implements RowObserver {
       if (tick) journal.tick();
       left -= journal.trim(transaction, left, feed.keepMs);
     }
-    for (const { journal } of this.#committed) left -= journal.refill(transaction, left);
+    for (const { feed, journal } of this.#committed)
+      left -= journal.refill(transaction, left, this.#spaceOf(feed));
     if (this.#hasRemains && left > 0) this.#deleteRemains(transaction, Math.ceil(left));
     this.#isBehind = left <= 0;
     return { type: "accepted" };
@@ -190,6 +192,10 @@ export class ShardJournals implements RowObserver {
     const bytes = sizes.reduce((sum, size) => sum + size.bytes, 0);
     const ageMs = Math.max(0, ...sizes.map((size) => size.ageMs));
     return { journals: { bytes, ageMs, isBehind: this.#isBehind || this.#hasRemains } };
+  }
+
+  #spaceOf(feed: Feed): RowChange["space"] {
+    return homeOfFeed(this.#meta.currentRing!.ring, feed) ? "linearizableKeys" : "rows";
   }
 
   #find(firstEpoch: number): FeedJournal | undefined {
@@ -210,7 +216,7 @@ export class ShardJournals implements RowObserver {
         wholeFrom,
         spans: before,
       } = isWhole ? found : this.#begin(transaction, feed);
-      const spans = extendSpans(before, this.#meta, feed.n, wholeFrom);
+      const spans = extendSpans(before, this.#meta, feed, wholeFrom);
       const writer = new ByteWriter(16 + 4 * spans.size).varint(journal.id).varint(wholeFrom);
       writeSpans(writer, spans);
       putMeta(transaction, JOURNAL + feed.firstEpoch, writer.finish());
@@ -224,7 +230,8 @@ export class ShardJournals implements RowObserver {
     const id = (random.uint32() >>> 12) * 2 ** 32 + random.uint32();
     // Rows that are older than the feed need no entries, because a consumer loads them.
     const isFeedNew = shardRing !== undefined && epoch < feed.firstEpoch;
-    const mustRefill = !isFeedNew && transaction.range("rows", NO_BYTES, undefined, 1).length > 0;
+    const mustRefill =
+      !isFeedNew && transaction.range(this.#spaceOf(feed), NO_BYTES, undefined, 1).length > 0;
     const head = {
       floor: 0,
       end: 0,

@@ -1,7 +1,8 @@
 // A collected delete has no row, so it is never copied into another journal. But every primary of that time has voted
 // on it, and names it. The spans say for which partitions and epochs a journal is such a witness.
 import type { ByteReader, ByteWriter } from "@coterie/core";
-import type { JournalPage } from "../commands/journal-commands.ts";
+import type { Feed, JournalPage } from "../commands/journal-commands.ts";
+import { homeOfFeed } from "../linearizable/home-of-row.ts";
 import type { ShardMeta } from "../meta/shard-meta.ts";
 
 /** For each partition, the last epochs in which the shard was a primary with this journal, both inclusive. */
@@ -14,18 +15,20 @@ export type WitnessSpans = ReadonlyMap<number, { readonly from: number; readonly
 export function extendSpans(
   spans: WitnessSpans,
   meta: ShardMeta,
-  n: number,
+  feed: Feed,
   wholeFrom: number,
 ): WitnessSpans {
   const { ring, self, primaryOf } = meta.currentRing!;
   const { epoch, partitions, change } = ring.record;
+  const { n } = feed;
+  const home = homeOfFeed(ring, feed);
   const isSameChange = change?.id === meta.shardRing?.ring.record.change?.id;
   const extended = new Map(spans);
   for (let partition = meta.shard; partition < partitions; partition += meta.shards) {
-    if (!primaryOf.has(partition, n)) continue;
+    if (!(home?.isPrimary(self, partition, n) ?? primaryOf.has(partition, n))) continue;
     const span = spans.get(partition);
     // The shard may have missed rings, and lost the partition in one of them. Then it is a gainer now.
-    const hasStayed = isSameChange || ring.ownersRing(n).isPrimary(self, partition);
+    const hasStayed = isSameChange || (home ?? ring).ownersRing(n).isPrimary(self, partition);
     if (span?.to === meta.epoch && hasStayed) {
       extended.set(partition, { from: span.from, to: epoch });
     } else if (!meta.isCurrentlyRecovering(partition)) {

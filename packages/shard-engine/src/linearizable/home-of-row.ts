@@ -1,6 +1,7 @@
 import type { RowKey } from "@coterie/core";
 import type { RingView } from "@coterie/hash-ring";
 import { layoutOfBucket } from "@coterie/hash-ring/internal";
+import type { Feed } from "../commands/journal-commands.ts";
 import { parseRowKey } from "../row-format/row-key.ts";
 
 /** The home of a linearizable key's bucket. */
@@ -11,4 +12,10 @@ export function homeOf(ring: RingView, row: RowKey): string | undefined {
 /** The view that places a linearizable key. */
 export function homeRingOf(ring: RingView, row: RowKey): RingView {
   return ring.regions.length === 1 ? ring : ring.atHome(homeOf(ring, row));
+}
+
+/** The view that places the keys of a feed, if they are linearizable. */
+export function homeOfFeed(ring: RingView, { name, generation }: Feed): RingView | undefined {
+  const bucket = ring.record.linearizable?.find((each) => each.name === name);
+  return bucket && (bucket.generation ?? 0) === generation ? ring.atHome(bucket.home) : undefined;
 }

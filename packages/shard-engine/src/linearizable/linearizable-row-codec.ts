@@ -100,10 +100,10 @@ function readProposal(reader: ByteReader): LinearizableProposal {
   return { ballot, state: reader.remaining === 0 ? NOTHING : reader.raw(reader.remaining) };
 }
 
-function writeBallot(writer: ByteWriter, { counter, proposer }: Ballot): ByteWriter {
+export function writeBallot(writer: ByteWriter, { counter, proposer }: Ballot): ByteWriter {
   return writer.varint(counter).block(encodeUtf8(proposer));
 }
 
-function readBallot(reader: ByteReader): Ballot {
+export function readBallot(reader: ByteReader): Ballot {
   return { counter: reader.varint(), proposer: decodeUtf8(reader.block()) };
 }

@@ -20,10 +20,10 @@ import { partitionIfPrimary, ringOfEpoch } from "../ring/ring-check.ts";
 import { decodeRow } from "../row-format/row-codec.ts";
 import { partitionOfRow } from "../row-format/row-key.ts";
 import type { CommittedRows } from "../rows/committed-rows.ts";
-import type { Entry, OrderedTransaction } from "../store/ordered-store.ts";
+import type { Entry, OrderedTransaction, Space } from "../store/ordered-store.ts";
 
 /** An answer ends after this many rows, live or not, because the shard's writes wait meanwhile. */
-const LOOKED_AT_MAX = 4_096;
+export const LOOKED_AT_MAX = 4_096;
 /** The first read from the store shows how large the rows are. Large rows may still stand among small ones. */
 const READ_ROWS = { first: 4, max: 64 };
 
@@ -63,7 +63,7 @@ function liveRows(
   let bytes = 0;
   let last: RowKey | undefined;
   let bound: Uint8Array | undefined;
-  for (const { key, value } of storedIn(transaction, question)) {
+  for (const { key, value } of storedIn(transaction, question, standIn ? "hints" : "rows")) {
     if (found >= limit || lookedAt >= LOOKED_AT_MAX || bytes >= PAGE_BYTES_MAX) {
       bound = new Uint8Array(last!.subarray(keyAt));
       break;
@@ -85,9 +85,12 @@ function liveRows(
 const NO_BYTES = new Uint8Array(0);
 
 /** Yields the entries of the range. If all are live, it reads only one beyond the limit, to see if more follow. */
-function* storedIn(transaction: OrderedTransaction, question: RangeQuestion): Generator<Entry> {
+export function* storedIn(
+  transaction: OrderedTransaction,
+  question: KeyRange & Pick<RangeQuestion, "row" | "limit">,
+  space: Space,
+): Generator<Entry> {
   const { row, from, to, reverse, limit } = question;
-  const space = question.standIn ? "hints" : "rows";
   const end = to.length > 0 ? rowInGroup(row, to) : prefixEnd(rowInGroup(row, NO_BYTES));
   let rest: KeyRange = { from: rowInGroup(row, from), to: end, reverse };
   let expected = limit + 1;

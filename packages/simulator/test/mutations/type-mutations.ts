@@ -150,11 +150,7 @@ export const TYPE_MUTATIONS: readonly Mutation[] = [
   mutationShownBy(
     { file: MAPS, title: "a removal that is sent again" },
     "a removal that is sent again does not read monotonically",
-    edit(
-      LOOK_UP,
-      "found = await this.#reader.readEntries(target, undefined, true, true, eachRegion, atLeast);",
-      "",
-    ),
+    edit(LOOK_UP, "found = await read(undefined, true, true);", ""),
   ),
   mutationShownBy(
     { file: MAPS, title: "a strict removal is not acknowledged" },

@@ -168,15 +168,6 @@ describe("a key in a group", () => {
     expect(() => lww().group(undefined as never)).toThrow("not undefined");
     expect(() => lww().group("a").group("b")).toThrow("a group has no groups");
   });
-
-  it("is refused in a linearizable bucket", async () => {
-    await begin();
-    await done(store.bucket<number>("b", { mode: "linearizable" }).put("a", 1));
-    expect(await putAt("n1", inG("a"))).toMatchObject(saying(Error_Code.INVALID, "no groups"));
-    expect(await outcome(store.rawBucket("b").group("g").get("a"))).toMatchObject(
-      saying("INVALID", "no groups"),
-    );
-  });
 });
 
 describe("deleteMany", () => {

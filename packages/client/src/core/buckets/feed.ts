@@ -204,10 +204,10 @@ export class Feed {
 }
 
 function changeOf({ group, entry }: WireEntry): Change {
-  const { key, siblings, context } = entry!;
+  const { key, siblings, context, version } = entry!;
   return {
     key: group.length === 0 ? key : new KeyInGroup(group, key),
-    read: { siblings: siblings.map(siblingOf), context },
+    read: { siblings: siblings.map(siblingOf), context, ...(version !== undefined && { version }) },
   };
 }
 
@@ -243,11 +243,11 @@ function namesOf(key: Change["key"]): LiveKey {
  * What a repeat has in common with the state before it. The context alone is not enough: a touch or an expiry may leave
  * it as it is. Undefined for a collected key, which looks the same after it was written and collected again.
  */
-function fingerprintOf({ context, siblings }: Change["read"]): string | undefined {
+function fingerprintOf({ context, siblings, version }: Change["read"]): string | undefined {
   if (siblings.length === 0 && (readContextToken(context)?.context.isEmpty ?? true))
     return undefined;
   const values = siblings.map(({ bytes, expiresAtMs }) => [xxh64(bytes), expiresAtMs]);
-  return JSON.stringify([xxh64(context), values]);
+  return JSON.stringify([xxh64(context), version, values]);
 }
 
 function cursorToText(cursor: Uint8Array): string {

@@ -1,10 +1,8 @@
-import { toHex } from "@coterie/core";
 import type {
   LinearizableCallOptions,
   LinearizablePutOptions,
   LinearizableWriteOptions,
 } from "../call-options.ts";
-import { CoterieError } from "../coterie-error.ts";
 import type {
   LinearizableKvClient,
   RawVersionedRead,
@@ -12,16 +10,26 @@ import type {
 } from "../requests/linearizable-kv-client.ts";
 import type { Sender } from "../requests/waiting-sender.ts";
 import type { Receipt } from "../result.ts";
-import { type Key, keyBytes } from "../values/key.ts";
+import { Atomic } from "../transactions/atomic.ts";
+import type { Commits } from "../transactions/commits.ts";
+import { makeJoinable } from "../transactions/members.ts";
+import type { Transaction, TransactOptions, Transactor } from "../transactions/transact.ts";
+import {
+  type FullKey,
+  groupBytes,
+  idOfKey,
+  type Key,
+  ownKey as keyInGroup,
+} from "../values/key.ts";
 import type { RawRead } from "../values/raw-value.ts";
-import { shown } from "../values/shown.ts";
-import { snapshot } from "../values/snapshot.ts";
+import { andThen, shown } from "../values/shown.ts";
 import type { ValueCodec } from "../values/value-codec.ts";
 import type { BucketDefinition, BucketOptions } from "./bucket-options.ts";
 import type { KeysOptions } from "./key-range.ts";
-import { ReadableKeys, type Scope } from "./readable-bucket.ts";
+import type { LiveKey } from "./live-keys.ts";
+import { ReadableBucket, type Scope } from "./readable-bucket.ts";
 import { refuseTouch } from "./refuse-touch.ts";
-import { type RunningFunctions, Turns } from "./turns.ts";
+import type { Turns } from "./turns.ts";
 import { expiryAfter, type UpdateOptions } from "./updates.ts";
 
 /** How a linearizable bucket is opened. A write never has a rival that survives, so there is nothing to merge. */
@@ -43,6 +51,9 @@ export type VersionedRead<T> =
     }
   | { readonly kind: "absent"; readonly version: 0; readonly receipt: Receipt };
 
+/** A live key of a linearizable bucket, with its value and its version. */
+export type VersionedEntry<T> = Extract<VersionedRead<T>, { kind: "value" }> & LiveKey;
+
 /** Options of `keys` in a linearizable bucket. */
 export interface LinearizableKeysOptions
   extends LinearizableCallOptions,
@@ -51,28 +62,24 @@ export interface LinearizableKeysOptions
 export interface LinearizableBucketParts<T> extends Scope {
   readonly linearizableKvClient: LinearizableKvClient;
   readonly codec: ValueCodec<T>;
-  readonly running: RunningFunctions;
+  readonly commits: Commits;
+  readonly transactor: Transactor;
+  /** Of the updates of each key. */
+  readonly turns: Turns;
 }
 
 /**
  * A bucket in which everyone sees the same value of a key at the same time. Each call needs a majority of the key's
  * replicas, and fails without one. All calls reject with a `CoterieError`.
  */
-export class LinearizableBucket<T> extends ReadableKeys<
+export class LinearizableBucket<T> extends ReadableBucket<
   VersionedRead<T>,
-  LinearizableCallOptions,
-  LinearizableKeysOptions
+  VersionedEntry<T>,
+  "r" | "w" | "level" | "mode" | "regions" | "monotonic"
 > {
   readonly #parts: LinearizableBucketParts<T>;
-  readonly #updates: Turns;
 
   static {
-    // For programs without types.
-    Object.defineProperty(LinearizableBucket.prototype, "group", {
-      value(this: { readonly name: string }): never {
-        throw noGroups(this.name);
-      },
-    });
     refuseTouch(
       LinearizableBucket,
       "is linearizable: read the key, and put it with ifVersion and a new ttlMs",
@@ -82,23 +89,71 @@ export class LinearizableBucket<T> extends ReadableKeys<
   /** Use `Store.bucket`. */
   constructor(parts: LinearizableBucketParts<T>) {
     super(parts, {
-      read: (key, options, sender) => this.#read(key as Key, options, sender),
+      read: (key, options, sender) => this.#read(key, options, sender),
       show: (read) => this.#decoded(read),
+      remove: (key, { version }, options) =>
+        parts.linearizableKvClient.deleteVersion(parts.bucket, key, version, options),
     });
     this.#parts = parts;
-    this.#updates = new Turns(parts.linearizableKvClient.timers, parts.running);
+    makeJoinable(this, parts);
   }
 
-  async #decoded({ siblings, version = 0, receipt }: RawRead): Promise<VersionedRead<T>> {
-    const { codec } = this.#parts;
-    const [stored] = siblings;
-    if (stored === undefined) return { kind: "absent", version: 0, receipt };
-    const read = { kind: "value", value: await codec.decode(stored), version, receipt } as const;
-    return stored.expiresAtMs === undefined ? read : { ...read, expiresAtMs: stored.expiresAtMs };
+  /**
+   * The keys of one group, with the same calls. They lie at the same replicas and in order, so one request reads a
+   * range of them. A group need not be created, and this call sends nothing.
+   */
+  group(name: Key): LinearizableBucket<T> {
+    return new LinearizableBucket({ ...this.#parts, group: groupBytes(name, this.#parts.group) });
+  }
+
+  /**
+   * Begins a transaction: checks, puts and deletes of up to 100 keys of this bucket, which `commit` carries out all
+   * together or not at all.
+   *
+   * @example
+   * await accounts.atomic()
+   *   .put("alice", 90, { ifVersion: alice.version })
+   *   .put("bob", 10, { ifVersion: 0 })
+   *   .commit();
+   */
+  atomic(): Atomic<T> {
+    return new Atomic(this.#parts);
+  }
+
+  /**
+   * Runs `work` as one transaction, and returns its result. If a key that it has read changes before the commit, it runs
+   * again, so it should have no other effect than its writes. What it throws ends the call, and nothing is written.
+   *
+   * @example
+   * await accounts.transact(async (tx) => {
+   *   tx.put("alice", ((await tx.get("alice")) ?? 0) - 10);
+   *   tx.put("bob", ((await tx.get("bob")) ?? 0) + 10);
+   * });
+   */
+  async transact<R>(
+    work: (transaction: Transaction<T>) => R | Promise<R>,
+    options: TransactOptions = {},
+  ): Promise<R> {
+    const { bucket, gate, linearizableKvClient, transactor } = this.#parts;
+    const taken = gate.take("transact", options);
+    linearizableKvClient.throwIfRefused(bucket, { ...taken, operationId: undefined });
+    return transactor.run(this.#parts, work, taken);
+  }
+
+  /** The usual value, without a schema, needs no promise. */
+  #decoded(read: RawRead): VersionedRead<T> | Promise<VersionedRead<T>> {
+    const { version = 0, receipt } = read;
+    return andThen(this.#parts.codec.decodeRead(read), (decoded): VersionedRead<T> => {
+      if (decoded.kind !== "value") return { kind: "absent", version: 0, receipt };
+      const { kind, value, expiresAtMs } = decoded;
+      return expiresAtMs === undefined
+        ? { kind, value, version, receipt }
+        : { kind, value, version, receipt, expiresAtMs };
+    });
   }
 
   async #read(
-    key: Key,
+    key: FullKey,
     options: LinearizableCallOptions,
     sender?: Sender,
   ): Promise<RawVersionedRead> {
@@ -119,7 +174,7 @@ export class LinearizableBucket<T> extends ReadableKeys<
   ): Promise<VersionedWrite> {
     const { bucket, linearizableKvClient, codec, ready } = this.#parts;
     const taken = this.#parts.gate.take("put", options, surplus);
-    const ownKey = snapshot(key);
+    const ownKey = keyInGroup(key, this.#parts.group);
     return linearizableKvClient.trackOperation({ bucket, key: ownKey }, taken, async () => {
       linearizableKvClient.throwIfRefused(bucket, taken);
       const raw = await codec.encode(value, ownKey);
@@ -135,7 +190,7 @@ export class LinearizableBucket<T> extends ReadableKeys<
   ): Promise<VersionedWrite> {
     const { bucket, linearizableKvClient, ready } = this.#parts;
     const taken = this.#parts.gate.take("delete", options, surplus);
-    const ownKey = snapshot(key);
+    const ownKey = keyInGroup(key, this.#parts.group);
     return linearizableKvClient.trackOperation({ bucket, key: ownKey }, taken, async () => {
       linearizableKvClient.throwIfRefused(bucket, taken);
       return ready(taken, (left) => linearizableKvClient.write(bucket, ownKey, undefined, left));
@@ -156,30 +211,25 @@ export class LinearizableBucket<T> extends ReadableKeys<
   ): Promise<VersionedWrite> {
     const { bucket, linearizableKvClient, codec } = this.#parts;
     const taken = this.#parts.gate.take("update", options);
-    const ownKey = snapshot(key);
+    const ownKey = keyInGroup(key, this.#parts.group);
     const timeLeft = linearizableKvClient.timeLeft(taken);
-    const name = toHex(keyBytes(ownKey));
+    const name = idOfKey(ownKey);
     const decide = async (left: () => LinearizableCallOptions) => {
       const read = await this.#read(ownKey, left());
       const { siblings, version } = read;
       const before =
         siblings[0] && (await shown(() => codec.decode(siblings[0]!), read, bucket, ownKey));
-      const value = await this.#updates.run(name, () => codec.encodeChange(change(before), ownKey));
+      const value = await this.#parts.turns.run(name, () =>
+        codec.encodeChange(change(before), ownKey),
+      );
       const expiry = expiryAfter(siblings, taken, false);
       const conditions = { ...taken, ...left(), ...expiry, ifVersion: version };
       return () => linearizableKvClient.write(bucket, ownKey, value, conditions);
     };
-    return this.#updates.take(
+    return this.#parts.turns.take(
       name,
       () => linearizableKvClient.untilFirst(ownKey, timeLeft(), decide),
       timeLeft(),
     );
   }
-}
-
-export function noGroups(bucket: string): CoterieError {
-  return new CoterieError(
-    "INVALID",
-    `bucket "${bucket}" is linearizable, so its keys have no groups: use a bucket of mode siblings, lww or types`,
-  );
 }

@@ -5,10 +5,12 @@ import { deleteTypedKey } from "../data-types/delete-typed-key.ts";
 import { contextOf } from "../requests/key-messages.ts";
 import type { LinearizableKvClient } from "../requests/linearizable-kv-client.ts";
 import type { Basis, Seen, Written } from "../result.ts";
-import { type FullKey, groupBytes, type Key, KeyInGroup, ownKey } from "../values/key.ts";
+import { Atomic } from "../transactions/atomic.ts";
+import type { Commits } from "../transactions/commits.ts";
+import { type Member, makeJoinable } from "../transactions/members.ts";
+import { type FullKey, groupBytes, type Key, ownKey } from "../values/key.ts";
 import type { RawRead, RawValue } from "../values/raw-value.ts";
 import { snapshot } from "../values/snapshot.ts";
-import { noGroups } from "./linearizable-bucket.ts";
 import type { LiveKey } from "./live-keys.ts";
 import { ReadableBucket, type Scope } from "./readable-bucket.ts";
 import type { WriteOrder } from "./write-order.ts";
@@ -38,7 +40,13 @@ export interface RawBucketParts extends Scope {
   /** Undefined unless the bucket is `lww`, as far as this client knows. */
   readonly order: () => WriteOrder | undefined;
   readonly linearizableKvClient: LinearizableKvClient;
+  readonly commits: Commits;
 }
+
+const AS_STORED: Member<RawValue>["codec"] = {
+  encode: async (value) => ({ bytes: snapshot(value?.bytes), encoding: value?.encoding }),
+  decode: async ({ bytes, encoding }) => ({ bytes, encoding }),
+};
 
 /**
  * The stored bytes of a bucket, in any mode and encoding. For tools that copy data without decoding it. All calls
@@ -54,16 +62,17 @@ export class RawBucket extends ReadableBucket<RawRead, RawEntry> {
       read: (key, options, sender) =>
         ready(options, (left) =>
           this.isLinearizable
-            ? linearizableKvClient.get(bucket, this.#plain(key), left, sender)
+            ? linearizableKvClient.get(bucket, key, left, sender)
             : kvClient.get(bucket, key, left, sender),
         ),
       show: (read) => read,
       remove: (key, read, options) =>
         this.isLinearizable
-          ? this.#deleteVersion(key, read, options)
+          ? linearizableKvClient.deleteVersion(bucket, key, read.version, options)
           : kvClient.delete(bucket, key, read, options),
     });
     this.#parts = parts;
+    makeJoinable(this, { ...parts, codec: AS_STORED });
   }
 
   /** Whether the bucket exists and is linearizable, as far as this client knows. */
@@ -90,13 +99,13 @@ export class RawBucket extends ReadableBucket<RawRead, RawEntry> {
     return new RawBucket({ ...this.#parts, group: groupBytes(name, this.#parts.group) });
   }
 
-  #ownKey(key: Key): FullKey {
-    return ownKey(key, this.#parts.group);
+  /** Begins a transaction, if the bucket is linearizable. See `LinearizableBucket.atomic`. */
+  atomic(): Atomic<RawValue> {
+    return new Atomic({ ...this.#parts, codec: AS_STORED });
   }
 
-  #plain(key: FullKey): Key {
-    if (key instanceof KeyInGroup) throw noGroups(this.name);
-    return key;
+  #ownKey(key: Key): FullKey {
+    return ownKey(key, this.#parts.group);
   }
 
   /** Replaces exactly what `basis` has seen. In a linearizable bucket, `ifVersion` takes its place. */
@@ -189,12 +198,7 @@ export class RawBucket extends ReadableBucket<RawRead, RawEntry> {
         `bucket "${this.name}" is linearizable: a write there names the version that it replaces, not a context`,
       );
     }
-    const written = await this.#parts.linearizableKvClient.write(
-      this.name,
-      this.#plain(key),
-      value,
-      options,
-    );
+    const written = await this.#parts.linearizableKvClient.write(this.name, key, value, options);
     return { ...written, context: new Uint8Array(0) };
   }
 
@@ -204,24 +208,5 @@ export class RawBucket extends ReadableBucket<RawRead, RawEntry> {
       "INVALID",
       `a version or a fence as the condition of a write needs a linearizable bucket, and "${this.name}" is none: "coterie bucket create NAME --mode linearizable" makes one`,
     );
-  }
-
-  /** Returns false if the key was written since the read. */
-  async #deleteVersion(
-    key: FullKey,
-    { version }: RawRead,
-    options: WriteOptions,
-  ): Promise<boolean> {
-    const { linearizableKvClient } = this.#parts;
-    try {
-      await linearizableKvClient.write(this.name, this.#plain(key), undefined, {
-        ...options,
-        ifVersion: version,
-      });
-      return true;
-    } catch (error) {
-      if (error instanceof CoterieError && error.code === "VERSION_MISMATCH") return false;
-      throw error;
-    }
   }
 }

@@ -26,27 +26,43 @@ export interface Scope extends ScanParts {
   readonly feed: Feed;
 }
 
+type Without<Options, No extends string> = Options & { readonly [Name in No]?: never };
+
 /** How the reads of one kind of bucket differ from those of the others. */
 interface Reader<R> {
   /** A watch passes its `sender`. */
   readonly read: (key: FullKey, options: ReadOptions, sender?: Sender) => Promise<RawRead>;
   /** Gives a read the form that callers get. */
   readonly show: (read: RawRead) => R | Promise<R>;
-}
-
-interface BucketReader<R> extends Reader<R> {
   /** Deletes what `clear` has read. Returns false if it has left the key as it is. */
   readonly remove: (key: FullKey, read: RawRead, options: WriteOptions) => Promise<unknown>;
 }
 
-/** The reads that every kind of bucket has. `R` is the result of `get`. */
-export abstract class ReadableKeys<
-  R,
-  GetOptions extends ReadOptions,
-  ListOptions extends KeysOptions,
-> {
+/**
+ * The reading half of every kind of bucket. `R` is the result of `get`, and `E` a live key with its read. `No` names the
+ * options that this kind lacks.
+ */
+export abstract class ReadableBucket<R, E, No extends string = never> {
   readonly #scope: Scope;
   readonly #reader: Reader<R>;
+
+  static {
+    // For programs without types. Linearizable buckets have their own.
+    for (const name of ["atomic", "transact"]) {
+      function value(this: { readonly name: string }): never {
+        const advice = 'open a bucket with { mode: "linearizable" }';
+        throw new CoterieError(
+          "INVALID",
+          `bucket "${this.name}" was not opened for transactions: ${advice}`,
+        );
+      }
+      Object.defineProperty(ReadableBucket.prototype, name, {
+        value,
+        writable: true,
+        configurable: true,
+      });
+    }
+  }
 
   constructor(scope: Scope, reader: Reader<R>) {
     this.#scope = scope;
@@ -58,7 +74,7 @@ export abstract class ReadableKeys<
   }
 
   /** Reads a key. An absent key is a result, and no error. */
-  async get(key: Key, options: GetOptions = {} as GetOptions): Promise<R> {
+  async get(key: Key, options: Without<ReadOptions, No> = {} as never): Promise<R> {
     const { bucket, gate, group } = this.#scope;
     const { read, show } = this.#reader;
     const taken = gate.take("get", options);
@@ -72,7 +88,7 @@ export abstract class ReadableKeys<
    */
   watch(
     key: Key,
-    options: GetOptions & WatchOptions = {} as GetOptions,
+    options: Without<ReadOptions, No> & WatchOptions = {} as never,
   ): AsyncGenerator<R, void, undefined> {
     const { bucket, gate, group, kvClient } = this.#scope;
     const { read, show } = this.#reader;
@@ -92,42 +108,32 @@ export abstract class ReadableKeys<
    * the one before. All partitions are searched, and each key is read with its quorum. It is no snapshot: a key that is
    * written or deleted meanwhile may be included or not.
    */
-  keys(options: ListOptions = {} as ListOptions): AsyncGenerator<LiveKey, void, undefined> {
+  keys(options: Without<KeysOptions, No> = {} as never): AsyncGenerator<LiveKey, void, undefined> {
     return this.#scope.gate.list("keys", options, (taken) => liveKeys(this.#scope, taken));
-  }
-}
-
-/** The reading half of all buckets that can have groups and a feed. `E` is a live key with its read. */
-export abstract class ReadableBucket<R, E> extends ReadableKeys<R, ReadOptions, KeysOptions> {
-  readonly #scope: Scope;
-  readonly #reader: BucketReader<R>;
-
-  constructor(scope: Scope, reader: BucketReader<R>) {
-    super(scope, reader);
-    this.#scope = scope;
-    this.#reader = reader;
   }
 
   /** Reads many keys, a limited number at the same time. The first failure is thrown. */
   async getMany<K extends Key>(
     keys: Iterable<K>,
-    options: ReadOptions & ManyOptions = {},
+    options: Without<ReadOptions, No> & ManyOptions = {} as never,
   ): Promise<Map<K, R>> {
     const { concurrency, ...each } = this.#scope.gate.take("getMany", options);
-    return getMany(keys, { concurrency }, (key) => this.get(key, each));
+    return getMany(keys, { concurrency }, (key) => this.get(key, each as never));
   }
 
   /**
    * Reads one page of a group's keys, in the order of their bytes. Only for the result of `group`. With a `bookmark`,
    * the page includes the writes and deletes that it has noted, or the call fails with `BEHIND`.
    */
-  async range(options: RangeOptions & Pick<ReadOptions, "bookmark"> = {}): Promise<RangePage<E>> {
+  async range(
+    options: Without<RangeOptions, No> & Pick<ReadOptions, "bookmark"> = {} as never,
+  ): Promise<RangePage<E>> {
     return this.#shownPage(await readRange(this.#scope, this.#scope.gate.take("range", options)));
   }
 
   /** Like `watch`, for what `range` returns: yields the whole page whenever it has changed. */
   watchRange(
-    options: RangeOptions & WatchOptions = {},
+    options: Without<RangeOptions, No> & WatchOptions = {} as never,
   ): AsyncGenerator<RangePage<E>, void, undefined> {
     return this.#scope.gate.list("watchRange", options, (taken) =>
       watch(taken, {
@@ -151,7 +157,7 @@ export abstract class ReadableBucket<R, E> extends ReadableKeys<R, ReadOptions, 
   }
 
   /** Every live key once, in no particular order. Reads ahead only as fast as the caller takes the entries. */
-  entries(options: EntriesOptions = {}): AsyncGenerator<E, void, undefined> {
+  entries(options: Without<EntriesOptions, No> = {} as never): AsyncGenerator<E, void, undefined> {
     return this.#scope.gate.list("entries", options, (taken) => this.#entries(taken));
   }
 
@@ -167,7 +173,7 @@ export abstract class ReadableBucket<R, E> extends ReadableKeys<R, ReadOptions, 
    * Deletes every live key and returns their number. The bucket stays, with its definition. Concurrent writes may stay.
    * After a failure, another call continues.
    */
-  async clear(options: ClearOptions = {}): Promise<number> {
+  async clear(options: Without<ClearOptions, No> = {} as never): Promise<number> {
     return clearBucket(this.#scope, this.#reader.remove, this.#scope.gate.take("clear", options));
   }
 

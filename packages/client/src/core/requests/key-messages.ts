@@ -30,7 +30,7 @@ type Expiry = Pick<PutRequest, "expiresAtMs" | "ttlMs" | "clientWallMs">;
 export type Content = Pick<PutRequest, "value" | "encoding"> & Expiry;
 
 /** This client's wall clock, and that of the nodes, which is 0 if it is not known. */
-interface Clocks {
+export interface Clocks {
   readonly wallMs: number;
   readonly nodesMs: number;
 }
@@ -75,7 +75,7 @@ export type WireKey = Pick<PutRequest, "key" | "groupedKey">;
 const NO_CONTEXT = new Uint8Array(0);
 const NO_KEY = new Uint8Array(0);
 
-function wireKeyOf(full: FullKey): WireKey {
+export function wireKeyOf(full: FullKey): WireKey {
   if (!(full instanceof KeyInGroup)) return { key: keyBytes(full), groupedKey: undefined };
   const { group, key } = full;
   return { key: NO_KEY, groupedKey: { $typeName: "coterie.v1.GroupedKey", group, key } };

@@ -2,6 +2,7 @@ import { create } from "@bufbuild/protobuf";
 import type { NodeId, Random, Timers } from "@coterie/core";
 import { RepeatedOperations } from "@coterie/versions";
 import {
+  BucketMode,
   type Change,
   ChangeSchema,
   DeleteRequestSchema,
@@ -220,9 +221,13 @@ export class KvClient {
         ? []
         : this.bookmarks.writtenIn(options.bookmark, bucket, group);
     const left = this.timeLeft(options);
+    const isLinearizable = this.#view.generationOf(bucket).mode === BucketMode.LINEARIZABLE;
     const { body } = await sender.perform({
       writes: false,
       ...this.#routing(bucket, keyFields, options),
+      // A node that has not heard of a linearizable bucket may answer for an ordinary one of its name.
+      accepts: ({ value }) =>
+        !isLinearizable || (value !== undefined && "linearizable" in value && !!value.linearizable),
       body: (timeoutMs) => ({ case: "getRange", value: { timeoutMs, ...asked } }),
     });
     if (body.case !== "getRange") throw unexpectedAnswer("range read", body);

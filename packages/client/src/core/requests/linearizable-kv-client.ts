@@ -12,11 +12,12 @@ import { CoterieError } from "../coterie-error.ts";
 import { checkLinearizableOptions } from "../option-checks.ts";
 import { Recent } from "../recent.ts";
 import type { Receipt } from "../result.ts";
-import { type Key, keyBytes, showKey } from "../values/key.ts";
+import { type FullKey, showKey } from "../values/key.ts";
 import type { RawRead, RawValue } from "../values/raw-value.ts";
 import { timeLeft, writeMsMin } from "./call-time.ts";
 import type { ClusterView } from "./cluster-view.ts";
 import {
+  type Clocks,
   type Content,
   contentOf,
   nameOfKey,
@@ -24,6 +25,7 @@ import {
   receiptOf,
   siblingOf,
   unexpectedAnswer,
+  wireKeyOf,
 } from "./key-messages.ts";
 import { type Operation, operationOf } from "./operation.ts";
 import type { RepeatOptions } from "./repeated-call.ts";
@@ -82,9 +84,9 @@ const NOTHING = new Uint8Array(0);
 const PUT = { $typeName: "coterie.v1.PutRequest" } as const;
 const DELETE = { $typeName: "coterie.v1.DeleteRequest" } as const;
 /** The longest pause after another write has come first. It doubles each time. */
-const OUTRUN_MS = { first: 4, max: 64 };
+export const OUTRUN_MS = { first: 4, max: 64 };
 /** After another write has come first this often, a write that replaces any version no longer names one. */
-const OUTRUNS_MAX = 2;
+export const OUTRUNS_MAX = 2;
 /** The first writes go to any primary, so that a short program need not compute the ring. */
 const FORWARDED_WRITES = 100;
 /**
@@ -113,6 +115,14 @@ export class LinearizableKvClient {
     return this.#parts.timers;
   }
 
+  get random(): Random {
+    return this.#parts.random;
+  }
+
+  get clocks(): Clocks {
+    return this.#parts.sender;
+  }
+
   /** Throws if a call with these options would be refused at present. The calls check it again themselves. */
   throwIfRefused(bucket: string, options: LinearizablePutOptions): void {
     checkLinearizableOptions(options);
@@ -129,25 +139,58 @@ export class LinearizableKvClient {
 
   async get(
     bucket: string,
-    key: Key,
+    key: FullKey,
     options: LinearizableCallOptions,
     sender?: Sender,
   ): Promise<RawVersionedRead> {
     checkLinearizableOptions(options);
-    const { answer, version } = await this.#read(bucket, keyBytes(key), options, sender);
+    const { answer, version } = await this.#read(bucket, key, options, sender);
     const siblings = answer.siblings.map(siblingOf);
     return { siblings, context: NOTHING, receipt: receiptOf(answer.receipt), version };
   }
 
+  /** A read for a transaction, which checks the exact version later. */
+  async getExact(
+    bucket: string,
+    key: FullKey,
+    options: LinearizableCallOptions,
+  ): Promise<Pick<RawRead, "siblings"> & Known> {
+    checkLinearizableOptions(options);
+    const { answer, version, exact } = await this.#read(bucket, key, options);
+    return { siblings: answer.siblings.map(siblingOf), version, exact };
+  }
+
+  /** The last version that this client has seen. It reads if that is not exact, or would refuse a write of `asked` 0. */
+  async versionOf(
+    bucket: string,
+    key: FullKey,
+    asked: number | undefined,
+    left: LinearizableCallOptions,
+  ): Promise<Known> {
+    const known = this.#versions.get(nameOfKey(bucket, key));
+    const isEnough = known !== undefined && known.exact > 0 && (known.version === 0 || asked !== 0);
+    return isEnough ? known : this.#read(bucket, key, left);
+  }
+
+  noteVersion(bucket: string, key: FullKey, version: number, exact: number): void {
+    this.#versions.keep(nameOfKey(bucket, key), { version, exact });
+  }
+
+  /** Whether the next write goes to the coordinator of its key. Any other node would forward it there. */
+  goesDirect(timeoutMs: number): boolean {
+    return ++this.#writes > FORWARDED_WRITES && timeoutMs >= DIRECT_MS_MIN && !this.#parts.isUrgent;
+  }
+
   async #read(
     bucket: string,
-    key: Uint8Array,
+    key: FullKey,
     options: LinearizableCallOptions,
     sender: Sender = this.#parts.sender,
   ): Promise<Known & { readonly answer: GetResponse }> {
     const { view, timeoutMs, isUrgent } = this.#parts;
+    const wire = wireKeyOf(key);
     const { body } = await sender.perform({
-      route: view.routeOf(bucket, { key }, options),
+      route: view.routeOf(bucket, wire, options),
       signal: options.signal,
       timeoutMs: options.timeoutMs ?? timeoutMs,
       isUrgent,
@@ -158,7 +201,8 @@ export class LinearizableKvClient {
         value: {
           $typeName: "coterie.v1.GetRequest",
           bucket,
-          key,
+          key: wire.key,
+          groupedKey: wire.groupedKey,
           timeoutMs: leftMs,
           level: Level.UNSPECIFIED,
           strict: false,
@@ -171,7 +215,7 @@ export class LinearizableKvClient {
     if (body.case !== "get") throw unexpectedAnswer("get", body);
     const { version = 0, lastVersion = 0 } = body.value;
     const exact = version || lastVersion;
-    this.#versions.keep(nameOfKey(bucket, key), { version, exact });
+    this.noteVersion(bucket, key, version, exact);
     return { version, exact, answer: body.value };
   }
 
@@ -182,25 +226,24 @@ export class LinearizableKvClient {
    */
   async write(
     bucket: string,
-    key: Key,
+    key: FullKey,
     value: RawValue | undefined,
     options: LinearizablePutOptions,
   ): Promise<VersionedWrite> {
     checkLinearizableOptions(options);
     const { sender, random } = this.#parts;
-    const bytes = keyBytes(key);
     const { fence, ifVersion: asked } = options;
     const content = value === undefined ? undefined : contentOf(value, options, sender);
     const operation = operationOf(options, random);
     let condition = operation.isIdFromCaller
-      ? this.#repeated(nameOfWrite({ bucket, key: bytes }, operation.id), options)
+      ? this.#repeated(nameOfWrite({ bucket, key }, operation.id), options)
       : undefined;
     let mayBeDone = condition !== undefined;
     let outruns = 0;
     const decide = async (left: () => LinearizableCallOptions) => {
-      condition ??= await this.#conditionOf(bucket, bytes, asked, left());
+      condition ??= await this.#conditionOf(bucket, key, asked, left());
       const change = { content, fence, operation, mayBeDone, asked, condition };
-      return () => this.#attempt(bucket, bytes, change, left());
+      return () => this.#attempt(bucket, key, change, left());
     };
     return this.untilFirst(key, options, decide, ({ version }) => {
       // No attempt was carried out, and none of them ever will be: versions only grow. So the same operation goes on
@@ -210,6 +253,22 @@ export class LinearizableKvClient {
       condition = isHopeless ? { ifVersion: undefined, sinceEpoch: this.#epoch } : undefined;
       return asked === undefined || (asked === 0 && version === 0);
     });
+  }
+
+  /** Returns false if the key was written since it had this version. */
+  async deleteVersion(
+    bucket: string,
+    key: FullKey,
+    ifVersion: number | undefined,
+    options: LinearizableCallOptions,
+  ): Promise<boolean> {
+    try {
+      await this.write(bucket, key, undefined, { ...options, ifVersion });
+      return true;
+    } catch (error) {
+      if (error instanceof CoterieError && error.code === "VERSION_MISMATCH") return false;
+      throw error;
+    }
   }
 
   /** Returns a function that gives the options of a call that begins now, with the time that is left of it. */
@@ -227,7 +286,7 @@ export class LinearizableKvClient {
    * code may write other keys there. `mayRepeat` says whether a write makes sense for the version that the key has now.
    */
   async untilFirst<R>(
-    key: Key,
+    key: FullKey,
     options: LinearizableCallOptions,
     decide: (left: () => LinearizableCallOptions) => Promise<() => Promise<R>>,
     mayRepeat: (error: CoterieError) => boolean = () => true,
@@ -255,15 +314,13 @@ export class LinearizableKvClient {
   /** The condition of a new write. If the exact version is not known, this takes a read. */
   async #conditionOf(
     bucket: string,
-    key: Uint8Array,
+    key: FullKey,
     asked: number | undefined,
     left: LinearizableCallOptions,
   ): Promise<Condition> {
     const sinceEpoch = this.#epoch;
     if (asked !== undefined && asked > 0) return { ifVersion: asked, sinceEpoch };
-    const known = this.#versions.get(nameOfKey(bucket, key));
-    const isEnough = known !== undefined && known.exact > 0 && (known.version === 0 || asked !== 0);
-    const { version, exact } = isEnough ? known : await this.#read(bucket, key, left);
+    const { version, exact } = await this.versionOf(bucket, key, asked, left);
     if (asked === undefined || version === 0) return { ifVersion: exact, sinceEpoch };
     const message = `the key has version ${version}, and the write asked for an absent one: nothing was written. Read it, and decide again`;
     throw new CoterieError("VERSION_MISMATCH", message, { version });
@@ -294,17 +351,18 @@ export class LinearizableKvClient {
 
   async #attempt(
     bucket: string,
-    key: Uint8Array,
+    key: FullKey,
     { content, operation, mayBeDone, asked, fence, condition }: ConditionalWrite,
     options: LinearizableCallOptions,
   ): Promise<VersionedWrite> {
-    const name = nameOfKey(bucket, key);
+    const wire = wireKeyOf(key);
     const { ifVersion, sinceEpoch } = condition;
     const begunAtMs = this.#parts.view.nodesMs;
     const body: Request["body"] = (timeoutMs, again) => {
       const common: Omit<DeleteRequest, "$typeName"> = {
         bucket,
-        key,
+        key: wire.key,
+        groupedKey: wire.groupedKey,
         level: Level.UNSPECIFIED,
         strict: false,
         w: 0,
@@ -324,17 +382,15 @@ export class LinearizableKvClient {
     };
     const { view, isUrgent } = this.#parts;
     const { signal, timeoutMs = this.#parts.timeoutMs } = options;
-    // Any other node would forward the write to the first primary, which coordinates it.
-    const isDirect = ++this.#writes > FORWARDED_WRITES && timeoutMs >= DIRECT_MS_MIN && !isUrgent;
     try {
       const { body: answer } = await this.#parts.sender.perform({
-        route: view.routeOf(bucket, { key }, options),
+        route: view.routeOf(bucket, wire, options),
         signal,
         timeoutMs,
         isUrgent,
         accepts: hasVersion,
         writes: true,
-        prefersFirstPrimary: isDirect,
+        prefersFirstPrimary: this.goesDirect(timeoutMs),
         hedges: false,
         place: { bucket, key },
         operationId: operation.id,
@@ -343,13 +399,13 @@ export class LinearizableKvClient {
       const kind = content === undefined ? "delete" : "put";
       if (answer.case !== kind) throw unexpectedAnswer(kind, answer, operation);
       const { version = 0, receipt } = answer.value as PutResponse | DeleteResponse;
-      this.#versions.keep(name, { version: content === undefined ? 0 : version, exact: version });
+      this.noteVersion(bucket, key, content === undefined ? 0 : version, version);
       const { id: operationId } = operation;
       return { kind: "written", version, operationId, receipt: receiptOf(receipt, operation) };
     } catch (error) {
       if (error instanceof CoterieError) {
         const { version } = error;
-        if (version !== undefined) this.#versions.keep(name, { version, exact: version });
+        if (version !== undefined) this.noteVersion(bucket, key, version, version);
         if (error.inDoubt)
           this.#doubts.keep(nameOfWrite({ bucket, key }, operation.id), { ...condition, asked });
       }
@@ -376,7 +432,7 @@ interface ConditionalWrite {
   readonly asked: number | undefined;
 }
 
-function outrun(key: Key, cause: CoterieError): CoterieError {
+function outrun(key: FullKey, cause: CoterieError): CoterieError {
   return new CoterieError(
     "UNAVAILABLE",
     `others write ${showKey(key)} all the time, and this write came too late for each version (nothing was done): write it less often, or allow more time`,

@@ -103,10 +103,14 @@ export async function pageOf(
   get: (key: Uint8Array) => Promise<RawRead>,
 ): Promise<RawPage> {
   const receipt = receiptOf(answer.receipt);
-  const entries = answer.entries.map(({ key, siblings, context, tooLarge }) => {
+  const entries = answer.entries.map(({ key, siblings, context, tooLarge, version }) => {
     const own = tooLarge ? undefined : contextFor(key, context);
     const read: RawRead = { siblings: siblings.map(siblingOf), context: own ?? context, receipt };
-    return { key, read, isByGet: own === undefined };
+    return {
+      key,
+      read: version === undefined ? read : { version, ...read },
+      isByGet: own === undefined,
+    };
   });
   const open = entries.filter(({ isByGet }) => isByGet);
   await inLanes(

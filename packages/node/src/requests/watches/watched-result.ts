@@ -41,7 +41,10 @@ export function digestOf(result: WatchedResult): Uint8Array {
     }
   };
   if ("entries" in result) {
-    for (const { key, siblings } of result.entries) add(key, siblings);
+    for (const { key, siblings, version } of result.entries) {
+      add(key, siblings);
+      if (version !== undefined) writer.varint(version);
+    }
     writer.varint(Math.sign(result.next.length));
   } else {
     // If the siblings need several answers, `next` has a hash of them all.

@@ -41,6 +41,7 @@ const PROMPT_READS = 3;
 const RECHECKS_MS = [50, 250, 1_000];
 /** How often to read if no event will tell of the change. */
 const POLL_MS = 1_000;
+const UNSETTLED_MS = 250;
 /** A primary that hangs must not hold up a watch for longer. */
 const READ_OF_ALL_MS = 250;
 
@@ -183,10 +184,12 @@ export class Watches {
     // A value outlives its expiry if another clock decides, or another entry of its register.
     const againMs = expiresInMs < -POLL_MS ? POLL_MS : Math.max(expiresInMs, PAUSE_MS);
     const isTold = this.#hearOfWrites(waiter) && !isOlder;
+    // A transaction commits in its first key. If its leader dies then, no event tells this one.
+    const pollMs = result.unsettled ? UNSETTLED_MS : isTold ? Number.POSITIVE_INFINITY : POLL_MS;
     const skipsSelf =
       !result.receipt?.acknowledged.includes(cluster.self) &&
       this.#primariesOf(waiter).includes(cluster.self);
-    return { answer, isOlder, skipsSelf, againMs: isTold ? againMs : Math.min(againMs, POLL_MS) };
+    return { answer, isOlder, skipsSelf, againMs: Math.min(againMs, pollMs) };
   }
 
   /**

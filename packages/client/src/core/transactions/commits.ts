@@ -1,0 +1,356 @@
+import { create } from "@bufbuild/protobuf";
+import { fraction, sleep } from "@coterie/core";
+import { BucketMode, Encoding } from "@coterie/wire";
+import {
+  CommitKey_Action as Action,
+  type CommitKey,
+  CommitRequestSchema,
+  type CommitResponse,
+} from "@coterie/wire/internal";
+import type { LinearizableWriteOptions } from "../call-options.ts";
+import { CoterieError, type KeyMismatch } from "../coterie-error.ts";
+import { checkLinearizableOptions } from "../option-checks.ts";
+import { Recent } from "../recent.ts";
+import { writeMsMin } from "../requests/call-time.ts";
+import {
+  type Content,
+  nameOfWrite,
+  siblingOf,
+  unexpectedAnswer,
+  wireKeyOf,
+} from "../requests/key-messages.ts";
+import {
+  type LinearizableKeysParts,
+  type LinearizableKvClient,
+  OUTRUN_MS,
+  OUTRUNS_MAX,
+} from "../requests/linearizable-kv-client.ts";
+import { type Operation, operationOf } from "../requests/operation.ts";
+import { type FullKey, idOfKey, KeyInGroup, keyBytes, showKey, textOfKey } from "../values/key.ts";
+import type { RawSibling } from "../values/raw-value.ts";
+
+/** Options of `commit`. `fence` holds for every key that is put or deleted. */
+export type CommitOptions = Omit<LinearizableWriteOptions, "ifVersion">;
+
+/** A transaction that has taken effect. */
+export interface Committed {
+  readonly kind: "committed";
+  /** The new version of every key that it has put or deleted. 0 if it has only checked keys. */
+  readonly version: number;
+  /** 32 hexadecimal digits. */
+  readonly operationId: string;
+}
+
+/** One key of a commit. */
+export interface Item {
+  readonly action: "check" | "put" | "delete" | "read";
+  readonly key: FullKey;
+  readonly ifVersion?: number | undefined;
+  readonly content?: Content | undefined;
+}
+
+/** What a transaction has read of a key. `exact` is a version that only this state has, also if the key is absent. */
+export interface Noted {
+  readonly stored: RawSibling | undefined;
+  readonly exact: number;
+}
+
+/** What every attempt at a commit must repeat. `versions` are in the order of the items. */
+interface Conditions {
+  readonly versions: readonly (number | undefined)[];
+  /** Undefined: another process made the first attempt. */
+  readonly sinceEpoch: number | undefined;
+}
+
+export const KEYS_MAX = 100;
+const BYTES_MAX = 4 << 20;
+const NOTHING = new Uint8Array(0);
+const ACTIONS = { check: Action.CHECK, put: Action.PUT, delete: Action.DELETE, read: Action.READ };
+
+/**
+ * Sends the commits of transactions. As with a single write, a lost answer leaves no doubt if versions are exact. So
+ * this finds the exact versions of absent keys, and that of the *first key*, in which the nodes decide.
+ */
+export class Commits {
+  readonly #parts: LinearizableKeysParts;
+  readonly #keys: LinearizableKvClient;
+  /** Commits that ended in doubt, by `nameOfWrite`, with the versions that the caller has asked for. */
+  readonly #doubts = new Recent<Conditions & { readonly asked: string }>();
+
+  constructor(parts: LinearizableKeysParts, keys: LinearizableKvClient) {
+    this.#parts = parts;
+    this.#keys = keys;
+  }
+
+  /** Runs a call that commits these items. If it repeats one in doubt and fails, its error says so. */
+  track<R>(
+    bucket: string,
+    items: readonly Item[],
+    options: CommitOptions,
+    work: () => Promise<R>,
+  ): Promise<R> {
+    if (!items.some(isWritten)) return work();
+    return this.#keys.trackOperation(
+      { bucket, key: withFirstKeyFirst(items)[0]!.key },
+      options,
+      work,
+    );
+  }
+
+  /** Throws `VERSION_MISMATCH` if a condition of the caller does not hold. */
+  async commit(bucket: string, given: readonly Item[], options: CommitOptions): Promise<Committed> {
+    checkLinearizableOptions(options);
+    checkLimits(given);
+    const operation = operationOf(options, this.#parts.random);
+    const items = withFirstKeyFirst(given);
+    if (items.some(isWritten)) return this.#write(bucket, items, operation, options);
+    const versions = items.map(({ ifVersion }) => ifVersion);
+    if (items.length > 0)
+      await this.#send(bucket, items, { versions, sinceEpoch: undefined }, options);
+    return { kind: "committed", version: 0, operationId: operation.id };
+  }
+
+  /** Reads the keys as they all were at one moment. */
+  async snapshot(
+    bucket: string,
+    keys: readonly FullKey[],
+    options: CommitOptions,
+  ): Promise<Noted[]> {
+    const items = keys.map((key) => ({ action: "read", key }) as const);
+    const { reads } = await this.#send(
+      bucket,
+      items,
+      { versions: [], sinceEpoch: undefined },
+      options,
+    );
+    return reads.map(({ siblings: [stored], lastVersion = 0 }) => ({
+      stored: stored && siblingOf(stored),
+      exact: lastVersion,
+    }));
+  }
+
+  async #write(
+    bucket: string,
+    items: readonly Item[],
+    operation: Operation,
+    options: CommitOptions,
+  ): Promise<Committed> {
+    const { timers, random } = this.#parts;
+    const left = this.#keys.timeLeft(options);
+    const neededMs = writeMsMin(left().timeoutMs);
+    const name = nameOfWrite({ bucket, key: items[0]!.key }, operation.id);
+    const asked = items.map(({ action, ifVersion }) => `${action} ${ifVersion}`).join();
+    let repeated = operation.isIdFromCaller
+      ? this.#repeated(name, asked, items, options)
+      : undefined;
+    for (let outruns = 0; ; outruns++) {
+      const conditions = repeated ?? (await this.#conditionsOf(bucket, items, outruns, left()));
+      try {
+        const sending = { ...options, ...left() };
+        const { version } = await this.#send(
+          bucket,
+          items,
+          conditions,
+          sending,
+          operation,
+          !!repeated,
+        );
+        for (const { action, key } of items.filter(isWritten))
+          this.#keys.noteVersion(bucket, key, action === "put" ? version : 0, version);
+        return { kind: "committed", version, operationId: operation.id };
+      } catch (error) {
+        if (!(error instanceof CoterieError)) throw error;
+        if (error.inDoubt) this.#doubts.keep(name, { ...conditions, asked });
+        // Only a version that this client has chosen was outdated. No attempt with it ever commits.
+        if (error.code !== "VERSION_MISMATCH" || error.mismatches!.length > 0) throw error;
+        await sleep(
+          timers,
+          Math.min(OUTRUN_MS.first * 2 ** outruns, OUTRUN_MS.max) * fraction(random),
+        );
+        if (left().timeoutMs <= neededMs) throw tooLate(error);
+        repeated = undefined;
+      }
+    }
+  }
+
+  /** The conditions of a commit that the caller repeats. Undefined: no earlier attempt was carried out. */
+  #repeated(
+    name: string,
+    asked: string,
+    items: readonly Item[],
+    { firstAttempt = false }: CommitOptions,
+  ): Conditions | undefined {
+    if (this.#parts.sender.wasNeverCarriedOut(name)) return undefined;
+    const first = this.#doubts.get(name);
+    if (first === undefined) {
+      const versions = items.map(({ ifVersion }) => ifVersion);
+      return firstAttempt ? undefined : { versions, sinceEpoch: undefined };
+    }
+    if (first.asked === asked) return first;
+    throw new CoterieError(
+      "INVALID",
+      "the first commit with this operationId had other keys or versions: repeat it as it was, or leave out operationId",
+    );
+  }
+
+  /** If others write the first key all the time, the commit names no version of it in the end. */
+  async #conditionsOf(
+    bucket: string,
+    items: readonly Item[],
+    outruns: number,
+    left: CommitOptions,
+  ): Promise<Conditions> {
+    const { view } = this.#parts;
+    const isLinearizable = (): boolean =>
+      view.generationOf(bucket).mode === BucketMode.LINEARIZABLE;
+    if (!isLinearizable()) await view.refreshAnew();
+    const sinceEpoch = view.topology.epoch;
+    // The node says what is wrong with such a bucket.
+    if (!isLinearizable()) return { versions: items.map(({ ifVersion }) => ifVersion), sinceEpoch };
+    const present: [Item, number][] = [];
+    const exactOf = async (item: Item, i: number): Promise<number | undefined> => {
+      const { key, ifVersion } = item;
+      const isChosen = ifVersion === undefined ? i === 0 && outruns < OUTRUNS_MAX : ifVersion === 0;
+      if (!isChosen) return ifVersion;
+      const { version, exact } = await this.#keys.versionOf(bucket, key, ifVersion, left);
+      if (ifVersion === 0 && version > 0) present.push([item, version]);
+      return exact;
+    };
+    const versions = await Promise.all(items.map(exactOf));
+    if (present.length > 0) throw mismatchError(present);
+    return { versions, sinceEpoch };
+  }
+
+  /** `VERSION_MISMATCH` names only the keys whose condition by the caller does not hold. */
+  async #send(
+    bucket: string,
+    items: readonly Item[],
+    { versions, sinceEpoch }: Conditions,
+    { signal, timeoutMs = this.#parts.timeoutMs, fence }: CommitOptions,
+    operation?: Operation,
+    mayBeDone = false,
+  ): Promise<CommitResponse> {
+    const { sender, view } = this.#parts;
+    const first = items[0]!.key;
+    const keys = items.map((item, i) => toWire(item, versions[i]));
+    const fields = {
+      bucket,
+      keys,
+      fence,
+      sinceEpoch,
+      operationId: operation?.bytes ?? NOTHING,
+      begunAtMs: view.nodesMs,
+      clientWallMs: sender.wallMs,
+    };
+    try {
+      const { body } = await sender.perform({
+        route: view.routeOf(bucket, wireKeyOf(first), {}),
+        signal,
+        timeoutMs,
+        writes: operation !== undefined,
+        // The coordinator of the first key takes two of the steps without a message.
+        prefersFirstPrimary: this.#keys.goesDirect(timeoutMs),
+        hedges: false,
+        ...(operation && { place: { bucket, key: first }, operationId: operation.id }),
+        body: (leftMs, again) => ({
+          case: "commit",
+          value: create(CommitRequestSchema, {
+            timeoutMs: leftMs,
+            retry: again || mayBeDone,
+            ...fields,
+          }),
+        }),
+      });
+      if (body.case !== "commit") throw unexpectedAnswer("commit", body, operation);
+      return body.value;
+    } catch (error) {
+      if (!(error instanceof CoterieError) || error.code !== "VERSION_MISMATCH") throw error;
+      const found = (error.refusal?.mismatches ?? []).map(({ index, version }): [Item, number] => [
+        items[index]!,
+        version,
+      ]);
+      for (const [{ key }, version] of found) this.#keys.noteVersion(bucket, key, version, version);
+      const broken = found.filter(([{ ifVersion }, version]) => (ifVersion ?? version) !== version);
+      throw mismatchError(broken, error);
+    }
+  }
+}
+
+function isWritten({ action }: Item): boolean {
+  return action === "put" || action === "delete";
+}
+
+/** Every process that repeats the commit must choose the same first key, so only the caller's conditions count. */
+function withFirstKeyFirst(items: readonly Item[]): readonly Item[] {
+  const written = items.filter(isWritten);
+  const first =
+    written.find(({ ifVersion }) => ifVersion) ??
+    written.find(({ ifVersion }) => ifVersion === 0) ??
+    written[0];
+  return first === undefined ? items : [first, ...items.filter((item) => item !== first)];
+}
+
+function toWire({ action, key, content }: Item, ifVersion: number | undefined): CommitKey {
+  return {
+    $typeName: "coterie.v1.CommitKey",
+    action: ACTIONS[action],
+    key: key instanceof KeyInGroup ? key.key : keyBytes(key),
+    group: key instanceof KeyInGroup ? key.group : NOTHING,
+    ifVersion,
+    value: content?.value ?? NOTHING,
+    encoding: content?.encoding ?? Encoding.UNSPECIFIED,
+    expiresAtMs: content?.expiresAtMs ?? 0,
+    ttlMs: content?.ttlMs,
+  };
+}
+
+/** Nodes check this too. But they could not name the key, and the request might not fit into a message. */
+function checkLimits(items: readonly Item[]): void {
+  if (items.length > KEYS_MAX) throw tooManyKeys();
+  const names = new Set<string>();
+  let bytes = 0;
+  for (const item of items) {
+    const name = idOfKey(item.key);
+    if (names.has(name)) {
+      const advice = "name each key once. To check a key that you write, pass { ifVersion }";
+      throw new CoterieError("INVALID", `a transaction has ${showKey(item.key)} twice: ${advice}`);
+    }
+    names.add(name);
+    bytes += name.length + (item.content?.value.length ?? 0);
+  }
+  if (bytes <= BYTES_MAX) return;
+  throw new CoterieError(
+    "INVALID",
+    `the keys and values of a transaction have at most ${BYTES_MAX} bytes; these have ${bytes}. Nothing was written`,
+  );
+}
+
+export function tooManyKeys(): CoterieError {
+  const advice = "nothing was written. Split the work";
+  return new CoterieError("INVALID", `a transaction has at most ${KEYS_MAX} keys: ${advice}`);
+}
+
+function mismatchError(found: readonly [Item, number][], cause?: CoterieError): CoterieError {
+  const facts = found.map(([{ key, ifVersion }, version]) => {
+    const has = version === 0 ? "is absent" : `has version ${version}`;
+    return `${showKey(key)} ${has}, and was to ${ifVersion ? `have version ${ifVersion}` : "be absent"}`;
+  });
+  const mismatches = found.map(([{ key }, version]): KeyMismatch => {
+    if (!(key instanceof KeyInGroup)) return { key: textOfKey(keyBytes(key)), version };
+    return { key: textOfKey(key.key), group: textOfKey(key.group), version };
+  });
+  const message = `${facts.join("; ")}: nothing was written. Read again, and decide again`;
+  const { refusal, operationId } = cause ?? {};
+  return new CoterieError("VERSION_MISMATCH", message, { mismatches, refusal, operationId });
+}
+
+/** The error of a transaction that others have come before until its time was over. */
+export function tooLate(cause: CoterieError): CoterieError {
+  const { mismatches = [] } = cause;
+  const keys = mismatches.map(({ key }) => showKey(key)).join(", ") || "its keys";
+  return new CoterieError(
+    "UNAVAILABLE",
+    `others write ${keys} all the time, and this transaction came too late each time (nothing was done): let fewer transactions share a key, or allow more time`,
+    { cause },
+  );
+}

@@ -1,0 +1,90 @@
+import type { Readiness } from "../buckets/bucket-guard.ts";
+import type { LinearizablePutOptions } from "../call-options.ts";
+import { CoterieError } from "../coterie-error.ts";
+import { checkLinearizableOptions } from "../option-checks.ts";
+import type { OptionGate } from "../option-table.ts";
+import { type Content, contentOf } from "../requests/key-messages.ts";
+import type { LinearizableKvClient } from "../requests/linearizable-kv-client.ts";
+import { type FullKey, groupBytes, type Key, ownKey } from "../values/key.ts";
+import type { RawValue } from "../values/raw-value.ts";
+import type { Commits } from "./commits.ts";
+
+/** Says in which group a key of a transaction is. Default: that of the object that has begun or joined it, or none. */
+export interface GroupOption {
+  readonly group?: Key | undefined;
+}
+
+export type Expiry = Pick<LinearizablePutOptions, "ttlMs" | "expiresAtMs">;
+
+/** What a transaction needs of a bucket's object. Several objects of one bucket may have different types. */
+export interface Member<T> {
+  readonly bucket: string;
+  readonly group?: Uint8Array | undefined;
+  readonly gate: OptionGate;
+  readonly ready: Readiness;
+  readonly commits: Commits;
+  readonly linearizableKvClient: LinearizableKvClient;
+  readonly codec: {
+    encode(value: T, key: FullKey): Promise<RawValue>;
+    decode(stored: RawValue): Promise<T>;
+  };
+}
+
+/** An object of a linearizable bucket, or of one of its groups, whose values have the type `T`. */
+export interface Joinable<T> {
+  readonly name: string;
+  put(key: Key, value: T, ...rest: never[]): unknown;
+}
+
+const MEMBERS = new WeakMap<object, Member<unknown>>();
+
+export function makeJoinable<T>(bucket: object, member: Member<T>): void {
+  MEMBERS.set(bucket, member);
+}
+
+/** Throws unless `other` can join a transaction that `own` has begun. */
+export function memberOf<T>(
+  other: Joinable<T>,
+  own: Pick<Member<unknown>, "bucket" | "commits">,
+): Member<T> {
+  const member = MEMBERS.get(other) as Member<T> | undefined;
+  if (member?.bucket === own.bucket && member.commits === own.commits) return member;
+  const what =
+    other?.name === own.bucket
+      ? "this object is of another store, or not linearizable"
+      : `"${other?.name}" is another one`;
+  throw new CoterieError(
+    "INVALID",
+    `a transaction stays in one bucket, here "${own.bucket}", and ${what}: nothing was written. Keep such keys in one bucket, in groups or with prefixes`,
+  );
+}
+
+/** A copy of the caller's key, in its group. */
+export function keyIn(
+  { group }: Pick<Member<unknown>, "group">,
+  key: Key,
+  named: Key | undefined,
+): FullKey {
+  return ownKey(key, named === undefined ? group : groupBytes(named, group));
+}
+
+/** A value as it is stored, and as it is sent. */
+export interface Encoded {
+  readonly raw: RawValue;
+  readonly content: Content;
+}
+
+/** Encodes what the value is now. If that fails, the commit rejects. */
+export function encodeFor<T>(
+  member: Member<T>,
+  key: FullKey,
+  value: T,
+  expiry: Expiry,
+): Promise<Encoded> {
+  checkLinearizableOptions(expiry);
+  const encoded = member.codec
+    .encode(value, key)
+    .then((raw) => ({ raw, content: contentOf(raw, expiry, member.linearizableKvClient.clocks) }));
+  encoded.catch(() => {});
+  return encoded;
+}

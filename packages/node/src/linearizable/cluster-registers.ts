@@ -1,0 +1,195 @@
+import type { NodeId } from "@coterie/core";
+import {
+  type Failed,
+  type LinearizableCoordinator,
+  type LinearizableKey,
+  type ReadOutcome,
+  readableLinearizableState,
+} from "@coterie/quorum";
+import {
+  decodeIntent,
+  encodeIntent,
+  encodeState,
+  givenUp,
+  type KeyStep,
+  type Registers,
+  type StepResult,
+} from "@coterie/quorum/internal";
+import { create, Error_Code } from "@coterie/wire";
+import {
+  type TransactionStep,
+  type TransactionStepResult,
+  TransactionStepResultSchema,
+  TransactionStepSchema,
+} from "@coterie/wire/internal";
+import { bucketNameOf, bucketOfRow } from "../buckets/bucket-of-row.ts";
+import { askPeer } from "../cluster/ask-peer.ts";
+import type { CoreWith } from "../core/core.ts";
+import { type Failure, failure } from "../wire/failure.ts";
+import { receiptToWire } from "../wire/write-response.ts";
+import { coordinatorsOf, primariesOf } from "./key-coordinators.ts";
+import type { LinearizableBuckets } from "./linearizable-buckets.ts";
+
+export interface ClusterRegistersParts extends CoreWith<"cluster" | "peers" | "ringGossip"> {
+  readonly linearizableBuckets: Pick<LinearizableBuckets, "get">;
+  readonly linearizableCoordinator: LinearizableCoordinator;
+}
+
+/** What the coordinator of a key is asked. `choose` reads in a round, which decides every proposal before it. */
+type Question = KeyStep | { readonly type: "read" | "choose" };
+type Outcome = StepResult | ReadOutcome;
+
+/** How long an attempt may keep others waiting, besides the round trips of its two steps. */
+const PATIENCE_MS = 1_000;
+const TRIPS = 6;
+/** The least time for a coordinator, besides round trips, and the share of its time that is left for its answer. */
+const COORDINATOR_MS = 500;
+const COORDINATOR_SHARE = 0.9;
+const QUESTIONS = ["intend", "commit", "close", "finish", "forget", "recall", "read", "choose"];
+
+/** Takes the steps of transactions to the coordinators of their keys, and answers them as such a coordinator. */
+export class ClusterRegisters implements Registers {
+  readonly #parts: ClusterRegistersParts;
+  #isClosed = false;
+
+  constructor(parts: ClusterRegistersParts) {
+    this.#parts = parts;
+  }
+
+  get epoch(): number {
+    return this.#parts.cluster.ring.record.epoch;
+  }
+
+  get patienceMs(): number {
+    return PATIENCE_MS + TRIPS * this.#parts.peers.longestRoundTripMs;
+  }
+
+  /** Any node can read while the replicas agree. */
+  async read(key: LinearizableKey, deadlineMs: number): Promise<ReadOutcome> {
+    const { self, clock, linearizableCoordinator } = this.#parts;
+    const leftMs = deadlineMs - clock.monotonicMs();
+    if (leftMs > 0 && !this.#isClosed && coordinatorsOf(this.#parts, key)[0] !== self) {
+      const read = await linearizableCoordinator.readQuietly(key, deadlineMs - leftMs / 2);
+      if (read?.type === "ok") return read;
+    }
+    return (await this.#ask(key, { type: "read" }, deadlineMs)) as ReadOutcome;
+  }
+
+  /** Reads in a round. A proposal that any replica had accepted before is then chosen, or never will be. */
+  async choose(key: LinearizableKey, deadlineMs: number): Promise<ReadOutcome> {
+    return (await this.#ask(key, { type: "choose" }, deadlineMs)) as ReadOutcome;
+  }
+
+  take(key: LinearizableKey, step: KeyStep, deadlineMs: number): Promise<StepResult | Failed> {
+    return this.#ask(key, step, deadlineMs) as Promise<StepResult | Failed>;
+  }
+
+  /** The node stops. Others finish what it has begun. */
+  close(): void {
+    this.#isClosed = true;
+  }
+
+  /** Answers the leader of a transaction, or a reader. */
+  async answer(call: TransactionStep): Promise<TransactionStepResult | Failure> {
+    const { self, clock, linearizableBuckets } = this.#parts;
+    const { row, type, intent, timeoutMs } = call;
+    if (!QUESTIONS.includes(type))
+      return failure(Error_Code.INVALID, `this node does not know the step "${type}"`);
+    const key = { row, n: bucketOfRow(linearizableBuckets, row)?.n ?? 0 };
+    if (key.n === 0 || !primariesOf(this.#parts, key).includes(self))
+      return failure(Error_Code.NOT_PRIMARY, `${self} keeps no copy of the key under its ring`);
+    const question = { ...call, intent: intent.length === 0 ? undefined : decodeIntent(intent) };
+    const outcome = await this.#coordinate(
+      key,
+      question as Question,
+      clock.monotonicMs() + timeoutMs,
+    );
+    if (outcome.type !== "failed" && outcome.type !== "inDoubt") return resultToWire(outcome);
+    const { type: how, detail, required, received } = outcome;
+    const code = how === "failed" ? Error_Code.UNAVAILABLE : Error_Code.IN_DOUBT;
+    return failure(code, detail, { required, received });
+  }
+
+  #coordinate(key: LinearizableKey, question: Question, deadlineMs: number) {
+    const { linearizableCoordinator } = this.#parts;
+    if (question.type === "read") return linearizableCoordinator.read(key, deadlineMs);
+    if (question.type === "choose") return linearizableCoordinator.chooseAgain(key, 0, deadlineMs);
+    return linearizableCoordinator.take(key, question as KeyStep, deadlineMs);
+  }
+
+  /** Asks one primary after the other. Every step may be taken twice. */
+  async #ask(key: LinearizableKey, question: Question, deadlineMs: number): Promise<Outcome> {
+    const { self, clock, peers } = this.#parts;
+    let last = givenUp("the deadline passed");
+    let { epoch } = this;
+    for (let nodes = coordinatorsOf(this.#parts, key); nodes.length > 0 && !this.#isClosed; ) {
+      const leftMs = deadlineMs - clock.monotonicMs();
+      if (leftMs < 1) break;
+      const leastMs = Math.min(leftMs, COORDINATOR_MS + (TRIPS / 2) * peers.longestRoundTripMs);
+      const outcome = await (nodes[0] === self
+        ? this.#coordinate(key, question, deadlineMs)
+        : this.#forward(nodes[0]!, key, question, Math.max(leastMs, leftMs / nodes.length)));
+      if (outcome.type !== "failed" && outcome.type !== "inDoubt") return outcome;
+      if (outcome.type === "inDoubt" && question.type === "commit") question.isRepeat = true;
+      // A node that was reached says more than one that was not.
+      if (outcome.required > 0 || last.required === 0)
+        last = { ...outcome, type: "failed", reason: "unreachable" };
+      nodes = this.epoch > epoch ? coordinatorsOf(this.#parts, key) : nodes.slice(1);
+      ({ epoch } = this);
+    }
+    return last;
+  }
+
+  async #forward(node: NodeId, { row }: LinearizableKey, question: Question, patienceMs: number) {
+    const { peers, ringGossip } = this.#parts;
+    const call = create(TransactionStepSchema, {
+      ...question,
+      intent: "intent" in question ? encodeIntent(question.intent) : NOTHING,
+      others: "others" in question ? [...question.others] : [],
+      bucket: bucketNameOf(row)!,
+      row,
+      timeoutMs: Math.ceil(patienceMs * COORDINATOR_SHARE),
+    });
+    const asked = await askPeer(peers, node, "transactionStep", call, patienceMs, {
+      isDeadline: true,
+    });
+    if (asked.type === "answer") return resultFromWire(asked.value);
+    const { code, required = 0, received = 0 } = asked.type === "error" ? asked.value : {};
+    if (code === Error_Code.NOT_PRIMARY) await ringGossip.agreeWith(node);
+    const isInDoubt =
+      asked.type === "lost" || code === Error_Code.IN_DOUBT || code === Error_Code.INTERNAL;
+    const detail = `${node}: ${asked.reason}`;
+    const missed = { reason: "unreachable", required, received, detail } as const;
+    return isInDoubt
+      ? { type: "inDoubt" as const, ...missed }
+      : { type: "failed" as const, ...missed };
+  }
+}
+
+const NOTHING = new Uint8Array(0);
+
+function resultToWire(outcome: Exclude<Outcome, Failed>): TransactionStepResult {
+  const result = create(TransactionStepResultSchema, { type: outcome.type });
+  if (outcome.type === "ok") {
+    result.state = outcome.state === undefined ? NOTHING : encodeState(outcome.state);
+    result.receipt = receiptToWire(outcome.receipt);
+  }
+  if ("version" in outcome) result.version = outcome.version;
+  if ("fence" in outcome) result.fence = outcome.fence;
+  if ("ticket" in outcome)
+    [result.epoch, result.atUs] = [outcome.ticket.epoch, outcome.ticket.atUs];
+  if ("blockedBy" in outcome)
+    result.intent = encodeIntent({ attempt: outcome.blockedBy, write: undefined });
+  return result;
+}
+
+function resultFromWire(result: TransactionStepResult): Outcome {
+  const { type, version, fence, epoch, atUs, intent, state } = result;
+  if (type === "blocked") return { type, blockedBy: decodeIntent(intent).attempt };
+  if (type !== "ok") return { type, version, fence, ticket: { epoch, atUs } } as StepResult;
+  const { $typeName: _, regions: __, ...receipt } = result.receipt!;
+  if (state.length === 0) return { type, state: undefined, receipt };
+  const read = readableLinearizableState(state);
+  if (read !== undefined) return { type, state: read, receipt };
+  return givenUp("a newer release has written the key: use a node that runs it");
+}

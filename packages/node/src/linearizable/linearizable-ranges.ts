@@ -1,0 +1,317 @@
+import { type Ballot, compareBallots } from "@coterie/caspaxos";
+import { majorityOf } from "@coterie/caspaxos/internal";
+import { bytesEqual, compareBytes, inLanes, type NodeId } from "@coterie/core";
+import {
+  type Failed,
+  type LinearizableKey,
+  type LinearizablePlacement,
+  type LinearizableReplicas,
+  type LinearizableState,
+  type Receipt,
+  readableLinearizableState,
+} from "@coterie/quorum";
+import { type Intents, isExpired, nodesOf, readVerdict } from "@coterie/quorum/internal";
+import { coversMajorities, LINEARIZABLE_RULES, refused } from "@coterie/shard-engine";
+import {
+  decodeListedKeys,
+  type ListedKey,
+  PAGE_BYTES_MAX,
+  rowInGroup,
+} from "@coterie/shard-engine/internal";
+import {
+  create,
+  type GetRangeRequest,
+  type GetRangeResponse,
+  type RangeEntry,
+} from "@coterie/wire";
+import {
+  type ReadLinearizableRange,
+  type ReadLinearizableRangeResult,
+  ReadLinearizableRangeResultSchema,
+  ReadLinearizableRangeSchema,
+} from "@coterie/wire/internal";
+import { withinTime } from "../background/within-time.ts";
+import { bucketOfRow } from "../buckets/bucket-of-row.ts";
+import type { CoreWith } from "../core/core.ts";
+import { askInEpoch } from "../ring/installed/ask-in-epoch.ts";
+import type { Failure } from "../wire/failure.ts";
+import { PAGE_ENTRIES, rangeOf } from "../wire/range.ts";
+import { refusalToWire } from "../wire/refusal.ts";
+import { receiptToWire } from "../wire/write-response.ts";
+import type { LinearizableBuckets } from "./linearizable-buckets.ts";
+import { entryOf, failureOf } from "./linearizable-messages.ts";
+
+export interface LinearizableRangesParts
+  extends CoreWith<"peers" | "ringGossip" | "store" | "clockCheck"> {
+  readonly linearizableBuckets: Pick<LinearizableBuckets, "get">;
+  readonly linearizableReplicas: LinearizableReplicas;
+  readonly intents: Intents;
+}
+
+/** A key of a page that may have a value. */
+interface PageKey {
+  readonly key: Uint8Array;
+  /** Undefined as long as it is not known. */
+  state: LinearizableState | undefined;
+  /** Its ballot is of an older epoch, so the answers of all primaries may save it a round. */
+  readonly isOld?: boolean;
+}
+
+interface Page {
+  readonly keys: readonly PageKey[];
+  /** The last key that all answers cover. Undefined: the range ends here. */
+  readonly bound: Uint8Array | undefined;
+  readonly lookedAt: number;
+  readonly receipt: Receipt;
+}
+
+const NOTHING = new Uint8Array(0);
+/** Keys that are read by themselves at a time. Their rounds share frames and commits. */
+const LANES = 64;
+/** When further primaries are asked, at the earliest, and how long the last one is waited for. */
+const HEDGE_MS = 10;
+const LAST_MS = 250;
+/** How often a page is asked for, if the ring changes again and again. */
+const RINGS_MAX = 8;
+
+/**
+ * Reads pages of a group's linearizable keys. Each key stays a register of its own, so a page is no snapshot: each entry
+ * is a state that its key had during the call. A majority lists its ballots, and one replica also its states. A key
+ * that rule 7 does not find readable in these lists is read like any other.
+ */
+export class LinearizableRanges {
+  readonly #parts: LinearizableRangesParts;
+
+  constructor(parts: LinearizableRangesParts) {
+    this.#parts = parts;
+  }
+
+  /** `first` is the lowest key of the group. Any node can read. */
+  async read(
+    request: GetRangeRequest,
+    first: LinearizableKey,
+    deadlineMs: number,
+  ): Promise<GetRangeResponse | Failure> {
+    const { clock } = this.#parts;
+    let page = await this.#list(request, first, deadlineMs);
+    for (let rings = 1; "isOtherRing" in page; rings++) {
+      const hasTime = clock.monotonicMs() < deadlineMs && rings < RINGS_MAX;
+      if (!page.isOtherRing || !hasTime) return failureOf(page);
+      page = await this.#list(request, first, deadlineMs);
+    }
+    return this.#fill(page, request, first, deadlineMs);
+  }
+
+  /** Lists the keys of this replica for the node that reads. */
+  async answer(asked: ReadLinearizableRange): Promise<ReadLinearizableRangeResult> {
+    const { store, linearizableBuckets } = this.#parts;
+    const { epoch, row, from, to, reverse, limit, withStates } = asked;
+    const n = bucketOfRow(linearizableBuckets, row)?.n;
+    // The definition is part of the ring. So the two nodes have different rings.
+    const listed = await (n === undefined
+      ? refused("epoch", "no such linearizable bucket is known here")
+      : store.readLinearizableRange({ epoch, row, n, from, to, reverse, limit, withStates }));
+    const fields = listed.type === "refused" ? refusalToWire(listed) : listed;
+    return create(ReadLinearizableRangeResultSchema, fields);
+  }
+
+  /** Asks a majority, and the other primaries only if those are slow, fail, or have ballots of an older epoch. */
+  async #list(
+    request: GetRangeRequest,
+    first: LinearizableKey,
+    deadlineMs: number,
+  ): Promise<Page | (Failed & { readonly isOtherRing: boolean })> {
+    const { self, clock, timers, peers, linearizableReplicas: replicas } = this.#parts;
+    const placement = replicas.placement(first);
+    const { epoch, writeGroups } = placement;
+    const { row, n } = first;
+    const all = nodesOf(writeGroups);
+    const others = replicas.rank(all.filter((id) => id !== self));
+    const unasked = all.includes(self) ? [self, ...others] : [...others];
+    const limit = request.limit ?? PAGE_ENTRIES.usual;
+    const answers = new Map<NodeId, ReadLinearizableRangeResult>();
+    const open = new Map<NodeId, Promise<void>>();
+    const reasons: string[] = [];
+    let isOtherRing = false;
+    const ask = async (node: NodeId, withStates: boolean): Promise<void> => {
+      const fields = { epoch, row, limit, withStates, ...rangeOf(request) };
+      const question = create(ReadLinearizableRangeSchema, fields);
+      const leftMs = Math.max(1, deadlineMs - clock.monotonicMs());
+      const asked = await askInEpoch(this.#parts, node, "linearizableRange", question, leftMs);
+      open.delete(node);
+      if (asked.type === "answer") answers.set(node, asked.value);
+      else reasons.push(`${node}: ${asked.reason}`);
+      isOtherRing ||= "otherRing" in asked;
+    };
+    const teller = unasked[0]!;
+    let hedgeMs = HEDGE_MS;
+    while (unasked.length > 0 && !coversMajorities(writeGroups, open, n)) {
+      const node = unasked.shift()!;
+      open.set(node, ask(node, node === teller));
+      hedgeMs = Math.max(hedgeMs, 2 * replicas.expectedLatencyMs(node));
+    }
+    await withinTime(timers, hedgeMs, [...open.values()]);
+    const isEnough = (): boolean => coversMajorities(writeGroups, answers, n);
+    let keys = isEnough() ? mergeLists(answers, placement, n, request.reverse) : undefined;
+    if (keys === undefined || keys.some(({ isOld }) => isOld)) {
+      for (const node of unasked) open.set(node, ask(node, !answers.has(teller)));
+      while (!isEnough() && open.size > 0) await Promise.race(open.values());
+      keys = isEnough() ? mergeLists(answers, placement, n, request.reverse) : undefined;
+    }
+    if (open.size > 0 && keys?.some(({ isOld }) => isOld)) {
+      const leftMs = deadlineMs - clock.monotonicMs();
+      const lastMs = Math.min(LAST_MS + peers.longestRoundTripMs, leftMs / 4);
+      await withinTime(timers, lastMs, [...open.values()]);
+      keys = mergeLists(answers, placement, n, request.reverse);
+    }
+    const required = majorityOf(writeGroups[0]!, n);
+    const { size } = answers;
+    if (keys === undefined) {
+      const detail = `too few replicas can answer: ${reasons.join("; ")}`;
+      return {
+        type: "failed",
+        reason: "unreachable",
+        required,
+        received: size,
+        detail,
+        isOtherRing,
+      };
+    }
+    const acknowledged = [...answers.keys()];
+    return {
+      keys,
+      bound: nearestBound(answers, request.reverse),
+      lookedAt: Math.max(...acknowledged.map((node) => answers.get(node)!.lookedAt)),
+      receipt: {
+        epoch,
+        acknowledged,
+        primaries: size,
+        required,
+        intersects: true,
+        coordinator: self,
+      },
+    };
+  }
+
+  /** Reads the keys that the lists have left open, and looks through intents. */
+  async #fill(
+    { keys, bound, lookedAt, receipt }: Page,
+    { limit = PAGE_ENTRIES.usual, keysOnly }: GetRangeRequest,
+    { row: first, n }: LinearizableKey,
+    deadlineMs: number,
+  ): Promise<GetRangeResponse | Failure> {
+    const { intents, clockCheck } = this.#parts;
+    const nowMs = clockCheck.clusterMs;
+    let failed: Failed | undefined;
+    let isUnsettled = false;
+    const open = keys.filter(
+      ({ state }) => state === undefined || state.intent !== undefined || isExpired(state, nowMs),
+    );
+    await inLanes(
+      open,
+      () => LANES,
+      async (each) => {
+        if (failed !== undefined) return;
+        const key = { row: rowInGroup(first, each.key), n };
+        const { state } = each;
+        const read = await (state?.intent === undefined
+          ? intents.read(key, deadlineMs)
+          : intents.lookThrough(key, { type: "ok", state, receipt }, deadlineMs));
+        if (read.type === "failed") failed = read;
+        else each.state = read.state;
+        isUnsettled ||= read.isUnsettled === true;
+      },
+    );
+    if (failed !== undefined) return failureOf(failed);
+    const entries: RangeEntry[] = [];
+    let bytes = 0;
+    let next = bound;
+    for (const { key, state } of keys) {
+      if (state?.content === undefined) continue;
+      if (entries.length === limit || bytes >= PAGE_BYTES_MAX) {
+        next = entries.at(-1)!.key;
+        break;
+      }
+      entries.push(entryOf(key, state, keysOnly));
+      bytes += key.length + (keysOnly ? 0 : state.content.value.length);
+    }
+    return {
+      $typeName: "coterie.v1.GetRangeResponse",
+      entries,
+      next: next ?? NOTHING,
+      lookedAt,
+      receipt: receiptToWire(receipt),
+      digest: NOTHING,
+      linearizable: true,
+      unsettled: isUnsettled || undefined,
+    };
+  }
+}
+
+type Answers = ReadonlyMap<NodeId, ReadLinearizableRangeResult>;
+
+function nearestBound(answers: Answers, reverse: boolean): Uint8Array | undefined {
+  const bounds = [...answers.values()].flatMap(({ bound }) => (bound ? [bound] : []));
+  return bounds.sort(compareBytes).at(reverse ? -1 : 0);
+}
+
+/** The keys up to the nearest bound, without those that are certainly deleted. The answers are of a majority. */
+function mergeLists(
+  answers: Answers,
+  placement: LinearizablePlacement,
+  n: number,
+  reverse: boolean,
+): PageKey[] {
+  const order = (a: Uint8Array, b: Uint8Array) =>
+    reverse ? compareBytes(b, a) : compareBytes(a, b);
+  const bound = nearestBound(answers, reverse);
+  const lists = [...answers].map(([node, { index, states }]) => {
+    return { node, keys: decodeListedKeys(index, states), at: 0 };
+  });
+  const merged: PageKey[] = [];
+  for (;;) {
+    let key: Uint8Array | undefined;
+    for (const { keys, at } of lists) {
+      const next = keys[at]?.key;
+      if (next !== undefined && (key === undefined || order(next, key) < 0)) key = next;
+    }
+    if (key === undefined || (bound !== undefined && order(key, bound) > 0)) return merged;
+    const held = new Map<NodeId, ListedKey | undefined>();
+    for (const list of lists) {
+      const next = list.keys[list.at];
+      const isIt = next !== undefined && bytesEqual(next.key, key);
+      held.set(list.node, isIt ? list.keys[list.at++] : undefined);
+    }
+    const judged = judge(key, held, placement, n);
+    if (judged !== undefined) merged.push(judged);
+  }
+}
+
+/** Applies rule 7 to one key. Undefined if it is deleted. */
+function judge(
+  key: Uint8Array,
+  held: ReadonlyMap<NodeId, ListedKey | undefined>,
+  placement: LinearizablePlacement,
+  n: number,
+): PageKey | undefined {
+  const ballots = new Map<NodeId, Ballot | undefined>();
+  for (const [node, listed] of held) ballots.set(node, listed?.ballot);
+  const { isReadable, ballot } = readVerdict(placement, n, ballots)!;
+  const hasIt = (listed: ListedKey | undefined): listed is ListedKey =>
+    listed !== undefined && compareBallots(listed.ballot, ballot!) === 0;
+  const isOld = LINEARIZABLE_RULES.epochOf(ballot!) < placement.epoch;
+  const isChosen = isOld
+    ? LINEARIZABLE_RULES.isUnanimous(
+        nodesOf(placement.writeGroups),
+        { has: (node) => hasIt(held.get(node)) },
+        (node) => held.get(node)!.hasPromised,
+      )
+    : isReadable;
+  if (!isChosen) return { key, state: undefined, isOld };
+  for (const listed of held.values()) {
+    if (!hasIt(listed)) continue;
+    if (listed.isGone) return undefined;
+    if (listed.state.length > 0) return { key, state: readableLinearizableState(listed.state) };
+  }
+  return { key, state: undefined };
+}

@@ -1,0 +1,226 @@
+// The commit of a transaction. It names many keys, so no key's coordinator serves it: the node that gets it leads it.
+import { randomBytes, toHex } from "@coterie/core";
+import { lastVersion } from "@coterie/quorum";
+import {
+  type CommitOutcome,
+  type TransactionKey,
+  type Transactions,
+  VALUES_BYTES_MAX,
+} from "@coterie/quorum/internal";
+import { create, DeleteRequestSchema, Error_Code } from "@coterie/wire";
+import {
+  CommitKey_Action as Action,
+  type CommitKey,
+  type CommitRequest,
+  type CommitResponse,
+  CommitResponseSchema,
+  MismatchSchema,
+  weighCommit,
+} from "@coterie/wire/internal";
+import { bucketOfRow, rowOf } from "../buckets/bucket-of-row.ts";
+import { whyNotFinalized } from "../cluster/feature-levels.ts";
+import { entryOf, failureOf } from "../linearizable/linearizable-messages.ts";
+import { placesFor } from "../overload/bulkheads.ts";
+import { contentOf } from "../wire/content.ts";
+import { type Failure, failure, isFailure } from "../wire/failure.ts";
+import {
+  whyInvalidEncoding,
+  whyInvalidExpiry,
+  whyInvalidKey,
+  whyInvalidOperationId,
+  whyInvalidVersions,
+  whyValueTooLarge,
+} from "../wire/request-checks.ts";
+import { deletion } from "./delete.ts";
+import { fixExpiry } from "./expiry.ts";
+import type { RequestPath, RequestPathParts } from "./serve.ts";
+
+export interface CommitParts extends RequestPathParts {
+  readonly transactions: Transactions;
+}
+
+const KEYS_MAX = 100;
+/** For the keys and values of a request together, and for those of its answer. */
+const BYTES_MAX = 4 << 20;
+const NO_KEY = new Uint8Array(0);
+
+export function isWritten({ action }: CommitKey): boolean {
+  return action === Action.PUT || action === Action.DELETE;
+}
+
+export function commit(
+  parts: CommitParts,
+  path: RequestPath,
+  request: CommitRequest,
+): Promise<CommitResponse | Failure> {
+  const why = whyInvalid(request, parts.limits.valueBytesMax);
+  if (why !== undefined) return Promise.resolve(refusal(why));
+  const timeoutMs = path.timeoutMs(request);
+  const deadlineMs = parts.clock.monotonicMs() + timeoutMs;
+  const bytes = weighCommit(request.keys);
+  const places = request.keys.length - 1 + placesFor(0, bytes);
+  const cost = { bucket: request.bucket, bytes, timeoutMs, places };
+  return path.gateFor(request).pass(cost, async () => {
+    const keys = await resolve(parts, path, request, deadlineMs);
+    if (isFailure(keys)) return keys;
+    return request.keys.some(isWritten)
+      ? write(parts, request, keys, deadlineMs)
+      : read(parts, request, keys, deadlineMs);
+  });
+}
+
+function whyInvalid(request: CommitRequest, valueBytesMax: number): string | undefined {
+  const { bucket, keys, operationId, clientWallMs } = request;
+  if (keys.length < 1 || keys.length > KEYS_MAX)
+    return `a transaction has 1 to ${KEYS_MAX} keys; this one has ${keys.length}`;
+  const writes = keys.some(isWritten);
+  const names = new Map<string, number>();
+  let bytes = 0;
+  for (const [i, each] of keys.entries()) {
+    const { key, group, action, value, encoding, ifVersion } = each;
+    const name = `${toHex(group)}/${toHex(key)}`;
+    const why =
+      whyInvalidKey(bucket, namesOf(each)) ??
+      whyInvalidVersions({ ifVersion }) ??
+      whyInvalidAction(each, writes) ??
+      (action === Action.PUT
+        ? (whyValueTooLarge(value, valueBytesMax) ??
+          whyInvalidEncoding(encoding) ??
+          whyInvalidExpiry({ ...each, clientWallMs }))
+        : undefined) ??
+      (names.has(name) ? `it is the same as key ${names.get(name)}: name each once` : undefined);
+    if (why !== undefined) return `key ${i + 1} of the transaction: ${why}`;
+    names.set(name, i + 1);
+    bytes += key.length + group.length + value.length;
+  }
+  if (bytes > BYTES_MAX)
+    return `the keys and values of a transaction have at most ${BYTES_MAX} bytes; these have ${bytes}`;
+  return whyInvalidOperationId(operationId) ?? whyInvalidVersions(request);
+}
+
+function whyInvalidAction(
+  { action, ifVersion, value }: CommitKey,
+  writes: boolean,
+): string | undefined {
+  if (action === Action.UNSPECIFIED || !(action in Action))
+    return "its action is none of check, put, delete and read";
+  if (action !== Action.PUT && value.length > 0) return "only a put takes a value";
+  if (action === Action.CHECK && ifVersion === undefined) return "a check needs if_version";
+  if (action !== Action.READ || !writes) return undefined;
+  return "a transaction that writes returns no values: read the key first, and check its version";
+}
+
+/** The fields by which other requests name this key. */
+function namesOf({ key, group }: CommitKey): Parameters<typeof whyInvalidKey>[1] {
+  return group.length === 0 ? { key } : { key: NO_KEY, groupedKey: { key, group } };
+}
+
+/** Finds the bucket as a conditional delete would, which never creates one. */
+async function resolve(
+  { cluster, clock, clockCheck, traffic, linearizableBuckets }: CommitParts,
+  path: RequestPath,
+  request: CommitRequest,
+  deadlineMs: number,
+): Promise<TransactionKey[] | Failure> {
+  const { bucket: name, generation, fence, begunAtMs, clientWallMs } = request;
+  const asked = { bucket: name, generation, key: request.keys[0]!.key, ifVersion: 0 };
+  const found = await path.resolver.resolve({
+    operation: deletion,
+    request: create(DeleteRequestSchema, asked),
+    deadlineMs,
+    forwarded: undefined,
+    span: undefined,
+  });
+  if (found.type === "refused") return found.failure;
+  const bucket =
+    found.type === "linearizable" ? bucketOfRow(linearizableBuckets, found.key.row) : undefined;
+  if (bucket === undefined)
+    return refusal(`bucket "${name}" is not linearizable, so it has no transactions`);
+  const why = whyNotFinalized(cluster.ring.record, "a transaction", 5);
+  if (why !== undefined) return refusal(why);
+  return request.keys.map((each) => {
+    const { key, group, action, ifVersion } = each;
+    const row = rowOf(bucket, key, group.length === 0 ? undefined : group);
+    traffic.countRow(row, { writes: isWritten(each), isKey: true, isGroup: group.length > 0 });
+    if (!isWritten(each)) return { row, n: bucket.n, ifVersion, write: undefined };
+    const put = { ...each, begunAtMs, clientWallMs };
+    fixExpiry(put, clockCheck);
+    const content =
+      action === Action.PUT ? { writtenAtMs: clock.nowMs(), ...contentOf(put) } : undefined;
+    return { row, n: bucket.n, ifVersion, write: { content, fence } };
+  });
+}
+
+async function write(
+  { cluster, random, transactions }: CommitParts,
+  request: CommitRequest,
+  keys: readonly TransactionKey[],
+  deadlineMs: number,
+): Promise<CommitResponse | Failure> {
+  const { retry, sinceEpoch = retry ? 0 : cluster.ring.record.epoch } = request;
+  const operationId =
+    request.operationId.length > 0 ? request.operationId : randomBytes(random, 16);
+  const transaction = { keys, operationId: toHex(operationId), retry, sinceEpoch };
+  const outcome = await transactions.commit(transaction, deadlineMs);
+  if (outcome.type === "committed")
+    return create(CommitResponseSchema, { version: outcome.version });
+  if (outcome.type !== "inDoubt" && !(retry && outcome.type === "failed"))
+    return notCommitted(outcome, request, keys);
+  // An earlier call may have committed, whatever became of this one.
+  return failure(Error_Code.IN_DOUBT, outcome.detail, { operationId });
+}
+
+async function read(
+  { transactions }: CommitParts,
+  request: CommitRequest,
+  keys: readonly TransactionKey[],
+  deadlineMs: number,
+): Promise<CommitResponse | Failure> {
+  const outcome = await transactions.snapshot(keys, deadlineMs);
+  if (outcome.type !== "read") return notCommitted(outcome, request, keys);
+  const reads = request.keys.flatMap(({ key, action }, i) => {
+    const { state, receipt } = outcome.reads[i]!;
+    if (action !== Action.READ) return [];
+    return { ...entryOf(key, state, false), lastVersion: lastVersion(state, receipt.epoch) };
+  });
+  const bytes = reads.reduce((sum, { siblings }) => sum + (siblings[0]?.value.length ?? 0), 0);
+  if (bytes <= BYTES_MAX) return create(CommitResponseSchema, { reads });
+  return refusal(`a transaction reads at most ${BYTES_MAX} bytes; these values have ${bytes}`);
+}
+
+/** Keys may be secrets, and a failure may be logged. So it names them by their places in the request. */
+function notCommitted(
+  outcome: Exclude<CommitOutcome, { type: "committed" | "inDoubt" }>,
+  { fence }: CommitRequest,
+  keys: readonly TransactionKey[],
+): Failure {
+  const nameOf = (key: TransactionKey): string => `key ${keys.indexOf(key) + 1} of the transaction`;
+  switch (outcome.type) {
+    case "versionMismatch": {
+      const facts = outcome.mismatches.map(
+        ({ key, version }) =>
+          `${nameOf(key)} ${version === 0 ? "is absent" : `has version ${version}`}`,
+      );
+      const detail = `${facts.join(", and ")}: nothing was written. Read again, and decide again`;
+      const mismatches = outcome.mismatches.map(({ key, version }) =>
+        create(MismatchSchema, { index: keys.indexOf(key), version }),
+      );
+      return { ...failure(Error_Code.VERSION_MISMATCH, detail), mismatches };
+    }
+    case "fenced":
+      return failure(
+        Error_Code.FENCED,
+        `${nameOf(outcome.key)} was written with fence ${outcome.fence}, and this one has ${fence}: nothing was written. The lock has another holder by now`,
+      );
+    case "tooLarge":
+      return refusal(
+        `${nameOf(outcome.key)} would hold its old and its new value for a moment, and these have more than ${VALUES_BYTES_MAX} bytes together`,
+      );
+    case "failed":
+      return failureOf(outcome);
+  }
+}
+
+function refusal(why: string): Failure {
+  return failure(Error_Code.INVALID, why);
+}

@@ -1,0 +1,136 @@
+// The stored form of a linearizable key's state. `STATE_FORM` describes it.
+import { STATE_FORM } from "@coterie/caspaxos/internal";
+import { ByteReader, ByteWriter, CodecError, fromHex } from "@coterie/core";
+import type { Intent, LinearizableContent, LinearizableState } from "./linearizable-state.ts";
+import {
+  readAttempt,
+  readCommits,
+  readId,
+  writeAttempt,
+  writeCommits,
+} from "./transaction-marks.ts";
+
+const { FORMAT, WITH_MARKS, INTENT, COMMITS, DELETED, EXPIRES, ID_BYTES } = STATE_FORM;
+const ENCODINGS = ["bytes", "utf8", "json"] as const;
+/** In place of an id that is none. Such an id is refused long before. */
+const NOT_HEX = new Uint8Array(ID_BYTES);
+/** What an intent does to its key. */
+const [CHECKS, WRITES, FENCED] = [0, 1, 2];
+const NO_VALUE = new Uint8Array(0);
+
+export function encodeState(state: LinearizableState): Uint8Array {
+  const { content, version, fence, changes, knownAbove, intent, closed, commits } = state;
+  const writer = new ByteWriter(192 + (content?.value.length ?? 0));
+  const marks = (intent ? INTENT : 0) | (commits ? COMMITS : 0);
+  if (marks === 0 && closed === undefined) writer.uint8(FORMAT);
+  else
+    writer
+      .uint8(WITH_MARKS)
+      .uint8(marks)
+      .varint(closed?.epoch ?? 0);
+  writer.varint(knownAbove).varint(fence).uint8(changes.length);
+  let before = knownAbove;
+  for (const change of changes) {
+    writer.raw(fromHex(change.operationId) ?? NOT_HEX).varint(change.version - before);
+    before = change.version;
+  }
+  writeContentHead(writer.varint(version - before), content);
+  if (closed !== undefined) writer.varint(closed.atUs);
+  if (intent !== undefined) writeIntent(writer, intent);
+  if (commits !== undefined) writeCommits(writer, commits);
+  return writer.raw(content?.value ?? NO_VALUE).finish();
+}
+
+/** Undefined if this version cannot read the state. */
+export function readableState(bytes: Uint8Array): LinearizableState | undefined {
+  try {
+    return decodeState(bytes);
+  } catch (error) {
+    if (error instanceof CodecError) return undefined;
+    throw error;
+  }
+}
+
+/** Throws `CodecError` if the bytes are no state. Values and rows are views of them. */
+export function decodeState(bytes: Uint8Array): LinearizableState {
+  const reader = new ByteReader(bytes);
+  const format = reader.uint8();
+  if (format !== FORMAT && format !== WITH_MARKS)
+    throw new CodecError(`format ${format} of a linearizable key`);
+  const marks = format === FORMAT ? 0 : reader.uint8();
+  if (marks > INTENT + COMMITS) throw new CodecError("a linearizable key with unknown marks");
+  const epoch = format === FORMAT ? 0 : reader.varint();
+  const knownAbove = reader.varint();
+  const fence = reader.varint();
+  const changes: LinearizableState["changes"][number][] = [];
+  let version = knownAbove;
+  for (let left = reader.uint8(); left > 0; left--) {
+    const operationId = readId(reader);
+    version += reader.varint();
+    changes.push({ operationId, version });
+  }
+  version += reader.varint();
+  const content = readContentHead(reader);
+  const state: Writable<LinearizableState> = { content, version, fence, changes, knownAbove };
+  if (epoch > 0) state.closed = { epoch, atUs: reader.varint() };
+  if (marks & INTENT) state.intent = readIntent(reader);
+  if (marks & COMMITS) state.commits = readCommits(reader);
+  if (content === undefined) reader.end();
+  else content.value = reader.raw(reader.remaining);
+  return state;
+}
+
+type Writable<T> = { -readonly [Field in keyof T]: T[Field] };
+
+export function encodeIntent(intent: Intent): Uint8Array {
+  const writer = new ByteWriter(128 + (intent.write?.content?.value.length ?? 0));
+  writeIntent(writer, intent);
+  return writer.finish();
+}
+
+/** Throws `CodecError`. */
+export function decodeIntent(bytes: Uint8Array): Intent {
+  return readIntent(new ByteReader(bytes));
+}
+
+function writeIntent(writer: ByteWriter, { attempt, write }: Intent): void {
+  writeAttempt(writer, attempt);
+  writer.uint8(write === undefined ? CHECKS : write.fence === undefined ? WRITES : FENCED);
+  if (write === undefined) return;
+  if (write.fence !== undefined) writer.varint(write.fence);
+  writeContentHead(writer, write.content);
+  if (write.content !== undefined) writer.block(write.content.value);
+}
+
+function readIntent(reader: ByteReader): Intent {
+  const attempt = readAttempt(reader);
+  const kind = reader.uint8();
+  if (kind === CHECKS) return { attempt, write: undefined };
+  const fence = kind === FENCED ? reader.varint() : undefined;
+  const content = readContentHead(reader);
+  if (content !== undefined) content.value = reader.block();
+  return { attempt, write: { content, fence } };
+}
+
+/** All of a content but its value. */
+function writeContentHead(writer: ByteWriter, content: LinearizableContent | undefined): void {
+  if (content === undefined) {
+    writer.uint8(DELETED);
+    return;
+  }
+  const { expiresAtMs } = content;
+  writer.uint8(ENCODINGS.indexOf(content.encoding) + (expiresAtMs === undefined ? 0 : EXPIRES));
+  writer.varint(Math.max(0, Math.floor(content.writtenAtMs)));
+  if (expiresAtMs !== undefined) writer.varint(expiresAtMs);
+}
+
+function readContentHead(reader: ByteReader): Writable<LinearizableContent> | undefined {
+  const flags = reader.uint8();
+  if (flags === DELETED) return undefined;
+  const encoding = ENCODINGS[flags & 3];
+  if (encoding === undefined || flags > EXPIRES + 2)
+    throw new CodecError("a linearizable key with unknown flags");
+  const writtenAtMs = reader.varint();
+  const expiresAtMs = (flags & EXPIRES) === 0 ? undefined : reader.varint();
+  return { value: NO_VALUE, encoding, writtenAtMs, expiresAtMs };
+}

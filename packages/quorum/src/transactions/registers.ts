@@ -1,0 +1,25 @@
+import type { LinearizableKey } from "../linearizable/linearizable-replicas.ts";
+import type { ReadOutcome } from "../linearizable/pending-request.ts";
+import type { Failed } from "../outcomes.ts";
+import type { Ports } from "../replicas.ts";
+import type { KeyStep, StepResult } from "./steps.ts";
+
+/**
+ * All that transactions need of the store: each key is a linearizable register, wherever it lies. Deadlines are on the
+ * monotonic clock. The promises resolve by then, and never reject.
+ */
+export interface Registers {
+  /** The epoch of this node's ring. */
+  readonly epoch: number;
+  /** How long an attempt may keep others waiting. */
+  readonly patienceMs: number;
+  /** The state as it is stored, with its intent. */
+  read(key: LinearizableKey, deadlineMs: number): Promise<ReadOutcome>;
+  /** A step that has `failed` may still be carried out. In a commit step, `isRepeat` is then set. */
+  take(key: LinearizableKey, step: KeyStep, deadlineMs: number): Promise<StepResult | Failed>;
+}
+
+/** `clock.nowMs` is the time of the cluster. */
+export interface TransactionPorts extends Pick<Ports, "clock" | "timers" | "random"> {
+  readonly registers: Registers;
+}

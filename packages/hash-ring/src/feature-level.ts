@@ -11,7 +11,7 @@
  * | 2 | 0.2.0 | ring records of format 4, which have the level and linearizable buckets, shards of format 3, buckets with data types, versions with a time beside their stamp |
  * | 3 | 0.3.0 | shards of format 4, and the other formats that `docs/upgrade.md` lists |
  * | 4 | 0.4.0 | shards of format 5, in which a tombstone can stand for an expired value |
- * | 5 | 0.5.0 | shards of format 6, in files whose keys are linked |
+ * | 5 | 0.5.0 | shards of format 6, in files whose keys are linked; groups, feeds and states of format 2 in linearizable buckets |
  *
  * Readers do not ask for the level: they read every format that a release ever wrote.
  */

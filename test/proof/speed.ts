@@ -112,9 +112,12 @@ function setting(): string {
     encoding: "utf8",
   }).trim();
   const machine = `${cpus().length} × ${cpus()[0]?.model.trim()}, ${Math.round(totalmem() / 2 ** 30)} GiB`;
-  const programs = [`Node ${process.versions.node}`, versionOf("etcd"), versionOf("Redis")].filter(
-    Boolean,
-  );
+  const programs = [
+    `Node ${process.versions.node}`,
+    versionOf("etcd"),
+    versionOf("Garage"),
+    versionOf("Redis"),
+  ].filter(Boolean);
   return `Commit ${commit} on ${machine}, ${programs.join(", ")}. Turns: ${pace.turns} of ${pace.seconds} s${pace.isQuick ? ", with `--quick`" : ""}.`;
 }
 

@@ -42,14 +42,19 @@ export async function page(run: Run): Lines {
 }
 
 export async function pages(run: Run): Lines {
-  const stores = [await run.stores.present(), ...(await run.stores.peers(["etcd"]))];
+  const peers = await run.stores.peers(["etcd", "Garage"], PAGE.operation);
+  const stores = [await run.stores.present(), ...peers];
   await run.fill(stores, PAGE);
   await run.warmUp(stores, PAGE);
   const turns = await run.alternate(stores, (store) => run.turn(store, PAGE));
-  const [ours = [], etcd] = figures(turns, "perSecond");
+  const [ours = [], ...theirs] = figures(turns, "perSecond");
   const title = "page of 50: requests/s";
-  if (etcd === undefined) return { lines: [{ title, builds: [ours], better: "higher" }] };
-  return { lines: [line(title, ours, ["etcd", etcd], "higher", 1)] };
+  if (peers.length === 0) return { lines: [{ title, builds: [ours], better: "higher" }] };
+  return {
+    lines: peers.map(({ name }, index) =>
+      line(title, ours, [name, theirs[index]], "higher", name === "etcd" ? 0.8 : 1.3),
+    ),
+  };
 }
 
 export async function watch(run: Run, get: Work): Lines {

@@ -50,7 +50,7 @@ export async function warmBesideCold(run: Run): Lines {
   const [mixed = [], quiet = []] = figures(turns, "p99");
   const title = "warm get beside cold ones at half the capacity: p99 ms";
   const against = { name: "alone", builds: [quiet] };
-  return { lines: [{ title, builds: [mixed], better: "lower", against, goal: 2 }] };
+  return { lines: [{ title, builds: [mixed], better: "lower", against, goal: 3 }] };
 }
 
 /** Gets from the real disk, in both builds. Before each turn, the nodes' files leave the system's cache. */

@@ -68,8 +68,13 @@ export interface LoadProgram {
 }
 
 /** The program ends when its input does. Each of its requests has a deadline, so it always answers. */
-export function startLoad(program: string, args: readonly string[]): LoadProgram {
-  const child = spawn(program, args, { stdio: ["pipe", "pipe", "inherit"] });
+export function startLoad(
+  program: string,
+  args: readonly string[],
+  variables: Readonly<Record<string, string>> = {},
+): LoadProgram {
+  const env = { ...process.env, ...variables };
+  const child = spawn(program, args, { env, stdio: ["pipe", "pipe", "inherit"] });
   const lines = createInterface(child.stdout)[Symbol.asyncIterator]();
   // `run` reports a program that has ended.
   child.stdin.on("error", () => {});

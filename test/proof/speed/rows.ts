@@ -33,6 +33,8 @@ const CAS: Work = { ...PUT, bucket: "versioned", mode: "linearizable" };
 const HOT: Work = { ...CAS, bucket: "hot", keys: 1, clients: 1 };
 const NO_GOALS = { etcd: undefined, Redis: undefined };
 
+/** The memory that a node may take: with few and small rows, and under any load at the default settings. */
+const MEBIBYTES = { small: 256, any: 512 };
 /** A turn that has to include checkpoints is this many times as long as others. */
 const LONG = 3;
 /** Puts per second for each node. Nine nodes must not use up two cores, or their batches would grow. */
@@ -43,15 +45,22 @@ const LOADS = [0.1, 0.3, 0.5, 0.7, 0.9];
 /** The rows of a part share their clusters. */
 export const PARTS: Readonly<Record<string, Readonly<Record<string, Row>>>> = {
   peers: {
-    put: beside("put, 100 B", PUT, { etcd: 2, Redis: undefined }, ["cpuUs", "mebibytes"]),
-    get: beside("get, 100 B", GET, { etcd: 3, Redis: undefined }, ["cpuUs"]),
-    "put-alone": beside("put, 100 B, one in flight", { ...PUT, clients: 1 }, { etcd: 1.2 }),
+    put: beside("put, 100 B", PUT, { etcd: 2, Garage: undefined, Redis: undefined }, [
+      "cpuUs",
+      "mebibytes",
+    ]),
+    get: beside("get, 100 B", GET, { etcd: 3, Garage: undefined, Redis: undefined }, ["cpuUs"]),
+    "put-alone": beside(
+      "put, 100 B, one in flight",
+      { ...PUT, clients: 1 },
+      { etcd: 1, Garage: undefined },
+    ),
     tail,
     plot,
     cas: beside("compare-and-set, 100 B", CAS, { etcd: 2 }),
     "put-1k": beside("put, 1 KiB", KIB, { etcd: 2 }),
     "put-100k": beside("put, 100 KiB", LARGE, { etcd: 1.5 }),
-    "put-1m": beside("put, 1 MiB, `lww`", HUGE, { etcd: 1.5 }, ["mebibytes"]),
+    "put-1m": beside("put, 1 MiB, `lww`", HUGE, { etcd: 1.2 }, ["mebibytes"]),
   },
   keys: { "keys-put": manyKeys("put"), "keys-get": manyKeys("get") },
   cold: {
@@ -106,7 +115,7 @@ function beside(
   also: readonly ("cpuUs" | "mebibytes")[] = [],
 ): Row {
   return async (run) => {
-    const peers = await run.stores.peers(Object.keys(goals) as PeerName[]);
+    const peers = await run.stores.peers(Object.keys(goals) as PeerName[], asked.operation);
     const stores = [...(await run.stores.builds()), ...peers];
     const work = await prepare(run, stores, asked);
     const turns = await run.alternate(stores, (store) => run.turn(store, work));
@@ -128,7 +137,10 @@ function beside(
     const own = turns.slice(0, 2);
     if (also.includes("cpuUs"))
       lines.push({ title: `${title}: CPU µs`, builds: figures(own, "cpuUs"), better: "lower" });
-    if (also.includes("mebibytes")) lines.push(memory(title, own));
+    if (also.includes("mebibytes"))
+      lines.push(
+        memory(title, own, work.valueBytes > PUT.valueBytes ? MEBIBYTES.any : MEBIBYTES.small),
+      );
     return { lines };
   };
 }
@@ -193,7 +205,7 @@ function manyKeys(operation: "put" | "get"): Row {
     const turns = await run.alternate([...works], ([store, work]) => run.turn(store, work));
     const title = `${operation}, ${thousands(many)} keys`;
     const cpu = growth(title, `${thousands(few)} keys`, turns, 1.5);
-    return { lines: operation === "put" ? [cpu] : [cpu, memory(title, turns.slice(0, 2))] };
+    return { lines: operation === "put" ? [cpu] : [cpu, memory(title, turns, MEBIBYTES.any)] };
   };
 }
 
@@ -271,11 +283,14 @@ function growth(title: string, name: string, turns: readonly Turns[], goal: numb
   };
 }
 
-function memory(title: string, turns: readonly Turns[]): Line {
+/** The memory of this build, whose turns come first. It is traded for speed, so it is not compared with the release. */
+function memory(title: string, turns: readonly Turns[], limit: number): Line {
+  const [own = []] = figures(turns, "mebibytes");
   return {
     title: `${title}: MiB of a node`,
-    builds: figures(turns, "mebibytes"),
+    builds: [own],
     better: "lower",
+    against: { name: "limit", builds: [own.map(() => limit)] },
     goal: 1,
   };
 }

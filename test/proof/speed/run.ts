@@ -45,7 +45,7 @@ export class Run {
   async fill(stores: readonly Store[], work: Work): Promise<void> {
     for (const store of stores) {
       const buckets = filled.get(store) ?? new Set();
-      if (buckets.has(work.bucket)) continue;
+      if (store.putsNewKeys || buckets.has(work.bucket)) continue;
       filled.set(store, buckets.add(work.bucket));
       await this.turn(
         store,
@@ -61,7 +61,7 @@ export class Run {
       const kinds = warm.get(store) ?? new Set();
       const ofUsed = kinds.has(kind) ? WARM_UP.node : WARM_UP.newCode;
       const ofNodes = kinds.size > 0 ? ofUsed : WARM_UP.forEachNewNode * store.pids().length;
-      const length = ["etcd", "Redis"].includes(store.name) ? WARM_UP.compiled : ofNodes;
+      const length = ["etcd", "Garage", "Redis"].includes(store.name) ? WARM_UP.compiled : ofNodes;
       warm.set(store, kinds.add(kind));
       const hasLongLog =
         store.name === "this build" && work.operation === "put" && work.keys > LOG_PUTS;

@@ -9,25 +9,32 @@ import { eventually } from "../../support/eventually.ts";
 import { RealCluster, temporaryDirectory } from "../../support/real-cluster.ts";
 import { slowDisk } from "../../support/slow-disk.ts";
 import { copyRows, type Filling, filledShard, finishConversion } from "./filled-shard.ts";
-import { type LoadProgram, startLoad } from "./load.ts";
+import {
+  configureGarage,
+  foundGarage,
+  GARAGE_ARGUMENTS,
+  type GarageUse,
+  garageEnvironment,
+} from "./garage.ts";
+import { type Load, type LoadProgram, startLoad } from "./load.ts";
 import type { Store } from "./turns.ts";
 
 export const ROOT = join(import.meta.dirname, "../../..");
 
-export type PeerName = "etcd" | "Redis" | "skeleton";
+export type PeerName = "etcd" | "Garage" | "Redis" | "skeleton";
 
 export interface Coterie extends Store {
   readonly cluster: RealCluster;
 }
 
-const PROGRAMS = { etcd: "etcd", Redis: "redis-server" } as const;
+const PROGRAMS = { etcd: "etcd", Garage: "garage", Redis: "redis-server" } as const;
 /** Where Debian puts the sources of Go libraries. */
 const GO_PATH = "/usr/share/gocode";
 
-/** Such as `etcd 3.4.23`. Undefined if the store is not installed. */
+/** Such as `etcd 3.4.23`. Undefined if the store is not installed. Some builds of Garage name only their commit. */
 export function versionOf(name: keyof typeof PROGRAMS): string | undefined {
   const { stdout } = spawnSync(PROGRAMS[name], ["--version"], { encoding: "utf8" });
-  return stdout ? `${name} ${/\d+\.\d+\.\d+/.exec(stdout)}` : undefined;
+  return stdout ? `${name} ${/\d+\.\d+\.\d+|git:\w+/.exec(stdout)}` : undefined;
 }
 
 /** Starts each cluster when a row first asks for it, and keeps it for the following rows. */
@@ -88,13 +95,14 @@ export class Stores {
     );
   }
 
-  /** Those of the peers that are installed. */
-  async peers(names: readonly PeerName[]): Promise<Store[]> {
+  /** Those of the peers that are installed, set up for this operation. */
+  async peers(names: readonly PeerName[], operation: Load["operation"] = "put"): Promise<Store[]> {
     const stores: Store[] = [];
     for (const name of names) {
+      const use = name === "Garage" && ["get", "range"].includes(operation) ? "reads" : "writes";
       if (name === "skeleton") stores.push(await this.#once(name, () => this.#startSkeleton()));
       else if (versionOf(name) !== undefined)
-        stores.push(await this.#once(name, () => this.#startPeer(name)));
+        stores.push(await this.#once(`${name} ${use}`, () => this.#startPeer(name, use)));
       else
         console.error(
           `${name} is not installed, so it takes no turns: see docs/reference/benchmarks.md`,
@@ -161,19 +169,26 @@ export class Stores {
     return { name: "skeleton", pids: () => pids, load: this.#sdkLoad(ROOT, addresses.join(",")) };
   }
 
-  async #startPeer(name: keyof typeof PROGRAMS): Promise<Store> {
+  async #startPeer(name: keyof typeof PROGRAMS, use: GarageUse): Promise<Store> {
     const directory = this.#directory();
     const program = join(directory, "peer-load");
     buildPeerLoad(program);
     const ports = await freePorts(6);
     const addresses = ports.slice(0, 3).map((port) => `127.0.0.1:${port}`);
-    const pids = addresses.map((_, index) => {
-      const cwd = join(directory, String(index));
-      mkdirSync(cwd);
-      const args = (name === "etcd" ? etcdArguments : redisArguments)(ports, index);
+    const directories = addresses.map((_, index) => join(directory, String(index)));
+    for (const each of directories) mkdirSync(each);
+    const isGarage = name === "Garage";
+    if (isGarage) configureGarage(directories, ports, use);
+    const argumentsOf = {
+      etcd: etcdArguments,
+      Garage: () => GARAGE_ARGUMENTS,
+      Redis: redisArguments,
+    };
+    const pids = directories.map((cwd, index) => {
       // Detached like our nodes, because Linux may share the CPU between sessions first.
-      const child = spawn(PROGRAMS[name], args, {
+      const child = spawn(PROGRAMS[name], argumentsOf[name](ports, index), {
         cwd,
+        env: isGarage ? garageEnvironment() : process.env,
         detached: true,
         stdio: ["ignore", "ignore", "inherit"],
       });
@@ -192,7 +207,9 @@ export class Stores {
       if (listenersOf(addresses).size < addresses.length)
         throw new Error(`${name} does not listen`);
     });
-    return { name, pids: () => pids, load: this.#load(program, [name, ...addresses]) };
+    const variables = isGarage ? await foundGarage(directories) : {};
+    const load = this.#load(program, [name, ...addresses], variables);
+    return { name, pids: () => pids, load, putsNewKeys: isGarage && use === "writes" };
   }
 
   #sdkLoad(build: string, addresses: string): LoadProgram {
@@ -200,8 +217,8 @@ export class Stores {
     return this.#load(process.execPath, [...process.execArgv, script, build, addresses]);
   }
 
-  #load(program: string, args: readonly string[]): LoadProgram {
-    const load = startLoad(program, args);
+  #load(...command: Parameters<typeof startLoad>): LoadProgram {
+    const load = startLoad(...command);
     this.#closers.push(load.close);
     return load;
   }

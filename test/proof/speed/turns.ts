@@ -7,6 +7,8 @@ import type { Load, LoadProgram, Outcome } from "./load.ts";
 export interface Store {
   readonly name: string;
   readonly load: LoadProgram;
+  /** Its puts make new keys, so it is not filled before. */
+  readonly putsNewKeys?: boolean;
   pids(): readonly number[];
 }
 

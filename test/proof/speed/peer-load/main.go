@@ -1,6 +1,6 @@
-// The load program for etcd and Redis (see ../load.ts). A client in Node would be their limit.
+// The load program for etcd, Garage and Redis (see ../load.ts). A client in Node would be their limit.
 //
-//	peer-load etcd|Redis ADDRESS…
+//	peer-load etcd|Garage|Redis ADDRESS…
 package main
 
 import (
@@ -55,9 +55,10 @@ func (l *load) nextIsGet() bool {
 	return l.Operation == "get" || l.Operation == "half" && rand.Intn(2) == 0
 }
 
-// store sends `depth` requests with each call.
+// store sends `depth` requests with each call. `begin` is optional, and runs before each load.
 type store struct {
 	depth int
+	begin func()
 	call  func(l *load, client int) error
 }
 
@@ -79,6 +80,9 @@ func run(s store, l *load) map[string]any {
 		} else if failed++; failed == 1 {
 			firstError = err.Error()
 		}
+	}
+	if s.begin != nil {
+		s.begin()
 	}
 	start := time.Now()
 	switch {
@@ -117,9 +121,9 @@ func run(s store, l *load) map[string]any {
 }
 
 func main() {
-	connect := map[string]func([]string) store{"etcd": connectEtcd, "Redis": connectRedis}
+	connect := map[string]func([]string) store{"etcd": connectEtcd, "Garage": connectGarage, "Redis": connectRedis}
 	if len(os.Args) < 3 || connect[os.Args[1]] == nil {
-		log.Fatal("usage: peer-load etcd|Redis ADDRESS…")
+		log.Fatal("usage: peer-load etcd|Garage|Redis ADDRESS…")
 	}
 	s := connect[os.Args[1]](os.Args[2:])
 	for input := json.NewDecoder(os.Stdin); input.More(); {

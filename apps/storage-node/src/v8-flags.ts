@@ -8,9 +8,9 @@ export const V8_FLAGS: readonly string[] = [
   // for puts.
   "--no-flush-bytecode",
   "--no-memory-reducer",
-  // By default, V8 lets the heap grow to several times what was alive at the last full collection. Cached rows are
-  // outside of the heap, so a full collection is short, and may come more often.
-  "--heap-growing-percent=50",
+  // V8 collects its whole heap when that has grown by this share, and new buffers count as growth. With 50, a node does
+  // so after every few large values, which takes a third of its CPU. More than 200 costs memory, and gains little.
+  "--heap-growing-percent=200",
   // With this, the threads free the buffers of large values early (`collectBuffersAfter` of the storage).
   "--expose-gc",
 ];

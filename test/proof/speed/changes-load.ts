@@ -39,10 +39,15 @@ export class ChangesLoad {
   pageReader({
     operation,
     bucket,
+    mode,
     keys,
     pageKeys: limit = 1,
   }: Load): (key: number) => Promise<void> {
-    const group = this.#store.bucket(bucket, LWW).group(GROUP);
+    const group = (
+      mode === "linearizable"
+        ? this.#store.bucket(bucket, { encoding: "bytes", mode })
+        : this.#store.bucket(bucket, LWW)
+    ).group(GROUP);
     const byRange = async (first: number): Promise<number> => {
       const bounds = { from: orderedKey(first), to: orderedKey(first + limit), limit };
       return (await group.range(bounds)).entries.length;

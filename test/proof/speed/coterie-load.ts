@@ -34,7 +34,8 @@ function callsOf({
   bucket: name,
   mode,
   pageKeys,
-}: Pick<Load, "bucket" | "mode" | "pageKeys">): Calls {
+  commitKeys,
+}: Pick<Load, "bucket" | "mode" | "pageKeys" | "commitKeys">): Calls {
   if (mode === "lww") {
     const whole = store.bucket(name, { encoding: "bytes", merge: "lww" });
     const bucket = pageKeys === undefined ? whole : whole.group(GROUP);
@@ -44,14 +45,23 @@ function callsOf({
     };
   }
   if (mode === "linearizable") {
-    const bucket = store.bucket(name, { encoding: "bytes", mode });
+    const whole = store.bucket(name, { encoding: "bytes", mode });
+    const bucket = pageKeys === undefined ? whole : whole.group(GROUP);
+    const commit = (key: string, value: Uint8Array, ifVersion: number) => {
+      const atomic = bucket.atomic().put(key, value, { ifVersion });
+      for (let i = 1; i < commitKeys!; i++) atomic.put(`${key}/${i}`, value, { ifVersion });
+      return atomic.commit();
+    };
     const versions = new Map<string, number | undefined>();
     return {
       get: async (key) => (await bucket.get(key)).version > 0,
       put: async (key, value) => {
         const ifVersion = versions.get(key) ?? (await bucket.get(key)).version;
         versions.set(key, undefined);
-        versions.set(key, (await bucket.put(key, value, { ifVersion })).version);
+        const write = commitKeys
+          ? commit(key, value, ifVersion)
+          : bucket.put(key, value, { ifVersion });
+        versions.set(key, (await write).version);
       },
     };
   }
@@ -75,6 +85,7 @@ function requestOf(load: Load, calls: Calls, values: Values): Request {
   const { operation, asksOne, pageKeys, hasBookmark } = load;
   if (operation === "range" || operation === "getMany") return changes.pageReader(load);
   if (operation === "watch") return () => changes.writeToWatcher(values.next());
+  if (operation === "transfer") return transferOf(load);
   const nameOf = pageKeys === undefined ? (key: number) => `user${key}` : orderedKey;
   const put: Request = (key) => calls.put(nameOf(key), values.next());
   const get: Request = async (key) => {
@@ -85,6 +96,19 @@ function requestOf(load: Load, calls: Calls, values: Values): Request {
   };
   if (operation === "half") return (key) => (Math.random() < 0.5 ? get(key) : put(key));
   return operation === "get" ? get : put;
+}
+
+function transferOf({ bucket, keys }: Load): Request {
+  const accounts = store.bucket<number>(bucket, { mode: "linearizable" });
+  return async () => {
+    const from = Math.floor(Math.random() * keys);
+    const to = (from + 1 + Math.floor(Math.random() * (keys - 1))) % keys;
+    await accounts.transact(async (tx) => {
+      const [one = 0, other = 0] = await Promise.all([tx.get(`${from}`), tx.get(`${to}`)]);
+      tx.put(`${from}`, one - 1);
+      tx.put(`${to}`, other + 1);
+    });
+  };
 }
 
 async function run(load: Load, request: Request): Promise<Outcome> {

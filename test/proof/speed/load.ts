@@ -7,6 +7,7 @@ export interface Load {
   /**
    * `fill` writes each key once. `tidy` drops old versions, in a store that keeps them. `range` and `getMany` read a
    * page. `watch` times writes from their acknowledgement to their watcher. `feed` reads the last puts from the feed.
+   * `transfer` reads and writes two random keys in a transaction.
    */
   readonly operation:
     | "put"
@@ -17,7 +18,8 @@ export interface Load {
     | "range"
     | "getMany"
     | "watch"
-    | "feed";
+    | "feed"
+    | "transfer";
   readonly bucket: string;
   /** With `linearizable`, a put is a compare-and-set. With `lww`, it has no context. */
   readonly mode: "siblings" | "lww" | "linearizable";
@@ -31,8 +33,10 @@ export interface Load {
   readonly beside?: { readonly keys: number; readonly perSecond: number };
   /** A get asks one replica. It may return an old value. */
   readonly asksOne?: boolean;
-  /** The keys of a page. With it, all keys are in `GROUP`, and are named by `orderedKey`. Only for `lww`. */
+  /** The keys of a page. With it, all keys are in `GROUP`, and are named by `orderedKey`. Not for `siblings`. */
   readonly pageKeys?: number;
+  /** A linearizable put checks and writes this many keys in one transaction. */
+  readonly commitKeys?: number;
   /** Watches of keys that nobody writes. They stay open until a load has none. */
   readonly idleWatches?: number;
   readonly hasFeed?: boolean;

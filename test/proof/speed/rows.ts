@@ -8,6 +8,7 @@ import type { Curve } from "./plot.ts";
 import { figures, type Run, type Turns, type Work } from "./run.ts";
 import type { Coterie, PeerName } from "./stores.ts";
 import { type Line, middle } from "./table.ts";
+import { commit, linearizablePages, transfers } from "./transaction-rows.ts";
 import type { Store, Turn } from "./turns.ts";
 
 export interface Measured {
@@ -74,13 +75,14 @@ export const PARTS: Readonly<Record<string, Readonly<Record<string, Row>>>> = {
   nodes: { nodes },
   changes: {
     // First, while both clusters have had the same load.
-    plain: (run) => plain(run, [PUT, GET]),
+    plain: (run) => plain(run, [PUT, GET, CAS]),
     page,
     pages,
     watch: (run) => watch(run, GET),
     feed,
     bookmark: (run) => bookmark(run, { ...GET, bucket: "marked", keys: 2_000 }),
   },
+  transactions: { commit, transfers, "linearizable-pages": linearizablePages },
   more: {
     "get-one": beside("get, 100 B, asks one replica", { ...GET, asksOne: true }, NO_GOALS),
     half: beside("half puts, 100 B", { ...PUT, operation: "half" }, NO_GOALS),

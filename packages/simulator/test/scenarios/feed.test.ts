@@ -398,7 +398,7 @@ describe("bad input", () => {
       rMin: 2,
       wMin: 2,
     });
-    expect(await setFeed({ bucket: "locks" })).toMatchObject(saying(INVALID, "linearizable"));
+    expect(await setFeed({ bucket: "locks" })).toMatchObject({ changed: true });
   });
 
   it("includes a feed before the upgrade is finalized", async () => {

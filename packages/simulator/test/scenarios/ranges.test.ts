@@ -181,7 +181,7 @@ it("a node refuses a bad range, and a read creates no bucket", async () => {
     [{ after: new Uint8Array(4_097) }, "at most 4096"],
     [{ group: new Uint8Array(0) }, "group"],
     [{ r: 4 }, "4"],
-    [{ bucket: "linearizable" }, "linearizable"],
+    [{ bucket: "linearizable", r: 1 }, "linearizable"],
   ] as const) {
     expect(await page("n1", request)).toMatch(new RegExp(`^INVALID.*${sentence}`));
   }

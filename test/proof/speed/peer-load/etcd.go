@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"math/rand"
+	"strconv"
 	"sync"
 
 	"go.etcd.io/etcd/clientv3"
@@ -42,10 +43,16 @@ func connectEtcd(addresses []string) store {
 				return errors.New(key + " has no value")
 			}
 			return err
-		case l.compares():
+		case l.compares() || l.CommitKeys > 0:
 			seen, _ := revisions.LoadOrStore(key, int64(0))
-			unchanged := clientv3.Compare(clientv3.ModRevision(key), "=", seen)
-			answer, err := etcd.Txn(ctx).If(unchanged).Then(clientv3.OpPut(key, l.value)).Commit()
+			unchanged := []clientv3.Cmp{clientv3.Compare(clientv3.ModRevision(key), "=", seen)}
+			puts := []clientv3.Op{clientv3.OpPut(key, l.value)}
+			for i := 1; i < l.CommitKeys; i++ {
+				other := key + "/" + strconv.Itoa(i)
+				unchanged = append(unchanged, clientv3.Compare(clientv3.ModRevision(other), "=", seen))
+				puts = append(puts, clientv3.OpPut(other, l.value))
+			}
+			answer, err := etcd.Txn(ctx).If(unchanged...).Then(puts...).Commit()
 			if err != nil {
 				return err
 			}

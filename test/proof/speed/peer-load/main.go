@@ -22,7 +22,7 @@ const timeout = 10 * time.Second
 type load struct {
 	Operation, Bucket, Mode   string
 	Keys, ValueBytes, Clients int
-	PageKeys                  int
+	PageKeys, CommitKeys      int
 	PerSecond, Seconds        float64
 	AsksOne                   bool
 	value                     string

@@ -1,0 +1,81 @@
+// The rows for transactions and linearizable ranges. The last release has neither, so it takes no turns.
+import { figures, type Run, type Work } from "./run.ts";
+import type { Line } from "./table.ts";
+
+type Lines = Promise<{ lines: Line[] }>;
+
+const LINEARIZABLE = { mode: "linearizable", valueBytes: 100, clients: 64 } as const;
+const COMMIT: Work = {
+  ...LINEARIZABLE,
+  operation: "put",
+  bucket: "triples",
+  keys: 3_328,
+  commitKeys: 3,
+};
+const TRANSFER: Work = {
+  ...LINEARIZABLE,
+  operation: "transfer",
+  bucket: "bank",
+  keys: 10,
+  clients: 16,
+};
+const PAGE: Work = {
+  ...LINEARIZABLE,
+  operation: "range",
+  bucket: "exact-pages",
+  keys: 10_000,
+  pageKeys: 50,
+};
+/** The default timeout of a call. */
+const TIMEOUT_MS = 5_000;
+
+export async function commit(run: Run): Lines {
+  const stores = [await run.stores.present(), ...(await run.stores.peers(["etcd"]))];
+  await run.fill(stores, COMMIT);
+  await run.warmUp(stores, COMMIT);
+  const turns = await run.alternate(stores, (store) => run.turn(store, COMMIT));
+  const [ours = [], theirs] = figures(turns, "perSecond");
+  const line: Line = {
+    title: "transaction of three keys: requests/s",
+    builds: [ours],
+    better: "higher",
+  };
+  return {
+    lines: [theirs ? { ...line, against: { name: "etcd", builds: [theirs] }, goal: 0.7 } : line],
+  };
+}
+
+/** Each client waits for its transfer. So all make progress if no transfer takes as long as the timeout. */
+export async function transfers(run: Run): Lines {
+  const store = await run.stores.present();
+  await run.warmUp([store], TRANSFER);
+  const turns = await run.alternate([store], () => run.turn(store, TRANSFER, 3));
+  const title = `${TRANSFER.clients} clients transfer among ${TRANSFER.keys} accounts`;
+  const against = { name: "timeout", builds: [turns[0]!.map(() => TIMEOUT_MS)] };
+  return {
+    lines: [
+      { title: `${title}: requests/s`, builds: figures(turns, "perSecond"), better: "higher" },
+      {
+        title: `${title}: p99.9 ms`,
+        builds: figures(turns, "p999"),
+        better: "lower",
+        against,
+        goal: 1,
+      },
+    ],
+  };
+}
+
+export async function linearizablePages(run: Run): Lines {
+  const store = await run.stores.present();
+  const works: Work[] = [PAGE, { ...PAGE, bucket: "lww-pages", mode: "lww" }];
+  for (const work of works) {
+    await run.fill([store], work);
+    await run.warmUp([store], work);
+  }
+  const turns = await run.alternate(works, (work) => run.turn(store, work));
+  const [ours = [], ordinary = []] = figures(turns, "perSecond");
+  const against = { name: "`lww`", builds: [ordinary] };
+  const title = "linearizable page of 50: requests/s";
+  return { lines: [{ title, builds: [ours], better: "higher", against, goal: 0.7 }] };
+}

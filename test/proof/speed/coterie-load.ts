@@ -22,6 +22,7 @@ const store = await sdk.connect(addresses, { timeoutMs: TIMEOUT_MS });
 const changes = new ChangesLoad(store, () => sdk.connect(addresses, { timeoutMs: TIMEOUT_MS }));
 
 const bookmarks: Bookmark[] = [];
+const idleStores: (typeof store)[] = [];
 
 interface Calls {
   /** Resolves to whether the key has a value. */
@@ -98,16 +99,20 @@ function requestOf(load: Load, calls: Calls, values: Values): Request {
   return operation === "get" ? get : put;
 }
 
+/** Each client has a store of its own, because the transactions of one store would take turns. */
 function transferOf({ bucket, keys }: Load): Request {
-  const accounts = store.bucket<number>(bucket, { mode: "linearizable" });
   return async () => {
+    const own = idleStores.pop() ?? (await sdk.connect(addresses, { timeoutMs: TIMEOUT_MS }));
+    const accounts = own.bucket<number>(bucket, { mode: "linearizable" });
     const from = Math.floor(Math.random() * keys);
     const to = (from + 1 + Math.floor(Math.random() * (keys - 1))) % keys;
-    await accounts.transact(async (tx) => {
-      const [one = 0, other = 0] = await Promise.all([tx.get(`${from}`), tx.get(`${to}`)]);
-      tx.put(`${from}`, one - 1);
-      tx.put(`${to}`, other + 1);
-    });
+    await accounts
+      .transact(async (tx) => {
+        const [one = 0, other = 0] = await Promise.all([tx.get(`${from}`), tx.get(`${to}`)]);
+        tx.put(`${from}`, one - 1);
+        tx.put(`${to}`, other + 1);
+      })
+      .finally(() => idleStores.push(own));
   };
 }
 
@@ -172,4 +177,4 @@ for await (const line of createInterface(process.stdin)) {
   console.log(JSON.stringify({ ...(await outcome), ...(errors > 0 && { errors, firstError }) }));
 }
 changes.endWatches();
-store.close();
+for (const each of [store, ...idleStores]) each.close();

@@ -239,7 +239,10 @@ export class Store implements AsyncDisposable {
     this.#linearizableKvClient = new LinearizableKvClient({ ...parts, isUrgent: false });
     this.#urgentKvClient = new LinearizableKvClient({ ...parts, isUrgent: true });
     const commits = new Commits({ ...parts, isUrgent: false }, this.#linearizableKvClient);
-    this.#transactions = { commits, transactor: new Transactor() };
+    this.#transactions = {
+      commits,
+      transactor: new Transactor(new Turns(ports.timers, this.#running)),
+    };
     const versions = new VersionWatch(this.#sender, this.#urgentKvClient);
     this.#ports = { ...ports, timeoutMs, whenClosed: this.#whenClosed, versions };
     this.#admin = new BucketAdmin(parts);

@@ -147,6 +147,24 @@ describe("transact", () => {
     expect(await valuesOf(bank, ...names)).toEqual([-16, 1, 0, 15]);
   });
 
+  it("calls of one store that want the same key take turns, so each runs only a few times", async () => {
+    const { bank } = await begin();
+    await done(transfer(bank, "stock", "first"));
+    let runs = 0;
+    const order = (name: string) =>
+      bank.transact(async (tx) => {
+        runs++;
+        tx.put("stock", (await tx.get("stock"))! - 1);
+        tx.put(name, 1);
+      });
+    const buyer = async (_: unknown, i: number) => {
+      for (const turn of [1, 2]) await order(`order/${i}/${turn}`);
+    };
+    await done(Promise.all(Array.from({ length: 40 }, buyer)));
+    expect(await valuesOf(bank, "stock")).toEqual([-81]);
+    expect(runs).toBeLessThan(3 * 80);
+  });
+
   it("allows no write skew: of two doctors on call, one stays", async () => {
     const { bank } = await begin();
     await done(bank.atomic().put("x", 1).put("y", 1).commit());

@@ -276,7 +276,7 @@ export class Commits {
   }
 }
 
-function isWritten({ action }: Item): boolean {
+export function isWritten({ action }: Item): boolean {
   return action === "put" || action === "delete";
 }
 
@@ -330,23 +330,25 @@ export function tooManyKeys(): CoterieError {
   return new CoterieError("INVALID", `a transaction has at most ${KEYS_MAX} keys: ${advice}`);
 }
 
+export function namesOf(key: FullKey): Omit<KeyMismatch, "version"> {
+  if (!(key instanceof KeyInGroup)) return { key: textOfKey(keyBytes(key)) };
+  return { key: textOfKey(key.key), group: textOfKey(key.group) };
+}
+
 function mismatchError(found: readonly [Item, number][], cause?: CoterieError): CoterieError {
   const facts = found.map(([{ key, ifVersion }, version]) => {
     const has = version === 0 ? "is absent" : `has version ${version}`;
     return `${showKey(key)} ${has}, and was to ${ifVersion ? `have version ${ifVersion}` : "be absent"}`;
   });
-  const mismatches = found.map(([{ key }, version]): KeyMismatch => {
-    if (!(key instanceof KeyInGroup)) return { key: textOfKey(keyBytes(key)), version };
-    return { key: textOfKey(key.key), group: textOfKey(key.group), version };
-  });
+  const mismatches = found.map(([{ key }, version]) => ({ ...namesOf(key), version }));
   const message = `${facts.join("; ")}: nothing was written. Read again, and decide again`;
   const { refusal, operationId } = cause ?? {};
   return new CoterieError("VERSION_MISMATCH", message, { mismatches, refusal, operationId });
 }
 
 /** The error of a transaction that others have come before until its time was over. */
-export function tooLate(cause: CoterieError): CoterieError {
-  const { mismatches = [] } = cause;
+export function tooLate(cause: CoterieError | undefined): CoterieError {
+  const { mismatches = [] } = cause ?? {};
   const keys = mismatches.map(({ key }) => showKey(key)).join(", ") || "its keys";
   return new CoterieError(
     "UNAVAILABLE",

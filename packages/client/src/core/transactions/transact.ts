@@ -1,5 +1,6 @@
 import { fraction, sleep } from "@coterie/core";
-import { CoterieError } from "../coterie-error.ts";
+import type { Turns } from "../buckets/turns.ts";
+import { CoterieError, type KeyMismatch } from "../coterie-error.ts";
 import { Recent } from "../recent.ts";
 import { writeMsMin } from "../requests/call-time.ts";
 import { OUTRUN_MS } from "../requests/linearizable-kv-client.ts";
@@ -9,8 +10,10 @@ import { shown } from "../values/shown.ts";
 import {
   type CommitOptions,
   type Item,
+  isWritten,
   KEYS_MAX,
   type Noted,
+  namesOf,
   tooLate,
   tooManyKeys,
 } from "./commits.ts";
@@ -123,46 +126,84 @@ interface Decision {
 
 /** Decisions have whole values. In a long outage, few callers repeat their transactions. */
 const DOUBTS_MAX = 100;
+/** The longest pause after a conflict, in lengths of the run. Runs get longer under load, so rivals then thin out. */
+const PAUSE_RUNS_MAX = 8;
 
 /**
  * Runs the functions of `transact` with optimistic concurrency control. A run notes the versions that it reads, and its
- * commit checks them. If one has changed, the function runs again.
+ * commit checks them. If one has changed, the function runs again. It then waits its turn for that key, and so do
+ * later writers of the key. Otherwise the calls of one store would keep defeating each other.
  */
 export class Transactor {
   /** By bucket and operation id. A commit in doubt is never decided anew, because it could count twice. */
   readonly #doubts = new Recent<Decision>(DOUBTS_MAX);
+  readonly #turns: Turns;
+
+  constructor(turns: Turns) {
+    this.#turns = turns;
+  }
 
   async run<T, R>(
     member: Member<T>,
     work: (transaction: Transaction<T>) => R | Promise<R>,
     { operationId, ...options }: TransactOptions,
   ): Promise<R> {
-    const { bucket, commits, ready, linearizableKvClient: keys } = member;
+    const { bucket, linearizableKvClient: keys } = member;
     const left = keys.timeLeft(options);
     const neededMs = writeMsMin(left().timeoutMs);
     let repeated = operationId === undefined ? undefined : this.#repeated(bucket, operationId);
     let wanted: readonly FullKey[] = [];
-    for (let pauseMs = OUTRUN_MS.first; ; pauseMs = Math.min(2 * pauseMs, OUTRUN_MS.max)) {
-      const decision = repeated ?? (await decide(member, work, wanted, left));
-      const { items } = decision;
-      const taken = { ...options, ...left(), ...(repeated && { operationId }) };
-      try {
-        await commits.track(bucket, items, taken, () =>
-          ready(taken, (each) => commits.commit(bucket, items, each)),
-        );
-      } catch (error) {
-        if (!(error instanceof CoterieError)) throw error;
-        if (error.inDoubt) this.#doubts.keep(`${bucket} ${error.operationId}`, decision);
-        if (error.code !== "VERSION_MISMATCH") throw error;
-        if (repeated) this.#doubts.forget(`${bucket} ${operationId!.toLowerCase()}`);
+    let conflict: CoterieError | undefined;
+    let conflicts = 0;
+    const turnOf = ({ group, key }: Omit<KeyMismatch, "version">): string =>
+      `${bucket} ${group} ${key}`;
+    const inTurn = (name: string): Promise<R> => this.#turns.take(name, () => runs(true), left());
+    const runs = async (hasTurn: boolean): Promise<R> => {
+      for (;;) {
+        const hadMs = left().timeoutMs;
+        if ((hasTurn || conflict) && hadMs <= neededMs) throw tooLate(conflict);
+        const decision = repeated ?? (await decide(member, work, wanted, left));
+        const written = decision.items.filter(isWritten).map(({ key }) => turnOf(namesOf(key)));
+        const contested = written.find((name) => this.#turns.isTaken(name));
+        if (contested !== undefined && !hasTurn && !repeated) return inTurn(contested);
+        const limits = { ...options, ...left(), ...(repeated && { operationId }) };
+        conflict = await this.#commit(member, decision, limits);
+        if (conflict === undefined) return decision.end() as R;
         repeated = undefined;
         // A function that only reads needs no commit if its keys are read together. So writers cannot starve it.
-        wanted = items.every(({ action }) => action === "check") ? items.map(({ key }) => key) : [];
-        if (wanted.length === 0) await sleep(keys.timers, pauseMs * fraction(keys.random));
-        if (left().timeoutMs <= neededMs) throw tooLate(error);
-        continue;
+        wanted = written.length === 0 ? decision.items.map(({ key }) => key) : [];
+        if (written.length > 0) {
+          const leftMs = left().timeoutMs;
+          const runMs = Math.max(OUTRUN_MS.first, hadMs - leftMs);
+          const pauseMs = Math.min(runMs * Math.min(2 ** conflicts++, PAUSE_RUNS_MAX), leftMs / 4);
+          await sleep(keys.timers, pauseMs * fraction(keys.random));
+        }
+        const [first] = conflict.mismatches ?? [];
+        if (first !== undefined && written.length > 0 && !hasTurn) return inTurn(turnOf(first));
       }
-      return decision.end() as R;
+    };
+    return runs(false);
+  }
+
+  /** Returns the error if a key has changed. */
+  async #commit(
+    { bucket, commits, ready }: Pick<Member<unknown>, "bucket" | "commits" | "ready">,
+    decision: Decision,
+    options: CommitOptions,
+  ): Promise<CoterieError | undefined> {
+    const { items } = decision;
+    try {
+      await commits.track(bucket, items, options, () =>
+        ready(options, (each) => commits.commit(bucket, items, each)),
+      );
+      return undefined;
+    } catch (error) {
+      if (!(error instanceof CoterieError)) throw error;
+      if (error.inDoubt) this.#doubts.keep(`${bucket} ${error.operationId}`, decision);
+      if (error.code !== "VERSION_MISMATCH") throw error;
+      if (options.operationId)
+        this.#doubts.forget(`${bucket} ${options.operationId.toLowerCase()}`);
+      return error;
     }
   }
 

@@ -1,6 +1,6 @@
 // For the other packages of Coterie. These names may change in any release.
 
-export { isExpired } from "./linearizable/linearizable-state.ts";
+export { applyChange, isExpired } from "./linearizable/linearizable-state.ts";
 export { nodesOf, readVerdict } from "./linearizable/round.ts";
 export { decodeIntent, encodeIntent, encodeState } from "./linearizable/state-codec.ts";
 export { groupsOf, inRegions } from "./quorum-tally.ts";
@@ -9,7 +9,12 @@ export { receiptOf } from "./receipt.ts";
 export type { RegionPlacement } from "./replicas.ts";
 export { givenUp, type Intents, type VisibleRead } from "./transactions/intents.ts";
 export type { Registers } from "./transactions/registers.ts";
-export { type KeyStep, type StepResult, VALUES_BYTES_MAX } from "./transactions/steps.ts";
+export {
+  applyStep,
+  type KeyStep,
+  type StepResult,
+  VALUES_BYTES_MAX,
+} from "./transactions/steps.ts";
 export {
   type CommitOutcome,
   type TransactionKey,

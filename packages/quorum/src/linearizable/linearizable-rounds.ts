@@ -339,9 +339,7 @@ export class LinearizableRounds {
     if (inTime.length === 0) return undefined;
     const effects = new Map<PendingChange | PendingStep, ChangeEffect | StepEffect>();
     const { droppedBefore } = before;
-    let { state } = before;
-    if (state !== undefined && state.intent === undefined && isExpired(state, clock.nowMs()))
-      state = expire(state, counter);
+    let state = this.#unlessExpired(before.state, counter);
     for (const request of inTime) {
       if (request.kind === "read") continue;
       const known = { basedOn: request.basedOn, droppedBefore };
@@ -350,9 +348,20 @@ export class LinearizableRounds {
           ? applyChange(state, request.change, counter, known)
           : applyStep(state, request.step, counter, known);
       if ("state" in effect) state = effect.state;
+      // The value may have outlived its time under an intent that has gone now.
+      if (request.kind === "step") state = this.#unlessExpired(state, counter);
       effects.set(request, effect);
     }
     return { state, effects };
+  }
+
+  /** Deletes a value whose time is over, unless an intent keeps it. */
+  #unlessExpired(
+    state: LinearizableState | undefined,
+    counter: number,
+  ): LinearizableState | undefined {
+    if (state?.content?.expiresAtMs === undefined || state.intent !== undefined) return state;
+    return isExpired(state, this.#tools.clock.nowMs()) ? expire(state, counter) : state;
   }
 
   #answer(

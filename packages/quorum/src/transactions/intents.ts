@@ -15,6 +15,8 @@ export interface Rival {
   readonly deadlineMs: number;
   /** When it began. It does not wait for a transaction that began later. Default: it waits for all. */
   readonly begunAtMs?: number;
+  /** That of its own attempt. Of two that began in the same millisecond, the one with the lower id is the older. */
+  readonly id?: string;
   /** Ends the wait, because its result is no longer needed. */
   readonly isVain?: () => boolean;
 }
@@ -138,12 +140,14 @@ export class Intents {
   async #awaitDecision(
     key: LinearizableKey,
     attempt: Attempt,
-    { deadlineMs, begunAtMs = Number.POSITIVE_INFINITY, isVain }: Rival,
+    { deadlineMs, begunAtMs = Number.POSITIVE_INFINITY, id = attempt.id, isVain }: Rival,
   ): Promise<number | undefined | Failed> {
     const { clock, timers, registers } = this.#ports;
     const beganMs = clock.monotonicMs();
     const patienceMs = registers.patienceMs - Math.max(0, this.#ageMs(attempt.ticket.atUs));
-    const waitMs = begunAtMs < attempt.begunAtMs ? 0 : patienceMs;
+    const isOlder =
+      begunAtMs === attempt.begunAtMs ? id < attempt.id : begunAtMs < attempt.begunAtMs;
+    const waitMs = isOlder ? 0 : patienceMs;
     const untilMs = beganMs + Math.min(waitMs, (deadlineMs - beganMs) / 2);
     for (let pauseMs = PAUSE_MS.first; ; pauseMs = Math.min(2 * pauseMs, PAUSE_MS.max)) {
       const fate = await this.#fateOf(key, attempt, deadlineMs);
@@ -183,7 +187,13 @@ export class Intents {
     const { firstRow } = attempt;
     if (firstRow === undefined) return { type: "open" };
     const read = await this.#ports.registers.read({ row: firstRow, n: key.n }, deadlineMs);
-    return read.type === "failed" ? ofFirstKey(read) : fateOf(read.state, attempt);
+    if (read.type === "failed") return ofFirstKey(read);
+    const fate = fateOf(read.state, attempt);
+    if (fate.type !== "open" || read.receipt.epoch <= attempt.ticket.epoch) return fate;
+    // Rule 8: the attempt may have committed, in a key that was dropped since.
+    const version = await this.close(key, attempt, deadlineMs);
+    if (typeof version !== "number") return version;
+    return version === 0 ? { type: "closed" } : { type: "committed", version };
   }
 
   #ageMs(atUs: number): number {

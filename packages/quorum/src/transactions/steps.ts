@@ -10,7 +10,7 @@
 // | 5 | Later changes of the first key keep its list and its closed ticket | a commit is rolled back |
 // | 6 | A commit leaves the list only when all its intents are gone | the same |
 // | 7 | An intent takes effect only if the commit's version is above the key's | a late intent undoes a later write |
-// | 8 | An attempt commits in no later epoch than its own | a dropped key forgets that it has closed it |
+// | 8 | In a later epoch than its own, an attempt neither commits nor counts as open | a dropped key forgets its fate |
 // | 9 | A reader who finds an attempt closed reads the key again | it returns a value that was replaced |
 import type { RowKey } from "@coterie/core";
 import {

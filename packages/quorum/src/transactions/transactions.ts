@@ -106,7 +106,7 @@ export class Transactions {
     deadlineMs: number,
   ): Promise<CommitOutcome | Extract<StepResult, { type: "closed" }>> {
     const others = keys.filter((key) => key !== first);
-    const rival = { deadlineMs, begunAtMs: attempt.begunAtMs };
+    const rival = { deadlineMs, begunAtMs: attempt.begunAtMs, id: attempt.id };
     const intended = await this.#intend(others, attempt, sinceEpoch, rival);
     const refusal = refusalAmong(others, intended);
     if (refusal !== undefined) {
@@ -237,7 +237,7 @@ export class Transactions {
       for (let pass = 0; ; pass++) {
         if (pass > 0 && pass % 2 === 0) {
           hold ??= this.#newAttempt(undefined, rival.begunAtMs, undefined);
-          await this.#intend(anyVersion, hold, 0, rival);
+          await this.#intend(anyVersion, hold, 0, { ...rival, id: hold.id });
         }
         const all = await Promise.all(keys.map((key) => this.intents.read(key, deadlineMs)));
         const reads = all.filter((read) => read.type === "ok");

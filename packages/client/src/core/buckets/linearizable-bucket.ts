@@ -136,7 +136,8 @@ export class LinearizableBucket<T> extends ReadableBucket<
   ): Promise<R> {
     const { bucket, gate, linearizableKvClient, transactor } = this.#parts;
     const taken = gate.take("transact", options);
-    linearizableKvClient.throwIfRefused(bucket, { ...taken, operationId: undefined });
+    // A repeat is refused by its commit, whose error says that the first call is still in doubt.
+    if (taken.operationId === undefined) linearizableKvClient.throwIfRefused(bucket, taken);
     return transactor.run(this.#parts, work, taken);
   }
 

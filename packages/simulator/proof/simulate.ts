@@ -25,6 +25,7 @@ const FEATURES = {
   bookmarks: true,
   expiry: true,
   lifecycle: true,
+  transactions: true,
 };
 
 const PROOFS: Readonly<Record<string, Runs>> = {
@@ -32,6 +33,7 @@ const PROOFS: Readonly<Record<string, Runs>> = {
   deletes: { seeds: 3_000, nodes: 5, operations: 300, deletes: true },
   ambushes: { seeds: 400, ...AMBUSHES },
   linearizable: { seeds: 10_000, nodes: 5, operations: 300, linearizable: true },
+  transactions: { seeds: 5_000, nodes: 5, operations: 300, transactions: true },
   types: { seeds: 10_000, nodes: 5, operations: 300, types: true },
   // Other seeds than those of tests and of daily work, which the code is known to pass.
   "fresh-ambushes": { seeds: 10_000, afterSeed: 2_000_000, ...AMBUSHES },
@@ -114,6 +116,11 @@ function print(): void {
   console.log(
     `calls while another client wrote the same key: ${count(campaign.overlapping)} successful`,
   );
+  if (runs.transactions) {
+    const calls = Object.entries(campaign.calls).filter(([name]) => name.startsWith("ledger "));
+    const counts = calls.sort().map(([name, times]) => `${name.slice(7)} ${count(times)}`);
+    console.log(`transactions: ${counts.join(", ")}`);
+  }
   const { linearizable, types } = campaign;
   if (linearizable !== undefined) {
     const calls = Object.entries(linearizable.calls).sort(([a], [b]) => (a < b ? -1 : 1));
@@ -142,7 +149,11 @@ function print(): void {
   // Ambushes need not reach every fault and state.
   const hasAmbushes = runs.ambushes === true;
   // Runs in which nearly every call fails break no promise, and prove none.
-  const overlapping = Math.min(campaign.overlapping, linearizable?.overlapping ?? Infinity);
+  const overlapping = Math.min(
+    campaign.overlapping,
+    linearizable?.overlapping ?? Infinity,
+    runs.transactions ? (campaign.calls["ledger transfer ok"] ?? 0) : Infinity,
+  );
   const hasFewOverlaps = overlapping < done * OVERLAPPING_MIN;
   if (hasFewOverlaps) console.log("too few successful calls have overlapped to prove anything");
   const isWeak = hasFewOverlaps || (!hasAmbushes && done === seeds && rare.length > 0);

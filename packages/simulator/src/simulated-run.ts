@@ -25,7 +25,7 @@ import { Nemesis } from "./faults/nemesis.ts";
 import { drawLayout, whyNoRegions } from "./faults/region-plan.ts";
 import type { RingFaultKind } from "./faults/ring-fault.ts";
 import { RingOperators } from "./faults/ring-operators.ts";
-import { OLD, UpgradeOperators } from "./faults/upgrade-operators.ts";
+import { oldLevelOf, UpgradeOperators } from "./faults/upgrade-operators.ts";
 import { History } from "./history/history.ts";
 import type { SimulationOptions, SimulationReport } from "./simulation-report.ts";
 import { type Settled, untilAgreed } from "./until-agreed.ts";
@@ -149,7 +149,7 @@ export class SimulatedRun {
         ...(ambush?.collectionMs === undefined ? {} : { intervalMs: ambush.collectionMs }),
       },
       hintBytesMax: hintBytesMaxOf(seed),
-      ...(upgrades ? { featureLevel: OLD } : {}),
+      ...(upgrades ? { featureLevel: oldLevelOf(options) } : {}),
       onEvent: (node, event) => {
         const mistake = mistakeOf(node, event);
         if (mistake !== undefined) this.#mistakes.push(mistake);
@@ -261,6 +261,7 @@ export class SimulatedRun {
       ),
       clocksLeap: machines.kinds.includes("clockLeap"),
       clocksMayLeap: this.#faults.includes("clockLeap"),
+      mayCrash: this.#ambush !== undefined || this.#faults.includes("crash"),
       keepsDeletes: collectionOf(options).graceMs === GRACE_MS_MAX,
       isLong: this.#isLarge,
     };

@@ -22,6 +22,8 @@ export const FEATURES: readonly Partial<SimulationOptions>[] = [
   { ranges: true, ringChanges: true },
   { feed: true, deletes: true, ringChanges: true },
   { upgrades: true },
+  { transactions: true, ringChanges: true },
+  { transactions: true, upgrades: true },
   { regions: true, nodes: 4, ringChanges: true, deletes: true },
   { regions: true, nodes: 3, linearizable: true, types: true },
   { lifecycle: true, deletes: true, sdk: true },
@@ -48,6 +50,7 @@ export const FEATURES: readonly Partial<SimulationOptions>[] = [
     bookmarks: true,
     expiry: true,
     lifecycle: true,
+    transactions: true,
   },
 ];
 

@@ -2,6 +2,7 @@ import { SeededRandom } from "@coterie/core";
 import { describe, expect, it } from "vitest";
 import { drawAmbush } from "../src/ambushes/draw-ambush.ts";
 import { noPrimary } from "../src/ambushes/no-primary-ambush.ts";
+import { Campaign } from "../src/campaign.ts";
 import { FAULT_KINDS } from "../src/faults/fault.ts";
 import { Scenario } from "../src/scenario/scenario.ts";
 import { simulate } from "../src/simulation.ts";
@@ -134,6 +135,27 @@ it("simulated operators know the last ring while no node runs", async () => {
   scenario.crash("n1", "n2", "n3");
   expect(scenario.cluster.ring.record).toEqual(record);
   scenario.close();
+});
+
+it("transactions commit, are refused and are repeated while leaders die, and all are serializable", async () => {
+  const run = { nodes: 5, operations: 300, faults: FAULT_KINDS, transactions: true };
+  const campaign = new Campaign();
+  for (const seed of [1, 2, 3]) {
+    const report = await simulate({ ...run, seed });
+    expect(report.violations).toEqual([]);
+    campaign.add(report);
+  }
+  for (const call of [
+    "transfer ok",
+    "atomic ok",
+    "atomic mismatch",
+    "audit ok",
+    "page ok",
+    "feed ok",
+  ])
+    expect(campaign.calls[`ledger ${call}`], call).toBeGreaterThan(3);
+  expect(Object.keys(campaign.calls).join()).toMatch(/ledger leader at \w+ killed/);
+  expect(Object.keys(campaign.calls).join()).toContain("ledger repeat");
 });
 
 it("pages and feeds are read through the SDK, and checked", async () => {

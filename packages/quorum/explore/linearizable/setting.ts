@@ -5,6 +5,8 @@ export interface Setting {
   /** How many rounds a coordinator may begin for one change. Default 1. */
   readonly rounds?: number;
   readonly reads?: number;
+  /** The reads are those of a page, which also returns a ballot of an older epoch if it is unanimous. */
+  readonly pages?: boolean;
   /** Disks that are lost. */
   readonly losses?: number;
   /** An old copy may take the place of a lost disk. */

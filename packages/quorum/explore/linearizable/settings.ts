@@ -313,6 +313,46 @@ export const WITHOUT: readonly WithoutRule[] = [
     },
   },
   {
+    rule: "7: a page returns an older ballot only if no primary has promised a round since",
+    instead: { isUnanimous: (primaries, alike) => primaries.every((node) => alike.has(node)) },
+    setting: {
+      changesOf: [1, 1],
+      reads: 1,
+      pages: true,
+      steps: 1,
+      repairs: true,
+      already: [
+        ...prepared("1.1 of p1", "c", "A", "B"),
+        ...accepted("1.1 of p1", "A"),
+        "epoch 2 is a step",
+        ...serve(2, "A", "B", "C"),
+        ...prepared("2.1 of p0", "a", "B", "C"),
+      ],
+    },
+  },
+  {
+    rule: "7: and only if all primaries have it",
+    instead: {
+      isUnanimous: (primaries, alike, hasPromised) =>
+        primaries.filter((node) => alike.has(node) && !hasPromised(node)).length >= 2,
+    },
+    setting: {
+      changesOf: [1, 1],
+      reads: 2,
+      pages: true,
+      steps: 1,
+      repairs: true,
+      already: [
+        ...prepared("1.1 of p0", "a", "A", "B"),
+        ...accepted("1.1 of p0", "A"),
+        ...prepared("1.1 of p1", "c", "B", "C"),
+        ...accepted("1.1 of p1", "C"),
+        "epoch 2 is a step",
+        ...serve(2, "A", "B", "C"),
+      ],
+    },
+  },
+  {
     rule: "8: a copy is an acceptance that arrives late",
     instead: {
       mayTake: (copy, accepted) => accepted === undefined || copy.counter > accepted.counter,

@@ -13,6 +13,7 @@ import {
   isChosen,
   type LinearizablePlacement,
   newBallot,
+  nodesOf,
   preparedState,
   promisedBallot,
   readVerdict,
@@ -420,7 +421,7 @@ function* readerSteps(world: World, setting: Setting): Generator<Step> {
   if (reader === undefined) {
     if (world.reads >= (setting.reads ?? 0)) return;
     for (let epoch = 1; epoch <= newestOf(world); epoch++) {
-      const begun = { epoch, held: [], since: world.told.length };
+      const begun = { epoch, held: [], promised: [], since: world.told.length };
       yield [
         () => `a read begins in epoch ${epoch}`,
         { ...world, reader: begun, reads: world.reads + 1 },
@@ -435,14 +436,25 @@ function* readerSteps(world: World, setting: Setting): Generator<Step> {
     if ("type" in told) continue;
     const answer = [node, told.accepted?.ballot] as const;
     const held = [...reader.held, answer].sort(([a], [b]) => (a < b ? -1 : 1));
+    const hasPromised =
+      setting.pages === true && LINEARIZABLE_RULES.epochOf(replica.row.promised) >= reader.epoch;
+    const promised = hasPromised ? [...reader.promised, node].sort() : reader.promised;
     yield [
       () => `${node} tells the reader of ballot ${nameOf(told.accepted?.ballot)}`,
-      { ...world, reader: { ...reader, held } },
+      { ...world, reader: { ...reader, held, promised } },
     ];
   }
-  const read = readVerdict(placementOf(world, reader.epoch), N, new Map(reader.held));
-  if (read?.isReadable !== true) return;
+  const placement = placementOf(world, reader.epoch);
+  const read = readVerdict(placement, N, new Map(reader.held));
+  if (read === undefined) return;
   const { ballot } = read;
+  const isUnanimous = (): boolean =>
+    LINEARIZABLE_RULES.isUnanimous(
+      nodesOf(placement.writeGroups),
+      new Set(reader.held.filter(([, each]) => nameOf(each) === nameOf(ballot)).map(([id]) => id)),
+      (node) => reader.promised.includes(node as Node),
+    );
+  if (!read.isReadable && !(setting.pages === true && isUnanimous())) return;
   const found = world.sent.find(({ proposal }) => nameOf(proposal.ballot) === nameOf(ballot));
   const value = ballot === undefined ? world.gone : valueIn(found?.proposal);
   yield [

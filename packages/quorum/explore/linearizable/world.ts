@@ -49,6 +49,8 @@ export interface Proposer {
 export interface Reader {
   readonly epoch: number;
   readonly held: readonly (readonly [Node, Ballot | undefined])[];
+  /** Those of them that had promised a round of this epoch. Only a page asks for that. */
+  readonly promised: readonly Node[];
   readonly since: number;
 }
 
@@ -140,7 +142,8 @@ const ofProposer = (each: Proposer): string => {
 const ofSent = ({ epoch, proposal }: Sent): string =>
   `${epoch}${short(proposal.ballot)}${valueIn(proposal)};`;
 
-const ofReader = ({ epoch, since, held }: Reader): string => `r${epoch}${since}${ofPairs(held)}`;
+const ofReader = ({ epoch, since, held, promised }: Reader): string =>
+  `r${epoch}${since}${ofPairs(held)}${promised.join("")}`;
 
 /** Two moments with the same key have the same future. */
 export function keyOf(world: World): string {

@@ -16,6 +16,8 @@ export interface RunFacts {
   readonly clocksLeap: boolean;
   /** Whether `clockLeap` is among the faults that the run may draw. */
   readonly clocksMayLeap: boolean;
+  /** Whether the run has ambushes, or may draw `crash`. */
+  readonly mayCrash: boolean;
   /** Whether no delete is forgotten. Then requests can be on their way for long. */
   readonly keepsDeletes: boolean;
   /** Whether the events that matter are spread over minutes. Then clients must not stop early. */

@@ -5,6 +5,7 @@ import { lifecycle } from "./lifecycle/lifecycle.ts";
 import { linearizable } from "./linearizable-clients.ts";
 import { ranges } from "./range-clients.ts";
 import { sdk } from "./sdk-clients.ts";
+import { transactions } from "./transactions/transactions.ts";
 import { types } from "./typed-keys.ts";
 import { watches } from "./watchers.ts";
 import type { OptionalWorkload } from "./workload.ts";
@@ -22,6 +23,7 @@ export const WORKLOADS = {
   lifecycle,
   writeOrder,
   linearizable,
+  transactions,
   wrongClocks,
 } as const;
 

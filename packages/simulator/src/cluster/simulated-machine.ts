@@ -67,6 +67,8 @@ export class SimulatedMachine {
   readonly clock: MachineClock;
   /** See `RefusalFault`. */
   refusesWrites = false;
+  /** Sees each frame that its process has sent. */
+  onSend: ((frame: unknown) => void) | undefined;
   /**
    * The release that is installed, by the highest feature level that it knows. A change counts from the next start on.
    */
@@ -143,7 +145,9 @@ export class SimulatedMachine {
   /** Starts a process on the disk as it is. If it cannot start, this rejects and nothing runs. */
   async start(): Promise<void> {
     this.#hasPower = true;
-    const process = new SimulatedProcess(this.#options.world.time, this.clock);
+    const process = new SimulatedProcess(this.#options.world.time, this.clock, (frame) =>
+      this.onSend?.(frame),
+    );
     this.#process = process;
     try {
       await this.#start(process);

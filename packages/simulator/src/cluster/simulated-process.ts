@@ -67,6 +67,7 @@ export interface DeathMoment {
 export class SimulatedProcess implements Clock, Timers {
   readonly #time: Clock & Timers;
   readonly #clock: MachineClock;
+  readonly #onSend: ((frame: unknown) => void) | undefined;
   #alive = true;
   #paused = false;
   #waiting: (() => void)[] = [];
@@ -74,9 +75,11 @@ export class SimulatedProcess implements Clock, Timers {
   #awaits = 0;
   #kill: () => void = () => {};
 
-  constructor(time: Clock & Timers, clock: MachineClock) {
+  /** `onSend` sees each frame that the process has sent. */
+  constructor(time: Clock & Timers, clock: MachineClock, onSend?: (frame: unknown) => void) {
     this.#time = time;
     this.#clock = clock;
+    this.#onSend = onSend;
   }
 
   get isAlive(): boolean {
@@ -158,7 +161,9 @@ export class SimulatedProcess implements Clock, Timers {
   #channel<Out>(channel: Channel<Out>): Channel<Out> {
     return {
       send: (frame, written) => {
-        if (this.#alive) channel.send(frame, () => this.#call(written));
+        if (!this.#alive) return;
+        channel.send(frame, () => this.#call(written));
+        this.#onSend?.(frame);
       },
       pause: () => channel.pause(),
       resume: () => channel.resume(),

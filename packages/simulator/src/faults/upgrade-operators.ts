@@ -6,8 +6,11 @@ import type { SimulatedMachine } from "../cluster/simulated-machine.ts";
 import type { World } from "../world/world.ts";
 import type { UpgradeFault, UpgradeFaultKind } from "./upgrade-fault.ts";
 
-/** The feature levels that nodes of the two releases know. */
-export const OLD = 1;
+/** The feature level that nodes of the old release know: the first one, or the last one without transactions. */
+export function oldLevelOf({ transactions }: { readonly transactions?: boolean }): number {
+  return transactions ? 4 : 1;
+}
+
 const NEW = FEATURE_LEVEL;
 /** How long the last orders may take. Nodes that crashed never answer theirs. */
 const PATIENCE_MS = 12_000;
@@ -19,6 +22,7 @@ const PATIENCE_MS = 12_000;
 export class UpgradeOperators {
   readonly #world: World;
   readonly #cluster: SimulatedCluster;
+  readonly #old: number;
   readonly #counts = new Map<UpgradeFaultKind, number>();
   readonly #acting = new Set<Promise<void>>();
   /** Orders to finalize that have changed the cluster, or may still do so. */
@@ -30,6 +34,7 @@ export class UpgradeOperators {
   constructor(world: World, cluster: SimulatedCluster) {
     this.#world = world;
     this.#cluster = cluster;
+    this.#old = cluster.featureLevel;
   }
 
   get counts(): ReadonlyMap<UpgradeFaultKind, number> {
@@ -40,7 +45,7 @@ export class UpgradeOperators {
   play(fault: UpgradeFault): boolean {
     if (fault.kind === "release") {
       const node = this.#cluster.at(fault.node);
-      const level = fault.isNew ? NEW : OLD;
+      const level = fault.isNew ? NEW : this.#old;
       if (node.featureLevel === level || (!fault.isNew && this.#orders > 0)) return false;
       this.#install(node, level, fault.downMs);
       this.#count("release");
@@ -61,7 +66,7 @@ export class UpgradeOperators {
     if (this.#orders === 0) return;
     this.#cluster.featureLevel = NEW;
     for (const node of this.#cluster.nodes) {
-      if (node.featureLevel === OLD) this.#install(node, NEW, 0);
+      if (node.featureLevel === this.#old) this.#install(node, NEW, 0);
     }
   }
 

@@ -22,6 +22,7 @@ import { REGION_REPAIR_MUTATIONS } from "./region-repair-mutations.ts";
 import { REGION_SEED_MUTATIONS } from "./region-seed-mutations.ts";
 import { REMOVED_NODE_MUTATIONS } from "./removed-node-mutations.ts";
 import { SDK_MUTATIONS } from "./sdk-mutations.ts";
+import { TRANSACTION_MUTATIONS } from "./transaction-mutations.ts";
 import { TYPE_MUTATIONS } from "./type-mutations.ts";
 import { WATCH_MUTATIONS } from "./watch-mutations.ts";
 
@@ -481,4 +482,5 @@ export const MUTATIONS: readonly Mutation[] = [
   ...LOST_REGION_MUTATIONS,
   ...ALL_CLEAR_MUTATIONS,
   ...REGION_HOME_MUTATIONS,
+  ...TRANSACTION_MUTATIONS,
 ];

@@ -5,13 +5,16 @@ import type { SimulatedMachine } from "../../cluster/simulated-machine.ts";
 export class ExpiryCauses {
   readonly #cluster: SimulatedCluster;
   readonly #n: number;
+  readonly #home: string | undefined;
   readonly #disks: ReadonlyMap<SimulatedMachine, object>;
   readonly #generation: number;
   /** For each partition, the machines that have been its primaries ever since, on the same disk. */
   #steady: (readonly SimulatedMachine[])[];
   #wasForced = false;
 
-  constructor(cluster: SimulatedCluster, n: number) {
+  /** `home` is that of a linearizable bucket in a cluster with regions. */
+  constructor(cluster: SimulatedCluster, n: number, home?: string) {
+    this.#home = home;
     this.#cluster = cluster;
     this.#n = n;
     const serving = cluster.nodes.filter(({ storageNode }) => storageNode?.ring !== undefined);
@@ -28,7 +31,8 @@ export class ExpiryCauses {
   look(): void {
     const { nodes, gone } = this.#cluster;
     if (nodes.every(({ storageNode }) => storageNode?.ring === undefined)) return;
-    const { ring } = this.#cluster;
+    const whole = this.#cluster.ring;
+    const ring = this.#home === undefined ? whole : whole.atHome(this.#home);
     this.#wasForced ||= nodes.some(
       ({ storageNode }) => (storageNode?.register?.generation ?? 0) > this.#generation,
     );

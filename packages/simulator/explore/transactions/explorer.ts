@@ -1,0 +1,243 @@
+// Tries every order of the steps of a few calls. Beside the store it keeps the truth: the values that the keys would have
+// if each write took effect whole, at the moment at which its first key takes it.
+import { givenUp } from "@coterie/quorum/internal";
+import {
+  Caller,
+  DEADLINE_MS,
+  OLD_MS,
+  type Progress,
+  type Reply,
+  type Request,
+  transactionsAt,
+} from "./caller.ts";
+import { actionsOf, KEYS, type Key, operationOf, type Setting } from "./setting.ts";
+import {
+  ask,
+  FIRST_STORE,
+  nameOfStore,
+  placeOf,
+  type Store,
+  valueIn,
+  withoutRow,
+} from "./store.ts";
+
+export interface Verdict {
+  readonly states: number;
+  /** The events that lead to something wrong, and then what is wrong. Undefined if there are none. */
+  readonly violation: readonly string[] | undefined;
+}
+
+type Truth = Readonly<Record<Key, string>>;
+
+/** A call, and what the search knows of it. */
+interface Party {
+  readonly progress: Progress;
+  /** Of a read that is under way: the first of the truths that it may return. */
+  readonly since?: number | undefined;
+}
+
+/** A copy of a request that got no answer. */
+interface Copy extends Request {
+  readonly number: number;
+  readonly hasArrived: boolean;
+}
+
+/** One moment: everything that can influence what happens next. */
+interface World {
+  readonly store: Store;
+  readonly parties: readonly Party[];
+  readonly copies: readonly Copy[];
+  readonly faults: number;
+  /** The operations that have taken effect, and the truth before the first and after each of them. */
+  readonly done: readonly number[];
+  readonly truths: readonly Truth[];
+  readonly wrong?: string | undefined;
+}
+
+type Step = readonly [event: string, after: World];
+
+interface Path {
+  readonly event: string;
+  readonly before: Path | undefined;
+}
+
+const FAILED = { outcome: { ...givenUp("no answer") }, name: "failed" };
+
+/** Walks through every state, those with the fewest events first. */
+export async function explore(setting: Setting): Promise<Verdict> {
+  const callers = setting.calls.map((_, i) => new Caller(setting, i + 1));
+  const parties: Party[] = [];
+  for (const caller of callers) parties.push({ progress: await caller.begin() });
+  const truths = [{ a: "0", b: "0", c: "0" }];
+  const first: World = { store: FIRST_STORE, parties, copies: [], faults: 0, done: [], truths };
+  const seen = new Set([nameOf(first)]);
+  const audited = new Set<string>();
+  for (let frontier: [World, Path?][] = [[first]]; frontier.length > 0; ) {
+    const next: [World, Path][] = [];
+    for (const [world, before] of frontier) {
+      for (const [event, after] of await stepsOf(world, setting, callers)) {
+        const name = nameOf(after);
+        if (seen.has(name) && after.wrong === undefined) continue;
+        seen.add(name);
+        const stored = `${nameOfStore(after.store)} ${after.done}`;
+        const wrong =
+          after.wrong ??
+          whyUntrue(after, setting) ??
+          (audited.has(stored) ? undefined : await audit(after));
+        audited.add(stored);
+        if (wrong !== undefined)
+          return { states: seen.size, violation: [...eventsOf({ event, before }), wrong] };
+        next.push([after, { event, before }]);
+      }
+    }
+    frontier = next;
+  }
+  return { states: seen.size, violation: undefined };
+}
+
+async function stepsOf(world: World, setting: Setting, callers: readonly Caller[]) {
+  const steps: Step[] = [];
+  const { copies, store } = world;
+  const mayFault = world.faults < (setting.faults ?? 0);
+  const faults = world.faults + 1;
+  for (const [at, { progress }] of world.parties.entries()) {
+    const number = at + 1;
+    for (const request of progress.open) {
+      const { name, key, question } = request;
+      // The requests of a call for one key arrive in their order. Only a slow copy is overtaken.
+      if (progress.open.find((each) => each.key === key) !== request) continue;
+      const hasCopy = copies.some((copy) => copy.number === number && copy.name === name);
+      const reply = async (to: World, answer: Pick<Reply, "outcome" | "name">): Promise<World> =>
+        heard(
+          to,
+          setting,
+          at,
+          await callers[at]!.after(progress, { to: name, hasCopy, ...answer }),
+        );
+      const sent =
+        hasCopy && question.type === "commit" ? { ...question, isRepeat: true } : question;
+      const { answer, after } = carryOut(world, setting, number, { name, key, question: sent });
+      steps.push([`${number}: ${name} is ${answer.outcome.type}`, await reply(after, answer)]);
+      // A single put is not sent twice without a word: the retry of its client has rules of its own.
+      if (question.type === "read" || question.type === "change") continue;
+      if (hasCopy || mayFault)
+        steps.push([
+          `${number}: ${name} fails`,
+          await reply(hasCopy ? world : { ...world, faults }, FAILED),
+        ]);
+      if (hasCopy || !mayFault) continue;
+      const copy = { ...request, number, hasArrived: false };
+      steps.push([`${number}: ${name} is slow`, { ...world, faults, copies: [...copies, copy] }]);
+    }
+  }
+  for (const copy of copies.filter(({ hasArrived }) => !hasArrived)) {
+    const { answer, after } = carryOut(world, setting, copy.number, copy);
+    const left = copies.map((each) => (each === copy ? { ...copy, hasArrived: true } : each));
+    const event = `${copy.number}: the slow ${copy.name} is ${answer.outcome.type}`;
+    steps.push([event, { ...after, copies: left }]);
+  }
+  for (const key of setting.drops && store.epoch === 1 ? KEYS : []) {
+    const dropped = withoutRow(store, key);
+    if (dropped) steps.push([`${key} is dropped in a new epoch`, { ...world, store: dropped }]);
+  }
+  return steps;
+}
+
+/** Lets a key answer. If it takes a commit or a put, the whole operation takes effect. */
+function carryOut(world: World, setting: Setting, number: number, { key, question }: Request) {
+  const { answer, after: store } = ask(world.store, key, question);
+  const isDecided =
+    (question.type === "commit" || question.type === "change") &&
+    (store.states[key]?.changes.length ?? 0) > (world.store.states[key]?.changes.length ?? 0);
+  if (!isDecided) return { answer, after: { ...world, store } };
+  const operation = operationOf(setting, number);
+  const truth = { ...world.truths.at(-1)! };
+  let wrong = world.done.includes(operation) ? `${operation} takes effect twice` : undefined;
+  for (const each of KEYS) {
+    const action = actionsOf(setting, number)![each];
+    if ((action === "check" || action === "swap") && truth[each] !== "0")
+      wrong ??= `${operation} takes effect although ${each} has changed`;
+    if (action && action !== "check") truth[each] = action === "delete" ? "-" : `${operation}`;
+  }
+  const [done, truths] = [
+    [...world.done, operation],
+    [...world.truths, truth],
+  ];
+  return { answer, after: { ...world, store, done, truths, wrong } };
+}
+
+/** The call has got a reply. A read begins with its first one, which is the latest moment that it can have begun. */
+function heard(world: World, setting: Setting, at: number, progress: Progress): World {
+  const { truths } = world;
+  const { since = truths.length - 1, progress: before } = world.parties[at]!;
+  const { result } = progress;
+  const isReading = "read" in setting.calls[at]! && result === undefined;
+  const party = { progress, since: isReading ? since : undefined };
+  const after = { ...world, parties: world.parties.map((each, i) => (i === at ? party : each)) };
+  if (result?.type !== "read" || before.result !== undefined) return after;
+  const values = Object.entries(result.values);
+  const held = (truth: Truth): boolean =>
+    values.every(([key, value]) => truth[key as Key] === value);
+  if (truths.slice(since).some(held)) return after;
+  return {
+    ...after,
+    wrong: `${at + 1} reads ${JSON.stringify(result.values)}, which did not hold meanwhile`,
+  };
+}
+
+/** Compares what writers have heard with what has taken effect. */
+function whyUntrue({ parties, done }: World, setting: Setting): string | undefined {
+  for (const [at, { progress }] of parties.entries()) {
+    const type = progress.result?.type;
+    const isDone = done.includes(operationOf(setting, at + 1));
+    const isRepeated = setting.calls.some((call) => "repeat" in call && call.repeat === at + 1);
+    if (type === "committed" && !isDone) return `${at + 1} is told of a commit that did not happen`;
+    if (type === "refused" && isDone && !isRepeated) return `${at + 1} is refused, and took effect`;
+  }
+  return undefined;
+}
+
+/** All leaders die now. Readers must find the truth. Or upkeep comes first, and must leave nothing but the truth. */
+async function audit({ store: stored, truths }: World): Promise<string | undefined> {
+  const truth = truths.at(-1)!;
+  for (const key of KEYS) {
+    const read = await alone(stored).intents.read(placeOf(key), DEADLINE_MS);
+    const value = read.type === "ok" ? valueIn(read.state) : "nothing";
+    if (value !== truth[key]) return `a get of ${key} would return ${value}, and not ${truth[key]}`;
+  }
+  const upkeep = alone(stored);
+  for (const key of KEYS) await upkeep.intents.cleanUp(placeOf(key));
+  for (const key of KEYS) {
+    const state = upkeep.store().states[key];
+    if (state?.intent || state?.commits) return `upkeep would leave ${key} unfinished`;
+    if (valueIn(state) !== truth[key])
+      return `upkeep would leave ${valueIn(state)} in ${key}, and not ${truth[key]}`;
+  }
+  return undefined;
+}
+
+/** A node that has a copy of the store to itself, long after all calls began. */
+function alone(first: Store) {
+  let store = first;
+  const { intents } = transactionsAt(2 * OLD_MS, async (key, question) => {
+    const { answer, after } = ask(store, key, question);
+    store = after;
+    return answer.outcome;
+  });
+  return { intents, store: () => store };
+}
+
+/** Two moments with the same name have the same future. */
+function nameOf({ store, parties, copies, faults, done }: World): string {
+  const calls = parties.map(({ progress, since = "" }) => `${progress.id}.${since}`);
+  const isOpen = ({ number, name }: Copy): boolean =>
+    parties[number - 1]!.progress.open.some((request) => request.name === name);
+  const late = copies
+    .filter((copy) => !copy.hasArrived || isOpen(copy))
+    .map(({ number, name, hasArrived }) => `${number}${name}${hasArrived}`);
+  return `${nameOfStore(store)} ${calls} ${late.sort()} ${faults} ${done}`;
+}
+
+function eventsOf(path: Path | undefined): string[] {
+  return path === undefined ? [] : [...eventsOf(path.before), path.event];
+}

@@ -1,0 +1,26 @@
+// The shipped code of transactions, with its steps in every order. `test/mutations/transaction-mutations.ts` takes each
+// rule of `steps.ts` away, and one of these searches then fails.
+import { expect, it } from "vitest";
+import { explore } from "../../explore/transactions/explorer.ts";
+import type { Setting } from "../../explore/transactions/setting.ts";
+
+const COMMIT = { commit: { a: "swap", b: "put" } } as const;
+const DELETE = { commit: { a: "delete", b: "put" } } as const;
+
+it.each<[string, Setting]>([
+  ["a put of a checked key", { calls: [{ commit: { a: "put", b: "check" } }, { put: "b" }] }],
+  ["a put of the first key", { calls: [COMMIT, { put: "a" }], faults: 1 }],
+  ["a put of another key", { calls: [COMMIT, { put: "b" }], faults: 1 }],
+  ["a get", { calls: [{ read: ["b"] }, COMMIT], faults: 1 }],
+  ["a transaction that only reads", { calls: [{ read: ["a", "b"] }, COMMIT] }],
+  ["a commit that crosses it", { calls: [COMMIT, { commit: { b: "swap", a: "check" } }] }],
+  ["a commit with the same first key", { calls: [COMMIT, { commit: { a: "put", c: "put" } }] }],
+  ["its own repeat", { calls: [COMMIT, { repeat: 1 }] }],
+  ["upkeep", { calls: [COMMIT, { cleanUp: "a" }, { cleanUp: "b" }], faults: 1 }],
+  ["the drop of its first key", { calls: [DELETE], faults: 2, drops: true }],
+  ["a reader who outlasts that drop", { calls: [{ read: ["b"] }, DELETE], drops: true }],
+])("a commit stays whole in every order with %s", async (_, setting) => {
+  const { states, violation } = await explore(setting);
+  expect(violation).toBeUndefined();
+  expect(states).toBeGreaterThan(20);
+});

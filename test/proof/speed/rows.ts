@@ -38,8 +38,6 @@ const NO_GOALS = { etcd: undefined, Redis: undefined };
 const MEBIBYTES = { small: 256, any: 512 };
 /** A turn that has to include checkpoints is this many times as long as others. */
 const LONG = 3;
-/** Puts per second for each node. Nine nodes must not use up two cores, or their batches would grow. */
-const NODE_RATE = 50;
 /** The points of a curve, as shares of the store's rate with 64 in flight. */
 const LOADS = [0.1, 0.3, 0.5, 0.7, 0.9];
 
@@ -72,7 +70,7 @@ export const PARTS: Readonly<Record<string, Readonly<Record<string, Row>>>> = {
   },
   moving: { moves, "join-tail": joinUnderLoad },
   disk: { bytes, start },
-  nodes: { nodes },
+  nodes: { "nine-put": nineNodes(PUT), "nine-get": nineNodes(GET) },
   changes: {
     // First, while both clusters have had the same load.
     plain: (run) => plain(run, [PUT, GET, CAS]),
@@ -253,13 +251,22 @@ async function start(run: Run): Promise<Measured> {
   };
 }
 
-async function nodes(run: Run): Promise<Measured> {
-  const stores = [...(await run.stores.builds(9)), ...(await run.stores.builds(3))];
-  const work = await prepare(run, stores, { ...PUT, keys: 2_000 });
-  const turns = await run.alternate(stores, (store) =>
-    run.turn(store, { ...work, perSecond: NODE_RATE * store.pids().length }),
-  );
-  return { lines: [growth(`put, nine nodes, ${NODE_RATE}/s each`, "three nodes", turns, 1.3)] };
+/** Each node has as many requests in flight as in a cluster of three. */
+function nineNodes(asked: Work): Row {
+  return async (run) => {
+    const stores = [...(await run.stores.builds(9)), ...(await run.stores.builds(3))];
+    const workOf = (store: Store, work: Work): Work => {
+      return { ...work, clients: (work.clients * store.pids().length) / 3 };
+    };
+    const works = new Map<Store, Work>();
+    for (const store of stores) works.set(store, await prepare(run, [store], workOf(store, asked)));
+    const turns = await run.alternate([...works], ([store, work]) => run.turn(store, work));
+    const title = `${asked.operation}, nine nodes, ${3 * asked.clients} in flight`;
+    const line = growth(title, `three nodes, ${asked.clients} in flight`, turns);
+    return {
+      lines: [line, { title: line.title, builds: line.builds, better: "lower", goal: 0.5 }],
+    };
+  };
 }
 
 async function prepare(run: Run, stores: readonly Store[], asked: Work): Promise<Work> {
@@ -274,7 +281,7 @@ function diskKeys({ pace }: Run): number {
 }
 
 /** `turns` are those of both large clusters, and then those of both small ones. */
-function growth(title: string, name: string, turns: readonly Turns[], goal: number): Line {
+function growth(title: string, name: string, turns: readonly Turns[], goal?: number): Line {
   const cpu = figures(turns, "cpuUs");
   return {
     title: `${title}: CPU µs`,

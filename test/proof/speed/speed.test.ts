@@ -32,6 +32,8 @@ test("a ratio is taken within each turn in which both sides have a result", () =
   expect(manualTable([line]).split("\n")[2]!.replace(/ +/g, " ")).toBe(
     "| put | 200 (100 to 300) | etcd: 150 | 2.00 |",
   );
+  const { against: _, ...toRelease } = line;
+  expect(manualTable([line, toRelease])).toBe(manualTable([line]));
 });
 
 test("a missed goal is named, and so is a median that is worse than every turn of the release", () => {

@@ -60,10 +60,12 @@ export function speedTable(lines: readonly Line[], release: string): string {
 
 /** The table for someone who chooses a store: it has no goals and no earlier builds. */
 export function manualTable(lines: readonly Line[]): string {
+  // A further line of the same figure without `against` has only a goal.
+  const shown = lines.filter(({ title, against }, i) => against || lines[i - 1]?.title !== title);
   return textTable(
     ["", "Coterie", "compared with", "ratio"],
-    lines.map(({ title, builds: [present = []], against }, index) => [
-      ...(lines[index - 1]?.title === title ? ["", ""] : [title, withSpread(present)]),
+    shown.map(({ title, builds: [present = []], against }, index) => [
+      ...(shown[index - 1]?.title === title ? ["", ""] : [title, withSpread(present)]),
       against ? `${against.name}: ${figure(middle(against.builds[0]))}` : "",
       against ? figure(ratio(present, against.builds[0])) : "",
     ]),

@@ -131,6 +131,8 @@ export class PeerLink<Hello, Call extends AnyCall, Reply extends AnyReply, Their
   /** Number of frames that were sent and are not written yet. Calls wait until it is 0. */
   #unwritten = 0;
   #flushing = false;
+  /** All waiting calls wait for `release`. */
+  #isHeld = false;
   #pulse: Pulse;
   #awakeUntilMs = Number.NEGATIVE_INFINITY;
   /** The session was idle, and no frame has arrived since. */
@@ -232,8 +234,10 @@ export class PeerLink<Hello, Call extends AnyCall, Reply extends AnyReply, Their
    * there.
    *
    * `urgent` calls overtake waiting ones and have their own limit. Only for a few calls, such as probes.
+   *
+   * A call that `isHeld` causes no frame. It is sent at the next `release`, or together with a call that is not held.
    */
-  call(call: Call, timeoutMs: number, urgent = false): Promise<CallResult<Reply>> {
+  call(call: Call, timeoutMs: number, urgent = false, isHeld = false): Promise<CallResult<Reply>> {
     if (this.#state === "closed") {
       return Promise.resolve({ type: "notSent", reason: this.#reason });
     }
@@ -258,10 +262,17 @@ export class PeerLink<Hello, Call extends AnyCall, Reply extends AnyReply, Their
       this.wake(monotonicMs);
       if (isLongPoll) this.#awakeUntilMs = Math.max(this.#awakeUntilMs, monotonicMs + leftMs);
     }
+    this.#isHeld = isHeld && (this.#isHeld || this.queued === 0);
     const result = this.#calls.add(call, leftMs, monotonicMs, urgent, isTransfer);
     this.#alarm.by(this.#calls.dueMs);
     this.#flushAtEndOfTurn();
     return result;
+  }
+
+  /** Sends the calls that are held. */
+  release(): void {
+    this.#isHeld = false;
+    this.#flush();
   }
 
   /**
@@ -359,20 +370,23 @@ export class PeerLink<Hello, Call extends AnyCall, Reply extends AnyReply, Their
     this.#arm();
   }
 
+  get #canFlush(): boolean {
+    return this.#unwritten === 0 && this.#state === "up" && this.queued > 0 && !this.#isHeld;
+  }
+
   readonly #flushNow = (): void => {
     this.#flushing = false;
     this.#flush();
   };
 
   #flushAtEndOfTurn(): void {
-    if (this.#flushing || this.#unwritten > 0 || this.#state !== "up" || this.#calls.queued === 0)
-      return;
+    if (this.#flushing || !this.#canFlush) return;
     this.#flushing = true;
     this.#options.timers.endOfTurn(this.#flushNow);
   }
 
   #flush(): void {
-    if (this.#unwritten > 0 || this.#state !== "up" || this.#calls.queued === 0) return;
+    if (!this.#canFlush) return;
     const monotonicMs = this.#options.clock.monotonicMs();
     const awaitsPeer = this.#isWaking && this.#options.failOver;
     if (awaitsPeer || this.#pulse.mayBeGivenUp(monotonicMs)) {

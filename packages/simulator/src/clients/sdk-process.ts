@@ -16,6 +16,8 @@ export interface SdkProcessOptions {
   readonly address?: string;
   /** How far its wall clock is ahead, from its start on. */
   readonly errorMs?: number;
+  /** How many calls each of its sessions carries at once. */
+  readonly inFlightMax?: number;
   readonly storeOptions?: ConstructorParameters<typeof Store>[2];
   /** Sees each reply of a node, also those that the SDK hides from its caller. */
   readonly onReply?: (node: string, body: ClientReply["body"]) => void;
@@ -36,7 +38,7 @@ export class SdkProcess {
   readonly #options: SdkProcessOptions;
 
   constructor(options: SdkProcessOptions) {
-    const { name, world, cluster, random, region, storeOptions } = options;
+    const { name, world, cluster, random, region, inFlightMax, storeOptions } = options;
     this.#options = options;
     this.clock = new MachineClock(world.time);
     this.clock.offsetMs = options.errorMs ?? 0;
@@ -57,6 +59,7 @@ export class SdkProcess {
           },
         }),
     };
+    const limits = { heartbeatMs: HEARTBEAT_MS, ...(inFlightMax && { inFlightMax }) };
     this.store = new Store(
       options.address
         ? [options.address]
@@ -64,7 +67,7 @@ export class SdkProcess {
             .filter((node) => !region || node.region === region)
             .map(({ address }) => address),
       { dialer, clock: this.process, timers: this.process, random: random.fork() },
-      { name, timeoutMs: TIMEOUT_MS, limits: { heartbeatMs: HEARTBEAT_MS }, ...storeOptions },
+      { name, timeoutMs: TIMEOUT_MS, limits, ...storeOptions },
     );
   }
 
@@ -72,6 +75,13 @@ export class SdkProcess {
     const started = new SdkProcess(options);
     await options.world.until(started.store.ready(10_000), 20_000);
     return started;
+  }
+
+  /** From now on, each answer takes up to `delayMsMax` longer, as if the nodes were congested. */
+  slowDownAnswers(delayMsMax: number): void {
+    const { name, world, cluster, random } = this.#options;
+    for (const { clientAddress } of cluster.nodes)
+      world.network.delay(clientAddress, name, () => 1 + below(random, delayMsMax));
   }
 
   /** Breaks sessions and holds back requests or answers, so that the SDK retries and hedges, and copies arrive late. */

@@ -25,6 +25,7 @@ import { SDK_MUTATIONS } from "./sdk-mutations.ts";
 import { TRANSACTION_MUTATIONS } from "./transaction-mutations.ts";
 import { TYPE_MUTATIONS } from "./type-mutations.ts";
 import { WATCH_MUTATIONS } from "./watch-mutations.ts";
+import { WAVE_MUTATIONS } from "./wave-mutations.ts";
 
 /** Each bug breaks a rule of the design, and the simulator has to notice it. */
 export const MUTATIONS: readonly Mutation[] = [
@@ -476,6 +477,7 @@ export const MUTATIONS: readonly Mutation[] = [
   ...FEED_MUTATIONS,
   ...WATCH_MUTATIONS,
   ...BULKHEAD_MUTATIONS,
+  ...WAVE_MUTATIONS,
   ...BOOKMARK_MUTATIONS,
   ...LIFECYCLE_MUTATIONS,
   ...REGION_CHANGE_MUTATIONS,

@@ -1,6 +1,8 @@
 import type { NodeId } from "@coterie/core";
+import { LINK_LIMITS } from "@coterie/peer-session";
 import { NodeLink, type NodeLinkOptions } from "./node-link.ts";
 import type { Topology } from "./topology.ts";
+import { Waves } from "./waves.ts";
 
 export interface MemberLinksOptions
   extends Pick<
@@ -17,6 +19,8 @@ export interface MemberLinksOptions
 const UNREACHABLE_AGAIN_MS = 5_000;
 /** A gateway may reconnect this often in each window. If it leads to only one node, that gains nothing. */
 const RECONNECTS = { max: 3, windowMs: 2_000 };
+/** A client is busy if its calls would fill this share of one session. By default, that takes 64 calls. */
+const BUSY_SHARE = 1 / 16;
 
 /**
  * The links of a client, and which member each leads to.
@@ -28,6 +32,7 @@ const RECONNECTS = { max: 3, windowMs: 2_000 };
 export class MemberLinks {
   readonly #options: MemberLinksOptions;
   readonly #onState: (link: NodeLink) => void;
+  readonly #waves: Waves;
   readonly #byAddress = new Map<string, NodeLink>();
   /** Links that get no more calls, and still wait for answers. */
   readonly #retired = new Set<NodeLink>();
@@ -43,6 +48,8 @@ export class MemberLinks {
   constructor(options: MemberLinksOptions, onState: (link: NodeLink) => void) {
     this.#options = options;
     this.#onState = onState;
+    const { inFlightMax = LINK_LIMITS.inFlightMax } = options.limits;
+    this.#waves = new Waves(options.clock, options.timers, BUSY_SHARE * inFlightMax);
     this.#usable = [...new Set(options.seeds)].map((seed) => this.#at(seed));
   }
 
@@ -214,6 +221,7 @@ export class MemberLinks {
     let failedMs = 0;
     const link: NodeLink = new NodeLink({
       ...this.#options,
+      waves: this.#waves,
       address,
       isSeed,
       isFar: this.#topology?.regionOf({ address }) !== this.#topology?.region,

@@ -26,6 +26,7 @@ import type { ProcessTime } from "@coterie/wire/internal";
 import { commonIdlePace, IDLE_HEARTBEAT_MS, keyOfCall } from "@coterie/wire/internal";
 import { HedgeSlots } from "./hedge-slots.ts";
 import { PeakEwma } from "./peak-ewma.ts";
+import { FULL_FRAME_CALLS, kindOf, QueueMeter, type Waves } from "./waves.ts";
 
 /** The frames of a session, without what the generated messages carry for reflection. */
 export type ClientDialer = Dialer<
@@ -42,6 +43,8 @@ export interface NodeLinkOptions {
   readonly name: string;
   readonly limits: Partial<LinkLimits>;
   readonly failFast: boolean;
+  /** All links of a client share them. */
+  readonly waves: Waves;
   /** Whether the node is known to be in another region. */
   readonly isFar?: boolean;
   /** Whether the user has given the address. Only such an address may lead to a proxy that has its own certificate. */
@@ -55,8 +58,6 @@ export interface NodeLinkOptions {
   readonly onState: (link: NodeLink) => void;
 }
 
-/** This many calls of one turn go to the same node. With more, the other nodes would be idle during a burst. */
-const SHARED_CALLS = 32;
 /** A node that takes longer than this is not preferred to a quicker one. */
 const PROMPT_MS = 250;
 const END_WAIT_MS = 5_000;
@@ -69,6 +70,8 @@ export class NodeLink {
   readonly #link: PeerLink<ClientHello, ClientCall, ClientReply, ServerHello>;
   readonly #clock: Clock;
   readonly #latency = new PeakEwma();
+  readonly #waves: Waves;
+  readonly #queueMeter = new QueueMeter();
   /** Calls under way for which the node waits for another region. */
   readonly #farCalls = new Set<ClientCall>();
   /** How many more calls may overtake others. The link would refuse further ones. */
@@ -90,6 +93,7 @@ export class NodeLink {
   constructor(options: NodeLinkOptions) {
     const { name, clusterId, onState } = options;
     this.#clock = options.clock;
+    this.#waves = options.waves;
     this.#urgentLeft = options.limits.urgentMax ?? LINK_LIMITS.urgentMax;
     this.#link = new PeerLink({
       ...options,
@@ -198,13 +202,13 @@ export class NodeLink {
   /**
    * The expected latency of one more call, in milliseconds. It grows with the number of calls that wait for an answer.
    *
-   * A call that can join others of this turn costs nothing. Together they need one frame to the node, one to each
+   * A call that can join others in a frame costs nothing. Together they need one frame to the node, one to each
    * replica, and one commit there. These cost more than the calls themselves.
    */
   costMs(monotonicMs: number): number {
     const { queued } = this.#link;
     const latencyMs = this.#latency.costMs(monotonicMs);
-    const hasOpenFrame = this.state === "up" && queued > 0 && queued < SHARED_CALLS;
+    const hasOpenFrame = this.state === "up" && queued > 0 && queued < FULL_FRAME_CALLS;
     if (hasOpenFrame && latencyMs <= PROMPT_MS) return 0;
     return (latencyMs + 0.1) * (1 + this.#latency.waiting);
   }
@@ -254,19 +258,24 @@ export class NodeLink {
     overtakes = false,
     nodeId?: NodeId,
   ): Promise<T> {
-    const waiting = isFar ? undefined : this.#latency.begin(this.#clock.monotonicMs());
+    const startMs = this.#clock.monotonicMs();
+    const waiting = isFar ? undefined : this.#latency.begin(startMs);
     const call: ClientCall = { $typeName: "coterie.v1.ClientCall", id: 0, timeoutMs: 0, body };
     if (traceparent !== undefined) call.traceparent = traceparent;
     if (nodeId !== undefined) call.nodeId = nodeId;
     if (isFar) this.#farCalls.add(call);
     const isUrgent = overtakes && this.#urgentLeft > 0 && this.state === "up";
     if (isUrgent) this.#urgentLeft--;
-    return this.#link.call(call, timeoutMs, isUrgent).then((result) => {
+    const kind = isFar || overtakes || nodeId !== undefined ? undefined : kindOf(call);
+    const wave = kind && this.#waves.begin(this.#link, kind, timeoutMs, startMs);
+    return this.#link.call(call, timeoutMs, isUrgent, wave !== undefined).then((result) => {
       if (isUrgent) this.#urgentLeft++;
       const monotonicMs = this.#clock.monotonicMs();
       const isRefusal = result.type === "reply" && result.reply.body.case === "error";
       if (waiting === undefined) this.#farCalls.delete(call);
       else this.#latency.end(waiting, monotonicMs, isRefusal);
+      if (kind !== undefined)
+        this.#waves.end(wave, kind, this.#queueMeter.queuedMs(result, kind, wave, monotonicMs));
       this.#closeIfRetired();
       return read(nodeId === undefined ? result : this.#from(nodeId, result), monotonicMs);
     });

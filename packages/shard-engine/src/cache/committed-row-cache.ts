@@ -34,14 +34,18 @@ import {
   decodeProposal,
   encodeProposal,
 } from "../linearizable/linearizable-row-codec.ts";
+import { RangeCache } from "./range-cache.ts";
 import { RowSlab } from "./row-slab.ts";
 
 export interface CommittedRowCacheOptions {
   /** Bytes of memory, at most 1 GiB. Default 32 MiB. */
   readonly bytesMax?: number;
+  /** Further memory, for pages of ranges. Default: a quarter of `bytesMax`, and at most 16 MiB. */
+  readonly rangeBytesMax?: number;
 }
 
 const BYTES_MAX = 32 << 20;
+const RANGE_BYTES_MAX = 16 << 20;
 /** The share of the memory that is only for causality. */
 const CAUSALITY_SHARE = 0.25;
 /** The causality of a written row is kept by itself if the row is larger than this: few of those fit into the cache. */
@@ -106,6 +110,7 @@ export class CommittedRowCache extends NamedQuestions implements ShardMailbox {
   readonly #rows: RowSlab;
   /** The causality of rows that were asked only for it, or that are large. Nothing here is older than `#rows`. */
   readonly #causality: RowSlab;
+  readonly #ranges: RangeCache;
   #epoch = 0;
   /** Where writes have met recovering partitions since the last clear, by the first 16 bits of the token. */
   readonly #recovering = new Set<number>();
@@ -123,7 +128,9 @@ export class CommittedRowCache extends NamedQuestions implements ShardMailbox {
   constructor(shard: WatchableMailbox, options: CommittedRowCacheOptions = {}) {
     super();
     this.#shard = shard;
-    const { bytesMax = BYTES_MAX } = options;
+    const { bytesMax = BYTES_MAX, rangeBytesMax = Math.min(bytesMax / 4, RANGE_BYTES_MAX) } =
+      options;
+    this.#ranges = new RangeCache(rangeBytesMax);
     this.#rows = new RowSlab((1 - CAUSALITY_SHARE) * bytesMax);
     this.#causality = new RowSlab(CAUSALITY_SHARE * bytesMax);
   }
@@ -171,7 +178,22 @@ export class CommittedRowCache extends NamedQuestions implements ShardMailbox {
   }
 
   ask<K extends QuestionKind>(kind: K, question: QuestionOf<K>): Promise<AnswerTo<K>> {
-    return askMailbox(this.#shard, kind, question);
+    if (kind !== "range") return askMailbox(this.#shard, kind, question);
+    return this.#readRange(question as QuestionOf<"range">) as Promise<AnswerTo<K>>;
+  }
+
+  #readRange(question: QuestionOf<"range">): Promise<AnswerTo<"range">> {
+    if (question.standIn) return askMailbox(this.#shard, "range", question);
+    const found = question.epoch === this.#epoch ? this.#ranges.find(question) : undefined;
+    if (found !== undefined) return Promise.resolve(found);
+    const reading = askMailbox(this.#shard, "range", question);
+    const forgotten = this.#forgotten;
+    void reading.then((answer) => {
+      if (answer.type === "refused" || forgotten !== this.#forgotten) return;
+      this.#raiseEpoch(question.epoch);
+      if (question.epoch === this.#epoch) this.#ranges.keep(question, answer);
+    });
+    return reading;
   }
 
   readLinearizableKey(
@@ -304,6 +326,7 @@ export class CommittedRowCache extends NamedQuestions implements ShardMailbox {
     if (command.type !== "mint" && command.type !== "merge") return;
     if (command.type === "mint" && command.asFallback === true) return;
     if (staged.type !== "minted" && staged.type !== "merged") return;
+    this.#ranges.drop(command.row);
     // A write over a damaged row makes the whole partition recovering, and other rows of it may be cached.
     if (staged.recovering) this.#clearFor(command.row);
     else if (command.epoch === this.#epoch) {
@@ -321,6 +344,7 @@ export class CommittedRowCache extends NamedQuestions implements ShardMailbox {
   #drop(row: RowKey): void {
     this.#rows.drop(row);
     this.#causality.drop(row);
+    this.#ranges.drop(row);
   }
 
   /** The shard can have discarded the partition only once for each round. */
@@ -354,5 +378,6 @@ export class CommittedRowCache extends NamedQuestions implements ShardMailbox {
   #clear(): void {
     this.#rows.clear();
     this.#causality.clear();
+    this.#ranges.clear();
   }
 }

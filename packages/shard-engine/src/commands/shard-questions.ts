@@ -16,7 +16,7 @@ import type { HintScan, HintScanResult, MetaResult } from "./shard-commands.ts";
  * because they are cloned between threads. Reads and scans of rows are too frequent for that, and have a codec.
  */
 interface ShardQuestions {
-  range: [RangeQuestion & { readonly bucket: { readonly n: number } }, RangeRows];
+  range: [RangeQuestion & { readonly bucket: { readonly n: number } }, ShardRangeRows];
   hints: [HintScan, HintScanResult];
   journal: [JournalQuestion, JournalPage];
   merkle: [MerkleQuestion, MerkleAnswer];
@@ -27,6 +27,17 @@ interface ShardQuestions {
   meta: [prefix: string, MetaResult];
   /** Takes one step of a pass of the scrub, which reads all data. The first question begins the pass. */
   verify: [{ readonly begin: boolean }, Verified];
+}
+
+export interface ShardRangeRows extends RangeRows {
+  /** Set if all rows that the shard has looked at are live and stay so for a while. A cache may keep such an answer. */
+  readonly lasting?:
+    | {
+        readonly untilMs: number;
+        /** The key of the row after `bound`, if there is a bound. */
+        readonly following: Uint8Array | undefined;
+      }
+    | undefined;
 }
 
 export interface Verified {

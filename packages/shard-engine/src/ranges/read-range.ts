@@ -7,12 +7,11 @@ import {
   PAGE_BYTES_MAX,
   prefixEnd,
   type RangeQuestion,
-  type RangeRows,
   rangeAfter,
   rowInGroup,
 } from "@coterie/versions/internal";
 import { isRefused, type Refused, refused } from "../commands/refusal.ts";
-import type { QuestionOf } from "../commands/shard-questions.ts";
+import type { QuestionOf, ShardRangeRows } from "../commands/shard-questions.ts";
 import { decodeHint } from "../hints/hint-store.ts";
 import type { EraStore } from "../meta/era-store.ts";
 import type { ShardMeta } from "../meta/shard-meta.ts";
@@ -26,6 +25,8 @@ import type { Entry, OrderedTransaction, Space } from "../store/ordered-store.ts
 export const LOOKED_AT_MAX = 4_096;
 /** The first read from the store shows how large the rows are. Large rows may still stand among small ones. */
 const READ_ROWS = { first: 4, max: 64 };
+/** How long a cache may use an answer. */
+const LASTING_MS = 60_000;
 
 /** Answers one step of a range read, from the rows of a primary or the hints of a fallback. */
 export function readRange(
@@ -34,7 +35,7 @@ export function readRange(
   meta: ShardMeta,
   eraStore: EraStore,
   rows: Pick<CommittedRows, "noteDamaged">,
-): RangeRows | Refused {
+): ShardRangeRows | Refused {
   const { standIn } = question;
   const place = standIn ? ringOfEpoch(meta, question.epoch) : partitionIfPrimary(meta, question);
   if (isRefused(place)) return place;
@@ -50,7 +51,7 @@ export function readRange(
 function liveRows(
   transaction: OrderedTransaction,
   question: RangeQuestion,
-): Pick<RangeRows, "index" | "versions" | "bound" | "lookedAt"> & {
+): Pick<ShardRangeRows, "index" | "versions" | "bound" | "lookedAt" | "lasting"> & {
   readonly damaged: readonly RowKey[];
 } {
   const { limit, nowMs, standIn, causalityOnly } = question;
@@ -63,23 +64,30 @@ function liveRows(
   let bytes = 0;
   let last: RowKey | undefined;
   let bound: Uint8Array | undefined;
+  let following: Uint8Array | undefined;
+  const untilMs = nowMs + LASTING_MS;
+  let isLasting = true;
   for (const { key, value } of storedIn(transaction, question, standIn ? "hints" : "rows")) {
     if (found >= limit || lookedAt >= LOOKED_AT_MAX || bytes >= PAGE_BYTES_MAX) {
       bound = new Uint8Array(last!.subarray(keyAt));
+      following = new Uint8Array(key.subarray(keyAt));
       break;
     }
     last = key;
     lookedAt++;
     const versions = (standIn ? decodeHint(key, value) : decodeRow(key, value))?.versions;
     bytes += key.length + (versions ?? value).length;
+    isLasting &&= versions !== undefined && hasLiveValue(versions, untilMs);
     if (versions === undefined) damaged.push(key);
-    else if (hasLiveValue(versions, nowMs)) {
+    else if (isLasting || hasLiveValue(versions, nowMs)) {
       found++;
       index.block(key.subarray(keyAt)).block(causalityOf(versions));
       sets?.block(versions.length > PAGE_BYTES_MAX ? NO_BYTES : versions);
     }
   }
-  return { index: index.finish(), versions: sets?.finish() ?? NO_BYTES, bound, lookedAt, damaged };
+  const versions = sets?.finish() ?? NO_BYTES;
+  const lasting = isLasting && bytes < PAGE_BYTES_MAX ? { untilMs, following } : undefined;
+  return { index: index.finish(), versions, bound, lookedAt, lasting, damaged };
 }
 
 const NO_BYTES = new Uint8Array(0);

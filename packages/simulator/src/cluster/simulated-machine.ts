@@ -179,7 +179,8 @@ export class SimulatedMachine {
       scrubRows: 64,
     });
     this.#mailbox = mailbox;
-    const rows = remembers ? new CommittedRowCache(mailbox, { bytesMax: ROWS_BYTES }) : mailbox;
+    const sizes = { bytesMax: ROWS_BYTES, rangeBytesMax: 8 * ROWS_BYTES };
+    const rows = remembers ? new CommittedRowCache(mailbox, sizes) : mailbox;
     const node = await StorageNode.open(
       {
         id,

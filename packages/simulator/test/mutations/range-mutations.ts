@@ -4,6 +4,7 @@ const SHARD = "shard-engine/ranges/read-range.js";
 const STEP = "quorum/range/range-step.js";
 const PAGE = "quorum/range/read-page.js";
 const COMPARE = "quorum/range/compare-answers.js";
+const CACHE = "shard-engine/cache/range-cache.js";
 const file = "ranges.test.ts";
 const DIFFERING = { file, title: "stop at different keys" };
 
@@ -53,5 +54,15 @@ export const RANGE_MUTATIONS: readonly Mutation[] = [
     { file, title: "never alone" },
     "range: fallbacks answer alone",
     edit(STEP, 'role === "primary"', "true"),
+  ),
+  mutationShownBy(
+    { file, title: "a cached page" },
+    "range: a write leaves a cached page as it is",
+    edit(CACHE, "spans.drop(key)", "void spans"),
+  ),
+  mutationShownBy(
+    { file, title: "has lost its disk" },
+    "range: the page of a recovering replica is cached",
+    edit(CACHE, "answer.recovering", "false"),
   ),
 ];

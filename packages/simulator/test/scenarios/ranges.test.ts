@@ -109,6 +109,18 @@ it("a page is exact although its replicas differ and stop at different keys", as
   expect(await page("n3", { limit: 3 })).toBe("a d f|f");
 });
 
+it("a cached page needs no shard, until a write comes between its keys", async () => {
+  // With this seed, nodes have their caches.
+  await begin({ seed: 1 });
+  await put("n1", "ac");
+  expect(await page("n1", { r: 3 })).toBe("a c|");
+  const asked = vi.spyOn(LocalMailbox.prototype, "ask");
+  expect(await page("n1", { r: 3, limit: 1 })).toBe("a|a");
+  expect(asked).not.toHaveBeenCalledWith("range", expect.anything());
+  await put("n2", "b");
+  expect(await page("n1", { r: 3 })).toBe("a b c|");
+});
+
 it("a replica that meets a damaged row does not count", async () => {
   await begin();
   await put("n1", "abc");
@@ -126,7 +138,9 @@ it("a replica that has lost its disk does not count", async () => {
   await scenario.start(behind);
   await scenario.start(wiped);
   await scenario.run(3_000);
-  expect(await page(behind, { strict: true })).toMatch(/^UNAVAILABLE.*is recovering/);
+  // The second page could come from a cache.
+  for (let pages = 0; pages < 2; pages++)
+    expect(await page(behind, { strict: true })).toMatch(/^UNAVAILABLE.*is recovering/);
 });
 
 it("a step that waits for its shard during a ring change begins again", async () => {

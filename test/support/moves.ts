@@ -28,6 +28,17 @@ export function join(cluster: RealCluster, id: string): Promise<number> {
   return secondsOf(() => succeed(cluster, "ring", "join", id, "--timeout-ms", String(MOVE_MS_MAX)));
 }
 
+/** Kills a node, and gives its partitions to another one. The time counts from the moment that it is called dead. */
+export async function replace(cluster: RealCluster, dead: string, id: string): Promise<number> {
+  await cluster.kill(dead);
+  await eventually(async () => {
+    await sleep(POLL_MS);
+    await succeed(cluster, "ring", "replace", dead, id, "--plan");
+  });
+  const args = ["ring", "replace", dead, id, "--timeout-ms", String(MOVE_MS_MAX)];
+  return secondsOf(() => succeed(cluster, ...args));
+}
+
 export async function wipeAndRecover(cluster: RealCluster, id: string): Promise<number> {
   const rows = await rowsAt(cluster, id);
   await cluster.kill(id);

@@ -3,7 +3,7 @@ import { thousands } from "../report/text-table.ts";
 import { bookmark, feed, page, pages, plain, watch } from "./changes-rows.ts";
 import { cold, evicted, warmBesideCold } from "./cold-rows.ts";
 import { FILLED } from "./filled-shard.ts";
-import { joinUnderLoad, moves } from "./moving-rows.ts";
+import { joinUnderLoad, lossUnderLoad, moves } from "./moving-rows.ts";
 import type { Curve } from "./plot.ts";
 import { figures, type Run, type Turns, type Work } from "./run.ts";
 import type { Coterie, PeerName } from "./stores.ts";
@@ -68,7 +68,7 @@ export const PARTS: Readonly<Record<string, Readonly<Record<string, Row>>>> = {
     evicted,
     "cold-put": (run) => cold(run, "put"),
   },
-  moving: { moves, "join-tail": joinUnderLoad },
+  moving: { moves, loss: lossUnderLoad, "join-tail": joinUnderLoad },
   disk: { bytes, start },
   nodes: { "nine-put": nineNodes(PUT), "nine-get": nineNodes(GET) },
   changes: {

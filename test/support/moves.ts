@@ -6,6 +6,8 @@ import type { RealCluster } from "./real-cluster.ts";
 
 const MOVE_MS_MAX = 1_800_000;
 const POLL_MS = 200;
+/** While a tenth of the rows or more is missing. Each look takes CPU from the nodes. */
+const EARLY_POLL_MS = 1_000;
 
 interface NodeStatus {
   readonly id: string;
@@ -45,9 +47,11 @@ export async function wipeAndRecover(cluster: RealCluster, id: string): Promise<
   rmSync(cluster.node(id).dataDirectory, { recursive: true });
   return secondsOf(async () => {
     await cluster.restart(id);
+    let pollMs = POLL_MS;
     await eventually(async () => {
-      await sleep(POLL_MS);
+      await sleep(pollMs);
       const now = await statusOf(cluster, id);
+      pollMs = now.rows < 0.9 * rows ? EARLY_POLL_MS : POLL_MS;
       if (now.recoveringPartitions > 0 || now.rows < rows)
         throw new Error(`${id} is recovering, and has ${now.rows} of ${rows} rows`);
     }, MOVE_MS_MAX);

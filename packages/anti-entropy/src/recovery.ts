@@ -63,8 +63,11 @@ export interface RecoveryPass {
 
 /** Empty partitions whose recoveries end together, in one commit. */
 const EMPTY_AT_ONCE = 64;
-/** Partitions that are filled in parallel, so that sources read while this replica writes. */
-const LANES = 8;
+/**
+ * Partitions that are filled in parallel, so that sources read while this replica writes. A client's write can wait
+ * behind a page of each, so there are fewer while clients are active.
+ */
+const LANES = { quiet: 8, busy: 3 };
 /** If over this share of the leaves differs, copying all rows in pages costs less than finding the missing ones. */
 const BULK_SHARE = 1 / 4;
 
@@ -115,7 +118,7 @@ export class Recovery {
     }
     await inLanes(
       recovering,
-      () => LANES,
+      () => (this.#ports.compare.isQuiet?.() === false ? LANES.busy : LANES.quiet),
       async (partition) => {
         if (!this.#stopped && !empty.has(partition)) await recover(partition);
       },

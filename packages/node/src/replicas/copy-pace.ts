@@ -40,7 +40,7 @@ interface SourceState {
 
 export const INTERRUPTED = "the copying was interrupted";
 /** Partitions that are copied in parallel. Small ones mostly wait for a commit, so a quiet node copies more. */
-const LANES = { usual: 4, lostCopy: 8, quiet: 16 };
+const LANES = { busy: 4, quiet: 16 };
 /** Each lane fetches a page before it pays for it. So it needs this much of the throttle, in bytes per second. */
 const LANE_THROTTLE = 1 << 20;
 /**
@@ -48,7 +48,7 @@ const LANE_THROTTLE = 1 << 20;
  * that would get a longer rest has mostly waited behind clients.
  */
 const USUAL_REST = { factor: 3, msMax: 60 };
-const LOST_COPY_REST = { factor: 1, msMax: 30 };
+const LOST_COPY_REST = { factor: 1, msMax: 15 };
 /** A node is busy with a lost copy for this long after it has fetched or served a page of one. */
 const BUSY_MS = 1_000;
 /** Meanwhile, a planned change moves one full page in this time. So it ends even if the recovery never does. */
@@ -93,11 +93,9 @@ export class CopyPace {
 
   /** How many partitions a ring change copies at a time. */
   get lanes(): number {
-    const purpose = this.purposeOfChange;
     const isQuiet = this.#quietSources.size > 0 && this.#parts.isQuiet();
-    const beside = purpose === "lostCopy" ? LANES.lostCopy : LANES.usual;
-    const affordable = (this.#limitOf(purpose).bytesPerSecond ?? Infinity) / LANE_THROTTLE;
-    return Math.min(isQuiet ? LANES.quiet : beside, Math.ceil(affordable));
+    const { bytesPerSecond = Number.POSITIVE_INFINITY } = this.#limitOf(this.purposeOfChange);
+    return Math.min(isQuiet ? LANES.quiet : LANES.busy, Math.ceil(bytesPerSecond / LANE_THROTTLE));
   }
 
   /** Waits for a page that another node has asked for, and adds whether this node is busy with a lost copy. */

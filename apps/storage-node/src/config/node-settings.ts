@@ -123,7 +123,7 @@ export const nodeSettingsSchema = z.object({
   "throttle-bytes": whole(0, 2 ** 40)
     .default(0)
     .describe(
-      "bytes per second that this node may copy for ring changes, recovery, repair and restores together. 0 sets no limit. The --throttle of a ring change takes its place while that change runs",
+      "bytes per second that this node may copy for ring changes, recovery, repair and restores together. 0 sets no limit. The --throttle of a ring change takes its place while that change runs, but a planned change does not limit a recovery",
     ),
   "cache-bytes": whole(0, 2 ** 40)
     .default(64 << 20)

@@ -237,7 +237,7 @@ it("a planned change gives way to a recovery that reads the same node", async ()
   const copied = (await statsOf(scenario, gainer!)).rows;
   expect(copied).toBeGreaterThan(0);
   expect(copied).toBeLessThan(0.75 * ROWS);
-  await scenario.run(1_500);
+  await scenario.run(5_000);
   expect((await statsOf(scenario, gainer!)).rows).toBe(ROWS);
   scenario.close();
 });

@@ -255,12 +255,13 @@ async function start(run: Run): Promise<Measured> {
 function nineNodes(asked: Work): Row {
   return async (run) => {
     const stores = [...(await run.stores.builds(9)), ...(await run.stores.builds(3))];
-    const workOf = (store: Store, work: Work): Work => {
+    // New nodes are too slow for more requests at once, and the SDK would refuse some.
+    const work = await prepare(run, stores, asked);
+    const workOf = (store: Store): Work => {
       return { ...work, clients: (work.clients * store.pids().length) / 3 };
     };
-    const works = new Map<Store, Work>();
-    for (const store of stores) works.set(store, await prepare(run, [store], workOf(store, asked)));
-    const turns = await run.alternate([...works], ([store, work]) => run.turn(store, work));
+    for (const store of stores) await run.warmUp([store], workOf(store));
+    const turns = await run.alternate(stores, (store) => run.turn(store, workOf(store)));
     const title = `${asked.operation}, nine nodes, ${3 * asked.clients} in flight`;
     const line = growth(title, `three nodes, ${asked.clients} in flight`, turns);
     return {

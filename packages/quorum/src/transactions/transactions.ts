@@ -93,6 +93,8 @@ export class Transactions {
         return transaction.retry ? this.#recall(transaction, first, outcome, deadlineMs) : outcome;
       }
       closed = outcome.ticket;
+      // After several attempts, the cause may be a list that is full of the commits of dead leaders.
+      if (pauseMs === PAUSE_MS.max / 2) void this.intents.cleanUp(first);
       await sleep(timers, pauseMs * fraction(random));
       if (clock.monotonicMs() >= deadlineMs)
         return givenUp("other transactions on these keys came first until the time was over");

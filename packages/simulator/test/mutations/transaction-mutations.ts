@@ -106,6 +106,11 @@ export const TRANSACTION_MUTATIONS: readonly Mutation[] = [
       "false",
     ),
   ),
+  mutationShownBy(
+    story("large commits of dead leaders"),
+    "transactions: only upkeep empties a full list of commits",
+    edit(LEADER, "void this.intents.cleanUp(first);", ";"),
+  ),
   mutationIn(
     LEDGER,
     "transactions: the SDK does not check the keys that a function has only read",
@@ -125,8 +130,8 @@ export const TRANSACTION_MUTATIONS: readonly Mutation[] = [
     "transactions: a page takes an absent key with an intent for deleted",
     edit("shard-engine/ranges/read-linearizable-range.js", " && !summary.isUnfinished", ""),
   ),
-  mutationIn(
-    LEDGER,
+  mutationShownBy(
+    { file: "transactions.test.ts", title: "a value that only one replica had accepted" },
     "transactions: a page returns the newest state of a key, though it may not be chosen",
     edit(RANGES, "if (!isChosen)", "if (false)"),
   ),
@@ -135,8 +140,8 @@ export const TRANSACTION_MUTATIONS: readonly Mutation[] = [
     "transactions: the feed passes a key with the intent of an open transaction",
     edit(FEED, 'read.type === "ok" && read.isUnsettled', "false"),
   ),
-  mutationIn(
-    LEDGER,
+  mutationShownBy(
+    story("the feed does not pass a key"),
     "transactions: the feed delivers the old value of a key with an intent",
     edit(FEED, "state.intent === undefined && ", ""),
   ),

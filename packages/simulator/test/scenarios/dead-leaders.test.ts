@@ -5,6 +5,7 @@ import { create, Encoding } from "@coterie/wire";
 import { CommitKey_Action as Action, CommitRequestSchema } from "@coterie/wire/internal";
 import { afterEach, describe, expect, it } from "vitest";
 import { SdkProcess } from "../../src/clients/sdk-process.ts";
+import { orError } from "../../src/clients/single-writes.ts";
 import { LEADER_STEPS, nextSenderOf, unfinishedOn } from "../../src/cluster/transaction-steps.ts";
 import { Scenario } from "../../src/scenario/scenario.ts";
 
@@ -45,10 +46,10 @@ function lead(leader: string, value: number, ...names: string[]) {
   return scenario.machine(leader).storageNode!.clients.commit(request);
 }
 
-/** The leader puts 1 into "a" and another key. It dies when it sends this step, which is lost. */
-async function dieAt(step: Step, other = "b"): Promise<void> {
+/** The leader puts 1 into "a" and other keys. It dies when it sends this step, which is lost. */
+async function dieAt(step: Step, others = ["b"]): Promise<void> {
   const sender = nextSenderOf(step, [scenario.machine(LEADER)]);
-  void lead(LEADER, 1, "a", other);
+  void lead(LEADER, 1, "a", ...others);
   await done(sender.then((leader) => leader.crash()));
 }
 
@@ -103,7 +104,7 @@ describe.each(LEADER_STEPS)("when the leader dies at its step %s", (step) => {
 
 it("a page shows a new key of a commit that its leader has not finished", async () => {
   const group = await begin();
-  await dieAt("finish", "new");
+  await dieAt("finish", ["new"]);
   const { entries } = await done(group.range());
   expect(entries.map(({ key, value }) => `${key}=${value}`)).toEqual(["a=1", "b=0", "new=1"]);
 });
@@ -133,9 +134,9 @@ it("a watch sees a commit of which the replicas of its key hear nothing", async 
     seen = value;
   });
   const deliverCommit = await stallCommit();
-  await scenario.run(300);
+  await scenario.run(500);
   deliverCommit();
-  await scenario.run(600);
+  await scenario.run(350);
   expect(seen).toMatchObject({ value: 1 });
 });
 
@@ -161,4 +162,23 @@ it("two transactions that begin in the same millisecond do not wait for each oth
     expect(nowMs() - beganMs).toBeLessThan(500);
     await scenario.run(500);
   }
+});
+
+it("large commits of dead leaders do not keep their first key from new ones until upkeep comes", async () => {
+  const group = await begin();
+  for (const id of ["n1", "n2", "n3"]) {
+    scenario.machine(id).comparisonIntervalMs = 86_400_000;
+    scenario.crash(id);
+    await scenario.start(id);
+    await scenario.run(2_000);
+  }
+  for (let turn = 0; turn < 3; turn++) {
+    const long = Array.from({ length: 99 }, (_, i) => `${turn} ${i} `.padEnd(900, "x"));
+    await dieAt("finish", long);
+    await scenario.start(LEADER);
+    await scenario.run(2_000);
+  }
+  await scenario.run(10_000);
+  const outcome = await done(orError(group.atomic().put("a", 2).put("b", 2).commit()));
+  expect(outcome).toMatchObject({ kind: "committed" });
 });

@@ -15,7 +15,7 @@ it.each<[string, Setting]>([
   ["a transaction that only reads", { calls: [{ read: ["a", "b"] }, COMMIT] }],
   ["a commit that crosses it", { calls: [COMMIT, { commit: { b: "swap", a: "check" } }] }],
   ["a commit with the same first key", { calls: [COMMIT, { commit: { a: "put", c: "put" } }] }],
-  ["its own repeat", { calls: [COMMIT, { repeat: 1 }] }],
+  ["its own repeat", { calls: [{ commit: { a: "swap", b: "swap" } }, { repeat: 1 }] }],
   ["upkeep", { calls: [COMMIT, { cleanUp: "a" }, { cleanUp: "b" }], faults: 1 }],
   ["the drop of its first key", { calls: [DELETE], faults: 2, drops: true }],
   ["a reader who outlasts that drop", { calls: [{ read: ["b"] }, DELETE], drops: true }],

@@ -1,4 +1,6 @@
 import type { CoterieError, Store } from "@coterie/client/core";
+import { decodeUtf8, encodeUtf8 } from "@coterie/core";
+import { create, GetRangeRequestSchema } from "@coterie/wire";
 import { afterEach, describe, expect, it } from "vitest";
 import { SdkProcess } from "../../src/clients/sdk-process.ts";
 import { orError } from "../../src/clients/single-writes.ts";
@@ -228,6 +230,29 @@ describe("groups", () => {
       await scenario.start(node);
       await scenario.run(3_000);
     }
+  });
+
+  it("a value that only one replica had accepted stays once a page has shown it", async () => {
+    const { bank } = await begin({ nodes: 3 });
+    const group = bank.group("g");
+    const { version } = await done(group.put("k", 0));
+    await scenario.run(100);
+    const shownAt = async (node: string) => {
+      const request = create(GetRangeRequestSchema, { bucket: "bank", group: encodeUtf8("g") });
+      const { clients } = scenario.machine(node).storageNode!;
+      const page = await done(clients.serve("getRange", request, undefined));
+      return "entries" in page && decodeUtf8(page.entries[0]!.siblings[0]!.value);
+    };
+    for (const node of ["n2", "n3"]) scenario.machine(node).disk.isFull = true;
+    await failure(group.put("k", 1, { ifVersion: version, timeoutMs: 100 }));
+    await scenario.run(200);
+    for (const node of ["n2", "n3"]) scenario.machine(node).disk.heal();
+    scenario.isolate("n3");
+    expect(await shownAt("n1")).toBe("1");
+    scenario.crash("n1");
+    scenario.heal();
+    await scenario.run(6_000);
+    expect(await shownAt("n2")).toBe("1");
   });
 
   it("a watch of a range sees a transaction", async () => {

@@ -19,6 +19,10 @@ export function signsInWords(nodes: readonly NodePicture[]): string[] {
       `“→ ${hintFor.join(" ")}”: kept for ${list([...hintFor].sort())}, until ${them} can be reached.`,
     );
   }
+  for (const [sign, meaning] of Object.entries(OF_TRANSACTIONS)) {
+    const line = lines.find((each) => each.sign === sign);
+    if (line !== undefined) sentences.push(`“${line.text}”: ${meaning}.`);
+  }
   for (const [remark, meaning] of Object.entries(RUMOURS)) {
     const about = nodes.filter((node) => node.remark === remark).map(({ id }) => id);
     if (about.length > 0) {
@@ -27,6 +31,11 @@ export function signsInWords(nodes: readonly NodePicture[]): string[] {
   }
   return sentences;
 }
+
+const OF_TRANSACTIONS = {
+  intent: "a note that locks the key, and counts only if its transaction commits",
+  decision: "this key also says that its transaction has committed",
+} as const;
 
 const RUMOURS = {
   "silent?": "get no answer from",

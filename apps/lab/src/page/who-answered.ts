@@ -10,6 +10,7 @@ export function whoAnswered(
   const name = nameOf(client);
   const keepers = experiment.primaries(key).sort();
   if (told.outcome === "ok") {
+    if (kind === "commit") return `${node} has led the transaction, and it has committed.`;
     const { acknowledged } = told;
     const verb = kind === "get" ? "answered" : "wrote it to disk";
     const others = acknowledged.filter((id) => !keepers.includes(id));
@@ -29,6 +30,9 @@ export function whoAnswered(
   }
   if (told.reason?.startsWith("a write or delete with fence")) {
     return `Somebody with a higher number has written before. So nothing was written for ${name}.`;
+  }
+  if (told.reason?.includes("is part of a transaction")) {
+    return "The key has the note of a transaction, and too few of the machines that keep its decision could answer.";
   }
   return isStrict
     ? `Too few of ${list(keepers)} could answer, and no other machine was allowed to.`

@@ -269,6 +269,18 @@ const TRIALS: Record<string, () => Promise<void>> = {
       .flatMap((id) => valuesAt(experiment, id, "Ann has"));
     expect(new Set(held)).toEqual(new Set(["90"]));
   },
+  async leader() {
+    const visitor = await Visitor.after("leader");
+    const { experiment } = visitor;
+    await visitor.try("leader");
+    expect(experiment.calls.slice(-2).map(({ told }) => told)).toMatchObject([
+      { outcome: "failed", reason: expect.stringContaining("is decided in another key") },
+      { outcome: "ok", values: ["30"] },
+    ]);
+    const write = experiment.calls.find((call) => call.value === "80")!;
+    expect(write.endMs! - write.beganMs).toBeGreaterThan(900);
+    expect(write.endMs! - write.beganMs).toBeLessThan(2_500);
+  },
   async crowd() {
     const visitor = await Visitor.after("crowd");
     await visitor.try("crowd");

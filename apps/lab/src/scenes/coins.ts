@@ -124,7 +124,7 @@ export const transfer: Scene = {
       },
     ];
   },
-  idea: "This store has no transactions over two keys. So write down first what both are to have in the end. Then anybody can finish the work.",
+  idea: "Two separate writes can be torn apart. So write down first what both are to have in the end. Then anybody can finish the work. This is called a saga, and it works for any two keys. The next scene shows a transaction, which does this for you.",
   question:
     "Two people find the note, and both finish it. Let the colleague write 90 for “Ann has” once more. How many coins does she have? And what if the note said “take ten coins from Ann”?",
   answer:

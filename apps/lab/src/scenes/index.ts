@@ -14,6 +14,7 @@ import { forum } from "./forum.ts";
 import { freePlay } from "./free-play.ts";
 import { hello } from "./hello.ts";
 import { illness } from "./illness.ts";
+import { leaderDies } from "./leader.ts";
 import { likes } from "./likes.ts";
 import { neighbour } from "./neighbour.ts";
 import { newThenOld } from "./new-then-old.ts";
@@ -49,6 +50,7 @@ export const scenes: readonly Scene[] = [
   bookmark,
   forum,
   transfer,
+  leaderDies,
   newcomer,
   following,
   operators,

@@ -71,6 +71,8 @@ export interface Scene {
   readonly showsRing?: true;
   /** Machines show which others hear them, suspect them or have given them up. */
   readonly showsOpinions?: true;
+  /** The captions tell the steps of transactions, and not the rounds in which the replicas agree on each step. */
+  readonly tellsSteps?: true;
   /** How much faster time passes than in other scenes, where much is repeated. Default 1. */
   readonly haste?: number;
   /** The number of values for which machines have room at first. */

@@ -11,6 +11,8 @@ export interface Said {
   readonly to: string;
   readonly kind: string;
   readonly phase?: Message["phase"];
+  readonly step?: Message["step"];
+  readonly key?: string | undefined;
   readonly work: MessageWork;
   readonly isReply: boolean;
   readonly isRefusal: boolean;
@@ -60,6 +62,7 @@ export function captionsOfStep(experiment: Experiment, scene: Scene): Caption[] 
   const heard = experiment.observed.said.filter((message) => {
     const { from, to, isReply, carrier } = message;
     if (!isAbout(scene, message)) return false;
+    if (scene.tellsSteps && message.kind === "linearizableKey") return false;
     if (!isReply || carrier.state === "delivered") return true;
     return (
       carrier.state === "underWay" &&
@@ -110,12 +113,15 @@ function isTooLate(experiment: Experiment, { to, key, work, carrier }: Message):
 
 function sayingOf(message: Said): Saying {
   const { from, to, work, kind, phase, isReply, isRefusal, hintFor, hasCopy = false } = message;
+  const { step, key = "" } = message;
   const values = [...new Set(message.values)];
   const what = values.length === 0 ? "a copy" : `“${values.join("” and “")}”`;
   if (isReply) {
     const answer = (start: string, end = ""): Saying => ({ start, other: from, end });
     if (message.isTooLate) return answer(`${to} has given up when the answer comes from`);
     if (isRefusal) return answer(`${to} is refused by`);
+    if (step !== undefined)
+      return answer(`${to} hears from`, ` that ${STEPS_DONE[step] ?? "it is done"}`);
     if (phase === "prepare") return answer(`${to} hears the promise of`);
     if (kind === RING) return answer(`${to} hears “yes” from`);
     if (kind === "get" || work === "read") {
@@ -126,10 +132,12 @@ function sayingOf(message: Said): Saying {
     );
   }
   const call = (start: string, end = ""): Saying => ({ start, other: to, end });
+  if (step !== undefined) return call(`${from} asks`, ` to ${stepInWords(step, key, what)}`);
   if (phase === "prepare") return call(`${from} asks`, " to listen to nobody else");
   switch (work) {
     case "client":
       if (kind === "get") return call(`${from} asks`, " for the value");
+      if (kind === "commit") return call(`${from} asks`, ` to write ${what} together`);
       if (kind === "update") return call(`${from} asks`, `: ${what}`);
       return call(`${from} asks`, kind === "delete" ? " to delete it" : ` to write ${what}`);
     case "forward":
@@ -146,5 +154,29 @@ function sayingOf(message: Said): Saying {
       return call(`${from} sends ${what}, in case it is missing there, to`);
     default:
       return kind === RING ? call(`${from} proposes its ring to`) : call(`${from} greets`);
+  }
+}
+
+const STEPS_DONE: Readonly<Record<string, string>> = {
+  intend: "the note is stored",
+  commit: "the transaction has committed",
+  close: "the transaction is decided",
+  finish: "the note is gone",
+};
+
+function stepInWords(step: string, key: string, what: string): string {
+  switch (step) {
+    case "intend":
+      return `lock “${key}” with a note: ${what}`;
+    case "commit":
+      return `write ${what} to “${key}”, and so to commit`;
+    case "close":
+      return `give the transaction up in “${key}”, unless it has committed`;
+    case "finish":
+      return `settle the note at “${key}”`;
+    case "forget":
+      return `forget the decision in “${key}”`;
+    default:
+      return `look at “${key}”`;
   }
 }

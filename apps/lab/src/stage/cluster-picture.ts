@@ -19,6 +19,8 @@ export interface Line {
   readonly isMarked: boolean;
   /** Whether the line is struck through. */
   readonly isDeleted?: boolean;
+  /** What an unfinished transaction has left: a value that may come, or the record of its commit. */
+  readonly sign?: "intent" | "decision";
   /** The nodes that it is kept for. Empty: it is the node's own copy. */
   readonly hintFor: readonly NodeId[];
 }

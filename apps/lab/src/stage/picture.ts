@@ -94,7 +94,7 @@ function nodePicture(
       hintFor.length > 0 ? [] : versions.map(({ operation }) => operation),
     ),
   );
-  const lines = rows.flatMap(({ key, versions, hintFor }) => {
+  const lines = rows.flatMap(({ key, versions, hintFor, intent, isDecision }) => {
     const siblings = versions
       // A node that has its own copy keeps the same again for others. That would be one line too many.
       .filter(({ operation }) => hintFor.length === 0 || !own.has(operation))
@@ -108,8 +108,14 @@ function nodePicture(
         const value = experiment.valueOf(version);
         const text = scene.show?.(key, value) ?? value;
         const isMarked = marked.has(`${key}\n${version.json === undefined ? value : ""}`);
+        if (isDecision) return { text: `${text} ✓`, isMarked, hintFor, sign: "decision" };
         return { text, isMarked, hintFor };
       });
+    if (intent?.operation !== undefined) {
+      const value = experiment.scenario.valueOf(intent.operation) ?? "";
+      const text = `${scene.show?.(key, value) ?? value}?`;
+      siblings.push({ text, isMarked: marked.has(`${key}\n${value}`), hintFor, sign: "intent" });
+    }
     if (scene.joinsSiblings !== true || siblings.length < 2) return siblings;
     return [{ ...siblings[0]!, text: siblings.map(({ text }) => text).join(" | ") }];
   });
@@ -192,13 +198,15 @@ function rumourOf(experiment: Experiment, id: NodeId): string {
  * last write counts. Of a key with a data type, the value is empty: what it shows comes from many writes.
  */
 function markedWrites(experiment: Experiment): Set<string> {
-  const puts = experiment.calls.filter(({ kind }) => kind === "put" || kind === "update");
+  const puts = experiment.calls.filter(({ kind }) => kind !== "get" && kind !== "delete");
   const lastMs = puts.at(-1)?.beganMs ?? 0;
   const step = experiment.clicks.findLast(({ atMs, act }) => act.type === "step" && atMs <= lastMs);
   const sinceMs = step?.atMs ?? lastMs;
   const last = new Map<string, string>();
-  for (const { client, key, value = "", beganMs } of puts) {
-    if (beganMs >= sinceMs) last.set(`${client}\n${key}`, `${key}\n${value}`);
+  for (const { client, key, value = "", other, beganMs } of puts) {
+    if (beganMs < sinceMs) continue;
+    last.set(`${client}\n${key}`, `${key}\n${value}`);
+    if (other) last.set(`${client}\n${other.key}`, `${other.key}\n${other.value}`);
   }
   return new Set(last.values());
 }

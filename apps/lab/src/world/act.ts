@@ -28,6 +28,15 @@ export type Act =
   | { type: "increment"; client: string; key: string; by: number }
   /** A put with the number of a lock. A linearizable key refuses it if a higher number was there before. */
   | { type: "fenced"; client: string; key: string; value: string; fence: number }
+  /** A transaction that puts two linearizable keys. It is decided in `key`. */
+  | {
+      type: "commit";
+      client: string;
+      key: string;
+      value: string;
+      other: string;
+      otherValue: string;
+    }
   /** A get with a bookmark: it includes all that its client has seen of the key. */
   | { type: "getAtLeast"; client: string; key: string }
   /** A put that waits for its copies in every region. */
@@ -112,6 +121,7 @@ const FIELDS: { readonly [T in Act["type"]]: Fields<Extract<Act, { type: T }>> }
   remove: { client: "place", key: "text", item: "text" },
   increment: { client: "place", key: "text", by: "offset" },
   fenced: { client: "place", key: "text", value: "text", fence: "number" },
+  commit: { client: "place", key: "text", value: "text", other: "text", otherValue: "text" },
   getAtLeast: { client: "place", key: "text" },
   putEach: { client: "place", key: "text", value: "text" },
   retry: { client: "place" },

@@ -52,10 +52,12 @@ export interface Call {
   readonly client: string;
   readonly node: NodeId;
   /** Data types are updated, other keys are put. */
-  readonly kind: "put" | "get" | "delete" | "update";
+  readonly kind: "put" | "get" | "delete" | "update" | "commit";
   readonly key: string;
   /** What a put writes. */
   readonly value: string | undefined;
+  /** The second key that a transaction writes. */
+  readonly other?: { readonly key: string; readonly value: string };
   /** What is added to a set. */
   readonly added?: string;
   /** Only the machines that keep the key may answer. */
@@ -256,6 +258,7 @@ export class Experiment {
       case "put":
       case "putEach":
       case "fenced":
+      case "commit":
       case "get":
       case "getAtLeast":
       case "delete":
@@ -385,6 +388,7 @@ export class Experiment {
     const call: Call = {
       ...{ client: act.client, node, kind, key, value, isStrict, beganMs },
       ...(act.type === "add" && { added: act.item }),
+      ...(act.type === "commit" && { other: { key: act.other, value: act.otherValue } }),
     };
     this.calls.push(call);
     if (kind === "put" && act.type !== "retry") {
@@ -413,6 +417,8 @@ export class Experiment {
         return client.put(key, act.value, { regions: "each" });
       case "fenced":
         return client.put(key, act.value, { fence: act.fence });
+      case "commit":
+        return client.commit({ [key]: act.value, [act.other]: act.otherValue });
       case "get": {
         const { strict, r, isMonotonic: monotonic } = act;
         if (kind === "linearizable") return client.get(key);
@@ -438,6 +444,7 @@ const KINDS = {
   putEach: "put",
   fenced: "put",
   retry: "put",
+  commit: "commit",
   get: "get",
   getAtLeast: "get",
   delete: "delete",

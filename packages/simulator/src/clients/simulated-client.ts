@@ -22,6 +22,8 @@ import {
   UpdateRequestSchema,
 } from "@coterie/wire";
 import {
+  CommitKey_Action,
+  CommitRequestSchema,
   ReadFeedRequestSchema,
   type ReadFeedResponse,
   Regions,
@@ -200,6 +202,25 @@ export class SimulatedClient {
       receipts: receipt === undefined ? [] : [receiptOf(receipt)],
       ...(reason !== undefined && { reason }),
     };
+  }
+
+  /** Puts linearizable keys in one transaction, in a single attempt that no history has. `begun` learns each value. */
+  async commit(
+    names: readonly string[],
+    begun: (key: string, operationId: string) => void,
+    via?: string,
+  ): Promise<Pick<WriteRecord, "outcome" | "receipts" | "reason">> {
+    const { bucket, timeoutMs } = this.#options;
+    const keys = names.map((key) => {
+      const operationId = toHex(randomBytes(this.#random, 16));
+      begun(key, operationId);
+      const value = bytesOf(operationId);
+      return { action: CommitKey_Action.PUT, key: bytesOf(key), value, encoding: Encoding.UTF8 };
+    });
+    const value = create(CommitRequestSchema, { bucket: bucket.name, keys, timeoutMs });
+    const { result } = await this.#call({ case: "commit", value }, via);
+    const reason = reasonOf(result);
+    return { outcome: outcomeOf(result), receipts: [], ...(reason !== undefined && { reason }) };
   }
 
   /** Without a cursor, it enables the feed and begins now. Undefined if that fails. The history does not note it. */

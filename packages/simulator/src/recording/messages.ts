@@ -2,6 +2,7 @@ import { decodeReply, decodeRequest } from "@coterie/caspaxos";
 import { decodeUtf8, type NodeId, nodeIdsIn } from "@coterie/core";
 import type { CarriedFrame } from "@coterie/peer-session/testing";
 import { readableLinearizableState } from "@coterie/quorum";
+import { decodeIntent } from "@coterie/quorum/internal";
 import { parseRowKey } from "@coterie/shard-engine";
 import { operationsOf } from "@coterie/versions";
 import {
@@ -46,6 +47,8 @@ export interface Message {
   readonly key: string | undefined;
   /** What a node asks of the others to agree on a ring or on a linearizable key: first a promise, then to accept. */
   readonly phase: "prepare" | "accept" | undefined;
+  /** The step of a transaction that the coordinator of a key is to take, such as `intend` or `commit`. */
+  readonly step?: string | undefined;
   /** The primaries for which a fallback is to keep a write. */
   readonly hintFor: readonly NodeId[];
   /** Ids of the operations whose values it carries. Of data types: what a client asks or reads, in words or as JSON. */
@@ -57,7 +60,7 @@ export interface Message {
 type AnyRequest = PeerCall | ClientCall;
 type AnyResponse = PeerReply | ClientReply;
 type Frame = Partial<Pick<ExchangeRequest, "requests"> & Pick<ExchangeResponse, "responses">>;
-type Asked = Pick<Message, "kind" | "work" | "key" | "phase" | "hintFor"> & {
+type Asked = Pick<Message, "kind" | "work" | "key" | "phase" | "step" | "hintFor"> & {
   readonly withValues: boolean;
 };
 
@@ -106,7 +109,8 @@ export class MessageReader {
     const kind = body.case ?? "nothing";
     const hintFor = body.case === "merge" ? nodeIdsIn(body.value.hintFor) : [];
     const work = this.#workOf(from, to, call, isClient, key);
-    const asked = { kind, key, phase: phaseOf(call), hintFor, work };
+    const step = body.case === "transactionStep" ? body.value.type : undefined;
+    const asked = { kind, key, phase: phaseOf(call), hintFor, work, ...(step && { step }) };
     const withValues = body.case === "get" || (body.case === "read" && !body.value.causalityOnly);
     this.#asked.set(`${from} ${to} ${isClient} ${call.id}`, { ...asked, withValues });
     return {
@@ -127,7 +131,11 @@ export class MessageReader {
     const { withValues, ...asked } = this.#asked.get(name) ?? HEARTBEAT;
     this.#asked.delete(name);
     const { body } = reply;
-    const isRefusal = body.case === "error" || isConflict(reply) || refuses(body.value);
+    const isRefusal =
+      body.case === "error" ||
+      isConflict(reply) ||
+      refuses(body.value) ||
+      refusesStep(asked, reply);
     let operations: readonly string[] = [];
     if (withValues && body.case === "read" && body.value.versions.length > 0) {
       operations = operationsOf(body.value.versions).present;
@@ -159,10 +167,12 @@ export class MessageReader {
       case "get":
       case "delete":
       case "update":
+      case "transactionStep":
         return "forward";
       case "linearizableKey":
         return body.value.step === LinearizableStep.ACCEPT ? "write" : "read";
       case "read":
+      case "linearizableRange":
         return "read";
       case "merge":
         if (body.value.hintFor !== "") return "hint";
@@ -185,9 +195,12 @@ function keyOf({ body }: AnyRequest): string | undefined {
     case "delete":
     case "update":
       return textOf((body.value.groupedKey ?? body.value).key);
+    case "commit":
+      return body.value.keys[0] && textOf(body.value.keys[0].key);
     case "merge":
     case "read":
     case "linearizableKey":
+    case "transactionStep":
     case "explain":
       return textOf(parseRowKey(body.value.row).key);
     default:
@@ -209,6 +222,13 @@ function operationsIn({ body }: AnyRequest): readonly string[] {
       return operationsOf(body.value.versions).present;
     case "put":
       return [textOf(body.value.value)];
+    case "commit":
+      return body.value.keys.flatMap(({ value }) => (value.length === 0 ? [] : [textOf(value)]));
+    case "transactionStep": {
+      const { intent } = body.value;
+      const content = intent.length === 0 ? undefined : decodeIntent(intent).write?.content;
+      return content === undefined ? [] : [textOf(content.value)];
+    }
     case "update":
       return body.value.changes.map(changeInWords);
     case "linearizableKey": {
@@ -230,6 +250,12 @@ function changeInWords({ act }: Change): string {
 function isConflict({ body }: AnyResponse): boolean {
   if (body.case !== "register" || body.value.reply.length === 0) return false;
   return decodeReply(body.value.reply).type === "conflict";
+}
+
+/** Whoever asks to close an attempt wants to hear "closed". */
+function refusesStep({ step }: Pick<Message, "step">, { body }: AnyResponse): boolean {
+  if (body.case !== "transactionStep" || step === "close") return false;
+  return !["done", "repeated", "ok"].includes(body.value.type);
 }
 
 function refuses(value: unknown): boolean {

@@ -118,6 +118,12 @@ export class ScenarioClient {
     return toldOf(await this.#wait(this.simulated.update(key, [changeOf(change)], this.#via)));
   }
 
+  /** Puts these values into linearizable keys, in one transaction. It is decided in the first key. */
+  async commit(values: Readonly<Record<string, string>>): Promise<Told> {
+    const begun = (key: string, id: string): void => void this.#values.set(id, values[key]!);
+    return toldOf(await this.#wait(this.simulated.commit(Object.keys(values), begun, this.#via)));
+  }
+
   /** The keys that have changed since the cursor. See `SimulatedClient.readFeed`. */
   async readFeed(
     cursor: Uint8Array | undefined,

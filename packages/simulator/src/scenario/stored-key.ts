@@ -35,6 +35,10 @@ export interface StoredKey {
    * have the same here, and that is how they find out that they do not.
    */
   readonly checksum: string;
+  /** A transaction holds the linearizable key. If it commits, it writes the value of this operation, if any. */
+  readonly intent?: { readonly operation: string | undefined };
+  /** A transaction has committed in this key, and may still have intents in others. */
+  readonly isDecision?: true;
 }
 
 /** `bucketOf` names the bucket in which a key is looked for. */
@@ -73,7 +77,7 @@ function storedLinearizableKeys(
     const name = textOf(key);
     const state = accepted && readableLinearizableState(accepted.state);
     if (bucket !== bucketOf(name) || accepted === undefined || state === undefined) return [];
-    const { content, changes } = state;
+    const { content, changes, intent, commits } = state;
     const { proposer, counter } = accepted.ballot;
     const version: StoredVersion = {
       // The values of simulated clients are the ids of their operations.
@@ -83,7 +87,14 @@ function storedLinearizableKeys(
       dot: { actor: proposer, counter },
       writtenAtMs: content?.writtenAtMs ?? 0,
     };
-    return [{ key: name, versions: [version], hintFor: [], isDamaged: false, checksum: "" }];
+    const intended = intent?.write?.content;
+    const marks = {
+      ...(intent && { intent: { operation: intended && textOf(intended.value) } }),
+      ...(commits && { isDecision: true as const }),
+    };
+    // An intent may come before the first write of its key.
+    const versions = intent && content === undefined && changes.length === 0 ? [] : [version];
+    return [{ key: name, versions, hintFor: [], isDamaged: false, checksum: "", ...marks }];
   });
 }
 

@@ -1,6 +1,6 @@
-// A transfer between two accounts. Each key of the store stands for itself, so no write changes both accounts at once.
-// The transfer is a saga instead: a list of steps, each of which can be repeated. If a clerk dies on the way, another
-// one goes on, and no money is lost or made.
+// A transfer between the accounts of two banks, each of which has a bucket. A transaction stays in one bucket (see
+// shop.ts), so the transfer is a saga: a list of steps, each of which can be repeated. If a clerk dies on the way,
+// another one goes on, and no money is lost or made.
 import { randomUUID } from "node:crypto";
 import { connect } from "@coterie/client";
 
@@ -14,12 +14,14 @@ interface Transfer {
 type Account = Readonly<Record<string, number>>;
 
 await using store = await connect();
-const accounts = store.bucket<Account>("accounts", { mode: "linearizable" });
+const northBank = store.bucket<Account>("north-bank", { mode: "linearizable" });
+const southBank = store.bucket<Account>("south-bank", { mode: "linearizable" });
+const bankOf = (name: string) => (name.startsWith("alice") ? northBank : southBank);
 const orders = store.bucket<readonly Transfer[]>("transfer-orders", { mode: "linearizable" });
 
 const balanceOf = (account: Account) => Object.values(account).reduce((sum, each) => sum + each, 0);
 async function accountOf(name: string): Promise<Account> {
-  const read = await accounts.get(name);
+  const read = await bankOf(name).get(name);
   return read.kind === "value" ? read.value : {};
 }
 
@@ -28,7 +30,7 @@ async function clerk(name: string, desk: string, diesMidway = false): Promise<vo
   const read = await orders.get(desk);
   for (const { id, from, to, amount } of read.kind === "value" ? read.value : []) {
     // This booking decides: if there is not enough money, it is 0, for this clerk and for all others.
-    await accounts.update(from, (account = {}) =>
+    await bankOf(from).update(from, (account = {}) =>
       id in account ? account : { ...account, [id]: balanceOf(account) < amount ? 0 : -amount },
     );
     if (diesMidway) {
@@ -36,7 +38,7 @@ async function clerk(name: string, desk: string, diesMidway = false): Promise<vo
       return;
     }
     const taken = (await accountOf(from))[id]!;
-    await accounts.update(to, (account = {}) => ({ ...account, [id]: -taken }));
+    await bankOf(to).update(to, (account = {}) => ({ ...account, [id]: -taken }));
     await orders.update(desk, (open = []) => open.filter((each) => each.id !== id));
     console.log(`${name} has finished a transfer of ${-taken}`);
   }
@@ -49,7 +51,7 @@ const say = async (when: string) => {
   console.log(`${when}: alice ${a}, bob ${b}`);
 };
 
-await accounts.put(alice, { opening: 100 });
+await northBank.put(alice, { opening: 100 });
 await say("before");
 const order = (amount: number) => ({ id: randomUUID(), from: alice, to: bob, amount });
 await orders.update(desk, (open = []) => [...open, order(30), order(500)]);

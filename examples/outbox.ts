@@ -1,50 +1,48 @@
 // A transactional outbox: each paid order gets its mail, although the relay that sends the mails is killed.
 //
-// Only a write of one key is atomic. So the outbox is a field of the order: both change, or neither does. Sending a
-// mail and taking it out of the outbox are two steps. So a mail can come twice, and the receiver knows it by its id.
+// One transaction writes the order and puts its mail into the outbox, so both happen or neither does. Sending a mail
+// and taking it out of the outbox are two steps. So a mail can come twice, and the receiver knows it by its id.
 import { fork } from "node:child_process";
 import { once } from "node:events";
 import { setTimeout as sleep } from "node:timers/promises";
 import { fileURLToPath } from "node:url";
-import { CoterieError, connect, map, register, set } from "@coterie/client";
+import { CoterieError, connect } from "@coterie/client";
 
 const ORDERS = 60;
-const STRICT = { mode: "strict" } as const;
 
 await using store = await connect(undefined, { timeoutMs: 30_000 });
-const type = map({ state: register<string>(), outbox: set<string>() });
-const orders = store.bucket("shop-orders", { type });
+const orders = store.bucket<string>("paid-orders", { mode: "linearizable" });
+const outbox = orders.group("outbox");
 const cursors = store.bucket<string>("cursors", { merge: "lww" });
 
 async function pay(id: string): Promise<void> {
-  await orders.update(id, (order) => {
-    order.state.set("paid");
-    order.outbox.add(`${id}/receipt`);
+  await orders.transact(async (tx) => {
+    if ((await tx.get(id)) === "paid") return;
+    tx.put(id, "paid");
+    tx.in(outbox).put(`${id}/receipt`, "Thank you for your order");
   });
 }
 
-/** A mail leaves the outbox when the receiver has confirmed it. Mails that are added meanwhile stay. */
-async function sendAll(id: string, outbox: readonly string[]): Promise<void> {
-  for (const mail of outbox) {
-    process.send!(mail);
-    await once(process, "message");
-    await orders.update(id, (order) => order.outbox.remove(mail), STRICT);
-  }
+/** A mail leaves the outbox when the receiver has confirmed it. */
+async function send(mail: string): Promise<void> {
+  process.send!(mail);
+  await once(process, "message");
+  await outbox.delete(mail);
 }
 
 /** The cursor comes first, so the feed has whatever the listing misses. */
 async function sendBacklog(): Promise<string> {
   const cursor = await orders.feedCursor();
-  const backlog = orders.entries({ ...STRICT, regions: "each" });
-  for await (const { key, value } of backlog) await sendAll(key, value.outbox);
+  for await (const { key } of outbox.keys()) await send(key);
   return cursor;
 }
 
 async function relay(saved?: string): Promise<void> {
   try {
     for await (const page of orders.feed({ cursor: saved ?? (await sendBacklog()) })) {
-      for (const { key, read } of page.entries) await sendAll(key, read.value.outbox);
-      await cursors.put("relay", page.cursor);
+      for (const { group, key, read } of page.entries)
+        if (group === "outbox" && read.kind === "value") await send(key);
+      await cursors.put("outbox", page.cursor);
     }
   } catch (error) {
     if (!(error instanceof CoterieError && error.code === "CURSOR_EXPIRED")) throw error;
@@ -85,7 +83,7 @@ async function shop(): Promise<void> {
 
 if (process.argv[2] === "relay") {
   process.on("disconnect", () => process.exit(1));
-  const saved = await cursors.get("relay");
+  const saved = await cursors.get("outbox");
   await relay(saved.kind === "value" ? saved.value : undefined);
 } else {
   await shop();

@@ -105,6 +105,20 @@ export const COMMAND_CASES: Readonly<Record<string, CommandCase>> = {
     await lww(trial).put(trial.name, "old");
     await trial.changes(cli(trial, `delete lww ${trial.name}`), inLww(trial), undefined);
   },
+  commit: async (trial) => {
+    const { judge, name } = trial;
+    const value = trial.largeValue("new");
+    const exact = judge.bucket("exact", { mode: "linearizable", encoding: "utf8" });
+    const { version } = await exact.put(name, "old");
+    const entries = [
+      { put: name, value, ifVersion: version },
+      { put: "other", group: name, value },
+    ];
+    const look = () =>
+      exact.transact((tx) => Promise.all([tx.get(name), tx.get("other", { group: name })]));
+    const commit = cli(trial, "commit exact", String, JSON.stringify(entries));
+    await trial.changes(commit, look, [value, value]);
+  },
   touch: async (trial) => {
     await lww(trial).put(trial.name, "old", { ttlMs: HOUR_MS });
     const isExtended = async (): Promise<boolean> => {

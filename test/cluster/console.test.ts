@@ -11,6 +11,8 @@ import { visit } from "../support/visit.ts";
 const LARGE = Uint8Array.from({ length: 200_000 }, (_, index) => index);
 const KEYS = Array.from({ length: 25 }, (_, index) => `k${10 + index}`);
 let cluster: RealCluster;
+/** Of the linearizable keys. */
+let version: number;
 
 async function run(words: string): Promise<string> {
   const { code, stdout, stderr } = await cluster.run(words.split(" "));
@@ -38,7 +40,8 @@ beforeAll(async () => {
     ]),
   );
   await store.bucket("likes", { type: counter() }).increment("k", 7);
-  await store.bucket("names", { mode: "linearizable" }).put("k", 7);
+  const names = store.bucket("names", { mode: "linearizable" });
+  ({ version } = await names.atomic().put("k", 7).put("inner", 8, { group: "g" }).commit());
 });
 afterAll(() => cluster.stop());
 
@@ -81,6 +84,9 @@ test("a visitor browses every kind of data, and sees a restart also after a relo
       await press("Data", bucket, "k");
       expect(await page.locator("pre").textContent()).toBe("7");
     }
+    await press("Data", "names", "g /", "inner");
+    expect(await page.locator("pre").textContent()).toBe("8");
+    await page.getByRole("row", { name: `n1 ${version} ` }).waitFor();
     await press("Data", "carts", "0xff00");
     expect(await page.locator("pre").textContent()).toMatch(/^00 01 02/);
     const [download] = await Promise.all([page.waitForEvent("download"), press("Download")]);

@@ -87,6 +87,16 @@ test("a request that is forwarded counts only where the client sent it", async (
   expect(await total('coterie_request_duration_seconds_count{operation="put"')).toBe(4 + 3);
 });
 
+test("a transaction counts as one commit, however many keys it has", async () => {
+  await eventually(async () => {
+    const made = await cluster.run("bucket create bank --mode linearizable".split(" "));
+    expect(made.code).toBe(0);
+  });
+  const stdin = '{"put":"a","value":1} {"put":"b","value":2}';
+  expect(await cluster.run(["commit", "bank"], { stdin })).toMatchObject({ code: 0 });
+  expect(await requests("commit", "default", "ok")).toBe(1);
+});
+
 test("the metrics that the documentation and the alerts name are there", async () => {
   const text = await scrape("n1");
   const named = ["docs/reference/monitoring.md", "monitoring/alerts.yaml"].flatMap(

@@ -2,6 +2,9 @@
 import { join } from "node:path";
 import { connect } from "@coterie/client";
 import { freePorts } from "@coterie/local-cluster";
+import { DialCredentials, kvClient, OwnCertificates } from "@coterie/transport-grpc";
+import { Error_Code } from "@coterie/wire";
+import { CommitKey_Action as Action } from "@coterie/wire/internal";
 import { afterAll, beforeAll, expect, test } from "vitest";
 import { FaultyProxy } from "../failures/faulty-proxy.ts";
 import { CoterieProcess, command } from "../support/coterie-process.ts";
@@ -75,6 +78,33 @@ test("a relayed call has the permissions of its user, and not those of the node 
   await eventually(() =>
     expect(log()).toMatch(/user admin.*through n2.*DrainHints|DrainHints.*user admin.*through n2/),
   );
+});
+
+test("a relayed commit writes only in the buckets of its user", async () => {
+  for (const name of ["bank", "vault"])
+    await eventually(async () =>
+      expect((await run(`bucket create ${name} --mode linearizable`)).code).toBe(0),
+    );
+  await eventually(async () =>
+    expect((await run("user set till --write bank --read vault")).code).toBe(0),
+  );
+  const credentials = new DialCredentials(new OwnCertificates({ cert: certificate("till") }));
+  const client = kvClient(entry, { credentials, timeoutMs: PATIENCE_MS });
+  const keys = ["a", "b"].map((key) => ({
+    action: Action.PUT,
+    key: Buffer.from(key),
+    ifVersion: 0,
+  }));
+  const commit = (bucket: string) => client.commit({ bucket, keys }, { nodeId: "n3" });
+  const results = [await commit("bank"), await commit("bank"), await commit("vault")];
+  client.close();
+  expect(results).toMatchObject([
+    { type: "ok" },
+    { error: { code: Error_Code.VERSION_MISMATCH, mismatches: [{ index: 1 }] } },
+    { error: { code: Error_Code.FORBIDDEN } },
+  ]);
+  expect((await run("get bank b")).code).toBe(0);
+  expect((await run("keys vault")).stdout).toBe("");
 });
 
 test("a command names the nodes if --node is none of them", async () => {

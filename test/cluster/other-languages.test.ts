@@ -57,6 +57,23 @@ describe("buf curl, which knows nothing but what reflection tells it,", () => {
     expect(get().siblings).toBeUndefined();
   });
 
+  test("commits a transaction, and reads its keys as they were at one moment", () => {
+    const bucket = { name: "ledger", mode: "BUCKET_MODE_LINEARIZABLE" };
+    expect(buf("coterie.v1.AdminService/CreateBucket", { bucket }).stderr).toBe("");
+    const names = [{ key: base64("alice") }, { key: base64("bob"), group: base64("g") }];
+    const commit = (each: object) =>
+      buf("coterie.v1.KvService/Commit", {
+        bucket: "ledger",
+        keys: names.map((name) => ({ ...name, ...each })),
+      });
+    const create = { action: "ACTION_PUT", value: base64("10"), ifVersion: 0 };
+    const { version } = commit(create).answer;
+    expect(commit(create).stderr).toContain('"code": "aborted"');
+    const read = { version, siblings: [{ value: base64("10") }] };
+    expect(commit({ action: "ACTION_READ" }).answer).toMatchObject({ reads: [read, read] });
+    expect(commit({}).stderr).toMatch(/invalid_argument.*none of check, put/s);
+  });
+
   test("changes a map with a set and a counter, and reads it as JSON", () => {
     const place = { bucket: "posts", key: base64("p1") };
     const update = (...changes: object[]) =>

@@ -3,6 +3,7 @@ import { type CoterieError, connect, counter, type Store, set } from "@coterie/c
 import { encodeUtf8 } from "@coterie/core";
 import { adminClient, DialCredentials, kvClient, OwnCertificates } from "@coterie/transport-grpc";
 import { AdminService, Error_Code } from "@coterie/wire";
+import { CommitKey_Action as Action } from "@coterie/wire/internal";
 import { afterAll, beforeAll, expect, test } from "vitest";
 import { eventually, PATIENCE_MS } from "../support/eventually.ts";
 import { RealCluster } from "../support/real-cluster.ts";
@@ -23,6 +24,7 @@ beforeAll(async () => {
   for (const words of [
     "bucket create carts --n 1",
     "bucket create tags --n 1 --mode types",
+    "bucket create bank --n 1 --mode linearizable",
     ...[
       "ca --cluster-name shop",
       "node n1",
@@ -92,6 +94,36 @@ test("a request that is refused is not executed", async () => {
   await client.put(request);
   expect(await client.get(request)).toMatchObject({ response: { siblings: [] } });
   client.close();
+});
+
+test("a commit needs the permission to write if it writes any key, and otherwise that to read", async () => {
+  const { CHECK, PUT, DELETE, READ } = Action;
+  const NEWER = 9 as Action;
+  const cases = [
+    ["reader", [READ, CHECK], "ok"],
+    ["reader", [CHECK, PUT], "FORBIDDEN"],
+    ["reader", [READ, DELETE], "FORBIDDEN"],
+    ["reader", [READ, NEWER], "INVALID"],
+    ["writer", [READ, CHECK], "FORBIDDEN"],
+    ["writer", [PUT, READ], "INVALID"],
+    ["writer", [CHECK, PUT], "ok"],
+  ] as const;
+  for (const [user, actions, expected] of cases) {
+    const client = kvClient(...grpcOf(user));
+    // Each case needs absent keys, so it also shows that none before it has written.
+    const keys = actions.map((action, i) => ({ action, key: encodeUtf8(`k${i}`), ifVersion: 0 }));
+    const result = await client.commit({ bucket: "bank", keys });
+    client.close();
+    const code = result.type === "ok" ? "ok" : Error_Code[result.error.code];
+    expect(code, `${user} ${actions}`).toBe(expected);
+  }
+  await using reader = await sessionOf("reader");
+  const bank = reader.bucket("bank", { mode: "linearizable", encoding: "bytes" });
+  const both = await bank.transact((tx) => Promise.all([tx.get("k0"), tx.get("k1")]));
+  expect(both.map((value) => value?.length)).toEqual([undefined, 0]);
+  await expect(bank.transact((tx) => tx.delete("k1"))).rejects.toMatchObject({ code: "FORBIDDEN" });
+  await eventually(() => expect(cluster.log("n1")).toMatch(/user reader.*write.*bank/));
+  expect(cluster.log("n1")).not.toContain('"Commit"');
 });
 
 test("of the operators' calls, a reader may make only those that show something", async () => {

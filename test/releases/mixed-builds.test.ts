@@ -14,6 +14,7 @@ import { RealCluster } from "../support/real-cluster.ts";
 import { CheckedLoad } from "./checked-load.ts";
 import { type ReleasedBuild, releasedBuild, withoutRelease } from "./released-build.ts";
 import { RELEASES } from "./releases.ts";
+import { expectNoTransactionsYet, expectSharedKeys } from "./shared-keys.ts";
 
 /** Few partitions and short times, so that tombstones are collected and replicas compared while builds are mixed. */
 const OPTIONS = [
@@ -148,8 +149,11 @@ describe.each(RELEASES)("with $commit", ({ commit, featureLevel }) => {
         await cluster.restart(id);
         await cluster.settled();
       }
+      // Release 0.1.0 has no linearizable buckets.
+      if (featureLevel >= 2) await expectNoTransactionsYet(present);
       await finalizeUpgrade(cluster, raisesLevel);
       await expectFeed(present);
+      if (featureLevel >= 2) await expectSharedKeys(present, earlier);
       await load.addBuckets();
       await load.goesOn(100);
       if (raisesLevel) await expectReleaseRefused(cluster, released);

@@ -75,6 +75,11 @@ const data: readonly CommandEntry[] = [
     summary: "add to a counter",
     load: () => import("./commands/incr.ts"),
   },
+  {
+    name: "commit",
+    summary: "change several linearizable keys in one transaction",
+    load: () => import("./commands/commit.ts"),
+  },
   { name: "touch", summary: "let a value expire later", load: () => import("./commands/touch.ts") },
   {
     name: "feed",

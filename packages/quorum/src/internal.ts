@@ -11,6 +11,7 @@ export { givenUp, type Intents, type VisibleRead } from "./transactions/intents.
 export type { Registers } from "./transactions/registers.ts";
 export {
   applyStep,
+  fateOf,
   type KeyStep,
   type StepResult,
   VALUES_BYTES_MAX,

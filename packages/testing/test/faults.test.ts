@@ -160,3 +160,25 @@ test("an error tells the node's own reason, though the others cannot be reached,
   await expect(put).rejects.toThrow(/needs 2 durable copies \(.*b.*c|c.*b.*are down/);
   await expect(put).rejects.toMatchObject({ code: "UNAVAILABLE", required: 2, received: 0 });
 });
+
+test("transactions keep their sum while a node crashes, and the smaller side of a partition commits none", async () => {
+  await using cluster = await testCluster(PATIENT);
+  const bank = cluster.store.bucket<number>("bank", { mode: "linearizable" }).group("accounts");
+  const move = (from: typeof bank, options = {}) =>
+    from.transact(async (tx) => {
+      tx.put("alice", ((await tx.get("alice")) ?? 0) - 1);
+      tx.put("bob", ((await tx.get("bob")) ?? 0) + 1);
+    }, options);
+  await move(bank);
+  const moves = [move(bank), move(bank), move(bank)];
+  await Promise.race(moves);
+  cluster.crash("b");
+  await Promise.all(moves);
+  await cluster.restart("b");
+  const alone = (await cluster.via("b")).bucket<number>("bank", { mode: "linearizable" });
+  cluster.partition(["b"], ["a", "c"]);
+  await expect(move(alone.group("accounts"), { timeoutMs: 300 })).rejects.toMatchObject({
+    code: "UNAVAILABLE",
+  });
+  expect((await bank.range()).entries.map(({ value }) => value)).toEqual([-4, 4]);
+});

@@ -78,6 +78,7 @@ type Handlers<S extends DescService> = {
 /** Methods that Coterie's services have gained since release 0.2.0. Older implementations lack them. */
 type LaterMethod =
   | "touch"
+  | "commit"
   | "getRange"
   | "dropBucket"
   | "alterBucket"

@@ -34,29 +34,32 @@ export const CLUSTER_ADVICE =
   "`npx coterie dev` starts a local cluster; for another one, check --cluster or COTERIE_CLUSTER";
 
 /** The message of an error of the SDK. Its advice is replaced by that for users of the command line. */
-function messageOf({ code, message }: CoterieError): string {
+function messageOf({ code, message }: CoterieError, ifInDoubt: string): string {
   if (code === "MODE_MISMATCH") return message.replace(/Either open it .*, or take/, "Take");
   if (code === "UNREADABLE") return `${message}. --field names a field of a map`;
-  // No command takes an operation id, so to run one again is another write.
   const repeat = /call again with operationId "\w+", which is safe, or read/;
-  return message
-    .replace(repeat, "read the key before you write it again")
-    .replace(ADVICE_IF_SILENT, CLUSTER_ADVICE);
+  return message.replace(repeat, ifInDoubt).replace(ADVICE_IF_SILENT, CLUSTER_ADVICE);
 }
 
 /**
  * Turns an error of the SDK into the error that ends a command. This is the only place where outcomes become exit
- * codes.
+ * codes. Most commands take no operation id, so to run one again after a doubt is another write.
  */
-export function cliErrorOf(error: CoterieError, message = messageOf(error)): CliError {
+export function cliErrorOf(
+  error: CoterieError,
+  message?: string,
+  ifInDoubt = "read the key before you write it again",
+): CliError {
   const { code, inDoubt, refusal, required = 0, received, retryAfterMs = 0, operationId } = error;
   const precise = REFUSALS[refusal?.code ?? ""] ?? CODES[code];
-  const { version } = error;
+  const { version, mismatches } = error;
   const facts = {
     ...(version === undefined ? {} : { version }),
+    ...(mismatches && { mismatches }),
     ...(required > 0 ? { required, received } : {}),
     ...(retryAfterMs > 0 ? { retryAfterMs } : {}),
     ...(inDoubt && operationId !== undefined ? { operationId } : {}),
   };
-  return new CliError(inDoubt ? "in_doubt" : precise, message, facts, { cause: error });
+  const sentence = message ?? messageOf(error, ifInDoubt);
+  return new CliError(inDoubt ? "in_doubt" : precise, sentence, facts, { cause: error });
 }

@@ -18,3 +18,23 @@ test("explain does not say that a recovering replica lacks a linearizable key", 
   const { stdout } = await askScriptedNode(["explain", "b", "k"], { explainKey: async () => told });
   expect(stdout).toContain("n1  unknown  recovering");
 });
+
+test.each([
+  ["open", "It has not committed"],
+  ["committed", "It has committed"],
+  ["closed", "It is over"],
+  ["unknown", "That key has no majority"],
+])("explain tells of an intent whose fate is %s, and of its first key", async (fate, words) => {
+  const first = { firstKey: Buffer.from("ann"), firstGroup: Buffer.from("bank") };
+  const replicas = [{ nodeId: "n1", intent: { action: "put", fate, ...first }, listedCommits: 2 }];
+  const node = { explainKey: async () => ({ bucket: { name: "b" }, replicas }) };
+  const { stdout } = await askScriptedNode(["explain", "b", "k"], node);
+  expect(stdout).toContain(
+    `to put this key, and is decided in key "ann" in group "bank". ${words}`,
+  );
+  expect(stdout).toContain("2 transactions have committed in this key");
+  const json = await askScriptedNode(["explain", "b", "k", "--json"], node);
+  expect(JSON.parse(json.stdout).replicas).toMatchObject([
+    { intent: { action: "put", fate, firstKey: "ann", firstGroup: "bank" }, listedCommits: 2 },
+  ]);
+});

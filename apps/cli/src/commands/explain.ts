@@ -15,7 +15,9 @@ import { bucketToJson, encodingToText } from "../output/bucket-text.ts";
 import { keyFields } from "../output/key-value-text.ts";
 import { bytesToText } from "../output/table.ts";
 import { colors, print, printJson, type Terminal } from "../output/terminal.ts";
+import { transactionsInWords } from "../output/transaction-text.ts";
 import { visible } from "../output/visible.ts";
+import { keyToJson } from "../transfer/record.ts";
 
 export function define(command: Command, terminal: Terminal): void {
   const own = command.argument("<bucket>").argument("<key>").addOption(groupOption());
@@ -61,6 +63,19 @@ function replicaToJson(view: ReplicaView) {
     clock,
     versions: versions.map(versionToJson),
     ...(keptBecause === "" ? {} : { keptBecause }),
+    intent: view.intent && intentToJson(view.intent),
+    listedCommits: view.listedCommits,
+  };
+}
+
+function intentToJson(intent: NonNullable<ReplicaView["intent"]>) {
+  const { action, begunAtMs, firstKey, firstGroup, fate } = intent;
+  return {
+    action,
+    begunAtMs,
+    firstKey: firstKey && keyToJson(firstKey),
+    firstGroup: firstGroup && keyToJson(firstGroup),
+    fate,
   };
 }
 
@@ -116,6 +131,7 @@ function printReplica(terminal: Terminal, view: ReplicaView, isLinearizable: boo
   print(terminal, `\n${bold(view.nodeId)}  ${size}${recovering}`);
   if (view.clock !== "") print(terminal, dim(`  seen ${view.clock}`));
   for (const version of view.versions) print(terminal, `  ${describe(version)}`);
+  for (const sentence of transactionsInWords(view)) print(terminal, yellow(`  ${sentence}`));
   if (view.keptBecause !== "") print(terminal, dim(`  ${view.keptBecause}`));
 }
 

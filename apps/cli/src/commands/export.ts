@@ -42,7 +42,7 @@ export function define(command: Command, terminal: Terminal): void {
 
 export const help = (program: string): string => `
 Writes one line for each key: {"bucket","key","values","encodings","context"}, and "expiresAtMs" if a value expires.
-A key in a group also has "group", and its context is "groupContext".
+A key in a group also has "group", and its context is "groupContext". A linearizable key has its "version".
 Each line also has "definition" if the bucket is not a default one. \`${program} import\` reads this format. The
 file appears when the export is complete; a named pipe gets the lines at once. Without a file, the summary goes to stderr.
 

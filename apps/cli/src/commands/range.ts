@@ -43,6 +43,7 @@ export function define(command: Command, terminal: Terminal): void {
 export const help = (program: string): string => `
 Keys come in the order of their bytes. Each line has a key, a tab and the value, with control characters spelled out.
 A key with siblings has a line for each. Programs should use --json: each line is then {"key","values","context"}.
+In a linearizable bucket, it also has the "version".
 
 Examples:
   ${program} range messages room-1 --reverse --limit 50
@@ -109,8 +110,12 @@ async function followPage(
   );
 }
 
-function linesOf({ key, keyBytes, siblings, context }: RawEntry, { json }: Options): string {
+function linesOf(
+  { key, keyBytes, siblings, context, version }: RawEntry,
+  { json }: Options,
+): string {
   if (!json) return siblings.map((each) => `${visible(key)}\t${valueToText(each)}\n`).join("");
   const name = valueToJson({ bytes: keyBytes, encoding: "utf8" });
-  return `{"key":${name},"values":[${siblings.map(valueToJson).join(",")}],"context":"${contextBytesToText(context)}"}\n`;
+  const rest = JSON.stringify({ context: contextBytesToText(context), version }).slice(1);
+  return `{"key":${name},"values":[${siblings.map(valueToJson).join(",")}],${rest}\n`;
 }

@@ -6,6 +6,7 @@ import { CliError } from "../cli-error.ts";
 import { ClusterAdmin } from "../cluster/cluster-admin.ts";
 import type { ClusterOptions } from "../cluster/cluster-options.ts";
 import { withExistingBucket } from "../cluster/with-store.ts";
+import { transactionsInWords } from "../output/transaction-text.ts";
 import { nameOf, previewOf, textOf } from "./stored-text.ts";
 
 const PAGE_ROWS = 20;
@@ -92,17 +93,21 @@ export class DataBrowser {
       ...(group && { group: nameOf(group).text }),
       partition: explained.partition,
       primaries: explained.replicas.map(({ nodeId }) => nodeId),
-      replicas: explained.replicas.map(({ nodeId, error, recovering, keptBecause, versions }) => ({
-        node: nodeId,
-        error: error?.message ?? "",
-        isRecovering: recovering,
-        keptBecause,
-        versions: versions.map(({ operationId, tombstone, valueBytes, writtenAtMs }) => ({
-          operation: toHex(operationId),
-          isDeleted: tombstone,
-          valueBytes,
-          writtenAtMs,
-        })),
+      replicas: explained.replicas.map((view) => ({
+        node: view.nodeId,
+        error: view.error?.message ?? "",
+        isRecovering: view.recovering,
+        keptBecause: view.keptBecause,
+        transactions: transactionsInWords(view),
+        versions: view.versions.map(
+          ({ operationId, version, tombstone, valueBytes, writtenAtMs }) => ({
+            operation: toHex(operationId),
+            version,
+            isDeleted: tombstone,
+            valueBytes,
+            writtenAtMs,
+          }),
+        ),
       })),
     };
   }

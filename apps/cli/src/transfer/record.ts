@@ -20,6 +20,8 @@ interface ExportedLine {
   readonly context?: string;
   /** For a key in a group. Release 0.2.0 would ignore `group`, but it refuses a line without `context`. */
   readonly groupContext?: string;
+  /** Of a linearizable key. An import ignores it, because each write makes a version of its own. */
+  readonly version?: number | undefined;
   /** The definition of the bucket, if it is not the default. */
   readonly definition?: BucketKind;
 }
@@ -40,7 +42,7 @@ interface Base64 {
  */
 export function exportLine(
   { name, mode = "siblings", ttlMs }: Partial<BucketKind> & { readonly name: string },
-  { keyBytes, groupBytes, siblings, context }: Omit<RawEntry, "receipt">,
+  { keyBytes, groupBytes, siblings, context, version }: Omit<RawEntry, "receipt">,
   onlyGroup?: string,
 ): string {
   const group = groupBytes === undefined ? onlyGroup : keyToJson(groupBytes);
@@ -54,6 +56,7 @@ export function exportLine(
     encodings: shown.map(({ encoding }) => encoding),
     ...(expiries.some((at) => at !== null) ? { expiresAtMs: expiries } : {}),
     [group === undefined ? "context" : "groupContext"]: contextBytesToText(context),
+    version,
     ...(mode !== "siblings" || ttlMs !== undefined ? { definition: { mode, ttlMs } } : {}),
   };
   return JSON.stringify(line);
@@ -99,12 +102,12 @@ function parseExported(line: Partial<ExportedLine>, bucket: string): ImportRecor
   if (typeof context !== "string") return `it has no "context"${advice}`;
   if (values.length === 0)
     return "it is a deleted key, and an import deletes nothing: use `coterie delete`";
-  const group = line.group ?? undefined;
-  if (group !== undefined && !isName(group))
+  const group = parseName(line.group);
+  if (group === undefined && (line.group ?? undefined) !== undefined)
     return `its "group" is empty, or neither text nor base64`;
   const siblings: ImportRecord["values"][number][] = [];
   for (const [index, value] of values.entries()) {
-    const encoding = encodings?.[index] ?? guess(value);
+    const encoding = encodings?.[index] ?? guessEncoding(value);
     const bytes = bytesOf(value, encoding);
     if (bytes === undefined) return `value ${index + 1} is not what its encoding says`;
     if (encoding !== "json" && typeof value === "string" && !isWellFormed(value)) {
@@ -115,7 +118,7 @@ function parseExported(line: Partial<ExportedLine>, bucket: string): ImportRecor
   }
   return {
     key: keyOf,
-    ...(group && { group: isBase64(group) ? fromBase64(group) : group }),
+    ...(group && { group }),
     values: siblings,
     context: new Uint8Array(Buffer.from(line.bucket === bucket ? context : "", "base64url")),
     // Other programs write null for what they do not have.
@@ -155,8 +158,10 @@ function stringifyInLoop(value: unknown): string {
   return text;
 }
 
-function isName(name: unknown): boolean {
-  return isBase64(name) ? BASE64.test(name.base64) : typeof name === "string" && name !== "";
+/** Reads what `keyToJson` writes. Undefined if it is something else, or an empty text. */
+export function parseName(name: unknown): string | Uint8Array | undefined {
+  if (isBase64(name)) return BASE64.test(name.base64) ? fromBase64(name) : undefined;
+  return typeof name === "string" && name !== "" ? name : undefined;
 }
 
 /** A key or a group as text, or as base64 if it is not UTF-8. */
@@ -172,12 +177,12 @@ function kindOf({ mode, ttlMs }: Partial<BucketKind>): BucketKind {
   };
 }
 
-function guess(value: unknown): EncodingName {
+export function guessEncoding(value: unknown): EncodingName {
   if (typeof value === "string") return "utf8";
   return isBase64(value) ? "bytes" : "json";
 }
 
-function bytesOf(
+export function bytesOf(
   value: unknown,
   encoding: LineEncoding,
 ): { bytes: Uint8Array; encoding: EncodingName } | undefined {

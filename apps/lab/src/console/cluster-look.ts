@@ -90,11 +90,15 @@ export interface ReplicaLook {
   readonly error: string;
   readonly isRecovering: boolean;
   readonly keptBecause: string;
+  /** What unfinished transactions have left in a linearizable key, in sentences. */
+  readonly transactions?: readonly string[];
   readonly versions: readonly VersionLook[];
 }
 
 export interface VersionLook {
   readonly operation: string;
+  /** Only of a linearizable key, which names no operation. */
+  readonly version?: number | undefined;
   readonly isDeleted: boolean;
   readonly valueBytes: number;
   readonly writtenAtMs: number;

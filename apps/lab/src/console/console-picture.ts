@@ -69,8 +69,9 @@ function versionsAt(node: string, { replicas }: KeyLook): Line[] {
   const versions = replicas.find((each) => each.node === node)?.versions ?? [];
   if (versions.length > VERSIONS_MAX)
     return [{ text: count(versions.length, "version"), isMarked: true, hintFor: [] }];
-  return versions.map(({ operation, isDeleted }) => ({
-    text: operationName(operation),
+  return versions.map(({ operation, version, isDeleted }) => ({
+    // The last digits are those that differ.
+    text: version === undefined ? operationName(operation) : `…${String(version).slice(-6)}`,
     isMarked: true,
     isDeleted,
     hintFor: [],

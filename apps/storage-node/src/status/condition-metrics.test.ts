@@ -16,6 +16,7 @@ const node: NodeCondition = {
   comparisonAgeMs: 1_500,
   tombstones: { grace: 5, queued: 0, ring_change: 2, unequal: 0, blocked: 0 },
   collectedRows: 4,
+  transactions: { closed: 6, cleanedUp: 2 },
 };
 
 const storage: StorageCondition = {
@@ -65,6 +66,8 @@ test("times are in seconds, and each label has all its values", async () => {
       'coterie_members{state="dead",owner="true"} 1',
       'coterie_members{state="suspect",owner="true"} 0',
       "coterie_open_circuits 2",
+      "coterie_transactions_aborted_total 6",
+      "coterie_transaction_cleanups_total 2",
       'coterie_ring_phase{phase="joining"} 1',
       'coterie_ring_phase{phase="stable"} 0',
       "coterie_oldest_hint_age_seconds 90",

@@ -61,6 +61,17 @@ export function conditionMetrics(condition: Condition): Registry {
   for (const [bucket, counts] of [NO_BUCKET, ...(node.heldBack ?? [])])
     for (const [action, count] of Object.entries(counts)) heldBack.inc({ bucket, action }, count);
 
+  counter(
+    "transactions_aborted_total",
+    "Attempts at a transaction that this node has aborted, because they were in the way",
+    node.transactions?.closed ?? 0,
+  );
+  counter(
+    "transaction_cleanups_total",
+    "Keys in which this node has finished what the leader of a transaction left",
+    node.transactions?.cleanedUp ?? 0,
+  );
+
   const members = gauges("members", "Other nodes, by their state as this node sees it", [
     "state",
     "owner",

@@ -6,6 +6,7 @@ import {
   type LinearizableState,
   readableLinearizableState,
 } from "@coterie/quorum";
+import { fateOf, type Registers } from "@coterie/quorum/internal";
 import { type LinearizableProposal, parseRowKey, partitionOfRow } from "@coterie/shard-engine";
 import {
   create,
@@ -24,17 +25,23 @@ import { encodingToWire } from "../wire/request-checks.ts";
 
 export interface ExplainLinearizableKeyParts extends Pick<Core, "clock" | "cluster"> {
   readonly linearizableReplicas: Pick<LinearizableReplicas, "readAccepted">;
+  readonly registers: Pick<Registers, "read">;
 }
+
+type Attempt = NonNullable<LinearizableState["intent"]>["attempt"];
+type AskFate = (attempt: Attempt) => Promise<string>;
 
 /** How long each replica may take to answer. */
 const ASK_TIMEOUT_MS = 1_000;
+/** The first key of a transaction may need a round, in another region. */
+const FATE_TIMEOUT_MS = 2_500;
 
 /**
  * Collects what each primary of a linearizable key has accepted. They may differ: the value of the key is the one that
  * a majority has accepted.
  */
 export async function explainLinearizableKey(
-  { clock, cluster, linearizableReplicas }: ExplainLinearizableKeyParts,
+  { clock, cluster, linearizableReplicas, registers }: ExplainLinearizableKeyParts,
   bucket: WireBucket,
   key: Uint8Array,
   group: Uint8Array | undefined,
@@ -44,10 +51,17 @@ export async function explainLinearizableKey(
   const row = rowOf(bucket, key, group);
   const partition = partitionOfRow(row, partitions);
   const linearizableKey: LinearizableKey = { row, n: bucket.n };
+  // Only reads the first key. So it leaves the intent as it is, which a read of the key itself may not.
+  const askFate: AskFate = async (attempt) => {
+    if (attempt.firstRow === undefined) return "open";
+    const first = { row: attempt.firstRow, n: bucket.n };
+    const read = await registers.read(first, clock.monotonicMs() + FATE_TIMEOUT_MS);
+    return read.type === "ok" ? fateOf(read.state, attempt).type : "unknown";
+  };
   const viewOf = async (nodeId: NodeId): Promise<ReplicaView> => {
     const options = { epoch, deadlineMs: clock.monotonicMs() + ASK_TIMEOUT_MS };
     const told = await linearizableReplicas.readAccepted(nodeId, linearizableKey, "state", options);
-    if (told.type === "accepted") return replicaView(nodeId, told.accepted);
+    if (told.type === "accepted") return replicaView(nodeId, told.accepted, askFate);
     if (told.type === "refused" && told.reason === "recovering") {
       return create(ReplicaViewSchema, { nodeId, recovering: true });
     }
@@ -64,7 +78,11 @@ export async function explainLinearizableKey(
   });
 }
 
-function replicaView(nodeId: NodeId, accepted: LinearizableProposal | undefined): ReplicaView {
+async function replicaView(
+  nodeId: NodeId,
+  accepted: LinearizableProposal | undefined,
+  askFate: AskFate,
+): Promise<ReplicaView> {
   if (accepted === undefined) return create(ReplicaViewSchema, { nodeId });
   const { ballot, state } = accepted;
   const dot = `${ballot.proposer}:${ballot.counter}`;
@@ -87,15 +105,15 @@ function replicaView(nodeId: NodeId, accepted: LinearizableProposal | undefined)
     nodeId,
     rowBytes: state.length,
     versions: [version],
-    ...marksOf(held),
+    ...(await marksOf(held, askFate)),
   });
 }
 
 /** What unfinished transactions have left in the key. */
-function marksOf({
-  intent,
-  commits,
-}: LinearizableState): Pick<ReplicaView, "intent" | "listedCommits"> {
+async function marksOf(
+  { intent, commits }: LinearizableState,
+  askFate: AskFate,
+): Promise<Pick<ReplicaView, "intent" | "listedCommits">> {
   const listedCommits = commits?.length;
   if (intent === undefined) return { listedCommits };
   const { attempt, write } = intent;
@@ -106,6 +124,7 @@ function marksOf({
     begunAtMs: attempt.begunAtMs,
     firstKey: first?.key,
     firstGroup: first?.keyGroup,
+    fate: await askFate(attempt),
   };
   return { listedCommits, intent: create(IntentViewSchema, view) };
 }

@@ -32,13 +32,28 @@ export function Replicas({ look, at: { bucket, group, key } }: { look: ClusterLo
           <World look={look} found={found} />
         </div>
       )}
+      {found && <Transactions found={found} />}
     </Card>
   );
 }
 
+/** Each sentence once, with the nodes that it is about. */
+function Transactions({ found: { replicas } }: { found: KeyLook }) {
+  const sentences = new Set(replicas.flatMap(({ transactions = [] }) => transactions));
+  return [...sentences].map((sentence) => {
+    const those = replicas.filter(({ transactions }) => transactions?.includes(sentence));
+    return (
+      <p key={sentence} class="hint">
+        At {list(those.map(({ node }) => node))}: {sentence}
+      </p>
+    );
+  });
+}
+
 function Versions({ found }: { found: KeyLook }) {
+  const isLinearizable = found.replicas.some(({ versions }) => versions[0]?.version !== undefined);
   return (
-    <Table words={["node", "operation", "size", "written"]}>
+    <Table words={["node", isLinearizable ? "version" : "operation", "size", "written"]}>
       {found.replicas.flatMap(({ node, error, isRecovering, versions }) =>
         versions.length === 0
           ? [
@@ -49,12 +64,12 @@ function Versions({ found }: { found: KeyLook }) {
                 </td>
               </tr>,
             ]
-          : versions.map(({ operation, isDeleted, valueBytes, writtenAtMs }) => (
+          : versions.map(({ operation, version, isDeleted, valueBytes, writtenAtMs }) => (
               <tr key={`${node} ${operation}`}>
                 <td>{node}</td>
-                <td>{operationName(operation)}</td>
+                <td>{version ?? operationName(operation)}</td>
                 <td>{isDeleted ? "deleted" : size(valueBytes)}</td>
-                <td>{dateTime(writtenAtMs)}</td>
+                <td>{writtenAtMs > 0 && dateTime(writtenAtMs)}</td>
               </tr>
             )),
       )}

@@ -1,7 +1,12 @@
 // Where transactions meet explain, backups, expiry, regions, drops and upgrades.
 import type { CoterieError, Store } from "@coterie/client/core";
 import { encodeUtf8 } from "@coterie/core";
-import { create, ExplainKeyRequestSchema, type ExplainKeyResponse, RestoreRowsRequestSchema } from "@coterie/wire";
+import {
+  create,
+  ExplainKeyRequestSchema,
+  type ExplainKeyResponse,
+  RestoreRowsRequestSchema,
+} from "@coterie/wire";
 import { afterEach, describe, expect, it } from "vitest";
 import { SdkProcess } from "../../src/clients/sdk-process.ts";
 import { orError } from "../../src/clients/single-writes.ts";

@@ -8,7 +8,8 @@ const open = (store: Store) => store.bucket<number>("shared", { mode: "lineariza
 /** While older nodes may come back, nothing is stored that they could not read. */
 export async function expectNoTransactionsYet(present: Store): Promise<void> {
   const bucket = open(present);
-  const refusal = { code: "INVALID", message: expect.stringContaining("upgrade finalize") };
+  // The words depend on the release of the node that is asked.
+  const refusal = { code: "INVALID" };
   await bucket.put("a", 0);
   await expect(bucket.atomic().put("a", 1).put("b", 1).commit()).rejects.toMatchObject(refusal);
   await expect(bucket.group("g").put("a", 1)).rejects.toMatchObject(refusal);

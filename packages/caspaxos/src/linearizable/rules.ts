@@ -145,8 +145,8 @@ export const LINEARIZABLE_RULES = {
 
   /**
    * Rule 7 has an exception, so that a range need not write all its keys after each change of the ring. A ballot of an
-   * older epoch may be returned if every primary has accepted it, and has `promised` nothing in the present epoch. Every
-   * later round then builds on it.
+   * older epoch may be returned if every primary has accepted it, and has `promised` nothing in the present epoch.
+   * Every later round then builds on it.
    *
    * With only a majority, a higher ballot that does not build on it can be chosen. With a promise, a round can go on
    * from what its replica had before a copy came.

@@ -75,9 +75,9 @@ const LAST_MS = 250;
 const RINGS_MAX = 8;
 
 /**
- * Reads pages of a group's linearizable keys. Each key stays a register of its own, so a page is no snapshot: each entry
- * is a state that its key had during the call. A majority lists its ballots, and one replica also its states. A key
- * that rule 7 does not find readable in these lists is read like any other.
+ * Reads pages of a group's linearizable keys. Each key stays a register of its own, so a page is no snapshot: each
+ * entry is a state that its key had during the call. A majority lists its ballots, and one replica also its states. A
+ * key that rule 7 does not find readable in these lists is read like any other.
  */
 export class LinearizableRanges {
   readonly #parts: LinearizableRangesParts;

@@ -121,8 +121,9 @@ export class LinearizableBucket<T> extends ReadableBucket<
   }
 
   /**
-   * Runs `work` as one transaction, and returns its result. If a key that it has read changes before the commit, it runs
-   * again, so it should have no other effect than its writes. What it throws ends the call, and nothing is written.
+   * Runs `work` as one transaction, and returns its result. If a key that it has read changes before the commit, it
+   * runs again, so it should have no other effect than its writes. What it throws ends the call, and nothing is
+   * written.
    *
    * @example
    * await accounts.transact(async (tx) => {

@@ -39,8 +39,8 @@ interface Reader<R> {
 }
 
 /**
- * The reading half of every kind of bucket. `R` is the result of `get`, and `E` a live key with its read. `No` names the
- * options that this kind lacks.
+ * The reading half of every kind of bucket. `R` is the result of `get`, and `E` a live key with its read. `No` names
+ * the options that this kind lacks.
  */
 export abstract class ReadableBucket<R, E, No extends string = never> {
   readonly #scope: Scope;

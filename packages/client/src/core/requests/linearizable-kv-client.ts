@@ -160,7 +160,9 @@ export class LinearizableKvClient {
     return { siblings: answer.siblings.map(siblingOf), version, exact };
   }
 
-  /** The last version that this client has seen. It reads if that is not exact, or would refuse a write of `asked` 0. */
+  /**
+   * The last version that this client has seen. It reads if that is not exact, or would refuse a write of `asked` 0.
+   */
   async versionOf(
     bucket: string,
     key: FullKey,

@@ -126,7 +126,10 @@ interface Decision {
 
 /** Decisions have whole values. In a long outage, few callers repeat their transactions. */
 const DOUBTS_MAX = 100;
-/** The longest pause after a conflict, in lengths of the run. Runs get longer under load, so rivals then thin out. */
+/**
+ * The longest pause after a conflict, in lengths of the run. Runs get longer under load, so rivals then thin out. It
+ * does not grow with each conflict, which would favour the newest transaction.
+ */
 const PAUSE_RUNS_MAX = 8;
 
 /**
@@ -154,7 +157,6 @@ export class Transactor {
     let repeated = operationId === undefined ? undefined : this.#repeated(bucket, operationId);
     let wanted: readonly FullKey[] = [];
     let conflict: CoterieError | undefined;
-    let conflicts = 0;
     const turnOf = ({ group, key }: Omit<KeyMismatch, "version">): string =>
       `${bucket} ${group} ${key}`;
     const inTurn = (name: string): Promise<R> => this.#turns.take(name, () => runs(true), left());
@@ -175,7 +177,7 @@ export class Transactor {
         if (written.length > 0) {
           const leftMs = left().timeoutMs;
           const runMs = Math.max(OUTRUN_MS.first, hadMs - leftMs);
-          const pauseMs = Math.min(runMs * Math.min(2 ** conflicts++, PAUSE_RUNS_MAX), leftMs / 4);
+          const pauseMs = Math.min(runMs * PAUSE_RUNS_MAX, leftMs / 4);
           await sleep(keys.timers, pauseMs * fraction(keys.random));
         }
         const [first] = conflict.mismatches ?? [];

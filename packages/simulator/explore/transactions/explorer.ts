@@ -1,5 +1,5 @@
-// Tries every order of the steps of a few calls. Beside the store it keeps the truth: the values that the keys would have
-// if each write took effect whole, at the moment at which its first key takes it.
+// Tries every order of the steps of a few calls. Beside the store it keeps the truth: the values that the keys would
+// have if each write took effect whole, at the moment at which its first key takes it.
 import { givenUp } from "@coterie/quorum/internal";
 import {
   Caller,

@@ -6,7 +6,7 @@ export type Key = (typeof KEYS)[number];
 export type Action = "check" | "swap" | "put" | "delete";
 export type Actions = Readonly<Partial<Record<Key, Action>>>;
 
-/** One call, at a node of its own. It writes its number in the setting, counted from 1. Later calls have higher tickets. */
+/** One call, at a node of its own. It writes its number, counted from 1. Later calls have higher tickets. */
 export type Call =
   | { readonly commit: Actions }
   /** The client has given up the commit with this number, which may still be under way, and repeats it. */

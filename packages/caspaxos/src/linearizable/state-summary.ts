@@ -6,9 +6,8 @@ import { ByteReader } from "@coterie/core";
 // of its version to the one before | distance to the version of the key | flags u8 | [written at | expires at | value].
 // Numbers without a size are varints. Versions that follow each other are close, so most distances take one byte.
 //
-// A key that transactions have used has the format `WITH_MARKS`, from feature level 5 on. Its first byte is followed
-// by:
-// marks u8 | epoch of the closed ticket, or 0. And before its value stand: [time of that ticket] | [intent] | [commits].
+// A key that transactions have used has the format `WITH_MARKS`, from feature level 5 on. After its first byte come:
+// marks u8 | epoch of the closed ticket, or 0. Before its value stand: [time of that ticket] | [intent] | [commits].
 export const STATE_FORM = {
   FORMAT: 1,
   WITH_MARKS: 2,

@@ -235,11 +235,7 @@ export const LIFECYCLE_MUTATIONS: readonly Mutation[] = [
   mutationIn(
     { ...LIFE, faults: ["clockJump", "clockLeap"] },
     "settings: puts get the first time to live, while clocks are wrong",
-    edit(
-      "node/requests/expiry.js",
-      "(0, clientWallMs) + ttlMs",
-      "(0, clientWallMs) + 86_400_000",
-    ),
+    edit("node/requests/expiry.js", "(0, clientWallMs) + ttlMs", "(0, clientWallMs) + 86_400_000"),
   ),
   mutationShownBy(
     { file: DROPS, title: "only to later writes" },

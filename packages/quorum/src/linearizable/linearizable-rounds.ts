@@ -18,6 +18,7 @@ import {
   applyChange,
   CHANGES_REMEMBERED,
   type ChangeEffect,
+  emptyState,
   expire,
   isExpired,
   type LinearizableState,
@@ -348,6 +349,9 @@ export class LinearizableRounds {
           ? applyChange(state, request.change, counter, known)
           : applyStep(state, request.step, counter, known);
       if ("state" in effect) state = effect.state;
+      // Before the drop, an earlier attempt may have reached a minority. Only a chosen state makes that one void.
+      if (effect.type === "versionMismatch" && droppedBefore > 0 && !isFirstAttempt(request))
+        state ??= emptyState(counter, droppedBefore);
       // The value may have outlived its time under an intent that has gone now.
       if (request.kind === "step") state = this.#unlessExpired(state, counter);
       effects.set(request, effect);
@@ -431,6 +435,10 @@ export class LinearizableRounds {
       rivalMs + Math.min(LONGEST_PAUSE_MS, FIRST_PAUSE_MS * 2 ** this.#missedRounds++);
     await sleep(timers, ceilingMs * fraction(random));
   }
+}
+
+function isFirstAttempt(request: PendingChange | PendingStep): boolean {
+  return request.kind === "change" && !request.change.retry && request.basedOn === undefined;
 }
 
 function needsNoRound(request: Pending): request is PendingRead {

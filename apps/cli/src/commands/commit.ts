@@ -83,7 +83,9 @@ async function commit(
       .commit({ timeoutMs: asked().timeoutMs, fence, operationId, firstAttempt })
       .catch((error: unknown) => {
         if (!(error instanceof CoterieError && error.inDoubt)) throw error;
-        const advice = `repeat the command with --operation-id ${operationId}, which is safe, or read its keys`;
+        const advice = error.refusal?.cannotTell
+          ? "read its keys, because a repeat cannot tell either"
+          : `repeat the command with --operation-id ${operationId}, which is safe, or read its keys`;
         throw cliErrorOf(error, undefined, advice);
       }),
   );

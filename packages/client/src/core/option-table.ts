@@ -309,6 +309,8 @@ function whyNotIgnored(call: Call, name: string): string | undefined {
     return `It belongs to the whole transaction: pass it to ${call.startsWith("atomic") ? "commit" : "transact"}`;
   if (name === "ifVersion" && /^(transact|tx\.|atomic\.c)/.test(call))
     return "A version belongs to put or delete of atomic. transact checks the versions of the keys that it has read";
+  if (name === "group" && ["transact", "atomic.commit"].includes(call))
+    return "The transaction would use other keys: begin it with bucket.group(name), or pass the group with each key";
   if (call === "dropBucket") return "The call would drop the whole bucket";
   if (call === "enableFeed") return "The time for which a feed keeps changes is keepMs";
   if (call === "alterBucket") return "Only r, w and ttlMs can change";

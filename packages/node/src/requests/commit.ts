@@ -167,7 +167,8 @@ async function write(
   if (outcome.type !== "inDoubt" && !(retry && outcome.type === "failed"))
     return notCommitted(outcome, request, keys);
   // An earlier call may have committed, whatever became of this one.
-  return failure(Error_Code.IN_DOUBT, outcome.detail, { operationId });
+  const cannotTell = outcome.type === "inDoubt" ? outcome.cannotTell : undefined;
+  return { ...failure(Error_Code.IN_DOUBT, outcome.detail, { operationId }), cannotTell };
 }
 
 async function read(

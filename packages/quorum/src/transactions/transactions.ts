@@ -43,7 +43,7 @@ type Refusal =
 
 export type CommitOutcome =
   | { readonly type: "committed"; readonly version: number }
-  | { readonly type: "inDoubt"; readonly detail: string }
+  | { readonly type: "inDoubt"; readonly detail: string; readonly cannotTell?: true }
   | Refusal;
 
 /** The longest pause before another attempt. It doubles each time. */
@@ -55,6 +55,7 @@ const TIME_US_MAX = 2 ** 52;
 const UNKNOWN: CommitOutcome = {
   type: "inDoubt",
   detail: "an earlier attempt may have committed, and its keys no longer tell: read them",
+  cannotTell: true,
 };
 
 /**

@@ -125,6 +125,10 @@ describe("atomic", () => {
     await done(others.put("b", 2));
     expect(await done(atomic.commit({ operationId }))).toMatchObject({ version: made.version });
     expect(await valuesOf(bank, "a", "b")).toEqual([1, 2]);
+    for (let value = 0; value < 10; value++) await done(others.put("a", value));
+    const forgotten = await failure(atomic.commit({ operationId }));
+    expect(forgotten).toMatchObject({ inDoubt: true, retryable: false });
+    expect(forgotten.message).not.toContain("call again");
   });
 });
 
@@ -165,6 +169,37 @@ describe("transact", () => {
     await done(Promise.all(Array.from({ length: 40 }, buyer)));
     expect(await valuesOf(bank, "stock")).toEqual([-81]);
     expect(runs).toBeLessThan(3 * 80);
+  });
+
+  it("writes nothing after a slip of its caller, and says which", async () => {
+    const { bank } = await begin();
+    const slips = {
+      "await each tx.get": () =>
+        bank.transact((tx) => {
+          tx.put("a", 1);
+          void tx.get("b");
+        }),
+      "bucket.group(name)": () => bank.transact((tx) => tx.put("a", 1), { group: "g" } as object),
+      "raise timeoutMs": () =>
+        bank.transact((tx) => scenario.world.sleep(700).then(() => tx.put("a", 1)), {
+          timeoutMs: 500,
+        }),
+    };
+    for (const [words, slip] of Object.entries(slips))
+      expect((await failure(slip())).message).toContain(words);
+    expect(await valuesOf(bank, "a")).toEqual([undefined]);
+  });
+
+  it("moves a key from its own group to another", async () => {
+    const { bank } = await begin();
+    const [open, closed] = [bank.group("open"), bank.group("closed")];
+    await done(open.put("a", 1));
+    const move = open.transact(async (tx) => {
+      tx.put("a", (await tx.get("a"))!, { group: "closed" });
+      tx.delete("a");
+    });
+    await done(move);
+    expect([await valuesOf(open, "a"), await valuesOf(closed, "a")]).toEqual([[undefined], [1]]);
   });
 
   it("allows no write skew: of two doctors on call, one stays", async () => {

@@ -83,6 +83,8 @@ export class FailedAttempts {
         { ...facts, retryable: false },
       );
     }
+    if (this.#inDoubt && refusal?.cannotTell)
+      return new CoterieError("IN_DOUBT", detail, { ...facts, retryable: false });
     if (this.#inDoubt) {
       const how = operationId === undefined ? "" : ` with operationId "${operationId}"`;
       return new CoterieError(

@@ -97,6 +97,7 @@ export function judgeFailure(
     code: Error_Code[failure.code] ?? String(failure.code),
     message: detail,
     ...(failure.byReplica && { byReplica: true }),
+    ...(failure.cannotTell && { cannotTell: true }),
     ...(failure.mismatches.length > 0 && { mismatches: failure.mismatches }),
   };
   const final = { type: "final", detail, refusal } as const;

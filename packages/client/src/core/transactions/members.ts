@@ -65,7 +65,7 @@ export function keyIn(
   key: Key,
   named: Key | undefined,
 ): FullKey {
-  return ownKey(key, named === undefined ? group : groupBytes(named, group));
+  return ownKey(key, named === undefined ? group : groupBytes(named));
 }
 
 /** A value as it is stored, and as it is sent. */

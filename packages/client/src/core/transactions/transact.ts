@@ -49,6 +49,8 @@ interface Run {
   readonly uses: Map<string, Use>;
   readonly read: (key: FullKey) => Promise<Noted>;
   isOver: boolean;
+  /** Calls of `get` that have not returned. */
+  gets: number;
 }
 
 /** What the function of `transact` reads and writes through. Its writes are sent when it has returned. */
@@ -78,13 +80,18 @@ export class Transaction<T> {
   async get(key: Key, options: GroupOption = {}): Promise<T | undefined> {
     const { bucket, gate, codec } = this.#member;
     const use = this.#use(key, gate.take("tx.get", options));
-    let stored: RawValue | undefined;
-    if (use.write === undefined) {
-      use.reading ??= this.#run.read(use.key);
-      use.read = await use.reading;
-      ({ stored } = use.read);
-    } else stored = (await use.write.put)?.raw;
-    return stored && shown(() => codec.decode(stored), {} as RawRead, bucket, use.key);
+    this.#run.gets++;
+    try {
+      let stored: RawValue | undefined;
+      if (use.write === undefined) {
+        use.reading ??= this.#run.read(use.key);
+        use.read = await use.reading;
+        ({ stored } = use.read);
+      } else stored = (await use.write.put)?.raw;
+      return stored && (await shown(() => codec.decode(stored), {} as RawRead, bucket, use.key));
+    } finally {
+      this.#run.gets--;
+    }
   }
 
   put(key: Key, value: T, options: GroupOption & Expiry = {}): void {
@@ -131,6 +138,8 @@ const DOUBTS_MAX = 100;
  * does not grow with each conflict, which would favour the newest transaction.
  */
 const PAUSE_RUNS_MAX = 8;
+const TOO_SLOW =
+  "the function of this transaction has left no time for its commit (nothing was done): do slow work before it, or raise timeoutMs";
 
 /**
  * Runs the functions of `transact` with optimistic concurrency control. A run notes the versions that it reads, and its
@@ -165,6 +174,8 @@ export class Transactor {
         const hadMs = left().timeoutMs;
         if ((hasTurn || conflict) && hadMs <= neededMs) throw tooLate(conflict);
         const decision = repeated ?? (await decide(member, work, wanted, left));
+        if (decision.items.length > 0 && !repeated && left().timeoutMs <= neededMs)
+          throw conflict ? tooLate(conflict) : new CoterieError("UNAVAILABLE", TOO_SLOW);
         const written = decision.items.filter(isWritten).map(({ key }) => turnOf(namesOf(key)));
         const contested = written.find((name) => this.#turns.isTaken(name));
         if (contested !== undefined && !hasTurn && !repeated) return inTurn(contested);
@@ -233,6 +244,7 @@ async function decide<T>(
   const run: Run = {
     uses: new Map(),
     isOver: false,
+    gets: 0,
     read: async (key) => {
       const noted = known.get(idOfKey(key));
       if (noted !== undefined) return noted;
@@ -258,6 +270,13 @@ async function decide<T>(
     };
   } finally {
     run.isOver = true;
+  }
+  if (writes && run.gets > 0) {
+    const advice = "await each tx.get, also in forEach. Nothing was written";
+    throw new CoterieError(
+      "INVALID",
+      `the function of a transaction has returned while it was still reading: ${advice}`,
+    );
   }
   const uses = [...run.uses.values()].map(({ key, read, write }) => ({
     key,

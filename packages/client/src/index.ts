@@ -48,6 +48,7 @@ export {
   type FlagBucket,
   type FlagChanges,
   flag,
+  type Joinable,
   type Key,
   type KeyMismatch,
   type KeyRange,

@@ -106,8 +106,9 @@ export type {
   Written,
 } from "./result.ts";
 export { openStore, Store, type StoreOptions, type StorePorts, type TypeOptions } from "./store.ts";
-export type { Atomic, AtomicOptions } from "./transactions/atomic.ts";
+export type { Atomic } from "./transactions/atomic.ts";
 export type { CommitOptions, Committed } from "./transactions/commits.ts";
+export type { AtomicOptions, Joinable } from "./transactions/members.ts";
 export type { Transaction, TransactOptions } from "./transactions/transact.ts";
 export { contextFromText, contextToText } from "./values/context-text.ts";
 export type { Key } from "./values/key.ts";

@@ -1,22 +1,16 @@
+import type { LinearizablePutOptions } from "../call-options.ts";
 import { CoterieError } from "../coterie-error.ts";
 import { checkLinearizableOptions } from "../option-checks.ts";
 import type { Key } from "../values/key.ts";
 import type { CommitOptions, Committed, Item } from "./commits.ts";
 import {
-  type Expiry,
+  type AtomicOptions,
   encodeFor,
-  type GroupOption,
   type Joinable,
   keyIn,
   type Member,
   memberOf,
 } from "./members.ts";
-
-/** Options of a put or a delete in `atomic`. */
-export interface AtomicOptions extends GroupOption {
-  /** The transaction commits only if the key has this version. 0: only if it is absent. Default: whatever it has. */
-  readonly ifVersion?: number | undefined;
-}
 
 /**
  * Checks, puts and deletes of up to 100 keys of one bucket, which take effect together or not at all. Nothing is sent
@@ -32,7 +26,11 @@ export class Atomic<T> {
     this.#items = items;
   }
 
-  put(key: Key, value: T, options: AtomicOptions & Expiry = {}): this {
+  put(
+    key: Key,
+    value: T,
+    options: AtomicOptions & Pick<LinearizablePutOptions, "ttlMs" | "expiresAtMs"> = {},
+  ): this {
     return this.#add(async () => {
       const { group, ifVersion, ...expiry } = this.#member.gate.take("atomic.put", options);
       const own = keyIn(this.#member, key, group);
@@ -49,7 +47,7 @@ export class Atomic<T> {
   }
 
   /** The transaction commits only if the key has this version. 0: only if it is absent. */
-  check(key: Key, version: number, options: GroupOption = {}): this {
+  check(key: Key, version: number, options: Pick<AtomicOptions, "group"> = {}): this {
     return this.#add(async () => {
       if (typeof version !== "number")
         throw new CoterieError(

@@ -9,12 +9,13 @@ import { type FullKey, groupBytes, type Key, ownKey } from "../values/key.ts";
 import type { RawValue } from "../values/raw-value.ts";
 import type { Commits } from "./commits.ts";
 
-/** Says in which group a key of a transaction is. Default: that of the object that has begun or joined it, or none. */
-export interface GroupOption {
+/** Options of a put or a delete in `atomic`. */
+export interface AtomicOptions {
+  /** The group of the key. Default: that of the object that has begun or joined the transaction, or none. */
   readonly group?: Key | undefined;
+  /** The transaction commits only if the key has this version. 0: only if it is absent. Default: whatever it has. */
+  readonly ifVersion?: number | undefined;
 }
-
-export type Expiry = Pick<LinearizablePutOptions, "ttlMs" | "expiresAtMs">;
 
 /** What a transaction needs of a bucket's object. Several objects of one bucket may have different types. */
 export interface Member<T> {
@@ -79,7 +80,7 @@ export function encodeFor<T>(
   member: Member<T>,
   key: FullKey,
   value: T,
-  expiry: Expiry,
+  expiry: Pick<LinearizablePutOptions, "ttlMs" | "expiresAtMs">,
 ): Promise<Encoded> {
   checkLinearizableOptions(expiry);
   const encoded = member.codec

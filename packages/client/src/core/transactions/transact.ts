@@ -1,5 +1,6 @@
 import { fraction, sleep } from "@coterie/core";
 import type { Turns } from "../buckets/turns.ts";
+import type { LinearizablePutOptions } from "../call-options.ts";
 import { CoterieError, type KeyMismatch } from "../coterie-error.ts";
 import { Recent } from "../recent.ts";
 import { writeMsMin } from "../requests/call-time.ts";
@@ -18,10 +19,9 @@ import {
   tooManyKeys,
 } from "./commits.ts";
 import {
+  type AtomicOptions,
   type Encoded,
-  type Expiry,
   encodeFor,
-  type GroupOption,
   type Joinable,
   keyIn,
   type Member,
@@ -77,7 +77,7 @@ export class Transaction<T> {
   }
 
   /** The value of a key, or undefined if it is absent. After a put or a delete of the key, this is what it wrote. */
-  async get(key: Key, options: GroupOption = {}): Promise<T | undefined> {
+  async get(key: Key, options: Pick<AtomicOptions, "group"> = {}): Promise<T | undefined> {
     const { bucket, gate, codec } = this.#member;
     const use = this.#use(key, gate.take("tx.get", options));
     this.#run.gets++;
@@ -94,13 +94,18 @@ export class Transaction<T> {
     }
   }
 
-  put(key: Key, value: T, options: GroupOption & Expiry = {}): void {
+  put(
+    key: Key,
+    value: T,
+    options: Pick<AtomicOptions, "group"> &
+      Pick<LinearizablePutOptions, "ttlMs" | "expiresAtMs"> = {},
+  ): void {
     const { group, ...expiry } = this.#member.gate.take("tx.put", options);
     const use = this.#use(key, { group });
     use.write = { put: encodeFor(this.#member, use.key, value, expiry) };
   }
 
-  delete(key: Key, options: GroupOption = {}): void {
+  delete(key: Key, options: Pick<AtomicOptions, "group"> = {}): void {
     this.#use(key, this.#member.gate.take("tx.delete", options)).write = { put: undefined };
   }
 
@@ -109,7 +114,7 @@ export class Transaction<T> {
     return new Transaction(memberOf(other, this.#member), this.#run);
   }
 
-  #use(key: Key, { group }: GroupOption): Use {
+  #use(key: Key, { group }: Pick<AtomicOptions, "group">): Use {
     const { uses, isOver } = this.#run;
     if (isOver)
       throw new CoterieError(

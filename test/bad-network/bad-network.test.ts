@@ -87,7 +87,7 @@ function functionsOf(object: object): string[] {
     .map(([name]) => name);
 }
 
-/** `ReadableKeys`, and every class in the SDK's sources that extends it. */
+/** `ReadableBucket`, and every class in the SDK's sources that extends it. */
 async function bucketClasses(): Promise<{ name: string; prototype: object }[]> {
   const core = join(import.meta.dirname, "../../packages/client/src/core");
   const files = readdirSync(core, { recursive: true, encoding: "utf8" }).filter((file) =>
@@ -95,6 +95,6 @@ async function bucketClasses(): Promise<{ name: string; prototype: object }[]> {
   );
   const modules: object[] = await Promise.all(files.map((file) => import(join(core, file))));
   const exported = [...new Set(modules.flatMap((module) => Object.values(module)))];
-  const base = exported.find((each) => each?.name === "ReadableKeys");
+  const base = exported.find((each) => each?.name === "ReadableBucket");
   return exported.filter((each) => each === base || each?.prototype instanceof base);
 }

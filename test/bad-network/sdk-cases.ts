@@ -26,10 +26,12 @@ export const WITHOUT_NETWORK: readonly string[] = [
   ...["contextFromText", "contextToText", "sortable", "CoterieError", "ManyError"],
   ...["counter", "flag", "map", "record", "register", "set"],
   ...["bucket", "rawBucket", "election", "bookmark"].map((name) => `Store.${name}`),
-  ...["SiblingBucket", "MergedBucket", "RawBucket", "TypedBucket"].map((name) => `${name}.group`),
+  ...["SiblingBucket", "MergedBucket", "RawBucket", "TypedBucket", "LinearizableBucket"].map(
+    (name) => `${name}.group`,
+  ),
   // They only throw an error that says what to use instead.
   ...["SiblingBucket", "LinearizableBucket", "TypedBucket"].map((name) => `${name}.touch`),
-  "LinearizableBucket.group",
+  ...["atomic", "transact"].map((name) => `ReadableBucket.${name}`),
 ];
 
 /** Every case makes these calls. */
@@ -231,7 +233,7 @@ export const SDK_CASES: Readonly<Record<string, Case>> = {
     await trial.reads(sdk(trial, follow), "near");
   },
 
-  "ReadableKeys.get": async (trial) => {
+  "ReadableBucket.get": async (trial) => {
     const { judge, name: key } = trial;
     const value = trial.largeValue("old");
     await Promise.all([lww(judge).put(key, value), exact(judge).put(key, value)]);
@@ -241,7 +243,7 @@ export const SDK_CASES: Readonly<Record<string, Case>> = {
         value,
       );
   },
-  "ReadableKeys.watch": async (trial) => {
+  "ReadableBucket.watch": async (trial) => {
     const { judge, name: key } = trial;
     for (const open of [lww, exact]) {
       const change = () => open(judge).put(key, trial.value("new"));
@@ -252,7 +254,7 @@ export const SDK_CASES: Readonly<Record<string, Case>> = {
       await trial.reads(sdk(trial, watch), trial.value("new"));
     }
   },
-  "ReadableKeys.keys": async (trial) => {
+  "ReadableBucket.keys": async (trial) => {
     await filled(trial);
     await trial.reads(
       sdk(trial, (store) => keysOf(own(store, trial))),

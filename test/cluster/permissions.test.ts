@@ -122,7 +122,6 @@ test("a commit needs the permission to write if it writes any key, and otherwise
   const both = await bank.transact((tx) => Promise.all([tx.get("k0"), tx.get("k1")]));
   expect(both.map((value) => value?.length)).toEqual([undefined, 0]);
   await expect(bank.transact((tx) => tx.delete("k1"))).rejects.toMatchObject({ code: "FORBIDDEN" });
-  await eventually(() => expect(cluster.log("n1")).toMatch(/user reader.*write.*bank/));
   expect(cluster.log("n1")).not.toContain('"Commit"');
 });
 

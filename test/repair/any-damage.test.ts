@@ -175,6 +175,8 @@ test.each(Array.from({ length: TO - FROM + 1 }, (_, i) => FROM + i))(
     });
     await cluster.settled({ recovered: true });
     await cluster.kill("n1");
-    expect(await wrongAnswers(["n2", "n3"], "wrong"), damage).toEqual([]);
+    const wrong = await wrongAnswers(["n2", "n3"], "wrong");
+    const logs = ["n2", "n3"].map((id) => `${id}: ${cluster.log(id).slice(-3_000)}`);
+    expect(wrong, [damage, ...logs].join("\n")).toEqual([]);
   },
 );

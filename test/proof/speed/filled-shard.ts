@@ -11,6 +11,7 @@ import {
 } from "node:fs";
 import { open } from "node:fs/promises";
 import { join } from "node:path";
+import { finished } from "node:stream/promises";
 import { encodeUtf8, systemClock, systemRandom } from "@coterie/core";
 import type { OrderedStore } from "@coterie/shard-engine";
 import { thousands } from "../report/text-table.ts";
@@ -93,6 +94,12 @@ async function copyByPages(from: string, to: string): Promise<void> {
   } finally {
     await copy.close();
   }
+}
+
+/** Brings a node's file into the system's cache. The copies that were made first may have left it meanwhile. */
+export async function readIntoCache(dataDirectory: string): Promise<void> {
+  const file = join(dataDirectory, SHARD_FILE);
+  await finished(createReadStream(file, { highWaterMark: 128 * PAGE_BYTES }).resume());
 }
 
 /** Gives a stopped node's file the layout with a commit log. The node itself would do that during the turns. */

@@ -2,7 +2,7 @@
 import { thousands } from "../report/text-table.ts";
 import { bookmark, feed, page, pages, plain, watch } from "./changes-rows.ts";
 import { cold, evicted, warmBesideCold } from "./cold-rows.ts";
-import { FILLED } from "./filled-shard.ts";
+import { FILLED, readIntoCache } from "./filled-shard.ts";
 import { joinUnderLoad, lossUnderLoad, moves } from "./moving-rows.ts";
 import type { Curve } from "./plot.ts";
 import { figures, type Run, type Turns, type Work } from "./run.ts";
@@ -196,12 +196,14 @@ async function loadsOf(
 function manyKeys(operation: "put" | "get"): Row {
   return async (run) => {
     const [many, few] = run.pace.isQuick ? [100_000, 10_000] : [10_000_000, 100_000];
-    const works = new Map<Store, Work>();
+    const works = new Map<Coterie, Work>();
     for (const keys of [many, few]) {
       for (const store of await run.stores.builds(3, keys))
         works.set(store, { ...PUT, ...FILLED, operation, keys });
     }
     for (const [store, work] of works) await run.warmUp([store], work);
+    for (const { cluster } of works.keys())
+      for (const { dataDirectory } of cluster.nodes) await readIntoCache(dataDirectory);
     const turns = await run.alternate([...works], ([store, work]) => run.turn(store, work));
     const title = `${operation}, ${thousands(many)} keys`;
     const cpu = growth(title, `${thousands(few)} keys`, turns, 1.5);

@@ -177,6 +177,11 @@ export class StorageNode {
     return this.#core.lives;
   }
 
+  /** Whether it has heard the clocks of most owners since its start. Before that, it may show expired values. */
+  get knowsTime(): boolean {
+    return this.#core.clockCheck.clusterMs > 0;
+  }
+
   /** Whether the node already belongs to a cluster. `begin` then needs no argument. */
   get belongs(): boolean {
     return this.#core.birth.cluster !== undefined;

@@ -57,7 +57,7 @@ export const sdk: OptionalWorkload = {
       const hold = (): Promise<void> => lead(harness, store, tenures);
       return [write, write, write, hold, ...(facts.keepsDeletes ? [share] : [])];
     });
-    const expiring = expiry && new ExpiringKeys(parts);
+    const expiring = expiry && new ExpiringKeys(parts, harness);
     if (expiring) turns.push(...[...stores, ...stores].map((store) => () => expiring.act(store)));
     const limits = { timeoutMs: 3_000, turnsMax: TURNS_MAX };
     const counters = expiry && new CounterLoad({ ...parts, ...limits, stores, timers: world.time });

@@ -143,6 +143,23 @@ it("a value that has expired is hidden as soon as a restarted node serves", asyn
   expect(await expiries(node!)).toEqual([]);
 });
 
+it("three of seven owners that start alone show an expired value until they hear a fourth", async () => {
+  const nodes = await begin({ nodes: 7 });
+  const machine = scenario.machine(nodes[0]!);
+  const lacksTime = () => machine.mayHaveLackedTime(scenario.world.time.monotonicMs());
+  await ok(putting(machine.id, { ttlMs: 100, w: 3 }));
+  await restart(nodes.slice(0, 3), 0);
+  expect(await expiries(machine.id)).toHaveLength(1);
+  expect(lacksTime()).toBe(true);
+  await scenario.start(nodes[3]!);
+  await scenario.run(10_000);
+  // The machine notices only when it is asked.
+  lacksTime();
+  await scenario.run(1);
+  expect(await expiries(machine.id)).toEqual([]);
+  expect(lacksTime()).toBe(false);
+});
+
 it.each([-HOUR_MS, HOUR_MS])(
   "a put and a touch of a client whose clock is %i ms ahead count from the time of the cluster",
   async (errorMs) => {

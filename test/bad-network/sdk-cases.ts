@@ -25,7 +25,7 @@ import {
 export const WITHOUT_NETWORK: readonly string[] = [
   ...["contextFromText", "contextToText", "sortable", "CoterieError", "ManyError"],
   ...["counter", "flag", "map", "record", "register", "set"],
-  ...["bucket", "rawBucket", "election", "bookmark"].map((name) => `Store.${name}`),
+  ...["bucket", "rawBucket", "election", "lease", "bookmark"].map((name) => `Store.${name}`),
   ...["SiblingBucket", "MergedBucket", "RawBucket", "TypedBucket", "LinearizableBucket"].map(
     (name) => `${name}.group`,
   ),
@@ -186,6 +186,19 @@ const locks: Case = (trial) =>
     1,
   );
 
+const leases: Case = (trial) =>
+  trial.completes(
+    sdk(trial, async (store) => {
+      const lease = store.lease(trial.name);
+      const { token } = await lease.take({ ttlMs: 2 * trial.way.timeoutMs });
+      await lease.renew(token);
+      assert.equal((await lease.holder())?.token, token);
+      await lease.release(token);
+    }),
+    () => trial.judge.lease(trial.name).holder(),
+    undefined,
+  );
+
 const leads: Case = (trial) =>
   trial.reads(
     sdk(trial, async (store) => {
@@ -219,6 +232,10 @@ export const SDK_CASES: Readonly<Record<string, Case>> = {
   },
   "Store.lock": locks,
   "Lock.release": locks,
+  "Lease.take": leases,
+  "Lease.renew": leases,
+  "Lease.release": leases,
+  "Lease.holder": leases,
   "Election.campaign": leads,
   "Leadership.resign": leads,
   "Election.leader": async (trial) => {

@@ -54,6 +54,8 @@ export {
   type KeyRange,
   type KeysOptions,
   type Leadership,
+  type Lease,
+  type LeaseTerm,
   type Level,
   type LinearizableBucket,
   type LinearizableCallOptions,

@@ -80,6 +80,7 @@ export type {
 } from "./data-types/typed-bucket.ts";
 export { counter, flag, map, record, register, set } from "./data-types/types.ts";
 export type { Election, ElectionOptions, Leadership } from "./locks/election.ts";
+export type { Lease, LeaseTerm } from "./locks/lease.ts";
 export type { Lock, LockHolder, LockOptions } from "./locks/lock.ts";
 export { mapConcurrently } from "./map-concurrently.ts";
 export {
@@ -105,7 +106,8 @@ export type {
   ValueRead,
   Written,
 } from "./result.ts";
-export { openStore, Store, type StoreOptions, type StorePorts, type TypeOptions } from "./store.ts";
+export { openStore, Store, type TypeOptions } from "./store.ts";
+export type { StoreOptions, StorePorts } from "./store-options.ts";
 export type { Atomic } from "./transactions/atomic.ts";
 export type { CommitOptions, Committed } from "./transactions/commits.ts";
 export type { AtomicOptions, Joinable } from "./transactions/members.ts";

@@ -16,7 +16,7 @@ const CONDITIONS = ["ifVersion", "fence"];
 const NOT_IN_BASIS = [...EXPIRY, ...CONDITIONS, "bookmark"];
 const RANGE = ["prefix", "after", "afterGroup", "concurrency"];
 const BOUNDS = ["from", "to"];
-const ORDER = [...BOUNDS, "prefix", "after", "cursor", "reverse", "limit"];
+const ORDER = [...BOUNDS, "prefix", "after", "cursor", "reverse", "limit", "bytesMax"];
 const PAGE = [...LIMITS, "level", "mode", "regions", "r", ...ORDER];
 const CODEC = ["schema", "encoding", "definition"];
 const WAIT = [...LIMITS, "waitMs", "onWait", "onRenew"];
@@ -112,6 +112,8 @@ export const OPTION_TABLE = {
     dropBucket: [...LIMITS, "keepSettings"],
     alterBucket: [...LIMITS, "r", "w", "ttlMs", "n", "mode"],
     lock: [...WAIT, "ttlMs", "about"],
+    "lease.take": [...LIMITS, "waitMs", "onWait", "ttlMs", "about"],
+    lease: LIMITS,
     election: ["ttlMs"],
     campaign: WAIT,
     follow: ["signal"],
@@ -326,7 +328,10 @@ function whyNotIgnored(call: Call, name: string): string | undefined {
     /^max_?age/i.test(name) && ["put", "putMany", "update", "touch", "definition"].includes(call)
       ? "ttl"
       : name;
-  if (["lock", "election", "campaign"].includes(call) && LIKE_EXPIRY.test(name)) {
+  if (
+    ["lock", "lease.take", "lease", "election", "campaign"].includes(call) &&
+    LIKE_EXPIRY.test(name)
+  ) {
     return "The time after which others take over is ttlMs of the lock or election, in milliseconds";
   }
   return NEVER_IGNORED.find(([pattern]) => pattern.test(meant))?.[1];

@@ -1,5 +1,6 @@
 import type { ReadOptions } from "../call-options.ts";
 import { CoterieError } from "../coterie-error.ts";
+import { checkBound } from "../option-checks.ts";
 import type { ClusterView } from "../requests/cluster-view.ts";
 import type { KvClient } from "../requests/kv-client.ts";
 import {
@@ -38,6 +39,8 @@ export interface RangeOptions
   readonly reverse?: boolean | undefined;
   /** The highest number of entries: 1 to 1,000. Default 100. */
   readonly limit?: number | undefined;
+  /** The page may end before `limit` once its values have this many bytes, or a few MiB more. Default: never. */
+  readonly bytesMax?: number | undefined;
 }
 
 /** Keys of a group, in order. */
@@ -60,13 +63,14 @@ export async function readRange(
   sender?: Sender,
 ): Promise<RangePage<KeyWithRead>> {
   if (group === undefined) throw needsGroup("range");
-  const { limit = LIMITS.usual, cursor, reverse } = options;
+  const { limit = LIMITS.usual, bytesMax = Number.POSITIVE_INFINITY, cursor, reverse } = options;
+  checkBound("bytesMax", bytesMax, 1);
   refuseCursorAsKey(options);
   const scope = { clusterId: view.topology.clusterId, bucket, group, reverse };
   const first = cursor === undefined ? options : { ...options, after: decodeCursor(cursor, scope) };
   let page = await ready(first, (left) => kvClient.getRange(bucket, group, left, sender));
   const entries = page.entries.map(named);
-  while (page.next !== undefined && entries.length < limit) {
+  while (page.next !== undefined && entries.length < limit && bytesIn(entries) < bytesMax) {
     const rest = { after: page.next, limit: limit - entries.length };
     page = await kvClient.getRange(bucket, group, { ...options, ...rest }, sender);
     entries.push(...page.entries.map(named));
@@ -109,6 +113,11 @@ function needsGroup(what: string): CoterieError {
     "INVALID",
     `${what} needs a group, because only its keys have an order: use bucket.group(name)`,
   );
+}
+
+function bytesIn(entries: readonly KeyWithRead[]): number {
+  const values = entries.flatMap(({ read }) => read.siblings);
+  return values.reduce((sum, { bytes }) => sum + bytes.length, 0);
 }
 
 function named({ key, read }: RawPage["entries"][number]): KeyWithRead {

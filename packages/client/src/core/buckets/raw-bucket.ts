@@ -11,6 +11,8 @@ import { type Member, makeJoinable } from "../transactions/members.ts";
 import { type FullKey, groupBytes, type Key, ownKey } from "../values/key.ts";
 import type { RawRead, RawValue } from "../values/raw-value.ts";
 import { snapshot } from "../values/snapshot.ts";
+import { modeName } from "./bucket-guard.ts";
+import type { BucketModeName } from "./bucket-options.ts";
 import type { LiveKey } from "./live-keys.ts";
 import { ReadableBucket, type Scope } from "./readable-bucket.ts";
 import type { WriteOrder } from "./write-order.ts";
@@ -73,6 +75,12 @@ export class RawBucket extends ReadableBucket<RawRead, RawEntry> {
     });
     this.#parts = parts;
     makeJoinable(this, { ...parts, codec: AS_STORED });
+  }
+
+  /** Undefined if this client does not know the bucket. `Store.buckets` asks the nodes anew. */
+  get mode(): BucketModeName | undefined {
+    const known = this.#parts.view.topology.buckets.get(this.name);
+    return known && modeName(known.mode);
   }
 
   /** Whether the bucket exists and is linearizable, as far as this client knows. */

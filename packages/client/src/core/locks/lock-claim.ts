@@ -65,7 +65,7 @@ export interface ClaimOptions {
  * The holder relies on its lock for this share of the time after which others may take it. So the clocks of two
  * machines may run at rates that differ by a tenth.
  */
-const RELIES_FOR = 0.9;
+export const RELIES_FOR = 0.9;
 /** The holder renews its lock after this share. Then there is time to try again. */
 const RENEWS_AFTER = 1 / 3;
 /** The longest pause after a call that has failed. */

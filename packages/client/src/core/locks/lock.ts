@@ -11,6 +11,7 @@ import type { LinearizableBucket } from "../buckets/linearizable-bucket.ts";
 import { CoterieError } from "../coterie-error.ts";
 import { onAbort } from "../on-abort.ts";
 import { checkLockOptions } from "../option-checks.ts";
+import type { CallLimits } from "../requests/call-time.ts";
 import { isOverdue, LockClaim, type LockRecord, type LockWrite, type Rival } from "./lock-claim.ts";
 import { LockQueue, QUEUE_PREFIX } from "./lock-queue.ts";
 import type { VersionWatch } from "./version-watch.ts";
@@ -90,12 +91,16 @@ const FRESH_SHARE = 1 / 2;
 /** Each call gets this much, however little time the caller has left: the cluster must have time to answer. */
 const CALL_MS_MIN = 1_000;
 
+/** `kept`: the lock is renewed until it is released. `once`: nothing more is written after it was handed out. */
+type Tenure = "kept" | "once";
+
 /** Waits for a lock and resolves when this process has it. `bucket` is where the locks are. */
 export function takeLock(
   bucket: LinearizableBucket<LockRecord>,
   name: string,
   options: LockOptions,
   ports: LockPorts,
+  tenure: Tenure = "kept",
 ): Promise<Lock> {
   checkLockOptions(options);
   if (String(name).startsWith(QUEUE_PREFIX)) {
@@ -105,14 +110,30 @@ export function takeLock(
     );
   }
   return new Promise((resolve, reject) => {
-    void new LockKeeper(bucket, name, options, ports, { resolve, reject }).start();
+    void new LockKeeper(bucket, name, options, ports, { resolve, reject, tenure }).start();
   });
+}
+
+/** Reads the key of a lock. Without a record, nobody holds it. */
+export async function readLock(
+  bucket: LinearizableBucket<LockRecord>,
+  name: string,
+  limits: CallLimits,
+): Promise<{ readonly record: LockRecord | undefined; readonly version: number }> {
+  const read = await bucket.get(name, limits);
+  const record = read.kind === "value" ? read.value : undefined;
+  if (record === undefined || isRecord(record)) return { record, version: read.version };
+  throw new CoterieError(
+    "INVALID",
+    `key "${name}" of bucket "${bucket.name}" has a value that is no lock: delete it, or choose another name`,
+  );
 }
 
 /** Where the answer to the caller goes. */
 interface Caller {
   readonly resolve: (lock: Lock) => void;
   readonly reject: (error: unknown) => void;
+  readonly tenure: Tenure;
 }
 
 /** Does what a `LockClaim` asks for, from the first question until the lock is released or lost. */
@@ -245,6 +266,7 @@ class LockKeeper {
       this.#tellRenewal();
       if (this.#state !== "waiting") return;
       this.#state = "held";
+      if (this.#caller.tenure === "once") this.#lose("its holder renews it");
       this.#setAlarm();
       void this.#leaveQueue(true);
       this.#caller.resolve(this.#lockWith(token));
@@ -350,17 +372,10 @@ class LockKeeper {
 
   async #read(): Promise<void> {
     this.#endWatch();
-    const read = await this.#bucket.get(this.#name, { timeoutMs: this.#callMs });
-    const record = read.kind === "value" ? read.value : undefined;
-    if (record !== undefined && !isRecord(record)) {
-      throw new CoterieError(
-        "INVALID",
-        `key "${this.#name}" of bucket "${this.#bucket.name}" has a value that is no lock: delete it, or choose another name`,
-      );
-    }
+    const read = await readLock(this.#bucket, this.#name, { timeoutMs: this.#callMs });
     this.#hasRead = true;
     const isSame = read.version === this.#claim.rival?.version;
-    this.#claim.saw(read.version, record, this.#monotonicMs);
+    this.#claim.saw(read.version, read.record, this.#monotonicMs);
     // A claim that is next learns nothing from the queue while the lock stays as it is.
     const isNext = this.#queue.ahead.length === 0 && (this.#queue.hasJoined || !this.#isPatient);
     if (this.#state === "waiting" && !(isSame && isNext)) await this.#readQueue();

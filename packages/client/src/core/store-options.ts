@@ -1,0 +1,69 @@
+import type { Clock, Random, Timers } from "@coterie/core";
+import type { LinkLimits } from "@coterie/peer-session";
+import type { AsyncStorage } from "./buckets/turns.ts";
+import type { ClientDialer } from "./requests/node-link.ts";
+import type { Tracer } from "./requests/traced-request-sender.ts";
+
+/** Options of a store. All have defaults. */
+export interface StoreOptions {
+  /** Default time limit of a call, in milliseconds. Default 5000. */
+  readonly timeoutMs?: number;
+  /** How long opening waits until the first node answers, in milliseconds. Default 5000. */
+  readonly connectTimeoutMs?: number;
+  /**
+   * The highest number of calls at the same time. Further ones are refused as `OVERLOADED`. A higher limit takes more
+   * memory when the cluster is slow. The calls that keep locks are sent in any case. Buckets with few calls get a
+   * quarter more, so that a busy bucket does not shut them out. Default 4096.
+   */
+  readonly callsMax?: number;
+  /**
+   * Whether the client learns the other nodes from those at the given addresses, and first asks a key's own replicas.
+   * While it reaches none of them, as behind a tunnel or a load balancer, it uses the given addresses. With `false` it
+   * never connects to others. Every call works either way. Default `true`.
+   */
+  readonly discover?: boolean;
+  /**
+   * With `true`, a call asks each node once and does not wait for nodes that cannot be reached. So a person soon hears
+   * what is wrong. With `false`, a call tries until its `timeoutMs`, and so survives a restart or a lost connection.
+   * Default `false`.
+   */
+  readonly failFast?: boolean;
+  /**
+   * Called with a warning about something that works but is probably a mistake, such as a bucket with more replicas
+   * than there are nodes. Default: a warning of the process.
+   */
+  readonly onWarning?: (sentence: string) => void;
+  /**
+   * Records a span for each request to the cluster, and lets nodes that record traces continue it. This is a tracer of
+   * OpenTelemetry, such as `trace.getTracer("shop")` from `@opentelemetry/api`. Default: none.
+   */
+  readonly tracer?: Tracer;
+  /** The region whose nodes this client asks. Default: `COTERIE_REGION`, or the region of the first address. */
+  readonly region?: string | undefined;
+  /** The zone in which this client runs. It prefers the replicas there. Default: `COTERIE_ZONE`, or none. */
+  readonly zone?: string | undefined;
+  /**
+   * Which calls go to the nearest other region while no node of the own one answers: all (`true`) or none (`false`).
+   * Default: those that are neither strict nor monotonic, because a call may miss recent writes there.
+   */
+  readonly failover?: boolean | undefined;
+  /** The name of this client in the logs of the nodes. */
+  readonly name?: string;
+  /** Limits and times of each session. */
+  readonly limits?: Partial<LinkLimits>;
+}
+
+/** The ports of a store, if they are not those of the machine. */
+export interface StorePorts {
+  readonly dialer: ClientDialer;
+  readonly clock?: Clock;
+  readonly timers?: Timers;
+  readonly random?: Random;
+  /**
+   * For this store alone: `new AsyncLocalStorage()` of `node:async_hooks`. With it, an update that was called in the
+   * function of another one is refused if each waits for the other. Without it, one after an `await` waits for ever.
+   */
+  readonly asyncStorage?: AsyncStorage;
+  /** SHAKE256, with which bookmarks encrypt the keys written in groups. Without it, their text shows these keys. */
+  readonly keystream?: (secret: Uint8Array, length: number) => Uint8Array;
+}

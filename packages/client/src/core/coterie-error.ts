@@ -51,7 +51,7 @@ export interface NodeRefusal {
   readonly byReplica?: true;
   /** For a commit: the keys that the node has found changed, by their places in the request. */
   readonly mismatches?: readonly { readonly index: number; readonly version: number }[];
-  /** For a repeated commit in doubt: its keys cannot tell what became of it. */
+  /** For a linearizable write or a commit in doubt: its keys cannot tell what became of it. */
   readonly cannotTell?: true;
 }
 

@@ -190,6 +190,8 @@ export class LinearizableRequests {
       },
     });
     if (answer !== undefined) return answer;
+    const forgotten = refusals.find(({ cannotTell }) => cannotTell);
+    if (forgotten !== undefined) return forgotten;
     const refusal = refusals.at(-1);
     const wasTried = isWrite(request) && request.retry;
     // An earlier attempt may have been carried out, whatever became of this one. A full node only asks for patience.
@@ -267,6 +269,7 @@ function answerToWrite<Name extends string>(
         required: outcome.required,
         received: outcome.received,
         operationId: request.operationId,
+        ...(outcome.cannotTell && { cannotTell: true }),
       });
     case "failed":
       return failureOf(outcome);

@@ -14,6 +14,8 @@ export interface FailureDetail {
   version?: number;
   /** One replica has refused the write because of what it holds. */
   byReplica?: boolean;
+  /** No retry will end the doubt. */
+  cannotTell?: true;
 }
 
 /** Makes a failure as a message. `message` is a sentence that says what failed and what to do. */

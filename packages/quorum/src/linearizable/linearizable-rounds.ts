@@ -490,8 +490,8 @@ function answerChange(request: PendingChange, effect: ChangeEffect, receipt: Rec
         type: "inDoubt",
         required: receipt.required,
         received: 0,
-        detail:
-          "an earlier attempt may have been carried out, or may still be: read the key, and write with the version that it has now",
+        detail: `an earlier attempt may have been carried out, ${effect.cannotTell ? "and the key no longer tells" : "or may still be"}: read the key, and write with the version that it has now`,
+        ...(effect.cannotTell && { cannotTell: true }),
       });
       break;
     case "blocked":

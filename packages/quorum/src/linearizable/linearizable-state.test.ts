@@ -160,13 +160,14 @@ describe("a request that is sent again", () => {
   test("stays in doubt if more changes came since than the key remembers", () => {
     const state = applied(20);
     const retry = change(1, { retry: true, ifVersion: COUNTERS + 2 });
-    expect(applyChange(state, retry, COUNTERS + 99)).toEqual({ type: "unknown" });
+    expect(applyChange(state, retry, COUNTERS + 99)).toEqual({ type: "unknown", cannotTell: true });
   });
 
   test("is never carried out if its first attempt, which may wait somewhere, could still be", () => {
     for (const ifVersion of [undefined, 0]) {
       const retry = change(1, { retry: true, ifVersion });
       expect(applyChange(undefined, retry, COUNTERS + 1)).toEqual({ type: "unknown" });
+      expect(applyChange(applied(20), retry, COUNTERS + 99)).toEqual({ type: "unknown" });
     }
   });
 

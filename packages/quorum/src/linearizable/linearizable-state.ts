@@ -83,7 +83,7 @@ export type ChangeEffect =
   | { readonly type: "unchanged"; readonly version: number; readonly state?: LinearizableState }
   | Obstacle
   /** An earlier attempt may have been carried out, or may still be. Nothing was changed now. */
-  | { readonly type: "unknown" };
+  | { readonly type: "unknown"; readonly cannotTell?: true };
 
 /** A state has this many of the last changes. A repeated request is told only of these what became of it. */
 export const CHANGES_REMEMBERED = 8;
@@ -123,7 +123,10 @@ export function applyChange(
   const before = state ?? emptyState(counter, droppedBefore);
   const earlier = versionMadeBy(before, operationId);
   if (earlier !== undefined) return { type: "unchanged", version: earlier };
-  if (mayBeRepeated(before, change, basedOn)) return { type: "unknown" };
+  if (mayBeRepeated(before, change, basedOn))
+    return isForgotten(before, change)
+      ? { type: "unknown", cannotTell: true }
+      : { type: "unknown" };
   const obstacle = obstacleTo(before, ifVersion, fence);
   if (obstacle !== undefined) return obstacle;
   if (content === undefined && before.content === undefined) {
@@ -233,4 +236,14 @@ export function mayBeRepeated(
     return ifVersion === 0 || lowest < knownAbove;
   }
   return basedOn !== undefined && basedOn < knownAbove;
+}
+
+/**
+ * Whether no retry will ever learn what became of a change that may be repeated. An attempt that asks for a version
+ * which the key has forgotten can no longer be carried out. An attempt without a version can, if it waits at a paused
+ * node, and then a retry finds it listed. No such attempt waits if this one is the first.
+ */
+function isForgotten(state: LinearizableState, change: LinearizableChange): boolean {
+  if (!change.ifVersion) return !change.retry;
+  return mayBeRepeated(state, { ...change, retry: true }, undefined);
 }

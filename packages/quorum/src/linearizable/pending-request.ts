@@ -20,6 +20,8 @@ export type ChangeOutcome =
 /** The change may have been carried out, or may still be. A retry with the same id is safe. */
 interface InDoubt {
   readonly type: "inDoubt";
+  /** The key has forgotten the change, so no retry will end the doubt. */
+  readonly cannotTell?: true;
   readonly required: number;
   readonly received: number;
   readonly detail: string;

@@ -130,6 +130,21 @@ describe("atomic", () => {
     expect(forgotten).toMatchObject({ inDoubt: true, retryable: false });
     expect(forgotten.message).not.toContain("call again");
   });
+
+  it("a single write that its key has forgotten says that no repeat can tell", async () => {
+    const { bank } = await begin({ nodes: 3 });
+    const { version: ifVersion } = await done(bank.put("a", 0));
+    const { operationId } = await done(bank.put("a", 1, { ifVersion }));
+    for (let value = 0; value < 10; value++) await done(bank.put("a", value));
+    const other = bankOf(await connect("other"));
+    const forgotten = await failure(other.put("a", 1, { ifVersion, operationId }));
+    const refusal = { cannotTell: true };
+    expect(forgotten).toMatchObject({ code: "IN_DOUBT", retryable: false, refusal });
+    expect(forgotten.message).not.toContain("call again");
+    // Without a version, the first attempt may still arrive, and a repeat would then find it.
+    const open = await failure(other.put("b", 1, { ifVersion: 0, operationId }));
+    expect(open).toMatchObject({ code: "IN_DOUBT", retryable: true });
+  });
 });
 
 describe("transact", () => {

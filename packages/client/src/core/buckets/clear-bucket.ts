@@ -47,7 +47,7 @@ export async function clearBucket(
     }
   } catch (cause) {
     if (!(cause instanceof CoterieError)) throw cause;
-    const mayGoOn = cause.retryable || cause.code === "ABORTED" || cause.code === "CLOSED";
+    const mayGoOn = cause.retryable || ["IN_DOUBT", "ABORTED", "CLOSED"].includes(cause.code);
     if (!mayGoOn && deleted === 0) throw cause;
     const { code, message, required, received, retryAfterMs, inDoubt, refusal } = cause;
     throw new CoterieError(

@@ -246,7 +246,10 @@ class LockKeeper {
       } catch (error) {
         this.#failure = error;
         // If the first read fails, the caller hears it. Later an outage may pass, and the lock or the wait goes on.
-        const isPassing = error instanceof CoterieError && error.retryable && this.#hasRead;
+        // They also go on after a write in doubt that its key has forgotten.
+        const mayPass =
+          error instanceof CoterieError && (error.retryable || error.code === "IN_DOUBT");
+        const isPassing = mayPass && this.#hasRead;
         if (!isPassing || this.#monotonicMs >= this.#answerEndsMs) this.#refuse(error);
         if (!isPassing) {
           this.#lose(`it cannot be renewed (${error instanceof Error ? error.message : error})`);

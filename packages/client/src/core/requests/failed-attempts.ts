@@ -108,8 +108,10 @@ export function unreachable(detail: string): Unfinished {
   return { type: "again", code: "UNAVAILABLE", detail, doubt: false, waitMs: 0, avoidMs: 0 };
 }
 
-/** Returns the later attempt, unless only the earlier one has numbers of copies. */
+/** Returns the later attempt, unless only the earlier one has numbers of copies, or rules out an answer. */
 function moreTelling(earlier: Unfinished | undefined, later: Unfinished): Unfinished {
+  if (later.refusal?.cannotTell) return later;
+  if (earlier?.refusal?.cannotTell) return earlier;
   return earlier === undefined || countOf(later) > 0 || countOf(earlier) === 0 ? later : earlier;
 }
 

@@ -95,6 +95,7 @@ export class RequestAttempts {
    */
   #isRetryFree = false;
   #isOver = false;
+  #isForgotten = false;
   #endPoll: (() => void) | undefined;
   #valueKiB = 0;
   /** With `Request.once`: who got the last attempt. */
@@ -306,6 +307,9 @@ export class RequestAttempts {
         if (view.noticeRefusal(link, verdict.refusal?.code, isRelayed)) this.#tried = [];
       }
       if (this.#isOver) return;
+      // The leader of a commit may still try again. A single write that its key has forgotten stays so.
+      if (verdict.type === "again" && verdict.refusal?.cannotTell && body.case !== "commit")
+        this.#isForgotten = true;
       if (verdict.type === "done" && this.#mayArriveAgain(body)) this.#confirm(link, endMs);
       else this.#onVerdict(verdict, endMs, result.type === "notSent");
     };
@@ -425,7 +429,7 @@ export class RequestAttempts {
     // Another node may be carrying out what this one has refused, so its answer is awaited. For a read that does not
     // matter.
     if (this.#pending > 0 && (this.#request.writes || !isRefused)) return;
-    if (verdict.type === "final" || isRefused) {
+    if (verdict.type === "final" || isRefused || this.#isForgotten) {
       this.#fail();
       return;
     }

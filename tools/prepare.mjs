@@ -6,7 +6,12 @@ import { join } from "node:path";
 
 const root = join(import.meta.dirname, "..");
 
-if (!process.env["npm_config_user_agent"]?.startsWith("pnpm/")) {
+const isPnpm = process.env["npm_config_user_agent"]?.startsWith("pnpm/");
+// `npx coterie` links a checkout into the cache of npm. That runs this script too, and hides its output.
+const isNpxInCheckout =
+  process.env["npm_command"] === "exec" && existsSync(join(root, "node_modules/.pnpm"));
+
+if (!isPnpm && !isNpxInCheckout) {
   linkPackages();
   for (const folder of ["packages/core", "packages/wire"]) run(folder, "node", "generate.mjs");
   run(".", "tsc", "-b", "packages/client", "packages/testing", "apps/cli");

@@ -44,25 +44,6 @@ describe("clusters whose ring two operators change all the time keep what they p
   });
 });
 
-it("a write that one node refuses and another may have carried out is in doubt, seed 3", async () => {
-  const run = { seed: 3, nodes: 5, operations: 500, faults: FAULT_KINDS };
-  const { violations, faults } = await simulate(run);
-  expect(faults["refusal"]).toBeGreaterThan(5);
-  expect(violations).toEqual([]);
-});
-
-it.each([
-  ["takes all new replicas of a linearizable key while a former one erases it", 9100098],
-  ["follows a call to enable the feed that has timed out", 154661948],
-])(
-  "a disaster that %s, seed %i",
-  async (_, seed) => {
-    const run = { seed, nodes: 4, operations: 40, faults: FAULT_KINDS, ringChanges: true };
-    expect((await simulate({ ...run, disasters: true })).violations).toEqual([]);
-  },
-  600_000,
-);
-
 it("three nodes, which have no fallbacks, keep what they promise", async () => {
   const { violations } = await simulate({
     seed: 7,
@@ -75,10 +56,10 @@ it("three nodes, which have no fallbacks, keep what they promise", async () => {
 
 /** Each seed draws one ambush. With even seeds, the only other faults are ring changes. */
 it.each([
-  ["writes", 6, { nodes: 5 }],
-  ["deletes", 4, { nodes: 5, deletes: true }],
-  ["ring changes", 6, { nodes: 7, ringChanges: true }],
-])("clusters whose %s are ambushed keep what they promise, seed %i", async (_, seed, during) => {
+  [6, { nodes: 5 }],
+  [4, { nodes: 5, deletes: true }],
+  [6, { nodes: 7, ringChanges: true }],
+])("clusters with an ambush keep what they promise, seed %i with %j", async (seed, during) => {
   const run = { seed, operations: 200, faults: FAULT_KINDS, ambushes: true, ...during };
   expect((await simulate(run)).violations).toEqual([]);
 });

@@ -237,6 +237,20 @@ describe("a feed", () => {
     expect(node("n4").operators.listBuckets().buckets).toMatchObject([{ feedKeepMs: 7_000 }]);
   });
 
+  it("delivers after a call to enable it has timed out and was repeated", async () => {
+    scenario = await Scenario.begin({ nodes: 4, owners: 3 });
+    await put("before", "x");
+    await scenario.run(100);
+    for (const id of ["n2", "n3"]) scenario.machine(id).pause();
+    expect(isFailure(await setFeed())).toBe(true);
+    for (const id of ["n2", "n3"]) scenario.machine(id).resume();
+    await scenario.run(10_000);
+    expect(await setFeed()).toMatchObject({ keepMs: 86_400_000, unheard: [] });
+    await next(FROM_NOW);
+    await put("a", "1");
+    expect(await catchUp()).toEqual(["a=1"]);
+  });
+
   it("names all keys of a restored disk again", async () => {
     await begin();
     const copy = scenario.machine("n3").disk.copy();

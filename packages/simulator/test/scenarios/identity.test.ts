@@ -71,7 +71,7 @@ it("a copy that is as new as its original is refused when the original is back f
   await expectReplicasAgree(scenario, "cart", ["eggs"]);
 });
 
-it("seed 4971: a node that reads the hello of a dead process last goes on speaking with its successor", async () => {
+it("a node that reads the hello of a dead process last goes on speaking with its successor", async () => {
   const scenario = await Scenario.begin({ nodes: 3, seed: 1 });
   const restartAtOnce = async (): Promise<void> => {
     scenario.crash("n3");

@@ -2,6 +2,7 @@ import type { Bucket } from "@coterie/quorum";
 import { afterEach, expect, it } from "vitest";
 import { CommandLine } from "../../src/disasters/command-line.ts";
 import { Scenario, type ScenarioOptions } from "../../src/scenario/scenario.ts";
+import { storedKeys } from "../../src/scenario/stored-key.ts";
 import { Accounts } from "./accounts.ts";
 import { operatorAt, until } from "./ring-operator.ts";
 
@@ -281,6 +282,34 @@ it("a region that is lost after its switch does not take the linearizable keys w
   await lose(...US);
   expect(await followAdvice("eu1")).toEqual(["ring force us1 us2 us3 --yes", "ring abort"]);
   expect(await readAll("eu1")).toEqual(KEYS);
+});
+
+it("former replicas erase a linearizable key although all new ones are lost, and no read calls it absent", async () => {
+  const accounts = await Accounts.begin({ nodes: 7, owners: 4 });
+  s = accounts.scenario;
+  for (const key of KEYS) await accounts.put("n1", key, key);
+  const [stayers, joiners] = [
+    ["n1", "n2", "n3", "n4"],
+    ["n5", "n6", "n7"],
+  ];
+  const holdersOf = (key: string) =>
+    stayers.filter((id) =>
+      storedKeys(s.machine(id).disk.copy(), () => "accounts").some((each) => each.key === key),
+    );
+  const nodes = joiners.map((id) => ({ id, weight: 100, zone: "" }));
+  await s.changeRing("n1", { kind: "join", nodes });
+  await untilSwitched();
+  while (s.cluster.ring.record.phase !== "stable") await s.run(1);
+  const moved = KEYS.filter((key) => joiners.every((id) => gains(id, "accounts", key)));
+  const key = moved.find((each) => holdersOf(each).length > 0)!;
+  expect(key, "a key that a former replica still has").toBeDefined();
+
+  await lose(...joiners);
+  expect(holdersOf(key)).toEqual([]);
+  await expect(accounts.get("n1", key)).rejects.toThrow();
+  expect((await adviceAt("n1"))!.atRisk).toContainEqual(
+    expect.stringMatching(/^accounts.* all their replicas there are lost/),
+  );
 });
 
 /** n4 and n5 join, but n5 is lost, so the change cannot end. Returns keys that n4 has and n1 has missed. */

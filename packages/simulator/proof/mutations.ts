@@ -1,10 +1,10 @@
 // Plants one bug after another in the store, and looks whether the simulator finds it:
 // tsx proof/mutations.ts [--only PART_OF_A_NAME]...
-import { readFileSync } from "node:fs";
 import { availableParallelism } from "node:os";
 import { parseArgs } from "node:util";
 import { inLanes } from "@coterie/core";
 import { type Finding, findBug } from "../test/mutations/find-bug.ts";
+import { LIKELY_SEEDS } from "../test/mutations/likely-seeds.ts";
 import type { Mutation } from "../test/mutations/mutation.ts";
 import { MUTATIONS } from "../test/mutations/mutations.ts";
 import { watchTimeLimit } from "./time-limit.ts";
@@ -15,14 +15,9 @@ const { only } = parseArgs({
 }).values;
 const unknown = only?.find((part) => !MUTATIONS.some(({ name }) => name.includes(part)));
 if (unknown !== undefined) {
-  console.error(`no planted bug has "${unknown}" in its name: planted-bugs.md lists them`);
+  console.error(`no planted bug has "${unknown}" in its name: they are in test/mutations/`);
   process.exit(2);
 }
-// The seed that found a bug before often finds it again, because it still draws the same faults.
-const list = readFileSync(new URL("../planted-bugs.md", import.meta.url), "utf8");
-const likelySeeds = new Map(
-  [...list.matchAll(/^\| (.+) \| seed (\d+) \|/gm)].map(([, name, seed]) => [name, Number(seed)]),
-);
 const isOver = watchTimeLimit();
 const findings: Record<string, Finding> = {};
 const chosen = MUTATIONS.filter(({ name }) => only?.some((part) => name.includes(part)) ?? true);
@@ -34,7 +29,7 @@ async function plant(mutation: Mutation): Promise<void> {
   const beganMs = performance.now();
   let finding: Finding = { by: "nothing" };
   try {
-    finding = await findBug(mutation, { likelySeed: likelySeeds.get(mutation.name) });
+    finding = await findBug(mutation, { likelySeed: LIKELY_SEEDS[mutation.name] });
   } catch (error) {
     // Ctrl-C also ends the processes that look for bugs.
     if (isOver()) return;

@@ -1,6 +1,7 @@
 import { readFileSync } from "node:fs";
 import { expect, it } from "vitest";
 import { findBug } from "./find-bug.ts";
+import { LIKELY_SEEDS } from "./likely-seeds.ts";
 import { MUTATIONS } from "./mutations.ts";
 
 const packages = new URL("../../../", import.meta.url);
@@ -10,6 +11,11 @@ it.each(MUTATIONS)("can still be put in: $name", ({ edits }) => {
     const built = readFileSync(new URL(module, packages), "utf8");
     expect(built.split(find).length - 1, `${module} has: ${find}`).toBe(1);
   }
+});
+
+it("each likely seed belongs to a bug that seeds look for", () => {
+  const names = MUTATIONS.filter(({ scenario }) => scenario === undefined).map(({ name }) => name);
+  expect(Object.keys(LIKELY_SEEDS).filter((name) => !names.includes(name))).toEqual([]);
 });
 
 /** One bug for each kind of rule, of those that the first seeds find. The proof "mutations" plants all of them. */

@@ -1,6 +1,6 @@
 import { execFileSync, spawnSync } from "node:child_process";
 import { existsSync, readFileSync } from "node:fs";
-import { dirname, join } from "node:path";
+import { basename, dirname, join } from "node:path";
 import { expect, test } from "vitest";
 import { root } from "../workspace.ts";
 
@@ -70,6 +70,70 @@ function missingPaths(document: string): readonly string[] {
       spawnSync("git", ["check-ignore", "--quiet", name], { cwd: root }).status !== 0,
   );
 }
+
+/** The pages that explain the code. The other pages also name what belongs to users and to other programs. */
+const pagesOfCode = documents.filter((path) =>
+  /^(CONTRIBUTING|docs\/(internals|decisions)\/|packages\/README|apps\/)/.test(path),
+);
+
+/** What these pages name although it is not ours: a function of SQLite, and an example. */
+const FOREIGN_NAMES = ["walFrames", "x.test.ts"];
+
+/** The text of a source file without its comments, which can be as outdated as a page. */
+function codeOf(file: string): string {
+  return readFileSync(join(root, file), "utf8").replace(/^\s*(\/\*\*.*?\*\/|\/\/.*?$)/gms, "");
+}
+
+/** Whether a file declares a name such as `put`, or a class and its member such as `RowWriter.mint`. */
+function declares(file: string, name: string): boolean {
+  const [outer, member] = name.split(".");
+  const code = codeOf(file);
+  return (
+    new RegExp(`(class|function\\*?|const|interface|type) ${outer}\\b`).test(code) &&
+    (member === undefined || new RegExp(`^  (async |readonly )?${member}\\b`, "m").test(code))
+  );
+}
+
+test("a name that links to a source file is declared there", () => {
+  const wrong = documents.flatMap((path) =>
+    [...proseOf(path).matchAll(/\[`([\w.]+)`\](?:\(|: )([^)\s]+\.tsx?)\b/g)]
+      .filter(([, name = "", file = ""]) => {
+        return !file.endsWith(name) && !declares(join(dirname(path), file), name);
+      })
+      .map(([, name, file]) => `${path}: ${name} in ${file}`),
+  );
+  expect(wrong).toEqual([]);
+});
+
+test("every name in brackets has the target of its link", () => {
+  const unlinked = documents.flatMap((path) => {
+    const prose = proseOf(path);
+    const names = prose.match(/\[`[^`]+`\](?![(:[])/g) ?? [];
+    return names.filter((name) => !prose.includes(`\n${name}: `)).map((name) => `${path}: ${name}`);
+  });
+  expect(unlinked).toEqual([]);
+});
+
+test("every class, function and source file that a page about the code names exists", () => {
+  const sources = files.filter((path) => /\.(tsx?|[cm]js|proto)$/.test(path));
+  const known = new Set([
+    ...sources.map((path) => basename(path)),
+    ...sources
+      .filter((path) => !/(deprecated|document-links\.test)\.ts$/.test(path))
+      .flatMap((path) => codeOf(path).match(/\w+/g) ?? []),
+    ...FOREIGN_NAMES,
+  ]);
+  const unknown = pagesOfCode.flatMap((path) =>
+    [...proseOf(path).matchAll(/`([\w.-]+)`/g)]
+      .flatMap(([, name = ""]) => {
+        if (/\.tsx?$/.test(name)) return name;
+        return /[A-Z][a-z]/.test(name) ? name.split(/[.-]/).filter(Boolean) : [];
+      })
+      .filter((name) => !known.has(name))
+      .map((name) => `${path}: ${name}`),
+  );
+  expect(unknown).toEqual([]);
+});
 
 test("every link in a document leads to a file and a heading that exist", () => {
   const broken = documents.flatMap((path) =>

@@ -111,7 +111,7 @@ describe("in a linearizable bucket", () => {
       error: { code: "version_mismatch", mismatches: [{ key: "b", group: "g", version }] },
     });
     expect(await keysOf("bank")).toEqual(KEYS);
-    entries[2]!.ifVersion = version;
+    Object.assign(entries[2]!, { ifVersion: version });
     const file = join(cluster.directory, "transfer.json");
     await writeFile(file, JSON.stringify(entries, null, 2));
     expect(await run(`commit bank ${file} --fence 7`)).toMatch(/^0: committed\nversion \d+$/);
@@ -191,6 +191,27 @@ describe("in a linearizable bucket", () => {
       expect(await run(`bucket ${loss} --yes`)).toMatch(/^0: /);
       expect(await run(`restore ${backup} --merge --bucket kept`)).toMatch(/^0: 4 rows/);
       expect(await keysOf("kept")).toEqual(KEYS);
+    }
+  });
+
+  test("a put and an increment in doubt advise a read, which shows them, and no operation id", async () => {
+    await run("put doubts first x --w 3");
+    await run("incr doubted first --w 3");
+    cluster.process("n1").signal("SIGSTOP");
+    onTestFinished(() => {
+      cluster.process("n1").signal("SIGCONT");
+      return cluster.settled();
+    });
+    const at = `--cluster ${cluster.node("n2").address}`;
+    for (const [write, read] of [
+      ["put doubts k 1", "get doubts k"],
+      ["incr doubted k", "get doubted k"],
+    ]) {
+      const told = await run(`${write} --w 3 ${at}`);
+      // Once the nodes know that the third replica is away, they refuse before they write.
+      if (/^5: /.test(told)) expect(told).toContain("read the key before you");
+      expect(told).not.toMatch(/operation ?id/i);
+      expect(await run(`${read} ${at}`)).toMatch(/^5: /.test(told) ? /^0: 1/ : /no key/);
     }
   });
 

@@ -1,5 +1,6 @@
 import { execFile, spawnSync } from "node:child_process";
 import { mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { type AddressInfo, connect, createServer } from "node:net";
 import { tmpdir } from "node:os";
 import { basename, join } from "node:path";
 import { fileURLToPath } from "node:url";
@@ -55,7 +56,7 @@ test("the blocks of the page on the SDK are one program, which prints what their
   const page = readFileSync(join(root, "docs/sdk.md"), "utf8");
   const program = [...page.matchAll(/^```ts\n([\s\S]*?)^```/gm)].map(([, block]) => block).join("");
   const promised = [...program.matchAll(/console\.log.*\/\/ (.*\n)/g)].map(([, line]) => line);
-  expect(promised).toHaveLength(6);
+  expect(promised).toHaveLength(7);
   expect(await runBlock(program)).toBe(promised.join(""));
 });
 
@@ -148,8 +149,35 @@ const hasPythonGrpc = [
   spawnSync(python, ["-c", "import grpc, google.protobuf"]),
 ].every(({ status }) => status === 0);
 
+/** Leads to a node. When a request has this word, the node gets it, and the client's connection breaks. */
+async function breakingAt(word: string, address: string) {
+  let breaks = 0;
+  const server = createServer((client) => {
+    const [host, port] = address.split(":");
+    const node = connect(Number(port), host).on("error", () => {});
+    node.pipe(client.on("error", () => {}));
+    client.on("end", () => node.end());
+    client.on("data", (bytes) => {
+      node.write(bytes);
+      if (!bytes.includes(word)) return;
+      breaks++;
+      node
+        .unpipe(client)
+        .once("data", () => node.end())
+        .resume();
+      client.destroy();
+    });
+  });
+  await new Promise<void>((resolve) => server.listen(0, "127.0.0.1", resolve));
+  return {
+    address: `127.0.0.1:${(server.address() as AddressInfo).port}`,
+    breaks: () => breaks,
+    [Symbol.dispose]: () => server.close(),
+  };
+}
+
 test.skipIf(!hasPythonGrpc)(
-  "Python settles what two clients of this SDK wrote at once (skipped where protoc, its gRPC plugin or python3-grpcio are missing)",
+  "Python settles what two clients of this SDK wrote at once, and retries a put whose answer is lost (skipped where protoc, its gRPC plugin or python3-grpcio are missing)",
   async () => {
     const generated = mkdtempSync(join(tmpdir(), "coterie-python-"));
     try {
@@ -164,17 +192,43 @@ test.skipIf(!hasPythonGrpc)(
       await book.put("entries", ["ada"], "unseen");
       await book.put("entries", ["grace"], "unseen");
       expect((await book.get("entries")).kind).toBe("siblings");
-      const env = { ...process.env, PYTHONPATH: generated, COTERIE_CLUSTER: cluster.addresses };
+      using first = await breakingAt("barbara", cluster.addresses.split(",")[0]!);
+      const COTERIE_CLUSTER = `${first.address},${cluster.addresses}`;
+      const env = { ...process.env, PYTHONPATH: generated, COTERIE_CLUSTER };
       const { stdout } = await run(
         python,
         [join(root, "examples/python/guestbook.py"), "barbara"],
         { env },
       );
       expect(JSON.parse(stdout)).toEqual(["ada", "barbara", "grace"]);
+      expect(first.breaks()).toBeGreaterThan(0);
       expect(await book.get("entries")).toMatchObject({
         kind: "value",
         value: ["ada", "barbara", "grace"],
       });
+    } finally {
+      rmSync(generated, { recursive: true, force: true });
+    }
+  },
+);
+
+/** The plugin of the old module github.com/golang/protobuf knows neither `--version` nor optional fields. */
+const hasGoPlugin = ["protoc", "protoc-gen-go"].every(
+  (name) => spawnSync(name, ["--version"]).status === 0,
+);
+
+test.skipIf(!hasGoPlugin)(
+  "protoc makes one Go package of all files, without further options (skipped where protoc-gen-go is missing or too old)",
+  async () => {
+    const generated = mkdtempSync(join(tmpdir(), "coterie-go-"));
+    try {
+      const cwd = join(root, "proto");
+      const files = readdirSync(join(cwd, "coterie/v1")).map((file) => `coterie/v1/${file}`);
+      await run("protoc", [`--go_out=${generated}`, ...files], { cwd });
+      for (const file of files) {
+        const code = readFileSync(join(generated, file.replace(".proto", ".pb.go")), "utf8");
+        expect(code).toContain("\npackage coteriev1\n");
+      }
     } finally {
       rmSync(generated, { recursive: true, force: true });
     }

@@ -20,6 +20,7 @@ export {
   type BucketInfo,
   type BucketModeName,
   type BucketOptions,
+  type CallDefaults,
   type CallOptions,
   type ChangeOptions,
   type ClearOptions,

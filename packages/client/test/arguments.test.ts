@@ -180,7 +180,7 @@ describe("an option that a call does not take", () => {
     ["ifVersion", "a merged put", (o) => merged().put("k", 1, o)],
     ["fence", "a merged delete", (o) => merged().delete("k", o)],
     ["ifVersion", "a linearizable update", (o) => linearizable().update("k", () => 1, o)],
-    ["operationId", "a linearizable update", (o) => linearizable().update("k", () => 1, o)],
+    ["operationId", "putMany", (o) => merged().putMany([{ key: "k", value: 1 }], o)],
     ["basis", "a linearizable put", (o) => linearizable().put("k", 1, o)],
     ["ttl", "a put", (o) => siblings().put("k", 1, "unseen", o)],
     ["maxAge", "a put", (o) => merged().put("k", 1, o)],
@@ -216,7 +216,7 @@ describe("an option that a call does not take", () => {
   });
 
   test.each<[string, () => Promise<unknown>]>([
-    ["multiply seconds by 1000", () => merged().put("k", 1, { expiresAtMs: 1_800_000_000 })],
+    ["multiply seconds by 1000", () => merged().put("k", 1, { expiresAtMs: 60_000 })],
     ['"ttlMs" in its basis', () => siblings().put("k", 1, { ...READ, ttlMs: 5 } as never)],
     ["after its options", () => merged().put("k", 1, {}, ...surplus({ w: 1 }))],
   ])("in that place or unit warns once: %s", async (words, call) => {

@@ -366,7 +366,7 @@ test("the first use of a linearizable bucket makes it, and one of another mode i
 
 test("options of other buckets are refused with the reason", async () => {
   const open = (options: object) => () => cluster.store.bucket("accounts", options);
-  expect(open({ mode: "linear" })).toThrow(/^mode is "linear"; it must be "linearizable"/);
+  expect(open({ mode: "linear" })).toThrow(/^mode is "linear"; it must be .* or "linearizable"/);
   expect(open({ mode: "linearizable", merge: "lww" })).toThrow(/^merge is "lww"; .* left out/);
   expect(open({ mode: "linearizable", definition: { w: 1 } })).toThrow(/needs a majority/);
   for (const options of [{ r: 1 }, { level: "one" }, { mode: "sloppy" }, { ifVersion: -1 }]) {

@@ -19,6 +19,7 @@ export {
   pathToText,
   withSortedFields,
 } from "./json-loss.ts";
+export { whyNotJson } from "./json-syntax.ts";
 export { isNodeName, NODE_NAME_FORM } from "./node-id.ts";
 export { groupByReason, nodesInWords } from "./nodes-in-words.ts";
 export { shareInstances } from "./share-instances.ts";

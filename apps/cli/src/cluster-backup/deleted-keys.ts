@@ -2,6 +2,7 @@ import { setTimeout } from "node:timers/promises";
 import { CoterieError, type RawBucket, type RawRead, type Store } from "@coterie/client";
 import { mapConcurrently } from "@coterie/client/core";
 import { bytesEqual, randomBytes, systemRandom, toHex } from "@coterie/core";
+import { whyNotJson } from "@coterie/core/internal";
 import { renewed } from "@coterie/data-types";
 import { parseRowKey } from "@coterie/shard-engine";
 import {
@@ -107,7 +108,12 @@ export class Undeleter {
     } else {
       // In an `lww` bucket, only a node can give the write a time after that of the delete.
       const basis = bucket.isLinearizable ? "unseen" : there;
-      await bucket.put(key, { bytes, encoding }, basis, { expiresAtMs, timeoutMs });
+      // Earlier releases have stored any bytes as JSON. Nodes take such a value only as bytes, as an export has it.
+      const isMismarked = encoding === "json" && whyNotJson(bytes) !== undefined;
+      await bucket.put(key, { bytes, encoding: isMismarked ? "bytes" : encoding }, basis, {
+        expiresAtMs,
+        timeoutMs,
+      });
     }
     this.#restored++;
   }

@@ -60,6 +60,15 @@ export interface WriteOptions extends CallOptions {
   readonly firstAttempt?: boolean | undefined;
 }
 
+/**
+ * Options for all calls of a store or a bucket. A call's own option has priority over a bucket's default, and that
+ * over the store's. A call that has no such option ignores the default.
+ */
+export interface CallDefaults
+  extends Omit<CallOptions, "signal">,
+    Pick<ReadOptions, "r">,
+    Pick<WriteOptions, "w"> {}
+
 export interface PutOptions extends WriteOptions {
   /** When the value expires, in whole milliseconds since the Unix epoch. Default, and 0: as defined for the bucket. */
   readonly expiresAtMs?: number | undefined;

@@ -38,6 +38,7 @@ export type { AsyncStorage } from "./buckets/turns.ts";
 export type { UpdateOptions } from "./buckets/updates.ts";
 export type { WatchOptions } from "./buckets/watch.ts";
 export type {
+  CallDefaults,
   CallOptions,
   Level,
   LinearizableCallOptions,

@@ -66,14 +66,12 @@ export function checkLinearizableOptions(options: LinearizablePutOptions): void 
 
 /** Checks how a linearizable bucket is opened. Throws like `checkCallOptions`. */
 export function checkLinearizableBucket(options: {
-  readonly mode: unknown;
+  readonly defaults?: LinearizablePutOptions | undefined;
   readonly merge?: unknown;
   readonly definition?: BucketDefinition;
 }): void {
-  const { mode, merge, definition = {} } = options;
-  if (mode !== "linearizable") {
-    refuse("mode", mode, `"linearizable", or left out: \`merge\` decides between the other modes`);
-  }
+  const { merge, definition = {}, defaults } = options;
+  checkLinearizableOptions(defaults ?? {});
   const reason = "left out: in a linearizable bucket";
   if (merge !== undefined) refuse("merge", merge, `${reason}, there are no concurrent values`);
   const { r, w, ttlMs } = definition;
@@ -153,8 +151,23 @@ export function checkEncoding(encoding: unknown): void {
   refuse("encoding", encoding, "json (any JSON value), utf8 (text) or bytes (a Uint8Array)");
 }
 
-/** Returns the `merge` of a bucket's options, if it is valid. */
-export function mergeOf<T>({ merge }: { readonly merge?: unknown }): Merge<T> | undefined {
+/** Returns the merge of a bucket that is not linearizable, if its options `merge` and `mode` are valid and agree. */
+export function mergeOf<T>({
+  merge,
+  mode,
+}: {
+  readonly merge?: unknown;
+  readonly mode?: unknown;
+}): Merge<T> | undefined {
+  if (mode !== undefined && mode !== "lww" && mode !== "siblings") {
+    const instead = MODES.includes(mode)
+      ? `For all calls of the bucket, pass { defaults: { mode: "${mode}" } }`
+      : "A bucket with data types is opened with its type, such as { type: set() }";
+    refuse("mode", mode, `"siblings", "lww" or "linearizable". ${instead}`);
+  }
+  if (mode !== undefined && merge !== undefined && (mode === "lww") !== (merge === "lww"))
+    refuse("mode", mode, "left out, because `merge` asks for another one");
+  if (mode === "lww") return "lww";
   if (merge === undefined || merge === "lww" || typeof merge === "function") {
     return merge as Merge<T> | undefined;
   }

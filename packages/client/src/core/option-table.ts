@@ -1,8 +1,10 @@
 import { BookmarkEntries } from "./bookmarks/bookmark.ts";
-import type { CallOptions } from "./call-options.ts";
+import { DEFAULT_NAMES, fillIn } from "./call-defaults.ts";
+import type { CallDefaults, CallOptions } from "./call-options.ts";
 import { CoterieError } from "./coterie-error.ts";
 import { endable } from "./endable.ts";
 import { checkCallOptions, checkLinearizableOptions } from "./option-checks.ts";
+import { roundedOf } from "./result.ts";
 import { snapshot } from "./values/snapshot.ts";
 
 const LIMITS = ["signal", "timeoutMs"];
@@ -18,24 +20,24 @@ const RANGE = ["prefix", "after", "afterGroup", "concurrency"];
 const BOUNDS = ["from", "to"];
 const ORDER = [...BOUNDS, "prefix", "after", "cursor", "reverse", "limit", "bytesMax"];
 const PAGE = [...LIMITS, "level", "mode", "regions", "r", ...ORDER];
-const CODEC = ["schema", "encoding", "definition"];
+const CODEC = ["schema", "encoding", "definition", "mode", "defaults"];
 const WAIT = [...LIMITS, "waitMs", "onWait", "onRenew"];
 
 const READS = {
   get: [...READ, ...BOOKMARK],
   getMany: [...READ, ...BOOKMARK, "concurrency"],
-  range: [...PAGE, "bookmark"],
+  range: [...PAGE, "bookmark", "onUnreadable"],
   watch: [...READ, "onRetry"],
-  watchRange: [...PAGE, "onRetry"],
-  entries: [...READ, ...BOUNDS, "reverse", ...RANGE],
+  watchRange: [...PAGE, "onRetry", "onUnreadable"],
+  entries: [...READ, ...BOUNDS, "reverse", ...RANGE, "onUnreadable"],
   keys: [...READ, ...BOUNDS, "reverse", ...RANGE, "limit"],
-  clear: [...READ, ...BOUNDS, ...RANGE, "onProgress"],
+  clear: [...READ, "w", ...BOUNDS, ...RANGE, "onProgress"],
 };
 const FEED = {
   enableFeed: [...LIMITS, "keepMs"],
   disableFeed: LIMITS,
   feedCursor: LIMITS,
-  feed: [...LIMITS, "cursor", "limit", "onRetry"],
+  feed: [...LIMITS, "cursor", "limit", "onRetry", "onUnreadable"],
 };
 const ATOMIC = {
   "atomic.put": ["group", "ifVersion", ...EXPIRY],
@@ -66,7 +68,7 @@ export const OPTION_TABLE = {
     touch: TOUCH,
   },
   typed: {
-    bucket: ["type", "definition", "regions"],
+    bucket: ["type", "definition", "regions", "defaults"],
     ...READS,
     ...FEED,
     delete: [...WRITE, "seen"],
@@ -74,13 +76,13 @@ export const OPTION_TABLE = {
     update: [...WRITE, "seen", "ttlMs"],
   },
   linearizable: {
-    bucket: [...CODEC, "mode"],
+    bucket: CODEC,
     get: [...LIMITS, ...BOOKMARK],
     watch: [...LIMITS, "onRetry"],
     getMany: [...LIMITS, ...BOOKMARK, "concurrency"],
-    range: [...LIMITS, ...ORDER, "bookmark"],
-    watchRange: [...LIMITS, ...ORDER, "onRetry"],
-    entries: [...LIMITS, ...BOUNDS, "reverse", ...RANGE],
+    range: [...LIMITS, ...ORDER, "bookmark", "onUnreadable"],
+    watchRange: [...LIMITS, ...ORDER, "onRetry", "onUnreadable"],
+    entries: [...LIMITS, ...BOUNDS, "reverse", ...RANGE, "onUnreadable"],
     keys: [...LIMITS, ...BOUNDS, "reverse", ...RANGE, "limit"],
     clear: [...LIMITS, ...BOUNDS, ...RANGE, "onProgress"],
     ...FEED,
@@ -91,10 +93,11 @@ export const OPTION_TABLE = {
     "tx.delete": ["group"],
     put: [...LIMITS, ...REPEAT, ...CONDITIONS, ...EXPIRY, "bookmark"],
     delete: [...LIMITS, ...REPEAT, ...CONDITIONS, "bookmark"],
-    update: [...LIMITS, "fence", ...EXPIRY, "keepExpiry", "bookmark"],
+    update: [...LIMITS, "operationId", "fence", ...EXPIRY, "keepExpiry", "bookmark"],
   },
   // `RawBucket` refuses those that do not fit the mode which the bucket turns out to have.
   raw: {
+    bucket: ["defaults"],
     ...READS,
     ...FEED,
     put: [...WRITE, ...CONDITIONS, ...EXPIRY],
@@ -105,7 +108,7 @@ export const OPTION_TABLE = {
   store: {
     connect: [
       ...["timeoutMs", "connectTimeoutMs", "callsMax", "discover", "failFast"],
-      ...["onWarning", "tracer", "name", "limits", "region", "zone", "failover"],
+      ...["onWarning", "tracer", "name", "limits", "region", "zone", "failover", "defaults"],
     ],
     definition: ["n", "r", "w", "ttlMs", "home"],
     bookmark: ["bytesMax"],
@@ -126,8 +129,8 @@ type Call = { [K in Kind]: keyof (typeof OPTION_TABLE)[K] }[Kind];
 const LIKE_BOUND =
   /^((start|end)(_?(key|at|after|before))?|before|until|since|[lg]te?|cursor|next)$/i;
 const LIKE_EXPIRY = /^(ttl.*|expir.*|keep_?(ttl|expiry)|ex|px)$/i;
-/** A time in 1973. Any date in seconds is below it. */
-const PLAUSIBLE_EXPIRY_MS_MIN = 1e11;
+/** In seconds, these times are in the years 2001 to 5138. Lower ones, such as 1, may be meant to expire a value. */
+const LIKE_SECONDS = { min: 1e9, max: 1e11 };
 
 /** Properties that look like a condition, such as those of a lock or a read, with the real condition and advice. */
 const LIKE_CONDITIONS: readonly (readonly [RegExp, string, string])[] = [
@@ -183,12 +186,15 @@ export class OptionGate {
   readonly #kind: Kind;
   readonly #calls: Partial<Record<Call, readonly string[]>>;
   readonly warn: (sentence: string) => void;
-  readonly #regions: CallOptions["regions"];
+  readonly #defaults: (() => CallDefaults | undefined) | undefined;
 
-  /** `regions` is the default of the calls that have this option. */
-  constructor(kind: Kind, warn: (sentence: string) => void, regions?: CallOptions["regions"]) {
-    checkCallOptions({ regions });
-    this.#regions = regions;
+  /** Each call gets those of the `defaults` that it has as options. */
+  constructor(
+    kind: Kind,
+    warn: (sentence: string) => void,
+    defaults?: () => CallDefaults | undefined,
+  ) {
+    this.#defaults = defaults;
     this.#kind = kind;
     this.#calls = OPTION_TABLE[kind];
     this.warn = warn;
@@ -221,17 +227,14 @@ export class OptionGate {
       // The loop above does not see the getters of a class.
       for (const name of names) taken[name] ??= copyOfOption(name, given[name as keyof Options]);
     }
-    if (this.#regions !== undefined && names.includes("regions"))
-      taken["regions"] ??= this.#regions;
+    const defaults = this.#defaults?.();
+    if (defaults !== undefined) fillIn(taken, defaults, names);
     const { expiresAtMs } = taken;
-    if (
-      typeof expiresAtMs === "number" &&
-      expiresAtMs > 0 &&
-      expiresAtMs < PLAUSIBLE_EXPIRY_MS_MIN
-    ) {
-      this.warn(
-        "expiresAtMs is before 1974, so the value expires at once. It counts milliseconds since 1970: multiply seconds by 1000, or give a duration as ttlMs",
-      );
+    if (typeof expiresAtMs === "number" && expiresAtMs > 0 && expiresAtMs < LIKE_SECONDS.max) {
+      const fact =
+        "expiresAtMs is before 1974, so the value expires at once. It counts milliseconds since 1970: multiply seconds by 1000, or give a duration as ttlMs";
+      if (expiresAtMs >= LIKE_SECONDS.min) throw new CoterieError("INVALID", fact);
+      this.warn(fact);
     }
     return taken as Options;
   }
@@ -286,7 +289,9 @@ export class OptionGate {
       ? undefined
       : (whyNotIgnored(call, name) ?? this.#missingCondition(call, name, given));
     if (advice !== undefined) throw new CoterieError("INVALID", `${fact}. ${advice}. ${known}`);
-    this.warn(`${fact}, and ignores it. ${known}`);
+    const isDefault = (call === "connect" || call === "bucket") && DEFAULT_NAMES.includes(name);
+    const instead = isDefault ? ` For all calls, pass { defaults: { ${name}: … } }.` : "";
+    this.warn(`${fact}, and ignores it.${instead} ${known}`);
   }
 
   #missingCondition(call: Call, name: string, given: Record<string, unknown>): string | undefined {
@@ -304,7 +309,7 @@ export class OptionGate {
 
 function whyNotIgnored(call: Call, name: string): string | undefined {
   if (name === "mode" && call === "bucket") return "A bucket has either a type or a mode";
-  if (name === "operationId" && ["update", "putMany", "deleteMany"].includes(call)) {
+  if (name === "operationId" && ["putMany", "deleteMany"].includes(call)) {
     return "A repeated call would write again";
   }
   if (/^(atomic|tx)\.(?!commit)/.test(call) && ["fence", "operationId"].includes(name))
@@ -341,12 +346,15 @@ function copyOfOption(name: string, value: unknown): unknown {
   if (name === "operationId" && value !== undefined && typeof value !== "string") {
     throw new CoterieError("INVALID", "an operationId is a string of 32 hexadecimal digits");
   }
-  if (name === "onRetry" && value !== undefined && typeof value !== "function")
-    throw new CoterieError("INVALID", `onRetry is a function, not a ${typeof value}`);
+  const isCallback = name === "onRetry" || name === "onUnreadable";
+  if (isCallback && value !== undefined && typeof value !== "function")
+    throw new CoterieError("INVALID", `${name} is a function, not a ${typeof value}`);
   if (typeof value !== "object" || value === null) return value;
   if (name !== "basis" && name !== "seen")
     return ArrayBuffer.isView(value) ? snapshot(value) : value;
-  return { context: snapshot((value as { readonly context?: unknown }).context) };
+  const context = snapshot((value as { readonly context?: unknown }).context);
+  const roundedNumbers = roundedOf(value);
+  return roundedNumbers === undefined ? { context } : { context, roundedNumbers };
 }
 
 async function* failing(error: unknown): AsyncGenerator<never, void, undefined> {

@@ -1,6 +1,7 @@
 import type { Clock, Random, Timers } from "@coterie/core";
 import type { LinkLimits } from "@coterie/peer-session";
 import type { AsyncStorage } from "./buckets/turns.ts";
+import type { CallDefaults } from "./call-options.ts";
 import type { ClientDialer } from "./requests/node-link.ts";
 import type { Tracer } from "./requests/traced-request-sender.ts";
 
@@ -8,6 +9,8 @@ import type { Tracer } from "./requests/traced-request-sender.ts";
 export interface StoreOptions {
   /** Default time limit of a call, in milliseconds. Default 5000. */
   readonly timeoutMs?: number;
+  /** Options for all calls of all buckets, such as `{ mode: "strict" }`. Calls that lack an option ignore it. */
+  readonly defaults?: CallDefaults | undefined;
   /** How long opening waits until the first node answers, in milliseconds. Default 5000. */
   readonly connectTimeoutMs?: number;
   /**

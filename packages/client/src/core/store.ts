@@ -20,15 +20,21 @@ import type {
 } from "./buckets/bucket-options.ts";
 import { BucketWithCodec } from "./buckets/bucket-with-codec.ts";
 import { Feed } from "./buckets/feed.ts";
-import { LinearizableBucket, type LinearizableOptions } from "./buckets/linearizable-bucket.ts";
+import {
+  LinearizableBucket,
+  type LinearizableBucketParts,
+  type LinearizableOptions,
+} from "./buckets/linearizable-bucket.ts";
 import { MergedBucket } from "./buckets/merged-bucket.ts";
 import { OwnWrites } from "./buckets/own-writes.ts";
 import { RawBucket } from "./buckets/raw-bucket.ts";
 import type { Scope } from "./buckets/readable-bucket.ts";
 import { SiblingBucket } from "./buckets/sibling-bucket.ts";
 import { RunningFunctions, Turns } from "./buckets/turns.ts";
-import { Updates } from "./buckets/updates.ts";
+import { DOUBTS_MAX, Updates } from "./buckets/updates.ts";
 import { WriteOrder } from "./buckets/write-order.ts";
+import { joinDefaults } from "./call-defaults.ts";
+import type { CallDefaults } from "./call-options.ts";
 import { CoterieError } from "./coterie-error.ts";
 import type { DataType } from "./data-types/data-type.ts";
 import { TypeUpdates } from "./data-types/type-updates.ts";
@@ -60,11 +66,18 @@ import { WritesInDoubt } from "./writes-in-doubt.ts";
 export interface TypeOptions<Bucket, Value = unknown> {
   /** What each key is: `counter`, `set`, `register`, `flag` or `map`. */
   readonly type: DataType<Value, unknown, Bucket>;
-  /** The default of the option `regions` for all calls of this object. */
+  /** Options for all calls of this object, such as `{ mode: "strict" }`. */
+  readonly defaults?: CallDefaults | undefined;
+  /** Short for `defaults: { regions }`. */
   readonly regions?: "local" | "each" | undefined;
   /** Applies when the bucket is created. Other settings are an error, or a warning if somebody has changed them. */
   readonly definition?: BucketDefinition;
 }
+
+/** How a bucket that resolves conflicts is opened. `{ mode: "lww" }` and `{ merge: "lww" }` are the same. */
+type Merging<T> =
+  | { merge: Merge<T>; mode?: "siblings" | "lww" | undefined }
+  | { mode: "lww"; merge?: undefined };
 
 /** No value has this type. It makes the compiler's message helpful when a merge fits no form of `bucket`. */
 type MergeAdvice =
@@ -116,7 +129,10 @@ export class Store implements AsyncDisposable {
   readonly #running: RunningFunctions;
   /** For each `lww` bucket that was opened. */
   readonly #orders = new Map<string, WriteOrder>();
+  /** For each linearizable bucket that was opened. */
+  readonly #updatesInDoubt = new Map<string, LinearizableBucketParts<unknown>["updatesInDoubt"]>();
   readonly #warnOnce: (sentence: string) => void;
+  readonly #defaults: CallDefaults | undefined;
 
   /** Use `openStore` or `connect`. */
   constructor(
@@ -132,7 +148,9 @@ export class Store implements AsyncDisposable {
     options: StoreOptions,
   ) {
     checkStoreOptions(options);
-    const { timeoutMs = 5_000, callsMax = 4_096, name = "client", limits = {} } = options;
+    this.#defaults = joinDefaults(options.defaults);
+    const timeoutMs = this.#defaults?.timeoutMs ?? options.timeoutMs ?? 5_000;
+    const { callsMax = 4_096, name = "client", limits = {} } = options;
     const ports = { dialer, clock, timers, random };
     const { onWarning = () => {} } = options;
     this.#warnOnce = warnOnce(onWarning);
@@ -195,42 +213,58 @@ export class Store implements AsyncDisposable {
   /** A bucket of bytes that merges conflicts, or keeps the last write with `"lww"`. */
   bucket(
     name: string,
-    options: BucketOptions<Uint8Array> & { encoding: "bytes"; merge: Merge<Uint8Array> },
+    options: BucketOptions<Uint8Array> & { encoding: "bytes" } & Merging<Uint8Array>,
   ): MergedBucket<Uint8Array>;
   /** A bucket of bytes that shows conflicts as siblings. */
   bucket(
     name: string,
-    options: BucketOptions<Uint8Array> & { encoding: "bytes"; merge?: undefined },
+    options: BucketOptions<Uint8Array> & {
+      encoding: "bytes";
+      merge?: undefined;
+      mode?: "siblings" | undefined;
+    },
   ): SiblingBucket<Uint8Array>;
   /** A bucket of text that merges conflicts, or keeps the last write with `"lww"`. */
   bucket(
     name: string,
-    options: BucketOptions<string> & { encoding: "utf8"; merge: Merge<string> },
+    options: BucketOptions<string> & { encoding: "utf8" } & Merging<string>,
   ): MergedBucket<string>;
   /** A bucket of text that shows conflicts as siblings. */
   bucket(
     name: string,
-    options: BucketOptions<string> & { encoding: "utf8"; merge?: undefined },
+    options: BucketOptions<string> & {
+      encoding: "utf8";
+      merge?: undefined;
+      mode?: "siblings" | undefined;
+    },
   ): SiblingBucket<string>;
   /** A bucket of bytes that merges conflicts, with the type given. */
   bucket<_ extends Uint8Array>(
     name: string,
-    options: BucketOptions<Uint8Array> & { encoding: "bytes"; merge: Merge<Uint8Array> },
+    options: BucketOptions<Uint8Array> & { encoding: "bytes" } & Merging<Uint8Array>,
   ): MergedBucket<Uint8Array>;
   /** A bucket of bytes that shows conflicts as siblings, with the type given. */
   bucket<_ extends Uint8Array>(
     name: string,
-    options: BucketOptions<Uint8Array> & { encoding: "bytes"; merge?: undefined },
+    options: BucketOptions<Uint8Array> & {
+      encoding: "bytes";
+      merge?: undefined;
+      mode?: "siblings" | undefined;
+    },
   ): SiblingBucket<Uint8Array>;
   /** A bucket of certain texts, such as ids with their own type, that merges conflicts. */
   bucket<T extends string>(
     name: string,
-    options: BucketOptions<T> & { encoding: "utf8"; merge: Merge<T> },
+    options: BucketOptions<T> & { encoding: "utf8" } & Merging<T>,
   ): MergedBucket<T>;
   /** A bucket of certain texts that shows conflicts as siblings. */
   bucket<T extends string>(
     name: string,
-    options: BucketOptions<T> & { encoding: "utf8"; merge?: undefined },
+    options: BucketOptions<T> & {
+      encoding: "utf8";
+      merge?: undefined;
+      mode?: "siblings" | undefined;
+    },
   ): SiblingBucket<T>;
   /**
    * Returns no bucket, because JSON would lose a part of such values. `reason` says which part, and what to do. A
@@ -242,6 +276,7 @@ export class Store implements AsyncDisposable {
       encoding?: "json";
       schema?: undefined;
       merge?: Merge<T> | undefined;
+      mode?: "siblings" | "lww" | undefined;
     },
   ): Unstorable<LossIn<T>>;
   /**
@@ -256,7 +291,7 @@ export class Store implements AsyncDisposable {
    */
   bucket<T>(
     name: string,
-    options: BucketOptions<T> & { encoding?: "json"; merge: Merge<T> },
+    options: BucketOptions<T> & { encoding?: "json" } & Merging<T>,
   ): MergedBucket<T>;
   /** A linearizable bucket of bytes. */
   bucket(
@@ -298,7 +333,11 @@ export class Store implements AsyncDisposable {
    */
   bucket<T>(
     name: string,
-    options?: BucketOptions<T> & { encoding?: "json"; merge?: MergeAdvice | undefined },
+    options?: BucketOptions<T> & {
+      encoding?: "json";
+      merge?: MergeAdvice | undefined;
+      mode?: "siblings" | undefined;
+    },
   ): SiblingBucket<T>;
   bucket<T>(
     name: string,
@@ -307,30 +346,33 @@ export class Store implements AsyncDisposable {
       | TypeOptions<unknown>
       | (BucketOptions<T> & {
           merge?: Merge<T> | MergeAdvice | undefined;
-          mode?: undefined;
+          mode?: "siblings" | "lww" | undefined;
           type?: undefined;
         }) = {},
   ): unknown {
     const kind = kindOf(options);
     if (kind === "linearizable") checkLinearizableBucket(options as LinearizableOptions<T>);
-    const gate = new OptionGate(kind, this.#warnOnce, (options as BucketOptions<T>)?.regions);
     const {
       encoding = "json",
       schema,
       definition: given = {},
-    } = gate.take("bucket", options as BucketOptions<T>);
+      regions,
+      defaults: own,
+    } = this.#gate(kind).take("bucket", options as BucketOptions<T>);
+    const defaults = joinDefaults(own, joinDefaults({ regions }, this.#defaults));
+    const gate = new OptionGate(kind, this.#warnOnce, () => defaults);
     const definition = this.#gate("store").take("definition", given);
     if (kind === "typed")
       return this.#typedBucket(name, (options as TypeOptions<unknown>).type, definition, gate);
     checkEncoding(encoding);
-    const codec = new ValueCodec(name, encoding, schema);
+    const codec = new ValueCodec(name, encoding, schema, this.#warnOnce);
     if (kind === "linearizable")
       return this.#linearizable(
         this.#scope(name, gate, kind, definition),
         codec,
         this.#linearizableKvClient,
       );
-    const merge = mergeOf<T>(options as { merge?: unknown });
+    const merge = mergeOf<T>(options as { merge?: unknown; mode?: unknown });
     const scope = this.#scope(name, gate, merge === "lww" ? "lww" : "siblings", definition);
     if (merge === undefined) return new SiblingBucket(new BucketWithCodec(scope, codec));
     const order = merge === "lww" ? this.#orderOf(name) : undefined;
@@ -383,7 +425,10 @@ export class Store implements AsyncDisposable {
       );
     }
     const scope = this.#scope(name, gate, "types", definition);
-    const calls = new BucketWithCodec(scope, new ValueCodec<unknown>(name, "json"));
+    const calls = new BucketWithCodec(
+      scope,
+      new ValueCodec<unknown>(name, "json", undefined, this.#warnOnce),
+    );
     return type.open({ calls, updates: new TypeUpdates(scope) });
   }
 
@@ -437,19 +482,34 @@ export class Store implements AsyncDisposable {
     linearizableKvClient: LinearizableKvClient,
   ): LinearizableBucket<T> {
     const turns = new Turns(this.#ports.timers, this.#running);
+    const updatesInDoubt = this.#updatesInDoubt.get(scope.bucket) ?? new WritesInDoubt(DOUBTS_MAX);
+    this.#updatesInDoubt.set(scope.bucket, updatesInDoubt);
     return new LinearizableBucket({
       ...scope,
       ...this.#transactions,
       linearizableKvClient,
       codec,
       turns,
+      updatesInDoubt,
     });
   }
 
   /** A bucket's stored bytes. Its first write creates it, with the defaults, if it does not exist. */
-  rawBucket(name: string): RawBucket {
+  rawBucket(name: string, options: Pick<BucketOptions<unknown>, "defaults"> = {}): RawBucket {
+    // As the argument of `map`, this gets an index after the name.
+    const { defaults: own } =
+      typeof options === "number" ? {} : this.#gate("raw").take("bucket", options);
+    const defaults = joinDefaults(own, this.#defaults);
+    const ofLinearizable = joinDefaults({ timeoutMs: defaults?.timeoutMs });
+    const isLinearizable = (): boolean =>
+      this.#view.generationOf(name).mode === BucketMode.LINEARIZABLE;
+    const gate = new OptionGate(
+      "raw",
+      this.#warnOnce,
+      defaults && (() => (isLinearizable() ? ofLinearizable : defaults)),
+    );
     return new RawBucket({
-      ...this.#scope(name, this.#gate("raw")),
+      ...this.#scope(name, gate),
       order: () =>
         this.#view.generationOf(name).mode === BucketMode.LWW ? this.#orderOf(name) : undefined,
       linearizableKvClient: this.#linearizableKvClient,
@@ -530,6 +590,6 @@ export class Store implements AsyncDisposable {
 function kindOf(options: object): Kind {
   const { type, mode, merge }: Record<string, unknown> = Object(options);
   if (type !== undefined) return "typed";
-  if (mode !== undefined) return "linearizable";
-  return merge === undefined ? "siblings" : "merged";
+  if (mode === "linearizable") return "linearizable";
+  return merge === undefined && mode !== "lww" ? "siblings" : "merged";
 }

@@ -115,3 +115,25 @@ test("options that would break the promise of a linearizable bucket are errors",
   // @ts-expect-error a map is lost in JSON
   void (() => store.bucket<Map<string, number>>("m", { mode: "linearizable" }).get("k"));
 });
+
+test("the mode decides the type of a bucket, also in options that are spread", () => {
+  const lww = { mode: "lww" } as const;
+  const linearizable = { mode: "linearizable" } as const;
+  expectTypeOf(() => store.bucket<Note>("b", { mode: "lww" })).returns.toEqualTypeOf<
+    MergedBucket<Note>
+  >();
+  expectTypeOf(() => store.bucket<Note>("b", { ...lww })).returns.toEqualTypeOf<
+    MergedBucket<Note>
+  >();
+  expectTypeOf(() => store.bucket<Note>("b", { mode: "siblings" })).returns.toEqualTypeOf<
+    SiblingBucket<Note>
+  >();
+  expectTypeOf(() => store.bucket("b", { ...lww, encoding: "utf8" })).returns.toEqualTypeOf<
+    MergedBucket<string>
+  >();
+  expectTypeOf(() =>
+    store.bucket("b", { ...linearizable, encoding: "bytes" }),
+  ).returns.toEqualTypeOf<LinearizableBucket<Uint8Array>>();
+  // @ts-expect-error this mode belongs into `defaults`
+  void (() => store.bucket("b", { mode: "strict" }));
+});

@@ -28,6 +28,7 @@ import {
   whyInvalidExpiry,
   whyInvalidKey,
   whyInvalidOperationId,
+  whyInvalidValue,
   whyInvalidVersions,
   whyValueTooLarge,
 } from "../wire/request-checks.ts";
@@ -86,6 +87,7 @@ function whyInvalid(request: CommitRequest, valueBytesMax: number): string | und
       (action === Action.PUT
         ? (whyValueTooLarge(value, valueBytesMax) ??
           whyInvalidEncoding(encoding) ??
+          whyInvalidValue(each) ??
           whyInvalidExpiry({ ...each, clientWallMs }))
         : undefined) ??
       (names.has(name) ? `it is the same as key ${names.get(name)}: name each once` : undefined);

@@ -5,6 +5,7 @@ import {
   whyInvalidEncoding,
   whyInvalidExpiry,
   whyInvalidOperationId,
+  whyInvalidValue,
   whyValueTooLarge,
 } from "../wire/request-checks.ts";
 import { newBucketOfWrite, whyNoSuchWrite } from "./conditions.ts";
@@ -20,10 +21,11 @@ export const put: KeyOperation<"put"> = {
   writes: true,
   whyTooLarge: ({ value }, { valueBytesMax }) => whyValueTooLarge(value, valueBytesMax),
   bytes: ({ value }) => value.length,
-  whyInvalid: (request) =>
+  whyInvalid: (request, { isForwarded }) =>
     whyInvalidOperationId(request.operationId) ??
     whyInvalidEncoding(request.encoding) ??
-    whyInvalidExpiry(request),
+    whyInvalidExpiry(request) ??
+    (isForwarded ? undefined : whyInvalidValue(request)),
   newBucket: newBucketOfWrite,
   complete: fixExpiry,
   whyNotFor: whyNoSuchWrite,

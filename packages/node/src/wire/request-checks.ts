@@ -1,3 +1,4 @@
+import { whyNotJson } from "@coterie/core/internal";
 import type { Consistency, Level } from "@coterie/quorum";
 import type { Encoding, ValueEncoding } from "@coterie/versions";
 import {
@@ -17,6 +18,8 @@ export const KEY_BYTES_MAX = 4096;
 const GROUP_BYTES_MAX = 1024;
 /** The limit of a time and of a duration, about 9,000 years. So their sum is exact. */
 const TIME_MS_MAX = 2 ** 48;
+/** In seconds, these times are in the years 2001 to 5138. Lower ones, such as 1, expire a value at once. */
+const LIKE_SECONDS = { min: 1e9, max: 1e11 };
 
 /** Says what is wrong with the fields that every request for a key has. */
 export function whyInvalidKeyOrQuorum(request: RequestOf<RequestKind>): string | undefined {
@@ -37,6 +40,15 @@ export function whyInvalidEncoding(encoding: WireEncoding): string | undefined {
   return `encoding ${encoding} is not known to this node: use bytes, utf8 or json`;
 }
 
+/** A value that is marked as JSON and is none would fail in every program that reads it. */
+export function whyInvalidValue({
+  value,
+  encoding,
+}: Pick<PutRequest, "value" | "encoding">): string | undefined {
+  const fault = encoding === WireEncoding.JSON ? whyNotJson(value) : undefined;
+  return fault && `the value is marked as JSON, but ${fault}. Correct it, or store it as bytes`;
+}
+
 export function whyInvalidExpiry({
   expiresAtMs,
   ttlMs,
@@ -44,6 +56,8 @@ export function whyInvalidExpiry({
 }: Pick<PutRequest, "expiresAtMs" | "ttlMs" | "clientWallMs">): string | undefined {
   if (ttlMs !== undefined && !isWholeUpTo(ttlMs, TIME_MS_MAX))
     return `ttl_ms=${ttlMs} is not a whole number of milliseconds from 1 to ${TIME_MS_MAX}`;
+  if (ttlMs === undefined && expiresAtMs >= LIKE_SECONDS.min && expiresAtMs < LIKE_SECONDS.max)
+    return `expires_at_ms=${expiresAtMs} is before 1974, and seems to count seconds: multiply it by 1000, or give a duration as ttl_ms`;
   if (expiresAtMs === 0 || isWholeUpTo(expiresAtMs, Number.MAX_SAFE_INTEGER))
     return whyInvalidClientTime(clientWallMs);
   return "expires_at_ms is not a whole number of milliseconds since the Unix epoch";

@@ -1,3 +1,4 @@
+import type { CallDefaults } from "../call-options.ts";
 import type { EncodingName } from "../values/raw-value.ts";
 import type { StandardSchema } from "../values/standard-schema.ts";
 
@@ -54,7 +55,9 @@ export interface BucketOptions<T> {
    * - `bytes`: a `Uint8Array`.
    */
   readonly encoding?: EncodingName;
-  /** The default of the option `regions` for all calls of this object. */
+  /** Options for all calls of this object, such as `{ mode: "strict" }`. */
+  readonly defaults?: CallDefaults | undefined;
+  /** Short for `defaults: { regions }`. */
   readonly regions?: "local" | "each" | undefined;
   /** Applies when the bucket is created. Other settings are an error, or a warning if somebody has changed them. */
   readonly definition?: BucketDefinition;

@@ -4,6 +4,7 @@ import { CoterieError } from "../coterie-error.ts";
 import { deleteTypedKey } from "../data-types/delete-typed-key.ts";
 import { CONCURRENCY, mapConcurrently } from "../map-concurrently.ts";
 import { CallQueue } from "../requests/call-queue.ts";
+import { withoutRepeat } from "../requests/repeated-call.ts";
 import { type FullKey, ownKey } from "../values/key.ts";
 import type { RawRead } from "../values/raw-value.ts";
 import type { ScanParts } from "./group-range.ts";
@@ -20,7 +21,7 @@ export async function clearBucket(
   remove: (key: FullKey, read: RawRead, options: WriteOptions) => Promise<unknown>,
   { onProgress, ...options }: ClearOptions,
 ): Promise<number> {
-  const { concurrency = CONCURRENCY, level, mode, regions, signal, timeoutMs } = options;
+  const { concurrency = CONCURRENCY, level, mode, regions, w, signal, timeoutMs } = options;
   const { bucket } = parts;
   const hasDataTypes = (): boolean =>
     parts.view.topology.buckets.get(bucket)?.mode === BucketMode.TYPES;
@@ -30,7 +31,7 @@ export async function clearBucket(
     concurrency,
     ({ keyBytes, groupBytes = parts.group, read }) => {
       const key = ownKey(keyBytes, groupBytes);
-      const each = { level, mode, regions, signal, timeoutMs };
+      const each = { level, mode, regions, w, signal, timeoutMs };
       return queue.run(() =>
         hasDataTypes()
           ? deleteTypedKey(parts.kvClient, bucket, key, each)
@@ -49,10 +50,10 @@ export async function clearBucket(
     if (!(cause instanceof CoterieError)) throw cause;
     const mayGoOn = cause.retryable || ["IN_DOUBT", "ABORTED", "CLOSED"].includes(cause.code);
     if (!mayGoOn && deleted === 0) throw cause;
-    const { code, message, required, received, retryAfterMs, inDoubt, refusal } = cause;
+    const { code, required, received, retryAfterMs, inDoubt, refusal } = cause;
     throw new CoterieError(
       code,
-      `not all of bucket "${bucket}" is deleted, but ${deleted} keys are (${message})${mayGoOn ? ": clear it again to go on" : ""}`,
+      `not all of bucket "${bucket}" is deleted, but ${deleted} keys are (${withoutRepeat(cause)})${mayGoOn ? ": clear it again to go on" : ""}`,
       { cause, required, received, retryAfterMs, inDoubt, refusal },
     );
   }

@@ -17,8 +17,9 @@ import type { KvClient } from "../requests/kv-client.ts";
 import { ANY_NODE } from "../requests/request.ts";
 import type { RequestSender } from "../requests/request-sender.ts";
 import { idOfKey, KeyInGroup, textOfKey } from "../values/key.ts";
+import { printedBriefly, printedWithValues } from "../values/printed.ts";
 import { lastExpiryOf, type RawRead } from "../values/raw-value.ts";
-import { shown } from "../values/shown.ts";
+import { type ListOptions, shown, shownInList } from "../values/shown.ts";
 import type { BucketAdmin } from "./bucket-admin.ts";
 import type { Readiness } from "./bucket-guard.ts";
 import type { LiveKey } from "./live-keys.ts";
@@ -30,7 +31,7 @@ export interface EnableFeedOptions extends CallLimits {
 }
 
 /** Options of `feed`. `timeoutMs` limits each request, not the loop. */
-export interface FeedOptions extends CallLimits {
+export interface FeedOptions extends CallLimits, ListOptions {
   /** From `feedCursor`, or of the last page that was handled. */
   readonly cursor: string;
   /** The highest number of entries in a page, from 1 to 1,000, which is the default. */
@@ -116,7 +117,7 @@ export class Feed {
   }
 
   async *#pages<R>(
-    { cursor, limit = PAGE_ENTRIES_MAX, onRetry, ...limits }: FeedOptions,
+    { cursor, limit = PAGE_ENTRIES_MAX, onRetry, onUnreadable, ...limits }: FeedOptions,
     decode: Decode<R>,
   ): AsyncGenerator<FeedPage<R>, void, undefined> {
     if (!Number.isInteger(limit) || limit < 1 || limit > PAGE_ENTRIES_MAX) {
@@ -127,6 +128,10 @@ export class Feed {
     }
     const { bucket, ready, sender } = this.#parts;
     const delivered = new Recent<string | undefined>();
+    const pageOf = async (changes: readonly Change[], caughtUp: boolean): Promise<FeedPage<R>> => {
+      const entries = await newEntries(bucket, changes, delivered, decode, { onUnreadable });
+      return printedWithValues({ entries, cursor, caughtUp });
+    };
     let caughtUp = false;
     let stalledMs = 0;
     for (;;) {
@@ -142,11 +147,7 @@ export class Feed {
         // Each large key gets a page of its own, which bounds the memory. The cursor moves when all have come.
         for (const large of answer.entries.filter(({ entry }) => entry!.tooLarge)) {
           const whole = [await this.#readWhole(large, limits)];
-          yield {
-            entries: await newEntries(bucket, whole, delivered, decode),
-            cursor,
-            caughtUp: false,
-          };
+          yield await pageOf(whole, false);
         }
         changes = answer.entries.filter(({ entry }) => !entry!.tooLarge).map(changeOf);
         cursor = cursorToText(answer.cursor);
@@ -158,7 +159,7 @@ export class Feed {
         caughtUp = false;
         stalledMs = 0;
       }
-      yield { entries: await newEntries(bucket, changes, delivered, decode), cursor, caughtUp };
+      yield await pageOf(changes, caughtUp);
       if (!caughtUp && cursor === before) await sender.pause(PAUSE_MS, limits.signal);
     }
   }
@@ -217,6 +218,7 @@ async function newEntries<R>(
   changes: readonly Change[],
   delivered: Recent<string | undefined>,
   decode: Decode<R>,
+  options: ListOptions,
 ): Promise<FeedEntry<R>[]> {
   const entries: FeedEntry<R>[] = [];
   for (const change of changes) {
@@ -224,11 +226,16 @@ async function newEntries<R>(
     const fingerprint = fingerprintOf(change.read);
     if (fingerprint !== undefined && delivered.get(id) === fingerprint) continue;
     // The decoders of buckets only pass a receipt on, and the feed has none.
-    const decoded = await shown(decode, change.read as RawRead, bucket, change.key);
+    const show = () => shown(decode, change.read as RawRead, bucket, change.key);
+    const names = namesOf(change.key);
+    const decoded = await shownInList(show, names, options);
+    delivered.keep(id, fingerprint);
+    if (decoded === undefined) continue;
     const { receipt: _, ...read } = decoded as R & { receipt: unknown };
     const expiresAtMs = lastExpiryOf(change.read.siblings);
-    entries.push({ read: read as WithoutReceipt<R>, expiresAtMs, ...namesOf(change.key) });
-    delivered.keep(id, fingerprint);
+    entries.push(
+      printedBriefly({ read: printedBriefly(read as WithoutReceipt<R>), expiresAtMs, ...names }),
+    );
   }
   return entries;
 }

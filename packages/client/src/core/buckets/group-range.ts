@@ -13,6 +13,7 @@ import type { Sender } from "../requests/waiting-sender.ts";
 import type { Key } from "../values/key.ts";
 import { textOfKey } from "../values/key.ts";
 import type { RawRead } from "../values/raw-value.ts";
+import type { ListOptions } from "../values/shown.ts";
 import type { Readiness } from "./bucket-guard.ts";
 import { decodeCursor, encodeCursor, isCursor } from "./range-cursor.ts";
 
@@ -28,7 +29,8 @@ export interface ScanParts {
 /** Options of `range`. The bounds only narrow one another. */
 export interface RangeOptions
   extends Omit<ReadOptions, "monotonic" | "bookmark" | "ifBehind">,
-    GroupBounds {
+    GroupBounds,
+    ListOptions {
   /** Only keys that begin with this. */
   readonly prefix?: Key | undefined;
   /** Only keys after this one, in the direction of the read. */

@@ -1,9 +1,10 @@
 import { compareBytes, compareTokens, encodeUtf8, isWellFormed, type Token } from "@coterie/core";
 import { keyToken, partitionOf } from "@coterie/hash-ring";
-import type { CallOptions, ReadOptions } from "../call-options.ts";
+import type { CallOptions, ReadOptions, WriteOptions } from "../call-options.ts";
 import { CoterieError } from "../coterie-error.ts";
 import type { GroupBounds } from "../requests/range-messages.ts";
 import { groupBytes, type Key, keyBytes } from "../values/key.ts";
+import type { ListOptions } from "../values/shown.ts";
 import type { ManyOptions } from "./many.ts";
 
 /** Selects keys of a bucket. */
@@ -24,19 +25,25 @@ export interface EntriesOptions
   extends Omit<ReadOptions, "bookmark" | "ifBehind">,
     ManyOptions,
     KeyRange,
-    GroupBounds {
+    GroupBounds,
+    ListOptions {
   /** Only in a group: the highest key comes first. */
   readonly reverse?: boolean | undefined;
 }
 
 /** Options of `keys`. */
-export interface KeysOptions extends EntriesOptions {
+export interface KeysOptions extends Omit<EntriesOptions, "onUnreadable"> {
   /** The highest number of keys. Default: no limit. */
   readonly limit?: number | undefined;
 }
 
 /** Options of `clear`. */
-export interface ClearOptions extends CallOptions, ManyOptions, KeyRange, GroupBounds {
+export interface ClearOptions
+  extends CallOptions,
+    Pick<WriteOptions, "w">,
+    ManyOptions,
+    KeyRange,
+    GroupBounds {
   /** Called after each deleted key, with the number of keys that are deleted so far. */
   readonly onProgress?: ((deleted: number) => void) | undefined;
 }

@@ -1,13 +1,16 @@
 import type {
+  CallDefaults,
   LinearizableCallOptions,
   LinearizablePutOptions,
   LinearizableWriteOptions,
 } from "../call-options.ts";
+import { CoterieError } from "../coterie-error.ts";
 import type {
   LinearizableKvClient,
   RawVersionedRead,
   VersionedWrite,
 } from "../requests/linearizable-kv-client.ts";
+import { withoutOperationId } from "../requests/repeated-call.ts";
 import type { Sender } from "../requests/waiting-sender.ts";
 import type { Receipt } from "../result.ts";
 import { Atomic } from "../transactions/atomic.ts";
@@ -21,9 +24,10 @@ import {
   type Key,
   ownKey as keyInGroup,
 } from "../values/key.ts";
-import type { RawRead } from "../values/raw-value.ts";
+import type { RawRead, RawValue } from "../values/raw-value.ts";
 import { andThen, shown } from "../values/shown.ts";
 import type { ValueCodec } from "../values/value-codec.ts";
+import type { WritesInDoubt } from "../writes-in-doubt.ts";
 import type { BucketDefinition, BucketOptions } from "./bucket-options.ts";
 import type { KeysOptions } from "./key-range.ts";
 import type { LiveKey } from "./live-keys.ts";
@@ -33,10 +37,13 @@ import type { Turns } from "./turns.ts";
 import { expiryAfter, type UpdateOptions } from "./updates.ts";
 
 /** How a linearizable bucket is opened. A write never has a rival that survives, so there is nothing to merge. */
-export interface LinearizableOptions<T> extends Omit<BucketOptions<T>, "definition" | "regions"> {
+export interface LinearizableOptions<T>
+  extends Omit<BucketOptions<T>, "definition" | "regions" | "defaults"> {
   readonly mode: "linearizable";
   /** Only the number of replicas and their home can be chosen. Each call needs a majority of them. */
   readonly definition?: Pick<BucketDefinition, "n" | "home">;
+  /** Options for all calls of this object. */
+  readonly defaults?: Pick<CallDefaults, "timeoutMs"> | undefined;
 }
 
 /** The value of a key with its version, or the fact that there is none. Version 0 stands for an absent key. */
@@ -48,6 +55,8 @@ export type VersionedRead<T> =
       readonly receipt: Receipt;
       /** When the value expires, in milliseconds since the Unix epoch. Absent: never. */
       readonly expiresAtMs?: number;
+      /** The stored digits of numbers that JavaScript cannot hold. The value has them rounded. */
+      readonly roundedNumbers?: readonly string[];
     }
   | { readonly kind: "absent"; readonly version: 0; readonly receipt: Receipt };
 
@@ -59,6 +68,12 @@ export interface LinearizableKeysOptions
   extends LinearizableCallOptions,
     Pick<KeysOptions, "prefix" | "after" | "limit" | "concurrency"> {}
 
+/** The write that an update has decided on. Without a value, it is a delete. */
+interface Decision {
+  readonly value: RawValue | undefined;
+  readonly terms: Pick<LinearizablePutOptions, "ifVersion" | "fence" | "ttlMs" | "expiresAtMs">;
+}
+
 export interface LinearizableBucketParts<T> extends Scope {
   readonly linearizableKvClient: LinearizableKvClient;
   readonly codec: ValueCodec<T>;
@@ -66,6 +81,8 @@ export interface LinearizableBucketParts<T> extends Scope {
   readonly transactor: Transactor;
   /** Of the updates of each key. */
   readonly turns: Turns;
+  /** An update in doubt is never decided anew, because it could count twice. */
+  readonly updatesInDoubt: WritesInDoubt<Decision>;
 }
 
 /**
@@ -147,10 +164,12 @@ export class LinearizableBucket<T> extends ReadableBucket<
     const { version = 0, receipt } = read;
     return andThen(this.#parts.codec.decodeRead(read), (decoded): VersionedRead<T> => {
       if (decoded.kind !== "value") return { kind: "absent", version: 0, receipt };
-      const { kind, value, expiresAtMs } = decoded;
-      return expiresAtMs === undefined
-        ? { kind, value, version, receipt }
-        : { kind, value, version, receipt, expiresAtMs };
+      const { kind, value, expiresAtMs, roundedNumbers } = decoded;
+      const found =
+        expiresAtMs === undefined
+          ? { kind, value, version, receipt }
+          : { kind, value, version, receipt, expiresAtMs };
+      return roundedNumbers === undefined ? found : { ...found, roundedNumbers };
     });
   }
 
@@ -203,35 +222,77 @@ export class LinearizableBucket<T> extends ReadableBucket<
    * Reads a key and writes the result of `change`, unless the key has changed meanwhile: then it begins again. `change`
    * gets `undefined` if the key is absent, and can return `undefined` to delete it. What it throws ends the update, and
    * nothing is written. It may run several times, but only the write of its last run is carried out. Updates of one key
-   * through this object run one after the other, so `change` cannot update the same key itself.
+   * through this object run one after the other, so `change` cannot update the same key itself. After `IN_DOUBT`,
+   * call again through this store with the error's `operationId`. `change` then runs only if that write has failed.
    */
   async update(
     key: Key,
     change: (value: T | undefined) => T | undefined | Promise<T | undefined>,
-    options: Omit<LinearizablePutOptions, "ifVersion" | "operationId" | "firstAttempt"> &
+    options: Omit<LinearizablePutOptions, "ifVersion" | "firstAttempt"> &
       Pick<UpdateOptions, "keepExpiry"> = {},
   ): Promise<VersionedWrite> {
     const { bucket, linearizableKvClient, codec } = this.#parts;
-    const taken = this.#parts.gate.take("update", options);
+    const { operationId, ...taken } = this.#parts.gate.take("update", options);
     const ownKey = keyInGroup(key, this.#parts.group);
     const timeLeft = linearizableKvClient.timeLeft(taken);
+    if (operationId !== undefined) {
+      const written = await this.#repeatUpdate(ownKey, operationId, timeLeft());
+      if (written !== undefined) return written;
+    }
     const name = idOfKey(ownKey);
     const decide = async (left: () => LinearizableCallOptions) => {
       const read = await this.#read(ownKey, left());
       const { siblings, version } = read;
+      const rounded: string[] = [];
       const before =
-        siblings[0] && (await shown(() => codec.decode(siblings[0]!), read, bucket, ownKey));
+        siblings[0] &&
+        (await shown(() => codec.decode(siblings[0]!, rounded), read, bucket, ownKey));
       const value = await this.#parts.turns.run(name, () =>
-        codec.encodeChange(change(before), ownKey),
+        codec.encodeChange(change(before), ownKey, rounded),
       );
       const expiry = expiryAfter(siblings, taken, false);
-      const conditions = { ...taken, ...left(), ...expiry, ifVersion: version };
-      return () => linearizableKvClient.write(bucket, ownKey, value, conditions);
+      const terms = { ...expiry, fence: taken.fence, ifVersion: version };
+      const conditions = { ...taken, ...left(), ...terms };
+      return () =>
+        linearizableKvClient.write(bucket, ownKey, value, conditions).catch((error) => {
+          this.#parts.updatesInDoubt.keep(ownKey, error, () => ({ value, terms }));
+          throw error instanceof CoterieError ? withoutOperationId(error) : error;
+        });
     };
     return this.#parts.turns.take(
       name,
       () => linearizableKvClient.untilFirst(ownKey, timeLeft(), decide),
       timeLeft(),
     );
+  }
+
+  /** Sends the write of an update in doubt again. Undefined if it was not carried out, and never will be. */
+  async #repeatUpdate(
+    key: FullKey,
+    operationId: string,
+    limits: LinearizableCallOptions,
+  ): Promise<VersionedWrite | undefined> {
+    const { bucket, linearizableKvClient: keys, updatesInDoubt } = this.#parts;
+    const decision = (): Decision => {
+      const known = updatesInDoubt.get(key, operationId);
+      if (known !== undefined) return known;
+      throw new CoterieError(
+        "INVALID",
+        `this store has no update with operationId "${operationId}" in doubt. A repeated call would write again: read the key to see what became of it`,
+      );
+    };
+    const { value, terms } = decision();
+    const options = { ...limits, ...terms, operationId };
+    try {
+      return await keys.trackOperation({ bucket, key }, options, () =>
+        keys.write(bucket, key, value, options),
+      );
+    } catch (error) {
+      if (!(error instanceof CoterieError) || error.code !== "VERSION_MISMATCH") throw error;
+      // Of several repeats at the same time, only the first decides anew.
+      decision();
+      updatesInDoubt.forget(key, operationId);
+      return undefined;
+    }
   }
 }

@@ -7,7 +7,7 @@ import { CallQueue } from "../requests/call-queue.ts";
 import { waitInTime } from "../requests/call-time.ts";
 import type { KvClient } from "../requests/kv-client.ts";
 import type { Topology } from "../requests/topology.ts";
-import { textOfKey } from "../values/key.ts";
+import { type LiveKey, textOfKey } from "../values/key.ts";
 import type { RawRead } from "../values/raw-value.ts";
 import { groupEntries, refuseOrder, type ScanParts } from "./group-range.ts";
 import {
@@ -19,16 +19,7 @@ import {
   RangeOfKeys,
 } from "./key-range.ts";
 
-/** A key of a bucket, as text and as bytes. */
-export interface LiveKey {
-  /** The key as text. Bytes that are not valid UTF-8 appear as U+FFFD. `keyBytes` is exact. */
-  readonly key: string;
-  /** The exact key. */
-  readonly keyBytes: Uint8Array;
-  /** In the listing of a whole bucket: the group of the key as text, if it has one. `groupBytes` is exact. */
-  readonly group?: string;
-  readonly groupBytes?: Uint8Array;
-}
+export type { LiveKey };
 
 /** Keys are listed in runs of partitions. This many runs are listed at the same time, ahead of the reader. */
 const RUNS_AHEAD = 16;

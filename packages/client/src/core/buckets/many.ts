@@ -4,6 +4,7 @@ import { CoterieError } from "../coterie-error.ts";
 import { CONCURRENCY, mapConcurrently } from "../map-concurrently.ts";
 import { checkBound } from "../option-checks.ts";
 import { CallQueue } from "../requests/call-queue.ts";
+import { withoutRepeat } from "../requests/repeated-call.ts";
 import type { Written } from "../result.ts";
 import { type Key, showKey, textOfKey } from "../values/key.ts";
 import { snapshot } from "../values/snapshot.ts";
@@ -37,14 +38,19 @@ export class ManyError extends CoterieError {
     const doubt = failures.find((failure) => failure.error.inDoubt);
     const { key, group, error } = doubt ?? failures[0]!;
     const inGroup = group === undefined ? "" : ` of group ${showKey(group)}`;
+    const advice =
+      error.inDoubt && error.retryable
+        ? ": repeat each of them with the operationId of its error, in its entry of putMany or in a call of its own"
+        : "";
     super(
       error.code,
-      `${failures.length} of ${total} writes failed; ${showKey(key ?? "")}${inGroup}: ${error.message}. All of them are in \`failures\``,
+      `${failures.length} of ${total} writes failed; ${showKey(key ?? "")}${inGroup}: ${withoutRepeat(error)}. All of them are in \`failures\`${advice}`,
       {
         cause: error,
         required: error.required,
         received: error.received,
         inDoubt: doubt !== undefined,
+        retryable: error.retryable,
       },
     );
     this.failures = failures;

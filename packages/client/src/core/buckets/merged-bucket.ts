@@ -1,5 +1,13 @@
 import type { PutOptions, TouchOptions, WriteOptions } from "../call-options.ts";
-import type { Basis, Read, Seen, SettledRead, ValueRead, Written } from "../result.ts";
+import {
+  type Basis,
+  type Read,
+  roundedOf,
+  type Seen,
+  type SettledRead,
+  type ValueRead,
+  type Written,
+} from "../result.ts";
 import { type FullKey, idOfKey, type Key } from "../values/key.ts";
 import { andThen } from "../values/shown.ts";
 import type { WritesInDoubt } from "../writes-in-doubt.ts";
@@ -97,7 +105,9 @@ export class MergedBucket<T> extends ReadableBucket<SettledRead<T>, SettledEntry
   /** A put, or without `content` a delete. An entry of a list has its turn already, and passes no `order`. */
   #replace(
     key: FullKey,
-    content: { readonly value: T } | undefined,
+    content:
+      | { readonly value: T; readonly roundedNumbers?: readonly string[] | undefined }
+      | undefined,
     options: SettledPutOptions,
     order?: WriteOrder,
   ): Promise<Written> {
@@ -106,7 +116,9 @@ export class MergedBucket<T> extends ReadableBucket<SettledRead<T>, SettledEntry
     return calls.trackOperation(key, options, () => {
       calls.scope.kvClient.throwIfRefused(calls.scope.bucket, options);
       const mustWait = order?.isTaken(key);
-      const encoded = content && calls.codec.encode(content.value, key);
+      const encoded =
+        content &&
+        calls.codec.encode(content.value, key, content.roundedNumbers ?? roundedOf(options.basis));
       const write = async (): Promise<Written> => {
         const raw = await encoded;
         const basis = this.#knownBasis(key, options) ?? (await this.#readBasis(key, options));
@@ -168,7 +180,9 @@ export class MergedBucket<T> extends ReadableBucket<SettledRead<T>, SettledEntry
         const read = this.#mergeSiblings(found);
         this.#remember(key, read);
         const before = read.kind === "value" ? read.value : undefined;
-        return turns.run(name, () => this.#calls.codec.encodeChange(change(before), key));
+        return turns.run(name, () =>
+          this.#calls.codec.encodeChange(change(before), key, roundedOf(read)),
+        );
       });
       return order ? { ...decision, basis: order.basisOf(key, decision.basis) } : decision;
     };
@@ -190,11 +204,20 @@ export class MergedBucket<T> extends ReadableBucket<SettledRead<T>, SettledEntry
   ): Promise<Written[]> {
     const { concurrency, bookmark } = this.#calls.gate.take("putMany", options);
     const write = (
-      entry: SettledPutEntry<T> & Pick<Partial<ValueRead<T>>, "context" | "siblingsExpireAtMs">,
+      entry: SettledPutEntry<T> &
+        Pick<Partial<ValueRead<T>>, "context" | "siblingsExpireAtMs" | "roundedNumbers">,
     ): Promise<Written> => {
-      const { key, group, value, context: _, siblingsExpireAtMs: __, ...each } = entry;
+      const {
+        key,
+        group,
+        value,
+        context: _,
+        siblingsExpireAtMs: __,
+        roundedNumbers,
+        ...each
+      } = entry;
       const taken = this.#calls.gate.take("put", { ...each, bookmark: each.bookmark ?? bookmark });
-      return this.#replace(this.#calls.ownKey(key, group), { value }, taken);
+      return this.#replace(this.#calls.ownKey(key, group), { value, roundedNumbers }, taken);
     };
     return putMany<SettledPutEntry<T>>(
       entries,

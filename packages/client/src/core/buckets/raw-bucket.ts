@@ -9,6 +9,7 @@ import { Atomic } from "../transactions/atomic.ts";
 import type { Commits } from "../transactions/commits.ts";
 import { type Member, makeJoinable } from "../transactions/members.ts";
 import { type FullKey, groupBytes, type Key, ownKey } from "../values/key.ts";
+import { printedBriefly } from "../values/printed.ts";
 import type { RawRead, RawValue } from "../values/raw-value.ts";
 import { snapshot } from "../values/snapshot.ts";
 import { modeName } from "./bucket-guard.ts";
@@ -207,7 +208,7 @@ export class RawBucket extends ReadableBucket<RawRead, RawEntry> {
       );
     }
     const written = await this.#parts.linearizableKvClient.write(this.name, key, value, options);
-    return { ...written, context: new Uint8Array(0) };
+    return printedBriefly({ ...written, context: new Uint8Array(0) });
   }
 
   #refuseConditions({ ifVersion, fence }: RawConditions): void {

@@ -4,8 +4,9 @@ import type { OptionGate } from "../option-table.ts";
 import type { CallLimits } from "../requests/call-time.ts";
 import type { Sender } from "../requests/waiting-sender.ts";
 import { type FullKey, fullKey, type Key, ownKey } from "../values/key.ts";
+import { printedBriefly, printedWithValues } from "../values/printed.ts";
 import type { RawRead } from "../values/raw-value.ts";
-import { shown } from "../values/shown.ts";
+import { andThen, type ListOptions, shown, shownInList } from "../values/shown.ts";
 import { clearBucket } from "./clear-bucket.ts";
 import type { EnableFeedOptions, Feed, FeedOptions, FeedPage } from "./feed.ts";
 import {
@@ -79,7 +80,7 @@ export abstract class ReadableBucket<R, E, No extends string = never> {
     const { read, show } = this.#reader;
     const taken = gate.take("get", options);
     const own = ownKey(key, group);
-    return shown(show, await read(own, taken), bucket, own);
+    return andThen(shown(show, await read(own, taken), bucket, own), printedBriefly);
   }
 
   /**
@@ -98,7 +99,7 @@ export abstract class ReadableBucket<R, E, No extends string = never> {
         sender: kvClient.sender,
         subject: KEY,
         read: (each, sender) => read(own, each, sender),
-        show: (state) => shown(show, state, bucket, own),
+        show: (state) => andThen(shown(show, state, bucket, own), printedBriefly),
       });
     });
   }
@@ -128,7 +129,8 @@ export abstract class ReadableBucket<R, E, No extends string = never> {
   async range(
     options: Without<RangeOptions, No> & Pick<ReadOptions, "bookmark"> = {} as never,
   ): Promise<RangePage<E>> {
-    return this.#shownPage(await readRange(this.#scope, this.#scope.gate.take("range", options)));
+    const taken = this.#scope.gate.take("range", options);
+    return this.#shownPage(await readRange(this.#scope, taken), taken);
   }
 
   /** Like `watch`, for what `range` returns: yields the whole page whenever it has changed. */
@@ -140,20 +142,30 @@ export abstract class ReadableBucket<R, E, No extends string = never> {
         sender: this.#scope.kvClient.sender,
         subject: PAGE,
         read: (each, sender) => readRange(this.#scope, each, sender),
-        show: (page) => this.#shownPage(page),
+        show: (page) => this.#shownPage(page, taken),
       }),
     );
   }
 
-  async #shownPage(page: RangePage<KeyWithRead>): Promise<RangePage<E>> {
-    const { bucket, group } = this.#scope;
+  async #shownPage(page: RangePage<KeyWithRead>, options: ListOptions): Promise<RangePage<E>> {
     const entries: E[] = [];
     for (const { key, keyBytes, read } of page.entries) {
-      const entry = shown(this.#reader.show, read, bucket, fullKey(keyBytes, group));
+      const found = this.#shownEntry(read, { key, keyBytes }, options);
       // The usual entry needs no promise.
-      entries.push({ key, keyBytes, ...(entry instanceof Promise ? await entry : entry) } as E);
+      const entry = found instanceof Promise ? await found : found;
+      if (entry !== undefined) entries.push(printedBriefly({ key, keyBytes, ...entry } as E));
     }
-    return { entries, next: page.next };
+    return printedWithValues({ entries, next: page.next });
+  }
+
+  #shownEntry(
+    read: RawRead,
+    names: LiveKey,
+    options: ListOptions,
+  ): R | undefined | Promise<R | undefined> {
+    const { bucket, group } = this.#scope;
+    const key = fullKey(names.keyBytes, names.groupBytes ?? group);
+    return shownInList(() => shown(this.#reader.show, read, bucket, key), names, options);
   }
 
   /** Every live key once, in no particular order. Reads ahead only as fast as the caller takes the entries. */
@@ -162,10 +174,9 @@ export abstract class ReadableBucket<R, E, No extends string = never> {
   }
 
   async *#entries(options: EntriesOptions): AsyncGenerator<E, void, undefined> {
-    const { bucket, group } = this.#scope;
     for await (const { read, ...names } of liveEntries(this.#scope, options)) {
-      const key = fullKey(names.keyBytes, names.groupBytes ?? group);
-      yield { ...(await shown(this.#reader.show, read, bucket, key)), ...names } as E;
+      const entry = await this.#shownEntry(read, names, options);
+      if (entry !== undefined) yield printedBriefly({ ...entry, ...names } as E);
     }
   }
 

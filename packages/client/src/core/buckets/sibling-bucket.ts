@@ -1,6 +1,15 @@
 import type { PutOptions, WriteOptions } from "../call-options.ts";
 import { CoterieError } from "../coterie-error.ts";
-import type { Basis, Read, Seen, SiblingsRead, ValueRead, Written } from "../result.ts";
+import { withoutOperationId, withoutRepeat } from "../requests/repeated-call.ts";
+import {
+  type Basis,
+  type Read,
+  roundedOf,
+  type Seen,
+  type SiblingsRead,
+  type ValueRead,
+  type Written,
+} from "../result.ts";
 import type { FullKey, Key } from "../values/key.ts";
 import type { BucketWithCodec } from "./bucket-with-codec.ts";
 import { lastingBasis } from "./last-seen.ts";
@@ -64,7 +73,13 @@ export class SiblingBucket<T> extends ReadableBucket<Read<T>, Entry<T>> {
     return this.#put(this.#calls.ownKey(key), value, basis, options);
   }
 
-  #put(key: FullKey, value: T, basis: Basis, options: PutOptions): Promise<Written> {
+  #put(
+    key: FullKey,
+    value: T,
+    basis: Basis,
+    options: PutOptions,
+    rounded: readonly string[] | undefined = roundedOf(basis),
+  ): Promise<Written> {
     const calls = this.#calls;
     const taken = calls.gate.take("put", options);
     calls.gate.checkBasis("put", basis, taken);
@@ -72,7 +87,7 @@ export class SiblingBucket<T> extends ReadableBucket<Read<T>, Entry<T>> {
     return calls.trackOperation(key, taken, async () => {
       // A put that would be refused does not pay for encoding.
       calls.scope.kvClient.throwIfRefused(calls.scope.bucket, taken);
-      return calls.put(key, await calls.codec.encode(value, key), ownBasis, taken);
+      return calls.put(key, await calls.codec.encode(value, key, rounded), ownBasis, taken);
     });
   }
 
@@ -104,7 +119,10 @@ export class SiblingBucket<T> extends ReadableBucket<Read<T>, Entry<T>> {
         ownKey,
         taken,
         calls.timeLeft(taken),
-        () => calls.decide(ownKey, taken, (read) => calls.codec.encodeChange(change(read), ownKey)),
+        () =>
+          calls.decide(ownKey, taken, (read) =>
+            calls.codec.encodeChange(change(read), ownKey, roundedOf(read)),
+          ),
         (decision) => calls.carryOut(ownKey, decision, taken),
       ),
     );
@@ -128,16 +146,39 @@ export class SiblingBucket<T> extends ReadableBucket<Read<T>, Entry<T>> {
         context: _,
         ...rest
       } = entry as PutEntry<T> & Partial<SiblingsRead<T>>;
-      const { siblings, siblingsExpireAtMs, ...each } = rest;
+      const { siblings, siblingsExpireAtMs, roundedNumbers, ...each } = rest;
       const ownKey = this.#calls.ownKey(key, group);
       const put = (one: T, expiresAtMs = each.expiresAtMs): Promise<Written> =>
-        this.#put(ownKey, one, basis, {
-          ...each,
-          expiresAtMs,
-          bookmark: each.bookmark ?? bookmark,
-        });
+        this.#put(
+          ownKey,
+          one,
+          basis,
+          {
+            ...each,
+            expiresAtMs,
+            bookmark: each.bookmark ?? bookmark,
+          },
+          roundedNumbers,
+        );
       if (value !== undefined || !siblings?.length) return put(value);
-      return (await Promise.all(siblings.map((one, i) => put(one, siblingsExpireAtMs?.[i]))))[0]!;
+      if (each.operationId !== undefined && siblings.length > 1) {
+        const why =
+          "an entry with siblings takes no operationId, because each sibling is a write of its own";
+        throw new CoterieError("INVALID", why);
+      }
+      const puts = siblings.map((one, i) => put(one, siblingsExpireAtMs?.[i]));
+      const ends = await Promise.allSettled(puts);
+      const failed = ends.find((end) => end.status === "rejected");
+      if (failed === undefined) return puts[0]!;
+      const { reason } = failed;
+      const mayBeDone = ends.some((end) => end.status === "fulfilled" || end.reason?.inDoubt);
+      if (!(reason instanceof CoterieError)) throw reason;
+      if (!mayBeDone) throw withoutOperationId(reason);
+      throw new CoterieError(
+        reason.retryable ? "IN_DOUBT" : reason.code,
+        `some siblings may be written, and others not (${withoutRepeat(reason)}): read the key, and write the entry again with that read as its basis`,
+        { cause: reason, inDoubt: true, retryable: false },
+      );
     };
     return putMany(entries, { concurrency }, { write });
   }

@@ -51,7 +51,7 @@ export function asFirst<Options extends UpdateOptions>(options: Options): Option
 }
 
 /** Decisions have whole values. In a long outage, few callers repeat their updates. */
-const DOUBTS_MAX = 100;
+export const DOUBTS_MAX = 100;
 
 /**
  * The updates of one bucket. `Decision` is what an update has decided to write, and on which basis.

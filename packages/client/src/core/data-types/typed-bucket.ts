@@ -6,6 +6,7 @@ import { refuseTouch } from "../buckets/refuse-touch.ts";
 import { CoterieError } from "../coterie-error.ts";
 import type { Read, Receipt, Seen, Written } from "../result.ts";
 import type { Key } from "../values/key.ts";
+import { printedBriefly } from "../values/printed.ts";
 import { andThen } from "../values/shown.ts";
 import {
   type CounterChanges,
@@ -121,13 +122,16 @@ export class TypedBucket<Value, Changes> extends ReadableBucket<
     );
     try {
       if (json === undefined) throw new CoterieError("UNREADABLE", NO_VALUE);
-      return { value: this.#type.read(json === "" ? undefined : JSON.parse(json), []), ...written };
+      const value = this.#type.read(json === "" ? undefined : JSON.parse(json), []);
+      return printedBriefly({ value, ...written });
     } catch (error) {
       // The write was done, so the call must not fail. And a made-up value would let everything pass a rate limit.
       const get = (): never => {
         throw error;
       };
-      return Object.defineProperty(written, "value", { get }) as TypedWritten<Value>;
+      return Object.defineProperty(printedBriefly(written), "value", {
+        get,
+      }) as TypedWritten<Value>;
     }
   }
 

@@ -5,6 +5,9 @@ type Unfinished = Exclude<Verdict, { type: "done" }>;
 
 const NO_ATTEMPT = unreachable("no node is known");
 
+/** A node does not know how its caller can repeat a write, or whether it can. The error has advice of its own. */
+const ADVICE_OF_NODE = /(\. A|:) retry with the same operation id( is safe)?$/;
+
 /** Facts about the request, for its error. */
 interface Asked {
   /** Undefined if the request ended before its time limit. */
@@ -67,7 +70,8 @@ export class FailedAttempts {
   /** The error of the request. To be called when all attempts have ended. */
   error({ operationId, timeoutMs, once }: Asked): CoterieError {
     const last = this.#refusal ?? this.#mostTelling();
-    const { detail, refusal } = last;
+    const { refusal } = last;
+    const detail = last.detail.replace(ADVICE_OF_NODE, "");
     const isAgain = last.type === "again";
     const facts = {
       refusal,

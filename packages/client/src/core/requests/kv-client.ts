@@ -28,6 +28,7 @@ import { checkCallOptions } from "../option-checks.ts";
 import { Recent } from "../recent.ts";
 import type { Basis, Seen, Written } from "../result.ts";
 import { type FullKey, KeyInGroup, showKey } from "../values/key.ts";
+import { printedBriefly } from "../values/printed.ts";
 import type { RawRead, RawValue } from "../values/raw-value.ts";
 import { type CallLimits, timeLeft } from "./call-time.ts";
 import type { ClusterView } from "./cluster-view.ts";
@@ -444,7 +445,7 @@ export class KvClient {
     if (body.case !== "update") throw unexpectedAnswer("update", body, operation);
     const written = this.#written(bucket, key, body.value, operation, attempts);
     const json = body.value.value;
-    return json === undefined ? written : { json, ...written };
+    return json === undefined ? written : printedBriefly({ json, ...written });
   }
 
   get sender(): RequestSender {
@@ -550,7 +551,7 @@ export class KvClient {
     // After several attempts, the effect would mislead: a node may say `unchanged` because the first attempt of this
     // very call has written the value.
     const known = operation.isIdFromCaller && attempts === 1 ? EFFECTS[effect] : undefined;
-    return known === undefined ? written : { ...written, effect: known };
+    return printedBriefly(known === undefined ? written : { ...written, effect: known });
   }
 
   /** The writes of this key that were sent more than once. The node returns only one version of each. */

@@ -13,6 +13,7 @@ import { checkLinearizableOptions } from "../option-checks.ts";
 import { Recent } from "../recent.ts";
 import type { Receipt } from "../result.ts";
 import { type FullKey, showKey } from "../values/key.ts";
+import { printedBriefly } from "../values/printed.ts";
 import type { RawRead, RawValue } from "../values/raw-value.ts";
 import { timeLeft, writeMsMin } from "./call-time.ts";
 import type { ClusterView } from "./cluster-view.ts";
@@ -403,7 +404,12 @@ export class LinearizableKvClient {
       const { version = 0, receipt } = answer.value as PutResponse | DeleteResponse;
       this.noteVersion(bucket, key, content === undefined ? 0 : version, version);
       const { id: operationId } = operation;
-      return { kind: "written", version, operationId, receipt: receiptOf(receipt, operation) };
+      return printedBriefly({
+        kind: "written",
+        version,
+        operationId,
+        receipt: receiptOf(receipt, operation),
+      });
     } catch (error) {
       if (error instanceof CoterieError) {
         const { version } = error;

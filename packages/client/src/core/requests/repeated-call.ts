@@ -1,5 +1,5 @@
 import type { LinearizableWriteOptions } from "../call-options.ts";
-import { type CoterieError, type ErrorCode, stacklessError } from "../coterie-error.ts";
+import { CoterieError, type ErrorCode, stacklessError } from "../coterie-error.ts";
 
 /** The options that say whether a write may repeat an earlier call. */
 export type RepeatOptions = Pick<LinearizableWriteOptions, "operationId" | "firstAttempt">;
@@ -34,4 +34,19 @@ export function errorOfRepeat(error: CoterieError, operationId: string): Coterie
       cause: error,
     },
   );
+}
+
+/** The message of an error without its advice to repeat the write. For calls that consist of many writes. */
+export function withoutRepeat({ message }: CoterieError): string {
+  return message.replace(/: call again( with operationId "\w+")?, which is safe, or read$/, "");
+}
+
+/**
+ * For calls that take an operation id only to end a doubt. After any other failure they begin anew, so their error must
+ * not have an id that they would refuse.
+ */
+export function withoutOperationId(error: CoterieError): CoterieError {
+  if (error.inDoubt || error.operationId === undefined) return error;
+  const { cause } = error;
+  return new CoterieError(error.code, error.message, { ...error, cause, operationId: undefined });
 }

@@ -26,8 +26,8 @@ export interface Member<T> {
   readonly commits: Commits;
   readonly linearizableKvClient: LinearizableKvClient;
   readonly codec: {
-    encode(value: T, key: FullKey): Promise<RawValue>;
-    decode(stored: RawValue): Promise<T>;
+    encode(value: T, key: FullKey, rounded?: readonly string[]): Promise<RawValue>;
+    decode(stored: RawValue, rounded?: string[]): Promise<T>;
   };
 }
 
@@ -81,10 +81,11 @@ export function encodeFor<T>(
   key: FullKey,
   value: T,
   expiry: Pick<LinearizablePutOptions, "ttlMs" | "expiresAtMs">,
+  rounded?: readonly string[],
 ): Promise<Encoded> {
   checkLinearizableOptions(expiry);
   const encoded = member.codec
-    .encode(value, key)
+    .encode(value, key, rounded)
     .then((raw) => ({ raw, content: contentOf(raw, expiry, member.linearizableKvClient.clocks) }));
   encoded.catch(() => {});
   return encoded;

@@ -5,6 +5,7 @@ import { CoterieError, type KeyMismatch } from "../coterie-error.ts";
 import { Recent } from "../recent.ts";
 import { writeMsMin } from "../requests/call-time.ts";
 import { OUTRUN_MS } from "../requests/linearizable-kv-client.ts";
+import { withoutOperationId } from "../requests/repeated-call.ts";
 import { type FullKey, idOfKey, type Key } from "../values/key.ts";
 import type { RawRead, RawValue } from "../values/raw-value.ts";
 import { shown } from "../values/shown.ts";
@@ -48,6 +49,8 @@ interface Use {
 interface Run {
   readonly uses: Map<string, Use>;
   readonly read: (key: FullKey) => Promise<Noted>;
+  /** The numbers that its reads have rounded. */
+  readonly rounded: string[];
   isOver: boolean;
   /** Calls of `get` that have not returned. */
   gets: number;
@@ -88,7 +91,10 @@ export class Transaction<T> {
         use.read = await use.reading;
         ({ stored } = use.read);
       } else stored = (await use.write.put)?.raw;
-      return stored && (await shown(() => codec.decode(stored), {} as RawRead, bucket, use.key));
+      return (
+        stored &&
+        (await shown(() => codec.decode(stored, this.#run.rounded), {} as RawRead, bucket, use.key))
+      );
     } finally {
       this.#run.gets--;
     }
@@ -102,7 +108,7 @@ export class Transaction<T> {
   ): void {
     const { group, ...expiry } = this.#member.gate.take("tx.put", options);
     const use = this.#use(key, { group });
-    use.write = { put: encodeFor(this.#member, use.key, value, expiry) };
+    use.write = { put: encodeFor(this.#member, use.key, value, expiry, this.#run.rounded) };
   }
 
   delete(key: Key, options: Pick<AtomicOptions, "group"> = {}): void {
@@ -218,7 +224,7 @@ export class Transactor {
     } catch (error) {
       if (!(error instanceof CoterieError)) throw error;
       if (error.inDoubt) this.#doubts.keep(`${bucket} ${error.operationId}`, decision);
-      if (error.code !== "VERSION_MISMATCH") throw error;
+      if (error.code !== "VERSION_MISMATCH") throw withoutOperationId(error);
       if (options.operationId)
         this.#doubts.forget(`${bucket} ${options.operationId.toLowerCase()}`);
       return error;
@@ -248,6 +254,7 @@ async function decide<T>(
   const known = new Map(snapshot.map((noted, i) => [idOfKey(wanted[i]!), noted]));
   const run: Run = {
     uses: new Map(),
+    rounded: [],
     isOver: false,
     gets: 0,
     read: async (key) => {

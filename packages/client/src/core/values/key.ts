@@ -91,3 +91,14 @@ export function showKey(key: FullKey, lengthMax = 80): string {
   const text = isBytes && quoted.includes("\ufffd") ? `0x${toHex(key)}` : quoted;
   return text.length > lengthMax ? `${text.slice(0, lengthMax - 3)}…` : text;
 }
+
+/** A key of a bucket, as text and as bytes. */
+export interface LiveKey {
+  /** The key as text. Bytes that are not valid UTF-8 appear as U+FFFD. `keyBytes` is exact. */
+  readonly key: string;
+  /** The exact key. */
+  readonly keyBytes: Uint8Array;
+  /** In the listing of a whole bucket: the group of the key as text, if it has one. `groupBytes` is exact. */
+  readonly group?: string;
+  readonly groupBytes?: Uint8Array;
+}

@@ -1,30 +1,50 @@
 import { decodeUtf8, encodeUtf8, isWellFormed } from "@coterie/core";
-import { isRestored, type JsonLoss, jsonLosses, pathToText } from "@coterie/core/internal";
+import {
+  isRestored,
+  type JsonLoss,
+  jsonLosses,
+  pathToText,
+  whyNotJson,
+} from "@coterie/core/internal";
 import { CoterieError } from "../coterie-error.ts";
 import type { Read } from "../result.ts";
 import { type FullKey, showKey } from "./key.ts";
 import { type EncodingName, lastExpiryOf, type RawRead, type RawValue } from "./raw-value.ts";
+import { findRounded, roundedIn } from "./rounded-numbers.ts";
 import { andThen } from "./shown.ts";
 import { snapshot } from "./snapshot.ts";
 import { describeIssues, type StandardSchema } from "./standard-schema.ts";
 
 type Validated<T> = Awaited<ReturnType<StandardSchema<unknown, T>["~standard"]["validate"]>>;
 
+const KEEP_DIGITS =
+  "Store such numbers as text, or read and write the exact bytes with store.rawBucket";
+
 /** Converts between the values of a bucket and the bytes of a version. Checks both directions with the schema. */
 export class ValueCodec<T> {
   readonly #bucket: string;
   readonly #encoding: EncodingName;
   readonly #schema: StandardSchema<unknown, T> | undefined;
+  readonly #warn: (sentence: string) => void;
   #isSchemaAsync = false;
 
-  constructor(bucket: string, encoding: EncodingName, schema?: StandardSchema<unknown, T>) {
+  constructor(
+    bucket: string,
+    encoding: EncodingName,
+    schema?: StandardSchema<unknown, T>,
+    warn: (sentence: string) => void = () => {},
+  ) {
+    this.#warn = warn;
     this.#bucket = bucket;
     this.#encoding = encoding;
     this.#schema = schema;
   }
 
-  /** Encodes what the value is now. The caller may change it before the promise resolves. */
-  async encode(value: T, key?: FullKey): Promise<RawValue> {
+  /**
+   * Encodes what the value is now. The caller may change it before the promise resolves. `rounded` has the numbers that
+   * were rounded in the reads from which the value was made.
+   */
+  async encode(value: T, key?: FullKey, rounded?: readonly string[]): Promise<RawValue> {
     let checked = value;
     if (this.#schema !== undefined) {
       const result = this.#validateNow(this.#schema, value);
@@ -38,8 +58,12 @@ export class ValueCodec<T> {
         if (typeof checked !== "string") throw this.#invalid("takes a string");
         if (isWellFormed(checked)) return { bytes: encodeUtf8(checked), encoding: "utf8" };
         throw this.#invalid("takes whole characters, and this text was cut within one");
-      case "json":
-        return { bytes: encodeUtf8(await this.#json(checked)), encoding: "json" };
+      case "json": {
+        const text = await this.#json(checked);
+        const changed = rounded?.length ? roundedIn(text, rounded) : undefined;
+        if (changed !== undefined) throw this.#wouldRound(changed, key);
+        return { bytes: encodeUtf8(text), encoding: "json" };
+      }
     }
   }
 
@@ -47,9 +71,10 @@ export class ValueCodec<T> {
   async encodeChange(
     result: T | undefined | Promise<T | undefined>,
     key: FullKey,
+    rounded: readonly string[] | undefined,
   ): Promise<RawValue | undefined> {
     const value = isPromise(result) ? await result : result;
-    return value === undefined ? undefined : this.encode(value, key);
+    return value === undefined ? undefined : this.encode(value, key, rounded);
   }
 
   /** An asynchronous schema may look at the value later, so it gets a copy. Only a result shows that it is one. */
@@ -63,25 +88,38 @@ export class ValueCodec<T> {
     return schema["~standard"].validate(this.#attempt(() => snapshot(value)));
   }
 
-  /** Decodes a value as its writer has encoded it: as text, bytes or JSON. */
-  async decode({ bytes, encoding }: RawValue): Promise<T> {
-    const read = this.#read(bytes, encoding);
+  /** Decodes a value as its writer has encoded it: as text, bytes or JSON. Adds rounded numbers to `rounded`. */
+  async decode({ bytes, encoding }: RawValue, rounded: string[] = []): Promise<T> {
+    const read = this.#read(bytes, encoding, rounded);
     if (this.#schema === undefined) return read as T;
     return this.#valueOf(await this.#schema["~standard"].validate(read), "that was read");
   }
 
   /** Decodes the values of a read. The usual one, with one value and no schema, needs no promise. */
-  decodeRead({ siblings, context, receipt, behind }: RawRead): Read<T> | Promise<Read<T>> {
-    if (behind)
-      return andThen(this.decodeRead({ siblings, context, receipt }), (read) => ({
-        behind,
-        ...read,
-      }));
+  decodeRead(raw: RawRead): Read<T> | Promise<Read<T>> {
+    const roundedNumbers: string[] = [];
+    // All siblings are parsed before this returns. Only their schema may take longer.
+    const decoded = this.#decodeSiblings(raw, roundedNumbers);
+    const { behind } = raw;
+    if (!behind && roundedNumbers.length === 0) return decoded;
+    return andThen(decoded, (read) => ({
+      ...(behind && { behind }),
+      ...read,
+      ...(roundedNumbers.length > 0 && { roundedNumbers }),
+    }));
+  }
+
+  #decodeSiblings(
+    { siblings, context, receipt }: RawRead,
+    rounded: string[],
+  ): Read<T> | Promise<Read<T>> {
     const [first] = siblings;
     if (first === undefined) return { kind: "absent", context, receipt };
     if (siblings.length === 1) {
       const { bytes, encoding, expiresAtMs } = first;
-      const decoded = this.#schema ? this.decode(first) : (this.#read(bytes, encoding) as T);
+      const decoded = this.#schema
+        ? this.decode(first, rounded)
+        : (this.#read(bytes, encoding, rounded) as T);
       return andThen(
         decoded,
         (value): Read<T> =>
@@ -92,7 +130,7 @@ export class ValueCodec<T> {
     }
     const expiresAtMs = lastExpiryOf(siblings);
     const siblingsExpireAtMs = siblings.map((each) => each.expiresAtMs);
-    return Promise.all(siblings.map((each) => this.decode(each))).then((values) => ({
+    return Promise.all(siblings.map((each) => this.decode(each, rounded))).then((values) => ({
       kind: "siblings",
       siblings: values,
       context,
@@ -102,17 +140,32 @@ export class ValueCodec<T> {
     }));
   }
 
-  #read(bytes: Uint8Array, encoding: EncodingName): unknown {
+  #read(bytes: Uint8Array, encoding: EncodingName, rounded: string[]): unknown {
     if (this.#encoding === "bytes") return bytes;
     if (encoding === "bytes") {
       throw this.#unreadable("bytes of no known meaning", `open it with { encoding: "bytes" }`);
     }
+    let text: string;
+    let value: unknown;
     try {
-      const text = decodeUtf8(bytes);
-      return this.#encoding === "json" && encoding === "json" ? JSON.parse(text) : text;
+      text = decodeUtf8(bytes);
+      if (this.#encoding !== "json" || encoding !== "json") return text;
+      value = JSON.parse(text);
     } catch (cause) {
-      throw this.#unreadable("damaged text", `open it with { encoding: "bytes" } to see it`, cause);
+      const fault = encoding === "json" ? ` (${whyNotJson(bytes)})` : "";
+      throw this.#unreadable(
+        `damaged text${fault}`,
+        `open it with { encoding: "bytes" } to see it`,
+        cause,
+      );
     }
+    findRounded(text, rounded);
+    if (rounded.length > 0) {
+      this.#warn(
+        `bucket "${this.#bucket}" has a number that JavaScript cannot hold, so it was read rounded. Such a read has the digits in roundedNumbers. ${KEEP_DIGITS}`,
+      );
+    }
+    return value;
   }
 
   #valueOf(result: Validated<T>, which: string, key?: FullKey): T {
@@ -166,6 +219,14 @@ export class ValueCodec<T> {
         ? ""
         : " (the bucket's schema does not restore it from what JSON makes of it)";
     return this.#invalid(`cannot store this value: ${pathToText(path)} ${what}${alone}${advice}`);
+  }
+
+  #wouldRound(number: string, key: FullKey | undefined): CoterieError {
+    const where = key === undefined ? "" : ` in key ${showKey(key)}`;
+    const cut = number.length > 40 ? `${number.slice(0, 40)}…` : number;
+    return this.#invalid(
+      `would get ${Number(number)}${where}, where ${cut} was read: JavaScript cannot hold that number, and nothing was written. ${KEEP_DIGITS}`,
+    );
   }
 
   #invalid(what: string): CoterieError {

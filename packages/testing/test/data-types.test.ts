@@ -200,7 +200,7 @@ test("a repeated call with the same operation id removes no more than the first 
 describe("refused is", () => {
   test("a put, with the way to go", async () => {
     const put = () =>
-      store.rawBucket("carts").put("x", { bytes: new Uint8Array(), encoding: "json" }, "unseen");
+      store.rawBucket("carts").put("x", { bytes: new Uint8Array(), encoding: "bytes" }, "unseen");
     expect(await refusal(put)).toContain(
       "INVALID: bucket carts has data types, which merge: change the key with Update",
     );

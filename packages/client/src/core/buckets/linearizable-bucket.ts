@@ -251,7 +251,7 @@ export class LinearizableBucket<T> extends ReadableBucket<
         codec.encodeChange(change(before), ownKey, rounded),
       );
       const expiry = expiryAfter(siblings, taken, false);
-      const terms = { ...expiry, fence: taken.fence, ifVersion: version };
+      const terms = { fence: taken.fence, ifVersion: version, ...expiry };
       const conditions = { ...taken, ...left(), ...terms };
       return () =>
         linearizableKvClient.write(bucket, ownKey, value, conditions).catch((error) => {

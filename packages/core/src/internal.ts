@@ -9,6 +9,7 @@ export {
   warnOfLikelyNames,
   withTypes,
 } from "./check-options.ts";
+export { DURATION, durationMsOf, durationToText } from "./duration.ts";
 export { checkJsonDepth, VALUE_DEPTH_MAX } from "./json-depth.ts";
 export {
   hasMethods,

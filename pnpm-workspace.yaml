@@ -51,6 +51,9 @@ catalog:
   express-session: 1.19.0
   "@types/express": ^5.0.0
   "@types/express-session": 1.19.0
+  fastify: 5.12.10
+  "@fastify/cors": 11.4.3
+  "@seriousme/openapi-schema-validator": 2.11.0
   fast-check: 4.10.2
   grpc-health-check: ^2.1.0
   hdr-histogram-js: 3.0.1
@@ -81,3 +84,5 @@ overrides:
   "@keyv/test-suite>sqlite3": "-"
   "@keyv/test-suite>@vitest/coverage-v8": "-"
   strip-json-comments: 5.0.3
+  # Fastify uses it only in tests. Later versions bring a library that needs Node 22.
+  light-my-request: 6.6.0

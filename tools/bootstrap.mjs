@@ -13,7 +13,8 @@ const [command = "help", ...args] = process.argv.slice(2);
 /** @type {Record<string, { run: (env: NodeJS.ProcessEnv) => Promise<number>, builds?: boolean }>} */
 const commands = {
   start: {
-    run: (env) => run("node", ["apps/cli/program/main.js", "dev", "--demo", ...args], { env }),
+    run: (env) =>
+      run("node", ["apps/cli/program/main.js", "dev", "--http", "--demo", ...args], { env }),
   },
   // `runTests` builds by itself, because a package that does not build must not hide the results of the others.
   test: { builds: false, run: (env) => runTests(env, "quick") },

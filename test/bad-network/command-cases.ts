@@ -311,6 +311,8 @@ export const COMMAND_CASES: Readonly<Record<string, CommandCase>> = {
     await trial.reads(() => visitConsole(trial), { seenBy: ALL, keys: [...KEYS] });
   },
 
+  http: (trial) => trial.changes(() => putOverHttp(trial), inLww(trial), trial.value("new")),
+
   "ring force": isRefused("ring force n1 --yes", /nothing has to be forced/),
   "ring remove": isRefused("ring remove n1", /n1/),
   "ring replace": isRefused(`ring replace n1 ${SPARE}`, /n1/),
@@ -426,5 +428,26 @@ async function visitConsole(trial: Trial): Promise<Outcome<{ seenBy: string[]; k
   } finally {
     server.signal("SIGINT");
     outcomeOf(await server.finished, String);
+  }
+}
+
+/** Starts a gateway, and writes through it. */
+async function putOverHttp(trial: Trial): Promise<Outcome<unknown>> {
+  const gateway = new CoterieProcess(["http", "--listen", "127.0.0.1:0"], {
+    env: environmentOf(trial),
+  });
+  try {
+    await eventually(() => assert(gateway.stdout + gateway.stderr));
+    // It would wait for its cluster for ever.
+    if (gateway.stdout === "") return { type: "failed", message: gateway.stderr };
+    const url = `${gateway.stdout.trim()}/v1/buckets/lww/key?${new URLSearchParams({ key: trial.name })}`;
+    const response = await fetch(url, { method: "PUT", body: trial.value("new") });
+    const { inDoubt, detail } = (await response.json()) as { inDoubt: boolean; detail: string };
+    if (response.ok) return { type: "done", value: undefined };
+    assert(response.status === 503 || response.status === 504, detail);
+    return { type: inDoubt ? "inDoubt" : "failed", message: detail };
+  } finally {
+    gateway.signal("SIGTERM");
+    await gateway.finished;
   }
 }

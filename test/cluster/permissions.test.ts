@@ -1,10 +1,16 @@
+import { once } from "node:events";
+import { copyFileSync, readFileSync, writeFileSync } from "node:fs";
+import type { IncomingMessage } from "node:http";
+import { request } from "node:https";
 import { join } from "node:path";
+import type { TLSSocket } from "node:tls";
 import { type CoterieError, connect, counter, type Store, set } from "@coterie/client";
 import { encodeUtf8 } from "@coterie/core";
 import { adminClient, DialCredentials, kvClient, OwnCertificates } from "@coterie/transport-grpc";
 import { AdminService, Error_Code } from "@coterie/wire";
 import { CommitKey_Action as Action } from "@coterie/wire/internal";
 import { afterAll, beforeAll, expect, test } from "vitest";
+import { CoterieProcess } from "../support/coterie-process.ts";
 import { eventually, PATIENCE_MS } from "../support/eventually.ts";
 import { RealCluster } from "../support/real-cluster.ts";
 
@@ -86,6 +92,49 @@ test("a user who may only write can count, and is not told the value", async () 
   const request = { bucket: "tags", key: encodeUtf8("n"), changes, wantValue: true };
   expect(await client.update(request)).toMatchObject({ response: { value: "2" } });
   client.close();
+});
+
+test("a gateway with HTTPS and a token has the permissions of its user, and takes a renewed certificate", async () => {
+  const file = (name: string) => join(cluster.directory, "certs", name);
+  const install = (name: string) => {
+    for (const ending of ["crt", "key"])
+      copyFileSync(file(`${name}.${ending}`), file(`api.${ending}`));
+  };
+  install("n1");
+  writeFileSync(file("tokens"), "\ufeff0123456789abcdef\r\n");
+  const flags = {
+    "tls-cert": "reader.crt",
+    "https-cert": "api.crt",
+    "https-key": "api.key",
+    "token-file": "tokens",
+  };
+  const gateway = new CoterieProcess([
+    ...["http", "--cluster", cluster.addresses, "--listen", "127.0.0.1:0"],
+    ...Object.entries(flags).flatMap(([flag, name]) => [`--${flag}`, file(name)]),
+  ]);
+  const url = await gateway.firstLine();
+  const send = async (method: string, token = "0123456789abcdef") => {
+    const tls = {
+      ca: readFileSync(file("ca.crt")),
+      checkServerIdentity: () => undefined,
+      agent: false,
+    };
+    const sent = request(`${url}/v1/buckets/bank/keys/none`, {
+      method,
+      headers: { authorization: `Bearer ${token}` },
+      ...tls,
+    });
+    const [response] = (await once(sent.end(), "response")) as [IncomingMessage];
+    const serial = (response.socket as TLSSocket).getPeerCertificate().serialNumber;
+    return { status: response.resume().statusCode, serial };
+  };
+  const answers = [await send("GET"), await send("PUT"), await send("GET", "wrong")];
+  expect(answers.map(({ status }) => status)).toEqual([404, 403, 401]);
+  await cluster.run(["certs", "node", "n2", "--dir", file("")]);
+  install("n2");
+  await eventually(async () => expect((await send("GET")).serial).not.toBe(answers[0]!.serial));
+  gateway.signal("SIGTERM");
+  expect((await gateway.finished).code).toBe(0);
 });
 
 test("a request that is refused is not executed", async () => {

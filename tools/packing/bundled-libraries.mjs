@@ -46,6 +46,10 @@ function licenseTexts(folder, license) {
   if (names.length > 0) return names.map((name) => read(folder, name));
   // This text names no owner, so it is the same for everybody.
   if (license.includes("Apache-2.0")) return [read("LICENSE")];
+  // Some libraries have their notice only in the README.
+  const readme = readdirSync(join(root, folder)).find((name) => /^readme/i.test(name));
+  const notice = readme && /^#+ Licen[cs]e\s+([^#]+)/im.exec(read(folder, readme))?.[1];
+  if (notice) return [notice];
   throw new Error(`${folder} has no license file, so it cannot be bundled`);
 }
 

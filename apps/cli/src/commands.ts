@@ -114,6 +114,12 @@ const setup: readonly CommandEntry[] = [
     serves: true,
   },
   {
+    name: "http",
+    summary: "serve a cluster over HTTP and JSON, for any language",
+    load: () => import("./commands/http.ts"),
+    serves: true,
+  },
+  {
     name: "init",
     summary: "create a new cluster from running nodes (once)",
     load: () => import("./commands/init.ts"),

@@ -1,7 +1,7 @@
 import { join } from "node:path";
 import process from "node:process";
 import { type Command, InvalidArgumentError, Option } from "@commander-js/extra-typings";
-import type { CertificateFiles } from "@coterie/client";
+import { type CertificateFiles, connect } from "@coterie/client";
 import { parseAddress } from "@coterie/core";
 import { ClusterNotWhole, freePorts, LocalCluster } from "@coterie/local-cluster";
 import { CliError } from "../cli-error.ts";
@@ -16,6 +16,7 @@ import type { DevCertificates } from "../dev/dev-certificates.ts";
 import { behindLongLinks, nodeNames, regionNames, roundTrip } from "../dev/dev-regions.ts";
 import { DevReporter } from "../dev/dev-reporter.ts";
 import { progressBar } from "../dev/progress-bar.ts";
+import { GATEWAY_PORT, startGateway } from "../http/start-gateway.ts";
 import { warnOfIdleFlags } from "../input/idle-flags.ts";
 import { notEmpty } from "../input/not-empty.ts";
 import type { OptionsOf } from "../input/option-types.ts";
@@ -24,6 +25,7 @@ import type { Terminal } from "../output/terminal.ts";
 import { Supervisor } from "../process/supervisor.ts";
 
 const NODES_MAX = 32;
+const BASE_PORT = 7400;
 const ROUND_TRIP_MS = 80;
 const READY_MS = 60_000;
 /** Without a wait, because nobody can know a node whose directory is new. */
@@ -41,7 +43,7 @@ function declare(command: Command) {
       "--base-port <port>",
       "port of the first node; the other nodes use the next ones. 0 picks free ports",
       wholeNumber(0, 65_535 - NODES_MAX),
-      7400,
+      BASE_PORT,
     )
     .option("--data <dir>", "directory for all data of the cluster", notEmpty, ".coterie/dev")
     .addOption(
@@ -61,6 +63,11 @@ function declare(command: Command) {
       "--delay <time>",
       `round trip between two regions (default: ${ROUND_TRIP_MS}ms)`,
       roundTrip,
+    )
+    .option(
+      "--http [port]",
+      `also start an HTTP gateway (default: ${GATEWAY_PORT - BASE_PORT} ports above --base-port). 0 picks a free port`,
+      wholeNumber(0, 65_535),
     )
     .option("--fresh", "delete the data of earlier runs first")
     .option("--no-restart", "do not restart a node that has died; print the command that starts it")
@@ -102,6 +109,7 @@ Examples:
   ${program} dev
   ${program} dev --nodes 5 --base-port 7500 --data ./five
   ${program} dev --regions eu,us --delay 80ms --data ./regions
+  ${program} dev --http
   ${program} dev --tls
   ${program} dev --status-listen 127.0.0.1:9400
   ${program} dev --fresh --no-restart      to kill nodes by hand and watch the cluster`;
@@ -159,14 +167,49 @@ async function runCluster(
       reporter.longLinks(isCut, delay);
     });
   }
+  let gateway: DevGateway | undefined;
   try {
     const tls = certificates && { cert: certificates.ofUser };
-    await bringUp(terminal, cluster, directory, supervisor, reporter, { ...options, tls });
+    const serveHttp = async (nodes: readonly string[]): Promise<string | undefined> => {
+      if (options.http !== undefined) gateway = await gatewayOf(terminal, nodes, tls, options);
+      return gateway?.url;
+    };
+    await bringUp(terminal, cluster, directory, supervisor, reporter, {
+      ...options,
+      tls,
+      serveHttp,
+    });
     await supervisor.stopAsked;
     reporter.stopping();
   } finally {
+    await gateway?.close();
     await cluster.stop();
     far?.network.proxies.close();
+  }
+}
+
+type DevGateway = Pick<Awaited<ReturnType<typeof startGateway>>, "url" | "close">;
+
+/** The default port moves with `--base-port`, so that two local clusters do not want the same one. */
+async function gatewayOf(
+  terminal: Terminal,
+  nodes: readonly string[],
+  tls: CertificateFiles | undefined,
+  { http, basePort }: Options,
+): Promise<DevGateway> {
+  const usual = basePort + GATEWAY_PORT - BASE_PORT;
+  const port = typeof http === "number" ? http : basePort === 0 || usual > 65_535 ? 0 : usual;
+  const store = await connect(nodes, {
+    name: "coterie http",
+    tls: tls ?? false,
+    connectTimeoutMs: READY_MS,
+  });
+  try {
+    const gateway = await startGateway(terminal, { store, host: "127.0.0.1", port }, "--http PORT");
+    return { url: gateway.url, close: () => gateway.close().finally(() => store.close()) };
+  } catch (error) {
+    store.close();
+    throw error;
   }
 }
 
@@ -186,7 +229,15 @@ async function bringUp(
   directory: ClusterDirectory,
   supervisor: Supervisor,
   reporter: DevReporter,
-  { demo, tls }: Pick<Options, "demo"> & { readonly tls: CertificateFiles | undefined },
+  {
+    demo,
+    tls,
+    serveHttp,
+  }: Pick<Options, "demo"> & {
+    readonly tls: CertificateFiles | undefined;
+    /** Returns the address of the gateway, if one is wanted. */
+    readonly serveHttp: (nodes: readonly string[]) => Promise<string | undefined>;
+  },
 ): Promise<void> {
   const { stopAsked } = supervisor;
   // The demo reads what it has just written, so it stays in one region.
@@ -196,13 +247,14 @@ async function bringUp(
     await cluster.start(READY_MS, stopAsked);
     if (supervisor.isStopAsked) return;
     if (!directory.isFounded) markFounded(directory);
-    reporter.ready(cluster.nodes);
+    const http = await serveHttp(nodes);
+    reporter.ready(cluster.nodes, http);
     if (demo) {
       const report = await loadDemo(nodes, tls, progressBar(terminal), stopAsked);
       if (supervisor.isStopAsked) return;
       reporter.demo(report, nodes.length);
     }
-    reporter.next(cluster.nodes, demo === true, tls?.cert);
+    reporter.next(cluster.nodes, demo === true, tls?.cert, http);
   } catch (error) {
     if (supervisor.isStopAsked) return;
     throw error instanceof ClusterNotWhole ? new CliError("start_failed", error.message) : error;

@@ -33,7 +33,8 @@ export class DevReporter {
     this.#say("starting", { nodes, dataDir: path }, text);
   }
 
-  ready(nodes: readonly NodeProcess[]): void {
+  /** `http` is the address of the gateway, if there is one. */
+  ready(nodes: readonly NodeProcess[], http?: string): void {
     const facts = nodes.map(({ spec, pid }) => ({
       id: spec.id,
       pid,
@@ -43,7 +44,7 @@ export class DevReporter {
       metrics: spec.statusAddress && `http://${spec.statusAddress}/metrics`,
     }));
     if (this.#json) {
-      print(this.#terminal, JSON.stringify({ nodes: facts }));
+      print(this.#terminal, JSON.stringify({ nodes: facts, http }));
       return;
     }
     const { green, bold } = colors(this.#terminal);
@@ -52,6 +53,7 @@ export class DevReporter {
       print(this.#terminal, `  ${bold(id)}  ${address}  process ${pid}  data in ${here(dataDir)}`);
       if (metrics !== undefined) print(this.#terminal, `      ${metrics}`);
     }
+    if (http !== undefined) print(this.#terminal, `  ${bold("HTTP gateway")}  ${http}`);
   }
 
   /** Prints two lines: what the demo did, and how fast it was. */
@@ -81,7 +83,12 @@ export class DevReporter {
   }
 
   /** Prints commands that a newcomer may want to try next. `certificate`: the user's, if the cluster has TLS. */
-  next(nodes: readonly NodeProcess[], demo: boolean, certificate: string | undefined): void {
+  next(
+    nodes: readonly NodeProcess[],
+    demo: boolean,
+    certificate: string | undefined,
+    http?: string,
+  ): void {
     if (this.#json) return;
     const cluster = nodes
       .filter(({ spec }) => spec.region === nodes[0]!.spec.region)
@@ -100,6 +107,7 @@ export class DevReporter {
       ...(certificate === undefined ? [] : [`  export COTERIE_TLS_CERT=${quote(certificate)}`]),
       `  ${program} put carts alice milk`,
       `  ${program} get carts alice`,
+      ...(http === undefined ? [] : [`  curl ${http}/v1/buckets/carts/keys/alice`]),
       ...(far
         ? [
             `  ${program} get carts alice --cluster ${far.address}   # in ${far.spec.region}`,

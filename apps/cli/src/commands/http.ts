@@ -1,0 +1,204 @@
+import { readFileSync, unwatchFile, watchFile } from "node:fs";
+import { isIPv4 } from "node:net";
+import { setTimeout as sleep } from "node:timers/promises";
+import { createSecureContext } from "node:tls";
+import { type Command, InvalidArgumentError, Option } from "@commander-js/extra-typings";
+import { CoterieError, connect, type Store } from "@coterie/client";
+import { type Address, parseAddress } from "@coterie/core";
+import type { Gateway } from "@coterie/gateway";
+import { CliError } from "../cli-error.ts";
+import { cliErrorOf } from "../cluster/client-error.ts";
+import { clusterAddresses } from "../cluster/cluster-address.ts";
+import { addAccessOptions, certificateOf } from "../cluster/cluster-options.ts";
+import { GATEWAY_PORT, startGateway } from "../http/start-gateway.ts";
+import type { OptionsOf } from "../input/option-types.ts";
+import { note, print, printJson, type Terminal } from "../output/terminal.ts";
+import { Supervisor } from "../process/supervisor.ts";
+
+/** The characters of a bearer token (RFC 6750). Fewer of them could be guessed. */
+const TOKEN = /^[\w.~+/-]{16,}=*$/;
+const CERTIFICATE_CHECK_MS = 5_000;
+
+function declare(command: Command) {
+  const own = command
+    .addOption(
+      new Option("--listen <host:port>", "where to serve HTTP. Port 0 picks a free one")
+        .argParser(address)
+        .default(address(`127.0.0.1:${GATEWAY_PORT}`), `127.0.0.1:${GATEWAY_PORT}`),
+    )
+    .option(
+      "--https-cert <file>",
+      "serve HTTPS with this certificate, which is read again when it changes",
+    )
+    .option("--https-key <file>", "its private key")
+    .option("--token-file <file>", "requests need one of the tokens in this file, one on each line")
+    .option("--insecure", "accept remote connections without HTTPS or without a token")
+    .option(
+      "--allow-origin <origin>",
+      "let the web pages of this origin use the gateway (repeatable)",
+      origins,
+    )
+    .option(
+      "--allow-host <name>",
+      "without a token: also answer to this host name (repeatable)",
+      hosts,
+    )
+    .option("--json", "print one line of JSON when the gateway is ready");
+  return addAccessOptions(own);
+}
+
+type Options = OptionsOf<typeof declare>;
+
+export function define(command: Command, terminal: Terminal): void {
+  declare(command).action(async (options) => {
+    const tokens = options.tokenFile === undefined ? [] : readTokens(options.tokenFile);
+    const certificate = readCertificate(options);
+    checkExposure(terminal, options, tokens.length > 0);
+    const supervisor = new Supervisor();
+    try {
+      await using store = await connectPatiently(terminal, options, supervisor);
+      if (store === undefined) return;
+      const { listen, allowOrigin: origins = [], allowHost: hosts = [] } = options;
+      const settings = { ...listen, store, certificate, tokens, origins, hosts };
+      const gateway = await startGateway(terminal, settings, "--listen");
+      const stopWatching = watchCertificate(terminal, options, gateway);
+      if (options.json) printJson(terminal, { url: gateway.url });
+      else print(terminal, gateway.url);
+      await supervisor.stopAsked;
+      stopWatching();
+      await gateway.close();
+    } finally {
+      supervisor.leave();
+    }
+  });
+}
+
+export const help = (program: string): string => `
+The gateway keeps no data, so any number of them can run. It acts as the user of --tls-cert, and has only that user's
+permissions. /openapi.json describes all requests. Ctrl-C or SIGTERM lets running requests finish.
+
+Other machines can connect only with HTTPS and a token, or with --insecure. No web page can use the gateway unless you
+allow its origin.
+
+Examples:
+  ${program} http
+  curl -X PUT localhost:${GATEWAY_PORT}/v1/buckets/notes/keys/hello -d world
+  ${program} http --allow-origin http://localhost:5173
+  ${program} http --listen 0.0.0.0:${GATEWAY_PORT} --https-cert api.crt --https-key api.key --token-file tokens`;
+
+function address(text: string): Address {
+  const parsed = parseAddress(text);
+  if (parsed !== undefined) return parsed;
+  throw new InvalidArgumentError(`Use HOST:PORT, such as 127.0.0.1:${GATEWAY_PORT}.`);
+}
+
+function origins(text: string, before: string[] = []): string[] {
+  const url = URL.canParse(text) ? new URL(text) : undefined;
+  if (
+    url !== undefined &&
+    /^https?:$/.test(url.protocol) &&
+    url.href === `${url.origin}/` &&
+    !text.includes("*")
+  )
+    return [...before, url.origin];
+  throw new InvalidArgumentError(
+    "Name one origin, such as https://shop.example, without a path or *.",
+  );
+}
+
+function hosts(text: string, before: string[] = []): string[] {
+  if (/^[\w.-]+$/.test(text)) return [...before, text];
+  throw new InvalidArgumentError("Name one host, such as gateway.internal, without a port.");
+}
+
+function checkExposure(terminal: Terminal, options: Options, hasToken: boolean): void {
+  const { host } = options.listen;
+  const isLoopback =
+    ["localhost", "::1"].includes(host) || (isIPv4(host) && host.startsWith("127."));
+  if (!isLoopback && !options.insecure && !(hasToken && options.httpsCert !== undefined)) {
+    throw new CliError(
+      "usage",
+      `other machines can reach ${host}, so the gateway needs --https-cert, --https-key and --token-file. In a network that you trust, pass --insecure`,
+    );
+  }
+  if (!hasToken && certificateOf(options) !== undefined) {
+    const who = isLoopback ? "every user of this machine" : "everybody who reaches the gateway";
+    note(
+      terminal,
+      `coterie: without --token-file, ${who} has the permissions of ${options.tlsCert}`,
+    );
+  }
+}
+
+function read(flag: string, file: string): string {
+  try {
+    return readFileSync(file, "utf8");
+  } catch (error) {
+    throw new CliError("usage", `${flag}: cannot read ${file}: ${(error as Error).message}`);
+  }
+}
+
+function readTokens(file: string): string[] {
+  const lines = read("--token-file", file).split(/[\r\n]/);
+  const tokens = lines.map((line) => line.trim()).filter((line) => line !== "");
+  if (tokens.length > 0 && tokens.every((token) => TOKEN.test(token))) return tokens;
+  throw new CliError(
+    "usage",
+    `--token-file: each line of ${file} must be a token of at least 16 letters and digits, in UTF-8. \`openssl rand -hex 24\` makes one`,
+  );
+}
+
+function readCertificate({
+  httpsCert,
+  httpsKey,
+}: Options): { cert: string; key: string } | undefined {
+  if (httpsCert === undefined && httpsKey === undefined) return undefined;
+  if (httpsCert === undefined || httpsKey === undefined)
+    throw new CliError("usage", "HTTPS needs both --https-cert and --https-key");
+  const pair = { cert: read("--https-cert", httpsCert), key: read("--https-key", httpsKey) };
+  try {
+    if (pair.cert === "" || pair.key === "") throw new Error("a file is empty");
+    createSecureContext(pair);
+    return pair;
+  } catch (error) {
+    const fact = `${httpsCert} and ${httpsKey} are not a certificate and its private key in PEM`;
+    throw new CliError("usage", `${fact} (${(error as Error).message})`);
+  }
+}
+
+/** Returns the function that ends the watch. */
+function watchCertificate(terminal: Terminal, options: Options, gateway: Gateway): () => void {
+  const files = [options.httpsCert, options.httpsKey].filter((file) => file !== undefined);
+  const renew = (): void => {
+    try {
+      gateway.renew(readCertificate(options)!);
+    } catch (error) {
+      note(terminal, `coterie: the old certificate stays in use: ${(error as Error).message}`);
+    }
+  };
+  for (const file of files) watchFile(file, { interval: CERTIFICATE_CHECK_MS }, renew);
+  return () => {
+    for (const file of files) unwatchFile(file);
+  };
+}
+
+/** A gateway is often started together with its cluster. Undefined if it is stopped before a node answers. */
+async function connectPatiently(
+  terminal: Terminal,
+  options: Options,
+  supervisor: Supervisor,
+): Promise<Store | undefined> {
+  const addresses = clusterAddresses(options.cluster);
+  for (let told = ""; !supervisor.isStopAsked; await sleep(200)) {
+    try {
+      return await connect(addresses, { name: "coterie http", tls: certificateOf(options) });
+    } catch (error) {
+      if (!(error instanceof CoterieError)) throw error;
+      const { message } = cliErrorOf(error);
+      if (!error.retryable) throw cliErrorOf(error);
+      if (message !== told) note(terminal, `coterie: waiting for the cluster: ${message}`);
+      told = message;
+    }
+  }
+  return undefined;
+}

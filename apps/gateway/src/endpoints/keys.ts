@@ -1,0 +1,325 @@
+// Reading and writing one key.
+import {
+  type BucketModeName,
+  CoterieError,
+  contextFromText,
+  type RawBucket,
+  type RawRead,
+  type RawValue,
+  type Seen,
+  type WriteOptions,
+  type Written,
+} from "@coterie/client";
+import * as z from "zod";
+import {
+  type Answer,
+  type Call,
+  type Described,
+  endpoint,
+  json,
+  notIdempotent,
+  operationIdOf,
+} from "../endpoint.ts";
+import { needsMode } from "../open-buckets.ts";
+import {
+  type Asked,
+  BOOKMARK,
+  EXPIRY,
+  expiryOf,
+  FENCE,
+  IDEMPOTENCY_KEY,
+  KEY,
+  MONOTONIC,
+  quorumOf,
+  READ,
+  WRITE,
+} from "../parameters.ts";
+import { invalid, Problem } from "../problem.ts";
+import {
+  bufferOf,
+  CONTENT_TYPES,
+  contextOf,
+  encodingSchema,
+  stateSchema,
+  stateToJson,
+  timeToText,
+  UNSEEN,
+  valueOfBody,
+} from "../values.ts";
+
+export const KEY_PATH = "/v1/buckets/{bucket}/keys/{key}";
+const NOTHING_SEEN: Seen = { context: new Uint8Array(0) };
+
+/** `*`, or a list of versions. A shell often removes the quotation marks, so they are optional. */
+function entityTags(description: string): z.ZodType<"*" | number[] | undefined> {
+  const error = 'must be * or the ETag of an answer, such as "12". A proxy must not change ETags';
+  return z
+    .string()
+    .regex(/^(\*|"?\d{1,16}"?(\s*,\s*"?\d{1,16}"?)*)$/, error)
+    .transform((text) => (text === "*" ? text : text.match(/\d+/g)!.map(Number)))
+    .optional()
+    .describe(description);
+}
+
+const CONDITIONS = {
+  "If-Match": entityTags("Only if the linearizable key has this ETag, or with `*` any value."),
+  "If-None-Match": entityTags("A write: `*`, only if the key is absent. A read: unless unchanged."),
+};
+
+const DELETE = {
+  ...KEY,
+  ...WRITE,
+  ...FENCE,
+  ...CONDITIONS,
+  "Coterie-Context": z
+    .string()
+    .min(1, `is empty: pass the header of a read, or "${UNSEEN}"`)
+    .optional()
+    .describe("What the write replaces: the context of a read, or `unseen`. Default: all values."),
+  ...BOOKMARK,
+  ...IDEMPOTENCY_KEY,
+};
+const PUT = { ...DELETE, ...EXPIRY };
+
+const WRITTEN: Described = {
+  description: "The write is on the disks of enough replicas.",
+  headers: ["ETag", "Coterie-Context", "Coterie-Bookmark"],
+  body: z
+    .object({
+      detail: z.string().describe("What the write has done, in words."),
+      replaced: z.int().optional().describe("Without a context: how many values the key had."),
+      encoding: encodingSchema.optional().describe("How the value was stored."),
+      version: z.int().optional(),
+      context: z.string().optional(),
+      acknowledged: z.array(z.string()).describe("The nodes that have confirmed the write."),
+    })
+    .meta({ id: "Written" }),
+};
+
+export const getKey = endpoint({
+  id: "get",
+  method: "GET",
+  path: KEY_PATH,
+  summary: "Read a key",
+  parameters: { ...KEY, ...READ, ...MONOTONIC, ...CONDITIONS, ...BOOKMARK },
+  answers: {
+    200: {
+      description: "The value, as it was written.",
+      body: "value",
+      headers: ["ETag", "Coterie-Context", "Coterie-Expires-At", "Coterie-Bookmark"],
+    },
+    300: {
+      description: "The key has concurrent values. Merge them, and write with the context.",
+      body: stateSchema,
+      headers: ["Coterie-Context", "Coterie-Bookmark"],
+    },
+    304: { description: "The key still has the version of `If-None-Match`." },
+  },
+  answer: (asked, { buckets, bookmark }) =>
+    buckets.use(asked, async (bucket, mode) => {
+      refuseConditions(asked, bucket);
+      const options = { r: asked.r, bookmark, ...quorumOf(asked, bucket) };
+      const read = await bucket.get(asked.key, options);
+      const { siblings, version = 0 } = read;
+      const headers = headersOf(read);
+      if (siblings.length === 0) {
+        const why = mode ? "the key has no value" : `there is no bucket "${bucket.name}" yet`;
+        throw new Problem("NOT_FOUND", why, { headers });
+      }
+      if (matches(asked["If-Match"], version) === false) throw mismatch(version);
+      if (matches(asked["If-None-Match"], version)) return { status: 304, headers };
+      if (siblings.length > 1) return { status: 300, headers, body: stateToJson(read) };
+      const { bytes, encoding, expiresAtMs } = siblings[0]!;
+      headers["content-type"] = CONTENT_TYPES[encoding];
+      if (expiresAtMs !== undefined) headers["coterie-expires-at"] = timeToText(expiresAtMs);
+      return { headers, body: bufferOf(bytes) };
+    }),
+});
+
+export const putKey = endpoint({
+  id: "put",
+  method: "PUT",
+  path: KEY_PATH,
+  summary: "Write a value. The first write to a new bucket creates it, with the mode siblings",
+  parameters: PUT,
+  body: "value",
+  answers: { 200: WRITTEN, 201: { ...WRITTEN, description: "`If-None-Match: *` has held." } },
+  answer: async (asked, call) => write(asked, call, valueOfBody(call.body, call.contentType)),
+});
+
+export const deleteKey = endpoint({
+  id: "delete",
+  method: "DELETE",
+  path: KEY_PATH,
+  summary: "Delete a key",
+  parameters: DELETE,
+  answers: { 200: WRITTEN },
+  answer: (asked, call) => write(asked, call, undefined),
+});
+
+export const touchKey = endpoint({
+  id: "touch",
+  method: "POST",
+  path: "/v1/buckets/{bucket}/touch",
+  summary: "Let a value of an lww bucket expire later",
+  parameters: { ...KEY, ...EXPIRY, ...WRITE, ...BOOKMARK },
+  answers: {
+    200: { description: "Whether the key has a value.", body: z.object({ found: z.boolean() }) },
+  },
+  isIdempotent: true,
+  answer: (asked, { buckets, bookmark }) =>
+    buckets.use(asked, async (bucket, mode) => {
+      if (mode !== "lww") throw needsMode("lww", "a touch", bucket);
+      const options = { w: asked.w, bookmark, ...quorumOf(asked, bucket), ...expiryOf(asked) };
+      return json({ found: await bucket.touch(asked.key, options) });
+    }),
+});
+
+/** One put or delete of a request. */
+interface Write {
+  readonly asked: Asked<typeof PUT>;
+  readonly bucket: RawBucket;
+  /** Undefined for a delete. */
+  readonly value: RawValue | undefined;
+  readonly options: WriteOptions;
+  /** Sends it. A read before it has used a part of the request's time. */
+  send(seen: Seen, ifVersion?: number): Promise<Written>;
+  leftMs(): number;
+}
+
+function write(asked: Asked<typeof PUT>, call: Call, value: RawValue | undefined): Promise<Answer> {
+  const { key, group, fence, ttl, expiresAt, timeout = 5_000 } = asked;
+  const conditions = [asked["Coterie-Context"], asked["If-Match"], fence];
+  const facts = [asked.bucket, group, key, value?.encoding, ttl, expiresAt, ...conditions];
+  const operationId = operationIdOf(asked["Idempotency-Key"], facts, call.body);
+  const endMs = performance.now() + timeout;
+  const leftMs = (): number => Math.max(1, endMs - performance.now());
+  return call.buckets.use(asked, (bucket, mode) => {
+    refuseConditions(asked, bucket);
+    if (mode === "types" && value !== undefined)
+      throw invalid(`bucket "${bucket.name}" has data types: change its keys with PATCH`);
+    if (mode === undefined && value === undefined)
+      throw new Problem("BUCKET_UNKNOWN", `there is no bucket "${bucket.name}"`);
+    const options = {
+      ...quorumOf(asked, bucket),
+      w: asked.w,
+      bookmark: call.bookmark,
+      operationId,
+    };
+    const send: Write["send"] = (seen, ifVersion) => {
+      const all = { ...options, timeoutMs: leftMs(), ifVersion, fence };
+      if (value === undefined) return bucket.delete(key, seen, all);
+      return bucket.put(key, value, seen, { ...all, ...expiryOf(asked) });
+    };
+    const one = { asked, bucket, value, options, send, leftMs };
+    return mode === "linearizable" ? writeVersion(one) : writeWithContext(one, mode ?? "siblings");
+  });
+}
+
+/** Without a context, a write replaces all that the key has, as HTTP says. In a bucket with siblings, that takes a read. */
+async function writeWithContext(one: Write, mode: BucketModeName): Promise<Answer> {
+  const { asked, bucket, value, options, send } = one;
+  const text = asked["Coterie-Context"];
+  if (options.operationId !== undefined && mode === "lww")
+    throw notIdempotent("in an lww bucket, a repeat can replace a later write. Leave it out");
+  if (text === UNSEEN && value === undefined)
+    throw invalid(`a delete with the context "${UNSEEN}" deletes nothing: leave the header out`);
+  if (text !== undefined) {
+    const written = await send(text === UNSEEN ? NOTHING_SEEN : seenOf(text));
+    if (mode === "lww") return answerTo(one, written, "the value before it");
+    return answerTo(one, written, text === UNSEEN ? "nothing" : "what the context has seen");
+  }
+  if (mode !== "siblings") return answerTo(one, await send(NOTHING_SEEN), "what the key had");
+  if (options.operationId !== undefined)
+    throw notIdempotent(
+      `without a context, a repeat would replace later writes. Send Coterie-Context from a read, or "${UNSEEN}" for a new key`,
+    );
+  // A write that needs few replicas must not fail for its read.
+  const { w, operationId: _, ...quorum } = options;
+  const isFewer = w !== undefined && !asked.strict && w < (bucket.readNumbers?.r ?? 2);
+  const read = await bucket
+    .get(asked.key, { ...quorum, r: isFewer ? w : undefined })
+    .catch(adviseWriter);
+  const { length } = read.siblings;
+  const had = ["nothing, because the key had no value", "the value that the key had"][length];
+  const what = had ?? `all ${length} concurrent values that the key had`;
+  return answerTo(one, await send(read), what, length);
+}
+
+function adviseWriter(error: unknown): never {
+  if (!(error instanceof CoterieError && error.code === "FORBIDDEN")) throw error;
+  const advice = `Without a context, a write reads the key first: send Coterie-Context: ${UNSEEN}`;
+  throw new Problem("FORBIDDEN", `${error.message}. ${advice}`);
+}
+
+async function writeVersion(one: Write): Promise<Answer> {
+  const { asked, bucket, options, send, leftMs } = one;
+  const { "If-Match": wanted, "If-None-Match": unwanted } = asked;
+  if (asked["Coterie-Context"] !== undefined)
+    throw invalid("a linearizable key has no context: send its ETag as If-Match");
+  if (unwanted !== undefined && (unwanted !== "*" || wanted !== undefined))
+    throw invalid("a write takes either If-Match, or If-None-Match: *");
+  const isOneVersion = Array.isArray(wanted) && wanted.length === 1;
+  const exact = unwanted === "*" ? 0 : isOneVersion ? wanted[0] : undefined;
+  if (options.operationId !== undefined && !exact)
+    throw notIdempotent(
+      "a linearizable key recognises a repeat only with the ETag of a value in If-Match. Repeat If-None-Match: * without this header, and read the key after a 412",
+    );
+  if (exact !== undefined || wanted === undefined) {
+    const what = exact === 0 ? "nothing" : exact ? `version ${exact}` : "what the key had";
+    const answer = answerTo(one, await send(NOTHING_SEEN, exact), what);
+    return exact === 0 && one.value !== undefined ? { ...answer, status: 201 } : answer;
+  }
+  for (;;) {
+    const { version = 0 } = await bucket.get(asked.key, { timeoutMs: leftMs() });
+    if (!matches(wanted, version)) throw mismatch(version);
+    try {
+      return answerTo(one, await send(NOTHING_SEEN, version), `version ${version}`);
+    } catch (error) {
+      if (!(error instanceof CoterieError && error.code === "VERSION_MISMATCH")) throw error;
+    }
+  }
+}
+
+function answerTo({ value }: Write, written: Written, what: string, replaced?: number): Answer {
+  const { version, receipt } = written;
+  const body = JSON.stringify({
+    detail: value === undefined ? `deleted ${what}` : `written, and replaced ${what}`,
+    replaced,
+    encoding: value?.encoding,
+    version,
+    context: version === undefined ? contextOf(written) : undefined,
+    acknowledged: receipt.acknowledged,
+  });
+  // An absent key has no ETag.
+  return { body, headers: value === undefined && version !== undefined ? {} : headersOf(written) };
+}
+
+function headersOf(seen: Pick<RawRead, "context" | "version">): Record<string, string> {
+  if (seen.version === undefined) return { "coterie-context": contextOf(seen) };
+  return seen.version === 0 ? {} : { etag: `"${seen.version}"` };
+}
+
+function seenOf(text: string): Seen {
+  try {
+    return contextFromText(text);
+  } catch {
+    throw invalid("Coterie-Context is damaged: pass the header of a read unchanged");
+  }
+}
+
+function refuseConditions(asked: Asked<typeof CONDITIONS & typeof FENCE>, bucket: RawBucket): void {
+  if (bucket.isLinearizable) return;
+  for (const name of ["If-Match", "If-None-Match", "fence"] as const)
+    if (asked[name] !== undefined) throw needsMode("linearizable", name, bucket);
+}
+
+/** Undefined if there is no such condition. */
+function matches(tags: "*" | number[] | undefined, version: number): boolean | undefined {
+  return tags === "*" ? version > 0 : tags?.includes(version);
+}
+
+function mismatch(version: number): Problem {
+  const fact = version === 0 ? "is absent" : `has version ${version}`;
+  return new Problem("VERSION_MISMATCH", `the key ${fact}: read it, and decide again`, { version });
+}

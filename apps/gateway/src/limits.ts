@@ -1,0 +1,27 @@
+const MIB = 1 << 20;
+
+/** The limits of a gateway. A test compares them with docs/reference/http.md. */
+export const LIMITS = {
+  /** A transaction of 4 MiB fits, also in base64. The nodes have their own limit for a value. */
+  bodyBytes: 8 * MIB,
+  /** The bodies of all running requests together. */
+  allBodiesBytes: 256 * MIB,
+  /** What a body counts for if it does not name its length. */
+  chunkedBodyBytes: MIB,
+  /** The URL and all headers. A key of 4 KiB takes 12 KiB in a URL. */
+  headerBytes: 64 * 1024,
+  connections: 4_096,
+  /** A page ends early once its values have this size. */
+  pageBytes: 2 * MIB,
+  /** For the headers of a request, and for a TLS handshake. */
+  headersMs: 10_000,
+  /** For a whole request to arrive, and for a client that reads nothing. */
+  stallMs: 60_000,
+  /** Longer than the usual 60 s of load balancers, so that they close an idle connection first. */
+  idleMs: 75_000,
+  /** The highest `timeout`, and how long a gateway that stops waits for its requests. */
+  timeoutMs: 30_000,
+  lockWaitMs: 60_000,
+  /** A request that takes over from a crashed holder lasts this long. */
+  lockTtlMs: 600_000,
+} as const;

@@ -1,0 +1,122 @@
+import { once } from "node:events";
+import http, { type IncomingMessage, type RequestListener, type ServerResponse } from "node:http";
+import https from "node:https";
+import type { AddressInfo } from "node:net";
+import type { Duplex } from "node:stream";
+import { LIMITS } from "./limits.ts";
+import { invalid, Problem } from "./problem.ts";
+
+/** A certificate and its private key, in PEM. */
+export interface Certificate {
+  readonly cert: string;
+  readonly key: string;
+}
+
+/** Beyond the limit, so many more connections are accepted to tell their clients why they are refused. */
+const SPARE_CONNECTIONS = 256;
+
+/** The sockets of a gateway: their limits, and their orderly end. */
+export class Listener {
+  readonly server: http.Server | https.Server;
+  isStopping = false;
+  #connections = 0;
+  #requests = 0;
+  #bodyBytes = 0;
+  #onIdle: (() => void) | undefined;
+
+  constructor(handle: RequestListener, certificate: Certificate | undefined) {
+    const options = {
+      maxHeaderSize: LIMITS.headerBytes,
+      headersTimeout: LIMITS.headersMs,
+      requestTimeout: LIMITS.stallMs,
+      keepAliveTimeout: LIMITS.idleMs,
+      connectionsCheckingInterval: 1_000,
+    };
+    const serve: RequestListener = (request, response) => {
+      this.#requests++;
+      response.on("close", this.#onAnswered);
+      handle(request, response);
+    };
+    this.server = certificate
+      ? https.createServer(
+          { ...options, ...certificate, handshakeTimeout: LIMITS.headersMs },
+          serve,
+        )
+      : http.createServer(options, serve);
+    this.server.timeout = LIMITS.stallMs;
+    this.server.maxConnections = LIMITS.connections + SPARE_CONNECTIONS;
+    this.server.on("connection", (socket: Duplex) => {
+      this.#connections++;
+      socket.once("close", () => this.#connections--);
+    });
+    // Node would invite any body. `admit` does so only if it will be read.
+    this.server.on("checkContinue", serve);
+  }
+
+  get connections(): number {
+    return this.#connections;
+  }
+
+  /** Returns the port. */
+  async listen(host: string, port: number): Promise<number> {
+    await once(this.server.listen(port, host), "listening");
+    return (this.server.address() as AddressInfo).port;
+  }
+
+  /** Throws a `Problem` if there is no room for the request. Its body has not been read yet. */
+  admit({ headers }: IncomingMessage, response: ServerResponse): void {
+    if (this.isStopping) throw new Problem("UNAVAILABLE", "this gateway stops: use another one");
+    if (this.#connections > LIMITS.connections)
+      throw new Problem("OVERLOADED", `this gateway has ${LIMITS.connections} connections already`);
+    const isChunked = headers["transfer-encoding"] !== undefined;
+    const bytes = isChunked ? LIMITS.chunkedBodyBytes : Number(headers["content-length"] ?? 0);
+    if (bytes > LIMITS.bodyBytes) throw bodyTooLarge();
+    if (this.#bodyBytes + bytes > LIMITS.allBodiesBytes)
+      throw new Problem("OVERLOADED", "this gateway holds too many large requests already");
+    if (headers.expect !== undefined) response.writeContinue();
+    if (bytes === 0) return;
+    this.#bodyBytes += bytes;
+    response.on("close", () => {
+      this.#bodyBytes -= bytes;
+    });
+  }
+
+  /** Takes no more requests, and resolves when the running ones are answered, or their longest time is over. */
+  async close(): Promise<void> {
+    this.isStopping = true;
+    const closed = new Promise((resolve) => this.server.close(resolve));
+    const timer = setTimeout(() => this.#onIdle?.(), LIMITS.timeoutMs);
+    await new Promise<void>((resolve) => {
+      this.#onIdle = resolve;
+      if (this.#requests === 0) resolve();
+    });
+    clearTimeout(timer);
+    this.server.closeAllConnections();
+    await closed;
+  }
+
+  readonly #onAnswered = (): void => {
+    if (--this.#requests === 0) this.#onIdle?.();
+  };
+}
+
+export function bodyTooLarge(): Problem {
+  return new Problem("TOO_LARGE", `a body has at most ${LIMITS.bodyBytes >> 20} MiB`);
+}
+
+/** Answers bytes that are no request, or one that has come too slowly. */
+export function refuseMalformed({ code }: { readonly code?: string }, socket: Duplex): void {
+  const problems: Readonly<Record<string, Problem>> = {
+    HPE_HEADER_OVERFLOW: new Problem(
+      "TOO_LARGE",
+      `the URL and the headers have at most ${LIMITS.headerBytes >> 10} KiB`,
+      { status: 431 },
+    ),
+    ERR_HTTP_REQUEST_TIMEOUT: invalid("the request has not arrived in time", 408),
+  };
+  const { status, json } =
+    problems[code ?? ""] ?? invalid("this is no HTTP/1.1 request. In a URL, write a space as %20");
+  const head = `HTTP/1.1 ${status} ${http.STATUS_CODES[status]}\r\nConnection: close\r\nContent-Type: application/problem+json`;
+  if (socket.writable) socket.write(`${head}\r\nContent-Length: ${json.length}\r\n\r\n${json}`);
+  socket.destroy();
+}

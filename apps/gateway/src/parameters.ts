@@ -1,0 +1,147 @@
+// The parameters that several endpoints take. Their schemas check the requests, and describe them in /openapi.json.
+import { isUtf8 } from "node:buffer";
+import type { CallOptions, Key, PutOptions, RawBucket } from "@coterie/client";
+import { DURATION, durationMsOf } from "@coterie/core/internal";
+import * as z from "zod";
+import { LIMITS } from "./limits.ts";
+import { invalid } from "./problem.ts";
+
+const NEEDS_DECODING = /[%\x80-\xff]/;
+const BAD_ESCAPE = /%(?![0-9a-f]{2})/i;
+const FLAGS = new Map([
+  ...["", "true", "True", "1"].map((text) => [text, true] as const),
+  ...["false", "False", "0"].map((text) => [text, false] as const),
+]);
+
+/** A part of a URL as text, or as bytes if it is not UTF-8. A usual decoder would give two such keys one name. */
+export function decodePart(part: string): Key {
+  if (!NEEDS_DECODING.test(part)) return part;
+  if (BAD_ESCAPE.test(part)) throw invalid('the URL has a "%" without two digits: write it as %25');
+  const octet = (_: string, digits: string): string =>
+    String.fromCharCode(Number.parseInt(digits, 16));
+  const bytes = Buffer.from(part.replace(/%(..)/g, octet), "latin1");
+  return isUtf8(bytes) ? bytes.toString() : bytes;
+}
+
+/** A key or a group. */
+export function name(description: string): z.ZodType<Key> {
+  const isName = (value: unknown): boolean => typeof value === "string" || Buffer.isBuffer(value);
+  return z.custom<Key>(isName).meta({ type: "string", description });
+}
+
+export function whole(min: number, max: number, description: string): z.ZodType<number> {
+  const error = `must be a whole number from ${min} to ${max}`;
+  const parse = (text: unknown): unknown => (/^\d+$/.test(String(text)) ? Number(text) : text);
+  return z.preprocess(parse, z.int(error).min(min, error).max(max, error)).describe(description);
+}
+
+export function flag(description: string): z.ZodType<boolean> {
+  const parse = (text: unknown): unknown => FLAGS.get(text as string) ?? text;
+  return z.preprocess(parse, z.boolean("must be true or false")).describe(description);
+}
+
+/** A duration has its unit, so that nobody confuses seconds and milliseconds. The result is in milliseconds. */
+export function duration(description: string, msMax = Infinity): z.ZodType<number> {
+  const error = "must be a duration with its unit, such as 500ms, 90s, 15m, 12h or 30d";
+  return z
+    .string(error)
+    .regex(DURATION, error)
+    .transform((text) => durationMsOf(text)!)
+    .refine((ms) => ms <= msMax, `must be at most ${msMax / 1_000}s`)
+    .describe(description);
+}
+
+export const BUCKET = {
+  bucket: z.string().min(1, "is empty").describe("The name of the bucket."),
+};
+
+export const GROUP = { group: name("The group of keys.").optional() };
+
+export const KEY = {
+  ...BUCKET,
+  key: name("The key. With percent escapes, it can have any bytes."),
+  ...GROUP,
+};
+
+export const TIMEOUT = {
+  timeout: duration("How long the gateway tries. Default 5s.", LIMITS.timeoutMs).optional(),
+};
+
+const QUORUM = {
+  level: z.enum(["one", "quorum", "all"]).optional().describe("The number of replicas, by name."),
+  strict: flag("Count only the key's own replicas, so that R + W > N holds.").optional(),
+  regions: z.enum(["local", "each"]).optional().describe("Where the quorum is needed."),
+  ...TIMEOUT,
+};
+
+export const READ = {
+  r: whole(1, 255, "The number of replicas that must answer.").optional(),
+  ...QUORUM,
+};
+
+export const WRITE = {
+  w: whole(1, 255, "The number of replicas that must have the write on disk.").optional(),
+  ...QUORUM,
+};
+
+export const MONOTONIC = {
+  monotonic: flag("No later monotonic read returns anything older.").optional(),
+};
+
+export const BOOKMARK = {
+  "Coterie-Bookmark": z
+    .string()
+    .optional()
+    .describe("The bookmark from the last answer, or `new`. A read includes all that it has seen."),
+};
+
+export const IDEMPOTENCY_KEY = {
+  "Idempotency-Key": z
+    .string()
+    .min(1, "is empty")
+    .optional()
+    .describe("A random text. The same request with the same text is the same write."),
+};
+
+export const FENCE = {
+  fence: whole(1, Number.MAX_SAFE_INTEGER, "The token of a lock.").optional(),
+};
+
+export const EXPIRY = {
+  ttl: duration("How long the value lives.").optional(),
+  expiresAt: z.iso
+    .datetime({
+      offset: true,
+      error: "must be a time such as 2030-01-31T12:00:00Z; in a URL, write + as %2B",
+    })
+    .transform(Date.parse)
+    .optional()
+    .describe("When the value expires."),
+};
+
+export const RANGE = {
+  prefix: name("Only keys that begin with this.").optional(),
+  from: name("In a group: the lowest key.").optional(),
+  to: name("In a group: only keys below this one.").optional(),
+  after: name("In a group: only keys after this one, in the direction of the read.").optional(),
+  reverse: flag("In a group: the highest key comes first.").optional(),
+  limit: whole(1, 1_000, "The highest number of entries. Default 100.").optional(),
+};
+
+/** The values of some parameters, after their check. */
+export type Asked<Shape extends z.ZodRawShape> = z.output<z.ZodObject<Shape>>;
+
+/** The options of the SDK for a quorum. A linearizable key promises more than `strict` and `monotonic` ask for. */
+export function quorumOf(
+  { level, strict, regions, timeout, monotonic }: Asked<typeof QUORUM & typeof MONOTONIC>,
+  { isLinearizable }: Pick<RawBucket, "isLinearizable">,
+): CallOptions & { readonly monotonic?: boolean | undefined } {
+  if (isLinearizable) return { level, regions, timeoutMs: timeout };
+  return { level, regions, timeoutMs: timeout, mode: strict ? "strict" : undefined, monotonic };
+}
+
+export function expiryOf({ ttl, expiresAt }: Asked<typeof EXPIRY>): PutOptions {
+  if (ttl !== undefined && expiresAt !== undefined)
+    throw invalid("pass ttl or expiresAt, not both");
+  return { ttlMs: ttl, expiresAtMs: expiresAt };
+}

@@ -1,0 +1,125 @@
+import { STATUS_CODES } from "node:http";
+import { CoterieError, type ErrorCode } from "@coterie/client";
+import * as z from "zod";
+
+/** The status for each code: first those of the SDK, then the gateway's own. */
+const STATUSES = {
+  UNAVAILABLE: 503,
+  IN_DOUBT: 504,
+  OVERLOADED: 503,
+  BEHIND: 503,
+  INVALID: 400,
+  FORBIDDEN: 403,
+  MODE_MISMATCH: 409,
+  VERSION_MISMATCH: 412,
+  FENCED: 409,
+  LOCKED: 423,
+  LOCK_LOST: 409,
+  CURSOR_EXPIRED: 410,
+  WRONG_CLUSTER: 502,
+  UNAUTHORIZED: 401,
+  NOT_FOUND: 404,
+  BUCKET_UNKNOWN: 404,
+  BUCKET_EXISTS: 409,
+  NOT_IDEMPOTENT: 422,
+  TOO_LARGE: 413,
+  INTERNAL: 500,
+} as const;
+
+type Code = keyof typeof STATUSES;
+
+/** The gateway decodes no values, and it ends calls only when it stops. */
+const OTHER_CODES: Readonly<Record<Exclude<ErrorCode, Code>, Code>> = {
+  SCHEMA: "INTERNAL",
+  UNREADABLE: "INVALID",
+  ABORTED: "UNAVAILABLE",
+  CLOSED: "UNAVAILABLE",
+};
+
+const PASSING: readonly Code[] = ["UNAVAILABLE", "OVERLOADED", "BEHIND", "LOCKED"];
+
+export const PROBLEM_TYPE = "application/problem+json";
+
+export const problemSchema = z
+  .object({
+    type: z.literal("about:blank"),
+    title: z.string(),
+    status: z.int(),
+    detail: z.string().describe("What has failed, and what to do."),
+    code: z.enum(Object.keys(STATUSES) as Code[]),
+    inDoubt: z.boolean().describe("Whether the write may have been carried out."),
+    retryable: z.boolean().describe("Whether the same request is safe, and may succeed later."),
+    version: z.int().optional().describe("The version that the key has. 0: it is absent."),
+    mismatches: z
+      .array(z.object({ key: z.string(), group: z.string().optional(), version: z.int() }))
+      .optional(),
+  })
+  .meta({ id: "Problem", description: "An error, as in RFC 9457." });
+
+type Facts = Partial<Pick<z.infer<typeof problemSchema>, "status" | "inDoubt" | "retryable">> &
+  Pick<Partial<CoterieError>, "version" | "retryAfterMs"> & {
+    readonly mismatches?: CoterieError["mismatches"];
+    readonly headers?: Readonly<Record<string, string>>;
+  };
+
+/** An answer that is an error. */
+export class Problem extends Error {
+  readonly code: Code;
+  readonly status: number;
+  readonly #facts: Facts;
+
+  constructor(code: Code, detail: string, facts: Facts = {}) {
+    super(detail);
+    this.code = code;
+    this.status = facts.status ?? STATUSES[code];
+    this.#facts = { inDoubt: false, retryable: PASSING.includes(code), ...facts };
+  }
+
+  get headers(): Record<string, string> {
+    const { retryable, retryAfterMs, version, headers } = this.#facts;
+    return {
+      "content-type": PROBLEM_TYPE,
+      ...(retryable && { "retry-after": String(Math.ceil((retryAfterMs || 1) / 1_000)) }),
+      ...(version && { etag: `"${version}"` }),
+      ...headers,
+    };
+  }
+
+  get json(): string {
+    const { status, code, message: detail } = this;
+    const { inDoubt, retryable, version, mismatches } = this.#facts;
+    const general = { type: "about:blank", title: STATUS_CODES[status], status, detail };
+    return JSON.stringify({ ...general, code, inDoubt, retryable, version, mismatches });
+  }
+}
+
+/**
+ * Turns an error of the SDK into an answer. Its advice for a write in doubt names an operation id, so HTTP clients get
+ * other advice. `isRepeatable`: a repeat of this request is the same write.
+ */
+export function problemOf(error: CoterieError, isRepeatable: boolean): Problem {
+  const { inDoubt, refusal, retryAfterMs, version, mismatches, cause } = error;
+  const known: Code = OTHER_CODES[error.code as keyof typeof OTHER_CODES] ?? error.code;
+  const code = refusal?.code === "BUCKET_UNKNOWN" ? "BUCKET_UNKNOWN" : known;
+  if (!inDoubt) return new Problem(code, error.message, { retryAfterMs, version, mismatches });
+  if (code !== "IN_DOUBT" && !PASSING.includes(code)) {
+    const { message } = cause instanceof CoterieError ? cause : error;
+    const earlier = "An earlier request with this Idempotency-Key may have been carried out";
+    return new Problem(code, `${message}. ${earlier}`, { inDoubt });
+  }
+  if (refusal?.cannotTell) {
+    const detail =
+      "the key has changed too often to tell whether an earlier attempt of this write was carried out: read the key, and decide again";
+    return new Problem("IN_DOUBT", detail, { inDoubt, status: 409 });
+  }
+  const reason = refusal?.message ?? "no node has confirmed it in time";
+  const advice = isRepeatable
+    ? "send the same request again, to any gateway"
+    : "a repeat would be a second write, so read the key first";
+  const detail = `the write may or may not have been carried out (${reason}): ${advice}`;
+  return new Problem("IN_DOUBT", detail, { inDoubt, retryable: isRepeatable, retryAfterMs });
+}
+
+export function invalid(detail: string, status?: number): Problem {
+  return new Problem("INVALID", detail, status === undefined ? {} : { status });
+}

@@ -1,0 +1,168 @@
+// Values as bodies, and as parts of JSON. Stored bytes are never parsed and written again, so all digits stay.
+import { isUtf8 } from "node:buffer";
+import { contextToText, type EncodingName, type RawRead, type RawValue } from "@coterie/client";
+import { checkJsonDepth, VALUE_DEPTH_MAX } from "@coterie/core/internal";
+import * as z from "zod";
+import { invalid } from "./problem.ts";
+
+export const JSON_TYPE = "application/json";
+
+/** No browser runs any of these as a page. */
+export const CONTENT_TYPES: Readonly<Record<EncodingName, string>> = {
+  json: JSON_TYPE,
+  utf8: "text/plain; charset=utf-8",
+  bytes: "application/octet-stream",
+};
+
+/** The context of a client that has seen no value. A header cannot be empty in all clients. */
+export const UNSEEN = "unseen";
+
+/** What curl and Python's urllib send if nobody has named a type. */
+const FORM_TYPE = "application/x-www-form-urlencoded";
+const LAST_DATE_MS = Date.UTC(9999, 11, 31);
+
+export const base64Schema = z.strictObject({ base64: z.base64() });
+export const encodingSchema = z.enum(["json", "utf8", "bytes"]);
+
+/** A key or a group in JSON. */
+export const nameSchema = z
+  .union([z.string(), base64Schema], 'must be a string, or {"base64": "…"}')
+  .meta({ id: "Name", description: "Text, or base64 if the bytes are not UTF-8." });
+
+const valueSchema = z.object({
+  value: z.unknown().describe('As `encoding` says: any JSON, a string, or {"base64": "…"}.'),
+  encoding: encodingSchema,
+  expiresAt: z.iso.datetime().optional(),
+});
+
+export const stateSchema = z
+  .object({
+    key: nameSchema.optional(),
+    group: nameSchema.optional(),
+    kind: z.enum(["value", "absent", "siblings"]),
+    ...valueSchema.partial().shape,
+    siblings: z.array(valueSchema).optional().describe("Concurrent values, in place of `value`."),
+    version: z.int().optional().describe("Of a linearizable key. 0: it is absent."),
+    context: z.string().optional().describe("Of any other key, for `Coterie-Context`."),
+  })
+  .meta({ id: "State", description: "What a key holds." });
+
+/** The value that a body stands for. */
+export function valueOfBody(bytes: Buffer, contentType = ""): RawValue {
+  const type = contentType.split(";", 1)[0]!.trim().toLowerCase();
+  if (type === JSON_TYPE || type.endsWith("+json")) {
+    parseJson(bytes);
+    return { bytes, encoding: "json" };
+  }
+  if (type === FORM_TYPE) {
+    if (/^\s*[[{]/.test(bytes.toString("latin1", 0, 64)) && isJson(bytes)) {
+      const advice = `send Content-Type: ${JSON_TYPE}, or text/plain to store it as text`;
+      throw invalid(`the body looks like JSON, but its type is that of a form: ${advice}`, 415);
+    }
+    return { bytes, encoding: isUtf8(bytes) ? "utf8" : "bytes" };
+  }
+  if (!type.startsWith("text/")) return { bytes, encoding: "bytes" };
+  const charset = /;\s*charset="?([^";\s]*)/i.exec(contentType)?.[1] ?? "utf-8";
+  const isAsNamed = /^utf-?8$/i.test(charset) || bytes.every((byte) => byte > 0 && byte < 0x80);
+  if (isAsNamed && isUtf8(bytes)) return { bytes, encoding: "utf8" };
+  throw invalid(`text must be UTF-8: convert it, or send it as ${CONTENT_TYPES.bytes}`, 415);
+}
+
+/** Throws a `Problem` that says why the bytes are not JSON that every client can read. */
+export function parseJson(bytes: Buffer): unknown {
+  if (!isUtf8(bytes)) throw invalid("the body is not JSON, because it is not UTF-8");
+  const text = bytes.toString();
+  try {
+    return JSON.parse(checkJsonDepth(text));
+  } catch (error) {
+    if (error instanceof RangeError)
+      throw invalid(`the body is nested more than ${VALUE_DEPTH_MAX} levels deep`);
+    if (text.startsWith("\ufeff"))
+      throw invalid("the body is not JSON, because it begins with a byte order mark: remove it");
+    const hint = /\b(NaN|Infinity)\b/.test(text) ? ". JSON has no NaN and no Infinity" : "";
+    throw invalid(`the body is not JSON: ${(error as Error).message}${hint}`);
+  }
+}
+
+/** The texts of the items of a valid JSON list. For an object, names and values take turns. */
+export function partsOf(json: string): string[] {
+  const parts: string[] = [];
+  let depth = 0;
+  let from = 0;
+  let inString = false;
+  for (let at = 0; at < json.length; at++) {
+    const character = json[at]!;
+    if (character === "\\") at++;
+    else if (character === '"') inString = !inString;
+    else if (inString) continue;
+    else if (character === "[" || character === "{") from = ++depth === 1 ? at + 1 : from;
+    else if (character === "]" || character === "}" ? --depth === 0 : isSeparator(character)) {
+      parts.push(json.slice(from, at).trim());
+      from = at + 1;
+    }
+  }
+  return parts.filter((part) => part !== "");
+
+  function isSeparator(character: string): boolean {
+    return depth === 1 && (character === "," || character === ":");
+  }
+}
+
+/** A key with what it holds, as JSON on one line. See `stateSchema`. */
+export function stateToJson(
+  read: Omit<RawRead, "receipt">,
+  { keyBytes, groupBytes }: { keyBytes?: Uint8Array; groupBytes?: Uint8Array } = {},
+  withValues = true,
+): string {
+  const { siblings, version } = read;
+  const kind = ["absent", "value"][siblings.length] ?? "siblings";
+  const facts = JSON.stringify({
+    key: keyBytes && nameToJson(keyBytes),
+    group: groupBytes && nameToJson(groupBytes),
+    kind,
+    version,
+    context: version === undefined ? contextOf(read) : undefined,
+  });
+  if (kind === "absent" || !withValues) return facts;
+  const values = siblings.map(fieldsOf);
+  const held = kind === "value" ? values[0] : `"siblings":[{${values.join("},{")}}]`;
+  return `${facts.slice(0, -1)},${held}}`;
+}
+
+export function contextOf(seen: Pick<RawRead, "context">): string {
+  return contextToText(seen) || UNSEEN;
+}
+
+export function timeToText(ms: number): string {
+  return new Date(Math.min(ms, LAST_DATE_MS)).toISOString();
+}
+
+/** A value that is not what its encoding says appears as what it is. So it can neither break nor forge the answer. */
+function fieldsOf({ bytes: given, encoding, expiresAtMs }: RawRead["siblings"][number]): string {
+  const bytes = bufferOf(given);
+  const expiry = expiresAtMs === undefined ? "" : `,"expiresAt":"${timeToText(expiresAtMs)}"`;
+  // Valid JSON has line breaks only between its parts.
+  if (encoding === "json" && isJson(bytes))
+    return `"value":${bytes.toString().replace(/[\r\n]/g, " ")},"encoding":"json"${expiry}`;
+  if (encoding !== "bytes" && isUtf8(bytes))
+    return `"value":${JSON.stringify(bytes.toString())},"encoding":"utf8"${expiry}`;
+  return `"value":{"base64":"${bytes.toString("base64")}"},"encoding":"bytes"${expiry}`;
+}
+
+function nameToJson(name: Uint8Array): z.infer<typeof nameSchema> {
+  const bytes = bufferOf(name);
+  return isUtf8(bytes) ? bytes.toString() : { base64: bytes.toString("base64") };
+}
+
+function isJson(bytes: Buffer): boolean {
+  try {
+    JSON.parse(bytes.toString());
+    return isUtf8(bytes);
+  } catch {
+    return false;
+  }
+}
+
+export function bufferOf({ buffer, byteOffset, length }: Uint8Array): Buffer {
+  return Buffer.from(buffer, byteOffset, length);
+}

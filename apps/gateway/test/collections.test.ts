@@ -1,0 +1,169 @@
+import fc from "fast-check";
+import { describe, expect, test } from "vitest";
+import { partsOf } from "../src/values.ts";
+import { JSON_BODY, twoGateways } from "./two-gateways.ts";
+
+const world = twoGateways();
+
+/** Reads all pages, each at another gateway than the one before. */
+async function pages(path: string) {
+  const all = [];
+  for (let cursor = ""; cursor !== null; ) {
+    const client = all.length % 2 === 0 ? world.one : world.other;
+    const { json } = await client.send(`GET ${path}${cursor && `&cursor=${cursor}`}`);
+    all.push(json.entries);
+    cursor = json.next;
+  }
+  return all;
+}
+const keysOf = (all: { key: unknown }[][]) => all.map((page) => page.map(({ key }) => key));
+
+describe("listings", () => {
+  test.each(["siblings", "linearizable"])(
+    "the keys of a group come in order and in pages, in a %s bucket",
+    async (mode) => {
+      for (const key of "edcba") await world.one.send(`PUT ${mode}/keys/${key}?group=g`, {}, [key]);
+      expect(keysOf(await pages(`${mode}/keys?group=g&limit=2`))).toEqual([
+        ["a", "b"],
+        ["c", "d"],
+        ["e"],
+      ]);
+      const [[entry]] = await pages(`${mode}/keys?group=g&reverse=true&from=b&to=d&strict=true`);
+      const handle =
+        mode === "siblings" ? { context: expect.any(String) } : { version: expect.any(Number) };
+      expect(entry).toEqual({ key: "c", kind: "value", value: ["c"], encoding: "json", ...handle });
+    },
+  );
+
+  test("a whole bucket is listed once, with its groups and keys that are no text", async () => {
+    const paths = ["a", "%FF", "b?group=g", "c?group=g", "d?group=%FE"];
+    for (const path of paths) await world.one.send(`PUT whole/keys/${path}`, {}, [1]);
+    const all = (await pages("whole/keys?limit=1&values=false")).flat();
+    expect(all.map(({ key, group, value }) => JSON.stringify([key, group, value])).sort()).toEqual([
+      '["a",null,null]',
+      '["b","g",null]',
+      '["c","g",null]',
+      '["d",{"base64":"/g=="},null]',
+      '[{"base64":"/w=="},null,null]',
+    ]);
+    const { next } = (await world.one.send("GET whole/keys?limit=1")).json;
+    for (const line of [
+      `lww/keys?cursor=${next}`,
+      `whole/keys?cursor=${next.slice(0, -3)}`,
+      "whole/keys?from=a",
+    ])
+      expect((await world.one.send(`GET ${line}`)).status).toBe(400);
+  });
+
+  test("a page of large values ends early", async () => {
+    for (let i = 0; i < 8; i++)
+      await world.one.send(`PUT large/keys/${i}?group=g`, {}, Buffer.alloc(900_000));
+    for (const query of ["group=g", "limit=100"]) {
+      const all = keysOf(await pages(`large/keys?${query}&values=false`));
+      expect(all.flat()).toHaveLength(8);
+      expect(all[0]!.length).toBeLessThan(6);
+    }
+  });
+});
+
+describe("transactions", () => {
+  const commit = (body: string | object) =>
+    world.one.send("POST linearizable/commit", JSON_BODY, body);
+  const text = async (path: string) =>
+    (await world.other.send(`GET linearizable/keys/${path}`)).text;
+
+  test("all entries take effect, each value as it was written", async () => {
+    const { json } = await commit(`[
+      {"value": {"id": 12345678901234567890, "value": "]\\"}"}, "put": "t1", "ifVersion": 0},
+      {"put": "t2", "group": "g", "value": "tea", "ttl": "1h"},
+      {"put": {"base64": "/w=="}, "value": {"base64": "AQI="}},
+      {"put": "t4", "value": "tea", "encoding": "json"}, {"check": "none", "ifVersion": 0}]`);
+    const texts = await Promise.all(["t1", "t2?group=g", "%FF", "t4"].map(text));
+    expect(texts).toEqual([
+      '{"id": 12345678901234567890, "value": "]\\"}"}',
+      "tea",
+      "\x01\x02",
+      '"tea"',
+    ]);
+    const refused = await commit([{ delete: "t4" }, { check: "t1", ifVersion: json.version + 1 }]);
+    expect(refused.json).toMatchObject({
+      status: 412,
+      mismatches: [{ key: "t1", version: json.version }],
+    });
+    expect(await text("t4")).toBe('"tea"');
+  });
+
+  test.each([
+    [[{ put: "u", value: 1, ifversion: 3 }], /ifversion/],
+    [[{ put: "u", value: 1, ifVersion: null }], /\[0\]\.ifVersion/],
+    [[{ put: "u" }], /needs a value/],
+    [[{ put: "u", value: 1 }, { check: "v" }], /needs ifVersion/],
+    [[{ put: "u", value: 1 }, { delete: "u" }], /twice/],
+    [{ put: "u", value: 1 }, /must be a list/],
+  ])("%j is refused", async (body, detail) => {
+    expect((await commit(body)).json).toMatchObject({
+      status: 400,
+      detail: expect.stringMatching(detail),
+    });
+    expect(await text("u")).toContain("NOT_FOUND");
+  });
+
+  test("the parts of any JSON list are its items", () => {
+    const property = fc.property(fc.array(fc.jsonValue()), fc.nat(2), (items, indent) => {
+      const json = JSON.stringify(items, null, indent);
+      expect(partsOf(json).map((part) => JSON.parse(part))).toEqual(JSON.parse(json));
+    });
+    fc.assert(property, { seed: 1, numRuns: 300 });
+  });
+});
+
+describe("data types", () => {
+  const change = (key: string, ...changes: object[]) =>
+    world.one.send(`PATCH types/keys/${key}`, {}, changes);
+  const value = async (key: string) => (await world.other.send(`GET types/keys/${key}`)).json;
+
+  test("counters, sets, registers and flags change, and are deleted", async () => {
+    await change("n", { increment: 5 });
+    expect((await change("n", { increment: -2 })).json.value).toBe(3);
+    await change("s", { add: "milk" }, { add: null }, { add: { id: 1 } });
+    await change("s", { remove: "milk" });
+    await change("r?group=g", { set: [1] });
+    await change("f", { enable: true });
+    expect(await Promise.all(["n", "s", "r?group=g", "f"].map(value))).toEqual([
+      3,
+      [null, { id: 1 }],
+      [1],
+      true,
+    ]);
+    await change("s", { clear: true }, { add: "tea" });
+    await world.one.send("DELETE types/keys/n");
+    await change("r?group=g", { clear: true });
+    expect(await Promise.all(["n", "s", "r?group=g"].map(value))).toMatchObject([
+      { status: 404 },
+      ["tea"],
+      { status: 404 },
+    ]);
+  });
+
+  test("the fields of a map change together, in a bucket that the first change creates", async () => {
+    const changes = [
+      { path: ["likes"], increment: 1 },
+      { path: ["__proto__", "tags"], add: "new" },
+      { path: ["title"], set: "Hello" },
+    ];
+    const { text } = await world.one.send("PATCH posts/keys/p", {}, changes);
+    expect(text).toContain('"__proto__":{"tags":["new"]}');
+    await world.other.send("PATCH posts/keys/p", {}, [{ path: ["__proto__"], clear: true }]);
+    expect((await world.one.send("GET posts/keys/p")).json).toEqual({ likes: 1, title: "Hello" });
+  });
+
+  test.each([
+    ['[{"add": 12345678901234567890}]', /all digits/],
+    ['[{"increment": 1}, {"add": 1}]', /counter and for a set/],
+    ['[{"add": 1, "remove": 2}]', /exactly one/],
+    ['[{"increment": 1.5}]', /increment/],
+  ])("%s is refused", async (body, detail) => {
+    expect((await world.one.send("PATCH types/keys/bad", {}, body)).json.detail).toMatch(detail);
+    expect(await value("bad")).toMatchObject({ status: 404 });
+  });
+});

@@ -11,6 +11,8 @@ export const LIMITS = {
   /** The URL and all headers. A key of 4 KiB takes 12 KiB in a URL. */
   headerBytes: 64 * 1024,
   connections: 4_096,
+  /** Requests that wait on one connection for the answers before them. */
+  pipelined: 64,
   /** A page ends early once its values have this size. */
   pageBytes: 2 * MIB,
   /** For the headers of a request, and for a TLS handshake. */

@@ -22,6 +22,8 @@ export class Listener {
   #connections = 0;
   #requests = 0;
   #bodyBytes = 0;
+  /** For each connection, the requests that wait for the answer to an earlier one. */
+  readonly #pipelined = new WeakMap<Duplex, (() => void)[]>();
   #onIdle: (() => void) | undefined;
 
   constructor(handle: RequestListener, certificate: Certificate | undefined) {
@@ -32,11 +34,7 @@ export class Listener {
       keepAliveTimeout: LIMITS.idleMs,
       connectionsCheckingInterval: 1_000,
     };
-    const serve: RequestListener = (request, response) => {
-      this.#requests++;
-      response.on("close", this.#onAnswered);
-      handle(request, response);
-    };
+    const serve: RequestListener = (request, response) => this.#serve(request, response, handle);
     this.server = certificate
       ? https.createServer(
           { ...options, ...certificate, handshakeTimeout: LIMITS.headersMs },
@@ -95,9 +93,23 @@ export class Listener {
     await closed;
   }
 
-  readonly #onAnswered = (): void => {
-    if (--this.#requests === 0) this.#onIdle?.();
-  };
+  /** A pipelined request waits for its turn. Before that, its response would not notice that the client has left. */
+  #serve(request: IncomingMessage, response: ServerResponse, handle: RequestListener): void {
+    const { socket } = request;
+    const begin = (): void => {
+      this.#requests++;
+      response.on("close", () => {
+        if (socket.writable) this.#pipelined.get(socket)?.shift()?.();
+        if (--this.#requests === 0) this.#onIdle?.();
+      });
+      handle(request, response);
+    };
+    if (response.socket === null) {
+      const waiting = this.#pipelined.get(socket) ?? [];
+      this.#pipelined.set(socket, waiting);
+      if (waiting.push(begin) > LIMITS.pipelined) socket.destroy();
+    } else begin();
+  }
 }
 
 export function bodyTooLarge(): Problem {

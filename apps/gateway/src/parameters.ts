@@ -24,7 +24,7 @@ export function decodePart(part: string): Key {
 }
 
 /** A key or a group. */
-export function name(description: string): z.ZodType<Key> {
+function name(description: string): z.ZodType<Key> {
   const isName = (value: unknown): boolean => typeof value === "string" || Buffer.isBuffer(value);
   return z.custom<Key>(isName).meta({ type: "string", description });
 }

@@ -7,7 +7,7 @@ const world = twoGateways();
 
 /** Reads all pages, each at another gateway than the one before. */
 async function pages(path: string) {
-  const all = [];
+  const all: { key: unknown; group?: unknown; value?: unknown }[][] = [];
   for (let cursor = ""; cursor !== null; ) {
     const client = all.length % 2 === 0 ? world.one : world.other;
     const { json } = await client.send(`GET ${path}${cursor && `&cursor=${cursor}`}`);
@@ -28,10 +28,16 @@ describe("listings", () => {
         ["c", "d"],
         ["e"],
       ]);
-      const [[entry]] = await pages(`${mode}/keys?group=g&reverse=true&from=b&to=d&strict=true`);
+      const [page] = await pages(`${mode}/keys?group=g&reverse=true&from=b&to=d&strict=true`);
       const handle =
         mode === "siblings" ? { context: expect.any(String) } : { version: expect.any(Number) };
-      expect(entry).toEqual({ key: "c", kind: "value", value: ["c"], encoding: "json", ...handle });
+      expect(page![0]).toEqual({
+        key: "c",
+        kind: "value",
+        value: ["c"],
+        encoding: "json",
+        ...handle,
+      });
     },
   );
 

@@ -98,6 +98,26 @@ describe("limits", () => {
     await expect.poll(async () => (await client.send("PUT lww/keys/a", {}, [1])).status).toBe(200);
   });
 
+  test("requests that are sent at once run in order, and hold nothing once their client has left", async () => {
+    const client = await world.start();
+    const put = (value: string) =>
+      `PUT /v1/buckets/siblings/keys/piped HTTP/1.1\r\nHost: localhost\r\nContent-Length: 1\r\n\r\n${value}`;
+    const get = (path: string, more = "") =>
+      `GET /v1/buckets/siblings/${path} HTTP/1.1\r\nHost: localhost\r\n${more}\r\n`;
+    const piped = socketTo(
+      client,
+      put("a") + put("b") + get("keys/piped", "Connection: close\r\n"),
+    );
+    expect((await piped.toArray()).join("")).toMatch(/"replaced":0.*"replaced":1.*\r\nb$/s);
+    const leaving = socketTo(client, get("watch?key=a") + get("watch?key=b"));
+    await nextOf(leaving);
+    leaving.destroy();
+    await expect
+      .poll(async () => (await client.send("GET /metrics")).text)
+      .toContain("coterie_http_streams 0");
+    await once(socketTo(client, get("watch?key=a").repeat(LIMITS.pipelined + 2)).resume(), "close");
+  });
+
   test("a client beyond the limit of connections is told so", async () => {
     const client = await world.start();
     const held: Socket[] = [];

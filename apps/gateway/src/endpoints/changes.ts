@@ -69,7 +69,7 @@ export const watch = endpoint({
     }),
 });
 
-/** The id of an event is a hash of its state. So any gateway can tell whether a client that returns has missed something. */
+/** The id of an event is a hash of its state. So any gateway can tell whether a returning client has missed one. */
 async function* states<State>(
   all: AsyncIterable<State>,
   toJson: (state: State) => string,

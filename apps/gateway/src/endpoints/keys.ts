@@ -216,7 +216,7 @@ function write(asked: Asked<typeof PUT>, call: Call, value: RawValue | undefined
   });
 }
 
-/** Without a context, a write replaces all that the key has, as HTTP says. In a bucket with siblings, that takes a read. */
+/** Without a context, a write replaces all that the key has, as HTTP says. With siblings, that takes a read. */
 async function writeWithContext(one: Write, mode: BucketModeName): Promise<Answer> {
   const { asked, bucket, value, options, send } = one;
   const text = asked["Coterie-Context"];

@@ -35,7 +35,9 @@ ENV NODE_ENV=production \
 # The user "node" of the base image, as a number, because Kubernetes cannot see whether a name is root.
 USER 1000:1000
 VOLUME /data
-EXPOSE 7400 9400
+# A node has the ports 7400 and 9400, and a gateway (`coterie http`) has 7470.
+EXPOSE 7400 7470 9400
+# This checks a node. compose.yaml has the check for a gateway.
 HEALTHCHECK --interval=30s --timeout=5s --start-period=10s \
   CMD ["node", "-e", "fetch('http://127.0.0.1:9400/livez').then(({ ok }) => process.exit(ok ? 0 : 1), () => process.exit(1))"]
 ENTRYPOINT ["coterie"]

@@ -1,9 +1,10 @@
-# Three nodes that form one cluster:
+# Three nodes that form one cluster, and an HTTP gateway:
 #
 #   docker compose up --detach --wait
 #   docker compose exec n1 coterie put carts alice milk
+#   curl http://127.0.0.1:7470/v1/buckets/carts/keys/alice
 #
-# Other containers of this project reach it at COTERIE_CLUSTER=n1:7400,n2:7400,n3:7400.
+# Other containers of this project reach it at COTERIE_CLUSTER=n1:7400,n2:7400,n3:7400, or at http://gateway:7470.
 name: coterie
 
 x-node: &node
@@ -47,6 +48,29 @@ services:
     pull_policy: never
     environment: { <<: *settings, COTERIE_ID: n3, COTERIE_ADVERTISE: "n3:7400" }
     volumes: ["n3:/data"]
+  gateway:
+    <<: *node
+    pull_policy: never
+    # Without a token, a gateway answers only to the names that it knows.
+    command: [http, --insecure, "--listen=0.0.0.0:7470", --allow-host=gateway]
+    environment: { COTERIE_CLUSTER: "n1:7400,n2:7400,n3:7400" }
+    # Everybody who reaches this port can read and write all data. Without the address, other machines would reach it.
+    ports: ["127.0.0.1:7470:7470"]
+    # A gateway gives its running requests up to 30 seconds.
+    stop_grace_period: 40s
+    healthcheck:
+      test:
+        [
+          "CMD",
+          "node",
+          "-e",
+          "fetch('http://127.0.0.1:7470/readyz').then(({ ok }) => process.exit(ok ? 0 : 1), () => process.exit(1))",
+        ]
+      # It listens only when it has reached the cluster.
+      start_period: 60s
+      interval: 10s
+      timeout: 5s
+      retries: 6
 
 volumes:
   n1:

@@ -12,6 +12,10 @@ patches:
     path: init.yaml
   - target: { kind: CronJob, name: coterie-backup }
     path: backup.yaml
+  - target: { kind: Deployment, name: coterie-gateway }
+    path: gateway.yaml
+  - target: { kind: PodMonitor, name: coterie-gateway }
+    path: gateway-monitor.yaml
   - target: { kind: Service }
     patch: |-
       - { op: replace, path: /spec/ports/0/appProtocol, value: https }

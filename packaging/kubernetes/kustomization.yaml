@@ -10,6 +10,8 @@ resources:
   - init-job.yaml
   # - backup.yaml # saves the whole cluster each night
   # - pod-monitor.yaml # lets the Prometheus Operator find the nodes
+  # - gateway.yaml # serves the cluster over HTTP
+  # - gateway-monitor.yaml # lets the Prometheus Operator find the gateways, and reach their data
 images:
   - name: coterie
     newName: coterie # the image that you have built and pushed

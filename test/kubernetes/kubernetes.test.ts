@@ -45,6 +45,17 @@ describe.runIf(isProof)(`the manifests for Kubernetes${skipped}`, () => {
     return new Pod({ name, container, network, volumes: directory.path });
   };
 
+  /** Waits until the gateway of a pod is ready, and writes and reads a key through it. */
+  const expectGateway = async ({ address }: Pod): Promise<void> => {
+    const url = `http://${address}:7470`;
+    await eventually(async () => expect((await fetch(`${url}/readyz`)).status).toBe(200));
+    const key = `${url}/v1/buckets/carts/keys/ada`;
+    await eventually(async () =>
+      expect((await fetch(key, { method: "PUT", body: "milk" })).status).toBe(200),
+    );
+    expect(await (await fetch(key)).text()).toBe("milk");
+  };
+
   test("three pods and the job, all started at once, form one cluster", async () => {
     const job = initJob("--json");
     await nodes.scale(3);
@@ -53,6 +64,15 @@ describe.runIf(isProof)(`the manifests for Kubernetes${skipped}`, () => {
     const owners = ["coterie-0", "coterie-1", "coterie-2"];
     expect(JSON.parse(stdout)).toMatchObject({ existed: false, owners });
     await nodes.ready();
+  });
+
+  test("a gateway finds the nodes through their service, and ends in order", async () => {
+    const name = "coterie-gateway";
+    const container = containerOf("gateway.yaml", "Deployment", name);
+    const gateway = new Pod({ name, container, network, volumes: directory.path });
+    await expectGateway(gateway);
+    gateway.signal("SIGTERM");
+    expect((await gateway.finished()).code).toBe(0);
   });
 
   test("a client writes on while each pod gets another address, and one has lost its volume", async () => {
@@ -108,7 +128,8 @@ describe.runIf(isProof)(`the manifests for Kubernetes${skipped}`, () => {
       network.name(`${name}.default.svc`, [pod.address]);
       return pod;
     });
-    for (const pod of pods) await pod.ready();
+    for (const pod of pods.slice(0, -1)) await pod.ready();
+    await expectGateway(pods.at(-1)!);
     const { stdout } = await pods[0]!.exec("status", "--json");
     const status = JSON.parse(stdout) as { nodes: { id: string; owner: boolean }[] };
     expect(status.nodes.map(({ id, owner }) => [id, owner])).toEqual([

@@ -1,3 +1,4 @@
+import { deepStrictEqual } from "node:assert";
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { parse, parseAllDocuments } from "yaml";
@@ -16,6 +17,15 @@ interface Variable {
   readonly valueFrom?: { readonly fieldRef: { readonly fieldPath: string } };
 }
 
+interface ComposeService {
+  readonly command?: readonly string[];
+  readonly environment: Readonly<Record<string, string>>;
+  readonly ports?: readonly string[];
+  readonly healthcheck: { readonly test: readonly string[] };
+}
+
+type Manifest = ReturnType<typeof objectsIn>[number];
+
 /** The objects in a file of packaging/kubernetes. */
 export function objectsIn(file: string) {
   const text = readFileSync(join(root, "packaging/kubernetes", file), "utf8");
@@ -24,32 +34,58 @@ export function objectsIn(file: string) {
 
 /** A container of a pod with this name. Its manifest is the one of this kind in a file of packaging/kubernetes. */
 export function containerOf(file: string, kind: string, pod: string): Container {
-  const { spec } = objectsIn(file).find((each) => each.kind === kind);
+  return containerIn(
+    objectsIn(file).find((each) => each.kind === kind),
+    pod,
+  );
+}
+
+/** The container of a pod with this name, in the manifest that creates the pod. */
+export function containerIn({ spec }: Manifest, pod: string): Container {
   const { template } = spec.jobTemplate?.spec ?? spec;
   const { args, env } = template.spec.containers[0];
-  return { args, variables: { ...imageVariables(), ...valuesOf(env, pod) } };
+  const own = valuesOf(env, pod);
+  return {
+    args: args.map((word: string) => expand(word, own)),
+    variables: { ...imageVariables(), ...own },
+  };
+}
+
+/** An object of packaging/kubernetes, with the patch file that packaging/kubernetes-tls has for it. */
+export function withTls(manifest: Manifest): Manifest {
+  const read = (file: string) =>
+    parse(readFileSync(join(root, "packaging/kubernetes-tls", file), "utf8"));
+  const { path: file } = read("kustomization.yaml").patches.find(
+    ({ target }: Manifest) =>
+      target.kind === manifest.kind && target.name === manifest.metadata.name,
+  );
+  const patched = structuredClone(manifest);
+  for (const { op, path, value } of read(file)) {
+    const steps: string[] = path.split("/").slice(1);
+    const last = steps.pop()!;
+    const parent = steps.reduce((object, step) => object[step], patched);
+    if (op === "test") deepStrictEqual(parent[last], value);
+    else if (last === "-") parent.push(value);
+    else parent[last] = value;
+  }
+  return patched;
 }
 
 /** The node of a pod in packaging/kubernetes-tls. */
 export function nodeWithTls(pod: string): Container {
-  const { args, variables } = containerOf("statefulset.yaml", "StatefulSet", pod);
-  const text = readFileSync(join(root, "packaging/kubernetes-tls/node.yaml"), "utf8");
-  const steps: { op: string; path: string; value: Variable }[] = parse(text);
-  const { COTERIE_INSECURE: _, ...others } = variables;
-  const replaced = steps.filter(({ op, path }) => op === "replace" && path.includes("/env/"));
-  const own = replaced.map(({ value }) => [value.name, value.value?.replace("$(COTERIE_ID)", pod)]);
-  return { args, variables: { ...others, ...Object.fromEntries(own) } };
+  return containerIn(withTls(objectsIn("statefulset.yaml")[0]), pod);
+}
+
+/** The services of compose.yaml, by their names. */
+export function composeServices(): Readonly<Record<string, ComposeService>> {
+  return parse(readFileSync(join(root, "compose.yaml"), "utf8"), { merge: true }).services;
 }
 
 /** The containers of compose.yaml, by the names of their services. */
 export function composeContainers(): ReadonlyMap<string, Container> {
-  const text = readFileSync(join(root, "compose.yaml"), "utf8");
-  const services: Record<string, { environment: Record<string, string> }> = parse(text, {
-    merge: true,
-  }).services;
   return new Map(
-    Object.entries(services).map(([name, { environment }]) => {
-      return [name, { args: ["node"], variables: { ...imageVariables(), ...environment } }];
+    Object.entries(composeServices()).map(([name, { command = ["node"], environment }]) => {
+      return [name, { args: command, variables: { ...imageVariables(), ...environment } }];
     }),
   );
 }
@@ -62,7 +98,7 @@ export function imageVariables(): Record<string, string> {
   );
 }
 
-/** The variables as Kubernetes sets them. `$(NAME)` stands for a variable that was set before. */
+/** The variables as Kubernetes sets them. Each may use those that were set before. */
 function valuesOf(variables: readonly Variable[], pod: string): Record<string, string> {
   const fields: Record<string, string> = {
     "metadata.name": pod,
@@ -73,7 +109,12 @@ function valuesOf(variables: readonly Variable[], pod: string): Record<string, s
   for (const { name, value = "", valueFrom } of variables) {
     const text = valueFrom === undefined ? value : fields[valueFrom.fieldRef.fieldPath];
     if (text === undefined) throw new Error(`${name} refers to a field that these tests lack`);
-    set[name] = text.replaceAll(/\$\((\w+)\)/g, (whole, known: string) => set[known] ?? whole);
+    set[name] = expand(text, set);
   }
   return set;
+}
+
+/** Replaces each `$(NAME)` with the value of that variable. */
+function expand(text: string, variables: Readonly<Record<string, string>>): string {
+  return text.replaceAll(/\$\((\w+)\)/g, (whole, name: string) => variables[name] ?? whole);
 }

@@ -1,36 +1,18 @@
 import { spawnSync } from "node:child_process";
-import { chmodSync, mkdirSync, readdirSync, readFileSync, writeFileSync } from "node:fs";
-import { delimiter, dirname, join } from "node:path";
+import { readdirSync } from "node:fs";
+import { join } from "node:path";
 import { afterAll, expect, test } from "vitest";
-import { program } from "../support/coterie-process.ts";
 import { temporaryDirectory } from "../support/real-cluster.ts";
+import { commandsOf, page, pasteIn } from "./page.ts";
 
 // People paste these commands into a cluster that they cannot lose. So the tests run them, with a `kubectl` that only
 // notes how it was called.
 
-const page = readFileSync(join(import.meta.dirname, "../../docs/kubernetes.md"), "utf8");
 const directory = temporaryDirectory();
 afterAll(() => directory.remove());
 
-/** The commands of a section, as they stand on the page. */
-function commandsOf(section: string): string {
-  const text = page.split(`\n## ${section}\n`)[1]!.split("\n## ")[0]!;
-  return [...text.matchAll(/^```sh\n(.*?)^```/gms)].map(([, commands]) => commands).join("");
-}
-
-/** Runs the commands one after the other, as a shell does that they are pasted into. Returns the calls of `kubectl`. */
-function paste(commands: string, failing = "nothing"): string[] {
-  const [bin, calls] = [join(directory.path, "bin"), join(directory.path, "calls")];
-  mkdirSync(bin, { recursive: true });
-  writeFileSync(calls, "");
-  const kubectl = `#!/bin/sh\necho "$*" >> "${calls}"\ncase "$*" in *"${failing}"*) exit 4 ;; esac\n`;
-  writeFileSync(join(bin, "kubectl"), kubectl);
-  chmodSync(join(bin, "kubectl"), 0o755);
-  const path = [bin, dirname(program), process.env["PATH"]].join(delimiter);
-  const env = { ...process.env, PATH: path };
-  spawnSync("bash", { input: commands, cwd: directory.path, env });
-  return readFileSync(calls, "utf8").trim().split("\n");
-}
+const paste = (commands: string, failing?: string): string[] =>
+  pasteIn(directory.path, commands, failing);
 
 test("the pods get neither the key of the authority nor that of the administrator", () => {
   const commands = commandsOf("Prepare").split("\n");

@@ -61,7 +61,7 @@ test("the job for backups saves the whole cluster to its volume, in a directory 
     const { args, variables } = containerOf("backup.yaml", "CronJob", "monday");
     expect(variables).toMatchObject({ COTERIE_CLUSTER: "coterie:7400", JOB: "monday" });
     const volume = join(cluster.directory, "backups");
-    const here = args.map((word) => word.replace("$(JOB)", "monday").replace("/backups", volume));
+    const here = args.map((word) => word.replace("/backups", volume));
     const { code, stdout } = await cluster.run(here);
     expect(code).toBe(0);
     expect(stdout).toContain(` saved to ${join(volume, "monday")} in `);

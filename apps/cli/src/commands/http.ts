@@ -1,5 +1,6 @@
 import { readFileSync, unwatchFile, watchFile } from "node:fs";
 import { isIPv4 } from "node:net";
+import { networkInterfaces } from "node:os";
 import { setTimeout as sleep } from "node:timers/promises";
 import { createSecureContext } from "node:tls";
 import { type Command, InvalidArgumentError, Option } from "@commander-js/extra-typings";
@@ -59,7 +60,7 @@ export function define(command: Command, terminal: Terminal): void {
       await using store = await connectPatiently(terminal, options, supervisor);
       if (store === undefined) return;
       const { listen, allowOrigin: origins = [], allowHost: hosts = [] } = options;
-      const settings = { ...listen, store, certificate, tokens, origins, hosts };
+      const settings = { ...usable(listen), store, certificate, tokens, origins, hosts };
       const gateway = await startGateway(terminal, settings, "--listen");
       const stopWatching = watchCertificate(terminal, options, gateway);
       if (options.json) printJson(terminal, { url: gateway.url });
@@ -90,6 +91,13 @@ function address(text: string): Address {
   const parsed = parseAddress(text);
   if (parsed !== undefined) return parsed;
   throw new InvalidArgumentError(`Use HOST:PORT, such as 127.0.0.1:${GATEWAY_PORT}.`);
+}
+
+/** `[::]` means every address, also on a machine without IPv6, as it does for a node. */
+function usable(listen: Address): Address {
+  if (listen.host !== "::") return listen;
+  const own = Object.values(networkInterfaces()).flat();
+  return own.some((each) => each?.family === "IPv6") ? listen : { ...listen, host: "0.0.0.0" };
 }
 
 function origins(text: string, before: string[] = []): string[] {

@@ -115,18 +115,28 @@ export function checkerOf(defined: Endpoint): (request: Arrived) => Record<strin
       else if (header === "idempotency-key" && isWrite)
         throw notIdempotent("this request cannot be recognised when it comes again");
       else if (NEVER_IGNORED.test(header) && headers[header] !== "identity")
-        throw invalid(`this request cannot follow the header ${header}: leave it out`);
+        throw invalid(
+          `there is no header ${header} here. This request takes ${[...ofHeaders.values()].join(", ") || "none"}`,
+        );
     }
     const checked = schema.safeParse(given);
     if (checked.success) return checked.data;
     const { path, message } = checked.error.issues[0]!;
     const name = String(path[0]);
-    throw invalid(name in given ? `${name}: ${message}` : `the parameter ${name} is missing`);
+    if (name in given) throw invalid(`${name}: ${message}`);
+    const { description = "" } = z.globalRegistry.get(defined.parameters[name]!) ?? {};
+    throw invalid(`the parameter ${name} is missing. ${description}`);
   };
 }
 
+const INSTEAD: ReadonlyMap<string, string> = new Map([
+  ["key", ". For a key in the query, the path ends with /key"],
+  ["ifVersion", ". A version is the header If-Match"],
+  ["context", ". A context is the header Coterie-Context"],
+]);
+
 function unknownParameter(name: string, known: readonly string[]): Problem {
-  const advice = name === "key" ? ". For a key in the query, the path ends with /key" : "";
+  const advice = INSTEAD.get(name) ?? "";
   const takes = known.length === 0 ? "none" : known.join(", ");
   return invalid(
     `there is no parameter ${JSON.stringify(name)} here. This request takes ${takes}${advice}`,

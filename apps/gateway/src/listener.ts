@@ -116,8 +116,14 @@ export function bodyTooLarge(): Problem {
   return new Problem("TOO_LARGE", `a body has at most ${LIMITS.bodyBytes >> 20} MiB`);
 }
 
+const URL_ADVICE =
+  "the URL has a space or a character beyond ASCII: percent-encode it, as in %20, or use --url-query of curl";
+
 /** Answers bytes that are no request, or one that has come too slowly. */
-export function refuseMalformed({ code }: { readonly code?: string }, socket: Duplex): void {
+export function refuseMalformed(
+  { code, reason }: { readonly code?: string; readonly reason?: string },
+  socket: Duplex,
+): void {
   const problems: Readonly<Record<string, Problem>> = {
     HPE_HEADER_OVERFLOW: new Problem(
       "TOO_LARGE",
@@ -125,9 +131,14 @@ export function refuseMalformed({ code }: { readonly code?: string }, socket: Du
       { status: 431 },
     ),
     ERR_HTTP_REQUEST_TIMEOUT: invalid("the request has not arrived in time", 408),
+    HPE_INVALID_URL: invalid(URL_ADVICE),
+    HPE_INVALID_CONSTANT: invalid(`this is no HTTP/1.1 request, or ${URL_ADVICE}`),
   };
   const { status, json } =
-    problems[code ?? ""] ?? invalid("this is no HTTP/1.1 request. In a URL, write a space as %20");
+    problems[code ?? ""] ??
+    invalid(
+      `this is no HTTP/1.1 request (${reason}). A header that was cut out of an answer may still end with a carriage return`,
+    );
   const head = `HTTP/1.1 ${status} ${http.STATUS_CODES[status]}\r\nConnection: close\r\nContent-Type: application/problem+json`;
   if (socket.writable) socket.write(`${head}\r\nContent-Length: ${json.length}\r\n\r\n${json}`);
   socket.destroy();

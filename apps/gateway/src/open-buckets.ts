@@ -56,8 +56,11 @@ export function needsMode(
   { name, mode }: Pick<RawBucket, "name" | "mode">,
 ): Problem {
   const fact = `${what} needs a bucket with the mode ${needed}, and "${name}"`;
-  const create = `create one with PUT /v1/buckets/NAME?mode=${needed}`;
+  const create = (bucket: string): string => `PUT /v1/buckets/${bucket}?mode=${needed}`;
   return mode === undefined
-    ? new Problem("BUCKET_UNKNOWN", `${fact} does not exist: ${create}`)
-    : new Problem("INVALID", `${fact} has the mode ${mode}: ${create}`);
+    ? new Problem("BUCKET_UNKNOWN", `${fact} does not exist: create it with ${create(name)}`)
+    : new Problem(
+        "INVALID",
+        `${fact} has the mode ${mode}, which cannot change: create another one with ${create("NAME")}`,
+      );
 }

@@ -39,10 +39,16 @@ export function openApiOf(endpoints: readonly Endpoint[], version: string): Json
       const required = !z.safeParse(checker, undefined).success;
       return { name, in: placeOf(defined, name), description, required, schema };
     }),
-    requestBody: defined.body && { required: true, content: contentOf(defined.body) },
+    requestBody: defined.body && {
+      required: defined.body !== "value",
+      content: contentOf(defined.body),
+    },
     responses: {
       ...Object.fromEntries(
-        Object.entries(defined.answers).map(([status, each]) => [status, responseOf(each)]),
+        Object.entries(defined.answers).map(([status, each]) => [
+          status,
+          responseOf({ ...each, headers: [...(each.headers ?? []), ...echoedBy(defined)] }),
+        ]),
       ),
       default: { $ref: "#/components/responses/Problem" },
     },
@@ -73,4 +79,9 @@ export function openApiOf(endpoints: readonly Endpoint[], version: string): Json
       securitySchemes: { token: { type: "http", scheme: "bearer" } },
     },
   };
+}
+
+/** An answer carries the bookmark of its request back. */
+function echoedBy({ parameters }: Endpoint): string[] {
+  return Object.keys(parameters).filter((name) => name === "Coterie-Bookmark");
 }

@@ -1,6 +1,7 @@
 import { STATUS_CODES } from "node:http";
 import { CoterieError, type ErrorCode } from "@coterie/client";
 import * as z from "zod";
+import { forHttp } from "./advice.ts";
 
 /** The status for each code: first those of the SDK, then the gateway's own. */
 const STATUSES = {
@@ -51,14 +52,16 @@ export const problemSchema = z
     retryable: z.boolean().describe("Whether the same request is safe, and may succeed later."),
     version: z.int().optional().describe("The version that the key has. 0: it is absent."),
     mismatches: z
-      .array(z.object({ key: z.string(), group: z.string().optional(), version: z.int() }))
-      .optional(),
+      .array(z.object({ key: z.unknown(), group: z.unknown().optional(), version: z.int() }))
+      .optional()
+      .describe("The keys of a transaction that have changed, as its entries name them."),
   })
   .meta({ id: "Problem", description: "An error, as in RFC 9457." });
 
-type Facts = Partial<Pick<z.infer<typeof problemSchema>, "status" | "inDoubt" | "retryable">> &
+type Facts = Partial<
+  Pick<z.infer<typeof problemSchema>, "status" | "inDoubt" | "retryable" | "mismatches">
+> &
   Pick<Partial<CoterieError>, "version" | "retryAfterMs"> & {
-    readonly mismatches?: CoterieError["mismatches"];
     readonly headers?: Readonly<Record<string, string>>;
   };
 
@@ -98,14 +101,14 @@ export class Problem extends Error {
  * other advice. `isRepeatable`: a repeat of this request is the same write.
  */
 export function problemOf(error: CoterieError, isRepeatable: boolean): Problem {
-  const { inDoubt, refusal, retryAfterMs, version, mismatches, cause } = error;
+  const { inDoubt, refusal, retryAfterMs, version, cause } = error;
   const known: Code = OTHER_CODES[error.code as keyof typeof OTHER_CODES] ?? error.code;
   const code = refusal?.code === "BUCKET_UNKNOWN" ? "BUCKET_UNKNOWN" : known;
-  if (!inDoubt) return new Problem(code, error.message, { retryAfterMs, version, mismatches });
+  if (!inDoubt) return new Problem(code, forHttp(error.message), { retryAfterMs, version });
   if (code !== "IN_DOUBT" && !PASSING.includes(code)) {
     const { message } = cause instanceof CoterieError ? cause : error;
     const earlier = "An earlier request with this Idempotency-Key may have been carried out";
-    return new Problem(code, `${message}. ${earlier}`, { inDoubt });
+    return new Problem(code, `${forHttp(message)}. ${earlier}`, { inDoubt });
   }
   if (refusal?.cannotTell) {
     const detail =

@@ -97,6 +97,10 @@ describe("transactions", () => {
       mismatches: [{ key: "t1", version: json.version }],
     });
     expect(await text("t4")).toBe('"tea"');
+    const key = { base64: "/w==" };
+    expect((await commit([{ delete: key, ifVersion: 0 }])).json.mismatches).toEqual([
+      { key, version: json.version },
+    ]);
   });
 
   test.each([

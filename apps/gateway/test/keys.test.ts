@@ -182,6 +182,7 @@ describe("conditions", () => {
     ["PUT linearizable/keys/kept?w=1", {}],
     ["PUT siblings/keys/kept", { "coterie-contxt": "unseen" }],
     ["PUT siblings/keys/kept", { "coterie-context": "AAAA" }],
+    ["PUT siblings/keys/kept", { "coterie-context": '""' }],
     ["PUT siblings/keys/kept?w=1&w=3", {}],
     ["PUT siblings/keys/kept?group=", {}],
     ["PUT siblings/keys/kept?group=100%", {}],

@@ -139,6 +139,12 @@ describe("limits", () => {
     expect(await nextOf(socketTo(world.one, "GET /a b HTTP/1.1\r\n\r\n"))).toMatch(
       /^HTTP\/1.1 400.*%20/s,
     );
+    expect(await nextOf(socketTo(world.one, "GET /a?key=ü HTTP/1.1\r\n\r\n"))).toMatch(
+      /percent-encode/,
+    );
+    expect(await nextOf(socketTo(world.one, "GET /a HTTP/1.1\r\nIf-Match: 1\r\r\n\r\n"))).toMatch(
+      /carriage return/,
+    );
     expect((await world.one.send("GET /v1/bucket/lww")).json).toMatchObject({
       status: 404,
       code: "INVALID",

@@ -90,7 +90,7 @@ export const createBucket = endpoint({
       bucket[field as keyof BucketInfo] !== value;
     if (!Object.entries({ mode, ...definition }).some(isOther))
       return json(shown(bucket), before === undefined ? 201 : 200);
-    const advice = "choose another name, or change r, w and ttl with PATCH";
+    const advice = "choose another name, change r, w and ttl with PATCH, or drop it with DELETE";
     const detail = `the bucket exists as ${JSON.stringify(shown(bucket))}: ${advice}`;
     throw new Problem("BUCKET_EXISTS", detail);
   },

@@ -73,6 +73,8 @@ const DELETE = {
   ...CONDITIONS,
   "Coterie-Context": z
     .string()
+    // curl drops a header whose shell variable is empty, but not one with quotation marks.
+    .overwrite((text) => text.replace(/^"(.*)"$/, "$1"))
     .min(1, `is empty: pass the header of a read, or "${UNSEEN}"`)
     .optional()
     .describe("What the write replaces: the context of a read, or `unseen`. Default: all values."),
@@ -83,7 +85,7 @@ const PUT = { ...DELETE, ...EXPIRY };
 
 const WRITTEN: Described = {
   description: "The write is on the disks of enough replicas.",
-  headers: ["ETag", "Coterie-Context", "Coterie-Bookmark"],
+  headers: ["ETag", "Coterie-Context"],
   body: z
     .object({
       detail: z.string().describe("What the write has done, in words."),
@@ -106,12 +108,12 @@ export const getKey = endpoint({
     200: {
       description: "The value, as it was written.",
       body: "value",
-      headers: ["ETag", "Coterie-Context", "Coterie-Expires-At", "Coterie-Bookmark"],
+      headers: ["ETag", "Coterie-Context", "Coterie-Expires-At"],
     },
     300: {
       description: "The key has concurrent values. Merge them, and write with the context.",
       body: stateSchema,
-      headers: ["Coterie-Context", "Coterie-Bookmark"],
+      headers: ["Coterie-Context"],
     },
     304: { description: "The key still has the version of `If-None-Match`." },
   },
@@ -193,7 +195,7 @@ function write(asked: Asked<typeof PUT>, call: Call, value: RawValue | undefined
   const facts = [asked.bucket, group, key, value?.encoding, ttl, expiresAt, ...conditions];
   const operationId = operationIdOf(asked["Idempotency-Key"], facts, call.body);
   const endMs = performance.now() + timeout;
-  const leftMs = (): number => Math.max(1, endMs - performance.now());
+  const leftMs = (): number => Math.max(1, Math.ceil(endMs - performance.now()));
   return call.buckets.use(asked, (bucket, mode) => {
     refuseConditions(asked, bucket);
     if (mode === "types" && value !== undefined)
@@ -226,10 +228,12 @@ async function writeWithContext(one: Write, mode: BucketModeName): Promise<Answe
     throw invalid(`a delete with the context "${UNSEEN}" deletes nothing: leave the header out`);
   if (text !== undefined) {
     const written = await send(text === UNSEEN ? NOTHING_SEEN : seenOf(text));
-    if (mode === "lww") return answerTo(one, written, "the value before it");
+    if (mode === "lww")
+      return answerTo(one, written, "any older value, as always in an lww bucket");
     return answerTo(one, written, text === UNSEEN ? "nothing" : "what the context has seen");
   }
-  if (mode !== "siblings") return answerTo(one, await send(NOTHING_SEEN), "what the key had");
+  if (mode !== "siblings")
+    return answerTo(one, await send(NOTHING_SEEN), "any value that the key had");
   if (options.operationId !== undefined)
     throw notIdempotent(
       `without a context, a repeat would replace later writes. Send Coterie-Context from a read, or "${UNSEEN}" for a new key`,
@@ -266,7 +270,8 @@ async function writeVersion(one: Write): Promise<Answer> {
       "a linearizable key recognises a repeat only with the ETag of a value in If-Match. Repeat If-None-Match: * without this header, and read the key after a 412",
     );
   if (exact !== undefined || wanted === undefined) {
-    const what = exact === 0 ? "nothing" : exact ? `version ${exact}` : "what the key had";
+    const what =
+      exact === 0 ? "nothing" : exact ? `version ${exact}` : "any value that the key had";
     const answer = answerTo(one, await send(NOTHING_SEEN, exact), what);
     return exact === 0 && one.value !== undefined ? { ...answer, status: 201 } : answer;
   }

@@ -33,7 +33,7 @@ export const listKeys = endpoint({
   path: "/v1/buckets/{bucket}/keys",
   summary: "Read a page of a group's keys in order, or of all keys of a bucket",
   parameters: LIST,
-  answers: { 200: { description: "One page.", body: pageSchema, headers: ["Coterie-Bookmark"] } },
+  answers: { 200: { description: "One page.", body: pageSchema } },
   answer: (asked, call) =>
     call.buckets.use(asked, async (bucket) => {
       const { r, cursor, values } = asked;

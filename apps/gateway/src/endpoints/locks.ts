@@ -26,10 +26,9 @@ export const takeLock = endpoint({
   summary: "Take a lock",
   parameters: {
     ...NAME,
-    ttl: duration(
-      "The lock ends if it is not renewed for so long. Default 10s.",
-      LIMITS.lockTtlMs,
-    ).optional(),
+    ttl: duration("The lock ends if it is not renewed for so long. Default 10s.", LIMITS.lockTtlMs)
+      .refine((ms) => ms >= 100, "must be at least 100ms")
+      .optional(),
     wait: duration(
       "How long to wait for another holder. Default: not at all.",
       LIMITS.lockWaitMs,

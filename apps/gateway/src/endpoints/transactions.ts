@@ -1,11 +1,11 @@
 // Transactions, in the form that `coterie commit` reads.
-import type { Key, RawValue } from "@coterie/client";
+import { CoterieError, type Key, type RawValue } from "@coterie/client";
 import { isWellFormed } from "@coterie/core";
 import * as z from "zod";
 import { endpoint, json, notIdempotent, operationIdOf, parseBody } from "../endpoint.ts";
 import { needsMode } from "../open-buckets.ts";
 import { BUCKET, duration, FENCE, IDEMPOTENCY_KEY, TIMEOUT } from "../parameters.ts";
-import { invalid } from "../problem.ts";
+import { invalid, Problem } from "../problem.ts";
 import { base64Schema, encodingSchema, nameSchema, partsOf } from "../values.ts";
 
 const ACTIONS = ["put", "delete", "check"] as const;
@@ -83,11 +83,29 @@ export const commit = endpoint({
         else if (entry.delete !== undefined) atomic.delete(key, { group, ifVersion });
         else atomic.put(key, valueIn(entry, texts[i]!), { group, ifVersion, ttlMs });
       }
-      const { version } = await atomic.commit({ fence, timeoutMs, operationId });
+      const { version } = await atomic.commit({ fence, timeoutMs, operationId }).catch((error) => {
+        throw withNamesOf(entries, error);
+      });
       return json({ version });
     });
   },
 });
+
+/** The SDK names the keys that have changed as text. The answer names them as the request did, also in base64. */
+function withNamesOf(entries: readonly z.infer<typeof entrySchema>[], error: unknown): unknown {
+  if (!(error instanceof CoterieError) || error.mismatches === undefined) return error;
+  const mismatches = error.mismatches.map((changed) => {
+    const named = entries
+      .filter(({ ifVersion = changed.version }) => ifVersion !== changed.version)
+      .map(({ group, ...entry }) => ({ key: (entry.put ?? entry.delete ?? entry.check)!, group }))
+      .find(
+        ({ key, group }) =>
+          `${keyOf(key)}` === changed.key && (group && `${keyOf(group)}`) === changed.group,
+      );
+    return { ...changed, ...named };
+  });
+  return new Problem("VERSION_MISMATCH", error.message, { mismatches });
+}
 
 function keyOf(name: z.infer<typeof nameSchema>): Key {
   return typeof name === "string" ? name : Buffer.from(name.base64, "base64");

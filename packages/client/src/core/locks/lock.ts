@@ -120,7 +120,11 @@ export async function readLock(
   name: string,
   limits: CallLimits,
 ): Promise<{ readonly record: LockRecord | undefined; readonly version: number }> {
-  const read = await bucket.get(name, limits);
+  const read = await bucket.get(name, limits).catch((cause: unknown) => {
+    if (!(cause instanceof CoterieError && cause.code === "MODE_MISMATCH")) throw cause;
+    const message = `"${name}" needs a linearizable bucket "${bucket.name}", and somebody has created that bucket with another mode: move its keys to another bucket, and drop it`;
+    throw new CoterieError("MODE_MISMATCH", message, { cause });
+  });
   const record = read.kind === "value" ? read.value : undefined;
   if (record === undefined || isRecord(record)) return { record, version: read.version };
   throw new CoterieError(

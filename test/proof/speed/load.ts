@@ -7,7 +7,8 @@ export interface Load {
   /**
    * `fill` writes each key once. `tidy` drops old versions, in a store that keeps them. `range` and `getMany` read a
    * page. `watch` times writes from their acknowledgement to their watcher. `feed` reads the last puts from the feed.
-   * `transfer` reads and writes two random keys in a transaction.
+   * `transfer` reads and writes two random keys in a transaction. Over HTTP, `watch` opens a watch of each key, and
+   * changes the key once.
    */
   readonly operation:
     | "put"

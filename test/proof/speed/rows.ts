@@ -3,6 +3,7 @@ import { thousands } from "../report/text-table.ts";
 import { bookmark, feed, page, pages, plain, watch } from "./changes-rows.ts";
 import { cold, evicted, warmBesideCold } from "./cold-rows.ts";
 import { FILLED, readIntoCache } from "./filled-shard.ts";
+import { httpWatches, overHttp } from "./http-rows.ts";
 import { joinUnderLoad, lossUnderLoad, moves } from "./moving-rows.ts";
 import type { Curve } from "./plot.ts";
 import { figures, type Run, type Turns, type Work } from "./run.ts";
@@ -81,6 +82,12 @@ export const PARTS: Readonly<Record<string, Readonly<Record<string, Row>>>> = {
     bookmark: (run) => bookmark(run, { ...GET, bucket: "marked", keys: 2_000 }),
   },
   transactions: { commit, transfers, "linearizable-pages": linearizablePages },
+  http: {
+    "http-get": (run) => overHttp(run, "get"),
+    "http-put": (run) => overHttp(run, "put"),
+    // Last, because its watches stay open.
+    "http-watches": httpWatches,
+  },
   more: {
     "get-one": beside("get, 100 B, asks one replica", { ...GET, asksOne: true }, NO_GOALS),
     half: beside("half puts, 100 B", { ...PUT, operation: "half" }, NO_GOALS),

@@ -1,4 +1,4 @@
-import { execFileSync, spawn, spawnSync } from "node:child_process";
+import { execFileSync, type SpawnOptions, spawn, spawnSync } from "node:child_process";
 import { once } from "node:events";
 import { mkdirSync } from "node:fs";
 import { join } from "node:path";
@@ -27,6 +27,11 @@ export interface Coterie extends Store {
   readonly cluster: RealCluster;
 }
 
+/** Its processes are the nodes and the gateway. */
+interface Gateway extends Store {
+  readonly pid: number;
+}
+
 const PROGRAMS = { etcd: "etcd", Garage: "garage", Redis: "redis-server" } as const;
 /** Where Debian puts the sources of Go libraries. */
 const GO_PATH = "/usr/share/gocode";
@@ -35,6 +40,13 @@ const GO_PATH = "/usr/share/gocode";
 export function versionOf(name: keyof typeof PROGRAMS): string | undefined {
   const { stdout } = spawnSync(PROGRAMS[name], ["--version"], { encoding: "utf8" });
   return stdout ? `${name} ${/\d+\.\d+\.\d+|git:\w+/.exec(stdout)}` : undefined;
+}
+
+/** Also says so if it is not. */
+function isInstalled(name: keyof typeof PROGRAMS): boolean {
+  if (versionOf(name) !== undefined) return true;
+  console.error(`${name} is not installed, so it takes no turns: see docs/reference/benchmarks.md`);
+  return false;
 }
 
 /** Starts each cluster when a row first asks for it, and keeps it for the following rows. */
@@ -95,18 +107,26 @@ export class Stores {
     );
   }
 
+  /** One `coterie http` in front of the nodes of `present`. */
+  gateway(): Promise<Gateway> {
+    return this.#once("gateway", async () => this.#startGateway(await this.present()));
+  }
+
+  /** etcd with a load program that speaks JSON over HTTP, if etcd is installed. */
+  async etcdGateway(): Promise<Store[]> {
+    if (!isInstalled("etcd")) return [];
+    const protocol = "etcd-gateway";
+    return [await this.#once(protocol, () => this.#startPeer("etcd", "writes", protocol))];
+  }
+
   /** Those of the peers that are installed, set up for this operation. */
   async peers(names: readonly PeerName[], operation: Load["operation"] = "put"): Promise<Store[]> {
     const stores: Store[] = [];
     for (const name of names) {
       const use = name === "Garage" && ["get", "range"].includes(operation) ? "reads" : "writes";
       if (name === "skeleton") stores.push(await this.#once(name, () => this.#startSkeleton()));
-      else if (versionOf(name) !== undefined)
+      else if (isInstalled(name))
         stores.push(await this.#once(`${name} ${use}`, () => this.#startPeer(name, use)));
-      else
-        console.error(
-          `${name} is not installed, so it takes no turns: see docs/reference/benchmarks.md`,
-        );
     }
     return stores;
   }
@@ -169,10 +189,23 @@ export class Stores {
     return { name: "skeleton", pids: () => pids, load: this.#sdkLoad(ROOT, addresses.join(",")) };
   }
 
-  async #startPeer(name: keyof typeof PROGRAMS, use: GarageUse): Promise<Store> {
+  async #startGateway({ cluster, pids }: Coterie): Promise<Gateway> {
+    const program = buildPeerLoad(this.#directory());
+    const address = `127.0.0.1:${(await freePorts(1))[0]}`;
+    const args = ["http", "--cluster", cluster.addresses, "--listen", address];
+    const pid = this.#spawn(join(ROOT, "apps/cli/bin/coterie"), args);
+    await listening("the gateway", [address]);
+    const load = this.#load(program, ["coterie-gateway", address]);
+    return { name: "the gateway", pid, pids: () => [...pids(), pid], load };
+  }
+
+  async #startPeer(
+    name: keyof typeof PROGRAMS,
+    use: GarageUse,
+    protocol: string = name,
+  ): Promise<Store> {
     const directory = this.#directory();
-    const program = join(directory, "peer-load");
-    buildPeerLoad(program);
+    const program = buildPeerLoad(directory);
     const ports = await freePorts(6);
     const addresses = ports.slice(0, 3).map((port) => `127.0.0.1:${port}`);
     const directories = addresses.map((_, index) => join(directory, String(index)));
@@ -184,32 +217,33 @@ export class Stores {
       Garage: () => GARAGE_ARGUMENTS,
       Redis: redisArguments,
     };
-    const pids = directories.map((cwd, index) => {
-      // Detached like our nodes, because Linux may share the CPU between sessions first.
-      const child = spawn(PROGRAMS[name], argumentsOf[name](ports, index), {
-        cwd,
-        env: isGarage ? garageEnvironment() : process.env,
-        detached: true,
-        stdio: ["ignore", "ignore", "inherit"],
-      });
-      const kill = (): boolean => child.kill("SIGKILL");
-      process.once("exit", kill);
-      const ended = once(child, "exit");
-      this.#closers.push(() => {
-        process.off("exit", kill);
-        kill();
-        return ended;
-      });
-      return child.pid!;
-    });
+    const env = isGarage ? garageEnvironment() : process.env;
+    const pids = directories.map((cwd, index) =>
+      this.#spawn(PROGRAMS[name], argumentsOf[name](ports, index), { cwd, env }),
+    );
     // The first writes wait for a leader, or for a replica.
-    await eventually(async () => {
-      if (listenersOf(addresses).size < addresses.length)
-        throw new Error(`${name} does not listen`);
-    });
+    await listening(name, addresses);
     const variables = isGarage ? await foundGarage(directories) : {};
-    const load = this.#load(program, [name, ...addresses], variables);
+    const load = this.#load(program, [protocol, ...addresses], variables);
     return { name, pids: () => pids, load, putsNewKeys: isGarage && use === "writes" };
+  }
+
+  /** Returns the process id. It is detached like our nodes, because Linux may share the CPU between sessions first. */
+  #spawn(program: string, args: readonly string[], options: SpawnOptions = {}): number {
+    const child = spawn(program, args, {
+      ...options,
+      detached: true,
+      stdio: ["ignore", "ignore", "inherit"],
+    });
+    const kill = (): boolean => child.kill("SIGKILL");
+    process.once("exit", kill);
+    const ended = once(child, "exit");
+    this.#closers.push(() => {
+      process.off("exit", kill);
+      kill();
+      return ended;
+    });
+    return child.pid!;
   }
 
   #sdkLoad(build: string, addresses: string): LoadProgram {
@@ -230,11 +264,20 @@ export class Stores {
   }
 }
 
-function buildPeerLoad(program: string): void {
+function listening(name: string, addresses: string[]): Promise<void> {
+  return eventually(async () => {
+    if (listenersOf(addresses).size < addresses.length) throw new Error(`${name} does not listen`);
+  });
+}
+
+/** Returns the path of the program. */
+function buildPeerLoad(directory: string): string {
+  const program = join(directory, "peer-load");
   const cwd = join(import.meta.dirname, "peer-load");
   const env = { ...process.env, GO111MODULE: "off", GOPATH: GO_PATH };
   try {
     execFileSync("go", ["build", "-o", program, "."], { cwd, env });
+    return program;
   } catch (error) {
     throw new Error(
       `the load program needs Go and etcd's client, which docs/reference/benchmarks.md names: ${error}`,

@@ -20,7 +20,6 @@ const garageBucket, garageRegion = "speed", "garage"
 
 // k2v calls Garage's key-value interface, which is HTTP. Its only client library is written in Rust.
 type k2v struct {
-	client  http.Client
 	keyID   string
 	scope   string
 	signKey []byte
@@ -28,10 +27,7 @@ type k2v struct {
 
 // connectGarage spreads its clients over all nodes. The environment has the access key.
 func connectGarage(addresses []string) store {
-	garage := &k2v{
-		client: http.Client{Timeout: timeout, Transport: &http.Transport{MaxIdleConnsPerHost: 1024}},
-		keyID:  os.Getenv("K2V_KEY_ID"),
-	}
+	garage := &k2v{keyID: os.Getenv("K2V_KEY_ID")}
 	return store{depth: 1, begin: garage.renewSignKey, call: func(l *load, client int) error {
 		node := addresses[client%len(addresses)]
 		switch l.Operation {
@@ -88,16 +84,7 @@ func (k *k2v) send(node, method, target, body string) ([]byte, error) {
 	}
 	request.Header.Set("Accept", "application/octet-stream")
 	k.sign(request)
-	response, err := k.client.Do(request)
-	if err != nil {
-		return nil, err
-	}
-	defer response.Body.Close()
-	answer, err := io.ReadAll(response.Body)
-	if err == nil && response.StatusCode/100 != 2 {
-		return nil, fmt.Errorf("Garage answered %s: %s", response.Status, answer)
-	}
-	return answer, err
+	return answerTo(request)
 }
 
 // renewSignKey derives the key of AWS's signature version 4, which depends on the day.

@@ -1,6 +1,6 @@
-// The load program for etcd, Garage and Redis (see ../load.ts). A client in Node would be their limit.
+// The load program for etcd, Garage, Redis and gateways (see ../load.ts). A client in Node would be their limit.
 //
-//	peer-load etcd|Garage|Redis ADDRESS…
+//	peer-load etcd|Garage|Redis|etcd-gateway|coterie-gateway ADDRESS…
 package main
 
 import (
@@ -121,9 +121,12 @@ func run(s store, l *load) map[string]any {
 }
 
 func main() {
-	connect := map[string]func([]string) store{"etcd": connectEtcd, "Garage": connectGarage, "Redis": connectRedis}
+	connect := map[string]func([]string) store{
+		"etcd": connectEtcd, "Garage": connectGarage, "Redis": connectRedis,
+		"etcd-gateway": connectEtcdGateway, "coterie-gateway": connectCoterieGateway,
+	}
 	if len(os.Args) < 3 || connect[os.Args[1]] == nil {
-		log.Fatal("usage: peer-load etcd|Garage|Redis ADDRESS…")
+		log.Fatal("usage: peer-load etcd|Garage|Redis|etcd-gateway|coterie-gateway ADDRESS…")
 	}
 	s := connect[os.Args[1]](os.Args[2:])
 	for input := json.NewDecoder(os.Stdin); input.More(); {

@@ -1,0 +1,68 @@
+// The rows for the HTTP gateway. The last release has none, so it takes no turns.
+import { thousands } from "../report/text-table.ts";
+import { figures, type Run, type Work } from "./run.ts";
+import type { Line } from "./table.ts";
+
+type Lines = Promise<{ lines: Line[] }>;
+
+/** In a bucket with siblings, a PUT without a context would read the key first. */
+const PUT: Work = {
+  operation: "put",
+  bucket: "over-http",
+  mode: "lww",
+  keys: 10_000,
+  valueBytes: 100,
+  clients: 64,
+};
+const WATCHES: Work = { ...PUT, operation: "watch", keys: 1_000 };
+/** A turn ends as soon as all watches are open. */
+const WATCH_SECONDS_MAX = 30;
+const MEBIBYTES_MAX = 200;
+
+/** The gateway and the SDK use the same nodes and the same keys. */
+export async function overHttp(run: Run, operation: "get" | "put"): Lines {
+  const work = { ...PUT, operation };
+  const [sdk, gateway] = [await run.stores.present(), await run.stores.gateway()];
+  const peers = await run.stores.etcdGateway();
+  const stores = [gateway, sdk, ...peers];
+  await run.fill([sdk, ...peers], work);
+  await run.warmUp(stores, work);
+  const turns = await run.alternate(stores, (store) => run.turn(store, work));
+  const [rate = [], sdkRate = [], etcdRate] = figures(turns, "perSecond");
+  const [cpu = [], sdkCpu = []] = figures(turns, "cpuUs");
+  const title = `${operation} over HTTP, 100 B`;
+  const rateBeside = (name: string, theirs: typeof rate, goal: number): Line => ({
+    title: `${title}: requests/s`,
+    builds: [rate],
+    better: "higher",
+    against: { name, builds: [theirs] },
+    goal,
+  });
+  return {
+    lines: [
+      ...(etcdRate ? [rateBeside("etcd's JSON gateway", etcdRate, 1.5)] : []),
+      rateBeside("SDK", sdkRate, 0.4),
+      {
+        title: `${title}: CPU µs with the gateway`,
+        builds: [cpu],
+        better: "lower",
+        against: { name: "nodes under the SDK", builds: [sdkCpu] },
+      },
+    ],
+  };
+}
+
+export async function httpWatches(run: Run): Lines {
+  await run.fill([await run.stores.present()], PUT);
+  const gateway = await run.stores.gateway();
+  const alone = { ...gateway, pids: () => [gateway.pid] };
+  const turns = await run.alternate([alone], async (store) => {
+    const turn = await run.turn(store, WATCHES, WATCH_SECONDS_MAX / run.pace.seconds);
+    if (turn.operations < WATCHES.keys) throw new Error(`only ${turn.operations} watches are open`);
+    return turn;
+  });
+  const title = `${thousands(WATCHES.keys)} watches over HTTP: MiB of the gateway`;
+  const against = { name: "limit", builds: [turns[0]!.map(() => MEBIBYTES_MAX)] };
+  const builds = figures(turns, "mebibytes");
+  return { lines: [{ title, builds, better: "lower", against, goal: 1 }] };
+}

@@ -52,13 +52,15 @@ export async function overHttp(run: Run, operation: "get" | "put"): Lines {
   };
 }
 
+/** Each turn has a new gateway. Otherwise the garbage of earlier turns would count, and grow with their number. */
 export async function httpWatches(run: Run): Lines {
   await run.fill([await run.stores.present()], PUT);
-  const gateway = await run.stores.gateway();
-  const alone = { ...gateway, pids: () => [gateway.pid] };
-  const turns = await run.alternate([alone], async (store) => {
-    const turn = await run.turn(store, WATCHES, WATCH_SECONDS_MAX / run.pace.seconds);
-    if (turn.operations < WATCHES.keys) throw new Error(`only ${turn.operations} watches are open`);
+  const turns = await run.alternate([WATCHES], async (work) => {
+    const gateway = await run.stores.newGateway();
+    const turn = await run
+      .turn({ ...gateway, pids: () => [gateway.pid] }, work, WATCH_SECONDS_MAX / run.pace.seconds)
+      .finally(() => process.kill(gateway.pid, "SIGKILL"));
+    if (turn.operations < work.keys) throw new Error(`only ${turn.operations} watches are open`);
     return turn;
   });
   const title = `${thousands(WATCHES.keys)} watches over HTTP: MiB of the gateway`;

@@ -85,7 +85,6 @@ export const PARTS: Readonly<Record<string, Readonly<Record<string, Row>>>> = {
   http: {
     "http-get": (run) => overHttp(run, "get"),
     "http-put": (run) => overHttp(run, "put"),
-    // Last, because its watches stay open.
     "http-watches": httpWatches,
   },
   more: {

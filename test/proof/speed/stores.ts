@@ -109,7 +109,19 @@ export class Stores {
 
   /** One `coterie http` in front of the nodes of `present`. */
   gateway(): Promise<Gateway> {
-    return this.#once("gateway", async () => this.#startGateway(await this.present()));
+    return this.#once("gateway", () => this.newGateway());
+  }
+
+  /** A further one, which has had no requests. */
+  async newGateway(): Promise<Gateway> {
+    const { cluster, pids } = await this.present();
+    const program = buildPeerLoad(this.#directory());
+    const address = `127.0.0.1:${(await freePorts(1))[0]}`;
+    const args = ["http", "--cluster", cluster.addresses, "--listen", address];
+    const pid = this.#spawn(join(ROOT, "apps/cli/bin/coterie"), args);
+    await listening("the gateway", [address]);
+    const load = this.#load(program, ["coterie-gateway", address]);
+    return { name: "the gateway", pid, pids: () => [...pids(), pid], load };
   }
 
   /** etcd with a load program that speaks JSON over HTTP, if etcd is installed. */
@@ -187,16 +199,6 @@ export class Stores {
     this.#closers.push(close);
     const pids = [...listenersOf(addresses).values()];
     return { name: "skeleton", pids: () => pids, load: this.#sdkLoad(ROOT, addresses.join(",")) };
-  }
-
-  async #startGateway({ cluster, pids }: Coterie): Promise<Gateway> {
-    const program = buildPeerLoad(this.#directory());
-    const address = `127.0.0.1:${(await freePorts(1))[0]}`;
-    const args = ["http", "--cluster", cluster.addresses, "--listen", address];
-    const pid = this.#spawn(join(ROOT, "apps/cli/bin/coterie"), args);
-    await listening("the gateway", [address]);
-    const load = this.#load(program, ["coterie-gateway", address]);
-    return { name: "the gateway", pid, pids: () => [...pids(), pid], load };
   }
 
   async #startPeer(

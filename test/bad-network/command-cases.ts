@@ -437,10 +437,9 @@ async function putOverHttp(trial: Trial): Promise<Outcome<unknown>> {
     env: environmentOf(trial),
   });
   try {
-    await eventually(() => assert(gateway.stdout + gateway.stderr));
-    // It would wait for its cluster for ever.
-    if (gateway.stdout === "") return { type: "failed", message: gateway.stderr };
-    const url = `${gateway.stdout.trim()}/v1/buckets/lww/key?${new URLSearchParams({ key: trial.name })}`;
+    const timeout = `${Math.min(trial.way.timeoutMs, 30_000)}ms`;
+    const query = new URLSearchParams({ key: trial.name, timeout });
+    const url = `${await gateway.firstLine()}/v1/buckets/lww/key?${query}`;
     const response = await fetch(url, { method: "PUT", body: trial.value("new") });
     const { inDoubt, detail } = (await response.json()) as { inDoubt: boolean; detail: string };
     if (response.ok) return { type: "done", value: undefined };

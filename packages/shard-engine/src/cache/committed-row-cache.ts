@@ -34,7 +34,7 @@ import {
   decodeProposal,
   encodeProposal,
 } from "../linearizable/linearizable-row-codec.ts";
-import { RangeCache } from "./range-cache.ts";
+import { type CachedAnswer, type CachedQuestion, RangeCache } from "./range-cache.ts";
 import { RowSlab } from "./row-slab.ts";
 
 export interface CommittedRowCacheOptions {
@@ -178,8 +178,10 @@ export class CommittedRowCache extends NamedQuestions implements ShardMailbox {
   }
 
   ask<K extends QuestionKind>(kind: K, question: QuestionOf<K>): Promise<AnswerTo<K>> {
-    if (kind !== "range") return askMailbox(this.#shard, kind, question);
-    return this.#readRange(question as QuestionOf<"range">) as Promise<AnswerTo<K>>;
+    const range = question as QuestionOf<"range"> & QuestionOf<"linearizableRange">;
+    if (kind === "range") return this.#readRange(range) as Promise<AnswerTo<K>>;
+    if (kind === "linearizableRange") return this.#listKeys(range) as Promise<AnswerTo<K>>;
+    return askMailbox(this.#shard, kind, question);
   }
 
   #readRange(question: QuestionOf<"range">): Promise<AnswerTo<"range">> {
@@ -189,11 +191,37 @@ export class CommittedRowCache extends NamedQuestions implements ShardMailbox {
     const reading = askMailbox(this.#shard, "range", question);
     const forgotten = this.#forgotten;
     void reading.then((answer) => {
-      if (answer.type === "refused" || forgotten !== this.#forgotten) return;
-      this.#raiseEpoch(question.epoch);
-      if (question.epoch === this.#epoch) this.#ranges.keep(question, answer);
+      if (answer.type !== "refused") this.#keepRange(question, answer, forgotten);
     });
     return reading;
+  }
+
+  /** Lists of linearizable keys are kept like rows: a ballot stands for the causality, and a state for the versions. */
+  #listKeys(question: QuestionOf<"linearizableRange">): Promise<AnswerTo<"linearizableRange">> {
+    const { epoch, row, n, from, to, reverse, limit, withStates } = question;
+    const bucket = { n: KEY_MARK + n };
+    const causalityOnly = !withStates;
+    const asRows = { epoch, row, bucket, from, to, reverse, limit, causalityOnly, nowMs: 0 };
+    const found = epoch === this.#epoch ? this.#ranges.find(asRows) : undefined;
+    if (found !== undefined) {
+      const { index, versions: states, bound, lookedAt } = found;
+      return Promise.resolve({ type: "listedKeys", epoch, index, states, bound, lookedAt });
+    }
+    const reading = askMailbox(this.#shard, "linearizableRange", question);
+    const forgotten = this.#forgotten;
+    void reading.then((answer) => {
+      if (answer.type === "refused") return;
+      const { index, states: versions, lookedAt, lasting } = answer;
+      const rows = { index, versions, lookedAt, lasting, recovering: false, era: undefined };
+      this.#keepRange(asRows, rows, forgotten);
+    });
+    return reading;
+  }
+
+  #keepRange(question: CachedQuestion, answer: CachedAnswer, forgotten: number): void {
+    if (forgotten !== this.#forgotten) return;
+    this.#raiseEpoch(question.epoch);
+    if (question.epoch === this.#epoch) this.#ranges.keep(question, answer);
   }
 
   readLinearizableKey(
@@ -282,6 +310,8 @@ export class CommittedRowCache extends NamedQuestions implements ShardMailbox {
    * the shard has told before. Whatever makes a partition recover has cleared that.
    */
   #afterVote({ step, row, n, ballot, state }: WriteLinearizableCommand, staged: Staged): void {
+    // A list also tells of promises.
+    this.#ranges.drop(row);
     if (step === "prepare") return;
     const isAccepted = staged.type === "voted" && staged.reply.type === "accepted";
     if (staged.type === "voted" && !isAccepted) return;

@@ -1,3 +1,4 @@
+import { COUNTERS } from "@coterie/caspaxos/internal";
 import { VirtualTime } from "@coterie/core/testing";
 import { FIRST_KEY } from "@coterie/versions/internal";
 import fc from "fast-check";
@@ -9,6 +10,7 @@ import { LocalMailbox } from "../local/local-mailbox.ts";
 import { rowKey } from "../row-format/row-key.ts";
 import { CommittedRowCache } from "./committed-row-cache.ts";
 
+type Kind = "range" | "linearizableRange";
 type Question = Partial<QuestionOf<"range">>;
 
 const NO_BOUND = new Uint8Array(0);
@@ -33,23 +35,24 @@ function open(keys: readonly number[], rangeBytesMax = 1 << 20) {
     await time.run(20);
   };
   /** Expects the answer of the shard, and resolves to whether the cache had it. */
-  const isCached = async (fields: Question = {}): Promise<boolean> => {
+  const isCached = async (fields: Question = {}, kind: Kind = "range"): Promise<boolean> => {
     const question = {
+      ...{ n: fields.bucket?.n ?? 3, withStates: !fields.causalityOnly },
       ...{ epoch: 1, row: rowOf(FIRST_KEY), bucket: { n: 3 }, nowMs: time.nowMs(), limit: 100 },
       ...{ from: NO_BOUND, to: NO_BOUND, reverse: false, causalityOnly: false, standIn: false },
       ...fields,
     };
     asked.mockClear();
-    const answer = cache.ask("range", question);
+    const answer = cache.ask(kind, question);
     await time.run(1);
-    expect(shown(await answer)).toEqual(shown(engine.ask("range", question)));
+    expect(shown(await answer)).toEqual(shown(engine.ask(kind, question)));
     engine.commit();
     return asked.mock.calls.length === 0;
   };
   return { time, write, isCached };
 }
 
-function shown(answer: AnswerTo<"range">): string {
+function shown(answer: AnswerTo<Kind>): string {
   return JSON.stringify(Object.entries({ ...answer, lasting: undefined }).sort());
 }
 
@@ -128,4 +131,40 @@ test("the cache answers as the shard does, whatever is read and written", async 
     { seed: 74, numRuns: 50, endOnFailure: true },
   );
   expect(hits).toBeGreaterThan(250);
+});
+
+test("the cache lists linearizable keys as the shard does, whatever is promised and accepted", async () => {
+  const key = fc.nat(15);
+  const bound = fc.option(key.map(keyOf), { nil: NO_BOUND, freq: 3 });
+  const read = fc.record({ from: bound, to: bound, limit: fc.integer({ min: 1, max: 6 }) });
+  const act = fc.constantFrom("prepare", "copy", "copy", "accept", "accept", "accept", "delete");
+  const vote = fc.record({ key, act });
+  const step = fc.oneof(
+    { weight: 6, arbitrary: fc.record({ read, other: fc.nat(7) }) },
+    { weight: 1, arbitrary: vote },
+  );
+  const votes = fc.array(vote, { minLength: 8 });
+  const steps = fc.array(step, { minLength: 40, maxLength: 60 });
+  let hits = 0;
+  await fc.assert(
+    fc.asyncProperty(votes, fc.boolean(), steps, async (first, reverse, later) => {
+      const { write, isCached } = open([0, 5]);
+      for (const [at, each] of [...first, ...later].entries()) {
+        if ("read" in each) {
+          const question = { ...each.read, reverse, causalityOnly: each.other === 6 };
+          const kind = each.other === 7 ? "range" : "linearizableRange";
+          hits += Number((await isCached(question, kind)) && kind !== "range");
+          continue;
+        }
+        // A copy has a ballot of an earlier epoch, so that a later promise changes the list.
+        const ballot = { counter: (each.act === "copy" ? 0 : COUNTERS) + at + 1, proposer: "p" };
+        const state = Uint8Array.of(1, 0, 0, 0, at, each.act === "delete" ? 3 : 0);
+        const step = each.act === "delete" ? "accept" : each.act;
+        const row = rowOf(keyOf(each.key));
+        await write({ type: "linearizable", step, epoch: 1, row, n: 3, ballot, state });
+      }
+    }),
+    { seed: 75, numRuns: 50, endOnFailure: true },
+  );
+  expect(hits).toBeGreaterThan(100);
 });

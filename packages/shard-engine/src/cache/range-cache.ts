@@ -1,10 +1,11 @@
 import { ByteReader, ByteWriter, bytesEqual, compareBytes, type RowKey } from "@coterie/core";
 import type { Era } from "@coterie/versions";
 import { FIRST_KEY, PAGE_BYTES_MAX, type RangeRows, successor } from "@coterie/versions/internal";
-import type { AnswerTo, QuestionOf } from "../commands/shard-questions.ts";
+import type { QuestionOf, ShardRangeRows } from "../commands/shard-questions.ts";
 import { tokenOf } from "../row-format/row-key.ts";
 
-type Question = QuestionOf<"range">;
+export type CachedQuestion = Omit<QuestionOf<"range">, "standIn">;
+export type CachedAnswer = Omit<ShardRangeRows, "type" | "bound">;
 
 /** The place just below a key, where a range can begin or end. Undefined: above all keys. */
 type Edge = Uint8Array | undefined;
@@ -56,7 +57,7 @@ export class RangeCache {
   }
 
   /** What the shard would answer. Undefined if a part of it is not known. */
-  find(question: Question): RangeRows | undefined {
+  find(question: CachedQuestion): RangeRows | undefined {
     const group = this.#groups.get(slotOf(question.row));
     if (group === undefined || !isAskedFor(group, question)) return undefined;
     const rows = group.kinds[kindOf(question)]!.read(question);
@@ -64,8 +65,8 @@ export class RangeCache {
   }
 
   /** Keeps the shard's answer if it is `lasting`. */
-  keep(question: Question, answer: AnswerTo<"range">): void {
-    if (answer.type === "refused" || answer.recovering || answer.lasting === undefined) return;
+  keep(question: CachedQuestion, answer: CachedAnswer): void {
+    if (answer.recovering || answer.lasting === undefined) return;
     const { index, versions, era, lookedAt, lasting } = answer;
     const rowBytes = index.buffer.byteLength + versions.buffer.byteLength;
     const bytes = SPAN_BYTES + BYTES_PER_OFFSET * lookedAt + rowBytes;
@@ -112,7 +113,7 @@ class Spans {
 
   /** Joins the rows of spans that follow each other without a gap. */
   read(
-    question: Question,
+    question: CachedQuestion,
   ): Pick<RangeRows, "index" | "versions" | "bound" | "lookedAt"> | undefined {
     const [start, end] = edgesOf(question);
     if (this.#order(start, end) >= 0) return undefined;
@@ -191,11 +192,11 @@ function slotOf(row: RowKey): number {
   return tokenOf(row).low >>> 2;
 }
 
-function kindOf({ reverse, causalityOnly }: Question): number {
+function kindOf({ reverse, causalityOnly }: CachedQuestion): number {
   return (reverse ? 2 : 0) + (causalityOnly ? 1 : 0);
 }
 
-function isAskedFor({ row, n }: Group, question: Question): boolean {
+function isAskedFor({ row, n }: Group, question: CachedQuestion): boolean {
   return n === question.bucket.n && bytesEqual(row, question.row);
 }
 
@@ -204,7 +205,7 @@ function isSameEra(a: Era | undefined, b: Era | undefined): boolean {
 }
 
 /** Where the read begins and ends. */
-function edgesOf({ from, to, reverse }: Question): [start: Edge, end: Edge] {
+function edgesOf({ from, to, reverse }: CachedQuestion): [start: Edge, end: Edge] {
   const upper = to.length === 0 ? undefined : to;
   return reverse ? [upper, from] : [from, upper];
 }

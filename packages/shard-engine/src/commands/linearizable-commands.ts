@@ -2,6 +2,7 @@ import type { Ballot } from "@coterie/caspaxos";
 import type { LinearizableProposal, PaxosReply } from "@coterie/caspaxos/internal";
 import type { RowKey } from "@coterie/core";
 import type { KeyRange } from "@coterie/versions/internal";
+import type { Lasting } from "./lasting.ts";
 import type { Refused } from "./refusal.ts";
 
 export type { LinearizableProposal, PaxosReply, PaxosRequest } from "@coterie/caspaxos/internal";
@@ -134,4 +135,6 @@ export interface ListedKeys {
   /** The last key that the replica has looked at. Undefined: it has reached the end of the range. */
   readonly bound: Uint8Array | undefined;
   readonly lookedAt: number;
+  /** Set if all keys that the replica has looked at have a value. A cache may keep such a list. */
+  readonly lasting?: Lasting | undefined;
 }

@@ -1,6 +1,7 @@
 import type { RangeQuestion, RangeRows } from "@coterie/versions/internal";
 import type { CollectionAnswer, CollectionQuestion } from "./collection-commands.ts";
 import type { JournalPage, JournalQuestion } from "./journal-commands.ts";
+import type { Lasting } from "./lasting.ts";
 import type {
   LinearizableRange,
   LinearizableScan,
@@ -31,13 +32,7 @@ interface ShardQuestions {
 
 export interface ShardRangeRows extends RangeRows {
   /** Set if all rows that the shard has looked at are live and stay so for a while. A cache may keep such an answer. */
-  readonly lasting?:
-    | {
-        readonly untilMs: number;
-        /** The key of the row after `bound`, if there is a bound. */
-        readonly following: Uint8Array | undefined;
-      }
-    | undefined;
+  readonly lasting?: Lasting | undefined;
 }
 
 export interface Verified {

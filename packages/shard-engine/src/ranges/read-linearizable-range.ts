@@ -49,9 +49,11 @@ export function readLinearizableRange(
   let [live, lookedAt, bytes] = [0, 0, 0];
   let last: Uint8Array | undefined;
   let bound: Uint8Array | undefined;
+  let following: Uint8Array | undefined;
   for (const { key, value } of storedIn(transaction, question, "linearizableKeys")) {
     if (live >= limit || lookedAt >= LOOKED_AT_MAX || bytes >= PAGE_BYTES_MAX) {
       bound = new Uint8Array(last!);
+      following = new Uint8Array(key.subarray(keyAt));
       break;
     }
     last = key.subarray(keyAt);
@@ -63,15 +65,17 @@ export function readLinearizableRange(
     const summary = summaryOf(state);
     const isGone = summary?.isDeleted === true && !summary.isUnfinished;
     const hasPromised = LINEARIZABLE_RULES.epochOf(held.promised) >= epoch;
-    writeBallot(index.block(last), ballot).uint8(
-      (hasPromised ? PROMISED : 0) | (isGone ? GONE : 0),
-    );
+    const flags = (hasPromised ? PROMISED : 0) | (isGone ? GONE : 0);
+    // Two blocks for each key, as in the index of ordinary rows, so that one cache can cut both.
+    index.block(last).block(writeBallot(new ByteWriter(), ballot).uint8(flags).finish());
     states?.block(isGone || state.length > PAGE_BYTES_MAX ? NO_BYTES : state);
     if (!summary?.isDeleted) live++;
     bytes += key.length + (isGone ? 0 : state.length);
   }
   const listed = { index: index.finish(), states: states?.finish() ?? NO_BYTES };
-  return { type: "listedKeys", epoch, bound, lookedAt, ...listed };
+  const isLasting = live === lookedAt && bytes < PAGE_BYTES_MAX;
+  const lasting = isLasting ? { untilMs: Infinity, following } : undefined;
+  return { type: "listedKeys", epoch, bound, lookedAt, lasting, ...listed };
 }
 
 /** Keys and states are views of the bytes. */
@@ -80,6 +84,7 @@ export function decodeListedKeys(index: Uint8Array, states: Uint8Array): ListedK
   const listed: ListedKey[] = [];
   while (keys.remaining > 0) {
     const key = keys.block();
+    keys.varint(); // The length of the next two.
     const ballot = readBallot(keys);
     const flags = keys.uint8();
     const state = stored.remaining > 0 ? stored.block() : NO_BYTES;

@@ -108,7 +108,7 @@ function whyRefused(cluster: Cluster, theirs: ClientHello): string | undefined {
     return whyNoCommonProtocol("the client", theirs, `node ${cluster.self}`);
   }
   if (theirs.clusterId.length > 0 && !bytesEqual(theirs.clusterId, cluster.clusterId)) {
-    return `node ${cluster.self} belongs to cluster ${toHex(cluster.clusterId)}, and the client looks for ${toHex(theirs.clusterId)}`;
+    return `node ${cluster.self} belongs to cluster ${toHex(cluster.clusterId)}, and the client looks for ${toHex(theirs.clusterId)}: check the addresses, or connect again if the cluster was replaced`;
   }
   return undefined;
 }

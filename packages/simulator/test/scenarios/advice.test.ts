@@ -1,10 +1,11 @@
 // Each test provokes an error of the SDK, checks what its message advises, and does that.
 import {
+  type ClientDialer,
   type CoterieError,
   counter,
   type ErrorCode,
   type ManyError,
-  type Store,
+  Store,
   set,
 } from "@coterie/client/core";
 import { encodeUtf8 } from "@coterie/core";
@@ -296,8 +297,32 @@ const takesOnlyNumbers = {
   },
 } as const;
 
-/** The simulator has no users and one cluster, so two codes are missing. The SDK's reach.test.ts has FORBIDDEN. */
-const BY_CODE: Record<Exclude<ErrorCode, "FORBIDDEN" | "WRONG_CLUSTER">, () => Promise<void>> = {
+/** A store whose hellos name protocol 0, as if its release were older than all that the nodes still serve. */
+function outdatedStore(): Store {
+  const { time, network, random } = scenario.world;
+  const real: ClientDialer = network.dialer("outdated");
+  const dial: ClientDialer["dial"] = (to, events) => {
+    const channel = real.dial(to, events);
+    const send = channel.send.bind(channel);
+    channel.send = ({ hello, ...frame }, ...rest) =>
+      send(
+        {
+          ...frame,
+          ...(hello && { hello: { ...hello, protocolVersion: 0, highestProtocol: 0 } }),
+        },
+        ...rest,
+      );
+    return channel;
+  };
+  const addresses = scenario.cluster.nodes.map(({ clientAddress }) => clientAddress);
+  return new Store(addresses, { dialer: { dial }, clock: time, timers: time, random }, {});
+}
+
+/**
+ * The simulator has no users, so FORBIDDEN is missing: the SDK's reach.test.ts has it. advice-invalid.test.ts has more
+ * messages of INVALID.
+ */
+const BY_CODE: Record<Exclude<ErrorCode, "FORBIDDEN">, () => Promise<void>> = {
   async UNAVAILABLE() {
     await done(bank().put("k", 100));
     const [, ...two] = scenario.cluster.nodes.map(({ id }) => id);
@@ -457,6 +482,12 @@ const BY_CODE: Record<Exclude<ErrorCode, "FORBIDDEN" | "WRONG_CLUSTER">, () => P
     await done(bank().update("k", pay, { operationId }));
     await expectValue(bank().get("k"), 70);
   },
+  async WRONG_CLUSTER() {
+    const outdated = outdatedStore();
+    await advised(outdated.ready(10_000), "WRONG_CLUSTER", "upgrade the client");
+    outdated.close();
+    await done(last(await connect("upgraded")).put("k", 1));
+  },
   async CLOSED() {
     store.close();
     await advised(last().put("k", 1), "CLOSED", "connect again");
@@ -465,3 +496,18 @@ const BY_CODE: Record<Exclude<ErrorCode, "FORBIDDEN" | "WRONG_CLUSTER">, () => P
 };
 
 it.each(Object.entries(BY_CODE))("the advice of %s leads on", (_, follow) => follow());
+
+it("a store whose cluster was replaced by a new one is advised to connect again", async () => {
+  const bucket = last();
+  await done(bucket.put("k", 1));
+  for (const node of scenario.cluster.nodes) {
+    node.crash();
+    node.wipe();
+  }
+  await scenario.cluster.startAll();
+  await advised(bucket.put("k", 2), "UNAVAILABLE", "connect again if the cluster was replaced");
+  const again = await connect("again");
+  expect(again.clusterId).not.toBe(store.clusterId);
+  await expectValue(last(again).get("k"), undefined);
+  await done(last(again).put("k", 2));
+});

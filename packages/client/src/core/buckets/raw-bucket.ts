@@ -2,6 +2,7 @@ import { BucketMode } from "@coterie/wire";
 import type { PutOptions, TouchOptions, WriteOptions } from "../call-options.ts";
 import { CoterieError } from "../coterie-error.ts";
 import { deleteTypedKey } from "../data-types/delete-typed-key.ts";
+import { type CallLimits, waitInTime } from "../requests/call-time.ts";
 import { contextOf } from "../requests/key-messages.ts";
 import type { LinearizableKvClient } from "../requests/linearizable-kv-client.ts";
 import type { Basis, Seen, Written } from "../result.ts";
@@ -187,7 +188,11 @@ export class RawBucket extends ReadableBucket<RawRead, RawEntry> {
   ): Promise<Written> {
     const { bucket, kvClient } = this.#parts;
     if (this.isLinearizable) return this.#write(key, value, basis, options);
-    this.#refuseConditions(options);
+    if (options.ifVersion !== undefined || options.fence !== undefined) {
+      const left = kvClient.timeLeft(options);
+      await this.#requireLinearizable(left());
+      return this.#write(key, value, basis, left());
+    }
     if (value !== undefined)
       return (await kvClient.put(bucket, key, value, basis, options)).written;
     return this.hasDataTypes && contextOf(basis).length === 0
@@ -211,8 +216,12 @@ export class RawBucket extends ReadableBucket<RawRead, RawEntry> {
     return printedBriefly({ ...written, context: new Uint8Array(0) });
   }
 
-  #refuseConditions({ ifVersion, fence }: RawConditions): void {
-    if (ifVersion === undefined && fence === undefined) return;
+  /** Asks the nodes before it refuses, because the bucket may be newer than what this client knows. */
+  async #requireLinearizable(limits: CallLimits): Promise<void> {
+    const { view, kvClient } = this.#parts;
+    const late = `no node has said in time whether bucket "${this.name}" is linearizable: nothing was done`;
+    await waitInTime(view.refreshAnew(), limits, kvClient.timers, late);
+    if (this.isLinearizable) return;
     throw new CoterieError(
       "INVALID",
       `a version or a fence as the condition of a write needs a linearizable bucket, and "${this.name}" is none: "coterie bucket create NAME --mode linearizable" makes one`,

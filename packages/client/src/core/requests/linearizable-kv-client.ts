@@ -347,7 +347,7 @@ export class LinearizableKvClient {
     throw new CoterieError(
       "INVALID",
       first === undefined
-        ? "an operationId repeats an earlier write: say with ifVersion which version that one was to replace"
+        ? "an operationId repeats an earlier write: say with ifVersion which version that one was to replace. If no call has used this id before, pass { firstAttempt: true }"
         : "the first write with this operationId had another ifVersion: repeat it as it was, or leave out operationId",
     );
   }

@@ -37,7 +37,7 @@ export const CLUSTER_ADVICE =
 function messageOf({ code, message }: CoterieError, ifInDoubt: string): string {
   if (code === "MODE_MISMATCH") return message.replace(/Either open it .*, or take/, "Take");
   if (code === "UNREADABLE") return `${message}. --field names a field of a map`;
-  const repeat = /call again with operationId "\w+", which is safe, or read/;
+  const repeat = /call again with operationId "\w+", which is safe, or read(\. If no call .*)?/;
   return message.replace(repeat, ifInDoubt).replace(ADVICE_IF_SILENT, CLUSTER_ADVICE);
 }
 

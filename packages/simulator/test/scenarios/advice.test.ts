@@ -193,6 +193,18 @@ describe("a write in doubt, repeated as its error says, counts once", () => {
     await expectValue(bank().get("k"), 70);
   });
 
+  it("a new linearizable key with an id of the program's own is told of firstAttempt", async () => {
+    const options = { ifVersion: 0, operationId: "ab".repeat(16) };
+    await advised(bank().put("k", 1, options), "IN_DOUBT", "pass { firstAttempt: true }");
+    await done(bank().put("k", 1, { ...options, firstAttempt: true }));
+    await expectValue(bank().get("k"), 1);
+    const operationId = "cd".repeat(16);
+    const atomic = () => bank().atomic().put("a", 2, { ifVersion: 0 }).put("b", 3);
+    await advised(atomic().commit({ operationId }), "IN_DOUBT", "pass { firstAttempt: true }");
+    await done(atomic().commit({ operationId, firstAttempt: true }));
+    await expectValue(bank().get("b"), 3);
+  });
+
   it("an addition to a set, and a raw put", async () => {
     const sets = store.bucket("sets", { type: set<string>() });
     await done(Promise.all([sets.add("k", "a"), notes().get("k")]));

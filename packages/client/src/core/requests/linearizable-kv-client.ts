@@ -29,7 +29,7 @@ import {
   wireKeyOf,
 } from "./key-messages.ts";
 import { type Operation, operationOf } from "./operation.ts";
-import type { RepeatOptions } from "./repeated-call.ts";
+import { errorOfUnknownId, type RepeatOptions } from "./repeated-call.ts";
 import type { Place, Request } from "./request.ts";
 import type { RequestSender } from "./request-sender.ts";
 import type { Sender } from "./waiting-sender.ts";
@@ -414,6 +414,9 @@ export class LinearizableKvClient {
       if (error instanceof CoterieError) {
         const { version } = error;
         if (version !== undefined) this.noteVersion(bucket, key, version, version);
+        // No node carries out such a retry, so this call leaves no doubt of its own.
+        if (error.inDoubt && ifVersion === 0 && sinceEpoch === undefined)
+          throw errorOfUnknownId(error);
         if (error.inDoubt)
           this.#doubts.keep(nameOfWrite({ bucket, key }, operation.id), { ...condition, asked });
       }

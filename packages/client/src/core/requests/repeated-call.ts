@@ -36,6 +36,12 @@ export function errorOfRepeat(error: CoterieError, operationId: string): Coterie
   );
 }
 
+/** The error of a linearizable write without a version above 0, whose id this client has not used before. */
+export function errorOfUnknownId(error: CoterieError): CoterieError {
+  const message = `${error.message}. If no call had used this operationId before, pass { firstAttempt: true }`;
+  return new CoterieError(error.code, message, { ...error, cause: error.cause });
+}
+
 /** The message of an error without its advice to repeat the write. For calls that consist of many writes. */
 export function withoutRepeat({ message }: CoterieError): string {
   return message.replace(/: call again( with operationId "\w+")?, which is safe, or read$/, "");

@@ -26,6 +26,7 @@ import {
   OUTRUNS_MAX,
 } from "../requests/linearizable-kv-client.ts";
 import { type Operation, operationOf } from "../requests/operation.ts";
+import { errorOfUnknownId } from "../requests/repeated-call.ts";
 import { type FullKey, idOfKey, KeyInGroup, keyBytes, showKey, textOfKey } from "../values/key.ts";
 import type { RawSibling } from "../values/raw-value.ts";
 
@@ -160,6 +161,9 @@ export class Commits {
         return { kind: "committed", version, operationId: operation.id };
       } catch (error) {
         if (!(error instanceof CoterieError)) throw error;
+        // No node carries out such a retry, so this call leaves no doubt of its own.
+        if (error.inDoubt && !conditions.versions[0] && conditions.sinceEpoch === undefined)
+          throw errorOfUnknownId(error);
         if (error.inDoubt) this.#doubts.keep(name, { ...conditions, asked });
         // Only a version that this client has chosen was outdated. No attempt with it ever commits.
         if (error.code !== "VERSION_MISMATCH" || error.mismatches!.length > 0) throw error;

@@ -41,4 +41,5 @@ export const LIKELY_SEEDS: Readonly<Record<string, number>> = {
   "disasters: neither a repair nor the end of an outage compares linearizable keys": 9,
   "disasters: a change waits for lost nodes that it does not remove": 16,
   "transactions: the SDK does not check the keys that a function has only read": 1,
+  "transactions: a vote leaves a cached list of keys as it is": 5,
 };

@@ -135,6 +135,15 @@ export const TRANSACTION_MUTATIONS: readonly Mutation[] = [
     "transactions: a page returns the newest state of a key, though it may not be chosen",
     edit(RANGES, "if (!isChosen)", "if (false)"),
   ),
+  mutationIn(
+    LEDGER,
+    "transactions: a vote leaves a cached list of keys as it is",
+    edit(
+      "shard-engine/cache/committed-row-cache.js",
+      'this.#ranges.drop(row);\n        if (step === "prepare")',
+      'if (step === "prepare")',
+    ),
+  ),
   mutationShownBy(
     story("the feed does not pass a key"),
     "transactions: the feed passes a key with the intent of an open transaction",

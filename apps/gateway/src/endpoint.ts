@@ -124,8 +124,12 @@ export function checkerOf(defined: Endpoint): (request: Arrived) => Record<strin
     const { path, message } = checked.error.issues[0]!;
     const name = String(path[0]);
     if (name in given) throw invalid(`${name}: ${message}`);
-    const { description = "" } = z.globalRegistry.get(defined.parameters[name]!) ?? {};
-    throw invalid(`the parameter ${name} is missing. ${description}`);
+    const missing = defined.parameters[name]!;
+    const { description = "" } = z.globalRegistry.get(missing) ?? {};
+    const values = missing instanceof z.ZodEnum ? missing.options.join("|") : "…";
+    throw invalid(
+      `the parameter ${name} is missing: add ?${name}=${values} to the URL. ${description}`,
+    );
   };
 }
 

@@ -34,7 +34,9 @@ test.each([
   ["PUT siblings/keys/a", { "coterie-context": "null" }, /send its Coterie-Context/],
   ["PUT siblings/keys/a", { "coterie-contxt": "a" }, /takes .*Coterie-Context/],
   ["PUT linearizable/keys/a?ifVersion=1", {}, /If-Match/],
-  ["DELETE lww", {}, /name of the bucket/],
+  ["DELETE lww", {}, /add \?confirm=… to the URL.*name of the bucket/],
+  ["PUT modeless", {}, /add \?mode=siblings\|lww\|types\|linearizable/],
+  ["PUT linearizable/keys/a", { "idempotency-key": "k" }, /send its ETag/],
 ])("the refusal of %s with %j speaks of HTTP", async (line, headers, detail) => {
   expect((await world.one.send(line, headers)).json.detail).toMatch(detail);
 });

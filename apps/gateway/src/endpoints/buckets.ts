@@ -71,7 +71,7 @@ export const createBucket = endpoint({
   summary: "Create a bucket, unless it exists with these settings",
   parameters: {
     ...BUCKET,
-    mode: modeSchema.describe("What happens to concurrent writes."),
+    mode: modeSchema.describe("The mode decides what happens to concurrent writes."),
     n: whole(1, 255, "The number of replicas of each key.").optional(),
     ...QUORUMS,
     ttl: TTL.optional(),
@@ -128,7 +128,7 @@ export const dropBucket = endpoint({
   parameters: {
     ...BUCKET,
     // A client turns the path of the key "../../b" into that of a bucket.
-    confirm: z.string().describe("The name of the bucket once more."),
+    confirm: z.string().describe("Give the name of the bucket again, to confirm the drop."),
     keepSettings: flag("An empty bucket with the same settings takes its place.").optional(),
     ...TIMEOUT,
   },

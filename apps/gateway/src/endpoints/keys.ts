@@ -267,7 +267,7 @@ async function writeVersion(one: Write): Promise<Answer> {
   const exact = unwanted === "*" ? 0 : isOneVersion ? wanted[0] : undefined;
   if (options.operationId !== undefined && !exact)
     throw notIdempotent(
-      "a linearizable key recognises a repeat only with the ETag of a value in If-Match. Repeat If-None-Match: * without this header, and read the key after a 412",
+      `a linearizable key recognises a repeat only with the ETag of a value in If-Match. ${exact === 0 ? "Repeat If-None-Match: * without this header, and read the key after a 412" : "Read the key and send its ETag, or leave out this header"}`,
     );
   if (exact !== undefined || wanted === undefined) {
     const what =

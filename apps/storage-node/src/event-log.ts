@@ -136,6 +136,8 @@ function levelOf(event: NodeEvent): "debug" | "info" | "warn" | "error" {
       return event.reason === undefined ? "info" : "warn";
     case "collectionRound":
       return event.outcome === "collected" ? "info" : "debug";
+    case "recoveryRound":
+      return event.recovered + event.fetched > 0 ? "info" : "debug";
     case "joining":
     case "replicasDiffered":
       return "debug";

@@ -43,5 +43,5 @@ function tell(terminal: Terminal, { shards }: QuarantineReport, movedTo: string)
       terminal,
       "The node's id was in a damaged file as well: start it with --id and its old id, and with --join.",
     );
-  }
+  } else note(terminal, "Start the node again. It fetches the lost data from the other replicas.");
 }

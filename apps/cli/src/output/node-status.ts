@@ -66,11 +66,12 @@ function problemsOf(node: NodeStatus): string[] {
   const why = recoveryWaitsFor === "" ? "" : ` (${recoveryWaitsFor})`;
   return [
     node.nameFault ?? silenceOf(node),
+    // A failing disk is often the cause of what follows.
+    degraded !== "" && `degraded: ${degraded}`,
     recoveringPartitions > 0 && `${recoveringPartitions} recovering${why}`,
     suspectRows > 0 && quantityToText(suspectRows, "damaged row"),
     diskFreeBytes < FREE_SHARE_MIN * node.diskSizeBytes &&
       `only ${bytesToText(diskFreeBytes)} of its disk are free`,
-    degraded !== "" && `degraded: ${degraded}`,
   ].filter((text) => typeof text === "string");
 }
 

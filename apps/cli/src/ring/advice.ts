@@ -23,7 +23,7 @@ export function adviceInWords(
   const lost = advice.lost
     .filter((id) => !givenUp.includes(id))
     .sort((a, b) => byId({ id: a }, { id: b }));
-  const harmless = `Start ${nodesInWords(lost)} again, or repair the network. Give up only nodes that are switched off for ever.`;
+  const harmless = `Start ${nodesInWords(lost)} again, or repair the network. The rest of this advice is only for nodes that are switched off for ever.`;
   return [
     ...(lost.length > 0 ? [harmless] : []),
     ...risksInWords(advice),

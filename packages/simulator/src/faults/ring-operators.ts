@@ -253,7 +253,9 @@ export class RingOperators {
       return { case: "join", value: { nodes: joining.map(({ id }) => id), region, zones } };
     }
     const hasFounder = region === cluster.nodes[0]!.region;
-    if (owners.length > OWNERS_MIN && (hasFounder || !asRegion)) {
+    // Only a ring of several regions refuses to leave one with too few owners. Otherwise one more stays, as above.
+    const spare = owners.length === cluster.ring.record.owners.length ? 1 : 0;
+    if (owners.length > OWNERS_MIN + spare && (hasFounder || !asRegion)) {
       return { case: "leave", value: { nodes: [node.id] } };
     }
     // The first region stays, so the last one moves in its place.

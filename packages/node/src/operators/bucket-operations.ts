@@ -138,10 +138,9 @@ export class BucketOperations {
     let isCertain = false;
     for (let times = 0; times < ASKINGS && !isCertain; times++)
       isCertain = await bucketFinder.refresh(name);
-    if (
-      !isCertain ||
-      (buckets.getKnown(name) === undefined && !(await bucketFinder.refreshRing()))
-    ) {
+    // An old ring may lack a linearizable bucket, or name one whose place an ordinary bucket has taken.
+    const needsRing = buckets.getKnown(name) === undefined || linearizableBuckets.get(name);
+    if (!isCertain || (needsRing && !(await bucketFinder.refreshRing()))) {
       const sentence = `${what} needs a majority of the owners, and too few answer: nothing was changed. "coterie status" shows which are down`;
       return this.#withTroubles(failure(Error_Code.UNAVAILABLE, sentence));
     }

@@ -274,6 +274,21 @@ describe("a drop", () => {
     expect(await dropAt("n1", { generation: 0 })).toMatchObject({ unheard: [] });
   });
 
+  it("is not confirmed by a node whose old ring names an earlier, linearizable bucket", async () => {
+    await begin();
+    await done(KINDS["linearizable"]!(app).write("k"));
+    await scenario.run(500);
+    scenario.machine("n1").disk.isFull = true;
+    await dropAt("n2");
+    const ordinary = create(BucketSchema, { name: "b", n: 3, mode: BucketMode.LWW });
+    expect(await done(node("n2").clients.define(ordinary))).toMatchObject({ generation: 1 });
+    expect(await dropAt("n1")).toMatchObject({ code: Error_Code.UNAVAILABLE });
+    scenario.machine("n1").disk.heal();
+    await scenario.run(6_000);
+    expect(await dropAt("n1")).toMatchObject({ bucket: { mode: BucketMode.LWW } });
+    expect(bucketAt("n2")).toBeUndefined();
+  });
+
   it("deletes more linearizable keys of a partition than one commit takes", async () => {
     await begin({ nodes: 1, partitions: 16 });
     await done(KINDS["linearizable"]!(app).write("k"));

@@ -1,5 +1,21 @@
 import type { SimulatedCluster } from "../../cluster/simulated-cluster.ts";
 import type { SimulatedMachine } from "../../cluster/simulated-machine.ts";
+import type { World } from "../../world/world.ts";
+
+const LOOK_MS = 50;
+
+/** Calls `look` again and again until the result is called. Rings go on changing when the clients have stopped. */
+export function keepLooking(world: World, look: () => void): () => void {
+  let isStopped = false;
+  const again = (): void => {
+    look();
+    if (!isStopped) world.time.after(LOOK_MS, again);
+  };
+  again();
+  return () => {
+    isStopped = true;
+  };
+}
 
 /** Watches the machines from one moment on, to tell whether a cursor that was caught up then has cause to expire. */
 export class ExpiryCauses {

@@ -5,11 +5,10 @@ import { bytesOf, textOf } from "../client-answer.ts";
 import { type Harness, QUORUMS } from "../harness.ts";
 import { orError } from "../single-writes.ts";
 import type { Load, OptionalWorkload } from "../workload.ts";
-import { ExpiryCauses } from "./expiry-causes.ts";
+import { ExpiryCauses, keepLooking } from "./expiry-causes.ts";
 
 const BUCKET = "followed";
 const LAST_TRIES = { tries: 200, pauseMs: 100 };
-const LOOK_MS = 50;
 /** In one of this many seeds, journals are trimmed during the run. */
 const TRIMMING_SHARE = 3;
 const SHORT_KEEP_MS = 1_000;
@@ -54,6 +53,7 @@ class FeedLoad implements Load {
   readonly #trims: boolean;
   readonly #keys = new Map<string, FollowedKey>();
   readonly #consumers: Consumer[] = [20, 40, 400, 8_000].map((pauseMsMax) => ({ pauseMsMax }));
+  #stopLooking: (() => void) | undefined;
 
   constructor(harness: Harness, buckets: readonly RawBucket[]) {
     this.#harness = harness;
@@ -65,7 +65,7 @@ class FeedLoad implements Load {
     const harness = this.#harness;
     // In the other seeds, the feed is enabled amid faults.
     if (harness.world.seed % 4 > 0) await harness.until(this.#enable());
-    harness.loop(() => this.#watchCauses());
+    this.#stopLooking = keepLooking(harness.world, () => this.#watchCauses());
     for (let i = 0; i < 3; i++) harness.repeat(200, () => this.#writeOneKey());
     // A consumer that has caught up would wait for seconds after the last write.
     const waits = new AbortController();
@@ -78,6 +78,7 @@ class FeedLoad implements Load {
   async judge(): Promise<void> {
     const { cluster } = this.#harness;
     await this.#harness.until(this.#compareInTheEnd());
+    this.#stopLooking?.();
     // The next write replaces only one version of a write that was minted twice, so the states have no order.
     const hasTwins = (key = ""): boolean | undefined =>
       this.#keys
@@ -91,12 +92,11 @@ class FeedLoad implements Load {
     await this.#harness.call("enableFeed", this.#anyBucket().enableFeed({ keepMs }));
   }
 
-  async #watchCauses(): Promise<void> {
+  #watchCauses(): void {
     for (const { following, causes } of this.#consumers) {
       causes?.look();
       following?.causes.look();
     }
-    await this.#harness.world.sleep(LOOK_MS);
   }
 
   async #writeOneKey(): Promise<void> {

@@ -1,6 +1,7 @@
 import { CoterieError, type Store } from "@coterie/client/core";
 import { below, pick } from "@coterie/core";
 import { LEADER_STEPS, nextSenderOf, unfinishedOn } from "../../cluster/transaction-steps.ts";
+import { keepLooking } from "../feed/expiry-causes.ts";
 import type { Harness } from "../harness.ts";
 import type { SdkProcess } from "../sdk-process.ts";
 import type { OptionalWorkload } from "../workload.ts";
@@ -11,7 +12,6 @@ import { LedgerFollower } from "./ledger-follower.ts";
 const CLIENTS = 5;
 /** A run waits for its share of calls, but no longer than this for each. Under some faults, most calls time out. */
 const CALL_MS = 50;
-const LOOK_MS = 50;
 const LAST_TRIES = { tries: 120 };
 /** Longer than the age at which upkeep finishes a transaction, and several of its passes. */
 const UPKEEP_TRIES = { tries: 60, pauseMs: 1_000 };
@@ -46,7 +46,7 @@ export const transactions: OptionalWorkload = {
     const pauseMsMax = pick(random, [100, 400, 400]);
     for (const client of clients) harness.repeat(pauseMsMax, () => client.act());
     harness.repeat(1_000, () => follower.poll());
-    harness.loop(() => world.sleep(LOOK_MS).then(() => follower.look()));
+    const stopLooking = keepLooking(world, () => follower.look());
     if (below(random, 2) === 0) harness.disturb(processes[0]!);
     if (mayCrash && below(random, 3) > 0) harness.repeat(3_000, () => strikeLeader(harness));
     if (below(random, 3) === 0) {
@@ -58,7 +58,8 @@ export const transactions: OptionalWorkload = {
         const untilMs = ledger.nowMs + operations * CALL_MS;
         while (harness.calls < operations && ledger.nowMs < untilMs) await world.sleep(100);
       },
-      judge: () => harness.until(judge(harness, ledger, clients[1]!, follower)),
+      judge: () =>
+        harness.until(judge(harness, ledger, clients[1]!, follower).finally(stopLooking)),
     };
   },
 };

@@ -208,9 +208,11 @@ function manyKeys(operation: "put" | "get"): Row {
         works.set(store, { ...PUT, ...FILLED, operation, keys });
     }
     for (const [store, work] of works) await run.warmUp([store], work);
-    for (const { cluster } of works.keys())
-      for (const { dataDirectory } of cluster.nodes) await readIntoCache(dataDirectory);
-    const turns = await run.alternate([...works], ([store, work]) => run.turn(store, work));
+    const turns = await run.alternate([...works], async ([store, work]) => {
+      // The system drops idle pages from its cache, and begins with the files that were read first.
+      for (const { dataDirectory } of store.cluster.nodes) await readIntoCache(dataDirectory);
+      return run.turn(store, work);
+    });
     const title = `${operation}, ${thousands(many)} keys`;
     const cpu = growth(title, `${thousands(few)} keys`, turns, 1.5);
     return { lines: operation === "put" ? [cpu] : [cpu, memory(title, turns, MEBIBYTES.any)] };

@@ -262,6 +262,8 @@ function mergeLists(
   n: number,
   reverse: boolean,
 ): PageKey[] {
+  const agreed = agreedKeys(answers, placement, n);
+  if (agreed !== undefined) return agreed;
   const order = (a: Uint8Array, b: Uint8Array) =>
     reverse ? compareBytes(b, a) : compareBytes(a, b);
   const bound = nearestBound(answers, reverse);
@@ -285,6 +287,27 @@ function mergeLists(
     const judged = judge(key, held, placement, n);
     if (judged !== undefined) merged.push(judged);
   }
+}
+
+/** The usual case: all lists are equal, so they need no merge. Undefined if they differ, or rule 7 refuses a key. */
+function agreedKeys(
+  answers: Answers,
+  { writeGroups, epoch }: LinearizablePlacement,
+  n: number,
+): PageKey[] | undefined {
+  const lists = [...answers.values()];
+  const { index, states } = lists.find((each) => each.states.length > 0) ?? lists[0]!;
+  if (!lists.every((each) => bytesEqual(each.index, index))) return undefined;
+  const keys = decodeListedKeys(index, states);
+  const isReadable = ({ ballot }: ListedKey): boolean =>
+    LINEARIZABLE_RULES.isReadable(writeGroups, answers, n, ballot, epoch);
+  if (!keys.every(isReadable)) return undefined;
+  return keys
+    .filter(({ isGone }) => !isGone)
+    .map(({ key, state }) => ({
+      key,
+      state: state.length > 0 ? readableLinearizableState(state) : undefined,
+    }));
 }
 
 /** Applies rule 7 to one key. Undefined if it is deleted. */

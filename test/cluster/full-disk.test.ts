@@ -150,11 +150,12 @@ test.runIf(isMounted)(
       const fill = async (): Promise<void> => {
         while (keys < 50_000) await big.put(`k${keys++}`, randomBytes(valueBytes));
       };
+      // A full shard can regain room by itself, when rows leave its commit log. Then it is filled again.
       await eventually(async () => {
         await Promise.allSettled(Array.from({ length: 32 }, fill));
         expect(await degraded()).toBeGreaterThanOrEqual(2);
+        await expect(big.put("small", randomBytes(1))).rejects.toThrow(/no space left for .*n\d/);
       });
-      await expect(big.put("small", randomBytes(1))).rejects.toThrow(/no space left for .*n\d/);
       await cluster.kill("n1");
       await cluster.restart("n1");
 

@@ -41,9 +41,10 @@ export class BucketOperator {
     return new Set(views.map((view) => JSON.stringify(view))).size === 1 ? views[0] : undefined;
   }
 
-  /** No node has a later generation. */
+  /** No node has a later generation. That of a linearizable bucket also skips the drops of other buckets. */
   get generationMax(): number {
-    return Math.max(this.known.generation, this.#orderedBelow);
+    const seen = this.views.map((view) => view?.generation ?? 0);
+    return Math.max(this.known.generation, this.#orderedBelow, ...seen);
   }
 
   async act(): Promise<void> {

@@ -310,7 +310,7 @@ export class CommittedRowCache extends NamedQuestions implements ShardMailbox {
    * the shard has told before. Whatever makes a partition recover has cleared that.
    */
   #afterVote({ step, row, n, ballot, state }: WriteLinearizableCommand, staged: Staged): void {
-    // A list also tells of promises.
+    // A cached list says whether each key has a promise, so even a prepare makes it outdated.
     this.#ranges.drop(row);
     if (step === "prepare") return;
     const isAccepted = staged.type === "voted" && staged.reply.type === "accepted";

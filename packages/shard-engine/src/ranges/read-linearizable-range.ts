@@ -84,7 +84,7 @@ export function decodeListedKeys(index: Uint8Array, states: Uint8Array): ListedK
   const listed: ListedKey[] = [];
   while (keys.remaining > 0) {
     const key = keys.block();
-    keys.varint(); // The length of the next two.
+    keys.varint(); // Skips the length of the block that holds the ballot and the flags.
     const ballot = readBallot(keys);
     const flags = keys.uint8();
     const state = stored.remaining > 0 ? stored.block() : NO_BYTES;

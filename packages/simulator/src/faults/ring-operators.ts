@@ -253,7 +253,7 @@ export class RingOperators {
       return { case: "join", value: { nodes: joining.map(({ id }) => id), region, zones } };
     }
     const hasFounder = region === cluster.nodes[0]!.region;
-    // Only a ring of several regions refuses to leave one with too few owners. Otherwise one more stays, as above.
+    // A cluster of one region lets owners leave below N. So a spare one stays, in case a late order takes another.
     const spare = owners.length === cluster.ring.record.owners.length ? 1 : 0;
     if (owners.length > OWNERS_MIN + spare && (hasFounder || !asRegion)) {
       return { case: "leave", value: { nodes: [node.id] } };

@@ -4,7 +4,7 @@ import type { World } from "../../world/world.ts";
 
 const LOOK_MS = 50;
 
-/** Calls `look` again and again until the result is called. Rings go on changing when the clients have stopped. */
+/** Calls `look` regularly, and returns a function that stops it. Rings still change after the clients have ended. */
 export function keepLooking(world: World, look: () => void): () => void {
   let isStopped = false;
   const again = (): void => {

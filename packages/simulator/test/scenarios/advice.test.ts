@@ -205,6 +205,23 @@ describe("a write in doubt, repeated as its error says, counts once", () => {
     await expectValue(bank().get("b"), 3);
   });
 
+  it("a linearizable write or commit that is repeated in another form is advised to be as it was", async () => {
+    const { version: ifVersion } = await done(bank().put("k", 1));
+    const commit = (key: string, options = {}) =>
+      bank().atomic().put("k", 3).put(key, 3).commit(options);
+    hold();
+    const { operationId } = await inDoubt(bank().put("k", 2, { ifVersion }), "call again");
+    await advised(bank().put("k", 2, { operationId }), "INVALID", "repeat it as it was");
+    const written = await done(bank().put("k", 2, { ifVersion, operationId }));
+    expect(await done(bank().get("k"))).toMatchObject({ value: 2, version: written.version });
+    hold();
+    const again = { operationId: (await inDoubt(commit("a"), "call again")).operationId };
+    await advised(commit("b", again), "INVALID", "repeat it as it was");
+    await done(commit("a", again));
+    await expectValue(bank().get("a"), 3);
+    await expectValue(bank().get("b"), undefined);
+  });
+
   it("an addition to a set, and a raw put", async () => {
     const sets = store.bucket("sets", { type: set<string>() });
     await done(Promise.all([sets.add("k", "a"), notes().get("k")]));
@@ -331,8 +348,8 @@ function outdatedStore(): Store {
 }
 
 /**
- * The simulator has no users, so FORBIDDEN is missing: the SDK's reach.test.ts has it. advice-invalid.test.ts has more
- * messages of INVALID.
+ * The simulator has no users, so FORBIDDEN is missing: the SDK's reach.test.ts has it. advice-invalid.test.ts and
+ * advice-limits.test.ts have more messages of INVALID.
  */
 const BY_CODE: Record<Exclude<ErrorCode, "FORBIDDEN">, () => Promise<void>> = {
   async UNAVAILABLE() {

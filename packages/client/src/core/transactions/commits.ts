@@ -1,5 +1,5 @@
 import { create } from "@bufbuild/protobuf";
-import { fraction, sleep } from "@coterie/core";
+import { encodeUtf8, fraction, sleep, xxh64 } from "@coterie/core";
 import { BucketMode, Encoding } from "@coterie/wire";
 import {
   CommitKey_Action as Action,
@@ -75,7 +75,7 @@ const ACTIONS = { check: Action.CHECK, put: Action.PUT, delete: Action.DELETE, r
 export class Commits {
   readonly #parts: LinearizableKeysParts;
   readonly #keys: LinearizableKvClient;
-  /** Commits that ended in doubt, by `nameOfWrite`, with the versions that the caller has asked for. */
+  /** Commits that ended in doubt, by `nameOfWrite`, with what the caller has asked for. */
   readonly #doubts = new Recent<Conditions & { readonly asked: string }>();
 
   constructor(parts: LinearizableKeysParts, keys: LinearizableKvClient) {
@@ -140,10 +140,7 @@ export class Commits {
     const left = this.#keys.timeLeft(options);
     const neededMs = writeMsMin(left().timeoutMs);
     const name = nameOfWrite({ bucket, key: items[0]!.key }, operation.id);
-    const asked = items.map(({ action, ifVersion }) => `${action} ${ifVersion}`).join();
-    let repeated = operation.isIdFromCaller
-      ? this.#repeated(name, asked, items, options)
-      : undefined;
+    let repeated = operation.isIdFromCaller ? this.#repeated(name, items, options) : undefined;
     for (let outruns = 0; ; outruns++) {
       const conditions = repeated ?? (await this.#conditionsOf(bucket, items, outruns, left()));
       try {
@@ -164,7 +161,7 @@ export class Commits {
         // No node carries out such a retry, so this call leaves no doubt of its own.
         if (error.inDoubt && !conditions.versions[0] && conditions.sinceEpoch === undefined)
           throw errorOfUnknownId(error);
-        if (error.inDoubt) this.#doubts.keep(name, { ...conditions, asked });
+        if (error.inDoubt) this.#doubts.keep(name, { ...conditions, asked: checksumOf(items) });
         // Only a version that this client has chosen was outdated. No attempt with it ever commits.
         if (error.code !== "VERSION_MISMATCH" || error.mismatches!.length > 0) throw error;
         await sleep(
@@ -180,7 +177,6 @@ export class Commits {
   /** The conditions of a commit that the caller repeats. Undefined: no earlier attempt was carried out. */
   #repeated(
     name: string,
-    asked: string,
     items: readonly Item[],
     { firstAttempt = false }: CommitOptions,
   ): Conditions | undefined {
@@ -190,7 +186,7 @@ export class Commits {
       const versions = items.map(({ ifVersion }) => ifVersion);
       return firstAttempt ? undefined : { versions, sinceEpoch: undefined };
     }
-    if (first.asked === asked) return first;
+    if (first.asked === checksumOf(items)) return first;
     throw new CoterieError(
       "INVALID",
       "the first commit with this operationId had other keys or versions: repeat it as it was, or leave out operationId",
@@ -292,6 +288,13 @@ function withFirstKeyFirst(items: readonly Item[]): readonly Item[] {
     written.find(({ ifVersion }) => ifVersion === 0) ??
     written[0];
   return first === undefined ? items : [first, ...items.filter((item) => item !== first)];
+}
+
+/** Tells a repeat from a commit with other keys, actions or versions. The keys themselves can take 100 KiB. */
+function checksumOf(items: readonly Item[]): string {
+  const asked = items.map(({ action, key, ifVersion }) => [action, idOfKey(key), ifVersion]);
+  const { high, low } = xxh64(encodeUtf8(JSON.stringify(asked)));
+  return `${high} ${low}`;
 }
 
 function toWire({ action, key, content }: Item, ifVersion: number | undefined): CommitKey {

@@ -7,6 +7,8 @@ const SLOW = [
   // Runs of many seeds.
   "test/{seeds,simulate-seeds}.test.ts",
   "test/many-nodes/*.test.ts",
+  // It creates 1,000 linearizable buckets.
+  "test/scenarios/advice-limits.test.ts",
   // Planted bugs quote built text, which a rename changes.
   "test/mutations/mutations.test.ts",
   // In a browser.

@@ -121,6 +121,9 @@ test("certificates and their authority are replaced while the cluster runs, and 
 });
 
 test("a user without the right is refused with a sentence that names the cause", async () => {
+  expect(await refusal({ credentials: { cert: certificate("till") } as never })).toMatch(
+    /^INVALID: .* for the files of a certificate, use the option tls$/,
+  );
   expect(await refusal({ tls: { cert: certificate("till") } })).toBe("none");
   expect(await refusal({ tls: { cert: certificate("till") } }, "salaries")).toBe(
     'FORBIDDEN: user till has no right to use bucket "salaries"',

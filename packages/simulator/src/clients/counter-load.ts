@@ -16,6 +16,8 @@ export interface CounterLoadOptions {
 }
 
 export const COUNTERS_BUCKET = "counters";
+/** The default, which the bucket has. */
+const N = 3;
 const CLIENTS = 6;
 /** Each increment of a key is another power of four, so one that counts twice shows. The sum stays below 2^53. */
 const INCREMENTS_PER_KEY = 25;
@@ -55,12 +57,12 @@ export class CounterLoad {
     await this.#working;
   }
 
-  /** Call this when everything has healed. */
-  async judge(): Promise<readonly Violation[]> {
+  /** Call this when everything has healed. It reads all replicas: N, unless the ring has fewer `owners`. */
+  async judge(owners: number = N): Promise<readonly Violation[]> {
     for (const [key, increments] of this.#increments) {
-      const value = await this.#read(key);
-      if (value === undefined) {
-        this.#blame(key, "it cannot be read, though all has healed");
+      const value = await this.#read(key, Math.min(N, owners));
+      if (value instanceof CoterieError) {
+        this.#blame(key, `it cannot be read, though all has healed: ${value.message}`);
         break;
       }
       this.#blame(key, faultOfCounter(increments, value));
@@ -94,19 +96,19 @@ export class CounterLoad {
     }
   }
 
-  async #read(key: string): Promise<number | undefined> {
+  async #read(key: string, r: number): Promise<number | CoterieError> {
     const { stores, timers } = this.#options;
-    for (let reads = 0; reads < READS_MAX; reads++) {
+    for (let reads = 1; ; reads++) {
       try {
-        return (await bucketOf(stores[0]!).get(key, { level: "all", mode: "strict" })).value;
+        return (await bucketOf(stores[0]!).get(key, { r, mode: "strict" })).value;
       } catch (error) {
         if (!(error instanceof CoterieError)) throw error;
         // Without a finalized upgrade there is no bucket with data types, and so no count in it.
         if (error.message.includes("upgrade finalize")) return 0;
+        if (reads === READS_MAX) return error;
         await sleep(timers, READ_AGAIN_MS);
       }
     }
-    return undefined;
   }
 
   #blame(key: string, detail: string | undefined): void {

@@ -72,7 +72,11 @@ export const sdk: OptionalWorkload = {
         const wrong = await harness.until(writes.judge(first.store));
         if (counters && expiring) {
           await harness.until(expiring.readAll(first.store));
-          wrong.push(...expiring.violations, ...(await harness.until(counters.judge())));
+          const { owners } = harness.cluster.ring.record;
+          wrong.push(
+            ...expiring.violations,
+            ...(await harness.until(counters.judge(owners.length))),
+          );
         }
         harness.violations.push(...wrong, ...checkLocks(tenures));
       },

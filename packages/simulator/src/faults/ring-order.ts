@@ -6,5 +6,5 @@ export type RingOrder = NonNullable<
   MessageInitShape<typeof BeginRingChangeRequestSchema>["change"]
 >;
 
-/** The default N. The operators of a run never leave fewer owners. */
+/** The default N. The operators of a run try to leave no fewer owners, but their orders can overlap. */
 export const OWNERS_MIN = 3;

@@ -2,9 +2,11 @@
 import { map, register, type Store, type StoreOptions, set } from "@coterie/client/core";
 import { FEATURE_LEVEL } from "@coterie/hash-ring";
 import { afterEach, expect, it } from "vitest";
+import { CounterLoad } from "../../src/clients/counter-load.ts";
 import { SdkProcess } from "../../src/clients/sdk-process.ts";
 import { orError } from "../../src/clients/single-writes.ts";
 import { Scenario, type ScenarioOptions } from "../../src/scenario/scenario.ts";
+import { operatorAt } from "./ring-operator.ts";
 
 let scenario: Scenario;
 let store: Store;
@@ -55,6 +57,35 @@ it("a bucket with more replicas than a region has nodes is created with a smalle
   const withN = (n: number) => store.bucket("b", { definition: { n } }).put("k", 1, "unseen");
   await advised(withN(4), "choose a smaller N");
   await done(withN(3));
+});
+
+it("a cluster that has shrunk below N keeps its counts, and answers from N replicas after a join", async () => {
+  await begin();
+  const { log, random, time: timers } = scenario.world;
+  const load = new CounterLoad({
+    stores: [store],
+    log,
+    random,
+    timers,
+    timeoutMs: 3_000,
+    turnsMax: 3,
+  });
+  const change = async (kind: "leave" | "join"): Promise<void> => {
+    const id = (kind === "leave" ? "a" : "b").repeat(16);
+    await operatorAt(scenario, "n1").begin({
+      id,
+      change: { case: kind, value: { nodes: ["n3"] } },
+    });
+    await scenario.run(30_000);
+  };
+  await change("leave");
+  expect(load.tally).toEqual({ "increment ok": 18 });
+  expect(await done(load.judge(2))).toEqual([]);
+  await expect(done(last().get("k", { r: 3 }))).rejects.toThrow(
+    'add others with "coterie ring join"',
+  );
+  await change("join");
+  expect(await done(load.judge(3))).toEqual([]);
 });
 
 it("each region that an unknown one is answered with can be used", async () => {

@@ -25,7 +25,7 @@ const QUICK = [
   "client/*.test.ts",
   "cluster/commands.test.ts",
   "proof/**/*.test.ts",
-  "releases/released-{exports,flags}.test.ts",
+  "releases/released-{exports,flags,routes}.test.ts",
 ];
 
 interface Files {

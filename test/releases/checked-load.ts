@@ -96,6 +96,17 @@ export class CheckedLoad {
     this.#buckets.push(this.#stores.map((store) => bucketsOf(store, age)));
   }
 
+  /**
+   * From then on, a further caller for each store moves amounts between two accounts. Each transaction also reads a
+   * key that nobody writes, and counts itself.
+   */
+  async addTransactions(): Promise<void> {
+    const opening = accountsOf(this.#stores[0]!).atomic().put("fee", 1);
+    await opening.put("from", 0).put("to", 0).commit();
+    const transfers = this.#stores.map((store, caller) => this.#transfer(store, `by ${caller}`));
+    this.#callers = [...this.#callers, ...transfers];
+  }
+
   /** Resolves when this many more calls have succeeded. */
   goesOn(calls: number): Promise<void> {
     const goal = this.calls + calls;
@@ -140,6 +151,25 @@ export class CheckedLoad {
       const earlier = kept[below(kept.length)];
       if (earlier !== undefined) await this.#attempt(this.#readBack(earlier));
       // Leaves some CPU to nodes that start.
+      await new Promise((resolve) => setTimeout(resolve, 80));
+    }
+  }
+
+  async #transfer(store: Store, countKey: string): Promise<void> {
+    const transfer = async (turn: number): Promise<void> => {
+      const [sum, count] = await accountsOf(store).transact(async (tx) => {
+        const keys = ["fee", "from", "to", countKey];
+        const [fee, from, to, count = 0] = await Promise.all(keys.map((key) => tx.get(key)));
+        tx.put("from", from! - fee!);
+        tx.put("to", to! + fee!);
+        tx.put(countKey, turn + 1);
+        return [from! + to!, count];
+      });
+      if (sum !== 0 || count !== turn)
+        this.misses.push(`transfer ${turn} ${countKey}: it finds ${count}, and the sum ${sum}`);
+    };
+    for (let turn = 0; !this.#stopped; turn++) {
+      await this.#attempt(transfer(turn));
       await new Promise((resolve) => setTimeout(resolve, 80));
     }
   }
@@ -234,6 +264,10 @@ function bucketsOf(store: Store, age: number): Buckets {
     flags: store.bucket(`flags-${age}`, { encoding: "utf8", merge: "lww" }),
     visits: store.bucket<Counter>(`visits-${age}`, { merge: counter }),
   };
+}
+
+function accountsOf(store: Store) {
+  return store.bucket<number>("accounts", { mode: "linearizable" });
 }
 
 function below(bound: number): number {

@@ -86,6 +86,7 @@ async function expectReleaseRefused(cluster: RealCluster, released: ReleasedBuil
 
 describe.each(RELEASES)("with $commit", ({ commit, featureLevel }) => {
   const raisesLevel = featureLevel < FEATURE_LEVEL;
+  const hasTransactions = featureLevel >= 5;
   let released: ReleasedBuild;
   beforeAll(async () => {
     if (withoutRelease === undefined) released = await releasedBuild(commit);
@@ -125,6 +126,7 @@ describe.each(RELEASES)("with $commit", ({ commit, featureLevel }) => {
       await using present = await connect(cluster.addresses, { timeoutMs: 15_000 });
       await using earlier = await released.client.connect(cluster.addresses, { timeoutMs: 15_000 });
       const load = await CheckedLoad.begin(cluster, [present, earlier], ["strict", "sloppy"]);
+      if (hasTransactions) await load.addTransactions();
       await load.goesOn(200);
       const there = [program, released.program] as const;
       const back = [released.program, program] as const;
@@ -150,7 +152,7 @@ describe.each(RELEASES)("with $commit", ({ commit, featureLevel }) => {
         await cluster.settled();
       }
       // Release 0.1.0 has no linearizable buckets.
-      if (featureLevel >= 2) await expectNoTransactionsYet(present);
+      if (featureLevel >= 2 && !hasTransactions) await expectNoTransactionsYet(present);
       await finalizeUpgrade(cluster, raisesLevel);
       await expectFeed(present);
       if (featureLevel >= 2) await expectSharedKeys(present, earlier);
@@ -181,6 +183,7 @@ describe.each(RELEASES)("with $commit", ({ commit, featureLevel }) => {
       await using present = await connect(cluster.addresses, { timeoutMs: 15_000 });
       await using earlier = await released.client.connect(cluster.addresses, { timeoutMs: 15_000 });
       const load = await CheckedLoad.begin(cluster, [present, earlier], ["strict"]);
+      if (hasTransactions) await load.addTransactions();
       await load.goesOn(200);
       await change("join", "n4");
       await load.goesOn(50);

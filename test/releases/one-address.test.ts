@@ -1,4 +1,4 @@
-// Nodes of the last release neither relay calls nor answer relayed ones.
+// Nodes before release 0.5.0 neither relay calls nor answer relayed ones.
 import { connect } from "@coterie/client";
 import { expect, onTestFinished, test } from "vitest";
 import { command, program } from "../support/coterie-process.ts";

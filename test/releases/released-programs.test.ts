@@ -51,7 +51,7 @@ function patternOf(output: string): RegExp {
 }
 
 /** These programs wait a second or less for a message or a timer. A busy machine can miss that. */
-const WITH_SHORT_DEADLINES = ["node", "peer-session", "swim", "transport-grpc"];
+const WITH_SHORT_DEADLINES = ["node", "peer-session", "phi-accrual", "swim", "transport-grpc"];
 
 test("each released package has a program, and all of them compile", () => {
   const paths = Object.keys(JSON.parse(fixture(COMMITS.at(-1)!, "exports.json")));

@@ -7,6 +7,7 @@ export const RELEASES = [
   { commit: "bfb511c", featureLevel: 2 },
   { commit: "92ca22a", featureLevel: 3 },
   { commit: "ca76d36", featureLevel: 4 },
+  { commit: "40537d5", featureLevel: 5 },
 ] as const;
 
 export const COMMITS: readonly string[] = RELEASES.map(({ commit }) => commit);

@@ -34,8 +34,9 @@ async function expectOutput(
 
 test.each([
   ...COMMITS.map((commit) => ({ commit, archive: "data.tar.gz" })),
-  // Regions came with the third release.
-  ...COMMITS.slice(2).map((commit) => ({ commit, archive: "regions.tar.gz" })),
+  ...COMMITS.map((commit) => ({ commit, archive: "regions.tar.gz" })).filter(
+    ({ commit, archive }) => existsSync(fixturePath(commit, archive)),
+  ),
 ])(
   "$archive, which nodes of $commit left when they were killed, opens whole, and its user's program reads what it did",
   async ({ commit, archive }) => {
@@ -75,6 +76,7 @@ const EXPORTED_RECORDS: Readonly<Record<string, number>> = {
   bfb511c: 301,
   "92ca22a": 300,
   ca76d36: 122,
+  "40537d5": 199,
 };
 
 // The first release had no backup of a whole cluster.

@@ -523,9 +523,6 @@ importers:
       fastify:
         specifier: 'catalog:'
         version: 5.12.10
-      lossless-json:
-        specifier: 'catalog:'
-        version: 4.3.3
       prom-client:
         specifier: 'catalog:'
         version: 15.1.3

@@ -1,7 +1,7 @@
 // The parameters that several endpoints take. Their schemas check the requests, and describe them in /openapi.json.
 import { isUtf8 } from "node:buffer";
 import type { CallOptions, Key, PutOptions, RawBucket } from "@coterie/client";
-import { DURATION, durationMsOf } from "@coterie/core/internal";
+import { durationMsOf } from "@coterie/core/internal";
 import * as z from "zod";
 import { LIMITS } from "./limits.ts";
 import { invalid } from "./problem.ts";
@@ -41,13 +41,17 @@ export function flag(description: string): z.ZodType<boolean> {
 }
 
 /** A duration has its unit, so that nobody confuses seconds and milliseconds. The result is in milliseconds. */
-export function duration(description: string, msMax = Infinity): z.ZodType<number> {
-  const error = "must be a duration with its unit, such as 500ms, 90s, 15m, 12h or 30d";
+export function duration(description: string, msMax = Infinity, msMin = 1): z.ZodType<number> {
+  const error = "must be a duration with its unit, such as 500ms, 90s, 1h30m or 30d";
   return z
     .string(error)
-    .regex(DURATION, error)
-    .transform((text) => durationMsOf(text)!)
-    .refine((ms) => ms <= msMax, `must be at most ${msMax / 1_000}s`)
+    .transform(durationMsOf)
+    .pipe(
+      z
+        .number(error)
+        .min(msMin, `must be at least ${msMin}ms. For the default, leave it out`)
+        .max(msMax, `must be at most ${msMax / 1_000}s`),
+    )
     .describe(description);
 }
 

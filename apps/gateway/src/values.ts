@@ -21,7 +21,7 @@ export const UNSEEN = "unseen";
 const FORM_TYPE = "application/x-www-form-urlencoded";
 const LAST_DATE_MS = Date.UTC(9999, 11, 31);
 
-export const base64Schema = z.strictObject({ base64: z.base64() });
+const base64Schema = z.strictObject({ base64: z.base64() });
 export const encodingSchema = z.enum(["json", "utf8", "bytes"]);
 
 /** A key or a group in JSON. */
@@ -81,30 +81,6 @@ export function parseJson(bytes: Buffer): unknown {
       throw invalid("the body is not JSON, because it begins with a byte order mark: remove it");
     const hint = /\b(NaN|Infinity)\b/.test(text) ? ". JSON has no NaN and no Infinity" : "";
     throw invalid(`the body is not JSON: ${(error as Error).message}${hint}`);
-  }
-}
-
-/** The texts of the items of a valid JSON list. For an object, names and values take turns. */
-export function partsOf(json: string): string[] {
-  const parts: string[] = [];
-  let depth = 0;
-  let from = 0;
-  let inString = false;
-  for (let at = 0; at < json.length; at++) {
-    const character = json[at]!;
-    if (character === "\\") at++;
-    else if (character === '"') inString = !inString;
-    else if (inString) continue;
-    else if (character === "[" || character === "{") from = ++depth === 1 ? at + 1 : from;
-    else if (character === "]" || character === "}" ? --depth === 0 : isSeparator(character)) {
-      parts.push(json.slice(from, at).trim());
-      from = at + 1;
-    }
-  }
-  return parts.filter((part) => part !== "");
-
-  function isSeparator(character: string): boolean {
-    return depth === 1 && (character === "," || character === ":");
   }
 }
 

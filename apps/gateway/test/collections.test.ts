@@ -1,6 +1,6 @@
 import fc from "fast-check";
 import { describe, expect, test } from "vitest";
-import { partsOf } from "../src/values.ts";
+import { partsOf } from "../src/entries.ts";
 import { JSON_BODY, twoGateways } from "./two-gateways.ts";
 
 const world = twoGateways();
@@ -103,11 +103,18 @@ describe("transactions", () => {
     ]);
   });
 
+  test("an entry may have what the command line takes, and the last of two fields counts", async () => {
+    await commit(
+      `[{"put": {"base64": "dDU"}, "value": 1, "value": {"base64": 5}, "group": null, "ttl": null}]`,
+    );
+    expect(await text("t5")).toBe('{"base64": 5}');
+  });
+
   test.each([
     [[{ put: "u", value: 1, ifversion: 3 }], /ifversion/],
-    [[{ put: "u", value: 1, ifVersion: null }], /\[0\]\.ifVersion/],
-    [[{ put: "u" }], /needs a value/],
-    [[{ put: "u", value: 1 }, { check: "v" }], /needs ifVersion/],
+    [[{ put: "u", value: 1, ifVersion: null }], /\[0\]: its "ifVersion"/],
+    [[{ put: "u" }], /needs a "value"/],
+    [[{ put: "u", value: 1 }, { check: "v" }], /\[1\]: its "ifVersion"/],
     [[{ put: "u", value: 1 }, { delete: "u" }], /twice/],
     [{ put: "u", value: 1 }, /must be a list/],
   ])("%j is refused", async (body, detail) => {
@@ -168,7 +175,7 @@ describe("data types", () => {
   });
 
   test.each([
-    ['[{"add": 12345678901234567890}]', /all digits/],
+    ['[{"add": 12345678901234567890}]', /would become 12345678901234567000/],
     ['[{"increment": 1}, {"add": 1}]', /counter and for a set/],
     ['[{"add": 1, "remove": 2}]', /exactly one/],
     ['[{"increment": 1.5}]', /increment/],

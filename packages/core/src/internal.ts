@@ -9,7 +9,7 @@ export {
   warnOfLikelyNames,
   withTypes,
 } from "./check-options.ts";
-export { DURATION, durationMsOf, durationToText } from "./duration.ts";
+export { durationMsOf, durationToText } from "./duration.ts";
 export { checkJsonDepth, VALUE_DEPTH_MAX } from "./json-depth.ts";
 export {
   hasMethods,
@@ -23,6 +23,7 @@ export {
 export { whyNotJson } from "./json-syntax.ts";
 export { isNodeName, NODE_NAME_FORM } from "./node-id.ts";
 export { groupByReason, nodesInWords } from "./nodes-in-words.ts";
+export { findRounded, keepsItsValue, roundedIn, whyRounded } from "./rounded-numbers.ts";
 export { shareInstances } from "./share-instances.ts";
 export { systemWarning, warnOnce } from "./system-warning.ts";
 export { TransientMap } from "./transient-map.ts";

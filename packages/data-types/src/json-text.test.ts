@@ -21,12 +21,22 @@ test("the text means the same value", () => {
   );
 });
 
+test("a stored item names itself, so it can be removed as it is read", () => {
+  const property = fc.property(fc.double({ noNaN: true, noDefaultInfinity: true }), (number) => {
+    const text = JSON.stringify([number]);
+    expect(textOf(text)).toEqual({ text });
+  });
+  fc.assert(property, { seed: 1, numRuns: 1_000 });
+});
+
 describe("refused is", () => {
   test.each([
     ["text without quotes", "milk", "not valid JSON"],
     ["nothing", "", "not valid JSON"],
-    ["a number that would change", "[12345678901234567890]", "12345678901234567890 is too large"],
-    ["a number without end", "1e999", "1e999 is too large"],
+    ["a number that would change", "[12345678901234567890]", "would become 12345678901234567000"],
+    ["a long decimal", "0.12345678901234567891", "would become 0.12345678901234568"],
+    ["a number that would become zero", "1e-400", "would become 0:"],
+    ["a number without end", "1e999", "would become Infinity"],
     ["a value that is too deep", "[".repeat(200_000) + "]".repeat(200_000), "nested more than 100"],
   ])("%s", (_, text, why) => {
     expect(textOf(text)).toMatchObject({ fault: expect.stringContaining(why) });

@@ -1,4 +1,5 @@
 import { CodecError, decodeUtf8 } from "@coterie/core";
+import { whyRounded } from "@coterie/core/internal";
 
 /** Deeper values are refused, so that no value can exhaust the stack of a node. */
 const DEPTH_MAX = 100;
@@ -14,12 +15,8 @@ export function jsonTextOf(bytes: Uint8Array): JsonText {
   try {
     const text = decodeUtf8(bytes);
     const value: unknown = JSON.parse(text);
-    const lost = lostNumberIn(text);
-    if (lost !== undefined) {
-      return {
-        fault: `the number ${lost.slice(0, 40)} is too large to be exact: write it as text`,
-      };
-    }
+    const fault = whyRounded(text);
+    if (fault !== undefined) return { fault };
     return { text: canonical(value, 0) };
   } catch (error) {
     if (error instanceof TooDeep)
@@ -29,20 +26,6 @@ export function jsonTextOf(bytes: Uint8Array): JsonText {
     }
     throw error;
   }
-}
-
-/** Texts are matched too, so that digits in them are not taken for numbers. */
-const TEXT_OR_NUMBER = /"(?:[^"\\]+|\\.)*"|-?\d+(?:\.\d+)?(?:[eE][+-]?\d+)?/g;
-
-function lostNumberIn(text: string): string | undefined {
-  for (const [found] of text.matchAll(TEXT_OR_NUMBER)) {
-    if (found.startsWith('"')) continue;
-    const number = Number(found);
-    if (!Number.isFinite(number) || (Number.isInteger(number) && !Number.isSafeInteger(number))) {
-      return found;
-    }
-  }
-  return undefined;
 }
 
 class TooDeep extends Error {}

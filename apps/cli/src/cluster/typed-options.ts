@@ -1,5 +1,6 @@
 import type { Command } from "@commander-js/extra-typings";
 import { type DataType, map, type TypedBucket } from "@coterie/client";
+import { whyRounded } from "@coterie/core/internal";
 import { CliError } from "../cli-error.ts";
 import { type OptionsOf, sharedOptions } from "../input/option-types.ts";
 import { bookmarkOption } from "./bookmark-file.ts";
@@ -34,11 +35,15 @@ export function itemsOf(
 ): unknown[] {
   if (jsonValue !== true) return [...texts];
   return texts.map((text): unknown => {
+    let item: unknown;
     try {
-      return JSON.parse(text);
+      item = JSON.parse(text);
     } catch (error) {
       throw new CliError("usage", `--json-value: ${text} is not JSON: ${(error as Error).message}`);
     }
+    const why = whyRounded(text);
+    if (why !== undefined) throw new CliError("usage", `--json-value: in a set, ${why}`);
+    return item;
   });
 }
 

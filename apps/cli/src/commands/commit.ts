@@ -1,12 +1,13 @@
 import { createHash, randomBytes } from "node:crypto";
 import type { Command } from "@commander-js/extra-typings";
-import { type Committed, CoterieError, type RawBucket } from "@coterie/client";
+import { type Committed, CoterieError } from "@coterie/client";
+import { atomicOf, type Entry } from "@coterie/gateway/entries";
 import { CliError } from "../cli-error.ts";
 import { cliErrorOf } from "../cluster/client-error.ts";
 import { addClusterOptions, wholeNumber } from "../cluster/cluster-options.ts";
 import { withBucket } from "../cluster/with-store.ts";
 import type { OptionsOf } from "../input/option-types.ts";
-import { type Entry, readTransaction } from "../input/transaction-file.ts";
+import { readTransaction } from "../input/transaction-file.ts";
 import { colors, print, printJson, type Terminal } from "../output/terminal.ts";
 
 /** An operation id has 32 hexadecimal digits. These are random, and the others a checksum of the transaction. */
@@ -89,14 +90,4 @@ async function commit(
         throw cliErrorOf(error, undefined, advice);
       }),
   );
-}
-
-function atomicOf(bucket: RawBucket, entries: readonly Entry[]): ReturnType<RawBucket["atomic"]> {
-  const atomic = bucket.atomic();
-  for (const { action, key, group, ifVersion, value, ttlMs } of entries) {
-    if (action === "check") atomic.check(key, ifVersion!, { group });
-    else if (action === "delete") atomic.delete(key, { group, ifVersion });
-    else atomic.put(key, value!, { group, ifVersion, ttlMs });
-  }
-  return atomic;
 }

@@ -6,6 +6,6 @@ export { durationToText as ttlToText } from "@coterie/core/internal";
 /** Parses `90s`, `15m`, `12h` or `30d` into milliseconds. */
 export function ttl(text: string): number {
   const ms = durationMsOf(text);
-  if (ms !== undefined) return ms;
+  if (ms) return ms;
   throw new InvalidArgumentError("It is not a duration above zero, such as 90s, 15m, 12h or 30d.");
 }

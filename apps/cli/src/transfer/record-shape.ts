@@ -1,7 +1,7 @@
 import type { BucketInfo, Key, RawSibling } from "@coterie/client";
 import { encodeUtf8, isWellFormed } from "@coterie/core";
-import { checkJsonDepth } from "@coterie/core/internal";
-import { isLosslessNumber, isSafeNumber, parse, stringify } from "lossless-json";
+import { checkJsonDepth, keepsItsValue } from "@coterie/core/internal";
+import { isLosslessNumber, parse, stringify } from "lossless-json";
 import { compactJson } from "./compact-json.ts";
 
 /**
@@ -133,7 +133,11 @@ function fieldText(value: object, text: string, field: string): string | undefin
 function digitsOf(text: string, field: string): string {
   const exact = fieldOf(parseExactly(text), field);
   const digits = isLosslessNumber(exact) ? exact.value : String(exact);
-  return isSafeNumber(digits) ? String(Number(digits)) : digits;
+  const number = Number(digits);
+  // JavaScript would print a large id with an exponent.
+  return keepsItsValue(digits) && Math.abs(number) <= Number.MAX_SAFE_INTEGER
+    ? String(number)
+    : digits;
 }
 
 /** Keeps the digits of numbers. If a field occurs twice, the last one counts, as with `JSON.parse`. */

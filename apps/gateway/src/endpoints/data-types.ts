@@ -15,7 +15,7 @@ import {
   set,
   type TypedBucket,
 } from "@coterie/client";
-import { isSafeNumber, parse } from "lossless-json";
+import { whyRounded } from "@coterie/core/internal";
 import * as z from "zod";
 import { endpoint, json, notIdempotent, operationIdOf, parseBody } from "../endpoint.ts";
 import { needsMode } from "../open-buckets.ts";
@@ -114,7 +114,9 @@ export const changeKey = endpoint({
   },
   async answer(asked, { store, buckets, body, bookmark }) {
     const changes = parseBody(changesSchema, body);
-    refuseRoundedNumbers(body);
+    // Nodes compare the items of data types as JavaScript reads them, so they cannot keep more digits.
+    const why = whyRounded(body.toString());
+    if (why !== undefined) throw invalid(`in a data type, ${why}`);
     const { bucket: name, group, key, ttl: ttlMs, w } = asked;
     const operationId = operationIdOf(asked["Idempotency-Key"], [name, group, key, ttlMs], body);
     const isCounted = changes.some(({ increment }) => increment !== undefined);
@@ -171,15 +173,4 @@ function apply(change: Change, root: Place): void {
     if (clearable === undefined) place.flag!.disable();
     else clearable.clear();
   }
-}
-
-/** Nodes compare the items of data types as JavaScript reads them, so they cannot keep more digits. */
-function refuseRoundedNumbers(body: Buffer): void {
-  const parseNumber = (digits: string): number => {
-    if (isSafeNumber(digits)) return 0;
-    throw invalid(
-      `a data type cannot keep all digits of ${digits.slice(0, 40)}: send it as a string`,
-    );
-  };
-  parse(body.toString(), null, { parseNumber, onDuplicateKey: () => undefined });
 }

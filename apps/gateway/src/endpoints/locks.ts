@@ -26,12 +26,15 @@ export const takeLock = endpoint({
   summary: "Take a lock",
   parameters: {
     ...NAME,
-    ttl: duration("The lock ends if it is not renewed for so long. Default 10s.", LIMITS.lockTtlMs)
-      .refine((ms) => ms >= 100, "must be at least 100ms")
-      .optional(),
+    ttl: duration(
+      "The lock ends if it is not renewed for so long. Default 10s.",
+      LIMITS.lockTtlMs,
+      100,
+    ).optional(),
     wait: duration(
       "How long to wait for another holder. Default: not at all.",
       LIMITS.lockWaitMs,
+      0,
     ).optional(),
     about: z.string().max(1_024).optional().describe("Tells others who holds the lock."),
   },

@@ -1,16 +1,17 @@
 import { decodeUtf8, encodeUtf8, isWellFormed } from "@coterie/core";
 import {
+  findRounded,
   isRestored,
   type JsonLoss,
   jsonLosses,
   pathToText,
+  roundedIn,
   whyNotJson,
 } from "@coterie/core/internal";
 import { CoterieError } from "../coterie-error.ts";
 import type { Read } from "../result.ts";
 import { type FullKey, showKey } from "./key.ts";
 import { type EncodingName, lastExpiryOf, type RawRead, type RawValue } from "./raw-value.ts";
-import { findRounded, roundedIn } from "./rounded-numbers.ts";
 import { andThen } from "./shown.ts";
 import { snapshot } from "./snapshot.ts";
 import { describeIssues, type StandardSchema } from "./standard-schema.ts";

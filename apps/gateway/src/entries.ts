@@ -1,0 +1,155 @@
+// The entries of a transaction in JSON, for the gateway and for `coterie commit`. That command loads only this file.
+import type { Key, RawBucket, RawValue } from "@coterie/client";
+import { encodeUtf8, isWellFormed } from "@coterie/core";
+import { durationMsOf } from "@coterie/core/internal";
+
+/** What a transaction does to one key. */
+export interface Entry {
+  readonly action: keyof typeof FIELDS;
+  readonly key: Key;
+  readonly group: Key | undefined;
+  readonly ifVersion: number | undefined;
+  readonly value?: RawValue;
+  readonly ttlMs?: number | undefined;
+}
+
+/** The further fields of each action. Any other one is refused, because it may be a misspelled condition. */
+const FIELDS = {
+  check: ["group", "ifVersion"],
+  put: ["group", "ifVersion", "value", "encoding", "ttl"],
+  delete: ["group", "ifVersion"],
+} as const;
+export type EntryField = Entry["action"] | (typeof FIELDS)["put"][number];
+
+export const ENTRIES_MAX = 100;
+export const TOO_MANY_ENTRIES = `a transaction has at most ${ENTRIES_MAX} keys: split the work`;
+export const EXAMPLE_ENTRY = '{"put":"alice","value":90,"ifVersion":12}';
+
+/** Either alphabet, with line breaks, and with or without padding. */
+const BASE64 = /^[\w+/\s-]*(=[=\s]*)?$/;
+
+/** What is wrong with one entry. */
+export class MalformedEntry extends Error {}
+
+/** The names of a valid JSON object, each with its JSON text. So a value keeps all digits of its numbers. */
+export function fieldsOf(text: string): [name: string, text: string][] {
+  if (!text.startsWith("{"))
+    throw new MalformedEntry(`it is no JSON object, such as ${EXAMPLE_ENTRY}`);
+  const parts = partsOf(text);
+  return parts.flatMap((part, i) => (i % 2 === 0 ? [[JSON.parse(part), parts[i + 1]!]] : []));
+}
+
+/** Throws `MalformedEntry`. Null stands for an absent group, encoding or ttl. */
+export function entryOf(fields: ReadonlyMap<string, string>): Entry {
+  const field = (name: EntryField): unknown => JSON.parse(fields.get(name) ?? "null");
+  const [action, another] = (["check", "put", "delete"] as const).filter((one) => fields.has(one));
+  if (action === undefined || another !== undefined)
+    throw new MalformedEntry(
+      `it needs exactly one of "check", "put" and "delete", as in ${EXAMPLE_ENTRY}`,
+    );
+  const known: readonly string[] = FIELDS[action];
+  const unknown = [...fields.keys()].find((one) => one !== action && !known.includes(one));
+  if (unknown !== undefined)
+    throw new MalformedEntry(
+      `a ${action} has no field ${JSON.stringify(unknown)}; it takes ${known.join(", ")}`,
+    );
+  const nameIn = (name: EntryField): Key => {
+    const given = field(name);
+    const found = typeof given === "string" ? given : bytesIn(given);
+    if (found?.length) return found;
+    throw new MalformedEntry(`its "${name}" is empty, or neither a string nor {"base64":"…"}`);
+  };
+  const entry = {
+    action,
+    key: nameIn(action),
+    group: field("group") === null ? undefined : nameIn("group"),
+    ifVersion: versionOf(fields.get("ifVersion"), action),
+  };
+  if (action !== "put") return entry;
+  const value = storedValueOf(fields.get("value"), field("encoding"));
+  return { ...entry, value, ttlMs: ttlOf(field("ttl")) };
+}
+
+export function atomicOf(
+  bucket: RawBucket,
+  entries: readonly Entry[],
+): ReturnType<RawBucket["atomic"]> {
+  const atomic = bucket.atomic();
+  for (const { action, key, group, ifVersion, value, ttlMs } of entries) {
+    if (action === "check") atomic.check(key, ifVersion!, { group });
+    else if (action === "delete") atomic.delete(key, { group, ifVersion });
+    else atomic.put(key, value!, { group, ifVersion, ttlMs });
+  }
+  return atomic;
+}
+
+/** Null is refused: jq writes it for a field that is missing, and the write would then have no condition. */
+function versionOf(text: string | undefined, action: Entry["action"]): number | undefined {
+  if (text === undefined && action !== "check") return undefined;
+  const version: unknown = JSON.parse(text ?? "null");
+  if (typeof version === "number" && Number.isSafeInteger(version) && version >= 0) return version;
+  throw new MalformedEntry(
+    `its "ifVersion" must be a whole number: a version, or 0 for an absent key`,
+  );
+}
+
+function storedValueOf(text: string | undefined, named: unknown): RawValue {
+  if (text === undefined) throw new MalformedEntry(`a put needs a "value"`);
+  const value: unknown = JSON.parse(text);
+  const isBytes = typeof base64In(value) === "string" && Object.keys(value as object).length === 1;
+  const encoding = named ?? (typeof value === "string" ? "utf8" : isBytes ? "bytes" : "json");
+  if (encoding === "json") return { bytes: encodeUtf8(text), encoding };
+  if (encoding !== "utf8" && encoding !== "bytes")
+    throw new MalformedEntry(`its "encoding" is none of json, utf8 and bytes`);
+  if (encoding === "utf8" && typeof value === "string") {
+    if (isWellFormed(value)) return { bytes: encodeUtf8(value), encoding };
+    throw new MalformedEntry(`its "value" holds half of a character`);
+  }
+  const bytes = encoding === "bytes" && isBytes ? bytesIn(value) : undefined;
+  if (bytes !== undefined) return { bytes, encoding };
+  const form = encoding === "utf8" ? "a string" : '{"base64":"…"} with valid base64';
+  throw new MalformedEntry(`its "value" must be ${form}, or have "encoding":"json"`);
+}
+
+function base64In(value: unknown): unknown {
+  return (value as { base64?: unknown } | null)?.base64;
+}
+
+function bytesIn(value: unknown): Uint8Array | undefined {
+  const text = base64In(value);
+  if (typeof text !== "string" || !BASE64.test(text)) return undefined;
+  return new Uint8Array(Buffer.from(text, "base64"));
+}
+
+function ttlOf(duration: unknown): number | undefined {
+  if (duration === null) return undefined;
+  const ms = typeof duration === "string" && durationMsOf(duration);
+  if (ms) return ms;
+  throw new MalformedEntry(
+    `its "ttl" is not a duration above zero, such as "90s", "15m", "12h" or "30d"`,
+  );
+}
+
+/** The texts of the items of a valid JSON list. For an object, names and values take turns. */
+export function partsOf(json: string): string[] {
+  const parts: string[] = [];
+  let depth = 0;
+  let from = 0;
+  let inString = false;
+  for (let at = 0; at < json.length; at++) {
+    const character = json[at]!;
+    if (character === "\\") at++;
+    else if (character === '"') inString = !inString;
+    else if (inString) continue;
+    else if (character === "[" || character === "{") from = ++depth === 1 ? at + 1 : from;
+    else if (character === "]" || character === "}" ? --depth === 0 : isSeparator(character)) {
+      parts.push(json.slice(from, at).trim());
+      from = at + 1;
+    }
+  }
+  return parts.filter((part) => part !== "");
+
+  function isSeparator(character: string): boolean {
+    return depth === 1 && (character === "," || character === ":");
+  }
+}

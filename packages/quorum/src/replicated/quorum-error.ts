@@ -28,6 +28,9 @@ export interface WriteResult {
   readonly context: string;
   /** The stores whose answers made the quorum. */
   readonly stores: readonly string[];
-  /** Whether a fallback is among them. Then a read may miss a write, even if r + w > n. */
+  /**
+   * Whether a fallback is among them, or counted for the read of a write without a context. Then a read may miss a
+   * write, even if r + w > n.
+   */
   readonly usedFallback: boolean;
 }

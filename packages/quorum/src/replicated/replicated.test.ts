@@ -1,3 +1,4 @@
+import { readFileSync } from "node:fs";
 import { SeededRandom, sleep } from "@coterie/core";
 import { VirtualTime } from "@coterie/core/testing";
 import { expect, onTestFinished, test, vi } from "vitest";
@@ -155,6 +156,78 @@ test("fallbacks keep a write possible, unless it is strict", async () => {
   expect(await sloppy.done(sloppy.db.get("k"))).toMatchObject({ value: "one", usedFallback: true });
   await expect(strict.done(strict.db.put("k", "one"))).rejects.toThrow(QuorumError);
   expect(strict.d.calls).toBe(0);
+});
+
+test.each(["put", "delete", "retry"] as const)(
+  "a %s without a context reports a fallback of its read",
+  async (call) => {
+    const { db, stores, a, b, c, d, done } = setUp(4);
+    for (const store of [a, b]) {
+      let refusals = 1;
+      store.around = (work) => (refusals-- > 0 ? Promise.reject(new Error("reset")) : work());
+    }
+    let written = call === "put" ? db.put("k", "one") : db.delete("k");
+    if (call === "retry") {
+      for (const store of [a, b, c])
+        vi.spyOn(store, "compareAndSet").mockRejectedValueOnce("reset");
+      written = written.then(
+        () => expect.unreachable(),
+        (error) => error.retry(),
+      );
+    }
+    const { stores: confirmed, usedFallback } = await done(written);
+    expect(d.calls).toBeGreaterThan(0);
+    expect(confirmed.map((name) => stores[name])).not.toContain(d);
+    expect(usedFallback).toBe(true);
+  },
+);
+
+/** The block of the README that replaces `c` by `d`. */
+const replaceStore = Object.getPrototypeOf(async () => {}).constructor(
+  "{ replicated, options, a, b, c, d }",
+  /^## Add, remove.*?```ts\n(.*?)```/ms.exec(
+    readFileSync(new URL("../../README.md", import.meta.url), "utf8"),
+  )![1],
+);
+
+test.each([{ n: 1 }, { n: 2, w: 1 }, { n: 3 }])(
+  "with %o, the README's steps to replace a store keep every value and every delete",
+  async (given) => {
+    const options = { ...given, strict: true, timeoutMs: 600_000 };
+    const [a, b, c, d] = [new MapStore(), new MapStore(), new MapStore(), new MapStore()];
+    const before = replicated({ a, b, c }, options);
+    const keys = Array.from({ length: 60 }, (_, i) => `k${i}`);
+    for (const key of keys) await before.put(key, "old");
+    await before.settled();
+    // With w = 1, only the leaving store gets some of these writes.
+    a.fail("compareAndSet");
+    const expected = new Map<string, string[]>(keys.map((key) => [key, ["old"]]));
+    for (const [i, key] of keys.entries()) {
+      const written = i % 2 === 0 ? before.put(key, "new") : before.delete(key);
+      if (await written.catch(() => false)) expected.set(key, i % 2 === 0 ? ["new"] : []);
+    }
+    await before.settled();
+    a.heal();
+    const steps = () => replaceStore({ replicated, options, a, b, c, d });
+    c.fail("get");
+    await expect(steps()).rejects.toThrow(/keep c.*"store":"c"/);
+    c.heal();
+    const records = new Map(c.records);
+    await steps();
+    expect(c.records).toEqual(records);
+    const after = replicated({ a, b, d }, options);
+    for (const [key, values] of expected) expect((await after.get(key)).siblings).toEqual(values);
+  },
+);
+
+test("a slip in the leaving stores is refused", async () => {
+  const [a, b] = [new MapStore(), new MapStore()];
+  const db = replicated({ a });
+  for (const options of [{ b }, { from: { b } }, { leaving: b }, { leaving: "b" }])
+    await expect(db.repair(options as never)).rejects.toThrow("repair({ leaving: { c } })");
+  for (const leaving of [{ a: b }, { old: a }])
+    await expect(db.repair({ leaving })).rejects.toThrow("still in the list");
+  await expect(db.repair({ leaving: { b: undefined as never } })).rejects.toThrow("b has no get()");
 });
 
 test("a store that fails after the quorum gets a fallback, whose copy goes home when the store answers again", async () => {

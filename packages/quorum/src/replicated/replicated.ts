@@ -27,8 +27,9 @@ import type { Ports } from "../replicas.ts";
 import { RequestTimers } from "../request-timers.ts";
 import { type ReplyListener, WriteFanOut } from "../write/write-fan-out.ts";
 import { QuorumError, type WriteResult } from "./quorum-error.ts";
+import type { QuorumStore } from "./quorum-store.ts";
 import { fromContext, toContext } from "./record.ts";
-import { type ReplicatedOptions, type Stores, settingsOf } from "./settings.ts";
+import { leavingStoresOf, type ReplicatedOptions, type Stores, settingsOf } from "./settings.ts";
 import { StoreLink } from "./store-link.ts";
 import { type RepairResult, StoreRepair } from "./store-repair.ts";
 import { StoreReplicas } from "./store-replicas.ts";
@@ -56,8 +57,11 @@ export interface Replicated<T> {
   ): Promise<WriteResult>;
   /** Like `put`. The stores keep a small record, so that an old copy cannot bring the value back. */
   delete(key: string, options?: { readonly context?: string | undefined }): Promise<WriteResult>;
-  /** Copies every record of every store to the n stores of its key, and removes it from others. Needs `keys()`. */
-  repair(): Promise<RepairResult>;
+  /**
+   * Copies every record of every store to the n stores of its key, and removes it from others. Needs `keys()`.
+   * `leaving` has stores that were taken out of the list. Their records are copied too, and they are not changed.
+   */
+  repair(options?: { readonly leaving?: Stores | undefined }): Promise<RepairResult>;
   /** Resolves when the copies and repairs that go on after requests have ended. Await it before closing stores. */
   settled(): Promise<void>;
 }
@@ -85,7 +89,8 @@ export class ReplicatedStores<T> implements Replicated<T> {
   readonly #bucket: Bucket;
   readonly #strict: boolean;
   readonly #merge: ReplicatedOptions<T>["merge"];
-  readonly #links = new Map<NodeId, StoreLink>();
+  readonly #stores: ReadonlyMap<NodeId, QuorumStore>;
+  readonly #linksTo: (stores: ReadonlyMap<NodeId, QuorumStore>) => Map<NodeId, StoreLink>;
   readonly #repair: StoreRepair;
   readonly #ports: Ports & { readonly replicas: StoreReplicas };
   readonly #readTools: ReadTools;
@@ -93,8 +98,12 @@ export class ReplicatedStores<T> implements Replicated<T> {
 
   constructor(stores: Stores, options: ReplicatedOptions<T>, system: Omit<Ports, "replicas">) {
     const { named, storesOf, n, r, w, strict, timeoutMs } = settingsOf(stores, options);
-    for (const [name, store] of named)
-      this.#links.set(name, new StoreLink(store, system.timers, timeoutMs));
+    this.#stores = named;
+    this.#linksTo = (each) =>
+      new Map(
+        Array.from(each, ([name, store]) => [name, new StoreLink(store, system.timers, timeoutMs)]),
+      );
+    const links = this.#linksTo(named);
     this.#bucket = { name: "replicated", n, r, w, rMin: 1, wMin: 1, mode: "siblings" };
     this.#strict = strict;
     this.#merge = options.merge;
@@ -102,8 +111,8 @@ export class ReplicatedStores<T> implements Replicated<T> {
       throw new TypeError(
         "replicated: merge gets one argument, the list of all siblings. For a function of two, pass (siblings) => siblings.reduce(ofTwo)",
       );
-    this.#repair = new StoreRepair(this.#links, storesOf, system.clock);
-    this.#ports = { ...system, replicas: new StoreReplicas(this.#links, storesOf, this.#repair) };
+    this.#repair = new StoreRepair(links, storesOf, system.clock);
+    this.#ports = { ...system, replicas: new StoreReplicas(links, storesOf, this.#repair) };
     this.#readTools = {
       asksAllPrimaries: true,
       hedges: new HedgeBudget({ ratio: 0, burst: 0 }),
@@ -155,14 +164,15 @@ export class ReplicatedStores<T> implements Replicated<T> {
     return this.#write("delete", key, new Uint8Array(0), options);
   }
 
-  async repair(): Promise<RepairResult> {
-    for (const [name, { store }] of this.#links) {
+  async repair(options: { readonly leaving?: Stores | undefined } = {}): Promise<RepairResult> {
+    const leaving = leavingStoresOf(options, this.#stores);
+    for (const [name, store] of [...this.#stores, ...leaving]) {
       if (typeof store.keys !== "function")
         throw new TypeError(
           `repair() must list the keys of each store, but the store ${name} has no keys()`,
         );
     }
-    return this.#repair.repairAll();
+    return this.#repair.repairAll(this.#linksTo(leaving));
   }
 
   settled(): Promise<void> {
@@ -205,16 +215,12 @@ export class ReplicatedStores<T> implements Replicated<T> {
       checkOptions(call, options, {
         context: { ...OPTION.text, otherNames: ["seen", "version", "clock"] },
       });
-    const seen =
-      options.context === undefined
-        ? (
-            await this.#read(
-              key,
-              `${JSON.stringify(key)} is not written, because it must be read first`,
-            )
-          ).set.context
-        : fromContext(key, options.context);
-    return this.#send(key, this.#mint(seen, value, call === "delete"), false);
+    const tombstone = call === "delete";
+    if (options.context !== undefined)
+      return this.#send(key, this.#mint(fromContext(key, options.context), value, tombstone));
+    const ifFailed = `${JSON.stringify(key)} is not written, because it must be read first`;
+    const { set, usedFallback } = await this.#read(key, ifFailed);
+    return this.#send(key, this.#mint(set.context, value, tombstone), usedFallback);
   }
 
   /** A set with one new version. Its clock covers `seen`, so a merge drops the versions that the writer has seen. */
@@ -238,8 +244,16 @@ export class ReplicatedStores<T> implements Replicated<T> {
     }).set;
   }
 
-  /** Without a quorum it waits for all replies, because only they tell a failed write from one in doubt. */
-  #send(key: string, set: VersionSet, mayBeStored: boolean): Promise<WriteResult> {
+  /**
+   * Without a quorum it waits for all replies, because only they tell a failed write from one in doubt.
+   * `readUsedFallback`: a fallback counted for the write's own read, which may so have missed a value.
+   */
+  #send(
+    key: string,
+    set: VersionSet,
+    readUsedFallback = false,
+    mayBeStored = false,
+  ): Promise<WriteResult> {
     return new Promise((resolve, reject) => {
       const { replicas } = this.#ports;
       const bucket = this.#bucket;
@@ -253,7 +267,8 @@ export class ReplicatedStores<T> implements Replicated<T> {
             resolve({
               context: toContext(key, set.context),
               stores: acknowledged.map(({ node }) => node),
-              usedFallback: acknowledged.some(({ role }) => role === "fallback"),
+              usedFallback:
+                readUsedFallback || acknowledged.some(({ role }) => role === "fallback"),
             });
           } else if (fanOut.hasAllReplies) {
             const count = `it needs ${bucket.w} copies and has ${acknowledged.length} (${fanOut.failures.join("; ")})`;
@@ -263,7 +278,7 @@ export class ReplicatedStores<T> implements Replicated<T> {
                 ? new QuorumError(`${write} has failed, and no store has it: ${count}`)
                 : new QuorumError(
                     `${write} is in doubt: ${count}. Reads may return it or not. retry() of this error sends it again safely`,
-                    () => this.#send(key, set, true),
+                    () => this.#send(key, set, readUsedFallback, true),
                   ),
             );
           }

@@ -58,10 +58,34 @@ export function settingsOf<T>(stores: Stores, options: ReplicatedOptions<T>): Se
   return { named, storesOf: placementOf([...named.keys()], n), n, r, w, strict, timeoutMs };
 }
 
+/** Checks the options of `repair`. A slip in them could let it report success while a leaving store is still needed. */
+export function leavingStoresOf(
+  options: { readonly leaving?: Stores | undefined },
+  listed: ReadonlyMap<NodeId, QuorumStore>,
+): ReadonlyMap<NodeId, QuorumStore> {
+  const { leaving, ...others } = Object(options) as typeof options;
+  const named = entriesOf(leaving);
+  const isOneStore = typeof Object(leaving).compareAndSet === "function";
+  if (Object.keys(others).length > 0 || isOneStore || typeof (leaving ?? {}) !== "object")
+    throw new TypeError(
+      "repair has one option, with stores by their names: repair({ leaving: { c } })",
+    );
+  for (const [name, store] of named) {
+    checkMethods(`repair: the leaving store ${name}`, store);
+    if (listed.has(name) || [...listed.values()].includes(store))
+      throw new TypeError(
+        `repair: the leaving store ${name} is still in the list that replicated() got. Take it out there. If a new store has taken its name, give the leaving one another name`,
+      );
+  }
+  return named;
+}
+
+function entriesOf(stores: Stores | undefined): ReadonlyMap<NodeId, QuorumStore> {
+  return new Map(stores instanceof Map ? stores : Object.entries(stores ?? {}));
+}
+
 function byName(stores: Stores): ReadonlyMap<NodeId, QuorumStore> {
-  const named = new Map<NodeId, QuorumStore>(
-    stores instanceof Map ? stores : Object.entries(stores ?? {}),
-  );
+  const named = entriesOf(stores);
   if (typeof stores !== "object" || named.size === 0)
     throw new TypeError("replicated needs at least one store, as in replicated({ a, b, c })");
   const names = new Map<QuorumStore, NodeId>();

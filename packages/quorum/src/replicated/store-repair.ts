@@ -28,6 +28,12 @@ class Pass {
   copied = 0;
   readonly reasons = new Map<NodeId, string>();
   readonly down = new Set<NodeId>();
+  /** Stores that are only read, because they are no longer in the list. */
+  readonly leaving: ReadonlyMap<NodeId, StoreLink>;
+
+  constructor(leaving: ReadonlyMap<NodeId, StoreLink> = new Map()) {
+    this.leaving = leaving;
+  }
 
   fail(store: NodeId, { reason, isOfKey }: StoreFailure): void {
     if (!this.reasons.has(store)) this.reasons.set(store, reason);
@@ -87,9 +93,9 @@ export class StoreRepair {
   }
 
   /** Repairs every key of every store. It holds only a few keys at a time. */
-  async repairAll(): Promise<RepairResult> {
-    const pass = new Pass();
-    for (const [store, link] of this.#links) {
+  async repairAll(leaving: ReadonlyMap<NodeId, StoreLink>): Promise<RepairResult> {
+    const pass = new Pass(leaving);
+    for (const [store, link] of [...leaving, ...this.#links]) {
       const pages = inPages(async () => link.store.keys!());
       while (!pass.down.has(store)) {
         const page = await link.inTime(() => pages.next());
@@ -122,7 +128,9 @@ export class StoreRepair {
       return stored;
     });
     if (!isHome) return;
-    const others = [...found.keys()].filter((store) => !primaries.includes(store));
+    const others = [...found.keys()].filter(
+      (store) => !primaries.includes(store) && !pass.leaving.has(store),
+    );
     await this.#atEach(others, pass, (link, store) => link.remove(key, found.get(store)!));
   }
 
@@ -135,7 +143,7 @@ export class StoreRepair {
     const results = await Promise.all(
       stores.map(async (store) => {
         if (pass.down.has(store)) return false;
-        const result = await call(this.#links.get(store)!, store);
+        const result = await call(this.#links.get(store) ?? pass.leaving.get(store)!, store);
         if ("reason" in result) pass.fail(store, result);
         return !("reason" in result);
       }),

@@ -1,4 +1,4 @@
-// One case for each command. Each runs as a process of its own.
+// One case for each command. Each runs as a process of its own, unless its `Way` says otherwise.
 import assert from "node:assert/strict";
 import { existsSync, readdirSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
@@ -6,9 +6,9 @@ import { counter, set } from "@coterie/client";
 import type { ClusterLook } from "@coterie/lab/console";
 import { parseRowKey } from "@coterie/shard-engine";
 import { readPages } from "../../apps/cli/src/cluster-backup/row-file.ts";
-import { CoterieProcess, coterie, type Finished } from "../support/coterie-process.ts";
+import { CoterieProcess, command, coterie, type Finished } from "../support/coterie-process.ts";
 import { eventually } from "../support/eventually.ts";
-import { OWNERS, SPARE, type Testbed } from "./testbed.ts";
+import { SPARE, type Testbed } from "./testbed.ts";
 import { type Attempt, filled, KEYS, keysOf, type Outcome, type Trial, valueIn } from "./trial.ts";
 
 /** These ask no cluster at an address. They work on files, or start nodes of their own. */
@@ -20,9 +20,7 @@ export const WITHOUT_NETWORK: readonly string[] = [
 
 export type CommandCase = (trial: Trial, bed: Testbed) => Promise<void>;
 
-const ALL = [...OWNERS, SPARE];
 const HOUR_MS = 3_600_000;
-const LEVEL_ALL = { level: "all" } as const;
 
 function environmentOf({ way }: Trial): Record<string, string> {
   return { ...way.env, COTERIE_CLUSTER: way.address, COTERIE_TIMEOUT_MS: String(way.timeoutMs) };
@@ -43,27 +41,36 @@ function cli<T = string>(
   read: (stdout: string) => T = (stdout) => stdout as T,
   stdin = "",
 ): Attempt<T> {
-  return async () =>
-    outcomeOf(await coterie(line.split(" "), { env: environmentOf(trial), stdin }), read);
+  return async () => outcomeOf(await run(trial, line, stdin), read);
+}
+
+function run(trial: Trial, line: string, stdin = ""): Promise<Finished> {
+  const words = line.split(" ");
+  return trial.way.isInProcess && words[0] !== "lock"
+    ? command([...words, "--cluster", trial.way.address], "", stdin)
+    : coterie(words, { env: environmentOf(trial), stdin });
 }
 
 const linesOf = (text: string): string[] => text.trim().split("\n");
 const idsOf = (nodes: readonly { id: string }[]): string[] => nodes.map(({ id }) => id).sort();
+const memberIds = (bed: Testbed): string[] => [...bed.members];
 const lww = ({ judge }: Trial) => judge.bucket("lww", { merge: "lww", encoding: "utf8" });
 const sets = ({ judge }: Trial) => judge.bucket("types", { type: set<string>() });
-const inLww = (trial: Trial) => async () => valueIn(await lww(trial).get(trial.name, LEVEL_ALL));
-const inSet = (trial: Trial) => async () => valueIn(await sets(trial).get(trial.name, LEVEL_ALL));
+const inLww = (trial: Trial) => async () =>
+  valueIn(await lww(trial).get(trial.name, trial.everywhere));
+const inSet = (trial: Trial) => async () =>
+  valueIn(await sets(trial).get(trial.name, trial.everywhere));
 
 /** A case for a command that reads, and prints JSON. */
 function shows<T>(
   line: string,
   pick: (json: ReturnType<typeof JSON.parse>) => T,
-  expected: T,
+  expected: T | ((bed: Testbed) => T),
 ): CommandCase {
-  return (trial) =>
+  return (trial, bed) =>
     trial.reads(
       cli(trial, `${line} --json`, (out) => pick(JSON.parse(out))),
-      expected,
+      expected instanceof Function ? expected(bed) : expected,
     );
 }
 
@@ -71,7 +78,7 @@ function shows<T>(
 function isRefused(line: string, reason: RegExp): CommandCase {
   return (trial) =>
     trial.reads(async () => {
-      const ended = await coterie(line.split(" "), { env: environmentOf(trial) });
+      const ended = await run(trial, line);
       if (reason.test(ended.stderr)) return { type: "done", value: true };
       const outcome = outcomeOf(ended, () => false);
       // The command cannot know that the order which it has sent is refused.
@@ -122,7 +129,7 @@ export const COMMAND_CASES: Readonly<Record<string, CommandCase>> = {
   touch: async (trial) => {
     await lww(trial).put(trial.name, "old", { ttlMs: HOUR_MS });
     const isExtended = async (): Promise<boolean> => {
-      const read = await lww(trial).get(trial.name, LEVEL_ALL);
+      const read = await lww(trial).get(trial.name, trial.everywhere);
       return read.kind === "value" && read.expiresAtMs! > Date.now() + 2 * HOUR_MS;
     };
     await trial.changes(cli(trial, `touch lww ${trial.name} --ttl 3h`), isExtended, true);
@@ -134,7 +141,7 @@ export const COMMAND_CASES: Readonly<Record<string, CommandCase>> = {
   },
   incr: (trial) => {
     const counters = trial.judge.bucket("types", { type: counter() });
-    const look = async () => (await counters.get(trial.name, LEVEL_ALL)).value;
+    const look = async () => (await counters.get(trial.name, trial.everywhere)).value;
     return trial.changes(cli(trial, `incr types ${trial.name} 2`), look, 2);
   },
   keys: async (trial) => {
@@ -178,9 +185,9 @@ export const COMMAND_CASES: Readonly<Record<string, CommandCase>> = {
 
   "bucket create": (trial, bed) =>
     trial.changes(
-      cli(trial, `bucket create ${trial.name} --w 3`),
-      async () => (await bucketOf(trial, bed))?.w,
-      3,
+      cli(trial, `bucket create ${trial.name} --ttl 1h`),
+      async () => (await bucketOf(trial, bed))?.ttlMs,
+      HOUR_MS,
     ),
   "bucket list": shows(
     "bucket list",
@@ -191,9 +198,9 @@ export const COMMAND_CASES: Readonly<Record<string, CommandCase>> = {
   "bucket set": async (trial, bed) => {
     await filled(trial);
     await trial.changes(
-      cli(trial, `bucket set ${trial.name} --w 3`),
-      async () => (await bucketOf(trial, bed)).w,
-      3,
+      cli(trial, `bucket set ${trial.name} --ttl 1h`),
+      async () => (await bucketOf(trial, bed)).ttlMs,
+      HOUR_MS,
     );
   },
   "bucket clear": async (trial) => {
@@ -227,28 +234,46 @@ export const COMMAND_CASES: Readonly<Record<string, CommandCase>> = {
     await trial.reads(cli(trial, `feed read ${trial.name} --cursor-file ${file}`, keys), [...KEYS]);
   },
 
-  status: shows("status", ({ nodes }) => idsOf(nodes), ALL),
-  members: shows("members", ({ members }) => idsOf(members), ALL),
+  status: shows("status", ({ nodes }) => idsOf(nodes), memberIds),
+  members: shows("members", ({ members }) => idsOf(members), memberIds),
   top: shows("top", ({ reads }) => Array.isArray(reads.keys), true),
-  explain: shows("explain lww key", ({ replicas }) => replicas.length, 3),
-  "log-level": shows("log-level", ({ nodes }) => idsOf(nodes), ALL),
-  "hints list": shows("hints list --node n2", ({ nodes }) => idsOf(nodes), ALL),
-  "hints drain": (trial) => {
-    const drain = cli(trial, "hints drain --node n3 --json", (out) =>
-      assert.equal(JSON.parse(out).node, "n3"),
+  explain: shows(
+    "explain lww key",
+    ({ replicas }) => replicas.length,
+    (bed) => Math.min(3, bed.owners.length),
+  ),
+  "log-level": shows("log-level", ({ nodes }) => idsOf(nodes), memberIds),
+  "hints list": (trial, bed) =>
+    shows(
+      `hints list --node ${bed.owners.at(-1)}`,
+      ({ nodes }) => idsOf(nodes),
+      memberIds,
+    )(trial, bed),
+  "hints drain": (trial, bed) => {
+    const node = bed.owners.at(-1);
+    const drain = cli(trial, `hints drain --node ${node} --json`, (out) =>
+      assert.equal(JSON.parse(out).node, node),
     );
     return trial.completes(drain, async () => true, true);
   },
-  "ring shares": shows("ring shares", ({ owners }) => idsOf(owners), OWNERS),
+  "ring shares": shows(
+    "ring shares",
+    ({ owners }) => idsOf(owners),
+    (bed) => bed.owners,
+  ),
   "ring status": shows("ring status", ({ phase }) => phase, "stable"),
-  "upgrade status": shows("upgrade status", ({ nodes }) => idsOf(nodes), ALL),
+  "upgrade status": shows("upgrade status", ({ nodes }) => idsOf(nodes), memberIds),
   "upgrade finalize": (trial) => {
     const finalize = cli(trial, "upgrade finalize --json", (out) =>
       assert(JSON.parse(out).existed),
     );
     return trial.completes(finalize, async () => true, true);
   },
-  init: shows("init", ({ existed, owners }) => [existed, owners.sort()], [true, OWNERS]),
+  init: shows(
+    "init",
+    ({ existed, owners }) => [existed, owners.sort()],
+    (bed) => [true, bed.owners],
+  ),
   "user list": shows("user list", ({ users }) => Array.isArray(users), true),
   "user set": (trial, bed) =>
     trial.changes(
@@ -273,14 +298,15 @@ export const COMMAND_CASES: Readonly<Record<string, CommandCase>> = {
 
   backup: async (trial, bed) => {
     await filled(trial);
+    const node = bed.owners.at(-1);
     const [whole, single] = [
       join(bed.directory, trial.name),
-      join(bed.directory, `${trial.name}-n4`),
+      join(bed.directory, `${trial.name}-${node}`),
     ];
     const backUp = cli(trial, `backup --whole-cluster ${whole}`);
     await trial.completes(backUp, () => keysInBackup(whole, trial.name), [...KEYS]);
-    const copy = cli(trial, `backup ${single} --node n4 --json`, (out) =>
-      assert.equal(JSON.parse(out).node, "n4"),
+    const copy = cli(trial, `backup ${single} --node ${node} --json`, (out) =>
+      assert.equal(JSON.parse(out).node, node),
     );
     await trial.completes(copy, async () => existsSync(single), true);
   },
@@ -289,9 +315,9 @@ export const COMMAND_CASES: Readonly<Record<string, CommandCase>> = {
     const restore = cli(trial, `restore ${backup} --merge --bucket ${trial.name}`);
     await trial.completes(restore, () => keysOf(trial.judge.rawBucket(trial.name)), [...KEYS]);
   },
-  repair: (trial) => {
+  repair: (trial, bed) => {
     const repair = cli(trial, "repair --partition 1 --json", (out) =>
-      assert.deepEqual(idsOf(JSON.parse(out).nodes), OWNERS),
+      assert.deepEqual(idsOf(JSON.parse(out).nodes), bed.owners),
     );
     return trial.completes(repair, async () => true, true);
   },
@@ -306,9 +332,9 @@ export const COMMAND_CASES: Readonly<Record<string, CommandCase>> = {
       12,
     );
   },
-  console: async (trial) => {
+  console: async (trial, bed) => {
     await filled(trial);
-    await trial.reads(() => visitConsole(trial), { seenBy: ALL, keys: [...KEYS] });
+    await trial.reads(() => visitConsole(trial, bed), { seenBy: memberIds(bed), keys: [...KEYS] });
   },
 
   http: (trial) => trial.changes(() => putOverHttp(trial), inLww(trial), trial.value("new")),
@@ -400,7 +426,10 @@ async function keysInBackup(directory: string, bucket: string): Promise<string[]
 }
 
 /** Starts the console, and asks what its page asks: the view of each node, and the keys of the trial's bucket. */
-async function visitConsole(trial: Trial): Promise<Outcome<{ seenBy: string[]; keys: string[] }>> {
+async function visitConsole(
+  trial: Trial,
+  bed: Testbed,
+): Promise<Outcome<{ seenBy: string[]; keys: string[] }>> {
   const server = new CoterieProcess(["console", "--port", "0", "--no-open"], {
     env: environmentOf(trial),
   });
@@ -419,8 +448,11 @@ async function visitConsole(trial: Trial): Promise<Outcome<{ seenBy: string[]; k
     const seenBy = new Set<string>();
     // As the page does, this asks again after a failure.
     await eventually(async () => {
-      for (const { from } of ((await ask("cluster.json")) as ClusterLook).links) seenBy.add(from);
-      assert.equal(seenBy.size, ALL.length, `the console has the views of ${[...seenBy]}`);
+      const { links, nodes }: ClusterLook = await ask("cluster.json");
+      for (const { from } of links) seenBy.add(from);
+      // A single node has no links.
+      if (nodes.length === 1 && nodes[0]!.isAnswering) seenBy.add(nodes[0]!.id);
+      assert.equal(seenBy.size, bed.members.length, `the console has the views of ${[...seenBy]}`);
     });
     const { rows } = await eventually(() => ask(`keys.json?bucket=${trial.name}`));
     const keys = rows.map(({ name }: { name: { text: string } }) => name.text).sort();

@@ -84,7 +84,7 @@ function onKey<Bucket extends { readonly name: string }>(
     await prepare?.(open(judge), key);
     const stored = judge.rawBucket(open(judge).name);
     const look = async (): Promise<unknown> => {
-      const read = await stored.get(key, stored.isLinearizable ? {} : { level: "all" });
+      const read = await stored.get(key, stored.isLinearizable ? {} : trial.everywhere);
       const texts = read.siblings.map(({ bytes }) => Buffer.from(bytes).toString());
       const values = stored.hasDataTypes ? texts.map((text) => JSON.parse(text)) : texts;
       return values.length > 1 ? { siblings: values } : values[0];
@@ -110,7 +110,7 @@ function touches(open: (store: Store) => Pick<ReturnType<typeof lww>, "touch">):
     const { judge, name: key } = trial;
     await lww(judge).put(key, "old", { ttlMs: HOUR_MS });
     const isExtended = async (): Promise<boolean> => {
-      const read = await lww(judge).get(key, { level: "all" });
+      const read = await lww(judge).get(key, trial.everywhere);
       return read.kind === "value" && read.expiresAtMs! > Date.now() + 2 * HOUR_MS;
     };
     const touch = sdk(trial, (store) => open(store).touch(key, { ttlMs: 3 * HOUR_MS }));
@@ -222,8 +222,8 @@ export const SDK_CASES: Readonly<Record<string, Case>> = {
   },
   "Store.alterBucket": async (trial) => {
     await filled(trial);
-    const alter = sdk(trial, (store) => store.alterBucket(trial.name, { w: 3 }));
-    await trial.changes(alter, async () => (await infoOf(trial))?.w, 3);
+    const alter = sdk(trial, (store) => store.alterBucket(trial.name, { ttlMs: HOUR_MS }));
+    await trial.changes(alter, async () => (await infoOf(trial))?.ttlMs, HOUR_MS);
   },
   "Store.dropBucket": async (trial) => {
     await filled(trial);

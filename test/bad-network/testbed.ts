@@ -11,7 +11,7 @@ import { type TestNames, testNames } from "../support/test-names.ts";
 import { KEYS, type Trial } from "./trial.ts";
 
 /** More than N, so that no node has every key. */
-export const OWNERS = ["n1", "n2", "n3", "n4"];
+const OWNERS = ["n1", "n2", "n3", "n4"];
 /** A member that owns nothing. */
 export const SPARE = "n5";
 
@@ -23,26 +23,30 @@ const BUCKETS = { lww: "lww", siblings: "siblings", types: "types", exact: "line
  * take connections with and without TLS.
  */
 export class Testbed {
-  readonly names: TestNames;
+  names!: TestNames;
+  owners: readonly string[] = OWNERS;
   cluster!: RealCluster;
   stranger!: RealCluster;
   /** In the order of the nodes. */
   statusPorts: readonly number[] = [];
   readonly #directory = temporaryDirectory();
 
-  private constructor() {
-    this.names = testNames(this.directory);
-  }
+  private constructor() {}
 
-  static async start(): Promise<Testbed> {
+  /** With `size`, the cluster has so many nodes as `coterie dev --nodes` starts them, without names and TLS. */
+  static async start(size?: number): Promise<Testbed> {
     const bed = new Testbed();
     try {
-      await bed.#start();
+      await (size === undefined ? bed.#start() : bed.#startPlain(size));
       return bed;
     } catch (error) {
       await bed.stop();
       throw error;
     }
+  }
+
+  get members(): readonly string[] {
+    return this.cluster.nodes.map(({ id }) => id);
   }
 
   get directory(): string {
@@ -83,7 +87,20 @@ export class Testbed {
     this.#directory.remove();
   }
 
+  async #startPlain(size: number): Promise<void> {
+    this.stranger = await RealCluster.start(1);
+    this.cluster = await RealCluster.start(size);
+    this.owners = this.members;
+    await this.#createBuckets();
+  }
+
+  async #createBuckets(): Promise<void> {
+    for (const [name, mode] of Object.entries(BUCKETS))
+      await eventually(() => this.json(`bucket create ${name} --mode ${mode}`));
+  }
+
   async #start(): Promise<void> {
+    this.names = testNames(this.directory);
     const ids = [...OWNERS, SPARE];
     const made = ["ca", `node ${ids.join(" ")} balancer`, "client admin --admin"];
     for (const words of made) await run(`certs ${words} --dir ${join(this.directory, "certs")}`);
@@ -107,8 +124,7 @@ export class Testbed {
     this.stranger = await RealCluster.startAt([place("n1", ids.length, "127.0.0.1")], options);
     this.cluster = await RealCluster.startAt(places, options, OWNERS.length);
     await eventually(() => this.json("certs revoke node/balancer"));
-    for (const [name, mode] of Object.entries(BUCKETS))
-      await eventually(() => this.json(`bucket create ${name} --mode ${mode}`));
+    await this.#createBuckets();
     // With this much to copy, a throttled join lasts while the next commands are tried.
     const direct = { discover: false, timeoutMs: PATIENCE_MS, connectTimeoutMs: PATIENCE_MS };
     await using store = await connect(this.cluster.addresses, direct);

@@ -21,6 +21,8 @@ export interface Way {
   /** The addresses of the nodes without any fault, for the judge. */
   readonly direct: string;
   readonly seed: number;
+  /** Whether commands run in the test's process, which is faster. They then ignore `env`. */
+  readonly isInProcess?: boolean;
 }
 
 /** How a call has ended, by its own word. `failed` promises that a single change was not made. */
@@ -60,6 +62,11 @@ export class Trial {
     this.way = way;
     this.judge = judge;
     this.#tally = tally;
+  }
+
+  /** The options with which the judge asks every replica. Two nodes have only a majority of three copies. */
+  get everywhere(): { readonly level: "all" | "quorum" } {
+    return { level: this.way.direct.split(",").length === 2 ? "quorum" : "all" };
   }
 
   /** The value of one of `KEYS`. */
@@ -171,9 +178,7 @@ export const KEYS: readonly string[] = Array.from({ length: 12 }, (_, i) => `k${
 export async function filled(trial: Trial, group?: string) {
   const whole = trial.judge.bucket(trial.name, { merge: "lww", encoding: "utf8" });
   const bucket = group === undefined ? whole : whole.group(group);
-  await bucket.putMany(
-    KEYS.map((key) => ({ key, value: trial.value(key), level: "all" as const })),
-  );
+  await bucket.putMany(KEYS.map((key) => ({ key, value: trial.value(key), ...trial.everywhere })));
   return bucket;
 }
 

@@ -1,3 +1,4 @@
+import { majorityOf } from "@coterie/caspaxos/internal";
 import { bytesEqual } from "@coterie/core";
 import { nodesInWords } from "@coterie/core/internal";
 import { oldAndNewOwners, type RingRecord, RingView } from "@coterie/hash-ring";
@@ -287,7 +288,8 @@ export class FeedReader {
   #bucketOf(name: string): FeedBucket | undefined {
     const linearizable = this.#parts.linearizableBuckets.get(name);
     if (linearizable === undefined) return this.#parts.buckets.get(name);
-    return { ...linearizable, mode: "linearizable", wMin: Math.floor(linearizable.n / 2) + 1 };
+    const wMin = majorityOf(this.#parts.cluster.ring.record.owners, linearizable.n);
+    return { ...linearizable, mode: "linearizable", wMin };
   }
 
   /** Learns the newest ring and definition. Returns whether a majority has answered. */

@@ -141,5 +141,5 @@ export function whyUnreachable(
 /** The message for a cluster in which too few nodes store data. Only an operator can change that. */
 export function tooFewOwners(owners: number): string {
   const nodes = owners === 1 ? "1 node stores" : `${owners} nodes store`;
-  return `only ${nodes} data: add others with "coterie ring join", or use a bucket with fewer copies`;
+  return `only ${nodes} data: add others with "coterie ring join", or use a bucket with fewer copies (--n ${owners}). Nodes with --replicas-default ${owners} create such buckets`;
 }

@@ -209,17 +209,20 @@ it("an expiry is not held back if the key's clock was pruned", async () => {
   });
 });
 
-it("a delete is not held back if it was collected before the watcher asks again", async () => {
-  scenario.close();
-  scenario = await Scenario.begin({ nodes: 3, collection: { graceMs: 0, intervalMs: 50 } });
-  await scenario.via("n1").put("k", "1");
-  const { digest, context } = await done(ask("n1", {}));
-  await scenario.via("n1").delete("k");
-  await scenario.run(5_000);
-  expect(scenario.stored("n1")).toEqual([]);
-  const answer = await within(100, ask("n1", { digest, context }));
-  expect(answer).toMatchObject({ unchanged: false, siblings: [] });
-});
+it.each([3, 2])(
+  "on %i nodes, a delete is not held back if it was collected before the watcher asks again",
+  async (nodes) => {
+    scenario.close();
+    scenario = await Scenario.begin({ nodes, collection: { graceMs: 0, intervalMs: 50 } });
+    await scenario.via("n1").put("k", "1");
+    const { digest, context } = await done(ask("n1", {}));
+    await scenario.via("n1").delete("k");
+    await scenario.run(5_000);
+    expect(scenario.stored("n1")).toEqual([]);
+    const answer = await within(100, ask("n1", { digest, context }));
+    expect(answer).toMatchObject({ unchanged: false, siblings: [] });
+  },
+);
 
 it("a write that the node has missed shows after the wait", async () => {
   const { digest } = await done(ask(first, {}));

@@ -1,4 +1,5 @@
 import { type NodeId, sleep } from "@coterie/core";
+import { BucketMode, type Bucket as WireBucket } from "@coterie/wire";
 import type { ReadOptions } from "../call-options.ts";
 import { CoterieError } from "../coterie-error.ts";
 import { CONCURRENCY, mapConcurrently } from "../map-concurrently.ts";
@@ -155,6 +156,8 @@ class Runs implements Iterable<readonly number[]> {
 interface Listing {
   readonly partition: number;
   readonly primaries: readonly NodeId[];
+  /** How many of them must list it. */
+  readonly required: number;
   /** Primaries that were not asked yet, the best first. */
   waiting: NodeId[];
   readonly faults: string[];
@@ -180,11 +183,9 @@ async function keysInRun(
     if (Array.isArray(listed)) return listed;
     // The nodes that failed may have left the ring.
     if (view.topology.epoch > topology.epoch) continue;
-    const { lacking, required } = listed;
-    if (!lacking.isMoving || waitMs >= left().timeoutMs) {
-      const whyNotRelayed = view.links.whyNotRelayed(lacking.primaries);
-      throw tooFew(lacking, required, whyNotRelayed);
-    }
+    const { lacking } = listed;
+    if (!lacking.isMoving || waitMs >= left().timeoutMs)
+      throw tooFew(lacking, topology.buckets.get(parts.bucket), view.links);
     await view.refreshAfter(waitMs);
   }
 }
@@ -199,18 +200,18 @@ async function keysUnder(
   { bucket, kvClient, view }: ScanParts,
   run: readonly number[],
   options: ReadOptions,
-): Promise<Listed[] | { readonly lacking: Listing; readonly required: number }> {
+): Promise<Listed[] | { readonly lacking: Listing }> {
   const keys = new Map<string, Listed>();
   const take = (name: Uint8Array, isGroup: boolean): void => {
     keys.set(String.fromCharCode(Number(isGroup), ...name), listedOf(bucket, name, isGroup));
   };
-  const required = options.r ?? requiredOf(topology, bucket, options);
   const standIn = view.locality.standInFor(topology.reachOf(bucket, options) === "bound");
   const regions = options.regions === "each" ? topology.regions : [standIn ?? topology];
   let open: readonly Listing[] = regions.flatMap((region) =>
     run.map((partition) => ({
       partition,
       primaries: region.primariesOfPartition(bucket, partition),
+      required: options.r ?? requiredOf(region, bucket, options),
       waiting: [...region.primariesOfPartition(bucket, partition)],
       faults: [],
       received: 0,
@@ -220,7 +221,9 @@ async function keysUnder(
   // A new client cannot tell yet which nodes are down. If it asked one of those, it would wait for its whole timeout.
   const { timeoutMs } = kvClient.timeLeft(options)();
   for (let ms = 0; ms < timeoutMs && !options.signal?.aborted; ms += CONNECT_WAIT_MS) {
-    const connecting = open.filter(({ waiting }) => view.links.connectToEnough(waiting, required));
+    const connecting = open.filter(({ waiting, required }) =>
+      view.links.connectToEnough(waiting, required),
+    );
     if (connecting.length === 0) break;
     await sleep(kvClient.timers, CONNECT_WAIT_MS);
   }
@@ -228,8 +231,8 @@ async function keysUnder(
     const asked = new Map<NodeId, Listing[]>();
     for (const listing of open) {
       listing.waiting = view.links.rank(listing.waiting);
-      const next = listing.waiting.splice(0, required - listing.received);
-      if (next.length === 0) return { lacking: listing, required };
+      const next = listing.waiting.splice(0, listing.required - listing.received);
+      if (next.length === 0) return { lacking: listing };
       for (const node of next) asked.set(node, [...(asked.get(node) ?? []), listing]);
     }
     await Promise.all(
@@ -237,22 +240,27 @@ async function keysUnder(
         listAt(kvClient, bucket, node, topology.epoch, listings, options, take),
       ),
     );
-    open = open.filter(({ received }) => received < required);
+    open = open.filter(({ received, required }) => received < required);
   }
   // A partition is a range of tokens, so this is also the order of partitions.
   return [...keys.values()].sort(compareListed);
 }
 
 function tooFew(
-  { partition, faults, received }: Listing,
-  required: number,
-  whyNotRelayed: string | undefined,
+  { partition, primaries, required, faults, received }: Listing,
+  bucket: WireBucket | undefined,
+  links: ScanParts["view"]["links"],
 ): CoterieError {
+  const whyNotRelayed = links.whyNotRelayed(primaries);
   const more = whyNotRelayed === undefined ? "" : `. ${whyNotRelayed}`;
   const why = faults.length > 0 ? faults.join("; ") : "no other node stores them";
+  const advice = [
+    primaries.length < required ? 'add nodes with "coterie ring join"' : "go on when they are back",
+    ...(bucket?.mode === BucketMode.LINEARIZABLE || required === 1 ? [] : ["ask with a smaller r"]),
+  ];
   return new CoterieError(
     "UNAVAILABLE",
-    `${received} of ${required} replicas listed the keys of partition ${partition} (${why}): go on when they are back, or ask with a smaller r${more}`,
+    `${received} of ${required} replicas listed the keys of partition ${partition} (${why}): ${advice.join(", or ")}${more}`,
     { required, received },
   );
 }
@@ -306,9 +314,13 @@ async function listAt(
 
 /** The number of replicas that a node asks when it reads a key with these options. */
 function requiredOf(topology: Topology, bucket: string, { level, mode }: ReadOptions): number {
+  const known = topology.buckets.get(bucket);
   // Each node lists such a bucket from enough replicas. A region may have fewer nodes than their majority.
-  if (topology.regions.length > 1 && topology.buckets.get(bucket)?.home === "all") return 1;
-  const { n, r, rMin } = topology.buckets.get(bucket) ?? { n: 3, r: 2, rMin: 2 };
+  if (topology.regions.length > 1 && known?.home === "all") return 1;
+  // If there are fewer owners than a majority of N, all of them decide about a linearizable key.
+  if (known?.mode === BucketMode.LINEARIZABLE) return Math.min(known.r, topology.ownerCount);
+  const usual = Math.min(2, topology.ownerCount);
+  const { n, r, rMin } = known ?? { n: Math.min(3, topology.ownerCount), r: usual, rMin: usual };
   switch (level) {
     case "one":
       return 1;

@@ -202,7 +202,10 @@ export class Watches {
     // Replicas that differ are asked twice, and a monotonic read writes back.
     const tripsMs = 3 * this.#parts.peers.longestRoundTripMs;
     const timeoutMs = Math.max(1, Math.min(READ_OF_ALL_MS + tripsMs, leftMs));
-    const ofAll = { ...waiter.request, r: 0, level: Level.ALL, strict: true, timeoutMs };
+    // The level alone would ask for N answers, also if there are fewer owners.
+    const owners = this.#parts.cluster.ring.record.owners.length;
+    const r = owners < (this.#parts.buckets.get(waiter.request.bucket)?.n ?? 0) ? owners : 0;
+    const ofAll = { ...waiter.request, r, level: Level.ALL, strict: true, timeoutMs };
     // The caller may have its state from another region.
     if (hasRegions) ofAll.regions = Regions.EACH;
     const result = await this.#readInTurn(waiter, ofAll);

@@ -129,6 +129,10 @@ test("a user without the right is refused with a sentence that names the cause",
     'FORBIDDEN: user till has no right to use bucket "salaries"',
   );
   expect(await refusal({ tls: false })).toMatch(/^FORBIDDEN: .* accepts only connections with TLS/);
+  expect(await refusal({ tls: true })).toMatch(/Nodes need a certificate of the client/);
+  expect(await refusal({ tls: { ca: certificate("ca") } })).toMatch(
+    /^FORBIDDEN: .* who have a certificate/,
+  );
   const authority = {
     certificate: readFileSync(certificate("ca"), "utf8"),
     key: readFileSync(join(certs(), "ca.key"), "utf8"),

@@ -26,3 +26,16 @@ test.each([{}, false, "secret", { cert: "client.pem" }])(
     });
   },
 );
+
+test.each([
+  ["yes", "tls must be true, false"],
+  [{ key: "client.key" }, "a key and no cert"],
+  [{ ca: ["ca.crt"] }, "tls.ca must be the path"],
+  [{ ca: "no-such.crt" }, "the authority cannot be read"],
+  [{ ca: "-----BEGIN nothing" }, "the ca is no certificate"],
+])("%j is refused as tls, with its cause", async (tls, cause) => {
+  await expect(connect("127.0.0.1:0", { tls: tls as never })).rejects.toMatchObject({
+    code: "INVALID",
+    message: expect.stringContaining(cause),
+  });
+});

@@ -9,6 +9,7 @@ import {
   GrpcDialer,
   OwnCertificates,
 } from "@coterie/transport-grpc/client";
+import { proxyTrust } from "@coterie/transport-grpc/internal";
 import { KvService } from "@coterie/wire";
 import type { ChannelCredentials } from "@grpc/grpc-js";
 import { CoterieError, openStore, type Store, type StoreOptions } from "./core/index.ts";
@@ -17,13 +18,20 @@ export interface ConnectOptions extends StoreOptions {
   /**
    * The certificate of this client, for a cluster with TLS. `coterie certs client` makes one. Default: the environment
    * variables `COTERIE_TLS_CERT`, `COTERIE_TLS_KEY` and `COTERIE_TLS_CA`, or no encryption. `false`: no encryption.
+   *
+   * `{ ca }` encrypts without a certificate of this client, for a proxy that ends TLS. `true` encrypts in any case:
+   * with what the environment names, or else with the authorities that Node.js trusts.
    */
-  readonly tls?: CertificateFiles | false | undefined;
+  readonly tls?: CertificateFiles | { readonly ca: string | Uint8Array } | boolean | undefined;
   /** Credentials of `@grpc/grpc-js` 1.13 or newer, in place of `tls`. */
   readonly credentials?: ChannelCredentials;
 }
 
 const ADDRESS_DEFAULT = "127.0.0.1:7400";
+/** The words in which Node.js refuses the certificate of a server. */
+const DISTRUST = /self.signed|issuer certificate|first certificate|altnames/;
+const ADVICE_WITHOUT_CERTIFICATE =
+  "For a proxy that ends TLS, pass its authority as tls: { ca }, and use a name that its certificate has. Nodes need a certificate of the client: pass tls: { cert }";
 
 /** The argument of `connect` if there is only one. */
 export interface ConnectTarget extends ConnectOptions {
@@ -58,7 +66,8 @@ export async function connect(
   if (seeds.length === 0) throw new CoterieError("INVALID", `no address is given: ${ADDRESS_FORM}`);
   const bad = seeds.find((seed) => parseAddress(seed) === undefined && !isTarget(seed));
   if (bad !== undefined) throw new CoterieError("INVALID", `"${bad}" is not ${ADDRESS_FORM}`);
-  const chosen = credentials ?? credentialsOf(tls);
+  const files = credentials ? undefined : filesOf(tls, onWarning);
+  const chosen = credentials ?? (files && credentialsOf(files));
   if (chosen !== undefined && typeof chosen._createSecureConnector !== "function") {
     throw new CoterieError(
       "INVALID",
@@ -74,22 +83,55 @@ export async function connect(
   const ports = { dialer, keystream, asyncStorage: new AsyncLocalStorage() };
   const region = options.region ?? (process.env["COTERIE_REGION"]?.trim() || undefined);
   const zone = options.zone ?? (process.env["COTERIE_ZONE"]?.trim() || undefined);
-  return openStore(seeds, ports, { onWarning, ...options, region, zone });
+  return openStore(seeds, ports, { onWarning, ...options, region, zone }).catch((error) => {
+    const isDistrust = error.code === "UNAVAILABLE" && DISTRUST.test(error.message);
+    if (files === undefined || files.cert !== undefined || !isDistrust) throw error;
+    throw new CoterieError("UNAVAILABLE", `${error.message}. ${ADVICE_WITHOUT_CERTIFICATE}`, {
+      cause: error,
+    });
+  });
 }
 
 function warnInProcess(sentence: string): void {
   process.emitWarning(sentence, "CoterieWarning");
 }
 
-function credentialsOf(tls: ConnectOptions["tls"]): ChannelCredentials | undefined {
-  const files = tls ?? certificateInEnvironment(process.env);
-  if (!files) return undefined;
+function credentialsOf({ cert, key, ca }: Partial<CertificateFiles>): ChannelCredentials {
+  if (cert === undefined && key !== undefined)
+    throw new CoterieError(
+      "INVALID",
+      "tls has a key and no cert: pass the certificate of that key as cert",
+    );
   try {
-    return new DialCredentials(new OwnCertificates(files));
+    return new DialCredentials(
+      cert === undefined ? proxyTrust(ca) : new OwnCertificates({ cert, key, ca }),
+    );
   } catch (error) {
     if (!(error instanceof CertificateFault)) throw error;
     throw new CoterieError("INVALID", error.message, { cause: error });
   }
+}
+
+/** Reads the option `tls`. Undefined: no encryption. Other clients take the contents of files as bytes, as here. */
+function filesOf(
+  tls: unknown,
+  warn: (sentence: string) => void,
+): Partial<CertificateFiles> | undefined {
+  const inEnvironment = certificateInEnvironment(process.env);
+  if (tls === true) return inEnvironment ?? { ca: process.env["COTERIE_TLS_CA"] || undefined };
+  if (!tls) return tls === undefined || tls === null ? inEnvironment : undefined;
+  if (typeof tls !== "object" || Array.isArray(tls) || tls instanceof Uint8Array)
+    throw new CoterieError("INVALID", "tls must be true, false, { ca } or { cert, key, ca }");
+  const { cert, key, ca, ...others } = tls as Record<string, unknown>;
+  for (const name of Object.keys(others))
+    warn(`tls has no option "${name}", and ignores it. Its options are cert, key, ca`);
+  const texts = Object.entries({ cert, key, ca }).map(([name, value]) => {
+    if (value instanceof Uint8Array) return [name, Buffer.from(value).toString()];
+    if (value === undefined || value === null || typeof value === "string")
+      return [name, value ?? undefined];
+    throw new CoterieError("INVALID", `tls.${name} must be the path of a PEM file, or its text`);
+  });
+  return Object.fromEntries(texts);
 }
 
 /** Whether gRPC resolves the address itself, such as `dns:///db:7400` or `unix:/run/coterie.sock`. */

@@ -9,5 +9,6 @@ export {
   firstToExpire,
   nameInWords,
 } from "./tls/certificate-chain.ts";
+export { proxyTrust } from "./tls/certificates.ts";
 export { checkCertificate } from "./tls/check-certificate.ts";
 export { OpenConnections, type OpenConnectionsOptions } from "./tls/open-connections.ts";

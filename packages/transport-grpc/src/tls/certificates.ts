@@ -232,6 +232,19 @@ export function whyUntrusted(
   return `${namedCa} does not have the authority of ${named}, so nodes would not trust it. ${nameInWords(chain.at(-1)!.issuer)} is missing: a root belongs into ${namedCa}, an intermediate authority at the end of ${named}`;
 }
 
+/** What a client without a certificate trusts. The other end is then a proxy that ends TLS, and no node. */
+export interface ProxyTrust {
+  readonly context: SecureContext;
+}
+
+/** `ca` is the path of a PEM file, or its text. Default: the authorities of Node.js. Throws `CertificateFault`. */
+export function proxyTrust(ca: string | undefined): ProxyTrust {
+  if (ca === undefined) return { context: createSecureContext() };
+  const text = read("authority", ca);
+  parse(text, isText(ca) ? "the ca" : ca);
+  return { context: createSecureContext({ ca: text }) };
+}
+
 function read(what: string, source: string): string {
   if (isText(source)) return source;
   try {

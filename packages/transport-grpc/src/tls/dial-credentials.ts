@@ -6,7 +6,7 @@ import { ChannelCredentials, credentials as Credentials } from "@grpc/grpc-js";
 import { isIp } from "../dial/host-names.ts";
 import { openSocket } from "../dial/open-socket.ts";
 import { identityInNames } from "./certificate-identity.ts";
-import type { Certificates, OwnCertificates } from "./certificates.ts";
+import type { Certificates, OwnCertificates, ProxyTrust } from "./certificates.ts";
 import type { OpenConnections } from "./open-connections.ts";
 import { certificateFault, isCutOff, speaksNoTls } from "./tls-fault.ts";
 
@@ -56,15 +56,16 @@ export async function secureWith(
 /**
  * Connects to nodes with this process's certificates. The other end must be a node of the same cluster, whatever its
  * address is. So certificates need not name addresses, and grpc-js's own credentials, which check them, cannot be used.
+ * With a `ProxyTrust`, the other end must have a certificate for the host that was dialled, as on the web.
  */
 export class DialCredentials extends ChannelCredentials {
-  readonly #certificates: OwnCertificates;
+  readonly #certificates: OwnCertificates | ProxyTrust;
   readonly #isPlainAllowed: boolean;
   readonly #connections: OpenConnections | undefined;
 
   /** `isPlainAllowed`: connects without encryption to a node that does not speak TLS yet. */
   constructor(
-    certificates: OwnCertificates,
+    certificates: OwnCertificates | ProxyTrust,
     isPlainAllowed = false,
     connections?: OpenConnections,
   ) {
@@ -108,7 +109,8 @@ export class DialCredentials extends ChannelCredentials {
     const host = parseAddress(authority)?.host ?? "";
     const { remoteAddress = "", remotePort = 0 } = socket;
     try {
-      const secured = await secure(socket, host, this.#certificates.current, this.#connections);
+      const own = "current" in this.#certificates ? this.#certificates.current : this.#certificates;
+      const secured = await secure(socket, host, own, this.#connections);
       return { socket: secured, isEncrypted: true };
     } catch (error) {
       if (!speaksNoTls(error as Error)) throw error;
@@ -128,7 +130,7 @@ export class DialCredentials extends ChannelCredentials {
 function secure(
   socket: Socket,
   host: string,
-  own: Certificates,
+  own: Certificates | ProxyTrust,
   connections: OpenConnections | undefined,
 ): Promise<TLSSocket> {
   return new Promise((resolve, reject) => {
@@ -139,8 +141,9 @@ function secure(
       // An IP address is not allowed there.
       ...(host === "" || isIp(host) ? {} : { servername: host }),
       // Node would cut the connection at once, and its error says nothing of the certificate. `faultOf` decides below.
-      rejectUnauthorized: false,
-      checkServerIdentity: () => undefined,
+      ...("identity" in own
+        ? { rejectUnauthorized: false, checkServerIdentity: () => undefined }
+        : { rejectUnauthorized: true, host }),
     });
     const end = (): void => reject(Object.assign(new Error("closed"), { code: "ECONNRESET" }));
     // This listener stays for good. An error without a listener would end the process.
@@ -148,7 +151,7 @@ function secure(
     secured.once("close", end);
     secured.once("secureConnect", () => {
       secured.off("close", end);
-      const fault = faultOf(secured, own, connections);
+      const fault = "identity" in own ? faultOf(secured, own, connections) : undefined;
       if (fault === undefined) {
         resolve(secured);
         return;

@@ -4,6 +4,7 @@ import type { ListHintsResponse } from "@coterie/wire";
 import { CliError } from "../cli-error.ts";
 import { ClusterAdmin } from "../cluster/cluster-admin.ts";
 import { addClusterOptions } from "../cluster/cluster-options.ts";
+import { type ClusterTime, clusterTime } from "../cluster/cluster-time.ts";
 import { addNodeOption, askOneNode } from "../cluster/one-node.ts";
 import {
   bytesToText,
@@ -28,7 +29,7 @@ export function define(command: Command, terminal: Terminal): void {
         ? new ClusterAdmin(options).ask("listHints", request)
         : askOneNode(options, "read", "listHints", request));
       if (options.json) printJson(terminal, hintsToJson(response));
-      else printHints(terminal, response);
+      else await printHints(terminal, response, clusterTime(new ClusterAdmin(options)));
     });
   const drain = addNodeOption(command.command("drain"), "the node whose hints are delivered");
   addClusterOptions(drain, DRAIN_TIMEOUT_MS)
@@ -74,7 +75,11 @@ function hintsToJson({ hints, nodes }: ListHintsResponse) {
   };
 }
 
-function printHints(terminal: Terminal, { hints, nodes }: ListHintsResponse): void {
+async function printHints(
+  terminal: Terminal,
+  { hints, nodes }: ListHintsResponse,
+  time: ClusterTime,
+): Promise<void> {
   const counts = nodes.map(({ nodeId, error, hints: count, bytes }) =>
     error === undefined
       ? [nodeId, countToText(count), bytesToText(bytes)]
@@ -82,7 +87,7 @@ function printHints(terminal: Terminal, { hints, nodes }: ListHintsResponse): vo
   );
   print(terminal, table(terminal, ["kept by", "hints", "bytes"], counts));
   if (hints.length === 0) return;
-  const nowMs = Date.now();
+  const nowMs = await time();
   const oldestFirst = [...hints].sort((a, b) => a.sinceMs - b.sinceMs);
   const rows = oldestFirst.map((hint) => [
     hint.intendedFor,

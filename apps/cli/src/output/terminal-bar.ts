@@ -18,10 +18,10 @@ export function progressLines(
   terminal: Terminal,
   json: boolean | undefined,
 ): (text: string) => void {
-  let lineMs = Date.now();
+  let lineMs = performance.now();
   return (text) => {
-    if (json || Date.now() - lineMs < LINE_EVERY_MS) return;
-    lineMs = Date.now();
+    if (json || performance.now() - lineMs < LINE_EVERY_MS) return;
+    lineMs = performance.now();
     note(terminal, text);
   };
 }

@@ -19,7 +19,7 @@ export function transferBar(
   const say = (text: string): void => {
     note(terminal, text);
   };
-  const beganMs = Date.now();
+  const beganMs = performance.now();
   const known = totalBytes !== undefined && totalBytes > 0;
   if (terminal.stderr.isTTY !== true) {
     const line = progressLines(terminal, json);
@@ -37,7 +37,7 @@ export function transferBar(
   bar.start(known ? totalBytes : 1, 0, { records: 0, rate: 0 });
   return {
     update: (done, records) => {
-      const seconds = Math.max((Date.now() - beganMs) / 1000, 0.001);
+      const seconds = Math.max((performance.now() - beganMs) / 1000, 0.001);
       bar.update(known ? done : 0, { records, rate: Math.round(records / seconds) });
     },
     say: (text) => {

@@ -6,6 +6,7 @@ export * from "./gen/coterie/v1/common_pb.ts";
 export * from "./gen/coterie/v1/kv_pb.ts";
 export * from "./gen/coterie/v1/membership_pb.ts";
 export * from "./gen/coterie/v1/replica_pb.ts";
+export { LEASE_BUCKETS } from "./lease-buckets.ts";
 export { isLongPoll } from "./long-poll.ts";
 export { NODE_METADATA } from "./node-metadata.ts";
 export { commonIdlePace, IDLE_HEARTBEAT_MS } from "./protocol-version.ts";

@@ -21,6 +21,7 @@ import {
 import type { Bulkheads } from "../overload/bulkheads.ts";
 import type { NodeStore } from "../storage/node-store.ts";
 import { refusalToWire } from "../wire/refusal.ts";
+import type { LeaseAges } from "./lease-ages.ts";
 import type { LinearizableBuckets } from "./linearizable-buckets.ts";
 import { ballotFromWire, ballotToWire, resultToWire } from "./linearizable-messages.ts";
 import { digestOf, scanWholePartition } from "./partition-keys.ts";
@@ -33,8 +34,15 @@ export class LinearizableKeyService {
   readonly #store: NodeStore;
   readonly #buckets: Pick<LinearizableBuckets, "get">;
   readonly #bulkheads: Bulkheads;
+  readonly #leaseAges: LeaseAges;
 
-  constructor(store: NodeStore, buckets: Pick<LinearizableBuckets, "get">, bulkheads: Bulkheads) {
+  constructor(
+    store: NodeStore,
+    buckets: Pick<LinearizableBuckets, "get">,
+    bulkheads: Bulkheads,
+    leaseAges: LeaseAges,
+  ) {
+    this.#leaseAges = leaseAges;
     this.#store = store;
     this.#buckets = buckets;
     this.#bulkheads = bulkheads;
@@ -52,6 +60,8 @@ export class LinearizableKeyService {
     const write = this.#store.write({ type: "linearizable", step, epoch, row, n, ballot, state });
     const staged = await write.staged;
     if (staged.type === "refused") return staged;
+    if (staged.type === "voted" && staged.reply.type === "accepted")
+      this.#leaseAges.noteAccepted(row, state);
     const committed = await write.committed;
     if (committed.type === "failed") return { type: "lost", reason: committed.detail };
     if (staged.type === "voted") return staged.reply;

@@ -29,6 +29,7 @@ import { type Failure, failure } from "../wire/failure.ts";
 import { type AnswerOf, isWrite, type RequestKind, type RequestOf } from "../wire/request-kinds.ts";
 import { receiptToWire, type WriteResponse } from "../wire/write-response.ts";
 import { coordinatorsOf, primariesOf } from "./key-coordinators.ts";
+import type { LeaseAges } from "./lease-ages.ts";
 import { failureOf } from "./linearizable-messages.ts";
 import type { LinearizableRanges } from "./linearizable-ranges.ts";
 
@@ -40,6 +41,7 @@ export interface LinearizableRequestsParts extends ForwardingParts {
   readonly linearizableCoordinator: LinearizableCoordinator;
   readonly intents: Pick<Intents, "lookThrough" | "pass">;
   readonly ranges: Pick<LinearizableRanges, "read">;
+  readonly leaseAges: Pick<LeaseAges, "ageMsOf">;
 }
 
 /** A request for a linearizable key that has passed the common checks. */
@@ -91,12 +93,16 @@ export class LinearizableRequests {
 
   /** Any primary can read, as long as the replicas agree. Otherwise the get goes to the key's coordinator. */
   get(asked: LinearizableRequest<"get">): Promise<GetResponse | Failure> {
-    const { self, linearizableCoordinator, clock, intents } = this.#parts;
-    const { key, deadlineMs, isForwarded } = asked;
+    const { self, linearizableCoordinator, clock, intents, leaseAges } = this.#parts;
+    const { request, key, deadlineMs, isForwarded } = asked;
+    const answerWithAge = (read: VisibleRead): GetResponse | Failure =>
+      read.type === "failed"
+        ? failureOf(read)
+        : answerToRead(read, leaseAges.ageMsOf(request.bucket, key.row, read.state));
     const answer = (read: ReadOutcome): GetResponse | Failure | Promise<GetResponse | Failure> =>
       read.type === "ok" && read.state?.intent !== undefined
-        ? intents.lookThrough(key, read, deadlineMs).then(answerToRead)
-        : answerToRead(read);
+        ? intents.lookThrough(key, read, deadlineMs).then(answerWithAge)
+        : answerWithAge(read);
     const atCoordinator = (): Promise<GetResponse | Failure> =>
       this.#atCoordinator(asked, () => linearizableCoordinator.read(key, deadlineMs).then(answer));
     const readsHere =
@@ -217,8 +223,10 @@ function refusalOfOlderRing(answer: object, node: NodeId): Failure | undefined {
   return failure(Error_Code.NOT_PRIMARY, why);
 }
 
-function answerToRead(outcome: VisibleRead): GetResponse | Failure {
-  if (outcome.type === "failed") return failureOf(outcome);
+function answerToRead(
+  outcome: VisibleRead & { type: "ok" },
+  ageMs: number | undefined,
+): GetResponse {
   const { state, receipt } = outcome;
   const content = state?.content;
   const siblings = content === undefined ? [] : [siblingOf(content, content.writtenAtMs)];
@@ -232,6 +240,7 @@ function answerToRead(outcome: VisibleRead): GetResponse | Failure {
     version: visibleVersion(state),
   };
   if (content === undefined) answer.lastVersion = lastVersion(state, receipt.epoch);
+  if (ageMs !== undefined) answer.ageMs = ageMs;
   if (outcome.isUnsettled) answer.unsettled = true;
   return answer;
 }

@@ -7,6 +7,7 @@ import { AbandonedReservations } from "./abandoned-reservations.ts";
 import { ClusterLinearizableReplicas } from "./cluster-linearizable-replicas.ts";
 import { ClusterRegisters } from "./cluster-registers.ts";
 import { ExpiredKeyRemover } from "./expired-key-remover.ts";
+import { LeaseAges } from "./lease-ages.ts";
 import { LinearizableBuckets } from "./linearizable-buckets.ts";
 import { LinearizableComparison } from "./linearizable-comparison.ts";
 import { LinearizableCopier } from "./linearizable-copier.ts";
@@ -35,7 +36,13 @@ const PROPOSER_BYTES = 8;
 export function wireLinearizable(core: Core): LinearizableFeature {
   const { clock, timers, random, store, clockCheck, startId, bulkheads } = core;
   const linearizableBuckets = new LinearizableBuckets(core);
-  const linearizableKeyService = new LinearizableKeyService(store, linearizableBuckets, bulkheads);
+  const leaseAges = new LeaseAges(clock);
+  const linearizableKeyService = new LinearizableKeyService(
+    store,
+    linearizableBuckets,
+    bulkheads,
+    leaseAges,
+  );
   const linearizableReplicas = new ClusterLinearizableReplicas({ ...core, linearizableKeyService });
   const clusterClock: Clock = {
     nowMs: () => clockCheck.clusterMs,
@@ -69,6 +76,7 @@ export function wireLinearizable(core: Core): LinearizableFeature {
     linearizableCoordinator,
     intents,
     ranges,
+    leaseAges,
   });
   const linearizableComparison = new LinearizableComparison({
     ...core,

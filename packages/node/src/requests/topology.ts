@@ -52,6 +52,7 @@ export function topologyOf(parts: TopologyParts): GetTopologyResponse | Failure 
       .map(({ id }) => id)
       .filter((id) => id !== cluster.self && (!peers.isUp(id) || peers.refuses(id))),
     wallMs: clockCheck.latestMs,
+    passedMs: clockCheck.earliestMs,
     collectGraceMs,
   });
 }

@@ -5,7 +5,7 @@ import { encodeContextToken, readContextToken } from "@coterie/versions";
 import { create, GetResponseSchema, PutResponseSchema } from "@coterie/wire";
 import { afterEach, beforeEach, describe, expect, test } from "vitest";
 import { BookmarkEntries } from "../src/core/bookmarks/bookmark.ts";
-import type { Entry } from "../src/core/bookmarks/bookmark-text.ts";
+import { bookmarkToText, type Entry } from "../src/core/bookmarks/bookmark-text.ts";
 import { obey, ScriptedCluster } from "./scripted-cluster.ts";
 
 const START_MS = 1_800_000_000_000;
@@ -15,8 +15,15 @@ beforeEach(() => {
 });
 
 function bookmarkOf(text = "", cluster = 1, bytesMax?: number): BookmarkEntries {
-  const clock = { nowMs: () => nowMs, monotonicMs: () => 0 };
-  const bookmark = new BookmarkEntries(new Uint8Array(16).fill(cluster), clock, bytesMax);
+  const time = {
+    get earliestMs() {
+      return nowMs;
+    },
+    get latestMs() {
+      return nowMs;
+    },
+  };
+  const bookmark = new BookmarkEntries(new Uint8Array(16).fill(cluster), time, bytesMax);
   bookmark.merge(text);
   return bookmark;
 }
@@ -200,4 +207,28 @@ describe("calls", () => {
     for (holder of ["a", "b", "c"])
       expect(await result(notes.get("k", marked))).toMatchObject({ context: written.context });
   });
+});
+
+test("a write that an earlier release has dated by a slow clock ages from its stamp", () => {
+  const slow = bookmarkToText(0x01010101, [entry("a", [1], { atMs: START_MS - 3_600_000 })]);
+  nowMs += 14 * 60_000;
+  expect(has(bookmarkOf(slow), "a")).toBe(true);
+  nowMs += 60_000;
+  expect(has(bookmarkOf(slow), "a")).toBe(false);
+});
+
+test("a stamp from the future does not keep an entry for ever", () => {
+  nowMs = START_MS - 86_400_000;
+  const text = `${withEntries(entry("a"))}`;
+  nowMs += 15 * 60_000;
+  expect(has(bookmarkOf(text), "a")).toBe(false);
+});
+
+test("an entry that was dated while the clock was far ahead ages from the next answer of a node", () => {
+  nowMs += 1e10;
+  const bookmark = withEntries(entry("a"));
+  nowMs = START_MS;
+  expect(has(bookmark, "a")).toBe(true);
+  nowMs += 15 * 60_000;
+  expect(has(bookmark, "a")).toBe(false);
 });

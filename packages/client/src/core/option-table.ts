@@ -119,6 +119,7 @@ export const OPTION_TABLE = {
     lease: LIMITS,
     election: ["ttlMs"],
     campaign: WAIT,
+    leader: LIMITS,
     follow: ["signal"],
   },
 };

@@ -1,7 +1,8 @@
-import { systemClock, systemRandom, systemTimers, toHex } from "@coterie/core";
+import { type Clock, systemClock, systemRandom, systemTimers, toHex } from "@coterie/core";
 import { warnOnce } from "@coterie/core/internal";
 import { LINK_LIMITS as ALL_LINK_LIMITS, type LinkLimits } from "@coterie/peer-session";
 import { BucketMode } from "@coterie/wire";
+import { LEASE_BUCKETS } from "@coterie/wire/internal";
 import { type Bookmark, BookmarkEntries } from "./bookmarks/bookmark.ts";
 import {
   type AlterBucketOptions,
@@ -191,7 +192,18 @@ export class Store implements AsyncDisposable {
       transactor: new Transactor(new Turns(ports.timers, this.#running)),
     };
     const versions = new VersionWatch(this.#sender, this.#urgentKvClient);
-    this.#ports = { ...ports, timeoutMs, whenClosed: this.#whenClosed, versions };
+    // No promise may depend on the wall clock of this machine.
+    const clusterClock: Clock = {
+      nowMs: () => this.#view.nodesClock.likeliestMs,
+      monotonicMs: () => clock.monotonicMs(),
+    };
+    this.#ports = {
+      ...ports,
+      clock: clusterClock,
+      timeoutMs,
+      whenClosed: this.#whenClosed,
+      versions,
+    };
     this.#admin = new BucketAdmin(parts);
     this.#guard = new BucketGuard({ ...parts, failFast, onWarning });
   }
@@ -442,7 +454,7 @@ export class Store implements AsyncDisposable {
    */
   lock(name: string, options: LockOptions = {}): Promise<Lock> {
     return takeLock(
-      this.#leases("locks"),
+      this.#leases(LEASE_BUCKETS.locks),
       name,
       this.#gate("store").take("lock", options),
       this.#ports,
@@ -451,7 +463,7 @@ export class Store implements AsyncDisposable {
 
   /** The lock `name`, for a holder that renews it by itself, perhaps from another process. This call sends nothing. */
   lease(name: string): Lease {
-    return new Lease(this.#leases("locks"), name, this.#gate("store"), this.#ports);
+    return new Lease(this.#leases(LEASE_BUCKETS.locks), name, this.#gate("store"), this.#ports);
   }
 
   /**
@@ -462,9 +474,9 @@ export class Store implements AsyncDisposable {
    * await using lead = await store.election("scheduler").campaign("10.0.0.5:8080");
    */
   election(name: string, options: ElectionOptions = {}): Election {
-    const bucket = this.bucket<LockRecord>("elections", { mode: "linearizable" });
+    const bucket = this.bucket<LockRecord>(LEASE_BUCKETS.elections, { mode: "linearizable" });
     return new Election(
-      { bucket, leases: this.#leases("elections"), gate: this.#gate("store") },
+      { bucket, leases: this.#leases(bucket.name), gate: this.#gate("store") },
       name,
       this.#gate("store").take("election", options),
       this.#ports,
@@ -558,7 +570,7 @@ export class Store implements AsyncDisposable {
     const { bytesMax } = this.#gate("store").take("bookmark", options);
     const bookmark = new BookmarkEntries(
       this.#view.topology.clusterId,
-      this.#ports.clock,
+      this.#view.nodesClock,
       bytesMax,
     );
     bookmark.merge(text ?? "");

@@ -55,7 +55,8 @@ export const sdk: OptionalWorkload = {
       });
       const share = (): Promise<void> => client.act(`k${below(random, 2)}`);
       const hold = (): Promise<void> => lead(harness, store, tenures);
-      return [write, write, write, hold, ...(facts.keepsDeletes ? [share] : [])];
+      const job = (): Promise<void> => runShortJob(harness, store, tenures);
+      return [write, write, write, hold, job, ...(facts.keepsDeletes ? [share] : [])];
     });
     const expiring = expiry && new ExpiringKeys(parts, harness);
     if (expiring) turns.push(...[...stores, ...stores].map((store) => () => expiring.act(store)));
@@ -90,6 +91,28 @@ async function takeTurns(harness: Harness, turn: () => Promise<void>): Promise<v
     await world.sleep(below(random, THINK_MS));
     await turn();
   }
+}
+
+/**
+ * A job that lives shorter than the lease that it wants. If it gets the lease, it crashes half of the time. So the next
+ * holder depends on the age that the nodes tell.
+ */
+async function runShortJob(harness: Harness, store: Store, tenures: Tenure[]): Promise<void> {
+  const { world, random } = harness;
+  const key = pick(random, ["lock", "job"]);
+  const life = new AbortController();
+  world.time.after(LEASE_MS / 3, () => life.abort());
+  const lease = store.lease(key);
+  const beganMs = world.time.monotonicMs();
+  const term = await orError(lease.take({ ttlMs: LEASE_MS, waitMs: 0, signal: life.signal }));
+  if (term instanceof CoterieError) return;
+  const { token, validMs } = term;
+  const tenure = { key, token, fromMs: world.time.monotonicMs(), untilMs: beganMs + validMs };
+  tenures.push(tenure);
+  world.log.add("sdk", `holds token ${token} for a short job`, key);
+  if (below(random, 2) === 0) return;
+  tenure.untilMs = tenure.fromMs;
+  await orError(lease.release(token));
 }
 
 /** Takes the lock or leads the election for a while. */

@@ -101,6 +101,6 @@ export const BOOKMARK_MUTATIONS: readonly Mutation[] = [
   mutationShownBy(
     { file, title: "goes on writing" },
     "bookmarks: each write renews a lost one",
-    edit(ENTRIES, "if (agesWith(part, seen))", "if (true)"),
+    edit(ENTRIES, "if (agesWith(part, { ...seen, atMs }))", "if (true)"),
   ),
 ];

@@ -5,6 +5,8 @@ const SDK: Setting = { sdk: true, faults: [] };
 const ATTEMPTS = "client/core/requests/request-attempts.js";
 const APPLY = "data-types/apply-changes.js";
 const LINK = "peer-session/peer-link.js";
+const AGES = "node/linearizable/lease-ages.js";
+const CLOCKS = "client-clocks.test.ts";
 const file = "sdk-calls.test.ts";
 
 function newIdIf(condition: string): ReturnType<typeof edit> {
@@ -28,6 +30,34 @@ export const SDK_MUTATIONS: readonly Mutation[] = [
       "client/core/locks/lock.js",
       'this.#ended.abort(new CoterieError("ABORTED"',
       'void (new CoterieError("ABORTED"',
+    ),
+  ),
+  mutationIn(
+    SDK,
+    "leases: a renewal keeps the age of the write before it",
+    edit(AGES, "isSame ? before :", "before ? before :"),
+  ),
+  mutationShownBy(
+    { file: CLOCKS, title: "takes the lease of a crashed holder" },
+    "leases: a replica notes a write only when it is read",
+    edit(
+      "node/linearizable/linearizable-key-service.js",
+      "this.#leaseAges.noteAccepted(row, state)",
+      "",
+    ),
+  ),
+  mutationShownBy(
+    { file: CLOCKS, title: "although the nodes' clocks run fast" },
+    "leases: a node trusts the speed of its clock",
+    edit(AGES, "COUNTED_SHARE = 0.9", "COUNTED_SHARE = 1"),
+  ),
+  mutationShownBy(
+    { file: CLOCKS, title: "a reader whose clock" },
+    "bookmarks: an entry ages by the clock of its reader",
+    edit(
+      "client/core/requests/nodes-clock.js",
+      "return this.#last.passedMs +",
+      "return this.#clock.nowMs() +",
     ),
   ),
   mutationShownBy(

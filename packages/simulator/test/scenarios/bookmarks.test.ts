@@ -266,6 +266,7 @@ describe("after a write was lost with its region,", () => {
       await expectBehind(sets(eu).get("k", marked));
       for (const clock of [...clientClocks, ...scenario.cluster.nodes.map((node) => node.clock)])
         clock.offsetMs += 8 * 60_000;
+      await scenario.run(31_000); // the clients ask for the time again
       await write(eu, value);
     }
     expect(await done(orError(notes(eu).group("g").get("k", marked)))).toMatchObject({

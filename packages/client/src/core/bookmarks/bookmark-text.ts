@@ -17,7 +17,7 @@ export interface Entry {
   /** Of the bucket. */
   readonly generation: number;
   readonly isWritten: boolean;
-  /** The wall time of its last answer. */
+  /** The time of the cluster at its last answer. */
   atMs: number;
 }
 

@@ -1,6 +1,13 @@
-import { ByteReader, ByteWriter, bytesEqual, type Clock, type Token } from "@coterie/core";
+import {
+  ByteReader,
+  ByteWriter,
+  bytesEqual,
+  CLOCK_DIFFERENCE_MS_MAX,
+  type Token,
+} from "@coterie/core";
 import { hasLaterStamp, joinContextTokens, readContextToken } from "@coterie/versions";
 import { CoterieError } from "../coterie-error.ts";
+import type { ClusterTime } from "../requests/nodes-clock.ts";
 import {
   bookmarkFromText,
   bookmarkToText,
@@ -40,24 +47,24 @@ interface Kept {
   readonly bytes: number;
 }
 
-/** The entries of a bookmark. */
+/** The entries of a bookmark. They age by the time of the cluster, whatever the clocks of their holders show. */
 export class BookmarkEntries implements Bookmark {
   dropped = 0;
   readonly #cluster: number;
-  readonly #clock: Clock;
+  readonly #time: ClusterTime;
   readonly #roomBytes: number;
   /** In both, the entry whose last answer is oldest comes first. */
   readonly #read = new Map<string, Kept>();
   readonly #written = new Map<string, Kept>();
   #bytes = 0;
 
-  constructor(clusterId: Uint8Array, clock: Clock, bytesMax = 1_024) {
+  constructor(clusterId: Uint8Array, time: ClusterTime, bytesMax = 1_024) {
     if (!Number.isInteger(bytesMax) || bytesMax < TEXT_BYTES_MIN || bytesMax > TEXT_BYTES_MAX) {
       const allowed = `a whole number from ${TEXT_BYTES_MIN} to ${TEXT_BYTES_MAX}`;
       throw new CoterieError("INVALID", `bytesMax is ${bytesMax}; it must be ${allowed}`);
     }
     this.#cluster = new ByteReader(clusterId).uint32();
-    this.#clock = clock;
+    this.#time = time;
     this.#roomBytes = Math.floor((bytesMax * 3) / 4) - FRAME_BYTES;
   }
 
@@ -79,9 +86,8 @@ export class BookmarkEntries implements Bookmark {
     this.#read.clear();
     this.#written.clear();
     this.#bytes = 0;
+    for (const entry of entries) entry.atMs = this.#dateOf(entry);
     for (const entry of entries.sort((a, b) => a.atMs - b.atMs)) {
-      // A time from the future would keep the entry for too long.
-      entry.atMs = Math.min(entry.atMs, this.#clock.nowMs());
       if (this.#isOld(entry)) this.dropped++;
       else this.join(entry);
     }
@@ -107,13 +113,14 @@ export class BookmarkEntries implements Bookmark {
   /** Adds what was seen to the entry of its key. In `lww`, a write stands for all that it has won over. */
   join(seen: Entry, isLwwWrite = false): void {
     if (isBlank(seen)) return;
+    const atMs = this.#dateOf(seen);
     // The context may be a view of a large message.
-    let newest: Entry = { ...seen, context: new Uint8Array(seen.context) };
+    let newest: Entry = { ...seen, context: new Uint8Array(seen.context), atMs };
     const others: Entry[] = [];
     for (const part of this.#current(seen.key)?.parts ?? []) {
       const isRival = isLwwWrite && part.generation === seen.generation;
       if (isRival && hasLaterStamp(seen.context, part.context)) continue;
-      if (agesWith(part, seen)) newest = joined(part, newest);
+      if (agesWith(part, { ...seen, atMs })) newest = joined(part, newest);
       else others.push(part);
     }
     this.#keep([...others, newest]);
@@ -162,7 +169,11 @@ export class BookmarkEntries implements Bookmark {
   #current(key: Token): Kept | undefined {
     const name = nameOf(key);
     const kept = this.#kept(name);
-    if (!kept?.parts.some((part) => this.#isOld(part))) return kept;
+    if (kept === undefined) return undefined;
+    // This client may have learned the time better since.
+    if (kept.entry.atMs > this.#time.latestMs || kept.parts.some((part) => this.#isOld(part)))
+      for (const each of [kept.entry, ...kept.parts]) each.atMs = this.#dateOf(each);
+    if (!kept.parts.some((part) => this.#isOld(part))) return kept;
     const recent = kept.parts.filter((part) => !this.#isOld(part));
     this.dropped++;
     if (recent.length > 0) this.#keep(recent);
@@ -170,8 +181,19 @@ export class BookmarkEntries implements Bookmark {
     return this.#kept(name);
   }
 
+  /**
+   * Corrects the time of an entry. Earlier releases date it by the clock of the client, which may be wrong. But no
+   * write was seen before the nodes stamped it. And a time from the future would keep the entry for too long.
+   */
+  #dateOf({ atMs, context }: Entry): number {
+    const { latestMs } = this.#time;
+    const stampMs = readContextToken(context)!.stamp.wallMs;
+    const isStampRight = stampMs <= latestMs + CLOCK_DIFFERENCE_MS_MAX;
+    return Math.min(Math.max(atMs, isStampRight ? stampMs : 0), latestMs);
+  }
+
   #isOld({ atMs }: Entry): boolean {
-    return this.#clock.nowMs() - atMs >= KEEP_MS;
+    return this.#time.earliestMs - atMs >= KEEP_MS;
   }
 
   #kept(name: string): Kept | undefined {

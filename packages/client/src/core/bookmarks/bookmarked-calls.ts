@@ -91,7 +91,7 @@ export class BookmarkedCalls {
   /** For a value that the caller got from this client's memory, and not from a node. */
   noteSeen(bookmark: Bookmark, place: Place, context: Uint8Array): void {
     const { generation } = this.#view.generationOf(place.bucket);
-    const atMs = this.#sender.wallMs;
+    const atMs = this.#view.nodesClock.latestMs;
     const seen = { key: hashOf(place), context, epoch: 0, generation, isWritten: false, atMs };
     BookmarkEntries.of(bookmark, this.#view.topology.clusterId).join(seen);
   }
@@ -171,7 +171,7 @@ export class BookmarkedCalls {
     // A touch may have only read.
     const epoch = epochOf(receipt, isWritten && body.case !== "touch");
     // An answer that is behind does not renew the entry, or that of a lost write would never go.
-    const atMs = covers === false && sent ? sent.atMs : this.#sender.wallMs;
+    const atMs = covers === false && sent ? sent.atMs : this.#view.nodesClock.latestMs;
     const keyInGroup =
       isWritten && place.key instanceof KeyInGroup ? this.#cipher(place.key.key, key) : undefined;
     const seen = { key, keyInGroup, context, epoch, generation, isWritten, atMs };

@@ -138,7 +138,7 @@ export class BucketWithCodec<T> {
     if (missing === undefined) return read;
     const { value, context, expiresAtMs } = missing;
     if (bookmark) kvClient.bookmarks.noteSeen(bookmark, { bucket, key }, context);
-    const sibling = { ...value, writtenAtMs: kvClient.wallMs, expiresAtMs };
+    const sibling = { ...value, writtenAtMs: view.nodesClock.likeliestMs, expiresAtMs };
     // A write that is based on this read replaces the own one, too.
     return {
       ...read,

@@ -129,7 +129,8 @@ export class Feed {
     const { bucket, ready, sender } = this.#parts;
     const delivered = new Recent<string | undefined>();
     const pageOf = async (changes: readonly Change[], caughtUp: boolean): Promise<FeedPage<R>> => {
-      const entries = await newEntries(bucket, changes, delivered, decode, { onUnreadable });
+      const decoding = newEntries(bucket, changes, delivered, decode, { onUnreadable });
+      const entries = await sender.unlessEnded(decoding, limits.signal);
       return printedWithValues({ entries, cursor, caughtUp });
     };
     let caughtUp = false;

@@ -55,6 +55,8 @@ export type VersionedRead<T> =
       readonly receipt: Receipt;
       /** When the value expires, in milliseconds since the Unix epoch. Absent: never. */
       readonly expiresAtMs?: number;
+      /** Only for a lock or an election: the value was written at least this many milliseconds ago. */
+      readonly ageMs?: number;
       /** The stored digits of numbers that JavaScript cannot hold. The value has them rounded. */
       readonly roundedNumbers?: readonly string[];
     }
@@ -161,7 +163,7 @@ export class LinearizableBucket<T> extends ReadableBucket<
 
   /** The usual value, without a schema, needs no promise. */
   #decoded(read: RawRead): VersionedRead<T> | Promise<VersionedRead<T>> {
-    const { version = 0, receipt } = read;
+    const { version = 0, receipt, ageMs } = read;
     return andThen(this.#parts.codec.decodeRead(read), (decoded): VersionedRead<T> => {
       if (decoded.kind !== "value") return { kind: "absent", version: 0, receipt };
       const { kind, value, expiresAtMs, roundedNumbers } = decoded;
@@ -169,6 +171,7 @@ export class LinearizableBucket<T> extends ReadableBucket<
         expiresAtMs === undefined
           ? { kind, value, version, receipt }
           : { kind, value, version, receipt, expiresAtMs };
+      if (ageMs !== undefined) Object.assign(found, { ageMs });
       return roundedNumbers === undefined ? found : { ...found, roundedNumbers };
     });
   }

@@ -33,7 +33,7 @@ export class OwnWrites {
   #bytes = 0;
   #generation = 0;
 
-  /** `deletesKeptMs` is how long nodes remember a deleted key at least. */
+  /** `clock` tells the time of the cluster. `deletesKeptMs` is how long nodes remember a deleted key at least. */
   constructor(clock: Clock, deletesKeptMs: () => number) {
     this.#clock = clock;
     this.#deletesKeptMs = deletesKeptMs;
@@ -108,7 +108,7 @@ export class OwnWrites {
     if (write === undefined || (write.intersects && receipt.intersects)) return undefined;
     const wallMs = this.#clock.nowMs();
     const isExpired = write.expiresAtMs !== undefined && write.expiresAtMs <= wallMs;
-    // The monotonic clock stands still while the machine sleeps, and the other can be set.
+    // The monotonic clock stands still while the machine sleeps, and the clocks of the nodes can be set.
     const ageMs = Math.max(wallMs - write.wallMs, this.#clock.monotonicMs() - write.monotonicMs);
     if (isExpired || ageMs >= this.#deletesKeptMs() / 2) {
       this.#remove(key);

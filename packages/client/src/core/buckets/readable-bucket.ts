@@ -174,8 +174,12 @@ export abstract class ReadableBucket<R, E, No extends string = never> {
   }
 
   async *#entries(options: EntriesOptions): AsyncGenerator<E, void, undefined> {
+    const { sender } = this.#scope.kvClient;
     for await (const { read, ...names } of liveEntries(this.#scope, options)) {
-      const entry = await this.#shownEntry(read, names, options);
+      const entry = await sender.unlessEnded(
+        this.#shownEntry(read, names, options),
+        options.signal,
+      );
       if (entry !== undefined) yield printedBriefly({ ...entry, ...names } as E);
     }
   }

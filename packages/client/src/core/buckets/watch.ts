@@ -100,7 +100,12 @@ export async function* watch<Options extends WatchOptions, State, Shown>(
     retryMs = FIRST_RETRY_MS;
     if (state !== undefined && (last === undefined || !subject.areSame(last, state))) {
       last = state;
-      yield show(state);
+      try {
+        yield await sender.unlessEnded(show(state), signal);
+      } catch (error) {
+        if (signal?.aborted || (error instanceof CoterieError && error.code === "CLOSED")) return;
+        throw error;
+      }
     }
     if (watched === undefined) await sender.pause(POLL_MS, signal);
   }

@@ -1,6 +1,7 @@
 import type { LinearizableBucket, VersionedRead } from "../buckets/linearizable-bucket.ts";
 import { CoterieError } from "../coterie-error.ts";
 import type { OptionGate } from "../option-table.ts";
+import type { CallLimits } from "../requests/call-time.ts";
 import {
   type Lock,
   type LockHolder,
@@ -84,14 +85,18 @@ export class Election {
   }
 
   /**
-   * The process that leads. Undefined if nobody does. A leader that has crashed counts until its `ttlMs` is over. If it
-   * seems so by the wall clocks, which may be wrong, the call waits up to that time for a renewal.
+   * The process that leads. Undefined if nobody does. A leader that has crashed counts until its `ttlMs` is over. If
+   * only the wall clocks say so, which may be wrong, the call waits up to that time for a renewal. `timeoutMs` limits
+   * the first answer of the cluster, and `signal` the whole call.
    */
-  async leader(): Promise<LockHolder | undefined> {
-    const read = await this.#bucket.get(this.name);
+  async leader(options: CallLimits = {}): Promise<LockHolder | undefined> {
+    const limits = this.#gate.take("leader", options);
+    const read = await this.#bucket.get(this.name, limits);
     if (!this.#seemsCrashed(read)) return holderOf(read);
-    const first = await this.#watch(read, undefined).next();
-    return first.value ?? undefined;
+    const first = await this.#watch(read, limits.signal).next();
+    if (!first.done) return first.value;
+    const message = `the wait for the leader of "${this.name}" was aborted`;
+    throw new CoterieError("ABORTED", message, { cause: limits.signal?.reason });
   }
 
   /**
@@ -160,15 +165,20 @@ export class Election {
 
   /** A leader renews its lease, which makes a new version each time. `askedMs` is when the read was sent. */
   #termAfter(before: Term | undefined, read: VersionedRead<LockRecord>, askedMs: number): Term {
-    if (read.version === before?.version) return { ...before, askedMs };
-    const ttlMs = read.kind === "value" ? read.value.ttlMs : 0;
+    const { value, ageMs = 0 } = read.kind === "value" ? read : {};
+    const ttlMs = value?.ttlMs ?? 0;
+    const endsMs = Math.min(askedMs, this.#ports.clock.monotonicMs() - ageMs) + ttlMs;
+    if (read.version === before?.version)
+      return { ...before, askedMs, endsMs: Math.min(endsMs, before.endsMs) };
     const isSeenToChange = before !== undefined && askedMs - before.askedMs < ttlMs;
     const leader = isSeenToChange || !this.#seemsCrashed(read) ? holderOf(read) : undefined;
-    return { version: read.version, leader, ttlMs, endsMs: askedMs + ttlMs, askedMs };
+    return { version: read.version, leader, ttlMs, endsMs, askedMs };
   }
 
   #seemsCrashed(read: VersionedRead<LockRecord>): boolean {
-    return read.kind === "value" && isOverdue(read.value, this.#ports.clock.nowMs());
+    return (
+      read.kind === "value" && isOverdue(read.value, read.ageMs ?? 0, this.#ports.clock.nowMs())
+    );
   }
 
   /** Undefined if the cluster cannot answer now, which may pass. */

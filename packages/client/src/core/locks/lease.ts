@@ -68,12 +68,12 @@ export class Lease {
     return (await this.#change(token, options, remove)) !== undefined;
   }
 
-  /** Who has the lock, if anybody. `overdue`: by the wall clocks, it has not renewed the lock for a whole `ttlMs`. */
+  /** Who has the lock, if anybody. `overdue`: it seems not to have renewed the lock for a whole `ttlMs`. */
   async holder(options: CallLimits = {}): Promise<(LockHolder & { overdue: boolean }) | undefined> {
     const limits = this.#gate.take("lease", options);
-    const { record, version } = await readLock(this.#bucket, this.#name, limits);
+    const { record, version, ageMs } = await readLock(this.#bucket, this.#name, limits);
     if (record === undefined) return undefined;
-    const overdue = isOverdue(record, this.#ports.clock.nowMs());
+    const overdue = isOverdue(record, ageMs, this.#ports.clock.nowMs());
     return { about: record.about ?? "", token: fencingTokenOf(record, version), overdue };
   }
 

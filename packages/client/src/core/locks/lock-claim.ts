@@ -11,8 +11,8 @@ export interface LockRecord {
    */
   readonly token?: number;
   /**
-   * When the holder has written this, by its own wall clock. It only tells others whether it is worth waiting, never
-   * whether they may take the lock.
+   * When the holder has written this, by the time of the cluster, or before release 0.6.0 by its own clock. It only
+   * tells others whether it is worth waiting, never whether they may take the lock.
    */
   readonly renewedAtMs?: number;
 }
@@ -21,6 +21,8 @@ export interface LockRecord {
 export interface Rival extends LockRecord {
   readonly token: number;
   readonly version: number;
+  /** For how long that version was known to be there, at the last read. */
+  readonly ageMs: number;
 }
 
 /** The token of the holder that a read has found. */
@@ -28,9 +30,16 @@ export function fencingTokenOf({ token }: LockRecord, version: number): number {
   return token ?? version;
 }
 
-/** Whether the holder seems to have crashed, by the wall clocks. Only watching its record can confirm that. */
-export function isOverdue({ ttlMs, renewedAtMs = 0 }: LockRecord, nowMs: number): boolean {
-  return Math.abs(nowMs - renewedAtMs) > ttlMs;
+/**
+ * Whether the holder seems to have crashed. The age of its record proves that. But a node that has restarted tells too
+ * low an age, so the wall clocks count as a hint.
+ */
+export function isOverdue(
+  { ttlMs, renewedAtMs = 0 }: LockRecord,
+  ageMs: number,
+  nowMs: number,
+): boolean {
+  return ageMs >= ttlMs || Math.abs(nowMs - renewedAtMs) > ttlMs;
 }
 
 /** What the caller has to do next for a claim. */
@@ -77,7 +86,7 @@ const TURN_MS = 3 * POLL_MS.max;
 /** However many waiters have crashed, a lock stays unused for no more turns than these. */
 const TURNS_MAX = 4;
 
-/** The version of a lock that somebody else holds, and the time since which this claim has seen it. */
+/** The version of a lock that somebody else holds, and the time since which this claim or a node has seen it. */
 export interface Sighting {
   readonly version: number;
   readonly record: LockRecord | undefined;
@@ -104,8 +113,9 @@ interface Lease {
  * time, as long as no process is paused. The search in `lock-claim.test.ts` takes them away one by one, and finds two
  * holders each time:
  *
- * 1. A claim takes a lock only at the version that it has seen, for as long as the holder has asked for (`mayTake`).
- *    Each change begins that time anew (`seenSince`).
+ * 1. A claim takes a lock only at a version that was seen for as long as the holder has asked for (`mayTake`). Each
+ *    change begins that time anew (`seenSince`). The time for which a node has known the version counts as well, from
+ *    the arrival of its answer backwards. So the claim itself may be younger than the lock's TTL.
  * 2. A holder counts from before it has sent its last write (`leaseBegan`), because others may have seen the write at
  *    once. If it had to send the write again, it counts from the first time.
  * 3. It relies on the lock for less than the time that others wait (`endOf`).
@@ -135,11 +145,10 @@ export class LockClaim {
 
   /** Who holds the lock, as far as this claim has seen. Undefined: nobody, or it has not looked yet. */
   get rival(): Rival | undefined {
-    const { record, version } = this.#sighting ?? {};
-    if (record === undefined || version === undefined || this.#lease !== undefined)
-      return undefined;
-    if (record.holder === this.#options.holder) return undefined;
-    return { ...record, version, token: fencingTokenOf(record, version) };
+    if (this.#sighting === undefined || this.#lease !== undefined) return undefined;
+    const { record, version, sinceMs, readMs } = this.#sighting;
+    if (record === undefined || record.holder === this.#options.holder) return undefined;
+    return { ...record, version, token: fencingTokenOf(record, version), ageMs: readMs - sinceMs };
   }
 
   /** Until when the caller may rely on the lock. Undefined if the claim does not have it. */
@@ -235,9 +244,12 @@ export class LockClaim {
     return turns === 0 ? undefined : Math.max(freeMs, this.#movedMs) + turns * TURN_MS;
   }
 
-  /** A read has found this. Version 0 and no record: nobody holds the lock. */
-  saw(version: number, record: LockRecord | undefined, monotonicMs: number): void {
-    const sinceMs = this.seenSince(this.#sighting, version, monotonicMs);
+  /** A read has found this. Version 0 and no record: nobody holds the lock. `ageMs` is what the node has told. */
+  saw(version: number, record: LockRecord | undefined, monotonicMs: number, ageMs = 0): void {
+    const sinceMs = Math.min(
+      this.seenSince(this.#sighting, version, monotonicMs),
+      monotonicMs - ageMs,
+    );
     this.#sighting = { version, record, sinceMs, readMs: monotonicMs };
   }
 

@@ -33,8 +33,9 @@ export interface LockOptions {
   readonly about?: string | undefined;
   /**
    * How long to wait in milliseconds while somebody else holds the lock. Then the call fails with `LOCKED`. 0: do not
-   * wait. Default: without limit. A holder that seems to have crashed is waited for in any case, until its `ttlMs` has
-   * passed and the lock can be taken over. So is a waiter that does not take its turn. Use `signal` for a fixed limit.
+   * wait. Default: without limit. A lock that was not renewed for its `ttlMs` is taken over at once. If the nodes have
+   * restarted since, the call waits up to that time in any case. It also waits for a waiter that does not take its
+   * turn. Use `signal` for a fixed limit.
    */
   readonly waitMs?: number | undefined;
   /**
@@ -68,11 +69,15 @@ export interface Lock extends AsyncDisposable {
    * after `release`.
    */
   readonly signal: AbortSignal;
-  /** Gives the lock back. Resolves when others can have it. It never rejects, because a lock ends by itself. */
+  /**
+   * Gives the lock back. Resolves when others can have it, or after the store's `timeoutMs` if the cluster does not
+   * answer. It never rejects, because a lock ends by itself.
+   */
   release(): Promise<void>;
 }
 
 export interface LockPorts {
+  /** Its wall time is that of the cluster. */
   readonly clock: Clock;
   readonly timers: Timers;
   readonly random: Random;
@@ -119,14 +124,19 @@ export async function readLock(
   bucket: LinearizableBucket<LockRecord>,
   name: string,
   limits: CallLimits,
-): Promise<{ readonly record: LockRecord | undefined; readonly version: number }> {
+): Promise<{
+  readonly record: LockRecord | undefined;
+  readonly version: number;
+  readonly ageMs: number;
+}> {
   const read = await bucket.get(name, limits).catch((cause: unknown) => {
     if (!(cause instanceof CoterieError && cause.code === "MODE_MISMATCH")) throw cause;
     const message = `"${name}" needs a linearizable bucket "${bucket.name}", and somebody has created that bucket with another mode: move its keys to another bucket, and drop it`;
     throw new CoterieError("MODE_MISMATCH", message, { cause });
   });
-  const record = read.kind === "value" ? read.value : undefined;
-  if (record === undefined || isRecord(record)) return { record, version: read.version };
+  if (read.kind === "absent") return { record: undefined, version: 0, ageMs: 0 };
+  const { value: record, version, ageMs = 0 } = read;
+  if (isRecord(record)) return { record, version, ageMs };
   throw new CoterieError(
     "INVALID",
     `key "${name}" of bucket "${bucket.name}" has a value that is no lock: delete it, or choose another name`,
@@ -217,7 +227,10 @@ class LockKeeper {
     const { signal } = this.#options;
     const abort = (): void => {
       const message = `the wait for lock "${this.#name}" was aborted`;
-      this.#refuse(new CoterieError("ABORTED", message, { cause: signal?.reason }));
+      const error = new CoterieError("ABORTED", message, { cause: signal?.reason });
+      this.#refuse(error);
+      // A claim that has given up already may still be leaving the queue.
+      this.#caller.reject(error);
     };
     const stopListening = signal && onAbort(signal, abort);
     if (signal?.aborted) abort();
@@ -302,22 +315,37 @@ class LockKeeper {
       if (this.#state !== "waiting") return;
       this.#giveBack();
       // The caller may close the store as soon as it hears of the error.
-      void this.#over.then(() => this.#caller.reject(error));
+      void this.#overInTime().then(() => this.#caller.reject(error));
     }
   }
 
   /**
-   * Waits on for a holder whose renewal is overdue by the wall clocks. A lock is taken over only after it was watched
-   * for its whole time, so callers that do not wait would otherwise never get it after a crash. If the clocks are
-   * wrong, the holder's next renewal ends the wait.
+   * Waits on for a holder whose renewal is overdue, until the lock is taken over. That is at once if its age proves the
+   * crash. Otherwise the lock is watched for the rest of its time. If the wall clocks were wrong, the holder's next
+   * renewal ends the wait.
    */
   #watchIfOverdue(rival: Rival): void {
     const { version, ttlMs } = rival;
-    if (isOverdue(rival, this.#ports.clock.nowMs()) && this.#watchedVersion === undefined) {
+    if (this.#isOverdue(rival) && this.#watchedVersion === undefined) {
       this.#watchedVersion = version;
       // A call that fails meanwhile must not end the watch, or the next caller would have to begin it again.
       this.#answerEndsMs = this.#monotonicMs + ttlMs + this.#timeoutMs;
     }
+  }
+
+  #isOverdue(rival: Rival): boolean {
+    return isOverdue(rival, rival.ageMs, this.#ports.clock.nowMs());
+  }
+
+  /** Waits until the lock was given back, but no longer than a call takes. The attempts go on after that. */
+  #overInTime(): Promise<void> {
+    return new Promise((resolve) => {
+      const timer = this.#ports.timers.after(this.#ports.timeoutMs, resolve);
+      void this.#over.then(() => {
+        timer.cancel();
+        resolve();
+      });
+    });
   }
 
   #lockWith(token: number): Lock {
@@ -326,7 +354,7 @@ class LockKeeper {
         this.#giveBack();
         this.#ended.abort(new CoterieError("ABORTED", `lock "${this.#name}" was released`));
       }
-      return this.#over;
+      return this.#overInTime();
     };
     const { signal } = this.#ended;
     return { name: this.#name, token, signal, release, [Symbol.asyncDispose]: release };
@@ -382,7 +410,7 @@ class LockKeeper {
     const read = await readLock(this.#bucket, this.#name, { timeoutMs: this.#callMs });
     this.#hasRead = true;
     const isSame = read.version === this.#claim.rival?.version;
-    this.#claim.saw(read.version, read.record, this.#monotonicMs);
+    this.#claim.saw(read.version, read.record, this.#monotonicMs, read.ageMs);
     // A claim that is next learns nothing from the queue while the lock stays as it is.
     const isNext = this.#queue.ahead.length === 0 && (this.#queue.hasJoined || !this.#isPatient);
     if (this.#state === "waiting" && !(isSame && isNext)) await this.#readQueue();
@@ -413,7 +441,7 @@ class LockKeeper {
     const queue = this.#queue;
     const [first] = queue.ahead;
     const { rival } = this.#claim;
-    const isIdle = rival === undefined || isOverdue(rival, this.#ports.clock.nowMs());
+    const isIdle = rival === undefined || this.#isOverdue(rival);
     const mustWait = (): boolean => rival !== undefined || queue.ahead.length > 0;
     await queue.refresh(isIdle, () => this.#state === "waiting" && this.#isPatient && mustWait());
     this.#claim.sawAhead(queue.ahead, this.#monotonicMs);

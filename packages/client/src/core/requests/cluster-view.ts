@@ -10,6 +10,7 @@ import {
 import type { ReadOptions } from "../call-options.ts";
 import { CoterieError, type NodeRefusal } from "../coterie-error.ts";
 import { ADVICE_IF_SILENT, attemptsInWords, isSilence } from "./attempts-in-words.ts";
+import { AwakeTime } from "./awake-time.ts";
 import type { WireKey } from "./key-messages.ts";
 import { Locality, type LocalityOptions } from "./locality.ts";
 import { MemberLinks, type MemberLinksOptions } from "./member-links.ts";
@@ -60,6 +61,7 @@ const OPEN_AGAIN_MS = 200;
 export class ClusterView {
   readonly links: MemberLinks;
   readonly locality: Locality;
+  readonly nodesClock: NodesClock;
   readonly #options: ClusterViewOptions;
   /** Since when each link has had no session. */
   readonly #awaySinceMs = new WeakMap<NodeLink, number>();
@@ -70,7 +72,6 @@ export class ClusterView {
   readonly #generations = new Map<string, BucketGeneration>();
   /** What reads have told since the last topology. */
   readonly #ttls = new Map<string, number>();
-  readonly #nodesClock: NodesClock;
   #refreshing: Promise<boolean> | undefined;
   #timer: { readonly dueMs: number; readonly timer: Timer } | undefined;
   #closed = false;
@@ -78,20 +79,22 @@ export class ClusterView {
   constructor(options: ClusterViewOptions) {
     this.#options = options;
     this.locality = new Locality(options);
-    this.#nodesClock = new NodesClock(options.clock);
+    this.nodesClock = new NodesClock(options.clock);
     this.links = new MemberLinks(options, (link) => this.#onState(link));
   }
 
   /**
    * Resolves when the topology is known. Rejects if no seed has said it in time. Without `failFast`, a seed that has no
-   * ring yet is asked again: it may be about to found its cluster or to join one.
+   * ring yet is asked again: it may be about to found its cluster or to join one. Only time in which this process
+   * runs counts, because programs keep this promise and await it for each request.
    */
   async open(timeoutMs: number): Promise<void> {
     const links = [...this.links.all];
+    const awake = new AwakeTime(this.#options);
     const asked = links.map(async (link) => {
       // A node that refuses this client would do so again, so there is no need to wait for further attempts.
       const refused = new Promise<TopologyFailure>((resolve) => this.#onRefused.set(link, resolve));
-      const silence = await Promise.race([this.#askUntilKnown(link, timeoutMs), refused]);
+      const silence = await Promise.race([this.#askUntilKnown(link, timeoutMs, awake), refused]);
       if (silence !== undefined) throw silence;
     });
     try {
@@ -114,6 +117,7 @@ export class ClusterView {
         { refusal },
       );
     } finally {
+      awake.stop();
       this.#onRefused.clear();
     }
     this.locality.check(this.topology);
@@ -253,7 +257,7 @@ export class ClusterView {
    * if it is not known: the nodes run an earlier version, or this machine has slept or its clock was set since.
    */
   get nodesMs(): number {
-    return this.#nodesClock.nowMs;
+    return this.nodesClock.nowMs;
   }
 
   /** Asks where keys are now. Calls at the same time share one refresh. Resolves to false if no node answered. */
@@ -302,20 +306,24 @@ export class ClusterView {
   }
 
   /** Asks one node again and again. Undefined if its answer was used. */
-  async #askUntilKnown(link: NodeLink, timeoutMs: number): Promise<TopologyFailure | undefined> {
-    const { clock, timers, failFast } = this.#options;
-    const endMs = clock.monotonicMs() + timeoutMs;
+  async #askUntilKnown(
+    link: NodeLink,
+    timeoutMs: number,
+    awake: AwakeTime,
+  ): Promise<TopologyFailure | undefined> {
+    const { timers, failFast } = this.#options;
     let reason: TopologyFailure | undefined;
-    for (let leftMs = timeoutMs; ; leftMs = endMs - clock.monotonicMs()) {
+    for (let leftMs = timeoutMs; ; leftMs = timeoutMs - awake.elapsedMs) {
+      const { freezes } = awake;
       const failure = await this.#ask(link, leftMs);
       if (failure === undefined) return undefined;
       // What a node has said tells more than that it was silent in the end.
       if (failure.errorName !== undefined || reason === undefined) reason = failure;
-      const isOver = endMs - clock.monotonicMs() <= OPEN_AGAIN_MS;
+      const isOver = timeoutMs - awake.elapsedMs <= OPEN_AGAIN_MS;
       const isNeeded = this.#topology === undefined && !this.#closed;
       if (failure.isFinal || isOver || !isNeeded) return reason;
       if (this.noticeRefusal(link, failure.errorName, false)) continue;
-      if (failFast) return reason;
+      if (failFast && awake.freezes === freezes) return reason;
       await sleep(timers, OPEN_AGAIN_MS);
     }
   }
@@ -342,7 +350,7 @@ export class ClusterView {
     if (body.case !== "topology" || body.value.owners.length === 0) {
       return { detail: "it knows no ring yet", errorName: Error_Code[Error_Code.NOT_READY] };
     }
-    this.#nodesClock.learn(body.value.wallMs, askedMs, wasOpen);
+    this.nodesClock.learn(body.value, askedMs, wasOpen);
     const answer = new Topology(body.value);
     this.#adopt(this.locality.choose(answer, link));
     this.#updateLinks();

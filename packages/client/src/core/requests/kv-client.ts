@@ -125,10 +125,6 @@ export class KvClient {
   }
 
   /** Whole milliseconds since the Unix epoch. */
-  get wallMs(): number {
-    return this.#sender.wallMs;
-  }
-
   /** Throws if `get`, `put` and `delete` would be refused at present. They check it again themselves. */
   throwIfRefused(bucket: string, options: WriteOptions): void {
     checkCallOptions(options);
@@ -245,11 +241,11 @@ export class KvClient {
     return withKeys(page, options, written, (key) => this.get(bucket, full(key), left()));
   }
 
-  /** When a value that is put now expires, in wall time. Undefined: never, as far as this client knows. */
+  /** When a value that is put now expires, by the cluster's time. Undefined: never, as far as this client knows. */
   expiryOf(bucket: string, { ttlMs, expiresAtMs = 0 }: PutOptions): number | undefined {
     if (ttlMs === undefined && expiresAtMs > 0) return expiresAtMs;
     const livesMs = ttlMs ?? this.#view.ttlOf(bucket);
-    return livesMs > 0 ? this.wallMs + livesMs : undefined;
+    return livesMs > 0 ? this.#view.nodesClock.likeliestMs + livesMs : undefined;
   }
 
   /** Sends a value, with the context of its basis and an operation id. Resolves when W replicas have it on disk. */
@@ -420,7 +416,7 @@ export class KvClient {
       w: options.w ?? 0,
       ...keyFields,
       ttlMs,
-      clientWallMs: this.wallMs,
+      clientWallMs: this.#sender.wallMs,
       wantValue,
       context: seen === undefined ? NOTHING : contextOf(seen),
       begunAtMs: operation.begunAtMs,

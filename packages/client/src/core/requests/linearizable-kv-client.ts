@@ -147,7 +147,8 @@ export class LinearizableKvClient {
     checkLinearizableOptions(options);
     const { answer, version } = await this.#read(bucket, key, options, sender);
     const siblings = answer.siblings.map(siblingOf);
-    return { siblings, context: NOTHING, receipt: receiptOf(answer.receipt), version };
+    const read = { siblings, context: NOTHING, receipt: receiptOf(answer.receipt), version };
+    return answer.ageMs === undefined ? read : { ...read, ageMs: answer.ageMs };
   }
 
   /** A read for a transaction, which checks the exact version later. */

@@ -8,7 +8,7 @@ function ask(time: VirtualTime, clock: NodesClock, tripMs: number, wasOpen = tru
   time.advance(tripMs - 10);
   const wallMs = time.nowMs() + 3_600_000;
   time.advance(10);
-  clock.learn(wallMs, askedMs, wasOpen);
+  clock.learn({ wallMs }, askedMs, wasOpen);
   return clock.nowMs === 0 ? Number.NaN : clock.nowMs - time.nowMs() - 3_600_000;
 }
 
@@ -36,4 +36,13 @@ test("a client that has moved away from the nodes learns the longer way", () => 
   expect(ask(time, clock, 20)).toBe(0);
   const errors = Array.from({ length: 8 }, () => ask(time, clock, 300));
   expect(errors.at(-1)).toBe(140);
+});
+
+test("the bounds hold from a slow first answer on, and while the machine sleeps", () => {
+  const own = { wallMs: 5, monotonicMs: 4_000 };
+  const clock = new NodesClock({ nowMs: () => own.wallMs, monotonicMs: () => own.monotonicMs });
+  clock.learn({ wallMs: 1e12, passedMs: 1e12 - 50 }, 0, false);
+  expect([clock.earliestMs, clock.latestMs]).toEqual([1e12 - 50, 1e12 + 4_000]);
+  own.wallMs += 3_600_000;
+  expect([clock.earliestMs, clock.latestMs]).toEqual([1e12 - 50, 1e12 + 3_604_000]);
 });

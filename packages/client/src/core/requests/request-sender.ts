@@ -75,7 +75,7 @@ export class RequestSender {
    */
   readonly #failedOperations = new Recent<boolean>();
   #longPolls = 0;
-  /** Each ends a `pause`. */
+  /** Each ends a `pause`, or a wait of `unlessEnded`. */
   readonly #pauses = new Set<() => void>();
   #closed = false;
 
@@ -172,6 +172,25 @@ export class RequestSender {
   /** For a loop that has read ahead, and would notice its signal only at its next request. */
   throwIfEnded(signal: AbortSignal | undefined): void {
     if (signal?.aborted) throw abortedBy(signal)(false, undefined);
+  }
+
+  /** Waits for a function of the user, such as a schema, but rejects when the signal aborts or the store closes. */
+  unlessEnded<T>(work: T | Promise<T>, signal: AbortSignal | undefined): T | Promise<T> {
+    if (!(work instanceof Promise)) return work;
+    return new Promise<T>((resolve, reject) => {
+      const forget = (): void => {
+        stopListening?.();
+        this.#pauses.delete(end);
+      };
+      const end = (): void => {
+        forget();
+        reject((signal?.aborted ? abortedBy(signal) : closedError)(false, undefined));
+      };
+      const stopListening = signal && onAbort(signal, end);
+      this.#pauses.add(end);
+      work.then(resolve, reject).finally(forget);
+      if (this.#closed || signal?.aborted) end();
+    });
   }
 
   /** Resolves after this time, or when the signal aborts or the store closes. */

@@ -27,6 +27,8 @@ export interface RawRead extends Seen {
   readonly behind?: true;
   /** Only in linearizable buckets. 0: the key is absent. */
   readonly version?: number;
+  /** Only for a lock or an election that has a holder: the value was written at least this many milliseconds ago. */
+  readonly ageMs?: number;
 }
 
 /** When the last of these values expires. Undefined if there is none, or if one never does. */

@@ -50,6 +50,10 @@ async function finalizeUpgrade(cluster: RealCluster, raisesLevel: boolean): Prom
     featureLevel: FEATURE_LEVEL,
     existed: !raisesLevel,
   });
+  await eventually(async () => {
+    const { stdout } = await cluster.run(["upgrade", "--cluster", cluster.addresses]);
+    expect(stdout).toContain("The linking of keys is done on all nodes.");
+  });
 }
 
 /** Stores that a release without feeds has made get their space for journals while they run. */

@@ -106,6 +106,7 @@ export class SqliteStore implements OrderedStore {
   #moving: Promise<void> | undefined;
   #reserve: DiskReserve | undefined;
   #hasTransaction = false;
+  #wasLinking: boolean;
 
   /**
    * Creates the file if it is missing. Throws `StorageError` if it cannot be used.
@@ -146,6 +147,7 @@ export class SqliteStore implements OrderedStore {
     this.#hasCommitLog = format >= FORMAT_WITH_LOG || hasTable(database, "commit_log");
     if (this.#hasCommitLog) this.#direct.journal = new Tree(database, JOURNAL_TABLE);
     if (format >= FORMAT_WITH_LINKS || hasTable(database, UNLINKED_TABLE)) this.#direct.useLinks();
+    this.#wasLinking = this.#direct.isLinked && Object.keys(this.#readUnlinked()).length > 0;
     this.#tune();
   }
 
@@ -232,8 +234,11 @@ export class SqliteStore implements OrderedStore {
     if (this.#hasCommitLog && !needsLinks) return;
     this.#assertFree();
     try {
+      const rows = this.#direct.trees[SPACES.rows.id]!;
+      const isNew = !this.#hasCommitLog && rows.lengths(new Uint8Array(0), 1).length === 0;
       if (!this.#hasCommitLog) this.#addCommitLog();
       if (needsLinks) this.#addLinks();
+      this.#wasLinking = needsLinks && !isNew;
     } catch (error) {
       throw storageErrorOf(error, this.file);
     }
@@ -329,8 +334,19 @@ export class SqliteStore implements OrderedStore {
       reusableBytes: this.#readReusableBytes(),
       walBytes: existsSync(wal) ? statSync(wal).size : 0,
       ...this.#sums,
+      unlinked: this.#readUnlinked(),
+      wasLinking: this.#wasLinking,
       ...(this.whyFull !== undefined && { whyFull: this.whyFull }),
     };
+  }
+
+  /** If the disk cannot say it, no key counts as linked. */
+  #readUnlinked(): Partial<Record<Space, number>> {
+    try {
+      return this.#direct.unlinked;
+    } catch {
+      return { rows: 1, linearizableKeys: 1, hints: 1 };
+    }
   }
 
   /** 0 if the disk cannot say it. Whoever needs the rows will report the fault. */

@@ -22,7 +22,7 @@ import {
 } from "../output/region-status.ts";
 import { table } from "../output/table.ts";
 import { colors, print, printJson, type Terminal } from "../output/terminal.ts";
-import { upgradeAdvice } from "../output/upgrade-text.ts";
+import { linkingInWords, upgradeAdvice } from "../output/upgrade-text.ts";
 import { adviceInWords } from "../ring/advice.ts";
 import { whyTooFewPartitions } from "../ring/partition-count.ts";
 import { emptyVolumeFor, isPod } from "../ring/pods.ts";
@@ -98,6 +98,7 @@ function statusToJson(response: GetStatusResponse, regions: readonly RegionStatu
             ...(node.linearizableKeys === 0 ? {} : { linearizableKeys: node.linearizableKeys }),
             hints: node.hints,
             diskBytes: node.diskBytes,
+            linkedShare: node.linkedShare,
             ...(node.diskSizeBytes === 0
               ? {}
               : { diskFreeBytes: node.diskFreeBytes, diskSizeBytes: node.diskSizeBytes }),
@@ -157,6 +158,9 @@ function printStatus(
   for (const line of advice(terminal, options, nodes, ring)) print(terminal, line);
   const upgrade = upgradeAdvice(response, (...words) => commandToPaste(terminal, words, options));
   if (upgrade !== undefined) print(terminal, upgrade);
+  const linking = linkingInWords(response);
+  const isNews = nodes.some(({ wasLinking, linkedShare = 1 }) => wasLinking || linkedShare < 1);
+  if (linking !== undefined && isNews) print(terminal, linking);
   const owners = nodes.filter(({ owner }) => owner);
   const few = whyTooFewPartitions(partitions, owners);
   if (few !== undefined) print(terminal, dim(few));

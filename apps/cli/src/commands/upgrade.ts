@@ -7,6 +7,7 @@ import { addClusterOptions, type ClusterOptions } from "../cluster/cluster-optio
 import { commandToPaste } from "../output/command-to-paste.ts";
 import { table } from "../output/table.ts";
 import { colors, print, printJson, type Terminal } from "../output/terminal.ts";
+import { linkingInWords } from "../output/upgrade-text.ts";
 import { blockersInWords } from "../ring/state-text.ts";
 
 /** Long, because every node is asked, and then a majority of the owners must agree. */
@@ -51,6 +52,8 @@ async function showStatus(terminal: Terminal, options: ClusterOptions): Promise<
     terminal,
     stateInWords(response, commandToPaste(terminal, ["upgrade", "finalize"], options)),
   );
+  const linking = linkingInWords(response);
+  if (linking !== undefined) print(terminal, linking);
   print(terminal, dim(`feature level ${featureLevelOf(response)}; answered by ${answeredBy}`));
 }
 

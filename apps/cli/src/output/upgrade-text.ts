@@ -1,6 +1,9 @@
 import { nodesInWords } from "@coterie/core/internal";
 import type { GetStatusResponse } from "@coterie/wire";
 
+/** From this feature level on, nodes link their keys. */
+const LINKS_LEVEL = 5;
+
 /** The releases that nodes run, with the nodes of each: `0.1.0 on n3, 0.2.0 on n1 n2`. */
 function releasesInWords({ nodes }: GetStatusResponse): string {
   const releases = new Map<string, string[]>();
@@ -25,4 +28,20 @@ export function upgradeAdvice(
   return isOfFirst || upgradeBlockers.length > 0
     ? `Upgrade in progress: ${releasesInWords(response)}. See ${command("upgrade", "status")}`
     : `Every node is upgraded. To end the upgrade, so that new formats are written: ${command("upgrade", "finalize")}`;
+}
+
+/** How far the nodes have linked their keys. Undefined if they have not begun, or if none of them tells. */
+export function linkingInWords({ featureLevel, nodes }: GetStatusResponse): string | undefined {
+  const shares = nodes.flatMap(({ linkedShare }) => linkedShare ?? []);
+  if (featureLevel < LINKS_LEVEL || shares.length === 0) return undefined;
+  const linking = nodes.filter(({ linkedShare = 1 }) => linkedShare < 1);
+  if (linking.length > 0) {
+    const percent = Math.floor((100 * shares.reduce((sum, share) => sum + share)) / shares.length);
+    const ids = nodesInWords(linking.map(({ id }) => id));
+    return `Linking keys after the upgrade: ${percent}% done, still running on ${ids}. Until it ends, damage on their disks can go unnoticed.`;
+  }
+  const unknown = nodes.filter(({ owner, linkedShare }) => owner && linkedShare === undefined);
+  return unknown.length === 0
+    ? "The linking of keys is done on all nodes."
+    : `The linking of keys is done, but it is not known for ${nodesInWords(unknown.map(({ id }) => id))}.`;
 }

@@ -1,4 +1,5 @@
 import type { Clock, Timer, Timers } from "@coterie/core";
+import type { ShardStats } from "@coterie/shard-engine";
 import type { RegionLag, RequestCounts } from "@coterie/wire/internal";
 import type { Membership } from "../cluster/membership.ts";
 import type { CollectionLeader } from "../collection/collection-leader.ts";
@@ -41,6 +42,9 @@ export interface NodeStatusFacts extends ComparisonFacts, CollectionFacts {
   readonly logLevel: string;
   readonly regionLags: RegionLag[];
   readonly requests?: RequestCounts | undefined;
+  /** Which share of the keys has links. It is 1 only if all have. */
+  readonly linkedShare?: number;
+  readonly wasLinking?: boolean;
 }
 
 export interface NodeReporterParts extends RecoveringCountParts {
@@ -116,6 +120,8 @@ export class NodeReporter {
       logLevel: ports.log?.level ?? "",
       requests: ports.requestCounts?.(),
       regionLags: this.#parts.regionLags(),
+      linkedShare: linkedShareOf(shards),
+      wasLinking: shards.some(({ storage }) => storage?.wasLinking),
       ...replicaComparison.facts,
       ...collectionLeader.facts,
     };
@@ -133,4 +139,18 @@ export class NodeReporter {
       timer?.cancel();
     }
   }
+}
+
+function linkedShareOf(shards: readonly ShardStats[]): number {
+  let keys = 0;
+  let unlinked = 0;
+  for (const { rows, linearizableKeys, hints, storage } of shards) {
+    // The metadata is small. With one more key for each space, also a space without a count has some weight.
+    const counts = { rows, linearizableKeys, hints, meta: 0 };
+    for (const space of Object.keys(counts) as (keyof typeof counts)[]) {
+      keys += counts[space] + 1;
+      unlinked += (counts[space] + 1) * (storage?.unlinked?.[space] ?? 0);
+    }
+  }
+  return unlinked === 0 ? 1 : Math.min(0.99, 1 - unlinked / keys);
 }

@@ -65,6 +65,10 @@ export interface StoreStats {
   readonly walBytes: number;
   /** Set while new data is refused, because only a reserve is left of the disk. A sentence. */
   readonly whyFull?: string;
+  /** For each space that has keys without links (see `mend`), about which share of its keys these are. */
+  readonly unlinked?: Readonly<Partial<Record<Space, number>>>;
+  /** Whether keys of an earlier format are being linked, or were. */
+  readonly wasLinking?: boolean;
   readonly commits: number;
   /** Transactions that failed, at their commit or before. */
   readonly failedCommits: number;

@@ -31,6 +31,17 @@ export class DirectLayout implements Layout {
   }
 
   /** To be called for a file of format 3. */
+  /** For each space that has keys without links, about which share of its keys these are. */
+  get unlinked(): Partial<Record<Space, number>> {
+    const unlinked: Partial<Record<Space, number>> = {};
+    for (const space of Object.keys(SPACES) as Space[]) {
+      const tree = this.trees[SPACES[space].id];
+      const share = tree instanceof LinkedTree ? tree.unlinkedShare : 1;
+      if (share !== undefined) unlinked[space] = share;
+    }
+    return unlinked;
+  }
+
   useLinks(): void {
     for (const space of Object.keys(SPACES) as Space[]) {
       this.trees[SPACES[space].id] = new LinkedTree(this.#database, space);

@@ -108,6 +108,28 @@ test("writes beside a lost key do not hide the loss, and only mending ends it", 
   expect(gapAt(store, "key 1500")).toBeUndefined();
 });
 
+test("the store tells which share of its keys has no links yet, also after a restart", () => {
+  let store = open();
+  onTestFinished(() => store.close());
+  write(store, (transaction) => {
+    for (let i = 0; i < 2_048; i++)
+      transaction.put("rows", Uint8Array.of(i >> 3, (i & 7) << 5, 0, 0), bytes("value"));
+  });
+  expect(store.stats().unlinked).toMatchObject({ rows: 1 });
+  store.upgradeLayout(5);
+  store.close();
+  store = open(store.file);
+  store.drainLog();
+  const shares = new Set<number | undefined>();
+  for (let step = 0; step < 20; step++) {
+    shares.add(store.stats().unlinked?.rows);
+    store.maintain();
+  }
+  expect([...shares]).toEqual([0.75, 0.5, 0.25, undefined]);
+  expect(store.stats().unlinked).toEqual({});
+  expect(store.stats().wasLinking).toBe(true);
+});
+
 test("the delete of a neighbour widens the gap", () => {
   const store = without("key 1500");
   write(store, (transaction) => {

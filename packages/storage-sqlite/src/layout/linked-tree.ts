@@ -159,6 +159,15 @@ export class LinkedTree extends Tree {
     return key && { space: SPACES[this.#space].id, key, keys: STEP_KEYS + 1 };
   }
 
+  /** About which share of the keys has no links yet. Undefined if all have. */
+  get unlinkedShare(): number | undefined {
+    const from = this.#unlinkedFrom.get();
+    if (from === undefined) return undefined;
+    // These keys begin with a hash, so they are spread evenly.
+    const isSpread = this.#space === "rows" || this.#space === "linearizableKeys";
+    return isSpread && from.length >= 4 ? 1 - Buffer.from(from).readUint32BE() / 2 ** 32 : 1;
+  }
+
   /** Gives the next rows of an earlier format their links. */
   linkSome(): void {
     const from = this.#unlinkedFrom.get();

@@ -21,10 +21,26 @@ declare const WebAssembly: {
 
 const PAGE_BYTES = 65_536;
 
-// Compiled synchronously, because a module that awaits something cannot be loaded by `require`.
-const { mem, xxh64: hash } = new WebAssembly.Instance(
-  new WebAssembly.Module(fromHex(XXHASH_MODULE)!),
-).exports as XxHash;
+/**
+ * Compiles the hash synchronously, because a module that awaits something cannot be loaded by `require`. If that is
+ * forbidden, the first use of the hash throws, so that packages which need no hash still work.
+ */
+function compile(): XxHash {
+  try {
+    const module = new WebAssembly.Module(fromHex(XXHASH_MODULE)!);
+    return new WebAssembly.Instance(module).exports as XxHash;
+  } catch (cause) {
+    const fail = (): never => {
+      throw new Error(
+        `Coterie computes hashes in WebAssembly, which cannot be compiled here. If the page has a Content-Security-Policy, add 'wasm-unsafe-eval' to its script-src. (${cause})`,
+        { cause },
+      );
+    };
+    return { mem: { buffer: new ArrayBuffer(0), grow: fail }, xxh64: fail };
+  }
+}
+
+const { mem, xxh64: hash } = compile();
 let input = new Uint8Array(mem.buffer);
 
 // The module returns a BigInt. It is written into this cell, and its two halves are read back as numbers. So there is

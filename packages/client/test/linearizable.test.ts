@@ -220,7 +220,11 @@ test("a write in doubt can be repeated with its operation id, and is done once",
   expect(await resultOf(accounts.get("alice"))).toMatchObject({ value: 2 });
   const foreign = { operationId: "0f".repeat(16) };
   expect(await resultOf(accounts.put("alice", 1, foreign))).toMatchObject({
-    ...{ code: "INVALID", message: expect.stringContaining("ifVersion") },
+    ...{
+      code: "IN_DOUBT",
+      retryable: false,
+      message: expect.stringMatching(/ifVersion.*firstAttempt/),
+    },
   });
   const first = { ...foreign, firstAttempt: true };
   expect(await resultOf(accounts.put("alice", 1, first))).toMatchObject({
@@ -309,9 +313,8 @@ describe("a write that goes on with another version, because others have come fi
     });
     expect(await resultOf(accounts.put("alice", 2, first))).toMatchObject(done);
     writeByOther("alice");
-    const refused = { code: "INVALID", message: expect.stringContaining("ifVersion") };
-    expect(await resultOf(repetition!)).toMatchObject(refused);
-    expect(await resultOf(accounts.put("alice", 2, { operationId }))).toMatchObject(refused);
+    expect(await resultOf(repetition!)).toMatchObject(done);
+    expect(await resultOf(accounts.put("alice", 2, { operationId }))).toMatchObject(done);
     expect(await resultOf(accounts.get("alice"))).toMatchObject({ value: 0 });
   });
 

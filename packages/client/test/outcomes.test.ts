@@ -144,7 +144,8 @@ test("a refusal does not settle an earlier call of the same operation, an answer
   expect(await put()).toMatchObject({ code: "IN_DOUBT", refusal: { code: "INVALID" } });
   expect(await put()).toMatchObject({ kind: "written" });
   answers.push(refuse(Error_Code.INVALID));
-  expect(await put()).toMatchObject({ code: "INVALID", inDoubt: false });
+  const message = expect.stringContaining("was carried out");
+  expect(await put()).toMatchObject({ code: "INVALID", inDoubt: true, message });
   cluster.store.close();
 });
 

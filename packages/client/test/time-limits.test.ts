@@ -157,7 +157,7 @@ test("what the function of an update has started can update the key when the fun
   };
   await cluster.outcome(notes.update("k", change));
   // Another function runs meanwhile.
-  void notes.update("other", () => new Promise(() => {}));
+  notes.update("other", () => new Promise(() => {})).catch(() => {});
   expect((await cluster.outcome(later!)).result).toMatchObject({ kind: "written" });
 });
 
@@ -165,7 +165,7 @@ test("an update of a linearizable key does not wait for its turn for longer than
   const registers = new ModelRegisters();
   script((call) => registers.answer(call));
   const accounts = cluster.store.bucket<number>("accounts", { mode: "linearizable" });
-  void accounts.update("alice", () => new Promise(() => {}));
+  accounts.update("alice", () => new Promise(() => {})).catch(() => {});
   const { result, tookMs } = await cluster.outcome(
     accounts.update("alice", () => 1, { timeoutMs: 500 }),
   );

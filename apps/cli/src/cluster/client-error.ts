@@ -34,11 +34,14 @@ export const CLUSTER_ADVICE =
   "`npx coterie dev` starts a local cluster; for another one, check --cluster or COTERIE_CLUSTER";
 
 /** The message of an error of the SDK. Its advice is replaced by that for users of the command line. */
-function messageOf({ code, message }: CoterieError, ifInDoubt: string): string {
-  if (code === "MODE_MISMATCH") return message.replace(/Either open it .*, or take/, "Take");
+function messageOf(
+  { code, message, reason, operationId }: CoterieError,
+  ifInDoubt: string,
+): string {
   if (code === "UNREADABLE") return `${message}. --field names a field of a map`;
-  const repeat = /call again with operationId "\w+", which is safe, or read(\. If no call .*)?/;
-  return message.replace(repeat, ifInDoubt).replace(ADVICE_IF_SILENT, CLUSTER_ADVICE);
+  if (reason !== message && code === "MODE_MISMATCH") return `${reason}. Take another name`;
+  if (reason !== message && operationId !== undefined) return `${reason}: ${ifInDoubt}`;
+  return message.replace(ADVICE_IF_SILENT, CLUSTER_ADVICE);
 }
 
 /**

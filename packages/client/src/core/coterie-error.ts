@@ -4,7 +4,7 @@ import { shareInstances } from "@coterie/core/internal";
  * What went wrong, for programs.
  * - `UNAVAILABLE`: too few replicas answered in time. Nothing was written.
  * - `IN_DOUBT`: fewer than W nodes confirmed the write, and some may have it. The same call with the same `operationId`
- *   is safe.
+ *   is safe. If the error is not `retryable`, no repeat can tell what became of the write.
  * - `OVERLOADED`: refused before anything was done, because there are too many calls, here or at the nodes. An earlier
  *   call with the same operation id may still have been carried out: see `inDoubt`.
  * - `INVALID`: the call can never succeed in this form.
@@ -81,6 +81,8 @@ export interface ErrorDetail {
   /** The version that a linearizable key has. 0: it is absent. */
   readonly version?: number | undefined;
   readonly mismatches?: readonly KeyMismatch[] | undefined;
+  /** The message without its advice. Default: the whole message. */
+  readonly reason?: string | undefined;
   readonly cause?: unknown;
 }
 
@@ -118,6 +120,7 @@ export class CoterieError extends Error {
   readonly version: number | undefined;
   /** With `VERSION_MISMATCH` of a transaction: at least one key whose condition does not hold. */
   declare readonly mismatches?: readonly KeyMismatch[];
+  readonly #reason: string | undefined;
 
   constructor(code: ErrorCode, message: string, detail: ErrorDetail = {}) {
     super(message, detail.cause === undefined ? undefined : { cause: detail.cause });
@@ -131,7 +134,23 @@ export class CoterieError extends Error {
     this.refusal = detail.refusal;
     this.version = detail.version;
     if (detail.mismatches !== undefined) this.mismatches = detail.mismatches;
+    this.#reason = detail.reason;
   }
+
+  /** The message without its advice on how to repeat the call. For programs that have advice of their own. */
+  get reason(): string {
+    return this.#reason ?? this.message;
+  }
+}
+
+/** Makes an error whose message ends with advice that only the caller of this very call can follow. */
+export function advisedError(
+  code: ErrorCode,
+  reason: string,
+  advice: string,
+  detail: ErrorDetail,
+): CoterieError {
+  return new CoterieError(code, `${reason}: ${advice}`, { ...detail, reason });
 }
 
 /**

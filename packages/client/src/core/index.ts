@@ -33,8 +33,8 @@ export type {
   SettledPutOptions,
 } from "./buckets/merged-bucket.ts";
 export type { RawBucket, RawConditions, RawEntry } from "./buckets/raw-bucket.ts";
+export type { AsyncStorage } from "./buckets/running-functions.ts";
 export type { Entry, PutEntry, SiblingBucket } from "./buckets/sibling-bucket.ts";
-export type { AsyncStorage } from "./buckets/turns.ts";
 export type { UpdateOptions } from "./buckets/updates.ts";
 export type { WatchOptions } from "./buckets/watch.ts";
 export type {

@@ -89,7 +89,7 @@ export const OPTION_TABLE = {
     ...ATOMIC,
     transact: [...LIMITS, "operationId", "fence", "bookmark"],
     "tx.get": ["group"],
-    "tx.put": ["group", ...EXPIRY],
+    "tx.put": ["group", ...EXPIRY, "keepExpiry"],
     "tx.delete": ["group"],
     put: [...LIMITS, ...REPEAT, ...CONDITIONS, ...EXPIRY, "bookmark"],
     delete: [...LIMITS, ...REPEAT, ...CONDITIONS, "bookmark"],

@@ -1,6 +1,6 @@
 import { surplusKeys } from "@coterie/core";
 
-const REMEMBERED_MAX = 10_000;
+export const REMEMBERED_MAX = 10_000;
 
 /** Remembers at least this many values. The one that was kept longest ago is forgotten first. */
 export class Recent<V> {
@@ -11,14 +11,6 @@ export class Recent<V> {
     this.#max = max;
   }
 
-  get isEmpty(): boolean {
-    return this.#values.size === 0;
-  }
-
-  has(name: string): boolean {
-    return this.#values.has(name);
-  }
-
   get(name: string): V | undefined {
     return this.#values.get(name);
   }
@@ -27,9 +19,5 @@ export class Recent<V> {
     this.#values.delete(name);
     this.#values.set(name, value);
     for (const oldest of surplusKeys(this.#values, this.#max)) this.#values.delete(oldest);
-  }
-
-  forget(name: string): void {
-    this.#values.delete(name);
   }
 }

@@ -1,6 +1,6 @@
 import type { Clock, Random, Timers } from "@coterie/core";
 import type { LinkLimits } from "@coterie/peer-session";
-import type { AsyncStorage } from "./buckets/turns.ts";
+import type { AsyncStorage } from "./buckets/running-functions.ts";
 import type { CallDefaults } from "./call-options.ts";
 import type { ClientDialer } from "./requests/node-link.ts";
 import type { Tracer } from "./requests/traced-request-sender.ts";
@@ -64,9 +64,12 @@ export interface StorePorts {
   readonly random?: Random;
   /**
    * For this store alone: `new AsyncLocalStorage()` of `node:async_hooks`. With it, an update that was called in the
-   * function of another one is refused if each waits for the other. Without it, one after an `await` waits for ever.
+   * function of another one is refused if each waits for the other, and a slip in `transact` gets its warning. Without
+   * it, the store notices only the calls before the first `await` of a function.
    */
   readonly asyncStorage?: AsyncStorage;
   /** SHAKE256, with which bookmarks encrypt the keys written in groups. Without it, their text shows these keys. */
   readonly keystream?: (secret: Uint8Array, length: number) => Uint8Array;
+  /** How many keys or writes each table of the store remembers. Simulations make it small. Default 10000. */
+  readonly tableSize?: number;
 }

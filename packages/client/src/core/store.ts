@@ -21,18 +21,14 @@ import type {
 } from "./buckets/bucket-options.ts";
 import { BucketWithCodec } from "./buckets/bucket-with-codec.ts";
 import { Feed } from "./buckets/feed.ts";
-import {
-  LinearizableBucket,
-  type LinearizableBucketParts,
-  type LinearizableOptions,
-} from "./buckets/linearizable-bucket.ts";
+import { LinearizableBucket, type LinearizableOptions } from "./buckets/linearizable-bucket.ts";
 import { MergedBucket } from "./buckets/merged-bucket.ts";
 import { OwnWrites } from "./buckets/own-writes.ts";
 import { RawBucket } from "./buckets/raw-bucket.ts";
 import type { Scope } from "./buckets/readable-bucket.ts";
+import { RunningFunctions } from "./buckets/running-functions.ts";
 import { SiblingBucket } from "./buckets/sibling-bucket.ts";
-import { RunningFunctions, Turns } from "./buckets/turns.ts";
-import { DOUBTS_MAX, Updates } from "./buckets/updates.ts";
+import { Turns } from "./buckets/turns.ts";
 import { WriteOrder } from "./buckets/write-order.ts";
 import { joinDefaults } from "./call-defaults.ts";
 import type { CallDefaults } from "./call-options.ts";
@@ -44,6 +40,7 @@ import { Lease } from "./locks/lease.ts";
 import { type Lock, type LockOptions, type LockPorts, takeLock } from "./locks/lock.ts";
 import type { LockRecord } from "./locks/lock-claim.ts";
 import { VersionWatch } from "./locks/version-watch.ts";
+import { Operations } from "./operations.ts";
 import {
   checkEncoding,
   checkLinearizableBucket,
@@ -51,6 +48,7 @@ import {
   mergeOf,
 } from "./option-checks.ts";
 import { type Kind, OptionGate } from "./option-table.ts";
+import { REMEMBERED_MAX } from "./recent.ts";
 import { ClusterView } from "./requests/cluster-view.ts";
 import { KvClient } from "./requests/kv-client.ts";
 import { LinearizableKvClient } from "./requests/linearizable-kv-client.ts";
@@ -61,7 +59,6 @@ import { Commits } from "./transactions/commits.ts";
 import { Transactor } from "./transactions/transact.ts";
 import type { LossIn, NameOfUnstorable, Unstorable } from "./values/storable.ts";
 import { ValueCodec } from "./values/value-codec.ts";
-import { WritesInDoubt } from "./writes-in-doubt.ts";
 
 /** Options of a bucket with a data type. */
 export interface TypeOptions<Bucket, Value = unknown> {
@@ -130,8 +127,7 @@ export class Store implements AsyncDisposable {
   readonly #running: RunningFunctions;
   /** For each `lww` bucket that was opened. */
   readonly #orders = new Map<string, WriteOrder>();
-  /** For each linearizable bucket that was opened. */
-  readonly #updatesInDoubt = new Map<string, LinearizableBucketParts<unknown>["updatesInDoubt"]>();
+  readonly #operations: Operations;
   readonly #warnOnce: (sentence: string) => void;
   readonly #defaults: CallDefaults | undefined;
 
@@ -145,6 +141,7 @@ export class Store implements AsyncDisposable {
       random = systemRandom,
       asyncStorage,
       keystream,
+      tableSize = REMEMBERED_MAX,
     }: StorePorts,
     options: StoreOptions,
   ) {
@@ -175,21 +172,24 @@ export class Store implements AsyncDisposable {
       onWarning,
       failFast,
     });
-    const senderOptions = { ...ports, view: this.#view, callsMax, failFast };
+    const senderOptions = { ...ports, view: this.#view, callsMax, failFast, tableSize };
     const { tracer } = options;
     this.#sender =
       tracer === undefined
         ? new RequestSender(senderOptions)
         : new TracedRequestSender(senderOptions, tracer);
-    this.#kvClient = new KvClient(this.#sender, this.#view, random, timeoutMs, keystream);
-    this.#running = new RunningFunctions(asyncStorage);
-    const parts = { sender: this.#sender, view: this.#view, random, timers, timeoutMs };
+    this.#kvClient = new KvClient(this.#sender, this.#view, timeoutMs, keystream);
+    this.#running = new RunningFunctions(this.#sender, asyncStorage);
+    this.#operations = new Operations(this.#sender, this.#running, timeoutMs);
+    const parts = { sender: this.#sender, view: this.#view, timeoutMs };
     this.#linearizableKvClient = new LinearizableKvClient({ ...parts, isUrgent: false });
     this.#urgentKvClient = new LinearizableKvClient({ ...parts, isUrgent: true });
-    const commits = new Commits({ ...parts, isUrgent: false }, this.#linearizableKvClient);
     this.#transactions = {
-      commits,
-      transactor: new Transactor(new Turns(ports.timers, this.#running)),
+      commits: new Commits(
+        { ...parts, running: this.#running, isUrgent: false },
+        this.#linearizableKvClient,
+      ),
+      transactor: new Transactor(this.#running, this.#turns()),
     };
     const versions = new VersionWatch(this.#sender, this.#urgentKvClient);
     // No promise may depend on the wall clock of this machine.
@@ -377,7 +377,7 @@ export class Store implements AsyncDisposable {
     if (kind === "typed")
       return this.#typedBucket(name, (options as TypeOptions<unknown>).type, definition, gate);
     checkEncoding(encoding);
-    const codec = new ValueCodec(name, encoding, schema, this.#warnOnce);
+    const codec = new ValueCodec(name, encoding, schema, this.#warnOnce, this.#sender);
     if (kind === "linearizable")
       return this.#linearizable(
         this.#scope(name, gate, kind, definition),
@@ -389,13 +389,11 @@ export class Store implements AsyncDisposable {
     if (merge === undefined) return new SiblingBucket(new BucketWithCodec(scope, codec));
     const order = merge === "lww" ? this.#orderOf(name) : undefined;
     const calls = new BucketWithCodec(scope, codec, order ? undefined : this.#ownWrites());
-    return new MergedBucket(calls, {
-      merge,
-      order,
-      turns: order?.turns ?? new Turns(this.#ports.timers, this.#running),
-      bases: order?.bases ?? new WritesInDoubt(),
-      updates: new Updates(),
-    });
+    return new MergedBucket(calls, { merge, order, turns: order?.turns ?? this.#turns() });
+  }
+
+  #turns(): Turns {
+    return new Turns(this.#sender, this.#running);
   }
 
   #gate(kind: Kind): OptionGate {
@@ -411,17 +409,18 @@ export class Store implements AsyncDisposable {
     const ready = this.#guard.readinessOf(bucket, mode, definition);
     const parts = { bucket, gate, ready, kvClient: this.#kvClient, view: this.#view };
     const shared = { sender: this.#sender, admin: this.#admin, timeoutMs: this.#ports.timeoutMs };
-    return { feed: new Feed({ ...parts, ...shared }), ...parts };
+    return { feed: new Feed({ ...parts, ...shared }), operations: this.#operations, ...parts };
   }
 
   #orderOf(bucket: string): WriteOrder {
-    const order = this.#orders.get(bucket) ?? new WriteOrder(bucket, this.#kvClient, this.#running);
+    const order = this.#orders.get(bucket) ?? new WriteOrder(bucket, this.#sender, this.#running);
     this.#orders.set(bucket, order);
     return order;
   }
 
   #ownWrites(): OwnWrites {
-    return new OwnWrites(this.#ports.clock, () => this.#view.topology.collectGraceMs);
+    const deletesKeptMs = (): number => this.#view.topology.collectGraceMs;
+    return new OwnWrites(this.#ports.clock, deletesKeptMs, this.#sender.tableSize);
   }
 
   #typedBucket<Bucket>(
@@ -493,16 +492,12 @@ export class Store implements AsyncDisposable {
     codec: ValueCodec<T>,
     linearizableKvClient: LinearizableKvClient,
   ): LinearizableBucket<T> {
-    const turns = new Turns(this.#ports.timers, this.#running);
-    const updatesInDoubt = this.#updatesInDoubt.get(scope.bucket) ?? new WritesInDoubt(DOUBTS_MAX);
-    this.#updatesInDoubt.set(scope.bucket, updatesInDoubt);
     return new LinearizableBucket({
       ...scope,
       ...this.#transactions,
       linearizableKvClient,
       codec,
-      turns,
-      updatesInDoubt,
+      turns: this.#turns(),
     });
   }
 

@@ -289,7 +289,7 @@ function inDoubt(request: RequestOf<RequestKind>, last: Failure | undefined): Fa
   const detail =
     last?.code === Error_Code.IN_DOUBT
       ? last.message
-      : "an attempt at the write was not answered, and may have been carried out: retry with the same operation id";
+      : "an attempt at the write was not answered, and may have been carried out";
   const operationId = isWrite(request) ? request.operationId : NOTHING;
   return failure(Error_Code.IN_DOUBT, detail, { operationId });
 }

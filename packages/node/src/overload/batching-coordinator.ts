@@ -171,6 +171,6 @@ function timedOut(kind: "r" | "w", { consistency, bucket }: WriteRequest | ReadR
 
 function unconfirmed(request: WriteRequest): WriteOutcome {
   const { required, received } = timedOut("w", request);
-  const detail = `in doubt: the deadline passed before ${required} durable copies were confirmed. Some replica may have the write. A retry with the same operation id is safe`;
+  const detail = `in doubt: the deadline passed before ${required} durable copies were confirmed. Some replica may have the write`;
   return { type: "inDoubt", required, received, operationId: request.operationId, detail };
 }

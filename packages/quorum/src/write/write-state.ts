@@ -106,7 +106,7 @@ export class WriteState {
     const { possible } = quorum;
     const count =
       possible === undefined ? `${received} confirmed` : `${atMostCan(possible)} confirm`;
-    const detail = `in doubt: the write needs ${required} durable copies${where}, and ${count} (${causes}). Some replica may have it. A retry with the same operation id is safe`;
+    const detail = `in doubt: the write needs ${required} durable copies${where}, and ${count} (${causes}). Some replica may have it`;
     return { type: "inDoubt", required, received, operationId, detail };
   }
 

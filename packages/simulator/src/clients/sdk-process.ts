@@ -1,4 +1,4 @@
-import { type ClientDialer, Store } from "@coterie/client/core";
+import { type ClientDialer, Store, type StorePorts } from "@coterie/client/core";
 import { below, pick, type SeededRandom } from "@coterie/core";
 import type { ClientReply } from "@coterie/wire";
 import type { SimulatedCluster } from "../cluster/simulated-cluster.ts";
@@ -18,6 +18,7 @@ export interface SdkProcessOptions {
   readonly errorMs?: number;
   /** How many calls each of its sessions carries at once. */
   readonly inFlightMax?: number;
+  readonly ports?: Pick<StorePorts, "asyncStorage" | "tableSize">;
   readonly storeOptions?: ConstructorParameters<typeof Store>[2];
   /** Sees each reply of a node, also those that the SDK hides from its caller. */
   readonly onReply?: (node: string, body: ClientReply["body"]) => void;
@@ -66,7 +67,13 @@ export class SdkProcess {
         : cluster.nodes
             .filter((node) => !region || node.region === region)
             .map(({ address }) => address),
-      { dialer, clock: this.process, timers: this.process, random: random.fork() },
+      {
+        dialer,
+        clock: this.process,
+        timers: this.process,
+        random: random.fork(),
+        ...options.ports,
+      },
       { name, timeoutMs: TIMEOUT_MS, limits, ...storeOptions },
     );
   }

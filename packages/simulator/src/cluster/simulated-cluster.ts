@@ -26,6 +26,7 @@ export interface SimulatedClusterOptions extends Layout {
   readonly collection: CollectionOptions;
   /** The limit of each node. */
   readonly hintBytesMax: number;
+  readonly replicasDefault?: number | undefined;
   /** The highest feature level that new nodes know. Default: the newest. */
   readonly featureLevel?: number;
   readonly onEvent: (node: NodeId, event: NodeEvent) => void;
@@ -101,6 +102,7 @@ export class SimulatedCluster {
       requestTimeoutMs,
       collection,
       hintBytesMax,
+      replicasDefault: this.#options.replicasDefault,
       beginning,
       featureLevel: this.featureLevel,
     });

@@ -48,6 +48,7 @@ export interface SimulatedMachineOptions {
   readonly requestTimeoutMs: number;
   readonly collection: CollectionOptions;
   readonly hintBytesMax: number;
+  readonly replicasDefault?: number | undefined;
   /** See `SimulatedMachine.featureLevel`. Default: the newest level. */
   readonly featureLevel?: number;
 }
@@ -171,7 +172,7 @@ export class SimulatedMachine {
 
   async #start(process: SimulatedProcess): Promise<void> {
     const { world, id, watch, onEvent, requestTimeoutMs } = this.#options;
-    const { hintBytesMax } = this.#options;
+    const { hintBytesMax, replicasDefault } = this.#options;
     // Half of the seeds, odd and even ones, cache rows as real nodes do: in front of the shard and in its thread.
     const remembers = world.seed % 4 === 1 || world.seed % 4 === 2;
     world.log.add(this.#name, "starts");
@@ -201,6 +202,7 @@ export class SimulatedMachine {
         limits: { requestTimeoutMs, requestTimeoutMsMax: 60_000, valueBytesMax: 1 << 20 },
         collection: this.collection,
         featureLevel: this.featureLevel,
+        ...(replicasDefault && { replicasDefault }),
       },
       {
         clock: process,

@@ -131,7 +131,17 @@ export class SimulatedProcess implements Clock, Timers {
   }
 
   after(delayMs: number, callback: () => void): Timer {
-    return this.#time.after(delayMs / this.#clock.rate + TICK_MS, () => this.#call(callback));
+    // A timer that became due during a pause can still be cancelled before it runs.
+    let isCancelled = false;
+    const timer = this.#time.after(delayMs / this.#clock.rate + TICK_MS, () =>
+      this.#call(() => isCancelled || callback()),
+    );
+    return {
+      cancel: () => {
+        isCancelled = true;
+        timer.cancel();
+      },
+    };
   }
 
   endOfTurn(callback: () => void): void {

@@ -49,6 +49,8 @@ export interface ScenarioOptions extends Layout {
   readonly roundTripMs?: number;
   /** How many bytes of hints each node keeps. Default 1 MiB. */
   readonly hintBytesMax?: number;
+  /** N of the buckets that clients create without one. Default 3. */
+  readonly replicasDefault?: number | undefined;
   /** Default 16. */
   readonly partitions?: number;
 }

@@ -7,7 +7,11 @@ const APPLY = "data-types/apply-changes.js";
 const LINK = "peer-session/peer-link.js";
 const AGES = "node/linearizable/lease-ages.js";
 const CLOCKS = "client-clocks.test.ts";
+const OPERATION = "client/core/requests/operation.js";
+const OPERATIONS = "client/core/operations.js";
 const file = "sdk-calls.test.ts";
+const CARELESS = { file: "careless-programs.test.ts", title: "is told the truth" };
+const repeats = (title: string) => ({ file: "repeats-and-slips.test.ts", title });
 
 function newIdIf(condition: string): ReturnType<typeof edit> {
   const draw = "body.value.operationId &&= body.value.operationId.map((byte) => byte ^ this.#sent)";
@@ -83,7 +87,7 @@ export const SDK_MUTATIONS: readonly Mutation[] = [
   mutationShownBy(
     { file, title: "a refusal for another key" },
     "SDK: writes are remembered by their operation id alone",
-    edit("client/core/requests/key-messages.js", "{nameOfKey(bucket, key)}", '{""}'),
+    edit(OPERATIONS, "key === undefined ? bucket : nameOfKey(bucket, key)", "bucket"),
   ),
   mutationShownBy(
     { file, title: "writes that wait for a session" },
@@ -122,7 +126,7 @@ export const SDK_MUTATIONS: readonly Mutation[] = [
   mutationShownBy(
     { file, title: "whose function makes them" },
     "SDK calls: a write waits for the update that makes it",
-    edit("client/core/buckets/turns.js", "holder !== undefined &&", "false &&"),
+    edit("client/core/buckets/turns.js", "this.#running.around.includes(holder)", "false"),
   ),
   mutationShownBy(
     { file, title: "ends every loop at once" },
@@ -133,5 +137,63 @@ export const SDK_MUTATIONS: readonly Mutation[] = [
     { file: "bookmarks.test.ts", title: "have the holder's writes" },
     "SDK calls: a range ignores its bookmark",
     edit("client/core/requests/kv-client.js", "written.length === 0", "true"),
+  ),
+  mutationShownBy(
+    CARELESS,
+    "repeats: a store takes an operation that it does not know for a new one",
+    edit(OPERATION, 'id === undefined ? "unsent" : "unknown"', '"unsent"'),
+  ),
+  mutationShownBy(
+    CARELESS,
+    "repeats: a call that was refused denies the earlier calls of its operation",
+    edit(OPERATIONS, "operation.errorOf(error)", "error"),
+  ),
+  mutationShownBy(
+    repeats("none is denied"),
+    "repeats: a transaction that the store has forgotten is called invalid",
+    edit(OPERATION, 'advisedError("IN_DOUBT", `this store', 'advisedError("INVALID", `this store'),
+  ),
+  mutationShownBy(
+    repeats("in another order"),
+    "repeats: a commit is known only by the key that comes first in the repeat",
+    edit("client/core/transactions/atomic.js", "known ?? ", ""),
+  ),
+  mutationShownBy(
+    repeats("at once pay once"),
+    "repeats: two repeats of one operation run at the same time",
+    edit(OPERATIONS, "if (subject.isOrdered)", "if (true)"),
+  ),
+  mutationShownBy(
+    CARELESS,
+    "repeats: an update in doubt is decided anew",
+    edit("client/core/buckets/bucket-with-codec.js", 'operation.recall("update") ?? ', ""),
+  ),
+  mutationShownBy(
+    CARELESS,
+    "repeats: an id does not tell when its operation began",
+    edit(OPERATION, "if (nodesMs <= 0)", "if (true)"),
+  ),
+  mutationShownBy(
+    repeats("that others may have replaced"),
+    "repeats: another store applies an update to its own result",
+    edit(
+      "client/core/buckets/bucket-with-codec.js",
+      "seen?.follows.includes(operation.id) ?? ",
+      "",
+    ),
+  ),
+  mutationShownBy(
+    CARELESS,
+    "SDK calls: a function that hangs outlasts its call",
+    edit(
+      "client/core/buckets/running-functions.js",
+      "waitInTime(result, limits, this.#waits, FUNCTION_TOO_SLOW)",
+      "result",
+    ),
+  ),
+  mutationShownBy(
+    repeats("is named at the first run"),
+    "SDK calls: a nested transaction waits for the turn of its caller",
+    edit("client/core/transactions/transact.js", " && call.around.length === 0", ""),
   ),
 ];

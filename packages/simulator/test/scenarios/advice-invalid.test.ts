@@ -582,13 +582,16 @@ const ROWS: readonly Row[] = [
   ],
 ];
 
+/** A store cannot tell an id that is new from one that it has forgotten. */
+const FOR_UNKNOWN_IDS = /firstAttempt|say with ifVersion|names the job/;
+
 it.each(ROWS.map((row, i) => [row[0], `row${i}`, row] as const))(
   "the advice leads on: %s",
   async (advice, k, [, wrong, advised, before]) => {
     const call = async (each: Call | undefined): Promise<unknown> => each?.(k);
     await done(call(before));
     expect(await done(orError(call(wrong)))).toMatchObject({
-      code: "INVALID",
+      code: FOR_UNKNOWN_IDS.test(advice) ? "IN_DOUBT" : "INVALID",
       message: expect.stringContaining(advice),
     });
     await done(call(advised));

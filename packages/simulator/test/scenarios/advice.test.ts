@@ -175,8 +175,8 @@ describe("a write in doubt, repeated as its error says, counts once", () => {
     await done(bank(other).put("k", 200));
     await release();
     await done(bank().update("k", pay, { operationId }));
-    for (const each of [store, other])
-      await advised(bank(each).update("k", pay, { operationId }), "INVALID", "read the key");
+    await done(bank().update("k", pay, { operationId }));
+    await advised(bank(other).update("k", pay, { operationId }), "IN_DOUBT", "read the key");
     await expectValue(bank().get("k"), 170);
   });
 

@@ -126,7 +126,9 @@ describe("atomic", () => {
     expect(await done(atomic.commit({ operationId }))).toMatchObject({ version: made.version });
     expect(await valuesOf(bank, "a", "b")).toEqual([1, 2]);
     for (let value = 0; value < 10; value++) await done(others.put("a", value));
-    const forgotten = await failure(atomic.commit({ operationId }));
+    expect(await done(atomic.commit({ operationId }))).toMatchObject({ version: made.version });
+    const same = others.atomic().put("a", 1, { ifVersion: first.version }).put("b", 1);
+    const forgotten = await failure(same.commit({ operationId }));
     expect(forgotten).toMatchObject({ inDoubt: true, retryable: false });
     expect(forgotten.message).not.toContain("call again");
   });

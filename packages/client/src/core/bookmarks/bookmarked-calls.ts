@@ -16,9 +16,8 @@ import {
 } from "@coterie/wire";
 import type { ReadOptions } from "../call-options.ts";
 import { CoterieError } from "../coterie-error.ts";
-import { Recent } from "../recent.ts";
+import { waitInTime } from "../requests/call-time.ts";
 import type { ClusterView } from "../requests/cluster-view.ts";
-import { nameOfWrite } from "../requests/key-messages.ts";
 import type { Performed, Place, Request } from "../requests/request.ts";
 import type { RequestSender } from "../requests/request-sender.ts";
 import { KeyInGroup, keyBytes } from "../values/key.ts";
@@ -30,6 +29,8 @@ const NOTHING = new Uint8Array(0);
 const PAUSE_MS = { first: 100, longest: 800 };
 const OLDER_NODES =
   "nodes of a release before 0.3.0 have answered, and could not show that they have what the bookmark has seen: nothing was done. Try again, or upgrade them";
+
+const NO_MODE = "no node has said in time which mode the bucket has: nothing was done";
 
 export type Keystream = (secret: Uint8Array, length: number) => Uint8Array;
 
@@ -48,8 +49,6 @@ export class BookmarkedCalls {
   readonly #sender: RequestSender;
   readonly #view: ClusterView;
   readonly #keystream: Keystream | undefined;
-  /** The repeat of a write must not win over what the bookmark has seen since its first attempt. */
-  readonly #inDoubt = new Recent<Pick<Call, "sent">>();
 
   constructor(sender: RequestSender, view: ClusterView, keystream?: Keystream) {
     this.#sender = sender;
@@ -105,20 +104,21 @@ export class BookmarkedCalls {
     const sender = this.#sender;
     const untilMs = sender.monotonicMs + request.timeoutMs;
     const key = place.key instanceof KeyInGroup ? hashOf(place) : request.route.token!;
-    const write = request.operationId && nameOfWrite(place, request.operationId);
-    const { sent } = (write && this.#inDoubt.get(write)) || { sent: bookmark.entryOf(key) };
+    const { operation } = request;
+    // The repeat of a write must not win over what the bookmark has seen since its first attempt.
+    const now = { sent: operation?.unknownSinceMs ? undefined : bookmark.entryOf(key) };
+    const { sent } = operation?.recall("bookmarked") ?? operation?.choose("bookmarked", now) ?? now;
     const call: Call = { place, key, bookmark, sent, returnIfBehind, isBehindAtOlderNode: false };
-    if (sent && request.writes && this.#modeOf(call) === undefined) await this.#view.refresh();
+    if (sent && request.writes && this.#modeOf(call) === undefined)
+      await waitInTime(this.#view.refresh(), request, sender, NO_MODE);
     let behind: CoterieError | undefined;
     for (let pauseMs = PAUSE_MS.first; ; pauseMs = Math.min(2 * pauseMs, PAUSE_MS.longest)) {
-      const timeoutMs = behind ? Math.max(1, untilMs - sender.monotonicMs) : request.timeoutMs;
+      const timeoutMs = Math.max(1, Math.ceil(untilMs - sender.monotonicMs));
       try {
         const performed = await sender.perform(this.#withEntry(request, call, timeoutMs));
         this.#advance(call, performed, request.writes);
         return performed;
       } catch (error) {
-        if (write && error instanceof CoterieError && error.inDoubt)
-          this.#inDoubt.keep(write, { sent });
         behind = behindOrThrow(error, behind, call);
       }
       if (sender.monotonicMs + pauseMs + PAUSE_MS.first > untilMs) throw behind;

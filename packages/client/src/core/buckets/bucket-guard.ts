@@ -1,5 +1,5 @@
 import { create } from "@bufbuild/protobuf";
-import { sleep, type Timers } from "@coterie/core";
+import { sleep } from "@coterie/core";
 import { BucketMode, BucketSchema, type Bucket as WireBucket } from "@coterie/wire";
 import { CoterieError, type ErrorCode } from "../coterie-error.ts";
 import { checkCallOptions, checkDefinition } from "../option-checks.ts";
@@ -36,7 +36,6 @@ const MODES = {
 export interface BucketGuardParts {
   readonly sender: RequestSender;
   readonly view: ClusterView;
-  readonly timers: Timers;
   /** The default time limit of a call. */
   readonly timeoutMs: number;
   /** Ask each node only once. */
@@ -75,15 +74,13 @@ export type Readiness = <Options extends CallLimits, R>(
 export class BucketGuard {
   readonly #sender: RequestSender;
   readonly #view: ClusterView;
-  readonly #timers: Timers;
   readonly #timeoutMs: number;
   readonly #failFast: boolean;
   readonly #onWarning: (sentence: string) => void;
 
-  constructor({ sender, view, timers, timeoutMs, failFast, onWarning }: BucketGuardParts) {
+  constructor({ sender, view, timeoutMs, failFast, onWarning }: BucketGuardParts) {
     this.#sender = sender;
     this.#view = view;
-    this.#timers = timers;
     this.#timeoutMs = timeoutMs;
     this.#failFast = failFast;
     this.#onWarning = onWarning;
@@ -147,12 +144,12 @@ export class BucketGuard {
     const late = `no node has said in time whether bucket "${name}" exists: nothing was done`;
     for (;;) {
       try {
-        return await waitInTime(checked(), left(), this.#timers, late);
+        return await waitInTime(checked(), left(), this.#sender, late);
       } catch (error) {
         const isPassing = error instanceof CoterieError && error.retryable && !this.#failFast;
         if (!isPassing || left().timeoutMs <= CHECK_AGAIN_MS) throw error;
       }
-      await waitInTime(sleep(this.#timers, CHECK_AGAIN_MS), left(), this.#timers, late);
+      await waitInTime(sleep(this.#sender.timers, CHECK_AGAIN_MS), left(), this.#sender, late);
     }
   }
 
@@ -243,10 +240,10 @@ function checkMode(name: string, mode: BucketModeName, wire: BucketMode): void {
     );
   }
   const { does, opened } = MODES[found];
-  throw new CoterieError(
-    "MODE_MISMATCH",
-    `bucket "${name}" has mode ${found}: ${does}. Either ${opened}, or take another name`,
-  );
+  const reason = `bucket "${name}" has mode ${found}: ${does}`;
+  throw new CoterieError("MODE_MISMATCH", `${reason}. Either ${opened}, or take another name`, {
+    reason,
+  });
 }
 
 function differences(known: WireBucket, wanted: BucketDefinition): (keyof BucketDefinition)[] {

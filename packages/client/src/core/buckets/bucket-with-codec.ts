@@ -1,19 +1,22 @@
 import { bytesEqual } from "@coterie/core";
-import { joinContextTokens } from "@coterie/versions";
+import { joinContextTokens, readContextToken } from "@coterie/versions";
 import type { CallOptions, PutOptions, ReadOptions, WriteOptions } from "../call-options.ts";
 import { CoterieError } from "../coterie-error.ts";
+import { checkBound } from "../option-checks.ts";
 import type { OptionGate } from "../option-table.ts";
+import { TIME_MS_MIN } from "../requests/call-time.ts";
 import { contextOf } from "../requests/key-messages.ts";
+import type { Operation } from "../requests/operation.ts";
 import type { Sender } from "../requests/waiting-sender.ts";
 import type { Basis, Read, Written } from "../result.ts";
 import { type FullKey, groupBytes, idOfKey, type Key, ownKey } from "../values/key.ts";
 import type { RawRead, RawValue } from "../values/raw-value.ts";
 import { shown } from "../values/shown.ts";
 import type { ValueCodec } from "../values/value-codec.ts";
-import { lastingBasis } from "./last-seen.ts";
+import { copyOf, lastingBasis } from "./last-seen.ts";
 import type { OwnWrites } from "./own-writes.ts";
 import type { Scope } from "./readable-bucket.ts";
-import { asFirst, expiryAfter, type UpdateDecision, type UpdateOptions } from "./updates.ts";
+import { expiryAfter, type UpdateOptions } from "./updates.ts";
 
 /**
  * Encodes and decodes the values of one bucket, and passes the calls on to `KvClient`. `SiblingBucket` and
@@ -64,52 +67,98 @@ export class BucketWithCodec<T> {
     return sender === undefined ? this.#withOwnWrite(key, read, options) : read;
   }
 
-  /** The first half of an update: reads the key, and asks `change` for its new value. */
-  async decide(
+  /**
+   * Reads a key for a write that replaces what it has. An operation that this store does not know may be there already,
+   * and must not replace anything again. Throws if a later write may have taken its place.
+   */
+  async readToReplace(
+    operation: Operation,
     key: FullKey,
-    options: UpdateOptions,
-    change: (read: Read<T>) => Promise<RawValue | undefined>,
-  ): Promise<UpdateDecision> {
-    const { bucket, view } = this.scope;
+    options: ReadOptions,
+  ): Promise<{ read: RawRead; isDone: boolean }> {
+    if (!operation.mayBeDone) return { read: await this.read(key, options), isDone: false };
+    this.scope.kvClient.lookFor({ bucket: this.scope.bucket, key }, operation);
     const read = await this.read(key, options);
-    return {
-      basis: lastingBasis(read),
-      expiry: expiryAfter(read.siblings, options, view.ttlOf(bucket) > 0),
-      value: await change(await shown((raw) => this.codec.decodeRead(raw), read, bucket, key)),
-    };
-  }
-
-  /** The second half of an update. */
-  carryOut(
-    key: FullKey,
-    { basis, value, expiry }: UpdateDecision,
-    options: UpdateOptions,
-  ): Promise<Written> {
-    const first = asFirst(options);
-    return this.trackOperation(key, first, () =>
-      value === undefined
-        ? this.delete(key, basis, first)
-        : this.put(key, value, basis, { ...first, ...expiry }),
-    );
+    const seen = readContextToken(read.context);
+    const isDone = seen?.follows.includes(operation.id) ?? false;
+    if (!isDone && (seen?.stamp.wallMs ?? 0) >= (operation.unknownSinceMs ?? Number.NaN))
+      throw operation.cannotTell("others have written the key since, so read it and decide again");
+    return { read, isDone };
   }
 
   /**
-   * Runs a call that writes. If it is a retry and fails, its error says whether an earlier attempt may have written.
+   * Reads a key and writes what `change` makes of it, again if nothing was written. A write in doubt is never decided
+   * anew: the change would be applied to its own result. `basisOf` may add to what the write replaces.
    */
-  trackOperation<R>(key: FullKey, options: WriteOptions, work: () => Promise<R>): Promise<R> {
-    return this.scope.kvClient.trackOperation({ bucket: this.scope.bucket, key }, options, work);
+  async update(
+    operation: Operation,
+    key: FullKey,
+    options: UpdateOptions,
+    change: (read: Read<T>) => Promise<RawValue | undefined>,
+    basisOf: (read: Basis) => Basis = (read) => read,
+  ): Promise<Written> {
+    const { bucket, view } = this.scope;
+    const { retries = 3 } = options;
+    checkBound("retries", retries, 0);
+    const left = this.timeLeft(options);
+    const decide = async () => {
+      const leftToRead = this.timeLeft(options);
+      const { read, isDone } = await this.readToReplace(operation, key, options);
+      const terms = expiryAfter(read.siblings, options, view.ttlOf(bucket) > 0);
+      if (isDone && read.siblings.length > 1)
+        throw operation.cannotTell(
+          "the key has several values, so read it and decide again",
+          false,
+        );
+      const decode = () => shown((raw) => this.codec.decodeRead(raw), read, bucket, key);
+      // The nodes recognise the operation. They only have to confirm that enough of them have it.
+      const value = isDone
+        ? read.siblings[0] && { ...read.siblings[0], bytes: copyOf(read.siblings[0].bytes) }
+        : await change(await this.codec.inTime(decode(), leftToRead));
+      operation.bytesHeld = value?.bytes.length ?? 0;
+      const basis: Basis = isDone ? "unseen" : basisOf(lastingBasis(read));
+      return operation.choose("update", { value, basis, terms });
+    };
+    for (let again = operation.isIdFromCaller ? 0 : retries; ; again--) {
+      const { value, basis, terms } = operation.recall("update") ?? (await decide());
+      try {
+        return await (value === undefined
+          ? this.delete(operation, key, basis, options)
+          : this.put(operation, key, value, basis, { ...options, ...terms }));
+      } catch (error) {
+        const isRefused = error instanceof CoterieError && error.code === "UNAVAILABLE";
+        if (!isRefused || again <= 0 || left().timeoutMs <= TIME_MS_MIN) throw error;
+      }
+    }
+  }
+
+  /** Runs a call that writes the key. See `Operations.run`. */
+  write<Options extends WriteOptions, R>(
+    key: FullKey,
+    options: Options,
+    work: (operation: Operation, options: Options) => Promise<R>,
+    isOrdered = false,
+  ): Promise<R> {
+    const { bucket, operations } = this.scope;
+    return operations.run({ bucket, key, isOrdered }, options, work);
   }
 
   /** Sends the value. A bucket that merges also remembers the write, for this client's next read. */
-  async put(key: FullKey, raw: RawValue, basis: Basis, options: PutOptions): Promise<Written> {
+  async put(
+    operation: Operation,
+    key: FullKey,
+    raw: RawValue,
+    basis: Basis,
+    options: PutOptions,
+  ): Promise<Written> {
     const { bucket, kvClient, ready } = this.scope;
     const ownWrites = this.#ownWrites;
     const { written, isSuperseded, generation } = await ready(options, (left) =>
-      kvClient.put(bucket, key, raw, basis, left),
+      kvClient.put(operation, bucket, key, raw, basis, left),
     );
     if (!ownWrites?.enter(generation)) return written;
     const name = idOfKey(key);
-    const isRetry = options.operationId !== undefined;
+    const isRetry = operation.isIdFromCaller;
     if (isSuperseded) ownWrites.forget(name, written.context);
     // An operation that is sent again can be older than this client's last write.
     else if (!isRetry || ownWrites.isSeenBy(name, written.context)) {
@@ -118,13 +167,18 @@ export class BucketWithCodec<T> {
     return written;
   }
 
-  async delete(key: FullKey, basis: Basis, options: WriteOptions): Promise<Written> {
+  async delete(
+    operation: Operation,
+    key: FullKey,
+    basis: Basis,
+    options: WriteOptions,
+  ): Promise<Written> {
     const { bucket, kvClient, ready } = this.scope;
     kvClient.throwIfRefused(bucket, options);
     // A read that finds nothing meanwhile is right, and must not bring the value back.
     const restore = this.#ownWrites?.forget(idOfKey(key), contextOf(basis));
     try {
-      return await ready(options, (left) => kvClient.delete(bucket, key, basis, left));
+      return await ready(options, (left) => kvClient.delete(operation, bucket, key, basis, left));
     } catch (error) {
       if (error instanceof CoterieError && !error.inDoubt) restore?.();
       throw error;

@@ -4,21 +4,29 @@ import { CoterieError } from "../coterie-error.ts";
 import { deleteTypedKey } from "../data-types/delete-typed-key.ts";
 import { CONCURRENCY, mapConcurrently } from "../map-concurrently.ts";
 import { CallQueue } from "../requests/call-queue.ts";
-import { withoutRepeat } from "../requests/repeated-call.ts";
+import type { Operation } from "../requests/operation.ts";
 import { type FullKey, ownKey } from "../values/key.ts";
 import type { RawRead } from "../values/raw-value.ts";
 import type { ScanParts } from "./group-range.ts";
 import type { ClearOptions } from "./key-range.ts";
 import { liveEntries } from "./live-keys.ts";
 
+/** Deletes what `clear` has read. Returns false if it has left the key as it is. */
+export type Remove = (
+  operation: Operation,
+  key: FullKey,
+  read: RawRead,
+  options: WriteOptions,
+) => Promise<unknown>;
+
 /**
  * Deletes every live key and returns their number. Each delete is based on a read, so later writes stay. In a bucket
  * with data types, what is there counts when the key is deleted. The first failure ends the call. Keys that were
- * deleted by then stay deleted, and another call continues. `remove` returns false if it has left the key as it is.
+ * deleted by then stay deleted, and another call continues.
  */
 export async function clearBucket(
   parts: ScanParts,
-  remove: (key: FullKey, read: RawRead, options: WriteOptions) => Promise<unknown>,
+  remove: Remove,
   { onProgress, ...options }: ClearOptions,
 ): Promise<number> {
   const { concurrency = CONCURRENCY, level, mode, regions, w, signal, timeoutMs } = options;
@@ -26,34 +34,40 @@ export async function clearBucket(
   const hasDataTypes = (): boolean =>
     parts.view.topology.buckets.get(bucket)?.mode === BucketMode.TYPES;
   const queue = new CallQueue();
+  // Deletes go on beside the one that fails. So each counts when it ends.
+  let deleted = 0;
+  let inDoubt = false;
   const deletes = mapConcurrently(
     liveEntries(parts, { keysOnly: true, ...options }),
     concurrency,
-    ({ keyBytes, groupBytes = parts.group, read }) => {
+    async ({ keyBytes, groupBytes = parts.group, read }) => {
       const key = ownKey(keyBytes, groupBytes);
       const each = { level, mode, regions, w, signal, timeoutMs };
-      return queue.run(() =>
+      const work = (operation: Operation): Promise<unknown> =>
         hasDataTypes()
-          ? deleteTypedKey(parts.kvClient, bucket, key, each)
-          : remove(key, read, each),
-      );
+          ? deleteTypedKey(operation, parts.kvClient, bucket, key, each)
+          : remove(operation, key, read, each);
+      try {
+        const done = await queue.run(() => parts.operations.run({ bucket, key }, each, work));
+        if (done !== false) deleted++;
+        return done !== false;
+      } catch (error) {
+        inDoubt ||= error instanceof CoterieError && error.inDoubt;
+        throw error;
+      }
     },
   );
-  let deleted = 0;
+  let reported = 0;
   try {
-    for await (const done of deletes) {
-      if (done === false) continue;
-      deleted++;
-      onProgress?.(deleted);
-    }
+    for await (const isDeleted of deletes) if (isDeleted) onProgress?.(++reported);
   } catch (cause) {
     if (!(cause instanceof CoterieError)) throw cause;
     const mayGoOn = cause.retryable || ["IN_DOUBT", "ABORTED", "CLOSED"].includes(cause.code);
-    if (!mayGoOn && deleted === 0) throw cause;
-    const { code, required, received, retryAfterMs, inDoubt, refusal } = cause;
+    if (!mayGoOn && deleted === 0 && !inDoubt) throw cause;
+    const { code, required, received, retryAfterMs, refusal } = cause;
     throw new CoterieError(
       code,
-      `not all of bucket "${bucket}" is deleted, but ${deleted} keys are (${withoutRepeat(cause)})${mayGoOn ? ": clear it again to go on" : ""}`,
+      `not all of bucket "${bucket}" is deleted, but ${deleted} keys are${inDoubt ? ", and more may be" : ""} (${cause.reason})${mayGoOn ? ": clear it again to go on" : ""}`,
       { cause, required, received, retryAfterMs, inDoubt, refusal },
     );
   }

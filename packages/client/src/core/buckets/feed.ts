@@ -127,7 +127,7 @@ export class Feed {
       );
     }
     const { bucket, ready, sender } = this.#parts;
-    const delivered = new Recent<string | undefined>();
+    const delivered = new Recent<string | undefined>(sender.tableSize);
     const pageOf = async (changes: readonly Change[], caughtUp: boolean): Promise<FeedPage<R>> => {
       const decoding = newEntries(bucket, changes, delivered, decode, { onUnreadable });
       const entries = await sender.unlessEnded(decoding, limits.signal);

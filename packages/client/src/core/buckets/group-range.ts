@@ -1,5 +1,6 @@
 import type { ReadOptions } from "../call-options.ts";
 import { CoterieError } from "../coterie-error.ts";
+import type { Operations } from "../operations.ts";
 import { checkBound } from "../option-checks.ts";
 import type { ClusterView } from "../requests/cluster-view.ts";
 import type { KvClient } from "../requests/kv-client.ts";
@@ -22,6 +23,7 @@ export interface ScanParts {
   /** Set if the calls are for one group of the bucket. */
   readonly group?: Uint8Array | undefined;
   readonly kvClient: KvClient;
+  readonly operations: Operations;
   readonly view: ClusterView;
   readonly ready: Readiness;
 }

@@ -6,12 +6,13 @@ import { type FullKey, idOfKey } from "../values/key.ts";
 
 /** The newest contexts of the keys of a bucket whose nodes compare stamps. */
 export class LastSeen {
-  readonly #contexts = new Recent<{ seen: Seen; generation: number }>();
+  readonly #contexts: Recent<{ seen: Seen; generation: number }>;
   readonly #generation: () => number;
 
   /** `generation` tells that of the bucket. What was seen before a drop does not count. */
-  constructor(generation: () => number = () => 0) {
+  constructor(generation: () => number = () => 0, tableSize?: number) {
     this.#generation = generation;
+    this.#contexts = new Recent(tableSize);
   }
 
   of(key: FullKey): Seen | undefined {

@@ -4,18 +4,18 @@ import type {
   LinearizablePutOptions,
   LinearizableWriteOptions,
 } from "../call-options.ts";
-import { CoterieError } from "../coterie-error.ts";
 import type {
   LinearizableKvClient,
   RawVersionedRead,
   VersionedWrite,
 } from "../requests/linearizable-kv-client.ts";
-import { withoutOperationId } from "../requests/repeated-call.ts";
+import { type Operation, withoutOperationId } from "../requests/operation.ts";
 import type { Sender } from "../requests/waiting-sender.ts";
 import type { Receipt } from "../result.ts";
 import { Atomic } from "../transactions/atomic.ts";
 import type { Commits } from "../transactions/commits.ts";
 import { makeJoinable } from "../transactions/members.ts";
+import { Slips } from "../transactions/slips.ts";
 import type { Transaction, TransactOptions, Transactor } from "../transactions/transact.ts";
 import {
   type FullKey,
@@ -24,10 +24,9 @@ import {
   type Key,
   ownKey as keyInGroup,
 } from "../values/key.ts";
-import type { RawRead, RawValue } from "../values/raw-value.ts";
+import type { RawRead } from "../values/raw-value.ts";
 import { andThen, shown } from "../values/shown.ts";
 import type { ValueCodec } from "../values/value-codec.ts";
-import type { WritesInDoubt } from "../writes-in-doubt.ts";
 import type { BucketDefinition, BucketOptions } from "./bucket-options.ts";
 import type { KeysOptions } from "./key-range.ts";
 import type { LiveKey } from "./live-keys.ts";
@@ -70,12 +69,6 @@ export interface LinearizableKeysOptions
   extends LinearizableCallOptions,
     Pick<KeysOptions, "prefix" | "after" | "limit" | "concurrency"> {}
 
-/** The write that an update has decided on. Without a value, it is a delete. */
-interface Decision {
-  readonly value: RawValue | undefined;
-  readonly terms: Pick<LinearizablePutOptions, "ifVersion" | "fence" | "ttlMs" | "expiresAtMs">;
-}
-
 export interface LinearizableBucketParts<T> extends Scope {
   readonly linearizableKvClient: LinearizableKvClient;
   readonly codec: ValueCodec<T>;
@@ -83,8 +76,6 @@ export interface LinearizableBucketParts<T> extends Scope {
   readonly transactor: Transactor;
   /** Of the updates of each key. */
   readonly turns: Turns;
-  /** An update in doubt is never decided anew, because it could count twice. */
-  readonly updatesInDoubt: WritesInDoubt<Decision>;
 }
 
 /**
@@ -110,8 +101,9 @@ export class LinearizableBucket<T> extends ReadableBucket<
     super(parts, {
       read: (key, options, sender) => this.#read(key, options, sender),
       show: (read) => this.#decoded(read),
-      remove: (key, { version }, options) =>
-        parts.linearizableKvClient.deleteVersion(parts.bucket, key, version, options),
+      codec: parts.codec,
+      remove: (operation, key, { version }, options) =>
+        parts.linearizableKvClient.deleteVersion(operation, parts.bucket, key, version, options),
     });
     this.#parts = parts;
     makeJoinable(this, parts);
@@ -156,9 +148,8 @@ export class LinearizableBucket<T> extends ReadableBucket<
   ): Promise<R> {
     const { bucket, gate, linearizableKvClient, transactor } = this.#parts;
     const taken = gate.take("transact", options);
-    // A repeat is refused by its commit, whose error says that the first call is still in doubt.
-    if (taken.operationId === undefined) linearizableKvClient.throwIfRefused(bucket, taken);
-    return transactor.run(this.#parts, work, taken);
+    linearizableKvClient.throwIfRefused(bucket, taken);
+    return transactor.run<T, R>(this.#parts, work, taken);
   }
 
   /** The usual value, without a schema, needs no promise. */
@@ -196,13 +187,15 @@ export class LinearizableBucket<T> extends ReadableBucket<
     options: LinearizablePutOptions = {},
     ...surplus: []
   ): Promise<VersionedWrite> {
-    const { bucket, linearizableKvClient, codec, ready } = this.#parts;
+    const { bucket, linearizableKvClient: keys, codec, operations, ready } = this.#parts;
     const taken = this.#parts.gate.take("put", options, surplus);
     const ownKey = keyInGroup(key, this.#parts.group);
-    return linearizableKvClient.trackOperation({ bucket, key: ownKey }, taken, async () => {
-      linearizableKvClient.throwIfRefused(bucket, taken);
-      const raw = await codec.encode(value, ownKey);
-      return ready(taken, (left) => linearizableKvClient.write(bucket, ownKey, raw, left));
+    keys.throwIfRefused(bucket, taken);
+    const left = this.#parts.kvClient.timeLeft(taken);
+    const encoded = codec.encodePut(value, ownKey, undefined, left);
+    return operations.run({ bucket, key: ownKey }, taken, async (operation) => {
+      const raw = await encoded;
+      return ready(left(), (each) => keys.write(operation, bucket, ownKey, raw, each));
     });
   }
 
@@ -212,13 +205,13 @@ export class LinearizableBucket<T> extends ReadableBucket<
     options: LinearizableWriteOptions = {},
     ...surplus: []
   ): Promise<VersionedWrite> {
-    const { bucket, linearizableKvClient, ready } = this.#parts;
+    const { bucket, linearizableKvClient: keys, operations, ready } = this.#parts;
     const taken = this.#parts.gate.take("delete", options, surplus);
     const ownKey = keyInGroup(key, this.#parts.group);
-    return linearizableKvClient.trackOperation({ bucket, key: ownKey }, taken, async () => {
-      linearizableKvClient.throwIfRefused(bucket, taken);
-      return ready(taken, (left) => linearizableKvClient.write(bucket, ownKey, undefined, left));
-    });
+    keys.throwIfRefused(bucket, taken);
+    return operations.run({ bucket, key: ownKey }, taken, (operation, left) =>
+      ready(left, (each) => keys.write(operation, bucket, ownKey, undefined, each)),
+    );
   }
 
   /**
@@ -234,68 +227,38 @@ export class LinearizableBucket<T> extends ReadableBucket<
     options: Omit<LinearizablePutOptions, "ifVersion" | "firstAttempt"> &
       Pick<UpdateOptions, "keepExpiry"> = {},
   ): Promise<VersionedWrite> {
-    const { bucket, linearizableKvClient, codec } = this.#parts;
-    const { operationId, ...taken } = this.#parts.gate.take("update", options);
+    const { bucket, gate, linearizableKvClient: keys, codec, operations, turns } = this.#parts;
+    const taken = gate.take("update", options);
     const ownKey = keyInGroup(key, this.#parts.group);
-    const timeLeft = linearizableKvClient.timeLeft(taken);
-    if (operationId !== undefined) {
-      const written = await this.#repeatUpdate(ownKey, operationId, timeLeft());
-      if (written !== undefined) return written;
-    }
+    const left = keys.timeLeft(taken);
     const name = idOfKey(ownKey);
-    const decide = async (left: () => LinearizableCallOptions) => {
+    const slips = new Slips("update", bucket, gate.warn);
+    const decide = async (operation: Operation) => {
+      if (operation.mayBeDone) throw operation.cannotTell("read the key to see", false);
       const read = await this.#read(ownKey, left());
       const { siblings, version } = read;
       const rounded: string[] = [];
-      const before =
-        siblings[0] &&
-        (await shown(() => codec.decode(siblings[0]!, rounded), read, bucket, ownKey));
-      const value = await this.#parts.turns.run(name, () =>
-        codec.encodeChange(change(before), ownKey, rounded),
-      );
+      const decode = () => codec.decode(siblings[0]!, rounded);
+      const before = siblings[0] && (await codec.inTime(shown(decode, read, bucket, ownKey), left));
+      const running = slips.begin((used) => idOfKey(used) === name);
+      const work = () => codec.encodeChange(change(before), ownKey, rounded);
+      const value = await turns.run(name, work, left(), running);
       const expiry = expiryAfter(siblings, taken, false);
       const terms = { fence: taken.fence, ifVersion: version, ...expiry };
-      const conditions = { ...taken, ...left(), ...terms };
-      return () =>
-        linearizableKvClient.write(bucket, ownKey, value, conditions).catch((error) => {
-          this.#parts.updatesInDoubt.keep(ownKey, error, () => ({ value, terms }));
-          throw error instanceof CoterieError ? withoutOperationId(error) : error;
-        });
+      operation.bytesHeld = value?.bytes.length ?? 0;
+      return operation.choose("update", { value, basis: "unseen", terms });
     };
-    return this.#parts.turns.take(
-      name,
-      () => linearizableKvClient.untilFirst(ownKey, timeLeft(), decide),
-      timeLeft(),
-    );
-  }
-
-  /** Sends the write of an update in doubt again. Undefined if it was not carried out, and never will be. */
-  async #repeatUpdate(
-    key: FullKey,
-    operationId: string,
-    limits: LinearizableCallOptions,
-  ): Promise<VersionedWrite | undefined> {
-    const { bucket, linearizableKvClient: keys, updatesInDoubt } = this.#parts;
-    const decision = (): Decision => {
-      const known = updatesInDoubt.get(key, operationId);
-      if (known !== undefined) return known;
-      throw new CoterieError(
-        "INVALID",
-        `this store has no update with operationId "${operationId}" in doubt. A repeated call would write again: read the key to see what became of it`,
-      );
+    // A write in doubt is sent again as it was. Only if it has failed for good is the update decided anew.
+    const nextWrite = async (operation: Operation) => {
+      const { value, terms } = operation.recall("update") ?? (await decide(operation));
+      return () => keys.write(operation, bucket, ownKey, value, { ...left(), ...terms });
     };
-    const { value, terms } = decision();
-    const options = { ...limits, ...terms, operationId };
-    try {
-      return await keys.trackOperation({ bucket, key }, options, () =>
-        keys.write(bucket, key, value, options),
-      );
-    } catch (error) {
-      if (!(error instanceof CoterieError) || error.code !== "VERSION_MISMATCH") throw error;
-      // Of several repeats at the same time, only the first decides anew.
-      decision();
-      updatesInDoubt.forget(key, operationId);
-      return undefined;
-    }
+    const update = (operation: Operation): Promise<VersionedWrite> =>
+      turns.take(name, () => keys.untilFirst(ownKey, left(), () => nextWrite(operation)), left());
+    return operations
+      .run({ bucket, key: ownKey }, taken, (operation) =>
+        update(operation).catch((error) => Promise.reject(withoutOperationId(error))),
+      )
+      .catch((error) => Promise.reject(slips.errorOf(error)));
   }
 }

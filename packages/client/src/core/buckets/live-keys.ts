@@ -66,7 +66,7 @@ export async function* liveEntries(
   // N and R of the bucket say which nodes to ask. No node would notice if they were out of date, and keys were missed.
   // If no answer comes in time, the requests that follow say why.
   const limits = kvClient.timeLeft(options)();
-  await waitInTime(view.refreshWithin(limits.timeoutMs), limits, kvClient.timers, "").catch(
+  await waitInTime(view.refreshWithin(limits.timeoutMs), limits, kvClient.sender, "").catch(
     () => {},
   );
   await ready(options, async () => {});
@@ -225,7 +225,7 @@ async function keysUnder(
       view.links.connectToEnough(waiting, required),
     );
     if (connecting.length === 0) break;
-    await sleep(kvClient.timers, CONNECT_WAIT_MS);
+    await sleep(kvClient.sender.timers, CONNECT_WAIT_MS);
   }
   while (open.length > 0) {
     const asked = new Map<NodeId, Listing[]>();

@@ -4,7 +4,7 @@ import { CoterieError } from "../coterie-error.ts";
 import { CONCURRENCY, mapConcurrently } from "../map-concurrently.ts";
 import { checkBound } from "../option-checks.ts";
 import { CallQueue } from "../requests/call-queue.ts";
-import { withoutRepeat } from "../requests/repeated-call.ts";
+import { type Waits, waitInTime } from "../requests/call-time.ts";
 import type { Written } from "../result.ts";
 import { type Key, showKey, textOfKey } from "../values/key.ts";
 import { snapshot } from "../values/snapshot.ts";
@@ -44,7 +44,7 @@ export class ManyError extends CoterieError {
         : "";
     super(
       error.code,
-      `${failures.length} of ${total} writes failed; ${showKey(key ?? "")}${inGroup}: ${withoutRepeat(error)}. All of them are in \`failures\`${advice}`,
+      `${failures.length} of ${total} writes failed; ${showKey(key ?? "")}${inGroup}: ${error.reason}. All of them are in \`failures\`${advice}`,
       {
         cause: error,
         required: error.required,
@@ -90,6 +90,7 @@ interface Named {
 type Write = () => Promise<Written>;
 
 interface Writer<E> {
+  readonly waits: Waits;
   readonly write: (entry: E) => Promise<Written>;
   /** Gives an entry its place among the writes of its key. Returns what to call instead of `write`. */
   readonly announce?: (entry: E, write: Write) => Write;
@@ -99,7 +100,7 @@ interface Writer<E> {
 export async function putMany<E extends Named>(
   entries: Iterable<E> | AsyncIterable<E>,
   { concurrency = CONCURRENCY, signal }: ManyOptions & CallOptions,
-  { write, announce = (_, begin) => begin }: Writer<E>,
+  { write, waits, announce = (_, begin) => begin }: Writer<E>,
 ): Promise<Written[]> {
   checkBound("concurrency", concurrency, 1);
   const writes: Written[] = [];
@@ -114,8 +115,22 @@ export async function putMany<E extends Named>(
       return { entry: given, begin: () => Promise.reject(error) };
     }
   };
+  let interruption: CoterieError | undefined;
+  // A source that waits for its next entry is left when the call is aborted or the store closes.
+  const nextOf = <Next>(next: Promise<Next>): Promise<Next | undefined> =>
+    waitInTime(Promise.allSettled([next]), { signal }, waits, "").then(
+      () => next,
+      (error) => {
+        interruption = error;
+        return undefined;
+      },
+    );
   const outcomes = mapConcurrently(
-    takenNow(entries, take, signal),
+    takenNow(
+      Symbol.asyncIterator in Object(entries) ? leavable(entries, nextOf) : entries,
+      take,
+      signal,
+    ),
     concurrency,
     ({ entry, begin }) => begin().catch((cause) => failureOf(entry, cause)),
   );
@@ -124,7 +139,32 @@ export async function putMany<E extends Named>(
     else writes.push(outcome);
   }
   if (failures.length > 0) throw new ManyError(failures, failures.length + writes.length);
-  return writes;
+  if (interruption === undefined) return writes;
+  const { code, cause } = interruption;
+  const ended = code === "CLOSED" ? "the store was closed" : "the call was aborted";
+  const message = `${ended} before the end of the list, of which ${writes.length} writes were done`;
+  throw new CoterieError(code, message, { cause });
+}
+
+/** The items of a source, until `nextOf` gives up its wait for one. */
+async function* leavable<Item>(
+  items: Iterable<Item> | AsyncIterable<Item>,
+  nextOf: <Next>(next: Promise<Next>) => Promise<Next | undefined>,
+): AsyncGenerator<Item> {
+  const source = takenAsTheyCome(items, (item) => item, undefined);
+  let isWaiting = false;
+  try {
+    for (;;) {
+      const next = await nextOf(source.next());
+      isWaiting = next === undefined;
+      if (next === undefined || next.done) return;
+      yield next.value;
+    }
+  } finally {
+    const ended = source.return(undefined);
+    if (isWaiting) ended.catch(() => {});
+    else await ended;
+  }
 }
 
 function failureOf({ key, group }: Named, cause: unknown): FailedPut {

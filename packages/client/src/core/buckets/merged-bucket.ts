@@ -1,4 +1,5 @@
 import type { PutOptions, TouchOptions, WriteOptions } from "../call-options.ts";
+import type { Operation } from "../requests/operation.ts";
 import {
   type Basis,
   type Read,
@@ -10,7 +11,6 @@ import {
 } from "../result.ts";
 import { type FullKey, idOfKey, type Key } from "../values/key.ts";
 import { andThen } from "../values/shown.ts";
-import type { WritesInDoubt } from "../writes-in-doubt.ts";
 import type { Merge } from "./bucket-options.ts";
 import type { BucketWithCodec } from "./bucket-with-codec.ts";
 import { lastingBasis } from "./last-seen.ts";
@@ -18,7 +18,7 @@ import type { LiveKey } from "./live-keys.ts";
 import { type DeleteManyOptions, deleteMany, type ManyOptions, putMany } from "./many.ts";
 import { ReadableBucket } from "./readable-bucket.ts";
 import type { Turns } from "./turns.ts";
-import type { UpdateDecision, UpdateOptions, Updates } from "./updates.ts";
+import { limitsOfChange, type UpdateOptions } from "./updates.ts";
 import type { WriteOrder } from "./write-order.ts";
 
 /** One live key of a bucket with a merge. */
@@ -53,9 +53,6 @@ interface MergedParts<T> {
   /** Only for `lww`. */
   readonly order: WriteOrder | undefined;
   readonly turns: Turns;
-  readonly updates: Updates<UpdateDecision>;
-  /** The bases of writes in doubt. A retry is the same write, so it must replace no more than the first attempt. */
-  readonly bases: WritesInDoubt<Basis>;
 }
 
 /**
@@ -75,8 +72,9 @@ export class MergedBucket<T> extends ReadableBucket<SettledRead<T>, SettledEntry
       read: async (key, options, sender) =>
         this.#remember(key, await calls.read(key, options, sender)),
       show: (read) => andThen(calls.codec.decodeRead(read), merge),
-      remove: async (key, read, options) =>
-        this.#remember(key, await calls.delete(key, read, options)),
+      remove: async (operation, key, read, options) =>
+        this.#remember(key, await calls.delete(operation, key, read, options)),
+      codec: calls.codec,
     });
     this.#calls = calls;
     this.#parts = parts;
@@ -113,26 +111,32 @@ export class MergedBucket<T> extends ReadableBucket<SettledRead<T>, SettledEntry
   ): Promise<Written> {
     const calls = this.#calls;
     const left = calls.timeLeft(options);
-    return calls.trackOperation(key, options, () => {
-      calls.scope.kvClient.throwIfRefused(calls.scope.bucket, options);
-      const mustWait = order?.isTaken(key);
-      const encoded =
-        content &&
-        calls.codec.encode(content.value, key, content.roundedNumbers ?? roundedOf(options.basis));
+    calls.scope.kvClient.throwIfRefused(calls.scope.bucket, options);
+    const rounded = content?.roundedNumbers ?? roundedOf(options.basis);
+    const encoded = content && calls.codec.encodePut(content.value, key, rounded, left);
+    const work = (operation: Operation): Promise<Written> => {
       const write = async (): Promise<Written> => {
         const raw = await encoded;
-        const basis = this.#knownBasis(key, options) ?? (await this.#readBasis(key, options));
-        return this.#write(key, basis, () =>
-          raw ? calls.put(key, raw, basis, left()) : calls.delete(key, basis, left()),
-        );
+        const basis =
+          operation.recall("basis") ??
+          operation.choose(
+            "basis",
+            this.#knownBasis(operation, key, options) ??
+              (await this.#readBasis(operation, key, left())),
+          );
+        const written = raw
+          ? await calls.put(operation, key, raw, basis, left())
+          : await calls.delete(operation, key, basis, left());
+        return this.#remember(key, written);
       };
       if (order === undefined) return write();
-      if (!mustWait) return order.take(key, write, options);
+      if (!order.isTaken(key)) return order.take(key, write, options);
       // A bad value is refused, also if a later write takes its place.
       return Promise.all([order.replace(key, write, options, left), encoded]).then(
         ([written]) => written,
       );
-    });
+    };
+    return calls.write(key, options, work, this.#parts.order !== undefined);
   }
 
   /**
@@ -163,35 +167,26 @@ export class MergedBucket<T> extends ReadableBucket<SettledRead<T>, SettledEntry
     change: (value: T | undefined) => T | undefined | Promise<T | undefined>,
     options: UpdateOptions = {},
   ): Promise<Written> {
-    const taken = this.#calls.gate.take("update", options);
-    const ownKey = this.#calls.ownKey(key);
-    return this.#calls.trackOperation(ownKey, taken, () => this.#update(ownKey, change, taken));
-  }
-
-  #update(
-    key: FullKey,
-    change: (value: T | undefined) => T | undefined | Promise<T | undefined>,
-    options: UpdateOptions,
-  ): Promise<Written> {
-    const { order, turns, updates } = this.#parts;
-    const name = idOfKey(key);
-    const decide = async (): Promise<UpdateDecision> => {
-      const decision = await this.#calls.decide(key, options, (found) => {
-        const read = this.#mergeSiblings(found);
-        this.#remember(key, read);
-        const before = read.kind === "value" ? read.value : undefined;
-        return turns.run(name, () =>
-          this.#calls.codec.encodeChange(change(before), key, roundedOf(read)),
-        );
-      });
-      return order ? { ...decision, basis: order.basisOf(key, decision.basis) } : decision;
+    const calls = this.#calls;
+    const { order, turns } = this.#parts;
+    const taken = calls.gate.take("update", options);
+    const ownKey = calls.ownKey(key);
+    const name = idOfKey(ownKey);
+    const limits = limitsOfChange(options, calls.timeLeft(taken)());
+    const patience = { signal: taken.signal, timeoutMs: options.timeoutMs, isPatient: true };
+    const changed = (found: Read<T>) => {
+      const read = this.#remember(ownKey, this.#mergeSiblings(found));
+      const before = read.kind === "value" ? read.value : undefined;
+      const work = () => calls.codec.encodeChange(change(before), ownKey, roundedOf(read));
+      return turns.run(name, work, limits);
     };
-    const work = (): Promise<Written> =>
-      updates.run(key, options, this.#calls.timeLeft(options), decide, (decision) =>
-        this.#write(key, decision.basis, () => this.#calls.carryOut(key, decision, options)),
-      );
-    const limits = { signal: options.signal };
-    return order?.update(key, work, limits) ?? turns.take(name, work, limits);
+    const update = (operation: Operation): Promise<Written> => {
+      const basisOf = order && ((read: Basis) => order.basisOf(operation, ownKey, read));
+      const work = async () =>
+        this.#remember(ownKey, await calls.update(operation, ownKey, taken, changed, basisOf));
+      return order?.update(ownKey, work, patience) ?? turns.take(name, work, patience);
+    };
+    return calls.write(ownKey, taken, update, order !== undefined);
   }
 
   /**
@@ -223,9 +218,10 @@ export class MergedBucket<T> extends ReadableBucket<SettledRead<T>, SettledEntry
       entries,
       { concurrency },
       {
+        waits: this.#calls.scope.kvClient.sender,
         write,
-        announce: ({ key, group, signal }, begin) =>
-          this.#parts.order?.announce(this.#calls.ownKey(key, group), begin, { signal }) ?? begin,
+        announce: (entry, begin) =>
+          this.#announce(this.#calls.ownKey(entry.key, entry.group), entry, begin),
       },
     );
   }
@@ -241,11 +237,32 @@ export class MergedBucket<T> extends ReadableBucket<SettledRead<T>, SettledEntry
       keys,
       { concurrency, signal },
       {
+        waits: this.#calls.scope.kvClient.sender,
         write: ({ key }) => this.#replace(this.#calls.ownKey(key), undefined, each),
         announce: ({ key }, begin) =>
-          this.#parts.order?.announce(this.#calls.ownKey(key), begin, { signal }) ?? begin,
+          this.#announce(this.#calls.ownKey(key), { signal, timeoutMs: options.timeoutMs }, begin),
       },
     );
+  }
+
+  /** Keeps the place of a list's entry among the writes of its key. */
+  #announce(
+    key: FullKey,
+    { signal, timeoutMs, operationId, firstAttempt }: WriteOptions,
+    begin: () => Promise<Written>,
+  ): () => Promise<Written> {
+    const { order } = this.#parts;
+    if (order === undefined) return begin;
+    let hasBegun = false;
+    const inTurn = (): Promise<Written> => {
+      hasBegun = true;
+      return begin();
+    };
+    const outcome = order.announce(key, inTurn, { signal, timeoutMs, isPatient: true });
+    // If the entry repeats a write and gives up its wait, its error must tell what is known of that write.
+    const fail = (error: unknown): Promise<never> =>
+      this.#calls.write(key, { operationId, firstAttempt }, () => Promise.reject(error), true);
+    return () => outcome().catch((error) => (hasBegun ? Promise.reject(error) : fail(error)));
   }
 
   #mergeSiblings(read: Read<T>): SettledRead<T> {
@@ -256,28 +273,18 @@ export class MergedBucket<T> extends ReadableBucket<SettledRead<T>, SettledEntry
     return { value: siblings.reduce((a, b) => merge(a, b)), ...rest, kind: "value" };
   }
 
-  async #write(key: FullKey, basis: Basis, write: () => Promise<Written>): Promise<Written> {
-    try {
-      const written = await write();
-      this.#parts.bases.forget(key, written.operationId);
-      return this.#remember(key, written);
-    } catch (error) {
-      this.#parts.bases.keep(key, error, () => lastingBasis(basis));
-      throw error;
-    }
-  }
-
   /** Undefined if the key must be read first. In `lww` it never must, because the stamp decides. */
-  #knownBasis(key: FullKey, { basis, operationId }: SettledPutOptions): Basis | undefined {
-    const { bases, order } = this.#parts;
-    const ofRepeat = operationId === undefined ? undefined : (basis ?? bases.get(key, operationId));
-    return ofRepeat ?? order?.basisOf(key, basis ?? "unseen") ?? basis;
+  #knownBasis(operation: Operation, key: FullKey, { basis }: SettledPutOptions): Basis | undefined {
+    if (basis !== undefined && operation.isIdFromCaller) return basis;
+    return this.#parts.order?.basisOf(operation, key, basis ?? "unseen") ?? basis;
   }
 
   /** The values are not decoded, so a bad one can be replaced. */
-  #readBasis(key: FullKey, options: WriteOptions): Promise<Basis> {
+  async #readBasis(operation: Operation, key: FullKey, options: WriteOptions): Promise<Basis> {
     const { signal, timeoutMs, mode, level, regions, bookmark } = options;
-    return this.#calls.read(key, { signal, timeoutMs, mode, level, regions, bookmark });
+    const limits = { signal, timeoutMs, mode, level, regions, bookmark };
+    const { read, isDone } = await this.#calls.readToReplace(operation, key, limits);
+    return isDone ? "unseen" : lastingBasis(read);
   }
 
   #remember<S extends Seen>(key: FullKey, seen: S): S {

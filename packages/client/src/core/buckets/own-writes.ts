@@ -1,10 +1,10 @@
 import { type Clock, surplusKeys } from "@coterie/core";
 import { readContextToken } from "@coterie/versions";
+import { REMEMBERED_MAX } from "../recent.ts";
 import type { Written } from "../result.ts";
 import type { RawRead, RawValue } from "../values/raw-value.ts";
 import { copyOf } from "./last-seen.ts";
 
-const KEYS_MAX = 10_000;
 const BYTES_MAX = 16 << 20;
 
 interface OwnWrite {
@@ -29,12 +29,14 @@ interface OwnWrite {
 export class OwnWrites {
   readonly #clock: Clock;
   readonly #deletesKeptMs: () => number;
+  readonly #keysMax: number;
   readonly #writes = new Map<string, OwnWrite>();
   #bytes = 0;
   #generation = 0;
 
   /** `clock` tells the time of the cluster. `deletesKeptMs` is how long nodes remember a deleted key at least. */
-  constructor(clock: Clock, deletesKeptMs: () => number) {
+  constructor(clock: Clock, deletesKeptMs: () => number, keysMax: number = REMEMBERED_MAX) {
+    this.#keysMax = keysMax;
     this.#clock = clock;
     this.#deletesKeptMs = deletesKeptMs;
   }
@@ -65,7 +67,7 @@ export class OwnWrites {
       expiresAtMs,
     });
     this.#bytes += bytes.length;
-    for (const oldest of surplusKeys(this.#writes, KEYS_MAX)) this.#remove(oldest);
+    for (const oldest of surplusKeys(this.#writes, this.#keysMax)) this.#remove(oldest);
     while (this.#bytes > BYTES_MAX) this.#remove(this.#writes.keys().next().value!);
   }
 

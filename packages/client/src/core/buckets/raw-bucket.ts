@@ -5,6 +5,7 @@ import { deleteTypedKey } from "../data-types/delete-typed-key.ts";
 import { type CallLimits, waitInTime } from "../requests/call-time.ts";
 import { contextOf } from "../requests/key-messages.ts";
 import type { LinearizableKvClient } from "../requests/linearizable-kv-client.ts";
+import type { Operation } from "../requests/operation.ts";
 import type { Basis, Seen, Written } from "../result.ts";
 import { Atomic } from "../transactions/atomic.ts";
 import type { Commits } from "../transactions/commits.ts";
@@ -70,10 +71,10 @@ export class RawBucket extends ReadableBucket<RawRead, RawEntry> {
             : kvClient.get(bucket, key, left, sender),
         ),
       show: (read) => read,
-      remove: (key, read, options) =>
+      remove: (operation, key, read, options) =>
         this.isLinearizable
-          ? linearizableKvClient.deleteVersion(bucket, key, read.version, options)
-          : kvClient.delete(bucket, key, read, options),
+          ? linearizableKvClient.deleteVersion(operation, bucket, key, read.version, options)
+          : kvClient.delete(operation, bucket, key, read, options),
     });
     this.#parts = parts;
     makeJoinable(this, { ...parts, codec: AS_STORED });
@@ -159,14 +160,23 @@ export class RawBucket extends ReadableBucket<RawRead, RawEntry> {
     given: Basis,
     options: PutOptions & RawConditions,
   ): Promise<Written> {
-    const { bucket, kvClient, ready } = this.#parts;
+    const { bucket, kvClient, operations, ready } = this.#parts;
     const order = this.#parts.order();
-    return kvClient.trackOperation({ bucket, key }, options, () => {
-      if (order === undefined) return ready(options, (each) => this.#send(key, value, given, each));
-      // A repeat must not win over what was written since its first attempt.
-      const basis = () => (options.operationId === undefined ? order.basisOf(key, given) : given);
+    const subject = { bucket, key, isOrdered: order !== undefined };
+    return operations.run(subject, options, (operation, inTurn) => {
+      if (order === undefined)
+        return ready(inTurn, (each) => this.#send(operation, key, value, given, each));
+      // The first attempt may have been made in another process, with no more than the given basis.
+      const basis = (): Basis =>
+        operation.recall("basis") ??
+        operation.choose(
+          "basis",
+          operation.isIdFromCaller ? given : order.basisOf(operation, key, given),
+        );
       const send = async (limits: typeof options): Promise<Written> => {
-        const written = await ready(limits, (each) => this.#send(key, value, basis(), each));
+        const written = await ready(limits, (each) =>
+          this.#send(operation, key, value, basis(), each),
+        );
         order.lastSeen.keep(key, written.context);
         return written;
       };
@@ -181,26 +191,28 @@ export class RawBucket extends ReadableBucket<RawRead, RawEntry> {
   }
 
   async #send(
+    operation: Operation,
     key: FullKey,
     value: RawValue | undefined,
     basis: Basis,
     options: PutOptions & RawConditions,
   ): Promise<Written> {
     const { bucket, kvClient } = this.#parts;
-    if (this.isLinearizable) return this.#write(key, value, basis, options);
+    if (this.isLinearizable) return this.#write(operation, key, value, basis, options);
     if (options.ifVersion !== undefined || options.fence !== undefined) {
       const left = kvClient.timeLeft(options);
       await this.#requireLinearizable(left());
-      return this.#write(key, value, basis, left());
+      return this.#write(operation, key, value, basis, left());
     }
     if (value !== undefined)
-      return (await kvClient.put(bucket, key, value, basis, options)).written;
+      return (await kvClient.put(operation, bucket, key, value, basis, options)).written;
     return this.hasDataTypes && contextOf(basis).length === 0
-      ? deleteTypedKey(kvClient, bucket, key, options)
-      : kvClient.delete(bucket, key, basis, options);
+      ? deleteTypedKey(operation, kvClient, bucket, key, options)
+      : kvClient.delete(operation, bucket, key, basis, options);
   }
 
   async #write(
+    operation: Operation,
     key: FullKey,
     value: RawValue | undefined,
     basis: Basis,
@@ -212,7 +224,13 @@ export class RawBucket extends ReadableBucket<RawRead, RawEntry> {
         `bucket "${this.name}" is linearizable: a write there names the version that it replaces, not a context`,
       );
     }
-    const written = await this.#parts.linearizableKvClient.write(this.name, key, value, options);
+    const written = await this.#parts.linearizableKvClient.write(
+      operation,
+      this.name,
+      key,
+      value,
+      options,
+    );
     return printedBriefly({ ...written, context: new Uint8Array(0) });
   }
 
@@ -220,7 +238,7 @@ export class RawBucket extends ReadableBucket<RawRead, RawEntry> {
   async #requireLinearizable(limits: CallLimits): Promise<void> {
     const { view, kvClient } = this.#parts;
     const late = `no node has said in time whether bucket "${this.name}" is linearizable: nothing was done`;
-    await waitInTime(view.refreshAnew(), limits, kvClient.timers, late);
+    await waitInTime(view.refreshAnew(), limits, kvClient.sender, late);
     if (this.isLinearizable) return;
     throw new CoterieError(
       "INVALID",

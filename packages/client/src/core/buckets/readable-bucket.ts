@@ -1,4 +1,4 @@
-import type { ReadOptions, WriteOptions } from "../call-options.ts";
+import type { ReadOptions } from "../call-options.ts";
 import { CoterieError } from "../coterie-error.ts";
 import type { OptionGate } from "../option-table.ts";
 import type { CallLimits } from "../requests/call-time.ts";
@@ -7,7 +7,8 @@ import { type FullKey, fullKey, type Key, ownKey } from "../values/key.ts";
 import { printedBriefly, printedWithValues } from "../values/printed.ts";
 import type { RawRead } from "../values/raw-value.ts";
 import { andThen, type ListOptions, shown, shownInList } from "../values/shown.ts";
-import { clearBucket } from "./clear-bucket.ts";
+import type { ValueCodec } from "../values/value-codec.ts";
+import { clearBucket, type Remove } from "./clear-bucket.ts";
 import type { EnableFeedOptions, Feed, FeedOptions, FeedPage } from "./feed.ts";
 import {
   type KeyWithRead,
@@ -35,8 +36,9 @@ interface Reader<R> {
   readonly read: (key: FullKey, options: ReadOptions, sender?: Sender) => Promise<RawRead>;
   /** Gives a read the form that callers get. */
   readonly show: (read: RawRead) => R | Promise<R>;
-  /** Deletes what `clear` has read. Returns false if it has left the key as it is. */
-  readonly remove: (key: FullKey, read: RawRead, options: WriteOptions) => Promise<unknown>;
+  /** Undefined if `show` runs no schema. */
+  readonly codec?: Pick<ValueCodec<unknown>, "inTime">;
+  readonly remove: Remove;
 }
 
 /**
@@ -76,11 +78,13 @@ export abstract class ReadableBucket<R, E, No extends string = never> {
 
   /** Reads a key. An absent key is a result, and no error. */
   async get(key: Key, options: Without<ReadOptions, No> = {} as never): Promise<R> {
-    const { bucket, gate, group } = this.#scope;
+    const { bucket, gate, group, kvClient } = this.#scope;
     const { read, show } = this.#reader;
     const taken = gate.take("get", options);
     const own = ownKey(key, group);
-    return andThen(shown(show, await read(own, taken), bucket, own), printedBriefly);
+    const left = kvClient.timeLeft(taken);
+    const found = shown(show, await read(own, taken), bucket, own);
+    return andThen(this.#inTime(found, left), printedBriefly);
   }
 
   /**
@@ -130,7 +134,8 @@ export abstract class ReadableBucket<R, E, No extends string = never> {
     options: Without<RangeOptions, No> & Pick<ReadOptions, "bookmark"> = {} as never,
   ): Promise<RangePage<E>> {
     const taken = this.#scope.gate.take("range", options);
-    return this.#shownPage(await readRange(this.#scope, taken), taken);
+    const left = this.#scope.kvClient.timeLeft(taken);
+    return this.#inTime(this.#shownPage(await readRange(this.#scope, taken), taken), left);
   }
 
   /** Like `watch`, for what `range` returns: yields the whole page whenever it has changed. */
@@ -145,6 +150,11 @@ export abstract class ReadableBucket<R, E, No extends string = never> {
         show: (page) => this.#shownPage(page, taken),
       }),
     );
+  }
+
+  #inTime<Shown>(result: Shown | Promise<Shown>, left: () => CallLimits): Shown | Promise<Shown> {
+    const { codec } = this.#reader;
+    return codec === undefined ? result : codec.inTime(result, left);
   }
 
   async #shownPage(page: RangePage<KeyWithRead>, options: ListOptions): Promise<RangePage<E>> {

@@ -1,6 +1,7 @@
 import type { PutOptions, WriteOptions } from "../call-options.ts";
 import { CoterieError } from "../coterie-error.ts";
-import { withoutOperationId, withoutRepeat } from "../requests/repeated-call.ts";
+import { waitInTime } from "../requests/call-time.ts";
+import { withoutOperationId } from "../requests/operation.ts";
 import {
   type Basis,
   type Read,
@@ -17,7 +18,8 @@ import type { LiveKey } from "./live-keys.ts";
 import { type DeleteManyOptions, type ManyOptions, putMany } from "./many.ts";
 import { ReadableBucket } from "./readable-bucket.ts";
 import { refuseTouch } from "./refuse-touch.ts";
-import { type UpdateDecision, type UpdateOptions, Updates } from "./updates.ts";
+import { FUNCTION_TOO_SLOW } from "./running-functions.ts";
+import { limitsOfChange, type UpdateOptions } from "./updates.ts";
 
 /** One live key of a bucket without a merge. */
 export type Entry<T> = (ValueRead<T> | SiblingsRead<T>) & LiveKey;
@@ -40,7 +42,6 @@ type SeenKey = Seen & { readonly key: Key; readonly keyBytes?: Key; readonly gro
  */
 export class SiblingBucket<T> extends ReadableBucket<Read<T>, Entry<T>> {
   readonly #calls: BucketWithCodec<T>;
-  readonly #updates: Updates<UpdateDecision>;
 
   static {
     refuseTouch(
@@ -50,14 +51,14 @@ export class SiblingBucket<T> extends ReadableBucket<Read<T>, Entry<T>> {
   }
 
   /** Use `Store.bucket`. */
-  constructor(calls: BucketWithCodec<T>, updates: Updates<UpdateDecision> = new Updates()) {
+  constructor(calls: BucketWithCodec<T>) {
     super(calls.scope, {
       read: (key, options, sender) => calls.read(key, options, sender),
       show: (read) => calls.codec.decodeRead(read),
-      remove: (key, read, options) => calls.delete(key, read, options),
+      remove: (operation, key, read, options) => calls.delete(operation, key, read, options),
+      codec: calls.codec,
     });
     this.#calls = calls;
-    this.#updates = updates;
   }
 
   /**
@@ -65,7 +66,7 @@ export class SiblingBucket<T> extends ReadableBucket<Read<T>, Entry<T>> {
    * range of them. A group need not be created, and this call sends nothing.
    */
   group(name: Key): SiblingBucket<T> {
-    return new SiblingBucket(this.#calls.inGroup(name), this.#updates);
+    return new SiblingBucket(this.#calls.inGroup(name));
   }
 
   /** Replaces exactly what `basis` has seen. */
@@ -73,7 +74,7 @@ export class SiblingBucket<T> extends ReadableBucket<Read<T>, Entry<T>> {
     return this.#put(this.#calls.ownKey(key), value, basis, options);
   }
 
-  #put(
+  async #put(
     key: FullKey,
     value: T,
     basis: Basis,
@@ -84,20 +85,25 @@ export class SiblingBucket<T> extends ReadableBucket<Read<T>, Entry<T>> {
     const taken = calls.gate.take("put", options);
     calls.gate.checkBasis("put", basis, taken);
     const ownBasis = lastingBasis(basis);
-    return calls.trackOperation(key, taken, async () => {
-      // A put that would be refused does not pay for encoding.
-      calls.scope.kvClient.throwIfRefused(calls.scope.bucket, taken);
-      return calls.put(key, await calls.codec.encode(value, key, rounded), ownBasis, taken);
-    });
+    // A put that would be refused does not pay for encoding.
+    calls.scope.kvClient.throwIfRefused(calls.scope.bucket, taken);
+    const left = calls.timeLeft(taken);
+    const encoded = calls.codec.encodePut(value, key, rounded, left);
+    return calls.write(key, taken, async (operation) =>
+      calls.put(operation, key, await encoded, ownBasis, left()),
+    );
   }
 
   /** Deletes what `seen` has seen. Other writes stay. */
   async delete(key: Key, seen: Seen, options: WriteOptions = {}): Promise<Written> {
+    const taken = this.#calls.gate.take("delete", options);
+    return this.#delete(this.#calls.ownKey(key), lastingBasis(seen), taken);
+  }
+
+  #delete(key: FullKey, basis: Basis, options: WriteOptions): Promise<Written> {
     const calls = this.#calls;
-    const taken = calls.gate.take("delete", options);
-    const ownKey = calls.ownKey(key);
-    return calls.trackOperation(ownKey, taken, () =>
-      calls.delete(ownKey, lastingBasis(seen), taken),
+    return calls.write(key, options, (operation, left) =>
+      calls.delete(operation, key, basis, left),
     );
   }
 
@@ -114,17 +120,13 @@ export class SiblingBucket<T> extends ReadableBucket<Read<T>, Entry<T>> {
     const calls = this.#calls;
     const taken = calls.gate.take("update", options);
     const ownKey = this.#calls.ownKey(key);
-    return calls.trackOperation(ownKey, taken, () =>
-      this.#updates.run(
-        ownKey,
-        taken,
-        calls.timeLeft(taken),
-        () =>
-          calls.decide(ownKey, taken, (read) =>
-            calls.codec.encodeChange(change(read), ownKey, roundedOf(read)),
-          ),
-        (decision) => calls.carryOut(ownKey, decision, taken),
-      ),
+    const limits = limitsOfChange(options, calls.timeLeft(taken)());
+    const changed = (read: Read<T>) => {
+      const value = calls.codec.encodeChange(change(read), ownKey, roundedOf(read));
+      return waitInTime(value, limits, calls.scope.kvClient.sender, FUNCTION_TOO_SLOW);
+    };
+    return calls.write(ownKey, taken, (operation) =>
+      calls.update(operation, ownKey, taken, changed),
     );
   }
 
@@ -176,11 +178,11 @@ export class SiblingBucket<T> extends ReadableBucket<Read<T>, Entry<T>> {
       if (!mayBeDone) throw withoutOperationId(reason);
       throw new CoterieError(
         reason.retryable ? "IN_DOUBT" : reason.code,
-        `some siblings may be written, and others not (${withoutRepeat(reason)}): read the key, and write the entry again with that read as its basis`,
+        `some siblings may be written, and others not (${reason.reason}): read the key, and write the entry again with that read as its basis`,
         { cause: reason, inDoubt: true, retryable: false },
       );
     };
-    return putMany(entries, { concurrency }, { write });
+    return putMany(entries, { concurrency }, { write, waits: this.#calls.scope.kvClient.sender });
   }
 
   /**
@@ -194,12 +196,16 @@ export class SiblingBucket<T> extends ReadableBucket<Read<T>, Entry<T>> {
     const { concurrency, ...each } = this.#calls.gate.take("deleteMany", options);
     const write = ({ key, group, context }: SeenKey): Promise<Written> => {
       if (context !== undefined)
-        return this.#calls.delete(this.#calls.ownKey(key, group), { context }, each);
+        return this.#delete(this.#calls.ownKey(key, group), { context }, each);
       throw new CoterieError(
         "INVALID",
         "a bucket with siblings deletes what was read: pass { key, context } for each key",
       );
     };
-    return putMany(entries, { concurrency, signal: each.signal }, { write });
+    return putMany(
+      entries,
+      { concurrency, signal: each.signal },
+      { write, waits: this.#calls.scope.kvClient.sender },
+    );
   }
 }

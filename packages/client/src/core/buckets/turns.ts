@@ -1,86 +1,30 @@
-import type { Timer, Timers } from "@coterie/core";
+import type { Timer } from "@coterie/core";
 import { TransientMap } from "@coterie/core/internal";
 import { CoterieError } from "../coterie-error.ts";
-import { type CallLimits, waitInTime } from "../requests/call-time.ts";
+import { type CallLimits, type Waits, waitInTime } from "../requests/call-time.ts";
+import { RunningFunction, type RunningFunctions, type Wait } from "./running-functions.ts";
 
-/**
- * Remembers a value for the code that a function runs, also after an `await`. `AsyncLocalStorage` of Node does this.
- */
-export interface AsyncStorage {
-  getStore(): unknown;
-  run<R>(value: unknown, work: () => R): R;
-  /** Forgets everything, until the next `run`. */
-  disable(): void;
+/** What ends the wait for a turn. */
+export interface TurnLimits extends CallLimits {
+  /** Whether `timeoutMs` begins again as long as the queue moves. So a long queue alone makes no call fail. */
+  readonly isPatient?: boolean;
 }
 
-/** A function of an update that is running. */
-interface RunningUpdate {
-  isOver: boolean;
-  /** The turns of the updates that it has called and that have not ended. */
-  readonly waitsFor: Set<Wait>;
-}
-
-interface Wait {
-  readonly turns: Turns;
-  readonly name: string;
-}
-
-/** Knows in which function of an update the present code runs. The buckets of a store share one. */
-export class RunningFunctions {
-  readonly #storage: AsyncStorage;
-  #count = 0;
-
-  /** Without a storage, this is known only up to the first `await` of a function. */
-  constructor(storage: AsyncStorage = new SynchronousStorage()) {
-    this.#storage = storage;
-  }
-
-  async run<T>(running: RunningUpdate, work: () => T | Promise<T>): Promise<T> {
-    this.#count++;
-    try {
-      return await this.#storage.run(running, work);
-    } finally {
-      running.isOver = true;
-      // While such a storage is in use, Node 20 and 22 do more for each promise of the process.
-      if (--this.#count === 0) this.#storage.disable();
-    }
-  }
-
-  /** The function in which the present code runs. */
-  get innermost(): RunningUpdate | undefined {
-    return this.#storage.getStore() as RunningUpdate | undefined;
-  }
-}
-
-class SynchronousStorage implements AsyncStorage {
-  #value: unknown;
-
-  getStore(): unknown {
-    return this.#value;
-  }
-
-  run<R>(value: unknown, work: () => R): R {
-    const before = this.#value;
-    this.#value = value;
-    try {
-      return work();
-    } finally {
-      this.#value = before;
-    }
-  }
-
-  disable(): void {}
+interface Queue {
+  last: Promise<unknown>;
+  /** How many of its turns have ended. */
+  ended: number;
 }
 
 /** Runs the calls for one key one after the other, in the order in which they were made. */
 export class Turns {
-  readonly #timers: Timers;
+  readonly #waits: Waits;
   readonly #running: RunningFunctions;
-  readonly #last = new TransientMap<string, Promise<unknown>>();
-  readonly #holders = new Map<string, RunningUpdate>();
+  readonly #queues = new TransientMap<string, Queue>();
+  readonly #holders = new Map<string, RunningFunction>();
 
-  constructor(timers: Timers, running: RunningFunctions) {
-    this.#timers = timers;
+  constructor(waits: Waits, running: RunningFunctions) {
+    this.#waits = waits;
     this.#running = running;
   }
 
@@ -88,64 +32,87 @@ export class Turns {
    * Runs `work` when all earlier work for the key `name` has ended. It rejects without running `work` if the timeout or
    * the signal in `limits` ends the wait, or if two updates that call each other seem to be deadlocked.
    */
-  take<T>(name: string, work: () => Promise<T>, limits: CallLimits): Promise<T> {
-    const around = this.#running.innermost;
-    const before = this.#last.get(name);
+  take<T>(name: string, work: () => Promise<T>, limits: TurnLimits): Promise<T> {
+    const { around } = this.#running;
+    const earlier = this.#queues.get(name);
+    const before = earlier?.last;
     let givenUp: Promise<never> | undefined;
     const inTurn = (): Promise<T> => givenUp ?? work();
     const turn = before === undefined ? work() : before.then(inTurn, inTurn);
-    this.#last.set(name, turn);
-    const wait = { turns: this, name };
-    around?.waitsFor.add(wait);
+    const queue = earlier ?? { last: turn, ended: 0 };
+    queue.last = turn;
+    this.#queues.set(name, queue);
+    const wait: Wait = { holder: () => this.#holders.get(name) };
+    for (const { waitsFor } of around) waitsFor.add(wait);
+    const stopWaiting = (): void => {
+      for (const { waitsFor } of around) waitsFor.delete(wait);
+    };
     const end = (): void => {
-      around?.waitsFor.delete(wait);
-      if (this.#last.get(name) === turn) this.#last.delete(name);
+      stopWaiting();
+      queue.ended++;
+      if (this.#queues.get(name)?.last === turn) this.#queues.delete(name);
     };
     turn.then(end, end);
     if (before === undefined) return turn;
     const ended = before.then(ignore, ignore);
-    const waits = [waitInTime(ended, limits, this.#timers, LATE)];
-    if (around !== undefined) {
+    const waits = [this.#waitIn(queue, ended, limits)];
+    if (around.length > 0) {
       waits.push(this.#endOf(ended, around, wait, () => givenUp !== undefined));
     }
     return Promise.all(waits).then(
       () => turn,
       (error) => {
-        around?.waitsFor.delete(wait);
+        stopWaiting();
         givenUp = Promise.reject(error);
         return givenUp;
       },
     );
   }
 
+  async #waitIn(queue: Queue, turn: Promise<void>, limits: TurnLimits): Promise<void> {
+    for (;;) {
+      const { ended } = queue;
+      try {
+        return await waitInTime(turn, limits, this.#waits, LATE);
+      } catch (error) {
+        const isLate = (error as CoterieError).code === "UNAVAILABLE";
+        if (!isLate || !limits.isPatient || queue.ended === ended) throw error;
+      }
+    }
+  }
+
   isTaken(name: string): boolean {
-    return this.#last.get(name) !== undefined;
+    return this.#queues.get(name) !== undefined;
   }
 
   /** The calls of a function that has the turn of a key cannot wait for it. They use a name that no key has. */
   nameFor(name: string): string {
     const holder = this.#holders.get(name);
-    return holder !== undefined && holder === this.#running.innermost ? `${name}\u0101` : name;
+    return holder !== undefined && this.#running.around.includes(holder) ? `${name}\u0101` : name;
   }
 
-  /** Runs a function of the caller within its turn. */
-  async run<T>(name: string, change: () => T | Promise<T>): Promise<T> {
-    const running: RunningUpdate = { isOver: false, waitsFor: new Set() };
+  /** Runs a function of the caller within its turn. The limits end the turn, even if the function hangs. */
+  async run<T>(
+    name: string,
+    change: () => Promise<T>,
+    limits: CallLimits,
+    running: RunningFunction = new RunningFunction(),
+  ): Promise<T> {
     this.#holders.set(name, running);
     try {
-      return await this.#running.run(running, change);
+      return await this.#running.run(running, change, limits);
     } finally {
       this.#holders.delete(name);
     }
   }
 
   /**
-   * Resolves when the turn has ended. Rejects if the function `around` and this wait are part of a circle. Functions
+   * Resolves when the turn has ended. Rejects if a function `around` and this wait are part of a circle. Functions
    * can also wait for each other in ways that are not known here, so the wait ends in any case.
    */
   #endOf(
     ended: Promise<unknown>,
-    around: RunningUpdate,
+    around: readonly RunningFunction[],
     wait: Wait,
     isGivenUp: () => boolean,
   ): Promise<void> {
@@ -156,29 +123,23 @@ export class Turns {
         if (isGivenUp()) return;
         if (isCircle(around, wait)) reject(new CoterieError("INVALID", CIRCLE));
         else if (++looks === LOOKS_MAX) reject(new CoterieError("UNAVAILABLE", LATE));
-        else timer = this.#timers.after(STUCK_MS, look);
+        else timer = this.#waits.timers.after(STUCK_MS, look);
       };
-      timer = this.#timers.after(STUCK_MS, look);
+      timer = this.#waits.timers.after(STUCK_MS, look);
       void ended.then(() => {
         timer?.cancel();
         resolve();
       });
     });
   }
-
-  /** The function that runs in the present turn of a key. */
-  holderOf(name: string): RunningUpdate | undefined {
-    return this.#holders.get(name);
-  }
 }
 
-/** Whether the function `around` waits for a turn whose holder waits for `around`, perhaps through others. */
-function isCircle(around: RunningUpdate, wait: Wait): boolean {
-  if (around.isOver) return false;
+/** Whether one of the functions `around` waits for a turn whose holder waits for it, perhaps through others. */
+function isCircle(around: readonly RunningFunction[], wait: Wait): boolean {
   const waits = new Set([wait]);
-  for (const { turns, name } of waits) {
-    const holder = turns.holderOf(name);
-    if (holder === around) return true;
+  for (const { holder: holderNow } of waits) {
+    const holder = holderNow();
+    if (holder !== undefined && around.includes(holder)) return true;
     for (const each of holder?.waitsFor ?? []) waits.add(each);
   }
   return false;

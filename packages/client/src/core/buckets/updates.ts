@@ -1,11 +1,6 @@
 import type { PutOptions, ReadOptions } from "../call-options.ts";
-import { CoterieError } from "../coterie-error.ts";
-import { checkBound } from "../option-checks.ts";
-import { TIME_MS_MIN } from "../requests/call-time.ts";
-import type { Basis, Written } from "../result.ts";
-import type { FullKey } from "../values/key.ts";
-import { lastExpiryOf, type RawSibling, type RawValue } from "../values/raw-value.ts";
-import { WritesInDoubt } from "../writes-in-doubt.ts";
+import type { CallLimits } from "../requests/call-time.ts";
+import { lastExpiryOf, type RawSibling } from "../values/raw-value.ts";
 
 export interface UpdateOptions extends ReadOptions, PutOptions {
   /**
@@ -15,16 +10,11 @@ export interface UpdateOptions extends ReadOptions, PutOptions {
   readonly keepExpiry?: boolean | undefined;
   /** How often to read and change again if the write was refused. Default 3. None begins after `timeoutMs`. */
   readonly retries?: number | undefined;
-  /** Time limit of the read, and again of the write, in milliseconds. The time of `change` itself is not limited. */
+  /**
+   * Time limit of the read, again of `change`, and again of the write, in milliseconds. Without this option, `change`
+   * has at least a minute.
+   */
   readonly timeoutMs?: number | undefined;
-}
-
-/** What an update has decided to write. */
-export interface UpdateDecision {
-  readonly basis: Basis;
-  /** Undefined deletes the key. */
-  readonly value: RawValue | undefined;
-  readonly expiry: Expiry;
 }
 
 type Expiry = Pick<PutOptions, "ttlMs" | "expiresAtMs">;
@@ -42,48 +32,11 @@ export function expiryAfter(
     : { ttlMs, expiresAtMs };
 }
 
-/**
- * The options of the write inside an update. Whether an earlier call may have been carried out, the update itself tells
- * its caller. If this write says for certain that it was not carried out, the update is decided anew.
- */
-export function asFirst<Options extends UpdateOptions>(options: Options): Options {
-  return { ...options, firstAttempt: true };
-}
+/** The default timeout is meant for requests. A function that calls other services may well take longer. */
+const CHANGE_MS_MIN = 60_000;
 
-/** Decisions have whole values. In a long outage, few callers repeat their updates. */
-export const DOUBTS_MAX = 100;
-
-/**
- * The updates of one bucket. `Decision` is what an update has decided to write, and on which basis.
- *
- * A write in doubt is never decided anew: the change would be applied to its own result, and count twice. If the caller
- * repeats the update with its operation id, the same decision is sent again.
- */
-export class Updates<Decision> {
-  readonly #inDoubt = new WritesInDoubt<Decision>(DOUBTS_MAX);
-
-  /** Reads and writes a key, again if nothing was written. `left` tells how much time the whole update has left. */
-  async run(
-    key: FullKey,
-    { retries = 3, operationId }: UpdateOptions,
-    left: () => { readonly timeoutMs: number },
-    decide: () => Promise<Decision>,
-    write: (decision: Decision) => Promise<Written>,
-  ): Promise<Written> {
-    checkBound("retries", retries, 0);
-    const doubted = this.#inDoubt.get(key, operationId);
-    for (let again = operationId === undefined ? retries : 0; ; again--) {
-      const decision = doubted ?? (await decide());
-      try {
-        const written = await write(decision);
-        this.#inDoubt.forget(key, written.operationId);
-        return written;
-      } catch (error) {
-        if (!(error instanceof CoterieError)) throw error;
-        this.#inDoubt.keep(key, error, () => decision);
-        const isOver = again <= 0 || left().timeoutMs <= TIME_MS_MIN;
-        if (error.code !== "UNAVAILABLE" || isOver) throw error;
-      }
-    }
-  }
+/** The limits of the function of an update. `given` are the options of the call, and `taken` has the defaults, too. */
+export function limitsOfChange(given: CallLimits, taken: CallLimits): CallLimits {
+  const { signal, timeoutMs = 0 } = taken;
+  return { signal, timeoutMs: given.timeoutMs ?? Math.max(timeoutMs, CHANGE_MS_MIN) };
 }

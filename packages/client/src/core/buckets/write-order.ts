@@ -3,12 +3,13 @@ import type { WriteOptions } from "../call-options.ts";
 import { CoterieError } from "../coterie-error.ts";
 import { type CallLimits, waitInTime } from "../requests/call-time.ts";
 import { contextOf } from "../requests/key-messages.ts";
-import type { KvClient } from "../requests/kv-client.ts";
+import type { Operation } from "../requests/operation.ts";
+import type { RequestSender } from "../requests/request-sender.ts";
 import type { Basis, Written } from "../result.ts";
 import { type FullKey, idOfKey } from "../values/key.ts";
-import { WritesInDoubt } from "../writes-in-doubt.ts";
 import { LastSeen } from "./last-seen.ts";
-import { type RunningFunctions, Turns } from "./turns.ts";
+import type { RunningFunctions } from "./running-functions.ts";
+import { type TurnLimits, Turns } from "./turns.ts";
 
 type Write = () => Promise<Written>;
 
@@ -31,17 +32,16 @@ const REPLACED =
 export class WriteOrder {
   readonly turns: Turns;
   readonly lastSeen: LastSeen;
-  readonly bases: WritesInDoubt<Basis> = new WritesInDoubt();
-  readonly #kvClient: KvClient;
+  readonly #sender: RequestSender;
   /** The bursts that have not begun, and behind which no other call waits. */
   readonly #bursts = new Map<string, Burst>();
   /** Entries of lists that have not begun. */
   readonly #announced = new Map<string, (() => void)[]>();
 
-  constructor(bucket: string, kvClient: KvClient, running: RunningFunctions) {
-    this.#kvClient = kvClient;
-    this.turns = new Turns(kvClient.timers, running);
-    this.lastSeen = new LastSeen(() => kvClient.sender.generationOf(bucket));
+  constructor(bucket: string, sender: RequestSender, running: RunningFunctions) {
+    this.#sender = sender;
+    this.turns = new Turns(sender, running);
+    this.lastSeen = new LastSeen(() => sender.generationOf(bucket), sender.tableSize);
   }
 
   /** Whether a write of the key would have to wait. Throws a `CoterieError` if it is no key. */
@@ -50,12 +50,12 @@ export class WriteOrder {
   }
 
   /** Runs `work` after the earlier writes of the key. */
-  take<T>(key: FullKey, work: () => Promise<T>, limits: CallLimits): Promise<T> {
+  take<T>(key: FullKey, work: () => Promise<T>, limits: TurnLimits): Promise<T> {
     return this.#take(this.#lineOf(key), work, limits);
   }
 
   /** Like `take`, but an update within an update of the same key is refused: the outer one would undo it. */
-  update<T>(key: FullKey, work: () => Promise<T>, limits: CallLimits): Promise<T> {
+  update<T>(key: FullKey, work: () => Promise<T>, limits: TurnLimits): Promise<T> {
     this.#beginAnnounced(idOfKey(key));
     return this.#take(idOfKey(key), work, limits);
   }
@@ -89,7 +89,7 @@ export class WriteOrder {
         () => undefined,
         (error) => ({ error }),
       );
-      return waitInTime(failure, left(), this.#kvClient.timers, REPLACED).then((failed) => {
+      return waitInTime(failure, left(), this.#sender, REPLACED).then((failed) => {
         if (failed === undefined) return burst.outcome!;
         // If this write were sent now, it would win over the later one.
         if (failed.error?.inDoubt)
@@ -109,7 +109,7 @@ export class WriteOrder {
    * Keeps the place of a list's entry, and returns the function that begins it. A later write of the key begins it,
    * too, and so does not wait for the rest of the list.
    */
-  announce(key: FullKey, write: Write, limits: CallLimits): Write {
+  announce(key: FullKey, write: Write, limits: TurnLimits): Write {
     const name = this.turns.nameFor(idOfKey(key));
     let outcome: Promise<Written>;
     const waiting = this.#announced.get(name) ?? [];
@@ -125,9 +125,9 @@ export class WriteOrder {
     };
   }
 
-  /** The basis of a write that wins over all that this store has seen of the key. */
-  basisOf(key: FullKey, given: Basis): Basis {
-    const last = this.lastSeen.of(key);
+  /** The basis of a write that wins over all that this store had seen of the key when the operation began. */
+  basisOf(operation: Operation, key: FullKey, given: Basis): Basis {
+    const last = operation.unknownSinceMs === undefined ? this.lastSeen.of(key) : undefined;
     const context = contextOf(given);
     if (last === undefined || context.length === 0) return last ?? given;
     // A damaged basis stays as it is, for the node to refuse.
@@ -149,7 +149,7 @@ export class WriteOrder {
     for (const begin of waiting) begin();
   }
 
-  #take<T>(name: string, work: () => Promise<T>, limits: CallLimits): Promise<T> {
+  #take<T>(name: string, work: () => Promise<T>, limits: TurnLimits): Promise<T> {
     this.#bursts.delete(name);
     return this.turns.take(name, work, limits);
   }

@@ -2,6 +2,7 @@ import { type Change, ChangeSchema, create } from "@coterie/wire";
 import type { WriteOptions } from "../call-options.ts";
 import { CoterieError } from "../coterie-error.ts";
 import type { KvClient } from "../requests/kv-client.ts";
+import type { Operation } from "../requests/operation.ts";
 import type { Written } from "../result.ts";
 import type { FullKey } from "../values/key.ts";
 
@@ -15,6 +16,7 @@ export function clearAll(): Change[] {
  * each attempt removes exactly that.
  */
 export async function deleteTypedKey(
+  operation: Operation,
   kvClient: KvClient,
   bucket: string,
   key: FullKey,
@@ -22,11 +24,11 @@ export async function deleteTypedKey(
 ): Promise<Written> {
   const left = kvClient.timeLeft(options);
   try {
-    const changes = await kvClient.lookUp(bucket, key, clearAll(), undefined, left());
-    return await kvClient.update(bucket, key, changes, undefined, left());
+    const changes = await kvClient.lookUp(operation, bucket, key, clearAll(), undefined, left());
+    return await kvClient.update(operation, bucket, key, changes, "unseen", left());
   } catch (error) {
     if (!(error instanceof CoterieError && error.code === "FORBIDDEN")) throw error;
     // This user may write and not read. Then the node looks.
-    return kvClient.delete(bucket, key, { context: new Uint8Array(0) }, left());
+    return kvClient.delete(operation, bucket, key, { context: new Uint8Array(0) }, left());
   }
 }

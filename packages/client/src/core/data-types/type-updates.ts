@@ -1,13 +1,12 @@
-import { clone } from "@bufbuild/protobuf";
-import { type Change, ChangeSchema } from "@coterie/wire";
+import type { Change } from "@coterie/wire";
 import { LastSeen } from "../buckets/last-seen.ts";
 import type { Scope } from "../buckets/readable-bucket.ts";
 import type { WriteOptions } from "../call-options.ts";
 import { CoterieError } from "../coterie-error.ts";
 import type { Updated } from "../requests/kv-client.ts";
+import type { Operation } from "../requests/operation.ts";
 import type { Seen } from "../result.ts";
 import type { FullKey } from "../values/key.ts";
-import { WritesInDoubt } from "../writes-in-doubt.ts";
 
 export interface ChangeOptions extends WriteOptions {
   /**
@@ -26,77 +25,65 @@ export interface TypedUpdateOptions extends ChangeOptions {
   readonly ttlMs?: number | undefined;
 }
 
-interface Attempt {
-  readonly changes: readonly Change[];
-  /** What the client had seen of the key. */
-  readonly before: Seen | undefined;
-}
-
 /** Sends the changes of one bucket with a data type. */
 export class TypeUpdates {
   readonly #parts: Scope;
   /** With the last context that it has seen, this client's next value of a register wins over the one before. */
-  readonly #lastSeen = new LastSeen(() =>
-    this.#parts.kvClient.sender.generationOf(this.#parts.bucket),
-  );
-  /** Writes in doubt. A retry is the same write, so it must remove and replace no more than the first attempt. */
-  readonly #inDoubt = new WritesInDoubt<Attempt>();
+  readonly #lastSeen: LastSeen;
 
   constructor(parts: Scope) {
     this.#parts = parts;
+    const { sender } = parts.kvClient;
+    this.#lastSeen = new LastSeen(() => sender.generationOf(parts.bucket), sender.tableSize);
   }
 
   remember(key: FullKey, { context }: Seen): void {
     this.#lastSeen.keep(key, context);
   }
 
-  send(
+  async send(
     key: FullKey,
     record: () => Change[],
     options: TypedUpdateOptions,
     wantValue = false,
   ): Promise<Updated> {
-    const { bucket, kvClient } = this.#parts;
-    return kvClient.trackOperation({ bucket, key }, options, () =>
-      this.#send(key, record, options, wantValue),
+    const { bucket, kvClient, operations } = this.#parts;
+    const left = kvClient.timeLeft(options);
+    kvClient.throwIfRefused(bucket, options);
+    const recorded = record();
+    if (options.operationId !== undefined && recorded.some(({ act }) => act.case === "increment")) {
+      const why = "an increment takes no operationId: if it were repeated, both would count";
+      throw new CoterieError("INVALID", why);
+    }
+    return operations.run({ bucket, key }, options, (operation) =>
+      this.#send(operation, key, recorded, left, wantValue),
     );
   }
 
   async #send(
+    operation: Operation,
     key: FullKey,
-    record: () => Change[],
-    options: TypedUpdateOptions,
+    recorded: readonly Change[],
+    left: () => TypedUpdateOptions,
     wantValue: boolean,
   ): Promise<Updated> {
     const { bucket, kvClient, ready } = this.#parts;
-    const left = kvClient.timeLeft(options);
-    kvClient.throwIfRefused(bucket, options);
-    const recorded = record();
-    const isCounted = recorded.some(({ act }) => act.case === "increment");
-    if (isCounted && options.operationId !== undefined) {
-      const why = "an increment takes no operationId: if it were repeated, both would count";
-      throw new CoterieError("INVALID", why);
-    }
-    const attempt: Attempt = this.#inDoubt.get(key, options.operationId) ?? {
-      changes: recorded.some(isRemoval)
-        ? await ready(left(), (each) => kvClient.lookUp(bucket, key, recorded, options.seen, each))
-        : recorded,
-      before: this.#lastSeen.of(key),
-    };
-    const { changes, before } = attempt;
+    const changes = recorded.some(isRemoval)
+      ? await ready(left(), (each) =>
+          kvClient.lookUp(operation, bucket, key, recorded, each.seen, each),
+        )
+      : recorded;
+    const last = operation.unknownSinceMs === undefined ? this.#lastSeen.of(key) : undefined;
+    const basis = operation.recall("basis") ?? operation.choose("basis", last ?? "unseen");
     try {
       const written = await ready(left(), (each) =>
-        kvClient.update(bucket, key, changes, before, each, wantValue),
+        kvClient.update(operation, bucket, key, changes, basis, each, wantValue),
       );
-      this.#inDoubt.forget(key, written.operationId);
       // No later write needs the dot of a tally, and the context of a busy counter would grow with each of them.
       if (changes.some(({ act }) => act.case !== "increment")) this.remember(key, written);
       return written;
     } catch (error) {
-      // The bytes of changes that were looked up are views of the message in which they came.
-      const lasting = (change: Change): Change => clone(ChangeSchema, change);
-      this.#inDoubt.keep(key, error, () => ({ changes: changes.map(lasting), before }));
-      throw options.ttlMs === undefined ? error : explainGuard(error);
+      throw left().ttlMs === undefined ? error : explainGuard(error);
     }
   }
 }

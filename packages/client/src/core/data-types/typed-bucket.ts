@@ -72,7 +72,7 @@ export class TypedBucket<Value, Changes> extends ReadableBucket<
         return read;
       },
       show: (raw) => andThen(calls.codec.decodeRead(raw), (read) => this.#typed(read)),
-      remove: (key, read, options) => calls.delete(key, read, options),
+      remove: (operation, key, read, options) => calls.delete(operation, key, read, options),
     });
     this.#calls = calls;
     this.#updates = updates;
@@ -153,7 +153,7 @@ export class TypedBucket<Value, Changes> extends ReadableBucket<
     return deleteMany(
       keys,
       { concurrency, signal: each.signal },
-      { write: ({ key }) => this.delete(key, each) },
+      { write: ({ key }) => this.delete(key, each), waits: this.#calls.scope.kvClient.sender },
     );
   }
 

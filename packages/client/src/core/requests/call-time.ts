@@ -1,4 +1,4 @@
-import type { Timer, Timers } from "@coterie/core";
+import type { Timers } from "@coterie/core";
 import { CoterieError } from "../coterie-error.ts";
 import { onAbort } from "../on-abort.ts";
 
@@ -33,43 +33,55 @@ export function timeLeft<Options extends CallLimits>(
   return () => ({ ...options, timeoutMs: leftMs() });
 }
 
-/**
- * Waits for work that several calls share, but not after the signal of this call has aborted. The work goes on for the
- * others.
- */
-async function waitFor<T>(work: Promise<T>, { signal }: CallLimits): Promise<T> {
-  if (signal === undefined) return work;
-  let abort = (): void => {};
-  const aborted = new Promise<never>((_, reject) => {
-    abort = () => {
-      const { reason: cause } = signal;
-      reject(new CoterieError("ABORTED", "the call was aborted: nothing was done", { cause }));
-    };
-  });
-  if (signal.aborted) abort();
-  const stopListening = onAbort(signal, abort);
-  try {
-    return await Promise.race([aborted, work]);
-  } finally {
-    stopListening();
-  }
+/** What ends the waits of a store. */
+export interface Waits {
+  readonly timers: Timers;
+  /** Aborts when the store closes. */
+  readonly closed: AbortSignal;
 }
 
-/** Waits until `work` is done, the call is aborted or its time is over. `late` is the message of the error then. */
-export async function waitInTime<T>(
+/**
+ * Waits for work that sends no write of this call, until the call is aborted, its time is over or the store closes. The
+ * work itself goes on. `late` is the message of the error after the time.
+ */
+export function waitInTime<T>(
   work: Promise<T>,
   { signal, timeoutMs }: CallLimits,
-  timers: Timers,
+  { timers, closed }: Waits,
   late: string,
 ): Promise<T> {
-  if (timeoutMs === undefined) return waitFor(work, { signal });
-  let timer: Timer | undefined;
-  const ended = new Promise<never>((_, reject) => {
-    timer = timers.after(timeoutMs, () => reject(new CoterieError("UNAVAILABLE", late)));
+  return new Promise((resolve, reject) => {
+    const end = <V>(settle: (value: V) => void, value: V): void => {
+      timer?.cancel();
+      for (const stop of stops) stop?.();
+      settle(value);
+    };
+    const abort = (): void => end(reject, abortedBy(signal!)(false, undefined));
+    const close = (): void => end(reject, closedError(false, undefined));
+    const fail = (): void => end(reject, new CoterieError("UNAVAILABLE", late));
+    const timer = timeoutMs === undefined ? undefined : timers.after(timeoutMs, fail);
+    const stops = [onAbort(closed, close), signal && onAbort(signal, abort)];
+    work.then(
+      (value) => end(resolve, value),
+      (error) => end(reject, error),
+    );
+    if (closed.aborted) close();
+    else if (signal?.aborted) abort();
   });
-  try {
-    return await waitFor(Promise.race([work, ended]), { signal });
-  } finally {
-    timer?.cancel();
-  }
+}
+
+export function closedError(inDoubt: boolean, operationId: string | undefined): CoterieError {
+  const message = inDoubt
+    ? "the store was closed under the call; its write may have been done all the same"
+    : "the store is closed and nothing was done: connect again";
+  return new CoterieError("CLOSED", message, { operationId, inDoubt });
+}
+
+export function abortedBy({ reason: cause }: AbortSignal): typeof closedError {
+  return (inDoubt, operationId) => {
+    const message = inDoubt
+      ? "the call was aborted; its write may have been done all the same"
+      : "the call was aborted: nothing was done";
+    return new CoterieError("ABORTED", message, { cause, operationId, inDoubt });
+  };
 }

@@ -1,12 +1,9 @@
-import { CoterieError } from "../coterie-error.ts";
+import { advisedError, CoterieError } from "../coterie-error.ts";
 import type { Verdict } from "./verdict.ts";
 
 type Unfinished = Exclude<Verdict, { type: "done" }>;
 
 const NO_ATTEMPT = unreachable("no node is known");
-
-/** A node does not know how its caller can repeat a write, or whether it can. The error has advice of its own. */
-const ADVICE_OF_NODE = /(\. A|:) retry with the same operation id( is safe)?$/;
 
 /** Facts about the request, for its error. */
 interface Asked {
@@ -70,8 +67,7 @@ export class FailedAttempts {
   /** The error of the request. To be called when all attempts have ended. */
   error({ operationId, timeoutMs, once }: Asked): CoterieError {
     const last = this.#refusal ?? this.#mostTelling();
-    const { refusal } = last;
-    const detail = last.detail.replace(ADVICE_OF_NODE, "");
+    const { refusal, detail } = last;
     const isAgain = last.type === "again";
     const facts = {
       refusal,
@@ -91,11 +87,8 @@ export class FailedAttempts {
       return new CoterieError("IN_DOUBT", detail, { ...facts, retryable: false });
     if (this.#inDoubt) {
       const how = operationId === undefined ? "" : ` with operationId "${operationId}"`;
-      return new CoterieError(
-        "IN_DOUBT",
-        `the write may or may not have been done (${detail}): call again${how}, which is safe, or read`,
-        facts,
-      );
+      const reason = `the write may or may not have been done (${detail})`;
+      return advisedError("IN_DOUBT", reason, `call again${how}, which is safe, or read`, facts);
     }
     if (!isAgain) return new CoterieError(last.code, detail, facts);
     const reason = detail.replace(/[:;] nothing was done$/, "");

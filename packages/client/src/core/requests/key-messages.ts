@@ -15,7 +15,6 @@ import type { Basis, Receipt } from "../result.ts";
 import { type FullKey, idOfKey, KeyInGroup, keyBytes } from "../values/key.ts";
 import type { EncodingName, RawSibling, RawValue } from "../values/raw-value.ts";
 import type { Operation } from "./operation.ts";
-import type { Place } from "./request.ts";
 
 const LEVELS = { one: Level.ONE, quorum: Level.QUORUM, all: Level.ALL };
 const ENCODINGS = { bytes: Encoding.BYTES, utf8: Encoding.UTF8, json: Encoding.JSON };
@@ -103,11 +102,6 @@ export function keyFieldsOf(
 /** Names a key in what this client remembers of it. */
 export function nameOfKey(bucket: string, key: FullKey): string {
   return `${bucket}/${idOfKey(key)}`;
-}
-
-/** Names a write in what this client remembers of it. A caller may use one operation id for several keys. */
-export function nameOfWrite({ bucket, key }: Place, operationId: string): string {
-  return `${operationId} ${nameOfKey(bucket, key)}`;
 }
 
 export function siblingOf({ value, encoding, writtenAtMs, expiresAtMs }: Sibling): RawSibling {

@@ -1,5 +1,5 @@
-import { create } from "@bufbuild/protobuf";
-import type { NodeId, Random, Timers } from "@coterie/core";
+import { clone, create } from "@bufbuild/protobuf";
+import type { NodeId } from "@coterie/core";
 import { RepeatedOperations } from "@coterie/versions";
 import {
   BucketMode,
@@ -25,7 +25,6 @@ import type {
 } from "../call-options.ts";
 import { CoterieError } from "../coterie-error.ts";
 import { checkCallOptions } from "../option-checks.ts";
-import { Recent } from "../recent.ts";
 import type { Basis, Seen, Written } from "../result.ts";
 import { type FullKey, KeyInGroup, showKey } from "../values/key.ts";
 import { printedBriefly } from "../values/printed.ts";
@@ -38,13 +37,12 @@ import {
   expiryToSend,
   keyFieldsOf,
   nameOfKey,
-  nameOfWrite,
   receiptOf,
   siblingOf,
   unexpectedAnswer,
   type WireKey,
 } from "./key-messages.ts";
-import { type Operation, operationOf } from "./operation.ts";
+import type { Operation } from "./operation.ts";
 import {
   followingAll,
   type PageOptions,
@@ -53,7 +51,6 @@ import {
   rangeFields,
   withKeys,
 } from "./range-messages.ts";
-import type { RepeatOptions } from "./repeated-call.ts";
 import { ANY_NODE, type Performed, type Place, type Request } from "./request.ts";
 import type { RequestSender } from "./request-sender.ts";
 import type { Sender } from "./waiting-sender.ts";
@@ -67,11 +64,6 @@ const EFFECTS = {
 const NOTHING = new Uint8Array(0);
 /** A large read comes in several answers, and starts again if the key changes. It takes at most this many. */
 const ANSWERS_MAX = 100;
-
-interface BegunOperation extends Operation {
-  /** When the operation began, by the clocks of the nodes. 0 if that is not known. */
-  readonly begunAtMs: number;
-}
 
 /** An update that was acknowledged. */
 export interface Updated extends Written {
@@ -99,45 +91,33 @@ export class KvClient {
   readonly bookmarks: BookmarkedCalls;
   readonly #sender: RequestSender;
   readonly #view: ClusterView;
-  readonly #random: Random;
   readonly #timeoutMs: number;
   /** Writes that were sent more than once, so that nodes may have two versions of them (docs/decisions/0012). */
   readonly #retried = new RepeatedOperations();
-  /**
-   * For each operation that ended in doubt, the time at which it began. Its retry is sent with that time, so that it
-   * does not seem later than what others have written since (docs/decisions/0027).
-   */
-  readonly #begunAtMs = new Recent<number>();
 
   /** `timeoutMs` is the default time limit of a call. */
-  constructor(
-    sender: RequestSender,
-    view: ClusterView,
-    random: Random,
-    timeoutMs: number,
-    keystream?: Keystream,
-  ) {
+  constructor(sender: RequestSender, view: ClusterView, timeoutMs: number, keystream?: Keystream) {
     this.#sender = sender;
     this.#view = view;
     this.bookmarks = new BookmarkedCalls(sender, view, keystream);
-    this.#random = random;
     this.#timeoutMs = timeoutMs;
   }
 
-  /** Whole milliseconds since the Unix epoch. */
-  /** Throws if `get`, `put` and `delete` would be refused at present. They check it again themselves. */
+  /**
+   * Throws if `get`, `put` and `delete` would be refused at present. They check it again themselves. Only they refuse a
+   * repeat, so that its error tells what is known of the operation.
+   */
   throwIfRefused(bucket: string, options: WriteOptions): void {
     checkCallOptions(options);
     const { timeoutMs = this.#timeoutMs, signal, operationId } = options;
-    const refusal = this.#sender.refusal({ timeoutMs, signal, operationId }, bucket);
+    if (operationId !== undefined) return;
+    const refusal = this.#sender.refusal({ timeoutMs, signal }, bucket);
     if (refusal !== undefined) throw refusal;
   }
 
-  /**
-   * Runs a call that writes. If it is a retry and fails, its error says whether an earlier attempt may have written.
-   */
-  trackOperation<T>(place: Place, options: RepeatOptions, work: () => Promise<T>): Promise<T> {
-    return this.#sender.trackOperation(place, options, work);
+  /** Makes the reads of the key ask for this operation. If they find it, their context follows it. */
+  lookFor({ bucket, key }: Place, operation: Operation): void {
+    this.#retried.doubt(nameOfKey(bucket, key), operation.id);
   }
 
   // `get` and `put` write their messages as literals, which is several times faster than `create`.
@@ -250,6 +230,7 @@ export class KvClient {
 
   /** Sends a value, with the context of its basis and an operation id. Resolves when W replicas have it on disk. */
   async put(
+    operation: Operation,
     bucket: string,
     key: FullKey,
     value: RawValue,
@@ -259,10 +240,9 @@ export class KvClient {
     const keyFields = keyFieldsOf(bucket, key, options);
     const content = contentOf(value, options, this.#sender);
     const place = { bucket, key };
-    const operation = this.#beginWrite(place, options);
+    const begunAtMs = this.#begunAtMs(operation);
     const w = options.w ?? 0;
     const context = contextOf(basis);
-    const { begunAtMs } = operation;
     const { level, strict, regions } = keyFields;
     const { route, timeoutMs, signal } = this.#routing(bucket, keyFields, options);
     const { body, attempts, generation } = await this.#performWrite(place, options, operation, {
@@ -270,8 +250,7 @@ export class KvClient {
       timeoutMs,
       signal,
       writes: true,
-      place,
-      operationId: operation.id,
+      operation,
       body: (leftMs, retry) => ({
         case: "put",
         value: {
@@ -302,6 +281,7 @@ export class KvClient {
 
   /** Like `put`, but the node writes a tombstone. */
   async delete(
+    operation: Operation,
     bucket: string,
     key: FullKey,
     basis: Basis,
@@ -309,15 +289,13 @@ export class KvClient {
   ): Promise<Written> {
     const keyFields = keyFieldsOf(bucket, key, options);
     const place = { bucket, key };
-    const operation = this.#beginWrite(place, options);
+    const begunAtMs = this.#begunAtMs(operation);
     const w = options.w ?? 0;
     const context = contextOf(basis);
-    const { begunAtMs } = operation;
     const { body, attempts } = await this.#performWrite(place, options, operation, {
       writes: true,
-      place,
       ...this.#routing(bucket, keyFields, options),
-      operationId: operation.id,
+      operation,
       body: (timeoutMs, retry) => ({
         case: "delete",
         value: create(DeleteRequestSchema, {
@@ -356,15 +334,19 @@ export class KvClient {
 
   /**
    * Asks a node which entries the removals among these changes would remove now. With `seen`, only entries that it has
-   * seen count. If the operation was carried out before, the answer has no entry that was added since.
+   * seen count. If the operation was carried out before, the answer has no entry that was added since. A repeat
+   * gets the answer of its first call.
    */
   async lookUp(
+    operation: Operation,
     bucket: string,
     key: FullKey,
     changes: readonly Change[],
     seen: Seen | undefined,
-    options: Pick<WriteOptions, keyof CallOptions | "operationId" | "bookmark">,
-  ): Promise<Change[]> {
+    options: Pick<WriteOptions, keyof CallOptions | "bookmark">,
+  ): Promise<readonly Change[]> {
+    const before = operation.recall("changes");
+    if (before !== undefined) return before;
     const keyFields = keyFieldsOf(bucket, key, options);
     const context = seen === undefined ? NOTHING : contextOf(seen);
     const asked = {
@@ -377,9 +359,7 @@ export class KvClient {
       changes: [...changes],
       context,
       lookUp: true,
-      ...(options.operationId !== undefined && {
-        operationId: operationOf(options, this.#random).bytes,
-      }),
+      ...(operation.isIdFromCaller && { operationId: operation.bytes }),
       attemptedAgain: this.#retriedWritesOf(bucket, key),
     };
     const { body } = await this.bookmarks.senderFor({ bucket, key }, options).perform({
@@ -392,7 +372,9 @@ export class KvClient {
       }),
     });
     if (body.case !== "update") throw unexpectedAnswer("update", body);
-    return body.value.changes;
+    // Their bytes are views of the message in which they came.
+    const copies = body.value.changes.map((change) => clone(ChangeSchema, change));
+    return operation.choose("changes", copies);
   }
 
   /**
@@ -400,17 +382,18 @@ export class KvClient {
    * increments are repeated only at the process that got them.
    */
   async update(
+    operation: Operation,
     bucket: string,
     key: FullKey,
     changes: readonly Change[],
-    seen: Seen | undefined,
+    basis: Basis,
     options: WriteOptions & Pick<PutOptions, "ttlMs">,
     wantValue = false,
   ): Promise<Updated> {
     const { ttlMs } = options;
     const keyFields = keyFieldsOf(bucket, key, options);
     const place = { bucket, key };
-    const operation = this.#beginWrite(place, options);
+    const begunAtMs = this.#begunAtMs(operation);
     const isCounted = changes.some(({ act }) => act.case === "increment");
     const asked = {
       w: options.w ?? 0,
@@ -418,15 +401,14 @@ export class KvClient {
       ttlMs,
       clientWallMs: this.#sender.wallMs,
       wantValue,
-      context: seen === undefined ? NOTHING : contextOf(seen),
-      begunAtMs: operation.begunAtMs,
+      context: contextOf(basis),
+      begunAtMs,
       operationId: operation.bytes,
     };
     const { body, attempts } = await this.#performWrite(place, options, operation, {
       writes: true,
-      place,
       ...this.#routing(bucket, keyFields, options),
-      ...(isCounted ? { once: true } : { operationId: operation.id, isBatched: true }),
+      ...(isCounted ? { once: true } : { operation, isBatched: true }),
       body: (timeoutMs, retry, countedBy) => ({
         case: "update",
         value: create(UpdateRequestSchema, {
@@ -446,10 +428,6 @@ export class KvClient {
 
   get sender(): RequestSender {
     return this.#sender;
-  }
-
-  get timers(): Timers {
-    return this.#sender.timers;
   }
 
   /** For a call that begins now. Returns a function that gives its options, with the time that is left of it. */
@@ -489,13 +467,12 @@ export class KvClient {
     return { ...body.value, epoch };
   }
 
-  /** Draws the operation id, unless the caller has given one. A retry keeps the time at which its operation began. */
-  #beginWrite(place: Place, options: WriteOptions): BegunOperation {
-    const { id, bytes, isIdFromCaller } = operationOf(options, this.#random);
-    const begunAtMs =
-      (isIdFromCaller ? this.#begunAtMs.get(nameOfWrite(place, id)) : undefined) ??
-      this.#view.nodesMs;
-    return { id, bytes, isIdFromCaller, begunAtMs };
+  /** When the operation began, by the clocks of the nodes. 0 if that is not known. */
+  #begunAtMs(operation: Operation): number {
+    return (
+      operation.recall("begunAtMs") ||
+      operation.choose("begunAtMs", operation.unknownSinceMs ?? this.#view.nodesMs)
+    );
   }
 
   /**
@@ -505,17 +482,13 @@ export class KvClient {
   async #performWrite(
     place: Place,
     options: WriteOptions,
-    operation: BegunOperation,
+    operation: Operation,
     request: Request,
   ): Promise<Performed> {
     try {
       return await this.bookmarks.senderFor(place, options).perform(request);
     } catch (error) {
-      if (error instanceof CoterieError && error.inDoubt) {
-        this.#retried.doubt(nameOfKey(place.bucket, place.key), operation.id);
-        if (operation.begunAtMs > 0)
-          this.#begunAtMs.keep(nameOfWrite(place, operation.id), operation.begunAtMs);
-      }
+      if (error instanceof CoterieError && error.inDoubt) this.lookFor(place, operation);
       throw error;
     }
   }

@@ -1,4 +1,4 @@
-import { fraction, type Random, sleep, type Timers } from "@coterie/core";
+import { fraction } from "@coterie/core";
 import {
   type ClientReply,
   type DeleteRequest,
@@ -18,19 +18,16 @@ import type { RawRead, RawValue } from "../values/raw-value.ts";
 import { timeLeft, writeMsMin } from "./call-time.ts";
 import type { ClusterView } from "./cluster-view.ts";
 import {
-  type Clocks,
   type Content,
   contentOf,
   nameOfKey,
-  nameOfWrite,
   receiptOf,
   siblingOf,
   unexpectedAnswer,
   wireKeyOf,
 } from "./key-messages.ts";
-import { type Operation, operationOf } from "./operation.ts";
-import { errorOfUnknownId, type RepeatOptions } from "./repeated-call.ts";
-import type { Place, Request } from "./request.ts";
+import type { Conditions, Operation } from "./operation.ts";
+import type { Request } from "./request.ts";
 import type { RequestSender } from "./request-sender.ts";
 import type { Sender } from "./waiting-sender.ts";
 
@@ -60,21 +57,9 @@ interface Known {
   readonly exact: number;
 }
 
-/**
- * The parts of a write from which nodes conclude whether it was carried out. Each retry must repeat them. `ifVersion`
- * is exact, also for an absent key: no two attempts can both find the same version.
- */
-interface Condition {
-  readonly ifVersion: number | undefined;
-  /** The epoch that the client knew at the first attempt. Undefined: another process made that attempt. */
-  readonly sinceEpoch: number | undefined;
-}
-
 export interface LinearizableKeysParts {
   readonly sender: RequestSender;
   readonly view: ClusterView;
-  readonly random: Random;
-  readonly timers: Timers;
   /** The default time limit of a call. */
   readonly timeoutMs: number;
   /** Whether these calls are sent however many others are under way. */
@@ -103,39 +88,26 @@ const DIRECT_MS_MIN = 4_000;
  */
 export class LinearizableKvClient {
   readonly #parts: LinearizableKeysParts;
-  readonly #versions = new Recent<Known>();
-  /** Writes that ended in doubt, by `nameOfWrite`, with the `ifVersion` of the caller. */
-  readonly #doubts = new Recent<Condition & { readonly asked: number | undefined }>();
+  readonly #versions: Recent<Known>;
   #writes = 0;
 
   constructor(parts: LinearizableKeysParts) {
     this.#parts = parts;
+    this.#versions = new Recent(parts.sender.tableSize);
   }
 
-  get timers(): Timers {
-    return this.#parts.timers;
-  }
-
-  get random(): Random {
-    return this.#parts.random;
-  }
-
-  get clocks(): Clocks {
+  get sender(): RequestSender {
     return this.#parts.sender;
   }
 
-  /** Throws if a call with these options would be refused at present. The calls check it again themselves. */
+  /** See `KvClient.throwIfRefused`. */
   throwIfRefused(bucket: string, options: LinearizablePutOptions): void {
     checkLinearizableOptions(options);
     const { sender, timeoutMs: defaultMs, isUrgent } = this.#parts;
     const { timeoutMs = defaultMs, operationId, signal } = options;
-    const refusal = sender.refusal({ timeoutMs, operationId, signal, isUrgent }, bucket);
+    if (operationId !== undefined) return;
+    const refusal = sender.refusal({ timeoutMs, signal, isUrgent }, bucket);
     if (refusal !== undefined) throw refusal;
-  }
-
-  /** See `RequestSender`. */
-  trackOperation<T>(place: Place, options: RepeatOptions, work: () => Promise<T>): Promise<T> {
-    return this.#parts.sender.trackOperation(place, options, work);
   }
 
   async get(
@@ -229,45 +201,52 @@ export class LinearizableKvClient {
    * If others write the key all the time, it names none in the end.
    */
   async write(
+    operation: Operation,
     bucket: string,
     key: FullKey,
     value: RawValue | undefined,
     options: LinearizablePutOptions,
   ): Promise<VersionedWrite> {
     checkLinearizableOptions(options);
-    const { sender, random } = this.#parts;
-    const { fence, ifVersion: asked } = options;
-    const content = value === undefined ? undefined : contentOf(value, options, sender);
-    const operation = operationOf(options, random);
-    let condition = operation.isIdFromCaller
-      ? this.#repeated(nameOfWrite({ bucket, key }, operation.id), options)
-      : undefined;
-    let mayBeDone = condition !== undefined;
+    const { fence, ifVersion } = options;
+    const content = value === undefined ? undefined : contentOf(value, options, this.sender);
+    const asked = `${ifVersion}`;
+    let repeated = earlierConditions(operation, asked, [ifVersion], "another ifVersion");
+    if (operation.fate === "unknown" && ifVersion === undefined)
+      throw operation.cannotTell("say with ifVersion which version it was to replace, or read");
+    const done = operation.recall("result");
+    if (done !== undefined) return done as VersionedWrite;
     let outruns = 0;
     const decide = async (left: () => LinearizableCallOptions) => {
-      condition ??= await this.#conditionOf(bucket, key, asked, left());
-      const change = { content, fence, operation, mayBeDone, asked, condition };
-      return () => this.#attempt(bucket, key, change, left());
+      const sinceEpoch = this.#parts.view.topology.epoch;
+      const isChosen = ifVersion === undefined ? outruns < OUTRUNS_MAX : ifVersion === 0;
+      const conditions = repeated ?? {
+        asked,
+        versions: [isChosen ? await this.#exactVersion(bucket, key, ifVersion, left()) : ifVersion],
+        sinceEpoch,
+      };
+      operation.choose("conditions", conditions);
+      return () => this.#attempt(bucket, key, { content, fence, operation, conditions }, left());
     };
     return this.untilFirst(key, options, decide, ({ version }) => {
       // No attempt was carried out, and none of them ever will be: versions only grow. So the same operation goes on
       // with another version. A caller who repeats it later hears whether it was carried out with any of them.
-      mayBeDone = false;
-      const isHopeless = asked === undefined && ++outruns >= OUTRUNS_MAX;
-      condition = isHopeless ? { ifVersion: undefined, sinceEpoch: this.#epoch } : undefined;
-      return asked === undefined || (asked === 0 && version === 0);
+      repeated = undefined;
+      outruns++;
+      return ifVersion === undefined || (ifVersion === 0 && version === 0);
     });
   }
 
   /** Returns false if the key was written since it had this version. */
   async deleteVersion(
+    operation: Operation,
     bucket: string,
     key: FullKey,
     ifVersion: number | undefined,
     options: LinearizableCallOptions,
   ): Promise<boolean> {
     try {
-      await this.write(bucket, key, undefined, { ...options, ifVersion });
+      await this.write(operation, bucket, key, undefined, { ...options, ifVersion });
       return true;
     } catch (error) {
       if (error instanceof CoterieError && error.code === "VERSION_MISMATCH") return false;
@@ -295,7 +274,7 @@ export class LinearizableKvClient {
     decide: (left: () => LinearizableCallOptions) => Promise<() => Promise<R>>,
     mayRepeat: (error: CoterieError) => boolean = () => true,
   ): Promise<R> {
-    const { random, timers } = this.#parts;
+    const { sender } = this.#parts;
     const timeLeft = this.timeLeft(options);
     const neededMs = writeMsMin(timeLeft().timeoutMs);
     for (let pauseMs = OUTRUN_MS.first; ; pauseMs = Math.min(2 * pauseMs, OUTRUN_MS.max)) {
@@ -305,62 +284,35 @@ export class LinearizableKvClient {
       } catch (error) {
         const isOutrun = error instanceof CoterieError && error.code === "VERSION_MISMATCH";
         if (!isOutrun || !mayRepeat(error)) throw error;
-        await sleep(timers, pauseMs * fraction(random));
+        await sender.pause(pauseMs * fraction(sender.random), options.signal);
         if (timeLeft().timeoutMs <= neededMs) throw outrun(key, error);
       }
     }
   }
 
-  get #epoch(): number {
-    return this.#parts.view.topology.epoch;
-  }
-
-  /** The condition of a new write. If the exact version is not known, this takes a read. */
-  async #conditionOf(
+  /** The version to name in a write that replaces any version, or only an absent key. This may take a read. */
+  async #exactVersion(
     bucket: string,
     key: FullKey,
     asked: number | undefined,
     left: LinearizableCallOptions,
-  ): Promise<Condition> {
-    const sinceEpoch = this.#epoch;
-    if (asked !== undefined && asked > 0) return { ifVersion: asked, sinceEpoch };
+  ): Promise<number> {
     const { version, exact } = await this.versionOf(bucket, key, asked, left);
-    if (asked === undefined || version === 0) return { ifVersion: exact, sinceEpoch };
+    if (asked === undefined || version === 0) return exact;
     const message = `the key has version ${version}, and the write asked for an absent one: nothing was written. Read it, and decide again`;
     throw new CoterieError("VERSION_MISMATCH", message, { version });
-  }
-
-  /**
-   * The condition of a write that the caller repeats. It must be that of the first attempt. Undefined: no earlier
-   * attempt was carried out, so this one is like the first.
-   */
-  #repeated(
-    write: string,
-    { ifVersion: asked, firstAttempt = false }: LinearizablePutOptions,
-  ): Condition | undefined {
-    if (this.#parts.sender.wasNeverCarriedOut(write)) return undefined;
-    const first = this.#doubts.get(write);
-    if (first === undefined && firstAttempt) return undefined;
-    if (first !== undefined && first.asked === asked) return first;
-    if (first === undefined && asked !== undefined) {
-      return { ifVersion: asked, sinceEpoch: undefined };
-    }
-    throw new CoterieError(
-      "INVALID",
-      first === undefined
-        ? "an operationId repeats an earlier write: say with ifVersion which version that one was to replace. If no call has used this id before, pass { firstAttempt: true }"
-        : "the first write with this operationId had another ifVersion: repeat it as it was, or leave out operationId",
-    );
   }
 
   async #attempt(
     bucket: string,
     key: FullKey,
-    { content, operation, mayBeDone, asked, fence, condition }: ConditionalWrite,
+    { content, operation, fence, conditions }: ConditionalWrite,
     options: LinearizableCallOptions,
   ): Promise<VersionedWrite> {
     const wire = wireKeyOf(key);
-    const { ifVersion, sinceEpoch } = condition;
+    const { versions, sinceEpoch } = conditions;
+    const [ifVersion] = versions;
+    const { mayBeDone } = operation;
     const begunAtMs = this.#parts.view.nodesMs;
     const body: Request["body"] = (timeoutMs, again) => {
       const common: Omit<DeleteRequest, "$typeName"> = {
@@ -396,34 +348,51 @@ export class LinearizableKvClient {
         writes: true,
         prefersFirstPrimary: this.goesDirect(timeoutMs),
         hedges: false,
-        place: { bucket, key },
-        operationId: operation.id,
+        operation,
         body,
       });
       const kind = content === undefined ? "delete" : "put";
       if (answer.case !== kind) throw unexpectedAnswer(kind, answer, operation);
       const { version = 0, receipt } = answer.value as PutResponse | DeleteResponse;
       this.noteVersion(bucket, key, content === undefined ? 0 : version, version);
-      const { id: operationId } = operation;
-      return printedBriefly({
+      const written: VersionedWrite = {
         kind: "written",
         version,
-        operationId,
+        operationId: operation.id,
         receipt: receiptOf(receipt, operation),
-      });
+      };
+      return operation.choose("result", printedBriefly(written));
     } catch (error) {
-      if (error instanceof CoterieError) {
-        const { version } = error;
-        if (version !== undefined) this.noteVersion(bucket, key, version, version);
-        // No node carries out such a retry, so this call leaves no doubt of its own.
-        if (error.inDoubt && ifVersion === 0 && sinceEpoch === undefined)
-          throw errorOfUnknownId(error);
-        if (error.inDoubt)
-          this.#doubts.keep(nameOfWrite({ bucket, key }, operation.id), { ...condition, asked });
-      }
-      throw error;
+      if (!(error instanceof CoterieError)) throw error;
+      const { version } = error;
+      if (version !== undefined) this.noteVersion(bucket, key, version, version);
+      throw error.inDoubt && isUnanswerable(conditions) ? operation.stillUnknown(error) : error;
     }
   }
+}
+
+/**
+ * The conditions with which a write or a commit is repeated. They must be those of the first attempt. If this store
+ * does not know them, they are the `versions` of the caller. Undefined: no earlier attempt was carried out.
+ */
+export function earlierConditions(
+  operation: Operation,
+  asked: string,
+  versions: Conditions["versions"],
+  difference: string,
+): Conditions | undefined {
+  if (!operation.mayBeDone) return undefined;
+  const first = operation.recall("conditions") ?? { asked, versions, sinceEpoch: undefined };
+  if (first.asked === asked) return first;
+  throw new CoterieError(
+    "INVALID",
+    `the first call with this operationId had ${difference}: repeat it as it was, or leave out operationId`,
+  );
+}
+
+/** Whether the nodes can only look for an earlier attempt with these conditions, and never carry one out. */
+export function isUnanswerable({ versions, sinceEpoch }: Conditions): boolean {
+  return !versions[0] && sinceEpoch === undefined;
 }
 
 /** Every answer for a linearizable key has its version. */
@@ -433,15 +402,11 @@ function hasVersion({ value }: ClientReply["body"]): boolean {
 
 /** One attempt at a write. */
 interface ConditionalWrite {
-  readonly condition: Condition;
+  readonly conditions: Conditions;
   /** Undefined for a delete. */
   readonly content: Content | undefined;
   readonly fence: number | undefined;
   readonly operation: Operation;
-  /** An earlier call of the operation may have been carried out. */
-  readonly mayBeDone: boolean;
-  /** The `ifVersion` of the caller. */
-  readonly asked: number | undefined;
 }
 
 function outrun(key: FullKey, cause: CoterieError): CoterieError {

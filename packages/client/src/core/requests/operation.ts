@@ -1,28 +1,235 @@
 import { fromHex, type Random, randomBytes, toHex } from "@coterie/core";
-import type { WriteOptions } from "../call-options.ts";
-import { CoterieError } from "../coterie-error.ts";
+import type { Change } from "@coterie/wire";
+import type { Entry } from "../bookmarks/bookmark-text.ts";
+import type { LinearizablePutOptions } from "../call-options.ts";
+import { advisedError, CoterieError, type ErrorCode } from "../coterie-error.ts";
+import type { Basis } from "../result.ts";
+import type { RawValue } from "../values/raw-value.ts";
 
-const OPERATION_ID = /^[0-9a-fA-F]{32}$/;
+/**
+ * What a store knows of an operation.
+ * - `unsent`: no call of it has been carried out, and none will be.
+ * - `unknown`: the store has forgotten it, or never knew it. A call of another process may have been carried out.
+ * - `inDoubt`: a call of this store may have been carried out, or may still be.
+ * - `done`: a call of this store has been carried out.
+ */
+type Fate = "unsent" | "unknown" | "inDoubt" | "done";
 
-/** The identity of a write. Its retries have the same one. */
-export interface Operation {
-  readonly id: string;
-  readonly bytes: Uint8Array;
-  /** Whether the caller has given the id. */
-  readonly isIdFromCaller: boolean;
+/** What the nodes need to tell whether a linearizable write or a commit was carried out. */
+export interface Conditions {
+  /** Stands for the keys and versions that the caller has named. */
+  readonly asked: string;
+  /** One for each key. They are exact, also for an absent key: no two attempts can both find the same version. */
+  readonly versions: readonly (number | undefined)[];
+  /** The epoch that the client knew at the first attempt. Undefined: another process made that attempt. */
+  readonly sinceEpoch: number | undefined;
 }
 
-/** The id may be that of an earlier call if the caller gives it. */
-export function operationOf({ operationId }: WriteOptions, random: Random): Operation {
-  if (operationId === undefined) {
-    const bytes = randomBytes(random, 16);
-    return { id: toHex(bytes), bytes, isIdFromCaller: false };
+/** What a call reads or computes on its way. A repeat must not do that again, or it would be another write. */
+interface Choices {
+  /** By the clocks of the nodes, so that a repeat does not seem later than other writes (docs/decisions/0027). */
+  begunAtMs: number;
+  /** What the write replaces. */
+  basis: Basis;
+  /** What the bookmark had seen of the key. */
+  bookmarked: { readonly sent: Entry | undefined };
+  /** The changes of a data type, with the entries that they remove. */
+  changes: readonly Change[];
+  /** The result of the function of `update`. Without a value, it is a delete. */
+  update: {
+    readonly value: RawValue | undefined;
+    readonly basis: Basis;
+    readonly terms: Pick<LinearizablePutOptions, "ifVersion" | "fence" | "ttlMs" | "expiresAtMs">;
+  };
+  /** The result of the function of `transact`. */
+  transaction: object;
+  conditions: Conditions;
+  /** The result of a linearizable write or a commit. Its key remembers only the last few operations. */
+  result: object;
+}
+
+/** What a new id is made of. */
+export interface IdSource {
+  readonly random: Random;
+  /** The time of the nodes. 0 if it is not known. */
+  readonly nodesMs: number;
+}
+
+/**
+ * An id of the SDK has 6 random bytes, the time of the nodes in 6 bytes with the lowest first, and these 4. So any
+ * store can tell that such an id belongs to an earlier call, and when that call began.
+ */
+const MARK = [0xc0, 0x7e, 0x21, 0xe6];
+const TIME = { offset: 6, bytes: 6 };
+
+/** With these, nodes say that no attempt of the operation was carried out or ever will be. */
+const SETTLING: ReadonlySet<ErrorCode> = new Set(["VERSION_MISMATCH", "FENCED"]);
+/** These say that the write itself is wrong. So was that of any other call with its id. */
+const TRUE_OF_ALL: ReadonlySet<ErrorCode> = new Set([
+  "INVALID",
+  "SCHEMA",
+  "MODE_MISMATCH",
+  ...SETTLING,
+]);
+const FIRST_ATTEMPT = "If no call has used this operationId before, pass { firstAttempt: true }";
+
+/**
+ * The record of one write, over all the calls that repeat it: its id, its fate, and what its first call has chosen.
+ * `Operations` keeps these records.
+ */
+export class Operation {
+  /** Whether the caller knows the id. It has given it, or an error has told it. */
+  isIdFromCaller: boolean;
+  /** How many calls of it have begun and not ended. */
+  calls = 0;
+  /** The size of the values among its choices. */
+  bytesHeld = 0;
+  readonly #source: IdSource;
+  #id: string | undefined;
+  #bytes: Uint8Array | undefined;
+  #fate: Fate;
+  #chosen: Partial<Choices> = {};
+
+  /** Without `id`, it is a new operation. */
+  constructor(source: IdSource, id?: string) {
+    this.#source = source;
+    this.#id = id;
+    this.isIdFromCaller = id !== undefined;
+    this.#fate = id === undefined ? "unsent" : "unknown";
   }
-  if (!OPERATION_ID.test(operationId)) {
-    throw new CoterieError(
-      "INVALID",
-      `an operationId is 32 hexadecimal digits, not "${operationId}"`,
+
+  /** 32 hexadecimal digits. A new id is drawn when it is first needed. */
+  get id(): string {
+    this.#id ??= toHex(this.bytes);
+    return this.#id;
+  }
+
+  get bytes(): Uint8Array {
+    this.#bytes ??= this.#id === undefined ? newId(this.#source) : fromHex(this.#id)!;
+    return this.#bytes;
+  }
+
+  get fate(): Fate {
+    return this.#fate;
+  }
+
+  /** Whether an earlier call may have been carried out. */
+  get mayBeDone(): boolean {
+    return this.#fate !== "unsent";
+  }
+
+  /** When an unknown operation began, if its id tells. Whatever this store has seen since must not count for it. */
+  get unknownSinceMs(): number | undefined {
+    return this.#fate === "unknown" ? timeIn(this.bytes) : undefined;
+  }
+
+  /** Whether this error names the id of this operation. */
+  isNamedBy({ operationId }: CoterieError): boolean {
+    return operationId !== undefined && operationId === this.#id;
+  }
+
+  /** What an earlier call has chosen, if that call may have been carried out. Otherwise the choice is open again. */
+  recall<Name extends keyof Choices>(name: Name): Choices[Name] | undefined {
+    return this.#fate === "inDoubt" || this.#fate === "done" ? this.#chosen[name] : undefined;
+  }
+
+  /** Notes a choice before the write is sent, and returns it. */
+  choose<Name extends keyof Choices, Choice extends Choices[Name]>(
+    name: Name,
+    choice: Choice,
+  ): Choice {
+    this.#chosen[name] = choice;
+    return choice;
+  }
+
+  /** The caller says that no call has used the id. That counts unless this store knows better. */
+  noteFirstAttempt(): void {
+    if (this.#fate === "unknown") this.#fate = "unsent";
+  }
+
+  /** Notes how a request of this operation has ended. Without an error, it was carried out. */
+  noteEnd(error?: CoterieError): void {
+    if (error === undefined) this.#fate = "done";
+    else if (this.#fate === "done") return;
+    else if (error.inDoubt) this.#fate = "inDoubt";
+    else if (SETTLING.has(error.code)) this.#fate = "unsent";
+  }
+
+  /** Frees the choices that no repeat needs. */
+  release(): void {
+    if (this.#fate === "inDoubt" || this.#fate === "done") return;
+    this.#chosen = {};
+    this.bytesHeld = 0;
+  }
+
+  /**
+   * For a request of an unknown operation that has named no exact version. No node carries out such a request, so the
+   * operation stays unknown.
+   */
+  stillUnknown(error: CoterieError): CoterieError {
+    this.#fate = "unknown";
+    const detail = { ...error, reason: error.reason, cause: error.cause };
+    return new CoterieError(error.code, `${error.message}. ${FIRST_ATTEMPT}`, detail);
+  }
+
+  /** The error of a repeat that needs a choice which this store does not have. */
+  cannotTell(advice: string, takesFirstAttempt = true): CoterieError {
+    const mayBeNew = takesFirstAttempt && timeIn(this.bytes) === undefined;
+    return advisedError(
+      "IN_DOUBT",
+      `this store does not know the call with operationId "${this.id}", or no longer, and cannot tell whether it was carried out`,
+      mayBeNew ? `${advice}. ${FIRST_ATTEMPT}` : advice,
+      { operationId: this.id, retryable: false },
     );
   }
-  return { id: operationId.toLowerCase(), bytes: fromHex(operationId)!, isIdFromCaller: true };
+
+  /** Makes the error of one call true of the whole operation. Its other calls may have been carried out. */
+  errorOf(error: CoterieError): CoterieError {
+    const { code, message, refusal, required, received, retryAfterMs, retryable } = error;
+    const isKnown = this.#fate === "inDoubt" || this.#fate === "done";
+    // One replica may refuse because of what it holds.
+    const isTrueOfAll = !isKnown && TRUE_OF_ALL.has(code) && !refusal?.byReplica;
+    if (error.inDoubt || isTrueOfAll || (!this.mayBeDone && this.calls <= 1)) return error;
+    const other = this.mayBeDone ? "an earlier call" : "another call";
+    const fate = this.#fate === "done" ? "was" : "may have been";
+    const facts = { refusal, required, received, retryAfterMs, retryable, cause: error };
+    return advisedError(
+      code === "UNAVAILABLE" ? "IN_DOUBT" : code,
+      `${message}. But ${other} with operationId "${this.id}" ${fate} carried out`,
+      retryable ? "call again, which is safe, or read" : "read the key to see",
+      { operationId: this.id, inDoubt: true, ...facts },
+    );
+  }
+}
+
+function newId({ random, nodesMs }: IdSource): Uint8Array {
+  const id = randomBytes(random, 16);
+  if (nodesMs <= 0) return id;
+  for (let i = 0, rest = Math.floor(nodesMs); i < TIME.bytes; i++, rest = Math.floor(rest / 256))
+    id[TIME.offset + i] = rest % 256;
+  id.set(MARK, TIME.offset + TIME.bytes);
+  return id;
+}
+
+/** Undefined for an id of the program's own, or of an older SDK. */
+function timeIn(id: Uint8Array): number | undefined {
+  const end = TIME.offset + TIME.bytes;
+  if (MARK.some((byte, i) => id[end + i] !== byte)) return undefined;
+  return id.subarray(TIME.offset, end).reduceRight((ms, byte) => 256 * ms + byte, 0);
+}
+
+/**
+ * For calls that take an operation id only to end a doubt. After any other failure they begin anew, so their error
+ * needs no id.
+ */
+export function withoutOperationId(error: unknown): unknown {
+  if (!(error instanceof CoterieError) || error.inDoubt || error.operationId === undefined)
+    return error;
+  const { reason, cause } = error;
+  return new CoterieError(error.code, error.message, {
+    ...error,
+    reason,
+    cause,
+    operationId: undefined,
+  });
 }

@@ -104,14 +104,12 @@ export class RequestAttempts {
   #bucket = "";
   #bound: BucketGeneration | undefined;
 
-  /** `wasInDoubt`: an earlier call of the same operation may have been carried out. */
   constructor(
     shared: SharedByRequests,
     request: Request,
-    wasInDoubt: boolean,
     done: (outcome: Performed | CoterieError) => void,
   ) {
-    if (wasInDoubt) this.#failed = new FailedAttempts(true);
+    if (request.operation?.fate === "inDoubt") this.#failed = new FailedAttempts(true);
     this.#shared = shared;
     this.#request = request;
     this.#done = done;
@@ -149,8 +147,8 @@ export class RequestAttempts {
 
   /** Ends the call because its caller has aborted it or the store was closed. Messages that wait may still be sent. */
   end(errorOf: (inDoubt: boolean, operationId: string | undefined) => CoterieError): void {
-    const { writes, operationId } = this.#request;
-    this.#finish(errorOf(writes && this.#mayBeDone, operationId));
+    const { writes, operation } = this.#request;
+    this.#finish(errorOf(writes && this.#mayBeDone, operation?.id));
   }
 
   #attempt(): void {
@@ -511,7 +509,8 @@ export class RequestAttempts {
     this.#noteIfForbidden();
     const whyNoFailover = this.#shared.view.locality.whyNoFailover(this.#isBound);
     if (whyNoFailover !== undefined) this.#failed?.add(unreachable(whyNoFailover));
-    const { operationId, timeoutMs, once } = this.#request;
+    const { operation, timeoutMs, once } = this.#request;
+    const operationId = operation?.id;
     const asked = this.#shared.failFast ? { operationId, once } : { operationId, timeoutMs, once };
     this.#finish((this.#failed ?? new FailedAttempts()).error(asked));
   }

@@ -1,13 +1,13 @@
 import { Capacity, type Clock, type Random, type Timers } from "@coterie/core";
 import { BucketCounts, LIGHT_RESERVE, TransientMap } from "@coterie/core/internal";
-import { CoterieError, type ErrorCode, stacklessError } from "../coterie-error.ts";
+import { CoterieError, stacklessError } from "../coterie-error.ts";
 import { onAbort } from "../on-abort.ts";
 import { Recent } from "../recent.ts";
+import { abortedBy, closedError, waitInTime } from "./call-time.ts";
 import type { ClusterView } from "./cluster-view.ts";
-import { nameOfWrite } from "./key-messages.ts";
 import { LatencyWindow } from "./latency-window.ts";
-import { errorOfRepeat, type RepeatOptions } from "./repeated-call.ts";
-import type { Performed, Place, Request, Route } from "./request.ts";
+import type { Operation } from "./operation.ts";
+import type { Performed, Request, Route } from "./request.ts";
 import { RequestAttempts, type SharedByRequests } from "./request-attempts.ts";
 import { RetryBudget } from "./retry-budget.ts";
 import { CONGESTED_WAIT_MS } from "./verdict.ts";
@@ -20,14 +20,15 @@ export interface RequestSenderOptions {
   /** The highest number of calls at the same time. Further ones are refused as `OVERLOADED`. */
   readonly callsMax: number;
   readonly failFast: boolean;
+  /** See `StorePorts`. */
+  readonly tableSize: number;
 }
 
 /** The facts about a call that decide whether it may begin. */
 interface WantedCall {
   readonly timeoutMs: number;
   readonly signal?: AbortSignal | undefined;
-  readonly operationId?: string | undefined;
-  readonly place?: Place | undefined;
+  readonly operation?: Operation;
   readonly route?: Route;
   readonly isUrgent?: boolean | undefined;
   readonly waitMs?: number | undefined;
@@ -46,9 +47,6 @@ const RETRIES_AT_ONCE = 1_000;
 const FIRST_READ_MS = 50;
 const FIRST_WRITE_MS = 100;
 const FIRST_LONG_TRIP_MS = 300;
-
-/** With these, nodes say that no attempt of the operation was carried out or ever will be. */
-const SETTLING: ReadonlySet<ErrorCode> = new Set(["VERSION_MISMATCH", "FENCED"]);
 
 /**
  * Sends requests to the cluster. `KvClient` makes the requests. Each goes to the replica that will probably answer
@@ -69,15 +67,12 @@ export class RequestSender {
   readonly #capacity: Capacity;
   /** The active calls that are in no burst. A burst waits for its own key, and says nothing about the others. */
   #ordinaryCalls = 0;
-  /**
-   * By `nameOfWrite`, for calls that failed: true if the write is in doubt, false if it certainly wrote nothing. A
-   * doubt stays when a later attempt is refused.
-   */
-  readonly #failedOperations = new Recent<boolean>();
   #longPolls = 0;
-  /** Each ends a `pause`, or a wait of `unlessEnded`. */
-  readonly #pauses = new Set<() => void>();
-  #closed = false;
+  readonly #closing = new AbortController();
+  /** Aborts when the store closes. */
+  readonly closed: AbortSignal = this.#closing.signal;
+  /** The same, for the check of each call. */
+  #isClosed = false;
 
   constructor(options: RequestSenderOptions) {
     this.#options = options;
@@ -110,6 +105,10 @@ export class RequestSender {
     return this.#options.random;
   }
 
+  get tableSize(): number {
+    return this.#options.tableSize;
+  }
+
   /** The generation that a request for the bucket names now. */
   generationOf(bucket: string): number {
     return this.#options.view.generationOf(bucket).generation;
@@ -118,55 +117,14 @@ export class RequestSender {
   /** Returns the reply to the request. Rejects with a `CoterieError`. */
   perform(request: Request): Promise<Performed> {
     const refusal = this.refusal(request);
-    if (refusal !== undefined) {
-      this.#remember(nameOf(request), refusal.inDoubt);
-      return Promise.reject(refusal);
-    }
+    if (refusal !== undefined) return Promise.reject(refusal);
     return new Promise((resolve, reject) => this.#carryOut(request, resolve, reject));
   }
 
-  /**
-   * Runs a call that writes, with all that it does first, such as a read. If it fails, an earlier call with the same
-   * operation id may still have been carried out, perhaps one of another process. Then the error says so.
-   */
-  async trackOperation<T>(
-    place: Place,
-    { operationId, firstAttempt = false }: RepeatOptions,
-    work: () => Promise<T>,
-  ): Promise<T> {
-    if (operationId === undefined) return work();
-    const id = String(operationId).toLowerCase();
-    const name = nameOfWrite(place, id);
-    // Undefined if this client knows of no earlier attempt that has failed.
-    const wasInDoubt = this.#failedOperations.get(name);
-    const mayHaveRunBefore = wasInDoubt ?? !firstAttempt;
-    try {
-      return await work();
-    } catch (error) {
-      if (!(error instanceof CoterieError)) throw error;
-      if (!mayHaveRunBefore) {
-        // It may have failed before anything was sent for this operation, such as in a read.
-        if (!error.inDoubt) this.#remember(name, false);
-        throw error;
-      }
-      // This attempt wrote nothing, but it may repeat the put of another process that has died. That put may have
-      // written. So the operation is not remembered as one that wrote nothing, unless the nodes have ruled that out.
-      if (wasInDoubt === undefined && !error.inDoubt && !SETTLING.has(error.code)) {
-        this.#failedOperations.forget(name);
-      }
-      throw errorOfRepeat(error, id);
-    }
-  }
-
-  /** Whether the write (`nameOfWrite`) has failed here, was certainly not applied, and is not being attempted now. */
-  wasNeverCarriedOut(name: string): boolean {
-    return this.#failedOperations.get(name) === false;
-  }
-
   close(): void {
-    this.#closed = true;
+    this.#isClosed = true;
     for (const call of this.#active.keys()) call.end(closedError);
-    for (const end of this.#pauses) end();
+    this.#closing.abort();
   }
 
   /** For a loop that has read ahead, and would notice its signal only at its next request. */
@@ -176,21 +134,7 @@ export class RequestSender {
 
   /** Waits for a function of the user, such as a schema, but rejects when the signal aborts or the store closes. */
   unlessEnded<T>(work: T | Promise<T>, signal: AbortSignal | undefined): T | Promise<T> {
-    if (!(work instanceof Promise)) return work;
-    return new Promise<T>((resolve, reject) => {
-      const forget = (): void => {
-        stopListening?.();
-        this.#pauses.delete(end);
-      };
-      const end = (): void => {
-        forget();
-        reject((signal?.aborted ? abortedBy(signal) : closedError)(false, undefined));
-      };
-      const stopListening = signal && onAbort(signal, end);
-      this.#pauses.add(end);
-      work.then(resolve, reject).finally(forget);
-      if (this.#closed || signal?.aborted) end();
-    });
+    return work instanceof Promise ? waitInTime(work, { signal }, this, "") : work;
   }
 
   /** Resolves after this time, or when the signal aborts or the store closes. */
@@ -198,25 +142,13 @@ export class RequestSender {
     return new Promise((resolve) => {
       const end = (): void => {
         timer.cancel();
-        stopListening?.();
-        this.#pauses.delete(end);
+        for (const stop of stops) stop?.();
         resolve();
       };
       const timer = this.timers.after(ms, end);
-      const stopListening = signal && onAbort(signal, end);
-      this.#pauses.add(end);
-      if (this.#closed || signal?.aborted) end();
+      const stops = [onAbort(this.closed, end), signal && onAbort(signal, end)];
+      if (this.#isClosed || signal?.aborted) end();
     });
-  }
-
-  #remember(name: string | undefined, inDoubt: boolean): void {
-    if (name === undefined || this.#failedOperations.get(name) === true) return;
-    this.#failedOperations.keep(name, inDoubt);
-  }
-
-  /** Empty if nothing can be remembered of the call. So no name is made while all goes well. */
-  #nameToLookUp(call: WantedCall): string {
-    return this.#failedOperations.isEmpty ? "" : (nameOf(call) ?? "");
   }
 
   #carryOut(
@@ -225,24 +157,19 @@ export class RequestSender {
     reject: (error: CoterieError) => void,
   ): void {
     const { signal } = request;
-    const name = this.#nameToLookUp(request);
     const { clock } = this.#options;
     const beganMs = clock.monotonicMs();
-    const wasInDoubt = this.#failedOperations.get(name) === true;
-    // From now on it may be carried out, also if the caller repeats it before this call has ended.
-    if (!wasInDoubt) this.#failedOperations.forget(name);
     const isFar = request.route.reach === "far";
     const { bucket = "" } = request.route;
     const near = this.#buckets.isLight(bucket) ? this.#light : this.#near;
     const shared = isFar || this.#options.view.locality.isFailingOver ? this.#far : near;
     shared.hedges.earn();
     shared.retries.earn();
-    const call = new RequestAttempts(shared, request, wasInDoubt, (outcome) => {
+    const call = new RequestAttempts(shared, request, (outcome) => {
       this.#active.delete(call);
       stopListening?.();
       const isDone = !(outcome instanceof CoterieError);
-      if (isDone || wasInDoubt) this.#failedOperations.forget(name || this.#nameToLookUp(request));
-      if (!isDone) this.#remember(nameOf(request), outcome.inDoubt);
+      request.operation?.noteEnd(isDone ? undefined : outcome);
       if (!call.isLongPoll) this.#buckets.add(bucket, -1);
       if (call.isLongPoll) this.#longPolls--;
       else if (isFar) this.#farCalls--;
@@ -268,10 +195,10 @@ export class RequestSender {
    * cost almost nothing: otherwise refusals alone could overload the client.
    */
   refusal(call: WantedCall, bucket: string = call.route?.bucket ?? ""): CoterieError | undefined {
-    const { timeoutMs, operationId, signal, isUrgent } = call;
-    const inDoubt = this.#failedOperations.get(this.#nameToLookUp(call)) === true;
-    if (this.#closed) return closedError(inDoubt, operationId);
-    if (signal?.aborted) return abortedBy(signal)(inDoubt, operationId);
+    const { timeoutMs, signal, isUrgent } = call;
+    const operationId = call.operation?.id;
+    if (this.#isClosed) return closedError(false, operationId);
+    if (signal?.aborted) return abortedBy(signal)(false, operationId);
     if (isUrgent === true || call.waitMs) return undefined;
     const calls = this.#active.size - this.#longPolls;
     const isLight = this.#buckets.isLight(bucket);
@@ -285,7 +212,7 @@ export class RequestSender {
     return stacklessError(
       "OVERLOADED",
       `${calls} calls are under way already${wait}, and nothing of this one was sent: start fewer at once, or wait for some to end`,
-      { operationId, inDoubt, retryAfterMs: CONGESTED_WAIT_MS },
+      { operationId, retryAfterMs: CONGESTED_WAIT_MS },
     );
   }
 }
@@ -307,26 +234,6 @@ function sharedBy(
     },
     batchedCalls: new Map(),
     overtakes: false,
-    pauseEndsMs: new Recent(),
-  };
-}
-
-function nameOf({ place, operationId }: WantedCall): string | undefined {
-  return place && operationId && nameOfWrite(place, operationId);
-}
-
-function closedError(inDoubt: boolean, operationId: string | undefined): CoterieError {
-  const message = inDoubt
-    ? "the store was closed under the call; its write may have been done all the same"
-    : "the store is closed and nothing was done: connect again";
-  return new CoterieError("CLOSED", message, { operationId, inDoubt });
-}
-
-function abortedBy({ reason: cause }: AbortSignal): typeof closedError {
-  return (inDoubt, operationId) => {
-    const message = inDoubt
-      ? "the call was aborted; its write may have been done all the same"
-      : "the call was aborted: nothing was done";
-    return new CoterieError("ABORTED", message, { cause, operationId, inDoubt });
+    pauseEndsMs: new Recent(options.tableSize),
   };
 }

@@ -2,6 +2,7 @@ import type { NodeId, Token } from "@coterie/core";
 import type { ClientCall, ClientReply } from "@coterie/wire";
 import type { ProcessTime } from "@coterie/wire/internal";
 import type { FullKey } from "../values/key.ts";
+import type { Operation } from "./operation.ts";
 
 /** A key in its bucket. */
 export interface Place {
@@ -62,12 +63,10 @@ export interface Request {
    */
   readonly once?: boolean;
   /**
-   * The operation id of a write, in hexadecimal digits. Its errors name it, so that the caller can repeat the write.
-   * Undefined for a write that nobody can repeat.
+   * The write that the request belongs to. It learns how the request ends, and errors name its id. Undefined for a
+   * write that nobody can repeat.
    */
-  readonly operationId?: string;
-  /** What the operation writes. */
-  readonly place?: Place;
+  readonly operation?: Operation;
   /** It is sent however many other calls are under way. For the few calls that keep locks. */
   readonly isUrgent?: boolean;
   /**

@@ -1,10 +1,20 @@
 import type { LinearizablePutOptions } from "../call-options.ts";
 import { CoterieError } from "../coterie-error.ts";
 import { checkLinearizableOptions } from "../option-checks.ts";
+import { waitInTime } from "../requests/call-time.ts";
+import type { Operation } from "../requests/operation.ts";
 import type { Key } from "../values/key.ts";
-import type { CommitOptions, Committed, Item } from "./commits.ts";
+import { SCHEMA_TOO_SLOW } from "../values/value-codec.ts";
+import {
+  type CommitOptions,
+  type Committed,
+  type Item,
+  isWritten,
+  withFirstKeyFirst,
+} from "./commits.ts";
 import {
   type AtomicOptions,
+  type Encoded,
   encodeFor,
   type Joinable,
   keyIn,
@@ -12,18 +22,21 @@ import {
   memberOf,
 } from "./members.ts";
 
+/** One call before `commit`, or what it has thrown. */
+type Step = (Item & { readonly encoded?: Promise<Encoded> }) | { readonly error: unknown };
+
 /**
  * Checks, puts and deletes of up to 100 keys of one bucket, which take effect together or not at all. Nothing is sent
  * before `commit`, which also reports what is wrong with the calls before it.
  */
 export class Atomic<T> {
   readonly #member: Member<T>;
-  readonly #items: Promise<Item>[];
+  readonly #steps: Step[];
 
   /** Use `atomic` of a linearizable bucket. */
-  constructor(member: Member<T>, items: Promise<Item>[] = []) {
+  constructor(member: Member<T>, steps: Step[] = []) {
     this.#member = member;
-    this.#items = items;
+    this.#steps = steps;
   }
 
   put(
@@ -31,16 +44,16 @@ export class Atomic<T> {
     value: T,
     options: AtomicOptions & Pick<LinearizablePutOptions, "ttlMs" | "expiresAtMs"> = {},
   ): this {
-    return this.#add(async () => {
+    return this.#add(() => {
       const { group, ifVersion, ...expiry } = this.#member.gate.take("atomic.put", options);
       const own = keyIn(this.#member, key, group);
-      const { content } = await encodeFor(this.#member, own, value, expiry);
-      return { action: "put", key: own, ifVersion, content };
+      const encoded = encodeFor(this.#member, own, value, expiry);
+      return { action: "put", key: own, ifVersion, encoded };
     });
   }
 
   delete(key: Key, options: AtomicOptions = {}): this {
-    return this.#add(async () => {
+    return this.#add(() => {
       const { group, ifVersion } = this.#member.gate.take("atomic.delete", options);
       return { action: "delete", key: keyIn(this.#member, key, group), ifVersion };
     });
@@ -48,7 +61,7 @@ export class Atomic<T> {
 
   /** The transaction commits only if the key has this version. 0: only if it is absent. */
   check(key: Key, version: number, options: Pick<AtomicOptions, "group"> = {}): this {
-    return this.#add(async () => {
+    return this.#add(() => {
       if (typeof version !== "number")
         throw new CoterieError(
           "INVALID",
@@ -62,9 +75,9 @@ export class Atomic<T> {
   /** The same transaction, for the keys of another object of this bucket: with its type, its schema and its group. */
   in<U>(other: Joinable<U>): Atomic<U> {
     try {
-      return new Atomic(memberOf(other, this.#member), this.#items);
+      return new Atomic(memberOf(other, this.#member), this.#steps);
     } catch (error) {
-      return this.#add(() => Promise.reject(error)) as unknown as Atomic<U>;
+      return this.#add(() => ({ error })) as unknown as Atomic<U>;
     }
   }
 
@@ -73,19 +86,37 @@ export class Atomic<T> {
    * `IN_DOUBT`, commit again with the error's `operationId`.
    */
   async commit(options: CommitOptions = {}): Promise<Committed> {
-    const { bucket, gate, ready, commits } = this.#member;
+    const { bucket, gate, ready, commits, operations, linearizableKvClient: keys } = this.#member;
     const taken = gate.take("atomic.commit", options);
-    const items = await Promise.all(this.#items);
-    for (const { ifVersion } of items) checkLinearizableOptions({ ifVersion });
-    return commits.track(bucket, items, taken, () =>
-      ready(taken, (left) => commits.commit(bucket, items, left)),
-    );
+    checkLinearizableOptions(taken);
+    const steps = this.#steps.map((step) => {
+      if ("error" in step) throw step.error;
+      checkLinearizableOptions({ ifVersion: step.ifVersion });
+      return step;
+    });
+    const left = keys.timeLeft(taken);
+    const commit = async (operation: Operation): Promise<Committed> => {
+      const encoding = Promise.all(steps.map(({ encoded }) => encoded));
+      const values = await waitInTime(encoding, left(), keys.sender, SCHEMA_TOO_SLOW);
+      const items = steps.map((step, i) => ({ ...step, content: values[i]?.content }));
+      return ready({ ...taken, ...left() }, (each) =>
+        commits.commit(operation, bucket, items, each),
+      );
+    };
+    // The operation belongs to the first key. A repeat in another order has another one, and must still be recognised.
+    const subjects = withFirstKeyFirst(steps)
+      .filter(isWritten)
+      .map(({ key }) => ({ bucket, key }));
+    const known = subjects.find((subject) => operations.isRepeat(subject, taken));
+    return operations.run(known ?? subjects[0] ?? { bucket }, taken, commit);
   }
 
-  #add(make: () => Promise<Item>): this {
-    const item = make();
-    item.catch(() => {});
-    this.#items.push(item);
+  #add(make: () => Step): this {
+    try {
+      this.#steps.push(make());
+    } catch (error) {
+      this.#steps.push({ error });
+    }
     return this;
   }
 }

@@ -1,5 +1,5 @@
 import { create } from "@bufbuild/protobuf";
-import { encodeUtf8, fraction, sleep, xxh64 } from "@coterie/core";
+import { encodeUtf8, fraction, xxh64 } from "@coterie/core";
 import { BucketMode, Encoding } from "@coterie/wire";
 import {
   CommitKey_Action as Action,
@@ -7,26 +7,21 @@ import {
   CommitRequestSchema,
   type CommitResponse,
 } from "@coterie/wire/internal";
+import type { RunningFunctions } from "../buckets/running-functions.ts";
 import type { LinearizableWriteOptions } from "../call-options.ts";
 import { CoterieError, type KeyMismatch } from "../coterie-error.ts";
 import { checkLinearizableOptions } from "../option-checks.ts";
-import { Recent } from "../recent.ts";
-import { writeMsMin } from "../requests/call-time.ts";
+import { waitInTime, writeMsMin } from "../requests/call-time.ts";
+import { type Content, siblingOf, unexpectedAnswer, wireKeyOf } from "../requests/key-messages.ts";
 import {
-  type Content,
-  nameOfWrite,
-  siblingOf,
-  unexpectedAnswer,
-  wireKeyOf,
-} from "../requests/key-messages.ts";
-import {
+  earlierConditions,
+  isUnanswerable,
   type LinearizableKeysParts,
   type LinearizableKvClient,
   OUTRUN_MS,
   OUTRUNS_MAX,
 } from "../requests/linearizable-kv-client.ts";
-import { type Operation, operationOf } from "../requests/operation.ts";
-import { errorOfUnknownId } from "../requests/repeated-call.ts";
+import type { Conditions, Operation } from "../requests/operation.ts";
 import { type FullKey, idOfKey, KeyInGroup, keyBytes, showKey, textOfKey } from "../values/key.ts";
 import type { RawSibling } from "../values/raw-value.ts";
 
@@ -56,11 +51,8 @@ export interface Noted {
   readonly exact: number;
 }
 
-/** What every attempt at a commit must repeat. `versions` are in the order of the items. */
-interface Conditions {
-  readonly versions: readonly (number | undefined)[];
-  /** Undefined: another process made the first attempt. */
-  readonly sinceEpoch: number | undefined;
+interface CommitsParts extends LinearizableKeysParts {
+  readonly running: RunningFunctions;
 }
 
 export const KEYS_MAX = 100;
@@ -73,36 +65,27 @@ const ACTIONS = { check: Action.CHECK, put: Action.PUT, delete: Action.DELETE, r
  * this finds the exact versions of absent keys, and that of the *first key*, in which the nodes decide.
  */
 export class Commits {
-  readonly #parts: LinearizableKeysParts;
+  readonly #parts: CommitsParts;
   readonly #keys: LinearizableKvClient;
-  /** Commits that ended in doubt, by `nameOfWrite`, with what the caller has asked for. */
-  readonly #doubts = new Recent<Conditions & { readonly asked: string }>();
 
-  constructor(parts: LinearizableKeysParts, keys: LinearizableKvClient) {
+  constructor(parts: CommitsParts, keys: LinearizableKvClient) {
     this.#parts = parts;
     this.#keys = keys;
   }
 
-  /** Runs a call that commits these items. If it repeats one in doubt and fails, its error says so. */
-  track<R>(
-    bucket: string,
-    items: readonly Item[],
-    options: CommitOptions,
-    work: () => Promise<R>,
-  ): Promise<R> {
-    if (!items.some(isWritten)) return work();
-    return this.#keys.trackOperation(
-      { bucket, key: withFirstKeyFirst(items)[0]!.key },
-      options,
-      work,
-    );
-  }
-
   /** Throws `VERSION_MISMATCH` if a condition of the caller does not hold. */
-  async commit(bucket: string, given: readonly Item[], options: CommitOptions): Promise<Committed> {
+  async commit(
+    operation: Operation,
+    bucket: string,
+    given: readonly Item[],
+    options: CommitOptions,
+  ): Promise<Committed> {
     checkLinearizableOptions(options);
     checkLimits(given);
-    const operation = operationOf(options, this.#parts.random);
+    const { running } = this.#parts;
+    const { around } = running;
+    for (const item of given)
+      running.noteUse(bucket, item.key, isWritten(item) ? operation : undefined, around);
     const items = withFirstKeyFirst(given);
     if (items.some(isWritten)) return this.#write(bucket, items, operation, options);
     const versions = items.map(({ ifVersion }) => ifVersion);
@@ -136,61 +119,37 @@ export class Commits {
     operation: Operation,
     options: CommitOptions,
   ): Promise<Committed> {
-    const { timers, random } = this.#parts;
+    const { sender } = this.#parts;
     const left = this.#keys.timeLeft(options);
     const neededMs = writeMsMin(left().timeoutMs);
-    const name = nameOfWrite({ bucket, key: items[0]!.key }, operation.id);
-    let repeated = operation.isIdFromCaller ? this.#repeated(name, items, options) : undefined;
+    const asked = checksumOf(items);
+    const versions = items.map(({ ifVersion }) => ifVersion);
+    let repeated = earlierConditions(operation, asked, versions, "other keys or versions");
+    const done = operation.recall("result");
+    if (done !== undefined) return done as Committed;
     for (let outruns = 0; ; outruns++) {
-      const conditions = repeated ?? (await this.#conditionsOf(bucket, items, outruns, left()));
+      const conditions = operation.choose(
+        "conditions",
+        repeated ?? { asked, ...(await this.#conditionsOf(bucket, items, outruns, left())) },
+      );
       try {
         const sending = { ...options, ...left() };
-        const { version } = await this.#send(
-          bucket,
-          items,
-          conditions,
-          sending,
-          operation,
-          !!repeated,
-        );
+        const { version } = await this.#send(bucket, items, conditions, sending, operation);
         for (const { action, key } of items.filter(isWritten))
           this.#keys.noteVersion(bucket, key, action === "put" ? version : 0, version);
-        return { kind: "committed", version, operationId: operation.id };
+        const committed = { kind: "committed", version, operationId: operation.id } as const;
+        return operation.choose("result", committed);
       } catch (error) {
         if (!(error instanceof CoterieError)) throw error;
-        // No node carries out such a retry, so this call leaves no doubt of its own.
-        if (error.inDoubt && !conditions.versions[0] && conditions.sinceEpoch === undefined)
-          throw errorOfUnknownId(error);
-        if (error.inDoubt) this.#doubts.keep(name, { ...conditions, asked: checksumOf(items) });
+        if (error.inDoubt && isUnanswerable(conditions)) throw operation.stillUnknown(error);
         // Only a version that this client has chosen was outdated. No attempt with it ever commits.
         if (error.code !== "VERSION_MISMATCH" || error.mismatches!.length > 0) throw error;
-        await sleep(
-          timers,
-          Math.min(OUTRUN_MS.first * 2 ** outruns, OUTRUN_MS.max) * fraction(random),
-        );
+        const pauseMs = Math.min(OUTRUN_MS.first * 2 ** outruns, OUTRUN_MS.max);
+        await sender.pause(pauseMs * fraction(sender.random), options.signal);
         if (left().timeoutMs <= neededMs) throw tooLate(error);
         repeated = undefined;
       }
     }
-  }
-
-  /** The conditions of a commit that the caller repeats. Undefined: no earlier attempt was carried out. */
-  #repeated(
-    name: string,
-    items: readonly Item[],
-    { firstAttempt = false }: CommitOptions,
-  ): Conditions | undefined {
-    if (this.#parts.sender.wasNeverCarriedOut(name)) return undefined;
-    const first = this.#doubts.get(name);
-    if (first === undefined) {
-      const versions = items.map(({ ifVersion }) => ifVersion);
-      return firstAttempt ? undefined : { versions, sinceEpoch: undefined };
-    }
-    if (first.asked === checksumOf(items)) return first;
-    throw new CoterieError(
-      "INVALID",
-      "the first commit with this operationId had other keys or versions: repeat it as it was, or leave out operationId",
-    );
   }
 
   /** If others write the first key all the time, the commit names no version of it in the end. */
@@ -199,11 +158,12 @@ export class Commits {
     items: readonly Item[],
     outruns: number,
     left: CommitOptions,
-  ): Promise<Conditions> {
-    const { view } = this.#parts;
+  ): Promise<Omit<Conditions, "asked">> {
+    const { view, sender } = this.#parts;
     const isLinearizable = (): boolean =>
       view.generationOf(bucket).mode === BucketMode.LINEARIZABLE;
-    if (!isLinearizable()) await view.refreshAnew();
+    const late = `no node has said in time whether bucket "${bucket}" is linearizable: nothing was done`;
+    if (!isLinearizable()) await waitInTime(view.refreshAnew(), left, sender, late);
     const sinceEpoch = view.topology.epoch;
     // The node says what is wrong with such a bucket.
     if (!isLinearizable()) return { versions: items.map(({ ifVersion }) => ifVersion), sinceEpoch };
@@ -225,13 +185,13 @@ export class Commits {
   async #send(
     bucket: string,
     items: readonly Item[],
-    { versions, sinceEpoch }: Conditions,
+    { versions, sinceEpoch }: Omit<Conditions, "asked">,
     { signal, timeoutMs = this.#parts.timeoutMs, fence }: CommitOptions,
     operation?: Operation,
-    mayBeDone = false,
   ): Promise<CommitResponse> {
     const { sender, view } = this.#parts;
     const first = items[0]!.key;
+    const mayBeDone = operation?.mayBeDone ?? false;
     const keys = items.map((item, i) => toWire(item, versions[i]));
     const fields = {
       bucket,
@@ -251,7 +211,7 @@ export class Commits {
         // The coordinator of the first key takes two of the steps without a message.
         prefersFirstPrimary: this.#keys.goesDirect(timeoutMs),
         hedges: false,
-        ...(operation && { place: { bucket, key: first }, operationId: operation.id }),
+        ...(operation && { operation }),
         body: (leftMs, again) => ({
           case: "commit",
           value: create(CommitRequestSchema, {
@@ -281,7 +241,7 @@ export function isWritten({ action }: Item): boolean {
 }
 
 /** Every process that repeats the commit must choose the same first key, so only the caller's conditions count. */
-function withFirstKeyFirst(items: readonly Item[]): readonly Item[] {
+export function withFirstKeyFirst(items: readonly Item[]): readonly Item[] {
   const written = items.filter(isWritten);
   const first =
     written.find(({ ifVersion }) => ifVersion) ??

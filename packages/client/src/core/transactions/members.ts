@@ -1,6 +1,7 @@
 import type { Readiness } from "../buckets/bucket-guard.ts";
 import type { LinearizablePutOptions } from "../call-options.ts";
 import { CoterieError } from "../coterie-error.ts";
+import type { Operations } from "../operations.ts";
 import { checkLinearizableOptions } from "../option-checks.ts";
 import type { OptionGate } from "../option-table.ts";
 import { type Content, contentOf } from "../requests/key-messages.ts";
@@ -24,6 +25,7 @@ export interface Member<T> {
   readonly gate: OptionGate;
   readonly ready: Readiness;
   readonly commits: Commits;
+  readonly operations: Operations;
   readonly linearizableKvClient: LinearizableKvClient;
   readonly codec: {
     encode(value: T, key: FullKey, rounded?: readonly string[]): Promise<RawValue>;
@@ -86,7 +88,7 @@ export function encodeFor<T>(
   checkLinearizableOptions(expiry);
   const encoded = member.codec
     .encode(value, key, rounded)
-    .then((raw) => ({ raw, content: contentOf(raw, expiry, member.linearizableKvClient.clocks) }));
+    .then((raw) => ({ raw, content: contentOf(raw, expiry, member.linearizableKvClient.sender) }));
   encoded.catch(() => {});
   return encoded;
 }

@@ -1,13 +1,18 @@
-import { fraction, sleep } from "@coterie/core";
+import { fraction } from "@coterie/core";
+import { copyOf } from "../buckets/last-seen.ts";
+import {
+  FUNCTION_TOO_SLOW,
+  type RunningFunction,
+  type RunningFunctions,
+} from "../buckets/running-functions.ts";
 import type { Turns } from "../buckets/turns.ts";
 import type { LinearizablePutOptions } from "../call-options.ts";
 import { CoterieError, type KeyMismatch } from "../coterie-error.ts";
-import { Recent } from "../recent.ts";
 import { writeMsMin } from "../requests/call-time.ts";
 import { OUTRUN_MS } from "../requests/linearizable-kv-client.ts";
-import { withoutOperationId } from "../requests/repeated-call.ts";
+import { type Operation, withoutOperationId } from "../requests/operation.ts";
 import { type FullKey, idOfKey, type Key } from "../values/key.ts";
-import type { RawRead, RawValue } from "../values/raw-value.ts";
+import type { RawRead } from "../values/raw-value.ts";
 import { shown } from "../values/shown.ts";
 import {
   type CommitOptions,
@@ -28,6 +33,7 @@ import {
   type Member,
   memberOf,
 } from "./members.ts";
+import { Slips } from "./slips.ts";
 
 /** Options of `transact`. `timeoutMs` is for all runs of the function together. */
 export interface TransactOptions extends Omit<CommitOptions, "operationId" | "firstAttempt"> {
@@ -85,30 +91,60 @@ export class Transaction<T> {
     const use = this.#use(key, gate.take("tx.get", options));
     this.#run.gets++;
     try {
-      let stored: RawValue | undefined;
-      if (use.write === undefined) {
-        use.reading ??= this.#run.read(use.key);
-        use.read = await use.reading;
-        ({ stored } = use.read);
-      } else stored = (await use.write.put)?.raw;
-      return (
-        stored &&
-        (await shown(() => codec.decode(stored, this.#run.rounded), {} as RawRead, bucket, use.key))
+      const stored = use.write ? (await use.write.put)?.raw : (await this.#read(use)).stored;
+      if (stored === undefined) return undefined;
+      // The function may change what it gets, and a bucket of bytes would hand out those that are kept here.
+      const own = { bytes: copyOf(stored.bytes), encoding: stored.encoding };
+      return await shown(
+        () => codec.decode(own, this.#run.rounded),
+        {} as RawRead,
+        bucket,
+        use.key,
       );
     } finally {
       this.#run.gets--;
     }
   }
 
+  /**
+   * As with any put, the key loses its expiry. With `keepExpiry`, a key that has one keeps it, and the transaction
+   * counts as having read the key.
+   */
   put(
     key: Key,
     value: T,
     options: Pick<AtomicOptions, "group"> &
-      Pick<LinearizablePutOptions, "ttlMs" | "expiresAtMs"> = {},
+      Pick<LinearizablePutOptions, "ttlMs" | "expiresAtMs"> & {
+        readonly keepExpiry?: boolean | undefined;
+      } = {},
   ): void {
-    const { group, ...expiry } = this.#member.gate.take("tx.put", options);
+    const { group, keepExpiry, ...expiry } = this.#member.gate.take("tx.put", options);
     const use = this.#use(key, { group });
-    use.write = { put: encodeFor(this.#member, use.key, value, expiry, this.#run.rounded) };
+    const put = encodeFor(this.#member, use.key, value, expiry, this.#run.rounded);
+    use.write = { put: keepExpiry ? this.#withExpiryOf(use, put) : put };
+  }
+
+  /** The put, with the expiry that the key has at this point of the transaction, if it has one. */
+  #withExpiryOf(use: Use, put: Promise<Encoded>): Promise<Encoded> {
+    const before = use.write
+      ? use.write.put?.then(({ content }) => content)
+      : this.#read(use).then(({ stored }) => ({
+          expiresAtMs: stored?.expiresAtMs,
+          ttlMs: undefined,
+        }));
+    const kept = Promise.all([put, before]).then(([encoded, expiry]): Encoded => {
+      const { expiresAtMs, ttlMs } = expiry ?? {};
+      if (!expiresAtMs) return encoded;
+      return { ...encoded, content: { ...encoded.content, expiresAtMs, ttlMs } };
+    });
+    kept.catch(() => {});
+    return kept;
+  }
+
+  async #read(use: Use): Promise<Noted> {
+    use.reading ??= this.#run.read(use.key);
+    use.read = await use.reading;
+    return use.read;
   }
 
   delete(key: Key, options: Pick<AtomicOptions, "group"> = {}): void {
@@ -135,6 +171,20 @@ export class Transaction<T> {
   }
 }
 
+type Work<T> = (transaction: Transaction<T>) => unknown;
+
+/** One call of `transact`. */
+interface Call<T> {
+  readonly member: Member<T>;
+  readonly work: Work<T>;
+  readonly left: () => CommitOptions & { readonly timeoutMs: number };
+  readonly fence: number | undefined;
+  readonly running: RunningFunctions;
+  /** The functions of other calls within which it was made. */
+  readonly around: readonly RunningFunction[];
+  readonly slips: Slips;
+}
+
 /** What a run has decided. */
 interface Decision {
   readonly items: readonly Item[];
@@ -142,15 +192,13 @@ interface Decision {
   readonly end: () => unknown;
 }
 
-/** Decisions have whole values. In a long outage, few callers repeat their transactions. */
-const DOUBTS_MAX = 100;
 /**
  * The longest pause after a conflict, in lengths of the run. Runs get longer under load, so rivals then thin out. It
  * does not grow with each conflict, which would favour the newest transaction.
  */
 const PAUSE_RUNS_MAX = 8;
-const TOO_SLOW =
-  "the function of this transaction has left no time for its commit (nothing was done): do slow work before it, or raise timeoutMs";
+const RECORD_THE_JOB =
+  "read its keys. To repeat a transaction in any process, let it put a key that names the job, and look for that key first";
 
 /**
  * Runs the functions of `transact` with optimistic concurrency control. A run notes the versions that it reads, and its
@@ -158,96 +206,94 @@ const TOO_SLOW =
  * later writers of the key. Otherwise the calls of one store would keep defeating each other.
  */
 export class Transactor {
-  /** By bucket and operation id. A commit in doubt is never decided anew, because it could count twice. */
-  readonly #doubts = new Recent<Decision>(DOUBTS_MAX);
+  readonly #running: RunningFunctions;
   readonly #turns: Turns;
 
-  constructor(turns: Turns) {
+  constructor(running: RunningFunctions, turns: Turns) {
+    this.#running = running;
     this.#turns = turns;
   }
 
-  async run<T, R>(
-    member: Member<T>,
-    work: (transaction: Transaction<T>) => R | Promise<R>,
-    { operationId, ...options }: TransactOptions,
-  ): Promise<R> {
-    const { bucket, linearizableKvClient: keys } = member;
-    const left = keys.timeLeft(options);
+  async run<T, R>(member: Member<T>, work: Work<T>, options: TransactOptions): Promise<R> {
+    const { bucket, gate, operations, linearizableKvClient: keys } = member;
+    const call: Call<T> = {
+      member,
+      work,
+      left: keys.timeLeft(options),
+      fence: options.fence,
+      running: this.#running,
+      around: this.#running.around,
+      slips: new Slips("transact", bucket, gate.warn),
+    };
+    const transact = (operation: Operation): Promise<Decision> =>
+      this.#transact(operation, call).catch((error) => Promise.reject(withoutOperationId(error)));
+    const { end } = await operations
+      .run({ bucket }, options, transact)
+      .catch((error) => Promise.reject(call.slips.errorOf(error)));
+    return end() as R;
+  }
+
+  /** Returns the decision that has committed. One in doubt is sent again as it was, because it could count twice. */
+  async #transact<T>(operation: Operation, call: Call<T>): Promise<Decision> {
+    if (operation.fate === "unknown") throw operation.cannotTell(RECORD_THE_JOB, false);
+    const { member, left } = call;
+    const { sender } = member.linearizableKvClient;
     const neededMs = writeMsMin(left().timeoutMs);
-    let repeated = operationId === undefined ? undefined : this.#repeated(bucket, operationId);
     let wanted: readonly FullKey[] = [];
     let conflict: CoterieError | undefined;
     const turnOf = ({ group, key }: Omit<KeyMismatch, "version">): string =>
-      `${bucket} ${group} ${key}`;
-    const inTurn = (name: string): Promise<R> => this.#turns.take(name, () => runs(true), left());
-    const runs = async (hasTurn: boolean): Promise<R> => {
+      `${member.bucket} ${group} ${key}`;
+    const inTurn = (name: string): Promise<Decision> =>
+      this.#turns.take(name, () => runs(true), left());
+    const runs = async (hasTurn: boolean): Promise<Decision> => {
+      // The caller of a nested call may have the turn, or wait for one that has it.
+      const mayWait = !hasTurn && call.around.length === 0;
       for (;;) {
+        const repeated = operation.recall("transaction") as Decision | undefined;
         const hadMs = left().timeoutMs;
         if ((hasTurn || conflict) && hadMs <= neededMs) throw tooLate(conflict);
-        const decision = repeated ?? (await decide(member, work, wanted, left));
+        const decision = repeated ?? operation.choose("transaction", await decide(call, wanted));
         if (decision.items.length > 0 && !repeated && left().timeoutMs <= neededMs)
-          throw conflict ? tooLate(conflict) : new CoterieError("UNAVAILABLE", TOO_SLOW);
+          throw conflict ? tooLate(conflict) : new CoterieError("UNAVAILABLE", FUNCTION_TOO_SLOW);
         const written = decision.items.filter(isWritten).map(({ key }) => turnOf(namesOf(key)));
         const contested = written.find((name) => this.#turns.isTaken(name));
-        if (contested !== undefined && !hasTurn && !repeated) return inTurn(contested);
-        const limits = { ...options, ...left(), ...(repeated && { operationId }) };
-        conflict = await this.#commit(member, decision, limits);
-        if (conflict === undefined) return decision.end() as R;
-        repeated = undefined;
+        if (contested !== undefined && mayWait && !repeated) return inTurn(contested);
+        conflict = await commit(operation, call, decision);
+        if (conflict === undefined) return decision;
         // A function that only reads needs no commit if its keys are read together. So writers cannot starve it.
         wanted = written.length === 0 ? decision.items.map(({ key }) => key) : [];
-        if (written.length > 0) {
-          const leftMs = left().timeoutMs;
-          const runMs = Math.max(OUTRUN_MS.first, hadMs - leftMs);
-          const pauseMs = Math.min(runMs * PAUSE_RUNS_MAX, leftMs / 4);
-          await sleep(keys.timers, pauseMs * fraction(keys.random));
-        }
+        if (written.length === 0) continue;
+        const { timeoutMs: leftMs, signal } = left();
+        const runMs = Math.max(OUTRUN_MS.first, hadMs - leftMs);
+        const pauseMs = Math.min(runMs * PAUSE_RUNS_MAX, leftMs / 4);
+        await sender.pause(pauseMs * fraction(sender.random), signal);
         const [first] = conflict.mismatches ?? [];
-        if (first !== undefined && written.length > 0 && !hasTurn) return inTurn(turnOf(first));
+        if (first !== undefined && mayWait) return inTurn(turnOf(first));
       }
     };
     return runs(false);
   }
+}
 
-  /** Returns the error if a key has changed. */
-  async #commit(
-    { bucket, commits, ready }: Pick<Member<unknown>, "bucket" | "commits" | "ready">,
-    decision: Decision,
-    options: CommitOptions,
-  ): Promise<CoterieError | undefined> {
-    const { items } = decision;
-    try {
-      await commits.track(bucket, items, options, () =>
-        ready(options, (each) => commits.commit(bucket, items, each)),
-      );
-      return undefined;
-    } catch (error) {
-      if (!(error instanceof CoterieError)) throw error;
-      if (error.inDoubt) this.#doubts.keep(`${bucket} ${error.operationId}`, decision);
-      if (error.code !== "VERSION_MISMATCH") throw withoutOperationId(error);
-      if (options.operationId)
-        this.#doubts.forget(`${bucket} ${options.operationId.toLowerCase()}`);
-      return error;
-    }
-  }
-
-  #repeated(bucket: string, operationId: string): Decision {
-    const decision = this.#doubts.get(`${bucket} ${operationId.toLowerCase()}`);
-    if (decision !== undefined) return decision;
-    throw new CoterieError(
-      "INVALID",
-      `this store has no transaction "${operationId}" in doubt, so the function would run a second time. To repeat a transaction in any process, let it put a key that names the job, and look for that key first`,
-    );
+/** Returns the error if a key has changed. */
+async function commit<T>(
+  operation: Operation,
+  { member: { bucket, commits, ready }, left, fence }: Call<T>,
+  { items }: Decision,
+): Promise<CoterieError | undefined> {
+  operation.bytesHeld = items.reduce((sum, { content }) => sum + (content?.value.length ?? 0), 0);
+  try {
+    await ready({ fence, ...left() }, (each) => commits.commit(operation, bucket, items, each));
+    return undefined;
+  } catch (error) {
+    if (error instanceof CoterieError && error.code === "VERSION_MISMATCH") return error;
+    throw error;
   }
 }
 
 /** Runs the function once. The keys in `wanted` are read before, as they all were at one moment. */
-async function decide<T>(
-  member: Member<T>,
-  work: (transaction: Transaction<T>) => unknown,
-  wanted: readonly FullKey[],
-  left: () => CommitOptions,
-): Promise<Decision> {
+async function decide<T>(call: Call<T>, wanted: readonly FullKey[]): Promise<Decision> {
+  const { member, left, running, around, slips } = call;
   const { bucket, commits, ready, linearizableKvClient: keys } = member;
   const snapshot =
     wanted.length === 0 ? [] : await commits.snapshot(bucket, wanted, left()).catch(ifTooLarge);
@@ -258,12 +304,33 @@ async function decide<T>(
     isOver: false,
     gets: 0,
     read: async (key) => {
+      running.noteUse(bucket, key, undefined, around);
       const noted = known.get(idOfKey(key));
       if (noted !== undefined) return noted;
       const { siblings, exact } = await ready(left(), (each) => keys.getExact(bucket, key, each));
       return { stored: siblings[0], exact };
     },
   };
+  const hasRead = (key: FullKey): boolean => run.uses.get(idOfKey(key))?.reading !== undefined;
+  try {
+    return await running.run(slips.begin(hasRead), () => runFunction(call, run, snapshot), left());
+  } catch (error) {
+    // If the function waits for a read, that read fails at the same moment, and knows the cause.
+    if (error instanceof CoterieError && error.message === FUNCTION_TOO_SLOW && run.gets > 0) {
+      run.isOver = true;
+      await Promise.all([...run.uses.values()].map(({ reading }) => reading));
+    }
+    throw error;
+  } finally {
+    run.isOver = true;
+  }
+}
+
+async function runFunction<T>(
+  { member, work }: Call<T>,
+  run: Run,
+  snapshot: readonly Noted[],
+): Promise<Decision> {
   let end: Decision["end"];
   let writes = true;
   try {
@@ -290,21 +357,23 @@ async function decide<T>(
       `the function of a transaction has returned while it was still reading: ${advice}`,
     );
   }
-  const uses = [...run.uses.values()].map(({ key, read, write }) => ({
-    key,
-    read,
-    write: writes ? write : undefined,
-  }));
+  const uses = await Promise.all(
+    [...run.uses.values()].map(async (use) => {
+      const write = writes ? use.write : undefined;
+      // A put that keeps the expiry reads its key.
+      const content = (await write?.put)?.content;
+      return { key: use.key, read: use.read, write, content };
+    }),
+  );
   const used = uses.filter(({ read, write }) => read ?? write);
   const reads = used.filter(({ write }) => write === undefined);
   const isOneMoment = reads.length === 1 || reads.every(({ read }) => snapshot.includes(read!));
   if (reads.length === used.length && isOneMoment) return { items: [], end };
-  const items = used.map(async ({ key, read, write }): Promise<Item> => {
-    const content = (await write?.put)?.content;
+  const items = used.map(({ key, read, write, content }): Item => {
     const action = write === undefined ? "check" : content === undefined ? "delete" : "put";
     return { action, key, ifVersion: read?.exact, content };
   });
-  return { items: await Promise.all(items), end };
+  return { items, end };
 }
 
 /** Values that do not fit into one answer are read one by one. */

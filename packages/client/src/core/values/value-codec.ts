@@ -9,6 +9,7 @@ import {
   whyNotJson,
 } from "@coterie/core/internal";
 import { CoterieError } from "../coterie-error.ts";
+import { type CallLimits, type Waits, waitInTime } from "../requests/call-time.ts";
 import type { Read } from "../result.ts";
 import { type FullKey, showKey } from "./key.ts";
 import { type EncodingName, lastExpiryOf, type RawRead, type RawValue } from "./raw-value.ts";
@@ -18,6 +19,8 @@ import { describeIssues, type StandardSchema } from "./standard-schema.ts";
 
 type Validated<T> = Awaited<ReturnType<StandardSchema<unknown, T>["~standard"]["validate"]>>;
 
+export const SCHEMA_TOO_SLOW =
+  "the bucket's schema has not returned in time (nothing was done): make it faster, or raise timeoutMs";
 const KEEP_DIGITS =
   "Store such numbers as text, or read and write the exact bytes with store.rawBucket";
 
@@ -27,6 +30,7 @@ export class ValueCodec<T> {
   readonly #encoding: EncodingName;
   readonly #schema: StandardSchema<unknown, T> | undefined;
   readonly #warn: (sentence: string) => void;
+  readonly #waits: Waits | undefined;
   #isSchemaAsync = false;
 
   constructor(
@@ -34,11 +38,32 @@ export class ValueCodec<T> {
     encoding: EncodingName,
     schema?: StandardSchema<unknown, T>,
     warn: (sentence: string) => void = () => {},
+    waits?: Waits,
   ) {
+    this.#waits = waits;
     this.#warn = warn;
     this.#bucket = bucket;
     this.#encoding = encoding;
     this.#schema = schema;
+  }
+
+  /** Waits for a result that the schema has to check, within the limits of its call. A schema may hang. */
+  inTime<R>(result: R | Promise<R>, left: () => CallLimits): R | Promise<R> {
+    if (this.#schema === undefined || this.#waits === undefined || !isPromise(result))
+      return result;
+    return waitInTime(result, left(), this.#waits, SCHEMA_TOO_SLOW);
+  }
+
+  /** Like `encode`, for a put that may wait for its turn before it looks at the result. */
+  encodePut(
+    value: T,
+    key: FullKey,
+    rounded: readonly string[] | undefined,
+    left: () => CallLimits,
+  ): Promise<RawValue> {
+    const encoded = this.inTime(this.encode(value, key, rounded), left) as Promise<RawValue>;
+    encoded.catch(() => {});
+    return encoded;
   }
 
   /**

@@ -47,8 +47,6 @@ const ENTRIES_MAX = 8;
  * on.
  */
 const JOIN_MS = 150;
-/** The end of the message of any other write in doubt. An increment that followed it would count twice. */
-const ADVICE_TO_RETRY = /(\. A|:) retry with the same operation id( is safe)?$/;
 
 /** Whether the request is an update, or deletes a key with data types. */
 export function needsDataTypes({ kind, target }: RoutedRequest): boolean {
@@ -88,8 +86,6 @@ export class DataTypeRequests {
     const answer =
       (await this.#complete(request, target)) ??
       (await router.route(routedRequest("update", request, target)));
-    if (isFailure(answer) && request.changes.some(({ act }) => act.case === "increment"))
-      return { ...answer, message: answer.message.replace(ADVICE_TO_RETRY, "") };
     if (isFailure(answer) || !isGrowing) return answer;
     // The client has to see the entry that stands for its own, to be able to remove it.
     const context = await this.#joinEntries(request, answer, target, joinUntil);

@@ -65,7 +65,7 @@ export function afterAttempts<Answer extends { readonly $typeName: string }>(
 export function inDoubt({ request, target }: RoutedRequest): Failure {
   return failure(
     Error_Code.IN_DOUBT,
-    "an attempt at the write was not answered, and a replica may have it: retry with the same operation id",
+    "an attempt at the write was not answered, and a replica may have it",
     {
       required: target.bucket.w,
       ...(isWrite(request) ? { operationId: request.operationId } : {}),

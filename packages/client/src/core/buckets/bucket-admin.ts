@@ -10,7 +10,7 @@ import {
 import type { CallOptions } from "../call-options.ts";
 import { CoterieError } from "../coterie-error.ts";
 import { checkCallOptions, checkDefinition } from "../option-checks.ts";
-import { type CallLimits, timeLeft } from "../requests/call-time.ts";
+import { type CallLimits, timeLeft, waitInTime } from "../requests/call-time.ts";
 import { ANY_NODE } from "../requests/request.ts";
 import { type BucketGuardParts, modeName, modeToWire } from "./bucket-guard.ts";
 import type { BucketInfo } from "./bucket-options.ts";
@@ -52,7 +52,7 @@ export class BucketAdmin {
 
   /** Looks up the generation first, so that a second attempt cannot drop a new bucket of the same name. */
   async drop(name: string, options: DropBucketOptions): Promise<BucketChanged> {
-    const { sender, view, timeoutMs } = this.#parts;
+    const { sender, timeoutMs } = this.#parts;
     const { keepSettings = false } = options;
     checkCall(name, options);
     if (typeof keepSettings !== "boolean")
@@ -66,9 +66,10 @@ export class BucketAdmin {
       keepSettings,
     });
     // A bucket with a home leaves the ring, over long links. So the default time begins again.
-    const limits = bucket.home !== undefined && options.timeoutMs === undefined ? options : left();
-    const { unheard } = await this.#send({ case: "dropBucket", value }, limits, true);
-    await view.refreshAnew();
+    const isFar = bucket.home !== undefined && options.timeoutMs === undefined;
+    const leftToDrop = isFar ? timeLeft(sender, options, timeoutMs) : left;
+    const { unheard } = await this.#send({ case: "dropBucket", value }, leftToDrop(), true);
+    await this.#learnOfChange(leftToDrop());
     return { bucket: bucketInfoOf(bucket), unheard };
   }
 
@@ -86,9 +87,16 @@ export class BucketAdmin {
     if (mode === undefined) throw new CoterieError("INVALID", `there is no mode "${asked}"`);
     const settings = { n, r, w, mode, ttlMs: ttlMs ?? undefined, noTtl: ttlMs === null };
     const value = create(AlterBucketRequestSchema, { name, ...settings });
-    const { bucket, unheard } = await this.#send({ case: "alterBucket", value }, options, true);
-    await this.#parts.view.refreshAnew();
+    const left = timeLeft(this.#parts.sender, options, this.#parts.timeoutMs);
+    const { bucket, unheard } = await this.#send({ case: "alterBucket", value }, left(), true);
+    await this.#learnOfChange(left());
     return { bucket: bucketInfoOf(bucket!), unheard };
+  }
+
+  /** The change is done. So if the call ends before this client has asked for the new state, it still succeeds. */
+  async #learnOfChange(limits: CallLimits): Promise<void> {
+    const { view, sender } = this.#parts;
+    await waitInTime(view.refreshAnew(), limits, sender, "").catch(() => {});
   }
 
   async setFeed(

@@ -18,6 +18,9 @@ import type { OwnWrites } from "./own-writes.ts";
 import type { Scope } from "./readable-bucket.ts";
 import { expiryAfter, type UpdateOptions } from "./updates.ts";
 
+/** How far a client's idea of the nodes' time may be ahead of the node that stamps a write. */
+const CLOCK_ERROR_MS = 250;
+
 /**
  * Encodes and decodes the values of one bucket, and passes the calls on to `KvClient`. `SiblingBucket` and
  * `MergedBucket` are built on it. They pass it copies of keys, bases and options, which their callers cannot change.
@@ -81,8 +84,11 @@ export class BucketWithCodec<T> {
     const read = await this.read(key, options);
     const seen = readContextToken(read.context);
     const isDone = seen?.follows.includes(operation.id) ?? false;
-    if (!isDone && (seen?.stamp.wallMs ?? 0) >= (operation.unknownSinceMs ?? Number.NaN))
-      throw operation.cannotTell("others have written the key since, so read it and decide again");
+    const sinceMs = (operation.unknownSinceMs ?? Number.POSITIVE_INFINITY) - CLOCK_ERROR_MS;
+    if (!isDone && seen !== undefined && seen.stamp.wallMs >= sinceMs)
+      throw operation.cannotTell(
+        "the key may have been written since, so read it and decide again",
+      );
     return { read, isDone };
   }
 

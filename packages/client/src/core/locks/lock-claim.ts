@@ -151,6 +151,11 @@ export class LockClaim {
     return { ...record, version, token: fencingTokenOf(record, version), ageMs: readMs - sinceMs };
   }
 
+  /** Whether the claim has the lock, or has sent a write that may give it the lock. */
+  get mayHold(): boolean {
+    return this.#lease !== undefined || this.#pending !== undefined;
+  }
+
   /** Until when the caller may rely on the lock. Undefined if the claim does not have it. */
   get endsMs(): number | undefined {
     return this.#lease === undefined ? undefined : this.endOf(this.#lease.beganMs);

@@ -363,8 +363,15 @@ class LockKeeper {
   /** Tells a caller that still waits that it does not get the lock. */
   #refuse(error: unknown): void {
     if (this.#state !== "waiting") return;
+    const { mayHold } = this.#claim;
     this.#giveBack();
-    this.#caller.reject(error);
+    if (!mayHold || !(error instanceof CoterieError)) {
+      this.#caller.reject(error);
+      return;
+    }
+    const message = `${error.reason}. But lock "${this.#name}" may have been taken. It is given back, or ends after its ttlMs`;
+    const detail = { ...error, operationId: undefined, inDoubt: true, cause: error.cause };
+    this.#caller.reject(new CoterieError(error.code, message, detail));
   }
 
   /** The caller hears it after the claim has left the queue, because it may close the store at once. */

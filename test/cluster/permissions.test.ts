@@ -113,23 +113,34 @@ test("a gateway with HTTPS and a token has the permissions of its user, and take
     ...Object.entries(flags).flatMap(([flag, name]) => [`--${flag}`, file(name)]),
   ]);
   const url = await gateway.firstLine();
-  const send = async (method: string, token = "0123456789abcdef") => {
+  const send = async (
+    method: string,
+    token = "0123456789abcdef",
+    path = "keys/none",
+    body = "",
+  ) => {
     const tls = {
       ca: readFileSync(file("ca.crt")),
       checkServerIdentity: () => undefined,
       agent: false,
     };
-    const sent = request(`${url}/v1/buckets/bank/keys/none`, {
+    const sent = request(`${url}/v1/buckets/bank/${path}`, {
       method,
       headers: { authorization: `Bearer ${token}` },
       ...tls,
     });
-    const [response] = (await once(sent.end(), "response")) as [IncomingMessage];
+    const [response] = (await once(sent.end(body), "response")) as [IncomingMessage];
     const serial = (response.socket as TLSSocket).getPeerCertificate().serialNumber;
     return { status: response.resume().statusCode, serial };
   };
   const answers = [await send("GET"), await send("PUT"), await send("GET", "wrong")];
   expect(answers.map(({ status }) => status)).toEqual([404, 403, 401]);
+  const many = [
+    await send("POST", undefined, "read", '[{"key":"none"}]'),
+    await send("POST", undefined, "write", '[{"delete":"none"}]'),
+    await send("POST", "wrong", "clear?prefix=none"),
+  ];
+  expect(many.map(({ status }) => status)).toEqual([200, 403, 401]);
   await cluster.run(["certs", "node", "n2", "--dir", file("")]);
   install("n2");
   await eventually(async () => expect((await send("GET")).serial).not.toBe(answers[0]!.serial));

@@ -11,6 +11,7 @@ import { changeKey } from "./endpoints/data-types.ts";
 import { deleteKey, getKey, putKey, touchKey } from "./endpoints/keys.ts";
 import { listKeys } from "./endpoints/listings.ts";
 import { getLock, releaseLock, renewLock, takeLock } from "./endpoints/locks.ts";
+import { clearKeys, readMany, writeMany } from "./endpoints/many-keys.ts";
 import { commit } from "./endpoints/transactions.ts";
 
 const OF_KEYS = [getKey, putKey, deleteKey, changeKey];
@@ -24,7 +25,7 @@ export const API: readonly Endpoint[] = [
     id: `${each.id}ByQuery`,
     path: "/v1/buckets/{bucket}/key",
   })),
-  ...[touchKey, listKeys, commit],
+  ...[touchKey, listKeys, readMany, writeMany, clearKeys, commit],
   ...[watch, readFeed, feedCursor, enableFeed, disableFeed],
   ...[takeLock, renewLock, releaseLock, getLock],
   ...[listBuckets, getBucket, createBucket, alterBucket, dropBucket],

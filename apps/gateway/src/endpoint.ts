@@ -2,6 +2,8 @@ import { createHash } from "node:crypto";
 import type { IncomingHttpHeaders } from "node:http";
 import type { Bookmark, Store } from "@coterie/client";
 import * as z from "zod";
+import type { Caller } from "./caller.ts";
+import { partsOf } from "./entries.ts";
 import type { OpenBuckets } from "./open-buckets.ts";
 import { type Asked, decodePart } from "./parameters.ts";
 import { invalid, Problem } from "./problem.ts";
@@ -40,6 +42,7 @@ export interface Described {
 export interface Call {
   readonly store: Store;
   readonly buckets: OpenBuckets;
+  readonly caller: Caller;
   readonly body: Buffer;
   readonly contentType: string | undefined;
   /** Of the header `Coterie-Bookmark`. The answer carries it back. */
@@ -147,12 +150,23 @@ function unknownParameter(name: string, known: readonly string[]): Problem {
   );
 }
 
+/** The texts of the items of a JSON list. They are counted before they are parsed, so a long list costs little. */
+export function listIn(body: Buffer, max: number, example: string, tooMany: string): string[] {
+  const text = body.toString();
+  const isList = text.trimStart().startsWith("[");
+  const items = partsOf(text, isList ? max + 1 : 0);
+  if (items.length > max) throw invalid(tooMany);
+  if (!text.trimStart().startsWith("{")) parseJson(body);
+  if (isList) return items;
+  throw invalid(`body: must be a list, such as [${example}]`);
+}
+
 /** Checks a JSON body. */
 export function parseBody<T>(schema: z.ZodType<T>, body: Buffer): T {
   const checked = schema.safeParse(parseJson(body));
   if (checked.success) return checked.data;
   const { path, message } = checked.error.issues[0]!;
-  throw invalid(`body${z.core.toDotPath(path)}: ${message}`);
+  throw invalid(`body${z.core.toDotPath(path)}: ${message.slice(0, 500)}`);
 }
 
 /**
@@ -162,7 +176,7 @@ export function parseBody<T>(schema: z.ZodType<T>, body: Buffer): T {
 export function operationIdOf(
   key: string | undefined,
   facts: readonly unknown[],
-  body: Buffer,
+  body: Uint8Array,
 ): string | undefined {
   if (key === undefined) return undefined;
   const hash = createHash("sha256").update(JSON.stringify([key, ...facts]));

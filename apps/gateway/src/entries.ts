@@ -1,25 +1,31 @@
-// The entries of a transaction in JSON, for the gateway and for `coterie commit`. That command loads only this file.
+// The entries of a transaction or a batch in JSON, for the gateway and for `coterie commit`, which loads only this file.
 import type { Key, RawBucket, RawValue } from "@coterie/client";
 import { encodeUtf8, isWellFormed } from "@coterie/core";
 import { durationMsOf } from "@coterie/core/internal";
 
-/** What a transaction does to one key. */
+/** What a transaction or a batch does to one key. */
 export interface Entry {
-  readonly action: keyof typeof FIELDS;
+  readonly action: keyof typeof IN_TRANSACTION;
   readonly key: Key;
   readonly group: Key | undefined;
   readonly ifVersion: number | undefined;
   readonly value?: RawValue;
   readonly ttlMs?: number | undefined;
+  readonly context?: string;
 }
 
 /** The further fields of each action. Any other one is refused, because it may be a misspelled condition. */
-const FIELDS = {
+const IN_TRANSACTION = {
   check: ["group", "ifVersion"],
   put: ["group", "ifVersion", "value", "encoding", "ttl"],
   delete: ["group", "ifVersion"],
 } as const;
-export type EntryField = Entry["action"] | (typeof FIELDS)["put"][number];
+export const IN_BATCH: Fields = {
+  put: [...IN_TRANSACTION.put, "context"],
+  delete: [...IN_TRANSACTION.delete, "context"],
+};
+export type Fields = Readonly<Partial<Record<Entry["action"], readonly string[]>>>;
+export type EntryField = Entry["action"] | (typeof IN_TRANSACTION)["put"][number];
 
 export const ENTRIES_MAX = 100;
 export const TOO_MANY_ENTRIES = `a transaction has at most ${ENTRIES_MAX} keys: split the work`;
@@ -40,14 +46,18 @@ export function fieldsOf(text: string): [name: string, text: string][] {
 }
 
 /** Throws `MalformedEntry`. Null stands for an absent group, encoding or ttl. */
-export function entryOf(fields: ReadonlyMap<string, string>): Entry {
-  const field = (name: EntryField): unknown => JSON.parse(fields.get(name) ?? "null");
-  const [action, another] = (["check", "put", "delete"] as const).filter((one) => fields.has(one));
+export function entryOf(
+  fields: ReadonlyMap<string, string>,
+  allowed: Fields = IN_TRANSACTION,
+): Entry {
+  const field = (name: EntryField | "context"): unknown => JSON.parse(fields.get(name) ?? "null");
+  const actions = Object.keys(allowed) as Entry["action"][];
+  const [action, another] = actions.filter((one) => fields.has(one));
   if (action === undefined || another !== undefined)
     throw new MalformedEntry(
-      `it needs exactly one of "check", "put" and "delete", as in ${EXAMPLE_ENTRY}`,
+      `it needs exactly one of "${actions.join('", "')}", as in ${EXAMPLE_ENTRY}`,
     );
-  const known: readonly string[] = FIELDS[action];
+  const known = allowed[action]!;
   const unknown = [...fields.keys()].find((one) => one !== action && !known.includes(one));
   if (unknown !== undefined)
     throw new MalformedEntry(
@@ -64,6 +74,7 @@ export function entryOf(fields: ReadonlyMap<string, string>): Entry {
     key: nameIn(action),
     group: field("group") === null ? undefined : nameIn("group"),
     ifVersion: versionOf(fields.get("ifVersion"), action),
+    ...(fields.has("context") && { context: contextOf(field("context")) }),
   };
   if (action !== "put") return entry;
   const value = storedValueOf(fields.get("value"), field("encoding"));
@@ -93,6 +104,11 @@ function versionOf(text: string | undefined, action: Entry["action"]): number | 
   );
 }
 
+function contextOf(context: unknown): string {
+  if (typeof context === "string" && context !== "") return context;
+  throw new MalformedEntry(`its "context" must be that of a read, or "unseen"`);
+}
+
 function storedValueOf(text: string | undefined, named: unknown): RawValue {
   if (text === undefined) throw new MalformedEntry(`a put needs a "value"`);
   const value: unknown = JSON.parse(text);
@@ -115,7 +131,8 @@ function base64In(value: unknown): unknown {
   return (value as { base64?: unknown } | null)?.base64;
 }
 
-function bytesIn(value: unknown): Uint8Array | undefined {
+/** Undefined unless the value is `{"base64": "…"}` with valid base64. */
+export function bytesIn(value: unknown): Uint8Array | undefined {
   const text = base64In(value);
   if (typeof text !== "string" || !BASE64.test(text)) return undefined;
   return new Uint8Array(Buffer.from(text, "base64"));
@@ -130,13 +147,13 @@ function ttlOf(duration: unknown): number | undefined {
   );
 }
 
-/** The texts of the items of a valid JSON list. For an object, names and values take turns. */
-export function partsOf(json: string): string[] {
+/** The texts of the items of a valid JSON list. For an object, names and values take turns. It stops at `max`. */
+export function partsOf(json: string, max = Infinity): string[] {
   const parts: string[] = [];
   let depth = 0;
   let from = 0;
   let inString = false;
-  for (let at = 0; at < json.length; at++) {
+  for (let at = 0; at < json.length && parts.length < max; at++) {
     const character = json[at]!;
     if (character === "\\") at++;
     else if (character === '"') inString = !inString;

@@ -5,8 +5,9 @@ import { formatAddress } from "@coterie/core";
 import cors from "@fastify/cors";
 import fastify, { type FastifyInstance, type FastifyReply, type FastifyRequest } from "fastify";
 import { API } from "./api.ts";
+import { Caller } from "./caller.ts";
 import { type Answer, type Call, checkerOf, type Endpoint } from "./endpoint.ts";
-import { sendEvents } from "./event-stream.ts";
+import { sendEvents, streamOf } from "./event-stream.ts";
 import { type Admission, Guard } from "./guard.ts";
 import { LIMITS } from "./limits.ts";
 import { bodyTooLarge, type Certificate, Listener, refuseMalformed } from "./listener.ts";
@@ -39,6 +40,7 @@ const HEADERS = {
 const EXPOSED = [
   "ETag",
   "Retry-After",
+  "Coterie-Version",
   "Coterie-Context",
   "Coterie-Bookmark",
   "Coterie-Expires-At",
@@ -61,7 +63,7 @@ export class Gateway {
   readonly #guard: Guard;
   readonly #buckets: OpenBuckets;
   readonly #status: Status;
-  /** Each ends a stream, or a wait for a lock. */
+  /** Each ends a stream, a clear, or a wait for a lock. */
   readonly #atStop = new Set<AbortController>();
   #listener!: Listener;
 
@@ -78,7 +80,10 @@ export class Gateway {
     this.#options = options;
     this.#guard = new Guard(options);
     this.#buckets = new OpenBuckets(options.store);
-    this.#status = new Status(() => this.#listener.connections);
+    this.#status = new Status(
+      () => this.#listener.connections,
+      () => this.#listener.answers.bytes,
+    );
     this.#app = fastify({
       serverFactory: (handle) => {
         this.#listener = new Listener(handle, options.certificate);
@@ -98,7 +103,7 @@ export class Gateway {
     if (server instanceof TlsServer) server.setSecureContext(certificate);
   }
 
-  /** Ends streams and waits for locks, so that their clients go to another gateway, and finishes all other requests. */
+  /** Ends streams, clears and waits for locks, so that their clients go to another gateway, and finishes the rest. */
   close(): Promise<void> {
     const closed = this.#listener.close();
     for (const waiting of this.#atStop) waiting.abort();
@@ -155,10 +160,13 @@ export class Gateway {
     try {
       const inPath = request.params as Record<string, string>;
       const asked = check({ inPath, query: queryOf(request), headers });
-      call = this.#callOf(request, reply.raw, asked["Coterie-Bookmark"] as string | undefined);
+      call = this.#callOf(request, reply.raw, asked);
       if (defined.body === undefined && call.body.length > 0)
         throw invalid("this request takes no body: its parameters stand in the URL");
+      if (defined.method !== "GET") await call.caller.confirm();
       const answer = await defined.answer(asked, call);
+      const mayRefuse = defined.method === "GET" || defined.isIdempotent === true;
+      this.#listener.answers.hold(reply.raw, Buffer.byteLength(answer.body ?? ""), mayRefuse);
       if (call.bookmark) reply.header("coterie-bookmark", call.bookmark.toString());
       if (answer.events === undefined) this.#send(reply, answer, beganMs);
       else await this.#stream(reply, answer.events);
@@ -169,11 +177,13 @@ export class Gateway {
     }
   }
 
-  #callOf(request: FastifyRequest, response: ServerResponse, marked: string | undefined): Call {
+  #callOf(request: FastifyRequest, response: ServerResponse, asked: Record<string, unknown>): Call {
     const { store } = this.#options;
+    const marked = asked["Coterie-Bookmark"] as string | undefined;
     return {
       store,
       buckets: this.#buckets,
+      caller: new Caller(response, asked["timeout"] as number | undefined),
       body: (request.body as Buffer | undefined) ?? NO_BODY,
       contentType: request.headers["content-type"],
       bookmark: marked === undefined ? undefined : store.bookmark(marked === "new" ? "" : marked),
@@ -204,6 +214,7 @@ export class Gateway {
       response: reply.raw,
       headers,
       signal,
+      answers: this.#listener.answers,
       problemOf: (error: unknown) => this.#problemOf(error),
     };
     this.#status.streams.inc();
@@ -230,8 +241,16 @@ export class Gateway {
   }
 
   #refuse(reply: FastifyReply, error: unknown, beganMs?: number): void {
-    const { status, headers, json } = this.#problemOf(error);
-    this.#send(reply, { status, headers, body: json }, beganMs);
+    const problem = this.#problemOf(error);
+    const { request, raw } = reply;
+    const { status, headers, json: body } = problem;
+    const isEventSource =
+      endpointOf(request)?.answers[200]?.isStream && request.headers.accept === "text/event-stream";
+    if (isEventSource && problem.result.retryable) this.#send(reply, streamOf(problem), beganMs);
+    else {
+      this.#listener.answers.hold(raw, Buffer.byteLength(body), false);
+      this.#send(reply, { status, headers, body }, beganMs);
+    }
   }
 
   #problemOf(error: unknown): Problem {

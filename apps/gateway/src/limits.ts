@@ -15,6 +15,13 @@ export const LIMITS = {
   pipelined: 64,
   /** A page ends early once its values have this size. */
   pageBytes: 2 * MIB,
+  /** The keys of a batch, and the changes of a PATCH. */
+  keys: 1_000,
+  /** The answers and events that wait for their readers, together. Small ones do not count. */
+  allAnswersBytes: 128 * MIB,
+  smallAnswerBytes: 16 * 1024,
+  /** After this time, an answer that waits must make room for another one. */
+  slowReaderMs: 5_000,
   /** For the headers of a request, and for a TLS handshake. */
   headersMs: 10_000,
   /** For a whole request to arrive, and for a client that reads nothing. */

@@ -5,6 +5,7 @@ import type { AddressInfo } from "node:net";
 import type { Duplex } from "node:stream";
 import { LIMITS } from "./limits.ts";
 import { invalid, Problem } from "./problem.ts";
+import { WaitingAnswers } from "./waiting-answers.ts";
 
 /** A certificate and its private key, in PEM. */
 export interface Certificate {
@@ -18,6 +19,7 @@ const SPARE_CONNECTIONS = 256;
 /** The sockets of a gateway: their limits, and their orderly end. */
 export class Listener {
   readonly server: http.Server | https.Server;
+  readonly answers = new WaitingAnswers();
   isStopping = false;
   #connections = 0;
   #requests = 0;
@@ -99,6 +101,7 @@ export class Listener {
     const begin = (): void => {
       this.#requests++;
       response.on("close", () => {
+        this.answers.release(response);
         if (socket.writable) this.#pipelined.get(socket)?.shift()?.();
         if (--this.#requests === 0) this.#onIdle?.();
       });

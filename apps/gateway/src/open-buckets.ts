@@ -1,11 +1,13 @@
 import {
+  type BucketInfo,
   type BucketModeName,
   CoterieError,
   type Key,
   type RawBucket,
   type Store,
 } from "@coterie/client";
-import { Problem } from "./problem.ts";
+import type { Caller } from "./caller.ts";
+import { invalid, Problem } from "./problem.ts";
 
 /** The buckets that requests have used. What a request means depends on the mode of its bucket. */
 export class OpenBuckets {
@@ -22,11 +24,20 @@ export class OpenBuckets {
    * have created it anew with another mode, so a refusal is checked against what the nodes say now.
    */
   async use<R>(
-    { bucket: name, group }: { readonly bucket: string; readonly group?: Key | undefined },
+    {
+      bucket: name,
+      group,
+      regions,
+    }: {
+      readonly bucket: string;
+      readonly group?: Key | undefined;
+      readonly regions?: string | undefined;
+    },
+    caller: Caller,
     work: (bucket: RawBucket, mode: BucketModeName | undefined) => Promise<R>,
   ): Promise<R> {
     const whole = this.#open.get(name) ?? this.#store.rawBucket(name);
-    if (whole.mode === undefined) await this.#store.buckets();
+    if (whole.mode === undefined) await this.all(caller);
     const { mode } = whole;
     if (mode === undefined) this.#open.delete(name);
     else this.#open.set(name, whole);
@@ -34,17 +45,37 @@ export class OpenBuckets {
     try {
       return await work(bucket, mode);
     } catch (error) {
-      if (!mayDependOnMode(error)) throw error;
-      await this.#store.buckets().catch(() => {});
+      if (!mayDependOnMode(error)) throw (regions !== "each" && neverMet(error, whole)) || error;
+      await this.all(caller).catch(() => {});
       if (whole.mode === mode) throw error;
       return work(bucket, whole.mode);
     }
   }
+
+  /** Asks the nodes which buckets there are. */
+  async all(caller: Caller): Promise<BucketInfo[]> {
+    const buckets = await caller.within(() => this.#store.buckets());
+    await caller.confirm();
+    return buckets;
+  }
+}
+
+/** To the SDK, nodes that the cluster does not have are away. But no retry can help until an operator adds them. */
+function neverMet(error: unknown, { readNumbers, isLinearizable }: RawBucket): Problem | undefined {
+  if (!(error instanceof CoterieError) || error.inDoubt || isLinearizable) return undefined;
+  const { required = 0 } = error;
+  const { owners = Infinity } = readNumbers ?? {};
+  if (required <= owners) return undefined;
+  const advice = 'ask for fewer with r or w, or add nodes with "coterie ring join"';
+  return invalid(
+    `a quorum of ${required} can never be met, because only ${owners} of the nodes store data: ${advice}`,
+  );
 }
 
 function mayDependOnMode(error: unknown): boolean {
   const hasDoneNothing =
-    error instanceof Problem || (error instanceof CoterieError && !error.inDoubt);
+    (error instanceof Problem && !error.result.inDoubt) ||
+    (error instanceof CoterieError && !error.inDoubt);
   const codes = ["INVALID", "MODE_MISMATCH", "BUCKET_UNKNOWN", "NOT_IDEMPOTENT"];
   return hasDoneNothing && codes.includes(error.code);
 }

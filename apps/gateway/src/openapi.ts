@@ -10,7 +10,11 @@ export function openApiOf(endpoints: readonly Endpoint[], version: string): Json
   const schemas: Json = {};
   /** Schemas with an id move to the components of the document. */
   const schemaOf = (schema: z.core.$ZodType): Json => {
-    const made = z.toJSONSchema(z.object({ it: schema }), { io: "input", unrepresentable: "any" });
+    const made = z.toJSONSchema(z.object({ it: schema }), {
+      io: "input",
+      unrepresentable: "any",
+      override: addFormat,
+    });
     const text = JSON.stringify(made).replaceAll('"#/$defs/', '"#/components/schemas/');
     const { $defs = {}, properties } = JSON.parse(text);
     for (const [name, { id: _, ...each }] of Object.entries<Json>($defs)) schemas[name] = each;
@@ -22,7 +26,7 @@ export function openApiOf(endpoints: readonly Endpoint[], version: string): Json
     return {
       [CONTENT_TYPES.json]: { schema: {} },
       "text/plain": { schema: { type: "string" } },
-      [CONTENT_TYPES.bytes]: {},
+      [CONTENT_TYPES.bytes]: { schema: { type: "string", format: "binary" } },
     };
   };
   const responseOf = ({ description, body, isStream, headers = [] }: Described): Json => ({
@@ -79,6 +83,11 @@ export function openApiOf(endpoints: readonly Endpoint[], version: string): Json
       securitySchemes: { token: { type: "http", scheme: "bearer" } },
     },
   };
+}
+
+/** Generators give an integer 32 bits unless its format says otherwise. */
+function addFormat({ jsonSchema: schema }: { jsonSchema: z.core.JSONSchema.BaseSchema }): void {
+  if (schema.type === "integer" && schema.maximum! >= 2 ** 31) schema.format = "int64";
 }
 
 /** An answer carries the bookmark of its request back. */

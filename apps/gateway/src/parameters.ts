@@ -68,7 +68,10 @@ export const KEY = {
 };
 
 export const TIMEOUT = {
-  timeout: duration("How long the gateway tries. Default 5s.", LIMITS.timeoutMs).optional(),
+  timeout: duration(
+    "How long the gateway tries, for the whole request. Default 5s.",
+    LIMITS.timeoutMs,
+  ).optional(),
 };
 
 const QUORUM = {
@@ -90,6 +93,12 @@ export const WRITE = {
 
 export const MONOTONIC = {
   monotonic: flag("No later monotonic read returns anything older.").optional(),
+};
+
+export const BASE64_KEYS = {
+  base64Keys: flag(
+    "All keys and groups in the JSON of the body and the answer are strings of base64.",
+  ).optional(),
 };
 
 export const BOOKMARK = {
@@ -137,11 +146,11 @@ export type Asked<Shape extends z.ZodRawShape> = z.output<z.ZodObject<Shape>>;
 
 /** The options of the SDK for a quorum. A linearizable key promises more than `strict` and `monotonic` ask for. */
 export function quorumOf(
-  { level, strict, regions, timeout, monotonic }: Asked<typeof QUORUM & typeof MONOTONIC>,
+  { level, strict, regions, monotonic }: Asked<typeof QUORUM & typeof MONOTONIC>,
   { isLinearizable }: Pick<RawBucket, "isLinearizable">,
 ): CallOptions & { readonly monotonic?: boolean | undefined } {
-  if (isLinearizable) return { level, regions, timeoutMs: timeout };
-  return { level, regions, timeoutMs: timeout, mode: strict ? "strict" : undefined, monotonic };
+  if (isLinearizable) return { level, regions };
+  return { level, regions, mode: strict ? "strict" : undefined, monotonic };
 }
 
 export function expiryOf({ ttl, expiresAt }: Asked<typeof EXPIRY>): PutOptions {

@@ -2,6 +2,7 @@ import { STATUS_CODES } from "node:http";
 import { CoterieError, type ErrorCode } from "@coterie/client";
 import * as z from "zod";
 import { forHttp } from "./advice.ts";
+import { nameSchema } from "./names.ts";
 
 /** The status for each code: first those of the SDK, then the gateway's own. */
 const STATUSES = {
@@ -22,6 +23,7 @@ const STATUSES = {
   NOT_FOUND: 404,
   BUCKET_UNKNOWN: 404,
   BUCKET_EXISTS: 409,
+  INCOMPLETE: 409,
   NOT_IDEMPOTENT: 422,
   TOO_LARGE: 413,
   INTERNAL: 500,
@@ -29,7 +31,7 @@ const STATUSES = {
 
 type Code = keyof typeof STATUSES;
 
-/** The gateway decodes no values, and it ends calls only when it stops. */
+/** The gateway decodes no values, and it ends calls only when it stops or their request is over. */
 const OTHER_CODES: Readonly<Record<Exclude<ErrorCode, Code>, Code>> = {
   SCHEMA: "INTERNAL",
   UNREADABLE: "INVALID",
@@ -41,27 +43,44 @@ const PASSING: readonly Code[] = ["UNAVAILABLE", "OVERLOADED", "BEHIND", "LOCKED
 
 export const PROBLEM_TYPE = "application/problem+json";
 
+const FACTS = {
+  status: z.int32(),
+  detail: z.string().describe("What has failed, and what to do."),
+  code: z.enum(Object.keys(STATUSES) as Code[]).meta({ id: "Code" }),
+  inDoubt: z.boolean().describe("Whether the write may have been carried out."),
+  retryable: z.boolean().describe("Whether the same request is safe, and may succeed later."),
+  version: z.int().optional().describe("The version that the key has. 0: it is absent."),
+};
+
+export const resultSchema = z
+  .object({ ...FACTS, context: z.string() })
+  .partial()
+  .extend({ status: FACTS.status })
+  .meta({
+    id: "Result",
+    description: "What became of one entry. With the status 200, it is written.",
+  });
+
+const mismatchSchema = z
+  .object({ key: nameSchema, group: nameSchema.optional(), version: z.int() })
+  .meta({ id: "Mismatch" });
+
 export const problemSchema = z
   .object({
     type: z.literal("about:blank"),
     title: z.string(),
-    status: z.int(),
-    detail: z.string().describe("What has failed, and what to do."),
-    code: z.enum(Object.keys(STATUSES) as Code[]),
-    inDoubt: z.boolean().describe("Whether the write may have been carried out."),
-    retryable: z.boolean().describe("Whether the same request is safe, and may succeed later."),
-    version: z.int().optional().describe("The version that the key has. 0: it is absent."),
+    ...FACTS,
     mismatches: z
-      .array(z.object({ key: z.unknown(), group: z.unknown().optional(), version: z.int() }))
+      .array(mismatchSchema)
       .optional()
       .describe("The keys of a transaction that have changed, as its entries name them."),
+    results: z.array(resultSchema).optional().describe("Of a write of many keys, in its order."),
+    deleted: z.int().optional().describe("Of a clear: at least so many keys are deleted."),
   })
   .meta({ id: "Problem", description: "An error, as in RFC 9457." });
 
-type Facts = Partial<
-  Pick<z.infer<typeof problemSchema>, "status" | "inDoubt" | "retryable" | "mismatches">
-> &
-  Pick<Partial<CoterieError>, "version" | "retryAfterMs"> & {
+type Facts = Partial<Omit<z.infer<typeof problemSchema>, "type" | "title" | "detail" | "code">> &
+  Pick<Partial<CoterieError>, "retryAfterMs"> & {
     readonly headers?: Readonly<Record<string, string>>;
   };
 
@@ -88,12 +107,44 @@ export class Problem extends Error {
     };
   }
 
-  get json(): string {
+  get result(): z.infer<typeof resultSchema> {
     const { status, code, message: detail } = this;
-    const { inDoubt, retryable, version, mismatches } = this.#facts;
-    const general = { type: "about:blank", title: STATUS_CODES[status], status, detail };
-    return JSON.stringify({ ...general, code, inDoubt, retryable, version, mismatches });
+    const { inDoubt, retryable, version } = this.#facts;
+    return { status, detail, code, inDoubt, retryable, version };
   }
+
+  get json(): string {
+    const { mismatches, results, deleted } = this.#facts;
+    const general = { type: "about:blank", title: STATUS_CODES[this.status] };
+    return JSON.stringify({ ...general, ...this.result, mismatches, results, deleted });
+  }
+
+  /** The same problem, with further facts. */
+  with(facts: Facts, detail = this.message): Problem {
+    return new Problem(this.code, detail, { ...this.#facts, ...facts });
+  }
+}
+
+/**
+ * For the refusal of a write. Clients and proxies repeat requests by themselves, and a write that was carried out fails
+ * its own condition when it comes again. Only with an `Idempotency-Key` can the nodes tell.
+ */
+export function unlessRepeated(problem: Problem, isRepeatable: boolean): Problem {
+  if (problem.code !== "VERSION_MISMATCH" || isRepeatable) return problem;
+  const advice =
+    "If a client or a proxy has sent this request twice, the first one may have been carried out. An Idempotency-Key rules that out";
+  return problem.with({ inDoubt: true }, `${problem.message}. ${advice}`);
+}
+
+/** The SDK speaks of one call, so its own sentence would say that nothing was written. */
+export function mismatch(version: number | undefined): Problem {
+  const fact =
+    version === undefined
+      ? "a key has changed"
+      : version === 0
+        ? "the key is absent"
+        : `the key has version ${version}`;
+  return new Problem("VERSION_MISMATCH", `${fact}: read it, and decide again`, { version });
 }
 
 /**
@@ -104,11 +155,19 @@ export function problemOf(error: CoterieError, isRepeatable: boolean): Problem {
   const { inDoubt, refusal, retryAfterMs, version, cause } = error;
   const known: Code = OTHER_CODES[error.code as keyof typeof OTHER_CODES] ?? error.code;
   const code = refusal?.code === "BUCKET_UNKNOWN" ? "BUCKET_UNKNOWN" : known;
+  if (!inDoubt && code === "VERSION_MISMATCH") return mismatch(version);
+  if (!inDoubt && error.code === "ABORTED")
+    return new Problem(code, "the timeout is over, or this gateway stops: try again");
   if (!inDoubt) return new Problem(code, forHttp(error.message), { retryAfterMs, version });
   if (code !== "IN_DOUBT" && !PASSING.includes(code)) {
-    const { message } = cause instanceof CoterieError ? cause : error;
+    const { message } =
+      code === "VERSION_MISMATCH"
+        ? mismatch(version)
+        : cause instanceof CoterieError
+          ? cause
+          : error;
     const earlier = "An earlier request with this Idempotency-Key may have been carried out";
-    return new Problem(code, `${forHttp(message)}. ${earlier}`, { inDoubt });
+    return new Problem(code, `${forHttp(message)}. ${earlier}`, { inDoubt, version });
   }
   if (refusal?.cannotTell) {
     const detail =

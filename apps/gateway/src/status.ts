@@ -17,7 +17,7 @@ export class Status {
   readonly #seconds: Histogram;
   #asked: { readonly reachesCluster: Promise<unknown>; untilMs: number } | undefined;
 
-  constructor(connections: () => number) {
+  constructor(connections: () => number, waitingBytes: () => number) {
     const registers = [this.#registry];
     const gauge = (name: string, help: string, read?: () => number): Gauge => {
       const collect = (): void => read && made.set(read());
@@ -26,6 +26,11 @@ export class Status {
     };
     this.streams = gauge("coterie_http_streams", "Open watches and feeds.");
     gauge("coterie_http_connections", "Open connections.", connections);
+    gauge(
+      "coterie_http_waiting_answer_bytes",
+      "Large answers that wait for their readers.",
+      waitingBytes,
+    );
     gauge(
       "process_resident_memory_bytes",
       "Resident memory size in bytes.",

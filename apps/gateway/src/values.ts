@@ -1,8 +1,16 @@
 // Values as bodies, and as parts of JSON. Stored bytes are never parsed and written again, so all digits stay.
 import { isUtf8 } from "node:buffer";
-import { contextToText, type EncodingName, type RawRead, type RawValue } from "@coterie/client";
+import {
+  contextToText,
+  type EncodingName,
+  type Key,
+  type RawRead,
+  type RawValue,
+} from "@coterie/client";
 import { checkJsonDepth, VALUE_DEPTH_MAX } from "@coterie/core/internal";
 import * as z from "zod";
+import { bytesIn } from "./entries.ts";
+import { type Naming, nameSchema, nameToJson } from "./names.ts";
 import { invalid } from "./problem.ts";
 
 export const JSON_TYPE = "application/json";
@@ -21,19 +29,15 @@ export const UNSEEN = "unseen";
 const FORM_TYPE = "application/x-www-form-urlencoded";
 const LAST_DATE_MS = Date.UTC(9999, 11, 31);
 
-const base64Schema = z.strictObject({ base64: z.base64() });
 export const encodingSchema = z.enum(["json", "utf8", "bytes"]);
 
-/** A key or a group in JSON. */
-export const nameSchema = z
-  .union([z.string(), base64Schema], 'must be a string, or {"base64": "…"}')
-  .meta({ id: "Name", description: "Text, or base64 if the bytes are not UTF-8." });
-
-const valueSchema = z.object({
-  value: z.unknown().describe('As `encoding` says: any JSON, a string, or {"base64": "…"}.'),
-  encoding: encodingSchema,
-  expiresAt: z.iso.datetime().optional(),
-});
+const valueSchema = z
+  .object({
+    value: z.unknown().describe('As `encoding` says: any JSON, a string, or {"base64": "…"}.'),
+    encoding: encodingSchema,
+    expiresAt: z.iso.datetime().optional(),
+  })
+  .meta({ id: "Sibling" });
 
 export const stateSchema = z
   .object({
@@ -84,22 +88,35 @@ export function parseJson(bytes: Buffer): unknown {
   }
 }
 
+/** The key or the group that a body names. */
+export function keyOf(name: Key | { readonly base64: string }, { base64Keys }: Naming): Key {
+  if (name instanceof Uint8Array || (typeof name === "string" && !base64Keys)) return name;
+  const bytes = bytesIn(typeof name === "string" ? { base64: name } : name);
+  if (bytes !== undefined) return bytes;
+  throw invalid("with base64Keys, each key and group of the body must be valid base64");
+}
+
+/** The parameters that say how keys appear in an answer. */
+export interface Shown extends Naming {
+  readonly values?: boolean | undefined;
+}
+
 /** A key with what it holds, as JSON on one line. See `stateSchema`. */
 export function stateToJson(
   read: Omit<RawRead, "receipt">,
-  { keyBytes, groupBytes }: { keyBytes?: Uint8Array; groupBytes?: Uint8Array } = {},
-  withValues = true,
+  { keyBytes, groupBytes }: { keyBytes?: Uint8Array; groupBytes?: Uint8Array | undefined } = {},
+  shown: Shown = {},
 ): string {
   const { siblings, version } = read;
   const kind = ["absent", "value"][siblings.length] ?? "siblings";
   const facts = JSON.stringify({
-    key: keyBytes && nameToJson(keyBytes),
-    group: groupBytes && nameToJson(groupBytes),
+    key: keyBytes && nameToJson(keyBytes, shown),
+    group: groupBytes && nameToJson(groupBytes, shown),
     kind,
     version,
     context: version === undefined ? contextOf(read) : undefined,
   });
-  if (kind === "absent" || !withValues) return facts;
+  if (kind === "absent" || shown.values === false) return facts;
   const values = siblings.map(fieldsOf);
   const held = kind === "value" ? values[0] : `"siblings":[{${values.join("},{")}}]`;
   return `${facts.slice(0, -1)},${held}}`;
@@ -123,11 +140,6 @@ function fieldsOf({ bytes: given, encoding, expiresAtMs }: RawRead["siblings"][n
   if (encoding !== "bytes" && isUtf8(bytes))
     return `"value":${JSON.stringify(bytes.toString())},"encoding":"utf8"${expiry}`;
   return `"value":{"base64":"${bytes.toString("base64")}"},"encoding":"bytes"${expiry}`;
-}
-
-function nameToJson(name: Uint8Array): z.infer<typeof nameSchema> {
-  const bytes = bufferOf(name);
-  return isUtf8(bytes) ? bytes.toString() : { base64: bytes.toString("base64") };
 }
 
 function isJson(bytes: Buffer): boolean {

@@ -173,7 +173,7 @@ describe("conditions", () => {
     ["PUT lww/keys/kept", { "if-none-match": "*" }],
     ["PUT lww/keys/kept?fence=3", {}],
     ["PUT unknown/keys/kept", { "if-none-match": "*" }],
-    ["PUT linearizable/keys/kept", { "if-match": 'W/"5"' }],
+    ["PUT linearizable/keys/kept", { "if-match": '"5-six"' }],
     ["PUT linearizable/keys/kept", { "if-match": "" }],
     ["PUT linearizable/keys/kept", { "if-none-match": '"5"' }],
     ["PUT linearizable/keys/kept", { "if-unmodified-since": "Tue, 01 Jan 2030 00:00:00 GMT" }],

@@ -214,6 +214,19 @@ test("an outside validator accepts the OpenAPI document, which has the limits of
   );
 });
 
+test("the document gives generators 64-bit versions, and no unions but those of events and null", async () => {
+  const { json: document } = await world.one.send("GET /openapi.json");
+  const { Name, State, Change, LockTerm } = document.components.schemas;
+  expect(Name.type).toBe("string");
+  for (const schema of [
+    State.properties.version,
+    Change.properties.increment,
+    LockTerm.properties.token,
+  ])
+    expect(schema.format).toBe("int64");
+  expect(JSON.stringify(document).match(/"anyOf"/g)!.length).toBeLessThanOrEqual(2);
+});
+
 test("requests are counted, and a gateway without a node is alive and not ready", async () => {
   const client = await world.start({ store: await world.cluster.via("c") });
   await client.send("GET lww/keys/none");

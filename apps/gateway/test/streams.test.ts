@@ -2,6 +2,7 @@ import { Writable } from "node:stream";
 import { setImmediate as turn } from "node:timers/promises";
 import { expect, test } from "vitest";
 import { sendEvents } from "../src/event-stream.ts";
+import { WaitingAnswers } from "../src/waiting-answers.ts";
 import { JSON_BODY, twoGateways } from "./two-gateways.ts";
 
 const world = twoGateways();
@@ -87,6 +88,7 @@ test("no further event is made while the reader has not taken the last one", asy
     response,
     headers: {},
     signal: leaving.signal,
+    answers: new WaitingAnswers(),
     problemOf: undefined!,
   });
   await turn();

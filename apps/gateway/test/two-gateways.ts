@@ -69,7 +69,7 @@ export class Client {
   /** The events that have data. */
   async *events(path: string, headers = {}) {
     const { response } = await this.open(`GET ${path}`, headers);
-    expect(response.headers["content-type"]).toBe("text/event-stream");
+    expect(response.headers["content-type"]).toBe("text/event-stream; charset=utf-8");
     let fields: Record<string, string> = {};
     try {
       for await (const line of createInterface(response)) {

@@ -4,11 +4,11 @@ import {
   type BucketInfo,
   type BucketModeName,
   register,
-  type Store,
 } from "@coterie/client";
 import { durationToText } from "@coterie/core/internal";
 import * as z from "zod";
-import { endpoint, json } from "../endpoint.ts";
+import type { Limits } from "../caller.ts";
+import { type Call, endpoint, json } from "../endpoint.ts";
 import { BUCKET, duration, flag, TIMEOUT, whole } from "../parameters.ts";
 import { invalid, Problem } from "../problem.ts";
 
@@ -19,9 +19,9 @@ const bucketSchema = z
   .object({
     name: z.string(),
     mode: modeSchema,
-    n: z.int(),
-    r: z.int(),
-    w: z.int(),
+    n: z.int32(),
+    r: z.int32(),
+    w: z.int32(),
     ttl: z.string().optional(),
     home: z.string().optional(),
   })
@@ -43,11 +43,12 @@ export const listBuckets = endpoint({
   method: "GET",
   path: "/v1/buckets",
   summary: "List the buckets",
-  parameters: {},
+  parameters: TIMEOUT,
   answers: {
     200: { description: "All buckets.", body: z.object({ buckets: z.array(bucketSchema) }) },
   },
-  answer: async (_, { store }) => json({ buckets: (await store.buckets()).map(shown) }),
+  answer: async (_, { buckets, caller }) =>
+    json({ buckets: (await buckets.all(caller)).map(shown) }),
 });
 
 export const getBucket = endpoint({
@@ -55,10 +56,10 @@ export const getBucket = endpoint({
   method: "GET",
   path: PATH,
   summary: "Show the settings of a bucket",
-  parameters: BUCKET,
+  parameters: { ...BUCKET, ...TIMEOUT },
   answers: { 200: { description: "The bucket.", body: bucketSchema } },
-  async answer({ bucket }, { store }) {
-    const found = await find(store, bucket);
+  async answer({ bucket }, call) {
+    const found = await find(call, bucket);
     if (found !== undefined) return json(shown(found));
     throw new Problem("BUCKET_UNKNOWN", `there is no bucket "${bucket}"`);
   },
@@ -76,16 +77,17 @@ export const createBucket = endpoint({
     ...QUORUMS,
     ttl: TTL.optional(),
     home: z.string().optional().describe("The region of a linearizable bucket, or `all`."),
+    ...TIMEOUT,
   },
   answers: {
     200: { description: "The bucket was there.", body: bucketSchema },
     201: { description: "The bucket is new.", body: bucketSchema },
   },
   isIdempotent: true,
-  async answer({ bucket: name, mode, ttl, ...rest }, { store }) {
+  async answer({ bucket: name, mode, ttl, timeout: _, ...rest }, call) {
     const definition = { ...rest, ...(ttl && { ttlMs: ttl }) } as BucketDefinition;
-    const before = await find(store, name);
-    const bucket = before ?? (await create(store, name, mode, definition));
+    const before = await find(call, name);
+    const bucket = before ?? (await create(call, name, mode, definition));
     const isOther = ([field, value]: [string, unknown]): boolean =>
       bucket[field as keyof BucketInfo] !== value;
     if (!Object.entries({ mode, ...definition }).some(isOther))
@@ -104,18 +106,25 @@ export const alterBucket = endpoint({
   parameters: {
     ...BUCKET,
     ...QUORUMS,
-    ttl: z.union([z.literal("none"), TTL], "must be a duration, such as 30d, or none").optional(),
+    ttl: z
+      .union([z.literal("none"), TTL], "must be a duration, such as 30d, or none")
+      .meta({
+        anyOf: undefined,
+        type: "string",
+        description: "How long values live that are written without an expiry, or `none`.",
+      })
+      .optional(),
     ...TIMEOUT,
   },
   answers: { 200: { description: "The bucket after the change.", body: changedSchema } },
   isIdempotent: true,
-  async answer({ bucket: name, ttl, timeout: timeoutMs, r, w }, { store }) {
+  async answer({ bucket: name, ttl, r, w }, { store, caller }) {
     const settings = {
       ...(r && { r }),
       ...(w && { w }),
       ...(ttl && { ttlMs: ttl === "none" ? null : ttl }),
     };
-    const { bucket, unheard } = await store.alterBucket(name, { ...settings, timeoutMs });
+    const { bucket, unheard } = await store.alterBucket(name, { ...settings, ...caller.limits() });
     return json({ bucket: shown(bucket), unheard });
   },
 });
@@ -133,21 +142,22 @@ export const dropBucket = endpoint({
     ...TIMEOUT,
   },
   answers: { 200: { description: "The bucket as it was.", body: changedSchema } },
-  async answer({ bucket: name, confirm, keepSettings = false, timeout: timeoutMs }, { store }) {
+  async answer({ bucket: name, confirm, keepSettings = false }, { store, caller }) {
     if (confirm !== name)
       throw invalid("confirm must be the name of the bucket: nothing was dropped");
-    const { bucket, unheard } = await store.dropBucket(name, { keepSettings, timeoutMs });
+    const { bucket, unheard } = await store.dropBucket(name, { keepSettings, ...caller.limits() });
     return json({ bucket: shown(bucket), unheard });
   },
 });
 
 /** The SDK creates a bucket at its first use. Whether that read itself succeeds does not matter. */
 async function create(
-  store: Store,
+  call: Call,
   name: string,
   mode: BucketModeName,
   definition: BucketDefinition,
 ): Promise<BucketInfo> {
+  const { store, caller } = call;
   const open = {
     siblings: () => store.bucket(name, { definition }),
     lww: () => store.bucket(name, { merge: "lww", definition }),
@@ -155,18 +165,20 @@ async function create(
     linearizable: () => store.bucket(name, { mode: "linearizable", definition }),
   };
   let failure: unknown = new Problem("UNAVAILABLE", "not all nodes know the bucket yet: try again");
+  // With one answer, the read does not wait for a quorum that the cluster may lack.
+  const options = { ...caller.limits(), ...(mode !== "linearizable" && { r: 1 }) };
   await open[mode]()
-    .get("any")
+    .get("any", options as Limits)
     .catch((error: unknown) => {
       failure = error;
     });
-  const made = await find(store, name);
+  const made = await find(call, name);
   if (made === undefined) throw failure;
   return made;
 }
 
-async function find(store: Store, name: string): Promise<BucketInfo | undefined> {
-  return (await store.buckets()).find((bucket) => bucket.name === name);
+async function find({ buckets, caller }: Call, name: string): Promise<BucketInfo | undefined> {
+  return (await buckets.all(caller)).find((bucket) => bucket.name === name);
 }
 
 function shown({ name, mode, n, r, w, ttlMs, home }: BucketInfo): z.infer<typeof bucketSchema> {

@@ -3,6 +3,7 @@ import { createHash } from "node:crypto";
 import * as z from "zod";
 import { endpoint, json, type ServerEvent } from "../endpoint.ts";
 import {
+  BASE64_KEYS,
   BUCKET,
   duration,
   GROUP,
@@ -20,6 +21,7 @@ import { pageSchema, pageToJson, rangeOf } from "./listings.ts";
 const FEED_PATH = "/v1/buckets/{bucket}/feed";
 
 const STREAM = {
+  ...BASE64_KEYS,
   "Last-Event-ID": z.string().optional().describe("The id of the last event that was handled."),
   access_token: z
     .string()
@@ -49,10 +51,10 @@ export const watch = endpoint({
       isStream: true,
     },
   },
-  answer: (asked, { buckets }) =>
-    buckets.use(asked, async (bucket) => {
+  answer: (asked, { buckets, caller }) =>
+    buckets.use(asked, caller, async (bucket) => {
       const { key, r, "Last-Event-ID": lastId } = asked;
-      const options = { r, ...quorumOf(asked, bucket) };
+      const options = { r, timeoutMs: asked.timeout, ...quorumOf(asked, bucket) };
       if (key === undefined && asked.group === undefined)
         throw invalid(
           "a watch needs the parameter key or group. To follow a bucket, read its feed",
@@ -63,7 +65,11 @@ export const watch = endpoint({
         throw invalid(`a watch of a ${key === undefined ? "page" : "key"} takes no ${idle}`);
       const events = (signal: AbortSignal): AsyncIterable<ServerEvent> =>
         key === undefined
-          ? states(bucket.watchRange({ ...options, ...rangeOf(asked), signal }), pageToJson, lastId)
+          ? states(
+              bucket.watchRange({ ...options, ...rangeOf(asked), signal }),
+              (page) => pageToJson(page, asked),
+              lastId,
+            )
           : states(bucket.watch(key, { ...options, signal }), stateToJson, lastId);
       return { events };
     }),
@@ -105,15 +111,16 @@ export const readFeed = endpoint({
       isStream: true,
     },
   },
-  answer: (asked, { buckets }) =>
-    buckets.use(asked, async (bucket) => {
+  answer: (asked, { buckets, caller }) =>
+    buckets.use(asked, caller, async (bucket) => {
       // `EventSource` returns with its first URL, so the header is newer than the parameter.
-      const first = asked["Last-Event-ID"] || asked.cursor || (await bucket.feedCursor());
+      const first =
+        asked["Last-Event-ID"] || asked.cursor || (await bucket.feedCursor(caller.limits()));
       async function* events(signal: AbortSignal): AsyncGenerator<ServerEvent> {
         let wasCaughtUp: boolean | undefined;
         const pages = bucket.feed({ cursor: first, limit: asked.limit ?? 100, signal });
         for await (const { entries, cursor, caughtUp } of pages) {
-          const changed = entries.map((entry) => stateToJson(entry.read, entry)).join(",");
+          const changed = entries.map((entry) => stateToJson(entry.read, entry, asked)).join(",");
           const data = `{"entries":[${changed}],"cursor":"${cursor}","caughtUp":${caughtUp}}`;
           yield entries.length > 0 || caughtUp !== wasCaughtUp
             ? { id: cursor, data }
@@ -132,9 +139,9 @@ export const feedCursor = endpoint({
   summary: "Get a cursor for the changes from now on",
   parameters: { ...BUCKET, ...TIMEOUT },
   answers: { 200: { description: "The cursor.", body: z.object({ cursor: z.string() }) } },
-  answer: (asked, { buckets }) =>
-    buckets.use(asked, async (bucket) =>
-      json({ cursor: await bucket.feedCursor({ timeoutMs: asked.timeout }) }),
+  answer: (asked, { buckets, caller }) =>
+    buckets.use(asked, caller, async (bucket) =>
+      json({ cursor: await bucket.feedCursor(caller.limits()) }),
     ),
 });
 
@@ -150,9 +157,9 @@ export const enableFeed = endpoint({
   },
   answers: { 204: { description: "The bucket has a feed." } },
   isIdempotent: true,
-  answer: (asked, { buckets }) =>
-    buckets.use(asked, async (bucket) => {
-      await bucket.enableFeed({ keepMs: asked.keep, timeoutMs: asked.timeout });
+  answer: (asked, { buckets, caller }) =>
+    buckets.use(asked, caller, async (bucket) => {
+      await bucket.enableFeed({ keepMs: asked.keep, ...caller.limits() });
       return { status: 204 };
     }),
 });
@@ -165,9 +172,9 @@ export const disableFeed = endpoint({
   parameters: { ...BUCKET, ...TIMEOUT },
   answers: { 204: { description: "The bucket has no feed." } },
   isIdempotent: true,
-  answer: (asked, { buckets }) =>
-    buckets.use(asked, async (bucket) => {
-      await bucket.disableFeed({ timeoutMs: asked.timeout });
+  answer: (asked, { buckets, caller }) =>
+    buckets.use(asked, caller, async (bucket) => {
+      await bucket.disableFeed(caller.limits());
       return { status: 204 };
     }),
 });

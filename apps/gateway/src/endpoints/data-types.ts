@@ -17,7 +17,8 @@ import {
 } from "@coterie/client";
 import { whyRounded } from "@coterie/core/internal";
 import * as z from "zod";
-import { endpoint, json, notIdempotent, operationIdOf, parseBody } from "../endpoint.ts";
+import { endpoint, json, listIn, notIdempotent, operationIdOf, parseBody } from "../endpoint.ts";
+import { LIMITS } from "../limits.ts";
 import { needsMode } from "../open-buckets.ts";
 import { BOOKMARK, duration, IDEMPOTENCY_KEY, KEY, quorumOf, WRITE } from "../parameters.ts";
 import { invalid } from "../problem.ts";
@@ -35,9 +36,12 @@ const ACTIONS = [...(Object.keys(KINDS) as (keyof typeof KINDS)[]), "clear"] as 
 
 const changeSchema = z
   .strictObject({
+    // Only so many names are checked as the refusal of a long path needs.
     path: z
-      .array(z.string())
-      .max(32)
+      .preprocess(
+        (path) => (Array.isArray(path) ? path.slice(0, 33) : path),
+        z.array(z.string()).max(32),
+      )
       .optional()
       .describe("The names that lead to a field of a map."),
     increment: z.int().optional().describe("Adds to a counter."),
@@ -52,7 +56,7 @@ const changeSchema = z
     `needs exactly one of ${ACTIONS.join(", ")}`,
   )
   .meta({ id: "Change" });
-const changesSchema = z.array(changeSchema, 'must be a list, such as [{"add": "milk"}]').min(1);
+const changesSchema = z.array(changeSchema).min(1).max(LIMITS.keys);
 type Change = z.infer<typeof changeSchema>;
 
 /** The changes that are possible at one path. */
@@ -112,7 +116,13 @@ export const changeKey = endpoint({
       }),
     },
   },
-  async answer(asked, { store, buckets, body, bookmark }) {
+  async answer(asked, { store, buckets, caller, body, bookmark }) {
+    listIn(
+      body,
+      LIMITS.keys,
+      '{"add": "milk"}',
+      `a request has at most ${LIMITS.keys} changes: send several`,
+    );
     const changes = parseBody(changesSchema, body);
     // Nodes compare the items of data types as JavaScript reads them, so they cannot keep more digits.
     const why = whyRounded(body.toString());
@@ -125,11 +135,18 @@ export const changeKey = endpoint({
     if (operationId !== undefined && changes.some((change) => change.set !== undefined))
       throw notIdempotent("in a register, a repeat can replace a later write. Leave it out");
     const kind = changes.map(kindOf).find((each) => each !== undefined) ?? "register";
-    return buckets.use({ bucket: name }, async (raw, mode) => {
+    return buckets.use({ ...asked, group: undefined }, caller, async (raw, mode) => {
       if (mode !== undefined && mode !== "types") throw needsMode("types", "PATCH", raw);
       const whole = open(store, raw, kind);
       const bucket = group === undefined ? whole : whole.group(group);
-      const options = { w, ttlMs, bookmark, operationId, ...quorumOf(asked, raw) };
+      const options = {
+        w,
+        ttlMs,
+        bookmark,
+        operationId,
+        ...caller.limits(),
+        ...quorumOf(asked, raw),
+      };
       const work = (root: unknown): void => {
         for (const change of changes) apply(change, { [kind]: root });
       };
@@ -145,7 +162,7 @@ export const changeKey = endpoint({
 function open(store: Store, raw: RawBucket, kind: Kind): TypedBucket<unknown, unknown> {
   const kinds = opened.get(raw) ?? {};
   opened.set(raw, kinds);
-  kinds[kind] ??= store.bucket(raw.name, { type: TYPES[kind] });
+  kinds[kind] ??= store.bucket(raw.name, { type: TYPES[kind], recreate: false });
   return kinds[kind];
 }
 

@@ -6,6 +6,7 @@ import {
   type RawBucket,
   type RawRead,
   type RawValue,
+  type ReadOptions,
   type Seen,
   type WriteOptions,
   type Written,
@@ -34,7 +35,7 @@ import {
   READ,
   WRITE,
 } from "../parameters.ts";
-import { invalid, Problem } from "../problem.ts";
+import { invalid, mismatch, Problem, problemOf, unlessRepeated } from "../problem.ts";
 import {
   bufferOf,
   CONTENT_TYPES,
@@ -50,12 +51,18 @@ import {
 export const KEY_PATH = "/v1/buckets/{bucket}/keys/{key}";
 const NOTHING_SEEN: Seen = { context: new Uint8Array(0) };
 
-/** `*`, or a list of versions. A shell often removes the quotation marks, so they are optional. */
+/**
+ * A shell often removes the quotation marks. A proxy that compresses makes an ETag weak, or adds its coding to it. The
+ * version in it still names exactly one value.
+ */
+const TAG = String.raw`(W/)?"?\d{1,16}(-(gzip|br|zstd|deflate))?"?`;
+
+/** `*`, or a list of versions. */
 function entityTags(description: string): z.ZodType<"*" | number[] | undefined> {
-  const error = 'must be * or the ETag of an answer, such as "12". A proxy must not change ETags';
+  const error = 'must be *, or the ETag or the Coterie-Version of an answer, such as "12"';
   return z
     .string()
-    .regex(/^(\*|"?\d{1,16}"?(\s*,\s*"?\d{1,16}"?)*)$/, error)
+    .regex(new RegExp(String.raw`^(\*|${TAG}(\s*,\s*${TAG})*)$`), error)
     .transform((text) => (text === "*" ? text : text.match(/\d+/g)!.map(Number)))
     .optional()
     .describe(description);
@@ -83,19 +90,24 @@ const DELETE = {
 };
 const PUT = { ...DELETE, ...EXPIRY };
 
+const writtenSchema = z
+  .object({
+    detail: z.string().describe("What the write has done, in words."),
+    replaced: z.int32().optional().describe("Without a context: how many values the key had."),
+    encoding: encodingSchema.optional().describe("How the value was stored."),
+    version: z.int().optional(),
+    context: z.string().optional(),
+    acknowledged: z.array(z.string()).describe("The nodes that have confirmed the write."),
+  })
+  .meta({ id: "Written" });
+type Outcome = Omit<z.infer<typeof writtenSchema>, "acknowledged"> & {
+  acknowledged: readonly string[];
+};
+
 const WRITTEN: Described = {
   description: "The write is on the disks of enough replicas.",
-  headers: ["ETag", "Coterie-Context"],
-  body: z
-    .object({
-      detail: z.string().describe("What the write has done, in words."),
-      replaced: z.int().optional().describe("Without a context: how many values the key had."),
-      encoding: encodingSchema.optional().describe("How the value was stored."),
-      version: z.int().optional(),
-      context: z.string().optional(),
-      acknowledged: z.array(z.string()).describe("The nodes that have confirmed the write."),
-    })
-    .meta({ id: "Written" }),
+  headers: ["ETag", "Coterie-Version", "Coterie-Context"],
+  body: writtenSchema,
 };
 
 export const getKey = endpoint({
@@ -108,7 +120,7 @@ export const getKey = endpoint({
     200: {
       description: "The value, as it was written.",
       body: "value",
-      headers: ["ETag", "Coterie-Context", "Coterie-Expires-At"],
+      headers: ["ETag", "Coterie-Version", "Coterie-Context", "Coterie-Expires-At"],
     },
     300: {
       description: "The key has concurrent values. Merge them, and write with the context.",
@@ -117,13 +129,13 @@ export const getKey = endpoint({
     },
     304: { description: "The key still has the version of `If-None-Match`." },
   },
-  answer: (asked, { buckets, bookmark }) =>
-    buckets.use(asked, async (bucket, mode) => {
+  answer: (asked, { buckets, caller, bookmark }) =>
+    buckets.use(asked, caller, async (bucket, mode) => {
       refuseConditions(asked, bucket);
-      const options = { r: asked.r, bookmark, ...quorumOf(asked, bucket) };
+      const options = { r: asked.r, bookmark, ...caller.limits(), ...quorumOf(asked, bucket) };
       const read = await bucket.get(asked.key, options);
       const { siblings, version = 0 } = read;
-      const headers = headersOf(read);
+      const headers = headersOf({ version: read.version, context: contextOf(read) });
       if (siblings.length === 0) {
         const why = mode ? "the key has no value" : `there is no bucket "${bucket.name}" yet`;
         throw new Problem("NOT_FOUND", why, { headers });
@@ -169,13 +181,40 @@ export const touchKey = endpoint({
     200: { description: "Whether the key has a value.", body: z.object({ found: z.boolean() }) },
   },
   isIdempotent: true,
-  answer: (asked, { buckets, bookmark }) =>
-    buckets.use(asked, async (bucket, mode) => {
+  answer: (asked, { buckets, caller, bookmark }) =>
+    buckets.use(asked, caller, async (bucket, mode) => {
       if (mode !== "lww") throw needsMode("lww", "a touch", bucket);
-      const options = { w: asked.w, bookmark, ...quorumOf(asked, bucket), ...expiryOf(asked) };
+      const options = {
+        w: asked.w,
+        bookmark,
+        ...caller.limits(),
+        ...quorumOf(asked, bucket),
+        ...expiryOf(asked),
+      };
       return json({ found: await bucket.touch(asked.key, options) });
     }),
 });
+
+async function write(
+  asked: Asked<typeof PUT>,
+  call: Call,
+  value: RawValue | undefined,
+): Promise<Answer> {
+  const isRepeatable = asked["Idempotency-Key"] !== undefined;
+  const outcome = await call.buckets
+    .use(asked, call.caller, (bucket, mode) => prepareWrite(asked, call, bucket, mode, value)())
+    .catch((error: unknown) => {
+      const problem = error instanceof CoterieError ? problemOf(error, isRepeatable) : error;
+      throw problem instanceof Problem ? unlessRepeated(problem, isRepeatable) : problem;
+    });
+  const { version, context } = outcome;
+  return {
+    status: exactVersionOf(asked) === 0 && value !== undefined ? 201 : 200,
+    // An absent key has no ETag.
+    headers: value === undefined && version !== undefined ? {} : headersOf({ version, context }),
+    body: JSON.stringify(outcome),
+  };
+}
 
 /** One put or delete of a request. */
 interface Write {
@@ -184,56 +223,68 @@ interface Write {
   /** Undefined for a delete. */
   readonly value: RawValue | undefined;
   readonly options: WriteOptions;
-  /** Sends it. A read before it has used a part of the request's time. */
+  /** The read on which the write will be based. */
+  read(options?: ReadOptions): Promise<RawRead>;
   send(seen: Seen, ifVersion?: number): Promise<Written>;
-  leftMs(): number;
 }
 
-function write(asked: Asked<typeof PUT>, call: Call, value: RawValue | undefined): Promise<Answer> {
-  const { key, group, fence, ttl, expiresAt, timeout = 5_000 } = asked;
+/** Checks a put, or without `value` a delete. Returns the function that carries it out. */
+export function prepareWrite(
+  asked: Asked<typeof PUT>,
+  { caller, bookmark }: Call,
+  bucket: RawBucket,
+  mode: BucketModeName | undefined,
+  value: RawValue | undefined,
+): () => Promise<Outcome> {
+  refuseConditions(asked, bucket);
+  if (mode === "types" && value !== undefined)
+    throw invalid(`bucket "${bucket.name}" has data types: change its keys with PATCH`);
+  if (mode === undefined && value === undefined)
+    throw new Problem("BUCKET_UNKNOWN", `there is no bucket "${bucket.name}"`);
+  const { key, group, fence, ttl, expiresAt, w } = asked;
   const conditions = [asked["Coterie-Context"], asked["If-Match"], fence];
   const facts = [asked.bucket, group, key, value?.encoding, ttl, expiresAt, ...conditions];
-  const operationId = operationIdOf(asked["Idempotency-Key"], facts, call.body);
-  const endMs = performance.now() + timeout;
-  const leftMs = (): number => Math.max(1, Math.ceil(endMs - performance.now()));
-  return call.buckets.use(asked, (bucket, mode) => {
-    refuseConditions(asked, bucket);
-    if (mode === "types" && value !== undefined)
-      throw invalid(`bucket "${bucket.name}" has data types: change its keys with PATCH`);
-    if (mode === undefined && value === undefined)
-      throw new Problem("BUCKET_UNKNOWN", `there is no bucket "${bucket.name}"`);
-    const options = {
-      ...quorumOf(asked, bucket),
-      w: asked.w,
-      bookmark: call.bookmark,
-      operationId,
-    };
-    const send: Write["send"] = (seen, ifVersion) => {
-      const all = { ...options, timeoutMs: leftMs(), ifVersion, fence };
-      if (value === undefined) return bucket.delete(key, seen, all);
-      return bucket.put(key, value, seen, { ...all, ...expiryOf(asked) });
-    };
-    const one = { asked, bucket, value, options, send, leftMs };
-    return mode === "linearizable" ? writeVersion(one) : writeWithContext(one, mode ?? "siblings");
-  });
+  const operationId = operationIdOf(
+    asked["Idempotency-Key"],
+    facts,
+    value?.bytes ?? NOTHING_SEEN.context,
+  );
+  const options = { ...quorumOf(asked, bucket), w, bookmark, operationId };
+  const expiry = expiryOf(asked);
+  const read: Write["read"] = async (quorum) => {
+    const found = await bucket.get(key, { ...quorum, ...caller.limits() });
+    await caller.confirm();
+    return found;
+  };
+  const send: Write["send"] = (seen, ifVersion) => {
+    const all = { ...options, ...caller.limits(), ifVersion, fence };
+    if (value === undefined) return bucket.delete(key, seen, all);
+    return bucket.put(key, value, seen, { ...all, ...expiry });
+  };
+  const one = { asked, bucket, value, options, read, send };
+  return mode === "linearizable"
+    ? prepareVersion(one)
+    : prepareWithContext(one, mode ?? "siblings");
 }
 
 /** Without a context, a write replaces all that the key has, as HTTP says. With siblings, that takes a read. */
-async function writeWithContext(one: Write, mode: BucketModeName): Promise<Answer> {
+function prepareWithContext(one: Write, mode: BucketModeName): () => Promise<Outcome> {
   const { asked, bucket, value, options, send } = one;
   const text = asked["Coterie-Context"];
   if (options.operationId !== undefined && mode === "lww")
     throw notIdempotent("in an lww bucket, a repeat can replace a later write. Leave it out");
   if (text === UNSEEN && value === undefined)
-    throw invalid(`a delete with the context "${UNSEEN}" deletes nothing: leave the header out`);
+    throw invalid(
+      `a delete with the context "${UNSEEN}" deletes nothing: leave Coterie-Context out`,
+    );
   if (text !== undefined) {
-    const written = await send(text === UNSEEN ? NOTHING_SEEN : seenOf(text));
-    if (mode === "lww")
-      return answerTo(one, written, "any older value, as always in an lww bucket");
-    return answerTo(one, written, text === UNSEEN ? "nothing" : "what the context has seen");
+    const seen = text === UNSEEN ? NOTHING_SEEN : seenOf(text);
+    const covered = text === UNSEEN ? "nothing" : "what the context has seen";
+    const what = mode === "lww" ? "any older value, as always in an lww bucket" : covered;
+    return async () => outcomeOf(one, await send(seen), what);
   }
   if (mode !== "siblings")
-    return answerTo(one, await send(NOTHING_SEEN), "any value that the key had");
+    return async () => outcomeOf(one, await send(NOTHING_SEEN), "any value that the key had");
   if (options.operationId !== undefined)
     throw notIdempotent(
       `without a context, a repeat would replace later writes. Send Coterie-Context from a read, or "${UNSEEN}" for a new key`,
@@ -241,13 +292,13 @@ async function writeWithContext(one: Write, mode: BucketModeName): Promise<Answe
   // A write that needs few replicas must not fail for its read.
   const { w, operationId: _, ...quorum } = options;
   const isFewer = w !== undefined && !asked.strict && w < (bucket.readNumbers?.r ?? 2);
-  const read = await bucket
-    .get(asked.key, { ...quorum, r: isFewer ? w : undefined })
-    .catch(adviseWriter);
-  const { length } = read.siblings;
-  const had = ["nothing, because the key had no value", "the value that the key had"][length];
-  const what = had ?? `all ${length} concurrent values that the key had`;
-  return answerTo(one, await send(read), what, length);
+  return async () => {
+    const read = await one.read({ ...quorum, r: isFewer ? w : undefined }).catch(adviseWriter);
+    const { length } = read.siblings;
+    const had = ["nothing, because the key had no value", "the value that the key had"][length];
+    const what = had ?? `all ${length} concurrent values that the key had`;
+    return outcomeOf(one, await send(read), what, length);
+  };
 }
 
 function adviseWriter(error: unknown): never {
@@ -256,15 +307,23 @@ function adviseWriter(error: unknown): never {
   throw new Problem("FORBIDDEN", `${error.message}. ${advice}`);
 }
 
-async function writeVersion(one: Write): Promise<Answer> {
-  const { asked, bucket, options, send, leftMs } = one;
+/** The one version that the conditions allow. 0: the key must be absent. */
+function exactVersionOf({
+  "If-Match": wanted,
+  "If-None-Match": unwanted,
+}: Asked<typeof CONDITIONS>): number | undefined {
+  if (unwanted === "*") return 0;
+  return Array.isArray(wanted) && wanted.length === 1 ? wanted[0] : undefined;
+}
+
+function prepareVersion(one: Write): () => Promise<Outcome> {
+  const { asked, options, read, send } = one;
   const { "If-Match": wanted, "If-None-Match": unwanted } = asked;
   if (asked["Coterie-Context"] !== undefined)
     throw invalid("a linearizable key has no context: send its ETag as If-Match");
   if (unwanted !== undefined && (unwanted !== "*" || wanted !== undefined))
     throw invalid("a write takes either If-Match, or If-None-Match: *");
-  const isOneVersion = Array.isArray(wanted) && wanted.length === 1;
-  const exact = unwanted === "*" ? 0 : isOneVersion ? wanted[0] : undefined;
+  const exact = exactVersionOf(asked);
   if (options.operationId !== undefined && !exact)
     throw notIdempotent(
       `a linearizable key recognises a repeat only with the ETag of a value in If-Match. ${exact === 0 ? "Repeat If-None-Match: * without this header, and read the key after a 412" : "Read the key and send its ETag, or leave out this header"}`,
@@ -272,44 +331,49 @@ async function writeVersion(one: Write): Promise<Answer> {
   if (exact !== undefined || wanted === undefined) {
     const what =
       exact === 0 ? "nothing" : exact ? `version ${exact}` : "any value that the key had";
-    const answer = answerTo(one, await send(NOTHING_SEEN, exact), what);
-    return exact === 0 && one.value !== undefined ? { ...answer, status: 201 } : answer;
+    return async () => outcomeOf(one, await send(NOTHING_SEEN, exact), what);
   }
-  for (;;) {
-    const { version = 0 } = await bucket.get(asked.key, { timeoutMs: leftMs() });
-    if (!matches(wanted, version)) throw mismatch(version);
-    try {
-      return answerTo(one, await send(NOTHING_SEEN, version), `version ${version}`);
-    } catch (error) {
-      if (!(error instanceof CoterieError && error.code === "VERSION_MISMATCH")) throw error;
+  return async () => {
+    for (;;) {
+      const { version = 0 } = await read();
+      if (!matches(wanted, version)) throw mismatch(version);
+      try {
+        return outcomeOf(one, await send(NOTHING_SEEN, version), `version ${version}`);
+      } catch (error) {
+        if (!(error instanceof CoterieError && error.code === "VERSION_MISMATCH")) throw error;
+      }
     }
-  }
+  };
 }
 
-function answerTo({ value }: Write, written: Written, what: string, replaced?: number): Answer {
+function outcomeOf({ value }: Write, written: Written, what: string, replaced?: number): Outcome {
   const { version, receipt } = written;
-  const body = JSON.stringify({
+  return {
     detail: value === undefined ? `deleted ${what}` : `written, and replaced ${what}`,
     replaced,
     encoding: value?.encoding,
     version,
     context: version === undefined ? contextOf(written) : undefined,
     acknowledged: receipt.acknowledged,
-  });
-  // An absent key has no ETag.
-  return { body, headers: value === undefined && version !== undefined ? {} : headersOf(written) };
+  };
 }
 
-function headersOf(seen: Pick<RawRead, "context" | "version">): Record<string, string> {
-  if (seen.version === undefined) return { "coterie-context": contextOf(seen) };
-  return seen.version === 0 ? {} : { etag: `"${seen.version}"` };
+/** Some proxies remove the ETag of what they compress, so the version also has a header of its own. */
+function headersOf(seen: {
+  version?: number | undefined;
+  context: string | undefined;
+}): Record<string, string> {
+  if (seen.version === undefined) return { "coterie-context": seen.context! };
+  return seen.version === 0
+    ? {}
+    : { etag: `"${seen.version}"`, "coterie-version": `${seen.version}` };
 }
 
 function seenOf(text: string): Seen {
   try {
     return contextFromText(text);
   } catch {
-    throw invalid("Coterie-Context is damaged: pass the header of a read unchanged");
+    throw invalid("Coterie-Context is damaged: pass that of a read unchanged");
   }
 }
 
@@ -322,9 +386,4 @@ function refuseConditions(asked: Asked<typeof CONDITIONS & typeof FENCE>, bucket
 /** Undefined if there is no such condition. */
 function matches(tags: "*" | number[] | undefined, version: number): boolean | undefined {
   return tags === "*" ? version > 0 : tags?.includes(version);
-}
-
-function mismatch(version: number): Problem {
-  const fact = version === 0 ? "is absent" : `has version ${version}`;
-  return new Problem("VERSION_MISMATCH", `the key ${fact}: read it, and decide again`, { version });
 }

@@ -3,9 +3,19 @@ import type { RangeOptions, RangePage, RawBucket, RawEntry, ReadOptions } from "
 import * as z from "zod";
 import { endpoint } from "../endpoint.ts";
 import { LIMITS } from "../limits.ts";
-import { type Asked, BOOKMARK, BUCKET, flag, GROUP, quorumOf, RANGE, READ } from "../parameters.ts";
+import {
+  type Asked,
+  BASE64_KEYS,
+  BOOKMARK,
+  BUCKET,
+  flag,
+  GROUP,
+  quorumOf,
+  RANGE,
+  READ,
+} from "../parameters.ts";
 import { invalid } from "../problem.ts";
-import { bufferOf, stateSchema, stateToJson } from "../values.ts";
+import { bufferOf, type Shown, stateSchema, stateToJson } from "../values.ts";
 
 export const pageSchema = z
   .object({
@@ -20,6 +30,7 @@ const LIST = {
   ...RANGE,
   cursor: z.string().min(1, "is empty").optional().describe("`next` of the page before."),
   values: flag("With `false`, the entries have no values.").optional(),
+  ...BASE64_KEYS,
   ...READ,
   ...BOOKMARK,
 };
@@ -34,14 +45,14 @@ export const listKeys = endpoint({
   summary: "Read a page of a group's keys in order, or of all keys of a bucket",
   parameters: LIST,
   answers: { 200: { description: "One page.", body: pageSchema } },
-  answer: (asked, call) =>
-    call.buckets.use(asked, async (bucket) => {
-      const { r, cursor, values } = asked;
+  answer: (asked, { buckets, caller, bookmark, lasts }) =>
+    buckets.use(asked, caller, async (bucket) => {
+      const { r, cursor } = asked;
       const read = { r, ...quorumOf(asked, bucket) };
       const page = await (asked.group === undefined
-        ? pageOfBucket(bucket, asked, { ...read, signal: call.lasts() })
-        : bucket.range({ ...read, ...rangeOf(asked), cursor, bookmark: call.bookmark }));
-      return { body: pageToJson(page, values) };
+        ? pageOfBucket(bucket, asked, { ...read, ...caller.limitsOfScan(lasts()) })
+        : bucket.range({ ...read, ...rangeOf(asked), cursor, bookmark, ...caller.limits() }));
+      return { body: pageToJson(page, asked) };
     }),
 });
 
@@ -65,8 +76,8 @@ export function rangeOf({
   };
 }
 
-export function pageToJson({ entries, next }: RangePage<RawEntry>, withValues?: boolean): string {
-  const states = entries.map((entry) => stateToJson(entry, entry, withValues));
+export function pageToJson({ entries, next }: RangePage<RawEntry>, shown: Shown): string {
+  const states = entries.map((entry) => stateToJson(entry, entry, shown));
   return `{"entries":[${states.join(",")}],"next":${JSON.stringify(next ?? null)}}`;
 }
 
@@ -83,11 +94,17 @@ async function pageOfBucket(
   const start = cursor === undefined ? {} : startOf(cursor, bucket.name);
   const entries: RawEntry[] = [];
   let bytes = 0;
-  for await (const entry of bucket.entries({ ...options, ...start, prefix })) {
-    if (entries.length === limit || bytes >= LIMITS.pageBytes)
-      return { entries, next: cursorAfter(entries.at(-1)!, bucket.name) };
-    entries.push(entry);
-    for (const sibling of entry.siblings) bytes += sibling.bytes.length;
+  try {
+    for await (const entry of bucket.entries({ ...options, ...start, prefix })) {
+      if (entries.length === limit || bytes >= LIMITS.pageBytes)
+        return { entries, next: cursorAfter(entries.at(-1)!, bucket.name) };
+      entries.push(entry);
+      for (const sibling of entry.siblings) bytes += sibling.bytes.length;
+    }
+  } catch (error) {
+    // The time is over. The next request goes on behind what this one has found.
+    if (!options.signal?.aborted || entries.length === 0) throw error;
+    return { entries, next: cursorAfter(entries.at(-1)!, bucket.name) };
   }
   return { entries, next: undefined };
 }

@@ -14,7 +14,9 @@ const TERM: Described = {
   body: z
     .object({
       token: z.int().describe("Pass it as `fence` to writes, and to renew or release the lock."),
-      validMs: z.int().describe("How long the lock holds, counted from when the request was sent."),
+      validMs: z
+        .int32()
+        .describe("How long the lock holds, counted from when the request was sent."),
     })
     .meta({ id: "LockTerm" }),
 };
@@ -59,8 +61,8 @@ export const renewLock = endpoint({
   parameters: HOLDER,
   answers: { 200: TERM },
   isIdempotent: true,
-  answer: async ({ name, token, timeout: timeoutMs }, { store }) =>
-    json(await store.lease(name).renew(token, { timeoutMs })),
+  answer: async ({ name, token }, { store, caller }) =>
+    json(await store.lease(name).renew(token, caller.limits())),
 });
 
 export const releaseLock = endpoint({
@@ -76,8 +78,8 @@ export const releaseLock = endpoint({
     },
   },
   isIdempotent: true,
-  answer: async ({ name, token, timeout: timeoutMs }, { store }) =>
-    json({ released: await store.lease(name).release(token, { timeoutMs }) }),
+  answer: async ({ name, token }, { store, caller }) =>
+    json({ released: await store.lease(name).release(token, caller.limits()) }),
 });
 
 export const getLock = endpoint({
@@ -96,8 +98,8 @@ export const getLock = endpoint({
       }),
     },
   },
-  async answer({ name, timeout: timeoutMs }, { store }) {
-    const holder = await store.lease(name).holder({ timeoutMs });
+  async answer({ name }, { store, caller }) {
+    const holder = await store.lease(name).holder(caller.limits());
     if (holder === undefined) throw new Problem("NOT_FOUND", "nobody holds the lock");
     return json(holder);
   },

@@ -1,7 +1,7 @@
 // Transactions, in the form that `coterie commit` reads.
 import { CoterieError, type Key } from "@coterie/client";
 import * as z from "zod";
-import { endpoint, json, notIdempotent, operationIdOf } from "../endpoint.ts";
+import { endpoint, json, listIn, notIdempotent, operationIdOf } from "../endpoint.ts";
 import {
   atomicOf,
   ENTRIES_MAX,
@@ -9,18 +9,19 @@ import {
   type EntryField,
   EXAMPLE_ENTRY,
   entryOf,
+  type Fields,
   fieldsOf,
   MalformedEntry,
-  partsOf,
   TOO_MANY_ENTRIES,
 } from "../entries.ts";
+import { type Naming, nameSchema } from "../names.ts";
 import { needsMode } from "../open-buckets.ts";
-import { BUCKET, FENCE, IDEMPOTENCY_KEY, TIMEOUT } from "../parameters.ts";
-import { invalid, Problem } from "../problem.ts";
-import { bufferOf, encodingSchema, nameSchema, parseJson } from "../values.ts";
+import { BASE64_KEYS, BUCKET, FENCE, IDEMPOTENCY_KEY, TIMEOUT } from "../parameters.ts";
+import { invalid, problemOf, unlessRepeated } from "../problem.ts";
+import { bufferOf, encodingSchema, keyOf } from "../values.ts";
 
 /** Describes what `entryOf` reads. */
-const entrySchema = z
+export const entrySchema = z
   .strictObject({
     put: nameSchema,
     delete: nameSchema,
@@ -40,7 +41,7 @@ export const commit = endpoint({
   path: "/v1/buckets/{bucket}/commit",
   summary:
     "Check, put and delete up to 100 keys of a linearizable bucket, all together or not at all",
-  parameters: { ...BUCKET, ...FENCE, ...TIMEOUT, ...IDEMPOTENCY_KEY },
+  parameters: { ...BUCKET, ...FENCE, ...TIMEOUT, ...BASE64_KEYS, ...IDEMPOTENCY_KEY },
   body: z.array(entrySchema).min(1).max(ENTRIES_MAX),
   answers: {
     200: {
@@ -48,10 +49,12 @@ export const commit = endpoint({
       body: z.object({ version: z.int().describe("Of all written keys. 0 if there are none.") }),
     },
   },
-  async answer(asked, { buckets, body }) {
-    const entries = entriesIn(body);
-    const { fence, timeout: timeoutMs } = asked;
-    const operationId = operationIdOf(asked["Idempotency-Key"], [asked.bucket, fence], body);
+  async answer(asked, { buckets, caller, body }) {
+    const entries = entriesIn(listIn(body, ENTRIES_MAX, EXAMPLE_ENTRY, TOO_MANY_ENTRIES), asked);
+    if (entries.length === 0) throw invalid(`body: there is no entry, such as ${EXAMPLE_ENTRY}`);
+    const { fence, base64Keys } = asked;
+    const facts = [asked.bucket, fence, ...(base64Keys ? ["base64"] : [])];
+    const operationId = operationIdOf(asked["Idempotency-Key"], facts, body);
     const written = entries.filter(({ action }) => action !== "check");
     if (
       operationId !== undefined &&
@@ -61,25 +64,27 @@ export const commit = endpoint({
       throw notIdempotent(
         "a repeat is recognised only if a put or a delete has an ifVersion above 0. Instead, let the transaction create a key for its job, with ifVersion 0",
       );
-    return buckets.use(asked, async (bucket, mode) => {
+    return buckets.use(asked, caller, async (bucket, mode) => {
       if (mode !== "linearizable") throw needsMode("linearizable", "a transaction", bucket);
       const atomic = atomicOf(bucket, entries);
-      const { version } = await atomic.commit({ fence, timeoutMs, operationId }).catch((error) => {
-        throw withNamesOf(entries, error);
-      });
+      const { version } = await atomic
+        .commit({ fence, operationId, ...caller.limits() })
+        .catch((error) => {
+          if (!(error instanceof CoterieError) || error.code !== "VERSION_MISMATCH") throw error;
+          const isRepeatable = operationId !== undefined || written.length === 0;
+          const mismatches = mismatchesOf(entries, error, asked);
+          throw unlessRepeated(problemOf(error, isRepeatable).with({ mismatches }), isRepeatable);
+        });
       return json({ version });
     });
   },
 });
 
-function entriesIn(body: Buffer): Entry[] {
-  const list = parseJson(body);
-  if (!Array.isArray(list) || list.length === 0)
-    throw invalid(`body: must be a list, such as [${EXAMPLE_ENTRY}]`);
-  if (list.length > ENTRIES_MAX) throw invalid(TOO_MANY_ENTRIES);
-  return partsOf(body.toString()).map((text, i) => {
+export function entriesIn(texts: readonly string[], naming: Naming, allowed?: Fields): Entry[] {
+  return texts.map((text, i) => {
     try {
-      return entryOf(new Map(fieldsOf(text)));
+      const { key, group, ...rest } = entryOf(new Map(fieldsOf(text)), allowed);
+      return { ...rest, key: keyOf(key, naming), group: group && keyOf(group, naming) };
     } catch (error) {
       throw error instanceof MalformedEntry ? invalid(`body[${i}]: ${error.message}`) : error;
     }
@@ -87,18 +92,23 @@ function entriesIn(body: Buffer): Entry[] {
 }
 
 /** The SDK names the keys that have changed as text. The answer names them as the request did, also in base64. */
-function withNamesOf(entries: readonly Entry[], error: unknown): unknown {
-  if (!(error instanceof CoterieError) || error.mismatches === undefined) return error;
+function mismatchesOf(
+  entries: readonly Entry[],
+  { mismatches }: CoterieError,
+  { base64Keys }: Naming,
+) {
   const textOf = (name?: Key) => (typeof name === "object" ? bufferOf(name).toString() : name);
-  const asGiven = (name?: Key) =>
-    typeof name === "object" ? { base64: bufferOf(name).toString("base64") } : name;
-  const mismatches = error.mismatches.map((changed) => {
+  const asGiven = (name: Key) => {
+    if (typeof name === "string") return name;
+    const base64 = bufferOf(name).toString("base64");
+    return base64Keys ? base64 : { base64 };
+  };
+  return mismatches?.map((changed) => {
     const { key, group } =
       entries
         .filter(({ ifVersion = changed.version }) => ifVersion !== changed.version)
         .find(({ key, group }) => textOf(key) === changed.key && textOf(group) === changed.group) ??
       changed;
-    return { ...changed, key: asGiven(key), group: asGiven(group) };
+    return { key: asGiven(key), group: group && asGiven(group), version: changed.version };
   });
-  return new Problem("VERSION_MISMATCH", error.message, { mismatches });
 }

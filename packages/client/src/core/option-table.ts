@@ -68,7 +68,7 @@ export const OPTION_TABLE = {
     touch: TOUCH,
   },
   typed: {
-    bucket: ["type", "definition", "regions", "defaults"],
+    bucket: ["type", "definition", "recreate", "regions", "defaults"],
     ...READS,
     ...FEED,
     delete: [...WRITE, "seen"],

@@ -70,6 +70,8 @@ export interface TypeOptions<Bucket, Value = unknown> {
   readonly regions?: "local" | "each" | undefined;
   /** Applies when the bucket is created. Other settings are an error, or a warning if somebody has changed them. */
   readonly definition?: BucketDefinition;
+  /** With `false`, calls fail on a dropped bucket. A bucket that never existed then gets the default settings. */
+  readonly recreate?: boolean | undefined;
 }
 
 /** How a bucket that resolves conflicts is opened. `{ mode: "lww" }` and `{ merge: "lww" }` are the same. */
@@ -375,7 +377,7 @@ export class Store implements AsyncDisposable {
     const gate = new OptionGate(kind, this.#warnOnce, () => defaults);
     const definition = this.#gate("store").take("definition", given);
     if (kind === "typed")
-      return this.#typedBucket(name, (options as TypeOptions<unknown>).type, definition, gate);
+      return this.#typedBucket(name, options as TypeOptions<unknown>, definition, gate);
     checkEncoding(encoding);
     const codec = new ValueCodec(name, encoding, schema, this.#warnOnce, this.#sender);
     if (kind === "linearizable")
@@ -405,8 +407,9 @@ export class Store implements AsyncDisposable {
     gate: OptionGate,
     mode?: BucketModeName,
     definition: BucketDefinition = {},
+    creates = true,
   ): Scope {
-    const ready = this.#guard.readinessOf(bucket, mode, definition);
+    const ready = this.#guard.readinessOf(bucket, mode, definition, creates);
     const parts = { bucket, gate, ready, kvClient: this.#kvClient, view: this.#view };
     const shared = { sender: this.#sender, admin: this.#admin, timeoutMs: this.#ports.timeoutMs };
     return { feed: new Feed({ ...parts, ...shared }), operations: this.#operations, ...parts };
@@ -425,7 +428,7 @@ export class Store implements AsyncDisposable {
 
   #typedBucket<Bucket>(
     name: string,
-    type: TypeOptions<Bucket>["type"],
+    { type, recreate }: TypeOptions<Bucket>,
     definition: BucketDefinition,
     gate: OptionGate,
   ): Bucket {
@@ -435,7 +438,7 @@ export class Store implements AsyncDisposable {
         "type must be the result of counter(), set(), register(), flag(), map({ … }) or record(…): write { type: set() }, with the parentheses",
       );
     }
-    const scope = this.#scope(name, gate, "types", definition);
+    const scope = this.#scope(name, gate, "types", definition, recreate);
     const calls = new BucketWithCodec(
       scope,
       new ValueCodec<unknown>(name, "json", undefined, this.#warnOnce),

@@ -92,19 +92,21 @@ export class BucketGuard {
    * pass. A raw bucket has no `mode`, and is neither checked nor created.
    *
    * The check trusts what this client knows, so that opening a bucket costs no request. If the first call shows that
-   * the bucket was dropped since, the client asks the nodes, and begins once more.
+   * the bucket was dropped since, the client asks the nodes, and begins once more. Unless it `creates`, the check leaves
+   * an absent bucket to the nodes, which refuse it if it was dropped.
    */
   readinessOf(
     name: string,
     mode: BucketModeName | undefined,
     definition: BucketDefinition,
+    creates = true,
   ): Readiness {
     let check: Promise<void> | undefined;
     let refreshed: Promise<void> | undefined;
     let isInUse = false;
     const checked = (): Promise<void> => {
       check ??= Promise.resolve(refreshed)
-        .then(() => mode && this.#check(name, mode, definition))
+        .then(() => mode && this.#check(name, mode, definition, creates))
         .catch((error) => {
           check = undefined;
           throw error;
@@ -153,7 +155,12 @@ export class BucketGuard {
     }
   }
 
-  async #check(name: string, mode: BucketModeName, wanted: BucketDefinition): Promise<void> {
+  async #check(
+    name: string,
+    mode: BucketModeName,
+    wanted: BucketDefinition,
+    creates: boolean,
+  ): Promise<void> {
     checkDefinition(wanted);
     if (wanted.home !== undefined && mode !== "linearizable") {
       throw new CoterieError(
@@ -162,8 +169,9 @@ export class BucketGuard {
       );
     }
     const cached = this.#known(name);
+    if (cached === undefined && !creates) return;
     const fits = cached?.mode === MODES[mode].wire && differences(cached, wanted).length === 0;
-    const known = fits ? cached : await this.#make(name, mode, wanted);
+    const known = cached && (fits || !creates) ? cached : await this.#make(name, mode, wanted);
     checkMode(name, mode, known.mode);
     for (const field of differences(known, wanted)) {
       const fact = `bucket "${name}" has ${field}=${known[field] || "none"}, not ${wanted[field]}`;

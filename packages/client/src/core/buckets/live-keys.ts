@@ -70,6 +70,13 @@ export async function* liveEntries(
     () => {},
   );
   await ready(options, async () => {});
+  const { r = 0 } = options;
+  const n = view.topology.buckets.get(bucket)?.n ?? 3;
+  if (r > n)
+    throw new CoterieError(
+      "INVALID",
+      `r=${r} can never be met: bucket "${bucket}" keeps ${n} replicas of a key. Use 1 to ${n}`,
+    );
   const { partitions } = view.topology;
   const runs = new Runs(range.firstPartition(partitions), partitions);
   const lists = mapConcurrently(

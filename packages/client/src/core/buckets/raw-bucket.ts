@@ -39,6 +39,8 @@ export interface ReadNumbers {
   readonly rMin: number;
   /** How many of them have a write on disk before it is acknowledged, by default. */
   readonly w: number;
+  /** How many nodes store data. A higher `r` or `w` cannot be met until others join. */
+  readonly owners?: number;
 }
 
 export interface RawBucketParts extends Scope {
@@ -98,8 +100,9 @@ export class RawBucket extends ReadableBucket<RawRead, RawEntry> {
 
   /** The numbers of replicas that matter for reads. Undefined if this client does not know the bucket. */
   get readNumbers(): ReadNumbers | undefined {
-    const known = this.#parts.view.topology.buckets.get(this.name);
-    return known && { n: known.n, r: known.r, rMin: known.rMin, w: known.w };
+    const { buckets, ownerCount: owners } = this.#parts.view.topology;
+    const known = buckets.get(this.name);
+    return known && { n: known.n, r: known.r, rMin: known.rMin, w: known.w, owners };
   }
 
   /**

@@ -235,7 +235,9 @@ export class Gateway {
     if (this.#listener.isStopping || hasUnreadBody) reply.header("connection", "close");
     if (body !== undefined) reply.header("content-type", JSON_TYPE);
     if (headers !== undefined) reply.headers(headers);
-    reply.code(status).send(body);
+    // A text that waits for its reader would take its memory twice.
+    const isLarge = typeof body === "string" && body.length > LIMITS.smallAnswerBytes;
+    reply.code(status).send(isLarge ? Buffer.from(body) : body);
     const tookMs = beganMs === undefined ? undefined : performance.now() - beganMs;
     this.#status.count(endpointOf(request)?.id ?? "none", status, tookMs);
   }

@@ -18,7 +18,7 @@ export const LIMITS = {
   /** The keys of a batch, and the changes of a PATCH. */
   keys: 1_000,
   /** The answers and events that wait for their readers, together. Small ones do not count. */
-  allAnswersBytes: 128 * MIB,
+  allAnswersBytes: 96 * MIB,
   smallAnswerBytes: 16 * 1024,
   /** After this time, an answer that waits must make room for another one. */
   slowReaderMs: 5_000,

@@ -2,7 +2,7 @@ import type { ReplicaView } from "@coterie/wire";
 import { keyInWords } from "./key-value-text.ts";
 
 const FATES: Readonly<Record<string, string>> = {
-  open: "It has not committed: readers get the old state, and a writer aborts it after a short wait",
+  open: "It has not committed: whoever has to wait for it aborts it after a short time",
   committed: "It has committed: readers get its result, and any node can finish it",
   closed: "It is over: the intent has no effect, and any node can remove it",
 };

@@ -162,7 +162,7 @@ export class LinearizableRows {
     const untilMs = clock.monotonicMs() + KEY_TIMEOUT_MS;
     const stored = await transferCoordinator.read(key, untilMs);
     if (stored.type === "failed") return this.#isLost(reading, key) ? undefined : stored.detail;
-    const read = await transactions.intents.lookThrough(key, stored, untilMs);
+    const read = await transactions.intents.lookThrough(key, stored, { deadlineMs: untilMs });
     if (read.type === "ok") return asRow(key, read.state);
     // The key's intent is decided in another partition. Without a majority there, the backup has the old value.
     const { firstRow = key.row } = stored.state!.intent!.attempt;
@@ -181,9 +181,10 @@ export class LinearizableRows {
     const untilMs = clock.monotonicMs() + KEY_TIMEOUT_MS;
     const saved = contentOf(versions);
     if (typeof saved === "string") return saved;
+    const rival = { deadlineMs: untilMs };
     const read =
       fence > 0
-        ? await intents.lookThrough(key, await transferCoordinator.read(key, untilMs), untilMs)
+        ? await intents.lookThrough(key, await transferCoordinator.read(key, untilMs), rival)
         : undefined;
     if (read?.type === "failed") return read.detail;
     const raisesFence = fence > (read?.state?.fence ?? 0);
@@ -199,7 +200,7 @@ export class LinearizableRows {
       fence: raisesFence ? fence : undefined,
       content: kept?.content ?? saved,
     };
-    const outcome = await intents.pass(key, { deadlineMs: untilMs }, () =>
+    const outcome = await intents.pass(key, rival, () =>
       transferCoordinator.change(key, change, untilMs),
     );
     const isOutrun = outcome.type === "versionMismatch" || outcome.type === "fenced";

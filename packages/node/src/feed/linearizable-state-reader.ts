@@ -99,11 +99,11 @@ export class LinearizableStateReader {
     const stored: ReadOutcome = await (isDecided
       ? registers.read(key, deadlineMs)
       : registers.choose(key, deadlineMs));
-    let read = await intents.lookThrough(key, stored, deadlineMs);
+    let read = await intents.lookThrough(key, stored, { deadlineMs });
     if (read.type === "ok" && read.isUnsettled) {
       // A later intent has later entries.
       const failed = await intents.settle(key, read.state!.intent!.attempt, { deadlineMs });
-      read = failed ?? (await intents.read(key, deadlineMs));
+      read = failed ?? (await intents.read(key, { deadlineMs }));
     }
     return read.type === "ok" ? { state: read.state, ahead } : undefined;
   }

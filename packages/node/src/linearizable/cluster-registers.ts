@@ -24,6 +24,7 @@ import {
 } from "@coterie/wire/internal";
 import { bucketNameOf, bucketOfRow } from "../buckets/bucket-of-row.ts";
 import { askPeer } from "../cluster/ask-peer.ts";
+import { featureLevelOf } from "../cluster/feature-levels.ts";
 import type { CoreWith } from "../core/core.ts";
 import { type Failure, failure } from "../wire/failure.ts";
 import { receiptToWire } from "../wire/write-response.ts";
@@ -41,6 +42,7 @@ type Outcome = StepResult | ReadOutcome;
 
 /** How long an attempt may keep others waiting, besides the round trips of its two steps. */
 const PATIENCE_MS = 1_000;
+const READ_PATIENCE_MS = 200;
 const TRIPS = 6;
 /** The least time for a coordinator, besides round trips, and the share of its time that is left for its answer. */
 const COORDINATOR_MS = 500;
@@ -62,6 +64,14 @@ export class ClusterRegisters implements Registers {
 
   get patienceMs(): number {
     return PATIENCE_MS + TRIPS * this.#parts.peers.longestRoundTripMs;
+  }
+
+  get readPatienceMs(): number {
+    return READ_PATIENCE_MS + TRIPS * this.#parts.peers.longestRoundTripMs;
+  }
+
+  get sharesChecks(): boolean {
+    return featureLevelOf(this.#parts.cluster.ring.record) >= 6;
   }
 
   /** Any node can read while the replicas agree. */
@@ -98,7 +108,11 @@ export class ClusterRegisters implements Registers {
     const key = { row, n: bucketOfRow(linearizableBuckets, row)?.n ?? 0 };
     if (key.n === 0 || !primariesOf(this.#parts, key).includes(self))
       return failure(Error_Code.NOT_PRIMARY, `${self} keeps no copy of the key under its ring`);
-    const question = { ...call, intent: intent.length === 0 ? undefined : decodeIntent(intent) };
+    const question = {
+      ...call,
+      type: type === "finish" && call.version === 0 ? "release" : type,
+      intent: intent.length === 0 ? undefined : decodeIntent(intent),
+    };
     const outcome = await this.#coordinate(
       key,
       question as Question,
@@ -144,6 +158,7 @@ export class ClusterRegisters implements Registers {
     const { peers, ringGossip } = this.#parts;
     const call = create(TransactionStepSchema, {
       ...question,
+      type: question.type === "release" ? "finish" : question.type,
       intent: "intent" in question ? encodeIntent(question.intent) : NOTHING,
       others: "others" in question ? [...question.others] : [],
       bucket: bucketNameOf(row)!,
@@ -153,7 +168,7 @@ export class ClusterRegisters implements Registers {
     const asked = await askPeer(peers, node, "transactionStep", call, patienceMs, {
       isDeadline: true,
     });
-    if (asked.type === "answer") return resultFromWire(asked.value);
+    if (asked.type === "answer") return resultFromWire(asked.value, question);
     const { code, required = 0, received = 0 } = asked.type === "error" ? asked.value : {};
     if (code === Error_Code.NOT_PRIMARY) await ringGossip.agreeWith(node);
     const isInDoubt =
@@ -169,7 +184,8 @@ export class ClusterRegisters implements Registers {
 const NOTHING = new Uint8Array(0);
 
 function resultToWire(outcome: Exclude<Outcome, Failed>): TransactionStepResult {
-  const result = create(TransactionStepResultSchema, { type: outcome.type });
+  const isDone = outcome.type === "intended" || outcome.type === "committed";
+  const result = create(TransactionStepResultSchema, { type: isDone ? "done" : outcome.type });
   if (outcome.type === "ok") {
     result.state = outcome.state === undefined ? NOTHING : encodeState(outcome.state);
     result.receipt = receiptToWire(outcome.receipt);
@@ -183,8 +199,10 @@ function resultToWire(outcome: Exclude<Outcome, Failed>): TransactionStepResult 
   return result;
 }
 
-function resultFromWire(result: TransactionStepResult): Outcome {
+function resultFromWire(result: TransactionStepResult, question: Question): Outcome {
   const { type, version, fence, epoch, atUs, intent, state } = result;
+  if (type === "done" && version > 0)
+    return { type: question.type === "intend" ? "intended" : "committed", version };
   if (type === "blocked") return { type, blockedBy: decodeIntent(intent).attempt };
   if (type !== "ok") return { type, version, fence, ticket: { epoch, atUs } } as StepResult;
   const { $typeName: _, regions: __, ...receipt } = result.receipt!;

@@ -1,4 +1,4 @@
-import type { NodeId } from "@coterie/core";
+import { bytesEqual, type NodeId, type RowKey } from "@coterie/core";
 import {
   detailOf,
   type LinearizableKey,
@@ -61,7 +61,7 @@ export async function explainLinearizableKey(
   const viewOf = async (nodeId: NodeId): Promise<ReplicaView> => {
     const options = { epoch, deadlineMs: clock.monotonicMs() + ASK_TIMEOUT_MS };
     const told = await linearizableReplicas.readAccepted(nodeId, linearizableKey, "state", options);
-    if (told.type === "accepted") return replicaView(nodeId, told.accepted, askFate);
+    if (told.type === "accepted") return replicaView(nodeId, row, told.accepted, askFate);
     if (told.type === "refused" && told.reason === "recovering") {
       return create(ReplicaViewSchema, { nodeId, recovering: true });
     }
@@ -80,6 +80,7 @@ export async function explainLinearizableKey(
 
 async function replicaView(
   nodeId: NodeId,
+  row: RowKey,
   accepted: LinearizableProposal | undefined,
   askFate: AskFate,
 ): Promise<ReplicaView> {
@@ -105,12 +106,13 @@ async function replicaView(
     nodeId,
     rowBytes: state.length,
     versions: [version],
-    ...(await marksOf(held, askFate)),
+    ...(await marksOf(row, held, askFate)),
   });
 }
 
 /** What unfinished transactions have left in the key. */
 async function marksOf(
+  row: RowKey,
   { intent, commits }: LinearizableState,
   askFate: AskFate,
 ): Promise<Pick<ReplicaView, "intent" | "listedCommits">> {
@@ -118,7 +120,10 @@ async function marksOf(
   if (intent === undefined) return { listedCommits };
   const { attempt, write } = intent;
   const first = attempt.firstRow && parseRowKey(attempt.firstRow);
-  const action = write === undefined ? "check" : write.content === undefined ? "delete" : "put";
+  // The first key learns only at the commit how it is written.
+  const isFirst = attempt.firstRow !== undefined && bytesEqual(attempt.firstRow, row);
+  const held = isFirst ? "write" : "check";
+  const action = write === undefined ? held : write.content === undefined ? "delete" : "put";
   const view = {
     action,
     begunAtMs: attempt.begunAtMs,

@@ -204,6 +204,7 @@ export class LinearizableRanges {
     const nowMs = clockCheck.clusterMs;
     let failed: Failed | undefined;
     let isUnsettled = false;
+    const reader = { deadlineMs, isHasty: true };
     const open = keys.filter(
       ({ state }) => state === undefined || state.intent !== undefined || isExpired(state, nowMs),
     );
@@ -215,8 +216,8 @@ export class LinearizableRanges {
         const key = { row: rowInGroup(first, each.key), n };
         const { state } = each;
         const read = await (state?.intent === undefined
-          ? intents.read(key, deadlineMs)
-          : intents.lookThrough(key, { type: "ok", state, receipt }, deadlineMs));
+          ? intents.read(key, reader)
+          : intents.lookThrough(key, { type: "ok", state, receipt }, reader));
         if (read.type === "failed") failed = read;
         else each.state = read.state;
         isUnsettled ||= read.isUnsettled === true;

@@ -101,7 +101,7 @@ export class LinearizableRequests {
         : answerToRead(read, leaseAges.ageMsOf(request.bucket, key.row, read.state));
     const answer = (read: ReadOutcome): GetResponse | Failure | Promise<GetResponse | Failure> =>
       read.type === "ok" && read.state?.intent !== undefined
-        ? intents.lookThrough(key, read, deadlineMs).then(answerWithAge)
+        ? intents.lookThrough(key, read, { deadlineMs, isHasty: true }).then(answerWithAge)
         : answerWithAge(read);
     const atCoordinator = (): Promise<GetResponse | Failure> =>
       this.#atCoordinator(asked, () => linearizableCoordinator.read(key, deadlineMs).then(answer));

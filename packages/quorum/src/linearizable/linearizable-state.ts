@@ -26,7 +26,7 @@ export interface LinearizableState {
   readonly changes: readonly ChangeRecord[];
   /** Every operation that this key has decided with a higher version than this is among `changes`. */
   readonly knownAbove: number;
-  /** A transaction has checked the key. Until that is decided, the value and the version stay. */
+  /** A transaction holds the key. Until that is decided, the value and the version stay. */
   readonly intent?: Intent;
   /** Of the attempts whose first key this is, those up to this ticket are decided. */
   readonly closed?: Ticket;
@@ -37,7 +37,7 @@ export interface LinearizableState {
 /** What an attempt at a transaction does to a key if it commits. */
 export interface Intent {
   readonly attempt: Attempt;
-  /** Undefined: the key is only checked. */
+  /** Undefined: the key is only held. The first key gets its value from the commit step. */
   readonly write: Pick<LinearizableChange, "content" | "fence"> | undefined;
 }
 
@@ -202,9 +202,13 @@ export function emptyState(counter: number, droppedBefore: number): Linearizable
  * ever since. No change makes the first version of an epoch.
  */
 function isAbsenceSince(ifVersion: number, { version, knownAbove }: LinearizableState): boolean {
-  const isFirst = (each: number): boolean =>
-    each === LINEARIZABLE_RULES.firstCounter(epochOf(each));
-  return isFirst(version) && isFirst(ifVersion) && ifVersion >= knownAbove && ifVersion <= version;
+  const areFirst = isFirstOfEpoch(version) && isFirstOfEpoch(ifVersion);
+  return areFirst && ifVersion >= knownAbove && ifVersion <= version;
+}
+
+/** Whether this is the version of a key without a state. */
+export function isFirstOfEpoch(version: number): boolean {
+  return version === LINEARIZABLE_RULES.firstCounter(epochOf(version));
 }
 
 export function epochOf(counter: number): number {

@@ -1,11 +1,11 @@
-import { sleep } from "@coterie/core";
+import { bytesEqual, sleep } from "@coterie/core";
 import type { LinearizableKey } from "../linearizable/linearizable-replicas.ts";
 import { isExpired, type LinearizableState } from "../linearizable/linearizable-state.ts";
 import type { ReadOutcome } from "../linearizable/pending-request.ts";
 import type { Attempt, ListedCommit } from "../linearizable/transaction-marks.ts";
 import type { Failed } from "../outcomes.ts";
 import type { TransactionPorts } from "./registers.ts";
-import { type Fate, fateOf, finished } from "./steps.ts";
+import { type Decision, type Fate, fateOf, finished, type KeyStep } from "./steps.ts";
 
 /** `isUnsettled`: a transaction that writes the key is open, and may commit without a word to the key's replicas. */
 export type VisibleRead = ReadOutcome & { readonly isUnsettled?: true };
@@ -19,12 +19,16 @@ export interface Rival {
   readonly id?: string;
   /** Ends the wait, because its result is no longer needed. */
   readonly isVain?: () => boolean;
+  /** A client waits for its read, so it has less patience than a writer. */
+  readonly isHasty?: boolean;
 }
 
 /** The time for work that no client waits for. */
 export const CLEAN_UP_MS = 10_000;
 /** The pause between two looks at an open transaction. It doubles each time. */
 const PAUSE_MS = { first: 1, max: 50 };
+
+export const CLOSED: Decision = { type: "closed" };
 
 /**
  * Deals with the intents that readers and writers meet. Whoever meets one asks its first key, and can finish or close
@@ -40,27 +44,40 @@ export class Intents {
   }
 
   /** Reads what clients see of a key. */
-  async read(key: LinearizableKey, deadlineMs: number): Promise<VisibleRead> {
-    return this.lookThrough(key, await this.#ports.registers.read(key, deadlineMs), deadlineMs);
+  async read(key: LinearizableKey, reader: Rival, hasWaited = false): Promise<VisibleRead> {
+    const read = await this.#ports.registers.read(key, reader.deadlineMs);
+    return this.lookThrough(key, read, reader, hasWaited);
   }
 
-  /** Turns a stored state into what clients see: the old value before the commit, and the new one after it. */
+  /**
+   * Turns a stored state into what clients see: the old value before the commit, and the new one after it. An attempt
+   * that is checking may have taken effect already, so the reader waits for its decision. It waits only once: a later
+   * intent was stored after the read began, and until then the old value held.
+   */
   async lookThrough(
     key: LinearizableKey,
     read: ReadOutcome,
-    deadlineMs: number,
+    reader: Rival,
+    hasWaited = false,
   ): Promise<VisibleRead> {
     if (read.type === "failed" || read.state?.intent === undefined) return read;
     const { state } = read;
     const { attempt, write } = read.state.intent;
-    // A value cannot expire under an intent. Only then does a reader wait, as a writer does.
+    const { deadlineMs } = reader;
+    const isFirst = attempt.firstRow !== undefined && bytesEqual(attempt.firstRow, key.row);
+    // A value cannot expire under an intent. A reader then waits as a writer does.
     const hasExpired = (each: LinearizableState) => isExpired(each, this.#ports.clock.nowMs());
-    if (write === undefined && !hasExpired(state)) return read;
-    const fate = await this.#fateOf(key, attempt, deadlineMs);
+    if (write === undefined && !isFirst && !hasExpired(state)) return read;
+    const fate = isFirst ? fateOf(state, attempt) : await this.#fateOf(key, attempt, deadlineMs);
     if (fate.type === "failed") return fate;
+    if (fate.type === "open" && fate.isChecking && !hasWaited) {
+      const decision = await this.#awaitDecision(key, attempt, reader);
+      return decision?.type === "failed" ? decision : this.read(key, reader, true);
+    }
     const visible = fate.type === "committed" ? finished(state, fate.version) : state;
     if (fate.type === "closed" || hasExpired(visible)) {
-      return (await this.settle(key, attempt, { deadlineMs })) ?? this.read(key, deadlineMs);
+      const failed = await this.settle(key, attempt, { ...reader, isHasty: false });
+      return failed ?? this.read(key, reader, hasWaited);
     }
     if (this.#ageMs(attempt.ticket.atUs) > this.#ports.registers.patienceMs)
       void this.settle(key, attempt, { deadlineMs });
@@ -77,28 +94,31 @@ export class Intents {
     for (let result = first ?? (await work()); ; result = await work()) {
       if (!("blockedBy" in result) || result.blockedBy === undefined) return result;
       const attempt = result.blockedBy as Attempt;
-      const version = await this.#awaitDecision(key, attempt, rival);
-      if (typeof version === "object") return version;
+      const decision = await this.#awaitDecision(key, attempt, rival);
+      if (decision?.type === "failed") return decision;
       // The work follows at once, so that no other intent gets in between.
-      if (version !== undefined) void this.finish(key, attempt.id, version, rival.deadlineMs);
+      if (decision !== undefined) void this.finish(key, attempt.id, decision, rival.deadlineMs);
     }
   }
 
   /** Waits until the attempt is decided, and takes its intent from the key. */
   async settle(key: LinearizableKey, attempt: Attempt, rival: Rival): Promise<Failed | undefined> {
-    const version = await this.#awaitDecision(key, attempt, rival);
-    if (typeof version !== "number") return version;
-    return this.finish(key, attempt.id, version, rival.deadlineMs);
+    const decision = await this.#awaitDecision(key, attempt, rival);
+    if (decision === undefined || decision.type === "failed") return decision;
+    return this.finish(key, attempt.id, decision, rival.deadlineMs);
   }
 
-  /** Replaces an intent by its value, or with version 0 removes it. */
+  /** Replaces an intent by its value, or removes it if its attempt is closed. */
   async finish(
     key: LinearizableKey,
     id: string,
-    version: number,
+    decision: Decision,
     deadlineMs: number,
   ): Promise<Failed | undefined> {
-    const step = { type: "finish", id, version } as const;
+    const step: KeyStep =
+      decision.type === "committed"
+        ? { type: "finish", id, version: decision.version }
+        : { type: "release", id };
     const result = await this.#ports.registers.take(key, step, deadlineMs);
     return result.type === "failed" ? result : undefined;
   }
@@ -110,8 +130,9 @@ export class Intents {
   ): Promise<void> {
     const { clock, registers } = this.#ports;
     const deadlineMs = clock.monotonicMs() + CLEAN_UP_MS;
+    const decision = { type: "committed", version } as const;
     const failures = await Promise.all(
-      rows.map((row) => this.finish({ row, n: first.n }, id, version, deadlineMs)),
+      rows.map((row) => this.finish({ row, n: first.n }, id, decision, deadlineMs)),
     );
     if (failures.every((failure) => failure === undefined))
       await registers.take(first, { type: "forget", id }, deadlineMs);
@@ -133,26 +154,23 @@ export class Intents {
   }
 
   /**
-   * Returns the version of the commit, 0 if the attempt is closed, or undefined if its intent has gone. The rival waits
-   * for an older transaction, but only briefly: its leader may be dead. A younger one is closed at once, so no two
-   * transactions wait for each other (wound-wait, Rosenkrantz et al. 1978).
+   * Undefined if the intent has gone without a decision. The rival waits for an older transaction, but only briefly:
+   * its leader may be dead. A younger one is closed at once, so no two transactions wait for each other (wound-wait,
+   * Rosenkrantz et al. 1978).
    */
   async #awaitDecision(
     key: LinearizableKey,
     attempt: Attempt,
-    { deadlineMs, begunAtMs = Number.POSITIVE_INFINITY, id = attempt.id, isVain }: Rival,
-  ): Promise<number | undefined | Failed> {
+    rival: Rival,
+  ): Promise<Decision | Failed | undefined> {
     const { clock, timers, registers } = this.#ports;
+    const { deadlineMs, isVain } = rival;
     const beganMs = clock.monotonicMs();
-    const patienceMs = registers.patienceMs - Math.max(0, this.#ageMs(attempt.ticket.atUs));
-    const isOlder =
-      begunAtMs === attempt.begunAtMs ? id < attempt.id : begunAtMs < attempt.begunAtMs;
-    const waitMs = isOlder ? 0 : patienceMs;
-    const untilMs = beganMs + Math.min(waitMs, (deadlineMs - beganMs) / 2);
+    const untilMs =
+      beganMs + Math.min(this.#patienceMs(attempt, rival), (deadlineMs - beganMs) / 2);
     for (let pauseMs = PAUSE_MS.first; ; pauseMs = Math.min(2 * pauseMs, PAUSE_MS.max)) {
       const fate = await this.#fateOf(key, attempt, deadlineMs);
-      if (fate.type === "failed") return fate;
-      if (fate.type !== "open") return fate.type === "committed" ? fate.version : 0;
+      if (fate.type !== "open") return fate;
       if (isVain?.()) return givenUp("another key of the transaction has failed");
       if (clock.monotonicMs() >= untilMs) return this.close(key, attempt, deadlineMs);
       await sleep(timers, pauseMs);
@@ -163,20 +181,34 @@ export class Intents {
     }
   }
 
-  /** Makes the first key decide now. Returns the version of the commit, or 0. `key` is any key of the transaction. */
+  #patienceMs(
+    attempt: Attempt,
+    { begunAtMs = Number.POSITIVE_INFINITY, id = attempt.id, isHasty }: Rival,
+  ): number {
+    const { patienceMs, readPatienceMs } = this.#ports.registers;
+    const isOlder =
+      begunAtMs === attempt.begunAtMs ? id < attempt.id : begunAtMs < attempt.begunAtMs;
+    if (isOlder) return 0;
+    const leftMs = patienceMs - Math.max(0, this.#ageMs(attempt.ticket.atUs));
+    // Each further attempt gets the time of the earlier ones, so that readers cannot starve a slow transaction.
+    const earlierMs = Math.max(0, attempt.ticket.atUs / 1_000 - attempt.begunAtMs);
+    return isHasty ? Math.min(leftMs, readPatienceMs + earlierMs) : leftMs;
+  }
+
+  /** Makes the first key decide now. `key` is any key of the transaction. */
   async close(
     key: LinearizableKey,
     attempt: Attempt,
     deadlineMs: number,
-  ): Promise<number | Failed> {
+  ): Promise<Decision | Failed> {
     const { firstRow } = attempt;
-    if (firstRow === undefined) return 0;
+    if (firstRow === undefined) return CLOSED;
     const step = { type: "close", intent: { attempt, write: undefined } } as const;
     const result = await this.#ports.registers.take({ row: firstRow, n: key.n }, step, deadlineMs);
     if (result.type === "failed") return ofFirstKey(result);
-    if (result.type === "done") return result.version;
+    if (result.type === "committed") return result;
     this.counts.closed++;
-    return 0;
+    return CLOSED;
   }
 
   async #fateOf(
@@ -185,15 +217,13 @@ export class Intents {
     deadlineMs: number,
   ): Promise<Fate | Failed> {
     const { firstRow } = attempt;
-    if (firstRow === undefined) return { type: "open" };
+    if (firstRow === undefined) return { type: "open", isChecking: false };
     const read = await this.#ports.registers.read({ row: firstRow, n: key.n }, deadlineMs);
     if (read.type === "failed") return ofFirstKey(read);
     const fate = fateOf(read.state, attempt);
     if (fate.type !== "open" || read.receipt.epoch <= attempt.ticket.epoch) return fate;
-    // Rule 8: the attempt may have committed, in a key that was dropped since.
-    const version = await this.close(key, attempt, deadlineMs);
-    if (typeof version !== "number") return version;
-    return version === 0 ? { type: "closed" } : { type: "committed", version };
+    // The attempt may have committed, in a key that was dropped since (rule "one epoch").
+    return this.close(key, attempt, deadlineMs);
   }
 
   #ageMs(atUs: number): number {

@@ -13,6 +13,10 @@ export interface Registers {
   readonly epoch: number;
   /** How long an attempt may keep others waiting. */
   readonly patienceMs: number;
+  /** How long the first attempt of a transaction may keep a client's read waiting. */
+  readonly readPatienceMs: number;
+  /** Whether the readers of all nodes wait for an attempt that is checking. If not, checked keys need intents. */
+  readonly sharesChecks: boolean;
   /** The state as it is stored, with its intent. */
   read(key: LinearizableKey, deadlineMs: number): Promise<ReadOutcome>;
   /** A step that has `failed` may still be carried out. In a commit step, `isRepeat` is then set. */

@@ -1,17 +1,18 @@
 // What each step of a transaction does to the state of one key. Every step is one change of a linearizable register,
 // and may arrive late or twice. `Transactions` says in which order they are taken.
 //
-// | rule | | without it |
-// |--:|---|---|
-// | 1 | Every key but the first gets an intent, also one that is only checked | write skew |
-// | 2 | Nothing passes an intent: no write, no other intent, no commit and no expiry | a later write is overwritten |
-// | 3 | Only its leader removes the intents of an attempt before the first key has closed it | half of it commits |
-// | 4 | A commit closes its own attempt | a late copy commits again |
-// | 5 | Later changes of the first key keep its list and its closed ticket | a commit is rolled back |
-// | 6 | A commit leaves the list only when all its intents are gone | the same |
-// | 7 | An intent takes effect only if the commit's version is above the key's | a late intent undoes a later write |
-// | 8 | In a later epoch than its own, an attempt neither commits nor counts as open | a dropped key forgets its fate |
-// | 9 | A reader who finds an attempt closed reads the key again | it returns a value that was replaced |
+// | rule | says | without it |
+// |---|---|---|
+// | lock, then check | Checked keys are read when all written keys have intents, the first one too | write skew |
+// | no passing | Nothing passes an intent: no write, other intent, commit or expiry | a later write is overwritten |
+// | readers wait | While the first key has its intent, readers wait for the decision | a stale read |
+// | close first | Only its leader removes an intent before the first key has closed the attempt | half of it commits |
+// | commit once | A commit closes its own attempt | a late copy commits again |
+// | keep the marks | Later changes of the first key keep its list and its closed ticket | a commit is rolled back |
+// | forget last | A commit leaves the list only when all its intents are gone | the same |
+// | only upwards | An intent takes effect only with a version above the key's | a late intent undoes a later write |
+// | one epoch | In a later epoch, an attempt neither commits nor counts as open | a dropped key forgets its fate |
+// | read again | A reader who finds an attempt closed reads the key again | it returns a value that was replaced |
 import type { RowKey } from "@coterie/core";
 import {
   type Circumstances,
@@ -50,16 +51,21 @@ export type KeyStep =
   | CommitStep
   /** Makes the first key close an attempt, unless it has committed. */
   | { readonly type: "close"; readonly intent: Intent }
-  /** Replaces the intent of this attempt by its value. With version 0, it only removes the intent. */
+  /** Replaces the intent of this attempt by its value, which gets the version of the commit. */
   | { readonly type: "finish"; readonly id: string; readonly version: number }
+  /** Removes the intent of this attempt, and leaves the value as it is. */
+  | { readonly type: "release"; readonly id: string }
   /** Takes a commit from the list of the first key. */
   | { readonly type: "forget"; readonly id: string }
   /** Asks the first key whether an earlier call of the operation has committed. */
   | ({ readonly type: "recall" } & Asked);
 
 export type StepResult =
-  /** `version` is that of the commit. For an intent, it is the lowest one that the commit may have. */
-  | { readonly type: "done"; readonly version: number }
+  /** The key has the intent. `version` is the lowest one that the commit may have. */
+  | { readonly type: "intended"; readonly version: number }
+  | Committed
+  /** The step has nothing to tell. */
+  | { readonly type: "done" }
   /** The operation has committed before, and this attempt has nothing to write. */
   | { readonly type: "repeated"; readonly version: number }
   /** The attempt can never commit. One with a higher ticket can. */
@@ -73,27 +79,33 @@ export type StepResult =
 /** `state` is there if the step changes it. */
 export type StepEffect = StepResult & { readonly state?: LinearizableState };
 
-export type Fate =
-  | { readonly type: "committed"; readonly version: number }
-  | { readonly type: "open" }
-  /** It never commits, or it has committed and none of its intents is needed any more. */
-  | { readonly type: "closed" };
+interface Committed {
+  readonly type: "committed";
+  readonly version: number;
+}
+
+/** `closed`: the attempt never commits, or it has committed and none of its intents is needed any more. */
+export type Decision = Committed | { readonly type: "closed" };
+
+/** `isChecking`: the first key has the attempt's intent, so its leader may have read the checked keys already. */
+export type Fate = Decision | { readonly type: "open"; readonly isChecking: boolean };
 
 /** A state travels in one message. So its two values, and the keys in its list, have limits. */
 export const VALUES_BYTES_MAX = 6 << 20;
 const LISTED_BYTES_MAX = 256 << 10;
 
-const DONE: StepEffect = { type: "done", version: 0 };
+const DONE = { type: "done" } as const;
 
 /** What has become of an attempt, by the state of its first key. */
 export function fateOf(first: LinearizableState | undefined, { id, ticket }: Attempt): Fate {
   const listed = first?.commits?.find((commit) => commit.id === id);
   if (listed !== undefined) return { type: "committed", version: listed.version };
   const isClosed = first?.closed !== undefined && compareTickets(ticket, first.closed) <= 0;
-  return { type: isClosed ? "closed" : "open" };
+  if (isClosed) return { type: "closed" };
+  return { type: "open", isChecking: first?.intent?.attempt.id === id };
 }
 
-/** The state without its intent. `version` is that of the commit, or 0 if there is none. */
+/** The state after its intent has taken effect. `version` is that of the commit. */
 export function finished(
   { intent, ...state }: LinearizableState,
   version: number,
@@ -115,16 +127,24 @@ export function applyStep(
     case "intend":
       return intend(before, step.intent, step.ifVersion, counter);
     case "commit":
-      return commit(before, step, counter, step.isRepeat || basedOn !== undefined);
+      return commit(
+        withoutIntentOf(before, step.intent.attempt),
+        step,
+        counter,
+        step.isRepeat || basedOn !== undefined,
+      );
     case "close": {
       const fate = fateOf(before, step.intent.attempt);
-      if (fate.type === "committed") return { type: "done", version: fate.version };
+      if (fate.type === "committed") return fate;
       const after = withClosed(before, step.intent.attempt);
       return { type: "closed", ticket: after.closed, state: after };
     }
     case "finish":
       if (before.intent?.attempt.id !== step.id) return DONE;
       return { ...DONE, state: finished(before, step.version) };
+    case "release":
+      if (before.intent?.attempt.id !== step.id) return DONE;
+      return { ...DONE, state: withoutIntentOf(before, step) };
     case "forget": {
       const { commits, ...rest } = before;
       if (commits === undefined) return DONE;
@@ -145,52 +165,86 @@ function intend(
   ifVersion: number | undefined,
   counter: number,
 ): StepEffect {
-  const done = { type: "done", version: nextVersion(before, counter) } as const;
-  if (before.intent?.attempt.id === intent.attempt.id) return done;
+  const intended = { type: "intended", version: nextVersion(before, counter) } as const;
+  if (before.intent?.attempt.id === intent.attempt.id) return intended;
   const obstacle = obstacleTo(before, ifVersion, intent.write?.fence);
   if (obstacle !== undefined) return obstacle;
   const bytes = (before.content?.value.length ?? 0) + (intent.write?.content?.value.length ?? 0);
   return bytes > VALUES_BYTES_MAX
     ? { type: "tooLarge" }
-    : { ...done, state: { ...before, intent } };
+    : { ...intended, state: { ...before, intent } };
 }
 
-/** Unless the result is `blocked`, no copy of the step can commit afterwards. */
+/**
+ * Decides an attempt, by the first of these cases that applies. Unless the result is `blocked`, no copy of the step can
+ * commit afterwards.
+ */
 function commit(
   before: LinearizableState,
   step: CommitStep,
   counter: number,
   isRepeat: boolean,
 ): StepEffect {
-  const { operationId, ifVersion, others } = step;
+  const { operationId, ifVersion } = step;
   const { attempt, write } = step.intent;
   const fate = fateOf(before, attempt);
-  if (fate.type === "committed") return { type: "done", version: fate.version };
   const closed = withClosed(before, attempt);
-  const earlier = versionMadeBy(before, operationId);
-  if (earlier !== undefined) return { type: "repeated", version: earlier, state: closed };
   const epoch = epochOf(counter);
   const isOver = fate.type === "closed" || epoch > attempt.ticket.epoch;
+
+  // A copy of this step has committed.
+  if (fate.type === "committed") return fate;
+
+  // An earlier call of the operation has committed, or a copy whose commit is no longer listed.
+  const earlier = versionMadeBy(before, operationId);
+  if (earlier !== undefined) return { type: "repeated", version: earlier, state: closed };
+
+  // One of them may have committed, and the key has forgotten it.
   const lowest = Math.max(step.version, (ifVersion ?? 0) + 1);
   const mayBeForgotten = isRepeat && isOver && before.knownAbove >= lowest;
   if (mayBeForgotten || mayBeRepeated(before, step, undefined))
     return { type: "unknown", state: closed };
+
+  // Another transaction holds the key.
   const obstacle = obstacleTo(before, ifVersion, write?.fence);
   if (obstacle?.type === "blocked" && !isOver) return obstacle;
-  // To close a ticket also closes lower ones, which may still succeed. So it is done only if a copy is on its way.
+
+  // The condition fails. To close a ticket also closes lower ones, so that is done only if a copy is on its way.
   if (obstacle !== undefined && obstacle.type !== "blocked")
     return isRepeat ? { ...obstacle, state: closed } : obstacle;
-  const { commits = [] } = before;
-  const listedBytes = commits.flatMap(({ rows }) => rows).reduce((sum, row) => sum + row.length, 0);
-  if (isOver || listedBytes > LISTED_BYTES_MAX) {
+
+  // The attempt is too late, or the list has no room. Another attempt may succeed.
+  if (isOver || isListFull(before)) {
     const ticket = { ...closed.closed, epoch: Math.max(epoch, closed.closed.epoch) };
     return { type: "closed", ticket, state: closed };
   }
+
+  // It commits.
   const version = Math.max(nextVersion(before, counter), step.version);
   const state = withChange(closed, { operationId, ...write! }, version);
-  if (others.length === 0) return { type: "done", version, state };
+  return { type: "committed", version, state: withListed(state, step, version) };
+}
+
+function isListFull({ commits = [] }: LinearizableState): boolean {
+  const rows = commits.flatMap(({ rows }) => rows);
+  return rows.reduce((sum, row) => sum + row.length, 0) > LISTED_BYTES_MAX;
+}
+
+/** Lists the commit, if other keys will ask for it. */
+function withListed(
+  state: LinearizableState,
+  { intent: { attempt }, operationId, others }: CommitStep,
+  version: number,
+): LinearizableState {
+  if (others.length === 0) return state;
   const listed = { id: attempt.id, operationId, version, atUs: attempt.ticket.atUs, rows: others };
-  return { type: "done", version, state: { ...state, commits: [...commits, listed] } };
+  return { ...state, commits: [...(state.commits ?? []), listed] };
+}
+
+function withoutIntentOf(state: LinearizableState, { id }: Pick<Attempt, "id">): LinearizableState {
+  if (state.intent?.attempt.id !== id) return state;
+  const { intent: _, ...rest } = state;
+  return rest;
 }
 
 function withClosed(

@@ -2,6 +2,7 @@ import { fraction, randomBytes, sleep, toHex } from "@coterie/core";
 import type { LinearizableKey } from "../linearizable/linearizable-replicas.ts";
 import {
   type Intent,
+  isFirstOfEpoch,
   type LinearizableChange,
   lastVersion,
   visibleVersion,
@@ -9,9 +10,9 @@ import {
 import type { ReadOutcome } from "../linearizable/pending-request.ts";
 import { type Attempt, compareTickets, type Ticket } from "../linearizable/transaction-marks.ts";
 import type { Failed } from "../outcomes.ts";
-import { CLEAN_UP_MS, givenUp, Intents, type Rival } from "./intents.ts";
+import { CLEAN_UP_MS, CLOSED, givenUp, Intents, type Rival } from "./intents.ts";
 import type { TransactionPorts } from "./registers.ts";
-import type { CommitStep, StepResult } from "./steps.ts";
+import type { CommitStep, Decision, StepResult } from "./steps.ts";
 
 /** One key of a transaction. Without `write`, it is only checked or read. */
 export interface TransactionKey extends LinearizableKey {
@@ -32,7 +33,16 @@ interface Mismatch {
   readonly version: number;
 }
 
-type Read = Extract<ReadOutcome, { type: "ok" }>;
+/** One read of each key, in their order. */
+interface Pass {
+  readonly type: "read";
+  readonly reads: readonly Extract<ReadOutcome, { type: "ok" }>[];
+  /** The `lastVersion` of each. */
+  readonly versions: readonly number[];
+}
+
+/** Reads cannot tell whether the conditions of the checked keys hold. Intents can. */
+const UNDECIDED = { type: "undecided" } as const;
 
 /** Nothing was written. */
 type Refusal =
@@ -61,15 +71,18 @@ const UNKNOWN: CommitOutcome = {
 /**
  * Leads transactions over linearizable keys. This is two-phase commit whose decision is stored in a replicated key, the
  * *first key*, as in Percolator (Peng and Dabek 2010). Any node can lead, and the leader remembers nothing that others
- * need. An attempt takes four steps:
+ * need. An attempt takes these steps:
  *
- * 1. `intend`: each other key checks its condition, and stores an intent with its new value.
- * 2. `commit`: the first key checks its condition, takes its new value, and lists the attempt. The client is answered.
- * 3. `finish`: each intent is replaced by its value.
- * 4. `forget`: the attempt leaves the list.
+ * 1. `intend`: each other written key checks its condition, and stores an intent with its new value. If the transaction
+ *    also has keys that it only checks, the first key stores an intent too.
+ * 2. The leader reads those checked keys, as in Silo (Tu et al. 2013). They store nothing, so transactions share them.
+ * 3. `commit`: the first key checks its condition, takes its new value, and lists the attempt. The client is answered.
+ * 4. `finish`: each intent is replaced by its value.
+ * 5. `forget`: the attempt leaves the list.
  *
- * The transaction takes effect at step 2, while intents keep all its other keys as they were checked. So transactions
- * are strictly serializable. `steps.ts` has the rules.
+ * A transaction that commits takes effect at step 2, or at step 3 if it has no checked keys. All its conditions hold at
+ * that moment, and nobody reads or writes its written keys between the two steps. So transactions are strictly
+ * serializable. `steps.ts` has the rules.
  */
 export class Transactions {
   readonly intents: Intents;
@@ -87,9 +100,15 @@ export class Transactions {
     const first = firstKeyOf(transaction.keys);
     const begunAtMs = Math.floor(clock.nowMs());
     let closed: Ticket | undefined;
+    const checked = transaction.keys.filter(({ write }) => write === undefined);
+    let shared = this.#ports.registers.sharesChecks ? checked : [];
     for (let pauseMs = PAUSE_MS.first; ; pauseMs = Math.min(2 * pauseMs, PAUSE_MS.max)) {
       const attempt = this.#newAttempt(first, begunAtMs, closed);
-      const outcome = await this.#attempt(transaction, first, attempt, deadlineMs);
+      const outcome = await this.#attempt(transaction, first, shared, attempt, deadlineMs);
+      if (outcome.type === "undecided") {
+        shared = [];
+        continue;
+      }
       if (outcome.type !== "closed") {
         return transaction.retry ? this.#recall(transaction, first, outcome, deadlineMs) : outcome;
       }
@@ -102,21 +121,28 @@ export class Transactions {
     }
   }
 
+  /** `shared` are the checked keys that get no intent. */
   async #attempt(
     { keys, operationId, retry, sinceEpoch }: Transaction,
     first: TransactionKey,
+    shared: readonly TransactionKey[],
     attempt: Attempt,
     deadlineMs: number,
-  ): Promise<CommitOutcome | Extract<StepResult, { type: "closed" }>> {
-    const others = keys.filter((key) => key !== first);
+  ): Promise<CommitOutcome | Extract<StepResult, { type: "closed" }> | typeof UNDECIDED> {
+    const beganMs = this.#ports.clock.monotonicMs();
+    const others = keys.filter((key) => key !== first && !shared.includes(key));
+    const held = shared.length === 0 ? others : [first, ...others];
     const rival = { deadlineMs, begunAtMs: attempt.begunAtMs, id: attempt.id };
-    const intended = await this.#intend(others, attempt, sinceEpoch, rival);
-    const refusal = refusalAmong(others, intended);
+    const intended = await this.#intend(held, attempt, sinceEpoch, rival);
+    const refusal =
+      refusalAmong(held, intended) ??
+      (shared.length === 0 ? undefined : await this.#check(shared, rival)) ??
+      this.#refusalIfLate(beganMs, deadlineMs);
     if (refusal !== undefined) {
       // No commit step was sent, so the first key need not know.
       this.#release(
         attempt,
-        others.filter((_, i) => mayHaveIntent(intended[i]!)),
+        held.filter((_, i) => mayHaveIntent(intended[i]!)),
       );
       return refusal;
     }
@@ -128,19 +154,19 @@ export class Transactions {
       sinceEpoch,
       ifVersion: first.ifVersion,
       others: others.filter(({ write }) => write !== undefined).map(({ row }) => row),
-      version: Math.max(0, ...intended.map((each) => (each.type === "done" ? each.version : 0))),
+      version: Math.max(0, ...intended.flatMap((each) => ("version" in each ? each.version : []))),
       isRepeat: false,
     };
     const decided = await this.intents.pass(first, rival, () =>
       this.#ports.registers.take(first, step, deadlineMs),
     );
     if (decided.type === "failed" && step.isRepeat) {
-      void this.#endDoubt(first, attempt, others);
+      void this.#endDoubt(first, attempt, held);
       const detail = `the transaction may have committed, or may still: ${decided.detail}`;
       return { type: "inDoubt", detail };
     }
-    this.#end(first, attempt, others, decided.type === "done" ? decided.version : 0);
-    if (decided.type === "done" || decided.type === "repeated")
+    this.#end(first, attempt, held, decided.type === "committed" ? decided : CLOSED);
+    if (decided.type === "committed" || decided.type === "repeated")
       return { type: "committed", version: decided.version };
     return decided.type === "closed" ? decided : (refusalAmong([first], [decided]) ?? UNKNOWN);
   }
@@ -156,47 +182,75 @@ export class Transactions {
     const impatient = { isVain: () => hasFailed, ...rival };
     return Promise.all(
       keys.map(async (key) => {
-        const { ifVersion, write } = key;
+        const { ifVersion } = key;
+        const write = key.row === attempt.firstRow ? undefined : key.write;
         const step = { type: "intend", intent: { attempt, write }, ifVersion, sinceEpoch } as const;
         const result = await this.intents.pass(key, impatient, () =>
           this.#ports.registers.take(key, step, rival.deadlineMs),
         );
-        hasFailed ||= result.type !== "done";
+        hasFailed ||= result.type !== "intended";
         return result;
       }),
     );
   }
 
-  /** Steps 3 and 4, for which nobody waits. `version` is that of the commit, or 0. */
+  /** Step 2. Undefined if the conditions of all keys held at one moment of it. */
+  async #check(
+    keys: readonly TransactionKey[],
+    rival: Rival,
+  ): Promise<Refusal | typeof UNDECIDED | undefined> {
+    const pass = await this.#readAll(keys, rival);
+    if (pass.type === "versionMismatch")
+      return pass.mismatches.every(mayBeAbsentStill) ? UNDECIDED : pass;
+    if (pass.type !== "read") return pass;
+    if (isOnePassEnough(keys)) return undefined;
+    const again = await this.#readAll(keys, rival);
+    return again.type === "read" && areAlike(pass, again) ? undefined : UNDECIDED;
+  }
+
+  /** A commit step that gets no answer in time leaves a doubt. The steps before it show how long it may take. */
+  #refusalIfLate(beganMs: number, deadlineMs: number): Failed | undefined {
+    const { clock, registers } = this.#ports;
+    const monotonicMs = clock.monotonicMs();
+    const neededMs = Math.min(monotonicMs - beganMs, registers.patienceMs) / 2;
+    if (deadlineMs - monotonicMs >= neededMs) return undefined;
+    return givenUp("too little time was left for the commit of the transaction");
+  }
+
+  /** Steps 4 and 5, for which nobody waits. */
   #end(
-    first: LinearizableKey,
+    first: TransactionKey,
     attempt: Attempt,
-    others: readonly TransactionKey[],
-    version: number,
+    held: readonly TransactionKey[],
+    decision: Decision,
   ): void {
-    const written = others.filter(({ write }) => version > 0 && write !== undefined);
+    if (decision.type === "closed") {
+      this.#release(attempt, held);
+      return;
+    }
     this.#release(
       attempt,
-      others.filter((key) => !written.includes(key)),
+      held.filter(({ write }) => write === undefined),
     );
-    const rows = written.map(({ row }) => row);
+    const rows = held.filter((key) => key !== first && key.write).map(({ row }) => row);
+    const { version } = decision;
     if (rows.length > 0) void this.intents.complete(first, { id: attempt.id, version, rows });
   }
 
   #release({ id }: Attempt, keys: readonly LinearizableKey[]): void {
     const deadlineMs = this.#ports.clock.monotonicMs() + CLEAN_UP_MS;
-    for (const key of keys) void this.intents.finish(key, id, 0, deadlineMs);
+    for (const key of keys) void this.intents.finish(key, id, CLOSED, deadlineMs);
   }
 
   /** The commit step may still arrive. So the intents stay until the first key has decided. */
   async #endDoubt(
-    first: LinearizableKey,
+    first: TransactionKey,
     attempt: Attempt,
-    others: readonly TransactionKey[],
+    held: readonly TransactionKey[],
   ): Promise<void> {
     const deadlineMs = this.#ports.clock.monotonicMs() + CLEAN_UP_MS;
-    const version = await this.intents.close(first, attempt, deadlineMs);
-    if (typeof version === "number") this.#end(first, attempt, others, version);
+    const decision = await this.intents.close(first, attempt, deadlineMs);
+    if (decision.type !== "failed") this.#end(first, attempt, held, decision);
   }
 
   /**
@@ -205,12 +259,17 @@ export class Transactions {
    * present can become absent again.
    */
   async #recall(
-    { operationId, sinceEpoch }: Transaction,
+    { keys, operationId, sinceEpoch }: Transaction,
     first: TransactionKey,
     outcome: CommitOutcome,
     deadlineMs: number,
   ): Promise<CommitOutcome> {
     if (["committed", "inDoubt", "failed"].includes(outcome.type)) return outcome;
+    if (keys.some(({ write }) => write === undefined)) {
+      // An earlier call may have read a checked key before it changed. A read waits until that call is decided.
+      const read = await this.intents.read(first, { deadlineMs });
+      if (read.type === "failed") return read;
+    }
     const { ifVersion } = first;
     const step = { type: "recall", operationId, retry: true, sinceEpoch, ifVersion } as const;
     const recalled = await this.#ports.registers.take(first, step, deadlineMs);
@@ -226,39 +285,39 @@ export class Transactions {
    * Reads the keys as they all were at one moment, if their conditions held then. Versions only grow, so keys that two
    * passes find alike were so in between. If writers keep changing them, the keys are held for two more passes.
    */
-  async snapshot(
-    keys: readonly TransactionKey[],
-    deadlineMs: number,
-  ): Promise<{ readonly type: "read"; readonly reads: readonly Read[] } | Refusal> {
+  async snapshot(keys: readonly TransactionKey[], deadlineMs: number): Promise<Pass | Refusal> {
     const rival = { deadlineMs, begunAtMs: Math.floor(this.#ports.clock.nowMs()) };
-    // A client that names all versions has made the first pass itself.
-    const isOneEnough = keys.length === 1 || keys.every(({ ifVersion }) => ifVersion);
     const anyVersion = keys.map((key) => ({ ...key, ifVersion: undefined }));
     let hold: Attempt | undefined;
-    let before: readonly number[] = [];
+    let before: Pick<Pass, "versions"> = { versions: [] };
     try {
-      for (let pass = 0; ; pass++) {
-        if (pass > 0 && pass % 2 === 0) {
+      for (let passes = 0; ; passes++) {
+        if (passes > 0 && passes % 2 === 0) {
           hold ??= this.#newAttempt(undefined, rival.begunAtMs, undefined);
           await this.#intend(anyVersion, hold, 0, { ...rival, id: hold.id });
         }
-        const all = await Promise.all(keys.map((key) => this.intents.read(key, deadlineMs)));
-        const reads = all.filter((read) => read.type === "ok");
-        if (reads.length < all.length) return all.find((read) => read.type === "failed")!;
-        const versions = reads.map(({ state, receipt }) => lastVersion(state, receipt.epoch));
-        const mismatches = keys
-          .map((key, i) => ({ key, version: visibleVersion(reads[i]!.state) }))
-          .filter(({ key: { ifVersion }, version }, i) =>
-            ifVersion === undefined ? false : ifVersion !== version && ifVersion !== versions[i],
-          );
-        if (mismatches.length > 0) return { type: "versionMismatch", mismatches };
-        if (isOneEnough || versions.every((version, i) => version === before[i]))
-          return { type: "read", reads };
-        before = versions;
+        const pass = await this.#readAll(keys, { deadlineMs, isHasty: true });
+        if (pass.type !== "read" || isOnePassEnough(keys) || areAlike(pass, before)) return pass;
+        before = { versions: pass.versions };
       }
     } finally {
       if (hold !== undefined) this.#release(hold, keys);
     }
+  }
+
+  /** Reads each key once, and compares its version with its condition. */
+  async #readAll(keys: readonly TransactionKey[], reader: Rival): Promise<Pass | Refusal> {
+    const all = await Promise.all(keys.map((key) => this.intents.read(key, reader)));
+    const reads = all.filter((read) => read.type === "ok");
+    if (reads.length < all.length) return all.find((read) => read.type === "failed")!;
+    const versions = reads.map(({ state, receipt }) => lastVersion(state, receipt.epoch));
+    const mismatches = keys
+      .map((key, i) => ({ key, version: visibleVersion(reads[i]!.state) }))
+      .filter(({ key: { ifVersion }, version }, i) =>
+        ifVersion === undefined ? false : ifVersion !== version && ifVersion !== versions[i],
+      );
+    if (mismatches.length > 0) return { type: "versionMismatch", mismatches };
+    return { type: "read", reads, versions };
   }
 
   /** Its ticket is above `closed`. */
@@ -293,6 +352,20 @@ function firstKeyOf(keys: readonly TransactionKey[]): TransactionKey {
   return written.find(({ ifVersion }) => ifVersion) ?? written[0]!;
 }
 
+/** A client that names all versions has made the first pass itself. */
+function isOnePassEnough(keys: readonly TransactionKey[]): boolean {
+  return keys.length === 1 || keys.every(({ ifVersion }) => ifVersion);
+}
+
+function areAlike({ versions }: Pass, before: Pick<Pass, "versions">): boolean {
+  return versions.every((version, i) => version === before.versions[i]);
+}
+
+/** A key without a state has a new version in each epoch. Only a round can tell that it was absent all the time. */
+function mayBeAbsentStill({ key: { ifVersion = 0 }, version }: Mismatch): boolean {
+  return version === 0 && isFirstOfEpoch(ifVersion);
+}
+
 /** What tells the client most, of the results for these keys. Undefined if there is no refusal among them. */
 function refusalAmong(
   keys: readonly TransactionKey[],
@@ -312,5 +385,5 @@ function refusalAmong(
 }
 
 function mayHaveIntent({ type }: StepResult | Failed): boolean {
-  return type === "done" || type === "failed";
+  return type === "intended" || type === "failed";
 }

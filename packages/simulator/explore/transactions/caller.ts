@@ -50,11 +50,18 @@ export const DEADLINE_MS = 2;
 export const OLD_MS = 60_000;
 
 /** The transactions of a node whose time stands still, and whose rivals have no patience. */
-export function transactionsAt(nowMs: number, ask: Ask, onPause?: () => void): Transactions {
+export function transactionsAt(
+  nowMs: number,
+  ask: Ask,
+  onPause?: () => void,
+  sharesChecks = true,
+): Transactions {
   let monotonicMs = 0;
   const registers = {
     epoch: 1,
     patienceMs: 0,
+    readPatienceMs: 0,
+    sharesChecks,
     read: (key: LinearizableKey) => ask(keyAt(key), { type: "read" }),
     take: (key: LinearizableKey, step: Question) => ask(keyAt(key), step),
   } as Registers;
@@ -119,8 +126,8 @@ export class Caller {
     await setImmediate();
     for (const reply of replies) {
       const { to, outcome, hasCopy } = reply;
-      past.push(nameOf(reply));
       const { question, answer } = waiting.get(to)!;
+      past.push(JSON.stringify([nameOf(reply), numbersIn(question)]));
       waiting.delete(to);
       if (hasCopy && question.type === "commit") question.isRepeat = true;
       answer(outcome);
@@ -141,6 +148,7 @@ export class Caller {
       this.#number + ("cleanUp" in call ? OLD_MS : 0),
       ask,
       onPause,
+      !this.#setting.behind?.includes(this.#number),
     );
     const { intents } = transactions;
     if ("cleanUp" in call) {
@@ -188,8 +196,6 @@ function keyOf(key: Key, action: Action, value: string): TransactionKey {
 /** The attempt that a step is about, by the beginning of its id. */
 function subjectOf(question: Question): string {
   if ("intent" in question) return ` for ${question.intent.attempt.id.slice(0, 4)}`;
-  if (question.type === "finish" && question.version === 0)
-    return ` without ${question.id.slice(0, 4)}`;
   return "id" in question ? ` for ${question.id.slice(0, 4)}` : "";
 }
 

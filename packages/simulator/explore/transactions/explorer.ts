@@ -1,6 +1,7 @@
-// Tries every order of the steps of a few calls. Beside the store it keeps the truth: the values that the keys would
-// have if each write took effect whole, at the moment at which its first key takes it.
+// Tries every order of the steps of a few calls. Beside the store it keeps a history: the reads that have returned, and
+// the writes that their first keys have taken. That history must be strictly serializable, and lead to what is stored.
 import { givenUp } from "@coterie/quorum/internal";
+import { whyNotSerializable } from "../../src/linearizability/transaction-history.ts";
 import {
   Caller,
   DEADLINE_MS,
@@ -27,12 +28,21 @@ export interface Verdict {
   readonly violation: readonly string[] | undefined;
 }
 
-type Truth = Readonly<Record<Key, string>>;
+type Values = Readonly<Partial<Record<Key, string>>>;
+
+/** A call that has returned values, or whose writes were decided. */
+interface Entry {
+  readonly operation: number;
+  /** How many entries the history had when it began. */
+  readonly since: number;
+  readonly reads: Values;
+  readonly writes: Values;
+}
 
 /** A call, and what the search knows of it. */
 interface Party {
   readonly progress: Progress;
-  /** Of a read that is under way: the first of the truths that it may return. */
+  /** How many entries the history had when the call began. Undefined if it takes effect in one step. */
   readonly since?: number | undefined;
 }
 
@@ -48,9 +58,7 @@ interface World {
   readonly parties: readonly Party[];
   readonly copies: readonly Copy[];
   readonly faults: number;
-  /** The operations that have taken effect, and the truth before the first and after each of them. */
-  readonly done: readonly number[];
-  readonly truths: readonly Truth[];
+  readonly history: readonly Entry[];
   readonly wrong?: string | undefined;
 }
 
@@ -62,14 +70,14 @@ interface Path {
 }
 
 const FAILED = { outcome: { ...givenUp("no answer") }, name: "failed" };
+const FIRST_VALUES = { a: "0", b: "0", c: "0" };
 
 /** Walks through every state, those with the fewest events first. */
 export async function explore(setting: Setting): Promise<Verdict> {
   const callers = setting.calls.map((_, i) => new Caller(setting, i + 1));
   const parties: Party[] = [];
   for (const caller of callers) parties.push({ progress: await caller.begin() });
-  const truths = [{ a: "0", b: "0", c: "0" }];
-  const first: World = { store: FIRST_STORE, parties, copies: [], faults: 0, done: [], truths };
+  const first: World = { store: FIRST_STORE, parties, copies: [], faults: 0, history: [] };
   const seen = new Set([nameOf(first)]);
   const audited = new Set<string>();
   for (let frontier: [World, Path?][] = [[first]]; frontier.length > 0; ) {
@@ -79,7 +87,7 @@ export async function explore(setting: Setting): Promise<Verdict> {
         const name = nameOf(after);
         if (seen.has(name) && after.wrong === undefined) continue;
         seen.add(name);
-        const stored = `${nameOfStore(after.store)} ${after.done}`;
+        const stored = `${nameOfStore(after.store)} ${Object.values(truthOf(after))}`;
         const wrong =
           after.wrong ??
           whyUntrue(after, setting) ??
@@ -151,45 +159,65 @@ function carryOut(world: World, setting: Setting, number: number, { key, questio
     (store.states[key]?.changes.length ?? 0) > (world.store.states[key]?.changes.length ?? 0);
   if (!isDecided) return { answer, after: { ...world, store } };
   const operation = operationOf(setting, number);
-  const truth = { ...world.truths.at(-1)! };
-  let wrong = world.done.includes(operation) ? `${operation} takes effect twice` : undefined;
-  for (const each of KEYS) {
-    const action = actionsOf(setting, number)![each];
-    if ((action === "check" || action === "swap") && truth[each] !== "0")
-      wrong ??= `${operation} takes effect although ${each} has changed`;
-    if (action && action !== "check") truth[each] = action === "delete" ? "-" : `${operation}`;
-  }
-  const [done, truths] = [
-    [...world.done, operation],
-    [...world.truths, truth],
-  ];
-  return { answer, after: { ...world, store, done, truths, wrong } };
+  const actions = Object.entries(actionsOf(setting, number)!);
+  const reads = actions.flatMap(([each, action]) =>
+    action === "check" || action === "swap" ? [[each, "0"]] : [],
+  );
+  const writes = actions.flatMap(([each, action]) =>
+    action === "check" ? [] : [[each, action === "delete" ? "-" : `${operation}`]],
+  );
+  const { since = world.history.length } = world.parties[number - 1]!;
+  const entry = {
+    operation,
+    since,
+    reads: Object.fromEntries(reads),
+    writes: Object.fromEntries(writes),
+  };
+  return { answer, after: withEntry({ ...world, store }, entry) };
 }
 
-/** The call has got a reply. A read begins with its first one, which is the latest moment that it can have begun. */
+/** The call has got a reply. It begins with its first one, which is the latest moment that it can have begun. */
 function heard(world: World, setting: Setting, at: number, progress: Progress): World {
-  const { truths } = world;
-  const { since = truths.length - 1, progress: before } = world.parties[at]!;
+  const { since = world.history.length, progress: before } = world.parties[at]!;
   const { result } = progress;
-  const isReading = "read" in setting.calls[at]! && result === undefined;
-  const party = { progress, since: isReading ? since : undefined };
+  const actions = Object.values(actionsOf(setting, at + 1) ?? {});
+  const takesTime = "read" in setting.calls[at]! || actions.includes("check");
+  const party = { progress, since: takesTime ? since : undefined };
   const after = { ...world, parties: world.parties.map((each, i) => (i === at ? party : each)) };
   if (result?.type !== "read" || before.result !== undefined) return after;
-  const values = Object.entries(result.values);
-  const held = (truth: Truth): boolean =>
-    values.every(([key, value]) => truth[key as Key] === value);
-  if (truths.slice(since).some(held)) return after;
-  return {
-    ...after,
-    wrong: `${at + 1} reads ${JSON.stringify(result.values)}, which did not hold meanwhile`,
-  };
+  return withEntry(after, { operation: at + 1, since, reads: result.values, writes: {} });
+}
+
+function withEntry(world: World, entry: Entry): World {
+  const after = { ...world, history: [...world.history, entry] };
+  if (world.history.some(({ operation }) => operation === entry.operation))
+    return { ...after, wrong: `${entry.operation} takes effect twice` };
+  const calls = after.history.map(({ operation, since, reads, writes }, i) => ({
+    client: `${operation}`,
+    startMs: since + 0.5,
+    endMs: i + 1,
+    reads,
+    writes,
+  }));
+  const endMs = calls.length + 1;
+  const wrong = whyNotSerializable([
+    { client: "the beginning", startMs: 0, endMs: 0, reads: {}, writes: FIRST_VALUES },
+    ...calls,
+    { client: "the end", startMs: endMs, endMs, reads: truthOf(after), writes: {} },
+  ]);
+  return { ...after, wrong };
+}
+
+/** The values that the keys must have now. */
+function truthOf({ history }: World): Values {
+  return Object.assign({}, FIRST_VALUES, ...history.map(({ writes }) => writes));
 }
 
 /** Compares what writers have heard with what has taken effect. */
-function whyUntrue({ parties, done }: World, setting: Setting): string | undefined {
+function whyUntrue({ parties, history }: World, setting: Setting): string | undefined {
   for (const [at, { progress }] of parties.entries()) {
     const type = progress.result?.type;
-    const isDone = done.includes(operationOf(setting, at + 1));
+    const isDone = history.some(({ operation }) => operation === operationOf(setting, at + 1));
     const isRepeated = setting.calls.some((call) => "repeat" in call && call.repeat === at + 1);
     if (type === "committed" && !isDone) return `${at + 1} is told of a commit that did not happen`;
     if (type === "refused" && isDone && !isRepeated) return `${at + 1} is refused, and took effect`;
@@ -198,10 +226,11 @@ function whyUntrue({ parties, done }: World, setting: Setting): string | undefin
 }
 
 /** All leaders die now. Readers must find the truth. Or upkeep comes first, and must leave nothing but the truth. */
-async function audit({ store: stored, truths }: World): Promise<string | undefined> {
-  const truth = truths.at(-1)!;
+async function audit(world: World): Promise<string | undefined> {
+  const { store: stored } = world;
+  const truth = truthOf(world);
   for (const key of KEYS) {
-    const read = await alone(stored).intents.read(placeOf(key), DEADLINE_MS);
+    const read = await alone(stored).intents.read(placeOf(key), { deadlineMs: DEADLINE_MS });
     const value = read.type === "ok" ? valueIn(read.state) : "nothing";
     if (value !== truth[key]) return `a get of ${key} would return ${value}, and not ${truth[key]}`;
   }
@@ -228,14 +257,15 @@ function alone(first: Store) {
 }
 
 /** Two moments with the same name have the same future. */
-function nameOf({ store, parties, copies, faults, done }: World): string {
+function nameOf({ store, parties, copies, faults, history }: World): string {
   const calls = parties.map(({ progress, since = "" }) => `${progress.id}.${since}`);
   const isOpen = ({ number, name }: Copy): boolean =>
     parties[number - 1]!.progress.open.some((request) => request.name === name);
   const late = copies
     .filter((copy) => !copy.hasArrived || isOpen(copy))
     .map(({ number, name, hasArrived }) => `${number}${name}${hasArrived}`);
-  return `${nameOfStore(store)} ${calls} ${late.sort()} ${faults} ${done}`;
+  const past = history.map(({ operation, since }) => `${operation}.${since}`);
+  return `${nameOfStore(store)} ${calls} ${late.sort()} ${faults} ${past}`;
 }
 
 function eventsOf(path: Path | undefined): string[] {

@@ -25,6 +25,8 @@ export interface Setting {
   readonly faults?: number;
   /** A new epoch may begin, in which a deleted key is dropped. */
   readonly drops?: boolean;
+  /** The calls whose nodes have not heard of feature level 6, so that they give checked keys intents. */
+  readonly behind?: readonly number[];
 }
 
 /** What the call with this number asks for. Undefined if it does not write. */

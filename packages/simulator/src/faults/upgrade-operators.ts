@@ -6,9 +6,18 @@ import type { SimulatedMachine } from "../cluster/simulated-machine.ts";
 import type { World } from "../world/world.ts";
 import type { UpgradeFault, UpgradeFaultKind } from "./upgrade-fault.ts";
 
-/** The feature level that nodes of the old release know: the first one, or the last one without transactions. */
-export function oldLevelOf({ transactions }: { readonly transactions?: boolean }): number {
-  return transactions ? 4 : 1;
+/**
+ * The feature level that nodes of the old release know: the first one. With transactions, it is the last one without
+ * them, or the one in which they do not share checked keys.
+ */
+export function oldLevelOf({
+  seed,
+  transactions,
+}: {
+  readonly seed: number;
+  readonly transactions?: boolean;
+}): number {
+  return transactions ? 4 + (seed % 2) : 1;
 }
 
 const NEW = FEATURE_LEVEL;

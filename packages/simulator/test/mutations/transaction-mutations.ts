@@ -4,78 +4,140 @@ const STEPS = "quorum/transactions/steps.js";
 const INTENTS = "quorum/transactions/intents.js";
 const LEADER = "quorum/transactions/transactions.js";
 const STATE = "quorum/linearizable/linearizable-state.js";
+const REGISTERS = "node/linearizable/cluster-registers.js";
 const RANGES = "node/linearizable/linearizable-ranges.js";
 const FEED = "node/feed/linearizable-state-reader.js";
 const LEDGER = { transactions: true, operations: 300 };
 
 const search = (title: string): ScenarioName => ({ file: "transaction-orders.test.ts", title });
 const story = (title: string): ScenarioName => ({ file: "dead-leaders.test.ts", title });
+const sharing = (title: string): ScenarioName => ({ file: "shared-checks.test.ts", title });
 
 /** The rules of transactions, taken away one by one (see `steps.ts`), and those of their pages and their feed. */
 export const TRANSACTION_MUTATIONS: readonly Mutation[] = [
   mutationShownBy(
+    search("a write skew"),
+    "transactions, lock, then check: the first key gets no intent",
+    edit(LEADER, "[first, ...others]", "others"),
+  ),
+  mutationShownBy(
     search("a put of a checked key"),
-    "transactions 1: a key that is only checked gets no intent",
+    "transactions, lock, then check: the checked keys are not read",
+    edit(LEADER, "await this.#check(shared, rival)", "undefined"),
+  ),
+  mutationShownBy(
+    search("that put before feature level 6"),
+    "transactions, lock, then check: without feature level 6, a checked key gets no intent",
     edit(
       STEPS,
-      "{ ...done, state: { ...before, intent } }",
-      "intent.write ? { ...done, state: { ...before, intent } } : done",
+      "{ ...intended, state: { ...before, intent } }",
+      "intent.write ? { ...intended, state: { ...before, intent } } : intended",
     ),
   ),
   mutationShownBy(
+    search("that put and a get of the first key"),
+    "transactions, readers wait: a reader of the first key passes its intent",
+    edit(INTENTS, " && !isFirst", ""),
+  ),
+  mutationShownBy(
+    search("that put and a get of another written key"),
+    "transactions, readers wait: a reader of another key does not wait",
+    edit(INTENTS, "fate.isChecking && ", "isFirst && "),
+  ),
+  mutationShownBy(
+    search("that put and its own repeat"),
+    "transactions, readers wait: a repeat is refused while its first call is checking",
+    edit(LEADER, "keys.some(({ write }) => write === undefined)", "false"),
+  ),
+  mutationShownBy(
+    sharing("commit side by side"),
+    "transactions: those that check the same key take turns",
+    edit(REGISTERS, ">= 6", ">= Infinity"),
+  ),
+  mutationShownBy(
+    sharing("until the upgrade is finalized"),
+    "transactions: checked keys are shared while older nodes may read",
+    edit(REGISTERS, ">= 6", ">= 5"),
+  ),
+  mutationShownBy(
+    sharing("readers do not starve"),
+    "transactions: readers have no more patience with a later attempt",
+    edit(INTENTS, "readPatienceMs + earlierMs", "readPatienceMs"),
+  ),
+  mutationShownBy(
+    sharing("writers do not starve"),
+    "transactions: a reader waits for one attempt after the other",
+    edit(INTENTS, " && !hasWaited", ""),
+  ),
+  mutationShownBy(
+    sharing("never absent together"),
+    "transactions: one pass shows that several keys are absent",
+    edit(LEADER, "if (isOnePassEnough(keys))", "if (true)"),
+  ),
+  mutationShownBy(
+    sharing("a new epoch"),
+    "transactions: a checked key that stays absent has changed in a new epoch",
+    edit(LEADER, "pass.mismatches.every(mayBeAbsentStill)", "false"),
+  ),
+  mutationShownBy(
+    sharing("too little time"),
+    "transactions: a commit step is sent although its answer will come too late",
+    edit(LEADER, "deadlineMs - monotonicMs >= neededMs", "true"),
+  ),
+  mutationShownBy(
     search("a put of another key"),
-    "transactions 2: a write passes an intent",
+    "transactions, no passing: a write passes an intent",
     edit(STATE, "if (state.intent !== undefined)", "if (false)"),
   ),
   mutationShownBy(
     story("a value does not expire under an intent"),
-    "transactions 2: a value expires under an intent",
+    "transactions, no passing: a value expires under an intent",
     edit("quorum/linearizable/linearizable-rounds.js", " || state.intent !== undefined", ""),
   ),
   mutationShownBy(
     search("a put of another key"),
-    "transactions 3: a rival removes an intent without a word to the first key",
-    edit(INTENTS, "return this.close(key, attempt, deadlineMs);", "return 0;"),
+    "transactions, close first: a rival removes an intent without a word to the first key",
+    edit(INTENTS, ">= untilMs)", ">= untilMs) return CLOSED; if (false)"),
   ),
   mutationShownBy(
     search("a get"),
-    "transactions 4: a commit does not close its own attempt",
+    "transactions, commit once: a commit does not close its own attempt",
     edit(STEPS, "withChange(closed, ", "withChange(before, "),
   ),
   mutationShownBy(
     search("a put of the first key"),
-    "transactions 5: a write of the first key drops its list",
+    "transactions, keep the marks: a write of the first key drops its list",
     edit(STATE, "{ ...before, ...state }", "{ closed: before.closed, ...state }"),
   ),
   mutationShownBy(
     search("a put of the first key"),
-    "transactions 5: a write of the first key drops its closed ticket",
+    "transactions, keep the marks: a write of the first key drops its closed ticket",
     edit(STATE, "{ ...before, ...state }", "{ ...before, ...state, closed: undefined }"),
   ),
   mutationShownBy(
     search("upkeep"),
-    "transactions 6: a commit leaves the list although one of its intents is left",
+    "transactions, forget last: a commit leaves the list although one of its intents is left",
     edit(INTENTS, "failures.every((failure) => failure === undefined)", "true"),
   ),
   mutationShownBy(
     search("a put of another key"),
-    "transactions 7: a late intent takes effect again",
-    edit(STEPS, "version <= state.version", "version === 0"),
+    "transactions, only upwards: a late intent takes effect again",
+    edit(STEPS, "version <= state.version", "false"),
   ),
   mutationShownBy(
     search("the drop of its first key"),
-    "transactions 8: an attempt commits in a later epoch",
+    "transactions, one epoch: an attempt commits in a later epoch",
     edit(STEPS, " || epoch > attempt.ticket.epoch", ""),
   ),
   mutationShownBy(
     search("a reader who outlasts that drop"),
-    "transactions 8: an attempt counts as open in a later epoch",
+    "transactions, one epoch: an attempt counts as open in a later epoch",
     edit(INTENTS, "read.receipt.epoch <= attempt.ticket.epoch", "true"),
   ),
   mutationShownBy(
     search("a get"),
-    "transactions 9: a reader who finds an attempt closed returns what it has read before",
-    edit(INTENTS, "?? this.read(key, deadlineMs)", "?? read"),
+    "transactions, read again: a reader who finds an attempt closed returns what it has read before",
+    edit(INTENTS, "?? this.read(key, reader, hasWaited)", "?? read"),
   ),
   mutationShownBy(
     search("its own repeat"),
@@ -90,7 +152,7 @@ export const TRANSACTION_MUTATIONS: readonly Mutation[] = [
   mutationShownBy(
     search("a transaction that only reads"),
     "transactions: one pass over the keys is taken for a snapshot",
-    edit(LEADER, "isOneEnough || ", "true || "),
+    edit(LEADER, "isOnePassEnough(keys) || ", "true || "),
   ),
   mutationShownBy(
     story("in the same millisecond"),

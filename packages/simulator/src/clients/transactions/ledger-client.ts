@@ -53,6 +53,7 @@ export class LedgerClient {
       () => this.#transfer(book),
       () => this.#transfer(book),
       () => this.#append(book, some),
+      () => this.#appendByRule(book),
       () => this.audit(book, pick(random, [book.keys, book.accounts, some])),
       () => this.#write(book, some),
       () => this.#write(book, some),
@@ -124,6 +125,12 @@ export class LedgerClient {
         `${contentOf(found[key]!)}${this.#name.at(-1)}`.slice(-LIST_LENGTH_MAX);
       return Object.fromEntries(lists.map((key) => [key, this.#ledger.newValue(longer(key))]));
     });
+  }
+
+  /** Reads the first list, as all such calls do, and appends to one of the others. */
+  #appendByRule(book: Book): Promise<boolean> {
+    const [rule, ...others] = book.lists;
+    return this.#append(book, [pick(this.#harness.random, others), rule!]);
   }
 
   /** Only the last run of the function is noted. So it is a violation if a value of an earlier one shows. */

@@ -118,7 +118,8 @@ export async function plain(run: Run, works: readonly Work[]): Lines {
     await run.warmUp(stores, work);
     const turns = await run.alternate(stores, (store) => run.turn(store, work));
     const [now, before] = figures(turns, "perSecond");
-    const name = work.mode === "linearizable" ? "compare-and-set" : work.operation;
+    const linearizable = work.commitKeys ? "transaction" : "compare-and-set";
+    const name = work.mode === "linearizable" ? linearizable : work.operation;
     lines.push(line(`plain ${name}: requests/s`, now, ["earlier build", before], "higher"));
   }
   return { lines };

@@ -13,6 +13,7 @@ const TIMEOUT_MS = 10_000;
 /** How often a client looks for a key that no other is using. */
 const DRAWS_MAX = 16;
 const TRICKLE_MS = 500;
+const ORDER_STORES = 4;
 
 const [build = "", addresses = ""] = process.argv.slice(2);
 const sdk: typeof import("@coterie/client") = await import(
@@ -23,6 +24,7 @@ const changes = new ChangesLoad(store, () => sdk.connect(addresses, { timeoutMs:
 
 const bookmarks: Bookmark[] = [];
 const idleStores: (typeof store)[] = [];
+const orderStores: Promise<typeof store>[] = [];
 
 interface Calls {
   /** Resolves to whether the key has a value. */
@@ -87,6 +89,7 @@ function requestOf(load: Load, calls: Calls, values: Values): Request {
   if (operation === "range" || operation === "getMany") return changes.pageReader(load);
   if (operation === "watch") return () => changes.writeToWatcher(values.next());
   if (operation === "transfer") return transferOf(load);
+  if (operation === "order") return orderOf(load, values);
   const nameOf = pageKeys === undefined ? (key: number) => `user${key}` : orderedKey;
   const put: Request = (key) => calls.put(nameOf(key), values.next());
   const get: Request = async (key) => {
@@ -113,6 +116,19 @@ function transferOf({ bucket, keys }: Load): Request {
         tx.put(`${to}`, other + 1);
       })
       .finally(() => idleStores.push(own));
+  };
+}
+
+/** Each key belongs to one of a few stores. */
+function orderOf({ bucket, sharesKey }: Load, values: Values): Request {
+  return async (key) => {
+    orderStores[key % ORDER_STORES] ??= sdk.connect(addresses, { timeoutMs: TIMEOUT_MS });
+    const own = await orderStores[key % ORDER_STORES]!;
+    await own.bucket(bucket, { encoding: "bytes", mode: "linearizable" }).transact(async (tx) => {
+      const name = `user${sharesKey ? 0 : key}`;
+      if ((await tx.get(name)) === undefined) throw new Error(`${name} has no value`);
+      tx.put(`order${key}`, values.next());
+    });
   };
 }
 
@@ -177,4 +193,4 @@ for await (const line of createInterface(process.stdin)) {
   console.log(JSON.stringify({ ...(await outcome), ...(errors > 0 && { errors, firstError }) }));
 }
 changes.endWatches();
-for (const each of [store, ...idleStores]) each.close();
+for (const each of [store, ...idleStores, ...(await Promise.all(orderStores))]) each?.close();

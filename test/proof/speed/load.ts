@@ -7,8 +7,8 @@ export interface Load {
   /**
    * `fill` writes each key once. `tidy` drops old versions, in a store that keeps them. `range` and `getMany` read a
    * page. `watch` times writes from their acknowledgement to their watcher. `feed` reads the last puts from the feed.
-   * `transfer` reads and writes two random keys in a transaction. Over HTTP, `watch` opens a watch of each key, and
-   * changes the key once.
+   * `transfer` reads and writes two random keys in a transaction, and `order` reads one key and writes another. Over
+   * HTTP, `watch` opens a watch of each key, and changes the key once.
    */
   readonly operation:
     | "put"
@@ -20,7 +20,8 @@ export interface Load {
     | "getMany"
     | "watch"
     | "feed"
-    | "transfer";
+    | "transfer"
+    | "order";
   readonly bucket: string;
   /** With `linearizable`, a put is a compare-and-set. With `lww`, it has no context. */
   readonly mode: "siblings" | "lww" | "linearizable";
@@ -38,6 +39,8 @@ export interface Load {
   readonly pageKeys?: number;
   /** A linearizable put checks and writes this many keys in one transaction. */
   readonly commitKeys?: number;
+  /** Each `order` reads the same key. */
+  readonly sharesKey?: boolean;
   /** Watches of keys that nobody writes. They stay open until a load has none. */
   readonly idleWatches?: number;
   readonly hasFeed?: boolean;

@@ -9,7 +9,7 @@ import type { Curve } from "./plot.ts";
 import { figures, type Run, type Turns, type Work } from "./run.ts";
 import type { Coterie, PeerName } from "./stores.ts";
 import { type Line, middle } from "./table.ts";
-import { commit, linearizablePages, transfers } from "./transaction-rows.ts";
+import { COMMIT, commit, linearizablePages, sharedKey, transfers } from "./transaction-rows.ts";
 import type { Store, Turn } from "./turns.ts";
 
 export interface Measured {
@@ -74,14 +74,19 @@ export const PARTS: Readonly<Record<string, Readonly<Record<string, Row>>>> = {
   nodes: { "nine-put": nineNodes(PUT), "nine-get": nineNodes(GET) },
   changes: {
     // First, while both clusters have had the same load.
-    plain: (run) => plain(run, [PUT, GET, CAS]),
+    plain: (run) => plain(run, [PUT, GET, CAS, COMMIT]),
     page,
     pages,
     watch: (run) => watch(run, GET),
     feed,
     bookmark: (run) => bookmark(run, { ...GET, bucket: "marked", keys: 2_000 }),
   },
-  transactions: { commit, transfers, "linearizable-pages": linearizablePages },
+  transactions: {
+    commit,
+    transfers,
+    "shared-key": sharedKey,
+    "linearizable-pages": linearizablePages,
+  },
   http: {
     "http-get": (run) => overHttp(run, "get"),
     "http-put": (run) => overHttp(run, "put"),

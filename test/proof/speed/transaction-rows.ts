@@ -1,11 +1,11 @@
-// The rows for transactions and linearizable ranges. The last release has neither, so it takes no turns.
+// The rows for transactions and linearizable ranges. The row `plain` compares transactions with the last release.
 import { figures, type Run, type Work } from "./run.ts";
 import type { Line } from "./table.ts";
 
 type Lines = Promise<{ lines: Line[] }>;
 
 const LINEARIZABLE = { mode: "linearizable", valueBytes: 100, clients: 64 } as const;
-const COMMIT: Work = {
+export const COMMIT: Work = {
   ...LINEARIZABLE,
   operation: "put",
   bucket: "triples",
@@ -19,6 +19,7 @@ const TRANSFER: Work = {
   keys: 10,
   clients: 16,
 };
+const ORDER: Work = { ...LINEARIZABLE, operation: "order", bucket: "orders", keys: 1_024 };
 const PAGE: Work = {
   ...LINEARIZABLE,
   operation: "range",
@@ -64,6 +65,18 @@ export async function transfers(run: Run): Lines {
       },
     ],
   };
+}
+
+export async function sharedKey(run: Run): Lines {
+  const store = await run.stores.present();
+  const works: Work[] = [{ ...ORDER, sharesKey: true }, ORDER];
+  await run.fill([store], ORDER);
+  for (const work of works) await run.warmUp([store], work);
+  const turns = await run.alternate(works, (work) => run.turn(store, work));
+  const [shared = [], unshared = []] = figures(turns, "perSecond");
+  const against = { name: "unshared keys", builds: [unshared] };
+  const title = "transactions that read one shared key: requests/s";
+  return { lines: [{ title, builds: [shared], better: "higher", against, goal: 0.6 }] };
 }
 
 export async function linearizablePages(run: Run): Lines {

@@ -2,6 +2,7 @@ import { NodeReadiness } from "../cluster/node-readiness.ts";
 import type { NodePorts } from "../node-ports.ts";
 import { Bulkheads } from "../overload/bulkheads.ts";
 import { DiskWatch } from "../overload/disk-watch.ts";
+import { LargeRequests } from "../overload/large-requests.ts";
 import { OverloadGate } from "../overload/overload-gate.ts";
 import { SlownessMonitor } from "../overload/slowness-monitor.ts";
 import type { LocalState } from "../storage/local-state.ts";
@@ -28,7 +29,7 @@ export function buildNodeHealth(
   { limits }: StorageNodeConfig,
   { clock, timers, freeBytes, onEvent }: NodePorts,
   { store }: LocalState,
-  { clockCheck, membership }: NodeNetwork,
+  { clockCheck, membership, peers }: NodeNetwork,
 ): NodeHealth {
   const slowness = new SlownessMonitor({
     clock,
@@ -46,7 +47,8 @@ export function buildNodeHealth(
   });
   const slownessMs = (): number => slowness.slownessMs;
   const bulkheads = new Bulkheads(clock, timers);
-  const gate = new OverloadGate(clock, slownessMs, limits.requestsMax, bulkheads);
+  const newLargeRequests = () => new LargeRequests(clock, timers, peers);
+  const gate = new OverloadGate(clock, slownessMs, limits.requestsMax, bulkheads, newLargeRequests);
   const isQuiet = (): boolean => gate.isQuiet;
   const troubles = () => ({
     disk: disk.trouble,

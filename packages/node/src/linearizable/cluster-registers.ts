@@ -191,6 +191,7 @@ function resultToWire(outcome: Exclude<Outcome, Failed>): TransactionStepResult 
     result.receipt = receiptToWire(outcome.receipt);
   }
   if ("version" in outcome) result.version = outcome.version;
+  if ("bytes" in outcome) result.valueBytes = outcome.bytes;
   if ("fence" in outcome) result.fence = outcome.fence;
   if ("ticket" in outcome)
     [result.epoch, result.atUs] = [outcome.ticket.epoch, outcome.ticket.atUs];
@@ -200,9 +201,9 @@ function resultToWire(outcome: Exclude<Outcome, Failed>): TransactionStepResult 
 }
 
 function resultFromWire(result: TransactionStepResult, question: Question): Outcome {
-  const { type, version, fence, epoch, atUs, intent, state } = result;
-  if (type === "done" && version > 0)
-    return { type: question.type === "intend" ? "intended" : "committed", version };
+  const { type, version, fence, epoch, atUs, intent, state, valueBytes: bytes } = result;
+  if (type === "done" && question.type === "intend") return { type: "intended", version, bytes };
+  if (type === "done") return version > 0 ? { type: "committed", version } : { type, bytes };
   if (type === "blocked") return { type, blockedBy: decodeIntent(intent).attempt };
   if (type !== "ok") return { type, version, fence, ticket: { epoch, atUs } } as StepResult;
   const { $typeName: _, regions: __, ...receipt } = result.receipt!;

@@ -24,7 +24,7 @@ export function placesFor(rows: number, bytes: number): number {
 }
 
 /** A request that needs places. */
-interface Turn {
+export interface Turn {
   readonly places: number;
   /** It is not begun after this time. */
   readonly untilMs: number;

@@ -3,8 +3,9 @@ import { BucketCounts, LIGHT_RESERVE } from "@coterie/core/internal";
 import { Error_Code } from "@coterie/wire";
 import { whyInvalidBucketName } from "../wire/bucket.ts";
 import { type Failure, failure, isFailure } from "../wire/failure.ts";
-import type { Bulkheads } from "./bulkheads.ts";
+import type { Bulkheads, Turn } from "./bulkheads.ts";
 import { KEY_SLOTS } from "./key-slot.ts";
+import { LARGE_PLACES, type LargeRequests } from "./large-requests.ts";
 
 /** Default limit of requests that a node holds at once. Bounds memory, whatever their deadlines are. */
 const REQUESTS_MAX = 8_192;
@@ -31,6 +32,8 @@ export interface RequestCost {
   readonly isForwarded?: boolean;
   /** Its key serves a backlog of such requests in batches. So the backlog needs no places in `Bulkheads`. */
   readonly isBatched?: boolean;
+  /** It writes linearizable keys, or reads several. If it is large, it waits its turn in `LargeRequests`. */
+  readonly takesRounds?: boolean;
 }
 
 /** How many requests of a bucket had to wait for their turn, and how many were refused. */
@@ -74,6 +77,8 @@ export class OverloadGate {
   readonly #slownessMs: () => number;
   readonly #capacity: Capacity;
   readonly #bulkheads: Bulkheads | undefined;
+  readonly #newLargeRequests: (() => LargeRequests) | undefined;
+  readonly #largeRequests: LargeRequests | undefined;
   readonly #buckets = new BucketCounts();
   #requests = 0;
   #bytes = 0;
@@ -92,20 +97,29 @@ export class OverloadGate {
     slownessMs: () => number,
     requestsMax = REQUESTS_MAX,
     bulkheads?: Bulkheads,
+    newLargeRequests?: () => LargeRequests,
   ) {
     this.#bulkheads = bulkheads;
     this.#requestsMax = requestsMax;
     this.#clock = clock;
+    this.#newLargeRequests = newLargeRequests;
+    this.#largeRequests = newLargeRequests?.();
     this.#slownessMs = slownessMs;
     this.#capacity = new Capacity(clock);
   }
 
   /**
    * Requests that need other regions have limits of their own, so a slow region never gets a local one refused. They
-   * take no turns, because most of their time is travel.
+   * pass `Bulkheads`, because most of their time is travel.
    */
   get forEachRegion(): OverloadGate {
-    this.#forEachRegion ??= new OverloadGate(this.#clock, this.#slownessMs, this.#requestsMax);
+    this.#forEachRegion ??= new OverloadGate(
+      this.#clock,
+      this.#slownessMs,
+      this.#requestsMax,
+      undefined,
+      this.#newLargeRequests,
+    );
     this.#forEachRegion.#heldBack = this.#heldBack;
     return this.#forEachRegion;
   }
@@ -135,7 +149,8 @@ export class OverloadGate {
     const beganMs = this.#clock.monotonicMs();
     this.#lastMs = beganMs;
     this.#bulkheads?.noteUse(cost.bucket, beganMs);
-    const answer = this.#needsTurn(cost) ? this.#inTurn(cost, work) : rejectOnThrow(work);
+    const answer =
+      isLarge(cost) || this.#needsTurn(cost) ? this.#inTurn(cost, work) : rejectOnThrow(work);
     return answer.then(
       (result) => {
         const isDone = !isFailure(result);
@@ -156,16 +171,19 @@ export class OverloadGate {
 
   #inTurn<T>(cost: RequestCost, work: () => Promise<T>): Promise<T | Failure> {
     const { bucket, places = 1, timeoutMs } = cost;
+    const why = isLarge(cost)
+      ? "more large requests for linearizable keys than it can serve in time"
+      : `more work for bucket "${bucket}" than its share`;
     return new Promise((resolve, reject) => {
-      const waits = this.#bulkheads!.enter(bucket, {
+      const turn: Turn = {
         places,
         untilMs: this.#lastMs + WAIT_SHARE * timeoutMs,
         begin: (leave) => void rejectOnThrow(work).then(resolve, reject).then(leave),
-        refuse: () =>
-          resolve(
-            this.#refuse(bucket, `more work for bucket "${bucket}" than its share`, RETRY_MS_MIN),
-          ),
-      });
+        refuse: () => resolve(this.#refuse(bucket, why, RETRY_MS_MIN)),
+      };
+      const waits = isLarge(cost)
+        ? this.#largeRequests!.enter(bucket, turn, this.#lastMs + timeoutMs)
+        : this.#bulkheads!.enter(bucket, turn);
       if (waits) this.#noteHeldBack(bucket, "delayed");
     });
   }
@@ -239,6 +257,10 @@ export class OverloadGate {
       { retryAfterMs },
     );
   }
+}
+
+function isLarge({ takesRounds, isForwarded, places = 1 }: RequestCost): boolean {
+  return takesRounds === true && !isForwarded && places >= LARGE_PLACES;
 }
 
 function backlogOf(keyRequests: number): number {

@@ -1,6 +1,5 @@
 // The commit of a transaction. It names many keys, so no key's coordinator serves it: the node that gets it leads it.
 import { randomBytes, toHex } from "@coterie/core";
-import { lastVersion } from "@coterie/quorum";
 import {
   type CommitOutcome,
   type TransactionKey,
@@ -21,6 +20,7 @@ import { bucketOfRow, rowOf } from "../buckets/bucket-of-row.ts";
 import { whyNotFinalized } from "../cluster/feature-levels.ts";
 import { entryOf, failureOf } from "../linearizable/linearizable-messages.ts";
 import { placesFor } from "../overload/bulkheads.ts";
+import { keySlotOf } from "../overload/key-slot.ts";
 import { contentOf } from "../wire/content.ts";
 import { type Failure, failure, isFailure } from "../wire/failure.ts";
 import {
@@ -58,9 +58,23 @@ export function commit(
   if (why !== undefined) return Promise.resolve(refusal(why));
   const timeoutMs = path.timeoutMs(request);
   const deadlineMs = parts.clock.monotonicMs() + timeoutMs;
-  const bytes = weighCommit(request.keys);
+  // Each step and each read also moves the value that the key has.
+  const bytes = request.keys.reduce(
+    (sum, { key, group }) =>
+      sum +
+      path.answerSizes.expected(
+        keySlotOf(request.bucket, key, group.length === 0 ? undefined : group),
+      ),
+    weighCommit(request.keys),
+  );
   const places = request.keys.length - 1 + placesFor(0, bytes);
-  const cost = { bucket: request.bucket, bytes, timeoutMs, places };
+  const cost = {
+    bucket: request.bucket,
+    bytes: Math.min(bytes, 2 * BYTES_MAX),
+    timeoutMs,
+    places,
+    takesRounds: true,
+  };
   return path.gateFor(request).pass(cost, async () => {
     const keys = await resolve(parts, path, request, deadlineMs);
     if (isFailure(keys)) return keys;
@@ -144,7 +158,8 @@ async function resolve(
     const { key, group, action, ifVersion } = each;
     const row = rowOf(bucket, key, group.length === 0 ? undefined : group);
     traffic.countRow(row, { writes: isWritten(each), isKey: true, isGroup: group.length > 0 });
-    if (!isWritten(each)) return { row, n: bucket.n, ifVersion, write: undefined };
+    if (!isWritten(each))
+      return { row, n: bucket.n, ifVersion, write: undefined, isReturned: action === Action.READ };
     const put = { ...each, begunAtMs, clientWallMs };
     fixExpiry(put, clockCheck);
     const content =
@@ -179,16 +194,16 @@ async function read(
   keys: readonly TransactionKey[],
   deadlineMs: number,
 ): Promise<CommitResponse | Failure> {
-  const outcome = await transactions.snapshot(keys, deadlineMs);
+  const outcome = await transactions.snapshot(keys, deadlineMs, BYTES_MAX);
+  if (outcome.type === "tooManyBytes")
+    return refusal(`a transaction reads at most ${BYTES_MAX} bytes; these values have more`);
   if (outcome.type !== "read") return notCommitted(outcome, request, keys);
-  const reads = request.keys.flatMap(({ key, action }, i) => {
-    const { state, receipt } = outcome.reads[i]!;
-    if (action !== Action.READ) return [];
-    return { ...entryOf(key, state, false), lastVersion: lastVersion(state, receipt.epoch) };
-  });
-  const bytes = reads.reduce((sum, { siblings }) => sum + (siblings[0]?.value.length ?? 0), 0);
-  if (bytes <= BYTES_MAX) return create(CommitResponseSchema, { reads });
-  return refusal(`a transaction reads at most ${BYTES_MAX} bytes; these values have ${bytes}`);
+  const reads = request.keys.flatMap(({ key, action }, i) =>
+    action === Action.READ
+      ? { ...entryOf(key, outcome.states[i], false), lastVersion: outcome.versions[i] }
+      : [],
+  );
+  return create(CommitResponseSchema, { reads });
 }
 
 /** Keys may be secrets, and a failure may be logged. So it names them by their places in the request. */

@@ -52,7 +52,7 @@ const LINEARIZABLE = { mode: "linearizable" } as const;
 export class RequestPath {
   readonly resolver: TargetResolver;
   readonly #parts: RequestPathParts;
-  readonly #answerSizes = new AnswerSizes();
+  readonly answerSizes = new AnswerSizes();
 
   constructor(parts: RequestPathParts) {
     this.#parts = parts;
@@ -81,19 +81,21 @@ export class RequestPath {
     const { kind } = operation;
     const { key, group } = keyOf(request);
     const keySlot = keySlotOf(request.bucket, key, group);
-    const contentBytes = operation.bytes?.(request) ?? this.#answerSizes.expected(keySlot);
+    const contentBytes = operation.bytes?.(request) ?? this.answerSizes.expected(keySlot);
     const bytes = key.length + (group?.length ?? 0) + contentBytes;
+    const isLinearizable = linearizableBuckets.get(request.bucket) !== undefined;
     const cost: RequestCost = {
       bucket: request.bucket,
       bytes,
       timeoutMs,
       keySlot,
-      places: placesFor(kind === "getRange" ? this.#answerSizes.expectedRows(keySlot) : 0, bytes),
+      places: placesFor(kind === "getRange" ? this.answerSizes.expectedRows(keySlot) : 0, bytes),
       isForwarded: forwarded !== undefined,
-      isBatched: kind === "update" || linearizableBuckets.get(request.bucket) !== undefined,
+      isBatched: kind === "update" || isLinearizable,
+      takesRounds: isLinearizable && operation.writes,
     };
     const answer = this.gateFor(request).pass(cost, () => this.#check(served));
-    return operation.writes ? answer : answer.then((got) => this.#answerSizes.note(keySlot, got));
+    return operation.writes ? answer : answer.then((got) => this.answerSizes.note(keySlot, got));
   }
 
   /** 2. Checks its fields. */

@@ -4,6 +4,7 @@ import { isExpired, type LinearizableState } from "../linearizable/linearizable-
 import type { ReadOutcome } from "../linearizable/pending-request.ts";
 import type { Attempt, ListedCommit } from "../linearizable/transaction-marks.ts";
 import type { Failed } from "../outcomes.ts";
+import { paced } from "./paced.ts";
 import type { TransactionPorts } from "./registers.ts";
 import { type Decision, type Fate, fateOf, finished, type KeyStep } from "./steps.ts";
 
@@ -97,7 +98,7 @@ export class Intents {
       const decision = await this.#awaitDecision(key, attempt, rival);
       if (decision?.type === "failed") return decision;
       // The work follows at once, so that no other intent gets in between.
-      if (decision !== undefined) void this.finish(key, attempt.id, decision, rival.deadlineMs);
+      if (decision !== undefined) void this.finish([key], attempt.id, decision, rival.deadlineMs);
     }
   }
 
@@ -105,12 +106,12 @@ export class Intents {
   async settle(key: LinearizableKey, attempt: Attempt, rival: Rival): Promise<Failed | undefined> {
     const decision = await this.#awaitDecision(key, attempt, rival);
     if (decision === undefined || decision.type === "failed") return decision;
-    return this.finish(key, attempt.id, decision, rival.deadlineMs);
+    return this.finish([key], attempt.id, decision, rival.deadlineMs);
   }
 
-  /** Replaces an intent by its value, or removes it if its attempt is closed. */
+  /** Replaces the intents of an attempt by their values, or removes them if it is closed. */
   async finish(
-    key: LinearizableKey,
+    keys: readonly LinearizableKey[],
     id: string,
     decision: Decision,
     deadlineMs: number,
@@ -119,8 +120,13 @@ export class Intents {
       decision.type === "committed"
         ? { type: "finish", id, version: decision.version }
         : { type: "release", id };
-    const result = await this.#ports.registers.take(key, step, deadlineMs);
-    return result.type === "failed" ? result : undefined;
+    let failed: Failed | undefined;
+    await paced(keys, async (key) => {
+      const result = await this.#ports.registers.take(key, step, deadlineMs);
+      if (result.type === "failed") failed = result;
+      return "bytes" in result ? result.bytes : 0;
+    });
+    return failed;
   }
 
   /** The last two steps of a transaction that has committed. If one fails, `cleanUp` repeats them later. */
@@ -130,12 +136,9 @@ export class Intents {
   ): Promise<void> {
     const { clock, registers } = this.#ports;
     const deadlineMs = clock.monotonicMs() + CLEAN_UP_MS;
-    const decision = { type: "committed", version } as const;
-    const failures = await Promise.all(
-      rows.map((row) => this.finish({ row, n: first.n }, id, decision, deadlineMs)),
-    );
-    if (failures.every((failure) => failure === undefined))
-      await registers.take(first, { type: "forget", id }, deadlineMs);
+    const keys = rows.map((row) => ({ row, n: first.n }));
+    const failed = await this.finish(keys, id, { type: "committed", version }, deadlineMs);
+    if (failed === undefined) await registers.take(first, { type: "forget", id }, deadlineMs);
   }
 
   /** Finishes what leaders have left in a key. A young commit stays listed, so that its client can still ask for it. */

@@ -61,11 +61,10 @@ export type KeyStep =
   | ({ readonly type: "recall" } & Asked);
 
 export type StepResult =
-  /** The key has the intent. `version` is the lowest one that the commit may have. */
-  | { readonly type: "intended"; readonly version: number }
+  /** The key has the intent. `version` is the lowest one that the commit may have. `bytes` is the size of its value. */
+  | { readonly type: "intended"; readonly version: number; readonly bytes: number }
   | Committed
-  /** The step has nothing to tell. */
-  | { readonly type: "done" }
+  | { readonly type: "done"; readonly bytes: number }
   /** The operation has committed before, and this attempt has nothing to write. */
   | { readonly type: "repeated"; readonly version: number }
   /** The attempt can never commit. One with a higher ticket can. */
@@ -94,8 +93,6 @@ export type Fate = Decision | { readonly type: "open"; readonly isChecking: bool
 export const VALUES_BYTES_MAX = 6 << 20;
 const LISTED_BYTES_MAX = 256 << 10;
 
-const DONE = { type: "done" } as const;
-
 /** What has become of an attempt, by the state of its first key. */
 export function fateOf(first: LinearizableState | undefined, { id, ticket }: Attempt): Fate {
   const listed = first?.commits?.find((commit) => commit.id === id);
@@ -123,6 +120,7 @@ export function applyStep(
   { basedOn, droppedBefore = 0 }: Circumstances = {},
 ): StepEffect {
   const before = state ?? emptyState(counter, droppedBefore);
+  const done = { type: "done", bytes: bytesOf(before) } as const;
   switch (step.type) {
     case "intend":
       return intend(before, step.intent, step.ifVersion, counter);
@@ -140,21 +138,21 @@ export function applyStep(
       return { type: "closed", ticket: after.closed, state: after };
     }
     case "finish":
-      if (before.intent?.attempt.id !== step.id) return DONE;
-      return { ...DONE, state: finished(before, step.version) };
+      if (before.intent?.attempt.id !== step.id) return done;
+      return { ...done, state: finished(before, step.version) };
     case "release":
-      if (before.intent?.attempt.id !== step.id) return DONE;
-      return { ...DONE, state: withoutIntentOf(before, step) };
+      if (before.intent?.attempt.id !== step.id) return done;
+      return { ...done, state: withoutIntentOf(before, step) };
     case "forget": {
       const { commits, ...rest } = before;
-      if (commits === undefined) return DONE;
+      if (commits === undefined) return done;
       const others = commits.filter(({ id }) => id !== step.id);
-      return { ...DONE, state: others.length === 0 ? rest : { ...rest, commits: others } };
+      return { ...done, state: others.length === 0 ? rest : { ...rest, commits: others } };
     }
     case "recall": {
       const version = versionMadeBy(before, step.operationId);
       if (version !== undefined) return { type: "repeated", version };
-      return mayBeRepeated(before, step, undefined) ? { type: "unknown" } : DONE;
+      return mayBeRepeated(before, step, undefined) ? { type: "unknown" } : done;
     }
   }
 }
@@ -165,11 +163,15 @@ function intend(
   ifVersion: number | undefined,
   counter: number,
 ): StepEffect {
-  const intended = { type: "intended", version: nextVersion(before, counter) } as const;
+  const intended = {
+    type: "intended",
+    version: nextVersion(before, counter),
+    bytes: bytesOf(before),
+  } as const;
   if (before.intent?.attempt.id === intent.attempt.id) return intended;
   const obstacle = obstacleTo(before, ifVersion, intent.write?.fence);
   if (obstacle !== undefined) return obstacle;
-  const bytes = (before.content?.value.length ?? 0) + (intent.write?.content?.value.length ?? 0);
+  const bytes = bytesOf(before) + bytesOf(intent.write);
   return bytes > VALUES_BYTES_MAX
     ? { type: "tooLarge" }
     : { ...intended, state: { ...before, intent } };
@@ -223,6 +225,11 @@ function commit(
   const version = Math.max(nextVersion(before, counter), step.version);
   const state = withChange(closed, { operationId, ...write! }, version);
   return { type: "committed", version, state: withListed(state, step, version) };
+}
+
+/** The size of a value. */
+export function bytesOf(holder: Pick<LinearizableState, "content"> | undefined): number {
+  return holder?.content?.value.length ?? 0;
 }
 
 function isListFull({ commits = [] }: LinearizableState): boolean {

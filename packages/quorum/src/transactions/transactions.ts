@@ -4,21 +4,24 @@ import {
   type Intent,
   isFirstOfEpoch,
   type LinearizableChange,
+  type LinearizableState,
   lastVersion,
   visibleVersion,
 } from "../linearizable/linearizable-state.ts";
-import type { ReadOutcome } from "../linearizable/pending-request.ts";
 import { type Attempt, compareTickets, type Ticket } from "../linearizable/transaction-marks.ts";
 import type { Failed } from "../outcomes.ts";
 import { CLEAN_UP_MS, CLOSED, givenUp, Intents, type Rival } from "./intents.ts";
+import { paced } from "./paced.ts";
 import type { TransactionPorts } from "./registers.ts";
-import type { CommitStep, Decision, StepResult } from "./steps.ts";
+import { bytesOf, type CommitStep, type Decision, type StepResult } from "./steps.ts";
 
 /** One key of a transaction. Without `write`, it is only checked or read. */
 export interface TransactionKey extends LinearizableKey {
   /** As in `LinearizableChange`. */
   readonly ifVersion: number | undefined;
   readonly write: Intent["write"];
+  /** A snapshot returns its state, and not only its version. */
+  readonly isReturned?: boolean;
 }
 
 /** Its keys differ, and are of one bucket. */
@@ -33,10 +36,16 @@ interface Mismatch {
   readonly version: number;
 }
 
+interface Mismatches {
+  readonly type: "versionMismatch";
+  readonly mismatches: readonly Mismatch[];
+}
+
 /** One read of each key, in their order. */
 interface Pass {
   readonly type: "read";
-  readonly reads: readonly Extract<ReadOutcome, { type: "ok" }>[];
+  /** Only of the keys with `isReturned`. */
+  readonly states: readonly (LinearizableState | undefined)[];
   /** The `lastVersion` of each. */
   readonly versions: readonly number[];
 }
@@ -44,9 +53,12 @@ interface Pass {
 /** Reads cannot tell whether the conditions of the checked keys hold. Intents can. */
 const UNDECIDED = { type: "undecided" } as const;
 
+/** The values that a snapshot would return have more bytes than it may. */
+const TOO_MANY_BYTES = { type: "tooManyBytes" } as const;
+
 /** Nothing was written. */
 type Refusal =
-  | { readonly type: "versionMismatch"; readonly mismatches: readonly Mismatch[] }
+  | Mismatches
   | { readonly type: "fenced"; readonly key: TransactionKey; readonly fence: number }
   | { readonly type: "tooLarge"; readonly key: TransactionKey }
   | Failed;
@@ -142,7 +154,7 @@ export class Transactions {
       // No commit step was sent, so the first key need not know.
       this.#release(
         attempt,
-        held.filter((_, i) => mayHaveIntent(intended[i]!)),
+        held.filter((_, i) => mayHaveIntent(intended[i])),
       );
       return refusal;
     }
@@ -171,27 +183,29 @@ export class Transactions {
     return decided.type === "closed" ? decided : (refusalAmong([first], [decided]) ?? UNKNOWN);
   }
 
-  /** Step 1. When one key fails, the others wait for nobody any more. */
-  #intend(
+  /** Step 1. When one key fails, the others wait for nobody any more. Keys that were not begun then get no result. */
+  async #intend(
     keys: readonly TransactionKey[],
     attempt: Attempt,
     sinceEpoch: number,
     rival: Rival,
   ): Promise<(StepResult | Failed)[]> {
+    const results: (StepResult | Failed)[] = [];
     let hasFailed = false;
     const impatient = { isVain: () => hasFailed, ...rival };
-    return Promise.all(
-      keys.map(async (key) => {
-        const { ifVersion } = key;
-        const write = key.row === attempt.firstRow ? undefined : key.write;
-        const step = { type: "intend", intent: { attempt, write }, ifVersion, sinceEpoch } as const;
-        const result = await this.intents.pass(key, impatient, () =>
-          this.#ports.registers.take(key, step, rival.deadlineMs),
-        );
-        hasFailed ||= result.type !== "intended";
-        return result;
-      }),
-    );
+    await paced(keys, async (key, i) => {
+      if (hasFailed) return 0;
+      const { ifVersion } = key;
+      const write = key.row === attempt.firstRow ? undefined : key.write;
+      const step = { type: "intend", intent: { attempt, write }, ifVersion, sinceEpoch } as const;
+      const result = await this.intents.pass(key, impatient, () =>
+        this.#ports.registers.take(key, step, rival.deadlineMs),
+      );
+      results[i] = result;
+      hasFailed ||= result.type !== "intended";
+      return result.type === "intended" ? result.bytes : 0;
+    });
+    return results;
   }
 
   /** Step 2. Undefined if the conditions of all keys held at one moment of it. */
@@ -200,9 +214,11 @@ export class Transactions {
     rival: Rival,
   ): Promise<Refusal | typeof UNDECIDED | undefined> {
     const pass = await this.#readAll(keys, rival);
-    if (pass.type === "versionMismatch")
-      return pass.mismatches.every(mayBeAbsentStill) ? UNDECIDED : pass;
-    if (pass.type !== "read") return pass;
+    if (pass.type === "versionMismatch") {
+      const mismatches = pass.mismatches.filter((each) => !mayBeAbsentStill(each));
+      return mismatches.length === 0 ? UNDECIDED : { ...pass, mismatches };
+    }
+    if (pass.type !== "read") return pass.type === "failed" ? pass : UNDECIDED;
     if (isOnePassEnough(keys)) return undefined;
     const again = await this.#readAll(keys, rival);
     return again.type === "read" && areAlike(pass, again) ? undefined : UNDECIDED;
@@ -239,7 +255,7 @@ export class Transactions {
 
   #release({ id }: Attempt, keys: readonly LinearizableKey[]): void {
     const deadlineMs = this.#ports.clock.monotonicMs() + CLEAN_UP_MS;
-    for (const key of keys) void this.intents.finish(key, id, CLOSED, deadlineMs);
+    if (keys.length > 0) void this.intents.finish(keys, id, CLOSED, deadlineMs);
   }
 
   /** The commit step may still arrive. So the intents stay until the first key has decided. */
@@ -285,7 +301,11 @@ export class Transactions {
    * Reads the keys as they all were at one moment, if their conditions held then. Versions only grow, so keys that two
    * passes find alike were so in between. If writers keep changing them, the keys are held for two more passes.
    */
-  async snapshot(keys: readonly TransactionKey[], deadlineMs: number): Promise<Pass | Refusal> {
+  async snapshot(
+    keys: readonly TransactionKey[],
+    deadlineMs: number,
+    bytesMax: number,
+  ): Promise<Pass | Refusal | typeof TOO_MANY_BYTES> {
     const rival = { deadlineMs, begunAtMs: Math.floor(this.#ports.clock.nowMs()) };
     const anyVersion = keys.map((key) => ({ ...key, ifVersion: undefined }));
     let hold: Attempt | undefined;
@@ -296,7 +316,7 @@ export class Transactions {
           hold ??= this.#newAttempt(undefined, rival.begunAtMs, undefined);
           await this.#intend(anyVersion, hold, 0, { ...rival, id: hold.id });
         }
-        const pass = await this.#readAll(keys, { deadlineMs, isHasty: true });
+        const pass = await this.#readAll(keys, { deadlineMs, isHasty: true }, bytesMax);
         if (pass.type !== "read" || isOnePassEnough(keys) || areAlike(pass, before)) return pass;
         before = { versions: pass.versions };
       }
@@ -306,18 +326,36 @@ export class Transactions {
   }
 
   /** Reads each key once, and compares its version with its condition. */
-  async #readAll(keys: readonly TransactionKey[], reader: Rival): Promise<Pass | Refusal> {
-    const all = await Promise.all(keys.map((key) => this.intents.read(key, reader)));
-    const reads = all.filter((read) => read.type === "ok");
-    if (reads.length < all.length) return all.find((read) => read.type === "failed")!;
-    const versions = reads.map(({ state, receipt }) => lastVersion(state, receipt.epoch));
-    const mismatches = keys
-      .map((key, i) => ({ key, version: visibleVersion(reads[i]!.state) }))
-      .filter(({ key: { ifVersion }, version }, i) =>
-        ifVersion === undefined ? false : ifVersion !== version && ifVersion !== versions[i],
-      );
+  async #readAll(
+    keys: readonly TransactionKey[],
+    reader: Rival,
+    bytesMax = 0,
+  ): Promise<Pass | Mismatches | Failed | typeof TOO_MANY_BYTES> {
+    const states: (LinearizableState | undefined)[] = [];
+    const versions: number[] = [];
+    const mismatches: Mismatch[] = [];
+    let failed: Failed | undefined;
+    let bytes = 0;
+    await paced(keys, async (key, i) => {
+      if (failed !== undefined || bytes > bytesMax) return 0;
+      const read = await this.intents.read(key, reader);
+      if (read.type === "failed") {
+        failed ??= read;
+        return 0;
+      }
+      const { state, receipt } = read;
+      const version = visibleVersion(state);
+      versions[i] = lastVersion(state, receipt.epoch);
+      if (![undefined, version, versions[i]].includes(key.ifVersion))
+        mismatches.push({ key, version });
+      if (key.isReturned) states[i] = state;
+      bytes += bytesOf(states[i]);
+      return bytesOf(state);
+    });
+    if (failed !== undefined) return failed;
+    mismatches.sort((a, b) => keys.indexOf(a.key) - keys.indexOf(b.key));
     if (mismatches.length > 0) return { type: "versionMismatch", mismatches };
-    return { type: "read", reads, versions };
+    return bytes > bytesMax ? TOO_MANY_BYTES : { type: "read", states, versions };
   }
 
   /** Its ticket is above `closed`. */
@@ -384,6 +422,6 @@ function refusalAmong(
   return mismatches.length > 0 ? { type: "versionMismatch", mismatches } : failed;
 }
 
-function mayHaveIntent({ type }: StepResult | Failed): boolean {
-  return type === "intended" || type === "failed";
+function mayHaveIntent(result: StepResult | Failed | undefined): boolean {
+  return result?.type === "intended" || result?.type === "failed";
 }

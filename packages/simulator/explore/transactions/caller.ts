@@ -160,10 +160,11 @@ export class Caller {
         ...placeOf(key),
         ifVersion: undefined,
         write: undefined,
+        isReturned: true,
       }));
-      const outcome = await transactions.snapshot(keys, DEADLINE_MS);
+      const outcome = await transactions.snapshot(keys, DEADLINE_MS, keys.length);
       if (outcome.type !== "read") return { type: "unknown" };
-      const values = outcome.reads.map(({ state }, i) => [call.read[i], valueIn(state)]);
+      const values = outcome.states.map((state, i) => [call.read[i], valueIn(state)]);
       return { type: "read", values: Object.fromEntries(values) };
     }
     const operation = operationOf(this.#setting, this.#number);

@@ -14,6 +14,18 @@ const settings: Readonly<Record<string, Setting>> = {
     calls: [{ commit: { a: "swap", b: "put", c: "check" } }, { put: "c" }],
     faults: 1,
   },
+  "a write skew, with a fault": {
+    calls: [{ commit: { a: "swap", b: "check" } }, { commit: { b: "swap", a: "check" } }],
+    faults: 1,
+  },
+  "two commits that check the same key, its writer and a reader": {
+    calls: [
+      { commit: { a: "swap", b: "check" } },
+      { commit: { c: "swap", b: "check" } },
+      { put: "b" },
+      { read: ["a"] },
+    ],
+  },
   "a delete, its repeat, a drop and a fault": {
     calls: [{ commit: { a: "delete", b: "put" } }, { repeat: 1 }],
     faults: 1,

@@ -12,6 +12,7 @@ const LEDGER = { transactions: true, operations: 300 };
 const search = (title: string): ScenarioName => ({ file: "transaction-orders.test.ts", title });
 const story = (title: string): ScenarioName => ({ file: "dead-leaders.test.ts", title });
 const sharing = (title: string): ScenarioName => ({ file: "shared-checks.test.ts", title });
+const bursts = (title: string): ScenarioName => ({ file: "large-bursts.test.ts", title });
 
 /** The rules of transactions, taken away one by one (see `steps.ts`), and those of their pages and their feed. */
 export const TRANSACTION_MUTATIONS: readonly Mutation[] = [
@@ -77,12 +78,22 @@ export const TRANSACTION_MUTATIONS: readonly Mutation[] = [
   mutationShownBy(
     sharing("a new epoch"),
     "transactions: a checked key that stays absent has changed in a new epoch",
-    edit(LEADER, "pass.mismatches.every(mayBeAbsentStill)", "false"),
+    edit(LEADER, "!mayBeAbsentStill(each)", "true"),
   ),
   mutationShownBy(
     sharing("too little time"),
     "transactions: a commit step is sent although its answer will come too late",
     edit(LEADER, "deadlineMs - monotonicMs >= neededMs", "true"),
+  ),
+  mutationShownBy(
+    bursts("is served or refused without doubt"),
+    "transactions: all large requests of a burst run at once",
+    edit("node/overload/large-requests.js", "<= this.#places", "<= Infinity"),
+  ),
+  mutationShownBy(
+    bursts("a few large values at a time"),
+    "transactions: a small request moves all its large values at once",
+    edit("quorum/transactions/paced.js", "BYTES_AT_ONCE / largest", "Infinity"),
   ),
   mutationShownBy(
     search("a put of another key"),
@@ -117,7 +128,7 @@ export const TRANSACTION_MUTATIONS: readonly Mutation[] = [
   mutationShownBy(
     search("upkeep"),
     "transactions, forget last: a commit leaves the list although one of its intents is left",
-    edit(INTENTS, "failures.every((failure) => failure === undefined)", "true"),
+    edit(INTENTS, "if (failed === undefined)", "if (true)"),
   ),
   mutationShownBy(
     search("a put of another key"),

@@ -148,7 +148,8 @@ it("a checked key that was never written has not changed in a new epoch", async 
   let runs = 0;
   const work = shop.transact(async (tx) => {
     tx.put("order", (await tx.get("closed")) ?? 1);
-    await store.bucket(`other-${runs++}`, { mode: "linearizable" }).put("k", 1);
+    runs++;
+    await store.bucket("other", { mode: "linearizable" }).put("k", 1);
     await scenario.world.sleep(500);
   });
   await done(work);
@@ -170,7 +171,7 @@ describe("in one order of events,", () => {
       const ticket = { epoch: 1, atUs: ++attempts };
       const attempt = { id: `${attempts}`, firstRow: placeOf(key).row, ticket, begunAtMs: 0 };
       const state = { ...FIRST_STORE.states[key]!, intent: { attempt, write: undefined } };
-      if (attempts > 20) throw new Error("the reader starves");
+      expect(attempts).toBeLessThan(20);
       const read = { type: "ok", state, receipt: { epoch: 1 } };
       return question.type === "read" ? read : { type: "closed", ticket };
     });

@@ -3,18 +3,15 @@ import { isFailure } from "@coterie/node";
 import {
   create,
   GetRequestSchema,
-  type PeerCall,
-  type PeerReply,
   PutRequestSchema,
   RepairRequestSchema,
   RestoreRowsRequestSchema,
-  weighPeerCall,
-  weighPeerReply,
 } from "@coterie/wire";
 import { afterEach, describe, expect, it } from "vitest";
 import { createBucket } from "../../src/clients/create-bucket.ts";
 import { Scenario, type ScenarioOptions } from "../../src/scenario/scenario.ts";
 import { backUp } from "./back-up.ts";
+import { weigh } from "./weigh.ts";
 
 /** 5 Mbit/s. */
 const SLOW = 625_000;
@@ -29,16 +26,6 @@ afterEach(() => scenario.close());
 const nowMs = (): number => scenario.world.time.monotonicMs();
 const node = (id: NodeId) => scenario.machine(id).storageNode!;
 const done = <T>(work: Promise<T>): Promise<T> => scenario.world.until(work, 600_000);
-
-/** The sizes of the large fields, which are nearly all bytes here. */
-function weigh(frame: unknown): number {
-  const { requests = [], responses = [] } = frame as {
-    requests?: PeerCall[];
-    responses?: PeerReply[];
-  };
-  const sizes = [...requests.map(weighPeerCall), ...responses.map(weighPeerReply)];
-  return sizes.reduce((sum, bytes) => sum + bytes, 50);
-}
 
 /** Puts one slow link between the two groups, which has its speed in each direction. */
 function narrow(some: readonly NodeId[], others: readonly NodeId[], bytesPerSecond = SLOW): void {

@@ -31,6 +31,17 @@ test("a write that reads first has one time limit for both", async () => {
   }
 });
 
+test("a large write that full nodes have refused is not sent again when its answer would come too late", async () => {
+  script((call) => {
+    if (call.body.case !== "put") return obey(call);
+    const refusal = refuse(Error_Code.OVERLOADED, { retryAfterMs: 100 });
+    return new Promise((resolve) => cluster.time.after(280, () => resolve(refusal)));
+  });
+  const notes = cluster.store.bucket<string>("notes", { merge: (a) => a });
+  const put = notes.put("k", "v".repeat(1_000_000), { timeoutMs: 1_000 });
+  expect((await cluster.outcome(put)).result).toMatchObject({ code: "OVERLOADED", inDoubt: false });
+});
+
 test("the first use of a bucket ends with the time or the signal of the call, and the next call finds it", async () => {
   const answers: (() => void)[] = [];
   script((call) => {

@@ -9,7 +9,7 @@ import {
 } from "@coterie/core";
 import type { CallResult } from "@coterie/peer-session";
 import type { ClientCall, ClientReply } from "@coterie/wire";
-import type { ProcessTime } from "@coterie/wire/internal";
+import { type ProcessTime, weighCommit } from "@coterie/wire/internal";
 import type { CoterieError } from "../coterie-error.ts";
 import type { Recent } from "../recent.ts";
 import { TIME_MS_MIN, writeMsMin } from "./call-time.ts";
@@ -94,6 +94,7 @@ export class RequestAttempts {
    * and the pause that it asks for limits the load already. Neither does it after a message that was never sent.
    */
   #isRetryFree = false;
+  #wasOverloaded = false;
   #isOver = false;
   #isForgotten = false;
   #endPoll: (() => void) | undefined;
@@ -197,7 +198,11 @@ export class RequestAttempts {
   #hasTimeAt(monotonicMs: number): boolean {
     const { writes, timeoutMs } = this.#request;
     const risksDoubt = writes && !this.#failed?.inDoubt;
-    const neededMs = risksDoubt ? writeMsMin(timeoutMs, this.#shared.distance) : TIME_MS_MIN;
+    // Large writes that a full node has refused come again all at once, and are slow to arrive: 1 ms for each KiB.
+    const uploadMs = this.#wasOverloaded ? Math.min(this.#valueKiB, timeoutMs / 3) : 0;
+    const neededMs = risksDoubt
+      ? Math.max(uploadMs, writeMsMin(timeoutMs, this.#shared.distance))
+      : TIME_MS_MIN;
     return this.#deadlineMs - monotonicMs >= neededMs;
   }
 
@@ -295,6 +300,7 @@ export class RequestAttempts {
     );
     this.#nameGeneration(body);
     if (body.case === "put") this.#valueKiB = body.value.value.length >> 10;
+    if (body.case === "commit") this.#valueKiB = weighCommit(body.value.keys) >> 10;
     const answered = (result: CallResult<ClientReply>, endMs: number): void => {
       this.#pending--;
       if (this.#isOver && this.isLongPoll) return;
@@ -432,7 +438,8 @@ export class RequestAttempts {
       return;
     }
     if (this.#followNewBucket(this.#failed)) return;
-    this.#isRetryFree = wasNotSent || verdict.code === "OVERLOADED";
+    this.#wasOverloaded = verdict.code === "OVERLOADED";
+    this.#isRetryFree = wasNotSent || this.#wasOverloaded;
     // If there is a node that was not tried and accepts requests, it is asked at once.
     const tried = this.#tried;
     if (this.#shared.view.locality.isFailingOver) this.#targets = this.#rank();

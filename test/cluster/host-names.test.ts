@@ -1,10 +1,13 @@
 // Nodes, commands and the SDK with name servers that are slow or silent. The test replaces /etc/resolv.conf, so it
 // starts itself again in a network and a mount namespace of its own.
 import { execFile, spawnSync } from "node:child_process";
+import { join } from "node:path";
 import { promisify } from "node:util";
 import { connect } from "@coterie/client";
 import { adminClient } from "@coterie/transport-grpc";
-import { afterAll, afterEach, beforeAll, describe, expect, test } from "vitest";
+import { afterAll, afterEach, beforeAll, describe, expect, onTestFinished, test } from "vitest";
+import { FaultyProxy } from "../failures/faulty-proxy.ts";
+import { CoterieProcess, coterie } from "../support/coterie-process.ts";
 import { eventually, PATIENCE_MS } from "../support/eventually.ts";
 import { NameServers } from "../support/name-servers.ts";
 import { RealCluster, temporaryDirectory } from "../support/real-cluster.ts";
@@ -56,6 +59,7 @@ function inIsolation(): void {
   });
   afterEach(() => {
     servers.delayMs = () => 0;
+    servers.setOptions("");
   });
   afterAll(async () => {
     await cluster.stop();
@@ -81,11 +85,60 @@ function inIsolation(): void {
     expect(await answerAt("many")).toBe("n1");
   });
 
-  test("a name does not wait for a dead first server, or for one that drops questions for IPv6", async () => {
-    servers.records.set("half.test", ["127.0.0.1"]);
-    servers.delayMs = (_, server, isIpv6) => (server === 0 || isIpv6 ? NEVER : 0);
-    expect(await answerAt("half.test")).toBe("n1");
+  test("an address of IPv4 is used although it comes after one of IPv6", async () => {
+    servers.records.set("both.test", ["::1", "127.0.0.1"]);
+    servers.delayMs = (_, __, isIpv6) => (isIpv6 ? 0 : 120);
+    expect(await answerAt("both.test")).toBe("n1");
   });
+
+  /** Starts a node that is new, at an address that has this port. `all.test` leads first to it, and last to n1. */
+  async function startNewNode(port: number, ...flags: string[]) {
+    const ips = [1, 2, 3, 4, 5].map((last) => `127.0.0.${last}`);
+    servers.records.set("all.test", ips);
+    const own = { host: ips[0]!, port };
+    const targets = [own, own, own, { ...own, port: 7501 }];
+    const proxies = await Promise.all(
+      targets.map((to, i) => FaultyProxy.before(to, ips[i + 1]!, { port })),
+    );
+    const data = join(directory.path, `new${port}`);
+    const words = `node --id new${port} --listen 127.0.0.1:${port} --data ${data} --json`;
+    const node = new CoterieProcess([...words.split(" "), ...flags]);
+    onTestFinished(async () => {
+      node.signal("SIGTERM");
+      await node.finished;
+      for (const proxy of proxies) proxy.close();
+    });
+    return node;
+  }
+
+  test.each(["is in no cluster", "hangs"])(
+    "clients reach the member behind a name whose first node %s",
+    async (state) => {
+      const port = state === "hangs" ? 7504 : 7505;
+      const node = await startNewNode(port, "--join", "127.0.0.1:1");
+      await eventually(() => expect(node.stdout + node.stderr).toMatch(/no cluster yet/));
+      if (state === "hangs") node.signal("SIGSTOP");
+      try {
+        const address = `all.test:${port}`;
+        const listed = await coterie([
+          "bucket",
+          "list",
+          "--cluster",
+          address,
+          "--timeout-ms",
+          `${PATIENCE_MS}`,
+        ]);
+        expect(listed).toMatchObject({ code: 0 });
+        await using store = await connect(address, {
+          discover: false,
+          connectTimeoutMs: PATIENCE_MS,
+        });
+        await store.bucket("b", { merge: "lww" }).put("k", 1, { timeoutMs: PATIENCE_MS });
+      } finally {
+        node.signal("SIGCONT");
+      }
+    },
+  );
 
   test("a changed address is used, the last one serves while DNS is silent, and a deleted one does not", async () => {
     servers.records.set("moves.test", ["127.0.0.9"]);
@@ -119,28 +172,25 @@ function inIsolation(): void {
     }
   });
 
-  test("several silent names hold up no other lookup, and do not keep a program alive after close", async () => {
+  test("a silent name holds up neither the other seeds nor the lookups of the program", async () => {
     servers.delayMs = (name) => (name.startsWith("gone") ? NEVER : 0);
+    servers.setOptions("timeout:30 attempts:5");
     servers.records.set("payments.test", ["127.0.0.1"]);
-    const seeds = "gone1.test:1,gone2.test:1,gone3.test:1,db1.test:7501";
     const program = `
       const { connect } = await import("@coterie/client");
-      const store = await connect("${seeds}", { discover: false, connectTimeoutMs: ${PATIENCE_MS} });
+      await connect("gone.test:1,db1.test:7501", { discover: false, connectTimeoutMs: ${PATIENCE_MS} });
       await (await import("node:dns/promises")).lookup("payments.test");
-      store.close();
-      await new Promise((resolve) => setTimeout(resolve, 100));
-      console.log(process.getActiveResourcesInfo().filter((kind) => /Addr|TCP/.test(kind)).length);`;
-    const env = { ...process.env, RES_OPTIONS: "timeout:30 attempts:5" };
-    const ended = await run(process.execPath, ["--input-type=module", "-e", program], {
-      env,
-      timeout: 14_000,
+      process.kill(process.pid, "SIGINT"); // the lookup of the silent name still runs`;
+    const ended = run(process.execPath, ["--input-type=module", "-e", program], {
+      timeout: PATIENCE_MS,
     });
-    expect(ended.stdout).toBe("0\n");
+    await expect(ended).rejects.toMatchObject({ signal: "SIGINT" });
   });
 
   test("if each lookup takes longer than an attempt to connect, commands work and a restarted node takes writes", async () => {
     await cluster.end("n3");
     for (const i of [1, 2, 3, 4]) servers.records.set(`slow${i}.test`, ["127.0.0.1"]);
+    servers.setOptions("timeout:10");
     servers.delayMs = () => 4_000;
     const status = cluster.run([
       "status",
@@ -174,5 +224,13 @@ function inIsolation(): void {
     expect(stdout + ofRing).not.toMatch(/replace|remove|force|Start n|Give up/);
     servers.delayMs = () => 0;
     await cluster.settled();
+  });
+
+  test("a node that may create a cluster joins the one behind a name that leads first to itself", async () => {
+    const node = await startNewNode(7506, "--init", "--join", "all.test:7506");
+    await eventually(() =>
+      expect(node.stdout + node.stderr).toMatch(/(joined the|created a) cluster/),
+    );
+    expect(node.stdout + node.stderr).toMatch(/joined the cluster/);
   });
 }

@@ -15,6 +15,7 @@ export class NameServers {
   /** How long server 0 or 1 takes to answer. Infinity: it does not. */
   delayMs: (name: string, server: number, isIpv6: boolean) => number = () => 0;
   readonly #sockets: Socket[] = [];
+  #settings = { file: "", lines: "" };
 
   /** Replaces /etc/resolv.conf and /etc/hosts by files in `directory`. */
   static async start(directory: string, search: string, hosts: string): Promise<NameServers> {
@@ -26,12 +27,20 @@ export class NameServers {
       servers.#sockets.push(socket);
       await once(socket.bind(53, address), "listening");
     }
-    const settings = [...SERVERS.map((address) => `nameserver ${address}`), `search ${search}`, ""];
-    for (const [name, text] of Object.entries({ "resolv.conf": settings.join("\n"), hosts })) {
+    const lines = [...SERVERS.map((ip) => `nameserver ${ip}`), `search ${search}`].join("\n");
+    servers.#settings = { file: join(directory, "resolv.conf"), lines };
+    for (const [name, text] of Object.entries({ "resolv.conf": "", hosts })) {
       writeFileSync(join(directory, name), text);
       execFileSync("mount", ["--bind", join(directory, name), `/etc/${name}`]);
     }
+    servers.setOptions("");
     return servers;
+  }
+
+  /** Sets the options in resolv.conf. By default, the resolver gives each server one second. */
+  setOptions(options: string): void {
+    const { file, lines } = this.#settings;
+    writeFileSync(file, `${lines}\noptions timeout:1 attempts:1 ${options}\n`);
   }
 
   close(): void {

@@ -77,6 +77,8 @@ export interface Dialer<Out, In> {
    * Never throws. Errors arrive as `closed`. While `isCostly` returns true, the transport may compress frames.
    */
   dial(address: string, events: ChannelEvents<In>, isCostly?: () => boolean): Channel<Out>;
+  /** If `address` has a host name, returns the addresses that the dials so far have found for it. */
+  addressesOf?(address: string): readonly string[];
   /** Ends work that outlives channels, such as the lookup of a host name. Call it when all links are closed. */
   close?(): void;
 }

@@ -105,10 +105,10 @@ describe("a failure that does not come from the node", () => {
     ],
     ["a proxy lost its server", Status.UNAVAILABLE, "Received HTTP status code 502", Code.IN_DOUBT],
     [
-      "the stream was refused before it was looked at",
+      "the stream was refused, which HAProxy also says after the work",
       Status.UNAVAILABLE,
       "Stream refused by server",
-      Code.UNAVAILABLE,
+      Code.IN_DOUBT,
     ],
     [
       "the time ran out before there was a connection",

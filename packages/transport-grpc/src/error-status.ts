@@ -97,7 +97,6 @@ const MEANINGS: Readonly<Record<Status, Code>> = {
 const UNTOUCHED: readonly (readonly [RegExp, Code])[] = [
   [/^(No connection established|Name resolution failed)/, Code.UNAVAILABLE],
   [/^(Channel closed before call started|Failed to start HTTP\/2 stream)/, Code.UNAVAILABLE],
-  [/^Stream refused by server$/, Code.UNAVAILABLE], // HTTP/2 promises that it was not processed
   [/^Deadline exceeded (?!.*previous attempts).*[Ww]aiting for [\w ]+$/, Code.UNAVAILABLE],
   [/^Request message serialization failure/, Code.INVALID],
   // The request or its answer is too large. Only the answer to a read can be, so no write was carried out.

@@ -1,9 +1,10 @@
 import type { DescMessage, DescMethodBiDiStreaming, MessageShape } from "@bufbuild/protobuf";
+import { formatAddress, parseAddress } from "@coterie/core";
 import type { Channel, ChannelEvents, Dialer } from "@coterie/peer-session";
 import type { ChannelCredentials } from "@grpc/grpc-js";
 import { deserializer, frameEncoder, lengthOf, type Plain } from "./codec.ts";
 import { Connection, type ConnectionOptions } from "./dial/connection.ts";
-import { HostNames } from "./dial/host-names.ts";
+import { HostNames, knownAddresses } from "./dial/host-names.ts";
 import { reasonOf } from "./error-status.ts";
 
 export interface GrpcDialerOptions {
@@ -47,6 +48,8 @@ export class GrpcDialer<I extends DescMessage, O extends DescMessage>
     const connection = new Connection(address, this.#connecting);
     const close = (): void => {
       call.cancel();
+      // Only the caller knows whether the right node has spoken. If it dials again, it gets the name's next address.
+      connection.passOver();
       connection.close();
     };
     const fail = (reason: string): void => {
@@ -85,7 +88,12 @@ export class GrpcDialer<I extends DescMessage, O extends DescMessage>
     };
   }
 
-  /** Ends the lookups of host names that dials have begun. */
+  addressesOf(address: string): readonly string[] {
+    const { host = "", port = 0 } = parseAddress(address) ?? {};
+    return knownAddresses(host).map((ip) => formatAddress({ host: ip, port }));
+  }
+
+  /** Drops the lookups of host names that wait for their turn. */
   close(): void {
     this.#connecting.names.cancel();
   }

@@ -12,7 +12,7 @@ import { echoed, linkTo, merge, type NodeLink, readResult, TestNode } from "../t
 import { until } from "../test/until.ts";
 import { prefixed } from "./dial/grpc-call.ts";
 import { GrpcDialer } from "./grpc-dialer.ts";
-import { WINDOW_BYTES } from "./receive-window.ts";
+import { OPEN_BYTES, WINDOW_BYTES } from "./receive-window.ts";
 import { OwnCertificates } from "./tls/certificates.ts";
 import { DialCredentials } from "./tls/dial-credentials.ts";
 
@@ -98,6 +98,13 @@ describe.each(["http", "https"])("over %s, large values pass in both directions"
     const isDone = (): boolean => frames === ROUNDS && received.bytes > ROUNDS * LARGE.length;
     await until(isDone, "all frames", 20_000);
   });
+});
+
+test("a node never makes an end with the default window wait, because HAProxy could stall", async () => {
+  const node = new TestNode();
+  const session = connect(`http://${await node.listen()}`).on("error", () => {});
+  onTestFinished(() => node.stop());
+  await until(() => session.state.remoteWindowSize === OPEN_BYTES, "the window to open");
 });
 
 test.skipIf(!canIsolate)(

@@ -6,6 +6,9 @@ import type { Http2Session } from "node:http2";
  */
 export const WINDOW_BYTES = 8 * 1024 * 1024;
 
+/** A window that is never used up. HTTP/2 renews it when half of it is used, and no buffers hold that much. */
+export const OPEN_BYTES: number = 2 ** 30;
+
 /** HTTP/2's default window. TCP's buffers hold this much in each direction, even if they are small and do not grow. */
 export const BUFFERED_BYTES = 65_535;
 /** A shorter round trip consists mostly of the work of the two processes, and says little about the network. */
@@ -54,6 +57,16 @@ export class ReceiveWindow {
     return Math.min(WINDOW_BYTES, Math.max(BUFFERED_BYTES, isLong ? 2 * this.#mostInRound : 0));
   }
 
+  /**
+   * Gives up the limit, for a connection to a proxy. While HAProxy waits for a window on one connection, it reads no
+   * frame of the other, not even one that renews a window. If it waits in both directions, it waits for good.
+   */
+  openWide(): void {
+    this.#bytes = OPEN_BYTES;
+    this.#pings = PINGS_MIN; // the length of the link does not matter any more
+    if (!this.#session.destroyed) this.#session.setLocalWindowSize(OPEN_BYTES);
+  }
+
   /** To be called for each chunk of data. `totalBytes` is all that the connection has received, with this chunk. */
   arrived(chunkBytes: number, totalBytes: number): void {
     const monotonicMs = performance.now();
@@ -75,13 +88,16 @@ export class ReceiveWindow {
     if (this.#isPinging || this.#session.destroyed) return;
     this.#isPinging = true;
     const sentMs = performance.now();
-    this.#session.ping((error) => {
+    const answered = (error: Error | null): void => {
+      this.#isPinging = false;
       if (error) return;
       const tookMs = performance.now() - sentMs;
       this.#roundTripMs = this.#pings++ === 0 ? tookMs : Math.min(this.#roundTripMs, tookMs);
-      this.#isPinging = false;
       onAnswer?.();
       if (this.#pings < PINGS_MIN && this.#bytes > BUFFERED_BYTES) this.ping();
-    });
+    };
+    // Calls go on after a GOAWAY, but Node sends no more pings. The other end acknowledges settings, too.
+    if (this.#session.closed) this.#session.settings({}, answered);
+    else this.#session.ping(answered);
   }
 }

@@ -1,6 +1,6 @@
 import type { Http2Server, ServerHttp2Session, ServerHttp2Stream } from "node:http2";
 import type { Socket } from "node:net";
-import { ReceiveWindow, WINDOW_BYTES } from "./receive-window.ts";
+import { BUFFERED_BYTES, ReceiveWindow, WINDOW_BYTES } from "./receive-window.ts";
 import type { OpenConnections } from "./tls/open-connections.ts";
 
 interface Connection {
@@ -60,6 +60,10 @@ export class ServerConnections {
     const { socket, streams, dataListeners } = connection;
     session.settings({ initialWindowSize: WINDOW_BYTES });
     const window = new ReceiveWindow(session);
+    // An end with HTTP/2's default window never makes our writes wait. HAProxy is one.
+    session.once("remoteSettings", ({ initialWindowSize = BUFFERED_BYTES }) => {
+      if (initialWindowSize <= BUFFERED_BYTES) window.openWide();
+    });
     const onChunk = ({ length }: Buffer): void => {
       // A stream that was paused delivers old chunks all at once. Only the socket tells what has just arrived.
       window.arrived(length, socket.bytesRead);

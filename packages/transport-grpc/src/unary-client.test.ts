@@ -128,10 +128,12 @@ describe("a stream that is reset once the request is there", () => {
     ["INTERNAL_ERROR", Status.INTERNAL, Code.IN_DOUBT],
     ["PROTOCOL_ERROR", Status.INTERNAL, Code.IN_DOUBT],
     ["CANCEL", Status.CANCELLED, Code.IN_DOUBT],
-    ["REFUSED_STREAM", Status.UNAVAILABLE, Code.UNAVAILABLE],
+    ["REFUSED_STREAM", Status.UNAVAILABLE, Code.IN_DOUBT],
   ] as const)("with %s", async (name, status, code) => {
     const server = createServer();
+    let streams = 0;
     server.on("stream", (stream) => {
+      streams++;
       stream.on("error", () => {});
       stream.on("data", () => {});
       stream.on("end", () => stream.close(constants[`NGHTTP2_${name}`]));
@@ -140,6 +142,7 @@ describe("a stream that is reset once the request is there", () => {
     const client = kvClient(`127.0.0.1:${(server.address() as AddressInfo).port}`);
     const result = await client.put({ key: bytes("k") });
     expect(result).toMatchObject({ type: "failed", status, error: { code } });
+    expect(streams).toBe(1);
     client.close();
     server.close();
   });

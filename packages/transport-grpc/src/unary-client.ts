@@ -116,7 +116,7 @@ async function call(
   }
   const path = `/${method.parent.typeName}/${method.name}`;
   const headers = nodeId === undefined ? {} : { [NODE_METADATA]: nodeId };
-  const answer = await connections.call(path, headers, bytes, timeoutMs);
+  const answer = await connections.call({ path, headers, bytes }, timeoutMs);
   if (!Buffer.isBuffer(answer)) return failed(answer);
   try {
     return { type: "ok", response: deserializer(method.output)(answer) };

@@ -11,6 +11,7 @@ import type { CliError } from "../cli-error.ts";
 import { CLUSTER_ADVICE, cliErrorOf } from "./client-error.ts";
 
 export interface Ask<T> {
+  /** A host name may come again, once for each of its IP addresses. */
   readonly addresses: readonly string[];
   /** When the caller stops waiting, in the time of `monotonicMs`. */
   readonly endMs: number;
@@ -40,29 +41,29 @@ const TRIES_OF_ONE_ADDRESS = 3;
 export async function askCluster<T>(ask: Ask<T>): Promise<T> {
   const { addresses, endMs, call, monotonicMs } = ask;
   const attempts = new FailedAttempts();
-  const vain: VainAttempt[] = [];
-  const isOne = addresses.length === 1;
+  const vain = new Map<string, VainAttempt>();
+  const isOne = new Set(addresses).size === 1;
   const turns: readonly string[] = isOne
-    ? Array(TRIES_OF_ONE_ADDRESS).fill(addresses[0])
+    ? Array(Math.max(TRIES_OF_ONE_ADDRESS, addresses.length)).fill(addresses[0])
     : addresses;
   for (const [tried, address] of turns.entries()) {
     const leftMs = endMs - monotonicMs();
     if (tried > 0 && leftMs < SHARE_MS_MIN) break;
     const leastMs = leftMs > FAR_MS + SPARE_MS ? FAR_MS : 1;
-    const shares = isOne ? 1 : Math.min(SHARES_MAX, addresses.length - tried);
+    const shares = Math.min(SHARES_MAX, new Set(turns.slice(tried)).size);
     const result = await call(address, Math.max(leastMs, leftMs / shares));
     if (result.type === "ok") return result.response;
     attempts.add(judgeFailure(result.error, ask.kind === "write"));
     if (attempts.isRefused && !attempts.inDoubt) throw refusedBy(result.error);
     const { code, message: reason } = result.error;
-    if (isOne) vain.length = 0;
-    vain.push({ address, reason, refusal: result.isSilent ? undefined : Error_Code[code] });
+    vain.set(address, { address, reason, refusal: result.isSilent ? undefined : Error_Code[code] });
     // Some calls are about the node that answers, such as a copy of its files. They must not be done twice.
     if (attempts.isRefused || (isOne && attempts.inDoubt)) break;
   }
-  const isUnreachable = !attempts.inDoubt && vain.every(isSilence);
+  const lastOfEach = [...vain.values()];
+  const isUnreachable = !attempts.inDoubt && lastOfEach.every(isSilence);
   const advice = isUnreachable ? ` (${CLUSTER_ADVICE})` : "";
-  throw cliErrorOf(attempts.error({}), `${attemptsInWords(vain)}${advice}`);
+  throw cliErrorOf(attempts.error({}), `${attemptsInWords(lastOfEach)}${advice}`);
 }
 
 /** The error that ends a command after one node has refused it. */

@@ -1,6 +1,7 @@
 import { performance } from "node:perf_hooks";
 import { setTimeout as sleep } from "node:timers/promises";
 import type { MessageShape } from "@bufbuild/protobuf";
+import { parseAddress } from "@coterie/core";
 import {
   adminClient,
   CertificateFault,
@@ -11,7 +12,7 @@ import {
   type UnaryClient,
   type UnaryResult,
 } from "@coterie/transport-grpc/client";
-import { foundNamesFirst } from "@coterie/transport-grpc/internal";
+import { HostNames, isIp } from "@coterie/transport-grpc/internal";
 import type { AdminService, KvService } from "@coterie/wire";
 import { CliError } from "../cli-error.ts";
 import { askCluster } from "./ask-cluster.ts";
@@ -110,28 +111,42 @@ export class ClusterAdmin {
     });
   }
 
-  /** Puts a node that answers at the head of a long list. If the first is not quick, all others are tried at once. */
+  /**
+   * Puts an address first that is ready. If the first is not quick, all others are tried at once. In a long list, a
+   * node must answer there. In a short one, DNS must have found the name, because slow DNS could take more than each
+   * node's share of the time. That name is asked once more for each further IP address that it has.
+   */
   async #answeringFirst(): Promise<readonly string[]> {
-    if (this.#addresses.length <= IN_TURN_MAX) {
-      // Slow DNS could take more than each node's share of the time.
-      return foundNamesFirst(this.#addresses, 0.8 * (this.#endMs! - performance.now()));
-    }
     const addresses = this.#addresses;
+    const names = new HostNames();
     const clients: Admin[] = [];
-    const probe = async (address: string): Promise<string> => {
+    const probe = async (address: string): Promise<readonly string[]> => {
+      if (addresses.length <= IN_TURN_MAX) {
+        const host = parseAddress(address)?.host;
+        if (host === undefined || isIp(host)) return [address];
+        return (await names.find(host)).addresses.map(() => address);
+      }
       const client = this.open(address);
       clients.push(client);
       const result = await client.listBuckets({}, { timeoutMs: this.#timeoutMs / 5 });
-      return result.type === "failed" && result.isSilent ? Promise.reject(result) : address;
+      return result.type === "failed" && result.isSilent ? Promise.reject(result) : [address];
     };
-    const head = probe(addresses[0]!);
-    const first =
-      (await Promise.race([head, sleep(PAUSE_MS, undefined, { ref: false })]).catch(
+    const within = <T>(ms: number, work: Promise<T>): Promise<T | undefined> =>
+      Promise.race([work, sleep(Math.max(0, ms), undefined, { ref: false })]).catch(
         () => undefined,
+      );
+    const untilMs = performance.now() + 0.8 * (this.#endMs! - performance.now());
+    const head = probe(addresses[0]!);
+    const found =
+      (await within(Math.min(PAUSE_MS, untilMs - performance.now()), head)) ??
+      (await within(
+        untilMs - performance.now(),
+        Promise.any([head, ...addresses.slice(1).map(probe)]),
       )) ??
-      (await Promise.any([head, ...addresses.slice(1).map(probe)]).catch(() => addresses[0]!));
+      [];
+    names.cancel();
     for (const client of clients) client.close();
-    return [...new Set([first, ...addresses])];
+    return [...new Set([...found, ...addresses]), ...found.slice(1)];
   }
 
   async #call<T>(address: string, call: (client: Admin) => Promise<T>): Promise<T> {

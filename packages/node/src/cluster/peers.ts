@@ -237,6 +237,12 @@ export class Peers {
     return this.#open(address, undefined, { failFast: true }, onRefused);
   }
 
+  /** The IP addresses that were last found for the host name in `address`, if it has several. */
+  addressesBehind(address: string): readonly string[] {
+    const found = this.#parts.dialer.addressesOf?.(address) ?? [];
+    return found.length > 1 ? found : [];
+  }
+
   /**
    * Returns the hello of the node that listens there. Undefined if none answers in time. Never rejects. `onFault` is
    * called with the reason if the connection failed.

@@ -37,8 +37,9 @@ export async function askForObjection(
   for (;;) {
     // Read before the others are asked, because answers from before a pause of this process are old.
     const passedMs = clock.monotonicMs() - startMs;
+    const all = new Set(addresses.flatMap((each) => [each, ...peers.addressesBehind(each)]));
     const hellos = await Promise.all(
-      addresses.map((each) => peers.helloAt(each, ASK_MS + FAR_HANDSHAKE_MS)),
+      [...all].map((each) => peers.helloAt(each, ASK_MS + FAR_HANDSHAKE_MS)),
     );
     if (isStopped()) return undefined;
     const members = hellos.filter(

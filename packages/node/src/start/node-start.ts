@@ -16,6 +16,7 @@ import { askForObjection } from "./ask-for-objection.ts";
 import { askToJoin, introduce, JoinRefused } from "./ask-to-join.ts";
 import type { FoundingGrants } from "./founding-grants.ts";
 import { foundingRing } from "./founding-ring.ts";
+import { greetSeed } from "./greet-seed.ts";
 import { type Contact, type SeedAnswer, whyNotFounded, whyNotJoined } from "./why-waiting.ts";
 
 /** How a node that belongs to no cluster yet gets one. */
@@ -252,7 +253,7 @@ export class NodeStart {
    * answer and none belongs to one. Of several such nodes, the first by id founds it.
    */
   async #join(seeds: readonly string[], intended: Founding | undefined): Promise<void> {
-    const { address, cluster } = this.#parts;
+    const { address, cluster, peers } = this.#parts;
     if (intended !== undefined && seeds.every((seed) => seed === address)) {
       await this.#foundAlone(intended);
       return;
@@ -260,7 +261,11 @@ export class NodeStart {
     this.#isFounder = intended !== undefined;
     cluster.intendToFound(this.#isFounder);
     this.#wait(`this node belongs to no cluster yet, and asks ${seeds.join(", ")} to let it in`);
-    const all = (): readonly string[] => [...seeds, ...(this.#order?.founding.seeds ?? [])];
+    const all = (): readonly string[] =>
+      [...seeds, ...(this.#order?.founding.seeds ?? [])].flatMap((seed) => [
+        seed,
+        ...peers.addressesBehind(seed),
+      ]);
     const joined = await askToJoin(all, this.#parts, async () => {
       const order = this.#order;
       if (order !== undefined) return this.#obey(order, seeds);
@@ -318,16 +323,10 @@ export class NodeStart {
   async #greet(seeds: readonly string[]): Promise<SeedAnswer[]> {
     const { birth, peers } = this.#parts;
     const met = await Promise.all(
-      this.#others(seeds).map(async (seed) => {
-        let fault: string | undefined;
-        const hello = await peers.helloAt(seed, HELLO_TIMEOUT_MS, (reason) => {
-          fault = reason;
-        });
-        return { seed, hello, fault };
-      }),
+      this.#others(seeds).map((seed) => greetSeed(seed, peers, HELLO_TIMEOUT_MS)),
     );
     // One of the seeds may be another address of this node.
-    return met.filter(({ hello }) => hello?.nodeId !== birth.nodeId);
+    return met.flat().filter(({ hello }) => hello?.nodeId !== birth.nodeId);
   }
 
   #others(seeds: readonly string[]): string[] {

@@ -21,7 +21,9 @@ export function whyNotJoined(self: Contact, met: readonly SeedAnswer[]): string 
   const refused = present.find((each) => each.refused !== undefined)?.refused;
   if (refused !== undefined) return `${fact}: ${refused.message}`;
   if (present.length === 0) {
-    return `${fact}, and ${doNotAnswer(silent)}: start a node there, or start this one with --join and the address of a member that runs`;
+    const found =
+      silent.length === 0 ? "--join leads only to this node itself" : doNotAnswer(silent);
+    return `${fact}, and ${found}: start a node there, or start this one with --join and the address of a member that runs`;
   }
   const others = present.map(({ nodeId, address }) => `${nodeId} at ${address}`).join(", ");
   const missing = silent.length === 0 ? "" : ` (${doNotAnswer(silent)}: start that first)`;
@@ -72,9 +74,10 @@ function initCommand(
 function doNotAnswer(silent: readonly SeedAnswer[]): string {
   const reasons = new Set(silent.flatMap(({ fault }) => fault ?? []));
   const why = reasons.size === 0 ? "" : ` (${[...reasons].join("; ")})`;
-  return `${seedsOf(silent).join(", ")} ${silent.length === 1 ? "does" : "do"} not answer${why}`;
+  const seeds = seedsOf(silent);
+  return `${seeds.join(", ")} ${seeds.length === 1 ? "does" : "do"} not answer${why}`;
 }
 
 function seedsOf(met: readonly SeedAnswer[]): string[] {
-  return met.map(({ seed }) => seed);
+  return [...new Set(met.map(({ seed }) => seed))];
 }

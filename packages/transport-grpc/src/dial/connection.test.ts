@@ -1,6 +1,6 @@
 import { readFileSync } from "node:fs";
-import { KvService } from "@coterie/wire";
-import { Client, credentials, Metadata, ServerCredentials } from "@grpc/grpc-js";
+import { Error_Code as Code, KvService } from "@coterie/wire";
+import { Client, credentials, Metadata, ServerCredentials, status as Status } from "@grpc/grpc-js";
 import { afterEach, describe, expect, test } from "vitest";
 import { Cable } from "../../test/cable.ts";
 import { canIsolate, runIsolated } from "../../test/isolated.ts";
@@ -83,6 +83,19 @@ describe("with credentials for TLS", () => {
       () => client.close(),
     );
     expect(await client.getTopology({})).toMatchObject({ response: { epoch: 7 } });
+  });
+
+  test("if the credentials of a call fail, it is not sent and is UNAUTHENTICATED", async () => {
+    const { address } = await secureNode();
+    const token = credentials.createFromMetadataGenerator((_, done) => done(new Error("no token")));
+    const client = kvClient(named(address), {
+      credentials: credentials.createSsl(certificate).compose(token),
+    });
+    cleanup.push(() => client.close());
+    expect(await client.put({})).toMatchObject({
+      status: Status.UNAUTHENTICATED,
+      error: { code: Code.UNAVAILABLE, message: "no token" },
+    });
   });
 
   test("a client of grpc-js can use our credentials", async () => {

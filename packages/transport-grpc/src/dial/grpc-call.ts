@@ -1,4 +1,10 @@
-import { type ClientHttp2Stream, constants, type IncomingHttpHeaders } from "node:http2";
+import {
+  type ClientHttp2Session,
+  type ClientHttp2Stream,
+  constants,
+  type IncomingHttpHeaders,
+  type OutgoingHttpHeaders,
+} from "node:http2";
 import { gzip } from "node:zlib";
 import { status as Status } from "@grpc/grpc-js";
 import { MESSAGE_BYTES_MAX } from "../channel-options.ts";
@@ -10,6 +16,8 @@ export interface CallEnd {
   readonly details: string;
   /** The server has certainly not begun the call. */
   readonly isUntouched?: boolean;
+  /** It is untouched because the server takes no further calls on this connection. Another connection may take it. */
+  readonly isRefused?: boolean;
   readonly trailers?: IncomingHttpHeaders;
 }
 
@@ -23,11 +31,20 @@ export interface CallEvents {
 
 /** What a call needs of an open connection. */
 export interface CallCarrier {
-  readonly guard: StallGuard;
-  beginStream(): ClientHttp2Stream;
+  readonly session: ClientHttp2Session;
+  readonly guard: StallGuard | undefined;
+  /** Whether a GOAWAY has said that the server will not begin this stream. */
+  isRefused(stream: ClientHttp2Stream): boolean;
   /** Gets the size of each chunk that arrives. */
   arrived(bytes: number): void;
 }
+
+const REFUSED: CallEnd = {
+  code: Status.UNAVAILABLE,
+  details: "the other end takes no further calls on this connection",
+  isUntouched: true,
+  isRefused: true,
+};
 
 /** Each message follows one byte that says whether it is compressed, and four for its length. */
 const PREFIX_BYTES = 5;
@@ -76,13 +93,20 @@ export class GrpcCall {
   #message: Buffer | undefined;
   #filledBytes = 0;
 
-  constructor(opened: Promise<CallCarrier>, events: CallEvents) {
+  /** `headers` rejects if the credentials of the call fail. */
+  constructor(
+    opened: Promise<CallCarrier>,
+    headers: () => Promise<OutgoingHttpHeaders>,
+    events: CallEvents,
+  ) {
     this.#events = events;
+    const fail = (code: Status) => (error: Error) =>
+      this.#end({ code, details: error.message, isUntouched: true });
     opened
-      .then((carrier) => this.#isOver || this.#attach(carrier))
-      .catch(({ message }: Error) =>
-        this.#end({ code: Status.UNAVAILABLE, details: message, isUntouched: true }),
-      );
+      .then((carrier) =>
+        headers().then((all) => this.#attach(carrier, all), fail(Status.UNAUTHENTICATED)),
+      )
+      .catch(fail(Status.UNAVAILABLE));
   }
 
   /** Whether the server may have heard of the call. */
@@ -124,11 +148,12 @@ export class GrpcCall {
     this.#stream?.resume().close(constants.NGHTTP2_CANCEL);
   }
 
-  #attach({ guard, beginStream, arrived }: CallCarrier): void {
-    const stream = beginStream();
+  #attach({ session, guard, isRefused, arrived }: CallCarrier, headers: OutgoingHttpHeaders): void {
+    if (session.closed) this.#end(REFUSED);
+    if (this.#isOver) return;
+    const stream = session.request(headers);
     this.#guard = guard;
     this.#stream = stream;
-    const { session } = stream;
     let fault: NodeJS.ErrnoException | undefined;
     stream.on("error", (error) => {
       fault = error;
@@ -144,10 +169,15 @@ export class GrpcCall {
       arrived(chunk.length);
       if (this.#httpStatus === 200) this.#read(chunk);
     });
+    // A connection has 2^30 ids for streams (RFC 9113, section 5.1.1).
+    const withoutStatus = (): CallEnd =>
+      isRefused(stream) || fault?.code === "ERR_HTTP2_OUT_OF_STREAMS"
+        ? REFUSED
+        : this.#endWithoutStatus(session.destroyed, fault);
     const ended = (): void => {
       if (this.#trailers !== undefined) this.#end(endInTrailers(this.#trailers));
       // An error or a reset is told a moment later.
-      else setImmediate(() => this.#end(this.#endWithoutStatus(session?.destroyed, fault)));
+      else setImmediate(() => this.#end(withoutStatus()));
     };
     stream.once("end", ended).once("close", ended);
     if (this.#isPaused) stream.pause();
@@ -158,11 +188,11 @@ export class GrpcCall {
     const stream = this.#stream;
     while (stream?.writable && this.#unsent.length > 0) {
       const { bytes, written } = this.#unsent[0]!;
-      if (bytes === undefined || !this.#guard!.admits(bytes.length, this.#flush)) return;
+      if (bytes === undefined || this.#guard?.admits(bytes.length, this.#flush) === false) return;
       this.#unsent.shift();
       const { length } = bytes;
       stream.write(bytes, (error) => {
-        this.#guard!.written(length);
+        this.#guard?.written(length);
         if (!error && !this.#isOver) written?.();
       });
       if (this.#isLastQueued && this.#unsent.length === 0) stream.end();
@@ -203,21 +233,19 @@ export class GrpcCall {
     }
   }
 
-  #endWithoutStatus(isDropped = false, fault?: NodeJS.ErrnoException): CallEnd {
+  #endWithoutStatus(isDropped: boolean, fault?: NodeJS.ErrnoException): CallEnd {
     if (this.#httpStatus !== 200) {
       const details = `the answer is HTTP status ${this.#httpStatus}: a proxy or another program has answered`;
       return { code: OF_HTTP_STATUS[this.#httpStatus] ?? Status.UNKNOWN, details };
     }
-    const { rstCode } = this.#stream!;
-    // HTTP/2 promises that a refused stream was not processed.
-    const isUntouched =
-      fault?.code === "ERR_HTTP2_STREAM_ERROR" && rstCode === constants.NGHTTP2_REFUSED_STREAM;
-    if (isDropped && !isUntouched) {
+    if (isDropped) {
       const cause = fault?.syscall === undefined ? "" : `: ${fault.message}`;
       return { code: Status.UNAVAILABLE, details: `the connection was dropped${cause}` };
     }
+    // Even REFUSED_STREAM leaves the call in doubt. HAProxy sends it when a node dies while it works on the call.
+    const { rstCode } = this.#stream!;
     const details = `the other end has reset the call with code ${rstCode} of HTTP/2`;
-    return { code: OF_RESET[rstCode] ?? Status.INTERNAL, details, isUntouched };
+    return { code: OF_RESET[rstCode] ?? Status.INTERNAL, details };
   }
 
   #end(end: CallEnd): void {

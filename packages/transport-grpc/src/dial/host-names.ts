@@ -1,104 +1,134 @@
+// Host names. The system's resolver decides what a name means. Its lookups cannot be cancelled, and each holds a thread
+// of Node's pool until the resolver gives up. So this file decides which lookups run, and who waits for them.
+import { lookup as askSystem } from "node:dns/promises";
 import { isIPv4 } from "node:net";
-import { parseAddress } from "@coterie/core";
-import { lookUp, type NameFault } from "./look-up.ts";
 
-/** If the addresses of a name are known from before, a connection waits this long for newer ones. */
+/** If the addresses of a name are known from before, connections wait this long for a lookup. */
 const FRESH_MS = 250;
+/** A resolver waits at least a second for a name server. A lookup that took this long has met a silent one. */
+const SILENT_MS = 900;
 
 export interface Found {
+  /** In the order in which they should be tried. */
   readonly addresses: readonly string[];
   /** DNS is late or has failed, so the addresses are those of an earlier lookup. */
   readonly isOld: boolean;
 }
 
-interface Lookup {
-  readonly found: Promise<Found>;
-  readonly end: AbortController;
-  /** It goes on as long as one of these wants it. */
-  readonly users: Set<HostNames>;
+/** What this process knows of a name. */
+interface Name {
+  readonly text: string;
+  /** Those of the last lookup that succeeded. */
+  addresses: readonly string[];
+  /** The addresses that were given up, the latest one last. */
+  passedOver: readonly string[];
+  /** The last lookup has failed after a long time. */
+  wasSilent: boolean;
+  /** The result of the lookup that waits or runs. */
+  found?: Promise<Found> | undefined;
 }
 
-// By name, for the whole process.
-const running = new Map<string, Lookup>();
-const known = new Map<string, readonly string[]>();
+const names = new Map<string, Name>();
+/** The lookups that wait for a thread, in the order of their arrival. Each waits as long as a client wants it. */
+const waiting = new Map<Name, { readonly users: Set<HostNames>; run(): Promise<void> }>();
+let running = 0;
 
 /**
  * One client's use of host names. Each connection looks its name up anew, because addresses change. A lookup outlives
  * the connection that began it, and later ones share it. So slow DNS delays a connection and does not prevent it. While
- * DNS fails, the last known addresses are used.
+ * DNS is late or fails, the last known addresses are used.
  */
 export class HostNames {
-  /** Rejects with a `NameFault`. The signal ends only this wait for newer addresses. */
-  find(name: string, signal: AbortSignal): Promise<Found> {
-    const { found, users } = running.get(name) ?? begin(name);
-    users.add(this);
-    const addresses = known.get(name);
-    if (addresses === undefined) return found;
-    return new Promise((resolve, reject) => {
-      const timer = setTimeout(resolve, FRESH_MS, { addresses, isOld: true });
-      signal.addEventListener("abort", () => clearTimeout(timer), { once: true });
-      void found.then(resolve, reject).finally(() => clearTimeout(timer));
-    });
+  /** Rejects with a sentence that begins with "DNS". */
+  async find(text: string): Promise<Found> {
+    const name: Name = names.get(text) ?? { text, addresses: [], passedOver: [], wasSilent: false };
+    names.set(text, name);
+    name.found ??= enqueue(name);
+    waiting.get(name)?.users.add(this);
+    runLookups();
+    const { addresses, isOld } = await name.found;
+    const place = (address: string): number => name.passedOver.indexOf(address);
+    return { addresses: addresses.toSorted((a, b) => place(a) - place(b)), isOld };
   }
 
-  /** Ends the lookups that no other client wants. */
+  /** Drops the waiting lookups that no other client wants. Their promises are never settled. */
   cancel(): void {
-    for (const [name, { end, users }] of running) {
+    for (const [name, { users }] of waiting) {
       if (!users.delete(this) || users.size > 0) continue;
-      running.delete(name);
-      end.abort();
+      waiting.delete(name);
+      name.found = undefined;
     }
   }
 }
 
-function begin(name: string): Lookup {
-  const end = new AbortController();
-  const found = lookUp(name, end.signal)
-    .finally(() => end.signal.aborted || running.delete(name))
-    .then(
-      (addresses) => {
-        known.set(name, addresses);
-        return { addresses, isOld: false };
-      },
-      (fault: NameFault) => {
-        if (fault.isUnknown) known.delete(name);
-        const addresses = known.get(name);
-        if (addresses === undefined) throw fault;
-        return { addresses, isOld: true };
-      },
-    );
-  const lookup = { found, end, users: new Set<HostNames>() };
-  running.set(name, lookup);
-  return lookup;
+/** The last known IP addresses of a name. Empty if there are none. */
+export function knownAddresses(text: string): readonly string[] {
+  return names.get(text)?.addresses ?? [];
+}
+
+/** Makes the next connections try the other addresses of the name first. */
+export function passOver(text: string, address: string): void {
+  const name = names.get(text);
+  if (name === undefined) return;
+  const others = name.passedOver.filter((ip) => ip !== address && name.addresses.includes(ip));
+  name.passedOver = [...others, address];
+}
+
+function enqueue(name: Name): Promise<Found> {
+  return new Promise((resolve, reject) => {
+    const useOld = (): void => resolve({ addresses: name.addresses, isOld: true });
+    const timer =
+      name.addresses.length > 0 ? setTimeout(useOld, name.wasSilent ? 0 : FRESH_MS) : undefined;
+    const run = async (): Promise<void> => {
+      const beganMs = performance.now();
+      try {
+        const found = await askSystem(name.text, { all: true });
+        name.addresses = [...new Set(found.map(({ address }) => address))];
+        name.wasSilent = false;
+        resolve({ addresses: name.addresses, isOld: false });
+      } catch (error) {
+        const { code, message } = error as NodeJS.ErrnoException;
+        const isUnknown = code === "ENOTFOUND";
+        name.wasSilent = performance.now() - beganMs >= SILENT_MS;
+        // After a silent name server, the resolver asks the next one. That is often a public one, which knows no
+        // internal name. So only a prompt answer shows that a name is gone.
+        if (isUnknown && !name.wasSilent) name.addresses = [];
+        if (name.addresses.length > 0) useOld();
+        else if (isUnknown) reject(new Error(`DNS does not know the name ${name.text}`));
+        else reject(new Error(`${dnsIsSilent(name.text)} (${code ?? message})`));
+      }
+      clearTimeout(timer);
+      name.found = undefined;
+    };
+    waiting.set(name, { users: new Set(), run });
+  });
+}
+
+/**
+ * Node gives lookups half of its pool, which is two threads by default. We take half of these, and leave the others to
+ * the program. A name that was silent waits behind the others. A name that has no address yet may take one more thread,
+ * so that one silent name among the seeds does not keep a program from starting.
+ */
+function runLookups(): void {
+  const share = Math.max(1, (Number(process.env["UV_THREADPOOL_SIZE"]) || 4) >> 2);
+  const inOrder = [...waiting].sort(([a], [b]) => Number(a.wasSilent) - Number(b.wasSilent));
+  for (const [name, { run }] of inOrder) {
+    const isNew = name.addresses.length === 0 && !name.wasSilent;
+    if (running >= share + Number(isNew)) continue;
+    waiting.delete(name);
+    running++;
+    void run().then(() => {
+      running--;
+      runLookups();
+    });
+  }
+}
+
+export function dnsIsSilent(name: string): string {
+  return `DNS has not answered for the name ${name}`;
 }
 
 /** Whether a host needs no lookup. Node's test for IPv6 takes milliseconds to compile, and a name has no colon. */
 export function isIp(host: string): boolean {
   return isIPv4(host) || host.includes(":");
-}
-
-/**
- * For a caller that asks one address after the other, each for a short time. Waits until DNS has found one of their
- * names, for `timeoutMs` at most. Returns the addresses, with those last whose names are not found yet.
- */
-export async function foundNamesFirst(
-  addresses: readonly string[],
-  timeoutMs: number,
-): Promise<readonly string[]> {
-  const names = new HostNames();
-  const found = new Set<string>();
-  const timers: NodeJS.Timeout[] = [];
-  const after = (ms: number) => new Promise((resolve) => timers.push(setTimeout(resolve, ms)));
-  const lookups = addresses.map(async (address) => {
-    const host = parseAddress(address)?.host;
-    if (host !== undefined && !isIp(host)) await names.find(host, new AbortController().signal);
-    found.add(address);
-  });
-  // The first address keeps its place unless its name is clearly slower than another.
-  const enough = Promise.any(lookups).then(() => Promise.race([lookups[0], after(FRESH_MS)]));
-  await Promise.race([enough, after(timeoutMs)]).catch(() => {});
-  names.cancel();
-  for (const timer of timers) clearTimeout(timer);
-  if (found.has(addresses[0]!)) return addresses;
-  return addresses.toSorted((a, b) => Number(found.has(b)) - Number(found.has(a)));
 }

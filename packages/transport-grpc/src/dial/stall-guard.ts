@@ -11,8 +11,8 @@ const NARROW_MS = 2_000;
  * 1. The client has little on its way. The answer to a ping shows what the server has read.
  * 2. The server may send only what certainly fits into TCP's buffers.
  *
- * So before the client sends much, it narrows the window of its streams. It needs only HTTP/2 for that, and works with
- * any server. Large values in one direction keep their full speed.
+ * So before the client sends much, it narrows the window of its streams. Large values in one direction keep their full
+ * speed. A connection to a proxy has no guard, because a narrow window could stall the proxy (see `openWide`).
  */
 export class StallGuard {
   readonly #session: Http2Session;

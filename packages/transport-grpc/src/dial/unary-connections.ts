@@ -1,3 +1,4 @@
+import { setTimeout as sleep } from "node:timers/promises";
 import { type ChannelCredentials, status as Status } from "@grpc/grpc-js";
 import { Connection, type ConnectionOptions } from "./connection.ts";
 import type { CallEnd } from "./grpc-call.ts";
@@ -18,6 +19,12 @@ interface Used {
   timer?: NodeJS.Timeout;
 }
 
+interface UnaryRequest {
+  readonly path: string;
+  readonly headers: Readonly<Record<string, string>>;
+  readonly bytes: Uint8Array;
+}
+
 /** Makes unary calls to one address. They share a connection, which is replaced when it may be dead. */
 export class UnaryConnections {
   readonly #address: string;
@@ -32,13 +39,22 @@ export class UnaryConnections {
     this.#options = { credentials, names: new HostNames() };
   }
 
-  /** Resolves to the encoded response, or to the reason why there is none. */
-  call(
-    path: string,
-    headers: Readonly<Record<string, string>>,
-    request: Uint8Array,
-    timeoutMs: number,
-  ): Promise<Buffer | CallEnd> {
+  /**
+   * Resolves to the encoded response, or to the reason why there is none. A call is sent again only if it is certain
+   * that the server has not begun it (gRFC A6). That may happen often, if a proxy takes few calls on each connection.
+   */
+  async call(request: UnaryRequest, timeoutMs: number): Promise<Buffer | CallEnd> {
+    const deadlineMs = performance.now() + timeoutMs;
+    for (let leftMs = timeoutMs, pauseMs = 0; ; pauseMs++) {
+      const answer = await this.#attempt(request, leftMs);
+      if (Buffer.isBuffer(answer) || !answer.isRefused) return answer;
+      await sleep(pauseMs);
+      leftMs = deadlineMs - performance.now();
+      if (leftMs <= 0) return answer;
+    }
+  }
+
+  #attempt({ path, headers, bytes }: UnaryRequest, timeoutMs: number): Promise<Buffer | CallEnd> {
     if (this.#isClosed) {
       const details = "the client was closed";
       return Promise.resolve({ code: Status.UNAVAILABLE, details, isUntouched: true });
@@ -49,11 +65,17 @@ export class UnaryConnections {
     const deadlineMs = performance.now() + waitMs;
     return new Promise((resolve) => {
       let response: Buffer | undefined;
-      const message = (bytes: Buffer): void => {
-        response = bytes;
+      const message = (arrived: Buffer): void => {
+        response = arrived;
       };
       const ended = (end: CallEnd): void => {
         clearTimeout(timer);
+        const isVain = end.code === Status.UNAVAILABLE || end.code === Status.DEADLINE_EXCEEDED;
+        if (isVain && this.#present === used) {
+          // Another connection may lead to another node.
+          if (!end.isRefused) connection.passOver();
+          this.#present = undefined;
+        }
         this.#release(used);
         if (end.code !== Status.OK) resolve(end);
         else resolve(response ?? { code: Status.INTERNAL, details: "the answer has no message" });
@@ -64,11 +86,10 @@ export class UnaryConnections {
       }));
       const timer = setTimeout(() => {
         call.cancel();
-        if (this.#present === used) this.#present = undefined;
         const details = connection.obstacle ?? `no answer within ${(waitMs / 1000).toFixed(3)} s`;
         ended({ code: Status.DEADLINE_EXCEEDED, details, isUntouched: !call.hasBegun });
       }, waitMs);
-      call.sendLast([request]);
+      call.sendLast([bytes]);
     });
   }
 

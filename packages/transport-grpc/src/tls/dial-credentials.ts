@@ -20,9 +20,6 @@ export interface Secured {
   readonly headersFor?: (path: string) => Promise<OutgoingHttpHeaders>;
 }
 
-/** A second connection goes to a node that has just answered, so it needs little time. */
-const RECONNECT_MS = 2_000;
-
 /** The key of the method that our own connections use. */
 const SECURE = Symbol("secure");
 
@@ -107,16 +104,15 @@ export class DialCredentials extends ChannelCredentials {
 
   async [SECURE](socket: Socket, authority: string, signal: AbortSignal): Promise<Secured> {
     const host = parseAddress(authority)?.host ?? "";
-    const { remoteAddress = "", remotePort = 0 } = socket;
+    const place = { host: socket.remoteAddress ?? "", port: socket.remotePort ?? 0 };
     try {
       const own = "current" in this.#certificates ? this.#certificates.current : this.#certificates;
       const secured = await secure(socket, host, own, this.#connections);
       return { socket: secured, isEncrypted: true };
     } catch (error) {
       if (!speaksNoTls(error as Error)) throw error;
-      if (this.#isPlainAllowed) {
-        return { socket: await reconnect(remoteAddress, remotePort, signal), isEncrypted: false };
-      }
+      if (this.#isPlainAllowed)
+        return { socket: await openSocket(place, signal), isEncrypted: false };
       throw new Error(
         isCutOff(error as Error)
           ? "the connection ended before TLS began: the node may be restarting, or it does not speak TLS"
@@ -180,12 +176,4 @@ function nodeFault(other: Identity | undefined, own: Identity): string | undefin
     return `it has the certificate of ${identityInWords(other)}, not that of a node`;
   if (other.cluster === own.cluster) return undefined;
   return `node ${other.name} belongs to cluster ${other.cluster}, and the certificate of ${identityInWords(own)} is for cluster ${own.cluster}`;
-}
-
-async function reconnect(host: string, port: number, signal: AbortSignal): Promise<Socket> {
-  signal.throwIfAborted();
-  const attempt = new AbortController();
-  signal.addEventListener("abort", () => attempt.abort());
-  const timer = setTimeout(() => attempt.abort(new Error("no answer")), RECONNECT_MS);
-  return openSocket([{ host, port }], attempt.signal).finally(() => clearTimeout(timer));
 }

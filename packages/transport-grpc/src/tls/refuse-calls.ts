@@ -10,6 +10,7 @@ import {
   KvService,
   ReplicaService,
 } from "@coterie/wire";
+import { prefixed } from "../dial/grpc-call.ts";
 import { encodeError } from "../error-status.ts";
 
 /** A client that was refused has this long to read why. */
@@ -53,13 +54,6 @@ export function refuseCalls(connection: Duplex, reason: string): void {
     }
     stream.respond(headers, { waitForTrailers: true });
     stream.once("wantTrailers", () => stream.sendTrailers(status));
-    stream.end(grpcFrame(hello));
+    stream.end(prefixed([hello]));
   });
-}
-
-/** Messages follow one byte, which says that they are not compressed, and their length. */
-function grpcFrame(message: Uint8Array): Buffer {
-  const prefix = Buffer.alloc(5);
-  prefix.writeUInt32BE(message.length, 1);
-  return Buffer.concat([prefix, message]);
 }

@@ -7,6 +7,7 @@ import { everyCommand } from "../support/every-command.ts";
 import { balancers } from "./balancers.ts";
 import * as commandCases from "./command-cases.ts";
 import { NETWORKS, tryThrough } from "./networks.ts";
+import { tryReloads } from "./reloads.ts";
 import * as sdkCases from "./sdk-cases.ts";
 import { Testbed } from "./testbed.ts";
 
@@ -75,6 +76,14 @@ test.runIf(isLinux).for(Object.entries(balancers()))(
     if (balancer.lacks !== undefined) skip(`this machine lacks ${balancer.lacks}`);
     const { commands } = await tryThrough(bed, balancer, SEED, /^(export|hints drain|restore)$/);
     expect(commands).toMatchObject({ done: 3, faults: [] });
+  },
+);
+
+test.runIf(isLinux).for(Object.entries(balancers()))(
+  "%s carries large values in both directions and each write once, while it is reloaded",
+  async ([, balancer], { skip }) => {
+    if (balancer.lacks !== undefined) skip(`this machine lacks ${balancer.lacks}`);
+    await tryReloads(bed, balancer);
   },
 );
 

@@ -13,9 +13,18 @@ import type { Testbed } from "./testbed.ts";
 const PAGE = join(import.meta.dirname, "../../docs/tunnels-and-load-balancers.md");
 const STREAM_MODULE = "/usr/lib/nginx/modules/ngx_stream_module.so";
 
+/** nginx says GOAWAY after this many calls on a connection. Its default is 1,000. */
+const FEW_CALLS = "keepalive_requests 20;";
+
 type Program = "nginx" | "haproxy";
 
+interface Reloadable extends Entry {
+  /** Resolves when new processes take the connections, and the old ones have been told to finish. */
+  readonly reload: () => Promise<void>;
+}
+
 export interface Balancer extends Network {
+  readonly entry: (bed: Testbed) => Promise<Reloadable>;
   /** What this machine lacks to run it. */
   readonly lacks: string | undefined;
 }
@@ -41,7 +50,7 @@ export function balancers(): Record<string, Balancer> {
   return Object.fromEntries(entries);
 }
 
-async function start(program: Program, config: string, bed: Testbed): Promise<Entry> {
+async function start(program: Program, config: string, bed: Testbed): Promise<Reloadable> {
   const [port] = await freePorts(1);
   const address = `127.0.0.1:${port}`;
   const directory = mkdtempSync(join(bed.directory, program));
@@ -55,9 +64,10 @@ async function start(program: Program, config: string, bed: Testbed): Promise<En
     .replaceAll("/etc/coterie", dirname(bed.certificate("ca")));
   writeFileSync(file, program === "nginx" ? aroundNginx(filledIn, directory) : filledIn);
   const args =
-    program === "nginx" ? ["-p", directory, "-e", "stderr", "-c", file] : ["-db", "-f", file];
+    program === "nginx" ? ["-p", directory, "-e", "stderr", "-c", file] : ["-W", "-db", "-f", file];
   const child = spawn(program, args, { stdio: ["ignore", "ignore", "pipe"] });
-  const kill = (): boolean => child.kill("SIGKILL");
+  // The master process ends its workers.
+  const kill = (): boolean => child.kill("SIGTERM");
   process.once("exit", kill);
   const closed = once(child, "close");
   let log = "";
@@ -72,6 +82,13 @@ async function start(program: Program, config: string, bed: Testbed): Promise<En
   assert.equal(child.exitCode, null, log);
   return {
     address,
+    reload: async () => {
+      const before = log.length;
+      child.kill(program === "nginx" ? "SIGHUP" : "SIGUSR2");
+      await eventually(() =>
+        assert.match(log.slice(before), /gracefully shutting down|Loading success/),
+      );
+    },
     close: async () => {
       process.off("exit", kill);
       kill();
@@ -80,12 +97,12 @@ async function start(program: Program, config: string, bed: Testbed): Promise<En
   };
 }
 
-/** What a system's nginx.conf has already. nginx runs as one process, and writes only to this directory. */
+/** What a system's nginx.conf has already. nginx writes only to this directory. */
 function aroundNginx(config: string, directory: string): string {
   const paths = ["client_body", "proxy", "fastcgi", "uwsgi", "scgi"]
     .map((name) => `${name}_temp_path ${directory}/${name};`)
     .join(" ");
   const module = config.startsWith("stream") ? `load_module ${STREAM_MODULE};` : "";
-  const main = `${module} daemon off; master_process off; pid ${directory}/pid; events {}`;
-  return `${main}\n${config.replace("http {", `http { ${paths}`)}`;
+  const main = `${module} daemon off; error_log stderr notice; pid ${directory}/pid; events {}`;
+  return `${main}\n${config.replace("http {", `http { ${paths} ${FEW_CALLS}`)}`;
 }

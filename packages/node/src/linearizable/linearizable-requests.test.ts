@@ -39,6 +39,7 @@ test("an answer without a version is of an ordinary bucket: the node is told of 
     clockCheck: { clusterMs: 0 },
     intents: {} as never,
     ranges: {} as never,
+    leaseAges: { ageMsOf: () => undefined },
   });
   const request = create(PutRequestSchema, { bucket: "accounts", key: encodeUtf8("alice") });
   const answer = await requests.write(

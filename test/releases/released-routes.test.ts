@@ -91,8 +91,9 @@ test.each(COMMITS.filter((commit) => existsSync(fixturePath(commit, "openapi.jso
     expect(released.offers).toContain(
       "GET /v1/buckets/{bucket}/keys 200 application/json .entries[].key",
     );
-    // For generators, a key is a string now. The tests of the gateway show that it still takes and sends this form.
-    const isHidden = (offer: string) => /\.(key|group|put|delete|check)\.base64$/.test(offer);
+    // For generators, a key and a ttl are plain strings now. The gateway's tests show that these forms still work.
+    const isHidden = (offer: string) =>
+      /\.(key|group|put|delete|check)\.base64$|ttl = none$/.test(offer);
     const lost = [...released.offers].filter((offer) => !present.offers.has(offer));
     expect(lost.filter((offer) => !isHidden(offer))).toEqual([]);
     const added = [...present.demands].filter(

@@ -1,4 +1,4 @@
-// The entries of a transaction or a batch in JSON, for the gateway and for `coterie commit`, which loads only this file.
+// The entries of a transaction or a batch in JSON. `coterie commit` loads this file without the rest of the gateway.
 import type { Key, RawBucket, RawValue } from "@coterie/client";
 import { encodeUtf8, isWellFormed } from "@coterie/core";
 import { durationMsOf } from "@coterie/core/internal";

@@ -159,7 +159,7 @@ function stringifyInLoop(value: unknown): string {
 }
 
 /** Reads what `keyToJson` writes. Undefined if it is something else, or an empty text. */
-export function parseName(name: unknown): string | Uint8Array | undefined {
+function parseName(name: unknown): string | Uint8Array | undefined {
   if (isBase64(name)) return BASE64.test(name.base64) ? fromBase64(name) : undefined;
   return typeof name === "string" && name !== "" ? name : undefined;
 }
@@ -177,12 +177,12 @@ function kindOf({ mode, ttlMs }: Partial<BucketKind>): BucketKind {
   };
 }
 
-export function guessEncoding(value: unknown): EncodingName {
+function guessEncoding(value: unknown): EncodingName {
   if (typeof value === "string") return "utf8";
   return isBase64(value) ? "bytes" : "json";
 }
 
-export function bytesOf(
+function bytesOf(
   value: unknown,
   encoding: LineEncoding,
 ): { bytes: Uint8Array; encoding: EncodingName } | undefined {

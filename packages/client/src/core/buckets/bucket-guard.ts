@@ -92,8 +92,8 @@ export class BucketGuard {
    * pass. A raw bucket has no `mode`, and is neither checked nor created.
    *
    * The check trusts what this client knows, so that opening a bucket costs no request. If the first call shows that
-   * the bucket was dropped since, the client asks the nodes, and begins once more. Unless it `creates`, the check leaves
-   * an absent bucket to the nodes, which refuse it if it was dropped.
+   * the bucket was dropped since, the client asks the nodes, and begins once more. Unless it `creates`, the
+   * check leaves an absent bucket to the nodes, which refuse it if it was dropped.
    */
   readinessOf(
     name: string,

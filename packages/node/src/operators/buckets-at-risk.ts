@@ -7,6 +7,8 @@ const NAMED_MAX = 20;
 
 const RISKS = {
   keys: "keys that had all their replicas there are lost, and come back only from a backup",
+  unproven:
+    "the keys that the recovering nodes still have stay. Only what they lack is lost, such as their last writes and deletes, or the keys of a damaged file",
   writes: "recent writes and deletes that only these nodes had are lost",
   local: "`local` writes and deletes that had reached no other node are lost. `each` writes stay",
   feed: "the feed cannot catch up without these nodes, and its cursors can expire if they are given up",
@@ -14,10 +16,18 @@ const RISKS = {
     "linearizable keys can go back to older values, deleted ones can return, a transaction can lose some of its writes, and a lock can get two holders",
 };
 
-/** Says what can happen to which buckets if the data of these nodes is given up. Safe buckets are not named. */
+interface Losses {
+  readonly lost: readonly NodeId[];
+  readonly withKeys: readonly NodeId[];
+}
+
+/**
+ * Says what can happen to which buckets if the data of the `lost` nodes is given up. Safe buckets are not named. Those
+ * `withKeys` run and have keys, but cannot prove that they have all.
+ */
 export function bucketsAtRisk(
   ring: RingView,
-  lost: readonly NodeId[],
+  { lost, withKeys }: Losses,
   buckets: readonly (Pick<Bucket, "name" | "n" | "wMin"> | LinearizableBucket)[],
 ): string[] {
   if (lost.length === 0) return [];
@@ -29,10 +39,10 @@ export function bucketsAtRisk(
     const risks =
       known.get(placement) ??
       (isOrdinary
-        ? risksOf(ring, lost, bucket, RISKS.writes)
+        ? risksOf(ring, { lost, withKeys }, bucket, RISKS.writes)
         : risksOf(
             ring.atHome(bucket.home),
-            lost,
+            { lost, withKeys },
             { n: bucket.n, wMin: Math.floor(bucket.n / 2) + 1 },
             RISKS.order,
           ));
@@ -52,7 +62,7 @@ export function bucketsAtRisk(
 /** A write is at risk if a whole quorum is lost in each region that it waited for. */
 function risksOf(
   ring: RingView,
-  lost: readonly NodeId[],
+  { lost, withKeys }: Losses,
   { n, wMin }: Pick<Bucket, "n" | "wMin">,
   ofLostQuorums: string,
 ): ReadonlySet<string> {
@@ -62,7 +72,10 @@ function risksOf(
   const risks = new Set<string>();
   for (let partition = 0; partition < ring.record.partitions; partition++) {
     const groups = ring.readGroups(partition, n);
-    if (groups.flat().every(isLost)) risks.add(RISKS.keys);
+    const replicas = groups.flat();
+    const isAllLost = replicas.every(isLost);
+    if (isAllLost && !replicas.some((id) => withKeys.includes(id))) risks.add(RISKS.keys);
+    else if (isAllLost && ofLostQuorums === RISKS.writes) risks.add(RISKS.unproven);
     else if (groups.every(hasLostQuorum)) risks.add(ofLostQuorums);
     else if (groups.some(hasLostQuorum)) risks.add(RISKS.local);
   }

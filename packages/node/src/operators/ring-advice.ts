@@ -36,7 +36,10 @@ export async function ringAdvice(
   const visible = [...buckets.list(), ...(ring.record.linearizable ?? [])].filter(({ name }) =>
     maySee(name),
   );
-  const atRisk = bucketsAtRisk(ring, withoutData, visible);
+  const withKeys = recovering.flatMap(({ id, rows, linearizableKeys }) =>
+    rows + linearizableKeys > 0 ? id : [],
+  );
+  const atRisk = bucketsAtRisk(ring, { lost: withoutData, withKeys }, visible);
   const mayBeAlive = (id: NodeId): boolean =>
     peers.isUp(id) ||
     nodes.some((node) => node.id === id && ["alive", "suspect"].includes(node.state));

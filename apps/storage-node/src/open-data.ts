@@ -1,7 +1,7 @@
 import type { NodePorts } from "@coterie/node";
 import { type ShardMailbox, StorageError } from "@coterie/shard-engine";
 import { CommittedRowCache } from "@coterie/shard-engine/local";
-import { type OpenShards, openShards } from "@coterie/storage-sqlite";
+import { type NodeShards, openNodeShards } from "@coterie/storage-sqlite/internal";
 import type { NodeSettings } from "./config/node-settings.ts";
 import { StartFailure } from "./start-failure.ts";
 
@@ -11,16 +11,24 @@ export interface OpenData {
   /** See `OpenShards`. */
   readonly damagedLogs: readonly string[];
   readonly backUp: NonNullable<NodePorts["backUp"]>;
+  readonly discardIfNew: NodeShards["discardIfNew"];
   /** Closes all shards and releases the directory for other processes. */
   readonly close: () => Promise<void>;
 }
 
-/** Opens the data directory and locks it. Throws `StartFailure`. */
+type Check = Parameters<typeof openNodeShards>[1];
+
+/** Opens the data directory and locks it, unless `check` refuses what it holds. Throws `StartFailure`. */
 export async function openData(
   config: NodeSettings,
   onFailure: (shard: number, error: Error) => void,
+  check: Check = async () => {},
 ): Promise<OpenData> {
-  const { mailboxes, damagedLogs, backUp, close } = await open(config, onFailure);
+  const { mailboxes, damagedLogs, backUp, discardIfNew, close } = await open(
+    config,
+    onFailure,
+    check,
+  );
   const bytesMax = Math.floor(config["cache-bytes"] / mailboxes.length);
   const shards =
     bytesMax === 0
@@ -30,6 +38,7 @@ export async function openData(
     shards,
     damagedLogs,
     backUp: async (directory) => ({ ...(await backUp(directory)), shards: shards.length }),
+    discardIfNew,
     close,
   };
 }
@@ -37,18 +46,22 @@ export async function openData(
 async function open(
   config: NodeSettings,
   onFailure: (shard: number, error: Error) => void,
-): Promise<OpenShards> {
+  check: Check,
+): Promise<NodeShards> {
   const { data, shards, "shards-default": shardsDefault, durability } = config;
   try {
-    return await openShards({
-      directory: data,
-      ...(shards === undefined ? {} : { shards }),
-      ...(shardsDefault === undefined ? {} : { shardsDefault }),
-      durability,
-      reserve: true,
-      valueBytesMax: config["value-bytes-max"],
-      onFailure,
-    });
+    return await openNodeShards(
+      {
+        directory: data,
+        ...(shards === undefined ? {} : { shards }),
+        ...(shardsDefault === undefined ? {} : { shardsDefault }),
+        durability,
+        reserve: true,
+        valueBytesMax: config["value-bytes-max"],
+        onFailure,
+      },
+      check,
+    );
   } catch (error) {
     if (!(error instanceof StorageError)) throw error;
     throw new StartFailure("failed", error.message, { cause: error });

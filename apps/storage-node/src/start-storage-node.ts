@@ -18,8 +18,10 @@ import {
   type StorageNodeConfig,
   StoreFailure,
 } from "@coterie/node";
+import { checkStart } from "@coterie/node/internal";
+import type { MetaEntry } from "@coterie/shard-engine";
 import { diskSpaceOf } from "@coterie/storage-sqlite/internal";
-import { GrpcDialer, type GrpcServer } from "@coterie/transport-grpc";
+import { GrpcDialer, type GrpcServer, ipsToListen } from "@coterie/transport-grpc";
 import { ReplicaService } from "@coterie/wire";
 import { whyUsersNeedTls } from "./config/layered-config.ts";
 import type { NodeSettings } from "./config/node-settings.ts";
@@ -98,8 +100,12 @@ async function start(
   const broken = new Promise<StartFailure>((resolve) => {
     breakDown = resolve;
   });
-  const data = await openData(config, (shard, error) =>
-    breakDown(new StartFailure("failed", `the thread of shard ${shard} ended: ${error.message}`)),
+  const nodeConfig = storageNodeConfig(config, address, certificates?.nodeId);
+  const data = await openData(
+    config,
+    (shard, error) =>
+      breakDown(new StartFailure("failed", `the thread of shard ${shard} ended: ${error.message}`)),
+    (facts) => refuseEarly(config, nodeConfig, listen, facts),
   );
   for (const file of data.damagedLogs) onEvent({ type: "damagedLog", file });
   const traces = await openTraces(config, onEvent);
@@ -107,7 +113,7 @@ async function start(
   let tellDisk = (_isWell: boolean): void => {};
   let node: StorageNode;
   try {
-    node = await StorageNode.open(storageNodeConfig(config, address, certificates?.nodeId), {
+    node = await StorageNode.open(nodeConfig, {
       clock: systemClock,
       timers: systemTimers,
       random: systemRandom,
@@ -130,14 +136,9 @@ async function start(
       ...(log === undefined ? {} : { log }),
     });
   } catch (error) {
+    data.discardIfNew();
     await data.close();
     throw startFailure(error);
-  }
-  const open = node.operators.listUsers().users.length > 0 ? whyUsersNeedTls(config) : undefined;
-  if (open !== undefined) {
-    await node.stop();
-    await data.close();
-    throw new StartFailure("usage", open);
   }
   status?.show(node, () => certificates?.condition);
   traces?.nameNode(node.id);
@@ -157,15 +158,13 @@ async function start(
     return stopping;
   };
   const failStart = async (error: unknown): Promise<never> => {
+    if (node.ring === undefined && !node.belongs) data.discardIfNew();
     await stop();
     throw startFailure(error);
   };
   if (address !== listen) await node.checkOwnAddress().catch(failStart);
   const bound = await server.bind(listen);
-  if (bound.type === "failed") {
-    await stop();
-    throw new StartFailure("failed", bound.reason);
-  }
+  if (bound.type === "failed") return failStart(new StartFailure("failed", bound.reason));
   if (bound.warning !== undefined) onEvent({ type: "hidden", reason: bound.warning });
   const serving = begin(node, server, config).catch(failStart);
   return {
@@ -177,6 +176,24 @@ async function start(
     broken,
     stop,
   };
+}
+
+/** Throws `StartFailure` for all that this machine can tell by itself, before a byte of the data has changed. */
+async function refuseEarly(
+  config: NodeSettings,
+  nodeConfig: StorageNodeConfig,
+  listen: string,
+  facts: readonly MetaEntry[],
+): Promise<void> {
+  const { host, port } = parseAddress(listen)!;
+  const ips = await ipsToListen(host, port);
+  if (typeof ips === "string") throw new StartFailure("failed", ips);
+  const ports = { random: systemRandom, timers: systemTimers };
+  const { hasUsers } = await checkStart(nodeConfig, beginning(config), facts, ports).catch(
+    (error) => Promise.reject(startFailure(error)),
+  );
+  const open = hasUsers ? whyUsersNeedTls(config) : undefined;
+  if (open !== undefined) throw new StartFailure("usage", open);
 }
 
 /** Undefined if traces are off. The libraries are loaded only if they are on. */

@@ -10,7 +10,7 @@ export type { NodeCondition, StorageCondition, Trouble } from "./operators/monit
 export type { OperatorService } from "./operators/operator-service.ts";
 export type { ClientService } from "./requests/client-service.ts";
 export { JoinRefused } from "./start/ask-to-join.ts";
-export type { Beginning, Founding } from "./start/node-start.ts";
+export type { Beginning, Founding } from "./start/check-start.ts";
 export { birthOfRestoredNode, drawNodeId } from "./storage/node-birth.ts";
 export { StartRefused } from "./storage/node-facts.ts";
 export { StoreFailure } from "./storage/store-failure.ts";

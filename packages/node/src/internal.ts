@@ -1,2 +1,3 @@
 // For other packages of Coterie. These names may change in any release.
 export { serveOperation } from "./operations/operations.ts";
+export { checkStart } from "./start/check-start.ts";

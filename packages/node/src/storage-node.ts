@@ -21,7 +21,7 @@ import type { ClientService } from "./requests/client-service.ts";
 import type { RingReportPoller } from "./ring/register/ring-report-poller.ts";
 import { JoinRefused } from "./start/ask-to-join.ts";
 import { checkOwnAddress } from "./start/check-own-address.ts";
-import type { Beginning } from "./start/node-start.ts";
+import type { Beginning } from "./start/check-start.ts";
 import type { Lives } from "./storage/lives.ts";
 import { type LocalState, openLocalState } from "./storage/local-state.ts";
 import { StartRefused } from "./storage/node-facts.ts";

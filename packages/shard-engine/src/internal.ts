@@ -21,7 +21,7 @@ export type { AnswerTo, QuestionKind, QuestionOf } from "./commands/shard-questi
 export { WRITE_TRAITS } from "./commands/write-traits.ts";
 export { homeOfFeed, homeRingOf } from "./linearizable/home-of-row.ts";
 export { type AnyMailbox, refusedWrite, type Shard, shardOf } from "./local/shard.ts";
-export { type FoundDamage, findDamage } from "./offline-store.ts";
+export { type FoundDamage, findDamage, readNodeFacts } from "./offline-store.ts";
 export { decodeListedKeys, type ListedKey } from "./ranges/read-linearizable-range.ts";
 export { bucketIdOf, bucketIdsOf, contextOwnerOf, rowHashOf } from "./row-format/row-key.ts";
 export { LATE_MS } from "./rows/mint-stamp.ts";

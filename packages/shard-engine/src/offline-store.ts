@@ -2,6 +2,7 @@
 // of its cluster.
 import { NO_BALLOT } from "@coterie/caspaxos";
 import { ByteReader, ByteWriter, CodecError, encodeUtf8 } from "@coterie/core";
+import type { MetaEntry } from "./commands/shard-commands.ts";
 import {
   decodeLinearizableRow,
   encodeLinearizableRow,
@@ -10,6 +11,7 @@ import {
   ACTOR,
   checkAllMeta,
   DROPPED_KEYS,
+  damagedMeta,
   getMeta,
   JOURNAL,
   LAYOUT,
@@ -22,6 +24,7 @@ import {
   RECOVERING_ALL,
   RING,
 } from "./meta/meta-space.ts";
+import { ShardMeta } from "./meta/shard-meta.ts";
 import { decodeFoundRow } from "./row-format/row-codec.ts";
 import { entriesOf, successor } from "./store/entries-of.ts";
 import { LostKeys } from "./store/lost-keys.ts";
@@ -29,6 +32,7 @@ import {
   type Gap,
   type OrderedStore,
   type OrderedTransaction,
+  type Space,
   StorageError,
 } from "./store/ordered-store.ts";
 
@@ -198,6 +202,23 @@ export function checkMeta(store: OrderedStore): void {
   transaction.rollback();
 }
 
+/**
+ * Reads the metadata as an engine does when it opens the store as this shard, and changes nothing. Returns the facts
+ * that the node has stored there. Throws `StorageError` if the engine would refuse the metadata.
+ */
+export function readNodeFacts(store: OrderedStore, shard: number, shards: number): MetaEntry[] {
+  const transaction = store.begin();
+  try {
+    if (getMeta(transaction, LAYOUT) !== undefined) new ShardMeta(transaction, shard, shards);
+  } catch (error) {
+    throw error instanceof CodecError ? damagedMeta(error.message) : error;
+  }
+  checkAllMeta(transaction);
+  const facts = listMeta(transaction, NODE);
+  transaction.rollback();
+  return facts.map(({ key, value }) => ({ key: key.slice(NODE.length), value }));
+}
+
 /** What `findDamage` has found. */
 export interface FoundDamage {
   /** Rows, linearizable keys and hints whose checksum fails. */
@@ -212,9 +233,10 @@ export interface FoundDamage {
 export function findDamage(
   store: OrderedStore,
   onRead?: (bytes: number, entries: number) => void,
+  spaces: readonly Space[] = ["rows", "linearizableKeys", "hints"],
 ): FoundDamage {
   const found: FoundDamage = { damaged: 0, gaps: [] };
-  for (const space of ["rows", "linearizableKeys", "hints"] as const) {
+  for (const space of spaces) {
     for (let from: Uint8Array | undefined = new Uint8Array(); from !== undefined; ) {
       const transaction = store.begin();
       const start: Uint8Array = from;

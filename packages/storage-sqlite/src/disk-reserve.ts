@@ -10,6 +10,7 @@ import {
   writeSync,
 } from "node:fs";
 import type Database from "better-sqlite3";
+import { logOf, targetOf } from "./files/shard-files.ts";
 import { storageErrorOf } from "./sqlite-error.ts";
 
 /** Enough to write the write-ahead log (WAL) into the file, after its usual size and one large batch. */
@@ -68,7 +69,7 @@ export class DiskReserve {
     // Some file systems do not tell their size.
     if (blocks === 0) return;
     const heldBytes = this.#descriptor === undefined ? 0 : fstatSync(this.#descriptor).size;
-    const walBytes = statSync(`${file}-wal`, { throwIfNoEntry: false })?.size ?? 0;
+    const walBytes = statSync(logOf(file), { throwIfNoEntry: false })?.size ?? 0;
     const pageBytes = this.#pragma("page_size");
     // The file grows by this much when the pages of the WAL go into it.
     const owedBytes = this.#pragma("page_count") * pageBytes - statSync(file).size;
@@ -84,7 +85,7 @@ export class DiskReserve {
 
   #fill(position: number, bytes: number): void {
     if (this.#descriptor === undefined) {
-      const name = `${this.#database.name}-reserve`;
+      const name = `${targetOf(this.#database.name)}-reserve`;
       this.#descriptor = openSync(name, "w", 0o600);
       unlinkSync(name);
     }

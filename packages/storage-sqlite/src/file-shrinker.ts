@@ -1,5 +1,6 @@
 import { statSync } from "node:fs";
 import type Database from "better-sqlite3";
+import { logOf } from "./files/shard-files.ts";
 import { storageErrorOf } from "./sqlite-error.ts";
 
 const LOOK_PAUSE_MS = 1_000;
@@ -119,7 +120,7 @@ export class FileShrinker {
   #emptyWalIfDue(monotonicMs: number): void {
     const isQuiet = this.#newChanges() < QUIET_CHANGES;
     this.#walEndMs ??= monotonicMs + WAL_LIFE_MS;
-    const isWasted = isQuiet && statSync(`${this.#database.name}-wal`).size > QUIET_WAL_BYTES;
+    const isWasted = isQuiet && statSync(logOf(this.#database.name)).size > QUIET_WAL_BYTES;
     if (!isWasted && monotonicMs < this.#walEndMs) return;
     this.#database.pragma("wal_checkpoint(TRUNCATE)");
     this.#walEndMs = undefined;

@@ -3,3 +3,4 @@ export { compact } from "./files/compact.ts";
 export { type DiskSpace, diskSpaceOf } from "./files/disk-space.ts";
 export { refusesLocks } from "./files/file-locks.ts";
 export { checkNodeBackup } from "./files/restore.ts";
+export { type NodeShards, openNodeShards } from "./open-shards.ts";

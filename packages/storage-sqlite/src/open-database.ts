@@ -2,6 +2,8 @@ import { createRequire } from "node:module";
 import { StorageError } from "@coterie/shard-engine";
 import Database from "better-sqlite3";
 
+const USE_URI = "SQLITE_USE_URI";
+
 const { version } = createRequire(import.meta.url)("better-sqlite3/package.json") as {
   version: string;
 };
@@ -10,19 +12,25 @@ const { version } = createRequire(import.meta.url)("better-sqlite3/package.json"
 const isPrebuilt = Number.parseInt(version, 10) >= 13;
 
 /** Opens a connection that waits for no lock. Throws `StorageError` if there is no binary for this machine. */
-export function openDatabase(file: string): Database.Database {
+export function openDatabase(file: string, readonly = false): Database.Database {
   // An older Node would crash without a message.
   if (isPrebuilt && Number(process.versions["napi"]) < 10) {
     throw noBinary(
       `needs Node 22.14 or newer (not 23.0 to 23.5), and this is ${process.versions.node}`,
     );
   }
+  // `openToRead` needs names that are URIs. better-sqlite3 looks at this variable when it opens its first database.
+  const usesUris = process.env[USE_URI];
+  process.env[USE_URI] = "1";
   try {
-    return new Database(file, { timeout: 0 });
+    return new Database(file, { timeout: 0, readonly });
   } catch (error) {
     const { code, message } = error as NodeJS.ErrnoException;
     if (!isPrebuilt || (code !== "ERR_DLOPEN_FAILED" && code !== "MODULE_NOT_FOUND")) throw error;
     throw noBinary(`has no binary that runs on this machine (${message.split("\n")[0]})`);
+  } finally {
+    if (usesUris === undefined) delete process.env[USE_URI];
+    else process.env[USE_URI] = usesUris;
   }
 }
 

@@ -1,14 +1,16 @@
-import { existsSync } from "node:fs";
+import { existsSync, rmSync } from "node:fs";
 import { stat } from "node:fs/promises";
 import { availableParallelism } from "node:os";
 import { resolve } from "node:path";
 import {
   forgetRing,
   isUnused,
+  type MetaEntry,
   markAllRecovering,
   StorageError,
   type WatchableMailbox,
 } from "@coterie/shard-engine";
+import { checkForStart } from "./files/check-store.ts";
 import { damagedLogsOf } from "./files/damaged-log.ts";
 import { DirectoryLock } from "./files/directory-lock.ts";
 import { diskSpaceOf } from "./files/disk-space.ts";
@@ -16,10 +18,12 @@ import { ensureDirectory, makeDirectory, syncDirectory } from "./files/durable-d
 import {
   absenceOf,
   countShards,
+  logOf,
   removeCompactedCopy,
   replacementOf,
   shardFile,
   shardsOf,
+  sideFiles,
   witnessOf,
 } from "./files/shard-files.ts";
 import { SqliteStore, type SqliteStoreOptions } from "./sqlite-store.ts";
@@ -75,8 +79,24 @@ export interface OpenShards {
  * Opens a data directory, with one SQLite file and one thread for each shard. Throws `StorageError` if it is in use,
  * damaged, incomplete or not ours. Then nothing has been changed.
  */
-export async function openShards(options: OpenShardsOptions): Promise<OpenShards> {
+export function openShards(options: OpenShardsOptions): Promise<OpenShards> {
+  return openNodeShards(options, async () => {});
+}
+
+/** The shards of a node whose start may still be refused. */
+export interface NodeShards extends OpenShards {
+  /** If the directory had no shards before, they are deleted when they are closed. */
+  discardIfNew(): void;
+}
+
+/** Like `openShards`. `check` gets the node's stored facts before anything is changed, and throws to refuse them. */
+export async function openNodeShards(
+  options: OpenShardsOptions,
+  check: (facts: readonly MetaEntry[]) => Promise<void>,
+): Promise<NodeShards> {
   const directory = resolve(options.directory);
+  const isMissing = !existsSync(directory);
+  if (isMissing) await check([]);
   await ensureDirectory(directory);
   const lock = new DirectoryLock(directory);
   const mailboxes: WorkerMailbox[] = [];
@@ -90,8 +110,13 @@ export async function openShards(options: OpenShardsOptions): Promise<OpenShards
         `${directory} has ${found} shards, and their number is fixed: it cannot be opened with ${shards}`,
       );
     }
-    for (let shard = 0; shard < shards; shard++) {
-      removeCompactedCopy(shardFile(directory, shard, shards));
+    const files = Array.from({ length: shards }, (_, shard) => shardFile(directory, shard, shards));
+    const [facts = []] = files.map((file, shard) =>
+      absenceOf(file) === undefined ? checkForStart(file, shard, shards) : [],
+    );
+    if (!isMissing) await check(facts);
+    for (const [shard, file] of files.entries()) {
+      removeCompactedCopy(file);
       mailboxes.push(await openShard(directory, shard, shards, options));
     }
     for (const shard of await shardsAheadOfFirst(mailboxes)) {
@@ -100,15 +125,22 @@ export async function openShards(options: OpenShardsOptions): Promise<OpenShards
       mailboxes[shard] = await openShard(directory, shard, shards, options);
     }
     await syncDirectory(directory);
-    const released = Promise.all(mailboxes.map((mailbox) => mailbox.ended)).then(() =>
-      lock.release(),
-    );
+    let isDiscarded = false;
+    const released = Promise.all(mailboxes.map((mailbox) => mailbox.ended)).then(() => {
+      // The first file goes last, so that an interruption leaves no later shard without it.
+      for (const file of isDiscarded ? files.toReversed() : []) {
+        for (const name of [...sideFiles(file), witnessOf(file), file])
+          rmSync(name, { force: true });
+      }
+      lock.release();
+    });
     return {
       mailboxes,
       created: isFirstStart,
-      damagedLogs: mailboxes.flatMap((_, shard) =>
-        damagedLogsOf(shardFile(directory, shard, shards)),
-      ),
+      damagedLogs: files.flatMap(damagedLogsOf),
+      discardIfNew: () => {
+        isDiscarded = found === 0;
+      },
       backUp: (target) => backUp(mailboxes, resolve(target)),
       close: async () => {
         await Promise.all(mailboxes.map((mailbox) => mailbox.close()));
@@ -136,16 +168,11 @@ function wasNeverUsed(directory: string): boolean {
   if (absenceOf(first) !== undefined) {
     return (
       existsSync(first) &&
-      ![`${first}-wal`, witnessOf(first), ...later].some((file) => existsSync(file))
+      ![logOf(first), witnessOf(first), ...later].some((file) => existsSync(file))
     );
   }
   if (later.every((file) => absenceOf(file) === undefined)) return false;
-  const store = SqliteStore.open(first);
-  try {
-    return isUnused(store);
-  } finally {
-    store.close();
-  }
+  return SqliteStore.inspect(first, isUnused);
 }
 
 /**

@@ -1,4 +1,5 @@
-import { dirname } from "node:path";
+import { basename, dirname } from "node:path";
+import { fileURLToPath } from "node:url";
 import { StorageError, type StorageErrorKind } from "@coterie/shard-engine";
 import Database from "better-sqlite3";
 
@@ -19,6 +20,15 @@ export function storageErrorOf(error: unknown, file: string): StorageError {
   }
   const kind = kindOf(error.code);
   return new StorageError(kind, sentence(kind, error, file), { cause: error });
+}
+
+/** Adds the file to an error of the engine, which knows none. An error of SQLite names the file already. */
+export function namingFile(error: unknown, file: string): unknown {
+  if (!(error instanceof StorageError) || error.message.includes(basename(file))) return error;
+  const sentence = error.message.replace("coterie quarantine", () =>
+    quarantineCommand(dirname(file)),
+  );
+  return new StorageError(error.kind, `${file}: ${sentence}`, { cause: error });
 }
 
 /** Whether the addon was compiled for another version of Node, or never. */
@@ -62,6 +72,17 @@ const ADVICE =
 export function isUnreadable({ kind, cause }: StorageError): boolean {
   const code = cause instanceof Database.SqliteError ? cause.code : "";
   return kind === "corrupt" || ["SQLITE_IOERR_READ", "SQLITE_IOERR_CORRUPTFS"].includes(code);
+}
+
+/** Whether only a connection that may write can open the file, for example because there is no room for an index. */
+export function needsWriter(error: unknown): boolean {
+  const codes = /^SQLITE_(IOERR_SHM|READONLY|CANTOPEN|FULL|PROTOCOL)/;
+  return error instanceof Database.SqliteError && codes.test(error.code);
+}
+
+/** The path of a connection's file. The name of one that only reads may be a URI. */
+export function pathOf({ name }: Database.Database): string {
+  return name.startsWith("file:///") ? fileURLToPath(name) : name;
 }
 
 /**

@@ -16,6 +16,7 @@ import type { Durability } from "./files/durability.ts";
 import { FORMAT_WITH_LINKS, FORMAT_WITH_LOG } from "./files/file-origin.ts";
 import { createTable, hasTable, markUnwitnessed, OpenFile, PAGE_BYTES } from "./files/open-file.ts";
 import { createPrivateFile } from "./files/private-files.ts";
+import { logOf, sideFiles } from "./files/shard-files.ts";
 import { COMMIT_LOG_SCHEMA } from "./layout/commit-log.ts";
 import { DirectLayout, JOURNAL_TABLE } from "./layout/direct-layout.ts";
 import { LARGE_VALUES_SCHEMA } from "./layout/large-values.ts";
@@ -25,7 +26,7 @@ import { REST_PAUSE_MS } from "./layout/mover.ts";
 import { SPACES, Tree } from "./layout/tree.ts";
 import { readsAtOnce } from "./prefetch/page-reader.ts";
 import { Prefetcher } from "./prefetch/prefetcher.ts";
-import { damageOf, storageErrorOf } from "./sqlite-error.ts";
+import { damageOf, needsWriter, storageErrorOf } from "./sqlite-error.ts";
 import { SqliteTransaction, type TransactionHost } from "./sqlite-transaction.ts";
 
 export type { Durability };
@@ -131,6 +132,29 @@ export class SqliteStore implements OrderedStore {
     }
   }
 
+  /**
+   * Calls `read` with the store in an existing file. The file, its log and its witness keep their bytes. Only if SQLite
+   * cannot read the log in this way, as on a full disk, the store is opened as usual. Throws `StorageError`.
+   * @internal
+   */
+  static inspect<T>(file: string, read: (store: SqliteStore) => T): T {
+    let open: OpenFile | undefined;
+    let store: SqliteStore;
+    try {
+      open = new OpenFile(file, { isReadOnly: true });
+      store = new SqliteStore(file, open, {});
+    } catch (error) {
+      open?.close();
+      if (!needsWriter(error) || sideFiles(file).length === 0) throw storageErrorOf(error, file);
+      store = SqliteStore.open(file);
+    }
+    try {
+      return read(store);
+    } finally {
+      store.close();
+    }
+  }
+
   private constructor(file: string, open: OpenFile, options: SqliteStoreOptions) {
     const { database } = open;
     this.file = file;
@@ -164,7 +188,8 @@ export class SqliteStore implements OrderedStore {
 
   close(): void {
     this.#reserve?.close();
-    if (this.#database.open && !this.#hasTransaction && this.whyFull === undefined) {
+    const mayWrite = this.#database.open && !this.#database.readonly;
+    if (mayWrite && !this.#hasTransaction && this.whyFull === undefined) {
       this.#logged?.mover.drain(performance.now() + CLOSE_DRAIN_MS);
     }
     this.#open.close();
@@ -278,7 +303,7 @@ export class SqliteStore implements OrderedStore {
   /** Moves as many rows out of the commit log as the last commits require. `begin` does this, if nobody else has. */
   catchUp(): void {
     this.#assertFree();
-    if (this.whyFull !== undefined || !this.isBehind) return;
+    if (this.whyFull !== undefined || !this.isBehind || this.#database.readonly) return;
     if (this.#moving !== undefined) return;
     this.#moving = this.prefetchFor("catchUp")?.then(() => {
       this.#moving = undefined;
@@ -328,7 +353,7 @@ export class SqliteStore implements OrderedStore {
   }
 
   stats(): StoreStats {
-    const wal = `${this.file}-wal`;
+    const wal = logOf(this.file);
     return {
       fileBytes: statSync(this.file).size,
       reusableBytes: this.#readReusableBytes(),
@@ -389,6 +414,11 @@ export class SqliteStore implements OrderedStore {
     } catch (error) {
       throw storageErrorOf(error, this.file);
     }
+  }
+
+  /** @internal What the file said of its commits when it was opened. */
+  get commits(): Pick<OpenFile, "hasLostCommits" | "wasClosed"> {
+    return this.#open;
   }
 
   /** The log is read when it is first needed. So `meta` can be rescued from a file whose log is damaged. */

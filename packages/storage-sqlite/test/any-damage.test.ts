@@ -6,9 +6,11 @@ import { join } from "node:path";
 import { below, pick, SeededRandom } from "@coterie/core";
 import { type ShardEngine, StorageError } from "@coterie/shard-engine";
 import { beforeAll, expect, test } from "vitest";
+import { checkForStart } from "../src/files/check-store.ts";
 import { quarantine } from "../src/files/quarantine.ts";
 import { countShards } from "../src/files/shard-files.ts";
 import { damageBytes, damageFile } from "./draw-damage.ts";
+import { fingerprint } from "./fingerprint.ts";
 import { type Answers, FILE, FullShard } from "./full-shard.ts";
 import { temporaryDirectory } from "./temporary-directory.ts";
 
@@ -51,12 +53,15 @@ function temporaryDirectoryIn(name: string): string {
 
 /** The shard, or the sentence with which it refuses to start. */
 function start(directory: string): FullShard | string {
+  const before = fingerprint(directory);
   try {
     countShards(directory);
+    checkForStart(join(directory, FILE), 0, 1);
     return new FullShard(directory, 3);
   } catch (error) {
-    if (error instanceof StorageError) return error.message;
-    throw error;
+    if (!(error instanceof StorageError)) throw error;
+    expect(fingerprint(directory), `the files after "${error.message}"`).toEqual(before);
+    return error.message;
   }
 }
 
@@ -116,6 +121,10 @@ async function tryDamage(seed: number): Promise<string[]> {
     ) {
       needsQuarantine = typeof shard === "string";
       if (typeof shard === "string") {
+        if (shard.includes("delete this log")) {
+          rmSync(join(directory, `${FILE}-wal`));
+          continue;
+        }
         if (!shard.includes("coterie quarantine")) faults.push(`no next step in: ${shard}`);
         if (starts === 2) break;
         continue;

@@ -23,6 +23,11 @@ export interface UsersParts {
   readonly onEvent: (event: NodeEvent) => void;
 }
 
+/** The users and revocations on a node's disk. */
+export async function storedUsers(store: Pick<NodeStore, "meta">): Promise<User[]> {
+  return (await store.meta(META)).map(({ value }) => fromBinary(UserSchema, value));
+}
+
 /**
  * The users of the cluster and their rights, as this node knows them. A change is told to every node that can be
  * reached. A node that missed it notices within seconds, because nodes compare digests of their users whenever they
@@ -46,10 +51,7 @@ export class Users {
 
   /** Reads the definitions on disk. */
   async load(): Promise<void> {
-    for (const { value } of await this.#parts.store.meta(META)) {
-      const user = fromBinary(UserSchema, value);
-      this.#users.set(user.name, user);
-    }
+    for (const user of await storedUsers(this.#parts.store)) this.#users.set(user.name, user);
     this.#digest = undefined;
   }
 

@@ -45,6 +45,15 @@ export class JoinRefused extends Error {
   override readonly name = "JoinRefused";
 }
 
+/** The seeds other than this node. Throws `StartRefused` if there are none. */
+export function otherSeeds(seeds: readonly string[], address: string): string[] {
+  const others = [...new Set(seeds)].filter((seed) => seed !== address);
+  if (others.length > 0) return others;
+  throw new StartRefused(
+    "there is no member to join: --join names none but this node itself. Give the address of a node that runs",
+  );
+}
+
 /**
  * Makes this node a member of a running cluster (`--join`). That does not change the ring: a member that the ring does
  * not name owns nothing until a ring change gives it partitions.
@@ -59,12 +68,7 @@ export async function askToJoin(
   isOver: () => Promise<boolean> = async () => false,
 ): Promise<Admission | undefined> {
   for (let refusals = 0; !parts.isStopped(); ) {
-    const others = [...new Set(seeds())].filter((seed) => seed !== parts.address);
-    if (others.length === 0) {
-      throw new StartRefused(
-        "there is no member to join: --join names none but this node itself. Give the address of a node that runs",
-      );
-    }
+    const others = otherSeeds(seeds(), parts.address);
     let refused: string | undefined;
     const admission = await askEach(others, parts, (reason) => {
       refused = reason;

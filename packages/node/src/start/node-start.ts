@@ -2,7 +2,7 @@
 
 import { founders } from "@coterie/caspaxos";
 import { assert, type NodeId, randomBytes, sleep, toHex } from "@coterie/core";
-import { type Owner, oldAndNewOwners, type RingRecord } from "@coterie/hash-ring";
+import { oldAndNewOwners, type RingRecord } from "@coterie/hash-ring";
 import { STEPS_UNHEARD } from "@coterie/rebalance";
 import type { JoinResponse, NodeHello } from "@coterie/wire";
 import { definitionsFromWire } from "../buckets/bucket-definition.ts";
@@ -14,26 +14,11 @@ import { StartRefused } from "../storage/node-facts.ts";
 import { decodeRingRegisterState } from "../storage/ring-register-state.ts";
 import { askForObjection } from "./ask-for-objection.ts";
 import { askToJoin, introduce, JoinRefused } from "./ask-to-join.ts";
+import { type Beginning, checkBeginning, type Founding } from "./check-start.ts";
 import type { FoundingGrants } from "./founding-grants.ts";
 import { foundingRing } from "./founding-ring.ts";
 import { greetSeed } from "./greet-seed.ts";
 import { type Contact, type SeedAnswer, whyNotFounded, whyNotJoined } from "./why-waiting.ts";
-
-/** How a node that belongs to no cluster yet gets one. */
-export type Beginning =
-  | ({ readonly type: "init" } & Founding)
-  | { readonly type: "join"; readonly seeds: readonly string[] };
-
-/** The settings of a new cluster. */
-export interface Founding {
-  /** The first owners. If empty, they are this node and all nodes that are found at `seeds`. */
-  readonly owners: readonly Owner[];
-  readonly partitions: number;
-  /** Addresses of nodes that must answer, and belong to no cluster, before one is founded. */
-  readonly seeds?: readonly string[];
-  /** How long to wait for calls from an older cluster, if there are no seeds. 0 if there can be none. */
-  readonly listenMs?: number;
-}
 
 export interface NodeStartParts
   extends CoreWith<
@@ -106,21 +91,15 @@ export class NodeStart {
    * Resolves when the node serves clients, or was stopped. Throws `StartRefused` or `JoinRefused` if it cannot go on.
    */
   async begin(beginning: Beginning | undefined): Promise<void> {
-    const { birth } = this.#parts;
+    const { birth, installedRing } = this.#parts;
+    checkBeginning(this.#parts, installedRing.state?.value.record, beginning);
     const seeds = beginning?.seeds ?? [];
     if (birth.cluster !== undefined) {
       await this.#comeBack(birth.cluster, seeds);
       return;
     }
-    // A cluster that cannot be founded is refused before the node waits for others.
-    if (beginning?.type === "init" && beginning.owners.length > 0) {
-      foundingRing(birth.nodeId, beginning.owners, beginning.partitions, this.#parts.defaultN);
-    }
-    if (beginning === undefined) {
-      throw new StartRefused(
-        "this data directory belongs to no cluster yet: give --init to found one, or --join ADDR,… to join one",
-      );
-    } else if (beginning.type === "join") {
+    assert(beginning !== undefined, "a node without a cluster was told how to get one");
+    if (beginning.type === "join") {
       await this.#join(seeds, undefined);
     } else if (seeds.length > 0) {
       await this.#join(seeds, beginning);
@@ -185,12 +164,6 @@ export class NodeStart {
     const members = [...remembered.values(), ...seeds].filter((each) => each !== address);
     if (lives.mayBeCopy) {
       const owners = oldAndNewOwners(installedRing.state!.value.record);
-      const isAlone = owners.every((id) => id === this.#parts.birth.nodeId);
-      if (lives.isReplacement && members.length === 0 && !isAlone) {
-        throw new StartRefused(
-          "this data directory was restored, and does not know where the members of its cluster are: give --join ADDR,…; for a cluster of its own, restore it with --new-cluster",
-        );
-      }
       const { birth, cluster, peers, clock, timers } = this.#parts;
       const objection = await askForObjection(members, owners, {
         self: birth.nodeId,

@@ -1,6 +1,7 @@
 import { closeSync, openSync, readSync } from "node:fs";
 import { xxh64 } from "@coterie/core";
 import type Database from "better-sqlite3";
+import { logOf } from "./shard-files.ts";
 
 // Each commit writes its number into a table with one row. Earlier releases ignore that table.
 //
@@ -63,9 +64,7 @@ export class CommitCounter {
     const hasTable = this.#page !== undefined;
     const stamp =
       hasTable && decodeStamp(database.prepare(`SELECT last FROM ${TABLE}`).pluck().get());
-    this.#last = stamp
-      ? { number: stamp.number, state: STATES[stamp.detail] ?? "open" }
-      : { number: 0, state: hasTable ? "open" : "unwitnessed" };
+    this.#last = stamp ? commitOf(stamp) : { number: 0, state: hasTable ? "open" : "unwitnessed" };
     this.#staged = this.#last;
   }
 
@@ -91,29 +90,38 @@ export class CommitCounter {
   }
 
   /**
-   * Whether the log continues the main file. If one of the two is an older copy, SQLite mixes pages of different times
-   * without noticing it. `main` is a descriptor of the main file, and `frames` is how many SQLite has found in the log.
+   * Whether the log continues the main file, or is older or newer. If one of the two is an older copy, SQLite mixes
+   * pages of different times without noticing it. `main` is a descriptor of the main file, and `frames` is how many
+   * SQLite has found in the log.
    *
    * The log begins anew only when the main file has all earlier commits. So the main file must have the commit before
    * the log's first one, and none after its last one.
    */
-  isLogOf(main: number, frames: number): boolean {
+  ageOfLog(main: number, frames: number): "fits" | "older" | "newer" {
     const page = this.#page;
-    if (page === undefined || frames === 0) return true;
+    if (page === undefined || frames === 0) return "fits";
     const pageBytes = this.#database.pragma("page_size", { simple: true }) as number;
     const frameBytes = FRAME_HEADER_BYTES + pageBytes;
-    const log = openSync(`${this.#database.name}-wal`, "r");
+    const log = openSync(logOf(this.#database.name), "r");
     try {
       for (let frame = 0, at = LOG_HEADER_BYTES; frame < frames; frame++, at += frameBytes) {
         const first = readAt(log, at, 4).readUInt32BE() === page && numberIn(log, at + frameBytes);
         if (!first) continue;
         const inMain = numberIn(main, page * pageBytes);
-        return first - 1 <= inMain && inMain <= this.#last.number;
+        if (inMain > this.#last.number) return "older";
+        return inMain < first - 1 ? "newer" : "fits";
       }
-      return true;
+      return "fits";
     } finally {
       closeSync(log);
     }
+  }
+
+  /** What the main file says without its log. Undefined if it has no number. */
+  lastIn(main: number): LastCommit | undefined {
+    const pageBytes = this.#database.pragma("page_size", { simple: true }) as number;
+    const stamp = this.#page && stampIn(main, this.#page * pageBytes);
+    return stamp ? commitOf(stamp) : undefined;
   }
 
   get #page(): number | undefined {
@@ -122,9 +130,17 @@ export class CommitCounter {
   }
 }
 
+function commitOf({ number, detail }: Stamp): LastCommit {
+  return { number, state: STATES[detail] ?? "open" };
+}
+
+function stampIn(descriptor: number, pageEnd: number): Stamp | undefined {
+  return decodeStamp(readAt(descriptor, pageEnd - STAMP_BYTES, STAMP_BYTES));
+}
+
 /** The number in the page that ends at this position, or 0. */
 function numberIn(descriptor: number, pageEnd: number): number {
-  return decodeStamp(readAt(descriptor, pageEnd - STAMP_BYTES, STAMP_BYTES))?.number ?? 0;
+  return stampIn(descriptor, pageEnd)?.number ?? 0;
 }
 
 /** Bytes after the end of the file are zeros. */

@@ -1,5 +1,5 @@
 import { once } from "node:events";
-import { chmodSync, readdirSync, realpathSync, renameSync, rmSync, statSync } from "node:fs";
+import { chmodSync, readdirSync, renameSync, rmSync, statSync } from "node:fs";
 import { dirname, join } from "node:path";
 import { Worker } from "node:worker_threads";
 import { StorageError } from "@coterie/shard-engine";
@@ -19,6 +19,7 @@ import {
   removeCompactedCopy,
   shardFile,
   sideFiles,
+  targetOf,
   witnessOf,
 } from "./shard-files.ts";
 
@@ -54,10 +55,7 @@ export async function compact(
   const lock = new DirectoryLock(directory);
   try {
     const shards = countShards(directory);
-    // If a file is a link to another disk, it is the target that must be erased.
-    const files = Array.from({ length: shards }, (_, shard) =>
-      realpathSync(shardFile(directory, shard, shards)),
-    );
+    const files = Array.from({ length: shards }, (_, shard) => shardFile(directory, shard, shards));
     for (const file of files) removeCompactedCopy(file);
     const bytesBefore = bytesOf(files);
     for (const [shard, file] of files.entries()) {
@@ -104,9 +102,10 @@ async function rewrite(file: string, onCopied: (share: number) => void): Promise
         `${log} could not be written into its file: check the disk and its free space`,
       );
     // So that no deleted log is back after a power cut.
-    await syncDirectory(dirname(file));
-    renameSync(copy, file);
-    await syncDirectory(dirname(file));
+    await syncDirectory(dirname(copy));
+    // If the file is a link to another disk, it is the target that must be erased.
+    renameSync(copy, targetOf(file));
+    await syncDirectory(dirname(copy));
   } catch (error) {
     removeCompactedCopy(file);
     throw error instanceof StorageError && error.kind === "full"

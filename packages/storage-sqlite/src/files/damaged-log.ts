@@ -2,13 +2,14 @@ import { existsSync, linkSync, readdirSync, renameSync, rmSync } from "node:fs";
 import { basename, dirname, join } from "node:path";
 import { syncDirectoryNow } from "./durable-directory.ts";
 import { createPrivateFile } from "./private-files.ts";
+import { logOf } from "./shard-files.ts";
 
 // A log that has lost commits may be the only place that still has them, so it is kept beside its file. Its name is
 // `<file>-wal.damaged` until the store is marked as recovering, and `<file>-wal.damaged-<time>` from then on. So a
 // start that is interrupted between the two leaves no store that counts as whole. If the log was missing, an empty
 // file stands for it, so that the operator hears of the loss in the same way.
 
-const ASIDE = "-wal.damaged";
+const asideOf = (file: string): string => `${logOf(file)}.damaged`;
 
 /**
  * Gives the log of an open file another name, under which it stays when SQLite closes the file. `takeOver` lets SQLite
@@ -18,8 +19,8 @@ const ASIDE = "-wal.damaged";
  * Nothing is copied: a log often has more than 100 MB, and the disk may be in trouble already.
  */
 export function setLogAside(file: string, takeOver: () => void): void {
-  const log = `${file}-wal`;
-  const aside = file + ASIDE;
+  const log = logOf(file);
+  const aside = asideOf(file);
   // It is from a start that was interrupted here.
   rmSync(aside, { force: true });
   createPrivateFile(log);
@@ -27,24 +28,25 @@ export function setLogAside(file: string, takeOver: () => void): void {
   takeOver();
   // SQLite goes on with the open log, and does not mind that there is nothing to delete.
   if (!isLinked) renameSync(log, aside);
-  syncDirectoryNow(dirname(file));
+  syncDirectoryNow(dirname(log));
 }
 
 /** Whether a log was set aside, and its store is not marked yet. */
 export function hasLogAside(file: string): boolean {
-  return existsSync(file + ASIDE);
+  return existsSync(asideOf(file));
 }
 
 /** Call this when the mark is on the disk. */
 export function keepLogAside(file: string): void {
-  renameSync(file + ASIDE, `${file}${ASIDE}-${Date.now()}`);
+  renameSync(asideOf(file), `${asideOf(file)}-${Date.now()}`);
 }
 
 /** The logs of a file that have lost commits. They stay until an operator deletes them. */
 export function damagedLogsOf(file: string): string[] {
-  const directory = dirname(file);
+  const aside = asideOf(file);
+  const directory = dirname(aside);
   return readdirSync(directory)
-    .filter((name) => name.startsWith(basename(file) + ASIDE))
+    .filter((name) => name.startsWith(basename(aside)))
     .map((name) => join(directory, name));
 }
 

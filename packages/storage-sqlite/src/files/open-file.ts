@@ -4,18 +4,22 @@ import { StorageError } from "@coterie/shard-engine";
 import type Database from "better-sqlite3";
 import { SPACES } from "../layout/tree.ts";
 import { openDatabase } from "../open-database.ts";
-import { commitErrorOf, damageOf, storageErrorOf } from "../sqlite-error.ts";
+import { commitErrorOf, damageOf, needsWriter, storageErrorOf } from "../sqlite-error.ts";
 import { CommitCounter, FRAME_HEADER_BYTES, LOG_HEADER_BYTES } from "./commit-counter.ts";
 import { CommitWitness } from "./commit-witness.ts";
 import { keepLogAside, setLogAside } from "./damaged-log.ts";
 import type { Durability } from "./durability.ts";
 import { APPLICATION_ID, checkOrigin, FORMAT } from "./file-origin.ts";
+import { openToRead } from "./open-to-read.ts";
 import { createPrivateFile } from "./private-files.ts";
 import { rewriteLog } from "./rewrite-log.ts";
+import { absenceOf, hasLog, logOf, targetOf } from "./shard-files.ts";
 
 interface FileOptions {
   readonly durability?: Durability;
   readonly pageBytes?: number;
+  /** The file, its log and its witness keep their bytes. Default false. */
+  readonly isReadOnly?: boolean;
 }
 
 /**
@@ -45,7 +49,10 @@ export class OpenFile {
   readonly #durability: Durability;
   readonly #witness: CommitWitness;
   readonly database: Database.Database;
+  /** Whether the file lacked commits that were on the disk, when it was opened. */
+  readonly hasLostCommits: boolean;
   readonly #counter: CommitCounter;
+  readonly #tidy: (() => void) | undefined;
   readonly #begin: Database.Statement;
   readonly #commit: Database.Statement;
   readonly #rollback: Database.Statement;
@@ -62,23 +69,34 @@ export class OpenFile {
     this.#name = name;
     this.#durability = options.durability ?? "full";
     accessSync(dirname(name));
-    createPrivateFile(name);
     this.#witness = new CommitWitness(name);
-    this.database = openDatabase(name);
+    if (options.isReadOnly) {
+      ({ database: this.database, tidy: this.#tidy } = openToRead(name));
+    } else {
+      // A connection that may write cannot be closed without writing the log into the file, whether it fits or not.
+      if (hasLog(name) && absenceOf(name) === undefined) checkWithLog(name);
+      createPrivateFile(name);
+      this.database = openDatabase(name);
+    }
     try {
       const isNew = this.#lock();
       this.#counter = new CommitCounter(this.database);
-      if (!isNew && this.#hasLostCommits()) {
-        // New commits must not overwrite the evidence. So what SQLite can read of the log goes into the main file.
-        setLogAside(name, () => this.database.pragma("wal_checkpoint(PASSIVE)"));
-        this.database.close();
-        this.database = openDatabase(name);
-        this.#lock();
-        this.#counter = new CommitCounter(this.database);
+      this.hasLostCommits = !isNew && this.#checkCommits();
+      if (options.isReadOnly) {
+        this.database.pragma("temp_store = MEMORY");
+      } else {
+        if (this.hasLostCommits) {
+          // New commits must not overwrite the evidence. So what SQLite can read of the log goes into the main file.
+          setLogAside(name, () => this.database.pragma("wal_checkpoint(PASSIVE)"));
+          this.database.close();
+          this.database = openDatabase(name);
+          this.#lock();
+          this.#counter = new CommitCounter(this.database);
+        }
+        // Earlier releases kept the index of the log in this file.
+        rmSync(`${targetOf(name)}-shm`, { force: true });
+        configure(this.database, options, isNew);
       }
-      // Earlier releases kept the index of the log in this file.
-      rmSync(`${name}-shm`, { force: true });
-      configure(this.database, options, isNew);
       if (isNew) createTables(this.database);
       // The files of release 0.1.0 have no table for linearizable keys. That release ignores it.
       const isOfFirstFormat = this.database.pragma("user_version", { simple: true }) === FORMAT;
@@ -92,6 +110,11 @@ export class OpenFile {
       this.#release();
       throw error;
     }
+  }
+
+  /** Whether the file was closed in order, so that it needs no log. */
+  get wasClosed(): boolean {
+    return this.#counter.last.state === "closed";
   }
 
   begin(): void {
@@ -138,7 +161,7 @@ export class OpenFile {
     try {
       // A checkpoint writes the pages once more, to another place.
       if (this.#isLogDoubtful) this.emptyLog();
-      else syncFile(`${this.#name}-wal`);
+      else syncFile(logOf(this.#name));
       this.#isLogDoubtful = false;
     } catch (error) {
       this.#isLogDoubtful = true;
@@ -164,16 +187,17 @@ export class OpenFile {
     if (!this.database.open) return;
     this.#unlessDiskFails(() => {
       this.rollBack();
-      if (this.#counter.last.state !== "open") return;
+      if (this.#counter.last.state !== "open" || this.database.readonly) return;
       this.inTransaction(() => {}, true);
       this.sync();
     });
     this.#release();
   }
 
-  /** Closes the file as it is. For a file that turns out to be unusable. */
+  /** Closes the file without a last commit. A connection that may write then writes the log into the file. */
   #release(): void {
     this.database.close();
+    this.#tidy?.();
     this.#witness.close();
     if (this.#main !== undefined) closeSync(this.#main);
     this.#main = undefined;
@@ -183,7 +207,7 @@ export class OpenFile {
   #lock(): boolean {
     const { database } = this;
     // Before any other statement, so that SQLite keeps the index of its log in memory, and not in a further file.
-    database.pragma("locking_mode = EXCLUSIVE");
+    if (!database.readonly) database.pragma("locking_mode = EXCLUSIVE");
     checkSqliteVersion(database);
     const number = (pragma: string): number => database.pragma(pragma, { simple: true }) as number;
     const roots = database.prepare("SELECT rootpage FROM sqlite_schema").pluck().all();
@@ -209,28 +233,39 @@ export class OpenFile {
   }
 
   /**
-   * Whether the file lacks commits that were on the disk. If not, this makes sure that what an earlier process left in
-   * the log is on the disk before anything is written after it.
-   *
-   * Each finding is stored before anything else can fail, because SQLite deletes the log when a start is refused.
+   * Whether the file lacks commits that were on the disk. If not, a connection that may write makes sure that what an
+   * earlier process left in the log is on the disk before anything is written after it.
    */
-  #hasLostCommits(): boolean {
-    const [checkpoint] = this.database.pragma("wal_checkpoint(NOOP)") as [{ log: number }];
+  #checkCommits(): boolean {
+    const { database } = this;
+    const [checkpoint] = database.pragma("wal_checkpoint(NOOP)") as [{ log: number }];
     const frames = Math.max(0, checkpoint.log);
-    const isMixed = !this.#counter.isLogOf(this.#main!, frames);
-    if (isMixed) {
+    const age = this.#counter.ageOfLog(this.#main!, frames);
+    if (age === "older" && database.readonly) this.#refuseLeftLog();
+    if (age !== "fits" && !database.readonly) {
+      // `checkWithLog` could not read the file. Closing it will delete the log, so the finding is stored first.
       this.#witness.noteMixed();
       setLogAside(this.#name, () => {});
       keepLogAside(this.#name);
     }
-    if (isMixed || this.#witness.saysMixed) {
+    if (age !== "fits" || this.#witness.saysMixed) {
       throw damageOf(this.#name, "the file and its log were from different times");
     }
     if (this.#witness.missesCommitsAfter(this.#counter.last)) return true;
-    const pageBytes = this.database.pragma("page_size", { simple: true }) as number;
+    const pageBytes = database.pragma("page_size", { simple: true }) as number;
     const bytes = LOG_HEADER_BYTES + frames * (FRAME_HEADER_BYTES + pageBytes);
-    if (frames > 0) rewriteLog(`${this.#name}-wal`, bytes);
+    if (frames > 0 && !database.readonly) rewriteLog(logOf(this.#name), bytes);
     return false;
+  }
+
+  /** Throws if an old log lies beside a file that is whole without it. That is no damage, and needs no quarantine. */
+  #refuseLeftLog(): void {
+    const alone = this.#counter.lastIn(this.#main!);
+    if (alone === undefined || alone.state === "open" || this.#witness.saysMixed) return;
+    throw new StorageError(
+      "foreign",
+      `${logOf(this.#name)} is older than its file, which was closed later and needs no log. It is probably left from an earlier copy, as by rsync without --delete: delete this log, and try again`,
+    );
   }
 
   /** For work whose failure changes no answer. The reads and writes that meet the same fault report it. */
@@ -241,6 +276,15 @@ export class OpenFile {
       // This throws if the error is a bug.
       storageErrorOf(error, this.#name);
     }
+  }
+}
+
+/** Throws if the file cannot be used with its log. Found in this way, the fault does no further harm. */
+function checkWithLog(file: string): void {
+  try {
+    new OpenFile(file, { isReadOnly: true }).close();
+  } catch (error) {
+    if (!needsWriter(error)) throw error;
   }
 }
 
@@ -297,15 +341,18 @@ function configure(database: Database.Database, options: FileOptions, isNew: boo
   database.pragma(`mmap_size = ${MMAP_BYTES}`);
 }
 
+/** A connection that only reads gets an empty table in memory, in place of a missing one. */
 export function createTable(database: Database.Database, table: string): void {
+  if (database.readonly && hasTable(database, table)) return;
   database.exec(
-    `CREATE TABLE IF NOT EXISTS ${table} (key BLOB PRIMARY KEY, value BLOB NOT NULL) WITHOUT ROWID`,
+    `CREATE ${database.readonly ? "TEMP " : ""}TABLE IF NOT EXISTS ${table} (key BLOB PRIMARY KEY, value BLOB NOT NULL) WITHOUT ROWID`,
   );
 }
 
 function createTables(database: Database.Database): void {
   database.transaction(() => {
     for (const { table } of Object.values(SPACES)) createTable(database, table);
+    if (database.readonly) return;
     database.pragma(`application_id = ${APPLICATION_ID}`);
     database.pragma(`user_version = ${FORMAT}`);
   })();

@@ -1,5 +1,5 @@
-import { existsSync, renameSync, rmSync } from "node:fs";
-import { basename, join } from "node:path";
+import { existsSync, lstatSync, renameSync, rmSync } from "node:fs";
+import { basename, dirname, join } from "node:path";
 import { systemClock } from "@coterie/core";
 import { copyMeta, markAllRecovering, StorageError } from "@coterie/shard-engine";
 import { isUnreadable } from "../sqlite-error.ts";
@@ -77,12 +77,12 @@ function faultOf(file: string): string | undefined {
   const absence = absenceOf(file);
   if (absence !== undefined) return absence;
   try {
-    const store = SqliteStore.open(file);
-    try {
+    const hasLostCommits = SqliteStore.inspect(file, (store) => {
       checkStore(store);
-    } finally {
-      store.close();
-    }
+      return store.commits.hasLostCommits;
+    });
+    // This marks the store as recovering, and sets its log aside.
+    if (hasLostCommits) SqliteStore.open(file).close();
     rmSync(replacementOf(file), { force: true });
     return undefined;
   } catch (error) {
@@ -103,7 +103,9 @@ async function replace(file: string, movedTo: string): Promise<boolean> {
   markUnwitnessed(replacement);
   rmSync(witnessOf(replacement), { force: true });
   for (const name of [...damagedLogsOf(file), ...sideFiles(file), file, witnessOf(file)]) {
-    if (existsSync(name)) renameSync(name, join(movedTo, basename(name)));
+    // Of a link to another disk, only the link moves. Its target stays there with its log.
+    const isHere = dirname(name) === dirname(file) && lstatSync(name, { throwIfNoEntry: false });
+    if (isHere) renameSync(name, join(movedTo, basename(name)));
   }
   await syncDirectory(movedTo);
   renameSync(replacement, file);
@@ -127,13 +129,8 @@ function prepare(replacement: string, damaged: string): boolean {
 function rescueMeta(damaged: string, into: SqliteStore): boolean {
   if (absenceOf(damaged) !== undefined) return false;
   try {
-    const store = SqliteStore.open(damaged);
-    try {
-      copyMeta(store, into);
-      return true;
-    } finally {
-      store.close();
-    }
+    SqliteStore.inspect(damaged, (store) => copyMeta(store, into));
+    return true;
   } catch (error) {
     if (error instanceof StorageError) return false;
     throw error;

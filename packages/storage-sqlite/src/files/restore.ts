@@ -1,5 +1,6 @@
+import { existsSync } from "node:fs";
 import { chmod, constants, copyFile } from "node:fs/promises";
-import { resolve } from "node:path";
+import { join, resolve } from "node:path";
 import {
   forgetMembers,
   forgetRing,
@@ -12,8 +13,9 @@ import type { FoundDamage } from "@coterie/shard-engine/internal";
 import { SqliteStore } from "../sqlite-store.ts";
 import { checkStore } from "./check-store.ts";
 import { makeDirectory } from "./durable-directory.ts";
+import { markUnwitnessed } from "./open-file.ts";
 import { createPrivateFile, PRIVATE_FILE } from "./private-files.ts";
-import { countShards, expectData, shardFile, sideFiles } from "./shard-files.ts";
+import { countShards, expectData, hasLog, shardFile, sideFiles } from "./shard-files.ts";
 
 export interface RestoreOptions {
   /**
@@ -50,31 +52,49 @@ export async function restore(
       await copyFile(shardFile(backup, shard, shards), file, constants.COPYFILE_FICLONE);
       // The copy has got the permissions of the backup.
       await chmod(file, PRIVATE_FILE);
-      withStore(file, shardFile(backup, shard, shards), (store) => {
-        const { gaps } = check(store);
-        const transaction = store.begin();
-        for (const gap of gaps) transaction.mend?.(gap);
-        transaction.commit();
-        if (replaceBirth !== undefined) {
-          leaveCluster(store, replaceBirth);
-        } else {
-          markAllRecovering(store);
-          markReplacement(store);
-          forgetMembers(store);
-          forgetRing(store);
-        }
+      asBackup(file, shardFile(backup, shard, shards), () => {
+        const { gaps, wasClosed } = SqliteStore.inspect(file, (store) => ({
+          ...check(store),
+          wasClosed: store.commits.wasClosed,
+        }));
+        // The file of a stopped node lacks nothing, although its witness is not copied.
+        if (wasClosed) markUnwitnessed(file);
+        prepareCopy(file, gaps, replaceBirth);
       });
     }
   });
 }
 
-/** Checks the backup of one node as `restore` does, where it is. Throws `StorageError`. */
+function prepareCopy(
+  file: string,
+  gaps: FoundDamage["gaps"],
+  replaceBirth: RestoreOptions["replaceBirth"],
+): void {
+  const store = SqliteStore.open(file);
+  try {
+    const transaction = store.begin();
+    for (const gap of gaps) transaction.mend?.(gap);
+    transaction.commit();
+    if (replaceBirth !== undefined) {
+      leaveCluster(store, replaceBirth);
+    } else {
+      markAllRecovering(store);
+      markReplacement(store);
+      forgetMembers(store);
+      forgetRing(store);
+    }
+  } finally {
+    store.close();
+  }
+}
+
+/** Checks the backup of one node as `restore` does, where it is, and changes nothing. Throws `StorageError`. */
 export function checkNodeBackup(backup: string, options: RestoreOptions): void {
   const shards = shardsOfBackup(backup);
   const check = checker(options);
   for (let shard = 0; shard < shards; shard++) {
     const file = shardFile(backup, shard, shards);
-    withStore(file, file, check);
+    asBackup(file, file, () => SqliteStore.inspect(file, check));
   }
 }
 
@@ -82,11 +102,13 @@ function shardsOfBackup(backup: string): number {
   expectData(backup, "name a directory that `coterie backup` has made");
   const shards = countShards(backup);
   for (let shard = 0; shard < shards; shard++) {
-    // These files have the node's latest writes, and they are not copied.
-    if (sideFiles(shardFile(backup, shard, shards)).length === 0) continue;
+    const file = shardFile(backup, shard, shards);
+    // A log has the node's latest writes, and is not copied. An empty one matters only if the node may still run.
+    const mayRun = existsSync(join(backup, "lock")) && sideFiles(file).length > 0;
+    if (!mayRun && !hasLog(file)) continue;
     throw new StorageError(
       "io",
-      `${backup} is no backup, but the data of a node that runs or was killed: make a backup with \`coterie backup\``,
+      `${backup} is no backup, but the data of a node that runs or was killed: make a backup with \`coterie backup\`. If that node is gone, \`coterie compact ${backup}\` writes its logs into its files, which can then be restored`,
     );
   }
   return shards;
@@ -109,15 +131,10 @@ function checker({ acceptLoss, onProgress }: RestoreOptions): (store: SqliteStor
   };
 }
 
-/** Opens a backup's file or a copy of it. Errors name the `original`, and give no advice that is meant for a node. */
-function withStore(file: string, original: string, work: (store: SqliteStore) => void): void {
+/** Works on a backup's file or a copy of it. Errors name the `original`, and give no advice meant for a node. */
+function asBackup(file: string, original: string, work: () => void): void {
   try {
-    const store = SqliteStore.open(file);
-    try {
-      work(store);
-    } finally {
-      store.close();
-    }
+    work();
   } catch (error) {
     if (!(error instanceof StorageError) || error.kind !== "corrupt") throw error;
     const sentence = error.message.replace(/: stop the node .*/s, ": use another backup");

@@ -1,4 +1,4 @@
-import { existsSync, readdirSync, rmSync, statSync } from "node:fs";
+import { existsSync, lstatSync, readdirSync, realpathSync, rmSync, statSync } from "node:fs";
 import { join } from "node:path";
 import { StorageError } from "@coterie/shard-engine";
 import { quarantineCommand } from "../sqlite-error.ts";
@@ -6,6 +6,8 @@ import { quarantineCommand } from "../sqlite-error.ts";
 // A directory has `shard-<i>-of-<n>.sqlite`, the files that SQLite keeps beside each of them, a `…-witness` for each,
 // `lock` and `lock.pid`. A quarantine creates `.new` files for a moment, and leaves `quarantine-<time>/`. A log that
 // has lost commits stays as `…-wal.damaged-<time>` (`damaged-log.ts`).
+//
+// The file of a shard may be a symbolic link to another disk. SQLite then keeps its files beside the target.
 
 const NAME = /^shard-(\d+)-of-(\d+)\.sqlite(\.new)?$/;
 
@@ -14,9 +16,25 @@ export function shardFile(directory: string, shard: number, shards: number): str
   return join(directory, `shard-${shard}-of-${shards}.sqlite`);
 }
 
-/** The file of a store's `CommitWitness`. */
+/** The file that a symbolic link leads to. Any other name stands for itself. */
+export function targetOf(file: string): string {
+  return existsSync(file) && lstatSync(file).isSymbolicLink() ? realpathSync(file) : file;
+}
+
+/** SQLite's write-ahead log of a file. */
+export function logOf(file: string): string {
+  return `${targetOf(file)}-wal`;
+}
+
+/** Whether the log has contents, as it does while a store is open and after a crash. */
+export function hasLog(file: string): boolean {
+  return absenceOf(logOf(file)) === undefined;
+}
+
+/** The file of a store's `CommitWitness`. It lies beside a link, unless somebody has moved it with the target. */
 export function witnessOf(file: string): string {
-  return `${file}-witness`;
+  const [here, there] = [`${file}-witness`, `${targetOf(file)}-witness`];
+  return !existsSync(here) && existsSync(there) ? there : here;
 }
 
 /** The new file that is to replace a damaged one. */
@@ -26,7 +44,7 @@ export function replacementOf(file: string): string {
 
 /** The copy that `compact` writes. It means nothing until it has the name of the file. */
 export function compactedCopyOf(file: string): string {
-  return `${file}.compacting`;
+  return `${targetOf(file)}.compacting`;
 }
 
 /** Deletes what an interrupted `compact` has left. It takes space, and holds values that may be deleted later. */
@@ -37,7 +55,8 @@ export function removeCompactedCopy(file: string): void {
 
 /** The files that SQLite keeps beside a file. The log is part of the data. */
 export function sideFiles(file: string): string[] {
-  return ["-wal", "-shm", "-journal"].map((end) => file + end).filter((name) => existsSync(name));
+  const target = targetOf(file);
+  return ["-wal", "-shm", "-journal"].map((end) => target + end).filter((name) => existsSync(name));
 }
 
 /**

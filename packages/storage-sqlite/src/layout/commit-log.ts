@@ -1,5 +1,5 @@
 import type Database from "better-sqlite3";
-import { damageOf } from "../sqlite-error.ts";
+import { damageOf, pathOf } from "../sqlite-error.ts";
 import { BLOCK_BYTES, LogBlocks } from "./log-blocks.ts";
 import { checksumOf } from "./log-entry.ts";
 
@@ -43,7 +43,7 @@ export class CommitLog {
   #trimmedTo = 0;
 
   constructor(database: Database.Database) {
-    this.#file = database.name;
+    this.#file = pathOf(database);
     this.#blocks = new LogBlocks(database);
     this.#getStart = database
       .prepare<[], number>(

@@ -2,7 +2,7 @@ import { compareBytes } from "@coterie/core";
 import type { Space } from "@coterie/shard-engine";
 import { type Gap, LostKeys, successor } from "@coterie/shard-engine/internal";
 import type Database from "better-sqlite3";
-import { damageOf } from "../sqlite-error.ts";
+import { damageOf, pathOf } from "../sqlite-error.ts";
 import type { Column } from "./range-query.ts";
 import {
   DAMAGED,
@@ -60,7 +60,7 @@ export class LinkedTree extends Tree {
   constructor(database: Database.Database, space: Space) {
     const { table, id } = SPACES[space];
     super(database, table, true);
-    this.#file = database.name;
+    this.#file = pathOf(database);
     this.#space = space;
     this.#around = database.prepare(
       `SELECT key, link, (SELECT key FROM ${table} WHERE key >= ? ORDER BY key LIMIT 1)

@@ -1,7 +1,7 @@
 import { compareBytes } from "@coterie/core";
 import type { Space } from "@coterie/shard-engine";
 import type Database from "better-sqlite3";
-import { damageOf } from "../sqlite-error.ts";
+import { damageOf, pathOf } from "../sqlite-error.ts";
 import { type Column, RangeQuery, type Row } from "./range-query.ts";
 
 /** The table of each space, and the number that stands for the space in other tables. */
@@ -57,7 +57,7 @@ export class Tree {
     const last = "ORDER BY key DESC LIMIT +?";
     const query = <Bounds extends unknown[]>(where: string) =>
       new RangeQuery<Bounds>(database, `FROM ${table} WHERE ${where}`, hasLinks);
-    this.#file = database.name;
+    this.#file = pathOf(database);
     this.#get = select("value", "key = ?");
     this.#range = query(`key >= ? AND key < ? ${first}`);
     this.#rangeToEnd = query(`key >= ? ${first}`);

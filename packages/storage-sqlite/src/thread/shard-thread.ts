@@ -1,10 +1,9 @@
-import { dirname } from "node:path";
 import process from "node:process";
 import { parentPort, workerData } from "node:worker_threads";
 import { assert, systemClock, systemRandom } from "@coterie/core";
 import { type OrderedStore, ShardEngine, StorageError } from "@coterie/shard-engine";
 import { CachedStore } from "@coterie/shard-engine/local";
-import { quarantineCommand } from "../sqlite-error.ts";
+import { namingFile } from "../sqlite-error.ts";
 import { SqliteStore } from "../sqlite-store.ts";
 import type { Opened, ThreadData } from "./protocol.ts";
 import { ShardLoop } from "./shard-loop.ts";
@@ -55,10 +54,6 @@ function openEngine(store: OrderedStore): ShardEngine {
     });
   } catch (error) {
     store.close();
-    // An error of SQLite names the file and the cure already.
-    if (!(error instanceof StorageError) || error.message.includes(file)) throw error;
-    const { kind, message } = error;
-    const sentence = `${file}: ${message.replace("coterie quarantine", () => quarantineCommand(dirname(file)))}`;
-    throw new StorageError(kind, sentence, { cause: error });
+    throw namingFile(error, file);
   }
 }

@@ -66,7 +66,7 @@ export class InstalledRing {
     const { facts, self } = this.#parts;
     const state = await facts.ringRegister();
     if (state === undefined) return;
-    const unknown = this.#unknownLevelOf(state);
+    const unknown = whyUnknownLevel(state, this.#parts.featureLevel);
     if (unknown !== undefined) throw new StartRefused(unknown);
     await facts.installRing(self, state);
     this.#putInForce(state);
@@ -113,7 +113,7 @@ export class InstalledRing {
    */
   async #adopt(state: RingRegisterState): Promise<void> {
     if (this.#state !== undefined && !isNewerState(state, this.#state)) return;
-    const unknown = this.#unknownLevelOf(state);
+    const unknown = whyUnknownLevel(state, this.#parts.featureLevel);
     if (unknown !== undefined) throw new CodecError(unknown);
     const { facts, self } = this.#parts;
     const { record } = state.value;
@@ -123,12 +123,6 @@ export class InstalledRing {
       await facts.keepRingRegister(state);
     }
     this.#putInForce(state);
-  }
-
-  #unknownLevelOf({ value }: RingRegisterState): string | undefined {
-    const level = featureLevelOf(value.record);
-    if (level <= this.#parts.featureLevel) return undefined;
-    return `the cluster of this node writes formats of release ${releaseOf(level)}: start that release or a newer one`;
   }
 
   #putInForce(state: RingRegisterState): void {
@@ -141,4 +135,11 @@ export class InstalledRing {
     }
     this.onState(state);
   }
+}
+
+/** Undefined if a node that knows this feature level can serve under the ring. */
+export function whyUnknownLevel({ value }: RingRegisterState, known: number): string | undefined {
+  const level = featureLevelOf(value.record);
+  if (level <= known) return undefined;
+  return `the cluster of this node writes formats of release ${releaseOf(level)}: start that release or a newer one`;
 }

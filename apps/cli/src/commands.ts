@@ -95,7 +95,7 @@ const data: readonly CommandEntry[] = [
   },
   {
     name: "import",
-    summary: "load records from a JSON, CSV or TSV file",
+    summary: "load records from JSON, CSV or TSV files",
     load: () => import("./commands/import.ts"),
   },
   {

@@ -57,7 +57,7 @@ test("help tells the options of every command, also of a command's commands", as
 test("the help of export says how to read JSON that it writes as a string", async () => {
   const { stdout } = await coterie(["export", "--help"]);
   expect(stdout).toContain('"json-text"');
-  expect(stdout).toContain("jq '.values[0] | fromjson'");
+  expect(stdout).toContain("jq -r '.values[0]'");
 });
 
 test("the node's help tells every setting with its default and its variable", async () => {

@@ -47,7 +47,7 @@ Each line also has "definition" if the bucket is not a default one. \`${program}
 file appears when the export is complete; a named pipe gets the lines at once. Without a file, the summary goes to stderr.
 
 JSON that parsing would change, such as 2.50 or 1e400, is written as a string with the encoding "json-text".
-\`jq '.values[0] | fromjson'\` reads it.
+\`jq -r '.values[0]'\` prints it with all its digits.
 
 Examples:
   ${program} export carts carts.ndjson

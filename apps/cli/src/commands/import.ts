@@ -1,6 +1,4 @@
-import { createReadStream } from "node:fs";
-import { stat } from "node:fs/promises";
-import { type Command, Option } from "@commander-js/extra-typings";
+import { type Command, InvalidArgumentError, Option } from "@commander-js/extra-typings";
 import type { RawBucket, Store } from "@coterie/client";
 import { CliError } from "../cli-error.ts";
 import { ClusterAdmin } from "../cluster/cluster-admin.ts";
@@ -8,6 +6,7 @@ import { clusterTime } from "../cluster/cluster-time.ts";
 import { addWriteOptions, readForWrite } from "../cluster/consistency-options.ts";
 import { groupOption } from "../cluster/group-option.ts";
 import { withStore } from "../cluster/with-store.ts";
+import { notEmpty } from "../input/not-empty.ts";
 import type { OptionsOf } from "../input/option-types.ts";
 import { ttl } from "../input/ttl.ts";
 import { valueToJson } from "../output/key-value-text.ts";
@@ -17,12 +16,13 @@ import { StopSignal } from "../process/stop-signal.ts";
 import { CELL_SYNTAXES } from "../transfer/cell-syntax.ts";
 import { BEGINNING, Checkpoint, type Progress } from "../transfer/checkpoint.ts";
 import { type Conflicts, ContestedKeys } from "../transfer/contested-keys.ts";
-import { importLines, type LineOutcome, placeOf } from "../transfer/import-lines.ts";
+import { importLines, type LineOutcome, placeOf, recordOf } from "../transfer/import-lines.ts";
 import { ImportTally } from "../transfer/import-tally.ts";
+import { type InputFile, inputFiles } from "../transfer/input-files.ts";
 import { makeExportedBucket } from "../transfer/make-exported-bucket.ts";
-import { FORMATS, type Records, readRecords, unitOf } from "../transfer/read-records.ts";
-import { parseLine } from "../transfer/record.ts";
-import { intoGroup, type RecordShape } from "../transfer/record-shape.ts";
+import { type FileRecords, readFiles } from "../transfer/read-files.ts";
+import { FORMATS } from "../transfer/read-records.ts";
+import type { RecordShape } from "../transfer/record-shape.ts";
 import { conflictsText, printImported, secondsSince } from "../transfer/summary.ts";
 import { type TransferBar, transferBar } from "../transfer/transfer-bar.ts";
 import { addTransferOptions, callOptionsOf } from "../transfer/transfer-options.ts";
@@ -38,8 +38,8 @@ function declare(command: Command) {
   const own = addWriteOptions(command)
     .argument("<bucket>", "bucket; its first use creates it with default settings")
     .argument(
-      "<file>",
-      "file with JSON lines, a JSON array, CSV or TSV, plain or gzipped; `-` reads stdin",
+      "<files...>",
+      "files with JSON lines, a JSON array, CSV or TSV, plain or gzipped, or directories of them; `-` reads stdin",
     )
     .option(
       "--key <field>",
@@ -67,20 +67,36 @@ function declare(command: Command) {
         "how a table writes its cells: in quotation marks where needed, as they are, or with the backslashes of PostgreSQL's COPY",
       ).choices(CELL_SYNTAXES),
     )
+    .option(
+      "--columns <names>",
+      "names for the columns of a table without a header, such as id,name,city",
+      columnNames,
+    )
+    .option(
+      "--records <field>",
+      "field of a JSON object whose array has the records, such as `data.items`",
+      notEmpty,
+    )
+    .option("--dynamodb", "turn the typed values of a DynamoDB export into plain JSON")
     .option("--encoding <name>", "encoding of a file that is not Unicode, such as windows-1252")
     .option("--replace", "replace existing values of a key instead of keeping both")
-    .option("--dry-run", "read the whole file and show the first records, but write nothing");
+    .option("--dry-run", "read everything and show the first records, but write nothing");
   return addTransferOptions(own);
 }
 
 type Options = OptionsOf<typeof declare>;
 
+function columnNames(text: string): string[] {
+  const names = text.split(",").map((name) => name.trim());
+  if (!names.includes("") && new Set(names).size === names.length) return names;
+  throw new InvalidArgumentError("Each column needs a name of its own.");
+}
+
 export function define(command: Command, terminal: Terminal): void {
-  declare(command).action((bucket, file, options) =>
-    options.dryRun === true
-      ? tryOut(terminal, bucket, file, options)
-      : importFile(terminal, bucket, file, options),
-  );
+  declare(command).action(async (bucket, names, options) => {
+    const files = await inputFiles(names, (text) => note(terminal, text));
+    await (options.dryRun === true ? tryOut : importFiles)(terminal, bucket, files, options);
+  });
 }
 
 export const help = (program: string): string => `
@@ -91,6 +107,9 @@ continues where it was; FILE.coterie-import stores the position. A record from \
 export had read. Any other record is kept beside existing values that differ from it, unless you add --replace. A
 bucket that does not exist yet gets the mode and time to live that the export names.
 
+Several files are read in the order given, and those of a directory in the order of their names. Of a DynamoDB export,
+the manifests say which files are read. An incremental export needs --replace, and also deletes keys.
+
 Exit codes:
   0  all records are written
   2  some records are malformed or were refused; all others are written, up to where the file could be read
@@ -100,18 +119,21 @@ Exit codes:
 Examples:
   ${program} import people people.csv --key id --dry-run
   ${program} import cities cities.ndjson --key country --key id
+  ${program} import orders ./dump --columns id,customer,total --key id
+  ${program} import orders ./AWSDynamoDB --dynamodb --group-field customer --key id
   ${program} import messages chat.csv --group-field room --key time
   ${program} export carts carts.ndjson && ${program} import carts carts.ndjson
   curl -s https://example.com/dump.gz | ${program} import events - --key _id`;
 
-async function importFile(
+async function importFiles(
   terminal: Terminal,
   bucketName: string,
-  file: string,
+  files: readonly InputFile[],
   options: Options,
 ): Promise<void> {
   const beganMs = performance.now();
-  const bytes = file === "-" ? undefined : await sizeOf(file);
+  const isRepeatable = files.every(({ bytes }) => bytes !== undefined);
+  const bytes = isRepeatable ? files.reduce((sum, file) => sum + file.bytes!, 0) : undefined;
   const shape = shapeOf(options);
   await withStore(options, async (store) => {
     if (store.rawBucket(bucketName).hasDataTypes) {
@@ -127,17 +149,17 @@ async function importFile(
       bucket: bucketName,
       generation: buckets.find(({ name }) => name === bucketName)?.generation,
       key: nameOf(shape),
-      settings: nameOfRest(options),
+      settings: nameOfRest(options, files.length > 1),
     };
-    const checkpoint = bytes === undefined ? undefined : new Checkpoint(file, job);
+    const names = files.map(({ name }) => name);
+    const checkpoint = isRepeatable ? new Checkpoint(names, job) : undefined;
     const from = (await checkpoint?.load()) ?? BEGINNING;
-    const records = await open(terminal, file, from, options, (text) => bar.say(text));
-    if (from.lines > 0) {
-      note(terminal, `continuing after ${unitOf(records.format)} ${from.lines}`);
-    }
-    if (records.remark !== undefined) note(terminal, records.remark);
+    let say = (text: string): void => void note(terminal, text);
+    const records = await open(terminal, files, from, options, (text) => say(text));
+    if (from.lines > 0) note(terminal, `continuing after ${records.placeInWords(from)}`);
     const bar = transferBar(terminal, bytes, options);
-    const parts = { store, bucketName, shape, options, records, from, checkpoint, bar };
+    say = bar.say;
+    const parts = { store, bucketName, shape, options, files, records, from, checkpoint, bar };
     const fileImport = new FileImport(parts);
     const { tally } = fileImport;
     await fileImport.write();
@@ -156,15 +178,16 @@ interface FileImportParts {
   readonly bucketName: string;
   readonly shape: RecordShape | undefined;
   readonly options: Options;
-  readonly records: Records;
-  /** Where an earlier import of this file was stopped. */
+  readonly files: readonly InputFile[];
+  readonly records: FileRecords;
+  /** Where an earlier import of these files was stopped. */
   readonly from: Progress;
-  /** Undefined if the file can be read only once. */
+  /** Undefined if a file can be read only once. */
   readonly checkpoint: Checkpoint | undefined;
   readonly bar: TransferBar;
 }
 
-/** Writes the records of one file, shows the progress, and keeps it for the next import if this one is stopped. */
+/** Writes the records of the files, shows the progress, and keeps it for the next import if this one is stopped. */
 class FileImport {
   readonly tally: ImportTally;
   readonly #parts: FileImportParts;
@@ -173,7 +196,7 @@ class FileImport {
 
   constructor(parts: FileImportParts) {
     const { store, bucketName, from, records } = parts;
-    this.tally = new ImportTally(from, records.format);
+    this.tally = new ImportTally(from, records);
     this.#parts = parts;
     this.#bucket = store.rawBucket(bucketName);
   }
@@ -181,16 +204,16 @@ class FileImport {
   /** Resolves when all records are written that can be, or when a signal has come. */
   async write(): Promise<void> {
     const { tally } = this;
-    const { records, checkpoint, bar, options } = this.#parts;
+    const { files, records, checkpoint, bar, options } = this.#parts;
     const stop = new StopSignal();
     const save = saver(checkpoint, bar.say);
-    const faultOf = faultTeller(options.json === true);
+    const faultOf = faultTeller(options.json === true, files);
     try {
       for await (const outcome of await this.#outcomes(stop.until(records.lines))) {
         tally.add(outcome);
         const isFault = outcome.type === "malformed" || outcome.type === "failed";
         if (isFault && tally.faults <= SHOWN_MAX) bar.say(faultOf(outcome));
-        bar.update(tally.progress.offset, tally.records);
+        bar.update(records.bytesRead(), tally.records);
         await save.ifDue(tally.progress, SAVE_EVERY_MS);
       }
     } finally {
@@ -211,11 +234,11 @@ class FileImport {
     return this.#contested.conflicts(this.#bucket, options.concurrency, read);
   }
 
-  async #outcomes(lines: Records["lines"]): Promise<AsyncIterable<LineOutcome>> {
-    const { store, bucketName, shape, options, from, bar } = this.#parts;
+  async #outcomes(lines: FileRecords["lines"]): Promise<AsyncIterable<LineOutcome>> {
+    const { store, bucketName, shape, options, files, from, bar } = this.#parts;
     const known = (await store.buckets()).find(({ name }) => name === bucketName);
-    // An earlier import would have sent the same operation ids, and made the bucket.
-    const firstAttempt = known === undefined && from === BEGINNING;
+    // An earlier import would have sent the same operation ids, and made the bucket. So may an earlier file.
+    const firstAttempt = known === undefined && from === BEGINNING && files.length === 1;
     return importLines(lines, from, {
       bucket: this.#bucket,
       shape,
@@ -236,26 +259,22 @@ class FileImport {
 async function tryOut(
   terminal: Terminal,
   bucket: string,
-  file: string,
+  files: readonly InputFile[],
   options: Options,
 ): Promise<void> {
-  if (file !== "-") await sizeOf(file);
-  const { lines, format, remark } = await open(terminal, file, BEGINNING, options, (text) =>
+  const shape = shapeOf(options);
+  const { lines, format, placeInWords } = await open(terminal, files, BEGINNING, options, (text) =>
     note(terminal, text),
   );
-  const faultOf = faultTeller(options.json === true);
-  if (remark !== undefined) note(terminal, remark);
-  const shape = shapeOf(options);
-  let good = 0;
-  let malformed = 0;
-  let [last, isCut] = [0, false];
+  const faultOf = faultTeller(options.json === true, files);
+  let [good, deletions, malformed] = [0, 0, 0];
+  let more = "";
   for await (const line of lines) {
-    const { text, fault: unreadable = "" } = line;
-    isCut = line.stopsReading === true;
-    if (!isCut) last = line.number;
-    if (text?.trim() === "") continue;
-    const record =
-      text === undefined ? unreadable : intoGroup(parseLine(text, bucket, shape), options.group);
+    if (line.stopsReading) {
+      more = `: nothing after ${placeInWords({ ...line, lines: line.number - 1 })} was read`;
+    }
+    if (line.text?.trim() === "") continue;
+    const record = recordOf(line, bucket, { shape, group: options.group });
     if (typeof record === "string") {
       if (++malformed <= SHOWN_MAX) {
         const outcome = {
@@ -266,6 +285,8 @@ async function tryOut(
         } as const;
         note(terminal, faultOf(outcome));
       }
+    } else if (line.isDeletion) {
+      deletions++;
     } else if (++good <= PREVIEWED_MAX) {
       const [group, key] = [record.group, record.key].map(
         (name) => name && JSON.stringify(Buffer.from(name).toString()),
@@ -274,10 +295,15 @@ async function tryOut(
       print(terminal, `{${group ? `"group":${group},` : ""}"key":${key},"values":[${values}]}`);
     }
   }
-  const counts = { wouldWrite: good, malformed, format };
-  const words = `${recordsOf(good)} of ${format} would be written, ${malformed} malformed`;
+  const counts = {
+    wouldWrite: good,
+    ...(deletions && { wouldDelete: deletions }),
+    malformed,
+    format,
+  };
+  const deleted = deletions > 0 ? ` and ${deletions} deleted` : "";
+  const words = `${recordsOf(good)} of ${format} would be written${deleted}, ${malformed} malformed`;
   print(terminal, options.json === true ? JSON.stringify(counts) : words);
-  const more = isCut ? `: nothing after ${unitOf(format)} ${last} was read` : "";
   if (malformed > 0) throw new CliError("invalid", `${recordsOf(malformed)} malformed${more}`);
 }
 
@@ -305,39 +331,32 @@ function nameOf(shape: RecordShape | undefined): string | undefined {
 }
 
 /** Names the other options that change what is written, for the checkpoint. */
-function nameOfRest(options: Options): string {
+function nameOfRest(options: Options, isSeveral: boolean): string {
   const { ttl: ttlMs, replace, encoding, format, cells, group, groupField } = options;
   // Earlier releases name only the first two. So their checkpoints still fit where nothing else is given.
-  const rest = { encoding, format, cells, group, groupField };
+  const { columns, records, dynamodb } = options;
+  const several = isSeveral || undefined;
+  const rest = { encoding, format, cells, group, groupField, columns, records, dynamodb, several };
   const named = Object.values(rest).some((each) => each !== undefined) ? [rest] : [];
   return JSON.stringify([ttlMs ?? null, replace === true, ...named]);
 }
 
 function open(
   terminal: Terminal,
-  file: string,
+  files: readonly InputFile[],
   from: Progress,
-  { format, encoding, cells, key = [], keySeparator }: Options,
+  options: Options,
   say: (sentence: string) => void,
-): Promise<Records> {
-  if (key.length < 2 && keySeparator !== KEY_SEPARATOR) {
+): Promise<FileRecords> {
+  const { format, encoding, key: keyFields = [], keySeparator } = options;
+  if (keyFields.length < 2 && keySeparator !== KEY_SEPARATOR) {
     note(terminal, "--key-separator has no effect without a second --key");
   }
-  // Node's default size of pieces. Larger ones survive a small garbage collection, and pile up until a full one.
-  const read = (offset: number): AsyncIterable<Uint8Array> =>
-    file === "-" ? (terminal.stdin as AsyncIterable<Uint8Array>) : bytesOf(file, offset);
-  const start = { offset: from.offset, number: from.lines + 1 };
-  return readRecords(read, start, { format, encoding, cells, say, keyFields: key });
-}
-
-async function* bytesOf(file: string, start: number): AsyncGenerator<Uint8Array> {
-  try {
-    // A pipe has no positions, and refuses to begin even at the first one.
-    const place = start === 0 ? {} : { start };
-    yield* createReadStream(file, place) as AsyncIterable<Uint8Array>;
-  } catch (error) {
-    throw new CliError("usage", `cannot read ${file}: ${(error as Error).message}`);
+  if (options.dynamodb && keyFields.length === 0) {
+    throw new CliError("usage", "--dynamodb needs --key, because an export does not name its key");
   }
+  const stdin = terminal.stdin as AsyncIterable<Uint8Array>;
+  return readFiles(files, from, stdin, { ...options, format, encoding, keyFields, say });
 }
 
 /** Saves the progress from time to time. If that fails, the import continues without a checkpoint. */
@@ -366,25 +385,16 @@ function saver(checkpoint: Checkpoint | undefined, say: (text: string) => void) 
 }
 
 /** Returns a function that says what is wrong with a record. */
-function faultTeller(json: boolean) {
-  return ({ line, record, type, detail, inDoubt }: Omit<LineOutcome, "progress">): string => {
+function faultTeller(json: boolean, files: readonly InputFile[]) {
+  return (outcome: Omit<LineOutcome, "progress">): string => {
+    const { line, record, type, detail: message, inDoubt } = outcome;
+    const file = outcome.file === undefined ? undefined : files[outcome.file]!.name;
     if (json) {
-      const message = detail;
-      return JSON.stringify({ line, record, type, message, ...(inDoubt ? { inDoubt } : {}) });
+      return JSON.stringify({ file, line, record, type, message, ...(inDoubt && { inDoubt }) });
     }
     const place = record === undefined ? `line ${line}` : `record ${record} (line ${line})`;
     const what = type === "failed" ? "failed" : "cannot be written";
-    return `${place} ${inDoubt ? "may or may not be written" : what}: ${visible(detail)}`;
+    const where = file === undefined ? place : `${place} of ${visible(file)}`;
+    return `${where} ${inDoubt ? "may or may not be written" : what}: ${visible(message)}`;
   };
-}
-
-/** Undefined for a pipe, such as `<(zcat dump.gz)` in a shell. It can be read only once. */
-async function sizeOf(file: string): Promise<number | undefined> {
-  try {
-    const found = await stat(file);
-    if (!found.isDirectory()) return found.isFile() ? found.size : undefined;
-  } catch (error) {
-    throw new CliError("usage", `cannot read ${file}: ${(error as Error).message}`);
-  }
-  throw new CliError("usage", `${file} is a directory, not a file`);
 }

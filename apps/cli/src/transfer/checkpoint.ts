@@ -1,8 +1,11 @@
 import { createHash } from "node:crypto";
 import { open, readFile, rename, rm, stat, writeFile } from "node:fs/promises";
+import { resolve } from "node:path";
 
 /** The progress of an import. Everything before `offset` was written or reported as malformed. */
 export interface Progress {
+  /** Which of several files `offset` and `lines` are in, from 0. The counts include the files before it. */
+  readonly file?: number;
   readonly offset: number;
   /** Number of lines before `offset`. */
   readonly lines: number;
@@ -15,6 +18,8 @@ export interface Progress {
   readonly skipped?: number;
   /** Records that had expired before they were written. */
   readonly expired?: number;
+  /** Records that have deleted their key. */
+  readonly deleted?: number;
 }
 
 /** What an import does. It may continue an earlier one only if all of this is the same. */
@@ -29,8 +34,10 @@ export interface ImportJob {
   readonly settings?: string;
 }
 
-interface Stored extends ImportJob, Progress {
+interface Stored extends ImportJob, Omit<Progress, "file"> {
   readonly format: 1;
+  /** For several files: `Progress.file`, and a hash of the names, sizes and times of the files before that one. */
+  readonly several?: { readonly file: number; readonly before: string } | undefined;
   /** What the whole file was like. Undefined in checkpoints of earlier releases. */
   readonly file?: FileState;
   /** A hash of the bytes before `offset`: their number, and the first and the last 64 KiB. */
@@ -48,18 +55,25 @@ export const BEGINNING: Progress = { offset: 0, lines: 0, records: 0, malformed:
 
 const PROBE_BYTES = 64 * 1024;
 
+/** Whether a file is a checkpoint, or is about to become one. */
+export function isCheckpoint(name: string): boolean {
+  return /\.coterie-import(\.new)?$/.test(name);
+}
+
 /**
- * A file beside the imported one, with which an import that was stopped can continue. If it is lost, only time is lost,
- * because records with the same operation ids are the same writes.
+ * A file beside the first imported one, with which an import that was stopped can continue. If it is lost, only time is
+ * lost, because records with the same operation ids are the same writes.
  */
 export class Checkpoint {
   readonly path: string;
-  readonly #file: string;
+  readonly #files: readonly string[];
+  /** What each file was like when the import first passed it. */
+  readonly #states: string[] = [];
   readonly #job: ImportJob;
 
-  constructor(file: string, job: ImportJob) {
-    this.path = `${file}.coterie-import`;
-    this.#file = file;
+  constructor(files: readonly string[], job: ImportJob) {
+    this.path = `${files[0]}.coterie-import`;
+    this.#files = files;
     this.#job = job;
   }
 
@@ -72,6 +86,8 @@ export class Checkpoint {
       return BEGINNING;
     }
     const { clusterId, bucket, generation, key, settings } = this.#job;
+    const { several, file: state, ...progress } = stored;
+    const file = this.#files[several?.file ?? 0];
     const isSame =
       stored.format === 1 &&
       stored.clusterId === clusterId &&
@@ -79,16 +95,20 @@ export class Checkpoint {
       (stored.generation ?? 0) === generation &&
       stored.key === key &&
       (stored.settings ?? settings) === settings &&
-      stored.digest === (await this.#digest(stored.offset)) &&
-      !(stored.malformed > 0 && (await this.#wasRepaired(stored)));
-    return isSame ? stored : BEGINNING;
+      file !== undefined &&
+      (several === undefined || several.before === (await this.#hashBefore(several.file))) &&
+      stored.digest === (await digestOf(file, stored.offset)) &&
+      !(stored.malformed > 0 && state !== undefined && (await wasRepaired(file, state)));
+    return isSame ? { ...progress, ...(several && { file: several.file }) } : BEGINNING;
   }
 
-  async save(progress: Progress): Promise<void> {
-    const digest = await this.#digest(progress.offset);
-    const { mtimeMs: modifiedMs, size } = await stat(this.#file);
-    const file = { modifiedMs, size, digest: await this.#digest(size) };
-    const stored: Stored = { format: 1, ...this.#job, ...progress, digest, file };
+  async save({ file: index = 0, ...progress }: Progress): Promise<void> {
+    const name = this.#files[index]!;
+    const digest = await digestOf(name, progress.offset);
+    const { mtimeMs: modifiedMs, size } = await stat(name);
+    const file = { modifiedMs, size, digest: await digestOf(name, size) };
+    const several = index > 0 ? { file: index, before: await this.#hashBefore(index) } : undefined;
+    const stored: Stored = { format: 1, ...this.#job, ...progress, digest, file, several };
     const written = `${this.path}.new`;
     await writeFile(written, JSON.stringify(stored));
     await rename(written, this.path);
@@ -98,31 +118,39 @@ export class Checkpoint {
     await rm(this.path, { force: true });
   }
 
-  /**
-   * Whether somebody may have repaired what was malformed, at a place that the digest does not cover. New lines at the
-   * end are no repair.
-   */
-  async #wasRepaired({ file }: Stored): Promise<boolean> {
-    if (file === undefined) return false;
-    const { mtimeMs, size } = await stat(this.#file);
-    if (mtimeMs === file.modifiedMs) return false;
-    return size <= file.size || (await this.#digest(file.size)) !== file.digest;
-  }
-
-  /** If the file is unzipped or decoded, `offset` may be after its end. */
-  async #digest(offset: number): Promise<string> {
-    const file = await open(this.#file);
-    try {
-      const end = Math.min(offset, (await file.stat()).size);
-      const length = Math.min(end, PROBE_BYTES);
-      const hash = createHash("sha256").update(`${end}\n`);
-      for (const position of [0, end - length]) {
-        const { buffer, bytesRead } = await file.read(Buffer.alloc(length), 0, length, position);
-        hash.update(buffer.subarray(0, bytesRead));
-      }
-      return hash.digest("hex");
-    } finally {
-      await file.close();
+  async #hashBefore(index: number): Promise<string> {
+    for (const name of this.#files.slice(this.#states.length, index)) {
+      const { mtimeMs, size } = await stat(name);
+      this.#states.push(JSON.stringify([resolve(name), size, mtimeMs]));
     }
+    const parts = [...this.#states.slice(0, index), resolve(this.#files[index]!)];
+    return createHash("sha256").update(parts.join()).digest("hex");
+  }
+}
+
+/**
+ * Whether somebody may have repaired what was malformed, at a place that the digest does not cover. New lines at the
+ * end are no repair.
+ */
+async function wasRepaired(name: string, before: FileState): Promise<boolean> {
+  const { mtimeMs, size } = await stat(name);
+  if (mtimeMs === before.modifiedMs) return false;
+  return size <= before.size || (await digestOf(name, before.size)) !== before.digest;
+}
+
+/** If the file is unzipped or decoded, `offset` may be after its end. */
+async function digestOf(name: string, offset: number): Promise<string> {
+  const file = await open(name);
+  try {
+    const end = Math.min(offset, (await file.stat()).size);
+    const length = Math.min(end, PROBE_BYTES);
+    const hash = createHash("sha256").update(`${end}\n`);
+    for (const position of [0, end - length]) {
+      const { buffer, bytesRead } = await file.read(Buffer.alloc(length), 0, length, position);
+      hash.update(buffer.subarray(0, bytesRead));
+    }
+    return hash.digest("hex");
+  } finally {
+    await file.close();
   }
 }

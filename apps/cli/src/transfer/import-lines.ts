@@ -50,14 +50,16 @@ export interface ImportOptions {
  * - `unchanged`: it was already in the store.
  * - `skipped`: an earlier import wrote it, and since then it was deleted or replaced, or has expired.
  * - `expired`: it had expired before it was written.
+ * - `deleted`: it asked to delete its key, which has no value now.
  */
-type Fate = "written" | "unchanged" | "skipped" | "expired";
+type Fate = "written" | "unchanged" | "skipped" | "expired" | "deleted";
 
 /**
  * The result for a line. `progress` covers it and all lines before it. It does not change any more after the first
  * failed write.
  */
 export interface LineOutcome {
+  readonly file?: number;
   readonly line: number;
   /** Number of the record. Undefined if each record is a line. */
   readonly record: number | undefined;
@@ -104,7 +106,8 @@ export async function* importLines(
     failed ||= type === "failed" || stopsReading === true;
     inARow = type === "failed" ? inARow + 1 : 0;
     if (!failed) {
-      progress = { ...countsWith(progress, type), offset: line.nextOffset, lines: line.number };
+      const { file, nextOffset: offset, number } = line;
+      progress = { ...countsWith(progress, type), offset, lines: number, ...(file && { file }) };
     }
     yield {
       ...placeOf(line),
@@ -115,16 +118,36 @@ export async function* importLines(
       ...(stopsReading && { stopsReading }),
     };
     if (inARow >= FAILURES_MAX) return;
-    const { records, malformed, skipped = 0, expired = 0 } = progress;
-    if (records + skipped + expired === 0 && malformed >= MALFORMED_MAX) return;
+    if (isAllMalformed(progress) && progress.malformed >= MALFORMED_MAX) return;
   }
 }
 
 /** Where a record is, for people. */
-export function placeOf({ number, beginLine }: Line): Pick<LineOutcome, "line" | "record"> {
-  return beginLine === undefined
-    ? { line: number, record: undefined }
-    : { line: beginLine, record: number };
+export function placeOf({
+  file,
+  number,
+  beginLine,
+}: Line): Pick<LineOutcome, "file" | "line" | "record"> {
+  const record = beginLine === undefined ? undefined : number;
+  return { ...(file !== undefined && { file }), line: beginLine ?? number, record };
+}
+
+/** Whether there were records, and all of them were malformed. Then the file may have some other content. */
+export function isAllMalformed(counts: Omit<Progress, "offset" | "lines">): boolean {
+  const { records, malformed, skipped = 0, expired = 0, deleted = 0 } = counts;
+  return records + skipped + expired + deleted === 0 && malformed > 0;
+}
+
+/** What a line asks for. A deletion has no values. If the result is a string, it says what is wrong. */
+export function recordOf(
+  { text, fault = "", isDeletion }: Line,
+  bucket: string,
+  { shape, group }: Pick<ImportOptions, "shape" | "group">,
+): ImportRecord | string {
+  if (text === undefined) return fault;
+  const ofKey = isDeletion && shape && { ...shape, valueField: undefined };
+  const record = intoGroup(parseLine(text, bucket, ofKey ?? shape), group);
+  return isDeletion && typeof record !== "string" ? { ...record, values: [] } : record;
 }
 
 /** Adds one record to the counts. */
@@ -142,6 +165,8 @@ export function countsWith<Counts extends Omit<Progress, "offset" | "lines">>(
       return { ...counts, skipped: skipped + 1 };
     case "expired":
       return { ...counts, expired: expired + 1 };
+    case "deleted":
+      return { ...counts, deleted: (counts.deleted ?? 0) + 1 };
     case "malformed":
       return { ...counts, malformed: malformed + 1 };
     default:
@@ -150,17 +175,17 @@ export function countsWith<Counts extends Omit<Progress, "offset" | "lines">>(
 }
 
 async function importLine(
-  { number, knownAs = number, text, fault = "" }: Line,
+  line: Line,
   options: ImportOptions,
   ready: (record: ImportRecord) => Promise<void>,
   queue: CallQueue,
   order: KeyOrder<Seen | undefined>,
 ): Promise<Pick<LineOutcome, "type" | "detail"> & { readonly inDoubt?: boolean }> {
-  if (text === undefined) return { type: "malformed", detail: fault };
-  if (text.trim() === "") return { type: "empty", detail: "" };
-  const record = intoGroup(parseLine(text, options.bucket.name, options.shape), options.group);
+  const { number, knownAs = number, text } = line;
+  if (text?.trim() === "") return { type: "empty", detail: "" };
+  const record = recordOf(line, options.bucket.name, options);
   if (typeof record === "string") return { type: "malformed", detail: record };
-  const compact = compactJson(text);
+  const compact = compactJson(text!);
   let written = 0;
   let type: Fate = "written";
   const operationIdOf = (index: number): string => {
@@ -172,6 +197,10 @@ async function importLine(
     const target = { ...options, bucket: inGroup(options.bucket, record.group) };
     await ready(record);
     const work = async (before: Seen | undefined): Promise<Seen | undefined> => {
+      if (line.isDeletion) {
+        type = "deleted";
+        return remove(record, target, queue);
+      }
       if (options.bucket.isLinearizable) {
         type = await writeLinearizable(record, target, queue);
         return undefined;
@@ -206,6 +235,17 @@ function failureOf({
   // Who may not write now will not find out by repeating the import.
   const remark = cause.code === "FORBIDDEN" ? "" : ". An earlier import may have written it";
   return { detail: `${cause.message}${remark}`, inDoubt: false };
+}
+
+/** Deletes the values that the key has. Returns the delete, if there was one. */
+async function remove(
+  { key }: ImportRecord,
+  { bucket, write: options }: ImportOptions,
+  queue: CallQueue,
+): Promise<Seen | undefined> {
+  const there = await queue.run(() => bucket.get(key, readForWrite(options, bucket)));
+  if (there.siblings.length === 0) return undefined;
+  return queue.run(() => bucket.delete(key, there, { ...options, ifVersion: there.version }));
 }
 
 /** A linearizable key has one value. Without `replace`, a key that has another one is left as it is. */

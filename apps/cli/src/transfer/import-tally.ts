@@ -1,34 +1,31 @@
 import { CliError } from "../cli-error.ts";
 import type { Progress } from "./checkpoint.ts";
-import { countsWith, type LineOutcome } from "./import-lines.ts";
-import { type Format, unitOf } from "./read-records.ts";
+import { countsWith, isAllMalformed, type LineOutcome } from "./import-lines.ts";
+import type { FileRecords } from "./read-files.ts";
+import type { Format } from "./read-records.ts";
 import type { ImportSummary } from "./summary.ts";
 
-/** Counts what becomes of the records of a file, and says how the import went. */
+/** Counts what becomes of the records of an import, and says how the import went. */
 export class ImportTally {
   /** The signal that has stopped the import. */
   stoppedBy: string | undefined;
-  readonly #format: Format;
+  readonly #files: Pick<FileRecords, "format" | "placeInWords">;
   /** With the records that earlier attempts at this import have written. */
   #counts: Omit<Progress, "offset" | "lines">;
   #progress: Progress;
   #failed = 0;
   #doubtful = 0;
-  /** Number of the last record that was read. */
-  #lastRead: number;
-  /** Whether reading could not go on after `#lastRead`. */
-  #isCut = false;
+  /** The last record that was read, if reading could not go on after it. */
+  #cut: Pick<Progress, "file" | "lines"> | undefined;
 
-  constructor(from: Progress, format: Format) {
-    this.#format = format;
+  constructor(from: Progress, files: Pick<FileRecords, "format" | "placeInWords">) {
+    this.#files = files;
     this.#counts = from;
     this.#progress = from;
-    this.#lastRead = from.lines;
   }
 
-  add({ type, inDoubt, progress, stopsReading, record, line }: LineOutcome): void {
-    if (stopsReading) this.#isCut = true;
-    else this.#lastRead = record ?? line;
+  add({ type, inDoubt, progress, stopsReading, file = 0, record, line }: LineOutcome): void {
+    if (stopsReading) this.#cut = { file, lines: (record ?? line) - 1 };
     this.#progress = progress;
     this.#counts = countsWith(this.#counts, type);
     if (type === "failed") this.#failed++;
@@ -57,24 +54,35 @@ export class ImportTally {
 
   /** Whether the same import would continue with what this one has left. */
   get isWorthRepeating(): boolean {
-    return !this.#isNothing && (!this.isUndisturbed || this.#isCut);
+    return !isAllMalformed(this.#counts) && (!this.isUndisturbed || this.#cut !== undefined);
   }
 
   summary(conflicts: number, seconds: number): ImportSummary {
-    const { records, unchanged = 0, skipped = 0, expired = 0 } = this.#counts;
+    const { records, unchanged = 0, skipped = 0, expired = 0, deleted } = this.#counts;
     const written = records - unchanged;
     const failed = this.faults;
     const doubt = this.#doubtful > 0 ? { inDoubt: this.#doubtful } : {};
-    return { records, written, unchanged, skipped, expired, failed, ...doubt, conflicts, seconds };
+    return {
+      records,
+      written,
+      unchanged,
+      skipped,
+      expired,
+      ...(deleted && { deleted }),
+      failed,
+      ...doubt,
+      conflicts,
+      seconds,
+    };
   }
 
   /** Throws the error with which the command ends, unless all records are written. */
   check(): void {
     const [failed, doubtful] = [this.#failed, this.#doubtful];
     const { malformed } = this.#counts;
-    if (this.#isNothing && failed === 0) throw nothingRead(this.#format, malformed);
-    const unit = unitOf(this.#format);
-    const goOn = `run the same command again to continue after ${unit} ${this.#progress.lines}`;
+    const { format, placeInWords } = this.#files;
+    if (isAllMalformed(this.#counts) && failed === 0) throw nothingRead(format, malformed);
+    const goOn = `run the same command again to continue after ${placeInWords(this.#progress)}`;
     if (doubtful > 0) {
       throw new CliError(
         "in_doubt",
@@ -85,20 +93,14 @@ export class ImportTally {
     if (this.stoppedBy !== undefined) {
       throw new CliError("unavailable", `stopped by ${this.stoppedBy}: ${goOn}`);
     }
-    if (this.#isCut) {
+    if (this.#cut !== undefined) {
       const cure = "repair the file there, and run the same command again to continue";
-      throw new CliError("invalid", `nothing after ${unit} ${this.#lastRead} was read: ${cure}`);
+      throw new CliError("invalid", `nothing after ${placeInWords(this.#cut)} was read: ${cure}`);
     }
     if (malformed > 0) {
       const lines = malformed === 1 ? "1 line" : `${malformed} lines`;
       throw new CliError("invalid", `${lines} cannot be written; all others are`);
     }
-  }
-
-  /** Whether all records are malformed: the file may have some other content. */
-  get #isNothing(): boolean {
-    const { records, malformed, skipped = 0, expired = 0 } = this.#counts;
-    return records + skipped + expired === 0 && malformed > 0;
   }
 }
 

@@ -2,6 +2,8 @@ import { CodecError, decodeUtf8 } from "@coterie/core";
 
 /** One line of a file, which may be larger than memory, or a record that may have several lines. */
 export interface Line {
+  /** Which of several files it is in, from 0. */
+  readonly file?: number;
   /** Begins with 1. */
   readonly number: number;
   /** The line in which the record begins. Present if `number` counts records instead of lines. */
@@ -18,6 +20,8 @@ export interface Line {
   readonly fault?: string;
   /** Reading ends with this fault. What follows in the file is not known. */
   readonly stopsReading?: true;
+  /** The record says that its key was deleted. */
+  readonly isDeletion?: true;
 }
 
 /** Where reading begins. */

@@ -442,3 +442,80 @@ test("a row of labels above the header is not taken for the header", async () =>
     '{"ID":"id","Language":"Indonesian"}',
   ]);
 });
+
+describe("a table without a header", () => {
+  const ORDERS = "1,Ada,London,3\n2,Bob,Paris,5\n3,Eve,Rome,0\n";
+  const columns = ["id", "name"];
+
+  test.each([
+    ["commas", '007,Zoë\n8,"Ben, Ada"\n'],
+    ["semicolons, and a comma in a cell", "007;Zoë\n8;Ben, Ada\n"],
+    ["tabs", "007\tZoë\n8\tBen, Ada\n"],
+    ["a byte-order mark and empty rows", '\uFEFF\n007,Zoë\n,\n8,"Ben, Ada"'],
+    ["a header after all", CSV],
+  ])("is read whole with the names of its columns: %s", async (_, content) => {
+    expect((await read(content, { columns })).texts).toEqual(PEOPLE);
+  });
+
+  test("may be what PostgreSQL's COPY writes", async () => {
+    const { texts } = await read("1\t\\N\n2\ta\\tb\n\\.\n", { columns });
+    expect(texts).toEqual(['{"id":"1","name":null}', '{"id":"2","name":"a\\tb"}']);
+  });
+
+  test("needs a name for each column, and a key among them", async () => {
+    await expect(read(ORDERS, { columns })).rejects.toThrow("line 1 has 4 cells");
+    await expect(read("1\tAda\n", { columns: ["id"] })).rejects.toThrow("line 1 has 2 cells");
+    await expect(read(ORDERS, { columns: ["a", "b"] })).rejects.toThrow("--key id is none");
+  });
+
+  test.each([...new Set(ORDERS.trim().split(/[,\n]/)), "id"])(
+    "is refused without these names, and loses no record to --key %s",
+    async (key) => {
+      await expect(read(ORDERS, { keyFields: [key] })).rejects.toThrow("--columns");
+    },
+  );
+
+  test("is refused if a later record has the name of the key as a cell", async () => {
+    await expect(read("de,German\nid,Indonesian\nit,Italian\n")).rejects.toThrow(
+      "line 1 above it looks like a record",
+    );
+  });
+
+  test("is not one that has a wide title, years as names, or the numbers of pandas", async () => {
+    expect((await read(`Exported,today\n${CSV}`)).texts).toEqual(PEOPLE);
+    expect(await read("id,2025\nde,7\n")).toMatchObject({
+      texts: ['{"id":"de","2025":"7"}'],
+      remark: expect.stringContaining("if it is a record, add --columns"),
+    });
+    expect((await read("0,1\n7,8\n", { keyFields: ["0"] })).texts).toEqual(['{"0":"7","1":"8"}']);
+  });
+});
+
+describe("the records in a field", () => {
+  const LONG = ['{"id": 1318796827993409801}', '{"id": 1318796827993409802, "posts": ["]"]}'];
+
+  test("keep all digits, however the file is cut into pieces and pages", async () => {
+    const pages = [[], [LONG[0]], [], [LONG[1]]].map(
+      (posts) => `{"note":"\\"posts\\":[","posts":[7],"data":{"posts":[ ${posts} ],"next":[{}]}}`,
+    );
+    for (const file of [pages.join("\n"), `[${pages}]`]) {
+      for (const pieces of [1, 7, 4_096]) {
+        expect((await read(file, { records: "data.posts" }, pieces)).texts).toEqual(LONG);
+      }
+    }
+  });
+
+  test("may together be longer than one record may be", async () => {
+    const file = `{"posts":[${Array(17).fill(`"${"x".repeat(1 << 20)}"`)}]}`;
+    expect((await read(file, { records: "posts" }, 1 << 16)).texts).toHaveLength(17);
+  });
+
+  test.each([
+    ['{"posts":[{"id":1}]}\n{"error":"slow down"}', 'has no array "posts"'],
+    ['{"posts":[{"id":1},{"id"', "ends in the middle"],
+    ['{"posts":[{"id":1}],"next":', "ends in the middle"],
+  ])("end with a fault in %j", async (file, fault) => {
+    const { texts } = await read(file, { records: "posts" });
+    expect(texts).toEqual(['{"id":1}', expect.stringContaining(fault)]);
+  });
+});

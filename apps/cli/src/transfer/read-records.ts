@@ -1,9 +1,12 @@
 import { CliError } from "../cli-error.ts";
+import { arrayInField } from "./array-in-field.ts";
 import type { CellSyntax } from "./cell-syntax.ts";
 import { type DecodedInput, decodeInput } from "./decode-input.ts";
+import { plainItem } from "./dynamodb-item.ts";
 import { type Line, type LineStart, readLines } from "./read-lines.ts";
-import { findTableShape, readTable, remarkOn } from "./read-table.ts";
+import { readTable } from "./read-table.ts";
 import { splitJson } from "./split-json.ts";
+import { findTableShape, remarkOn, shapeWithColumns } from "./table-shape.ts";
 import { unsupportedFormat } from "./unsupported-format.ts";
 
 export const FORMATS = ["jsonl", "json", "csv", "tsv"] as const;
@@ -23,6 +26,13 @@ export interface RecordOptions {
   readonly keyFields: readonly string[];
   /** Undefined: quoted, or in a table with tabs what its first rows show. */
   readonly cells?: CellSyntax | undefined;
+  /** The names of a table's columns. Undefined: its header has them. */
+  readonly columns?: readonly string[] | undefined;
+  /** The field of a JSON object whose array has the records. */
+  readonly records?: string | undefined;
+  /** The records are in the typed JSON of DynamoDB. With `replace`, they may be changes. */
+  readonly dynamodb?: boolean | undefined;
+  readonly replace?: boolean | undefined;
   /** Gets remarks about the records, while they are read. */
   readonly say?: (sentence: string) => void;
 }
@@ -46,8 +56,12 @@ export async function readRecords(
   options: RecordOptions,
 ): Promise<Records> {
   const { lines, ...facts } = await recordsOf(open, start, options);
-  return { ...facts, lines: untilFault(lines, start) };
+  const plain = options.dynamodb ? unwrapped(lines, options.replace === true) : lines;
+  return { ...facts, lines: untilFault(plain, start) };
 }
+
+const TABLES_ONLY = ["cells", "columns"] as const;
+const JSON_ONLY = ["records", "dynamodb"] as const;
 
 async function recordsOf(
   open: (offset: number) => AsyncIterable<Uint8Array>,
@@ -56,12 +70,18 @@ async function recordsOf(
 ): Promise<Records> {
   const input = await decodeInput(open(0), options.encoding);
   const format = options.format ?? formatOf(input.sample);
-  if (options.cells !== undefined && (format === "json" || format === "jsonl")) {
+  const isTable = format === "csv" || format === "tsv";
+  if (input.isWhole && input.sample.length === 0)
+    return { format, remark: undefined, lines: splitJson(input.bytes) };
+  const misfit = (isTable ? JSON_ONLY : TABLES_ONLY).find((name) => options[name] !== undefined);
+  if (misfit !== undefined) {
     await close(input.bytes);
-    throw new CliError(
-      "usage",
-      "--cells needs a table, and this is JSON: leave it out, or add --format",
-    );
+    const what = isTable ? "JSON, and this is none" : "a table, and this is JSON";
+    throw new CliError("usage", `--${misfit} needs ${what}: leave it out, or add --format`);
+  }
+  if (options.records !== undefined) {
+    const lines = splitJson(arrayInField(input.bytes, options.records));
+    return { format: "json", remark: undefined, lines: after(start, lines) };
   }
   switch (format) {
     case "jsonl": {
@@ -84,7 +104,7 @@ async function recordsOf(
 function tableOf(
   input: DecodedInput,
   start: LineStart,
-  { keyFields, cells, say }: RecordOptions,
+  { keyFields, cells, columns, say }: RecordOptions,
   format: Format,
 ): Pick<Records, "lines" | "remark"> {
   if (keyFields.length === 0) {
@@ -94,7 +114,11 @@ function tableOf(
         "it looks like a table: name the column that holds each record's key with --key",
     );
   }
-  const shape = findTableShape(input, keyFields, format === "tsv" ? ["\t"] : undefined, cells);
+  const delimiters = format === "tsv" ? ["\t"] : undefined;
+  const shape =
+    columns === undefined
+      ? findTableShape(input, keyFields, delimiters, cells)
+      : shapeWithColumns(input, columns, keyFields, delimiters, cells);
   return { remark: remarkOn(shape), lines: behind(start, readTable(input.bytes, shape, say)) };
 }
 
@@ -106,6 +130,12 @@ function formatOf(sample: Uint8Array): Format {
   if (first !== "" && !first.startsWith("{")) return "csv";
   // An object that continues in the next line was formatted for people. Old programs end lines with CR only.
   return /[{[,:]\s*$|\}\r+\{/.test(first) ? "json" : "jsonl";
+}
+
+async function* unwrapped(lines: AsyncIterable<Line>, mayReplace: boolean): AsyncGenerator<Line> {
+  for await (const line of lines) {
+    yield line.text === undefined ? line : { ...line, ...plainItem(line.text, mayReplace) };
+  }
 }
 
 async function* after(start: LineStart, lines: AsyncIterable<Line>): AsyncGenerator<Line> {

@@ -48,7 +48,7 @@ test("an id as MongoDB exports it is a key as it stands", () => {
 
 test("records inside a field of the file are found, and the message says how to reach them", () => {
   expect(shape('{"total":1,"items":[{"id":7}]}')).toMatch(
-    /it has "total", "items"\. Its "items" is an array of such records: `jq -c/,
+    /it has "total", "items"\. Its "items" is an array of such records: add --records items$/,
   );
 });
 

@@ -2,7 +2,9 @@ import type { BucketInfo, Key, RawSibling } from "@coterie/client";
 import { encodeUtf8, isWellFormed } from "@coterie/core";
 import { checkJsonDepth, keepsItsValue } from "@coterie/core/internal";
 import { isLosslessNumber, parse, stringify } from "lossless-json";
+import { quote } from "../output/command-to-paste.ts";
 import { compactJson } from "./compact-json.ts";
+import { isOfDynamoDb } from "./dynamodb-item.ts";
 
 /**
  * The parts of a bucket's definition that belong to its data: how it handles concurrent writes, and how long a put
@@ -53,7 +55,7 @@ export function shapeRecord(
     if (typeof found !== "string" && typeof found !== "number") {
       const [inner] = typeof found === "object" && found !== null ? Object.keys(found) : [];
       const advice = inner === undefined ? "" : `: name a field in it, such as ${field}.${inner}`;
-      return `its field "${field}" is neither text nor a number${advice}`;
+      return `its field "${field}" is neither text nor a number${isOfDynamoDb(value) ? `. ${UNWRAP}` : advice}`;
     }
     const part = typeof found === "string" ? found : digitsOf(text, field);
     if (part === "") return `its field "${field}" is empty`;
@@ -102,15 +104,27 @@ function plain(found: unknown): unknown {
   return type.startsWith("$") && typeof text === "string" && others.length === 0 ? text : found;
 }
 
-/** Finds the records of a web service's answer, which are often in one of its fields. */
+/** Names the option that reaches the field, if the records are wrapped in something. */
 function wrapping(value: object, field: string): string {
-  const [name] =
-    Object.entries(value).find(
-      ([, inner]) => Array.isArray(inner) && fieldOf(inner[0], field) !== undefined,
-    ) ?? [];
-  return name === undefined
-    ? ""
-    : `. Its "${name}" is an array of such records: \`jq -c '.["${name}"][]' FILE\` prints them for \`import BUCKET -\``;
+  const path = arrayWith(value, field, WRAPPERS_MAX);
+  if (path !== undefined)
+    return `. Its "${path}" is an array of such records: add --records ${quote(path)}`;
+  return isOfDynamoDb(value) ? `. ${UNWRAP}` : "";
+}
+
+const WRAPPERS_MAX = 3;
+const UNWRAP = "It has the typed values of DynamoDB: add --dynamodb";
+
+/** Finds the records of a web service's answer, which are often in one of its fields. */
+function arrayWith(value: unknown, field: string, depth: number): string | undefined {
+  if (typeof value !== "object" || value === null || Array.isArray(value) || depth === 0)
+    return undefined;
+  for (const [name, inner] of Object.entries(value)) {
+    if (Array.isArray(inner) && fieldOf(inner[0], field) !== undefined) return name;
+    const path = arrayWith(inner, field, depth - 1);
+    if (path !== undefined) return `${name}.${path}`;
+  }
+  return undefined;
 }
 
 function namesOf(value: object): string {

@@ -24,6 +24,8 @@ export interface ImportSummary extends Summary {
   readonly skipped: number;
   /** Records that had expired before they were written. */
   readonly expired: number;
+  /** Records of an incremental export that have deleted their key. Absent if there are none. */
+  readonly deleted?: number;
   /** Keys of the records that have more than one value now. */
   readonly conflicts: number;
 }
@@ -37,7 +39,7 @@ export function printImported(terminal: Terminal, summary: ImportSummary, json: 
     print(terminal, JSON.stringify(summary));
     return;
   }
-  const { written, unchanged, skipped, expired } = summary;
+  const { written, unchanged, skipped, expired, deleted } = summary;
   const done = unchanged > 0 ? `imported (${written} written, ${unchanged} unchanged)` : "imported";
   print(terminal, sentence(done, summary));
   if (skipped > 0) {
@@ -45,6 +47,7 @@ export function printImported(terminal: Terminal, summary: ImportSummary, json: 
     print(terminal, `${were}; --replace brings ${skipped === 1 ? "it" : "them"} back`);
   }
   if (expired > 0) print(terminal, `${recordsWere(expired)} skipped: expired before this import`);
+  if (deleted) print(terminal, `${deleted === 1 ? "1 key was" : `${deleted} keys were`} deleted`);
 }
 
 /** Says how many keys have several values, and how to settle that. */

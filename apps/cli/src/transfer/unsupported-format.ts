@@ -9,14 +9,14 @@ export function unsupportedFormat(text: string): string | undefined {
     .slice(0, 10);
   if (/^\s*<[!?]?[A-Za-z]/.test(first)) {
     const isHtml = /^\s*<(!doctype\s+)?html\b/i.test(first);
-    return refusal(isHtml ? "HTML" : "XML", isHtml ? "" : ", for example with yq");
+    return refusal(isHtml ? "HTML" : "XML");
   }
   const isYaml =
     /^(---(\s|$)|%YAML\b|\s*- [^,;\t|]+:(\s|$))/.test(first) ||
     [first, ...others].every((line) => /^\s*(- |[\w"'][^,;\t|]*:(\s|$))/.test(line));
-  return isYaml ? refusal("YAML", ", for example with yq") : undefined;
+  return isYaml ? refusal("YAML") : undefined;
 }
 
-function refusal(format: string, example: string): string {
-  return `this looks like ${format}, which import does not read: convert it to JSON lines${example}`;
+function refusal(format: string): string {
+  return `this looks like ${format}, which import does not read: convert it to JSON lines, with a tool that keeps all digits of long numbers`;
 }

@@ -1,0 +1,266 @@
+import { CliError } from "../cli-error.ts";
+import { visible } from "../output/visible.ts";
+import { type CellSyntax, guessCellSyntax } from "./cell-syntax.ts";
+import type { DecodedInput } from "./decode-input.ts";
+import { NOT_UTF8 } from "./read-lines.ts";
+import { meantName } from "./record-shape.ts";
+import { type CellStyle, type Row, RowSplitter } from "./split-rows.ts";
+import { unsupportedFormat } from "./unsupported-format.ts";
+
+/** Where the header of a table is, and how its cells are written. */
+export interface TableShape extends CellStyle {
+  /** The number of the line with the column names, from 1. Lines before it are no records. 0: there is none. */
+  readonly headerLine: number;
+  readonly columns: readonly string[];
+  /** The columns that make the key of a record. */
+  readonly keyColumns: readonly string[];
+  readonly syntax: CellSyntax;
+  /** Neither the user nor a standard has named the syntax. */
+  readonly isGuessed: boolean;
+  /** What the first column holds, if the header has no name for it. `columns` has the name that it got here. */
+  readonly rowNames?: "numbers" | "texts";
+}
+
+type Header = Pick<TableShape, "delimiter" | "columns" | "keyColumns"> & { readonly row: Row };
+
+const DELIMITERS = [",", ";", "\t", "|"];
+
+/** The header must be among the first rows. */
+const FIRST_ROWS = 50;
+
+/** pandas and R write the number or the name of each row into a first column without a name. It gets this name. */
+const ROW = "row";
+export const ROW_NUMBER: RegExp = /^\d+$/;
+
+/**
+ * Finds the header and the delimiter. The header is the first row that has the columns of the key, whatever is above
+ * it. The delimiter is the first one with which there is such a row. Names that differ in upper and lower case count
+ * too, unless a wider row has the exact ones. Throws `CliError` if there is none, or if that row may be a record.
+ */
+export function findTableShape(
+  { sample, isWhole }: Pick<DecodedInput, "sample" | "isWhole">,
+  keyColumns: readonly string[],
+  delimiters: readonly string[] = DELIMITERS,
+  given?: CellSyntax,
+): TableShape {
+  const rowsOf = (style: CellStyle) => new RowSplitter(style).split(sample, isWhole);
+  let widest: readonly string[] = [];
+  const shapeOf = ({ row: { number, isUtf8 }, ...header }: Header): TableShape => {
+    const { delimiter } = header;
+    const rows = [...rowsOf({ delimiter, isSpaced: false, isQuoted: true })];
+    const asTheyStand = rows.filter((row) => row.number >= number);
+    refuseRecord(header, number, rows);
+    const rowNames = header.columns[0] === "" ? rowNamesIn(asTheyStand.slice(1)) : undefined;
+    const isNamed =
+      rowNames !== undefined || header.keyColumns.some((name) => !header.columns.includes(name));
+    return {
+      ...header,
+      ...(rowNames && { rowNames }),
+      headerLine: number,
+      columns: checked(isNamed ? withRowNamed(header.columns) : header.columns, isUtf8, number),
+      ...styleOf(asTheyStand, delimiter, given),
+    };
+  };
+  let similar: Header | undefined;
+  /** The widest header in which a part of the key is the column without a name. */
+  let unnamed: Header | undefined;
+  for (const delimiter of delimiters) {
+    let rows = 0;
+    for (const row of rowsOf({ delimiter, isSpaced: true, isQuoted: true })) {
+      if (++rows > FIRST_ROWS) break;
+      const columns = row.cells.map((name) => name.trim());
+      const names = keyColumns.map((name) =>
+        columns.includes(name) ? name : meantName(columns, name),
+      );
+      // Below the header `ID`, a cell `id` is data.
+      const isWider = widthOf(columns) > widthOf(similar?.columns ?? []);
+      // Some tables have a row of labels (`Full name`) above the same names for programs (`full_name`).
+      const isRepeated =
+        similar?.row.number === row.number - 1 && lettersOf(columns) === lettersOf(similar.columns);
+      if ((isWider || isRepeated) && names.every((name) => name !== undefined)) {
+        similar = { row, delimiter, columns, keyColumns: names };
+        if (names.every((name, i) => name === keyColumns[i])) return shapeOf(similar);
+      }
+      const named = withRowNamed(columns);
+      if (widthOf(named) > widthOf(widest)) {
+        widest = named;
+        const hasKey = keyColumns.every((name) => named.includes(name));
+        unnamed = hasKey ? { row, delimiter, columns, keyColumns } : undefined;
+      }
+    }
+  }
+  const found = similar ?? unnamed;
+  if (found !== undefined) return shapeOf(found);
+  const text = Buffer.from(sample).toString();
+  const unsupported = unsupportedFormat(text);
+  if (unsupported !== undefined) throw new CliError("usage", unsupported);
+  const wanted = keyColumns.map((name) => `"${name}"`).join(" and ");
+  const json = text.split("\n").findIndex((line) => /^\s*[[{]/.test(line));
+  if (json > 0) {
+    throw new CliError(
+      "usage",
+      `line 1 is neither JSON nor a header that names ${wanted}: if the records begin in line ${json + 1}, remove what stands above them`,
+    );
+  }
+  const there = widest.slice(0, 20).map((name) => `"${visible(name)}"`);
+  throw new CliError(
+    "usage",
+    `it looks like a table, and none of its first rows names ${wanted}: --key takes a column of the header, which seems to be ${there.join(", ")}. ${NO_HEADER}`,
+  );
+}
+
+const NO_HEADER = "If the table has no header, name its columns, as in --columns id,name,city";
+/** A number, a date, a time or a mail address. Few columns have such a name. */
+const DATA = /^[-+]?\d[\d.,:/ TZ+-]*$|^[^\s@]+@[^\s@]+$/;
+
+/**
+ * Throws `CliError` if the row that has the names of the key may be a record of a table without a header. That record
+ * and all above it would be left out.
+ */
+function refuseRecord(
+  { columns, keyColumns }: Pick<Header, "columns" | "keyColumns">,
+  line: number,
+  rows: readonly Row[],
+): void {
+  const filled = rows.filter(({ cells }) => widthOf(cells) > 0 && !cells[0]!.startsWith("#"));
+  const below = filled.filter(({ number }) => number > line).slice(0, FIRST_ROWS);
+  const isLikeRecord = ({ number, cells }: Row): boolean =>
+    number < line &&
+    cells.length === columns.length &&
+    2 * widthOf(cells) > widthOf(columns) &&
+    lettersOf(cells) !== lettersOf(columns);
+  const standsOut = columns.some(
+    (name, i) =>
+      /^\D+$/.test(name) &&
+      below.length > 0 &&
+      below.every(({ cells }) => /\d/.test(cells[i] ?? "")),
+  );
+  const above = standsOut ? undefined : filled.find(isLikeRecord);
+  if (above !== undefined) {
+    throw new CliError(
+      "usage",
+      `line ${line} has "${visible(keyColumns[0]!)}", but line ${above.number} above it looks like a record. ${NO_HEADER}. Otherwise remove what stands above the header`,
+    );
+  }
+  // pandas numbers the columns that have no names.
+  const isNumbered = columns.filter((name) => name !== "").every((name, i) => name === `${i}`);
+  const data = [...keyColumns, columns[0]!].find((name) => DATA.test(name));
+  if (data === undefined || isNumbered || standsOut) return;
+  throw new CliError(
+    "usage",
+    `line ${line} looks like a record and not like a header, because it has "${visible(data)}". ${NO_HEADER}`,
+  );
+}
+
+/**
+ * The shape of a table whose columns the user has named. Every row is a record, except for a first one that has just
+ * these names. The delimiter is the one with which most rows have so many cells. Throws `CliError` if there is none.
+ */
+export function shapeWithColumns(
+  { sample, isWhole }: Pick<DecodedInput, "sample" | "isWhole">,
+  columns: readonly string[],
+  keyFields: readonly string[],
+  delimiters: readonly string[] = DELIMITERS,
+  given?: CellSyntax,
+): TableShape {
+  const keyColumns = keyFields.map((name) => {
+    const column = columns.includes(name) ? name : meantName(columns, name);
+    if (column !== undefined) return column;
+    throw new CliError("usage", `--key ${visible(name)} is none of the names in --columns`);
+  });
+  const splits = delimiters.map((delimiter) => {
+    const splitter = new RowSplitter({ delimiter, isSpaced: false, isQuoted: true });
+    const rows = [...splitter.split(sample, isWhole)].filter(({ cells }) => cells.join("").trim());
+    const fitting = rows.filter(
+      ({ cells }) => cells.length >= columns.length && widthOf(cells.slice(columns.length)) === 0,
+    );
+    // Each row has one cell if the delimiter is wrong. So for one column, only the width tells.
+    const score = columns.length > 1 ? fitting.length : 0;
+    return { delimiter, rows, fits: fitting.length > 0, score, width: rows[0]?.cells.length ?? 0 };
+  });
+  const { delimiter, rows, fits, width } = splits.toSorted(
+    (a, b) => b.score - a.score || b.width - a.width,
+  )[0]!;
+  const [first] = rows;
+  if (first !== undefined && !fits) {
+    const what = `--columns has ${columns.length}, and line ${first.number} has ${width} cells`;
+    throw new CliError("usage", `each column needs a name: ${what}`);
+  }
+  const isHeader = first !== undefined && lettersOf(first.cells) === lettersOf(columns);
+  const headerLine = isHeader ? first.number : 0;
+  return { delimiter, columns, keyColumns, headerLine, ...styleOf(rows, delimiter, given) };
+}
+
+/** How the cells are written. `rows` begin with the header, if there is one. */
+function styleOf(
+  rows: readonly Row[],
+  delimiter: string,
+  given: CellSyntax | undefined,
+): Pick<TableShape, "isSpaced" | "isQuoted" | "syntax" | "isGuessed"> {
+  const others = rows[0]?.cells.slice(1) ?? [];
+  const isGuessed = given === undefined && delimiter === "\t";
+  const syntax = isGuessed ? guessCellSyntax(rows) : (given ?? "quoted");
+  const isSpaced = others.length > 0 && others.every((cell) => cell.startsWith(" "));
+  return { isSpaced, isQuoted: syntax === "quoted", syntax, isGuessed };
+}
+
+/** Undefined if a row lacks a first cell. Then the column is a margin, perhaps with some notes in it. */
+function rowNamesIn(rows: readonly Row[]): TableShape["rowNames"] {
+  const filled = rows.filter(({ cells }) => cells.some((cell) => cell.trim() !== ""));
+  const names = filled.map(({ cells }) => cells[0]!.trim());
+  if (names.length === 0 || names.includes("")) return undefined;
+  return names.every((name) => ROW_NUMBER.test(name)) ? "numbers" : "texts";
+}
+
+/** Gives a first column without a name one that no other column has. */
+function withRowNamed(columns: readonly string[]): readonly string[] {
+  if (columns[0] !== "") return columns;
+  let name = ROW;
+  while (columns.includes(name)) name += "_";
+  return columns.with(0, name);
+}
+
+function lettersOf(columns: readonly string[]): string {
+  return columns
+    .join()
+    .toLowerCase()
+    .replace(/[\s_-]/g, "");
+}
+
+function widthOf(columns: readonly string[]): number {
+  return columns.filter((name) => name !== "").length;
+}
+
+function checked(columns: readonly string[], isUtf8: boolean, line: number): readonly string[] {
+  if (!isUtf8) throw new CliError("invalid", `line ${line}, the header: ${NOT_UTF8}`);
+  const double = columns.find((name, i) => name !== "" && columns.indexOf(name) < i);
+  if (double === undefined) return columns;
+  throw new CliError(
+    "invalid",
+    `line ${line}: two columns are called "${visible(double)}": rename one of them`,
+  );
+}
+
+/** Row numbers change when a table is sorted, so a record has them only if the user asks for them. */
+export function skipsRowNumbers({ rowNames, columns, keyColumns }: TableShape): boolean {
+  return rowNames === "numbers" && !keyColumns.includes(columns[0]!);
+}
+
+/** Says how the table is read, where that may surprise. Undefined if there is nothing to say. */
+export function remarkOn(shape: TableShape): string | undefined {
+  const { headerLine, rowNames, columns } = shape;
+  const remarks: string[] = [];
+  if (headerLine > 1)
+    remarks.push(`line ${headerLine} is the header; what stands above it is left out`);
+  if (headerLine > 0 && columns.some((name) => DATA.test(name))) {
+    remarks.push(`line ${headerLine} is taken for the header; if it is a record, add --columns`);
+  }
+  if (skipsRowNumbers(shape)) {
+    remarks.push(
+      "the first column has row numbers and no name, so it is left out; to keep it, name it in the header",
+    );
+  } else if (rowNames !== undefined) {
+    remarks.push(`the first column has no name, so it is stored as "${columns[0]}"`);
+  }
+  return remarks.length === 0 ? undefined : remarks.join(". Also, ");
+}

@@ -1552,6 +1552,12 @@ importers:
       '@coterie/simulator':
         specifier: workspace:*
         version: link:../packages/simulator
+      '@coterie/storage-node':
+        specifier: workspace:*
+        version: link:../apps/storage-node
+      '@coterie/storage-sqlite':
+        specifier: workspace:*
+        version: link:../packages/storage-sqlite
       '@coterie/testing':
         specifier: workspace:*
         version: link:../packages/testing

@@ -1,3 +1,4 @@
+import { createHash } from "node:crypto";
 import { readdirSync, readFileSync, statSync } from "node:fs";
 import { join } from "node:path";
 
@@ -14,4 +15,20 @@ export function bytesIn(directory: string): number {
 /** The files below a directory that contain this text. */
 export function filesWith(text: string, directory: string): string[] {
   return filesIn(directory).filter((file) => readFileSync(file).includes(text));
+}
+
+/**
+ * A hash of each file below a directory. `withTimes` adds when each file and directory was last changed. If those stay
+ * as well, nothing was written or created even for a moment.
+ */
+export function fingerprint(directory: string, withTimes = false): Record<string, string> {
+  const names = ["", ...readdirSync(directory, { recursive: true, encoding: "utf8" })];
+  return Object.fromEntries(
+    names.map((name) => {
+      const found = statSync(join(directory, name), { bigint: true });
+      const bytes = found.isFile() ? readFileSync(join(directory, name)) : "";
+      const hash = createHash("sha1").update(bytes).digest("hex");
+      return [name, withTimes ? `${hash} ${found.ctimeNs}` : hash];
+    }),
+  );
 }

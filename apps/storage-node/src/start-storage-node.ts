@@ -185,15 +185,15 @@ async function refuseEarly(
   listen: string,
   facts: readonly MetaEntry[],
 ): Promise<void> {
-  const { host, port } = parseAddress(listen)!;
-  const ips = await ipsToListen(host, port);
-  if (typeof ips === "string") throw new StartFailure("failed", ips);
   const ports = { random: systemRandom, timers: systemTimers };
   const { hasUsers } = await checkStart(nodeConfig, beginning(config), facts, ports).catch(
     (error) => Promise.reject(startFailure(error)),
   );
   const open = hasUsers ? whyUsersNeedTls(config) : undefined;
   if (open !== undefined) throw new StartFailure("usage", open);
+  const { host, port } = parseAddress(listen)!;
+  const ips = await ipsToListen(host, port);
+  if (typeof ips === "string") throw new StartFailure("failed", ips);
 }
 
 /** Undefined if traces are off. The libraries are loaded only if they are on. */

@@ -18,7 +18,7 @@ test("a pipe is read like a file, because shells make one of the output of a pro
   const [{ code, stdout }] = await Promise.all([tryOut(pipe), writeFile(pipe, "id,name\n1,Ada\n")]);
   expect(stdout).toMatch(/^\{"key":"1".*\n1 record of csv would be written, 0 malformed\n$/);
   expect(code).toBe(0);
-  expect((await tryOut(directory)).stderr).toContain("is a directory, not a file");
+  expect((await tryOut(directory)).stderr).toContain("has no file to import");
 });
 
 test("a download that was cut off is told with the last line that was read", async () => {

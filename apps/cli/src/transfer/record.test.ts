@@ -167,7 +167,7 @@ test.each([
   ["null", BY_ID, "it is no JSON object"],
   ["{}", BY_ID, 'its field "id" is missing'],
   ['{"id":{}}', BY_ID, "neither text nor a number"],
-  ['{"id":{"S":"1"}}', BY_ID, "name a field in it, such as id.S"],
+  ['{"id":{"S":"1"}}', BY_ID, "typed values of DynamoDB: add --dynamodb"],
   ['{"id":""}', BY_ID, "is empty"],
   ["{}", { ...BY_ID, keyFields: ["toString"] }, "is missing"],
   ["{}", undefined, 'it has no "values"'],

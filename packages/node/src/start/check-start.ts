@@ -1,5 +1,5 @@
 // The refusals of a start that follow from the settings and the data directory alone.
-import type { NodeId, Random, Timers } from "@coterie/core";
+import { CodecError, type NodeId, type Random, type Timers } from "@coterie/core";
 import { FEATURE_LEVEL, type Owner, oldAndNewOwners, type RingRecord } from "@coterie/hash-ring";
 import type { MetaEntry } from "@coterie/shard-engine";
 import { isRevocation } from "../access/revocations.ts";
@@ -49,7 +49,7 @@ export async function checkStart(
   const birth = await facts.openBirth(id, random, idIfNew);
   if (await facts.wasRemoved()) throw new JoinRefused(whyRemovedIsRefused(birth.nodeId));
   const isNew = birth.cluster === undefined;
-  const state = isNew ? undefined : await facts.ringRegister();
+  const state = isNew ? undefined : await facts.ringRegister().catch(refuseUnreadable);
   const unknown = state && whyUnknownLevel(state, featureLevel);
   if (unknown !== undefined) throw new StartRefused(unknown);
   const startId = new Uint8Array();
@@ -65,6 +65,14 @@ export async function checkStart(
   };
   checkBeginning(parts, state?.value.record, beginning);
   return { hasUsers: (await storedUsers(store)).some((user) => !isRevocation(user)) };
+}
+
+function refuseUnreadable(error: unknown): never {
+  if (!(error instanceof CodecError)) throw error;
+  throw new StartRefused(
+    `this data directory has a ring that this release cannot read (${error.message}): start the newest release that has used it`,
+    { cause: error },
+  );
 }
 
 interface BeginningParts {

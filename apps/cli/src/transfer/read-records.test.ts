@@ -457,6 +457,19 @@ describe("a table without a header", () => {
     expect((await read(content, { columns })).texts).toEqual(PEOPLE);
   });
 
+  test.each(["Report,,,", "nr,who,where,count"])(
+    "keeps the first row %j, and says so",
+    async (row) => {
+      const { texts, remark } = await read(`${row}\n${ORDERS}`, {
+        columns: [...columns, "city", "n"],
+      });
+      expect([texts.length, remark]).toEqual([
+        4,
+        expect.stringContaining("line 1 counts as a record"),
+      ]);
+    },
+  );
+
   test("may be what PostgreSQL's COPY writes", async () => {
     const { texts } = await read("1\t\\N\n2\ta\\tb\n\\.\n", { columns });
     expect(texts).toEqual(['{"id":"1","name":null}', '{"id":"2","name":"a\\tb"}']);

@@ -76,7 +76,7 @@ async function recordsOf(
   const misfit = (isTable ? JSON_ONLY : TABLES_ONLY).find((name) => options[name] !== undefined);
   if (misfit !== undefined) {
     await close(input.bytes);
-    const what = isTable ? "JSON, and this is none" : "a table, and this is JSON";
+    const what = isTable ? "JSON from the first line on" : "a table, and this is JSON";
     throw new CliError("usage", `--${misfit} needs ${what}: leave it out, or add --format`);
   }
   if (options.records !== undefined) {

@@ -17,6 +17,8 @@ export interface TableShape extends CellStyle {
   readonly syntax: CellSyntax;
   /** Neither the user nor a standard has named the syntax. */
   readonly isGuessed: boolean;
+  /** The first row of a table without a header, if it looks like a title or a header all the same. */
+  readonly oddLine?: number;
   /** What the first column holds, if the header has no name for it. `columns` has the name that it got here. */
   readonly rowNames?: "numbers" | "texts";
 }
@@ -129,12 +131,7 @@ function refuseRecord(
     cells.length === columns.length &&
     2 * widthOf(cells) > widthOf(columns) &&
     lettersOf(cells) !== lettersOf(columns);
-  const standsOut = columns.some(
-    (name, i) =>
-      /^\D+$/.test(name) &&
-      below.length > 0 &&
-      below.every(({ cells }) => /\d/.test(cells[i] ?? "")),
-  );
+  const standsOut = isUnlike(columns, below);
   const above = standsOut ? undefined : filled.find(isLikeRecord);
   if (above !== undefined) {
     throw new CliError(
@@ -150,6 +147,12 @@ function refuseRecord(
     "usage",
     `line ${line} looks like a record and not like a header, because it has "${visible(data)}". ${NO_HEADER}`,
   );
+}
+
+/** Whether a row has words in a column in which all the others have digits. */
+function isUnlike(row: readonly string[], others: readonly Row[]): boolean {
+  const hasDigits = (i: number): boolean => others.every(({ cells }) => /\d/.test(cells[i] ?? ""));
+  return others.length > 0 && row.some((cell, i) => /^\D+$/.test(cell) && hasDigits(i));
 }
 
 /**
@@ -188,7 +191,20 @@ export function shapeWithColumns(
   }
   const isHeader = first !== undefined && lettersOf(first.cells) === lettersOf(columns);
   const headerLine = isHeader ? first.number : 0;
-  return { delimiter, columns, keyColumns, headerLine, ...styleOf(rows, delimiter, given) };
+  const isOdd =
+    first !== undefined &&
+    !isHeader &&
+    (isUnlike(first.cells, rows.slice(1, FIRST_ROWS)) ||
+      (columns.length > 2 && widthOf(first.cells) === 1));
+  const style = styleOf(rows, delimiter, given);
+  return {
+    delimiter,
+    columns,
+    keyColumns,
+    headerLine,
+    ...(isOdd && { oddLine: first.number }),
+    ...style,
+  };
 }
 
 /** How the cells are written. `rows` begin with the header, if there is one. */
@@ -252,6 +268,11 @@ export function remarkOn(shape: TableShape): string | undefined {
   const remarks: string[] = [];
   if (headerLine > 1)
     remarks.push(`line ${headerLine} is the header; what stands above it is left out`);
+  if (shape.oddLine !== undefined) {
+    remarks.push(
+      `line ${shape.oddLine} counts as a record; if it is a title or a header, remove it`,
+    );
+  }
   if (headerLine > 0 && columns.some((name) => DATA.test(name))) {
     remarks.push(`line ${headerLine} is taken for the header; if it is a record, add --columns`);
   }

@@ -15,6 +15,7 @@ import { join } from "node:path";
 import { openShards, quarantine, restore, SqliteStore } from "@coterie/storage-sqlite";
 import { checkNodeBackup, compact } from "@coterie/storage-sqlite/internal";
 import { beforeAll, describe, expect, test } from "vitest";
+import { checkForStart } from "../src/files/check-store.ts";
 import { fingerprint } from "./fingerprint.ts";
 import { installRing } from "./rows.ts";
 import { temporaryDirectory } from "./temporary-directory.ts";
@@ -110,6 +111,17 @@ test("a whole file beside the log of an earlier copy is left alone, and starts w
   for (const name of [FIRST, SECOND]) rmSync(join(directory, `${name}-wal`));
   await expectWhole(directory);
 });
+
+const full = join(root, "full");
+test.runIf(mountTmpfs(full, 8))(
+  "a killed store is read on a disk that has no room for the index of its log",
+  () => {
+    cpSync(copyOf("killed"), full, { recursive: true });
+    expect(() => writeFileSync(join(full, "ballast"), new Uint8Array(8 << 20))).toThrow("ENOSPC");
+    expect(checkForStart(join(full, SECOND), 1, 2)).toHaveLength(FACTS);
+    expect(readdirSync(full).join()).not.toContain("-shm");
+  },
+);
 
 describe("the check of a backup", () => {
   test.each(["backup", "stopped"] as const)("has created nothing at any moment: %s", (state) => {

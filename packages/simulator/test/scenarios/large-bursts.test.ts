@@ -1,6 +1,10 @@
 // More large requests for linearizable keys than the links between the nodes can carry in time.
+import { setImmediate } from "node:timers/promises";
 import { CoterieError, type LinearizableBucket } from "@coterie/client/core";
-import { afterEach, expect, it } from "vitest";
+import { expect, it, onTestFinished } from "vitest";
+import { DEADLINE_MS, transactionsAt } from "../../explore/transactions/caller.ts";
+import type { Key } from "../../explore/transactions/setting.ts";
+import { ask, contentOf, FIRST_STORE, placeOf } from "../../explore/transactions/store.ts";
 import { SdkProcess } from "../../src/clients/sdk-process.ts";
 import { orError } from "../../src/clients/single-writes.ts";
 import { Scenario } from "../../src/scenario/scenario.ts";
@@ -13,12 +17,12 @@ const VALUE = new Uint8Array(1_000_000);
 const BYTES_PER_SECOND = 60_000_000;
 
 let scenario: Scenario;
-afterEach(() => scenario.close());
 
 const done = <T>(call: Promise<T>): Promise<T> => scenario.world.until(call, 120_000);
 
 async function begin(timeoutMs: number): Promise<Files> {
   scenario = await Scenario.begin({ nodes: 3 });
+  onTestFinished(() => scenario.close());
   const { world, cluster } = scenario;
   const options = { name: "app", storeOptions: { timeoutMs } };
   const { store } = await SdkProcess.start({ world, cluster, random: world.random, ...options });
@@ -50,23 +54,28 @@ it.each<[string, number, (files: Files, key: string) => Promise<unknown>]>([
   for (const key of refused) expect(await done(files.get(key))).toMatchObject({ version: 0 });
 });
 
-it("a transaction moves only a few large values at a time, so that others are served meanwhile", async () => {
-  const files = await begin(20_000);
-  const atomic = files.atomic();
-  for (let i = 0; i < 30; i++) {
-    await done(files.put(`${i}`, VALUE));
-    atomic.delete(`${i}`);
-  }
-  let isOver = false;
-  const commit = orError(atomic.commit()).finally(() => {
-    isOver = true;
+it.each([
+  ["deletes", { content: undefined, fence: undefined }],
+  ["checks", undefined],
+])("a transaction that %s large keys works on a few large values at a time", async (_, write) => {
+  const state = { ...FIRST_STORE.states.a!, content: { ...contentOf("")!, value: VALUE } };
+  const running: number[] = [];
+  let open = 0;
+  const transactions = transactionsAt(1, async (key, question) => {
+    running.push(++open);
+    await setImmediate();
+    open--;
+    return ask({ epoch: 1, states: { ...FIRST_STORE.states, [key]: state } }, key, question).answer
+      .outcome;
   });
-  let longestMs = 0;
-  while (!isOver) {
-    const beganMs = scenario.world.time.monotonicMs();
-    await done(orError(files.put("small", new Uint8Array(1))));
-    longestMs = Math.max(longestMs, scenario.world.time.monotonicMs() - beganMs);
-  }
-  expect(await commit).toMatchObject({ kind: "committed" });
-  expect(longestMs).toBeLessThan(500);
+  const keys = Array.from({ length: 40 }, (_, i) => ({
+    ...placeOf(`${i}` as Key),
+    ifVersion: state.version,
+    write: i === 0 ? { content: undefined, fence: undefined } : write,
+  }));
+  const transaction = { keys, operationId: "1".repeat(32), retry: false, sinceEpoch: 1 };
+  expect(await transactions.commit(transaction, DEADLINE_MS)).toMatchObject({ type: "committed" });
+  while (open > 0) await setImmediate();
+  expect(running.length).toBeGreaterThanOrEqual(40);
+  expect(Math.max(...running)).toBe(8);
 });

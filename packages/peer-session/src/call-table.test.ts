@@ -87,3 +87,17 @@ test("more calls are sent as soon as the limit of calls in flight rises", () => 
   limit = 3;
   expect(table.take(0)).toHaveLength(2);
 });
+
+test("a large call is not sent at the last moment, and a small one is", async () => {
+  const table = new CallTable<Call, Reply>({
+    limits: LINK_LIMITS,
+    inFlightMax: () => 10,
+    weigh: (each) => (JSON.stringify(each).includes("large") ? 1_000_000 : 1),
+    whyWaiting: () => "",
+    onLate: () => {},
+  });
+  const large = table.add(call("large"), 1_000, 0, false);
+  void table.add(call("small"), 1_000, 0, false);
+  expect(table.take(900)).toMatchObject([{ timeoutMs: 100 }]);
+  expect(await large).toMatchObject({ type: "notSent" });
+});

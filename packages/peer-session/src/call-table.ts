@@ -316,7 +316,7 @@ export class CallTable<Call extends AnyCall, Reply extends AnyReply> {
       if (held === undefined || (queue === this.#large && !this.#isLargeNext)) break;
       if (frame.length > 0 && bytes + held.bytes > frameBytesMax) break;
       queue.shift();
-      if (held.deadlineMs <= monotonicMs) {
+      if (held.deadlineMs - reserveMsOf(held) <= monotonicMs) {
         this.#refuse(held, `not sent within ${timeoutOf(held)} ms: ${this.#whyWaiting()}`);
         continue;
       }
@@ -338,6 +338,12 @@ export class CallTable<Call extends AnyCall, Reply extends AnyReply> {
     held.settle?.({ type: "notSent", reason });
     held.settle = undefined;
   }
+}
+
+/** A large call that is sent at the last moment is lost, and one that is not sent leaves no doubt. 1 ms for each KiB. */
+function reserveMsOf<Call, Reply>(held: Held<Call, Reply>): number {
+  if (held.bytes < LARGE_BYTES || held.workMs !== undefined) return 0;
+  return Math.min(held.bytes / 1_024, timeoutOf(held) / 4);
 }
 
 function timeoutOf(held: { madeMs: number; deadlineMs: number }): number {

@@ -3,12 +3,12 @@ import { CoterieError, connect, sortable } from "@coterie/client";
 
 const SPEAKERS = ["ada", "bob", "eve", "max"];
 const MESSAGES_EACH = 50;
-const STRICT = { mode: "strict" } as const;
+const STRICT = { strict: true } as const;
 const SCREEN = { ...STRICT, reverse: true, limit: 25 };
 const ROOM = `room-${crypto.randomUUID()}`;
 
 await using store = await connect(undefined, { timeoutMs: 30_000 });
-const chat = store.bucket<string>("chat", { merge: "lww" });
+const chat = store.bucket<string>("chat", { mode: "lww" });
 const room = chat.group(ROOM);
 await chat.enableFeed();
 

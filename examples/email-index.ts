@@ -4,15 +4,15 @@ import { setTimeout as sleep } from "node:timers/promises";
 import { CoterieError, connect, set } from "@coterie/client";
 
 const USERS = 30;
-const STRICT = { mode: "strict" } as const;
+const STRICT = { strict: true } as const;
 const LATEST = { ...STRICT, monotonic: true };
 
 await using store = await connect(undefined, { timeoutMs: 30_000 });
-const users = store.bucket<{ email: string }>("members", { merge: "lww" });
+const users = store.bucket<{ email: string }>("members", { mode: "lww" });
 const idsByEmail = store.bucket("members-by-email", { type: set<string>() });
 /** The feed has no old values, so the indexer notes under which addresses it has entered each user. */
 const entered = store.bucket("members-entered", { type: set<string>() });
-const cursors = store.bucket<string>("cursors", { merge: "lww" });
+const cursors = store.bucket<string>("cursors", { mode: "lww" });
 
 /** Can be repeated after a crash at any line: each entry of the index has its note, from before it until after it. */
 async function index(id: string, email: string | undefined): Promise<void> {

@@ -48,7 +48,7 @@ function cached<T>(load: () => Promise<T>): () => Promise<T> {
   };
 }
 
-const headlines = store.bucket<string>("headlines", { merge: "lww" });
+const headlines = store.bucket<string>("headlines", { mode: "lww" });
 let reads = 0;
 const headline = cached(async () => {
   reads++;

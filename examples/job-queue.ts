@@ -3,12 +3,12 @@ import { connect, sortable } from "@coterie/client";
 
 const PRODUCERS = ["a", "b", "c", "d"];
 const JOBS_EACH = 50;
-const STRICT = { mode: "strict" } as const;
+const STRICT = { strict: true } as const;
 const NAME = `mail-${crypto.randomUUID()}`;
 
 async function produce(producer: string): Promise<void> {
   await using store = await connect(undefined, { timeoutMs: 30_000 });
-  const queue = store.bucket<string>("jobs", { merge: "lww" }).group(NAME);
+  const queue = store.bucket<string>("jobs", { mode: "lww" }).group(NAME);
   for (let number = 1; number <= JOBS_EACH; number++) {
     await queue.put(sortable(Date.now(), crypto.randomUUID()), `${producer}${number}`, STRICT);
   }
@@ -20,7 +20,7 @@ async function produce(producer: string): Promise<void> {
  */
 async function work(handle: (job: string) => Promise<void>, signal: AbortSignal): Promise<void> {
   await using store = await connect(undefined, { timeoutMs: 30_000 });
-  const queue = store.bucket<string>("jobs", { merge: "lww" }).group(NAME);
+  const queue = store.bucket<string>("jobs", { mode: "lww" }).group(NAME);
   for await (const { entries } of queue.watchRange({ ...STRICT, signal })) {
     for (const job of entries) {
       await handle(job.value);

@@ -13,7 +13,7 @@ const ORDERS = 60;
 await using store = await connect(undefined, { timeoutMs: 30_000 });
 const orders = store.bucket<string>("paid-orders", { mode: "linearizable" });
 const outbox = orders.group("outbox");
-const cursors = store.bucket<string>("cursors", { merge: "lww" });
+const cursors = store.bucket<string>("cursors", { mode: "lww" });
 
 async function pay(id: string): Promise<void> {
   await orders.transact(async (tx) => {

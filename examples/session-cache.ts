@@ -5,7 +5,7 @@ import { connect } from "@coterie/client";
 const IDLE_MS = 3_000;
 
 await using store = await connect();
-const sessions = store.bucket<{ user: string }>("sessions", { merge: "lww" });
+const sessions = store.bucket<{ user: string }>("sessions", { mode: "lww" });
 
 async function signIn(user: string): Promise<string> {
   const id = crypto.randomUUID();

@@ -5,6 +5,7 @@ import { encodeUtf8 } from "@coterie/core";
 import { kvClient, type UnaryClient } from "@coterie/transport-grpc";
 import { Encoding, type GetResponse, type KvService } from "@coterie/wire";
 import { afterAll, beforeAll, expect, test } from "vitest";
+import { eventually } from "../support/eventually.ts";
 import { RealCluster } from "../support/real-cluster.ts";
 
 type Kv = UnaryClient<typeof KvService>;
@@ -67,6 +68,14 @@ test("a put's own context never erases a sibling that its writer has not seen", 
   const first = await put(a, "bob", "mine, 1", nothing);
   await put(a, "bob", "mine, 2", first);
   expect(values(await get(c, "bob"))).toEqual(["mine, 2", "unseen"]);
+});
+
+test("put says when it has left siblings, and --replace leaves none", async () => {
+  const run = (...more: string[]) => cluster.run(["put", bucket, "typed", ...more, "--w", "3"]);
+  expect((await run("milk")).stderr).toBe("");
+  await eventually(async () => expect((await run("eggs")).stderr).toMatch(/\d values .*--replace/));
+  expect((await run("tea", "--replace")).stderr).toBe("");
+  expect(values(await get(clients[0]!, "typed"))).toEqual(["tea"]);
 });
 
 test("100 clients doing 10 read-then-put rounds on one key leave at most 100 siblings, and one after a resolve", async () => {

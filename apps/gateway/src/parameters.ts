@@ -150,7 +150,7 @@ export function quorumOf(
   { isLinearizable }: Pick<RawBucket, "isLinearizable">,
 ): CallOptions & { readonly monotonic?: boolean | undefined } {
   if (isLinearizable) return { level, regions };
-  return { level, regions, mode: strict ? "strict" : undefined, monotonic };
+  return { level, regions, strict: strict || undefined, monotonic };
 }
 
 export function expiryOf({ ttl, expiresAt }: Asked<typeof EXPIRY>): PutOptions {

@@ -69,12 +69,29 @@ test("a linearizable bucket takes only the time limit of the defaults, also as a
   expect(await sent(() => store.rawBucket("scores").get("k"))).toMatchObject([plain]);
 });
 
+test("strict of a call has priority over a default, in both spellings", async () => {
+  const store = await connect({ defaults: { strict: true } });
+  const get = (options: object) => store.bucket("notes").get("k", options);
+  const sloppy = store.bucket("notes", { defaults: { mode: "sloppy" } });
+  for (const call of [() => get({}), () => sloppy.get("k", { strict: true })])
+    expect(await sent(call)).toMatchObject([{ strict: true }]);
+  for (const call of [
+    () => get({ strict: false }),
+    () => get({ mode: "sloppy" }),
+    () => sloppy.get("k"),
+  ])
+    expect(await sent(call)).toMatchObject([{ strict: false }]);
+  await expect(get({ strict: "yes" })).rejects.toThrow("true or false");
+  await expect(get({ strict: true, mode: "sloppy" })).rejects.toThrow("because strict is true");
+  expect(warnings).toEqual([]);
+});
+
 test("a default in the wrong place, or a wrong one, is named", async () => {
-  const store = await connect({ mode: "strict" } as StoreOptions);
-  expect(warnings).toEqual([expect.stringContaining("pass { defaults: { mode")]);
+  const store = await connect({ strict: true } as StoreOptions);
+  expect(warnings).toEqual([expect.stringContaining("pass { defaults: { strict")]);
   const open = (options: object) => () => store.bucket("notes", options);
-  expect(open({ mode: "strict" })).toThrow('pass { defaults: { mode: "strict" } }');
-  expect(open({ defaults: { mode: "lww" } })).toThrow("sloppy or strict");
+  expect(open({ mode: "strict" })).toThrow("pass { defaults: { strict: true } }");
+  expect(open({ defaults: { mode: "lww" } })).toThrow("pass { strict: true }");
   expect(open({ defaults: { ttlMs: 5 } })).toThrow('got "ttlMs"');
   expect(open({ defaults: "strict" })).toThrow("got strict");
   expect(open({ mode: "linearizable", defaults: { r: 1 } })).toThrow("needs a majority");

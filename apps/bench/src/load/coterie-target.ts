@@ -19,11 +19,11 @@ export class CoterieTarget implements LoadTarget {
     this.#store = store;
     const { n, r, w, bucket: name, timeoutMs } = plan;
     const definition = n === undefined ? {} : { n };
-    const each = { mode: plan.strict ? "strict" : "sloppy", timeoutMs } as const;
+    const each = { strict: plan.strict, timeoutMs };
     const reads = r === undefined ? each : { ...each, r };
     const writes = w === undefined ? each : { ...each, w };
     if (plan.mode === "lww") {
-      const bucket = store.bucket(name, { encoding: "bytes", merge: "lww", definition });
+      const bucket = store.bucket(name, { encoding: "bytes", mode: "lww", definition });
       this.#get = (key) => bucket.get(key, reads);
       this.#put = (key, value, basis) => bucket.put(key, value, { ...writes, basis });
     } else {

@@ -83,7 +83,7 @@ export class FeedCopy {
 
   async #load(signal: AbortSignal): Promise<Map<string, string>> {
     const values = new Map<string, string>();
-    const options = { mode: "strict", monotonic: true, signal, timeoutMs: CATCH_UP_MS } as const;
+    const options = { strict: true, monotonic: true, signal, timeoutMs: CATCH_UP_MS } as const;
     for await (const entry of this.#bucket.entries(options)) values.set(entry.key, valuesOf(entry));
     return values;
   }

@@ -29,10 +29,10 @@ export function levelOf({
   level,
   strict,
   eachRegion,
-}: ConsistencyOptions): Pick<CallOptions, "level" | "mode" | "regions"> {
+}: ConsistencyOptions): Pick<CallOptions, "level" | "strict" | "regions"> {
   return {
     level,
-    ...(strict === true ? { mode: "strict" } : {}),
+    ...(strict === true ? { strict: true } : {}),
     ...(eachRegion && { regions: "each" }),
   };
 }
@@ -59,19 +59,19 @@ export function readOptionWords({
  * reads yet.
  */
 export function readForWrite(
-  { level, mode, regions, timeoutMs, bookmark }: CallOptions & Pick<ReadOptions, "bookmark">,
+  { level, strict, regions, timeoutMs, bookmark }: CallOptions & Pick<ReadOptions, "bookmark">,
   { isLinearizable, readNumbers }: Pick<RawBucket, "isLinearizable" | "readNumbers">,
 ): ReadOptions {
   const kept = { timeoutMs, ...(bookmark && { bookmark }) };
   // Such reads always need a majority, and take no level.
   if (isLinearizable) return kept;
   // The write creates the bucket, with defaults that are enough for any write.
-  if (readNumbers === undefined) return { ...kept, mode, regions };
+  if (readNumbers === undefined) return { ...kept, strict, regions };
   const { n, r, rMin, w } = readNumbers;
   const majority = level === "quorum" || level === "all" ? Math.floor(n / 2) + 1 : 1;
   const meetingWrites = level === "all" ? n - w + 1 : 1;
-  const needed = Math.max(r, majority, meetingWrites, mode === "strict" ? rMin : 1);
-  return { ...kept, r: needed, mode, regions };
+  const needed = Math.max(r, majority, meetingWrites, strict ? rMin : 1);
+  return { ...kept, r: needed, strict, regions };
 }
 
 const LEVELS = ["one", "quorum", "all"] as const;

@@ -1,15 +1,16 @@
-import type { Command } from "@commander-js/extra-typings";
+import { type Command, Option } from "@commander-js/extra-typings";
+import type { RawBucket } from "@coterie/client";
 import { encodeUtf8 } from "@coterie/core";
 import { bookmarkOption } from "../cluster/bookmark-file.ts";
 import { addClusterOptions } from "../cluster/cluster-options.ts";
 import { addConditionOptions } from "../cluster/condition-options.ts";
-import { addWriteOptions } from "../cluster/consistency-options.ts";
+import { addWriteOptions, readForWrite } from "../cluster/consistency-options.ts";
 import { groupOption } from "../cluster/group-option.ts";
 import { withBucket } from "../cluster/with-store.ts";
 import { readStdin } from "../input/read-stdin.ts";
 import { ttl } from "../input/ttl.ts";
 import { contextBytesFromText, encodeValue } from "../output/key-value-text.ts";
-import type { Terminal } from "../output/terminal.ts";
+import { note, type Terminal } from "../output/terminal.ts";
 import { printWritten } from "../output/write-result.ts";
 
 export function define(command: Command, terminal: Terminal): void {
@@ -21,28 +22,53 @@ export function define(command: Command, terminal: Terminal): void {
       "--context <context>",
       "context of an earlier read; this write replaces the values that the read returned",
     )
+    .addOption(
+      new Option("--replace", "read the key first, and replace the values that it has").conflicts(
+        "context",
+      ),
+    )
     .option("--json-value", "check that the value is valid JSON, and store it as JSON")
     .option("--ttl <duration>", "time after which the value expires: 90s, 15m, 12h, 30d", ttl)
     .addOption(groupOption())
     .addOption(bookmarkOption());
   addClusterOptions(addConditionOptions(own, 0)).action(async (name, key, text, options) => {
     const { w, ttl, ifVersion, fence } = options;
-    const basis = { context: contextBytesFromText(options.context ?? "") };
+    const given = { context: contextBytesFromText(options.context ?? "") };
     const bytes = text === "-" ? await readStdin(terminal) : encodeUtf8(text);
     const value = encodeValue(bytes, options.jsonValue === true);
-    const written = await withBucket(options, name, (bucket, asked) =>
-      bucket.put(key, value, basis, { ...asked(), w, ttlMs: ttl, ifVersion, fence }),
-    );
-    printWritten(terminal, options.json === true, "written", written);
+    await withBucket(options, name, async (bucket, asked) => {
+      // In the other modes, a put replaces the value without a read.
+      const keepsSiblings = bucket.mode === "siblings";
+      const basis =
+        options.replace && keepsSiblings
+          ? await bucket.get(key, readForWrite(asked(), bucket))
+          : given;
+      const terms = { ...asked(), w, ttlMs: ttl, ifVersion, fence };
+      const written = await bucket.put(key, value, { context: basis.context }, terms);
+      printWritten(terminal, options.json === true, "written", written);
+      const values = keepsSiblings && !options.json ? await countValues(bucket, key) : 0;
+      if (values < 2) return;
+      const advice = '"coterie get" shows them, and "coterie put --replace" replaces them all';
+      note(terminal, `the key now has ${values} values (siblings): ${advice}`);
+    });
   });
 }
 
+/** 0 if the read fails or is slow. The write is done, and its user may not be allowed to read. */
+function countValues(bucket: RawBucket, key: string): Promise<number> {
+  return bucket.get(key, { timeoutMs: 1_000 }).then(
+    ({ siblings }) => siblings.length,
+    () => 0,
+  );
+}
+
 export const help = (program: string): string => `
-Without --context the write replaces nothing: if the key has a value, both are kept. In a linearizable bucket it
-replaces the value, and --if-version takes the place of --context.
+In a bucket with siblings, a write without --context or --replace replaces nothing: if the key has a value, both are
+kept. In other buckets it replaces the value. In a linearizable one, --if-version takes the place of --context.
 
 Examples:
   ${program} put carts alice milk
+  ${program} put carts alice tea --replace
   ${program} put users 42 '{"name":"Ada"}' --json-value
   ${program} put photos cat - < cat.jpg
   ${program} put carts alice eggs --context CONTEXT --w 3

@@ -335,7 +335,7 @@ test("the read that decides what is written asks for as many replicas as the buc
   };
   const quick = { n: 3, r: 1, rMin: 2, w: 3 };
   expect(await readWith({}, quick)).toEqual({ r: 1, timeoutMs: 5 });
-  expect(await readWith({ mode: "strict" }, quick)).toEqual({ r: 2, mode: "strict", timeoutMs: 5 });
+  expect(await readWith({ strict: true }, quick)).toEqual({ r: 2, strict: true, timeoutMs: 5 });
   // One of three replicas may recover, and answers no reads until it has done so.
   expect(await readWith({ level: "all" }, quick)).toEqual({ r: 2, timeoutMs: 5 });
   // Only one replica may have what was acknowledged.
@@ -346,7 +346,7 @@ test("the read that decides what is written asks for as many replicas as the buc
   for (const level of ["one", "quorum"] as const) {
     expect(await readWith({ level }, careful)).toEqual({ r: 3, timeoutMs: 5 });
   }
-  expect(await readWith({ mode: "strict" }, undefined)).toEqual({ mode: "strict", timeoutMs: 5 });
+  expect(await readWith({ strict: true }, undefined)).toEqual({ strict: true, timeoutMs: 5 });
 });
 
 test("a record is refused if its read is, and written if replicas do not answer the read", async () => {

@@ -160,7 +160,7 @@ async function create(
   const { store, caller } = call;
   const open = {
     siblings: () => store.bucket(name, { definition }),
-    lww: () => store.bucket(name, { merge: "lww", definition }),
+    lww: () => store.bucket(name, { mode: "lww", definition }),
     types: () => store.bucket(name, { type: register(), definition }),
     linearizable: () => store.bucket(name, { mode: "linearizable", definition }),
   };

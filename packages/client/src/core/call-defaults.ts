@@ -1,8 +1,15 @@
 import type { CallDefaults } from "./call-options.ts";
 import { CoterieError } from "./coterie-error.ts";
-import { checkCallOptions } from "./option-checks.ts";
+import { checkCallOptions, strictOf } from "./option-checks.ts";
 
-export const DEFAULT_NAMES: readonly string[] = ["mode", "level", "r", "w", "regions", "timeoutMs"];
+export const DEFAULT_NAMES: readonly string[] = [
+  "strict",
+  "level",
+  "r",
+  "w",
+  "regions",
+  "timeoutMs",
+];
 
 /** A checked copy of `own`, with what it leaves to the `outer` defaults. Undefined if there is no default at all. */
 export function joinDefaults(
@@ -10,7 +17,7 @@ export function joinDefaults(
   outer?: CallDefaults,
 ): CallDefaults | undefined {
   const given = Object.entries(own ?? {}).filter(([, value]) => value !== undefined);
-  const other = given.find(([name]) => !DEFAULT_NAMES.includes(name));
+  const other = given.find(([name]) => !DEFAULT_NAMES.includes(name) && name !== "mode");
   if (typeof own !== "object" || other !== undefined) {
     const got = typeof own === "object" ? `"${other![0]}"` : String(own);
     throw new CoterieError(
@@ -19,7 +26,8 @@ export function joinDefaults(
     );
   }
   if (given.length === 0) return outer;
-  const joined = Object.fromEntries(given);
+  const { mode, ...joined } = Object.fromEntries(given);
+  if (mode !== undefined) joined["strict"] = strictOf({ mode, ...joined });
   checkCallOptions(joined);
   if (outer !== undefined) fillIn(joined, outer, DEFAULT_NAMES);
   return joined;

@@ -8,9 +8,11 @@ export interface CallOptions {
   /** Number of replicas by name. Default: the numbers of the bucket. */
   readonly level?: Level | undefined;
   /**
-   * `sloppy` (default): a fallback may take the place of a primary that cannot be reached. `strict`: only
-   * primaries count, so R + W > N holds.
+   * With `true`, only primaries count, so R + W > N holds. By default the quorum is sloppy: a fallback may take the
+   * place of a primary that cannot be reached.
    */
+  readonly strict?: boolean | undefined;
+  /** @deprecated Use `strict`. */
   readonly mode?: "sloppy" | "strict" | undefined;
   /**
    * Where the quorum is needed. `local` (default): in the region of this client. `each`: in every region, which takes a

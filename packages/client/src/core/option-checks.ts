@@ -25,7 +25,7 @@ const ENCODINGS: readonly unknown[] = ["json", "utf8", "bytes"];
 
 /** Checks the options of any call. Throws a `CoterieError` that names the option, its value, and what is allowed. */
 export function checkCallOptions(options: ReadOptions & WriteOptions & PutOptions): void {
-  const { timeoutMs, r, w, expiresAtMs, ttlMs, level, mode, regions, signal } = options;
+  const { timeoutMs, r, w, expiresAtMs, ttlMs, level, strict, regions, signal } = options;
   if (signal && typeof signal.addEventListener !== "function") {
     refuse("signal", signal, "an AbortSignal, such as the `signal` of an AbortController");
   }
@@ -40,16 +40,26 @@ export function checkCallOptions(options: ReadOptions & WriteOptions & PutOption
   if (level !== undefined && !LEVELS.includes(level)) refuse("level", level, "one, quorum or all");
   const { ifBehind = "fail" } = options;
   if (ifBehind !== "fail" && ifBehind !== "return") refuse("ifBehind", ifBehind, "fail or return");
-  if (mode !== undefined && !MODES.includes(mode)) refuse("mode", mode, "sloppy or strict");
+  if (strict !== undefined && typeof strict !== "boolean")
+    refuse("strict", strict, "true or false");
   if (regions !== undefined && regions !== "local" && regions !== "each")
     refuse("regions", regions, "local or each");
+}
+
+/** The option `strict` of a call or of defaults that have its older spelling, `mode`. */
+export function strictOf({ mode, strict }: Readonly<Record<string, unknown>>): boolean {
+  if (!MODES.includes(mode))
+    refuse("mode", mode, "left out of a call. For a strict quorum, pass { strict: true }");
+  if (strict !== undefined && strict !== (mode === "strict"))
+    refuse("mode", mode, `left out, because strict is ${strict}`);
+  return mode === "strict";
 }
 
 /**
  * Options of other buckets. A linearizable one refuses them, because a call that asked fewer replicas would break its
  * promise.
  */
-const QUORUM_OPTIONS = ["r", "w", "level", "mode", "regions", "monotonic"] as const;
+const QUORUM_OPTIONS = ["r", "w", "level", "strict", "mode", "regions", "monotonic"] as const;
 
 /** Checks the options of a call for a linearizable key. Throws like `checkCallOptions`. */
 export function checkLinearizableOptions(options: LinearizablePutOptions): void {
@@ -161,7 +171,7 @@ export function mergeOf<T>({
 }): Merge<T> | undefined {
   if (mode !== undefined && mode !== "lww" && mode !== "siblings") {
     const instead = MODES.includes(mode)
-      ? `For all calls of the bucket, pass { defaults: { mode: "${mode}" } }`
+      ? `For all calls of the bucket, pass { defaults: { strict: ${mode === "strict"} } }`
       : "A bucket with data types is opened with its type, such as { type: set() }";
     refuse("mode", mode, `"siblings", "lww" or "linearizable". ${instead}`);
   }

@@ -3,23 +3,23 @@ import { DEFAULT_NAMES, fillIn } from "./call-defaults.ts";
 import type { CallDefaults, CallOptions } from "./call-options.ts";
 import { CoterieError } from "./coterie-error.ts";
 import { endable } from "./endable.ts";
-import { checkCallOptions, checkLinearizableOptions } from "./option-checks.ts";
+import { checkCallOptions, checkLinearizableOptions, strictOf } from "./option-checks.ts";
 import { roundedOf } from "./result.ts";
 import { snapshot } from "./values/snapshot.ts";
 
 const LIMITS = ["signal", "timeoutMs"];
-const READ = [...LIMITS, "level", "mode", "regions", "r", "monotonic"];
+const READ = [...LIMITS, "level", "strict", "regions", "r", "monotonic"];
 const BOOKMARK = ["bookmark", "ifBehind"];
 const REPEAT = ["operationId", "firstAttempt"];
-const WRITE = [...LIMITS, "level", "mode", "regions", "w", ...REPEAT, "bookmark"];
+const WRITE = [...LIMITS, "level", "strict", "regions", "w", ...REPEAT, "bookmark"];
 const EXPIRY = ["ttlMs", "expiresAtMs"];
-const TOUCH = [...EXPIRY, ...LIMITS, "level", "mode", "regions", "w", "bookmark"];
+const TOUCH = [...EXPIRY, ...LIMITS, "level", "strict", "regions", "w", "bookmark"];
 const CONDITIONS = ["ifVersion", "fence"];
 const NOT_IN_BASIS = [...EXPIRY, ...CONDITIONS, "bookmark"];
 const RANGE = ["prefix", "after", "afterGroup", "concurrency"];
 const BOUNDS = ["from", "to"];
 const ORDER = [...BOUNDS, "prefix", "after", "cursor", "reverse", "limit", "bytesMax"];
-const PAGE = [...LIMITS, "level", "mode", "regions", "r", ...ORDER];
+const PAGE = [...LIMITS, "level", "strict", "regions", "r", ...ORDER];
 const CODEC = ["schema", "encoding", "definition", "mode", "defaults"];
 const WAIT = [...LIMITS, "waitMs", "onWait", "onRenew"];
 
@@ -45,7 +45,7 @@ const ATOMIC = {
   "atomic.check": ["group"],
   "atomic.commit": [...LIMITS, ...REPEAT, "fence", "bookmark"],
 };
-const DELETE_MANY = [...LIMITS, "level", "mode", "regions", "w", "concurrency", "bookmark"];
+const DELETE_MANY = [...LIMITS, "level", "strict", "regions", "w", "concurrency", "bookmark"];
 const SIBLINGS = {
   bucket: [...CODEC, "regions"],
   ...READS,
@@ -222,12 +222,15 @@ export class OptionGate {
       const value = given[name];
       if (value === undefined) continue;
       if (names.includes(name)) taken[name] = copyOfOption(name, value);
-      else this.#refuseOrWarn(call, name, given as Record<string, unknown>);
+      else if (name !== "mode" || !names.includes("strict"))
+        this.#refuseOrWarn(call, name, given as Record<string, unknown>);
     }
     if (Object.getPrototypeOf(given) !== Object.prototype) {
       // The loop above does not see the getters of a class.
       for (const name of names) taken[name] ??= copyOfOption(name, given[name as keyof Options]);
     }
+    if ((given as Record<string, unknown>)["mode"] !== undefined && names.includes("strict"))
+      taken["strict"] = strictOf(given as Record<string, unknown>);
     const defaults = this.#defaults?.();
     if (defaults !== undefined) fillIn(taken, defaults, names);
     const { expiresAtMs } = taken;
@@ -279,7 +282,8 @@ export class OptionGate {
   }
 
   #refuseOrWarn(call: Call, name: string, given: Record<string, unknown>): void {
-    if (this.#kind === "linearizable" && call !== "bucket")
+    // A linearizable call is strict in any case.
+    if (this.#kind === "linearizable" && call !== "bucket" && name !== "strict")
       checkLinearizableOptions({ [name]: given[name] });
     const fact = `${this.#nameOf(call)} has no option "${name}"`;
     const more = call === "putMany" ? ", and each entry takes those of put" : "";

@@ -9,7 +9,7 @@ import type { Tracer } from "./requests/traced-request-sender.ts";
 export interface StoreOptions {
   /** Default time limit of a call, in milliseconds. Default 5000. */
   readonly timeoutMs?: number;
-  /** Options for all calls of all buckets, such as `{ mode: "strict" }`. Calls that lack an option ignore it. */
+  /** Options for all calls of all buckets, such as `{ strict: true }`. Calls that lack an option ignore it. */
   readonly defaults?: CallDefaults | undefined;
   /** How long opening waits until the first node answers, in milliseconds. Default 5000. */
   readonly connectTimeoutMs?: number;

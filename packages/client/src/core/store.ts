@@ -64,7 +64,7 @@ import { ValueCodec } from "./values/value-codec.ts";
 export interface TypeOptions<Bucket, Value = unknown> {
   /** What each key is: `counter`, `set`, `register`, `flag` or `map`. */
   readonly type: DataType<Value, unknown, Bucket>;
-  /** Options for all calls of this object, such as `{ mode: "strict" }`. */
+  /** Options for all calls of this object, such as `{ strict: true }`. */
   readonly defaults?: CallDefaults | undefined;
   /** Short for `defaults: { regions }`. */
   readonly regions?: "local" | "each" | undefined;

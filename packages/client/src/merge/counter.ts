@@ -4,7 +4,7 @@ import type { MergeFunction } from "../core/index.ts";
  * A counter that is right also after conflicts (the PN-counter of Shapiro et al. 2011). Each writer adds only to
  * its own two sums, and the merge takes the greater of each. A writer is one process at a time that counts through
  * `update` of one bucket object. If two writers share a name, counts are lost. After a restart the process must
- * take another name, or first read with `mode: "strict"`. Otherwise a read that has missed its last write would
+ * take another name, or first read with `strict: true`. Otherwise a read that has missed its last write would
  * let it count from an old sum.
  *
  * If an update ends as `IN_DOUBT`, its sum may be stored now, later or never. Take another name for the next count, and

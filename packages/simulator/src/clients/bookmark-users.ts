@@ -87,7 +87,7 @@ class BookmarkUsers implements Load {
     const { world, cluster } = this.#harness;
     const store = this.#stores[0]!;
     const bucket = store.bucket<number>("marked-siblings");
-    const options = { bookmark: store.bookmark(), mode: "strict" } as const;
+    const options = { bookmark: store.bookmark(), strict: true } as const;
     const written = await bucket.put("last", 0, "unseen", options);
     await bucket.delete("last", written, options);
     await world.sleep(COLLECTION_MS);

@@ -79,9 +79,9 @@ export class CounterLoad {
       const increment: Increment = { by: 4 ** increments.length, outcome: "pending" };
       this.#increments.set(key, increments);
       increments.push(increment);
-      const mode = below(random, 2) === 0 ? "strict" : "sloppy";
+      const strict = below(random, 2) === 0;
       try {
-        const { value } = await bucket.increment(key, increment.by, { timeoutMs, mode });
+        const { value } = await bucket.increment(key, increment.by, { timeoutMs, strict });
         increment.outcome = "ok";
         log.add(name, `counts ${increment.by}: ok, it is ${value}`, key);
         // The value must have this increment, and may lack any other.
@@ -100,7 +100,7 @@ export class CounterLoad {
     const { stores, timers } = this.#options;
     for (let reads = 1; ; reads++) {
       try {
-        return (await bucketOf(stores[0]!).get(key, { r, mode: "strict" })).value;
+        return (await bucketOf(stores[0]!).get(key, { r, strict: true })).value;
       } catch (error) {
         if (!(error instanceof CoterieError)) throw error;
         // Without a finalized upgrade there is no bucket with data types, and so no count in it.

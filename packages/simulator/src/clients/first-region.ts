@@ -26,6 +26,6 @@ export function inEachRegion({ geography }: World): { readonly regions?: "each" 
 export function strictCallOf(
   store: Store,
   farStore: Store | undefined,
-): { readonly mode: "strict"; readonly regions?: "each" } {
-  return store === farStore ? { mode: "strict", regions: "each" } : { mode: "strict" };
+): { readonly strict: true; readonly regions?: "each" } {
+  return store === farStore ? { strict: true, regions: "each" } : { strict: true };
 }

@@ -9,7 +9,7 @@ import { type Harness, QUORUMS } from "./harness.ts";
 import type { OptionalWorkload } from "./workload.ts";
 
 const MODES = ["siblings", "lww"] as const;
-const SLOPPY = { mode: "sloppy" } as const;
+const SLOPPY = { strict: false } as const;
 const LETTERS = [..."abcdef"];
 const WHOLE: Bounds = { from: "", to: "", prefix: "", after: "", reverse: false };
 /** Groups stay this small, so that most pages meet keys that have just changed. */

@@ -91,7 +91,7 @@ export class RecordedClient {
     const read = await this.#call(record, () =>
       store
         .rawBucket(this.#options.bucket.name)
-        .get(key, { mode: modeOf(strict), monotonic, r, timeoutMs: TIMEOUT_MS }),
+        .get(key, { strict, monotonic, r, timeoutMs: TIMEOUT_MS }),
     );
     if (typeof read !== "string") {
       record.returned = read.siblings.map(({ bytes }) => decodeUtf8(bytes));
@@ -129,7 +129,7 @@ export class RecordedClient {
     history.addWrite(record);
     const bucket = store.rawBucket(this.#options.bucket.name);
     const options = {
-      mode: modeOf(strict),
+      strict,
       operationId,
       firstAttempt: true,
       timeoutMs: TIMEOUT_MS,
@@ -174,10 +174,6 @@ export class RecordedClient {
     const { log, name } = this.#options;
     log.add(name, `${strict ? "strict " : ""}${kind}: ${outcome} ${what}`, key);
   }
-}
-
-function modeOf(strict: boolean): "strict" | "sloppy" {
-  return strict ? "strict" : "sloppy";
 }
 
 function outcomeOf({ code, inDoubt }: CoterieError): CallOutcome {

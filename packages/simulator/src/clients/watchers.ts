@@ -149,7 +149,7 @@ class Watchers implements Load {
 
 function subjectsOf(writer: Store, watcher: Store): Subject[] {
   const siblings = writer.bucket<number>("watched-siblings");
-  const room = writer.bucket<number>("watched-lww", { merge: "lww" }).group("room");
+  const room = writer.bucket<number>("watched-lww", { mode: "lww" }).group("room");
   const sets = writer.bucket("watched-types", { type: set<number>() });
   const register = writer.bucket<number>("watched-linearizable", { mode: "linearizable" });
   const rawRoom = (store: Store) => store.rawBucket(room.name).group("room");

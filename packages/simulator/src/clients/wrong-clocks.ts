@@ -19,7 +19,7 @@ const SETTLE_MS = 8_000;
 
 /** One replica is enough for a call, so that a minority can serve. */
 const ONE = { r: 1, w: 1, rMin: 1, wMin: 1 };
-const STRICT = { mode: "strict" } as const;
+const STRICT = { strict: true } as const;
 
 /** A bucket whose keys get a value with a time to live. */
 interface Expiring {

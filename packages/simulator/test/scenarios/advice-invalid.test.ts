@@ -51,11 +51,7 @@ const ROWS: readonly Row[] = [
   // Buckets
   opened("write { type: set() }, with the parentheses", { type: set }, { type: set() }),
   opened("such as { type: set() }", { mode: "types" }, { type: set() }),
-  opened(
-    'pass { defaults: { mode: "strict" } }',
-    { mode: "strict" },
-    { defaults: { mode: "strict" } },
-  ),
+  opened("pass { defaults: { strict: true } }", { mode: "strict" }, { defaults: { strict: true } }),
   opened("left out, because `merge` asks", { mode: "siblings", merge: "lww" }, { merge: "lww" }),
   opened("{ definition: { ttlMs } } of a bucket", TTL, { definition: TTL }),
   opened(
@@ -142,8 +138,8 @@ const ROWS: readonly Row[] = [
   ),
   written("give a duration as ttlMs", { expiresAtMs: 2e9 }, TTL),
   written('is { regions: "each" }', { eachRegion: true }, { regions: "each" }),
-  written("raise w", { mode: "strict", w: 1 }, { mode: "strict", w: 2 }),
-  written("or leave strict out", { mode: "strict", w: 1 }, { w: 1 }),
+  written("raise w", { strict: true, w: 1 }, { strict: true, w: 2 }),
+  written("or leave strict out", { strict: true, w: 1 }, { w: 1 }),
   written(
     "the `signal` of an AbortController",
     { signal: new AbortController() },
@@ -276,9 +272,9 @@ const ROWS: readonly Row[] = [
 
   // Touches and data types
   [
-    'in a bucket with { merge: "lww" }',
+    'in a bucket with { mode: "lww" }',
     (k) => Reflect.get(notes(), "touch").call(notes(), k, TTL),
-    (k) => store.bucket(k, { merge: "lww" }).touch(k, TTL),
+    (k) => store.bucket(k, { mode: "lww" }).touch(k, TTL),
   ],
   [
     "put it with ifVersion and a new ttlMs",

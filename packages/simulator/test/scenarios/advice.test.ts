@@ -429,8 +429,8 @@ const BY_CODE: Record<Exclude<ErrorCode, "FORBIDDEN">, () => Promise<void>> = {
   },
   async MODE_MISMATCH() {
     await done(Promise.all([last().put("k", 1), bank().put("k", 1)]));
-    await advised(store.bucket("last").get("k"), "MODE_MISMATCH", 'open it with { merge: "lww" }');
-    await expectValue(store.bucket("last", { merge: "lww" }).get("k"), 1);
+    await advised(store.bucket("last").get("k"), "MODE_MISMATCH", 'open it with { mode: "lww" }');
+    await expectValue(store.bucket("last", { mode: "lww" }).get("k"), 1);
     await advised(
       store.bucket("bank").get("k"),
       "MODE_MISMATCH",

@@ -19,7 +19,7 @@ const MODES = {
   lww: {
     wire: BucketMode.LWW,
     does: "its nodes keep the last write alone",
-    opened: 'open it with { merge: "lww" }',
+    opened: 'open it with { mode: "lww" }',
   },
   types: {
     wire: BucketMode.TYPES,

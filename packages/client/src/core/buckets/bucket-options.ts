@@ -55,7 +55,7 @@ export interface BucketOptions<T> {
    * - `bytes`: a `Uint8Array`.
    */
   readonly encoding?: EncodingName;
-  /** Options for all calls of this object, such as `{ mode: "strict" }`. */
+  /** Options for all calls of this object, such as `{ strict: true }`. */
   readonly defaults?: CallDefaults | undefined;
   /** Short for `defaults: { regions }`. */
   readonly regions?: "local" | "each" | undefined;

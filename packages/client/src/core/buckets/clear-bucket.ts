@@ -29,7 +29,7 @@ export async function clearBucket(
   remove: Remove,
   { onProgress, ...options }: ClearOptions,
 ): Promise<number> {
-  const { concurrency = CONCURRENCY, level, mode, regions, w, signal, timeoutMs } = options;
+  const { concurrency = CONCURRENCY, level, strict, regions, w, signal, timeoutMs } = options;
   const { bucket } = parts;
   const hasDataTypes = (): boolean =>
     parts.view.topology.buckets.get(bucket)?.mode === BucketMode.TYPES;
@@ -42,7 +42,7 @@ export async function clearBucket(
     concurrency,
     async ({ keyBytes, groupBytes = parts.group, read }) => {
       const key = ownKey(keyBytes, groupBytes);
-      const each = { level, mode, regions, w, signal, timeoutMs };
+      const each = { level, strict, regions, w, signal, timeoutMs };
       const work = (operation: Operation): Promise<unknown> =>
         hasDataTypes()
           ? deleteTypedKey(operation, parts.kvClient, bucket, key, each)

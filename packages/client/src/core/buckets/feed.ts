@@ -195,7 +195,7 @@ export class Feed {
     return {
       key,
       read: await kvClient.get(bucket, key, {
-        mode: "strict",
+        strict: true,
         monotonic: true,
         r: entry.r,
         regions,

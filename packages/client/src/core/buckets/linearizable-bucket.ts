@@ -85,7 +85,7 @@ export interface LinearizableBucketParts<T> extends Scope {
 export class LinearizableBucket<T> extends ReadableBucket<
   VersionedRead<T>,
   VersionedEntry<T>,
-  "r" | "w" | "level" | "mode" | "regions" | "monotonic"
+  "r" | "w" | "level" | "strict" | "mode" | "regions" | "monotonic"
 > {
   readonly #parts: LinearizableBucketParts<T>;
 

@@ -320,7 +320,7 @@ async function listAt(
 }
 
 /** The number of replicas that a node asks when it reads a key with these options. */
-function requiredOf(topology: Topology, bucket: string, { level, mode }: ReadOptions): number {
+function requiredOf(topology: Topology, bucket: string, { level, strict }: ReadOptions): number {
   const known = topology.buckets.get(bucket);
   // Each node lists such a bucket from enough replicas. A region may have fewer nodes than their majority.
   if (topology.regions.length > 1 && known?.home === "all") return 1;
@@ -336,7 +336,7 @@ function requiredOf(topology: Topology, bucket: string, { level, mode }: ReadOpt
     case "all":
       return n;
     default:
-      return mode === "strict" ? Math.max(r, rMin) : r;
+      return strict ? Math.max(r, rMin) : r;
   }
 }
 

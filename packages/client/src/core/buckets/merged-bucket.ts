@@ -281,8 +281,8 @@ export class MergedBucket<T> extends ReadableBucket<SettledRead<T>, SettledEntry
 
   /** The values are not decoded, so a bad one can be replaced. */
   async #readBasis(operation: Operation, key: FullKey, options: WriteOptions): Promise<Basis> {
-    const { signal, timeoutMs, mode, level, regions, bookmark } = options;
-    const limits = { signal, timeoutMs, mode, level, regions, bookmark };
+    const { signal, timeoutMs, strict, level, regions, bookmark } = options;
+    const limits = { signal, timeoutMs, strict, level, regions, bookmark };
     const { read, isDone } = await this.#calls.readToReplace(operation, key, limits);
     return isDone ? "unseen" : lastingBasis(read);
   }

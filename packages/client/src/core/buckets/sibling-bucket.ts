@@ -46,7 +46,7 @@ export class SiblingBucket<T> extends ReadableBucket<Read<T>, Entry<T>> {
   static {
     refuseTouch(
       SiblingBucket,
-      'was opened with siblings: keep such values in a bucket with { merge: "lww" }',
+      'was opened with siblings: keep such values in a bucket with { mode: "lww" }',
     );
   }
 

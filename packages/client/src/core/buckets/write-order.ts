@@ -21,7 +21,15 @@ interface Burst {
 }
 
 /** A write stands in for an earlier one only if it promises the same, and nothing can end it earlier. */
-const SAME_IN_BURST = ["w", "level", "mode", "regions", "bookmark", "signal", "timeoutMs"] as const;
+const SAME_IN_BURST = [
+  "w",
+  "level",
+  "strict",
+  "regions",
+  "bookmark",
+  "signal",
+  "timeoutMs",
+] as const;
 const REPLACED =
   "a later write of this key took the place of this one, and was not confirmed: nothing of this one was sent";
 

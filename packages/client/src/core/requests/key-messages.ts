@@ -87,14 +87,14 @@ export function keyFieldsOf(
   options: CallOptions,
 ): WireKey & Pick<PutRequest, "bucket" | "level" | "strict" | "regions"> {
   checkCallOptions(options);
-  const { level, mode } = options;
+  const { level, strict = false } = options;
   const wire = wireKeyOf(key);
   return {
     bucket,
     key: wire.key,
     groupedKey: wire.groupedKey,
     level: level === undefined ? Level.UNSPECIFIED : LEVELS[level],
-    strict: mode === "strict",
+    strict,
     regions: options.regions === "each" ? Regions.EACH : undefined,
   };
 }

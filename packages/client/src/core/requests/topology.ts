@@ -69,12 +69,12 @@ export class Topology {
   }
 
   /** How a call for a key of the bucket depends on regions. */
-  reachOf(bucket: string, { regions, mode, monotonic }: ReadOptions): Reach | undefined {
+  reachOf(bucket: string, { regions, strict, monotonic }: ReadOptions): Reach | undefined {
     if (this.regions.length === 1) return undefined;
     const home = this.buckets.get(bucket)?.home;
     if (home) return home === this.region ? undefined : "far";
     if (regions === "each") return "far";
-    return mode === "strict" || monotonic ? "bound" : undefined;
+    return strict || monotonic ? "bound" : undefined;
   }
 
   /** The owners to which a node can relay a call. */

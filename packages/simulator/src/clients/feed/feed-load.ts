@@ -119,12 +119,11 @@ class FeedLoad implements Load {
       };
       key.writes.push(write);
       const bucket = this.#anyBucket(name);
-      const mode = strict ? "strict" : "sloppy";
-      const options = { operationId, firstAttempt: true, mode } as const;
+      const options = { operationId, firstAttempt: true, strict } as const;
       const call = write.isDelete
         ? bucket.delete(name, { context }, options)
         : bucket.put(name, { bytes: bytesOf(`${i}`), encoding: "json" }, { context }, options);
-      const written = await this.#harness.call(`${mode} write ${i}`, call, name);
+      const written = await this.#harness.call(`${strict} write ${i}`, call, name);
       if (written instanceof CoterieError) return;
       write.acknowledgedMs = this.#nowMs;
       this.#harness.promised.add(write.operation);
@@ -196,7 +195,7 @@ class FeedLoad implements Load {
     const checkers = this.#consumers.flatMap(({ following }) => following?.checker ?? []);
     for (const key of checkers.length > 0 ? this.#keys.values() : []) {
       const get = async (): Promise<RawRead | false> => {
-        const read = await orError(this.#anyBucket(key.name).get(key.name, { mode: "strict" }));
+        const read = await orError(this.#anyBucket(key.name).get(key.name, { strict: true }));
         return !(read instanceof CoterieError) && read;
       };
       const read = await this.#harness.insist(

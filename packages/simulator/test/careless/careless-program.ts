@@ -277,7 +277,7 @@ class Trial {
     return error.code === "IN_DOUBT" && !error.retryable ? "cannotTell" : "inDoubt";
   }
 
-  /** The program's own code is quick, slow or hangs. Its function may also throw, or make the same call for another key. */
+  /** The program's own code is quick, slow or hangs. Its function may also throw, or nest a call. */
   #site(app: App, { timeoutMs, signal }: Given): Site {
     const { store, process } = app.sdk;
     const { random } = this.#program;

@@ -232,10 +232,10 @@ describe("a function that hangs", () => {
     const schema = { "~standard": { version: 1, vendor: "test", validate: never } } as const;
     const bucket = store.bucket<number>("b", { mode: "lww", schema });
     const group = bucket.group("g");
-    for (const call of [group.get("k", { timeoutMs: 300 }), group.range({ timeoutMs: 300 })].map(
-      orError,
-    ))
-      expect(await done<unknown>(call)).toMatchObject({ code: "UNAVAILABLE" });
+    expect(await failure(group.get("k", { timeoutMs: 300 }))).toMatchObject({
+      code: "UNAVAILABLE",
+    });
+    expect(await failure(group.range({ timeoutMs: 300 }))).toMatchObject({ code: "UNAVAILABLE" });
     const loops = [group.watch("k"), group.watchRange(), group.entries(), bucket.feed({ cursor })];
     const steps = loops.map((loop) => orError<unknown>(loop.next()));
     await scenario.run(10_000);

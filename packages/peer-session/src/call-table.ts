@@ -340,7 +340,7 @@ export class CallTable<Call extends AnyCall, Reply extends AnyReply> {
   }
 }
 
-/** A large call that is sent at the last moment is lost, and one that is not sent leaves no doubt. 1 ms for each KiB. */
+/** The least time with which a large call is sent: 1 ms for each KiB. With less, it would end as `lost`. */
 function reserveMsOf<Call, Reply>(held: Held<Call, Reply>): number {
   if (held.bytes < LARGE_BYTES || held.workMs !== undefined) return 0;
   return Math.min(held.bytes / 1_024, timeoutOf(held) / 4);

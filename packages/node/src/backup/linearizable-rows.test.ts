@@ -58,7 +58,14 @@ class Partition {
     const clock = new VirtualTime();
     const random = new SeededRandom(1);
     const none = () => Promise.reject(new Error("no key has an intent"));
-    const registers = { epoch: 1, patienceMs: 0, read: none, take: none };
+    const registers = {
+      epoch: 1,
+      patienceMs: 0,
+      readPatienceMs: 0,
+      sharesChecks: true,
+      read: none,
+      take: none,
+    };
     this.rows = new LinearizableRows({
       self: "a",
       clock,

@@ -82,6 +82,12 @@ export class BucketCounter implements RowObserver {
 
   afterTransaction(committed: boolean): void {
     if (!committed) for (const [count, before] of this.#undo) Object.assign(count, before);
+    // Otherwise each bucket that was ever dropped would leave a count.
+    for (const [count] of this.#undo) {
+      if (count.bytes > 0) continue;
+      for (const space of this.#spaces) space.counts = new Map(entriesWithRows(space));
+      break;
+    }
     this.#undo.clear();
   }
 

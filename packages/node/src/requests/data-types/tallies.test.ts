@@ -12,6 +12,7 @@ import {
 import { expect, test } from "vitest";
 import { type Failure, failure } from "../../wire/failure.ts";
 import { Tallies } from "./tallies.ts";
+import type { TallyWrite } from "./tally-write.ts";
 
 const ROW = Uint8Array.of(1);
 const WRITTEN = create(UpdateResponseSchema);
@@ -75,6 +76,34 @@ test("after a write in doubt, a new tally begins", async () => {
   const [before, after] = sent.map(({ text }) => text.split(" "));
   expect(after!.slice(1)).toEqual(["1", "1"]);
   expect(after![0]).not.toBe(before![0]);
+});
+
+test("writes in doubt that are confirmed later leave no more than two series, and all count once", async () => {
+  const time = new VirtualTime();
+  const tallies = new Tallies(time, time, new SeededRandom(1));
+  const totals = new Map<string, number>();
+  const storing =
+    (answer: UpdateResponse | Failure) =>
+    async ({ changes }: UpdateRequest) => {
+      const [series, , total] = String(changes[0]!.act.value).split(":");
+      totals.set(series!, Number(total));
+      return answer;
+    };
+  const request = create(UpdateRequestSchema, {
+    changes: [{ act: { case: "increment", value: 1 } }],
+  });
+  const inDoubt = storing(failure(Error_Code.IN_DOUBT, "who knows"));
+  for (let turn = 0; turn < 10; turn++) {
+    let write!: TallyWrite;
+    await tallies.count(ROW, request, 1_000, inDoubt, (each) => {
+      write = each;
+    });
+    await write.confirm(inDoubt);
+    await tallies.count(ROW, request, 1_000, storing(WRITTEN));
+    await Promise.all([write.confirm(storing(WRITTEN)), write.confirm(storing(WRITTEN))]);
+  }
+  expect(totals.size).toBe(2);
+  expect([...totals.values()].reduce((sum, total) => sum + total)).toBe(20);
 });
 
 test("an increment whose time is over when its turn comes is not counted", async () => {

@@ -41,6 +41,10 @@ interface Series {
   /** Requests without an answer, in the order in which they came. */
   readonly waiting: Set<Waiting>;
   isWriting: boolean;
+  /** Earlier series whose last write was in doubt, and was confirmed later. They can go on. */
+  confirmed?: Pick<Series, "id" | "number" | "totals">[];
+  /** When its window ends. Undefined: never. */
+  readonly expiresAtMs: number | undefined;
 }
 
 /** The series of this many keys are remembered. The next increment of a forgotten one begins a new series. */
@@ -51,7 +55,8 @@ const KEYS_MAX = 100_000;
  * `@coterie/data-types`), and writes its totals in place of the increments.
  *
  * Invariant: the tallies of a series are written one after the other, and each includes the one before. So if it is not
- * known whether a write got through, the series ends, and a new one begins. Each window of a counter that expires has
+ * known whether a write got through, the series stops, and another one takes its place. Each new series stays in the
+ * row for good, so one whose last write was confirmed later is used again. Each window of a counter that expires has
  * its own series too, because a tally with a later expiry would keep the counts before it.
  *
  * Increments of one key that arrive during a write go into the next one together. So a busy counter takes many of them.
@@ -90,7 +95,8 @@ export class Tallies {
       const known = windowOf(request) === undefined ? this.#lasting : this.#windows;
       // Local increments have their own series, so that they never wait behind one that needs another region.
       const name = `${toHex(row)} ${windowOf(request)} ${isForEachRegion(request)}`;
-      const series = this.#seriesOf(known, name);
+      const series = known.get(name) ?? this.#newSeries(request);
+      this.#keep(known, name, series);
       const waiting: Waiting = { request, deadlineMs, send, onWrite, answer };
       series.waiting.add(waiting);
       if (series.isWriting) {
@@ -139,6 +145,7 @@ export class Tallies {
         if (act.case === "increment") sums.set(name, (sums.get(name) ?? 0n) + BigInt(act.value));
       }
     }
+    if (series.number === 0) Object.assign(series, series.confirmed?.pop());
     const totals = totalsWith(series.totals, sums);
     if (totals === undefined) {
       return failure(Error_Code.INVALID, "the counter would leave the whole numbers up to 2^53");
@@ -161,21 +168,36 @@ export class Tallies {
     for (const each of together) each.onWrite?.(write);
     const answer = await write.answer;
     if (!isFailure(answer)) series.totals = totals;
-    else if (isInDoubt(answer)) this.#begin(series);
+    else if (isInDoubt(answer)) {
+      const stopped = { id: series.id, number: series.number, totals };
+      write.onConfirmed = () => {
+        series.confirmed = [...(series.confirmed ?? []), stopped];
+      };
+      this.#begin(series);
+    }
     return answer;
   }
 
-  #seriesOf(known: Map<string, Series>, key: string): Series {
-    const series = known.get(key) ?? this.#begin({ waiting: new Set(), isWriting: false });
+  /** Also forgets the windows that have ended before that of this request began. */
+  #newSeries(request: UpdateRequest): Series {
+    const expiresAtMs = windowOf(request);
+    const begunMs = (expiresAtMs ?? 0) - (request.ttlMs ?? Number.POSITIVE_INFINITY);
+    for (const [name, oldest] of this.#windows) {
+      if (oldest.isWriting || oldest.expiresAtMs! >= begunMs) break;
+      this.#windows.delete(name);
+    }
+    return this.#begin({ waiting: new Set(), isWriting: false, expiresAtMs });
+  }
+
+  #keep(known: Map<string, Series>, key: string, series: Series): void {
     known.delete(key);
     known.set(key, series);
     for (const oldest of surplusKeys(known, this.#keysMax)) {
       if (!known.get(oldest)!.isWriting) known.delete(oldest);
     }
-    return series;
   }
 
-  #begin(series: Pick<Series, "waiting" | "isWriting">): Series {
+  #begin(series: Pick<Series, "waiting" | "isWriting" | "expiresAtMs">): Series {
     const id = toHex(randomBytes(this.#random, 8));
     return Object.assign(series, { id, number: 0, totals: new Map<string, number>() });
   }

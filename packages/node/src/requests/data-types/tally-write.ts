@@ -13,6 +13,8 @@ export class TallyWrite {
   readonly request: UpdateRequest;
   /** The answer to the last attempt. */
   answer: Promise<Answer>;
+  /** Called once, if a later attempt ends the doubt. */
+  onConfirmed: (() => void) | undefined;
 
   constructor(request: UpdateRequest, send: Send) {
     this.request = request;
@@ -22,8 +24,10 @@ export class TallyWrite {
   /** Sends the write again if it is in doubt. Callers that come at the same time share one attempt. */
   async confirm(send: Send): Promise<Answer> {
     const last = this.answer;
-    if (isInDoubt(await last) && this.answer === last)
+    if (isInDoubt(await last) && this.answer === last) {
       this.answer = attempt({ ...this.request, retry: true }, send);
+      void this.answer.then((answer) => isFailure(answer) || this.onConfirmed?.());
+    }
     return this.answer;
   }
 }

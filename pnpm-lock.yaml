@@ -1543,9 +1543,15 @@ importers:
       '@coterie/merkle-tree':
         specifier: workspace:*
         version: link:../packages/merkle-tree
+      '@coterie/node':
+        specifier: workspace:*
+        version: link:../packages/node
       '@coterie/quorum':
         specifier: workspace:*
         version: link:../packages/quorum
+      '@coterie/rebalance':
+        specifier: workspace:*
+        version: link:../packages/rebalance
       '@coterie/shard-engine':
         specifier: workspace:*
         version: link:../packages/shard-engine

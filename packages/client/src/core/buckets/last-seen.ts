@@ -4,10 +4,16 @@ import { contextOf } from "../requests/key-messages.ts";
 import type { Basis, Seen } from "../result.ts";
 import { type FullKey, idOfKey } from "../values/key.ts";
 
+/** A longer context mostly consists of single dots, with the writes of other clients between them. */
+const LONG_CONTEXT_BYTES = 2_048;
+/** One of this many long contexts causes a read, so that little is lost where reads fail or do not help. */
+const LONG_CONTEXTS_PER_READ = 64;
+
 /** The newest contexts of the keys of a bucket whose nodes compare stamps. */
 export class LastSeen {
   readonly #contexts: Recent<{ seen: Seen; generation: number }>;
   readonly #generation: () => number;
+  #longContexts = 0;
 
   /** `generation` tells that of the bucket. What was seen before a drop does not count. */
   constructor(generation: () => number = () => 0, tableSize?: number) {
@@ -22,6 +28,22 @@ export class LastSeen {
   #get(name: string): Seen | undefined {
     const kept = this.#contexts.get(name);
     return kept?.generation === this.#generation() ? kept.seen : undefined;
+  }
+
+  /**
+   * Keeps the context of a write, which is its basis and its own dot. If the key is never read and others write it too,
+   * that context grows with every write. The context of a read has no gaps, so `read` is called in the background.
+   */
+  keepWritten(key: FullKey, context: Uint8Array, read: () => Promise<Seen>): void {
+    const isLong = context.length > LONG_CONTEXT_BYTES;
+    // The write may have begun before such a read has ended.
+    const before = isLong ? this.of(key)?.context : undefined;
+    this.keep(key, before === undefined ? context : joinContextTokens(before, context));
+    if (!isLong || this.#longContexts++ % LONG_CONTEXTS_PER_READ !== 0) return;
+    read().then(
+      (found) => this.keep(key, found.context),
+      () => {},
+    );
   }
 
   /** An older answer may come after a newer one. What was seen before is not forgotten then. */

@@ -127,7 +127,10 @@ export class MergedBucket<T> extends ReadableBucket<SettledRead<T>, SettledEntry
         const written = raw
           ? await calls.put(operation, key, raw, basis, left())
           : await calls.delete(operation, key, basis, left());
-        return this.#remember(key, written);
+        const { kvClient, bucket } = this.#calls.scope;
+        const read = () => kvClient.get(bucket, key, {});
+        this.#parts.order?.lastSeen.keepWritten(key, written.context, read);
+        return written;
       };
       if (order === undefined) return write();
       if (!order.isTaken(key)) return order.take(key, write, options);

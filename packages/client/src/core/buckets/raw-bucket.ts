@@ -180,7 +180,8 @@ export class RawBucket extends ReadableBucket<RawRead, RawEntry> {
         const written = await ready(limits, (each) =>
           this.#send(operation, key, value, basis(), each),
         );
-        order.lastSeen.keep(key, written.context);
+        const read = () => kvClient.get(this.#parts.bucket, key, {});
+        order.lastSeen.keepWritten(key, written.context, read);
         return written;
       };
       if (!order.isTaken(key)) return order.take(key, () => send(options), options);

@@ -80,7 +80,8 @@ export class TypeUpdates {
         kvClient.update(operation, bucket, key, changes, basis, each, wantValue),
       );
       // No later write needs the dot of a tally, and the context of a busy counter would grow with each of them.
-      if (changes.some(({ act }) => act.case !== "increment")) this.remember(key, written);
+      if (changes.some(({ act }) => act.case !== "increment"))
+        this.#lastSeen.keepWritten(key, written.context, () => kvClient.get(bucket, key, {}));
       return written;
     } catch (error) {
       throw left().ttlMs === undefined ? error : explainGuard(error);

@@ -240,7 +240,10 @@ export function prepareWrite(
   if (mode === "types" && value !== undefined)
     throw invalid(`bucket "${bucket.name}" has data types: change its keys with PATCH`);
   if (mode === undefined && value === undefined)
-    throw new Problem("BUCKET_UNKNOWN", `there is no bucket "${bucket.name}"`);
+    throw new Problem(
+      "BUCKET_UNKNOWN",
+      `there is no bucket "${bucket.name}" to delete from: check its name, or put a key first`,
+    );
   const { key, group, fence, ttl, expiresAt, w } = asked;
   const conditions = [asked["Coterie-Context"], asked["If-Match"], fence];
   const facts = [asked.bucket, group, key, value?.encoding, ttl, expiresAt, ...conditions];

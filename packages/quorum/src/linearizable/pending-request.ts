@@ -133,10 +133,13 @@ abstract class PendingWrite<Outcome> extends PendingRequest<Outcome | Failed | I
 
   giveUp(reason: FailureReason, detail: string): void {
     const { required, received } = this.progress;
-    const doubt = `the change may have been carried out, or may still be: ${detail}`;
     if (this.basedOn !== undefined)
-      this.answer({ type: "inDoubt", required, received, detail: doubt });
+      this.answer({ type: "inDoubt", required, received, detail: this.doubtOf(detail) });
     else this.answer({ type: "failed", reason, required, received, detail });
+  }
+
+  protected doubtOf(detail: string): string {
+    return `the change may have been carried out, or may still be: ${detail}`;
   }
 }
 
@@ -167,6 +170,11 @@ export class PendingStep extends PendingWrite<StepOutcome> {
   ) {
     super(deadlineMs, timers, resolve);
     this.step = step;
+  }
+
+  /** A step in doubt is none for the client: the transaction may still fail for certain. */
+  protected override doubtOf(detail: string): string {
+    return detail;
   }
 }
 

@@ -319,7 +319,7 @@ export function tooLate(cause: CoterieError | undefined): CoterieError {
   const keys = mismatches.map(({ key }) => showKey(key)).join(", ") || "its keys";
   return new CoterieError(
     "UNAVAILABLE",
-    `others write ${keys} all the time, and this transaction came too late each time (nothing was done): let fewer transactions share a key, or allow more time`,
+    `others write ${keys} too, and no time was left to try this transaction again (nothing was done): allow more time, or let fewer transactions share a key`,
     { cause },
   );
 }

@@ -197,6 +197,8 @@ interface Decision {
  * does not grow with each conflict, which would favour the newest transaction.
  */
 const PAUSE_RUNS_MAX = 8;
+const NO_TIME_TO_COMMIT =
+  "the function of this call and its reads have left too little time to commit (nothing was done): raise timeoutMs";
 const RECORD_THE_JOB =
   "read its keys. To repeat a transaction in any process, let it put a key that names the job, and look for that key first";
 
@@ -254,7 +256,7 @@ export class Transactor {
         if ((hasTurn || conflict) && hadMs <= neededMs) throw tooLate(conflict);
         const decision = repeated ?? operation.choose("transaction", await decide(call, wanted));
         if (decision.items.length > 0 && !repeated && left().timeoutMs <= neededMs)
-          throw conflict ? tooLate(conflict) : new CoterieError("UNAVAILABLE", FUNCTION_TOO_SLOW);
+          throw conflict ? tooLate(conflict) : new CoterieError("UNAVAILABLE", NO_TIME_TO_COMMIT);
         const written = decision.items.filter(isWritten).map(({ key }) => turnOf(namesOf(key)));
         const contested = written.find((name) => this.#turns.isTaken(name));
         if (contested !== undefined && mayWait && !repeated) return inTurn(contested);

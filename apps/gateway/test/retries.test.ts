@@ -27,23 +27,27 @@ describe("a request with an Idempotency-Key that comes again at another gateway"
   });
 
   test.each(["put", "commit"])(
-    "gets the first answer of a %s, until the key has forgotten it",
+    "gets the first answer of a %s, until both the key and that gateway have forgotten it",
     async (kind) => {
       const path = `linearizable/keys/${kind}`;
-      const { version } = (await world.one.send(`PUT ${path}`, {}, [0])).json;
-      const write = (client: "one" | "other", value: number) =>
+      const overwrite = async (): Promise<number> =>
+        (await world.one.send(`PUT ${path}`, {}, ["later"])).json.version;
+      const write = (client: "one" | "other", value: number, version: number) =>
         kind === "put"
           ? world[client].send(`PUT ${path}`, { ...once("b"), "if-match": `"${version}"` }, [value])
           : world[client].send("POST linearizable/commit", once("b"), [
               { put: kind, value: [value], ifVersion: version },
               { put: "beside", value },
             ]);
-      const first = await write("one", 1);
-      await world.one.send(`PUT ${path}`, {}, ["later"]);
-      expect((await write("other", 1)).json.version).toBe(first.json.version);
-      expect((await write("other", 2)).status).toBe(412);
-      for (let i = 0; i < 9; i++) await world.one.send(`PUT ${path}`, {}, ["later"]);
-      expect((await write("other", 1)).json).toMatchObject({
+      const begun = await overwrite();
+      const first = await write("one", 1, begun);
+      const later = await overwrite();
+      expect((await write("other", 1, begun)).json.version).toBe(first.json.version);
+      expect((await write("other", 2, begun)).status).toBe(412);
+      expect((await write("one", 3, later)).status).toBe(200);
+      for (let i = 0; i < 9; i++) await overwrite();
+      expect((await write("other", 1, begun)).json.version).toBe(first.json.version);
+      expect((await write("other", 3, later)).json).toMatchObject({
         status: 409,
         inDoubt: true,
         retryable: false,

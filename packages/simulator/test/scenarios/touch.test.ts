@@ -222,7 +222,7 @@ it("a bucket object that has no touch tells plain JavaScript what to do", async 
   await begin();
   const store = await connect();
   for (const [bucket, advice] of [
-    [store.bucket("a"), 'merge: "lww"'],
+    [store.bucket("a"), 'mode: "lww"'],
     [store.bucket("b", { type: counter() }), "add an entry again"],
     [store.bucket("c", { mode: "linearizable" }), "ifVersion"],
   ] as const) {

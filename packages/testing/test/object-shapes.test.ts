@@ -35,6 +35,13 @@ const uses = stores.map((store, index) => {
     await counters.get(key);
     await linearizable.put(key, 1, { ifVersion: 0 });
     await linearizable.update(key, (value) => value + 1);
+    await linearizable.atomic().put(key + "a", 1).put(key + "b", 1).commit();
+    await linearizable.transact(async (tx) => {
+      await tx.get(key);
+      tx.put(key + "a", (await tx.get(key + "b")) + 1);
+      tx.delete(key + "b");
+    });
+    await lww.update(key, (value) => value + 1);
   };
 });
 for (let round = -20; round < ${ROUNDS}; round++) {

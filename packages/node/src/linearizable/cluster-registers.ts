@@ -156,15 +156,15 @@ export class ClusterRegisters implements Registers {
 
   async #forward(node: NodeId, { row }: LinearizableKey, question: Question, patienceMs: number) {
     const { peers, ringGossip } = this.#parts;
-    const call = create(TransactionStepSchema, {
-      ...question,
+    const fields = {
       type: question.type === "release" ? "finish" : question.type,
       intent: "intent" in question ? encodeIntent(question.intent) : NOTHING,
       others: "others" in question ? [...question.others] : [],
       bucket: bucketNameOf(row)!,
       row,
       timeoutMs: Math.ceil(patienceMs * COORDINATOR_SHARE),
-    });
+    };
+    const call = create(TransactionStepSchema, Object.assign({}, question, fields));
     const asked = await askPeer(peers, node, "transactionStep", call, patienceMs, {
       isDeadline: true,
     });

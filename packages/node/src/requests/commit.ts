@@ -102,7 +102,7 @@ function whyInvalid(request: CommitRequest, valueBytesMax: number): string | und
         ? (whyValueTooLarge(value, valueBytesMax) ??
           whyInvalidEncoding(encoding) ??
           whyInvalidValue(each) ??
-          whyInvalidExpiry({ ...each, clientWallMs }))
+          whyInvalidExpiry({ clientWallMs, ...each }))
         : undefined) ??
       (names.has(name) ? `it is the same as key ${names.get(name)}: name each once` : undefined);
     if (why !== undefined) return `key ${i + 1} of the transaction: ${why}`;
@@ -160,7 +160,7 @@ async function resolve(
     traffic.countRow(row, { writes: isWritten(each), isKey: true, isGroup: group.length > 0 });
     if (!isWritten(each))
       return { row, n: bucket.n, ifVersion, write: undefined, isReturned: action === Action.READ };
-    const put = { ...each, begunAtMs, clientWallMs };
+    const put = { begunAtMs, clientWallMs, ...each };
     fixExpiry(put, clockCheck);
     const content =
       action === Action.PUT ? { writtenAtMs: clock.nowMs(), ...contentOf(put) } : undefined;

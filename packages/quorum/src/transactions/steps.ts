@@ -139,15 +139,15 @@ export function applyStep(
     }
     case "finish":
       if (before.intent?.attempt.id !== step.id) return done;
-      return { ...done, state: finished(before, step.version) };
+      return { state: finished(before, step.version), ...done };
     case "release":
       if (before.intent?.attempt.id !== step.id) return done;
-      return { ...done, state: withoutIntentOf(before, step) };
+      return { state: withoutIntentOf(before, step), ...done };
     case "forget": {
       const { commits, ...rest } = before;
       if (commits === undefined) return done;
       const others = commits.filter(({ id }) => id !== step.id);
-      return { ...done, state: others.length === 0 ? rest : { ...rest, commits: others } };
+      return { state: others.length === 0 ? rest : { ...rest, commits: others }, ...done };
     }
     case "recall": {
       const version = versionMadeBy(before, step.operationId);
@@ -174,7 +174,7 @@ function intend(
   const bytes = bytesOf(before) + bytesOf(intent.write);
   return bytes > VALUES_BYTES_MAX
     ? { type: "tooLarge" }
-    : { ...intended, state: { ...before, intent } };
+    : { state: Object.assign({}, before, { intent }), ...intended };
 }
 
 /**
@@ -245,7 +245,7 @@ function withListed(
 ): LinearizableState {
   if (others.length === 0) return state;
   const listed = { id: attempt.id, operationId, version, atUs: attempt.ticket.atUs, rows: others };
-  return { ...state, commits: [...(state.commits ?? []), listed] };
+  return Object.assign({}, state, { commits: [...(state.commits ?? []), listed] });
 }
 
 function withoutIntentOf(state: LinearizableState, { id }: Pick<Attempt, "id">): LinearizableState {
@@ -259,5 +259,5 @@ function withClosed(
   { ticket }: Attempt,
 ): LinearizableState & { readonly closed: Ticket } {
   const { closed = ticket } = state;
-  return { ...state, closed: compareTickets(ticket, closed) > 0 ? ticket : closed };
+  return Object.assign({}, state, { closed: compareTickets(ticket, closed) > 0 ? ticket : closed });
 }

@@ -31,8 +31,8 @@ export const TRANSACTION_MUTATIONS: readonly Mutation[] = [
     "transactions, lock, then check: without feature level 6, a checked key gets no intent",
     edit(
       STEPS,
-      "{ ...intended, state: { ...before, intent } }",
-      "intent.write ? { ...intended, state: { ...before, intent } } : intended",
+      "{ state: Object.assign({}, before, { intent }), ...intended }",
+      "intent.write ? { state: Object.assign({}, before, { intent }), ...intended } : intended",
     ),
   ),
   mutationShownBy(

@@ -130,7 +130,7 @@ export class BucketWithCodec<T> {
       try {
         return await (value === undefined
           ? this.delete(operation, key, basis, options)
-          : this.put(operation, key, value, basis, { ...options, ...terms }));
+          : this.put(operation, key, value, basis, Object.assign({}, options, terms)));
       } catch (error) {
         const isRefused = error instanceof CoterieError && error.code === "UNAVAILABLE";
         if (!isRefused || again <= 0 || left().timeoutMs <= TIME_MS_MIN) throw error;

@@ -251,7 +251,7 @@ export class LinearizableBucket<T> extends ReadableBucket<
     // A write in doubt is sent again as it was. Only if it has failed for good is the update decided anew.
     const nextWrite = async (operation: Operation) => {
       const { value, terms } = operation.recall("update") ?? (await decide(operation));
-      return () => keys.write(operation, bucket, ownKey, value, { ...left(), ...terms });
+      return () => keys.write(operation, bucket, ownKey, value, Object.assign({}, left(), terms));
     };
     const update = (operation: Operation): Promise<VersionedWrite> =>
       turns.take(name, () => keys.untilFirst(ownKey, left(), () => nextWrite(operation)), left());

@@ -98,7 +98,7 @@ export class Atomic<T> {
     const commit = async (operation: Operation): Promise<Committed> => {
       const encoding = Promise.all(steps.map(({ encoded }) => encoded));
       const values = await waitInTime(encoding, left(), keys.sender, SCHEMA_TOO_SLOW);
-      const items = steps.map((step, i) => ({ ...step, content: values[i]?.content }));
+      const items = steps.map((step, i) => ({ content: values[i]?.content, ...step }));
       return ready({ ...taken, ...left() }, (each) =>
         commits.commit(operation, bucket, items, each),
       );

@@ -159,12 +159,12 @@ export const SDK_MUTATIONS: readonly Mutation[] = [
     edit("client/core/transactions/atomic.js", "known ?? ", ""),
   ),
   mutationShownBy(
-    repeats("at once pay once"),
+    repeats("that share no key"),
     "repeats: two repeats of one operation run at the same time",
     edit(OPERATIONS, "if (subject.isOrdered)", "if (true)"),
   ),
   mutationShownBy(
-    CARELESS,
+    repeats("what others have made of its result"),
     "repeats: an update in doubt is decided anew",
     edit("client/core/buckets/bucket-with-codec.js", 'operation.recall("update") ?? ', ""),
   ),
@@ -176,11 +176,7 @@ export const SDK_MUTATIONS: readonly Mutation[] = [
   mutationShownBy(
     repeats("that others may have replaced"),
     "repeats: another store applies an update to its own result",
-    edit(
-      "client/core/buckets/bucket-with-codec.js",
-      "seen?.follows.includes(operation.id) ?? ",
-      "",
-    ),
+    edit("client/core/buckets/bucket-with-codec.js", "if (!operation.mayBeDone)", "if (true)"),
   ),
   mutationShownBy(
     CARELESS,

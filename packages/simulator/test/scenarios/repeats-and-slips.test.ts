@@ -54,7 +54,9 @@ describe("repeats", () => {
     async (call) => {
       const { bank, rival } = await begin();
       let release: (() => Promise<void>) | undefined;
+      let runs = 0;
       const less = (balance = 0) => {
+        runs++;
         release ??= holdBack("requests");
         return balance - 30;
       };
@@ -75,8 +77,30 @@ describe("repeats", () => {
       for (let i = 0; i < 12; i++) await done(rival.update("alice", (balance) => balance));
       expect(await done<unknown>(pay({ operationId }))).toEqual(first);
       expect(await balanceOf(rival, "alice")).toBe(1_070);
+      expect(runs).toBe(2);
     },
   );
+
+  it("two repeats that share no key make one order, after a repeat that has ended the doubt", async () => {
+    const { bank, rival } = await begin();
+    let release: (() => Promise<void>) | undefined;
+    const lost = async (tx: Transaction<number>) => {
+      tx.put("alice", (await tx.get("alice"))! - 30);
+      release = holdBack("requests");
+    };
+    const { operationId } = await failure(bank.transact(lost, { timeoutMs: 500 }));
+    await done(rival.put("alice", 1));
+    await release!();
+    const refuse = () => Promise.reject(new Error("not now"));
+    await expect(done(bank.transact(refuse, { operationId }))).rejects.toThrow("not now");
+    let orders = 0;
+    const order = () => bank.transact((tx) => tx.put(`order${++orders}`, 30), { operationId });
+    await done(Promise.all([order(), order()]));
+    expect([await balanceOf(rival, "order1"), await balanceOf(rival, "order2")]).toEqual([
+      30,
+      undefined,
+    ]);
+  });
 
   it.each([
     { tableSize: 10_000, told: 150 },
@@ -141,6 +165,23 @@ describe("repeats", () => {
       expect([...reads.values()]).toMatchObject([{ value: 1 }, { value: 101 }]);
     },
   );
+
+  it("the repeat of an update in doubt does not run its function on what others have made of its result", async () => {
+    const { store, other } = await begin();
+    const [mine, theirs] = [store, other].map((each) => each.bucket<number>("b", { mode: "lww" }));
+    await done(mine!.put("k", 0));
+    let release: (() => Promise<void>) | undefined;
+    const add = (sum = 0) => {
+      release ??= holdBack("answers");
+      return sum + 1;
+    };
+    const { operationId, inDoubt } = await failure(mine!.update("k", add, { timeoutMs: 500 }));
+    expect(inDoubt).toBe(true);
+    await release!();
+    await done(theirs!.update("k", (sum) => sum! + 100));
+    await done(mine!.update("k", add, { operationId }));
+    expect(await done(theirs!.get("k"))).toMatchObject({ value: 101 });
+  });
 
   it("the repeat of an lww put in another store does not win over what that store has written since", async () => {
     const { store, other } = await begin();
@@ -265,7 +306,7 @@ describe("a slip inside transact", () => {
       tx.put("alice", 1);
     };
     // In the second run, the outer call has the turn of the key.
-    await done(bank.transact(work));
+    expect(await failure(bank.transact(work))).toBeUndefined();
     expect(new Set(seen)).toEqual(new Set([1]));
     expect(warnings[0]).toContain("tx.put");
   });

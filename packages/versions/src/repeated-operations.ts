@@ -26,7 +26,12 @@ interface Repeated {
  */
 export class RepeatedOperations {
   readonly #byKey = new Map<string, readonly Repeated[]>();
+  readonly #operationsMax: number;
   #count = 0;
+
+  constructor(operationsMax: number = OPERATIONS_MAX) {
+    this.#operationsMax = operationsMax;
+  }
 
   /**
    * Called when an operation that was attempted more than once was acknowledged with this context token. `operationId`
@@ -52,7 +57,7 @@ export class RepeatedOperations {
     this.#byKey.set(key, kept);
     this.#count += kept.length - known.length;
     for (const [oldest, operations] of this.#byKey) {
-      if (this.#count <= OPERATIONS_MAX) break;
+      if (this.#count <= this.#operationsMax) break;
       this.#byKey.delete(oldest);
       this.#count -= operations.length;
     }

@@ -93,12 +93,14 @@ export class KvClient {
   readonly #view: ClusterView;
   readonly #timeoutMs: number;
   /** Writes that were sent more than once, so that nodes may have two versions of them (docs/decisions/0012). */
-  readonly #retried = new RepeatedOperations();
+  readonly #retried: RepeatedOperations;
 
   /** `timeoutMs` is the default time limit of a call. */
   constructor(sender: RequestSender, view: ClusterView, timeoutMs: number, keystream?: Keystream) {
     this.#sender = sender;
     this.#view = view;
+    // Its entries hold no values, so it can keep more of them than the other tables.
+    this.#retried = new RepeatedOperations(5 * sender.tableSize);
     this.bookmarks = new BookmarkedCalls(sender, view, keystream);
     this.#timeoutMs = timeoutMs;
   }

@@ -97,14 +97,21 @@ export class CheckedLoad {
   }
 
   /**
-   * From then on, a further caller for each store moves amounts between two accounts. Each transaction also reads a
-   * key that nobody writes, and counts itself.
+   * From then on, each store moves amounts between the same two accounts. Each transaction also reads a key that
+   * nobody writes, and counts itself. The stores begin each turn together, so they conflict, and the winner waits for
+   * the others. If it went on, it could defeat them until their time is over, because transactions are optimistic.
    */
   async addTransactions(): Promise<void> {
     const opening = accountsOf(this.#stores[0]!).atomic().put("fee", 1);
     await opening.put("from", 0).put("to", 0).commit();
-    const transfers = this.#stores.map((store, caller) => this.#transfer(store, `by ${caller}`));
-    this.#callers = [...this.#callers, ...transfers];
+    const turns = async (): Promise<void> => {
+      for (let turn = 0; !this.#stopped; turn++) {
+        const transfers = this.#stores.map((store, i) => this.#transfer(store, `by ${i}`, turn));
+        await Promise.all(transfers.map((transfer) => this.#attempt(transfer)));
+        await new Promise((resolve) => setTimeout(resolve, 80));
+      }
+    };
+    this.#callers = [...this.#callers, turns()];
   }
 
   /** Resolves when this many more calls have succeeded. */
@@ -155,23 +162,17 @@ export class CheckedLoad {
     }
   }
 
-  async #transfer(store: Store, countKey: string): Promise<void> {
-    const transfer = async (turn: number): Promise<void> => {
-      const [sum, count] = await accountsOf(store).transact(async (tx) => {
-        const keys = ["fee", "from", "to", countKey];
-        const [fee, from, to, count = 0] = await Promise.all(keys.map((key) => tx.get(key)));
-        tx.put("from", from! - fee!);
-        tx.put("to", to! + fee!);
-        tx.put(countKey, turn + 1);
-        return [from! + to!, count];
-      });
-      if (sum !== 0 || count !== turn)
-        this.misses.push(`transfer ${turn} ${countKey}: it finds ${count}, and the sum ${sum}`);
-    };
-    for (let turn = 0; !this.#stopped; turn++) {
-      await this.#attempt(transfer(turn));
-      await new Promise((resolve) => setTimeout(resolve, 80));
-    }
+  async #transfer(store: Store, countKey: string, turn: number): Promise<void> {
+    const [sum, count] = await accountsOf(store).transact(async (tx) => {
+      const keys = ["fee", "from", "to", countKey];
+      const [fee, from, to, count = 0] = await Promise.all(keys.map((key) => tx.get(key)));
+      tx.put("from", from! - fee!);
+      tx.put("to", to! + fee!);
+      tx.put(countKey, turn + 1);
+      return [from! + to!, count];
+    });
+    if (sum !== 0 || count !== turn)
+      this.misses.push(`transfer ${turn} ${countKey}: it finds ${count}, and the sum ${sum}`);
   }
 
   /** Writes siblings, resolves them, deletes the key and writes it again. Stops after any of these steps. */

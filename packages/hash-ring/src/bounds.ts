@@ -1,11 +1,14 @@
 import { assert } from "@coterie/core";
 import type { Owner } from "./owner.ts";
 
-/** `numerator / denominator` partitions for each unit of weight. It is exact, so that all machines agree. */
-interface FillLevel {
+/** A quotient of two integers. It is exact, so that all machines agree. */
+interface Fraction {
   readonly numerator: number;
   readonly denominator: number;
 }
+
+/** So many partitions for each unit of weight. */
+type FillLevel = Fraction;
 
 /** The limits that a placement must keep. They follow from the owners, Q and N alone. */
 export interface Bounds {
@@ -47,6 +50,18 @@ export function boundsOf(owners: readonly Owner[], partitions: number, replicas:
     caps[i] = Math.min(partitions, cap);
   });
   return { copies, zoneRepeats: Math.max(0, copies - zones.length), zoneOf, caps };
+}
+
+/**
+ * Returns the part of all partitions that is the fair share of each owner, as in `boundsOf`: a fraction of at most 1.
+ */
+export function fairParts(owners: readonly Owner[], copies: number): Fraction[] {
+  const { zones, zoneOf } = zonesOf(owners, 1, copies);
+  const levels = zoneLevels(zones, owners, 1, copies);
+  return owners.map(({ weight }, i) => {
+    const { numerator, denominator } = levels[zoneOf[i]!]!;
+    return { numerator: Math.min(denominator, numerator * weight), denominator };
+  });
 }
 
 function zonesOf(
@@ -140,7 +155,7 @@ function heldAt(level: FillLevel, weights: readonly number[], each: number): num
 }
 
 /** ⌈numerator / denominator⌉ exactly, for integers up to 2^53. */
-function ceilingOf(numerator: number, denominator: number): number {
+export function ceilingOf(numerator: number, denominator: number): number {
   const rest = numerator % denominator;
   return (numerator - rest) / denominator + (rest === 0 ? 0 : 1);
 }

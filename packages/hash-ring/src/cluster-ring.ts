@@ -2,6 +2,8 @@ import { assert, isNodeId } from "@coterie/core";
 import { type Owner, ownersById, ownersIn, regionsOf, seatOf } from "./owner.ts";
 import { checkPartitions } from "./partition.ts";
 
+const NAME_FORM = "1 to 64 characters of A-Z a-z 0-9 . _ -";
+
 /** Says why a cluster cannot have this ring. A `Ring` accepts addresses as ids too, but a ring record does not. */
 export function whyNoClusterRing(owners: readonly Owner[], partitions: number): string | undefined {
   for (const owner of owners) {
@@ -10,6 +12,9 @@ export function whyNoClusterRing(owners: readonly Owner[], partitions: number): 
     if (!isNodeId(seatOf(owner))) return `The seat of ${name} is not a node id.`;
     const why = owner.region === undefined ? undefined : whyBadRegionName(owner.region);
     if (why !== undefined) return why;
+    if (owner.cell && !isNodeId(owner.cell)) {
+      return `${JSON.stringify(owner.cell)} is not the name of a cell: use ${NAME_FORM}`;
+    }
   }
   try {
     checkPartitions(partitions);
@@ -25,7 +30,7 @@ export function whyBadRegionName(name: string): string | undefined {
   if (name === "all")
     return 'no region may be named "all": as the home of a bucket, it means all regions';
   if (isNodeId(name)) return undefined;
-  return `${JSON.stringify(name)} is not the name of a region: use 1 to 64 characters of A-Z a-z 0-9 . _ -`;
+  return `${JSON.stringify(name)} is not the name of a region: use ${NAME_FORM}`;
 }
 
 /** Names one of `regions` that cannot hold N copies. A cluster of one region may have fewer owners than N. */

@@ -1,5 +1,6 @@
 import { AssertionError } from "@coterie/core";
 import { type Assignment, NOBODY } from "./assignment.ts";
+import type { Walks } from "./walk.ts";
 
 /** An owner takes `partition` over from `from`, which then has room for another one. */
 interface Handover {
@@ -17,12 +18,12 @@ interface Handover {
  */
 export function makeRoom(
   assignment: Assignment,
-  orders: Uint16Array,
+  walks: Walks,
   needy: number,
   partitions: number,
 ): void {
   const reachedBy = new Map<number, Handover>();
-  let owner = searchRoom(assignment, orders, needy, partitions, reachedBy);
+  let owner = searchRoom(assignment, walks, needy, partitions, reachedBy);
   while (owner !== NOBODY) {
     const { partition, from } = reachedBy.get(owner)!;
     assignment.put(partition, from, owner);
@@ -33,15 +34,13 @@ export function makeRoom(
 /** Returns the nearest owner with room. `reachedBy` then leads from it back to the partition `needy`. */
 function searchRoom(
   assignment: Assignment,
-  orders: Uint16Array,
+  walks: Walks,
   needy: number,
   partitions: number,
   reachedBy: Map<number, Handover>,
 ): number {
-  const count = orders.length / partitions;
   const queue: number[] = [];
-  for (let i = 0; i < count; i++) {
-    const owner = orders[needy * count + i]!;
+  for (const owner of walks(needy)) {
     if (!assignment.mayTake(needy, NOBODY, owner)) continue;
     reachedBy.set(owner, { partition: needy, from: NOBODY });
     queue.push(owner);
@@ -49,8 +48,7 @@ function searchRoom(
   for (const from of queue) {
     for (let partition = 0; partition < partitions; partition++) {
       if (!assignment.holds(from, partition)) continue;
-      for (let i = 0; i < count; i++) {
-        const owner = orders[partition * count + i]!;
+      for (const owner of walks(partition)) {
         if (reachedBy.has(owner) || !assignment.mayTake(partition, from, owner)) continue;
         reachedBy.set(owner, { partition, from });
         if (!assignment.isFull(owner)) return owner;

@@ -21,6 +21,11 @@ export interface Owner {
   /** A group of zones that is far from the others, and holds N copies of its own. All owners have one, or none has. */
   readonly region?: string;
   /**
+   * A group of owners that share their partitions with each other only. The owners without one form a cell, too. Each
+   * region has cells of its own. A `Ring` reads this field only with the option `cells`.
+   */
+  readonly cell?: string;
+  /**
    * The id whose tokens this owner uses. An owner that replaced another one keeps that one's tokens, so that nothing
    * else moves. If absent, the owner's own id. No two owners share a seat.
    */
@@ -31,7 +36,7 @@ export interface Owner {
 export type OwnerInput = Pick<Owner, "id"> & Partial<Owner>;
 
 /** Only for warnings. `ownerOf` checks the values. */
-const FIELDS: OptionRules<Omit<Owner, "region" | "seat">> = {
+const FIELDS: OptionRules<Omit<Owner, "region" | "cell" | "seat">> = {
   id: { ...OPTION.any, otherNames: ["name", "address", "host", "url"] },
   weight: { ...OPTION.any, otherNames: ["vnodes", "virtualNodes", "tokens"] },
   zone: { ...OPTION.any, otherNames: ["rack", "az"] },
@@ -43,15 +48,21 @@ const MAX_WEIGHT = 100;
 
 /**
  * Returns the owners with their defaults, sorted by id, so that a ring does not depend on the order of the input.
- * Throws a `RangeError` if the input is no valid set of owners.
+ * Throws a `RangeError` if the input is no valid set of owners. Without `hasCells`, a field `cell` is the caller's own,
+ * and is dropped.
  */
-export function ownersById(inputs: readonly (OwnerInput | string)[]): readonly Owner[] {
+export function ownersById(
+  inputs: readonly (OwnerInput | string)[],
+  hasCells = false,
+): readonly Owner[] {
   if (!Array.isArray(inputs)) throw new RangeError("The owners of a ring must be an array.");
   if (inputs.length === 0) throw new RangeError("A ring needs at least one owner.");
   if (inputs.length > MAX_OWNERS) {
     throw new RangeError(`A ring has at most ${MAX_OWNERS} owners, not ${inputs.length}.`);
   }
-  const owners = inputs.map(ownerOf).sort((a, b) => (a.id < b.id ? -1 : a.id > b.id ? 1 : 0));
+  const owners = inputs
+    .map((input) => ownerOf(input, hasCells))
+    .sort((a, b) => (a.id < b.id ? -1 : a.id > b.id ? 1 : 0));
   for (let i = 1; i < owners.length; i++) {
     if (owners[i]!.id !== owners[i - 1]!.id) continue;
     throw new RangeError(`The owner ${JSON.stringify(owners[i]!.id)} is named twice.`);
@@ -83,7 +94,7 @@ export function ownersIn(owners: readonly Owner[], name: string): Owner[] {
 }
 
 /** The id whose tokens the owner uses. */
-export function seatOf({ id, seat = id }: Owner): NodeId {
+export function seatOf({ id, seat = id }: Pick<Owner, "id" | "seat">): NodeId {
   return seat;
 }
 
@@ -100,7 +111,7 @@ export function withoutRegion(owner: OwnerInput | string): OwnerInput | string {
     : { ...owner, id: owner.id, region: "" };
 }
 
-function ownerOf(input: OwnerInput | string): Owner {
+function ownerOf(input: OwnerInput | string, hasCells: boolean): Owner {
   if (Array.isArray(input))
     throw new RangeError("An owner is no array. Pass each one as an argument of its own.");
   const given: OwnerInput = typeof input === "object" && input !== null ? input : { id: input };
@@ -118,11 +129,16 @@ function ownerOf(input: OwnerInput | string): Owner {
     throw new RangeError(`The seat of ${name} is not a node id.`);
   }
   if (typeof region !== "string") throw new RangeError(`The region of ${name} must be a string.`);
+  const { cell = "" } = hasCells ? given : {};
+  if (cell !== "" && !isNodeName(cell)) {
+    throw new RangeError(`The cell of ${name} is not a name. Use ${NODE_NAME_FORM}.`);
+  }
   return Object.freeze({
     id,
     weight,
     zone,
     ...(seat !== id && { seat }),
     ...(region !== "" && { region }),
+    ...(cell !== "" && { cell }),
   });
 }

@@ -2,22 +2,31 @@ import { xxh64 } from "@coterie/core";
 import { Assignment, NOBODY } from "./assignment.ts";
 import type { Bounds } from "./bounds.ts";
 import { makeRoom } from "./make-room.ts";
+import type { Walks } from "./walk.ts";
 
 /**
  * Places the partitions one after the other. Each takes the first owners on its walk that are not full. While there are
  * unused zones, it skips owners in zones that it has already (consistent hashing with bounded loads, Mirrokni, Thorup
- * and Zadimoghaddam 2018). `orders` is what `walkOrders` returns.
+ * and Zadimoghaddam 2018).
+ *
+ * With several `passes`, all partitions take what they can get on their first walks before any begins its second.
  */
-export function placeBounded(orders: Uint16Array, bounds: Bounds, partitions: number): Assignment {
-  const count = bounds.caps.length;
+export function placeBounded(
+  passes: readonly Walks[],
+  bounds: Bounds,
+  partitions: number,
+): Assignment {
   const assignment = new Assignment(bounds, partitions);
-  for (const partition of inHashedOrder(partitions)) {
-    for (let i = 0; i < count && !assignment.isComplete(partition); i++) {
-      const owner = orders[partition * count + i]!;
-      if (assignment.isFull(owner) || !assignment.mayTake(partition, NOBODY, owner)) continue;
-      assignment.put(partition, NOBODY, owner);
+  for (const walks of passes) {
+    for (const partition of inHashedOrder(partitions)) {
+      for (const owner of walks(partition)) {
+        if (assignment.isComplete(partition)) break;
+        if (assignment.isFull(owner) || !assignment.mayTake(partition, NOBODY, owner)) continue;
+        assignment.put(partition, NOBODY, owner);
+      }
+      if (walks !== passes.at(-1)) continue;
+      while (!assignment.isComplete(partition)) makeRoom(assignment, walks, partition, partitions);
     }
-    while (!assignment.isComplete(partition)) makeRoom(assignment, orders, partition, partitions);
   }
   return assignment;
 }

@@ -8,7 +8,7 @@ import {
   isNodeId,
   type NodeId,
 } from "@coterie/core";
-import { FEATURE_LEVEL } from "./feature-level.ts";
+import { CELLS_LEVEL, FEATURE_LEVEL } from "./feature-level.ts";
 import type { Owner } from "./owner.ts";
 
 /** The format of records of level 1. */
@@ -225,10 +225,13 @@ function readLevel(reader: ByteReader): number {
 
 function writeOwners(writer: ByteWriter, owners: readonly Owner[], level: number): void {
   writer.varint(owners.length);
-  for (const { id, weight, zone, seat = id, region } of [...owners].sort(byId)) {
+  for (const { id, weight, zone, seat = id, region, cell = "" } of [...owners].sort(byId)) {
     assert(isNodeId(id) && isNodeId(seat), `"${id}" or "${seat}" is not a node id`);
     writer.block(encodeUtf8(id)).varint(weight).block(encodeUtf8(zone)).block(encodeUtf8(seat));
     writeRegion(writer, region, level);
+    assert(cell === "" || isNodeId(cell), `"${cell}" cannot name a cell`);
+    if (level >= CELLS_LEVEL) writer.block(encodeUtf8(cell));
+    else assert(cell === "", `cells need feature level ${CELLS_LEVEL}`);
   }
 }
 
@@ -253,6 +256,8 @@ function readOwners(reader: ByteReader, level: number): Owner[] {
     const zone = decodeUtf8(reader.block());
     const seat = readId(reader);
     const region = readRegion(reader, level);
+    const cell = level >= CELLS_LEVEL ? decodeUtf8(reader.block()) : "";
+    if (cell !== "" && !isNodeId(cell)) throw new CodecError(`a ring record with a cell "${cell}"`);
     if (weight < 1 || weight > 100) throw new CodecError(`an owner of weight ${weight}`);
     owners.push({
       id,
@@ -260,6 +265,7 @@ function readOwners(reader: ByteReader, level: number): Owner[] {
       zone,
       ...(seat !== id && { seat }),
       ...(region !== "" && { region }),
+      ...(cell !== "" && { cell }),
     });
   }
   if (!isAscending(owners.map(({ id }) => id))) throw new CodecError("owners out of order");

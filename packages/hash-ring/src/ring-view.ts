@@ -231,7 +231,8 @@ function buildOrReuseRing(
 ): Ring {
   const cacheKey = `${partitions} ${replicas} ${isSpread} ${JSON.stringify(owners)}`;
   const ring =
-    cache.get(cacheKey) ?? Ring.buildByRegion(owners, { partitions, replicas }, isSpread);
+    cache.get(cacheKey) ??
+    Ring.buildByRegion(owners, { partitions, replicas, cells: true }, isSpread);
   // The last entry of the map is the one that was used last.
   cache.delete(cacheKey);
   cache.set(cacheKey, ring);

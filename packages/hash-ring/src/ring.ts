@@ -1,7 +1,8 @@
 import type { NodeId } from "@coterie/core";
 import { checkOptions, OPTION, type OptionRules } from "@coterie/core/internal";
 import type { Assignment } from "./assignment.ts";
-import { type Bounds, boundsOf } from "./bounds.ts";
+import type { Bounds } from "./bounds.ts";
+import { planOf } from "./cells.ts";
 import { plainKeyToken } from "./key-token.ts";
 import {
   checkIds,
@@ -15,7 +16,6 @@ import {
 } from "./owner.ts";
 import { checkPartitions, partitionOf } from "./partition.ts";
 import { placeBounded } from "./place-bounded.ts";
-import { walkOrders } from "./walk.ts";
 
 /** The options of a ring, besides its owners. */
 export interface RingOptions {
@@ -23,12 +23,15 @@ export interface RingOptions {
   readonly partitions: number;
   /** N, how many replicas each partition has: a positive integer. May exceed the number of owners. */
   readonly replicas: number;
+  /** Keeps the replicas of each partition among owners of one `cell`. By default, that field of an owner is ignored. */
+  readonly cells?: boolean | undefined;
 }
 
 /** The constructor checks the ranges. */
 const RULES: OptionRules<RingOptions> = {
   partitions: { ...OPTION.number, otherNames: ["q", "slots"] },
   replicas: { ...OPTION.number, otherNames: ["n", "copies", "replicationFactor"] },
+  cells: OPTION.flag,
 };
 
 /**
@@ -53,6 +56,7 @@ export class Ring {
   readonly #primaries: readonly (readonly NodeId[])[];
   readonly #partitionsOf: ReadonlyMap<NodeId, readonly number[]>;
   readonly #caps: ReadonlyMap<NodeId, number>;
+  readonly #options: RingOptions;
 
   /**
    * Builds the ring of these owners. Memory grows with Q × owners. Time grows with that as well, and with the number of
@@ -63,9 +67,9 @@ export class Ring {
    */
   static build(owners: readonly (OwnerInput | string)[], options: Partial<RingOptions> = {}): Ring {
     checkOptions("Ring.build", options, RULES);
-    const { partitions = 4096, replicas = 1 } = options;
+    const { partitions = 4096, replicas = 1, cells } = options;
     const plain = Array.isArray(owners) ? owners.map(withoutRegion) : owners;
-    return new Ring(ownersById(plain), partitions, replicas);
+    return new Ring(plain, { partitions, replicas, cells });
   }
 
   /**
@@ -78,15 +82,15 @@ export class Ring {
     isSpread = false,
   ): Ring {
     checkOptions("Ring.buildByRegion", options, RULES);
-    return new Ring(ownersById(owners), options.partitions, options.replicas, isSpread);
+    return new Ring(owners, options, isSpread);
   }
 
   private constructor(
-    owners: readonly Owner[],
-    partitions: number,
-    replicas: number,
+    inputs: readonly (OwnerInput | string)[],
+    { partitions, replicas, cells }: RingOptions,
     isSpread = false,
   ) {
+    const owners = ownersById(inputs, cells);
     checkPartitions(partitions);
     if (!Number.isSafeInteger(replicas) || replicas < 1) {
       throw new RangeError(`The number of replicas must be a positive integer, not ${replicas}.`);
@@ -94,6 +98,7 @@ export class Ring {
     this.owners = owners;
     this.partitions = partitions;
     this.replicas = replicas;
+    this.#options = { partitions, replicas, cells };
     const { caps, primaries, lists } = combine(
       regionsOf(owners).map((region) => place(ownersIn(owners, region), partitions, replicas)),
       isSpread ? (lists) => interleave(lists).slice(0, replicas) : (lists) => lists.flat(),
@@ -128,14 +133,14 @@ export class Ring {
   with(...owners: readonly (OwnerInput | string)[]): Ring {
     const hasRegions = this.owners[0]!.region !== undefined;
     const all = [...this.owners, ...(hasRegions ? owners : owners.map(withoutRegion))];
-    return new Ring(ownersById(all), this.partitions, this.replicas);
+    return new Ring(all, this.#options);
   }
 
   /** A new ring without these owners. Ids of other nodes are ignored. */
   without(...ids: readonly NodeId[]): Ring {
     checkIds(ids);
     const others = this.owners.filter(({ id }) => !ids.includes(id));
-    return new Ring(ownersById(others), this.partitions, this.replicas);
+    return new Ring(others, this.#options);
   }
 
   /**
@@ -191,12 +196,10 @@ interface Placed {
 function place(owners: readonly Owner[], partitions: number, replicas: number): Placed {
   // Sorted by seat, so that an owner that replaces another one takes its place in every respect.
   const seated = [...owners].sort((a, b) => (seatOf(a) < seatOf(b) ? -1 : 1));
-  const bounds = boundsOf(seated, partitions, replicas);
-  const orders = walkOrders(seated, partitions);
-  const assignment = placeBounded(orders, bounds, partitions);
+  const { bounds, passes, walks } = planOf(seated, partitions, replicas);
+  const assignment = placeBounded(passes, bounds, partitions);
   const lists = Array.from({ length: partitions }, (_, partition) => {
-    const walk = orders.subarray(partition * owners.length, (partition + 1) * owners.length);
-    return inOrderOfPreference(walk, partition, assignment, bounds).map(
+    return inOrderOfPreference(walks(partition), partition, assignment, bounds).map(
       (owner) => seated[owner]!.id,
     );
   });

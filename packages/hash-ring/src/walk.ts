@@ -4,6 +4,12 @@ import { type Owner, seatOf } from "./owner.ts";
 /** Tokens of an owner of weight 1. With more, loads are more even, but a ring takes longer to build. */
 const TOKENS_PER_WEIGHT = 128;
 
+/** What has virtual nodes: an owner, or a cell. The weight of a cell may be a fraction. */
+export type Weighted = Pick<Owner, "id" | "weight" | "seat">;
+
+/** Returns the indexes of the owners that a partition may take, in the order in which it asks them. */
+export type Walks = (partition: number) => Uint16Array;
+
 const RING = 0x1_0000_0000;
 
 /**
@@ -15,7 +21,7 @@ const RING = 0x1_0000_0000;
  * front of a list. So the list always has the order of a clockwise walk from the present token, and a light owner among
  * heavy ones causes no long walk.
  */
-export function walkOrders(owners: readonly Owner[], partitions: number): Uint16Array {
+export function walkOrders(owners: readonly Weighted[], partitions: number): Uint16Array {
   const tokens = sortedTokens(owners, TOKENS_PER_WEIGHT);
   const count = owners.length;
   const orders = new Uint16Array(partitions * count);
@@ -29,20 +35,25 @@ export function walkOrders(owners: readonly Owner[], partitions: number): Uint16
   return orders;
 }
 
+/** The walks in `orders`, which is what `walkOrders` returns for `count` owners. */
+export function walksIn(orders: Uint16Array, count: number): Walks {
+  return (partition) => orders.subarray(partition * count, (partition + 1) * count);
+}
+
 /**
  * Returns all tokens in ring order. Each is the integer position × owners + owner, below 2^42, so that sorting is fast
  * and needs no comparator. 32 bits of the position are enough, because partitions use no more. If two tokens have the
  * same position, the first owner comes first.
  */
-export function sortedTokens(owners: readonly Owner[], tokensPerWeight: number): Float64Array {
-  const total = owners.reduce((sum, owner) => sum + owner.weight * tokensPerWeight, 0);
-  const tokens = new Float64Array(total);
+export function sortedTokens(owners: readonly Weighted[], tokensPerWeight: number): Float64Array {
+  const counts = owners.map(({ weight }) => Math.ceil(weight * tokensPerWeight));
+  const tokens = new Float64Array(counts.reduce((sum, count) => sum + count, 0));
   let filled = 0;
   owners.forEach((owner, index) => {
     const seat = seatOf(owner);
     const name = virtualNodeName(seat);
     const view = new DataView(name.buffer);
-    for (let i = 0; i < owner.weight * tokensPerWeight; i++) {
+    for (let i = 0; i < counts[index]!; i++) {
       view.setUint32(seat.length + 1, i);
       tokens[filled++] = xxh64(name).high * owners.length + index;
     }

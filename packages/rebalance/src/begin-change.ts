@@ -18,7 +18,7 @@ export type ChangeRequest =
   | { readonly kind: "join"; readonly nodes: readonly Owner[] }
   /** Working owners hand over their data. They may join again later. */
   | { readonly kind: "leave"; readonly nodes: readonly NodeId[] }
-  /** A member takes the place, weight, zone and region of an owner that will not come back. */
+  /** A member takes the place, weight, zone, region and cell of an owner that will not come back. */
   | ({ readonly kind: "replace" } & Replacement)
   /**
    * Members take the places of several owners that were lost together. In separate changes, each would wait for the
@@ -257,10 +257,10 @@ function byId(owners: readonly Owner[]): readonly Owner[] {
 function sameOwners(a: readonly Owner[], b: readonly Owner[]): boolean {
   return (
     a.length === b.length &&
-    a.every(({ id, weight, zone, seat }, i) => {
+    a.every(({ id, weight, zone, seat, cell }, i) => {
       const other = b[i]!;
       const same = id === other.id && weight === other.weight && zone === other.zone;
-      return same && seat === other.seat;
+      return same && seat === other.seat && cell === other.cell;
     })
   );
 }

@@ -25,9 +25,10 @@ function ringToJson({ epoch, partitions, n, owners }: GetRingResponse) {
     epoch,
     partitions,
     n,
-    owners: owners.map(({ id, region, zone, weight, replicas, share, fair }) => ({
+    owners: owners.map(({ id, region, cell, zone, weight, replicas, share, fair }) => ({
       id,
       region,
+      cell,
       zone,
       weight,
       replicas,
@@ -41,10 +42,12 @@ function printRing(terminal: Terminal, { epoch, partitions, n, owners }: GetRing
   const { dim } = colors(terminal);
   const zones = owners.some(({ zone }) => zone !== "");
   const regions = owners.some(({ region }) => region !== undefined);
+  const cells = owners.some(({ cell }) => cell !== undefined);
   const byRegion = owners.toSorted(({ region: a = "" }, { region: b = "" }) => a.localeCompare(b));
   const head = [
     "node",
     ...(regions ? ["region"] : []),
+    ...(cells ? ["cell"] : []),
     "weight",
     ...(zones ? ["zone"] : []),
     "replicas of",
@@ -54,6 +57,7 @@ function printRing(terminal: Terminal, { epoch, partitions, n, owners }: GetRing
   const rows = byRegion.map((owner) => [
     owner.id,
     ...(regions ? [owner.region!] : []),
+    ...(cells ? [owner.cell ?? "-"] : []),
     String(owner.weight),
     ...(zones ? [owner.zone] : []),
     `${countToText(owner.replicas)} partitions`,

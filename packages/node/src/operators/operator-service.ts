@@ -148,11 +148,12 @@ export class OperatorService {
     { members: seeds, owners: named, partitions }: FoundClusterRequest,
     withinMs: number,
   ): Promise<FoundClusterResponse | Failure> {
-    const owners = named.map(({ id, weight, zone, region }) => ({
+    const owners = named.map(({ id, weight, zone, region, cell }) => ({
       id: region === undefined ? id : id.replace(`@${region}`, ""),
       weight: weight || 1,
       zone,
       ...(region !== undefined && { region }),
+      ...(cell && { cell }),
     }));
     const founding = { seeds, owners, partitions: partitions || PARTITIONS };
     if (owners.some(({ region }) => region !== undefined)) {
@@ -206,8 +207,9 @@ export class OperatorService {
       epoch,
       partitions,
       n: replicas,
-      owners: owners.map(({ id, zone, weight, region }) => ({
+      owners: owners.map(({ id, zone, weight, region, cell }) => ({
         id,
+        ...(cell !== undefined && { cell }),
         ...(region !== undefined && { region }),
         zone,
         weight,

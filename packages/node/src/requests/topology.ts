@@ -30,7 +30,7 @@ export function topologyOf(parts: TopologyParts): GetTopologyResponse | Failure 
   const partOf = (name: string) => ({
     owners: owners
       .filter(({ region = "" }) => region === name || ring.regions.length === 1)
-      .map(({ id, weight, zone, seat = id, region }) => ({ id, weight, zone, seat, region })),
+      .map((owner) => ({ seat: owner.id, ...owner })),
     // Among several regions, a member that owns nothing may be anywhere.
     addresses: addresses.filter(
       ({ id }) => ring.regions.length === 1 || ring.regionOf(id) === name,

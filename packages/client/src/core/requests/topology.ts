@@ -36,8 +36,8 @@ export class Topology {
     this.addresses = new Map(response.addresses.map(({ id, address }) => [id, address]));
     this.buckets = new Map(response.buckets.map((bucket) => [bucket.name, bucket]));
     this.collectGraceMs = response.collectGraceMs ?? COLLECT_GRACE_MS_DEFAULT;
-    this.#owners = response.owners.map(({ id, weight, zone, seat }) => {
-      return { id, weight, zone, seat: seat === "" ? id : seat };
+    this.#owners = response.owners.map(({ id, weight, zone, seat, cell = "" }) => {
+      return { id, weight, zone, seat: seat === "" ? id : seat, cell };
     });
     this.#ownerIds = response.owners.map(({ id }) => id);
     this.region = response.owners[0]?.region ?? "";
@@ -114,7 +114,7 @@ export class Topology {
     const replicas = this.#replicasOf(bucket);
     let ring = this.#rings.get(replicas);
     if (ring === undefined) {
-      ring = Ring.build(this.#owners, { partitions: this.partitions, replicas });
+      ring = Ring.build(this.#owners, { partitions: this.partitions, replicas, cells: true });
       this.#rings.set(replicas, ring);
     }
     return ring;

@@ -1,4 +1,5 @@
 // For the other packages of Coterie. These names may change in any release.
+export { fairParts } from "./bounds.ts";
 export { cellsOf, isSoundCell } from "./cells.ts";
 export { whyBadRegionName, whyNoClusterRing, whyTooFewOwners } from "./cluster-ring.ts";
 export { CELLS_LEVEL } from "./feature-level.ts";

@@ -19,7 +19,7 @@ const FORMAT_WITHOUT_LEVEL = 3;
  */
 const FORMAT = 4;
 const PHASES = ["stable", "joining", "switched"] as const;
-const KINDS = ["join", "leave", "replace", "remove", "weight"] as const;
+const KINDS = ["join", "leave", "replace", "remove", "weight", "regroup"] as const;
 const FLAGS = ["acceptLoss", "aborting", "paused"] as const;
 /**
  * A flag that says that a throttle follows. A version that does not know it refuses the record, and so does not copy

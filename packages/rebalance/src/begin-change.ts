@@ -2,7 +2,9 @@ import type { NodeId } from "@coterie/core";
 import { nodesInWords } from "@coterie/core/internal";
 import { type Owner, type RecordedChange, type RingRecord, RingView } from "@coterie/hash-ring";
 import { whyNoClusterRing } from "@coterie/hash-ring/internal";
+import { withCells } from "./cell-changes.ts";
 import { type ChangeVerdict, changeInWords, refused } from "./change-orders.ts";
+import { inCell } from "./choose-cells.ts";
 import { DEFAULT_RULES } from "./quorum-rules.ts";
 import {
   leavingRegions,
@@ -14,7 +16,7 @@ import { scanDuties } from "./scan-duties.ts";
 
 /** The ring change that an operator asks for. */
 export type ChangeRequest =
-  /** Members become owners and get their share of the data. */
+  /** Members become owners and get their share of the data. Their cells are chosen, unless they name them. */
   | { readonly kind: "join"; readonly nodes: readonly Owner[] }
   /** Working owners hand over their data. They may join again later. */
   | { readonly kind: "leave"; readonly nodes: readonly NodeId[] }
@@ -27,7 +29,16 @@ export type ChangeRequest =
   | { readonly kind: "replaceAll"; readonly pairs: readonly Replacement[] }
   /** Nodes that will not come back are removed. Their ids are refused for ever. */
   | { readonly kind: "remove"; readonly nodes: readonly NodeId[] }
-  | { readonly kind: "weight"; readonly node: NodeId; readonly weight: number };
+  | { readonly kind: "weight"; readonly node: NodeId; readonly weight: number }
+  /**
+   * The owners form other cells. Those in `nodes` go to the cells that they name, and all others to `cell`, if it is
+   * given. Without both, the cells are chosen.
+   */
+  | {
+      readonly kind: "regroup";
+      readonly nodes?: readonly { readonly id: NodeId; readonly cell: string }[];
+      readonly cell?: string;
+    };
 
 interface Replacement {
   readonly old: NodeId;
@@ -51,6 +62,8 @@ export interface BeginChangeOptions {
   readonly throttle?: number;
   /** The largest N of the ordinary buckets. Each of several regions needs as many owners. Default 3. */
   readonly largestN?: number;
+  /** The N of new buckets. Cells have at least as many owners, and at least 3. */
+  readonly defaultN?: number;
   /** The owners that `ring force` has given up. They have no vote, and can copy nothing. */
   readonly givenUp?: ReadonlySet<NodeId>;
 }
@@ -69,12 +82,13 @@ export function beginChange(
   const nodes = nodesOf(request);
   const why = whyInvalid(record, request, nodes, options);
   if (why !== undefined) return refused(why);
-  const next = ownersAfter(record.owners, request);
+  const asked = ownersAfter(record.owners, request);
+  const next = whyOwnersUnfit(record, asked) ?? inCells(record, request, asked, options.defaultN);
+  if (typeof next === "string") return refused(next);
   const isGivenUp = (id: NodeId): boolean =>
     options.givenUp?.has(id) === true && !options.members.get(id);
   const voters = next.filter(({ id }) => !isGivenUp(id));
   const unfit =
-    whyOwnersUnfit(record, next) ??
     whyHomeLeaves(record, next) ??
     whyRegionTooSmall(record, next, options.largestN ?? DEFAULT_RULES.n) ??
     whyNoMajority(voters.length > 0 ? voters : next, options.members);
@@ -87,6 +101,11 @@ export function beginChange(
   }
   const epoch = record.epoch + 1;
   if (sameOwners(record.owners, next)) {
+    if (request.kind === "regroup" && nodes.length === 0 && request.cell === undefined) {
+      return refused(
+        "nothing would change: these owners, with their zones and weights, can form no better cells",
+      );
+    }
     if (request.kind !== "remove") return refused("nothing would change");
     // These nodes own nothing, so nothing is copied. They are only refused from now on.
     const removed = [...new Set([...record.removed, ...nodes])].sort();
@@ -111,6 +130,22 @@ export function beginChange(
   );
 }
 
+/** A replacement and a new weight keep all cells. So does the removal of a node that owns nothing. */
+function inCells(
+  record: RingRecord,
+  request: ChangeRequest,
+  asked: readonly Owner[],
+  defaultN: number | undefined,
+): readonly Owner[] | string {
+  if (request.kind === "regroup") {
+    const isNamed = request.cell !== undefined || nodesOf(request).length > 0;
+    return withCells(record, asked, isNamed ? "named" : "regrouped", defaultN);
+  }
+  if (asked.length === record.owners.length) return asked;
+  const isNamed = request.kind === "join" && request.nodes.some(({ cell }) => cell !== undefined);
+  return withCells(record, asked, isNamed ? "named" : "chosen", defaultN);
+}
+
 /**
  * Several replacements are recorded as a removal of the old nodes, and `next` says who takes their places. So nodes of
  * version 0.1.0 can carry them out.
@@ -125,7 +160,8 @@ function recordedAs(request: ChangeRequest): Pick<RecordedChange, "kind" | "node
 export function nodesOf(request: ChangeRequest): readonly NodeId[] {
   switch (request.kind) {
     case "join":
-      return request.nodes.map(({ id }) => id);
+    case "regroup":
+      return request.nodes?.map(({ id }) => id) ?? [];
     case "leave":
     case "remove":
       return request.nodes;
@@ -144,7 +180,7 @@ function whyInvalid(
   nodes: readonly NodeId[],
   { members, perhapsAlive }: BeginChangeOptions,
 ): string | undefined {
-  if (nodes.length === 0) return "name at least one node";
+  if (nodes.length === 0 && request.kind !== "regroup") return "name at least one node";
   const twice = nodes.find((id, i) => nodes.indexOf(id) !== i);
   if (twice !== undefined) return `${twice} is named twice`;
   const owns = (id: NodeId): boolean => record.owners.some((owner) => owner.id === id);
@@ -179,6 +215,7 @@ function whyInvalid(
       return firstReason(nodes, whyCannotJoin) ?? whyRegionsMixed(record, request.nodes);
     case "leave":
     case "weight":
+    case "regroup":
       return firstReason(nodes, whyNoOwner);
     case "replace":
     case "replaceAll": {
@@ -232,6 +269,11 @@ function ownersAfter(owners: readonly Owner[], request: ChangeRequest): readonly
       return owners.map((owner) =>
         owner.id === request.node ? { ...owner, weight: request.weight } : owner,
       );
+    case "regroup":
+      return owners.map((owner) => {
+        const cell = request.nodes?.find(({ id }) => id === owner.id)?.cell ?? request.cell;
+        return cell === undefined ? owner : inCell(owner, cell);
+      });
   }
 }
 

@@ -16,7 +16,7 @@ export function refused(reason: string): ChangeVerdict {
 export function changeInWords(record: RingRecord): string {
   if (record.change === undefined) return "no change";
   const { id, kind, nodes } = changeAsOrdered(record);
-  return `change ${id} (${kind} ${nodes.join(" ")})`;
+  return `change ${id} (${[kind, ...nodes].join(" ")})`;
 }
 
 /** The running change as its operator knows it. The record has several replacements as a removal (`beginChange`). */

@@ -17,7 +17,7 @@ export function define(command: Command, terminal: Terminal): void {
   addClusterOptions(command, TIMEOUT_MS)
     .option(
       "--owners <owner,…>",
-      "the nodes that store data at first, ID[@REGION][:WEIGHT[:ZONE]],… (default: all of --cluster)",
+      "the nodes that store data at first, ID[/CELL][@REGION][:WEIGHT[:ZONE]],… (default: all of --cluster)",
       notEmpty,
     )
     .option(
@@ -35,10 +35,11 @@ export function define(command: Command, terminal: Terminal): void {
       });
       if (resolved.type === "invalid") throw new CliError("usage", resolved.problems.join("; "));
       const { config } = resolved;
-      // An older node would ignore the field `region`, and create a cluster without regions. It refuses these ids.
-      const marked = config.owners.map((each) =>
-        each.region ? { ...each, id: `${each.id}@${each.region}` } : each,
-      );
+      // An older node would ignore the fields `cell` and `region`, and create a cluster without. It refuses these ids.
+      const marked = config.owners.map((each) => ({
+        ...each,
+        id: `${each.id}${each.cell ? `/${each.cell}` : ""}${each.region ? `@${each.region}` : ""}`,
+      }));
       const founders = marked.length > 0 ? marked : members.map(() => ({}));
       const count = partitions === undefined ? partitionsFor(founders) : config.partitions;
       // One address may be that of a tunnel, which means nothing to the node. It knows the others from its --join.
@@ -54,15 +55,12 @@ export function define(command: Command, terminal: Terminal): void {
         if (!options.json) note(terminal, `waiting for ${first}, which does not answer yet`);
       });
       const founded = await cluster.ask("foundCluster", request).catch((error: unknown) => {
-        const isOlder =
+        const unknown =
           error instanceof CliError &&
-          marked.some(({ id, region }) => region && error.message.includes(id));
-        throw isOlder
-          ? new CliError(
-              "usage",
-              `regions need release 0.3.0 on all nodes, and ${first} has an older one`,
-            )
-          : error;
+          marked.find(({ id, region, cell }) => (region || cell) && error.message.includes(id));
+        if (!unknown) throw error;
+        const needs = unknown.cell ? "cells need release 0.6.0" : "regions need release 0.3.0";
+        throw new CliError("usage", `${needs} on all nodes, and ${first} has an older one`);
       });
       const clusterId = toHex(founded.clusterId);
       const { existed } = founded;
@@ -81,6 +79,9 @@ Start all nodes, each with --join and the addresses of the others. They wait. Ru
 all. It waits for nodes that are still starting, and until the owners have joined, up to --timeout-ms. To run it again does no
 harm: an existing cluster is not changed. With only one address, such as that of a tunnel, the nodes are those in that
 node's --join.
+
+Six or more owners form cells of three or a few more, which share their data only with each other. To choose the cells
+yourself, write each owner as ID/CELL. If all have the same cell, each shares data with all others.
 
 If the cluster will grow, choose --partitions for its later size: 1024 suit 30 owners in a region, and 4096 suit 120.
 

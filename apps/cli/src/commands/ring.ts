@@ -23,4 +23,5 @@ Examples:
   ${program} ring join us1:a us2:b us3:c --region us
   ${program} ring leave n2
   ${program} ring replace n3 n6
+  ${program} ring regroup --plan
   ${program} ring status`;

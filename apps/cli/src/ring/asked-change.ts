@@ -9,12 +9,14 @@ export interface AskedChange {
   readonly nodes: readonly string[];
   /** The weight that the node is to get. Undefined: not known, or not changed. */
   readonly weight?: number;
+  /** The cells that a regrouping is to form. Undefined: not known. */
+  readonly cells?: readonly { readonly name: string; readonly owners: readonly string[] }[];
 }
 
 /** Says what differs from the order, such as `n2 still owns data`. Undefined if nothing does. */
 export function shortfall(
-  { kind, nodes, weight }: AskedChange,
-  owners: readonly Pick<OwnerShare, "id" | "weight">[],
+  { kind, nodes, weight, cells = [] }: AskedChange,
+  owners: readonly Pick<OwnerShare, "id" | "weight" | "cell">[],
 ): string | undefined {
   const owner = (id: string) => owners.find((each) => each.id === id);
   const isReplaced = (_: string, i: number): boolean => kind === "replace" && i % 2 === 0;
@@ -25,6 +27,11 @@ export function shortfall(
   if (kept.length > 0) return `${inWords(kept, "still owns", "still own")} data`;
   const missing = joining.filter((id) => owner(id) === undefined);
   if (missing.length > 0) return `${inWords(missing, "owns", "own")} no data`;
+  const strays = cells.flatMap(({ name, owners: ids }) =>
+    ids.filter((id) => (owner(id)?.cell ?? "") !== name),
+  );
+  if (strays.length > 0)
+    return inWords(strays, "is not in its new cell", "are not in their new cells");
   const [weighed] = nodes;
   const present = owner(weighed!)?.weight;
   const isAsked = kind !== "weight" || weight === undefined || present === weight;

@@ -1,10 +1,15 @@
 import { randomBytes } from "node:crypto";
 import { setTimeout as sleep } from "node:timers/promises";
 import { type Command, Option } from "@commander-js/extra-typings";
-import { AmendRingChangeRequest_Order as Order, type RingChangeState } from "@coterie/wire";
+import {
+  AmendRingChangeRequest_Order as Order,
+  type RingChangeState,
+  type RingPlan,
+} from "@coterie/wire";
 import { CliError } from "../cli-error.ts";
 import { ClusterAdmin } from "../cluster/cluster-admin.ts";
 import { addClusterOptions, type ClusterOptions, wholeNumber } from "../cluster/cluster-options.ts";
+import { notEmpty } from "../input/not-empty.ts";
 import type { OptionsOf } from "../input/option-types.ts";
 import { note, print, printJson, type Terminal } from "../output/terminal.ts";
 import { adviceInWords, adviceToJson, askAdvice, noteRisks } from "./advice.ts";
@@ -13,7 +18,7 @@ import type { AskedChange } from "./asked-change.ts";
 import { followChange } from "./follow-change.ts";
 import { defineForce } from "./force-command.ts";
 import { whyTooFewPartitions } from "./partition-count.ts";
-import { noteAwaited, planToJson, printPlan } from "./plan-text.ts";
+import { noteAwaited, noteFullDisks, planToJson, printPlan } from "./plan-text.ts";
 import { emptyVolumeFor, isPod } from "./pods.ts";
 import { nodesOrRegion, type RegionOptions, requireFinalized } from "./regions.ts";
 import { printState, stateToJson } from "./state-text.ts";
@@ -24,16 +29,25 @@ import { TimeLeft } from "./time-left.ts";
 type Change =
   | {
       case: "join";
-      value: { nodes: string[]; zone: string; zones: string[]; weight: number; region?: string };
+      value: {
+        nodes: string[];
+        zone: string;
+        zones: string[];
+        weight: number;
+        region?: string;
+        cell?: string;
+      };
     }
   | { case: "leave" | "remove"; value: { nodes: string[] } }
   | { case: "replace"; value: { old: string; by: string } }
   | { case: "replaceAll"; value: { pairs: { old: string; by: string }[] } }
-  | { case: "weigh"; value: { node: string; weight: number } };
+  | { case: "weigh"; value: { node: string; weight: number } }
+  | { case: "regroup"; value: { cells: { name: string; owners: string[] }[]; cell?: string } };
 
 /** Long, because a step needs majorities of owners, and each owner may be slow. */
 const STEP_TIMEOUT_MS = 30_000;
 const LOOK_AGAIN_MS = 2_000;
+const CELLS_LEVEL = 6;
 const WHOLE_REGION = "all owners of this region, in place of their ids";
 const ACCEPT_LOSS = "continue although too few old replicas are left, and writes may be lost";
 const FOR_EVER = "confirm that no pod of Kubernetes will ever have this id again";
@@ -82,6 +96,7 @@ export function defineChanges(command: Command, terminal: Terminal): void {
       wholeNumber(1, 100),
       1,
     )
+    .option("--cell <cell>", "cell of the nodes (default: the cluster chooses)", notEmpty)
     .action(async (nodes, options) =>
       act(await joinOf(nodes, options.zone, options.weight, options), options),
     );
@@ -107,32 +122,66 @@ export function defineChanges(command: Command, terminal: Terminal): void {
     .argument("<node>")
     .argument("<weight>", "share relative to other nodes, 1 to 100", wholeNumber(1, 100))
     .action((node, weight, options) => act({ case: "weigh", value: { node, weight } }, options));
+  define("regroup", "form cells: small groups of owners that share data only with each other")
+    .argument(
+      "[node...]",
+      "owners and their new cells, each as ID/CELL (default: the cluster chooses)",
+    )
+    .option(
+      "--cell <cell>",
+      "cell of all owners that are not named. Alone, it makes one cell",
+      notEmpty,
+    )
+    .action(async (nodes, options) => act(await regroupingOf(nodes, options), options));
   defineOrders(command, terminal);
+}
+
+interface CellOptions extends RegionOptions {
+  readonly cell?: string;
+}
+
+async function regroupingOf(named: readonly string[], options: CellOptions): Promise<Change> {
+  const cells = named.map((each) => {
+    const [, id, name] = /^([^/]+)\/(.+)$/.exec(each) ?? [];
+    if (id !== undefined && name !== undefined) return { name, owners: [id] };
+    throw new CliError("usage", `"${each}" names no cell: write ID/CELL, such as n4/c2`);
+  });
+  await requireFinalized(options, "ring regroup", CELLS_LEVEL);
+  const { cell } = options;
+  return { case: "regroup", value: { cells, ...(cell !== undefined && { cell }) } };
 }
 
 async function joinOf(
   named: readonly string[],
   zone: string,
   weight: number,
-  options: RegionOptions,
+  options: CellOptions,
 ): Promise<Change> {
-  const { region } = options;
+  const { region, cell } = options;
   const parts = named.map((each) => each.split(":"));
   // An address, and the ID:WEIGHT:ZONE of `init`, must not pass for ID:ZONE.
-  const wrong = named.find((each) => /:.*:|:$|:\d{4,5}$|@/.test(each));
+  const wrong = named.find((each) => /:.*:|:$|:\d{4,5}$|[@/]/.test(each));
   if (wrong !== undefined) {
     throw new CliError(
       "usage",
-      `"${wrong}" is not a node id or ID:ZONE. See also --weight, --zone and --region`,
+      `"${wrong}" is not a node id or ID:ZONE. See also --weight, --zone, --region and --cell`,
     );
   }
   const nodes = parts.map(([id]) => id!);
   const zones = parts.some(({ length }) => length > 1) ? parts.map(([, own = zone]) => own) : [];
-  if (region !== undefined) await requireFinalized(options, "--region");
+  if (cell !== undefined) await requireFinalized(options, "--cell", CELLS_LEVEL);
+  else if (region !== undefined) await requireFinalized(options, "--region");
   else if (zones.length > 0) await requireFinalized(options, "ID:ZONE in place of --zone");
   return {
     case: "join",
-    value: { nodes, zone, zones, weight, ...(region !== undefined && { region }) },
+    value: {
+      nodes,
+      zone,
+      zones,
+      weight,
+      ...(region !== undefined && { region }),
+      ...(cell && { cell }),
+    },
   };
 }
 
@@ -195,7 +244,9 @@ async function changeRing(
   const planned = cluster.ask("beginRingChange", { ...request, plan: true });
   const noted = change.case === "join" && warnBeforeJoin(terminal, cluster, change.value);
   // A plan is made from one node's ring, which may be old. So its refusal does not keep the order from being given.
-  noteAwaited(terminal, (await planned.catch(() => undefined))?.plan);
+  const foreseen = (await planned.catch(() => undefined))?.plan;
+  noteAwaited(terminal, foreseen);
+  noteFullDisks(terminal, foreseen);
   await noted;
   const { plan, state } = await (planOnly ? planned : cluster.command("beginRingChange", request));
   if (options.json) {
@@ -205,7 +256,10 @@ async function changeRing(
     if (state !== undefined && !wait) printState(terminal, state);
   }
   if (planOnly || !wait) return;
-  await followChange(terminal, options, { asked: askedOf(change), epoch: state?.epoch ?? 0 });
+  await followChange(terminal, options, {
+    asked: askedOf(change, plan!),
+    epoch: state?.epoch ?? 0,
+  });
 }
 
 async function warnBeforeJoin(
@@ -245,7 +299,7 @@ async function refusePods(cluster: ClusterAdmin, change: Change): Promise<void> 
   );
 }
 
-function askedOf(change: Change): AskedChange {
+function askedOf(change: Change, { cells }: RingPlan): AskedChange {
   switch (change.case) {
     case "replace":
       return { kind: change.case, nodes: [change.value.old, change.value.by] };
@@ -253,6 +307,8 @@ function askedOf(change: Change): AskedChange {
       return { kind: "replace", nodes: change.value.pairs.flatMap(({ old, by }) => [old, by]) };
     case "weigh":
       return { kind: "weight", nodes: [change.value.node], weight: change.value.weight };
+    case "regroup":
+      return { kind: change.case, nodes: [], cells };
     default:
       return { kind: change.case, nodes: change.value.nodes };
   }

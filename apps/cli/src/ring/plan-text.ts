@@ -4,7 +4,15 @@ import { colors, note, print, type Terminal } from "../output/terminal.ts";
 import { regionInWords } from "./regions.ts";
 import { blockersInWords } from "./state-text.ts";
 
-export function planToJson({ placements, nodes, bytes, regions, waitsFor }: RingPlan) {
+export function planToJson({
+  placements,
+  nodes,
+  bytes,
+  regions,
+  waitsFor,
+  cells,
+  advice,
+}: RingPlan) {
   return {
     placements: placements.map(
       ({ n, moved, minimum, fullest, fullestHolds, fullestCap, copies, unproven }) => ({
@@ -16,17 +24,23 @@ export function planToJson({ placements, nodes, bytes, regions, waitsFor }: Ring
         unproven,
       }),
     ),
-    nodes: nodes.map(({ id, region, gained, lost, bytes: copied }) => ({
+    nodes: nodes.map(({ id, region, gained, lost, bytes: copied, diskBytes, diskFreeBytes }) => ({
       id,
       region,
       gained,
       lost,
       bytes: Math.round(copied),
+      diskBytes: diskBytes && Math.round(diskBytes),
+      diskFreeBytes,
     })),
     bytes: Math.round(bytes),
     ...(regions.length > 0 && {
       regions: regions.map(({ name, owners, nextOwners }) => ({ name, owners, nextOwners })),
     }),
+    ...(cells.length > 0 && {
+      cells: cells.map(({ name, region, owners }) => ({ name, region, owners })),
+    }),
+    ...(advice.length > 0 && { advice }),
     ...(waitsFor.length > 0 && {
       waitsFor: waitsFor.map(({ node, reason }) => ({ node, reason })),
     }),
@@ -44,10 +58,21 @@ export function noteAwaited(terminal: Terminal, plan: RingPlan | undefined): voi
   );
 }
 
+/** Warns of the nodes that have no room for what they are to copy. The sizes are estimates, so the change may begin. */
+export function noteFullDisks(terminal: Terminal, plan: RingPlan | undefined): void {
+  for (const { id, diskBytes = 0, diskFreeBytes = Infinity } of plan?.nodes ?? []) {
+    if (diskBytes <= diskFreeBytes) continue;
+    note(
+      terminal,
+      `warning: ${id} needs about ${bytesToText(Math.round(diskBytes))} more disk, and has ${bytesToText(diskFreeBytes)} free. With a full disk it takes no writes. Give it more space first: \`coterie ring abort\` cancels a change that has begun.`,
+    );
+  }
+}
+
 /** Prints which data moves where, and then what an operator should know about it. */
 export function printPlan(
   terminal: Terminal,
-  { placements, nodes, bytes, regions }: RingPlan,
+  { placements, nodes, bytes, regions, cells, advice }: RingPlan,
   acceptLoss: boolean,
 ): void {
   const { dim } = colors(terminal);
@@ -66,6 +91,10 @@ export function printPlan(
     table(terminal, ["node", ...(regions.length > 0 ? ["region"] : []), ...head, "copies"], rows),
   );
   for (const region of regions) print(terminal, regionInWords(region));
+  for (const { name, region, owners } of cells) {
+    const cell = `${name === "" ? "no cell" : `cell ${name}`}${region ? ` in ${region}` : ""}`;
+    print(terminal, `${cell}: ${owners.join(" ")}`);
+  }
   const leaving = regions.filter(({ nextOwners }) => nextOwners === 0);
   for (const [i, placement] of placements.entries()) {
     const { n, moved, minimum, fullest, fullestHolds, fullestCap } = placement;
@@ -90,6 +119,12 @@ export function printPlan(
     terminal,
     dim(`about ${bytesToText(Math.round(bytes))} will be copied in total (${basis})`),
   );
+  const [most] = nodes.toSorted((a, b) => (b.diskBytes ?? 0) - (a.diskBytes ?? 0));
+  if (most?.diskBytes) {
+    const disk = `${bytesToText(Math.round(most.diskBytes))} more disk (${most.id})`;
+    print(terminal, dim(`until the change ends, a node needs up to about ${disk}`));
+  }
+  for (const sentence of advice) note(terminal, sentence);
   for (const { name } of leaving) {
     note(
       terminal,

@@ -28,12 +28,16 @@ export async function nodesOrRegion(nodes: string[], options: RegionOptions): Pr
 }
 
 /** Throws `CliError` while the cluster may have nodes of an older release. They would ignore `what`. */
-export async function requireFinalized(options: ClusterOptions, what: string): Promise<void> {
+export async function requireFinalized(
+  options: ClusterOptions,
+  what: string,
+  level = 3,
+): Promise<void> {
   const { featureLevel } = await new ClusterAdmin(options).ask("getStatus", {});
-  if (featureLevel >= 3) return;
+  if (featureLevel >= level) return;
   throw new CliError(
     "usage",
-    `${what} needs feature level 3: run "coterie upgrade finalize" when all nodes have this release`,
+    `${what} needs feature level ${level}: run "coterie upgrade finalize" when all nodes have this release`,
   );
 }
 

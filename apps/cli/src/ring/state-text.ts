@@ -52,7 +52,7 @@ export function stateInWords(state: RingChangeState, secondsLeft?: number): stri
       ? "no ring change is in progress"
       : "the ring is stable; some nodes are still tidying up after its last step";
   }
-  const name = `${kind} ${nodesInWords(nodes, " ")}`;
+  const name = `${kind} ${nodesInWords(nodes, " ")}`.trimEnd();
   if (aborting) return `${name}: being cancelled`;
   const done = `copied ${countToText(copied)} of ${countToText(toCopy)} replicas`;
   if (paused) return `${name}: paused, ${done}`;

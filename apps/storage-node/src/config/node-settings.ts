@@ -33,6 +33,10 @@ const owner = z.strictObject({
       'is not the name of a region: 1 to 64 characters of A-Z a-z 0-9 . _ -, and not "all"',
     )
     .exactOptional(),
+  cell: z
+    .string()
+    .refine(isNodeId, "is not the name of a cell: 1 to 64 characters of A-Z a-z 0-9 . _ -")
+    .exactOptional(),
 });
 
 /**
@@ -80,7 +84,7 @@ export const nodeSettingsSchema = z.object({
     .array(owner)
     .default([])
     .describe(
-      "with --init: the nodes that store data at first, ID[@REGION][:WEIGHT[:ZONE]],… (default: this node and those of --join)",
+      "with --init: the nodes that store data at first, ID[/CELL][@REGION][:WEIGHT[:ZONE]],… (default: this node and those of --join)",
     ),
   partitions: whole(1, 65_536)
     .refine((q) => (q & (q - 1)) === 0, "is not a power of two")

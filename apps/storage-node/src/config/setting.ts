@@ -74,14 +74,16 @@ function parseBoolean(text: string): unknown {
   return /^(0|false|no|off|)$/i.test(text) ? false : text;
 }
 
-/** ID[@REGION][:WEIGHT[:ZONE]] */
+/** ID[/CELL][@REGION][:WEIGHT[:ZONE]] */
 export function parseOwner(text: string): unknown {
   const [name = "", weight, ...zone] = text.split(":");
-  const [id, ...region] = name.split("@");
+  const [inRegion = "", ...region] = name.split("@");
+  const [id, ...cell] = inRegion.split("/");
   return {
     id,
     ...(weight === undefined || weight === "" ? {} : { weight: parseSetting("number", weight) }),
     ...(zone.length === 0 ? {} : { zone: zone.join(":") }),
     ...(region.length === 0 ? {} : { region: region.join("@") }),
+    ...(cell.length === 0 ? {} : { cell: cell.join("/") }),
   };
 }

@@ -1,6 +1,7 @@
 import { create } from "@bufbuild/protobuf";
 import type { NodeId } from "@coterie/core";
 import { ownersIn, whyNoClusterRing, whyTooFewOwners } from "@coterie/hash-ring/internal";
+import { cellRules, whyCellsUnsound } from "@coterie/rebalance/internal";
 import { parseRowKey, StorageError } from "@coterie/shard-engine";
 import {
   type BackUpRequest,
@@ -149,17 +150,18 @@ export class OperatorService {
     withinMs: number,
   ): Promise<FoundClusterResponse | Failure> {
     const owners = named.map(({ id, weight, zone, region, cell }) => ({
-      id: region === undefined ? id : id.replace(`@${region}`, ""),
+      id: id.replace(`${cell ? `/${cell}` : ""}${region === undefined ? "" : `@${region}`}`, ""),
       weight: weight || 1,
       zone,
       ...(region !== undefined && { region }),
       ...(cell && { cell }),
     }));
     const founding = { seeds, owners, partitions: partitions || PARTITIONS };
-    if (owners.some(({ region }) => region !== undefined)) {
+    if (owners.some(({ region, cell }) => region !== undefined || cell !== undefined)) {
       const why =
         whyNoClusterRing(owners, founding.partitions) ??
-        whyTooFewOwners(owners, this.#parts.defaultN);
+        whyTooFewOwners(owners, this.#parts.defaultN) ??
+        whyCellsUnsound(owners, cellRules(founding.partitions, this.#parts.defaultN));
       if (why !== undefined) return failure(Error_Code.INVALID, why);
     }
     const outcome = await this.#parts.nodeStart.found(founding, withinMs);

@@ -2,7 +2,7 @@ import { create } from "@bufbuild/protobuf";
 import { isNodeId, type NodeId, sleep } from "@coterie/core";
 import { nodesInWords } from "@coterie/core/internal";
 import { type RingRecord, RingView } from "@coterie/hash-ring";
-import { ownersIn } from "@coterie/hash-ring/internal";
+import { cellsOf, ownersIn, regionsOf } from "@coterie/hash-ring/internal";
 import {
   abortChange,
   beginChange,
@@ -20,6 +20,7 @@ import {
   weakestRules,
 } from "@coterie/rebalance";
 import {
+  cellAdvice,
   changeAsOrdered,
   copyProgressOf,
   foreseenBlockers,
@@ -60,6 +61,8 @@ export interface RingOperationsParts
 const CHANGE_ID = /^[0-9a-f]{16}$/;
 /** How often an abort looks whether linearizable keys are safe, and the pause in between. */
 const HANDOVER = { polls: 10, pauseMs: 300 };
+/** Files that are more than this many times as large as their rows are mostly empty, and say nothing about new rows. */
+const DISK_OVERHEAD_MAX = 3;
 
 const ORDERS: Readonly<
   Record<
@@ -236,14 +239,17 @@ export class RingOperations {
       if (!members.has(owner.id) && peers.isUp(owner.id)) perhapsAlive.add(owner.id);
     }
     const largestN = Math.max(defaultN, ...replicationFactorsOf(buckets.list()));
-    const options = { id, acceptLoss, members, perhapsAlive, largestN, givenUp: cluster.givenUp };
+    const { givenUp } = cluster;
+    const options = { id, acceptLoss, members, perhapsAlive, largestN, defaultN, givenUp };
     return beginChange(record, changeRequest, throttle === 0 ? options : { ...options, throttle });
   }
 
   async #planOf(record: RingRecord) {
     const rules = this.#rules();
     const ring = new RingView(record);
-    const bytes = await this.#bytesPerReplica(rules);
+    const status = await this.#parts.status();
+    const statuses = isFailure(status) ? [] : status.nodes;
+    const bytes = this.#bytesPerReplica(rules, statuses);
     const { placements, nodes, bytes: all } = planChange(ring, rules, () => bytes);
     return create(RingPlanSchema, {
       placements: placements.map(({ fullest, ...placement }) => ({
@@ -258,9 +264,12 @@ export class RingOperations {
         gained: [...gained],
         lost: [...lost],
         bytes: copied,
+        ...diskNeed(id, copied, statuses),
       })),
       bytes: all,
       regions: regionChanges(ring),
+      cells: cellsAfter(record),
+      advice: cellAdvice(record, this.#parts.defaultN),
     });
   }
 
@@ -269,13 +278,11 @@ export class RingOperations {
    * spread evenly over the hash space. It is less exact if buckets with different N differ in size, or while a node is
    * still counting its rows.
    */
-  async #bytesPerReplica(rules: readonly QuorumRules[]): Promise<number> {
-    const status = await this.#parts.status();
-    if (isFailure(status)) return 0;
+  #bytesPerReplica(rules: readonly QuorumRules[], nodes: readonly NodeStatus[]): number {
     const { ring } = this.#parts.cluster;
     let bytes = 0;
     let replicas = 0;
-    for (const { id, rowBytes } of status.nodes) {
+    for (const { id, rowBytes } of nodes) {
       const held = rules.reduce(
         (sum, { n }) => sum + ring.ownersRing(n).partitionsOf(id).length,
         0,
@@ -313,6 +320,28 @@ export class RingOperations {
       ...(change === undefined ? {} : { ...change, nodes: [...change.nodes] }),
     });
   }
+}
+
+/** A node keeps what it gives up until the change ends. So it needs room for all that it copies. */
+function diskNeed(id: NodeId, bytes: number, nodes: readonly NodeStatus[]) {
+  const total = (field: "diskBytes" | "rowBytes") => nodes.reduce((sum, n) => sum + n[field], 0);
+  const overhead = Math.min(DISK_OVERHEAD_MAX, total("diskBytes") / total("rowBytes"));
+  const node = nodes.find((each) => each.id === id && each.diskSizeBytes > 0);
+  return {
+    diskBytes: bytes * Math.max(1, overhead || 1),
+    ...(node && { diskFreeBytes: node.diskFreeBytes }),
+  };
+}
+
+function cellsAfter({ next }: RingRecord) {
+  if (next.every(({ cell }) => cell === undefined)) return [];
+  return regionsOf(next).flatMap((region) =>
+    [...cellsOf(ownersIn(next, region))].map(([name, members]) => ({
+      name,
+      owners: members.map(({ id }) => id),
+      ...(region !== "" && { region }),
+    })),
+  );
 }
 
 /** What a change does to each region, and with `reports` how far it has come. Empty if the owners have no regions. */
@@ -440,7 +469,7 @@ function changeFromWire({ change }: BeginRingChangeRequest): ChangeRequest | str
 function requestOf(change: BeginRingChangeRequest["change"]): ChangeRequest | string | undefined {
   switch (change.case) {
     case "join": {
-      const { nodes, zone, zones, weight, region } = change.value;
+      const { nodes, zone, zones, weight, region, cell } = change.value;
       if (zones.length > 0 && zones.length !== nodes.length) return "name one zone for each node";
       return {
         kind: "join",
@@ -449,6 +478,7 @@ function requestOf(change: BeginRingChangeRequest["change"]): ChangeRequest | st
           zone: zones[i] ?? zone,
           weight: weight === 0 ? 1 : weight,
           ...(region !== undefined && { region }),
+          ...(cell && { cell }),
         })),
       };
     }
@@ -462,6 +492,11 @@ function requestOf(change: BeginRingChangeRequest["change"]): ChangeRequest | st
       return { kind: "remove", nodes: change.value.nodes };
     case "weigh":
       return { kind: "weight", node: change.value.node, weight: change.value.weight };
+    case "regroup": {
+      const { cells, cell } = change.value;
+      const nodes = cells.flatMap(({ name, owners }) => owners.map((id) => ({ id, cell: name })));
+      return { kind: "regroup", nodes, ...(cell !== undefined && { cell }) };
+    }
     case undefined:
       return undefined;
   }

@@ -12,7 +12,7 @@ import type { NodeBirth } from "../storage/node-birth.ts";
 import { NodeFacts, StartRefused } from "../storage/node-facts.ts";
 import type { StorageNodeConfig } from "../storage-node-config.ts";
 import { JoinRefused, otherSeeds } from "./ask-to-join.ts";
-import { foundingRing } from "./founding-ring.ts";
+import { foundingRing, withFirstCells } from "./founding-ring.ts";
 
 /** How a node that belongs to no cluster yet gets one. */
 export type Beginning =
@@ -106,6 +106,7 @@ export function checkBeginning(
   if (beginning.type === "join") {
     otherSeeds(beginning.seeds, address);
   } else if (beginning.owners.length > 0) {
-    foundingRing(birth.nodeId, beginning.owners, beginning.partitions, defaultN);
+    const first = foundingRing(birth.nodeId, beginning.owners, beginning.partitions, defaultN);
+    withFirstCells(first, FEATURE_LEVEL, defaultN);
   }
 }

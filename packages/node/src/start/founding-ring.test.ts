@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { foundingRing } from "./founding-ring.ts";
+import { foundingRing, withFirstCells } from "./founding-ring.ts";
 
 test("a node that founds a cluster alone owns all of it", () => {
   expect(foundingRing("n1", [], 64)).toEqual({
@@ -32,4 +32,23 @@ test("each of several regions needs as many first owners as the default N", () =
   const owners = ["eu", "us"].map((region) => ({ id: `${region}1`, weight: 1, zone: "", region }));
   expect(() => foundingRing("eu1", owners, 64)).toThrow("region eu has 1 of the 3 owners");
   expect(foundingRing("eu1", owners, 64, 1).owners).toEqual(owners);
+});
+
+test("six first owners get cells, unless one of them has a release that knows none", () => {
+  const owners = ["n1", "n2", "n3", "n4", "n5", "n6"].map((id) => ({ id, weight: 1, zone: "" }));
+  const ring = foundingRing("n1", owners, 64);
+  const cells = withFirstCells(ring, 6, 3).owners.map(({ cell }) => cell);
+  expect(cells).toEqual(["c1", "c1", "c1", "c2", "c2", "c2"]);
+  expect(withFirstCells(ring, 5, 3)).toEqual({ ...ring, featureLevel: 5 });
+});
+
+test("first owners whose named cells are too small are refused with a sentence", () => {
+  const owners = ["x", "x", "x", "y"].map((cell, i) => ({
+    id: `n${i}`,
+    weight: 1,
+    zone: "",
+    cell,
+  }));
+  const ring = foundingRing("n1", owners, 64);
+  expect(() => withFirstCells(ring, 6, 3)).toThrow("cell y would have only n3");
 });

@@ -1,6 +1,7 @@
 import type { NodeId } from "@coterie/core";
 import { type Owner, type RingRecord, stableRing } from "@coterie/hash-ring";
 import { whyNoClusterRing, whyTooFewOwners } from "@coterie/hash-ring/internal";
+import { withCells } from "@coterie/rebalance/internal";
 import { StartRefused } from "../storage/node-facts.ts";
 
 /** The first ring of a new cluster. Throws `StartRefused` if it cannot have these owners. */
@@ -20,4 +21,16 @@ export function foundingRing(
   const why = whyNoClusterRing(founders, partitions) ?? whyTooFewOwners(founders, defaultN);
   if (why !== undefined) throw new StartRefused(`no ring can be built of these owners: ${why}`);
   return stableRing({ epoch: 1, partitions, owners: founders });
+}
+
+/** The first ring at the feature level of its founders, with its cells. Throws `StartRefused` if named ones are unfit. */
+export function withFirstCells(
+  ring: RingRecord,
+  featureLevel: number,
+  defaultN: number,
+): RingRecord {
+  const choice = ring.owners.some(({ cell }) => cell !== undefined) ? "named" : "chosen";
+  const owners = withCells({ ...ring, featureLevel, owners: [] }, ring.owners, choice, defaultN);
+  if (typeof owners !== "string") return { ...ring, featureLevel, owners };
+  throw new StartRefused(`no ring can be built of these owners: ${owners}`);
 }

@@ -3,6 +3,7 @@
 import { founders } from "@coterie/caspaxos";
 import { assert, type NodeId, randomBytes, sleep, toHex } from "@coterie/core";
 import { oldAndNewOwners, type RingRecord } from "@coterie/hash-ring";
+import { CELLS_LEVEL } from "@coterie/hash-ring/internal";
 import { STEPS_UNHEARD } from "@coterie/rebalance";
 import type { JoinResponse, NodeHello } from "@coterie/wire";
 import { definitionsFromWire } from "../buckets/bucket-definition.ts";
@@ -16,7 +17,7 @@ import { askForObjection } from "./ask-for-objection.ts";
 import { askToJoin, introduce, JoinRefused } from "./ask-to-join.ts";
 import { type Beginning, checkBeginning, type Founding } from "./check-start.ts";
 import type { FoundingGrants } from "./founding-grants.ts";
-import { foundingRing } from "./founding-ring.ts";
+import { foundingRing, withFirstCells } from "./founding-ring.ts";
 import { greetSeed } from "./greet-seed.ts";
 import { type Contact, type SeedAnswer, whyNotFounded, whyNotJoined } from "./why-waiting.ts";
 
@@ -325,16 +326,21 @@ export class NodeStart {
       this.#parts.defaultN,
     );
     const featureLevel = Math.min(cluster.featureLevel, ...present.map(featureLevelKnownBy));
-    if (featureLevel < 3 && ring.owners[0]!.region !== undefined) {
-      const older = present.find((hello) => featureLevelKnownBy(hello) < 3)?.nodeId ?? founder;
+    for (const [field, level] of [
+      ["region", 3],
+      ["cell", CELLS_LEVEL],
+    ] as const) {
+      if (featureLevel >= level || ring.owners.every((each) => each[field] === undefined)) continue;
+      const older = present.find((hello) => featureLevelKnownBy(hello) < level)?.nodeId ?? founder;
       throw new StartRefused(
-        `regions need release ${releaseOf(3)} on all nodes, and ${older} has an older one`,
+        `${field}s need release ${releaseOf(level)} on all nodes, and ${older} has an older one`,
       );
     }
+    const record = withFirstCells(ring, featureLevel, this.#parts.defaultN);
     this.#firstOwners = oldAndNewOwners(ring).filter((each) => firstOwners.includes(each));
     const id = randomBytes(random, 16);
     await grants.grantFounder(founder, birth.directoryId);
-    await this.#foundRingRegister({ ...ring, featureLevel });
+    await this.#foundRingRegister(record);
     await this.#enter({ id, partitions, founder }, [], "founder");
     onEvent({ type: "born", clusterId: toHex(id), owners: ring.owners.length });
   }

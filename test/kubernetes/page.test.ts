@@ -34,9 +34,9 @@ test("the pods get neither the key of the authority nor that of the administrato
 
 test("volumes are deleted only when the data has moved away from them", () => {
   const commands = commandsOf("Fewer nodes");
-  expect(paste(commands).at(-1)).toBe("delete pvc data-coterie-3 data-coterie-4");
+  expect(paste(commands).at(-1)).toBe("delete pvc data-coterie-3 data-coterie-4 data-coterie-5");
   expect(paste(commands, "ring leave")).toEqual([
-    "exec coterie-0 -- coterie ring leave coterie-3 coterie-4",
+    "exec coterie-0 -- coterie ring leave coterie-3 coterie-4 coterie-5",
   ]);
 });
 

@@ -32,7 +32,7 @@ const ASK = [
   ...["get B k", "keys B", "range B g", "explain B k", "export B", "bucket show B"].flatMap(
     (line) => ["kept", "absent"].map((bucket) => line.replace("B", bucket)),
   ),
-  ...["join n3", "leave n2", "replace n2 n3", "remove n2", "weight n1 2"].map(
+  ...["join n3", "leave n2", "replace n2 n3", "remove n2", "weight n1 2", "regroup"].map(
     (change) => `ring ${change} --plan`,
   ),
   ...["watch kept k --count 1", "watch absent k --count 1", "feed read absent"],

@@ -81,6 +81,7 @@ describe("a new cluster", () => {
       [3, 3, 3],
       [3, 4, 4],
     ]);
+    expect(layout(founded(numbered(12)))["c4"]).toBe("n10 n11 n12");
     expect(sizes(founded(numbered(11), 5))).toEqual([5, 6]);
     expect(sizes(founded(numbered(6), 1))).toEqual([3, 3]);
   });

@@ -176,7 +176,8 @@ function formCells(owners: Owner[], rules: RegionRules): Owner[][] {
 
 /**
  * Deals the places of each zone to the cells in turn, so that all get nearly the same zones and size. The heaviest
- * owners take the places in the first cells: in a cell of N each owner holds everything, so like weights belong together.
+ * owners take the places in the first cells. Like weights belong together, because all owners of a cell of N hold the
+ * same partitions.
  */
 function deal(owners: readonly Owner[], count: number): Owner[][] {
   const cells = Array.from({ length: count }, (): Owner[] => []);
@@ -186,7 +187,8 @@ function deal(owners: readonly Owner[], count: number): Owner[][] {
   let dealt = 0;
   for (const zone of [...zones.filter(({ length }) => length > 1), alone]) {
     const places = zone.map(() => dealt++ % count).sort((a, b) => a - b);
-    zone.sort((a, b) => b.weight - a.weight || byId(a, b));
+    // n9 comes before n10, so that the nodes with the highest numbers can leave as a whole cell.
+    zone.sort((a, b) => b.weight - a.weight || a.id.length - b.id.length || byId(a, b));
     for (const [i, owner] of zone.entries()) cells[places[i]!]!.push(owner);
   }
   return cells;

@@ -94,10 +94,30 @@ test("a plan suggests --accept-loss only to those who have not given it", async 
   );
 });
 
+test("a plan names the cells, a cheaper way, and the nodes whose disks are too small", async () => {
+  const nodes = [
+    { id: "n1", diskBytes: 3_000, diskFreeBytes: 2_000 },
+    { id: "n2", diskBytes: 4_000, diskFreeBytes: 9_000 },
+    { id: "n3", diskBytes: 1_000 },
+  ];
+  const cells = [{ name: "c1", owners: ["n1", "n2", "n3"] }];
+  const { stdout, stderr } = await askScriptedNode(["ring", "regroup", "--plan"], {
+    getStatus: async () => ({ featureLevel: 6 }),
+    getRingChange: async () => ({}),
+    beginRingChange: async () => ({ plan: { nodes, cells, advice: ["Cheaper: wait."] } }),
+  });
+  expect(stdout).toMatch(/cell c1: n1 n2 n3\n.*more disk \(n2\)/s);
+  expect(stderr.match(/warning: \w+/g)).toEqual(["warning: n1"]);
+  expect(stderr).toContain("Cheaper: wait.");
+});
+
 test.each([
   ["join us1 --region us", "upgrade finalize"],
   ["join us1:a", "upgrade finalize"],
   ["name-region eu", "upgrade finalize"],
+  ["join n4 n5 n6 --cell x", "upgrade finalize"],
+  ["regroup", "upgrade finalize"],
+  ["regroup n4", "write ID/CELL"],
   ["join us1:2:a", "ID:ZONE."],
   ["join 10.0.0.4:7400", "not a node id"],
   ["leave us1 --region us", "either nodes or a region"],

@@ -23,7 +23,7 @@ export function foundingRing(
   return stableRing({ epoch: 1, partitions, owners: founders });
 }
 
-/** The first ring at the feature level of its founders, with its cells. Throws `StartRefused` if named ones are unfit. */
+/** The first ring with its feature level and its cells. Throws `StartRefused` if the named cells cannot be built. */
 export function withFirstCells(
   ring: RingRecord,
   featureLevel: number,

@@ -1,6 +1,7 @@
 import { ALL_CLEAR_MUTATIONS } from "./all-clear-mutations.ts";
 import { BOOKMARK_MUTATIONS } from "./bookmark-mutations.ts";
 import { BULKHEAD_MUTATIONS } from "./bulkhead-mutations.ts";
+import { CELL_CHANGE_MUTATIONS } from "./cell-change-mutations.ts";
 import { CHANGE_MUTATIONS } from "./change-mutations.ts";
 import { CLOCK_MUTATIONS } from "./clock-mutations.ts";
 import { DAMAGE_MUTATIONS } from "./damage-mutations.ts";
@@ -471,6 +472,7 @@ export const MUTATIONS: readonly Mutation[] = [
   ...REGION_REPAIR_MUTATIONS,
   ...REGION_CLIENT_MUTATIONS,
   ...REMOVED_NODE_MUTATIONS,
+  ...CELL_CHANGE_MUTATIONS,
   ...IDLE_LINK_MUTATIONS,
   ...SDK_MUTATIONS,
   ...GROUP_MUTATIONS,

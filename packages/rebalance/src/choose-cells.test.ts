@@ -223,6 +223,8 @@ test.each<[ChangeRequest, string]>([
 test.each<[ChangeRequest, string | undefined]>([
   [join("n10"), "3 nodes that join in one command become a new cell"],
   [join("n10 n11 n12"), undefined],
+  [join("a1"), "each would need an owner of the new zone"],
+  [join("a1 a2 a3"), undefined],
   [leave("n5"), "coterie ring leave n4 n5 n6`"],
   [leave("n4 n5 n6"), undefined],
   [{ kind: "remove", nodes: ["n5"] }, "coterie ring replace OLD NEW"],

@@ -251,7 +251,10 @@ function shapeOf(cell: readonly Owner[]): string {
 /** The owners of each zone, the largest zone first. */
 function byZone(owners: readonly Owner[]): Owner[][] {
   const zones = new Map<string, Owner[]>();
-  for (const owner of owners) zones.set(owner.zone, [...(zones.get(owner.zone) ?? []), owner]);
+  for (const owner of owners) {
+    if (!zones.has(owner.zone)) zones.set(owner.zone, []);
+    zones.get(owner.zone)!.push(owner);
+  }
   return [...zones.values()].sort((a, b) => b.length - a.length || byId(a[0]!, b[0]!));
 }
 

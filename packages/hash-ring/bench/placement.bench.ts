@@ -1,4 +1,4 @@
-// Prints the table of measurements.md. It compares bounded loads on equal partitions with plain random tokens.
+// Prints the tables of measurements.md. It compares bounded loads on equal partitions with plain random tokens.
 import { performance } from "node:perf_hooks";
 import { SeededRandom, type Token } from "@coterie/core";
 import { compareRings, partitionOf, Ring } from "../src/index.ts";
@@ -89,9 +89,40 @@ function benchRandomTokens(nodes: number): void {
   );
 }
 
+/** A cell of `size` joins, or one node joins the first cell. Both are compared with the fair share of what joins. */
+function benchCells(nodes: number, size: number, partitions: number): void {
+  const rings = clusters.map((name) => {
+    const owners = idsOf(name, nodes + size).map((id, i) => {
+      return { id, cell: `${name}${Math.floor(i / size)}` };
+    });
+    const all = Ring.build(owners, { partitions, replicas, cells: true });
+    const before = all.without(...owners.slice(nodes).map(({ id }) => id));
+    return { all, before, oneMore: before.with({ ...owners[0]!, id: `${name}new` }) };
+  });
+  const copies = replicas * partitions;
+  const moved = (before: Ring, after: Ring): number =>
+    compareRings(before, after).movedReplicas / (copies * (1 - nodes / after.owners.length));
+  const busiest = (ring: Ring): number =>
+    Math.max(...ring.owners.map(({ id }) => ring.partitionsOf(id).length)) / (copies / nodes);
+  row(
+    nodes,
+    `cells of ${size}, Q=${partitions}`,
+    summary(rings.map(({ before }) => busiest(before))),
+    summary(rings.map(({ before, all }) => moved(before, all))),
+    summary(rings.map(({ before, oneMore }) => moved(before, oneMore))),
+  );
+}
+
 console.log("| nodes | placement | build, ms | lookup, ns | imbalance | a join moves |");
 console.log("|---|---|---|---|---|---|");
 for (const nodes of [5, 20, 64]) {
   for (const partitions of [256, 1024, 4096]) benchRings(nodes, partitions);
   benchRandomTokens(nodes);
 }
+
+console.log("\n| nodes | placement | imbalance | a cell joins | a node joins a cell |");
+console.log("|---|---|---|---|---|");
+for (const nodes of [12, 24, 60]) {
+  for (const size of [3, 4]) benchCells(nodes, size, 1024);
+}
+for (const size of [3, 4]) benchCells(60, size, 4096);

@@ -2,7 +2,7 @@ import { assert } from "@coterie/core";
 import type { Owner } from "./owner.ts";
 
 /** A quotient of two integers. It is exact, so that all machines agree. */
-interface Fraction {
+export interface Fraction {
   readonly numerator: number;
   readonly denominator: number;
 }

@@ -44,6 +44,9 @@ const RULES: OptionRules<RingOptions> = {
  * 2. They are in distinct zones while there are unused zones.
  * 3. No owner is primary of more than ⌈1.05 × its fair share⌉ partitions. Fair shares are chosen so that
  *    this is always possible.
+ *
+ * With the option `cells`, the primaries of a partition are also in one cell, if every cell has N owners and the zones
+ * that rule 2 needs. The README of the package says what the fair shares are then.
  */
 export class Ring {
   /** The owners with their defaults filled in, by id. */

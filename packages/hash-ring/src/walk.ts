@@ -82,7 +82,7 @@ function orderPastTheSeam(tokens: Float64Array, count: number): Uint16Array {
   return order;
 }
 
-function moveToFront(order: Uint16Array, owner: number): void {
+export function moveToFront(order: Uint16Array, owner: number): void {
   const at = order.indexOf(owner);
   order.copyWithin(1, 0, at);
   order[0] = owner;

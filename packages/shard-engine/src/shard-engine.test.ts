@@ -31,6 +31,16 @@ describe("a shard's actor", () => {
     expect(new Set(third.engine.stats().actors)).toEqual(new Set(actors));
   });
 
+  test("leaves no record for ever", () => {
+    let opened = start();
+    for (let starts = 0; starts < 70; starts++) {
+      opened = restart(opened);
+      const { actor, actors } = opened.engine.stats();
+      expect(actors).toContain(actor);
+      expect(actors.length).toBeLessThanOrEqual(32);
+    }
+  });
+
   test("is durable before its first dot", () => {
     const opened = start();
     const { dot } = mint(opened.engine, "minted, sent to others, never committed here");

@@ -10,7 +10,7 @@ export interface ShardStats {
   readonly epoch: number;
   /** The actor that mints in this process. Undefined until a new one is durable. */
   readonly actor: ActorId | undefined;
-  /** The actors of all starts on this store, this one included. */
+  /** The actors of up to 32 of the last starts on this store, this one included. */
   readonly actors: readonly ActorId[];
   /**
    * Number of rows, and the size of their keys and values. Exact once `counted` is true. The background work counts

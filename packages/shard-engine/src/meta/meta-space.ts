@@ -6,7 +6,7 @@ import { type Entry, type OrderedTransaction, StorageError } from "../store/orde
 
 /** The format of the store, and which shard it is. */
 export const LAYOUT = "layout";
-/** The actors of all starts: `actor/<actor>`. */
+/** The actors of the last starts: `actor/<actor>`. */
 export const ACTOR = "actor/";
 
 /** Partitions that may lack data: `recovering/<partition>`, or `recovering/all`. See `RecoveryMarks`. */
@@ -17,6 +17,8 @@ export const RECOVERING_ALL = "recovering/all";
 export const LEAVES = "leaves/";
 /** When the scrub last ended a pass. Like the sums, it is copied to no other store, and may be lost. */
 export const SCRUBBED = `${LEAVES}scrubbed`;
+/** What `BucketCounter` has saved. Every release takes an entry under `LEAVES` for sums that can be computed again. */
+export const BUCKET_COUNTS = `${LEAVES}buckets`;
 /** Facts that the node stores for itself. */
 export const NODE = "node/";
 /** The ring in force, and the id of this node. */

@@ -18,6 +18,7 @@ import type {
 import { type OrderedTransaction, StorageError } from "../store/ordered-store.ts";
 import {
   ACTOR,
+  BUCKET_COUNTS,
   damagedMeta,
   getMeta,
   LAYOUT,
@@ -39,6 +40,8 @@ const FORMAT = 2;
 /** Each feature level has brought one format. */
 const formatOf = (level: number): number => FORMAT + level - 1;
 const FORMAT_MAX = formatOf(FEATURE_LEVEL);
+/** The list of actors begins anew when it has this many. No write depends on an earlier actor. */
+const ACTORS_MAX = 32;
 
 /** The ring that is in force, and who this node is in it. */
 export interface ShardRing {
@@ -175,6 +178,12 @@ export class ShardMeta {
   }
 
   stageActor(transaction: OrderedTransaction, actor: ActorId, nowMs: number): void {
+    if (this.actors.length >= ACTORS_MAX) {
+      // Saved counts are valid for one number of actors, and that number will come again.
+      for (const key of [BUCKET_COUNTS, ...this.actors.map((each) => ACTOR + each)])
+        transaction.delete("meta", encodeUtf8(key));
+      this.#staged.push(() => this.actors.splice(0));
+    }
     const startedMs = new ByteWriter(8).varint(Math.max(0, Math.floor(nowMs))).finish();
     putMeta(transaction, ACTOR + actor, startedMs);
     this.#staged.push(() => this.actors.push(actor));

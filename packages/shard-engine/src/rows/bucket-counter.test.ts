@@ -67,6 +67,18 @@ test("after a run that stored no counts, they are estimated, and become exact wh
   expect(counted(engine)).toMatchObject({ estimated: false, counts: [{ keys }] });
 });
 
+test("old counts are not used again, however many runs have stored none", () => {
+  let opened = start();
+  fill(opened.engine, 0, 1);
+  opened.engine.close();
+  for (let keys = 1; keys < 70; keys++) {
+    opened = restart(opened);
+    expect(counted(opened.engine).counts).toMatchObject([{ keys }]);
+    fill(opened.engine, keys, keys + 1);
+    opened.store.close();
+  }
+});
+
 test("the keys of a group are no sample of their bucket, so an estimate does not multiply them", () => {
   const first = start();
   for (let key = 0; key < 5_000; key++) {

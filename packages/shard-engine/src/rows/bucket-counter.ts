@@ -3,15 +3,13 @@ import { hasValue } from "@coterie/versions/internal";
 import type { RowChange, RowObserver } from "../changes/row-changer.ts";
 import type { BucketCount, BucketCounts } from "../commands/shard-questions.ts";
 import { hasLinearizableValue } from "../linearizable/linearizable-row-codec.ts";
-import { decodeMeta, LEAVES, putMeta } from "../meta/meta-space.ts";
+import { BUCKET_COUNTS, decodeMeta, putMeta } from "../meta/meta-space.ts";
 import type { ShardMeta } from "../meta/shard-meta.ts";
 import { decodeFoundRow, type StoredRow } from "../row-format/row-codec.ts";
 import { bucketIdOf, parseRowKey, tokenOf } from "../row-format/row-key.ts";
 import { entriesOf, successor } from "../store/entries-of.ts";
 import type { OrderedTransaction } from "../store/ordered-store.ts";
 
-/** Every release takes an entry under `LEAVES` for sums that can be computed again, and copies it to no other store. */
-const SAVED = `${LEAVES}buckets`;
 /** A question reads this many uncounted rows itself. So a small shard is exact at once, and others have a sample. */
 const SAMPLE_ROWS = 2_048;
 /** A step over large rows ends early: it may read this many bytes for each row that it may read. */
@@ -55,7 +53,7 @@ export class BucketCounter implements RowObserver {
   constructor(transaction: OrderedTransaction, meta: ShardMeta) {
     this.#meta = meta;
     if (meta.actors.length === 0) return;
-    const sealed = transaction.get("meta", encodeUtf8(SAVED));
+    const sealed = transaction.get("meta", encodeUtf8(BUCKET_COUNTS));
     const bytes = sealed && decodeMeta(sealed);
     const [actors, spaces]: Saved = bytes ? JSON.parse(decodeUtf8(bytes)) : [0, []];
     // `leaveCluster` deletes the ring, and changes rows without a start.
@@ -130,7 +128,7 @@ export class BucketCounter implements RowObserver {
   save(transaction: OrderedTransaction): void {
     if (!this.#isComplete || this.#meta.shardRing === undefined) return;
     const saved: Saved = [this.#meta.actors.length, this.#spaces.map(entriesWithRows)];
-    putMeta(transaction, SAVED, encodeUtf8(JSON.stringify(saved)));
+    putMeta(transaction, BUCKET_COUNTS, encodeUtf8(JSON.stringify(saved)));
   }
 
   get #isComplete(): boolean {

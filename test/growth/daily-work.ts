@@ -5,6 +5,8 @@ import { below, pick, type Random } from "@coterie/core";
 const KEYS = [..."abcd"];
 const MINUTE_MS = 60_000;
 
+let operations = 0;
+
 type Call = (key: string, value: number) => Promise<unknown>;
 
 async function drain(items: AsyncIterable<unknown>): Promise<void> {
@@ -35,6 +37,9 @@ export function callsOf(store: Store): Readonly<Record<string, Call>> {
   return {
     put: async (key, value) => carts.put(key, value, await carts.get(key)),
     "put a sibling": (key, value) => carts.put(key, value, "unseen"),
+    // The store remembers each of these as a repeat. Faults alone would take weeks to fill that table.
+    "with an operation id": (key, value) =>
+      carts.put(key, value, "unseen", { operationId: `${++operations}`.padStart(32, "0") }),
     delete: async (key) => carts.delete(key, await carts.get(key)),
     merge: (key, value) => merged.update(key, () => value),
     "with a bookmark": async (key, value) => {
@@ -70,6 +75,7 @@ export function callsOf(store: Store): Readonly<Record<string, Call>> {
         if (value % 2 === 0) isOn.enable();
         else isOn.disable();
       }),
+    "delete a data type": (_, value) => [visits, tags, profiles][value % 3]!.delete("a"),
     lock: async (key) => (await store.lock(key, { ttlMs: 2_000, waitMs: 3_000 })).release(),
     lease: async (key) => {
       const lease = store.lease(`lease ${key}`);

@@ -32,23 +32,14 @@ const NOISE_BYTES = 4_096;
 /** After the night, sessions open again and deleted keys are collected. */
 const MORNING_MS = 15_000;
 
-/** What each restart of a node leaves for good, in bytes. Here one node restarts each day. */
-const LEFT_BY_RESTART: Readonly<Record<string, number>> = {
-  // A tally in each of four counters, on three replicas, and a rare one for an increment that stays in doubt.
-  "bucket visits": 1_000,
-  // The name under which the process has minted.
-  "meta on disk": 64,
-};
+/**
+ * The one table that is known to grow, and by how many bytes a day it may. One node restarts each day, and leaves a
+ * tally in each of four counters, on three replicas. Rarely, an increment that stays in doubt leaves one more.
+ */
+export const COUNTERS = { table: "bucket visits", bytesPerDayMax: 1_000 };
 
-/** Tables with a bound that they reach only after so many days. */
-const FILLING: readonly (readonly [table: RegExp, days: number])[] = [
-  // The last 32 starts of each node, and 32 that have ended. They are also in its hello.
-  [/Lives|ServerSession\.#peer/, 64],
-  // Contexts of up to 2 KiB.
-  [/ in LastSeen/, 1_000],
-  // The last 64 repeated writes of each key.
-  [/RepeatedOperations/, 1_000],
-];
+/** The last 32 starts of each node, and 32 that have ended, which are also in its hello. They fill in so many days. */
+const LIVES = { tables: /Lives|ServerSession\.#peer/, days: 64 };
 
 export async function measureGrowth(options: GrowthOptions): Promise<Growth> {
   const { days, workMs, directory, onDay } = options;
@@ -76,11 +67,10 @@ export async function measureGrowth(options: GrowthOptions): Promise<Growth> {
  * Shorter times would not do, because arrays and maps grow in steps.
  */
 function keepsGrowing(name: string, bytes: readonly number[], daysApart: number): boolean {
-  const isFilling = ([table, days]: (typeof FILLING)[number]): boolean =>
-    table.test(name) && days > 2 * daysApart;
-  if (FILLING.some(isFilling)) return false;
+  if (LIVES.tables.test(name) && LIVES.days > 2 * daysApart) return false;
   const [first, second, third, last] = bytes as [number, number, number, number];
-  const riseMax = Math.max(NOISE_BYTES, last / 8, (LEFT_BY_RESTART[name] ?? 0) * daysApart);
+  const allowed = name === COUNTERS.table ? COUNTERS.bytesPerDayMax * daysApart : 0;
+  const riseMax = Math.max(NOISE_BYTES, last / 8, allowed);
   const hasRisen = second - first > riseMax && last - second > 2 * riseMax;
   return hasRisen && second <= third && third <= last;
 }

@@ -15,6 +15,8 @@ import { World } from "../../packages/simulator/src/world/world.ts";
 const FOUNDERS = ["n1", "n2", "n3"];
 /** Small, so that the caches are full after a day. */
 const CACHE_BYTES = 16 << 10;
+/** Less than the number of keys, so that the tables of a program are full after a day, too. */
+const TABLE_SIZE = 3;
 const SPACES = ["rows", "linearizableKeys", "hints", "meta", "journal"] as const;
 
 interface Running {
@@ -121,7 +123,7 @@ export class LastingCluster {
         clock: process,
         timers: process,
         random: random.fork(),
-        tableSize: 64,
+        tableSize: TABLE_SIZE,
       },
       { timeoutMs: 2_000, onWarning: () => {} },
     );

@@ -1,6 +1,7 @@
-// Runs all features for simulated weeks on the same few keys. It fails if any table, row or file keeps growing.
+// Runs all features for simulated weeks on the same few keys. It fails if any table, row or file keeps growing,
+// other than counters by what the manual states.
 import { parseArgs } from "node:util";
-import { measureGrowth, PLANTED_LEAK } from "../growth/growth.ts";
+import { COUNTERS, measureGrowth, PLANTED_LEAK } from "../growth/growth.ts";
 import { temporaryDirectory } from "../support/real-cluster.ts";
 
 const { values } = parseArgs({
@@ -35,7 +36,12 @@ const faults = [
     .filter((name) => calls[name] === 0)
     .map((name) => `"${name}" has never succeeded`),
 ];
+const [first, , , last] = sizes[COUNTERS.table] as [number, number, number, number];
+const bytesPerDay = Math.round((last - first) / (0.75 * days));
 console.log(
-  faults.length === 0 ? "Nothing keeps growing, except the planted leak." : faults.join("\n"),
+  `Counters grow with each restart of a node: here by ${bytesPerDay} bytes a day, of ${COUNTERS.bytesPerDayMax} allowed.`,
+);
+console.log(
+  faults.length === 0 ? "Nothing else keeps growing, except the planted leak." : faults.join("\n"),
 );
 if (faults.length > 0) process.exitCode = 1;

@@ -26,6 +26,28 @@ test("an older answer that comes late does not lower what a client has seen", ()
   expect(seen.of(KEY)!.context).toEqual(token(3, 3_000));
 });
 
+test("the context of a key that is written among others and never read stays short", async () => {
+  const seen = new LastSeen();
+  const actor = "a1b2c3d4e5f60718";
+  const tokenOf = (context: IntervalClock, wallMs: number) =>
+    encodeContextToken(
+      { context, stamp: { wallMs, logical: 0 }, follows: [] },
+      { high: 0, low: 0 },
+    );
+  let longest = 0;
+  for (let counter = 2; counter < 3_200; counter += 2) {
+    const basis = seen.of(KEY) && readContextToken(seen.of(KEY)!.context)!.context;
+    const written = (basis ?? IntervalClock.EMPTY).add({ actor, counter });
+    const all = IntervalClock.ofIntervals([{ actor, from: 1, to: counter }]);
+    seen.keepWritten(KEY, tokenOf(written, counter), async () => ({
+      context: tokenOf(all, counter),
+    }));
+    await Promise.resolve();
+    longest = Math.max(longest, seen.of(KEY)!.context.length);
+  }
+  expect(longest).toBeLessThan(2_500);
+});
+
 test("what is remembered of a key does not keep the whole message in memory", () => {
   const context = token(1, 1_000);
   // Buffers are what many transports give.

@@ -1,5 +1,9 @@
 import type { MessageInitShape } from "@bufbuild/protobuf";
-import type { NodeStatusSchema, RingChangeStateSchema } from "@coterie/wire";
+import type {
+  GetStatusResponseSchema,
+  NodeStatusSchema,
+  RingChangeStateSchema,
+} from "@coterie/wire";
 import { expect, test } from "vitest";
 import { askScriptedNode } from "../../test/ask-scripted-node.ts";
 
@@ -233,4 +237,45 @@ test("status shows how far the linking of keys has come, and says when it is don
   expect(await linking(6, done, { ...dead, uptimeMs: 0 })).toContain("not known for n2");
   expect(await linking(4, { linkedShare: 0 })).toBeUndefined();
   expect(await linking(6, { linkedShare: 1 })).toBeUndefined();
+});
+
+/** What `status` prints for owners in cells of three, of which these are dead. */
+async function statusOfCells(
+  owners: number,
+  down: readonly number[],
+  rest: MessageInitShape<typeof GetStatusResponseSchema>,
+  ...flags: string[]
+): Promise<string> {
+  const nodes = Array.from({ length: owners }, (_, i) => ({
+    id: `n${i + 1}`,
+    cell: `c${Math.floor(i / 3) + 1}`,
+    ...(down.includes(i + 1) ? dead : { owner: true, ...lives }),
+  }));
+  const getStatus = async () => ({ partitions: 1_024, nodes, ...rest });
+  return (await askScriptedNode(["status", ...flags], { getStatus })).stdout;
+}
+
+test("status names the cells, and what they survive", async () => {
+  const margins = [{ spareNodes: 1, survivesOnePerCell: true, survivesZone: true }];
+  expect(await statusOfCells(6, [], { margins })).toContain(
+    "2 cells: c1 (n1 n2 n3), c2 (n4 n5 n6).\nEvery key keeps its majority without one node of each cell, or without one zone. The failure of 2 nodes of one cell can cost one.\n",
+  );
+  expect(JSON.parse(await statusOfCells(6, [4], { margins }, "--json"))).toMatchObject({
+    cells: [{ answering: 3 }, { name: "c2", owners: ["n4", "n5", "n6"], answering: 2 }],
+    margins: [{ spareNodes: 1, criticalNodes: [], partitionsWithoutMajority: 0 }],
+  });
+});
+
+test("of many cells, status names those that lack a node, the worst first", async () => {
+  const margins = [{ partitionsWithoutMajority: 31, criticalNodes: ["n10", "n11"] }];
+  expect(await statusOfCells(99, [12, 50, 51], { margins })).toContain(
+    "33 cells of 3 owners. Not all answer in c17 (1 of 3), c4 (2 of 3).\n31 of 1,024 partitions have no majority: strict and linearizable requests for their keys fail. If one of n10, n11 fails, more keys lose their majority.\n",
+  );
+});
+
+test("status proposes to regroup only while all owners answer", async () => {
+  const proposal = "coterie ring regroup --plan";
+  expect(await statusOfCells(6, [], { couldRegroup: true })).toContain(proposal);
+  expect(await statusOfCells(6, [2], { couldRegroup: true })).not.toContain(proposal);
+  expect(await statusOfCells(6, [], {})).not.toContain(proposal);
 });

@@ -20,6 +20,7 @@ import {
   regionRow,
   regionStatus,
 } from "../output/region-status.ts";
+import { cellStatus, survivalInWords } from "../output/survival-text.ts";
 import { table } from "../output/table.ts";
 import { colors, print, printJson, type Terminal } from "../output/terminal.ts";
 import { linkingInWords, upgradeAdvice } from "../output/upgrade-text.ts";
@@ -59,7 +60,8 @@ What is wrong comes first. With more than ${LISTED_MAX} nodes, those with the sa
 "Compared" is the time since all data of a node was last known to equal that of the other replicas in its region.
 Linearizable keys count with all their replicas, wherever these are.
 
-Before you stop a node, all others should be alive, and none should be recovering. A node that "does not answer" may be.
+Below the nodes stands which further failure would cost some keys their majority. Do not stop a node that is named there.
+A node that is recovering or "does not answer" counts as failed.
 
 Examples:
   ${program} status
@@ -84,6 +86,7 @@ function statusToJson(response: GetStatusResponse, regions: readonly RegionStatu
       state: node.state,
       owner: node.owner,
       region: node.region,
+      cell: node.cell,
       answers: hasAnswered(node),
       ...(node.nameFault === undefined ? {} : { nameFault: node.nameFault }),
       // Others may know the version of a node that does not answer. All other facts are its own.
@@ -118,6 +121,11 @@ function statusToJson(response: GetStatusResponse, regions: readonly RegionStatu
       ...(node.roundTripMs > 0 ? { roundTripMs: node.roundTripMs } : {}),
     })),
     ...(regions.length > 0 && { regions }),
+    cells: cellStatus(nodes),
+    margins: response.margins.map(({ $typeName: _, $unknown: __, region, ...margin }) => ({
+      region: region || undefined,
+      ...margin,
+    })),
     clusterId: toHex(clusterId),
     epoch,
     partitions,
@@ -155,6 +163,8 @@ function printStatus(
   print(terminal, isListed ? nodeTable(terminal, nodes) : nodeSummary(nodes));
   if (regions.length > 0)
     print(terminal, `\n${table(terminal, REGION_COLUMNS, regions.map(regionRow))}`);
+  if (nodes.filter(({ owner }) => owner).length > 1)
+    for (const line of survivalInWords(response)) print(terminal, line);
   for (const line of advice(terminal, options, nodes, ring)) print(terminal, line);
   const upgrade = upgradeAdvice(response, (...words) => commandToPaste(terminal, words, options));
   if (upgrade !== undefined) print(terminal, upgrade);
@@ -164,6 +174,10 @@ function printStatus(
   const owners = nodes.filter(({ owner }) => owner);
   const few = whyTooFewPartitions(partitions, owners);
   if (few !== undefined) print(terminal, dim(few));
+  if (response.couldRegroup && owners.every(hasAnswered)) {
+    const plan = commandToPaste(terminal, ["ring", "regroup"], options, ["--plan"]);
+    print(terminal, dim(`With cells, these nodes would serve more and survive more: ${plan}`));
+  }
   const leaders = isListed
     ? nodes
     : nodes.toSorted((a, b) => a.lastRoundMs - b.lastRoundMs).slice(-1);

@@ -28,6 +28,7 @@ import { type Ranked, type Ranking, readTop, type Top } from "../cluster/read-to
 import { modeToText } from "../output/bucket-text.ts";
 import { byId } from "../output/node-status.ts";
 import { REGION_COLUMNS, regionRow, regionStatus } from "../output/region-status.ts";
+import { survivalInWords } from "../output/survival-text.ts";
 import { nameOf } from "./stored-text.ts";
 
 /** This many nodes are asked for their own view. In larger clusters, these speak for all. */
@@ -118,6 +119,7 @@ export class ClusterWatcher {
         columns: REGION_COLUMNS,
         rows: regionStatus(reports, this.#listed?.buckets).map(regionRow),
       },
+      survival: survivalInWords(status),
       placements: this.#placed && placementLooks(this.#placed),
     };
     return { look, reports };
@@ -232,6 +234,7 @@ function nodeLook(node: NodeStatus, views: ReadonlyMap<string, View>, share: num
     id,
     address: told.address,
     isOwner: node.owner,
+    cell: node.cell,
     state: states[0] ?? "alive",
     isAnswering: told.uptimeMs > 0,
     version: told.version,

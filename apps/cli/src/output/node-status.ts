@@ -105,6 +105,7 @@ function row(terminal: Terminal, node: NodeStatus): string[] {
     hasReport && node.owner ? `${durationToText(node.unrepairedMs)} ago` : "",
     [
       ...(node.region ? [`in ${node.region}`] : []),
+      ...(node.cell ? [`cell ${node.cell}`] : []),
       ...problemsOf(node).map(yellow),
       ...remarksOn(node),
       ...(node.linearizableKeys > 0

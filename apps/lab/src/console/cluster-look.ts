@@ -10,6 +10,8 @@ export interface ClusterLook {
   /** Those that the user may see. */
   readonly buckets: readonly BucketLook[];
   readonly regions?: RegionsLook;
+  /** The cells, and which further failure would cost a majority, in sentences. */
+  readonly survival?: readonly string[];
   /** One for each region. */
   readonly placements?: readonly PlacementLook[] | undefined;
   /** A string says why it is not known. */
@@ -20,6 +22,7 @@ export interface NodeLook {
   readonly id: string;
   readonly address: string;
   readonly isOwner: boolean;
+  readonly cell?: string | undefined;
   /** What most of the others say of it: alive, suspect, dead or unknown. */
   readonly state: string;
   /** Whether it reports about itself. What follows is 0 or empty if not. */

@@ -28,6 +28,13 @@ export function Health({ look, failure }: { look: ClusterLook; failure: string }
           ))}
         </ul>
       )}
+      {!isOld &&
+        look.nodes.length > 1 &&
+        look.survival?.map((sentence) => (
+          <p class="hint" key={sentence}>
+            {sentence}
+          </p>
+        ))}
       <Progress look={look} />
     </article>
   );

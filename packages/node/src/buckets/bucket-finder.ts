@@ -2,6 +2,7 @@ import type { Clock, NodeId, Timers } from "@coterie/core";
 import { whyTooFewOwners } from "@coterie/hash-ring/internal";
 import type { Bucket } from "@coterie/quorum";
 import { Error_Code, type Bucket as WireBucket } from "@coterie/wire";
+import { mostInOneCell } from "../cluster/cells.ts";
 import { whyNotFinalized } from "../cluster/feature-levels.ts";
 import type { InstalledRing } from "../ring/installed/installed-ring.ts";
 import type { RingRegisterClient } from "../ring/register/ring-register-client.ts";
@@ -107,14 +108,22 @@ export class BucketFinder {
   /**
    * Finds the bucket of a client's read, and creates none. A strict read must not miss an acknowledged write. While a
    * majority was away, the bucket may have been created without it, and then only the W owners that took a write are
-   * sure to know it. So at most one owner may be silent. `fromAll`: waits for the answer of each owner that can be
-   * reached.
+   * sure to know it. Those are primaries of one partition, so at most one owner of each cell may be silent.
+   * `fromAll`: waits for the answer of each owner that can be reached.
    */
   async findForRead(name: string, isStrict: boolean, fromAll = false): Promise<BucketForRead> {
     const { found, silent } = await (fromAll ? this.#readsOfAll : this.#reads).ask(name);
-    const isUnsure = isStrict && found.type === "absent" && silent > this.#silentMax;
+    const isUnsure =
+      isStrict && found.type === "absent" && this.#mayHideWrite(silent, found.toldBy);
     if (!isUnsure && found.type !== "unclear") return found;
     return { type: this.#linearizable.has(name) ? "linearizable" : "unclear" };
+  }
+
+  #mayHideWrite(silentCount: number, toldBy: readonly NodeId[]): boolean {
+    if (silentCount <= this.#silentMax) return false;
+    const { owners = [], next = [] } = this.#installedRing.ring?.record ?? {};
+    const silent = [...owners, ...next].map(({ id }) => id).filter((id) => !toldBy.includes(id));
+    return [owners, next].some((all) => mostInOneCell(all, silent) > this.#silentMax);
   }
 
   /**

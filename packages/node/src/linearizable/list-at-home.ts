@@ -14,7 +14,7 @@ import { type AskInEpochParts, askInEpoch } from "../ring/installed/ask-in-epoch
 
 export type ListAtHomeParts = Pick<Core, "peers" | "ringGossip">;
 
-interface HomePage {
+export interface ListedPage {
   readonly rows: readonly { readonly row: RowKey }[];
   readonly next: Uint8Array | undefined;
 }
@@ -31,7 +31,7 @@ export async function listAtHome(
   { n, home }: Layout,
   partition: number,
   from: Uint8Array = new Uint8Array(),
-): Promise<HomePage | Obstacle> {
+): Promise<ListedPage | Obstacle> {
   const { peers } = parts;
   const { epoch } = ring.record;
   const scan = create(ScanLinearizableKeysSchema, {
@@ -45,14 +45,22 @@ export async function listAtHome(
   const primaries = peers.rank(ring.atHome(home).readGroups(partition, n)[0]!);
   const required = LINEARIZABLE_RULES.sourcesNeeded(primaries, n);
   const { pages, obstacle } = await scanReplicas(parts, scan, primaries, required, CALL_TIMEOUT_MS);
-  if (obstacle !== undefined) return `too few replicas of the home "${home}" answer (${obstacle})`;
+  const where = home === undefined ? "" : ` of the home "${home}"`;
+  if (obstacle !== undefined) return `too few replicas${where} answer (${obstacle})`;
+  return unitePages(pages.map(({ keys, next }) => ({ rows: keys, next })));
+}
+
+/** The rows that any replica has listed. Each of the pages begins at the same row, and an empty `next` ends it. */
+export function unitePages(
+  pages: readonly { readonly rows: ListedPage["rows"]; readonly next: Uint8Array }[],
+): ListedPage {
   // Behind the end of the shortest page, keys may be missing.
   const [next] = pages
     .map((page) => page.next)
     .filter(({ length }) => length > 0)
     .sort(compareBytes);
   const keys = pages
-    .flatMap((page) => page.keys)
+    .flatMap((page) => page.rows)
     .filter(({ row }) => !next || compareBytes(row, next) < 0);
   const rows = [...new Map(keys.map((key) => [toHex(key.row), key])).values()];
   return { rows: rows.sort((a, b) => compareBytes(a.row, b.row)), next };

@@ -114,8 +114,8 @@ const OPERATIONS: OperationTable = {
   },
   getTopology: {
     ...KNOWN_USERS,
-    serve: ({ clients, access }, _, { caller }) => {
-      const topology = clients.topology();
+    serve: ({ clients, access }, { knowsCells = false }, { caller }) => {
+      const topology = clients.topology(knowsCells);
       if (!isFailure(topology)) topology.buckets = access.visible(caller, topology.buckets);
       return topology;
     },

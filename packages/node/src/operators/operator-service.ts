@@ -56,9 +56,11 @@ import {
 import { isRevocation } from "../access/revocations.ts";
 import type { ClusterBackup } from "../backup/cluster-backup.ts";
 import { REPLICAS_MAX } from "../buckets/bucket-definition.ts";
+import { replicationFactorsOf } from "../buckets/bucket-rules.ts";
 import type { Buckets } from "../buckets/buckets.ts";
 import { describeBucket } from "../buckets/feed-of-bucket.ts";
 import { askPeer } from "../cluster/ask-peer.ts";
+import { couldRegroup } from "../cluster/cells.ts";
 import { whyNoGroups } from "../cluster/feature-levels.ts";
 import type { CollectionLeader } from "../collection/collection-leader.ts";
 import type { CoreWith } from "../core/core.ts";
@@ -77,6 +79,7 @@ import { keyOf } from "../wire/request-key.ts";
 import { BucketOperations } from "./bucket-operations.ts";
 import { type BucketSizesParts, bucketSizes } from "./bucket-sizes.ts";
 import { explainKey } from "./explain-key.ts";
+import { failureMargins } from "./failure-margins.ts";
 import type { LogLevels } from "./log-levels.ts";
 import type { NodeReporter } from "./node-reporter.ts";
 import type { RepairOperations } from "./repair-operations.ts";
@@ -175,7 +178,7 @@ export class OperatorService {
   }
 
   async status(): Promise<GetStatusResponse | Failure> {
-    const { cluster, self } = this.#parts;
+    const { cluster, self, buckets, defaultN } = this.#parts;
     const refusal = this.#startRefusal();
     if (refusal !== undefined) return refusal;
     const { epoch, partitions } = cluster.ring.record;
@@ -186,6 +189,8 @@ export class OperatorService {
       partitions,
       answeredBy: self,
       relays: true,
+      couldRegroup: couldRegroup(cluster.ring.record, defaultN),
+      margins: failureMargins(cluster.ring, nodes, defaultN, replicationFactorsOf(buckets.list())),
       nodes,
       ...this.upgrades.report(nodes),
     });
@@ -410,6 +415,7 @@ export class OperatorService {
       owner: cluster.ring.record.owners.some((each) => each.id === id),
       address: cluster.addresses().find((address) => address.id === id)?.address ?? "",
       region: cluster.ring.regionOf(id) || undefined,
+      cell: cluster.ring.record.owners.find((each) => each.id === id)?.cell,
       incarnation: membership.incarnationOf(id),
       version: membership.versionOf(id),
       state: "alive",

@@ -127,6 +127,7 @@ export class PartitionService {
         : result.rows.map(({ row, versions: causality }) => ({ row, causality })),
       next: result.next ?? new Uint8Array(),
       recovering: result.recovering,
+      ...(result.suspects > 0 && { damaged: true }),
       ...eraField(result.era),
       quiet: this.#isQuiet(),
     });

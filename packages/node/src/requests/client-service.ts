@@ -162,8 +162,8 @@ export class ClientService {
   }
 
   /** The ring and the addresses, for clients that send requests straight to a replica. */
-  topology(): GetTopologyResponse | Failure {
-    return topologyOf(this.#parts);
+  topology(knowsCells = true): GetTopologyResponse | Failure {
+    return topologyOf(this.#parts, knowsCells);
   }
 
   /** Creates a bucket, or refuses because another definition exists under its name. */

@@ -7,12 +7,17 @@ import {
   type ListKeysResponse,
   ListKeysResponseSchema,
 } from "@coterie/wire";
+import type { Obstacle } from "../background/obstacle.ts";
+import { defaultBucket } from "../buckets/bucket-definition.ts";
 import type { BucketIdentity } from "../buckets/bucket-of-row.ts";
+import { hasCells } from "../cluster/cells.ts";
+import { requestRegion } from "../cluster/request-region.ts";
 import type { Core } from "../core/core.ts";
 import type { LinearizableBuckets } from "../linearizable/linearizable-buckets.ts";
-import { type ListAtHomeParts, listAtHome } from "../linearizable/list-at-home.ts";
+import { type ListAtHomeParts, type ListedPage, listAtHome } from "../linearizable/list-at-home.ts";
 import { droppedBucket } from "../wire/bucket.ts";
 import { type Failure, failure } from "../wire/failure.ts";
+import { listAtPrimaries } from "./list-at-primaries.ts";
 
 const ROWS_DEFAULT = 256;
 /** Reading a page blocks the shard's worker, so all writes wait meanwhile. */
@@ -25,13 +30,14 @@ const FURTHER_MAX = 256;
 
 export interface ListKeysParts
   extends ListAtHomeParts,
-    Pick<Core, "self" | "cluster" | "readiness" | "store" | "buckets" | "clock"> {
+    Pick<Core, "self" | "cluster" | "readiness" | "store" | "buckets" | "bucketFinder" | "clock"> {
   readonly linearizableBuckets: Pick<LinearizableBuckets, "get">;
 }
 
 /**
  * Lists one page of the keys that this node's own shard holds. Other replicas may hold others. For a linearizable
- * bucket whose home is not this node's region, it lists the keys of the home.
+ * bucket whose home is not this node's region, it lists the keys of the home. A client that knows no cells takes the
+ * wrong nodes for the primaries, and would take their empty pages for the truth. Such a node asks the real primaries.
  */
 export async function listKeys(
   { bucket: name, partition, from, limit, further, withGroups }: ListKeysRequest,
@@ -40,6 +46,9 @@ export async function listKeys(
   const { self, cluster, readiness, store, clock, buckets, linearizableBuckets } = parts;
   if (readiness.whyNotReady !== undefined)
     return failure(Error_Code.NOT_READY, readiness.whyNotReady);
+  // The primaries depend on the bucket's N.
+  if (hasCells(cluster.ring.record) && !linearizableBuckets.get(name) && !buckets.get(name))
+    await parts.bucketFinder.lookUp(name);
   const { ring } = cluster;
   const { epoch, partitions } = ring.record;
   if (partition >= partitions) {
@@ -55,14 +64,17 @@ export async function listKeys(
     linearizable !== undefined &&
     ring.regions.length > 1 &&
     linearizable.home !== ring.regionOf(self);
-  const scan = (each: number, start: Uint8Array | undefined): Promise<Rows | Unlisted> =>
-    isAway
-      ? listAtHome(parts, ring, linearizable, each, start).then((page) =>
-          typeof page === "string"
-            ? { type: "refused", detail: page }
-            : { type: "rows", isLacking: false, ...page, next: skipGroup(page.rows, page.next) },
-        )
-      : scanPage(store, { epoch, partition: each, from: start, limit: rowsMax });
+  const settings = buckets.get(name) ?? defaultBucket(name, parts.bucketFinder.defaultN);
+  const inCells = hasCells(ring.record) ? ring.inRegion(requestRegion(ring, self)) : undefined;
+  const scan = (each: number, start: Uint8Array | undefined): Promise<Rows | Unlisted> => {
+    const range = { epoch, partition: each, from: start, limit: rowsMax };
+    const primaries = inCells?.readGroups(each, (linearizable ?? settings).n)[0] ?? [self];
+    if (!isAway && primaries.includes(self)) return scanPage(store, range);
+    const listed = linearizable
+      ? listAtHome(parts, ring, linearizable, each, start)
+      : listAtPrimaries(parts, primaries, settings, range);
+    return listed.then(rowsOfOthers);
+  };
   const untilMs = clock.monotonicMs() + (isAway ? FURTHER_AWAY_MS : FURTHER_MS);
   const scanned = await scan(partition, from.length === 0 ? undefined : from);
   if (scanned.type === "refused") return failure(Error_Code.UNAVAILABLE, scanned.detail);
@@ -116,6 +128,11 @@ interface Rows {
 type Unlisted = Pick<Refused, "type" | "detail">;
 type Store = ListKeysParts["store"];
 type Range = { epoch: number; partition: number; from: Uint8Array | undefined; limit: number };
+
+function rowsOfOthers(page: ListedPage | Obstacle): Rows | Unlisted {
+  if (typeof page === "string") return { type: "refused", detail: page };
+  return { type: "rows", isLacking: false, ...page, next: skipGroup(page.rows, page.next) };
+}
 
 async function scanRows(store: Store, range: Range): Promise<Rows | Refused> {
   const page = await store.scan({ want: "causality", ...range });

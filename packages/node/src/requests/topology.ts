@@ -1,3 +1,5 @@
+import type { NodeId } from "@coterie/core";
+import type { Owner } from "@coterie/hash-ring";
 import {
   create,
   Error_Code,
@@ -5,6 +7,7 @@ import {
   GetTopologyResponseSchema,
 } from "@coterie/wire";
 import { describeBucket } from "../buckets/feed-of-bucket.ts";
+import { mostInOneCell } from "../cluster/cells.ts";
 import { requestRegion, servingRegions } from "../cluster/request-region.ts";
 import type { Core } from "../core/core.ts";
 import type { LinearizableBuckets } from "../linearizable/linearizable-buckets.ts";
@@ -17,7 +20,10 @@ export interface TopologyParts
 }
 
 /** The ring, the addresses and the buckets, for clients that send requests straight to a replica. */
-export function topologyOf(parts: TopologyParts): GetTopologyResponse | Failure {
+export function topologyOf(
+  parts: TopologyParts,
+  knowsCells: boolean,
+): GetTopologyResponse | Failure {
   const { clockCheck, cluster, readiness, peers, buckets, linearizableBuckets, collectGraceMs } =
     parts;
   if (!cluster.hasRing) return failure(Error_Code.NOT_READY, readiness.whyNotReady ?? "");
@@ -27,10 +33,15 @@ export function topologyOf(parts: TopologyParts): GetTopologyResponse | Failure 
   const { ring } = cluster;
   const own = requestRegion(ring, cluster.self);
   const addresses = cluster.addressesForClients();
+  const silent = owners
+    .map(({ id }) => id)
+    .filter((id) => id !== cluster.self && (!peers.isUp(id) || peers.refuses(id)));
+  const ownersOf = (name: string): readonly Owner[] => {
+    const all = owners.filter(({ region = "" }) => region === name || ring.regions.length === 1);
+    return knowsCells ? all : forClientWithoutCells(all, silent);
+  };
   const partOf = (name: string) => ({
-    owners: owners
-      .filter(({ region = "" }) => region === name || ring.regions.length === 1)
-      .map((owner) => ({ seat: owner.id, ...owner })),
+    owners: ownersOf(name).map((owner) => ({ seat: owner.id, ...owner })),
     // Among several regions, a member that owns nothing may be anywhere.
     addresses: addresses.filter(
       ({ id }) => ring.regions.length === 1 || ring.regionOf(id) === name,
@@ -48,11 +59,23 @@ export function topologyOf(parts: TopologyParts): GetTopologyResponse | Failure 
       ...buckets.listForClients().map((each) => describeBucket(cluster, each)),
       ...linearizableBuckets.list(),
     ],
-    silent: owners
-      .map(({ id }) => id)
-      .filter((id) => id !== cluster.self && (!peers.isUp(id) || peers.refuses(id))),
+    silent,
     wallMs: clockCheck.latestMs,
     passedMs: clockCheck.earliestMs,
     collectGraceMs,
   });
+}
+
+/**
+ * A client that knows no cells spreads each partition over all owners, and lists it only if R of those answer. With one
+ * owner down in each of several cells it would give up, although each partition lacks only one primary. So it learns of
+ * only one of them. Then it fails just where it should: if it wants to hear every replica.
+ */
+function forClientWithoutCells(
+  owners: readonly Owner[],
+  silent: readonly NodeId[],
+): readonly Owner[] {
+  if (mostInOneCell(owners, silent) > 1) return owners;
+  const hidden = owners.filter(({ id }) => silent.includes(id)).slice(1);
+  return owners.filter((owner) => !hidden.includes(owner));
 }

@@ -6,14 +6,15 @@ import { Card, colourOf, Dot, Link, Table } from "../parts.tsx";
 
 export function NodeTable({ look }: { look: ClusterLook }) {
   const sampled = cluster.samples.value.at(-1)?.nodes;
+  const hasCells = look.nodes.some(({ cell }) => cell);
   return (
     <Card title="Nodes">
       <Table
-        words={["node", "state"]}
+        words={hasCells ? ["node", "cell", "state"] : ["node", "state"]}
         figures={["share", "requests/s", "rows", "files", "free", "up for"]}
       >
         {illFirst(look).map(
-          ({ id, state, share, isAnswering, rows, diskBytes, diskFreeBytes, uptimeMs }) => {
+          ({ id, cell, state, share, isAnswering, rows, diskBytes, diskFreeBytes, uptimeMs }) => {
             const traffic = sampled?.find((each) => each.id === id)?.traffic;
             return (
               <tr key={id}>
@@ -21,6 +22,7 @@ export function NodeTable({ look }: { look: ClusterLook }) {
                   <Dot colour={colourOf(look, id)} />
                   <Link to={{ tab: "Nodes", node: id }}>{id}</Link>
                 </td>
+                {hasCells && <td>{cell ?? "–"}</td>}
                 <td class={state === "alive" ? "" : "bad"}>{state}</td>
                 <td class="figure">{percent(share)}</td>
                 <td class="figure">{traffic ? figure(traffic.reads + traffic.writes) : "–"}</td>

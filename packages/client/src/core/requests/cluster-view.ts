@@ -331,7 +331,7 @@ export class ClusterView {
   /** Asks one node. Undefined if its answer was used. */
   async #ask(link: NodeLink, timeoutMs: number): Promise<TopologyFailure | undefined> {
     const { clock } = this.#options;
-    const value = create(GetTopologyRequestSchema);
+    const value = create(GetTopologyRequestSchema, { knowsCells: true });
     const askedMs = clock.monotonicMs();
     const wasOpen = link.state === "up";
     const result = await link.call({ case: "topology", value }, timeoutMs, (said) => said);

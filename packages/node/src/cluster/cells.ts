@@ -1,0 +1,27 @@
+import type { NodeId } from "@coterie/core";
+import type { Owner, RingRecord } from "@coterie/hash-ring";
+import { CELLS_LEVEL, ownersIn, regionsOf } from "@coterie/hash-ring/internal";
+
+/** Whether the old or the new owners are in several cells. If not, the placement is the one that every release knows. */
+export function hasCells({ owners, next }: RingRecord): boolean {
+  return [owners, next].some((all) => all.some(({ cell }) => cell !== all[0]!.cell));
+}
+
+/** The largest number of these nodes in one cell. The owners without a cell count as one, in whatever region. */
+export function mostInOneCell(owners: readonly Owner[], nodes: readonly NodeId[]): number {
+  const cells = owners
+    .filter(({ id }) => nodes.includes(id))
+    .map(({ region, cell }) => cell && `${region} ${cell}`);
+  return Math.max(0, ...cells.map((cell) => cells.filter((other) => other === cell).length));
+}
+
+/** Whether some region has no cell, although it could begin to form two now. */
+export function couldRegroup(
+  { owners, phase, featureLevel = 1 }: RingRecord,
+  defaultN: number,
+): boolean {
+  if (phase !== "stable" || featureLevel < CELLS_LEVEL) return false;
+  return regionsOf(owners)
+    .map((region) => ownersIn(owners, region))
+    .some((all) => all.length >= 2 * Math.max(3, defaultN) && !all.some(({ cell }) => cell));
+}

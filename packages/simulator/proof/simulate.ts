@@ -38,6 +38,7 @@ const PROOFS: Readonly<Record<string, Runs>> = {
   // Other seeds than those of tests and of daily work, which the code is known to pass.
   "fresh-ambushes": { seeds: 10_000, afterSeed: 2_000_000, ...AMBUSHES },
   "one-region": { seeds: 10_000, afterSeed: 1_000_000, ...FEATURES },
+  cells: { seeds: 2_000, afterSeed: 1_000_000, ...FEATURES, cells: true },
   // With regions, `nodes` is the most that each of them has.
   everything: { seeds: 2_000, afterSeed: 1_000_000, ...FEATURES, nodes: 4, disasters: true },
 };
@@ -141,7 +142,8 @@ function print(): void {
     counts.map(([name, times]) => `${name} ${count(times)}`).join(", ");
   console.log(`faults: ${listed([...campaign.faults, ...campaign.disasters])}`);
   console.log(`states: ${listed(campaign.reached)}`);
-  const all = [...campaign.faults, ...campaign.reached];
+  const states = campaign.reached.filter(([state]) => runs.cells || state !== "regroup begun");
+  const all = [...campaign.faults, ...states];
   const rare = all.filter(([, times]) => times < done * REACHED_MIN);
   console.log(
     `reached in less than one of ${count(1 / REACHED_MIN)} seeds: ${listed(rare) || "none"}`,

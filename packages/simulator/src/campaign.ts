@@ -59,6 +59,7 @@ const CAUSES: Readonly<Partial<Record<ProtocolState, readonly FaultKind[]>>> = {
   "weight begun": ["ringWeight"],
   "replace begun": RING_FAULT_KINDS,
   "remove begun": RING_FAULT_KINDS,
+  "regroup begun": ["ringMove"],
   "owner removed": RING_FAULT_KINDS,
   "order refused": RING_FAULT_KINDS,
   "order in doubt": RING_FAULT_KINDS,
@@ -182,9 +183,12 @@ export class Campaign {
    * The faults that were never done and the states that were never reached, without those that cannot occur with these
    * options.
    */
-  missed(options: Pick<SimulationOptions, "faults" | "ringChanges" | "ambushes">): string[] {
+  missed(
+    options: Pick<SimulationOptions, "faults" | "ringChanges" | "ambushes" | "cells">,
+  ): string[] {
     const possible = possibleFaults(options);
     const isPossible = (state: ProtocolState): boolean => {
+      if (state === "regroup begun" && !options.cells) return false;
       // An ambush brings faults of its own.
       if (options.ambushes) return true;
       return CAUSES[state]?.some((kind) => possible.includes(kind)) ?? true;

@@ -18,6 +18,7 @@ import { type ProtocolState, stateOfEvent, stateOfReceipt } from "./cluster/prot
 import { SimulatedCluster, type SimulatedClusterOptions } from "./cluster/simulated-cluster.ts";
 import { underWay } from "./cluster/under-way.ts";
 import { Disaster } from "./disasters/disaster.ts";
+import { drawCellLayout, ONE_CELL, TWO_CELLS } from "./faults/cell-plan.ts";
 import { type DrawnFaults, drawFaults, ringFaultsOf } from "./faults/drawn-faults.ts";
 import type { FaultKind } from "./faults/fault.ts";
 import { IdentityFaults } from "./faults/identity-faults.ts";
@@ -77,6 +78,7 @@ const CLOCK_FAULTS: readonly FaultKind[] = ["clockJump", "clockDrift", "clockLea
 const RING_SEEDS = 2 ** 50;
 const AMBUSH_SEEDS = 2 ** 51;
 const REGION_SEEDS = 59 * 2 ** 46;
+const CELL_LAYOUT_SEEDS = 65 * 2 ** 46;
 const DISASTER_SEEDS = 61 * 2 ** 46;
 
 /**
@@ -141,6 +143,14 @@ export class SimulatedRun {
       nodes,
       owners: this.#ringFaults.length === 0 ? nodes : owners,
       partitions: ambush === undefined ? PARTITIONS : PARTITIONS_IN_AMBUSH,
+      ...(options.cells &&
+        drawCellLayout(
+          new SeededRandom(seed + CELL_LAYOUT_SEEDS),
+          options,
+          this.#ringFaults.length > 0,
+        )),
+      // Clusters in which each node shares partitions with all others must stay right, too.
+      ...(!options.cells && !large && !upgrades && nodes >= TWO_CELLS && { cell: ONE_CELL }),
       ...large,
       bucket: this.#bucket,
       requestTimeoutMs: this.#timeoutMs,
@@ -201,6 +211,7 @@ export class SimulatedRun {
       random: world.random,
       ringRandom: this.#ringRandom,
       upgrades,
+      cells: this.#options.cells,
     });
     const { general, ring } = drawn;
     if (this.#ringFaults.length === 0) {

@@ -34,6 +34,7 @@ export const FEATURES: readonly Partial<SimulationOptions>[] = [
   { operations: 200, ambushes: true, deletes: true },
   { operations: 200, ambushes: true, ringChanges: true, nodes: 7 },
   { ringChanges: true, faults: ["ringForce", "ringReplace", "crash", "reset"] },
+  { cells: true, operations: 100, ringChanges: true },
   { disasters: true, nodes: 4, operations: 40, ringChanges: true },
   {
     disasters: true,

@@ -1,4 +1,5 @@
 import { bookmarks } from "./bookmark-users.ts";
+import { cells } from "./cell-clients.ts";
 import { feed } from "./feed/feed-load.ts";
 import { lastWrites, writeOrder } from "./last-writes.ts";
 import { lifecycle } from "./lifecycle/lifecycle.ts";
@@ -25,6 +26,7 @@ export const WORKLOADS = {
   linearizable,
   transactions,
   wrongClocks,
+  cells,
 } as const;
 
 type Workloads = typeof WORKLOADS;

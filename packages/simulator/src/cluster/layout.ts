@@ -9,6 +9,8 @@ export interface Layout {
   readonly spares?: Readonly<Record<string, number>>;
   /** The nodes of each region take these zones in turn. Default: no zones. */
   readonly zones?: readonly string[];
+  /** The one cell of all first owners. By default, six or more owners of a region form cells. */
+  readonly cell?: string;
 }
 
 /** A place for a machine, and what its node is in the ring when it is an owner. */
@@ -24,11 +26,18 @@ export function placesOf({
   regions,
   spares = {},
   zones = [""],
+  cell,
 }: Layout & { readonly nodes: number; readonly owners?: number }): Place[] {
   const placesIn = (region: string | undefined, length: number, founders: number): Place[] =>
     Array.from({ length }, (_, i) => {
       const id = `${region ?? "n"}${i + 1}`;
-      const owner = { id, weight: 1, zone: zones[i % zones.length]!, ...(region && { region }) };
+      const owner = {
+        id,
+        weight: 1,
+        zone: zones[i % zones.length]!,
+        ...(region && { region }),
+        ...(cell && { cell }),
+      };
       return { id, owner, isFounder: i < founders };
     });
   if (regions === undefined) return placesIn(undefined, nodes, owners);

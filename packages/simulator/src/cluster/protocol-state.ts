@@ -32,6 +32,7 @@ export const PROTOCOL_STATES = [
   "weight begun",
   "replace begun",
   "remove begun",
+  "regroup begun",
   "owner removed",
   "order refused",
   "order in doubt",

@@ -131,6 +131,14 @@ export class SimulatedCluster {
     return this.#zones[this.#nodes.indexOf(node)]!;
   }
 
+  /** The owners among these nodes, cell by cell. The owners of a region that have no cell count as one. */
+  byCell(nodes: readonly SimulatedMachine[]): SimulatedMachine[][] {
+    const cells = new Map(this.ring.record.owners.map((o) => [o.id, `${o.region} ${o.cell}`]));
+    return [...new Set(cells.values())]
+      .map((cell) => nodes.filter(({ id }) => cells.get(id) === cell))
+      .filter((members) => members.length > 0);
+  }
+
   /** Starts every node that is not `absent`, and waits until all of them belong to the cluster. */
   async startAll(absent: readonly NodeId[] = []): Promise<void> {
     const present = this.nodes.filter(({ id }) => !absent.includes(id));

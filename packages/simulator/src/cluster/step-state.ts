@@ -51,8 +51,7 @@ function statesOfRing(record: Uint8Array): readonly ProtocolState[] {
   if (epoch > STEPS_UNHEARD) states.push("ring forced");
   if (removed.length > 0) states.push("owner removed");
   if (change === undefined) return states;
-  if (phase === "joining" && !change.aborting && change.kind !== "regroup")
-    states.push(`${change.kind} begun`);
+  if (phase === "joining" && !change.aborting) states.push(`${change.kind} begun`);
   if (change.paused) states.push("ring change paused");
   if (change.aborting) states.push("ring change on its way back");
   return states;

@@ -1,4 +1,5 @@
 import { below, SeededRandom, shuffle } from "@coterie/core";
+import { planCellFaults } from "./cell-plan.ts";
 import {
   drawForce,
   drawHarm,
@@ -21,6 +22,7 @@ const REFUSAL_SEEDS = 3 * 2 ** 50;
 const MACHINE_SEEDS = 5 * 2 ** 50;
 const IDENTITY_SEEDS = 6 * 2 ** 50;
 const CUT_SEEDS = 57 * 2 ** 46;
+const CELL_SEEDS = 63 * 2 ** 46;
 const UPGRADE_SEEDS = 2 ** 49;
 /** One in this many seeds has faults of identity. */
 const IDENTITY_SHARE = 3;
@@ -66,6 +68,7 @@ export interface FaultDraw {
   readonly ringRandom: SeededRandom;
   /** Whether operators upgrade the nodes. */
   readonly upgrades: boolean;
+  readonly cells?: boolean | undefined;
 }
 
 /**
@@ -97,6 +100,10 @@ export function drawFaults(draw: FaultDraw): DrawnFaults {
   if (draw.upgrades) {
     const random = new SeededRandom(seed + UPGRADE_SEEDS);
     plans.push(plan(random, 50 * 2 ** below(random, 4), () => drawUpgradeStep(random, places)));
+  }
+  if (draw.cells) {
+    const kinds = [...faults.filter((kind) => kind === "crash"), ...ringFaults];
+    plans.push(planCellFaults(new SeededRandom(seed + CELL_SEEDS), places, kinds));
   }
   return { schedule: new FaultSchedule(plans), general, machines, ring };
 }

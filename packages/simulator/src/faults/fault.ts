@@ -35,7 +35,10 @@ export const FAULT_KINDS = [
 
 export type HarmKind = (typeof HARM_KINDS)[number];
 
-export type FaultKind = (typeof FAULT_KINDS)[number] | UpgradeFaultKind | RegionCut["kind"];
+export type FaultKind =
+  | (typeof FAULT_KINDS)[number]
+  | UpgradeFaultKind
+  | (RegionCut | CellCrash | RingFault)["kind"];
 
 export function isFaultKind(text: string): text is FaultKind {
   return (FAULT_KINDS as readonly string[]).includes(text);
@@ -49,7 +52,8 @@ export type Fault =
   | RingFault
   | RefusalFault
   | UpgradeFault
-  | RegionCut;
+  | RegionCut
+  | CellCrash;
 
 export type Harm =
   | {
@@ -126,6 +130,13 @@ export interface RegionCut {
   readonly to: readonly string[];
   readonly isOneWay: boolean;
   readonly forMs: number;
+}
+
+/** The first of these nodes in each cell crashes, all at the same moment. */
+export interface CellCrash {
+  readonly kind: "cellCrash";
+  readonly nodes: readonly NodeId[];
+  readonly downMs: number;
 }
 
 /** A fault and its time. */

@@ -3,7 +3,15 @@ import type { SimulatedClient } from "../clients/simulated-client.ts";
 import { latencyMs, type SimulatedCluster } from "../cluster/simulated-cluster.ts";
 import type { SimulatedMachine } from "../cluster/simulated-machine.ts";
 import type { World } from "../world/world.ts";
-import type { Fault, FaultKind, Harm, PlannedFault, RefusalFault, RegionCut } from "./fault.ts";
+import type {
+  CellCrash,
+  Fault,
+  FaultKind,
+  Harm,
+  PlannedFault,
+  RefusalFault,
+  RegionCut,
+} from "./fault.ts";
 import type { FaultSchedule } from "./fault-schedule.ts";
 import { isIdentityFault } from "./identity-fault.ts";
 import type { IdentityFaults } from "./identity-faults.ts";
@@ -120,7 +128,7 @@ export class Nemesis {
         const isLater = isLoss || isIdentityFault(planned.fault) || isOrder;
         if (planned.fault.kind === "regionCut")
           this.#count(planned.fault.isOneWay ? "oneWay" : "partition");
-        else if (!isLater) this.#count(kind);
+        else if (!isLater) this.#count(kind === "cellCrash" ? "crash" : kind);
       }
       this.#await();
     });
@@ -132,6 +140,7 @@ export class Nemesis {
     if (isUpgradeFault(fault)) return this.#upgraders.play(fault);
     if (isMachineFault(fault)) return this.#harmMachine(fault);
     if (fault.kind === "regionCut") return this.#cutRegions(fault);
+    if (fault.kind === "cellCrash") return this.#crashInEachCell(fault);
     if (fault.kind === "copy") return this.#identities.playCopy(fault, () => this.#count("copy"));
     return fault.kind === "refusal" ? this.#refuse(fault) : this.#harm(fault);
   }
@@ -145,6 +154,17 @@ export class Nemesis {
     this.#cutUntilMs = time.monotonicMs() + forMs;
     time.after(forMs, () => geography.heal());
     return true;
+  }
+
+  #crashInEachCell({ nodes, downMs }: CellCrash): boolean {
+    const cluster = this.#cluster;
+    const running = nodes.map((place) => cluster.at(place)).filter(({ isRunning }) => isRunning);
+    const victims = cluster.byCell(running).map(([first]) => first!);
+    for (const node of victims) {
+      node.crash();
+      this.#later(downMs, () => cluster.bringUp(node));
+    }
+    return victims.length > 0;
   }
 
   #refuse({ node: id, forMs }: RefusalFault): boolean {

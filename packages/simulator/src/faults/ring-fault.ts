@@ -43,6 +43,8 @@ export type RingFault =
     }
   | { readonly kind: "ringPause"; readonly at: NodeId; readonly forMs: number }
   | { readonly kind: "ringAbort"; readonly at: NodeId }
+  /** Only in runs with cells. It counts as `ringMove`. `asOne`: all owners become one cell. */
+  | { readonly kind: "ringRegroup"; readonly asOne: boolean; readonly at: NodeId }
   /** A node is killed for good. Another one takes its place on the ring, or the others share what it held. */
   | {
       readonly kind: "ringReplace" | "ringRemove";
@@ -66,5 +68,5 @@ export type RingFault =
     };
 
 export function isRingFault(fault: { readonly kind: string }): fault is RingFault {
-  return (RING_FAULT_KINDS as readonly string[]).includes(fault.kind);
+  return [...RING_FAULT_KINDS, "ringRegroup"].includes(fault.kind);
 }

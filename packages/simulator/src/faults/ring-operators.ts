@@ -12,6 +12,7 @@ import type { ProtocolState } from "../cluster/protocol-state.ts";
 import type { SimulatedCluster } from "../cluster/simulated-cluster.ts";
 import type { SimulatedMachine } from "../cluster/simulated-machine.ts";
 import type { World } from "../world/world.ts";
+import { ONE_CELL } from "./cell-plan.ts";
 import { NodeRemoval } from "./node-removal.ts";
 import type { RingFault, RingFaultKind } from "./ring-fault.ts";
 import { RingForcing } from "./ring-forcing.ts";
@@ -67,7 +68,7 @@ export class RingOperators {
   play(fault: RingFault): boolean {
     const isPlayed = this.#play(fault);
     const isLater = ["ringReplace", "ringRemove", "ringForce"].includes(fault.kind);
-    if (isPlayed && !isLater) this.#count(fault.kind);
+    if (isPlayed && !isLater) this.#count(fault.kind === "ringRegroup" ? "ringMove" : fault.kind);
     return isPlayed;
   }
 
@@ -77,6 +78,11 @@ export class RingOperators {
     switch (fault.kind) {
       case "ringMove":
         return this.#begin(fault.at, this.#moveOf(fault.nodes));
+      case "ringRegroup":
+        return this.#begin(fault.at, {
+          case: "regroup",
+          value: fault.asOne ? { cell: ONE_CELL } : {},
+        });
       case "ringRivals": {
         const [one, other] = fault.nodes.map((node) => this.#moveOf([node]));
         const [here, there] = fault.at;
@@ -231,14 +237,24 @@ export class RingOperators {
     const record = this.#knownRing();
     if (record === undefined) return undefined;
     const first = this.#cluster.at(places[0]!);
-    if (first.region !== undefined) return this.#moveInRegion(first, places.length > 1);
-    const ids = places.map((place) => this.#cluster.at(place).id);
+    const { region } = first;
+    const owners = record.owners.filter((owner) => owner.region === region);
+    if (region !== undefined && (places.length <= 2 || owners.length === 0))
+      return this.#moveInRegion(first, places.length > 1);
+    const moved = places.map((place) => this.#cluster.at(place));
+    const ids = moved.filter((node) => node.region === region).map(({ id }) => id);
     const owns = (id: string): boolean => record.owners.some((owner) => owner.id === id);
     const nodes = ids.filter((id) => owns(id) === owns(ids[0]!));
-    if (!owns(ids[0]!)) return { case: "join", value: { nodes } };
+    if (!owns(ids[0]!)) {
+      const zones = nodes.map((id) => this.#cluster.zoneOf(this.#cluster.node(id)));
+      return {
+        case: "join",
+        value: { nodes, ...(region && { region }), ...(zones[0] && { zones }) },
+      };
+    }
     // One owner more than necessary stays. A late order may take another one away, and a register of two does not
     // survive the loss of one.
-    const spare = record.owners.length - OWNERS_MIN - 1;
+    const spare = Math.min(OWNERS_MIN, owners.length - OWNERS_MIN - 1);
     return spare <= 0 ? undefined : { case: "leave", value: { nodes: nodes.slice(0, spare) } };
   }
 

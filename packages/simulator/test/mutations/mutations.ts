@@ -2,6 +2,7 @@ import { ALL_CLEAR_MUTATIONS } from "./all-clear-mutations.ts";
 import { BOOKMARK_MUTATIONS } from "./bookmark-mutations.ts";
 import { BULKHEAD_MUTATIONS } from "./bulkhead-mutations.ts";
 import { CELL_CHANGE_MUTATIONS } from "./cell-change-mutations.ts";
+import { CELL_MUTATIONS } from "./cell-mutations.ts";
 import { CHANGE_MUTATIONS } from "./change-mutations.ts";
 import { CLOCK_MUTATIONS } from "./clock-mutations.ts";
 import { DAMAGE_MUTATIONS } from "./damage-mutations.ts";
@@ -480,6 +481,7 @@ export const MUTATIONS: readonly Mutation[] = [
   ...WATCH_MUTATIONS,
   ...BULKHEAD_MUTATIONS,
   ...WAVE_MUTATIONS,
+  ...CELL_MUTATIONS,
   ...BOOKMARK_MUTATIONS,
   ...LIFECYCLE_MUTATIONS,
   ...REGION_CHANGE_MUTATIONS,

@@ -1,0 +1,128 @@
+import { CoterieError, type Store } from "@coterie/client/core";
+import { below, decodeUtf8, encodeUtf8, pick, shuffle } from "@coterie/core";
+import { isFailure } from "@coterie/node";
+import { partitionOfRow, rowKey } from "@coterie/shard-engine";
+import { create, ListKeysRequestSchema } from "@coterie/wire";
+import type { SimulatedMachine } from "../cluster/simulated-machine.ts";
+import type { Harness } from "./harness.ts";
+import { SdkProcess } from "./sdk-process.ts";
+import type { OptionalWorkload } from "./workload.ts";
+
+const BUCKET = "cells";
+const KEYS = Array.from({ length: 8 }, (_, i) => `k${i}`);
+const STRICT = { mode: "strict" } as const;
+/** The time in which the others notice that a node has gone, or is back. */
+const NOTICED_MS = 8_000;
+const ANSWER_MS = 5_000;
+
+/**
+ * Amid the faults, a client that knows no cells lists keys at the wrong nodes. In the end, one node of each cell stays
+ * down, and all strict and linearizable work must go on.
+ */
+export const cells: OptionalWorkload = {
+  help: "use 6 to 10 nodes in cells, in place of --nodes; in the end stop one node of each cell",
+  stream: 113 * 2 ** 46,
+  isJudgedLate: true,
+  async begin(harness) {
+    await harness.createBucket(BUCKET, "lww");
+    const { store } = await harness.startProcess("cells", { region: firstRegion(harness) });
+    const bucket = store.bucket(BUCKET, { merge: "lww" });
+    const everywhere = { level: "all", ...STRICT, regions: "each" } as const;
+    const puts = KEYS.map((key) => harness.call(`put ${key}`, bucket.put(key, 1, everywhere)));
+    const results = await harness.until(Promise.all(puts));
+    store.close();
+    const stored = KEYS.filter((_, i) => !(results[i] instanceof CoterieError));
+    if (stored.length > 0) harness.repeat(300, () => listAtWrongNode(harness, stored));
+    return { judge: () => harness.until(workWithoutOneOfEachCell(harness)) };
+  },
+};
+
+function firstRegion({ cluster }: Harness): string | undefined {
+  return cluster.nodes[0]!.region;
+}
+
+/** A node that is no primary may refuse to list a partition. But if it answers, no key may be missing. */
+async function listAtWrongNode(harness: Harness, stored: readonly string[]): Promise<void> {
+  const { world, cluster, random } = harness;
+  const { id, storageNode } = pick(random, cluster.nodes);
+  const ring = storageNode?.ring;
+  if (!ring?.isOldOrNewOwner(id)) return;
+  if (new Set(ring.record.owners.map(({ cell }) => cell)).size === 1) return;
+  const key = pick(random, stored);
+  const partition = partitionOfRow(rowKey(BUCKET, encodeUtf8(key)), ring.record.partitions);
+  if (ring.readGroups(partition, 3).flat().includes(id)) return;
+  const request = create(ListKeysRequestSchema, { bucket: BUCKET, partition, limit: 1_024 });
+  const page = await Promise.race([storageNode!.clients.listKeys(request), world.sleep(ANSWER_MS)]);
+  const counts = page && !isFailure(page) && !page.recovering && page.next.length === 0;
+  harness.count("listing", counts ? "ok" : "failed");
+  if (counts && storageNode!.ring === ring && !page.keys.map(decodeUtf8).includes(key))
+    harness.blame(
+      "cells",
+      key,
+      `${id} is no primary of the key, and lists its partition without it`,
+    );
+}
+
+async function workWithoutOneOfEachCell(harness: Harness): Promise<void> {
+  const { world, cluster, random } = harness;
+  const victims = await stopOneOfEachCell(harness);
+  await world.sleep(NOTICED_MS + below(random, NOTICED_MS));
+  const region = firstRegion(harness);
+  const started = new SdkProcess({ name: "survivor", world, cluster, random, region });
+  const done = await harness.call("strict and linearizable work", work(started.store));
+  const down = victims.map(({ id }) => id).join("+");
+  const fault = done instanceof CoterieError ? done.message : done;
+  if (fault !== undefined) harness.blame("cells", undefined, `without ${down}: ${fault}`);
+  if (victims.length > 1) harness.count("outage", fault === undefined ? "ok" : "failed");
+  started.store.close();
+  for (const node of victims) cluster.bringUp(node);
+  await world.sleep(NOTICED_MS);
+}
+
+/** Like an operator, it stops no node that `coterie status` calls critical, and leaves each region a majority. */
+async function stopOneOfEachCell({ cluster, random }: Harness): Promise<SimulatedMachine[]> {
+  const cells = cluster.byCell(shuffle(random, [...cluster.nodes]));
+  const victims: SimulatedMachine[] = [];
+  for (const members of cells) {
+    const status = await members.at(-1)!.storageNode!.operators.status();
+    const { id, region } = members[0]!;
+    const inRegion = (all: SimulatedMachine[]) => all.filter((node) => node.region === region);
+    if (2 * (inRegion(victims).length + 1) >= inRegion(cells.flat()).length) continue;
+    if (isFailure(status) || status.margins.some((m) => m.criticalNodes.includes(id))) continue;
+    members[0]!.crash();
+    victims.push(members[0]!);
+  }
+  return victims;
+}
+
+/** Returns what has gone wrong. A call that fails throws. */
+async function work(store: Store): Promise<string | undefined> {
+  await store.ready(ANSWER_MS);
+  const notes = store.bucket<number>("cells-notes", { merge: "lww" });
+  const accounts = store.bucket<number>("cells-accounts", { mode: "linearizable" });
+  await notes.enableFeed();
+  const cursor = await notes.feedCursor();
+  for (const key of KEYS) {
+    await notes.put(key, 1, STRICT);
+    await notes.group(key).put(key, 1, STRICT);
+  }
+  await accounts.transact(async (tx) => {
+    for (const key of KEYS) tx.put(key, 1);
+  });
+  const found = {
+    feed: new Set<unknown>(),
+    listing: new Set(),
+    linearizable: new Set(),
+    ranges: new Set(),
+  };
+  for await (const { entries, caughtUp } of notes.feed({ cursor })) {
+    for (const { key } of entries) found.feed.add(key);
+    if (caughtUp) break;
+  }
+  for await (const { key, group } of notes.keys(STRICT)) if (!group) found.listing.add(key);
+  for await (const { key } of accounts.keys()) found.linearizable.add(key);
+  for (const name of KEYS)
+    for (const { key } of (await notes.group(name).range(STRICT)).entries) found.ranges.add(key);
+  const [what, keys] = Object.entries(found).find(([, { size }]) => size !== KEYS.length) ?? [];
+  return keys && `${what}: ${keys.size} of ${KEYS.length} keys`;
+}

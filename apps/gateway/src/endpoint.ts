@@ -47,6 +47,8 @@ export interface Call {
   readonly contentType: string | undefined;
   /** Of the header `Coterie-Bookmark`. The answer carries it back. */
   readonly bookmark: Bookmark | undefined;
+  /** Waits until the gateway has the memory to read a page. */
+  roomForPage(): Promise<void>;
   /** For work without a time limit. The signal aborts when the client leaves, and if asked, when the gateway stops. */
   lasts(options?: { readonly untilStop: true }): AbortSignal;
 }

@@ -58,7 +58,9 @@ export function entryOf(
       `it needs exactly one of "${actions.join('", "')}", as in ${EXAMPLE_ENTRY}`,
     );
   const known = allowed[action]!;
-  const unknown = [...fields.keys()].find((one) => one !== action && !known.includes(one));
+  // A generated Java client sends a value of null with each entry that has none.
+  const named = [...fields.keys()].filter((one) => one !== "value" || fields.get(one) !== "null");
+  const unknown = named.find((one) => one !== action && !known.includes(one));
   if (unknown !== undefined)
     throw new MalformedEntry(
       `a ${action} has no field ${JSON.stringify(unknown)}; it takes ${known.join(", ")}`,

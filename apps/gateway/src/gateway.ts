@@ -180,10 +180,12 @@ export class Gateway {
   #callOf(request: FastifyRequest, response: ServerResponse, asked: Record<string, unknown>): Call {
     const { store } = this.#options;
     const marked = asked["Coterie-Bookmark"] as string | undefined;
+    const caller = new Caller(response, asked["timeout"] as number | undefined);
     return {
       store,
       buckets: this.#buckets,
-      caller: new Caller(response, asked["timeout"] as number | undefined),
+      caller,
+      roomForPage: () => this.#listener.answers.reserve(response, caller.leftMs),
       body: (request.body as Buffer | undefined) ?? NO_BODY,
       contentType: request.headers["content-type"],
       bookmark: marked === undefined ? undefined : store.bookmark(marked === "new" ? "" : marked),

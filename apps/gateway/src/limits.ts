@@ -17,8 +17,12 @@ export const LIMITS = {
   pageBytes: 2 * MIB,
   /** The keys of a batch, and the changes of a PATCH. */
   keys: 1_000,
-  /** The answers and events that wait for their readers, together. Small ones do not count. */
+  /** The pages that are being read, and the answers and events that wait for their readers. Small ones do not count. */
   allAnswersBytes: 96 * MIB,
+  /** What a page counts for while it is read: its values, and their text. */
+  pageReadBytes: 4 * MIB,
+  /** The pages that are read at once. They leave room for answers that turn out larger. */
+  pagesRead: 16,
   smallAnswerBytes: 16 * 1024,
   /** After this time, an answer that waits must make room for another one. */
   slowReaderMs: 5_000,

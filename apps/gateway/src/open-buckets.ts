@@ -1,3 +1,4 @@
+import { isDeepStrictEqual } from "node:util";
 import {
   type BucketInfo,
   type BucketModeName,
@@ -7,7 +8,7 @@ import {
   type Store,
 } from "@coterie/client";
 import type { Caller } from "./caller.ts";
-import { invalid, Problem } from "./problem.ts";
+import { Problem, tooFewNodes } from "./problem.ts";
 
 /** The buckets that requests have used. What a request means depends on the mode of its bucket. */
 export class OpenBuckets {
@@ -21,7 +22,7 @@ export class OpenBuckets {
 
   /**
    * Runs `work` on the bucket, or on its group. The mode is undefined if there is no such bucket. Another client may
-   * have created it anew with another mode, so a refusal is checked against what the nodes say now.
+   * have created it anew with another mode, or added nodes. So a refusal is checked against what the nodes say now.
    */
   async use<R>(
     {
@@ -42,12 +43,13 @@ export class OpenBuckets {
     if (mode === undefined) this.#open.delete(name);
     else this.#open.set(name, whole);
     const bucket = group === undefined ? whole : whole.group(group);
+    const numbers = whole.readNumbers;
     try {
       return await work(bucket, mode);
     } catch (error) {
       if (!mayDependOnMode(error)) throw (regions !== "each" && neverMet(error, whole)) || error;
       await this.all(caller).catch(() => {});
-      if (whole.mode === mode) throw error;
+      if (whole.mode === mode && isDeepStrictEqual(whole.readNumbers, numbers)) throw error;
       return work(bucket, whole.mode);
     }
   }
@@ -60,16 +62,12 @@ export class OpenBuckets {
   }
 }
 
-/** To the SDK, nodes that the cluster does not have are away. But no retry can help until an operator adds them. */
+/** For what `quorumOf` could not foresee, such as the read of a clear. */
 function neverMet(error: unknown, { readNumbers, isLinearizable }: RawBucket): Problem | undefined {
   if (!(error instanceof CoterieError) || error.inDoubt || isLinearizable) return undefined;
   const { required = 0 } = error;
   const { owners = Infinity } = readNumbers ?? {};
-  if (required <= owners) return undefined;
-  const advice = 'ask for fewer with r or w, or add nodes with "coterie ring join"';
-  return invalid(
-    `a quorum of ${required} can never be met, because only ${owners} of the nodes store data: ${advice}`,
-  );
+  return required > owners ? tooFewNodes(required, owners) : undefined;
 }
 
 function mayDependOnMode(error: unknown): boolean {

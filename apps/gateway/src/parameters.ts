@@ -4,7 +4,7 @@ import type { CallOptions, Key, PutOptions, RawBucket } from "@coterie/client";
 import { durationMsOf } from "@coterie/core/internal";
 import * as z from "zod";
 import { LIMITS } from "./limits.ts";
-import { invalid } from "./problem.ts";
+import { invalid, tooFewNodes } from "./problem.ts";
 
 const NEEDS_DECODING = /[%\x80-\xff]/;
 const BAD_ESCAPE = /%(?![0-9a-f]{2})/i;
@@ -144,12 +144,24 @@ export const RANGE = {
 /** The values of some parameters, after their check. */
 export type Asked<Shape extends z.ZodRawShape> = z.output<z.ZodObject<Shape>>;
 
-/** The options of the SDK for a quorum. A linearizable key promises more than `strict` and `monotonic` ask for. */
+/**
+ * The options of the SDK for the quorum of a read (`r`) or a write (`w`). A linearizable key promises more than
+ * `strict` and `monotonic` ask for. Throws for a quorum above the number of nodes, which the SDK would keep trying.
+ */
 export function quorumOf(
-  { level, strict, regions, monotonic }: Asked<typeof QUORUM & typeof MONOTONIC>,
-  { isLinearizable }: Pick<RawBucket, "isLinearizable">,
+  asked: Asked<typeof READ & typeof WRITE & typeof MONOTONIC>,
+  { isLinearizable, readNumbers }: Pick<RawBucket, "isLinearizable" | "readNumbers">,
+  kind: "r" | "w",
 ): CallOptions & { readonly monotonic?: boolean | undefined } {
+  const { level, strict, regions, monotonic } = asked;
   if (isLinearizable) return { level, regions };
+  if (readNumbers !== undefined && regions !== "each") {
+    const { n, owners = n } = readNumbers;
+    const named = level && { one: 1, quorum: Math.floor(n / 2) + 1, all: n }[level];
+    const required = asked[kind] ?? named ?? readNumbers[kind];
+    // Above N, more nodes would not help, and the nodes say so at once.
+    if (required > owners && required <= n) throw tooFewNodes(required, owners);
+  }
   return { level, regions, strict: strict || undefined, monotonic };
 }
 

@@ -185,3 +185,11 @@ export function problemOf(error: CoterieError, isRepeatable: boolean): Problem {
 export function invalid(detail: string, status?: number): Problem {
   return new Problem("INVALID", detail, status === undefined ? {} : { status });
 }
+
+/** To the SDK, nodes that the cluster does not have are away. But no retry can help until an operator adds them. */
+export function tooFewNodes(required: number, owners: number): Problem {
+  const advice = 'ask for fewer with r or w, or add nodes with "coterie ring join"';
+  return invalid(
+    `a quorum of ${required} can never be met, because only ${owners} of the nodes store data: ${advice}`,
+  );
+}

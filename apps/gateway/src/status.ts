@@ -28,7 +28,7 @@ export class Status {
     gauge("coterie_http_connections", "Open connections.", connections);
     gauge(
       "coterie_http_waiting_answer_bytes",
-      "Large answers that wait for their readers.",
+      "Large answers that wait for their readers, and pages that are being read.",
       waitingBytes,
     );
     gauge(

@@ -3,6 +3,7 @@ import { once } from "node:events";
 import type { ServerResponse } from "node:http";
 import { connect } from "node:net";
 import { PassThrough } from "node:stream";
+import { setImmediate as nextTurn } from "node:timers/promises";
 import { describe, expect, test, vi } from "vitest";
 import { LIMITS } from "../src/limits.ts";
 import { WaitingAnswers } from "../src/waiting-answers.ts";
@@ -86,20 +87,42 @@ test("no request for keys brings a dropped bucket back, at a gateway that knew i
   expect((await world.one.send("PATCH dropped/keys/a", {}, [{ increment: 1 }])).json.value).toBe(1);
 });
 
-test("a quorum that can never be met is refused for good", async () => {
+test("a quorum that can never be met is refused for good, and without a try", async () => {
   await world.one.send("PUT five?mode=lww&n=5&r=4");
+  await world.one.send("PUT six?mode=siblings&n=6&r=4&w=3");
   for (const line of [
     "GET lww/keys?r=4",
     "GET five/keys?",
     "GET five/keys/a?",
+    "GET five/watch?key=a",
     "PUT five/keys/a?level=all",
+    "PUT six/keys/a?level=quorum",
+    "DELETE six/keys/a?strict",
+    "POST five/clear?prefix=a&w=4",
   ]) {
-    // On a busy machine, the time may be over before a node has said why.
-    const answer = async () => (await world.one.send(`${line}&timeout=300ms`)).json;
-    await expect
-      .poll(answer, { timeout: 20_000 })
-      .toMatchObject({ status: 400, detail: expect.stringContaining("never be met") });
+    // With tries until each timeout, the test would be out of time.
+    expect((await world.one.send(`${line}&timeout=30s`)).json, line).toMatchObject({
+      status: 400,
+      detail: expect.stringContaining("never be met"),
+    });
   }
+  expect((await world.one.send("GET five/keys/a?r=3&level=all")).status).toBe(404);
+});
+
+test("the nulls that a generated Java client sends for unset fields are no values", async () => {
+  const path = `keys/${encodeURIComponent("käse/日本")}`;
+  const unset = { add: null, remove: null, set: null };
+  const change = (one: object) => world.one.send(`PATCH types/${path}`, {}, [one]);
+  const statuses = [
+    await change({ ...unset, add: 0 }),
+    await change({ add: null }),
+    await change(unset),
+    await change({ ...unset, add: 1, remove: 0 }),
+    await world.one.send("POST linearizable/commit", {}, [{ delete: "java", value: null }]),
+    await world.one.send("POST linearizable/commit", {}, [{ delete: "java", value: 0 }]),
+  ].map(({ status }) => status);
+  expect(statuses).toEqual([200, 200, 400, 400, 200, 400]);
+  expect(new Set((await world.one.send(`GET types/${path}`)).json)).toEqual(new Set([0, null]));
 });
 
 test("durations may be written as other languages print them, and only a wait may be zero", async () => {
@@ -139,6 +162,39 @@ describe("answers that wait for their readers", () => {
       clock.mockRestore();
     }
   });
+
+  test("share their room with pages that are being read, which take turns", async () => {
+    const clock = vi.spyOn(performance, "now").mockReturnValue(0);
+    const answers = new WaitingAnswers();
+    const outcomes = { read: 0, refused: 0, atOnce: 0, bytes: 0 };
+    const request = async () => {
+      const response = new PassThrough() as unknown as ServerResponse;
+      await answers.reserve(response, 60_000);
+      outcomes.read++;
+      outcomes.bytes = Math.max(outcomes.bytes, answers.bytes);
+      await nextTurn();
+      outcomes.atOnce ||= outcomes.read;
+      answers.hold(response, LIMITS.pageReadBytes, true);
+    };
+    const all = Array.from({ length: 100 }, () => request().catch(() => outcomes.refused++));
+    await Promise.all(all).finally(() => clock.mockRestore());
+    expect(outcomes).toEqual({ read: 24, refused: 76, atOnce: 16, bytes: LIMITS.allAnswersBytes });
+  });
+
+  test.each(["GET lww/keys?group=few", "GET types/keys?prefix=few", "POST lww/read"])(
+    "%s gets its turn among many, and gives its room back",
+    async (line) => {
+      const client = await world.start();
+      const reserve = vi.spyOn(WaitingAnswers.prototype, "reserve");
+      const body = line.startsWith("POST") ? [{ key: "a" }] : undefined;
+      const timed = `${line}${body ? "?" : "&"}timeout=30s`;
+      const all = Array.from({ length: LIMITS.pagesRead + 4 }, () => client.send(timed, {}, body));
+      const statuses = new Set((await Promise.all(all)).map(({ status }) => status));
+      expect([...statuses, reserve.mock.calls.length]).toEqual([200, all.length]);
+      reserve.mockRestore();
+      expect(await metrics(client)).toContain("waiting_answer_bytes 0");
+    },
+  );
 
   test("count until their client leaves", async () => {
     const client = await world.start();

@@ -214,7 +214,7 @@ test("an outside validator accepts the OpenAPI document, which has the limits of
   );
 });
 
-test("the document gives generators 64-bit versions, and no unions but those of events and null", async () => {
+test("the document gives generators 64-bit versions, and no unions", async () => {
   const { json: document } = await world.one.send("GET /openapi.json");
   const { Name, State, Change, LockTerm } = document.components.schemas;
   expect(Name.type).toBe("string");
@@ -224,7 +224,7 @@ test("the document gives generators 64-bit versions, and no unions but those of 
     LockTerm.properties.token,
   ])
     expect(schema.format).toBe("int64");
-  expect(JSON.stringify(document).match(/"anyOf"/g)!.length).toBeLessThanOrEqual(2);
+  expect(JSON.stringify(document)).not.toMatch(/"(any|one)Of"/);
 });
 
 test("requests are counted, and a gateway without a node is alive and not ready", async () => {

@@ -47,14 +47,18 @@ export const watch = endpoint({
     200: {
       description:
         "The present state, and then each new one. States may be skipped, but not the last.",
-      body: z.union([stateSchema, pageSchema]),
+      // Not a union, for which a generator of Java makes code that does not compile.
+      body: stateSchema
+        .extend(pageSchema.shape)
+        .partial()
+        .meta({ id: "Watched", description: "The fields of a `State`, or those of a `Page`." }),
       isStream: true,
     },
   },
   answer: (asked, { buckets, caller }) =>
     buckets.use(asked, caller, async (bucket) => {
       const { key, r, "Last-Event-ID": lastId } = asked;
-      const options = { r, timeoutMs: asked.timeout, ...quorumOf(asked, bucket) };
+      const options = { r, timeoutMs: asked.timeout, ...quorumOf(asked, bucket, "r") };
       if (key === undefined && asked.group === undefined)
         throw invalid(
           "a watch needs the parameter key or group. To follow a bucket, read its feed",

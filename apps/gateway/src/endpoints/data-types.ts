@@ -51,6 +51,13 @@ const changeSchema = z
     enable: z.boolean().optional().describe("Sets a flag."),
     clear: z.literal(true).optional().describe("Removes all that is there."),
   })
+  .overwrite((change) => {
+    // A generated Java client sends null for each of these that is not set. Alone, null is an item or a value.
+    if (ACTIONS.some((action) => (change[action] ?? null) !== null))
+      for (const name of ["add", "remove", "set"] as const)
+        if (change[name] === null) delete change[name];
+    return change;
+  })
   .refine(
     (change) => ACTIONS.filter((action) => change[action] !== undefined).length === 1,
     `needs exactly one of ${ACTIONS.join(", ")}`,
@@ -145,7 +152,7 @@ export const changeKey = endpoint({
         bookmark,
         operationId,
         ...caller.limits(),
-        ...quorumOf(asked, raw),
+        ...quorumOf(asked, raw, "w"),
       };
       const work = (root: unknown): void => {
         for (const change of changes) apply(change, { [kind]: root });

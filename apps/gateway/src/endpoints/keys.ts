@@ -132,7 +132,7 @@ export const getKey = endpoint({
   answer: (asked, { buckets, caller, bookmark }) =>
     buckets.use(asked, caller, async (bucket, mode) => {
       refuseConditions(asked, bucket);
-      const options = { r: asked.r, bookmark, ...caller.limits(), ...quorumOf(asked, bucket) };
+      const options = { r: asked.r, bookmark, ...caller.limits(), ...quorumOf(asked, bucket, "r") };
       const read = await bucket.get(asked.key, options);
       const { siblings, version = 0 } = read;
       const headers = headersOf({ version: read.version, context: contextOf(read) });
@@ -188,7 +188,7 @@ export const touchKey = endpoint({
         w: asked.w,
         bookmark,
         ...caller.limits(),
-        ...quorumOf(asked, bucket),
+        ...quorumOf(asked, bucket, "w"),
         ...expiryOf(asked),
       };
       return json({ found: await bucket.touch(asked.key, options) });
@@ -252,7 +252,7 @@ export function prepareWrite(
     facts,
     value?.bytes ?? NOTHING_SEEN.context,
   );
-  const options = { ...quorumOf(asked, bucket), w, bookmark, operationId };
+  const options = { ...quorumOf(asked, bucket, "w"), w, bookmark, operationId };
   const expiry = expiryOf(asked);
   const read: Write["read"] = async (quorum) => {
     const found = await bucket.get(key, { ...quorum, ...caller.limits() });
@@ -295,8 +295,10 @@ function prepareWithContext(one: Write, mode: BucketModeName): () => Promise<Out
   // A write that needs few replicas must not fail for its read.
   const { w, operationId: _, ...quorum } = options;
   const isFewer = w !== undefined && !asked.strict && w < (bucket.readNumbers?.r ?? 2);
+  const r = isFewer ? w : undefined;
+  quorumOf({ r, level: asked.level, regions: asked.regions }, bucket, "r");
   return async () => {
-    const read = await one.read({ ...quorum, r: isFewer ? w : undefined }).catch(adviseWriter);
+    const read = await one.read({ ...quorum, r }).catch(adviseWriter);
     const { length } = read.siblings;
     const had = ["nothing, because the key had no value", "the value that the key had"][length];
     const what = had ?? `all ${length} concurrent values that the key had`;

@@ -45,10 +45,11 @@ export const listKeys = endpoint({
   summary: "Read a page of a group's keys in order, or of all keys of a bucket",
   parameters: LIST,
   answers: { 200: { description: "One page.", body: pageSchema } },
-  answer: (asked, { buckets, caller, bookmark, lasts }) =>
+  answer: (asked, { buckets, caller, bookmark, lasts, roomForPage }) =>
     buckets.use(asked, caller, async (bucket) => {
       const { r, cursor } = asked;
-      const read = { r, ...quorumOf(asked, bucket) };
+      const read = { r, ...quorumOf(asked, bucket, "r") };
+      await roomForPage();
       const page = await (asked.group === undefined
         ? pageOfBucket(bucket, asked, { ...read, ...caller.limitsOfScan(lasts()) })
         : bucket.range({ ...read, ...rangeOf(asked), cursor, bookmark, ...caller.limits() }));

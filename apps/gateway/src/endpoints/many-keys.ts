@@ -63,7 +63,7 @@ export const readMany = endpoint({
     },
   },
   isIdempotent: true,
-  async answer(asked, { buckets, caller, body, bookmark }) {
+  async answer(asked, { buckets, caller, body, bookmark, roomForPage }) {
     listIn(body, LIMITS.keys, '{"key": "alice"}', TOO_MANY);
     const named = parseBody(keysSchema, body);
     const keys = named.map(({ key, group }) => ({
@@ -71,7 +71,8 @@ export const readMany = endpoint({
       group: group === undefined ? undefined : keyOf(group, asked),
     }));
     return buckets.use(asked, caller, async (bucket) => {
-      const options = { r: asked.r, bookmark, ...quorumOf(asked, bucket) };
+      const options = { r: asked.r, bookmark, ...quorumOf(asked, bucket, "r") };
+      await roomForPage();
       const states: string[] = [];
       let [bytes, largest] = [0, LIMITS.pageBytes / CALLS.first];
       const reads = mapConcurrently(
@@ -249,7 +250,7 @@ export const clearKeys = endpoint({
         deleted = count;
       };
       const options = {
-        ...quorumOf(asked, bucket),
+        ...quorumOf(asked, bucket, "w"),
         ...caller.limitsOfScan(lasts({ untilStop: true })),
       };
       try {

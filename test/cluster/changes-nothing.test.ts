@@ -3,7 +3,7 @@ import { spawnSync } from "node:child_process";
 import { cpSync, existsSync, mkdirSync, readdirSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { freePorts } from "@coterie/local-cluster";
-import { startStorageNode } from "@coterie/storage-node";
+import { type RunningNode, startStorageNode } from "@coterie/storage-node";
 import { resolveConfig } from "@coterie/storage-node/config";
 import { openShards } from "@coterie/storage-sqlite";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
@@ -183,17 +183,24 @@ describe("a start that is refused", () => {
     writeFileSync(join(data, "shard-1-of-2.sqlite"), "no database ".repeat(1_000));
   };
 
-  /** Starts a node in this process. `SELF` and `TAKEN` stand for its own address, and that of a running node. */
-  async function start(data: string, settings: Readonly<Record<string, string>>): Promise<void> {
+  /** Starts a node in this process. `SELF` stands for its own address, `ORIGINAL` for n1's, and `TAKEN` for n2's. */
+  async function launch(data: string, settings: Readonly<Record<string, string>>) {
     const listen = `127.0.0.1:${(await freePorts(1))[0]}`;
     const given = Object.entries(settings).map(([name, value]) => [
       name,
-      value.replace("SELF", listen).replace("TAKEN", cluster.node("n2").address),
+      value
+        .replace("SELF", listen)
+        .replace("TAKEN", cluster.node("n2").address)
+        .replace("ORIGINAL", cluster.node("n1").address),
     ]);
     const flags = { data, listen, ...Object.fromEntries(given) };
     const resolved = resolveConfig({ flags, environment: {} });
     if (resolved.type === "invalid") throw new Error(resolved.problems.join());
-    const node = await startStorageNode(resolved.config, { onEvent: () => {} });
+    return startStorageNode(resolved.config, { onEvent: () => {} });
+  }
+
+  async function start(data: string, settings: Readonly<Record<string, string>>): Promise<void> {
+    const node = await launch(data, settings);
     await node.serving.finally(node.stop);
   }
 
@@ -218,6 +225,44 @@ describe("a start that is refused", () => {
     const before = fingerprint(data);
     await expect(start(data, settings)).rejects.toThrow(sentence);
     expect(fingerprint(data)).toEqual(before);
+  });
+
+  const ofOtherCluster: Prepare = (data) => start(data, { init: "true", "init-wait-ms": "0" });
+  const stopAtOnce = (node: RunningNode) => Promise.all([node.serving, node.stop()]);
+  const hasWaited: Prepare = async (data) => {
+    const [own, nobody] = (await freePorts(2)).map((port) => `127.0.0.1:${port}`);
+    await stopAtOnce(await launch(data, { id: "n1", listen: own!, join: nobody! }));
+  };
+
+  test.concurrent.each<[string, Prepare, Record<string, string>]>([
+    ["copied\\?|older copy", killed, {}],
+    ["another process runs as node n1", killed, { advertise: "ORIGINAL" }],
+    ["belongs to another cluster", ofOtherCluster, { join: "TAKEN" }],
+    ["its id is taken", hasWaited, { join: "TAKEN" }],
+  ])('by other nodes with "%s" leaves all files as they are', (sentence, prepare, settings) =>
+    // On a busy machine, the answers may come too late for that.
+    eventually(async () => {
+      const data = at(`data-${copies++}`);
+      await prepare(data);
+      const before = fingerprint(data);
+      await expect(launch(data, settings).then(stopAtOnce)).rejects.toMatchObject({
+        kind: "refused",
+        message: expect.stringMatching(sentence),
+      });
+      expect(fingerprint(data)).toEqual(before);
+    }),
+  );
+
+  test.concurrent("by other nodes ends the right of a restored copy to replace its original", async () => {
+    const directory = at("spent");
+    await restored(directory);
+    const marks = async () => {
+      const { mailboxes, close } = await openShards({ directory });
+      return mailboxes[0]!.meta("replaced").finally(close);
+    };
+    expect(await marks()).toMatchObject({ entries: { length: 1 } });
+    await expect(start(directory, { advertise: "ORIGINAL", join: "TAKEN" })).rejects.toThrow("n1");
+    expect(await marks()).toMatchObject({ entries: [] });
   });
 
   test("creates no directory", async () => {

@@ -13,6 +13,7 @@ import {
   JoinRefused,
   type LogLevelPort,
   type NodeEvent,
+  type NodePorts,
   StartRefused,
   StorageNode,
   type StorageNodeConfig,
@@ -44,6 +45,8 @@ const REQUEST_TIMEOUT_MS_MAX = 60_000;
 const DISK_HEALTH = "coterie.disk";
 /** How long calls in progress may take after the node has stopped. */
 const FINISH_MS = 2_000;
+
+type Dialer = NodePorts["dialer"];
 
 export interface StorageNodeOptions {
   /** Observes what the node does. Must not throw. */
@@ -101,11 +104,16 @@ async function start(
     breakDown = resolve;
   });
   const nodeConfig = storageNodeConfig(config, address, certificates?.nodeId);
+  const newDialer = (): Dialer =>
+    new GrpcDialer(ReplicaService.method.exchange, {
+      ...(certificates && { credentials: certificates.credentials }),
+      compresses: config["compress-between-regions"] === true,
+    });
   const data = await openData(
     config,
     (shard, error) =>
       breakDown(new StartFailure("failed", `the thread of shard ${shard} ended: ${error.message}`)),
-    (facts) => refuseEarly(config, nodeConfig, listen, facts),
+    (facts) => refuseEarly(config, nodeConfig, listen, facts, newDialer()),
   );
   for (const file of data.damagedLogs) onEvent({ type: "damagedLog", file });
   const traces = await openTraces(config, onEvent);
@@ -117,10 +125,7 @@ async function start(
       clock: systemClock,
       timers: systemTimers,
       random: systemRandom,
-      dialer: new GrpcDialer(ReplicaService.method.exchange, {
-        ...(certificates && { credentials: certificates.credentials }),
-        compresses: config["compress-between-regions"] === true,
-      }),
+      dialer: newDialer(),
       shards: data.shards,
       backUp: data.backUp,
       freeBytes: async () => (await diskSpaceOf(config.data)).freeBytes,
@@ -178,22 +183,23 @@ async function start(
   };
 }
 
-/** Throws `StartFailure` for all that this machine can tell by itself, before a byte of the data has changed. */
+/** Throws `StartFailure` for what this machine or other nodes refuse, before a byte of the data has changed. */
 async function refuseEarly(
   config: NodeSettings,
   nodeConfig: StorageNodeConfig,
   listen: string,
   facts: readonly MetaEntry[],
+  dialer: Dialer,
 ): Promise<void> {
-  const ports = { random: systemRandom, timers: systemTimers };
-  const { hasUsers } = await checkStart(nodeConfig, beginning(config), facts, ports).catch(
-    (error) => Promise.reject(startFailure(error)),
-  );
-  const open = hasUsers ? whyUsersNeedTls(config) : undefined;
+  const ports = { clock: systemClock, random: systemRandom, timers: systemTimers };
+  const refuse = (error: unknown): Promise<never> => Promise.reject(startFailure(error));
+  const checked = await checkStart(nodeConfig, beginning(config), facts, ports).catch(refuse);
+  const open = checked.hasUsers ? whyUsersNeedTls(config) : undefined;
   if (open !== undefined) throw new StartFailure("usage", open);
   const { host, port } = parseAddress(listen)!;
   const ips = await ipsToListen(host, port);
   if (typeof ips === "string") throw new StartFailure("failed", ips);
+  await checked.askOthers(dialer, listen).catch(refuse);
 }
 
 /** Undefined if traces are off. The libraries are loaded only if they are on. */

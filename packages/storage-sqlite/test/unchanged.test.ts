@@ -112,6 +112,14 @@ test("a whole file beside the log of an earlier copy is left alone, and starts w
   await expectWhole(directory);
 });
 
+test("a killed store has no further file while it is read, so Ctrl-C can leave none", () => {
+  const directory = copyOf("killed");
+  const before = fingerprint(directory);
+  expect(SqliteStore.inspect(join(directory, SECOND), () => fingerprint(directory))).toEqual(
+    before,
+  );
+});
+
 const full = join(root, "full");
 test.runIf(mountTmpfs(full, 8))(
   "a killed store is read on a disk that has no room for the index of its log",
@@ -131,6 +139,20 @@ describe("the check of a backup", () => {
     checkNodeBackup(backup, { onProgress: () => seen.push(fingerprint(backup)) });
     expect(seen.length).toBeGreaterThan(1);
     for (const each of [...seen, fingerprint(backup)]) expect(each).toEqual(before);
+  });
+
+  test("leaves the index that an earlier release has left, and creates no log for it", () => {
+    const backup = copyOf("stopped");
+    writeFileSync(join(backup, `${FIRST}-shm`), new Uint8Array(32_768));
+    const before = fingerprint(backup);
+    checkNodeBackup(backup, { onProgress: () => expect(fingerprint(backup)).toEqual(before) });
+    expect(fingerprint(backup)).toEqual(before);
+  });
+
+  test("says that a file is missing, and advises no quarantine", () => {
+    const backup = copyOf("backup");
+    rmSync(join(backup, SECOND));
+    expect(() => checkNodeBackup(backup, {})).toThrow(`${SECOND} is missing: use another backup`);
   });
 
   const mounted = join(root, "read-only");

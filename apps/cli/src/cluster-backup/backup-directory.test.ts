@@ -85,6 +85,14 @@ test("a change of any byte of any file is found, and the error names the file", 
   );
 });
 
+test.each(["rows-01", "SHA256SUMS"])("a file that is missing is called so: %s", async (name) => {
+  const path = join(directory, name);
+  const bytes = readFileSync(path);
+  rmSync(path);
+  const checked = checkBackup(directory, silent).finally(() => writeFileSync(path, bytes));
+  await expect(checked).rejects.toThrow(`${path} is missing. Use another copy`);
+});
+
 test("a backup is continued only for its own cluster, and never overwritten", async () => {
   await expect(openBackup(directory, CLUSTER)).rejects.toThrow(/complete backup already/);
   const unfinished = join(home, "tuesday");

@@ -1,5 +1,5 @@
 import { createHash, randomUUID } from "node:crypto";
-import { createReadStream } from "node:fs";
+import { createReadStream, existsSync } from "node:fs";
 import { mkdir, readdir, readFile, rm, writeFile } from "node:fs/promises";
 import { dirname, join, resolve } from "node:path";
 import { fromJson, type JsonValue, toJson } from "@bufbuild/protobuf";
@@ -266,7 +266,9 @@ export async function deleteIfIdle(directory: string): Promise<boolean> {
 }
 
 function damaged(directory: string, name: string, why: string, otherWay = ""): CliError {
-  const message = `${join(directory, name)} is damaged: ${why}. Use another copy of the backup${otherWay}`;
+  const path = join(directory, name);
+  const fault = existsSync(path) ? `is damaged: ${why}` : "is missing";
+  const message = `${path} ${fault}. Use another copy of the backup${otherWay}`;
   return new CliError("storage", message, { file: name });
 }
 

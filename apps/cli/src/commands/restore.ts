@@ -1,3 +1,4 @@
+import { existsSync } from "node:fs";
 import { resolve } from "node:path";
 import type { Command } from "@commander-js/extra-typings";
 import { isNodeId } from "@coterie/core";
@@ -241,8 +242,10 @@ async function restoreWhole(terminal: Terminal, directory: string, options: Opti
       `writes may be missing in ${count} of ${incompleteBuckets.join(", ")}: the backup could not read all nodes`,
     );
   }
-  for (const { name, rows: lost } of damagedFiles)
-    note(terminal, `${name} is damaged, so its ${quantityToText(lost, "row")} are not restored`);
+  for (const { name, rows: lost } of damagedFiles) {
+    const fault = existsSync(resolve(directory, name)) ? "damaged" : "missing";
+    note(terminal, `${name} is ${fault}, so its ${quantityToText(lost, "row")} are not restored`);
+  }
   for (const gap of linearizableGapsInWords(facts)) note(terminal, gap);
   if (deleted !== undefined && deleted.kept > 0 && options.undelete === undefined) {
     throw stillDeleted(terminal, directory, deleted.kept, options);

@@ -1,16 +1,20 @@
-// The refusals of a start that follow from the settings and the data directory alone.
-import { CodecError, type NodeId, type Random, type Timers } from "@coterie/core";
+// The refusals of a start that are found before anything is written.
+import { CodecError, type NodeId, randomBytes } from "@coterie/core";
 import { FEATURE_LEVEL, type Owner, oldAndNewOwners, type RingRecord } from "@coterie/hash-ring";
 import type { MetaEntry } from "@coterie/shard-engine";
 import { isRevocation } from "../access/revocations.ts";
 import { storedUsers } from "../access/users.ts";
 import { defaultBucket } from "../buckets/bucket-definition.ts";
+import { Cluster } from "../cluster/cluster.ts";
+import type { PeersParts } from "../cluster/peers.ts";
 import { whyRemovedIsRefused } from "../cluster/removed-node.ts";
 import { whyUnknownLevel } from "../ring/installed/installed-ring.ts";
 import { Lives } from "../storage/lives.ts";
 import type { NodeBirth } from "../storage/node-birth.ts";
 import { NodeFacts, StartRefused } from "../storage/node-facts.ts";
+import { RingRegisterAcceptor } from "../storage/ring-register-acceptor.ts";
 import type { StorageNodeConfig } from "../storage-node-config.ts";
+import { askBeforeStart } from "./ask-before-start.ts";
 import { JoinRefused, otherSeeds } from "./ask-to-join.ts";
 import { foundingRing, withFirstCells } from "./founding-ring.ts";
 
@@ -30,6 +34,12 @@ export interface Founding {
   readonly listenMs?: number;
 }
 
+interface CheckedStart {
+  readonly hasUsers: boolean;
+  /** Throws `JoinRefused` if other nodes refuse this one, and writes nothing either. It closes the dialer. */
+  askOthers(dialer: PeersParts["dialer"], listen: string): Promise<void>;
+}
+
 /**
  * Throws the `StartRefused` or `JoinRefused` with which a node with these stored facts would refuse to start, before it
  * speaks with others. It writes nothing, so a process calls it before it opens the shards.
@@ -38,8 +48,8 @@ export async function checkStart(
   { id, idIfNew, address, featureLevel = FEATURE_LEVEL, replicasDefault }: StorageNodeConfig,
   beginning: Beginning | undefined,
   stored: readonly MetaEntry[],
-  { random, timers }: { readonly random: Random; readonly timers: Timers },
-): Promise<{ readonly hasUsers: boolean }> {
+  { clock, random, timers }: Pick<PeersParts, "clock" | "random" | "timers">,
+): Promise<CheckedStart> {
   const store = {
     meta: async (prefix: string) => stored.filter(({ key }) => key.startsWith(prefix)),
     putMeta: async () => {},
@@ -52,7 +62,7 @@ export async function checkStart(
   const state = isNew ? undefined : await facts.ringRegister().catch(refuseUnreadable);
   const unknown = state && whyUnknownLevel(state, featureLevel);
   if (unknown !== undefined) throw new StartRefused(unknown);
-  const startId = new Uint8Array();
+  const startId = randomBytes(random, 16);
   const lives = await Lives.open({ store, timers, onEvent: () => {}, address, startId, isNew });
   const remembered = new Map(await facts.members());
   remembered.delete(birth.nodeId);
@@ -63,8 +73,25 @@ export async function checkStart(
     address,
     defaultN: defaultBucket("", replicasDefault).n,
   };
-  checkBeginning(parts, state?.value.record, beginning);
-  return { hasUsers: (await storedUsers(store)).some((user) => !isRevocation(user)) };
+  const ring = state?.value.record;
+  checkBeginning(parts, ring, beginning);
+  return {
+    hasUsers: (await storedUsers(store)).some((user) => !isRevocation(user)),
+    async askOthers(dialer, listen) {
+      // A directory without facts is emptied again if the start is refused.
+      if (stored.length === 0) return;
+      const cluster = new Cluster({
+        ...parts,
+        startId,
+        featureLevel,
+        acceptor: (await RingRegisterAcceptor.open(store, random)).id,
+        installedRing: { ring: undefined, rivals: new Map(), givenUp: new Set() },
+        membership: { others: [] },
+      });
+      const where = { seeds: beginning?.seeds ?? [], listensElsewhere: listen !== address };
+      await askBeforeStart({ ...parts, ...where, cluster, ring, clock, timers, random, dialer });
+    },
+  };
 }
 
 function refuseUnreadable(error: unknown): never {

@@ -2,18 +2,18 @@ import { rmSync } from "node:fs";
 import { pathToFileURL } from "node:url";
 import Database from "better-sqlite3";
 import { openDatabase } from "../open-database.ts";
-import { absenceOf, sideFiles } from "./shard-files.ts";
+import { absenceOf, sideFiles, targetOf } from "./shard-files.ts";
 
 /**
  * Opens a connection that cannot write, and that does not write the log into the file when it closes. Call `tidy`
  * after that.
  *
  * A file without a log is opened as immutable, so SQLite creates nothing, and the disk may be read-only. To read a log,
- * SQLite needs a file for its index, which `tidy` deletes.
+ * SQLite needs a file for its index. That file loses its name once it is open, so even a kill does not leave it.
  */
 export function openToRead(file: string): { database: Database.Database; tidy: () => void } {
   const before = sideFiles(file);
-  if (before.every((name) => absenceOf(name) !== undefined)) {
+  if (before.every((name) => isIndex(name) || absenceOf(name) !== undefined)) {
     try {
       return { database: openDatabase(`${pathToFileURL(file)}?immutable=1`, true), tidy: () => {} };
     } catch (error) {
@@ -23,9 +23,29 @@ export function openToRead(file: string): { database: Database.Database; tidy: (
   }
   const tidy = (): void => {
     for (const name of sideFiles(file)) {
-      const isOurs = !before.includes(name) && (name.endsWith("-shm") || absenceOf(name));
+      const isOurs = !before.includes(name) && (isIndex(name) || absenceOf(name));
       if (isOurs) rmSync(name, { force: true });
     }
   };
-  return { database: openDatabase(file, true), tidy };
+  const database = openDatabase(file, true);
+  if (!before.some(isIndex)) openIndex(database, `${targetOf(file)}-shm`);
+  return { database, tidy };
+}
+
+function isIndex(name: string): boolean {
+  return name.endsWith("-shm");
+}
+
+/** The first read creates the index. For this moment, Ctrl-C does not end the process. */
+function openIndex(database: Database.Database, index: string): void {
+  const ignore = (): void => {};
+  process.on("SIGINT", ignore);
+  try {
+    database.pragma("user_version");
+    rmSync(index, { force: true });
+  } catch {
+    // The caller's first read meets the same fault, or the system deletes no open file. Then `tidy` deletes it.
+  } finally {
+    process.off("SIGINT", ignore);
+  }
 }

@@ -15,7 +15,15 @@ import { checkStore } from "./check-store.ts";
 import { makeDirectory } from "./durable-directory.ts";
 import { markUnwitnessed } from "./open-file.ts";
 import { createPrivateFile, PRIVATE_FILE } from "./private-files.ts";
-import { countShards, expectData, hasLog, shardFile, sideFiles } from "./shard-files.ts";
+import {
+  absenceOf,
+  countShards,
+  expectData,
+  hasLog,
+  shardFile,
+  shardsOf,
+  sideFiles,
+} from "./shard-files.ts";
 
 export interface RestoreOptions {
   /**
@@ -100,9 +108,11 @@ export function checkNodeBackup(backup: string, options: RestoreOptions): void {
 
 function shardsOfBackup(backup: string): number {
   expectData(backup, "name a directory that `coterie backup` has made");
-  const shards = countShards(backup);
+  const shards = shardsOf(backup);
   for (let shard = 0; shard < shards; shard++) {
     const file = shardFile(backup, shard, shards);
+    const absence = absenceOf(file);
+    if (absence !== undefined) throw new StorageError("corrupt", `${absence}: use another backup`);
     // A log has the node's latest writes, and is not copied. An empty one matters only if the node may still run.
     const mayRun = existsSync(join(backup, "lock")) && sideFiles(file).length > 0;
     if (!mayRun && !hasLog(file)) continue;
@@ -111,7 +121,7 @@ function shardsOfBackup(backup: string): number {
       `${backup} is no backup, but the data of a node that runs or was killed: make a backup with \`coterie backup\`. If that node is gone, \`coterie compact ${backup}\` writes its logs into its files, which can then be restored`,
     );
   }
-  return shards;
+  return countShards(backup);
 }
 
 /** Returns a function that checks one store after the other, and throws for damage that was not accepted. */

@@ -65,6 +65,14 @@ const burn = (node: NodeId): Act => ({ type: "burn", node });
 
 /** What each answer says, tried out. */
 const TRIALS: Record<string, () => Promise<void>> = {
+  async cells() {
+    const visitor = await Visitor.after("cells");
+    await visitor.try("cells");
+    const { calls } = visitor.experiment;
+    const unread = calls.filter(({ told }) => told?.outcome !== "ok").map(({ key }) => key);
+    expect(unread).toEqual(visitor.experiment.keysOn("n3"));
+    expect(unread.length).toBeGreaterThan(2);
+  },
   async ocean() {
     const visitor = await Visitor.after("ocean");
     await visitor.try("ocean");

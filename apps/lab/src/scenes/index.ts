@@ -1,6 +1,7 @@
 import { again } from "./again.ts";
 import { bookmark } from "./bookmark.ts";
 import { carts } from "./carts.ts";
+import { cells } from "./cells.ts";
 import { clocks } from "./clocks.ts";
 import { transfer } from "./coins.ts";
 import { comparing } from "./comparing.ts";
@@ -52,6 +53,7 @@ export const scenes: readonly Scene[] = [
   transfer,
   leaderDies,
   newcomer,
+  cells,
   following,
   operators,
   nobodyWins,

@@ -152,8 +152,14 @@ function remarkOf(experiment: Experiment, scene: Scene, id: NodeId): string {
     STATE_REMARKS[stateOf(experiment, id)] ||
     ailmentOf(experiment, id) ||
     (scene.showsRing && `ring ${ringOf(experiment, id)?.epoch}`) ||
-    rumourOf(experiment, id)
+    rumourOf(experiment, id) ||
+    cellOf(experiment, id)
   );
+}
+
+function cellOf(experiment: Experiment, id: NodeId): string {
+  if (!experiment.settings.hasCells) return "";
+  return ringOf(experiment, id)?.owners.find((owner) => owner.id === id)?.cell ?? "";
 }
 
 function orderOf({ node, outcome }: Order): { text: string; isWaiting: boolean } {

@@ -26,6 +26,8 @@ export interface Settings {
   readonly owners?: number;
   /** How many of the nodes stand in each region. They are named after it. */
   readonly regions?: Readonly<Record<"eu" | "us", number>>;
+  /** Whether the owners form cells. By default, each of them shares keys with all others. */
+  readonly hasCells?: boolean;
   /** The node that each client asks at first: its id, or a key and which of the nodes that keep it. */
   readonly clients: Readonly<Record<string, NodeId | readonly [key: string, replica: number]>>;
   /** The number of equal parts of the hash space. Default 16. */
@@ -138,6 +140,7 @@ export class Experiment {
       nodes,
       timeoutMs,
       ...(regions && { regions, roundTripMs: REGIONS_ROUND_TRIP_MS }),
+      ...(!settings.hasCells && { cell: "all" }),
       ...(collection && { collection }),
       ...(owners === undefined ? {} : { owners }),
       ...(partitions === undefined ? {} : { partitions }),

@@ -3,6 +3,7 @@ import { BOOKMARK_MUTATIONS } from "./bookmark-mutations.ts";
 import { BULKHEAD_MUTATIONS } from "./bulkhead-mutations.ts";
 import { CELL_CHANGE_MUTATIONS } from "./cell-change-mutations.ts";
 import { CELL_MUTATIONS } from "./cell-mutations.ts";
+import { CELL_PLACEMENT_MUTATIONS } from "./cell-placement-mutations.ts";
 import { CHANGE_MUTATIONS } from "./change-mutations.ts";
 import { CLOCK_MUTATIONS } from "./clock-mutations.ts";
 import { DAMAGE_MUTATIONS } from "./damage-mutations.ts";
@@ -474,6 +475,7 @@ export const MUTATIONS: readonly Mutation[] = [
   ...REGION_CLIENT_MUTATIONS,
   ...REMOVED_NODE_MUTATIONS,
   ...CELL_CHANGE_MUTATIONS,
+  ...CELL_PLACEMENT_MUTATIONS,
   ...IDLE_LINK_MUTATIONS,
   ...SDK_MUTATIONS,
   ...GROUP_MUTATIONS,

@@ -174,6 +174,11 @@ describe("an owner that goes", () => {
     expect(layout(removed)).toEqual({ c2: "a2 b1 c2", c3: "a3 b3 c1" });
   });
 
+  test("takes no owner from another cell for one that is dissolved anyway", () => {
+    const ring = after(ringOfCells("a1 b1 c1", "a2 b2 c2", "a3 b3 b4 c3"), leave("b1 c1"));
+    expect(layout(ring)).toEqual({ c2: "a2 b2 c2", c3: "a1 a3 b3 b4 c3" });
+  });
+
   test("leaves its cell to its replacement", () => {
     const ring = after(ringOfCells("n1 n2 n3", "n4 n5 n6"), {
       kind: "replace",
@@ -194,6 +199,10 @@ describe("a regrouping", () => {
     expect(begin(regrouped, REGROUP)).toMatchObject({
       reason: expect.stringContaining("no better"),
     });
+  });
+
+  test("leaves cells alone that are as good as its own", () => {
+    expect(begin(ringOfCells("n1 n4 n7", "n2 n3 n5 n6"), REGROUP).type).toBe("refused");
   });
 
   test("takes the cells that an operator names", () => {

@@ -176,7 +176,7 @@ const hintsAt = async (scenario: Scenario, ids: string[]): Promise<number[]> =>
   Promise.all(ids.map(async (id) => (await scenario.machine(id).stats()).hints));
 
 it("a write that only hints hold outlives the nodes that keep them, when those leave and are stopped", async () => {
-  const scenario = await Scenario.begin({ nodes: 10, seed: 1 });
+  const scenario = await Scenario.begin({ nodes: 10, cell: "all", seed: 1 });
   const { primaries, keepers } = await putAtFallbacks(scenario, "k2");
   expect(await hintsAt(scenario, keepers)).toEqual([1, 1]);
   const other = scenario.nodesOf("k2").find((id) => ![...primaries, ...keepers].includes(id))!;

@@ -1,5 +1,6 @@
 import { CoterieError, type Store } from "@coterie/client/core";
 import { below, decodeUtf8, encodeUtf8, pick, shuffle } from "@coterie/core";
+import { CELLS_LEVEL } from "@coterie/hash-ring/internal";
 import { isFailure } from "@coterie/node";
 import { partitionOfRow, rowKey } from "@coterie/shard-engine";
 import { create, ListKeysRequestSchema } from "@coterie/wire";
@@ -65,10 +66,19 @@ async function listAtWrongNode(harness: Harness, stored: readonly string[]): Pro
 
 async function workWithoutOneOfEachCell(harness: Harness): Promise<void> {
   const { world, cluster, random } = harness;
+  if ((cluster.ring.record.featureLevel ?? 1) < CELLS_LEVEL) return;
   const victims = await stopOneOfEachCell(harness);
   await world.sleep(NOTICED_MS + below(random, NOTICED_MS));
   const region = firstRegion(harness);
-  const started = new SdkProcess({ name: "survivor", world, cluster, random, region });
+  const storeOptions = { timeoutMs: ANSWER_MS };
+  const started = new SdkProcess({
+    name: "survivor",
+    world,
+    cluster,
+    random,
+    region,
+    storeOptions,
+  });
   const done = await harness.call("strict and linearizable work", work(started.store));
   const down = victims.map(({ id }) => id).join("+");
   const fault = done instanceof CoterieError ? done.message : done;

@@ -6,7 +6,10 @@ import { FAULT_KINDS } from "./faults/fault.ts";
 const nothing = new Campaign();
 
 test("with all faults, everything that was not reached is missed", () => {
-  expect(nothing.missed({ faults: FAULT_KINDS })).toEqual([...FAULT_KINDS, ...PROTOCOL_STATES]);
+  expect(nothing.missed({ faults: FAULT_KINDS, cells: true })).toEqual([
+    ...FAULT_KINDS,
+    ...PROTOCOL_STATES,
+  ]);
 });
 
 test("faults that were not chosen, and the states that need them, are not reported as missed", () => {

@@ -258,7 +258,7 @@ async function statusOfCells(
 test("status names the cells, and what they survive", async () => {
   const margins = [{ spareNodes: 1, survivesOnePerCell: true, survivesZone: true }];
   expect(await statusOfCells(6, [], { margins })).toContain(
-    "2 cells: c1 (n1 n2 n3), c2 (n4 n5 n6).\nEvery key keeps its majority without one node of each cell, or without one zone. The failure of 2 nodes of one cell can cost one.\n",
+    "2 cells: c1 (n1 n2 n3), c2 (n4 n5 n6).\nEvery key keeps its majority if one node of each cell fails, or if one zone fails. If 2 nodes of one cell fail, some keys can lose it.\n",
   );
   expect(JSON.parse(await statusOfCells(6, [4], { margins }, "--json"))).toMatchObject({
     cells: [{ answering: 3 }, { name: "c2", owners: ["n4", "n5", "n6"], answering: 2 }],

@@ -71,15 +71,15 @@ function cellsInWords(cells: readonly CellStatus[]): string {
 function marginInWords(margin: FailureMargin, partitions: number, hasCells: boolean): string {
   const { partitionsWithoutMajority: lost, criticalNodes, spareNodes } = margin;
   if (spareNodes > 0) {
-    const some = spareNodes === 1 ? "one node" : `${spareNodes} nodes`;
+    const some = spareNodes === 1 ? "any one node fails" : `any ${spareNodes} nodes fail`;
     const inEachCell = hasCells && margin.survivesOnePerCell;
     const failures = [
-      ...(inEachCell && spareNodes === 1 ? [] : [`any ${some}`]),
-      ...(inEachCell ? ["one node of each cell"] : []),
-      ...(margin.survivesZone ? ["one zone"] : []),
+      ...(inEachCell && spareNodes === 1 ? [] : [some]),
+      ...(inEachCell ? ["one node of each cell fails"] : []),
+      ...(margin.survivesZone ? ["one zone fails"] : []),
     ];
     const limit = `${spareNodes + 1} nodes${inEachCell ? " of one cell" : ""}`;
-    return `Every key keeps its majority without ${failures.join(", or without ")}. The failure of ${limit} can cost one.`;
+    return `Every key keeps its majority if ${failures.join(", or if ")}. If ${limit} fail, some keys can lose it.`;
   }
   const ids = criticalNodes.toSorted((a, b) => byId({ id: a }, { id: b }));
   const who = ids.length === 1 ? ids[0] : `one of ${nodesInWords(ids)}`;

@@ -2,7 +2,7 @@ import type { NodeId } from "@coterie/core";
 import type { Owner, RingRecord } from "@coterie/hash-ring";
 import { CELLS_LEVEL, ownersIn, regionsOf } from "@coterie/hash-ring/internal";
 
-/** Whether the old or the new owners are in several cells. If not, the placement is the one that every release knows. */
+/** Whether the old or the new owners are in several cells. If not, every release knows the placement. */
 export function hasCells({ owners, next }: RingRecord): boolean {
   return [owners, next].some((all) => all.some(({ cell }) => cell !== all[0]!.cell));
 }

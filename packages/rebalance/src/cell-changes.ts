@@ -70,7 +70,7 @@ function cheaperJoin({ before, after, isNamed, size, dissolves }: CellChange): s
   const mixed = [...cellsOf(after).values()].filter((cell) => !cell.every(isNamed)).flat();
   if (!mixed.some((owner) => isNamed(owner) && zones.has(owner.zone))) return [];
   const where = zones.size > 1 ? ", in different zones," : "";
-  return `Cheaper for each node: ${size} nodes that join in one command${where} become a new cell, and only they copy data.`;
+  return `Cheaper for each node: ${size} nodes that join in one command${where} become a new cell, and the other owners copy almost nothing.`;
 }
 
 function cheaperExit(change: CellChange, kind: "leave" | "remove"): string | [] {

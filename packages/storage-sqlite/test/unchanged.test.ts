@@ -12,10 +12,11 @@ import {
   writeFileSync,
 } from "node:fs";
 import { join } from "node:path";
-import { openShards, quarantine, restore, SqliteStore } from "@coterie/storage-sqlite";
+import { openShards, quarantine, restore } from "@coterie/storage-sqlite";
 import { checkNodeBackup, compact } from "@coterie/storage-sqlite/internal";
 import { beforeAll, describe, expect, test } from "vitest";
 import { checkForStart } from "../src/files/check-store.ts";
+import { SqliteStore } from "../src/sqlite-store.ts";
 import { fingerprint } from "./fingerprint.ts";
 import { installRing } from "./rows.ts";
 import { temporaryDirectory } from "./temporary-directory.ts";

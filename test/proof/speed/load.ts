@@ -97,3 +97,27 @@ export function startLoad(
     close: () => child.stdin.end(),
   };
 }
+
+/** Programs that run at once, each with an equal part of the keys and clients. The latencies are the worst of them. */
+export function together(programs: readonly LoadProgram[]): LoadProgram {
+  const part = (whole: number): number => Math.round(whole / programs.length);
+  return {
+    pid: programs[0]!.pid,
+    run: async (load) => {
+      const own = { ...load, keys: part(load.keys), clients: part(load.clients) };
+      const outcomes = await Promise.all(programs.map((program) => program.run(own)));
+      return outcomes.reduce((a, b) => ({
+        operations: a.operations + b.operations,
+        seconds: Math.max(a.seconds, b.seconds),
+        errors: a.errors + b.errors,
+        firstError: a.firstError || b.firstError,
+        p50: Math.max(a.p50, b.p50),
+        p99: Math.max(a.p99, b.p99),
+        p999: Math.max(a.p999, b.p999),
+      }));
+    },
+    close: () => {
+      for (const program of programs) program.close();
+    },
+  };
+}

@@ -1,5 +1,6 @@
 // What the proof `speed` measures. A row is one measurement, and gives one or more lines of the table.
 import { thousands } from "../report/text-table.ts";
+import { newDisk, nineNodes, oneDown } from "./cell-rows.ts";
 import { bookmark, feed, page, pages, plain, watch } from "./changes-rows.ts";
 import { cold, evicted, warmBesideCold } from "./cold-rows.ts";
 import { FILLED, readIntoCache } from "./filled-shard.ts";
@@ -71,7 +72,12 @@ export const PARTS: Readonly<Record<string, Readonly<Record<string, Row>>>> = {
   },
   moving: { moves, loss: lossUnderLoad, "join-tail": joinUnderLoad },
   disk: { bytes, start },
-  nodes: { "nine-put": nineNodes(PUT), "nine-get": nineNodes(GET) },
+  nodes: {
+    "nine-put": (run) => nineNodes(run, "put"),
+    "nine-get": (run) => nineNodes(run, "get"),
+    "nine-down": oneDown,
+    "nine-disk": newDisk,
+  },
   changes: {
     // First, while both clusters have had the same load.
     plain: (run) => plain(run, [PUT, GET, CAS, COMMIT]),
@@ -266,25 +272,6 @@ async function start(run: Run): Promise<Measured> {
   };
 }
 
-/** Each node has as many requests in flight as in a cluster of three. */
-function nineNodes(asked: Work): Row {
-  return async (run) => {
-    const stores = [...(await run.stores.builds(9)), ...(await run.stores.builds(3))];
-    // New nodes are too slow for more requests at once, and the SDK would refuse some.
-    const work = await prepare(run, stores, asked);
-    const workOf = (store: Store): Work => {
-      return { ...work, clients: (work.clients * store.pids().length) / 3 };
-    };
-    for (const store of stores) await run.warmUp([store], workOf(store));
-    const turns = await run.alternate(stores, (store) => run.turn(store, workOf(store)));
-    const title = `${asked.operation}, nine nodes, ${3 * asked.clients} in flight`;
-    const line = growth(title, `three nodes, ${asked.clients} in flight`, turns);
-    return {
-      lines: [line, { title: line.title, builds: line.builds, better: "lower", goal: 0.5 }],
-    };
-  };
-}
-
 async function prepare(run: Run, stores: readonly Store[], asked: Work): Promise<Work> {
   const work = run.pace.isQuick ? { ...asked, keys: Math.min(asked.keys, 8 * PUT.clients) } : asked;
   await run.fill(stores, work);
@@ -297,7 +284,7 @@ function diskKeys({ pace }: Run): number {
 }
 
 /** `turns` are those of both large clusters, and then those of both small ones. */
-function growth(title: string, name: string, turns: readonly Turns[], goal?: number): Line {
+function growth(title: string, name: string, turns: readonly Turns[], goal: number): Line {
   const cpu = figures(turns, "cpuUs");
   return {
     title: `${title}: CPU µs`,

@@ -16,7 +16,7 @@ import {
   type GarageUse,
   garageEnvironment,
 } from "./garage.ts";
-import { type Load, type LoadProgram, startLoad } from "./load.ts";
+import { type Load, type LoadProgram, startLoad, together } from "./load.ts";
 import type { Store } from "./turns.ts";
 
 export const ROOT = join(import.meta.dirname, "../../..");
@@ -33,6 +33,7 @@ interface Gateway extends Store {
 }
 
 const PROGRAMS = { etcd: "etcd", Garage: "garage", Redis: "redis-server" } as const;
+const ONE_CELL = ["--cell", "all"];
 /** Where Debian puts the sources of Go libraries. */
 const GO_PATH = "/usr/share/gocode";
 
@@ -74,6 +75,24 @@ export class Stores {
         this.#startCoterie(name, build, nodes, { keys }),
       );
     return [await of("this build", ROOT), await of("the release", this.#release)];
+  }
+
+  /** Nine nodes of this build in three cells, and nine that all share partitions with each other. */
+  async nine(): Promise<[Coterie, Coterie]> {
+    const of = (name: string, options: string[]): Promise<Coterie> =>
+      this.#once(name, () => this.#startCoterie(name, ROOT, 9, { keys: 0 }, { options }));
+    return [await of("cells", []), await of("no cells", ONE_CELL)];
+  }
+
+  /** Three clusters of three that count as one store. */
+  threeClusters(): Promise<Store> {
+    const name = "three clusters";
+    return this.#once(name, async () => {
+      const all: Store[] = [];
+      while (all.length < 3) all.push(await this.#startCoterie(name, ROOT, 3, { keys: 0 }));
+      const load = together(all.map((each) => each.load));
+      return { name, load, pids: () => all.flatMap((each) => each.pids()) };
+    });
   }
 
   /** Three nodes of this build, with a group of this many keys. */

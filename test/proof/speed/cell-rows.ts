@@ -1,0 +1,87 @@
+// The rows for nine nodes: what cells gain, and what they cost.
+import { setTimeout as sleep } from "node:timers/promises";
+import { wipeAndRecover } from "../../support/moves.ts";
+import { figures, type Run, type Work } from "./run.ts";
+import type { Line, Series } from "./table.ts";
+import type { Store } from "./turns.ts";
+
+type Lines = Promise<{ lines: Line[] }>;
+
+/** Each node has as many requests in flight as in a cluster of three. */
+const WORK: Work = {
+  operation: "put",
+  bucket: "small",
+  mode: "lww",
+  keys: 10_000,
+  valueBytes: 100,
+  clients: 192,
+};
+/** After this time, the nodes know that one of them is dead. */
+const NOTICED_MS = 8_000;
+
+/** The control is three clusters of three that are loaded at once, because they share the cores as nine nodes do. */
+export async function nineNodes(run: Run, operation: "put" | "get"): Lines {
+  const stores = [...(await run.stores.nine()), await run.stores.threeClusters()];
+  const work = await prepare(run, stores, operation);
+  const turns = await run.alternate(stores, (store) => run.turn(store, work));
+  const [cells, plain, floor] = figures(turns, "cpuUs");
+  const line = { better: "lower", against: { name: "three clusters", builds: [floor!] } } as const;
+  return {
+    lines: [
+      { ...line, title: `${operation}, nine nodes in cells: CPU µs`, builds: [cells!], goal: 1.15 },
+      { ...line, title: `${operation}, nine nodes without cells: CPU µs`, builds: [plain!] },
+    ],
+  };
+}
+
+/** Each cluster gets half of the requests that it can serve with all its nodes. */
+export async function oneDown(run: Run): Lines {
+  const stores = await run.stores.nine();
+  const work = await prepare(run, stores, "half");
+  const lines: Line[] = [];
+  const rates = new Map<Store, number>();
+  for (const store of stores) rates.set(store, (await run.turn(store, work)).perSecond / 2);
+  const measure = async (state: string): Promise<void> => {
+    const turns = await run.alternate(stores, (store) =>
+      run.turn(store, { ...work, perSecond: rates.get(store)! }),
+    );
+    const title = `half puts at half the capacity, ${state}: p99 ms`;
+    lines.push(besideNoCells(title, figures(turns, "p99")));
+  };
+  await measure("nine nodes in cells");
+  for (const { cluster } of stores) await cluster.kill("n2");
+  await sleep(NOTICED_MS);
+  await measure("one of the nine down");
+  for (const { cluster } of stores) {
+    await cluster.restart("n2");
+    await cluster.settled();
+  }
+  return { lines };
+}
+
+/** The node holds a third of the keys in both clusters. In a cell, only two nodes can send them. */
+export async function newDisk(run: Run): Lines {
+  const stores = await run.stores.nine();
+  const keys = run.pace.isQuick ? 6_000 : 90_000;
+  await run.fill(stores, { ...WORK, bucket: "moved", keys, valueBytes: 1_000, clients: 128 });
+  const turns = await run.alternate(stores, ({ cluster }) => wipeAndRecover(cluster, "n2"));
+  const seconds = turns.map((own) => own.map((each) => each ?? null));
+  return { lines: [besideNoCells("recovery of a disk, nine nodes in cells: s", seconds)] };
+}
+
+async function prepare(
+  run: Run,
+  stores: readonly Store[],
+  operation: Work["operation"],
+): Promise<Work> {
+  const work = { ...WORK, operation, ...(run.pace.isQuick && { keys: 600 }) };
+  // New nodes are too slow for more requests at once, and the SDK would refuse some.
+  await run.fill(stores, { ...work, clients: WORK.clients / 3 });
+  await run.warmUp(stores, work);
+  return work;
+}
+
+function besideNoCells(title: string, [cells, plain]: readonly Series[]): Line {
+  const against = { name: "without cells", builds: [plain!] };
+  return { title, builds: [cells!], better: "lower", against };
+}

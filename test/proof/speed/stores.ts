@@ -33,7 +33,7 @@ interface Gateway extends Store {
 }
 
 const PROGRAMS = { etcd: "etcd", Garage: "garage", Redis: "redis-server" } as const;
-const ONE_CELL = ["--cell", "all"];
+const ONE_CELL = ["--owners", Array.from({ length: 9 }, (_, i) => `n${i + 1}/all`).join(",")];
 /** Where Debian puts the sources of Go libraries. */
 const GO_PATH = "/usr/share/gocode";
 

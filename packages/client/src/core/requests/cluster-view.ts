@@ -160,12 +160,14 @@ export class ClusterView {
     if (ranked.length <= 1) return ranked;
     const primaries = primariesOf();
     const monotonicMs = this.#options.clock.monotonicMs();
+    const isScattered = ranked.length >= 2 * primaries.length;
     // Sorts by insertion, because the lists are short and each call needs one.
     const costs = new Array<number>(ranked.length);
     let healthyPrimaries = 0;
     for (let i = 0; i < ranked.length; i++) {
       const link = ranked[i]!;
-      const cost = this.#tierOf(link, primaries, monotonicMs) * TIER_MS + link.costMs(monotonicMs);
+      const tier = this.#tierOf(link, primaries, monotonicMs);
+      const cost = tier * TIER_MS + link.costMs(monotonicMs, isScattered);
       if (cost < TIER_MS) healthyPrimaries++;
       // The primaries are watched from now on, so that their timeouts do not add up.
       if (cost < TIER_MS) link.wake(monotonicMs);

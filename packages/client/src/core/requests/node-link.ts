@@ -60,6 +60,13 @@ export interface NodeLinkOptions {
 
 /** A node that takes longer than this is not preferred to a quicker one. */
 const PROMPT_MS = 250;
+/**
+ * A busy client keeps to one node of a cell for this time, unless the node has this many calls. Then the client chooses
+ * again, so that all nodes get their turn and a slow one keeps few calls waiting.
+ */
+const TURN = { ms: 100, callsMax: 2 * FULL_FRAME_CALLS };
+/** Added to each latency, so that calls count at a node that has not answered yet. */
+const BASE_MS = 0.1;
 const END_WAIT_MS = 5_000;
 /** A session takes four round trips to open, and each may go around the earth. */
 const FAR_HANDSHAKE_MS = 2_400;
@@ -77,6 +84,8 @@ export class NodeLink {
   /** How many more calls may overtake others. The link would refuse further ones. */
   #urgentLeft: number;
   #greetedMs = 0;
+  /** A turn begins when the node gets a call and has no other. */
+  #turnEndsMs = 0;
   #lastWaitId = 0;
   #nodeId: NodeId | undefined;
   #relays = false;
@@ -202,15 +211,22 @@ export class NodeLink {
   /**
    * The expected latency of one more call, in milliseconds. It grows with the number of calls that wait for an answer.
    *
-   * A call that can join others in a frame costs nothing. Together they need one frame to the node, one to each
+   * A call that can join others in a frame costs next to nothing. Together they need one frame to the node, one to each
    * replica, and one commit there. These cost more than the calls themselves.
+   *
+   * `isScattered`: keys have different primaries, so few calls that begin together can share a frame. A busy client
+   * then also joins the calls that the node has already. They meet in the node's queues.
    */
-  costMs(monotonicMs: number): number {
+  costMs(monotonicMs: number, isScattered: boolean): number {
     const { queued } = this.#link;
+    const { waiting } = this.#latency;
     const latencyMs = this.#latency.costMs(monotonicMs);
-    const hasOpenFrame = this.state === "up" && queued > 0 && queued < FULL_FRAME_CALLS;
-    if (hasOpenFrame && latencyMs <= PROMPT_MS) return 0;
-    return (latencyMs + 0.1) * (1 + this.#latency.waiting);
+    if (this.state === "up" && latencyMs <= PROMPT_MS) {
+      const hasTurn = isScattered && this.#waves.isBusy && monotonicMs < this.#turnEndsMs;
+      if (hasTurn && waiting > 0 && waiting < TURN.callsMax) return BASE_MS / (2 + waiting);
+      if (queued > 0 && queued < FULL_FRAME_CALLS) return BASE_MS / 2;
+    }
+    return (latencyMs + BASE_MS) * (1 + waiting);
   }
 
   /** For this time, other nodes are asked first: this one is overloaded, stopping, or cut off from its replicas. */
@@ -259,6 +275,7 @@ export class NodeLink {
     nodeId?: NodeId,
   ): Promise<T> {
     const startMs = this.#clock.monotonicMs();
+    if (this.#latency.waiting === 0) this.#turnEndsMs = startMs + TURN.ms;
     const waiting = isFar ? undefined : this.#latency.begin(startMs);
     const call: ClientCall = { $typeName: "coterie.v1.ClientCall", id: 0, timeoutMs: 0, body };
     if (traceparent !== undefined) call.traceparent = traceparent;

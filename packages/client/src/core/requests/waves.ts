@@ -71,6 +71,11 @@ export class Waves {
     this.#callsMin = callsMin;
   }
 
+  /** Whether the client has enough calls to fill frames. */
+  get isBusy(): boolean {
+    return this.#calls > this.#callsMin;
+  }
+
   /** Notes a new call. Returns the wave for which it must wait, if any. Each call needs an `end`. */
   begin(link: WaveLink, kind: CallKind, timeoutMs: number, monotonicMs: number): Wave | undefined {
     const { medianMs } = this.#queueTimes[kind];

@@ -11,7 +11,7 @@ let keys = 0;
 /** By key, when the call was made and when its first frame has left. */
 const madeMs = new Map<string, number>();
 const sentMs = new Map<string, number>();
-const frames = new Set<object>();
+const frames = new Set<{ readonly to: string }>();
 
 const done = <T>(call: Promise<T>): Promise<T> => scenario.world.until(call, 120_000);
 const bucket = () => store.bucket<string>("story", { merge: "lww" });
@@ -19,10 +19,13 @@ const put = (key: string): Promise<unknown> => bucket().put(key, key);
 const get = (key: string): Promise<unknown> => bucket().get(key);
 afterEach(() => scenario.close());
 
-/** The client learns how fast nine nodes answer when they have nothing else to do. */
+/** The client learns how fast nine nodes without cells answer when they have nothing else to do. */
 async function begin(commitMs = 1): Promise<void> {
+  keys = 0;
+  sentMs.clear();
   scenario = await Scenario.begin({
     nodes: 9,
+    cell: "all",
     partitions: 64,
     timeoutMs: 5_000,
     bucket: { mode: "lww" },
@@ -85,9 +88,12 @@ it("no call waits if the disks have always been slow", async () => {
 
 it("no call waits because one node is slow", async () => {
   await begin();
-  scenario.world.network.delay("n4/clients", "app", 100);
-  for (let burst = 0; burst < 2; burst++)
-    expect(Math.max(...(await done(load(LANES, 2, put))))).toBeLessThan(1);
+  const first = load(LANES, 2, put);
+  await scenario.run(0.1);
+  // The first frame is a full one.
+  scenario.world.network.delay([...frames][0]!.to, "app", 100);
+  expect(Math.max(...(await done(first)))).toBeLessThan(1);
+  expect(Math.max(...(await done(load(LANES, 2, put))))).toBeLessThan(1);
 });
 
 it("no call waits in a client that has few of them", async () => {

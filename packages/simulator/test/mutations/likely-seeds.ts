@@ -5,6 +5,7 @@
 export const LIKELY_SEEDS: Readonly<Record<string, number>> = {
   "after a failed commit, an actor extends intervals whose dots were lost": 4,
   "a retry's context covers siblings that its writer has not seen": 3,
+  "cells: a node that is no primary lists its own rows": 1,
   "a write is called failed because one node refused it, although an earlier attempt may have succeeded": 3,
   "hints may take any space": 3,
   "a context of another key is accepted": 18,

@@ -83,7 +83,7 @@ describe("for a client that knows no cells", () => {
     await begin();
     await putAll();
     await lose("n5", "n6");
-    expect(await listedAt("n1", "prices")).toMatch(/only 1 of the primaries .* and 2 must/);
+    expect(String(await listedAt("n1", "prices"))).toMatch(/only 1 of the primaries .* and 2 must/);
   });
 
   it("the topology names only one silent owner, as long as each cell lacks at most one", async () => {

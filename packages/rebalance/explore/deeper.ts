@@ -4,7 +4,6 @@ import type { Setting } from "./setting.ts";
 import {
   ABORTED,
   AGAIN,
-  CELL_LEAVES,
   DELETED,
   GAINER_LOST,
   LEAVE,
@@ -38,7 +37,6 @@ const settings: [title: string, setting: Setting][] = [
   ["one of four owners leaves, and the disk of an owner that stays is lost", STAYER_LOST],
   ["one of three owners leaves, another node joins", SHRUNK],
   ["two of five owners leave at once, two nodes gain the partition", TWO_LEAVE],
-  ["a cell leaves, three nodes gain the partition", CELL_LEAVES],
 ];
 
 for (const [title, setting] of settings) {

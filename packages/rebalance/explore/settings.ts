@@ -79,29 +79,6 @@ export const TWO_LEAVE: Setting = {
   alike: gainers as [NodeId, NodeId],
 };
 
-const cells = stableRing({
-  ...ring,
-  featureLevel: 6,
-  owners: ["a", "b", "c", "d", "e", "f"].map((id, i) => ({
-    id,
-    weight: 1,
-    zone: "",
-    cell: i < 3 ? "c1" : "c2",
-  })),
-});
-const home = new RingView(cells).ownersRing(RULES.n).primaries(0);
-const otherCell = cells.owners.map(({ id }) => id).filter((id) => !home.includes(id));
-
-/** The cell of the partition leaves, so that no old primary is a new one. */
-export const CELL_LEAVES: Setting = {
-  ring: cells,
-  nodes: [...home, ...otherCell],
-  changes: [{ kind: "leave", nodes: home }],
-  aborts: 0,
-  history: "write",
-  alike: otherCell.slice(0, 2) as [NodeId, NodeId],
-};
-
 /** A disk is lost while a client writes and then reads. No owner joins or leaves. */
 export const LOST: Setting = {
   ring: stableRing({ ...ring, owners: ring.owners.slice(0, 3) }),

@@ -5,7 +5,7 @@
 import { type Owner, Ring } from "@coterie/hash-ring";
 import { cellsOf, fairParts, isSoundCell, ownersIn, regionsOf } from "@coterie/hash-ring/internal";
 
-export interface CellRules {
+interface CellRules {
   /** The fewest owners of a cell. */
   readonly size: number;
   readonly partitions: number;

@@ -101,7 +101,7 @@ it.each([
   },
   async (seed) => {
     const collection = { graceMs: 0, intervalMs: 7_000 };
-    const scenario = await Scenario.begin({ seed, nodes: 6, owners: 5, collection });
+    const scenario = await Scenario.begin({ seed, nodes: 6, owners: 5, cell: "all", collection });
     const trial = new Trial(seed, scenario);
     for (let step = 0; step < STEPS; step++) await trial.step();
     expect(trial.refused).toEqual([]);

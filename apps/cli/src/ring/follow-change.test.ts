@@ -3,7 +3,7 @@ import { askScriptedNode } from "../../test/ask-scripted-node.ts";
 
 const stable = { epoch: 7, phase: "stable" };
 const leaving = { epoch: 5, phase: "joining", id: "c1", kind: "leave", nodes: ["n2"] };
-const plan = { placements: [], nodes: [] };
+const plan = { placements: [], nodes: [], cells: [{ name: "c1", owners: ["n1"] }] };
 
 /**
  * Runs a command that follows a change. `seen` are the states that it finds one after the other, the last one for ever.
@@ -15,7 +15,7 @@ function follow(
 ) {
   const states = [...seen];
   return askScriptedNode(["ring", ...args], {
-    getStatus: async () => ({ nodes: [] }),
+    getStatus: async () => ({ nodes: [], featureLevel: 6 }),
     beginRingChange: async () => ({ plan, state: leaving }),
     getRingChange: async () => ({ state: states.length > 1 ? states.shift()! : states[0]! }),
     getRing: async () => ({ epoch: 7, partitions: 64, n: 3, owners: [...owners] }),
@@ -39,6 +39,7 @@ describe("a change that another operator has cancelled ends with exit code 4:", 
     [["join", "n4"], [n1, n2, n3], "n4 owns no data"],
     [["replace", "n2", "n4"], [n1, n2, n3], "n2 still owns data"],
     [["weight", "n2", "3"], [n1, n2, n3], "n2 has weight 1"],
+    [["regroup"], [n1, n2, n3], "n1 is not in its new cell"],
   ])("%j", async (args, owners, missed) => {
     const { code, stdout, stderr } = await follow(args, [stable], owners);
     expect(stderr).toContain(`the ring change was cancelled, and ${missed}`);

@@ -50,8 +50,8 @@ const FASTEST_WINDOW_MS = 30_000;
  * earlier ones are answered, and then leave for all nodes at once. They would have waited in the queues of the nodes
  * anyway. Now they share frames, wake-ups and commits. This is Nagle's algorithm of TCP, for all sessions together.
  *
- * It saves nine nodes a fifth of their CPU (docs/internals/hot-path.md). A call waits only if most recent calls of its
- * kind have spent time in queues. So none waits on an idle cluster, or because a few are slow.
+ * It saves nine nodes without cells a fifth of their CPU (docs/internals/hot-path.md). A call waits only if most recent
+ * calls of its kind have spent time in queues. So none waits on an idle cluster, or because a few are slow.
  */
 export class Waves {
   readonly #clock: Clock;

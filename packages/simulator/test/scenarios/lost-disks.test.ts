@@ -311,7 +311,12 @@ describe("a first owner that starts while the founder is away, and then loses it
   });
 
   it("refuses writes at once until then, and the other owners take them", async () => {
-    const scenario = await Scenario.begin({ nodes: 6, cell: "all", partitions: 64, absent: ["n5", "n6"] });
+    const scenario = await Scenario.begin({
+      nodes: 6,
+      cell: "all",
+      partitions: 64,
+      absent: ["n5", "n6"],
+    });
     const key = keyWith(scenario, "n3", "n4", "n5");
     scenario.crash("n1", "n2");
     await comeThrough(scenario, "n3", "n5");

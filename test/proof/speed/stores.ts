@@ -6,6 +6,7 @@ import { runSkeleton } from "@coterie/bench";
 import { listenersOf } from "@coterie/bench/internal";
 import { freePorts } from "@coterie/local-cluster";
 import { eventually } from "../../support/eventually.ts";
+import { succeed } from "../../support/moves.ts";
 import { RealCluster, temporaryDirectory } from "../../support/real-cluster.ts";
 import { slowDisk } from "../../support/slow-disk.ts";
 import { copyRows, type Filling, filledShard, finishConversion } from "./filled-shard.ts";
@@ -33,7 +34,6 @@ interface Gateway extends Store {
 }
 
 const PROGRAMS = { etcd: "etcd", Garage: "garage", Redis: "redis-server" } as const;
-const ONE_CELL = ["--owners", Array.from({ length: 9 }, (_, i) => `n${i + 1}/all`).join(",")];
 /** Where Debian puts the sources of Go libraries. */
 const GO_PATH = "/usr/share/gocode";
 
@@ -79,9 +79,17 @@ export class Stores {
 
   /** Nine nodes of this build in three cells, and nine that all share partitions with each other. */
   async nine(): Promise<[Coterie, Coterie]> {
-    const of = (name: string, options: string[]): Promise<Coterie> =>
-      this.#once(name, () => this.#startCoterie(name, ROOT, 9, { keys: 0 }, { options }));
-    return [await of("cells", []), await of("no cells", ONE_CELL)];
+    const start = (name: string): Promise<Coterie> =>
+      this.#startCoterie(name, ROOT, 9, { keys: 0 });
+    const inOneCell = async (): Promise<Coterie> => {
+      const store = await start("no cells");
+      await succeed(store.cluster, "ring", "regroup", "--cell", "all");
+      return store;
+    };
+    return [
+      await this.#once("cells", () => start("cells")),
+      await this.#once("no cells", inOneCell),
+    ];
   }
 
   /** Three clusters of three that count as one store. */

@@ -217,7 +217,7 @@ export class Stores {
       await cluster.restart(...ids);
       await cluster.settled({ recovered: true });
     }
-    const pids = (): number[] => ids.map((id) => cluster.process(id).pid!);
+    const pids = (): number[] => ids.flatMap((id) => cluster.process(id).pid ?? []);
     return { name, cluster, pids, load: this.#sdkLoad(build, cluster.addresses) };
   }
 

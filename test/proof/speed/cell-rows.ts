@@ -16,6 +16,8 @@ const WORK: Work = {
   valueBytes: 100,
   clients: 192,
 };
+/** V8 compiles a function after a number of calls. So slower clusters need more time to become equally warm. */
+const WARM_UP_REQUESTS = 180_000;
 /** After this time, the nodes know that one of them is dead. */
 const NOTICED_MS = 8_000;
 
@@ -77,7 +79,7 @@ async function prepare(
   const work = { ...WORK, operation, ...(run.pace.isQuick && { keys: 600 }) };
   // New nodes are too slow for more requests at once, and the SDK would refuse some.
   await run.fill(stores, { ...work, clients: WORK.clients / 3 });
-  await run.warmUp(stores, work);
+  await run.warmUp(stores, work, run.pace.isQuick ? 1 : WARM_UP_REQUESTS);
   return work;
 }
 

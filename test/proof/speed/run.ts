@@ -55,7 +55,7 @@ export class Run {
     }
   }
 
-  async warmUp(stores: readonly Store[], work: Work): Promise<void> {
+  async warmUp(stores: readonly Store[], work: Work, requestsMin = 1): Promise<void> {
     for (const store of stores) {
       const kind = `${work.operation} ${work.mode === "linearizable"}`;
       const kinds = warm.get(store) ?? new Set();
@@ -65,7 +65,7 @@ export class Run {
       warm.set(store, kinds.add(kind));
       const hasLongLog =
         store.name === "this build" && work.operation === "put" && work.keys > LOG_PUTS;
-      let missing = hasLongLog ? (LOG_PUTS * 200) / (100 + work.valueBytes) : 1;
+      let missing = hasLongLog ? (LOG_PUTS * 200) / (100 + work.valueBytes) : requestsMin;
       for (let seconds = length * this.pace.seconds; missing > 0; seconds = this.pace.seconds) {
         const turn = await takeTurn(store, { ...work, seconds }).catch(this.fail);
         missing -= turn?.operations ?? missing;

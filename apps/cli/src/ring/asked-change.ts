@@ -8,7 +8,7 @@ export interface AskedChange {
   /** For each replacement: first the old node, then the new one. */
   readonly nodes: readonly string[];
   /** The weight that the node is to get. Undefined: not known, or not changed. */
-  readonly weight?: number;
+  readonly weight?: number | undefined;
   /** The cells that a regrouping is to form. Undefined: not known. */
   readonly cells?: readonly { readonly name: string; readonly owners: readonly string[] }[];
 }

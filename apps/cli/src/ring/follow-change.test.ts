@@ -52,6 +52,13 @@ test("whoever only follows a change learns that it was cancelled", async () => {
   const followed = await follow(["status", "--follow"], [leaving, stable], [n1, n2, n3]);
   expect(followed.stderr).toContain("cancelled, and n2 still owns data");
   expect(followed.code).toBe(4);
+  for (const aim of [
+    { kind: "regroup", nodes: [], cells: plan.cells },
+    { kind: "weight", weight: 3 },
+  ]) {
+    const seen = [{ ...leaving, ...aim }, stable];
+    expect((await follow(["status", "--follow"], seen, [n1, n2, n3])).code).toBe(4);
+  }
   const idle = await follow(["status", "--follow"], [stable], [n1, n2, n3]);
   expect(idle.code).toBe(0);
 });

@@ -318,6 +318,10 @@ export class RingOperations {
       rivals: [...cluster.rivals],
       blockers: step.type === "wait" ? step.blockers.map((blocker) => ({ ...blocker })) : [],
       ...(change === undefined ? {} : { ...change, nodes: [...change.nodes] }),
+      ...(change?.kind === "regroup" && { cells: cellsAfter(ring.record) }),
+      ...(change?.kind === "weight" && {
+        weight: ring.record.next.find(({ id }) => id === change.nodes[0])!.weight,
+      }),
     });
   }
 }

@@ -119,8 +119,15 @@ it("a cluster of the last release gets cells only when it is regrouped, also aft
   await s.world.until(s.machine("n1").storageNode!.operators.upgrades.finalize(), 60_000);
   await operator().begin({ change: { case: "join", value: { nodes: ["n7"] } } });
   expect(await sizes()).toEqual([7]);
-  expect(await regroup("2")).toMatchObject({ plan: { cells: [{ name: "c1" }, { name: "c2" }] } });
+  // The state says what a change is to reach, so that whoever only follows it can tell whether it was cancelled.
+  const planned = { cells: [{ name: "c1" }, { name: "c2" }] };
+  expect(await regroup("2")).toMatchObject({ plan: planned, state: planned });
   expect(await operator().amend(Order.ABORT)).toHaveProperty("state");
+  expect(await sizes()).toEqual([7]);
+  const weigh = { case: "weigh", value: { node: "n2", weight: 2 } } as const;
+  const weighed = await operator().begin({ id: "4".repeat(16), change: weigh });
+  expect(weighed).toMatchObject({ state: { weight: 2 } });
+  await operator().amend(Order.ABORT);
   expect(await sizes()).toEqual([7]);
   await regroup("3");
   expect(await operator().amend(Order.PAUSE)).toMatchObject({ state: { kind: "regroup" } });

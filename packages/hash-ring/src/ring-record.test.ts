@@ -177,7 +177,7 @@ describe("a ring record", () => {
       encodeRingRecord({ ...JOINING, change: undefined }),
       encodeRingRecord({ ...STABLE, change: JOINING.change }),
       encodeRingRecord({ ...STABLE, removed: ["x", "x"] }),
-      joining.with(joining.length - 5, 5),
+      joining.with(joining.length - 5, 6),
       joining.with(joining.length - 4, 8),
     ];
     for (const each of bad) expect(() => decodeRingRecord(each)).toThrow(CodecError);

@@ -173,7 +173,9 @@ describe("a counter", () => {
   });
 
   test("takes whole numbers, and no operation id", async () => {
-    const hits = store.bucket("hits", { type: counter() });
+    // The limit is for what one node has counted, and a client of three may change its node.
+    await using single = await testCluster({ nodes: 1 });
+    const hits = single.store.bucket("hits", { type: counter() });
     expect(await refusal(() => hits.increment("x", 0.5))).toContain("takes whole numbers");
     const operationId = "cd".repeat(16);
     expect(await refusal(() => hits.increment("x", 1, { operationId }))).toContain("operationId");

@@ -25,6 +25,11 @@ export const CELL_MUTATIONS: readonly Mutation[] = [
     edit("node/requests/topology.js", ".slice(1)", ""),
   ),
   mutationShownBy(
+    { file, title: "die does not wait for them" },
+    "cells: a listing waits for a dead node although another primary can answer",
+    edit("client/core/buckets/live-keys.js", "listing.waiting.length > 0 &&", "false &&"),
+  ),
+  mutationShownBy(
     { file, title: "creates no bucket" },
     "cells: a strict read counts the silent owners of all cells together",
     edit("node/buckets/bucket-finder.js", "mostInOneCell(all, silent)", "silentCount"),

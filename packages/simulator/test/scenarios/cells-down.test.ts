@@ -108,6 +108,32 @@ describe("while one node of each cell is down", () => {
     expect((await done(store.buckets())).map(({ name }) => name)).toEqual(["story"]);
   });
 
+  it.each([ONE_OF_EACH, ["n1", "n4", "n8"], ["n3", "n5", "n9"]])(
+    "a listing during which %s, %s and %s die does not wait for them",
+    async (...dying) => {
+      await begin();
+      await putAll();
+      const listed: string[] = [];
+      const list = async () => {
+        for await (const { key } of prices().keys({ strict: true, timeoutMs: 30_000 }))
+          listed.push(key);
+      };
+      await done(list());
+      listed.length = 0;
+      for (const { id } of scenario.cluster.nodes)
+        scenario.world.network.delay(`${id}/clients`, "app", 20);
+      const beganMs = scenario.world.time.monotonicMs();
+      const listing = list();
+      // The first pages are under way.
+      await scenario.run(30);
+      expect(listed.length).toBeLessThan(KEYS.length);
+      scenario.crash(...dying);
+      await done(listing);
+      expect(listed.sort()).toEqual(KEYS);
+      expect(scenario.world.time.monotonicMs() - beganMs).toBeLessThan(10_000);
+    },
+  );
+
   it("a bucket is changed and dropped", async () => {
     await begin();
     await putAll();

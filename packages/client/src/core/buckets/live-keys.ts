@@ -167,6 +167,8 @@ interface Listing {
   readonly required: number;
   /** Primaries that were not asked yet, the best first. */
   waiting: NodeId[];
+  /** Primaries that have failed once while others were waiting. If they are asked again, they get the whole timeout. */
+  readonly passedOver: NodeId[];
   readonly faults: string[];
   received: number;
   /** Whether one of them served under another ring than the one by which it was chosen. */
@@ -220,6 +222,7 @@ async function keysUnder(
       primaries: region.primariesOfPartition(bucket, partition),
       required: options.r ?? requiredOf(region, bucket, options),
       waiting: [...region.primariesOfPartition(bucket, partition)],
+      passedOver: [],
       faults: [],
       received: 0,
       isMoving: false,
@@ -290,10 +293,11 @@ async function listAt(
     const further = left.map(({ partition }) => partition);
     let from: Uint8Array = new Uint8Array(0);
     let complete = true;
+    const givesWay = listing.waiting.length > 0 && !listing.passedOver.includes(node);
     try {
       do {
         const asked = { bucket, partition: listing.partition, from, further, limit: PAGE_ROWS };
-        const page = await kvClient.listKeys(node, asked, options);
+        const page = await kvClient.listKeys(node, asked, options, givesWay);
         for (const key of page.keys) take(key, false);
         for (const group of page.groups) take(group, true);
         if (page.epoch !== epoch) {
@@ -309,9 +313,10 @@ async function listAt(
       } while (from.length > 0);
     } catch (error) {
       if (!(error instanceof CoterieError && error.retryable)) throw error;
-      listing.faults.push(`${node}: ${error.message}`);
-      // The node may be down. So the other partitions ask it last.
-      for (const { waiting } of left) waiting.push(node);
+      if (givesWay) listing.passedOver.push(node);
+      else listing.faults.push(`${node}: ${error.message}`);
+      // The node may be down, so it is asked last.
+      for (const { waiting } of givesWay ? [listing, ...left] : left) waiting.push(node);
       return;
     }
     if (complete) listing.received++;

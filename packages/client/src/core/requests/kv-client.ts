@@ -451,6 +451,7 @@ export class KvClient {
       readonly limit: number;
     },
     options: CallOptions,
+    givesWay: boolean,
   ): Promise<ListKeysResponse & { readonly epoch: number }> {
     const value = create(ListKeysRequestSchema, { withGroups: true, ...asked });
     const { body, epoch } = await this.#sender.perform({
@@ -458,6 +459,7 @@ export class KvClient {
       signal: options.signal,
       writes: false,
       only: node,
+      givesWay,
       route: {
         ...ANY_NODE,
         bucket: asked.bucket,

@@ -433,7 +433,8 @@ export class RequestAttempts {
     // Another node may be carrying out what this one has refused, so its answer is awaited. For a read that does not
     // matter.
     if (this.#pending > 0 && (this.#request.writes || !isRefused)) return;
-    if (verdict.type === "final" || isRefused || this.#isForgotten) {
+    const givesWay = this.#request.givesWay && verdict.code !== "OVERLOADED";
+    if (verdict.type === "final" || isRefused || this.#isForgotten || givesWay) {
       this.#fail();
       return;
     }

@@ -57,6 +57,8 @@ export interface Request {
   readonly isBatched?: boolean;
   /** Ask only this node, without a hedge. For facts that one replica reports about itself. */
   readonly only?: NodeId;
+  /** Whether to fail with the first attempt, unless the node is merely full, because the caller can ask another one. */
+  readonly givesWay?: boolean;
   /**
    * Only the process that got an attempt would recognise another one. So each attempt names its process, and after one
    * that may have been carried out, no other process is asked.

@@ -12,12 +12,13 @@ import { partitionsFor, whyTooFewPartitions } from "../ring/partition-count.ts";
 
 /** Long, because nodes in distant regions connect to one another several times. */
 const TIMEOUT_MS = 45_000;
+const OWNER_FORM = "ID[/CELL][@REGION][:WEIGHT[:ZONE]]";
 
 export function define(command: Command, terminal: Terminal): void {
   addClusterOptions(command, TIMEOUT_MS)
     .option(
       "--owners <owner,…>",
-      "the nodes that store data at first, ID[/CELL][@REGION][:WEIGHT[:ZONE]],… (default: all of --cluster)",
+      `the nodes that store data at first, ${OWNER_FORM},… (default: all of --cluster)`,
       notEmpty,
     )
     .option(
@@ -33,7 +34,11 @@ export function define(command: Command, terminal: Terminal): void {
         flags: { init: "true", ...(owners && { owners }), ...(partitions && { partitions }) },
         environment: {},
       });
-      if (resolved.type === "invalid") throw new CliError("usage", resolved.problems.join("; "));
+      if (resolved.type === "invalid") {
+        const [first] = resolved.problems;
+        const form = `. Write each owner as ${OWNER_FORM}, such as n1:1:north`;
+        throw new CliError("usage", `${first}${first!.startsWith("--owners") ? form : ""}`);
+      }
       const { config } = resolved;
       // An older node would ignore the fields `cell` and `region`, and create a cluster without. It refuses these ids.
       const marked = config.owners.map((each) => ({

@@ -50,7 +50,8 @@ export function define(command: Command, terminal: Terminal): void {
     nodes.sort(byId);
     for (const line of [headline(terminal, nodes), ...silentZones(nodes, placed?.owners)])
       if (line !== undefined) print(terminal, line);
-    printStatus(terminal, options, response, regions, ring);
+    const hasZones = placed?.owners.some(({ zone }) => zone !== "") ?? false;
+    printStatus(terminal, options, response, regions, ring, hasZones);
   });
 }
 
@@ -156,6 +157,7 @@ function printStatus(
   response: GetStatusResponse,
   regions: readonly RegionStatus[],
   ring: GetRingChangeResponse | undefined,
+  hasZones: boolean,
 ): void {
   const { dim } = colors(terminal);
   const { clusterId, epoch, partitions, answeredBy, nodes } = response;
@@ -165,7 +167,7 @@ function printStatus(
     print(terminal, `\n${table(terminal, REGION_COLUMNS, regions.map(regionRow))}`);
   if (nodes.filter(({ owner }) => owner).length > 1)
     for (const line of survivalInWords(response)) print(terminal, line);
-  for (const line of advice(terminal, options, nodes, ring)) print(terminal, line);
+  for (const line of advice(terminal, options, nodes, ring, hasZones)) print(terminal, line);
   const upgrade = upgradeAdvice(response, (...words) => commandToPaste(terminal, words, options));
   if (upgrade !== undefined) print(terminal, upgrade);
   const linking = linkingInWords(response);
@@ -202,6 +204,7 @@ function advice(
   options: ClusterOptions,
   nodes: readonly NodeStatus[],
   ring: GetRingChangeResponse | undefined,
+  hasZones: boolean,
 ): string[] {
   const { state } = ring ?? {};
   const given = state === undefined ? [] : givenUp(state);
@@ -220,7 +223,8 @@ function advice(
   } else if (state !== undefined && idle.length > 0 && gone.length === 0) {
     const ids = idle.map(({ id }) => id);
     const where = nodes.some(({ region }) => region) ? ["--region", "REGION"] : [];
-    const join = commandToPaste(terminal, ["ring", "join", ...ids], options, where);
+    const named = hasZones ? ids.map((id) => `${id}:ZONE`) : ids;
+    const join = commandToPaste(terminal, ["ring", "join", ...named], options, where);
     lines.push(`To store data on ${nodesInWords(ids)}, too: ${join}`);
   }
   const wayOut = awaited.some(isPod) ? [] : adviceInWords(terminal, options, ring?.advice);

@@ -1,6 +1,7 @@
 import { randomBytes } from "node:crypto";
 import { setTimeout as sleep } from "node:timers/promises";
 import { type Command, Option } from "@commander-js/extra-typings";
+import { nodesInWords } from "@coterie/core/internal";
 import {
   AmendRingChangeRequest_Order as Order,
   type RingChangeState,
@@ -273,13 +274,25 @@ async function warnBeforeJoin(
   const cure =
     "The join is safe. To grow much further, use larger machines, or restore a backup into a new cluster";
   if (few !== undefined) note(terminal, `warning: ${few}. ${cure}.`);
-  const zoneless = nodes.find((_, i) => (zones[i] ?? zone) === "");
-  const zoned = ring?.owners.find((each) => each.zone && (region ?? each.region) === each.region);
-  if (zoneless === undefined || zoned === undefined) return;
-  note(
-    terminal,
-    `warning: the owners have zones and ${zoneless} has none, so two replicas of a key may fail together. Name its zone, as in ${zoneless}:${zoned.zone}. \`coterie ring abort\` cancels a change that has begun.`,
-  );
+  const near = ring?.owners.filter((each) => (region ?? each.region) === each.region) ?? [];
+  const known = [...new Set(near.map((each) => each.zone))].filter(Boolean).sort();
+  if (known.length === 0) return;
+  const cancel = "`coterie ring abort` cancels a change that has begun.";
+  const zoneless = nodes.filter((_, i) => (zones[i] ?? zone) === "");
+  if (zoneless.length > 0) {
+    const example = zoneless.map((id, i) => `${id}:${known[i % known.length]}`).join(" ");
+    note(
+      terminal,
+      `warning: the owners have zones, but not ${nodesInWords(zoneless)}, so two replicas of a key may fail together. Name the zone of each node, as in ${example}. ${cancel}`,
+    );
+  }
+  const added = [...new Set([zone, ...zones])].filter((name) => name && !known.includes(name));
+  if (added.length > 0) {
+    note(
+      terminal,
+      `note: no owner is in the zone ${added.join(" or ")} yet. The owners are in ${known.join(", ")}. ${cancel}`,
+    );
+  }
 }
 
 /** Throws `CliError` if the change would refuse a node for ever that Kubernetes starts again. */

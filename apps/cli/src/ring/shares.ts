@@ -1,5 +1,6 @@
 import type { Command } from "@commander-js/extra-typings";
 import type { GetRingResponse } from "@coterie/wire";
+import { CliError } from "../cli-error.ts";
 import { ClusterAdmin } from "../cluster/cluster-admin.ts";
 import { addClusterOptions, wholeNumber } from "../cluster/cluster-options.ts";
 import { countToText, table } from "../output/table.ts";
@@ -12,8 +13,14 @@ export function defineShares(command: Command, terminal: Terminal): void {
     wholeNumber(1, 255),
     3,
   );
-  addClusterOptions(own).action(async (options) => {
+  // As the default of `ring`, this command also gets the names of commands that do not exist.
+  addClusterOptions(own.allowExcessArguments()).action(async (options) => {
     const { n } = options;
+    const [word] = command.args;
+    if (word !== undefined) {
+      const names = command.parent!.commands.map((each) => each.name()).join(", ");
+      throw new CliError("usage", `ring has no command ${JSON.stringify(word)}: it has ${names}`);
+    }
     const response = await new ClusterAdmin(options).ask("getRing", { n });
     if (options.json) printJson(terminal, ringToJson(response));
     else printRing(terminal, response);

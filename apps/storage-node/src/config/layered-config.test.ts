@@ -87,7 +87,7 @@ describe("a wrong setting is reported with its source:", () => {
     [
       "a setting that owners do not have",
       { flags: { init: "1" }, file: file({ owners: [{ id: "a", wieght: 3 }] }) },
-      /^node.yaml: owners \(0\) has no setting "wieght"; it has id, weight, zone and region$/,
+      /^node.yaml: owners \(0\) has no setting "wieght"; it has id, weight, zone, region and cell$/,
     ],
     [
       "an owner without a name",

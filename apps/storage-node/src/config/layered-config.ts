@@ -119,7 +119,7 @@ const EXPECTED: Readonly<Record<string, string>> = {
 function sentence(issue: z.core.$ZodIssue): string {
   if (issue.code === "unrecognized_keys") {
     const unknown = issue.keys.map((key) => `"${key}"`).join(" and ");
-    return `has no setting ${unknown}; it has id, weight, zone and region`;
+    return `has no setting ${unknown}; it has id, weight, zone, region and cell`;
   }
   const isOwn = !issue.message.startsWith("Invalid input");
   if (isOwn || issue.code !== "invalid_type") return issue.message;

@@ -68,6 +68,10 @@ it("three nodes that join become a cell, which takes partitions from all their o
 it("a lost node of each cell is removed without a loss, and the cells that remain have all zones", async () => {
   await begin({ nodes: 9, zones: ["a", "b", "c"] });
   await lose("n2", "n6", "n7");
+  const asked = s.machine("n1").storageNode!.operators.rings.progress({ advice: true });
+  expect(await s.world.until(asked, 60_000)).toMatchObject({
+    advice: { text: expect.stringContaining("cheapest to start new nodes") },
+  });
   await run("ring remove n2 n6 n7");
   await write("during");
   const zones = (await cells()).map((ids) => ids.map((id) => Number(id[1]) % 3).sort());

@@ -340,7 +340,7 @@ export const COMMAND_CASES: Readonly<Record<string, CommandCase>> = {
   http: (trial) => trial.changes(() => putOverHttp(trial), inLww(trial), trial.value("new")),
 
   "ring force": isRefused("ring force n1 --yes", /nothing has to be forced/),
-  "ring regroup": isRefused("ring regroup n1/alone", /each cell needs/),
+  "ring regroup": isRefused("ring regroup nobody/c1", /nobody is not an owner/),
   "ring remove": isRefused("ring remove n1", /n1/),
   "ring replace": isRefused(`ring replace n1 ${SPARE}`, /n1/),
 };

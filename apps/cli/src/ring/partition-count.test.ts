@@ -43,7 +43,7 @@ test.each([
   ["n4", true],
   ["n5:a n4", true],
   ["n4:a", false],
-  ["n4 --zone b", false],
+  ["n4 --zone a", false],
   ["n4 --region us", false],
 ])("`ring join %s` among owners with zones warns of a missing zone: %s", async (words, warns) => {
   const { stderr } = await askScriptedNode(["ring", "join", ...words.split(" "), "--plan"], {
@@ -52,5 +52,5 @@ test.each([
     getRingChange: async () => ({}),
     beginRingChange: async () => ({ plan: {} }),
   });
-  expect(stderr).toMatch(warns ? /n4 has none.*n4:a/ : /^$/);
+  expect(stderr).toMatch(warns ? /but not n4,.*n4:a/ : /^$/);
 });

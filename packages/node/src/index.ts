@@ -1,5 +1,5 @@
 export type { Access, Caller, TlsMode } from "./access/access.ts";
-export { REPLICAS_MAX } from "./buckets/bucket-definition.ts";
+export { REPLICAS_MAX } from "./buckets/bucket-settings.ts";
 export type { NodeEvent } from "./node-event.ts";
 export type { LogLevelPort, NodePorts } from "./node-ports.ts";
 export type { AnsweredRequest } from "./observation/answered-request.ts";

@@ -1,6 +1,6 @@
 import { createInterface } from "node:readline";
 import { type Command, Option } from "@commander-js/extra-typings";
-import { shortageOfOwners } from "@coterie/client/core";
+import { type BucketInfo, shortageOfOwners } from "@coterie/client/core";
 import { nodesInWords } from "@coterie/core/internal";
 import type { Bucket } from "@coterie/wire";
 import { CliError } from "../cli-error.ts";
@@ -90,7 +90,10 @@ function defineCreate(command: Command, terminal: Terminal): void {
   create.action(async (name, options) => {
     checkMode(options);
     const { n = 0, r = 0, w = 0, rMin = 0, wMin = 0, mode, home, ttl: ttlMs = 0 } = options;
-    const bucket = { name, n, r, w, rMin, wMin, mode: modes[mode], ttlMs, home };
+    const bucket = { name, n, r, w, rMin, wMin, mode: modes[mode], ttlMs, home } satisfies Record<
+      keyof BucketInfo | "rMin" | "wMin",
+      unknown
+    >;
     const cluster = new ClusterAdmin(options);
     const { bucket: made, existed } = await cluster.command("createBucket", { bucket });
     if (!existed) await warn(terminal, cluster, made!);

@@ -1,3 +1,4 @@
+import type { BucketInfo } from "@coterie/client";
 import { type Bucket, BucketMode, Encoding } from "@coterie/wire";
 
 export const modes = {
@@ -8,9 +9,21 @@ export const modes = {
 } as const;
 export type ModeName = keyof typeof modes;
 
+/** A bucket for scripts and for the console. It has all that the SDK tells of a bucket. */
 export function bucketToJson({ name, n, r, w, rMin, wMin, mode, ttlMs, feedKeepMs, home }: Bucket) {
-  const ttl = ttlMs > 0 ? { ttlMs } : {};
-  return { name, n, r, w, rMin, wMin, mode: modeToText(mode), ...ttl, feedKeepMs, home };
+  const json = {
+    name,
+    n,
+    r,
+    w,
+    rMin,
+    wMin,
+    mode: modeToText(mode),
+    ttlMs: ttlMs || undefined,
+    feedKeepMs,
+    home,
+  };
+  return json satisfies Record<keyof BucketInfo, unknown>;
 }
 
 export function modeToText(mode: BucketMode): string {

@@ -33,6 +33,17 @@ const QUORUMS = {
 };
 const TTL = duration("How long values live that are written without an expiry.");
 
+/** The name that a setting of the SDK has over HTTP, where a duration is text. */
+type Named<Name> = Name extends `${infer Short}Ms` ? Short : Name;
+
+/** The parameters with which a bucket is created: one for each setting. */
+const SETTINGS = {
+  n: whole(1, 255, "The number of replicas of each key.").optional(),
+  ...QUORUMS,
+  ttl: TTL.optional(),
+  home: z.string().optional().describe("The region of a linearizable bucket, or `all`."),
+} satisfies Record<Named<keyof BucketDefinition>, unknown>;
+
 const changedSchema = z.object({
   bucket: bucketSchema,
   unheard: z.array(z.string()).describe("The nodes that have not confirmed the change yet."),
@@ -73,10 +84,7 @@ export const createBucket = endpoint({
   parameters: {
     ...BUCKET,
     mode: modeSchema.describe("The mode decides what happens to concurrent writes."),
-    n: whole(1, 255, "The number of replicas of each key.").optional(),
-    ...QUORUMS,
-    ttl: TTL.optional(),
-    home: z.string().optional().describe("The region of a linearizable bucket, or `all`."),
+    ...SETTINGS,
     ...TIMEOUT,
   },
   answers: {
@@ -182,13 +190,6 @@ async function find({ buckets, caller }: Call, name: string): Promise<BucketInfo
 }
 
 function shown({ name, mode, n, r, w, ttlMs, home }: BucketInfo): z.infer<typeof bucketSchema> {
-  return {
-    name,
-    mode,
-    n,
-    r,
-    w,
-    ttl: ttlMs === undefined ? undefined : durationToText(ttlMs),
-    home,
-  };
+  const ttl = ttlMs === undefined ? undefined : durationToText(ttlMs);
+  return { name, mode, n, r, w, ttl, home } satisfies Record<Named<keyof BucketInfo>, unknown>;
 }

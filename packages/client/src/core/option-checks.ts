@@ -1,5 +1,5 @@
 import { type LinkLimits, TIMEOUT_MS_MAX } from "@coterie/peer-session";
-import type { BucketDefinition, Merge } from "./buckets/bucket-options.ts";
+import type { Merge } from "./buckets/bucket-options.ts";
 import type {
   LinearizablePutOptions,
   PutOptions,
@@ -78,16 +78,11 @@ export function checkLinearizableOptions(options: LinearizablePutOptions): void 
 export function checkLinearizableBucket(options: {
   readonly defaults?: LinearizablePutOptions | undefined;
   readonly merge?: unknown;
-  readonly definition?: BucketDefinition;
 }): void {
-  const { merge, definition = {}, defaults } = options;
+  const { merge, defaults } = options;
   checkLinearizableOptions(defaults ?? {});
-  const reason = "left out: in a linearizable bucket";
-  if (merge !== undefined) refuse("merge", merge, `${reason}, there are no concurrent values`);
-  const { r, w, ttlMs } = definition;
-  if (r) refuse("definition.r", r, `${reason}, each call needs a majority`);
-  if (w) refuse("definition.w", w, `${reason}, each call needs a majority`);
-  if (ttlMs) refuse("definition.ttlMs", ttlMs, `${reason}, each put says when its value expires`);
+  if (merge !== undefined)
+    refuse("merge", merge, "left out: in a linearizable bucket, there are no concurrent values");
 }
 
 /** A shorter lease would be lost by ordinary delays. */
@@ -126,9 +121,7 @@ export function checkStoreOptions(options: CheckedStoreOptions): void {
     checkDuration("connectTimeoutMs", connectTimeoutMs);
   }
   for (const name of ["region", "zone"] as const) {
-    const value = options[name];
-    if (value === undefined || (typeof value === "string" && value !== "")) continue;
-    refuse(name, value, `the name of a ${name}`);
+    if (options[name] !== undefined) checkName(name, options[name], `the name of a ${name}`);
   }
   const { failover = false } = options;
   if (typeof failover !== "boolean") refuse("failover", failover, "true or false");
@@ -143,17 +136,12 @@ export function checkStoreOptions(options: CheckedStoreOptions): void {
   }
 }
 
-/** Checks the numbers of a bucket's definition. Zero stands for the default. */
-export function checkDefinition(
-  { n = 0, r = 0, w = 0, ttlMs = 0, home }: BucketDefinition,
-  prefix = "definition.",
-): void {
-  checkCount(`${prefix}n`, n, 0, REPLICAS_MAX);
-  checkCount(`${prefix}r`, r, 0, REPLICAS_MAX);
-  checkCount(`${prefix}w`, w, 0, REPLICAS_MAX);
-  if (ttlMs !== 0) checkTtl(`${prefix}ttlMs`, ttlMs);
-  if (home !== undefined && (typeof home !== "string" || home === ""))
-    refuse(`${prefix}home`, home, 'the name of a region, or "all"');
+export function checkName(name: string, value: unknown, expected: string): void {
+  if (typeof value !== "string" || value === "") refuse(name, value, expected);
+}
+
+export function checkReplicas(name: string, value: number): void {
+  checkCount(name, value, 0, REPLICAS_MAX);
 }
 
 export function checkEncoding(encoding: unknown): void {
@@ -199,7 +187,7 @@ function checkDuration(name: string, value: number): void {
   refuse(name, value, `a number of milliseconds above 0, up to ${TIMEOUT_MS_MAX} (24 days)`);
 }
 
-function checkTtl(name: string, value: number): void {
+export function checkTtl(name: string, value: number): void {
   if (Number.isInteger(value) && value > 0 && value <= TTL_MS_MAX) return;
   refuse(name, value, `a whole number of milliseconds above 0, up to ${TTL_MS_MAX} (100 years)`);
 }
@@ -209,7 +197,7 @@ function checkCount(name: string, value: number, min: number, max: number): void
   refuse(name, value, `a whole number from ${min} to ${max}`);
 }
 
-function refuse(name: string, value: unknown, expected: string): never {
+export function refuse(name: string, value: unknown, expected: string): never {
   const shown = typeof value === "string" ? JSON.stringify(value) : String(value);
   throw new CoterieError("INVALID", `${name} is ${shown}; it must be ${expected}`);
 }

@@ -1,4 +1,5 @@
 import { BookmarkEntries } from "./bookmarks/bookmark.ts";
+import { SETTING_NAMES, SETTINGS } from "./buckets/bucket-settings.ts";
 import { DEFAULT_NAMES, fillIn } from "./call-defaults.ts";
 import type { CallDefaults, CallOptions } from "./call-options.ts";
 import { CoterieError } from "./coterie-error.ts";
@@ -110,10 +111,15 @@ export const OPTION_TABLE = {
       ...["timeoutMs", "connectTimeoutMs", "callsMax", "discover", "failFast"],
       ...["onWarning", "tracer", "name", "limits", "region", "zone", "failover", "defaults"],
     ],
-    definition: ["n", "r", "w", "ttlMs", "home"],
+    definition: SETTING_NAMES,
     bookmark: ["bytesMax"],
     dropBucket: [...LIMITS, "keepSettings"],
-    alterBucket: [...LIMITS, "r", "w", "ttlMs", "n", "mode"],
+    alterBucket: [
+      ...LIMITS,
+      ...SETTING_NAMES.filter((name) => SETTINGS[name].canChange),
+      "n",
+      "mode",
+    ],
     lock: [...WAIT, "ttlMs", "about"],
     "lease.take": [...LIMITS, "waitMs", "onWait", "ttlMs", "about"],
     lease: LIMITS,

@@ -19,6 +19,7 @@ import type {
   BucketOptions,
   Merge,
 } from "./buckets/bucket-options.ts";
+import { checkLinearizableDefinition } from "./buckets/bucket-settings.ts";
 import { BucketWithCodec } from "./buckets/bucket-with-codec.ts";
 import { Feed } from "./buckets/feed.ts";
 import { LinearizableBucket, type LinearizableOptions } from "./buckets/linearizable-bucket.ts";
@@ -365,7 +366,10 @@ export class Store implements AsyncDisposable {
         }) = {},
   ): unknown {
     const kind = kindOf(options);
-    if (kind === "linearizable") checkLinearizableBucket(options as LinearizableOptions<T>);
+    if (kind === "linearizable") {
+      checkLinearizableBucket(options as LinearizableOptions<T>);
+      checkLinearizableDefinition(options.definition);
+    }
     const {
       encoding = "json",
       schema,

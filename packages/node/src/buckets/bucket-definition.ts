@@ -1,7 +1,16 @@
 import type { Bucket } from "@coterie/quorum";
-import type { Mode } from "@coterie/versions";
-import { BucketMode, type Bucket as WireBucket } from "@coterie/wire";
+import type { Bucket as WireBucket } from "@coterie/wire";
 import { modeFromWire, whyInvalidBucketName } from "../wire/bucket.ts";
+import {
+  differences,
+  eachSetting,
+  PARTS,
+  REPLICAS_DEFAULT,
+  REPLICAS_MAX,
+  SETTING_NAMES,
+  SETTINGS,
+  whyRefused,
+} from "./bucket-settings.ts";
 
 /** A bucket, and the parts of its definition that nobody chose. */
 export interface Definition extends Bucket {
@@ -16,18 +25,7 @@ export interface Definition extends Bucket {
   readonly revision?: number;
 }
 
-/** Parts that are chosen as a whole. R and W belong to an N: if they were mixed, quorums might not intersect. */
-const PARTS = { numbers: 1, mode: 2, ttl: 4 };
-const EVERY_PART = PARTS.numbers | PARTS.mode | PARTS.ttl;
-
-/** More replicas than this slow down every write and add little safety. */
-export const REPLICAS_MAX = 9;
-
-/** A hundred years. */
-export const TTL_MS_MAX = 3_155_760_000_000;
-
-/** N of a bucket that names none. */
-export const REPLICAS_DEFAULT = 3;
+const EVERY_PART = Object.values(PARTS).reduce((all, part) => all | part);
 
 /** The defaults: a majority of N for R and W, and siblings are kept. */
 export function defaultBucket(name: string, n = REPLICAS_DEFAULT): Definition {
@@ -40,12 +38,9 @@ export function defaultBucket(name: string, n = REPLICAS_DEFAULT): Definition {
  * The parts that a client's request leaves to the defaults. An operator sees the whole definition, and so chooses all
  * parts.
  */
-export function partsLeftOut({ n, r, w, rMin, wMin, mode, ttlMs }: WireBucket): number {
-  return (
-    (n + r + w + rMin + wMin === 0 ? PARTS.numbers : 0) |
-    (mode === BucketMode.UNSPECIFIED ? PARTS.mode : 0) |
-    (ttlMs === 0 ? PARTS.ttl : 0)
-  );
+export function partsLeftOut(asked: WireBucket): number {
+  const chosen = SETTING_NAMES.filter((name) => asked[name] !== 0);
+  return chosen.reduce((parts, name) => parts & ~SETTINGS[name].part, EVERY_PART);
 }
 
 /** Replaces zeros by the defaults and checks the rest. A string is the sentence that refuses the definition. */
@@ -53,39 +48,14 @@ export function definitionFromWire(
   asked: WireBucket,
   replicas = REPLICAS_DEFAULT,
 ): Definition | string {
-  const badName = whyInvalidBucketName(asked.name);
-  if (badName !== undefined) return badName;
-  const mode = modeFromWire(asked.mode);
-  if (mode === undefined)
-    return `bucket mode ${asked.mode} is not known: use siblings, lww or types`;
+  const n = asked.n || replicas;
+  const why = whyInvalidBucketName(asked.name) ?? whyRefused("whyInvalid", asked, n);
+  if (why !== undefined) return why;
   if (asked.home !== undefined)
-    return `only a linearizable bucket has a home: every region has copies of a bucket of mode ${mode}`;
-  const n = asked.n === 0 ? replicas : asked.n;
-  if (n > REPLICAS_MAX)
-    return `n=${n} is above ${REPLICAS_MAX}, the most replicas a bucket may have`;
-  const majority = Math.floor(n / 2) + 1;
-  const numbers = {
-    r: asked.r === 0 ? majority : asked.r,
-    w: asked.w === 0 ? majority : asked.w,
-    rMin: asked.rMin === 0 ? majority : asked.rMin,
-    wMin: asked.wMin === 0 ? majority : asked.wMin,
-  };
-  for (const [name, value] of Object.entries(numbers)) {
-    if (value > n) return `${name}=${value} is above n=${n}: it could never be met`;
-  }
-  const { ttlMs } = asked;
-  if (!(Number.isSafeInteger(ttlMs) && ttlMs >= 0 && ttlMs <= TTL_MS_MAX)) {
-    return `ttl_ms=${ttlMs} is not a whole number of milliseconds from 0 to ${TTL_MS_MAX}`;
-  }
-  const ttl = ttlMs === 0 ? {} : { ttlMs };
-  return { name: asked.name, n, ...numbers, mode, ...ttl, ...unchosenOf(asked.unchosen) };
+    return `only a linearizable bucket has a home: every region has copies of a bucket of mode ${modeFromWire(asked.mode)}`;
+  const settings = eachSetting(({ fromWire }, name) => fromWire(asked[name], n));
+  return { name: asked.name, ...settings, ...unchosenOf(asked.unchosen) };
 }
-
-/**
- * Of two modes the later one stands. `lww` would drop writes, and a bucket with data types shows what was put into it
- * as siblings.
- */
-const MODES: readonly Mode[] = ["lww", "siblings", "types"];
 
 function unchosenOf(parts: number): Pick<Definition, "unchosen"> {
   const unchosen = parts & EVERY_PART;
@@ -110,11 +80,8 @@ export function definitionsFromWire(wire: readonly WireBucket[]): Definition[] {
 }
 
 export function sameDefinition(a: Bucket, b: Bucket): boolean {
-  return FIELDS.every((field) => a[field] === b[field]);
+  return differences(a, b).length === 0;
 }
-
-/** The fields that can differ between two definitions of one name. */
-export const FIELDS = ["n", "mode", "r", "w", "rMin", "wMin", "ttlMs"] as const;
 
 export function inGeneration<T extends object>(bucket: T, generation = 0): T {
   return generation === 0 ? bucket : { ...bucket, generation };
@@ -154,25 +121,10 @@ export function joinDefinitions(a: Definition, b: Definition): Definition {
  * semilattice, so all nodes come to the same definition in any order. If R + W > N in both, it holds in the result.
  */
 function joinSettings(a: Definition, b: Definition): Definition {
-  const [numbersA, numbersB] = heard(a, b, PARTS.numbers);
-  const [{ mode }, { mode: modeB }] = heard(a, b, PARTS.mode);
-  const [{ ttlMs }, { ttlMs: ttlMsB }] = heard(a, b, PARTS.ttl);
-  const highest = (field: "n" | "r" | "w" | "rMin" | "wMin"): number =>
-    Math.max(numbersA[field], numbersB[field]);
-  const joined = MODES.indexOf(mode) > MODES.indexOf(modeB) ? mode : modeB;
-  // A time to live that was meant for plain values must not end the counters and sets of the other creator.
-  const isForeign =
-    joined === "types" && heard(a, b, PARTS.ttl).some((each) => each.mode !== joined);
-  const isForEver = ttlMs === undefined || ttlMsB === undefined || isForeign;
+  const joinedMode = SETTINGS.mode.join(...heard(a, b, PARTS.mode), a.mode);
   return {
     name: a.name,
-    n: highest("n"),
-    r: highest("r"),
-    w: highest("w"),
-    rMin: highest("rMin"),
-    wMin: highest("wMin"),
-    mode: joined,
-    ...(isForEver ? {} : { ttlMs: Math.max(ttlMs, ttlMsB) }),
+    ...eachSetting(({ join, part }) => join(...heard(a, b, part), joinedMode)),
     ...unchosenOf((a.unchosen ?? 0) & (b.unchosen ?? 0)),
   };
 }

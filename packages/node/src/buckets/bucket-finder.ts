@@ -12,10 +12,10 @@ import {
   type Definition,
   defaultBucket,
   definitionFromWire,
-  FIELDS,
   inGeneration,
   sameDefinition,
 } from "./bucket-definition.ts";
+import { differences } from "./bucket-settings.ts";
 import type { Buckets } from "./buckets.ts";
 import { LinearizableNames } from "./linearizable-names.ts";
 import { OwnerInquiry, type OwnerInquiryParts } from "./owner-inquiry.ts";
@@ -322,7 +322,7 @@ function takenByLinearizable(name: string): Failure {
 }
 
 function taken(asked: Bucket, known: Bucket): Failure {
-  const differs = FIELDS.filter((field) => asked[field] !== known[field]).map(
+  const differs = differences(asked, known).map(
     (field) => `${field}=${known[field] ?? "none"}, not ${asked[field] ?? "none"}`,
   );
   return failure(

@@ -8,7 +8,8 @@ import {
   Error_Code,
   type Bucket as WireBucket,
 } from "@coterie/wire";
-import { inGeneration, REPLICAS_DEFAULT, REPLICAS_MAX } from "../buckets/bucket-definition.ts";
+import { inGeneration } from "../buckets/bucket-definition.ts";
+import { REPLICAS_DEFAULT, whyRefused } from "../buckets/bucket-settings.ts";
 import { feedOfBucket } from "../buckets/feed-of-bucket.ts";
 import { featureLevelOf } from "../cluster/feature-levels.ts";
 import { requestRegion } from "../cluster/request-region.ts";
@@ -74,7 +75,9 @@ export class LinearizableBuckets {
    */
   async define(asked: WireBucket): Promise<{ bucket: WireBucket; existed: boolean } | Failure> {
     const { cluster } = this.#parts;
-    const why = whyInvalid(asked);
+    const { name, home } = asked;
+    const n = asked.n || REPLICAS_DEFAULT;
+    const why = whyInvalidBucketName(name) ?? whyRefused("whyNotLinearizable", asked, n);
     if (why !== undefined) return failure(Error_Code.INVALID, why);
     if (featureLevelOf(cluster.ring.record) < 2) {
       return failure(
@@ -82,8 +85,7 @@ export class LinearizableBuckets {
         "linearizable buckets need the formats of release 0.2.0: finish the upgrade with `coterie upgrade finalize` first",
       );
     }
-    const { name, n, home } = asked;
-    const wanted = { name, n: n === 0 ? REPLICAS_DEFAULT : n, ...(home !== undefined && { home }) };
+    const wanted = { name, n, ...(home !== undefined && { home }) };
     const known = this.get(wanted.name);
     if (known !== undefined) return existing(known, wanted);
     const outcome = await this.#create(wanted);
@@ -196,22 +198,6 @@ export class LinearizableBuckets {
     const up = cluster.ring.record.owners.filter(({ id }) => peers.isUp(id));
     await Promise.all(up.map(({ id }) => ringGossip.agreeWith(id)));
   }
-}
-
-function whyInvalid({ name, n, r, w, rMin, wMin, ttlMs }: WireBucket): string | undefined {
-  const badName = whyInvalidBucketName(name);
-  if (badName !== undefined) return badName;
-  if (n > REPLICAS_MAX) {
-    return `n=${n} is above ${REPLICAS_MAX}, the most replicas a bucket may have`;
-  }
-  const majority = Math.floor((n === 0 ? REPLICAS_DEFAULT : n) / 2) + 1;
-  if ([r, w, rMin, wMin].some((each) => each !== 0 && each !== majority)) {
-    return "a linearizable bucket has no r, w, r_min or w_min of its own: its reads and writes always need a majority";
-  }
-  if (ttlMs !== 0) {
-    return "a linearizable bucket has no time to live: let each put say when its value expires";
-  }
-  return undefined;
 }
 
 type Verdict = ReturnType<Parameters<RingRegister["replaceRecord"]>[0]>;

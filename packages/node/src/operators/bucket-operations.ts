@@ -25,6 +25,7 @@ import {
   inGeneration,
   sameDefinition,
 } from "../buckets/bucket-definition.ts";
+import { flagsOf, SETTING_NAMES, SETTINGS } from "../buckets/bucket-settings.ts";
 import { describeBucket } from "../buckets/feed-of-bucket.ts";
 import { whyNotFinalized } from "../cluster/feature-levels.ts";
 import type { Core } from "../core/core.ts";
@@ -227,17 +228,12 @@ function whyInvalid(
 function whyFixed(old: WireBucket, request: AlterBucketRequest): string | undefined {
   const { name, n = old.n, rMin = old.rMin, wMin = old.wMin } = request;
   const mode = request.mode || old.mode;
-  const changes = {
-    n: n !== old.n,
-    mode: mode !== old.mode,
-    "r-min": rMin !== old.rMin,
-    "w-min": wMin !== old.wMin,
-  };
-  const fixed = Object.entries(changes).flatMap(([field, differs]) => (differs ? [field] : []));
+  const asked = { ...old, n, mode, rMin, wMin };
+  const fixed = SETTING_NAMES.filter((each) => SETTINGS[each].isFixed && asked[each] !== old[each]);
   if (fixed.length === 0) return undefined;
   const isLinearizable = mode === BucketMode.LINEARIZABLE;
   // Quorums belong to their N, so another N begins with its defaults.
-  const kept = changes.n ? { r: 0, w: 0, rMin: 0, wMin: 0 } : old;
+  const kept = n !== old.n ? { r: 0, w: 0, rMin: 0, wMin: 0 } : old;
   const wanted = {
     r: request.r ?? kept.r,
     w: request.w ?? kept.w,
@@ -254,27 +250,24 @@ function whyFixed(old: WireBucket, request: AlterBucketRequest): string | undefi
   });
   if (typeof checked === "string") return checked;
   const home = old.home === undefined ? "" : ` --home ${old.home}`;
-  const settings = isLinearizable ? `--mode linearizable${home}` : flagsOf(checked);
-  const creation = (bucket: string): string =>
-    `bucket create ${bucket} --n ${checked.n} ${settings}`;
-  const commands = changes.mode
-    ? [
-        `export ${name} ${name}.ndjson`,
-        creation("NEW_NAME"),
-        `import NEW_NAME ${name}.ndjson`,
-        `bucket drop ${name} --yes`,
-      ]
-    : [
-        "backup --whole-cluster DIRECTORY",
-        `bucket drop ${name} --yes`,
-        creation(name),
-        `restore DIRECTORY --merge --bucket ${name}`,
-      ];
+  const settings = isLinearizable
+    ? `--n ${checked.n} --mode linearizable${home}`
+    : flagsOf(checked);
+  const creation = (bucket: string): string => `bucket create ${bucket} ${settings}`;
+  const commands =
+    mode !== old.mode
+      ? [
+          `export ${name} ${name}.ndjson`,
+          creation("NEW_NAME"),
+          `import NEW_NAME ${name}.ndjson`,
+          `bucket drop ${name} --yes`,
+        ]
+      : [
+          "backup --whole-cluster DIRECTORY",
+          `bucket drop ${name} --yes`,
+          creation(name),
+          `restore DIRECTORY --merge --bucket ${name}`,
+        ];
   const lines = commands.map((command) => `\n  coterie ${command}`).join("");
-  return `${fixed.join(" and ")} of bucket "${name}" cannot change. To move its data to a new bucket, stop its writers and run:${lines}`;
-}
-
-function flagsOf({ mode, r, w, rMin, wMin, ttlMs }: Definition): string {
-  const ttl = ttlMs === undefined ? "" : ` --ttl ${ttlMs}ms`;
-  return `--mode ${mode} --r ${r} --w ${w} --r-min ${rMin} --w-min ${wMin}${ttl}`;
+  return `${fixed.map((each) => SETTINGS[each].flag).join(" and ")} of bucket "${name}" cannot change. To move its data to a new bucket, stop its writers and run:${lines}`;
 }

@@ -55,8 +55,8 @@ import {
 } from "@coterie/wire/internal";
 import { isRevocation } from "../access/revocations.ts";
 import type { ClusterBackup } from "../backup/cluster-backup.ts";
-import { REPLICAS_MAX } from "../buckets/bucket-definition.ts";
 import { replicationFactorsOf } from "../buckets/bucket-rules.ts";
+import { REPLICAS_MAX } from "../buckets/bucket-settings.ts";
 import type { Buckets } from "../buckets/buckets.ts";
 import { describeBucket } from "../buckets/feed-of-bucket.ts";
 import { askPeer } from "../cluster/ask-peer.ts";

@@ -9,11 +9,12 @@ import {
 } from "@coterie/wire/internal";
 import type { CallOptions } from "../call-options.ts";
 import { CoterieError } from "../coterie-error.ts";
-import { checkCallOptions, checkDefinition } from "../option-checks.ts";
+import { checkCallOptions } from "../option-checks.ts";
 import { type CallLimits, timeLeft, waitInTime } from "../requests/call-time.ts";
 import { ANY_NODE } from "../requests/request.ts";
 import { type BucketGuardParts, modeName, modeToWire } from "./bucket-guard.ts";
 import type { BucketInfo } from "./bucket-options.ts";
+import { checkDefinition } from "./bucket-settings.ts";
 
 /** Options of `Store.dropBucket`. */
 export interface DropBucketOptions extends Pick<CallOptions, "signal" | "timeoutMs"> {

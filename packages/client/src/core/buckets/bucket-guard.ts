@@ -2,12 +2,13 @@ import { create } from "@bufbuild/protobuf";
 import { sleep } from "@coterie/core";
 import { BucketMode, BucketSchema, type Bucket as WireBucket } from "@coterie/wire";
 import { CoterieError, type ErrorCode } from "../coterie-error.ts";
-import { checkCallOptions, checkDefinition } from "../option-checks.ts";
+import { checkCallOptions } from "../option-checks.ts";
 import { type CallLimits, timeLeft, waitInTime } from "../requests/call-time.ts";
 import type { ClusterView } from "../requests/cluster-view.ts";
 import { ANY_NODE } from "../requests/request.ts";
 import type { RequestSender } from "../requests/request-sender.ts";
 import type { BucketDefinition, BucketModeName } from "./bucket-options.ts";
+import { checkDefinition, differences, SETTINGS } from "./bucket-settings.ts";
 
 /** For each mode, what its nodes do with two writes, and how a program opens such a bucket. */
 const MODES = {
@@ -180,10 +181,9 @@ export class BucketGuard {
         this.#onWarning(`${fact}: somebody has changed it, and its present settings apply`);
         continue;
       }
-      const advice =
-        field === "n" || field === "home"
-          ? "choose another name"
-          : "change it with alterBucket, or choose another name";
+      const advice = SETTINGS[field].canChange
+        ? "change it with alterBucket, or choose another name"
+        : "choose another name";
       throw new CoterieError("INVALID", `${fact}: ${advice}`);
     }
   }
@@ -195,13 +195,13 @@ export class BucketGuard {
   async #make(
     name: string,
     mode: BucketModeName,
-    { n = 0, r = 0, w = 0, ttlMs = 0, home }: BucketDefinition,
+    definition: BucketDefinition,
   ): Promise<WireBucket> {
     // The bucket may have been created or changed without this client knowing it. So the client asks first.
     await this.#view.refresh();
     const found = this.#known(name);
     if (found !== undefined) return found;
-    const value = create(BucketSchema, { name, n, r, w, ttlMs, home, mode: MODES[mode].wire });
+    const value = create(BucketSchema, { name, ...definition, mode: MODES[mode].wire });
     try {
       const { body } = await this.#sender.perform({
         writes: false,
@@ -252,11 +252,6 @@ function checkMode(name: string, mode: BucketModeName, wire: BucketMode): void {
   throw new CoterieError("MODE_MISMATCH", `${reason}. Either ${opened}, or take another name`, {
     reason,
   });
-}
-
-function differences(known: WireBucket, wanted: BucketDefinition): (keyof BucketDefinition)[] {
-  const fields = ["n", "r", "w", "ttlMs", "home"] as const;
-  return fields.filter((field) => wanted[field] && wanted[field] !== known[field]);
 }
 
 /** A warning for a new bucket with more replicas than there are nodes. Undefined if there are enough nodes. */

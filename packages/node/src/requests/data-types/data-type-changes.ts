@@ -25,7 +25,7 @@ import {
   type VersionSet,
 } from "@coterie/versions";
 import { ChangeSchema, type UpdateRequest, type Change as WireChange } from "@coterie/wire";
-import { TTL_MS_MAX } from "../../buckets/bucket-definition.ts";
+import { TTL_MS_MAX } from "../../buckets/bucket-settings.ts";
 
 /** A change as its client means it. */
 type Intent =

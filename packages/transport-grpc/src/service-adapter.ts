@@ -82,6 +82,7 @@ type LaterMethod =
   | "getRange"
   | "dropBucket"
   | "alterBucket"
+  | "queryIndex"
   | "readFeed"
   | "setFeed"
   | "getTop";

@@ -5,6 +5,7 @@ import type {
   CommitKey,
   GetRangeResponse,
   PutRequest,
+  QueryIndexResponse,
 } from "./gen/coterie/v1/kv_pb.ts";
 import type { PeerCall, PeerReply, RowClock } from "./gen/coterie/v1/replica_pb.ts";
 
@@ -87,6 +88,8 @@ export function weighPeerReply({ body }: PeerReply): number {
         },
         SMALL,
       );
+    case "readIndex":
+      return SMALL + body.value.entries.length;
     case "journal":
       return body.value.pages
         .flatMap(({ runs }) => runs)
@@ -140,6 +143,8 @@ export function weighClientReply({ body }: ClientReply): number {
           sum + LITTLE + group.length + (entry ? entry.key.length + valuesOf(entry.siblings) : 0),
         SMALL + body.value.cursor.length,
       );
+    case "queryIndex":
+      return weighMatches(body.value);
     case "update":
       return SMALL + weighChanges(body.value.changes);
     case "listKeys":
@@ -163,6 +168,14 @@ export function weighPage({ entries }: Pick<GetRangeResponse, "entries">): numbe
   return entries.reduce(
     (sum, { key, context, siblings }) => sum + key.length + context.length + valuesOf(siblings),
     SMALL,
+  );
+}
+
+function weighMatches({ matches, next }: QueryIndexResponse): number {
+  const entries = matches.flatMap(({ entry }) => entry ?? []);
+  return matches.reduce(
+    (sum, { group }) => sum + group.length,
+    weighPage({ entries }) + next.length,
   );
 }
 

@@ -4,6 +4,7 @@ import { type Answerers, answerersOf, type Feature } from "../core/feature.ts";
 import { wireBuckets, wireMembers, wireRing, wireStorage } from "../core/wire-core.ts";
 import { type FeedFeature, wireFeed } from "../feed/wire-feed.ts";
 import { wireHints } from "../hints/wire-hints.ts";
+import { wireQueries } from "../indexes/wire-queries.ts";
 import { type LinearizableFeature, wireLinearizable } from "../linearizable/wire-linearizable.ts";
 import { type OperatorsFeature, wireOperators } from "../operators/wire-operators.ts";
 import { wireRepair } from "../repair/wire-repair.ts";
@@ -53,6 +54,7 @@ export function wireFeatures(core: Core, hooks: StartHooks): Features {
     linearizable,
     wireBuckets(core),
     feed,
+    wireQueries(),
     collection,
     requests,
     operators,

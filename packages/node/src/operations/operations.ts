@@ -1,5 +1,11 @@
 import type { DescMessage, MessageInitShape, MessageShape } from "@bufbuild/protobuf";
-import type { AdminService, ClientCall, ClientReply, KvService } from "@coterie/wire";
+import {
+  type AdminService,
+  type ClientCall,
+  type ClientReply,
+  Error_Code,
+  type KvService,
+} from "@coterie/wire";
 import { isLongPoll } from "@coterie/wire/internal";
 import type { Access, Caller, Need } from "../access/access.ts";
 import type { FeedReader } from "../feed/feed-reader.ts";
@@ -7,7 +13,7 @@ import type { OperatorService } from "../operators/operator-service.ts";
 import type { LongPoll, PollOrigin } from "../overload/long-polls.ts";
 import type { ClientService } from "../requests/client-service.ts";
 import { isWritten } from "../requests/commit.ts";
-import { type Failure, isFailure } from "../wire/failure.ts";
+import { type Failure, failure, isFailure } from "../wire/failure.ts";
 import {
   type AnswerOf,
   type Bodies,
@@ -101,6 +107,11 @@ const OPERATIONS: OperationTable = {
     need: ({ bucket }) => ({ right: "read", bucket }),
     audited: false,
     serve: ({ clients }, request, { traceparent }) => clients.listKeys(request, traceparent),
+  },
+  queryIndex: {
+    need: ({ bucket }) => ({ right: "read", bucket }),
+    audited: false,
+    serve: (_, { bucket }) => failure(Error_Code.INVALID, `bucket "${bucket}" has no indexes`),
   },
   readFeed: {
     need: ({ bucket }) => ({ right: "read", bucket }),

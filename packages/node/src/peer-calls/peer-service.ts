@@ -35,6 +35,7 @@ export interface PeerServiceParts
 const NEED_A_RING: readonly PeerCall["body"]["case"][] = [
   "ringReport",
   "readRange",
+  "readIndex",
   "scan",
   "mergePage",
   "roots",

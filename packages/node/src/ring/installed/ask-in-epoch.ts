@@ -20,7 +20,14 @@ type AskedInEpoch<Value> =
 
 /** Asks a question that a replica answers only under the same ring. If the rings differ, both take the newer one. */
 export async function askInEpoch<
-  Kind extends PagedKind | "journal" | "roots" | "leaves" | "linearizableKey" | "linearizableRange",
+  Kind extends
+    | PagedKind
+    | "journal"
+    | "readIndex"
+    | "roots"
+    | "leaves"
+    | "linearizableKey"
+    | "linearizableRange",
 >(
   { peers, ringGossip }: AskInEpochParts,
   node: NodeId,

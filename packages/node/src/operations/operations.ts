@@ -222,6 +222,10 @@ const OPERATIONS: OperationTable = {
   backUp: { ...ADMINS_AUDITED, serve: ({ operators }, r) => operators.backUp(r) },
   planClusterBackup: { ...ADMINS_AUDITED, serve: (node) => node.operators.clusterBackup.plan() },
   readClusterBackup: { ...ADMINS, serve: ({ operators }, r) => operators.clusterBackup.read(r) },
+  readBackupChanges: {
+    ...ADMINS,
+    serve: () => failure(Error_Code.UNAVAILABLE, "this node cannot read changes for a backup"),
+  },
   recordClusterBackup: {
     ...ADMINS_AUDITED,
     serve: ({ operators }) => operators.clusterBackup.record(),

@@ -46,12 +46,22 @@ export interface BackupFacts {
   readonly incompletePartitions: readonly number[];
   /** The buckets of these writes. */
   readonly incompleteBuckets: readonly string[];
+  /** Sorted files whose rows replace those of `files`, and of earlier ones in this list. */
+  readonly changes?: readonly RowFile[];
+  /** The times of the saved state by the cluster's clock, if they are known (`BackupMark`). */
+  readonly mark?: { readonly firstMs: number; readonly secondMs: number };
+  /** The backup follows its cluster. Then these facts never change, and all data is in its log (`log-file.ts`). */
+  readonly follows?: true;
 }
 
-/** Only a backup with groups has this format. Others have format 1, which release 0.2.0 reads. */
-const FORMAT = 2;
-const FACTS = "backup.json";
+/** The newest format. A backup has the lowest one that its content allows, so that earlier releases can read it. */
+const FORMAT = 3;
+export const FACTS = "backup.json";
 const SUMS = "SHA256SUMS";
+/** What a directory may have before `backup.json` exists. The last one belongs to a file system that is mounted there. */
+const FIRST_FILES = [`${FACTS}.new`, SUMS, `${SUMS}.new`, "lost+found"];
+/** The folder in which a following backup saves the whole cluster, before the rows go to its log. */
+export const SCAN = `scan${PARTIAL}`;
 /** The files of locks and leases. */
 const LOCKS = /^lock(\.pid|\..*\.(probe|lease))?$/;
 
@@ -100,12 +110,12 @@ export async function lockBackup(directory: string): Promise<BackupLock> {
  */
 export async function openBackup(
   directory: string,
-  cluster: Pick<BackupFacts, "clusterId" | "partitions">,
+  cluster: Pick<BackupFacts, "clusterId" | "partitions" | "follows">,
   once = false,
 ): Promise<{ facts: BackupFacts; continued: boolean }> {
-  // A backup that was stopped at once has left only its first file.
+  // A backup that was stopped at once has left only its first files.
   const names = (await namesIn(directory)).filter(
-    (name) => !LOCKS.test(name) && name !== `${FACTS}.new`,
+    (name) => !LOCKS.test(name) && !FIRST_FILES.includes(name),
   );
   if (names.includes(FACTS)) {
     const facts = await readFacts(directory);
@@ -113,7 +123,14 @@ export async function openBackup(
     if (facts.clusterId !== cluster.clusterId) {
       throw new CliError(
         "usage",
-        `${directory} has ${isComplete ? "a" : "an unfinished"} backup of another cluster: name a new directory`,
+        `${directory} has ${isComplete || facts.follows ? "a" : "an unfinished"} backup of another cluster: name a new directory`,
+      );
+    }
+    if (facts.follows !== cluster.follows) {
+      const which = facts.follows ? "with --follow: add that flag, or" : "without --follow:";
+      throw new CliError(
+        "usage",
+        `${directory} has a backup that was made ${which} name a new directory`,
       );
     }
     if (isComplete && !once) {
@@ -123,7 +140,7 @@ export async function openBackup(
       );
     }
     // An earlier command that has lost its lease cannot finish a file that is gone.
-    for (const name of names.filter((each) => each.endsWith(PARTIAL))) {
+    for (const name of names.filter((each) => each.endsWith(PARTIAL) && each !== SCAN)) {
       await rm(join(directory, name), { force: true });
     }
     return { facts, continued: true };
@@ -158,11 +175,13 @@ export async function writeFacts(
   const past = { generation: 0, revision: 0, rLowest: 0, wLowest: 0 };
   const buckets = facts.buckets.map((bucket) => toJson(BucketSchema, { ...bucket, ...past }));
   const users = facts.users?.map((user) => toJson(UserSchema, user));
-  const format = facts.groupedBuckets === undefined ? 1 : FORMAT;
+  const format = facts.follows || facts.changes?.length ? 3 : facts.groupedBuckets ? 2 : 1;
   const text = `${JSON.stringify({ format, ...facts, buckets, users }, undefined, 2)}\n`;
-  if (facts.endedAt !== undefined || facts.awaitsNodes) {
+  if (facts.endedAt !== undefined || facts.awaitsNodes || facts.follows) {
     const own = { name: FACTS, sha256: createHash("sha256").update(text).digest("hex") };
-    const lines = [own, ...facts.files].map(({ name, sha256 }) => `${sha256}  ${name}\n`);
+    const lines = [own, ...facts.files, ...(facts.changes ?? [])].map(
+      ({ name, sha256 }) => `${sha256}  ${name}\n`,
+    );
     await replace(join(directory, SUMS), lines.join(""), lock);
   }
   await replace(join(directory, FACTS), text, lock);
@@ -205,7 +224,7 @@ export async function checkBackup(
   leaveOut?: (file: RowFile) => void,
 ): Promise<BackupFacts> {
   const facts = await readFacts(directory);
-  if (facts.endedAt === undefined && !(facts.awaitsNodes && acceptLoss)) {
+  if (facts.endedAt === undefined && !facts.follows && !(facts.awaitsNodes && acceptLoss)) {
     let advice = "run the same `coterie backup` again to complete it";
     if (facts.awaitsNodes)
       advice += `, or add --accept-loss to do without the writes that only ${unreadNodesOf(facts).join(", ")} had`;
@@ -226,11 +245,15 @@ export async function checkBackup(
     else throw damaged(directory, file.name, fault, ", or restore the rest with --accept-loss");
     progress.step();
   }
+  for (const { name, sha256 } of facts.changes ?? []) {
+    const fault = await faultOf(join(directory, name), sha256);
+    if (fault !== undefined) throw damaged(directory, name, fault);
+  }
   return { ...facts, files };
 }
 
 /** Why the file is not the one with this checksum. Undefined if it is. */
-async function faultOf(path: string, sha256: string): Promise<string | undefined> {
+export async function faultOf(path: string, sha256: string): Promise<string | undefined> {
   const hash = createHash("sha256");
   try {
     for await (const chunk of createReadStream(path)) hash.update(chunk as Buffer);

@@ -53,7 +53,7 @@ async function backupsBeside(directory: string, clusterId: string): Promise<Foun
     const path = join(parent, entry.name);
     if (!entry.isDirectory() || !(await isBackup(path))) continue;
     const facts = await readFacts(path).catch(ignoreUnreadable);
-    if (facts?.clusterId === clusterId) found.push({ path, facts });
+    if (facts?.clusterId === clusterId && !facts.follows) found.push({ path, facts });
   }
   return found;
 }

@@ -1,6 +1,7 @@
 import { createHash, type Hash, randomUUID } from "node:crypto";
 import { createReadStream, fsync } from "node:fs";
 import { type FileHandle, open, rm } from "node:fs/promises";
+import { dirname, join } from "node:path";
 import { promisify } from "node:util";
 import { sizeDelimitedDecodeStream, sizeDelimitedEncode } from "@bufbuild/protobuf/wire";
 import { bytesEqual } from "@coterie/core";
@@ -38,39 +39,54 @@ export class RowFileWriter {
   readonly #partial: string;
   readonly #file: FileHandle;
   readonly #hash: Hash = createHash("sha256");
+  readonly #pageBytesMax: number;
   #page: BackupRow[] = [];
+  #steps: number[] = [];
   #pageBytes = 0;
   #bytes = 0;
   #rows = 0;
 
-  private constructor(path: string, partial: string, file: FileHandle) {
+  private constructor(path: string, partial: string, file: FileHandle, pageBytes: number) {
+    this.#pageBytesMax = pageBytes;
     this.#path = path;
     this.#partial = partial;
     this.#file = file;
   }
 
-  static async create(path: string): Promise<RowFileWriter> {
+  static async create(path: string, pageBytes = PAGE_BYTES): Promise<RowFileWriter> {
     // Two commands never write to the same file, even where no lock keeps them apart.
     const partial = `${path}.${randomUUID()}${PARTIAL}`;
-    return new RowFileWriter(path, partial, await open(partial, "w", BACKUP_FILE_MODE));
+    return new RowFileWriter(path, partial, await open(partial, "w", BACKUP_FILE_MODE), pageBytes);
   }
 
-  async write(rows: readonly BackupRow[]): Promise<void> {
-    for (const each of rows) {
+  /** A file of a log begins with this. */
+  writeHeader(header: string): Promise<void> {
+    return this.#append(create(BackupPageSchema, { header }));
+  }
+
+  /** In a log, each row has a step. */
+  async write(rows: readonly BackupRow[], steps?: readonly number[]): Promise<void> {
+    for (const [at, each] of rows.entries()) {
       const bytes = each.row.length + each.versions.length;
-      if (this.#pageBytes + bytes > PAGE_BYTES) await this.#flush();
+      if (this.#pageBytes + bytes > this.#pageBytesMax) await this.#flush();
       this.#page.push(each);
+      if (steps !== undefined) this.#steps.push(steps[at]!);
       this.#pageBytes += bytes;
     }
   }
 
-  async finish(name: string): Promise<RowFile> {
+  /** Gives the file its name, which may depend on its checksum. */
+  async finish(naming: string | ((sha256: string) => string)): Promise<RowFile> {
     await this.#flush();
     // Under Yarn's Plug'n'Play, a file handle cannot sync by itself.
     await promisify(fsync)(this.#file.fd);
     await this.#file.close();
-    renameDurably(this.#partial, this.#path);
     const sha256 = this.#hash.digest("hex");
+    const name = typeof naming === "string" ? naming : naming(sha256);
+    renameDurably(
+      this.#partial,
+      typeof naming === "string" ? this.#path : join(dirname(this.#path), name),
+    );
     return { name, bytes: this.#bytes, rows: this.#rows, sha256 };
   }
 
@@ -82,20 +98,24 @@ export class RowFileWriter {
 
   async #flush(): Promise<void> {
     if (this.#page.length === 0) return;
-    const page = create(BackupPageSchema, { rows: this.#page });
+    await this.#append(create(BackupPageSchema, { rows: this.#page, steps: this.#steps }));
+    this.#rows += this.#page.length;
+    this.#page = [];
+    this.#steps = [];
+    this.#pageBytes = 0;
+  }
+
+  async #append(page: BackupPage): Promise<void> {
     const bytes = sizeDelimitedEncode(BackupPageSchema, page);
     await this.#file.writeFile(bytes);
     this.#hash.update(bytes);
     this.#bytes += bytes.length;
-    this.#rows += this.#page.length;
-    this.#page = [];
-    this.#pageBytes = 0;
   }
 }
 
 /** Reads the pages of a file of rows. Throws when it does not have the format. */
-export function readPages(path: string): AsyncIterable<BackupPage> {
-  return pagesIn(createReadStream(path, { highWaterMark: PAGE_BYTES }));
+export function readPages(path: string, pageBytes = PAGE_BYTES): AsyncIterable<BackupPage> {
+  return pagesIn(createReadStream(path, { highWaterMark: pageBytes }));
 }
 
 export function pagesIn(chunks: AsyncIterable<Uint8Array>): AsyncIterable<BackupPage> {

@@ -1,0 +1,212 @@
+import { existsSync } from "node:fs";
+import { join } from "node:path";
+import { CliError } from "../cli-error.ts";
+import { momentToText } from "../input/moment.ts";
+import { type BackupFacts, checkBackup } from "./backup-directory.ts";
+import { factsOf } from "./catalog.ts";
+import { type Chain, catalogAt, endOf, keysAtStep, upTo } from "./log-chain.ts";
+import { LogDirectory } from "./log-directory.ts";
+import { checksumInName, type LogFile, type Mark, readMarks, runAt } from "./log-file.ts";
+import { type RowFile, readPages } from "./row-file.ts";
+import {
+  differences,
+  filterKeys,
+  type KeyChange,
+  keysIn,
+  latestKeys,
+  mergeKeys,
+  type SavedKey,
+} from "./sorted-keys.ts";
+
+/** The time between two marks that follow each other, of which the backup knows nothing. */
+export interface Gap {
+  readonly after: Mark;
+  readonly before: Mark;
+  /** A clause. */
+  readonly reason: string;
+}
+
+/** As the arguments of `checkBackup`. Only a plain backup uses the last two. */
+export interface HistoryOptions {
+  readonly progress?: Parameters<typeof checkBackup>[1];
+  readonly acceptLoss?: boolean | undefined;
+  readonly leaveOut?: ((file: RowFile) => void) | undefined;
+}
+
+const NO_PROGRESS = { begin: (): void => {}, step: (): void => {} };
+/** How often a directory is listed. A listing can miss a file that the follower writes or replaces at that moment. */
+const LISTINGS_MAX = 3;
+
+/**
+ * The states that a backup of a whole cluster can restore. A plain backup has one, and a following backup has one for
+ * each mark. Reading changes nothing in the directory, and works while the follower writes there.
+ */
+export class BackupHistory {
+  /** The content of `backup.json`. For buckets and users, see `factsAt`. */
+  readonly facts: BackupFacts;
+  /** The oldest first. There is at least one. */
+  readonly marks: Mark[] = [];
+  readonly gaps: Gap[] = [];
+  /** A sentence for each file that is damaged, and for files that are missing. The marks do not depend on these files. */
+  readonly faults: string[] = [];
+  readonly #log: LogDirectory;
+  readonly #checked = new Set<string>();
+  /** The chains in which the marks were found. */
+  #chains: readonly Chain[] = [];
+
+  private constructor(directory: string, facts: BackupFacts) {
+    this.facts = facts;
+    this.#log = new LogDirectory(directory);
+  }
+
+  /** Compares the checksums of all files that the marks need. Throws `CliError` if there is nothing to restore. */
+  static async open(directory: string, options: HistoryOptions = {}): Promise<BackupHistory> {
+    const { progress = NO_PROGRESS, acceptLoss, leaveOut } = options;
+    const facts = await checkBackup(directory, progress, acceptLoss, leaveOut);
+    const history = new BackupHistory(directory, facts);
+    if (facts.follows) await history.#readLog(progress);
+    else history.marks.push(markOfPlain(facts));
+    return history;
+  }
+
+  /** The facts that a plain backup of this state would have. `files` are those that are read for it. */
+  factsAt(mark: Mark): BackupFacts {
+    if (!this.facts.follows) return this.facts;
+    const chain = chainWith(this.#chains, mark.step)!;
+    return {
+      ...this.facts,
+      ...factsOf(catalogAt(chain, mark.step)),
+      id: `${this.facts.id}/${mark.step}`,
+      begunAt: new Date(mark.firstMs).toISOString(),
+      endedAt: new Date(mark.secondMs).toISOString(),
+      mark: { firstMs: mark.firstMs, secondMs: mark.secondMs },
+      epoch: mark.epoch,
+      hasFences: true,
+      incompleteBuckets: mark.incompleteBuckets,
+      files: chain.map(({ name, bytes }) => ({
+        name,
+        bytes,
+        rows: 0,
+        sha256: checksumInName(name),
+      })),
+    };
+  }
+
+  /** The keys that exist at a mark, in the order of their row keys. A batch may be empty. */
+  async *keysAt({ step }: Mark): AsyncGenerator<SavedKey[]> {
+    const { path } = this.#log;
+    if (this.facts.follows) return yield* keysAtStep(path, await this.#presentChain(step), step);
+    const { files, changes = [] } = this.facts;
+    const layers = [files, ...changes.map((file) => [file])];
+    const all = mergeKeys(layers.map((layer, at) => keysIn(pagesOf(path, layer), at)));
+    yield* filterKeys(latestKeys(all), ({ parts }) => parts.length > 0);
+  }
+
+  /** The keys whose rows differ between two marks. The values may still be equal, if only the clocks differ. */
+  changesBetween(before: Mark, after: Mark): AsyncGenerator<KeyChange[]> {
+    return differences(this.keysAt(before), this.keysAt(after));
+  }
+
+  async #readLog(progress: NonNullable<HistoryOptions["progress"]>): Promise<void> {
+    const log = this.#log;
+    const marksOf = new Map<string, readonly Mark[]>();
+    for (let listings = 1; listings <= LISTINGS_MAX; listings++) {
+      await log.list();
+      for (;;) {
+        const unread = [...new Set(log.chains.flat())].filter(({ name }) => !marksOf.has(name));
+        if (unread.length === 0) break;
+        if (marksOf.size === 0) progress.begin(unread.length);
+        // The newest first, because the follower soon replaces its small files.
+        for (const file of unread.reverse()) {
+          // If this fails, so does the check.
+          const marks = await readMarks(log.path, file).catch(() => []);
+          if (await this.#check(file)) marksOf.set(file.name, marks);
+          if (listings === 1) progress.step();
+        }
+      }
+      if (log.chains.some((chain) => endOf(chain).last === log.lastStep)) break;
+    }
+    this.#chains = log.chains;
+    for (const [name, why] of log.damaged)
+      this.faults.push(`${join(log.path, name)} is damaged: ${why}`);
+    this.#collectMarks(marksOf);
+    if (this.marks.length > 0) return;
+    const message =
+      this.faults.length > 0
+        ? `${log.path} has no moment that can be restored: ${this.faults.join("; ")}. Use another copy of the backup`
+        : `the backup in ${log.path} has no moment to restore yet: let \`coterie backup --follow\` run until it reports its first mark`;
+    throw new CliError("storage", message);
+  }
+
+  /** Takes from each chain the steps up to the next base. */
+  #collectMarks(marksOf: ReadonlyMap<string, readonly Mark[]>): void {
+    let reason: string | undefined;
+    for (const [at, chain] of this.#chains.entries()) {
+      const [base] = chain;
+      const next = this.#chains[at + 1]?.[0];
+      const gaps = chain.flatMap((file) => file.gaps);
+      for (const mark of chain.flatMap(({ name }) => marksOf.get(name)!)) {
+        const after = this.marks.at(-1);
+        if (mark.step < base.last || mark.step >= (next?.last ?? Infinity)) continue;
+        if (after !== undefined && mark.step <= after.step) continue;
+        if (after !== undefined && gaps.some((step) => step > after.step && step <= mark.step)) {
+          reason ??= "the backup could not follow the changes, and has caught up by comparing";
+        }
+        if (after !== undefined && reason !== undefined)
+          this.gaps.push({ after, before: mark, reason });
+        reason = undefined;
+        this.marks.push(mark);
+      }
+      const end = endOf(chain).last;
+      if (end >= (next?.last ?? this.#log.lastStep)) continue;
+      reason = "files of the backup are missing or damaged";
+      const last = this.marks.at(-1);
+      const until =
+        last && next === undefined ? `, so it ends at ${momentToText(last.firstMs)}` : "";
+      this.faults.push(
+        `${this.#log.path} lacks a whole file with step ${end + 1} of its log${until}`,
+      );
+    }
+    if (this.#chains.length === 0 && this.#log.lastStep > 0)
+      this.faults.push(`${this.#log.path} lacks a whole base`);
+  }
+
+  /** The files for a step. The follower may have replaced some since the marks were read. */
+  async #presentChain(step: number): Promise<Chain> {
+    const log = this.#log;
+    const known = chainWith(this.#chains, step)!;
+    if (known.every(({ name }) => existsSync(join(log.path, name)))) return known;
+    await log.list();
+    const chain = chainWith(log.chains, step);
+    let isWhole = chain !== undefined && runAt(endOf(chain), step) === runAt(endOf(known), step);
+    for (const file of chain ?? []) isWhole &&= await this.#check(file);
+    if (isWhole) return chain!;
+    throw new CliError(
+      "storage",
+      `${log.path} no longer has the files for this moment: run the command again, which tells the moments that are left`,
+    );
+  }
+
+  async #check(file: LogFile): Promise<boolean> {
+    if (this.#checked.has(file.name) || (await this.#log.check(file))) this.#checked.add(file.name);
+    return this.#checked.has(file.name);
+  }
+}
+
+/** The newest base has the shortest log, and stays longest. */
+function chainWith(chains: readonly Chain[], step: number): Chain | undefined {
+  const chain = chains.findLast((each) => each[0].last <= step && step <= endOf(each).last);
+  return chain && upTo(chain, step);
+}
+
+function markOfPlain({ mark, begunAt, endedAt, epoch = 0, incompleteBuckets }: BackupFacts): Mark {
+  const times = mark ?? { firstMs: Date.parse(begunAt), secondMs: Date.parse(endedAt ?? begunAt) };
+  return { step: 0, ...times, epoch, incompleteBuckets };
+}
+
+async function* pagesOf(
+  directory: string,
+  files: readonly RowFile[],
+): ReturnType<typeof readPages> {
+  for (const { name } of files) yield* readPages(join(directory, name));
+}

@@ -1,0 +1,118 @@
+import { randomUUID } from "node:crypto";
+import { rm } from "node:fs/promises";
+import { tmpdir } from "node:os";
+import { basename, join } from "node:path";
+import { type Catalog, existsIn } from "./catalog.ts";
+import { isBase, LOG_PAGE_BYTES, type LogFile, readKeys, runAt } from "./log-file.ts";
+import { PARTIAL, RowFileWriter } from "./row-file.ts";
+import {
+  filterKeys,
+  latestKeys,
+  mergeKeys,
+  type SavedKey,
+  type SortedKeys,
+  writeKeys,
+} from "./sorted-keys.ts";
+
+/** A base, and then files that continue it without a hole. It has the state of each step from that of the base on. */
+export type Chain = readonly [base: LogFile, ...log: LogFile[]];
+
+/** The chain of each base, the oldest base first. Where files overlap, a chain takes the one that leads furthest. */
+export function chainsOf(files: readonly LogFile[]): Chain[] {
+  const logs = files.filter((file) => !isBase(file)).sort((a, b) => a.first - b.first);
+  const bases = files.filter(isBase).sort((a, b) => a.last - b.last);
+  return bases.map((base) => {
+    const chain: [LogFile, ...LogFile[]] = [base];
+    let begun: LogFile[] = [];
+    for (let at = 0; ; ) {
+      const end = endOf(chain);
+      while (at < logs.length && logs[at]!.first <= end.last + 1) begun.push(logs[at++]!);
+      begun = begun.filter(({ last }) => last > end.last).sort((a, b) => b.last - a.last);
+      const next = begun.find((file) => runAt(file, end.last) === runAt(end, end.last));
+      if (next === undefined) return chain;
+      chain.push(next);
+    }
+  });
+}
+
+export function endOf(chain: Chain): LogFile {
+  return chain.at(-1)!;
+}
+
+/** The files that the state of this step needs. */
+export function upTo([base, ...log]: Chain, step: number): Chain {
+  return [base, ...log.filter(({ first }) => first <= step && step > base.last)];
+}
+
+export function catalogAt(chain: Chain, step: number): Catalog {
+  const changes = chain.flatMap(({ catalogs }) => catalogs).filter(([since]) => since <= step);
+  return changes.sort(([a], [b]) => a - b).at(-1)![1];
+}
+
+/** The keys that exist at this step. A log that is too long for one merge is first merged into files in `scratch`. */
+export async function* keysAtStep(
+  directory: string,
+  chain: Chain,
+  step: number,
+  scratch = tmpdir(),
+): AsyncGenerator<SavedKey[]> {
+  const [base, ...log] = upTo(chain, step);
+  const inputs = log.map(({ name, bytes, largestBytes }) => ({
+    keys: filterKeys(
+      readKeys(join(directory, name)),
+      (key) => key.step > base.last && key.step <= step,
+    ),
+    heldBytes: Math.min(bytes, Math.max(LOG_PAGE_BYTES, largestBytes)),
+  }));
+  const made: string[] = [];
+  try {
+    const streams = await fewEnough(inputs, async (keys) => {
+      const path = join(scratch, `coterie-merge-${randomUUID()}${PARTIAL}`);
+      made.push(path);
+      const writer = await RowFileWriter.create(path, LOG_PAGE_BYTES);
+      try {
+        await writeKeys(writer, keys);
+        await writer.finish(basename(path));
+      } finally {
+        await writer.close();
+      }
+      return readKeys(path);
+    });
+    const all = mergeKeys([readKeys(join(directory, base.name)), mergeKeys(streams)]);
+    yield* filterKeys(latestKeys(all), existsIn(catalogAt(chain, step)));
+  } finally {
+    for (const path of made) await rm(path, { force: true });
+  }
+}
+
+interface Input {
+  readonly keys: SortedKeys;
+  /** What a merge holds of it at a time. */
+  readonly heldBytes: number;
+}
+
+/** One merge reads this many files at once. Between the two numbers, their pages may take `heldBytes` together. */
+const FAN_IN = { min: 4, max: 400, heldBytes: 4 << 20 };
+
+/**
+ * Merges groups of inputs into one each, until one merge can take the rest. The newest go first, because the follower
+ * soon replaces its small files.
+ */
+async function fewEnough(
+  inputs: readonly Input[],
+  store: (keys: SortedKeys) => Promise<SortedKeys>,
+): Promise<SortedKeys[]> {
+  const left = inputs.toReversed();
+  for (;;) {
+    let [count, bytes] = [0, 0];
+    for (const { heldBytes } of left.slice(0, FAN_IN.max)) {
+      bytes += heldBytes;
+      if (count < FAN_IN.min || bytes <= FAN_IN.heldBytes) count++;
+    }
+    const group = left.splice(0, count);
+    const streams = group.map(({ keys }) => keys);
+    if (left.length === 0) return streams;
+    const heldBytes = Math.max(LOG_PAGE_BYTES, ...group.map((input) => input.heldBytes));
+    left.push({ keys: await store(latestKeys(mergeKeys(streams))), heldBytes });
+  }
+}

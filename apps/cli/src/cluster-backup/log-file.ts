@@ -1,0 +1,132 @@
+import { stat } from "node:fs/promises";
+import { join } from "node:path";
+import type { BackupLock } from "./backup-directory.ts";
+import type { Catalog } from "./catalog.ts";
+import { RowFileWriter, readPages } from "./row-file.ts";
+import { keysIn, type SavedKey, type SortedKeys, writeKeys } from "./sorted-keys.ts";
+
+// The log of a following backup is a sequence of steps, numbered from 1. A step has the new states of some keys, and
+// most steps end with a mark. The log is stored in two kinds of files:
+//
+//   log-FIRST-LAST-SHA256    all states of these steps
+//   base-LAST-SHA256         the last state of each key that exists at this step
+//
+// A file gets its name when it is whole and on disk, and never changes. It describes itself, and its name has its
+// checksum. So no list of files exists that a copy of the directory could catch at another moment than the files.
+
+/** A state of the cluster that a backup can restore. */
+export interface Mark {
+  /** Where the log has this state. */
+  readonly step: number;
+  /** The state has every write that was acknowledged before this time, by the cluster's clock. */
+  readonly firstMs: number;
+  /** It has no write that began after this time. */
+  readonly secondMs: number;
+  /** Of the ring. */
+  readonly epoch: number;
+  /** The buckets that the mark does not vouch for. */
+  readonly incompleteBuckets: readonly string[];
+}
+
+/** What a file says of itself, besides its marks. */
+export interface LogHeader {
+  /** 0 for a base. */
+  readonly first: number;
+  readonly last: number;
+  /** By the clock of the machine that has written the file. */
+  readonly writtenMs: number;
+  /**
+   * Each start of the follower is a run with a random id. These are the runs of the file's steps and of the step before
+   * them. If a directory was put back to an earlier state and continued, two steps may have one number, but not one run.
+   */
+  readonly runs: readonly (readonly [fromStep: number, id: string])[];
+  /** One for each step that has changed it. A base always has one. */
+  readonly catalogs: readonly (readonly [step: number, catalog: Catalog])[];
+  /** The steps in which the follower has caught up by comparing. */
+  readonly gaps: readonly number[];
+  /** The size of the largest state. A reader holds at least this much of the file in memory. */
+  readonly largestBytes: number;
+  /** Where the follower continues after the last step, in Base64. Undefined in a base that was folded. */
+  readonly cursor?: string | undefined;
+}
+
+export interface LogFile extends LogHeader {
+  readonly name: string;
+  readonly bytes: number;
+  /** Undefined if the file has no mark. The others are not kept in memory: see `readMarks`. */
+  readonly firstMark: Mark | undefined;
+  readonly lastMark: Mark | undefined;
+}
+
+/** The pages are small, because a reader holds one of each file. */
+export const LOG_PAGE_BYTES = 32 * 1024;
+
+const NAME = /^(?:base|log-\d{10})-\d{10}-[0-9a-f]{64}$/;
+
+export function isLogFileName(name: string): boolean {
+  return NAME.test(name);
+}
+
+export function checksumInName(name: string): string {
+  return name.slice(-64);
+}
+
+/** The last step of a file, also if it is damaged. */
+export function lastStepInName(name: string): number {
+  return Number(name.split("-").at(-2));
+}
+
+export function isBase({ first }: LogHeader): boolean {
+  return first === 0;
+}
+
+export function runAt({ runs }: LogHeader, step: number): string | undefined {
+  return runs.findLast(([fromStep]) => fromStep <= step)?.[1];
+}
+
+export interface LogContent {
+  readonly header: LogHeader;
+  readonly marks: readonly Mark[];
+  readonly keys: SortedKeys;
+}
+
+export async function writeLogFile(
+  directory: string,
+  { header, marks, keys }: LogContent,
+  lock?: BackupLock,
+): Promise<LogFile> {
+  const [first, last] = [header.first, header.last].map((step) => String(step).padStart(10, "0"));
+  const stem = isBase(header) ? `base-${last}` : `log-${first}-${last}`;
+  const writer = await RowFileWriter.create(join(directory, stem), LOG_PAGE_BYTES);
+  try {
+    await writer.writeHeader(JSON.stringify({ ...header, marks }));
+    await writeKeys(writer, keys, isBase(header) ? header.last : undefined);
+    lock?.confirm?.();
+    const { name, bytes } = await writer.finish((sha256) => `${stem}-${sha256}`);
+    return { ...header, name, bytes, firstMark: marks[0], lastMark: marks.at(-1) };
+  } finally {
+    await writer.close();
+  }
+}
+
+/** Reads only the beginning of the file. Throws if that is damaged. */
+export async function readLogFile(directory: string, name: string): Promise<LogFile> {
+  const { marks, ...header } = await readHeader(join(directory, name));
+  if (header.last !== lastStepInName(name)) throw new Error("its name does not fit its content");
+  const { size: bytes } = await stat(join(directory, name));
+  return { ...header, name, bytes, firstMark: marks[0], lastMark: marks.at(-1) };
+}
+
+export async function readMarks(directory: string, { name }: LogFile): Promise<readonly Mark[]> {
+  return (await readHeader(join(directory, name))).marks;
+}
+
+/** Opens the file when the first batch is asked for. */
+export async function* readKeys(path: string): AsyncGenerator<SavedKey[]> {
+  yield* keysIn(readPages(path, LOG_PAGE_BYTES));
+}
+
+async function readHeader(path: string): Promise<LogHeader & Pick<LogContent, "marks">> {
+  for await (const { header = "" } of readPages(path, LOG_PAGE_BYTES)) return JSON.parse(header);
+  throw new Error("it is empty");
+}

@@ -35,4 +35,19 @@ export {
 } from "./replica-protocol/refusal.ts";
 export type { RowRead } from "./replica-protocol/row-read.ts";
 export { touch } from "./touch.ts";
+export {
+  contentOf,
+  hashOf,
+  hasLaterWrite,
+  haveSameValues,
+  type KeyToUndo,
+  newerThan,
+  tombstoneOf,
+  UndoDots,
+  type Undone,
+  type UndoRun,
+  type UndoWrite,
+  undoValues,
+  withUndo,
+} from "./undo.ts";
 export { dotOfWrite } from "./version.ts";

@@ -21,6 +21,8 @@ import {
   type Bucket as WireBucket,
 } from "@coterie/wire";
 import {
+  type ReadRowsRequest,
+  type ReadRowsResponse,
   type RecordClusterBackupResponse,
   RecordClusterBackupResponseSchema,
 } from "@coterie/wire/internal";
@@ -40,12 +42,14 @@ import {
   MergedRows,
   type MergedRowsParts,
 } from "./merged-rows.ts";
+import { type PresentRowsParts, readPresentRows } from "./present-rows.ts";
 import { ReplicaPages, type ReplicaPagesParts } from "./replica-pages.ts";
 import { RestoredRows, type RestoredRowsParts } from "./restored-rows.ts";
 
 export type ClusterBackupParts = ReplicaPagesParts &
   Omit<MergedRowsParts, "pages"> &
   LinearizableRowsParts &
+  PresentRowsParts &
   RestoredRowsParts &
   CoreWith<
     | "store"
@@ -260,6 +264,15 @@ export class ClusterBackup {
       if (page.next !== undefined) break;
     }
     return pages;
+  }
+
+  /** Reads single keys for an undo. */
+  async readRows(request: ReadRowsRequest, withinMs: number): Promise<ReadRowsResponse | Failure> {
+    const { whyNotReady } = this.#parts.readiness;
+    if (whyNotReady !== undefined) return failure(Error_Code.NOT_READY, whyNotReady);
+    const have = clockOf(request.have);
+    if (have === undefined) return failure(Error_Code.INVALID, "`have` is not a clock");
+    return readPresentRows(this.#parts, request, have, withinMs);
   }
 
   /** Merges rows of a backup. All of them are on disk when it succeeds. After a failure some may be. */

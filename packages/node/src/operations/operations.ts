@@ -230,6 +230,11 @@ const OPERATIONS: OperationTable = {
     ...ADMINS_AUDITED,
     serve: ({ operators }) => operators.clusterBackup.record(),
   },
+  readRows: {
+    ...ADMINS,
+    serve: ({ operators }, request, { leftMs = DEFAULT_LEFT_MS }) =>
+      operators.clusterBackup.readRows(request, leftMs),
+  },
   restoreRows: {
     ...ADMINS,
     serve: ({ operators }, request, { leftMs = DEFAULT_LEFT_MS }) =>

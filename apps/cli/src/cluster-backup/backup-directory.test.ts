@@ -126,7 +126,7 @@ test("a backup of a newer format says that a newer version is needed", async () 
   const newer = join(home, "newer");
   await openBackup(newer, CLUSTER);
   const path = join(newer, "backup.json");
-  writeFileSync(path, readFileSync(path, "utf8").replace('"format": 1', '"format": 3'));
+  writeFileSync(path, readFileSync(path, "utf8").replace('"format": 1', '"format": 4'));
   await expect(readFacts(newer)).rejects.toThrow(/use a newer version of coterie/);
 });
 
